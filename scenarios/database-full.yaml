@@ -1,7 +1,7 @@
-title: One key fills the database
-why: A program keeps a single small key up to date. How can that fill a database?
+title: Updates to one key exceed the database quota
+description: An application keeps one small key up to date. How can that fill the database?
 source: etcd 3.4.23 as measured
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -10,7 +10,7 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
   - { name: app, private-ipv4: 10.10.10.11, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -33,7 +33,7 @@ steps:
     do: &write
       etcdctl:
         run: put /status
-        via: app
+        from: app
         to: m1
         input: >-
           all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
@@ -68,42 +68,42 @@ steps:
   - { at: 19.5s, do: *write, as: status-10 }
   - { at: 20s, do: *write, as: status-11 }
 
-  - { at: 24s, do: { etcdctl: { run: put /other 1, via: app, to: m2 } }, as: other }
-  - { at: 25s, do: { etcdctl: { run: get /other, via: app, to: m2 } }, as: read }
-  - { at: 27s, do: { etcdctl: { run: del /status, via: app, to: m1 } }, as: delete }
-  - { at: 28s, do: { etcdctl: { run: put /other 1, via: app, to: m1 } }, as: no-help }
-  - { at: 31s, do: { etcdctl: { run: compaction 11, via: app, to: m1 } }, as: compact }
-  - { at: 32s, do: { etcdctl: { run: defrag --cluster, via: app, to: m1 } }, as: defrag }
-  - { at: 33s, do: { etcdctl: { run: alarm disarm, via: app, to: m1 } }, as: disarm }
-  - { at: 34s, do: { etcdctl: { run: put /other 1, via: app, to: m1 } }, as: works }
+  - { at: 24s, do: { etcdctl: { run: put /other 1, from: app, to: m2 } }, as: other }
+  - { at: 25s, do: { etcdctl: { run: get /other, from: app, to: m2 } }, as: read }
+  - { at: 27s, do: { etcdctl: { run: del /status, from: app, to: m1 } }, as: delete }
+  - { at: 28s, do: { etcdctl: { run: put /other 1, from: app, to: m1 } }, as: no-help }
+  - { at: 31s, do: { etcdctl: { run: compaction 11, from: app, to: m1 } }, as: compact }
+  - { at: 32s, do: { etcdctl: { run: defrag --cluster, from: app, to: m1 } }, as: defrag }
+  - { at: 33s, do: { etcdctl: { run: alarm disarm, from: app, to: m1 } }, as: disarm }
+  - { at: 34s, do: { etcdctl: { run: put /other 1, from: app, to: m1 } }, as: works }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
-  - { at: 16s, response: status-1, exit: 0 }
-  - { at: 23s, response: status-11, exit: 1, output: database space exceeded }
-  - { at: 25s, response: other, exit: 1, output: database space exceeded }
-  - { at: 26s, response: read, exit: 0 }
-  - { at: 28s, response: delete, exit: 0, output: "1" }
-  - { at: 29s, response: no-help, exit: 1 }
-  - { at: 32s, response: compact, exit: 0 }
-  - { at: 33s, response: defrag, exit: 0 }
-  - { at: 34s, response: disarm, exit: 0, output: NOSPACE }
-  - { at: 35s, response: works, exit: 0, output: OK }
-story:
+  - { at: 16s, response: status-1, exit-code: 0 }
+  - { at: 23s, response: status-11, exit-code: 1, output: database space exceeded }
+  - { at: 25s, response: other, exit-code: 1, output: database space exceeded }
+  - { at: 26s, response: read, exit-code: 0 }
+  - { at: 28s, response: delete, exit-code: 0, output: "1" }
+  - { at: 29s, response: no-help, exit-code: 1 }
+  - { at: 32s, response: compact, exit-code: 0 }
+  - { at: 33s, response: defrag, exit-code: 0 }
+  - { at: 34s, response: disarm, exit-code: 0, output: NOSPACE }
+  - { at: 35s, response: works, exit-code: 0, output: OK }
+narration:
   - step: 1
-    say: A program writes its status again and again, always to the same key. The database may have 40 kB here, and two gigabytes elsewhere.
+    text: An application repeatedly writes its status to the same key. The space quota is 40 kB here; the default is 2 GB.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: Soon etcd says that its database is full. It has kept every old version of the key.
+    text: Soon etcd raises the NOSPACE alarm. It has kept every old revision of the key.
     when: { kind: etcdctl.exited, code: 1 }
   - step: 3
-    say: Now the writes of all programs are refused. Reads still work.
-    when: { kind: action.applied, does.id: other }
+    text: Now etcd rejects writes from all clients. Reads still work.
+    when: { kind: action.applied, action.id: other }
   - step: 4
-    say: The operator deletes the key. That does not help, because the old versions are still there.
-    when: { kind: action.applied, does.id: delete }
+    text: The operator deletes the key. That frees no space, because the old revisions remain.
+    when: { kind: action.applied, action.id: delete }
   - step: 5
-    say: Three steps help. Compaction forgets the old versions, defragmentation makes the files small, and then the alarm can be disarmed.
-    when: { kind: action.applied, does.id: compact }
-remember: etcd keeps all history until it is told otherwise. Switch automatic compaction on.
-ends: 36s
+    text: Recovery takes three steps. Compaction discards the old revisions, defragmentation shrinks the database file, and then the alarm can be disarmed.
+    when: { kind: action.applied, action.id: compact }
+takeaway: etcd keeps every revision until it is compacted. Enable auto-compaction.
+duration: 36s

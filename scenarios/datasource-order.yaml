@@ -1,20 +1,20 @@
-title: A machine gets its configuration before its address
-why: etcd fails, the machine is rebooted, and all is well. What was wrong?
-edition: "0.4"
+title: User-data is processed before the IP address is known
+description: etcd fails on the first boot and works after a reboot. What went wrong?
+etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
   - name: m2
     private-ipv4: 10.10.10.2
-    boots: 4s
+    boot-at: 4s
     datasources:
       - { provider: config-drive, user-data: user-data/new-cluster.cloud-config.yaml }
       - { provider: ec2 }
   - name: m3
     private-ipv4: 10.10.10.3
-    boots: 8s
+    boot-at: 8s
     datasources:
       - { provider: file, user-data: user-data/new-cluster.cloud-config.yaml }
       - { provider: ec2 }
@@ -29,34 +29,34 @@ expect:
   - { by: 19s, registry: [m1, m2, m3], members: [m1, m2, m3] }
   - { never: { diagnosis: no-private-address, on: m2 } }
   - { at: 14s, diagnosis: no-private-address, on: m3 }
-story:
+narration:
   - step: 1
-    say: m1 gets its configuration and its address from one metadata service.
+    text: m1 gets both its user-data and its IP address from one metadata service.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: m2's user-data comes from a drive, which knows no addresses. But the metadata service has already written m2's address into /etc/environment.
+    text: m2's user-data comes from a config drive, which supplies no addresses. But m2's address from the metadata service is already in /etc/environment.
     when: { kind: machine.powered-on, machine: m2 }
   - step: 3
-    say: So m2 joins.
+    text: So m2 joins the cluster.
     when: { kind: http.requested, machine: m2, path: /join }
     clauses:
       - { text: m2 joins, when: { kind: cluster.join-accepted, machine: m2 } }
   - step: 4
-    say: m3's user-data comes from a file. It is read before the metadata service has written the address.
+    text: m3's user-data comes from a file. It is processed before the address from the metadata service is written.
     when: { kind: machine.powered-on, machine: m3 }
     clauses:
-      - { text: It is read before, when: { kind: config.warning, machine: m3 } }
+      - { text: It is processed before, when: { kind: config.warning, machine: m3 } }
   - step: 5
-    say: So the variable is replaced by nothing, and etcd ends.
+    text: So $private_ipv4 expands to an empty string, and etcd exits.
     when: { kind: process.exited, machine: m3, program: etcd }
   - step: 6
-    say: m3 reboots. Each boot reads everything again, and now the address is there.
-    when: { kind: action.applied, does.kind: reboot }
+    text: m3 reboots. Every boot processes the user-data again, and this time the address is known.
+    when: { kind: action.applied, action.kind: reboot }
   - step: 7
-    say: The same text on the same machine, and now m3 joins.
+    text: With the same user-data on the same machine, m3 joins.
     when: { kind: http.requested, machine: m3, path: /join }
     clauses:
       - { text: m3 joins, when: { kind: cluster.join-accepted, machine: m3 } }
-remember: "\"It works after a reboot\" often means that two programs started in the wrong order."
-ends: 20s
+takeaway: "\"It works after a reboot\" often points to a race between two services at boot."
+duration: 20s

@@ -1,14 +1,14 @@
-title: Three machines with the same name, and no cluster
-why: All machines get the same configuration. One line of it should differ.
+title: Duplicate member names make the bootstrap fail
+description: All machines get the same config, including the one setting that must be unique.
 source: Flatcar cluster discovery, "New clusters"
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/same-name.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 2s, user-data: user-data/same-name.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 4s, user-data: user-data/same-name.butane.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/same-name.butane.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/same-name.butane.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/same-name.butane.yaml }
 expect:
   - { at: 12s, journal: "member with duplicated name has registered", on: m1 }
   - { at: 12s, journal: "member with duplicated name has registered", on: m2 }
@@ -16,18 +16,18 @@ expect:
   - { at: 30s, journal: "has previously registered with discovery service token", on: m1 }
   - { never: { event: { kind: raft.became-candidate } } }
   - { at: 40s, diagnosis: duplicate-name, on: m1 }
-story:
+narration:
   - step: 1
-    say: The configuration gives every machine the same name. Their addresses differ, so the list takes all three.
+    text: The config gives every machine the same member name. Their peer addresses differ, so all three can register at the discovery URL.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: When the list is complete, all three read it, find one name three times, and end.
+    text: Once all three have registered, each finds the duplicate name and exits.
     when: { kind: discovery.failed, reason: duplicate-name }
   - step: 3
-    say: systemd starts them again. Now the list refuses them, because their addresses are already on it. Only a new token helps.
+    text: systemd restarts them. Now discovery fails because they are already registered. The only fix is a new discovery token.
     when: { kind: process.started, machine: m1, program: etcd }
     clauses:
-      - { text: the list refuses them, when: { kind: discovery.failed, reason: previously-registered } }
-remember: Give each machine its own name, or none.
-ends: 40s
+      - { text: discovery fails, when: { kind: discovery.failed, reason: previously-registered } }
+takeaway: Give each member a unique name, or leave the name unset.
+duration: 40s

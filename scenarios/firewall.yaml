@@ -1,26 +1,26 @@
-title: A firewall closes the peer port
-why: m1 runs, and still no other machine can join it. Is m1 broken, or the way to it?
+title: A firewall blocks the peer port
+description: m1 is running, but no other machine can join it. Is the problem m1 or the network?
 source: CoreOS cluster discovery, "Stale Tokens"
-edition: "0.4"
+etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 network:
   firewall:
-    - { to: m1, port: 7001, action: silent }
+    - { to: m1, port: 7001, action: drop }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 24s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 24s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 18s, do: { curl: { url: "http://10.10.10.1:4001/version", via: m2, timeout: 3s } }, as: client-port }
-  - { at: 18.5s, do: { curl: { url: "http://10.10.10.1:7001/version", via: m2, timeout: 3s } }, as: peer-port }
-  - { at: 22s, do: { firewall: { to: m1, port: 7001, action: refused } } }
-  - { at: 40s, do: { firewall: { to: m1, port: 7001, action: open } } }
-  - { at: 40s, do: { curl: { url: "http://10.10.10.1:7001/version", via: m2, timeout: 3s } }, as: opened }
+  - { at: 18s, do: { curl: { url: "http://10.10.10.1:4001/version", from: m2, timeout: 3s } }, as: client-port }
+  - { at: 18.5s, do: { curl: { url: "http://10.10.10.1:7001/version", from: m2, timeout: 3s } }, as: peer-port }
+  - { at: 22s, do: { firewall: { to: m1, port: 7001, action: reject } } }
+  - { at: 40s, do: { firewall: { to: m1, port: 7001, action: accept } } }
+  - { at: 40s, do: { curl: { url: "http://10.10.10.1:7001/version", from: m2, timeout: 3s } }, as: opened }
 expect:
   - { by: 3s, leader: m1 }
-  - { by: 18s, exit: 1, on: m2 }
+  - { by: 18s, exit-code: 1, on: m2 }
   - { by: 18s, journal: i/o timeout, on: m2, source: etcd }
   - { at: 22s, response: client-port, status: 200, body: etcd 0.4.9 }
   - { at: 22s, response: peer-port, failure: dial-timeout }
@@ -33,36 +33,36 @@ expect:
   - { never: { diagnosis: firewall, on: m1 } }
   - { never: { diagnosis: stale-token } }
   - { never: { diagnosis: unreachable-peer-address } }
-story:
+narration:
   - step: 1
-    say: m1 starts the cluster. A firewall drops all calls to its port 7001, where members talk to each other.
+    text: m1 bootstraps the cluster. A firewall drops all packets to its peer port, 7001, which members use to talk to each other.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: m2 finds m1's address and gets no answer there, as if m1 were dead.
+    text: m2 finds m1's peer address, but the connection times out, as if m1 were down.
     when: { kind: machine.powered-on, machine: m2 }
     clauses:
-      - { text: gets no answer, when: { kind: http.failed, machine: m2 } }
+      - { text: the connection times out, when: { kind: http.failed, machine: m2 } }
   - step: 3
-    say: After three rounds it ends. Its log speaks of timeouts, as with a used token.
+    text: After three attempts m2's etcd exits. Its log shows timeouts, just as with a stale token.
     when: { kind: discovery.failed, machine: m2 }
   - step: 4
-    say: Is m1 dead? From m2, curl gets an answer from port 4001, where clients connect.
-    when: { kind: action.applied, does.id: client-port }
+    text: Is m1 down? From m2, curl gets a response on the client port, 4001.
+    when: { kind: action.applied, action.id: client-port }
     clauses:
-      - { text: curl gets an answer, when: { kind: client.responded, id: client-port } }
+      - { text: curl gets a response, when: { kind: client.responded, id: client-port } }
   - step: 5
-    say: From port 7001 it gets none. So m1 is alive, and only this port is closed.
-    when: { kind: action.applied, does.id: peer-port }
+    text: On port 7001 curl times out. So m1 is up, and only the peer port is blocked.
+    when: { kind: action.applied, action.id: peer-port }
     clauses:
-      - { text: it gets none, when: { kind: client.failed, id: peer-port } }
+      - { text: curl times out, when: { kind: client.failed, id: peer-port } }
   - step: 6
-    say: Now the firewall refuses instead of dropping. To m3 this looks like a machine without etcd.
-    when: { kind: action.applied, does.kind: firewall }
+    text: Now the firewall rejects connections instead of dropping packets. To m3, it looks as if m1 were not running etcd.
+    when: { kind: action.applied, action.kind: firewall }
   - step: 7
-    say: The port is opened, and the next tries of both machines succeed.
-    when: { kind: action.applied, does.kind: firewall }
+    text: The port is opened, and both machines join on their next attempt.
+    when: { kind: action.applied, action.kind: firewall }
     clauses:
-      - { text: succeed, when: { kind: cluster.join-accepted, machine: m3 } }
-remember: A closed port looks like a dead machine. Ask each port with curl.
-ends: 70s
+      - { text: both machines join, when: { kind: cluster.join-accepted, machine: m3 } }
+takeaway: A blocked port looks like a dead machine. Test each port with curl.
+duration: 70s

@@ -1,16 +1,16 @@
-title: A token for three machines, and only two of them boot
-why: A token is made for three machines, and only two ever boot. Two of three would be a majority.
+title: Bootstrap stalls when only two of three machines boot
+description: A discovery URL is created for three members, but only two machines boot. Two of three would be a majority (a quorum). Is that enough?
 source: Flatcar cluster discovery, "New clusters"
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 3s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 3s, user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 30s, do: { kill: m2 } }
-  - { at: 50s, do: { curl: { url: "http://10.10.10.1:2379/health", via: m1, timeout: 5s } }, as: health }
+  - { at: 50s, do: { curl: { url: "http://10.10.10.1:2379/health", from: m1, timeout: 5s } }, as: health }
 expect:
   - { at: 20s, registry: [m1, m2] }
   - { at: 20s, journal: "found 2 peer(s), waiting for 1 more", on: m1 }
@@ -18,26 +18,26 @@ expect:
   - { at: 58s, response: health, failure: total-timeout }
   - { never: { event: { kind: raft.became-candidate } } }
   - { at: 60s, diagnosis: incomplete-cluster, on: m1 }
-  - { at: 60s, diagnosis: registered-before, on: m2 }
-story:
+  - { at: 60s, diagnosis: already-registered, on: m2 }
+narration:
   - step: 1
-    say: The token wants three members, but only two machines boot. Both write their address on the list.
+    text: The discovery URL has size=3, but only two machines boot. Both register their peer addresses.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
     clauses:
-      - { text: Both write their address, when: { kind: discovery.registered, machine: m2 } }
+      - { text: Both register, when: { kind: discovery.registered, machine: m2 } }
   - step: 2
-    say: Both wait for the third. As long as the list is incomplete there is no cluster, and so no majority either.
+    text: Both wait for the third. Discovery needs all three registrations; until then there is no cluster, and so no quorum.
     when: { kind: discovery.peers-listed, machine: m2 }
   - step: 3
-    say: m2's etcd is killed and starts again. Its address is already on the list, so it is refused, now and at every start.
-    when: { kind: action.applied, does.kind: kill }
+    text: m2's etcd is killed and restarts. It is already registered, so discovery fails, now and on every restart.
+    when: { kind: action.applied, action.kind: kill }
     clauses:
-      - { text: it is refused, when: { kind: discovery.failed, machine: m2 } }
+      - { text: discovery fails, when: { kind: discovery.failed, machine: m2 } }
   - step: 4
-    say: m1 accepts connections and answers none. This is how an unfinished cluster looks from outside.
-    when: { kind: action.applied, does.id: health }
+    text: m1 accepts connections but never responds. This is how an incomplete bootstrap looks to a client.
+    when: { kind: action.applied, action.id: health }
     clauses:
-      - { text: answers none, when: { kind: client.failed, id: health } }
-remember: A token for three starts nothing with two.
-ends: 60s
+      - { text: never responds, when: { kind: client.failed, id: health } }
+takeaway: With size=3, the cluster does not bootstrap until all three machines have registered.
+duration: 60s

@@ -1,16 +1,16 @@
-title: A member comes back after a cut, and a healthy leader has to step down
-why: A member was cut off for a while, and now the network works again. That should be good news for all.
-source: etcd 3.4 as measured; the partition that "Stale tokens" of Flatcar cluster discovery speaks of
-edition: "3.4"
+title: A partitioned member returns and disrupts a healthy leader
+description: A network partition isolates one member for a while, then heals. Why does that interrupt the healthy majority?
+source: etcd 3.4 as measured; the partition described in Flatcar cluster discovery, "Stale tokens"
+etcd-version: "3.4"
 seed: "2"
-any-seed: false
+fixed-seed: true
 start: 2024-08-10T14:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
   - { name: m2, private-ipv4: 10.10.10.2, bare: true }
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -31,16 +31,16 @@ steps:
         machine: m3
         env: *cluster
         args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 15s, do: { put: { key: /colour, value: green, via: m1 } }, as: before }
+  - { at: 15s, do: { put: { key: /colour, value: green, from: m1 } }, as: before }
   - { at: 20s, do: { partition: [[m1], [m2, m3]] } }
-  - { at: 20.1s, do: { put: { key: /shape, value: round, via: m2, timeout: 10s } }, as: in-the-gap }
-  - { at: 30s, do: { put: { key: /colour, value: red, via: m1, timeout: 10s } }, as: minority }
-  - { at: 30s, do: { put: { key: /colour, value: blue, via: m2, timeout: 10s } }, as: majority }
-  - { at: 34s, do: { get: { key: /colour, via: m1 } }, as: old-side }
-  - { at: 34s, do: { get: { key: /colour, via: m3 } }, as: new-side }
-  - { at: 35s, do: { curl: { url: "http://10.10.10.1:2379/v2/members/leader", via: m1 } }, as: who-leads }
+  - { at: 20.1s, do: { put: { key: /shape, value: round, from: m2, timeout: 10s } }, as: in-the-gap }
+  - { at: 30s, do: { put: { key: /colour, value: red, from: m1, timeout: 10s } }, as: minority }
+  - { at: 30s, do: { put: { key: /colour, value: blue, from: m2, timeout: 10s } }, as: majority }
+  - { at: 34s, do: { get: { key: /colour, from: m1 } }, as: old-side }
+  - { at: 34s, do: { get: { key: /colour, from: m3 } }, as: new-side }
+  - { at: 35s, do: { curl: { url: "http://10.10.10.1:2379/v2/members/leader", from: m1 } }, as: who-leads }
   - { at: 40s, do: heal }
-  - { at: 55s, do: { get: { key: /colour, via: m1, quorum: true } }, as: healed }
+  - { at: 55s, do: { get: { key: /colour, from: m1, quorum: true } }, as: healed }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { at: 19s, members: [m1, m2, m3], on: m2 }
@@ -62,38 +62,38 @@ expect:
   - { at: 56s, store: { /colour: blue, /shape: null }, on: m3 }
   - { always: election-safety }
   - { always: committed-entries-durable }
-story:
+narration:
   - step: 1
-    say: m1 leads, m2 and m3 follow. All three store the colour green.
+    text: m1 is the leader, and m2 and m3 are followers. All three store the colour green.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: The network between m1 and the two others breaks. A write that m2 still hands on to m1 is lost.
-    when: { kind: action.applied, does.kind: partition }
+    text: A network partition separates m1 from the other two. A write that m2 forwards to m1 is lost.
+    when: { kind: action.applied, action.kind: partition }
   - step: 3
-    say: m1 hears from no majority any more. After a second it gives up the lead by itself.
+    text: m1 no longer hears from a majority (the quorum). After a second it steps down.
     when: { kind: journal.line, machine: m1, text: { contains: stepped down to follower } }
   - step: 4
-    say: m2 and m3 are a majority. One of them is elected, and clients can write again.
+    text: m2 and m3 are a quorum. One of them is elected leader, and writes succeed again.
     when: { kind: raft.became-leader, machine: { matches: "m2|m3" } }
     clauses:
-      - { text: clients can write again, when: { kind: client.responded, id: majority, status: 200 } }
+      - { text: writes succeed again, when: { kind: client.responded, id: majority, status: 200 } }
   - step: 5
-    say: A client that reads from m3 gets blue. A client that reads from m1 still gets green.
-    when: { kind: action.applied, does.id: old-side }
+    text: A read from m3 returns blue. A v2 API read from m1 returns the stale value, green. A default v3 read would time out there.
+    when: { kind: action.applied, action.id: old-side }
   - step: 6
-    say: m1 knows no leader. So the client that writes red gets an error after seven seconds.
+    text: m1 has no leader, so a write of red through m1 fails after seven seconds.
     when: { kind: client.responded, id: minority }
   - step: 7
-    say: Meanwhile m1 has tried again and again to be elected. Each try has raised its term. Now the network works again.
-    when: { kind: action.applied, does.kind: heal }
+    text: Meanwhile m1 has started one election after another, and each has increased its term. Now the partition heals.
+    when: { kind: action.applied, action.kind: heal }
   - step: 8
-    say: m1's high term makes the healthy leader step down. m1 itself cannot win, because it lacks the newest writes.
+    text: m1's higher term forces the healthy leader to step down, which --pre-vote would prevent. m1 cannot win, because its log is behind.
     when: { kind: raft.became-follower, machine: { matches: "m2|m3" } }
   - step: 9
-    say: One of the two others is elected again, and m1 gets what it has missed.
+    text: m2 or m3 wins the new election, and m1 catches up on the log entries it missed.
     when: { kind: raft.became-leader, machine: { matches: "m2|m3" } }
     clauses:
-      - { text: m1 gets what it has missed, when: { kind: client.responded, id: healed, body: { contains: blue } } }
-remember: A member that comes back after a long cut can cost a healthy cluster its leader for some seconds.
-ends: 57s
+      - { text: m1 catches up, when: { kind: client.responded, id: healed, body: { contains: blue } } }
+takeaway: Without --pre-vote, a member returning from a long partition can leave a healthy cluster leaderless for seconds.
+duration: 57s

@@ -1,7 +1,7 @@
-title: Five members are cut into two and three, and the leader is among the two
-why: Five members can lose two. What do the two do when they are not dead, but cut off?
-source: etcd 3.4 as measured; the partition that "Stale tokens" of Flatcar cluster discovery speaks of
-edition: "3.4"
+title: A partition leaves the leader of five members in the minority
+description: A five-member cluster tolerates two failures. What do those two do if they are partitioned rather than down?
+source: etcd 3.4 as measured; the partition described in Flatcar cluster discovery, "Stale tokens"
+etcd-version: "3.4"
 seed: "2"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -11,7 +11,7 @@ machines:
   - { name: m4, private-ipv4: 10.10.10.4, bare: true }
   - { name: m5, private-ipv4: 10.10.10.5, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -44,15 +44,15 @@ steps:
         machine: m5
         env: *cluster
         args: &m5 [--name, m5, --listen-peer-urls, &p5 "http://10.10.10.5:2380", --initial-advertise-peer-urls, *p5, --listen-client-urls, &c5 "http://10.10.10.5:2379", --advertise-client-urls, *c5]
-  - { at: 15s, do: { put: { key: /colour, value: green, via: m1 } }, as: before }
+  - { at: 15s, do: { put: { key: /colour, value: green, from: m1 } }, as: before }
   - { at: 20s, do: { partition: [[m1, m2], [m3, m4, m5]] } }
-  - { at: 30s, do: { put: { key: /colour, value: red, via: m2, timeout: 10s } }, as: minority }
-  - { at: 30s, do: { put: { key: /colour, value: blue, via: m3, timeout: 10s } }, as: majority }
-  - { at: 34s, do: { get: { key: /colour, via: m2 } }, as: old-side }
-  - { at: 34s, do: { get: { key: /colour, via: m2, quorum: true, timeout: 10s } }, as: old-side-quorum }
-  - { at: 34s, do: { get: { key: /colour, via: m5 } }, as: new-side }
+  - { at: 30s, do: { put: { key: /colour, value: red, from: m2, timeout: 10s } }, as: minority }
+  - { at: 30s, do: { put: { key: /colour, value: blue, from: m3, timeout: 10s } }, as: majority }
+  - { at: 34s, do: { get: { key: /colour, from: m2 } }, as: old-side }
+  - { at: 34s, do: { get: { key: /colour, from: m2, quorum: true, timeout: 10s } }, as: old-side-quorum }
+  - { at: 34s, do: { get: { key: /colour, from: m5 } }, as: new-side }
   - { at: 42s, do: heal }
-  - { at: 60s, do: { get: { key: /colour, via: m2, quorum: true } }, as: healed }
+  - { at: 60s, do: { get: { key: /colour, from: m2, quorum: true } }, as: healed }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3, m4, m5] }
   - { at: 19s, response: before, status: 201 }
@@ -69,39 +69,39 @@ expect:
   - { at: 61s, store: { /colour: blue }, on: m1 }
   - { always: election-safety }
   - { always: committed-entries-durable }
-story:
+narration:
   - step: 1
-    say: m1 leads five members. All of them store the colour green.
+    text: m1 is the leader of five members. All of them store the colour green.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: The network breaks between two members and the three others. The leader, m1, is one of the two.
-    when: { kind: action.applied, does.kind: partition }
+    text: A network partition separates two members from the other three. The leader, m1, is on the minority side.
+    when: { kind: action.applied, action.kind: partition }
   - step: 3
-    say: m1 has one follower left. Two of five are no majority, so it gives up the lead.
+    text: m1 has one follower left. Two of five is not a majority (a quorum), so m1 steps down.
     when: { kind: journal.line, machine: m1, text: { contains: stepped down to follower } }
   - step: 4
-    say: m1 and m2 try to elect a leader. They need three votes of five and have two. Each try gets a new number, the term.
+    text: m1 and m2 try to elect a leader, but they have only two of the three votes needed. Each election increases their term.
     when: { kind: raft.became-candidate, machine: { matches: "m1|m2" } }
   - step: 5
-    say: The three others have a leader, and clients can write there. A write through m2 has to wait.
-    when: { kind: action.applied, does.id: minority }
+    text: The other three have a leader, and writes succeed there. A write through m2 blocks.
+    when: { kind: action.applied, action.id: minority }
     clauses:
-      - { text: clients can write there, when: { kind: client.responded, id: majority, status: 200 } }
+      - { text: writes succeed there, when: { kind: client.responded, id: majority, status: 200 } }
   - step: 6
-    say: A client that reads from m2 gets green, the old colour. A client that wants an answer by a majority has to wait, too.
-    when: { kind: action.applied, does.id: old-side }
+    text: A v2 API read from m2 returns the stale value, green. A quorum read blocks, like the write.
+    when: { kind: action.applied, action.id: old-side }
   - step: 7
-    say: After seven seconds the write gets an error (500), because there is no leader.
+    text: After seven seconds the write fails with HTTP 500, because m2 has no leader.
     when: { kind: client.responded, id: minority }
   - step: 8
-    say: The network works again. The term of the two is far ahead.
-    when: { kind: action.applied, does.kind: heal }
+    text: The partition heals. The minority's term is now far ahead.
+    when: { kind: action.applied, action.kind: heal }
   - step: 9
-    say: Their high term makes the healthy leader of the three step down.
+    text: The higher term forces the majority's healthy leader to step down, which --pre-vote would prevent.
     when: { kind: raft.became-follower, machine: { matches: "m3|m4|m5" } }
   - step: 10
-    say: One of the three is elected again, because the two lack the newest write.
+    text: One of the three wins the new election, because m1 and m2 lack the latest log entry.
     when: { kind: raft.became-leader, machine: { matches: "m3|m4|m5" } }
-remember: A member that comes back after a long cut can cost a healthy cluster its leader for some seconds.
-ends: 62s
+takeaway: Without --pre-vote, a member returning from a long partition can leave a healthy cluster leaderless for seconds.
+duration: 62s

@@ -1,19 +1,19 @@
-title: The metadata service is late
-why: At its first boot a machine asks its cloud for its configuration. The cloud may answer late.
-edition: "0.4"
+title: The metadata service is not ready at boot
+description: At boot, a machine fetches its user-data from the cloud provider's metadata service. What if that service is not ready?
+etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
   - name: m2
     private-ipv4: 10.10.10.2
-    boots: 2s
+    boot-at: 2s
     datasources:
       - { provider: ec2, user-data: user-data/new-cluster.cloud-config.yaml, available: 17s }
   - name: m3
     private-ipv4: 10.10.10.3
-    boots: 3s
+    boot-at: 3s
     datasources:
       - { provider: ec2, user-data: user-data/new-cluster.cloud-config.yaml, available: 307s }
 steps:
@@ -29,29 +29,29 @@ expect:
   - { by: 325s, registry: [m1, m2, m3], members: [m1, m2, m3] }
   - { never: { diagnosis: no-user-data, on: m1 } }
   - { never: { diagnosis: no-user-data, on: m2 } }
-story:
+narration:
   - step: 1
-    say: m1's cloud answers at once.
+    text: m1's metadata service responds immediately.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: m2 gets no answer. It asks again after 0.1 seconds, then after 0.2, 0.4 and so on. Until then etcd does not start.
+    text: m2's is not available yet. cloud-init retries with exponential backoff, after 0.1, 0.2, 0.4 seconds and so on. Meanwhile etcd does not start.
     when: { kind: machine.powered-on, machine: m2 }
   - step: 3
-    say: The answer is there after 17 seconds. m2 asks again eleven seconds later, and joins.
+    text: The service is available after 17 seconds. m2 retries eleven seconds later and joins.
     when: { kind: config.applied, machine: m2 }
     clauses:
       - { text: joins, when: { kind: cluster.join-accepted, machine: m2 } }
   - step: 4
-    say: m3's data come three seconds too late. cloud-init has waited five minutes and does not ask again.
+    text: m3's service is available three seconds too late. cloud-init has given up after five minutes.
     when: { kind: datasource.failed, machine: m3 }
   - step: 5
-    say: A reboot helps, because each boot asks again.
-    when: { kind: action.applied, does.kind: reboot }
+    text: A reboot fixes it, because cloud-init runs on every boot.
+    when: { kind: action.applied, action.kind: reboot }
   - step: 6
-    say: m3 joins.
+    text: m3 joins the cluster.
     when: { kind: http.requested, machine: m3, path: /join }
     clauses:
       - { text: m3 joins, when: { kind: cluster.join-accepted, machine: m3 } }
-remember: cloud-init asks for five minutes, and then not before the next boot.
-ends: 330s
+takeaway: cloud-init retries for five minutes, then gives up until the next boot.
+duration: 330s

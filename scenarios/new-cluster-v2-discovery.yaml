@@ -1,18 +1,18 @@
-title: Three Flatcar machines start a cluster together
-why: In etcd 3.4 machines find each other in another way than in etcd 0.4. None of them is first any more.
+title: Three Flatcar machines bootstrap a cluster with v2 discovery
+description: etcd 3.4 uses a different discovery protocol from etcd 0.4. The first machine no longer becomes the leader automatically.
 source: Flatcar cluster discovery, "New clusters"
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 4s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 8s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 4s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 8s, user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 2500ms, do: { curl: { url: "http://10.10.10.1:2379/health", timeout: 1s } }, as: too-early }
-  - { at: 20s, do: { put: { key: /message, value: hello, via: m1 } }, as: write }
-  - { at: 21s, do: { get: { key: /message, via: m3 } }, as: read }
+  - { at: 20s, do: { put: { key: /message, value: hello, from: m1 } }, as: write }
+  - { at: 21s, do: { get: { key: /message, from: m3 } }, as: read }
 expect:
   - { at: 7s, registry: [m1, m2] }
   - { at: 7s, response: too-early, failure: total-timeout }
@@ -22,35 +22,35 @@ expect:
   - { at: 22s, store: { /message: hello }, on: m2 }
   - { always: discovery-size-respected }
   - { always: one-cluster-per-token }
-story:
+narration:
   - step: 1
-    say: Three machines boot with the same configuration. It names the token, and the token knows that three members are wanted.
+    text: Three machines boot with the same config. It contains a discovery URL, which stores the initial cluster size, 3.
     when: { kind: machine.powered-on, machine: m1 }
   - step: 2
-    say: m1 is up first. It reads how many members the token wants, and writes its own address on the list.
+    text: m1 starts first. It reads the cluster size and registers its peer address at the discovery URL.
     when: { kind: process.started, machine: m1, program: etcd }
     clauses:
-      - { text: writes its own address, when: { kind: discovery.registered, machine: m1 } }
+      - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    say: By the documentation m1 would lead now. But etcd 3.4 waits. Three members are wanted, and one of three is no majority.
-    when: { kind: action.applied, does.id: too-early }
+    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.4 waits until all three members have registered.
+    when: { kind: action.applied, action.id: too-early }
   - step: 4
-    say: m2 boots and writes its address on the list, too.
+    text: m2 boots and registers its peer address too.
     when: { kind: machine.powered-on, machine: m2 }
     clauses:
-      - { text: writes its address, when: { kind: discovery.registered, machine: m2 } }
+      - { text: registers its peer address, when: { kind: discovery.registered, machine: m2 } }
   - step: 5
-    say: m2 waits, too. One address is still missing.
+    text: m2 also waits. Two of three is a majority (a quorum), but discovery needs all three registrations.
     when: { kind: discovery.peers-listed, machine: m2 }
   - step: 6
-    say: m3 completes the list. All three make the same list of members from it, without asking each other.
+    text: m3 registers last. From the registrations, all three independently build the same member list.
     when: { kind: machine.powered-on, machine: m3 }
     clauses:
-      - { text: make the same list, when: { kind: cluster.bootstrapped } }
+      - { text: build the same member list, when: { kind: cluster.bootstrapped } }
   - step: 7
-    say: Then they vote. Any of the three can win.
+    text: Then they hold a Raft election. Any of the three can become the leader.
     when: { kind: raft.became-candidate }
     clauses:
-      - { text: can win, when: { kind: raft.became-leader } }
-remember: The token knows how many members there will be. The machines wait until the list is complete, and then vote.
-ends: 25s
+      - { text: can become the leader, when: { kind: raft.became-leader } }
+takeaway: The discovery URL stores the cluster size. The machines wait until that many have registered, then elect a leader.
+duration: 25s

@@ -1,7 +1,7 @@
-title: Three machines find each other and become one cluster
-why: Programs on many machines need one place that all of them trust, for settings and for locks. etcd is such a place, and it goes on when a machine dies. But first its own machines must find each other.
+title: Three machines bootstrap a cluster through a discovery URL
+description: etcd is a key-value store for configuration and locks. It runs on several machines, so it survives the failure of one. But first those machines must find each other and form a cluster, which is called bootstrapping.
 source: CoreOS cluster discovery, "New Clusters"
-edition: "0.4"
+etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 network: { latency: 0.2ms..1.5ms }
@@ -10,27 +10,27 @@ machines:
   - name: m1
     private-ipv4: 10.10.10.1
     machine-id: 0d79b4791be9688332cc05367366551e
-    boots: 0s
+    boot-at: 0s
     user-data: user-data/new-cluster.cloud-config.yaml
   - name: m2
     private-ipv4: 10.10.10.2
     machine-id: c72c63ffce6680737ea2b670456aaacd
-    boots: 4s
+    boot-at: 4s
     user-data: user-data/new-cluster.cloud-config.yaml
   - name: m3
     private-ipv4: 10.10.10.3
     machine-id: f7a93d1f0cd4d318c9ad0b624afb9cf9
-    boots: 8s
+    boot-at: 8s
     user-data: user-data/new-cluster.cloud-config.yaml
 steps:
-  - { at: 15s, do: { put: { key: /message, value: hello, via: m2 } }, as: write }
-  - { at: 16s, do: { get: { key: /message, via: m3 } }, as: read }
+  - { at: 15s, do: { put: { key: /message, value: hello, from: m2 } }, as: write }
+  - { at: 16s, do: { get: { key: /message, from: m3 } }, as: read }
 expect:
   - { by: 3s, leader: m1, members: [m1] }
   - { by: 7s, leader: m1, followers: [m2] }
   - { by: 12s, leader: m1, followers: [m2, m3] }
   - { by: 12s, members: [m1, m2, m3], on: m3 }
-  - { at: 14s, registry: [m1, m2, m3], state: started }
+  - { at: 14s, registry: [m1, m2, m3], discovery-state: started }
   - { by: 3s, journal: this machine is the initial leader, on: m1, source: etcd }
   - { by: 12s, journal: joined the cluster via peer, on: m3, source: etcd }
   - { never: { event: { kind: raft.became-candidate } } }
@@ -38,40 +38,40 @@ expect:
   - { at: 18s, response: read, status: 200, body: hello }
   - { always: election-safety }
   - { always: one-cluster-per-token }
-story:
+narration:
   - step: 1
-    say: Three machines boot with the same configuration. It names a shared list on the web, the token. It does not say which machine leads.
+    text: Three machines boot with the same cloud-config. It names no leader, only a discovery URL. That is where a discovery service stores this cluster's addresses, under a unique token.
     when: { kind: machine.powered-on, machine: m1 }
   - step: 2
-    say: m1 is up first. It writes its own address on the list.
+    text: m1 starts first. It registers its peer address, where other members can reach it, at the discovery URL.
     when: { kind: process.started, machine: m1, program: etcd }
     clauses:
-      - { text: writes its own address, when: { kind: discovery.registered, machine: m1 } }
+      - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    say: Then it tries to set the mark _state, which works only once per token. m1 succeeds, so it starts the cluster and leads it. This is term 0. Each election begins a new term.
+    text: Then it tries to create the _state key, which succeeds only once per token. m1 succeeds, so it bootstraps the cluster and becomes the leader. This is term 0. Each election starts a new term.
     when: { kind: http.requested, machine: m1, path: { contains: _state } }
     clauses:
       - { text: m1 succeeds, when: { kind: discovery.state-created, machine: m1 } }
-      - { text: it starts the cluster, when: { kind: cluster.created, machine: m1 } }
-      - { text: leads it, when: { kind: raft.became-leader, machine: m1 } }
+      - { text: it bootstraps the cluster, when: { kind: cluster.created, machine: m1 } }
+      - { text: becomes the leader, when: { kind: raft.became-leader, machine: m1 } }
   - step: 4
-    say: m2 writes its address on the list, too. The mark is already set, so m2 must join. It reads the list and finds m1.
+    text: m2 registers its peer address too. The _state key already exists, so m2 must join. It reads the registered addresses and finds m1.
     when: { kind: machine.powered-on, machine: m2 }
     clauses:
-      - { text: m2 writes its address, when: { kind: discovery.registered, machine: m2 } }
-      - { text: The mark is already set, when: { kind: discovery.state-found, machine: m2 } }
+      - { text: m2 registers its peer address, when: { kind: discovery.registered, machine: m2 } }
+      - { text: The _state key already exists, when: { kind: discovery.state-found, machine: m2 } }
       - { text: finds m1, when: { kind: discovery.peers-listed, machine: m2 } }
   - step: 5
-    say: m2 asks m1 to let it in. m1 agrees, and m2 follows. From now on it copies every change that the leader makes.
+    text: m2 sends m1 a join request. m1 accepts, and m2 becomes a follower. From now on the leader copies (replicates) every change to it.
     when: { kind: http.requested, machine: m2, path: /join }
     clauses:
-      - { text: m1 agrees, when: { kind: cluster.join-accepted, machine: m2 } }
-      - { text: m2 follows, when: { kind: raft.became-follower, machine: m2 } }
+      - { text: m1 accepts, when: { kind: cluster.join-accepted, machine: m2 } }
+      - { text: m2 becomes a follower, when: { kind: raft.became-follower, machine: m2 } }
   - step: 6
-    say: m3 does the same. One member that answers is enough. If that is a follower, it names the leader, and m3 asks there.
+    text: m3 does the same. It needs to reach only one member. If that is a follower, it redirects m3 to the leader.
     when: { kind: machine.powered-on, machine: m3 }
   - step: 7
-    say: The cluster is complete, with one leader and two followers. What a client writes through m2 can be read from m3.
+    text: The cluster is bootstrapped, with one leader and two followers. A value written through m2 can be read from m3.
     when: { kind: cluster.join-accepted, machine: m3 }
-remember: The list is needed only to meet. The machine that sets the mark leads, all others join.
-ends: 20s
+takeaway: The discovery URL only introduces the peers. The machine that creates the _state key is the first leader, and the others join it.
+duration: 20s

@@ -1,9 +1,9 @@
-title: One request stops three of four members
-why: A cluster survives the loss of a machine. Does it survive a typing mistake?
+title: One invalid peer URL crashes three of four members
+description: A cluster survives the loss of a machine. Does it survive a typo in a member update?
 source: etcd 3.4.23 as measured
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
-any-seed: false
+fixed-seed: true
 start: 2024-08-10T14:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -11,7 +11,7 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
   - { name: m4, private-ipv4: 10.10.10.4, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do: &start-m1
       start:
@@ -36,9 +36,9 @@ steps:
         machine: m4
         env: *cluster
         args: [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
-  - { at: 12s, do: { etcdctl: { run: put /colour green, via: m1 } }, as: before }
+  - { at: 12s, do: { etcdctl: { run: put /colour green, from: m1 } }, as: before }
   - at: 15s
-    do: { curl: { url: "http://10.10.10.1:2379/v3/cluster/member/update", via: m1, method: POST, body: '{"ID": "5571709853545074917", "peerURLs": ["10.10.10.4:2380"]}' } }
+    do: { curl: { url: "http://10.10.10.1:2379/v3/cluster/member/update", from: m1, method: POST, body: '{"ID": "5571709853545074917", "peerURLs": ["10.10.10.4:2380"]}' } }
     as: move
   - { at: 18s, do: *start-m1 }
   - { at: 18s, do: *start-m2 }
@@ -51,19 +51,19 @@ expect:
   - { by: 17s, event: { kind: process.exited, machine: m3, program: etcd } }
   - { at: 24s, event: { kind: process.exited, machine: m4, program: etcd }, count: 0 }
   - { at: 24s, event: { kind: process.exited, machine: m1, program: etcd }, count: 2 }
-story:
+narration:
   - step: 1
-    say: Four members work well together.
+    text: A cluster of four members is healthy.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: m4 has a new address. A script tells the cluster, but writes 10.10.10.4:2380 without http:// in front. etcd accepts it.
-    when: { kind: action.applied, does.id: move }
+    text: m4 has a new address. A script updates its peer URL to 10.10.10.4:2380, without http://. etcd accepts the update.
+    when: { kind: action.applied, action.id: move }
   - step: 3
-    say: m1, m2 and m3 end, one after the other. Only m4, the member with the wrong address, goes on.
+    text: m1, m2 and m3 crash one after another. Only m4, the member with the invalid URL, keeps running.
     when: { kind: process.exited, program: etcd }
   - step: 4
-    say: The operator starts the three again. The wrong address is in their log, and whoever reads it there ends again. No majority is left, so only a backup helps.
+    text: The operator restarts the three. Each replays the invalid URL from its log and crashes again. The majority (the quorum) is lost, so the cluster must be restored from a backup.
     when: { kind: process.started, machine: m1, program: etcd }
-remember: A single request can end a cluster. Change members with `etcdctl`, and keep backups.
-ends: 25s
+takeaway: A single bad request can take down a cluster. Change membership with `etcdctl`, and keep backups.
+duration: 25s

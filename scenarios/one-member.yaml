@@ -1,7 +1,7 @@
-title: A cluster of one, with nothing in it yet
-why: To try something out, one member is enough.
+title: An empty single-member cluster
+description: One member is enough for experiments.
 source: etcd 3.4 as measured; a fresh member to send requests to
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -16,14 +16,14 @@ expect:
   - { by: 5s, leader: m1, members: [m1] }
   - { at: 10s, event: { kind: server.listening, machine: m1 } }
   - { always: election-safety }
-story:
+narration:
   - step: 1
-    say: etcd is told that it is the only member, so it waits for no other.
+    text: etcd is configured as the only member, so it does not wait for any peers.
     when: { kind: process.started, machine: m1, program: etcd }
   - step: 2
-    say: Its own vote is a majority of one, so it elects itself.
+    text: Its own vote is a majority (a quorum), so it elects itself leader.
     when: { kind: raft.became-candidate, machine: m1 }
     clauses:
-      - { text: elects itself, when: { kind: raft.became-leader, machine: m1 } }
-remember: One member is a whole cluster. It just cannot lose a machine.
-ends: 10s
+      - { text: elects itself leader, when: { kind: raft.became-leader, machine: m1 } }
+takeaway: A single member is a complete cluster, but it cannot tolerate any failure.
+duration: 10s

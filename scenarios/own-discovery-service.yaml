@@ -1,14 +1,14 @@
-title: A discovery service of one's own, on three machines
-why: The public list may be out of reach. You can run your own, but it should not depend on a single machine.
+title: Running your own discovery service on three machines
+description: The public discovery service may be unreachable from your network. You can run your own, but it should not depend on a single machine.
 source: CoreOS cluster discovery, "Running Your Own Discovery Service"
-edition: "0.4"
+etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: "http://10.10.10.202:4001/v2/keys/_etcd/registry/506f6c1bc729377252232a0121247119", ip: 10.10.10.200, members: 3 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 5s, user-data: user-data/own-discovery.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 8s, user-data: user-data/own-discovery.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 18s, user-data: user-data/own-discovery.cloud-config.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 5s, user-data: user-data/own-discovery.cloud-config.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 8s, user-data: user-data/own-discovery.cloud-config.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 18s, user-data: user-data/own-discovery.cloud-config.yaml }
 steps:
   - { at: 15s, do: { host: { host: discovery, state: silent } } }
 expect:
@@ -16,7 +16,7 @@ expect:
   - { by: 7s, event: { kind: http.responded, machine: m1, from: discovery-3, status: 307 } }
   - { by: 7s, event: { kind: discovery.state-created, machine: m1 } }
   - { by: 11s, leader: m1, followers: [m2] }
-  - { at: 14s, registry: [m1, m2], state: started }
+  - { at: 14s, registry: [m1, m2], discovery-state: started }
   - { by: 17s, event: { kind: raft.became-leader, machine: { matches: "discovery-[23]" } } }
   - { by: 23s, event: { kind: discovery.state-found, machine: m3 } }
   - { by: 23s, leader: m1, followers: [m2, m3] }
@@ -24,38 +24,38 @@ expect:
   - { always: { event: { kind: discovery.failed }, count: 0 } }
   - { always: { leaders: [m1] }, from: 7s }
   - { always: one-bootstrap-per-token }
-story:
+narration:
   - step: 1
-    say: Three machines keep the list. They are an ordinary etcd cluster, older than ours.
+    text: Three machines run the discovery service. They are an ordinary etcd cluster that is already running.
     when: { kind: process.started, machine: discovery }
-    known: true
+    collapse: true
   - step: 2
-    say: m1 boots. It asks the third of them, which is a follower and sends m1 on to the leader.
+    text: m1 boots. Its discovery URL points to the third of them, a follower, which redirects m1 to the service's leader.
     when: { kind: machine.powered-on, machine: m1 }
     clauses:
-      - { text: sends m1 on, when: { kind: http.responded, machine: m1, status: 307 } }
+      - { text: redirects m1, when: { kind: http.responded, machine: m1, status: 307 } }
   - step: 3
-    say: The leader handles one request after the other, so only one machine can set the mark.
+    text: That leader puts all requests in one order, so only one machine can create the _state key.
     when: { kind: http.requested, machine: m1, path: { contains: _state } }
   - step: 4
-    say: m2 asks the same follower, and finds m1.
+    text: m2 contacts the same follower and finds m1's peer address.
     when: { kind: machine.powered-on, machine: m2 }
     clauses:
-      - { text: finds m1, when: { kind: discovery.peers-listed, machine: m2 } }
+      - { text: finds m1's peer address, when: { kind: discovery.peers-listed, machine: m2 } }
   - step: 5
-    say: The first machine of the service falls silent. The two others are a majority and elect a new leader.
-    when: { kind: action.applied, does.kind: host }
+    text: The first machine of the service becomes unreachable. The other two are a majority (a quorum) and elect a new leader.
+    when: { kind: action.applied, action.kind: host }
     clauses:
       - { text: elect a new leader, when: { kind: raft.became-leader, machine: { matches: "discovery-[23]" } } }
   - step: 6
-    say: So m3 still finds the mark and both addresses. With a service on one machine it would have to wait.
+    text: So m3 still finds the _state key and both peer addresses. With a single-machine service it would have to wait.
     when: { kind: machine.powered-on, machine: m3 }
     clauses:
-      - { text: finds the mark, when: { kind: discovery.state-found, machine: m3 } }
+      - { text: finds the _state key, when: { kind: discovery.state-found, machine: m3 } }
   - step: 7
-    say: m3 joins. From now on the cluster does not need the service.
+    text: m3 joins. The bootstrapped cluster no longer depends on the discovery service.
     when: { kind: http.requested, machine: m3, path: /join }
     clauses:
       - { text: m3 joins, when: { kind: cluster.join-accepted, machine: m3 } }
-remember: A discovery service is an etcd cluster itself, so it survives the loss of a machine.
-ends: 25s
+takeaway: A discovery service is just an etcd cluster. With three members, it survives the loss of one.
+duration: 25s

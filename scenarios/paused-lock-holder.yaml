@@ -1,7 +1,7 @@
-title: A program stands still, and hears too late that its lock is lost
-why: Two programs take turns with a lock. Is that enough to keep their writes apart?
+title: A paused client loses its lock but still writes
+description: Two clients share a distributed lock. Is that enough to keep their writes from conflicting?
 source: etcd 3.4.23 as measured
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -11,7 +11,7 @@ machines:
   - { name: A, private-ipv4: 10.10.10.11, bare: true }
   - { name: B, private-ipv4: 10.10.10.12, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -30,54 +30,54 @@ steps:
         machine: m3
         env: *cluster
         args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 15s, do: { etcdctl: { run: lock pen --ttl=5, via: A, to: m1 } }, as: a1 }
-  - { at: 16s, do: { etcdctl: { run: lock pen --ttl=5, via: B, to: m2 } }, as: b1 }
-  - { at: 20s, do: { pause: A }, lasts: 10s }
-  - { at: 28s, do: { etcdctl: { run: put /report "by B", via: B, to: m2 } }, as: b-writes }
-  - { at: 30s, do: { etcdctl: { run: put /report "by A", via: A, to: m1 } }, as: a-writes }
-  - { at: 31s, do: { etcdctl: { run: get /report, via: B, to: m2 } }, as: lost }
-  - { at: 32s, do: { hang-up: b1 } }
-  - { at: 33s, do: { etcdctl: { run: lock pen --ttl=5, via: A, to: m1 } }, as: a2 }
-  - { at: 34s, do: { etcdctl: { run: lock pen --ttl=5, via: B, to: m2 } }, as: b2 }
-  - { at: 36s, do: { pause: A }, lasts: 10s }
+  - { at: 15s, do: { etcdctl: { run: lock pen --ttl=5, from: A, to: m1 } }, as: a1 }
+  - { at: 16s, do: { etcdctl: { run: lock pen --ttl=5, from: B, to: m2 } }, as: b1 }
+  - { at: 20s, do: { pause: A }, duration: 10s }
+  - { at: 28s, do: { etcdctl: { run: put /report "by B", from: B, to: m2 } }, as: b-writes }
+  - { at: 30s, do: { etcdctl: { run: put /report "by A", from: A, to: m1 } }, as: a-writes }
+  - { at: 31s, do: { etcdctl: { run: get /report, from: B, to: m2 } }, as: lost }
+  - { at: 32s, do: { disconnect: b1 } }
+  - { at: 33s, do: { etcdctl: { run: lock pen --ttl=5, from: A, to: m1 } }, as: a2 }
+  - { at: 34s, do: { etcdctl: { run: lock pen --ttl=5, from: B, to: m2 } }, as: b2 }
+  - { at: 36s, do: { pause: A }, duration: 10s }
   - at: 44s
-    do: { etcdctl: { run: txn, via: B, to: m2, input: "version(\"pen/$b2\") > \"0\"\n\nput /report \"by B again\"\n\n\n" } }
+    do: { etcdctl: { run: txn, from: B, to: m2, input: "version(\"pen/$b2\") > \"0\"\n\nput /report \"by B again\"\n\n\n" } }
     as: b-writes-again
   - at: 46s
-    do: { etcdctl: { run: txn, via: A, to: m1, input: "version(\"pen/$a2\") > \"0\"\n\nput /report \"by A again\"\n\n\n" } }
+    do: { etcdctl: { run: txn, from: A, to: m1, input: "version(\"pen/$a2\") > \"0\"\n\nput /report \"by A again\"\n\n\n" } }
     as: a-is-late
-  - { at: 48s, do: { etcdctl: { run: get /report, via: B, to: m2 } }, as: kept }
+  - { at: 48s, do: { etcdctl: { run: get /report, from: B, to: m2 } }, as: kept }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 16s, response: a1, output: pen/ }
   - { by: 27s, response: b1, output: pen/ }
-  - { at: 31s, response: a-writes, exit: 0, output: OK }
+  - { at: 31s, response: a-writes, exit-code: 0, output: OK }
   - { at: 32s, response: lost, output: "/report\nby A\n" }
   - { by: 44s, response: b2, output: pen/ }
   - { at: 45s, response: b-writes-again, output: SUCCESS }
   - { at: 47s, response: a-is-late, output: FAILURE }
   - { at: 49s, response: kept, output: "/report\nby B again\n" }
-story:
+narration:
   - step: 1
-    say: A and B both update /report. They take turns with a lock, and A has it.
+    text: Clients A and B both update /report under a lock. A holds the lock.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: A's machine stands still for ten seconds. This happens to virtual machines when they are moved.
+    text: A's machine is paused for ten seconds, as can happen when a virtual machine is migrated.
     when: { kind: machine.paused, machine: A }
   - step: 3
-    say: A cannot renew its lease. The lease ends, etcd gives the lock to B, and B updates the report.
+    text: A cannot renew its lease, so the lease expires. B acquires the lock and updates the report.
     when: { kind: etcdctl.output, id: b1 }
   - step: 4
-    say: A wakes up in the middle of its work. It hears that its lock is lost, but the write is already on its way. So B's update is lost.
+    text: A resumes in the middle of its work. By the time it learns that it has lost the lock, its write is in flight. B's update is overwritten.
     when: { kind: machine.resumed, machine: A }
   - step: 5
-    say: The same again, but now each write has a condition. The writer's lock key must still exist.
-    when: { kind: action.applied, does.id: a2 }
+    text: The sequence repeats, but now each write is a transaction that checks that the writer's lock key still exists. This is called fencing.
+    when: { kind: action.applied, action.id: a2 }
   - step: 6
-    say: A's late write is refused, and the report stays as B wrote it.
+    text: A's late write is rejected, and B's update is preserved.
     when: { kind: machine.resumed, machine: A }
     clauses:
-      - { text: is refused, when: { kind: etcdctl.exited, id: a-is-late } }
-remember: A lock asks for order. A condition in the write enforces it.
-ends: 50s
+      - { text: is rejected, when: { kind: etcdctl.exited, id: a-is-late } }
+takeaway: A lock alone does not guarantee mutual exclusion. Check lock ownership in the same transaction as the write.
+duration: 50s

@@ -1,7 +1,7 @@
-title: Two of three members die with their disks, and the third begins anew
-why: Two of three machines are gone for good, with their disks. The third still has all data. How does it get back to work?
+title: Recovering from quorum loss with --force-new-cluster
+description: Two of three machines are permanently lost, along with their disks. The third still has the data. How do you recover the cluster?
 source: etcd runtime reconfiguration, "Restart cluster from majority failure"
-edition: "3.4"
+etcd-version: "3.4"
 seed: "2"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -9,7 +9,7 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, bare: true }
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -30,23 +30,23 @@ steps:
         machine: m3
         env: *cluster
         args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 10s, do: { put: { key: /colour, value: green, via: m1 } }, as: before }
+  - { at: 10s, do: { put: { key: /colour, value: green, from: m1 } }, as: before }
   - { at: 15s, do: { crash: { machine: m1, disk: wiped } } }
   - { at: 15s, do: { crash: { machine: m2, disk: wiped } } }
-  - { at: 20s, do: { get: { key: /colour, via: m3 } }, as: stale }
-  - { at: 20s, do: { put: { key: /colour, value: red, via: m3, timeout: 10s } }, as: refused }
+  - { at: 20s, do: { get: { key: /colour, from: m3 } }, as: stale }
+  - { at: 20s, do: { put: { key: /colour, value: red, from: m3, timeout: 10s } }, as: refused }
   - { at: 30s, do: { kill: { machine: m3, signal: SIGTERM } } }
   - { at: 32s, do: { start: { machine: m3, env: *cluster, args: *m3 } } }
-  - { at: 42s, do: { get: { key: /colour, via: m3 } }, as: unserved }
+  - { at: 42s, do: { get: { key: /colour, from: m3 } }, as: unserved }
   - { at: 50s, do: { kill: { machine: m3, signal: SIGTERM } } }
   - { at: 52s, do: { start: { machine: m3, env: { ETCD_ENABLE_V2: "true", ETCD_FORCE_NEW_CLUSTER: "true" }, args: *m3 } } }
-  - { at: 55s, do: { get: { key: /colour, via: m3 } }, as: rescued }
-  - { at: 55s, do: { curl: { url: "http://10.10.10.3:2379/v2/members", via: m3 } }, as: alone }
-  # The flag must not stay: every start with it would throw the others out again.
+  - { at: 55s, do: { get: { key: /colour, from: m3 } }, as: rescued }
+  - { at: 55s, do: { curl: { url: "http://10.10.10.3:2379/v2/members", from: m3 } }, as: alone }
+  # Restart without the flag: every start with it would remove the other members again.
   - { at: 56s, do: { kill: { machine: m3, signal: SIGTERM } } }
   - { at: 57s, do: { start: { machine: m3, env: *cluster, args: *m3 } } }
-  - { at: 65s, do: { member: { add: m1, via: m3 } }, as: add-m1 }
-  - { at: 66s, do: { put: { key: /colour, value: red, via: m3, timeout: 10s } }, as: one-of-two }
+  - { at: 65s, do: { member: { add: m1, from: m3 } }, as: add-m1 }
+  - { at: 66s, do: { put: { key: /colour, value: red, from: m3, timeout: 10s } }, as: one-of-two }
   - { at: 75s, do: { boot: m1 } }
   - at: 76s
     do:
@@ -57,8 +57,8 @@ steps:
           ETCD_INITIAL_CLUSTER_STATE: existing
           ETCD_ENABLE_V2: "true"
         args: *m1
-  - { at: 85s, do: { put: { key: /colour, value: blue, via: m3 } }, as: two-of-two }
-  - { at: 86s, do: { member: { add: m2, via: m3 } }, as: add-m2 }
+  - { at: 85s, do: { put: { key: /colour, value: blue, from: m3 } }, as: two-of-two }
+  - { at: 86s, do: { member: { add: m2, from: m3 } }, as: add-m2 }
   - { at: 87s, do: { boot: m2 } }
   - at: 88s
     do:
@@ -94,46 +94,46 @@ expect:
   - { at: 99s, members: [m1, m2, m3], on: m2 }
   - { at: 99s, store: { /colour: blue }, on: m2 }
   - { always: election-safety }
-story:
+narration:
   - step: 1
-    say: m1 leads, m2 and m3 follow. All three store the colour green.
+    text: m1 is the leader, and m2 and m3 are followers. All three store the colour green.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: Two of three members die, and their disks with them. This majority never comes back.
-    when: { kind: action.applied, does.kind: crash }
+    text: Two of the three members fail and lose their disks. The majority (the quorum) is permanently lost.
+    when: { kind: action.applied, action.kind: crash }
   - step: 3
-    say: m3 still answers simple reads. Without a majority no write succeeds.
-    when: { kind: action.applied, does.id: stale }
+    text: m3 still serves reads from its local store. Without a quorum, writes fail.
+    when: { kind: action.applied, action.id: stale }
     clauses:
-      - { text: no write succeeds, when: { kind: client.responded, id: refused, status: 500 } }
+      - { text: writes fail, when: { kind: client.responded, id: refused, status: 500 } }
   - step: 4
-    say: A restart makes it worse. m3 waits for a leader before it answers clients, so now it does not even answer reads.
-    when: { kind: action.applied, does.kind: kill }
+    text: A restart makes it worse. m3 waits for a leader before serving clients, so now reads fail too.
+    when: { kind: action.applied, action.kind: kill }
     clauses:
-      - { text: does not even answer reads, when: { kind: client.failed, id: unserved } }
+      - { text: reads fail too, when: { kind: client.failed, id: unserved } }
   - step: 5
-    say: m3 is started with --force-new-cluster. It removes the two dead members from its list, without a vote.
-    when: { kind: action.applied, does.kind: kill }
+    text: m3 is restarted with --force-new-cluster. It removes the two failed members from its member list, without a quorum.
+    when: { kind: action.applied, action.kind: kill }
     clauses:
-      - { text: removes the two dead members, when: { kind: member.removed, machine: m3 } }
+      - { text: removes the two failed members, when: { kind: member.removed, machine: m3 } }
   - step: 6
-    say: Now m3 leads a cluster of one, with all its data. It is started once more without the flag, and stays so.
+    text: m3 now leads a single-member cluster and still has its data. It is restarted once more, without the flag.
     when: { kind: raft.became-leader, machine: m3 }
   - step: 7
-    say: An operator adds a new m1. Now the cluster has two members and needs both. m1 does not run yet, so writes fail.
-    when: { kind: action.applied, does.id: add-m1 }
+    text: An operator adds a new m1, so the quorum is two of two. m1 is not running yet, so writes fail.
+    when: { kind: action.applied, action.id: add-m1 }
     clauses:
       - { text: writes fail, when: { kind: client.responded, id: one-of-two, status: 500 } }
   - step: 8
-    say: m1 starts with an empty disk and gets all data. Two of two are a majority, and writes succeed.
+    text: m1 starts with an empty data directory and catches up. The quorum is restored, and writes succeed.
     when: { kind: machine.powered-on, machine: m1 }
     clauses:
       - { text: writes succeed, when: { kind: client.responded, id: two-of-two, status: 200 } }
   - step: 9
-    say: m2 is added and started in the same way. The cluster has three members again.
-    when: { kind: action.applied, does.id: add-m2 }
+    text: m2 is added and started in the same way. The cluster has three members again.
+    when: { kind: action.applied, action.id: add-m2 }
     clauses:
       - { text: has three members again, when: { kind: server.listening, machine: m2 } }
-remember: One survivor can start again with all data. Add the others one by one.
-ends: 100s
+takeaway: With --force-new-cluster, one survivor restarts the cluster from its own data. Add the other members one at a time.
+duration: 100s

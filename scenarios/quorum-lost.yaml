@@ -1,22 +1,22 @@
-title: Two of three members are dead, and a key outlives its time
-why: Locks and leases are keys that end by themselves. What if the cluster cannot work when their time is over?
-source: etcd 0.4.9 as measured, on a cluster as of "New Clusters"
-edition: "0.4"
+title: Quorum loss blocks writes and TTL expiry
+description: Locks and leases are keys with a TTL (time to live). What if the TTL runs out while most members are down?
+source: etcd 0.4.9 as measured, on the cluster from "New Clusters"
+etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 2s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 15s, do: { put: { key: /lease, value: mine, ttl: 10, via: m1 } }, as: lease }
+  - { at: 15s, do: { put: { key: /lease, value: mine, ttl: 10, from: m1 } }, as: lease }
   - { at: 20s, do: { crash: [m2, m3] } }
-  - { at: 22.5s, do: { get: { key: /lease, via: m1 } }, as: in-time }
-  - { at: 30s, do: { put: { key: /other, value: "1", via: m1, timeout: 8s } }, as: hangs }
-  - { at: 34.5s, do: { get: { key: /lease, via: m1 } }, as: overdue }
+  - { at: 22.5s, do: { get: { key: /lease, from: m1 } }, as: in-time }
+  - { at: 30s, do: { put: { key: /other, value: "1", from: m1, timeout: 8s } }, as: hangs }
+  - { at: 34.5s, do: { get: { key: /lease, from: m1 } }, as: overdue }
   - { at: 40s, do: { boot: m2 } }
-  - { at: 50s, do: { get: { key: /lease, via: m1 } }, as: gone }
+  - { at: 50s, do: { get: { key: /lease, from: m1 } }, as: gone }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { at: 23s, response: in-time, status: 200, body: '"ttl":3' }
@@ -30,27 +30,27 @@ expect:
   - { at: 49s, store: { /lease: null, /other: "1" }, on: m2 }
   - { at: 51s, response: gone, status: 404, body: '"errorCode":100' }
   - { at: 52s, members: [m1, m2, m3], on: m1 }
-story:
+narration:
   - step: 1
-    say: /lease says who owns a job, and ends after ten seconds. Does it still end when two of three members are dead?
+    text: The key /lease names the owner of a job and has a TTL of ten seconds. Does it still expire if two of three members are down?
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: Two of three members lose their power. m1 goes on calling itself leader.
-    when: { kind: action.applied, does.kind: crash }
+    text: Two of the three members lose power, so the majority (the quorum) is lost. m1 still considers itself the leader.
+    when: { kind: action.applied, action.kind: crash }
   - step: 3
-    say: A client writes through m1. m1 cannot copy the write to another member, so the client gets no answer.
-    when: { kind: action.applied, does.id: hangs }
+    text: A client writes through m1. m1 cannot replicate the log entry, so it cannot commit it. The client gets no response.
+    when: { kind: action.applied, action.id: hangs }
   - step: 4
-    say: /lease should have ended nine seconds ago. m1 still returns it, because deleting is a write, too, and needs a majority.
-    when: { kind: action.applied, does.id: overdue }
+    text: /lease should have expired nine seconds ago. m1 still returns it, because expiry is also a write and needs a quorum.
+    when: { kind: action.applied, action.id: overdue }
   - step: 5
-    say: m2 comes back. Two are a majority again.
+    text: m2 comes back, which restores the quorum.
     when: { kind: machine.powered-on, machine: m2, boot: 2 }
   - step: 6
-    say: As soon as m2 follows, the cluster deletes the key, twenty seconds late.
+    text: As soon as m2 is a follower again, the key expires, twenty seconds late.
     when: { kind: raft.became-follower, machine: m2 }
     clauses:
-      - { text: the cluster deletes the key, when: { kind: store.expired, machine: m1 } }
-remember: Without a majority nothing changes. No write succeeds, and no key ends.
-ends: 53s
+      - { text: the key expires, when: { kind: store.expired, machine: m1 } }
+takeaway: Without a quorum nothing is committed. No write succeeds, and no key expires.
+duration: 53s

@@ -1,7 +1,7 @@
-title: A dead member is replaced, one change at a time
-why: A machine is dead for good, and a new one is ready. In which order do you swap them?
+title: Replacing a failed member, one change at a time
+description: A machine has failed permanently, and its replacement is ready. In which order do you change the membership?
 source: etcd runtime reconfiguration, "Replace a failed machine" and "Add a new member"; etcd 3.4 as measured
-edition: "3.4"
+etcd-version: "3.4"
 seed: "2"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -10,7 +10,7 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
   - { name: m4, private-ipv4: 10.10.10.4, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -31,14 +31,14 @@ steps:
         machine: m3
         env: *cluster
         args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  # Too early: a member must have known all others for five seconds.
-  - { at: 9s, do: { member: { add: m4, via: m1 } }, as: too-early }
-  - { at: 10s, do: { put: { key: /colour, value: green, via: m1 } }, as: before }
+  # Too early: a member must have been connected to all its peers for five seconds.
+  - { at: 9s, do: { member: { add: m4, from: m1 } }, as: too-early }
+  - { at: 10s, do: { put: { key: /colour, value: green, from: m1 } }, as: before }
   - { at: 15s, do: { crash: { machine: m3, disk: wiped } } }
-  - { at: 20s, do: { member: { add: m4, via: m1 } }, as: add-first }
-  - { at: 21s, do: { member: { remove: m2, via: m1 } }, as: remove-a-living-one }
-  - { at: 22s, do: { member: { remove: m3, via: m1 } }, as: remove-the-dead-one }
-  - { at: 23s, do: { curl: { url: "http://10.10.10.1:2379/v2/members/44a8986e023c60e5", via: m1, method: DELETE } }, as: remove-it-again }
+  - { at: 20s, do: { member: { add: m4, from: m1 } }, as: add-first }
+  - { at: 21s, do: { member: { remove: m2, from: m1 } }, as: remove-a-living-one }
+  - { at: 22s, do: { member: { remove: m3, from: m1 } }, as: remove-the-dead-one }
+  - { at: 23s, do: { curl: { url: "http://10.10.10.1:2379/v2/members/44a8986e023c60e5", from: m1, method: DELETE } }, as: remove-it-again }
   - at: 24s
     do: &start-m4
       start:
@@ -48,11 +48,11 @@ steps:
           ETCD_INITIAL_CLUSTER_STATE: existing
           ETCD_ENABLE_V2: "true"
         args: [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
-  - { at: 30s, do: { member: { add: m4, via: m1 } }, as: add }
-  - { at: 31s, do: { member: { add: m3, via: m1 } }, as: add-another }
+  - { at: 30s, do: { member: { add: m4, from: m1 } }, as: add }
+  - { at: 31s, do: { member: { add: m3, from: m1 } }, as: add-another }
   - { at: 32s, do: *start-m4 }
-  - { at: 40s, do: { put: { key: /colour, value: blue, via: m4 } }, as: after }
-  - { at: 42s, do: { curl: { url: "http://10.10.10.4:2379/v2/members", via: m4 } }, as: list }
+  - { at: 40s, do: { put: { key: /colour, value: blue, from: m4 } }, as: after }
+  - { at: 42s, do: { curl: { url: "http://10.10.10.4:2379/v2/members", from: m4 } }, as: list }
 expect:
   - { at: 8.9s, leader: m1, followers: [m2, m3] }
   - { at: 9.1s, response: too-early, status: 500, body: Internal Server Error }
@@ -65,7 +65,7 @@ expect:
   - { at: 23s, response: remove-the-dead-one, status: 204 }
   - { at: 23s, members: [m1, m2], on: m2 }
   - { at: 24s, response: remove-it-again, status: 410, body: "Member permanently removed: 44a8986e023c60e5" }
-  - { by: 25s, on: m4, exit: 1 }
+  - { by: 25s, on: m4, exit-code: 1 }
   - { by: 25s, on: m4, journal: member count is unequal }
   - { at: 31s, response: add, status: 201, body: '"name":"","peerURLs":["http://10.10.10.4:2380"]' }
   - { at: 32s, response: add-another, status: 500 }
@@ -77,40 +77,40 @@ expect:
   - { at: 49s, store: { /colour: blue }, on: m1 }
   - { always: { leaders: [m1] }, from: 8s }
   - { always: membership-agrees }
-story:
+narration:
   - step: 1
-    say: m1, m2 and m3 are a cluster. An operator adds m4 and is refused. All members must have been connected for five seconds, and m3 has been there for three.
+    text: m1, m2 and m3 form a cluster. A request to add m4 is rejected. All members must have been connected for five seconds, and m3 has been for only three.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
     clauses:
-      - { text: is refused, when: { kind: client.responded, id: too-early, status: 500 } }
+      - { text: is rejected, when: { kind: client.responded, id: too-early, status: 500 } }
   - step: 2
-    say: m3 dies, and its disk with it.
-    when: { kind: action.applied, does.kind: crash }
+    text: m3 fails and loses its disk.
+    when: { kind: action.applied, action.kind: crash }
   - step: 3
-    say: May m4 be added first? No. All members on the list must be alive, and the dead m3 is still on it.
-    when: { kind: action.applied, does.id: add-first }
+    text: Can m4 be added first? No. etcd requires all members to be connected, and the failed m3 is still a member.
+    when: { kind: action.applied, action.id: add-first }
   - step: 4
-    say: By mistake the operator asks to remove the healthy m2. The members refuse, because m1 would be left with the dead m3.
-    when: { kind: action.applied, does.id: remove-a-living-one }
+    text: The operator accidentally tries to remove the healthy m2. That is rejected, because m1 and the failed m3 would have no majority (quorum).
+    when: { kind: action.applied, action.id: remove-a-living-one }
   - step: 5
-    say: So the dead member goes first. Its id never comes back.
-    when: { kind: action.applied, does.id: remove-the-dead-one }
+    text: So the failed member is removed first. Its member ID is never reused.
+    when: { kind: action.applied, action.id: remove-the-dead-one }
   - step: 6
-    say: m4 is started before it has been added. It compares its list with that of the members, and ends.
+    text: m4 is started before it has been added. Its --initial-cluster does not match the member list, so it exits.
     when: { kind: process.started, machine: m4, program: etcd }
     clauses:
-      - { text: ends, when: { kind: process.exited, machine: m4 } }
+      - { text: exits, when: { kind: process.exited, machine: m4 } }
   - step: 7
-    say: Now m4 is added. The next addition has to wait until m4 runs.
-    when: { kind: action.applied, does.id: add }
+    text: Now m4 is added. No further member can be added until m4 is running.
+    when: { kind: action.applied, action.id: add }
   - step: 8
-    say: m4 is started with the new list, and told that the cluster exists. It gets all data from the leader.
+    text: m4 starts with the new member list and --initial-cluster-state=existing. It catches up with the leader.
     when: { kind: process.started, machine: m4, program: etcd }
     clauses:
-      - { text: gets all data, when: { kind: server.listening, machine: m4 } }
+      - { text: catches up, when: { kind: server.listening, machine: m4 } }
   - step: 9
-    say: Three members, all alive. A client can write through m4.
-    when: { kind: action.applied, does.id: after }
-remember: Remove the dead member, add the new one, then start it. No other order works.
-ends: 50s
+    text: The cluster has three healthy members again. A write through m4 succeeds.
+    when: { kind: action.applied, action.id: after }
+takeaway: Remove the failed member, add the new one, then start it. By default, etcd rejects any other order.
+duration: 50s

@@ -1,14 +1,14 @@
-title: The discovery service is down, and the machines wait longer each time
-why: Three new machines boot while the discovery service is down. When it is back, nothing happens at first.
+title: Exponential backoff while the discovery service is down
+description: Three new machines boot while the discovery service is down. When it recovers, nothing happens at first.
 source: Flatcar cluster discovery, "Communicating with discovery.etcd.io"
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 1s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 2s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 500ms, do: { discovery: refusing } }
   - { at: 40s, do: { discovery: up } }
@@ -17,18 +17,18 @@ expect:
   - { at: 35s, registry: [] }
   - { by: 80s, members: [m1, m2, m3], on: m1 }
   - { never: { event: { kind: process.exited, machine: m1 } } }
-story:
+narration:
   - step: 1
-    say: The service refuses all calls. A machine asks again after two seconds, then after four, eight, sixteen and thirty-two.
+    text: The discovery service refuses all connections. Each machine retries with exponential backoff, after 2, 4, 8, 16 and 32 seconds.
     when: { kind: machine.powered-on, machine: m1 }
   - step: 2
-    say: The service is back, but no machine asks yet. Each waits until its own pause is over.
-    when: { kind: action.applied, does.kind: discovery, does.state: up }
+    text: The service recovers, but each machine is still waiting for its next retry.
+    when: { kind: action.applied, action.kind: discovery, action.state: up }
   - step: 3
-    say: One after the other they write their address on the list. The last one completes it, and they vote.
+    text: One by one they register their peer addresses. Once all three have registered, they elect a leader.
     when: { kind: http.requested }
-    known: true
+    collapse: true
     clauses:
-      - { text: they vote, when: { kind: raft.became-leader } }
-remember: A new machine needs the discovery service, and tries until it gets through.
-ends: 90s
+      - { text: they elect a leader, when: { kind: raft.became-leader } }
+takeaway: A new machine needs the discovery service, and retries until it is reachable.
+duration: 90s

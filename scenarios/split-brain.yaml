@@ -1,32 +1,32 @@
-title: Why a machine must not start a cluster when it gets no answer
-why: A new machine calls the old cluster and gets no answer. Why does it not simply start a new one?
+title: "Split-brain: why etcd aborts discovery when no peer responds"
+description: A new machine cannot reach any registered peer. Why does it not just bootstrap a new cluster?
 source: CoreOS cluster discovery, "Stale Tokens"
-edition: "0.4"
+etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 2s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m4, private-ipv4: 10.10.10.4, boots: 30s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m5, private-ipv4: 10.10.10.5, boots: 33s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m4, private-ipv4: 10.10.10.4, boot-at: 30s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m5, private-ipv4: 10.10.10.5, boot-at: 33s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
   - { at: 20s, do: { partition: [[m1, m2, m3], [m4, m5]] } }
   - { at: 59s, do: { stop: m5 } }
   - { at: 60s, do: { bug: assume-dead-means-new } }
   - { at: 110s, do: { boot: m5 } }
-  - { at: 120s, do: { put: { key: /owner, value: old, via: m1 } }, as: old }
-  - { at: 120s, do: { put: { key: /owner, value: new, via: m5, redirects: 1 } }, as: new }
+  - { at: 120s, do: { put: { key: /owner, value: old, from: m1 } }, as: old }
+  - { at: 120s, do: { put: { key: /owner, value: new, from: m5, redirects: 1 } }, as: new }
   - { at: 130s, do: heal }
-  - { at: 140s, do: { get: { key: /owner, via: m2 } }, as: read-old }
-  - { at: 140s, do: { get: { key: /owner, via: m5 } }, as: read-new }
+  - { at: 140s, do: { get: { key: /owner, from: m2 } }, as: read-old }
+  - { at: 140s, do: { get: { key: /owner, from: m5 } }, as: read-new }
 expect:
   - { at: 29s, leader: m1, followers: [m2, m3] }
-  - { by: 59s, exit: 1, on: m4 }
-  - { by: 59s, exit: 1, on: m5 }
+  - { by: 59s, exit-code: 1, on: m4 }
+  - { by: 59s, exit-code: 1, on: m5 }
   - { always: { leaders: [m1] }, from: 10s, until: 60s }
-  - { at: 60s, kept: one-cluster-per-token }
+  - { at: 60s, holds: one-cluster-per-token }
   - { by: 110s, leaders: [m1, m4] }
   - { by: 118s, members: [m4, m5], on: m5 }
   - { at: 118s, members: [m1, m2, m3], on: m1 }
@@ -37,35 +37,35 @@ expect:
   - { at: 145s, response: read-old, status: 200, body: old }
   - { at: 145s, response: read-new, status: 200, body: new }
   - { at: 149s, leaders: [m1, m4] }
-story:
+narration:
   - step: 1
-    say: m1, m2 and m3 are a healthy cluster.
+    text: m1, m2 and m3 form a healthy cluster.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: m4 and m5 boot behind a broken network. To them it looks as if every old machine were dead.
+    text: m4 and m5 boot on the other side of a network partition. To them, it looks exactly as if all members were down.
     when: { kind: machine.powered-on, machine: m4 }
   - step: 3
-    say: m4 gives up, and that is right. The old members are alive, m4 just cannot reach them.
+    text: m4 aborts discovery, which is correct. The members are running, but m4 cannot reach them.
     when: { kind: discovery.failed, machine: m4 }
   - step: 4
-    say: Now we plant a bug. m4 takes silence for death.
-    when: { kind: action.applied, does.kind: bug }
+    text: Now we inject a bug that makes m4 assume that unreachable peers are dead.
+    when: { kind: action.applied, action.kind: bug }
   - step: 5
-    say: m4 starts a second cluster under the same token.
+    text: m4 bootstraps a second cluster with the same discovery URL. This is a split-brain.
     when: { kind: cluster.created, machine: m4 }
   - step: 6
-    say: m5 boots again, finds m4 alive and is let in. Each cluster has a leader and members now.
+    text: m5 boots again, reaches m4 and joins it. Each cluster now has its own leader and followers.
     when: { kind: machine.powered-on, machine: m5, boot: 2 }
     clauses:
-      - { text: is let in, when: { kind: cluster.join-accepted, machine: m5 } }
+      - { text: joins it, when: { kind: cluster.join-accepted, machine: m5 } }
   - step: 7
-    say: One client writes "old" to /owner in the first cluster, another writes "new" in the second. Both are told that it worked.
-    when: { kind: action.applied, does.id: old }
+    text: One client sets /owner to "old" in the first cluster, and another sets it to "new" in the second. Both writes succeed.
+    when: { kind: action.applied, action.id: old }
   - step: 8
-    say: The network works again, but there are still two clusters, and /owner has two values.
-    when: { kind: action.applied, does.kind: heal }
+    text: The partition heals, but the clusters stay separate, and /owner has two values.
+    when: { kind: action.applied, action.kind: heal }
     clauses:
       - { text: /owner has two values, when: { kind: client.responded, id: read-new, body: { contains: new } } }
-remember: Silence is not death. A machine that takes it for death makes two clusters out of one.
-ends: 150s
+takeaway: A network partition looks exactly like a dead cluster. Bootstrapping again risks a split-brain.
+duration: 150s

@@ -1,7 +1,7 @@
-title: A fast read returns an old price
-why: A member that is cut off still has all its data. May it answer?
+title: A serializable read returns a stale value
+description: A partitioned member still has all its data. Should it serve reads?
 source: etcd 3.4.23 as measured
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -11,7 +11,7 @@ machines:
   - { name: shop, private-ipv4: 10.10.10.11, bare: true }
   - { name: client, private-ipv4: 10.10.10.12, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -30,37 +30,37 @@ steps:
         machine: m3
         env: *cluster
         args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 12s, do: { etcdctl: { run: put /price 10, via: shop, to: m1 } }, as: ten }
+  - { at: 12s, do: { etcdctl: { run: put /price 10, from: shop, to: m1 } }, as: ten }
   - { at: 15s, do: { partition: [[m3], [m1, m2]] } }
-  - { at: 17s, do: { etcdctl: { run: put /price 12, via: shop, to: m1 } }, as: twelve }
-  - { at: 18s, do: { etcdctl: { run: get /price, via: client, to: m3 } }, as: careful }
-  - { at: 25s, do: { etcdctl: { run: get /price --consistency=s, via: client, to: m3 } }, as: fast }
+  - { at: 17s, do: { etcdctl: { run: put /price 12, from: shop, to: m1 } }, as: twelve }
+  - { at: 18s, do: { etcdctl: { run: get /price, from: client, to: m3 } }, as: careful }
+  - { at: 25s, do: { etcdctl: { run: get /price --consistency=s, from: client, to: m3 } }, as: fast }
 expect:
   - { at: 11s, leader: m1, followers: [m2, m3] }
-  - { at: 18s, response: twelve, exit: 0 }
-  - { at: 24s, response: careful, exit: 1, output: context deadline exceeded }
-  - { at: 26s, response: fast, exit: 0, output: "/price\n10\n" }
-story:
+  - { at: 18s, response: twelve, exit-code: 0 }
+  - { at: 24s, response: careful, exit-code: 1, output: context deadline exceeded }
+  - { at: 26s, response: fast, exit-code: 0, output: "/price\n10\n" }
+narration:
   - step: 1
-    say: /price is 10, and all three members know it.
+    text: /price is 10 on all three members.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: m3 is cut off from the two others, but clients still reach it.
-    when: { kind: action.applied, does.kind: partition }
+    text: A network partition separates m3 from the other two, but clients can still reach it.
+    when: { kind: action.applied, action.kind: partition }
   - step: 3
-    say: A client sets the price to 12 through m1.
-    when: { kind: action.applied, does.id: twelve }
+    text: A client sets the price to 12 through m1.
+    when: { kind: action.applied, action.id: twelve }
   - step: 4
-    say: Another client reads from m3. m3 must first ask the leader whether its data is up to date. It cannot, so the client gets an error.
-    when: { kind: action.applied, does.id: careful }
+    text: Another client reads from m3. Reads are linearizable by default, so m3 must confirm with the leader that it is up to date. It cannot, and the read fails.
+    when: { kind: action.applied, action.id: careful }
     clauses:
-      - { text: the client gets an error, when: { kind: etcdctl.exited, id: careful, code: 1 } }
+      - { text: the read fails, when: { kind: etcdctl.exited, id: careful, code: 1 } }
   - step: 5
-    say: The client asks again with --consistency=s. Now m3 may answer from its own data.
-    when: { kind: action.applied, does.id: fast }
+    text: The client retries with --consistency=s. This is a serializable read, which m3 can serve from its local store.
+    when: { kind: action.applied, action.id: fast }
   - step: 6
-    say: m3 answers at once, and says 10. Nothing in the value shows that it is old.
+    text: m3 immediately returns 10. Nothing in the value shows that it is stale.
     when: { kind: etcdctl.exited, id: fast }
-remember: A fast read may be old. Use it only where an old value does no harm.
-ends: 27s
+takeaway: A serializable read is fast but may be stale. Use it only where a stale value is harmless.
+duration: 27s

@@ -1,7 +1,7 @@
-title: A new machine with a used token, and hosts without etcd at the old addresses
-why: A used token again. This time the old machines still run, but without etcd.
+title: "Stale token: the old peers refuse connections"
+description: A discovery token is reused for a new cluster. This time the old machines are still up, but etcd is not running on them.
 source: CoreOS cluster discovery, "Stale Tokens"
-edition: "0.4"
+etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
@@ -9,7 +9,7 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, machine-id: 0d79b4791be9688332cc05367366551e, bare: true }
   - { name: m2, private-ipv4: 10.10.10.2, machine-id: c72c63ffce6680737ea2b670456aaacd, bare: true }
   - { name: m3, private-ipv4: 10.10.10.3, machine-id: f7a93d1f0cd4d318c9ad0b624afb9cf9, bare: true }
-  - { name: m4, private-ipv4: 10.10.10.4, boots: 30s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m4, private-ipv4: 10.10.10.4, boot-at: 30s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
   - at: 1s
     do:
@@ -41,29 +41,29 @@ steps:
   - { at: 20s, do: { kill: [m1, m2, m3] } }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
-  - { by: 42s, exit: 1, on: m4 }
+  - { by: 42s, exit-code: 1, on: m4 }
   - { by: 42s, journal: connection refused, on: m4, source: etcd }
   - { by: 42s, journal: fail joining the cluster via given peers after 3 retries, on: m4, source: etcd }
   - { at: 50s, diagnosis: stale-token, on: m4 }
   - { always: { event: { kind: cluster.created, machine: m4 }, count: 0 } }
-story:
+narration:
   - step: 1
-    say: m1, m2 and m3 are a cluster.
+    text: m1, m2 and m3 form a cluster.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: etcd is killed on all three. The machines keep running.
-    when: { kind: action.applied, does.kind: kill }
+    text: etcd is killed on all three. The machines keep running.
+    when: { kind: action.applied, action.kind: kill }
   - step: 3
-    say: m4 boots with the same discovery URL.
+    text: m4 boots with the same discovery URL.
     when: { kind: machine.powered-on, machine: m4 }
   - step: 4
-    say: Each old address refuses at once, so m4 needs only seconds to call them all three times.
+    text: Each old peer address refuses the connection immediately, so trying them all three times takes only seconds.
     when: { kind: http.failed, machine: m4 }
   - step: 5
-    say: m4 ends. It cannot know that the token was used before.
+    text: m4's etcd exits. It cannot tell that the token is stale.
     when: { kind: discovery.failed, machine: m4 }
     clauses:
-      - { text: m4 ends, when: { kind: process.exited, machine: m4 } }
-remember: New machines with an old token look for the old cluster, and never start their own.
-ends: 52s
+      - { text: m4's etcd exits, when: { kind: process.exited, machine: m4 } }
+takeaway: With a stale token, new machines try to join the old cluster and never bootstrap a new one.
+duration: 52s

@@ -1,46 +1,46 @@
-title: An enabled unit starts etcd before its settings are written
-why: A machine works well until its first reboot. Then the whole cluster stops.
+title: An enabled unit starts etcd before cloud-init configures it
+description: A machine works until its first reboot. Then the whole cluster becomes unavailable.
 source: CoreOS bugs 211, 396 and 947; etcd issue 1794
-edition: "0.4"
+etcd-version: "0.4"
 seed: "1"
-any-seed: false
+fixed-seed: true
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/enabled-unit.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 2s, user-data: user-data/enabled-unit.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 4s, user-data: user-data/enabled-unit.cloud-config.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/enabled-unit.cloud-config.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/enabled-unit.cloud-config.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/enabled-unit.cloud-config.yaml }
 steps:
-  - { at: 15s, do: { put: { key: /colour, value: green, via: m1 } }, as: before }
+  - { at: 15s, do: { put: { key: /colour, value: green, from: m1 } }, as: before }
   - { at: 20s, do: { reboot: m3 } }
-  - { at: 28s, do: { put: { key: /colour, value: blue, via: m2, timeout: 8s } }, as: after }
+  - { at: 28s, do: { put: { key: /colour, value: blue, from: m2, timeout: 8s } }, as: after }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { by: 25s, journal: "Rejoin with http://127.0.0.1:7001 instead of http://10.10.10.3:7001", on: m1 }
-  - { by: 25s, exit: 2, on: m1 }
+  - { by: 25s, exit-code: 2, on: m1 }
   - { at: 31s, response: after, status: 500 }
-story:
+narration:
   - step: 1
-    say: m1, m2 and m3 are a cluster. On each of them web.service is enabled, and it needs etcd.
+    text: m1, m2 and m3 form a cluster. On each machine web.service is enabled and requires etcd.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: m3 reboots. systemd starts the enabled unit at once, and etcd before it.
-    when: { kind: action.applied, does.kind: reboot }
+    text: m3 reboots. systemd starts the enabled unit immediately, and etcd as its dependency.
+    when: { kind: action.applied, action.kind: reboot }
     clauses:
-      - { text: etcd before it, when: { kind: process.started, machine: m3, program: etcd } }
+      - { text: etcd as its dependency, when: { kind: process.started, machine: m3, program: etcd } }
   - step: 3
-    say: But cloud-init has not written etcd's settings yet. So etcd gives out the default address, 127.0.0.1.
+    text: But cloud-init has not written etcd's configuration yet. So etcd advertises the default peer address, 127.0.0.1.
     when: { kind: http.requested, machine: m3, path: /join }
   - step: 4
-    say: On m1 this address is m1 itself. m1 now takes its own messages for those of another leader, and crashes.
+    text: On m1, that address is m1 itself. m1 receives its own heartbeats as if from another leader, and crashes.
     when: { kind: journal.line, machine: m1, text: { contains: Rejoin with http } }
     clauses:
       - { text: crashes, when: { kind: process.exited, machine: m1, code: 2 } }
   - step: 5
-    say: m2 is left alone, because it cannot reach m3 either. A write through m2 fails.
-    when: { kind: action.applied, does.id: after }
+    text: m2 cannot reach m3 either, so there is no majority (quorum). A write through m2 fails.
+    when: { kind: action.applied, action.id: after }
     clauses:
       - { text: fails, when: { kind: client.responded, id: after, status: 500 } }
-remember: An enabled unit starts etcd before its settings are written.
-ends: 31s
+takeaway: An enabled unit that requires etcd can start it before cloud-init has configured it.
+duration: 31s

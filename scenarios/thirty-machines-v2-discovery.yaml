@@ -1,46 +1,46 @@
-title: Thirty machines, and three members
-why: A group of machines grows and shrinks by itself, always with the same configuration. In etcd 3.4 the token says how many of them are members.
+title: "An auto-scaling group in etcd 3.4: three members and 27 proxies"
+description: An auto-scaling group boots every machine with the same config. In etcd 3.4, the size stored at the discovery URL decides how many become members.
 source: Flatcar cluster discovery, "New clusters"
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
-any-seed: false
+fixed-seed: true
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3, ip: 10.10.10.200 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 1s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 2s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m4, private-ipv4: 10.10.10.4, boots: 3s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m5, private-ipv4: 10.10.10.5, boots: 4s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m6, private-ipv4: 10.10.10.6, boots: 5s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m7, private-ipv4: 10.10.10.7, boots: 6s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m8, private-ipv4: 10.10.10.8, boots: 7s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m9, private-ipv4: 10.10.10.9, boots: 8s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m10, private-ipv4: 10.10.10.10, boots: 9s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m11, private-ipv4: 10.10.10.11, boots: 10s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m12, private-ipv4: 10.10.10.12, boots: 11s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m13, private-ipv4: 10.10.10.13, boots: 12s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m14, private-ipv4: 10.10.10.14, boots: 13s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m15, private-ipv4: 10.10.10.15, boots: 14s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m16, private-ipv4: 10.10.10.16, boots: 15s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m17, private-ipv4: 10.10.10.17, boots: 16s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m18, private-ipv4: 10.10.10.18, boots: 17s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m19, private-ipv4: 10.10.10.19, boots: 18s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m20, private-ipv4: 10.10.10.20, boots: 19s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m21, private-ipv4: 10.10.10.21, boots: 20s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m22, private-ipv4: 10.10.10.22, boots: 21s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m23, private-ipv4: 10.10.10.23, boots: 22s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m24, private-ipv4: 10.10.10.24, boots: 23s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m25, private-ipv4: 10.10.10.25, boots: 24s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m26, private-ipv4: 10.10.10.26, boots: 25s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m27, private-ipv4: 10.10.10.27, boots: 26s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m28, private-ipv4: 10.10.10.28, boots: 27s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m29, private-ipv4: 10.10.10.29, boots: 28s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m30, private-ipv4: 10.10.10.30, boots: 29s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m4, private-ipv4: 10.10.10.4, boot-at: 3s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m5, private-ipv4: 10.10.10.5, boot-at: 4s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m6, private-ipv4: 10.10.10.6, boot-at: 5s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m7, private-ipv4: 10.10.10.7, boot-at: 6s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m8, private-ipv4: 10.10.10.8, boot-at: 7s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m9, private-ipv4: 10.10.10.9, boot-at: 8s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m10, private-ipv4: 10.10.10.10, boot-at: 9s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m11, private-ipv4: 10.10.10.11, boot-at: 10s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m12, private-ipv4: 10.10.10.12, boot-at: 11s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m13, private-ipv4: 10.10.10.13, boot-at: 12s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m14, private-ipv4: 10.10.10.14, boot-at: 13s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m15, private-ipv4: 10.10.10.15, boot-at: 14s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m16, private-ipv4: 10.10.10.16, boot-at: 15s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m17, private-ipv4: 10.10.10.17, boot-at: 16s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m18, private-ipv4: 10.10.10.18, boot-at: 17s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m19, private-ipv4: 10.10.10.19, boot-at: 18s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m20, private-ipv4: 10.10.10.20, boot-at: 19s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m21, private-ipv4: 10.10.10.21, boot-at: 20s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m22, private-ipv4: 10.10.10.22, boot-at: 21s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m23, private-ipv4: 10.10.10.23, boot-at: 22s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m24, private-ipv4: 10.10.10.24, boot-at: 23s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m25, private-ipv4: 10.10.10.25, boot-at: 24s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m26, private-ipv4: 10.10.10.26, boot-at: 25s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m27, private-ipv4: 10.10.10.27, boot-at: 26s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m28, private-ipv4: 10.10.10.28, boot-at: 27s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m29, private-ipv4: 10.10.10.29, boot-at: 28s, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m30, private-ipv4: 10.10.10.30, boot-at: 29s, user-data: user-data/new-cluster.butane.yaml }
 steps:
-  - { at: 45s, do: { put: { key: /message, value: hello, via: m30 } }, as: last }
+  - { at: 45s, do: { put: { key: /message, value: hello, from: m30 } }, as: last }
   - { at: 50s, do: { crash: m2 } }
-  - { at: 60s, do: { put: { key: /message, value: again, via: m30 } }, as: after }
+  - { at: 60s, do: { put: { key: /message, value: again, from: m30 } }, as: after }
 expect:
   - { by: 20s, members: [m1, m2, m3], on: m1 }
   - { at: 40s, registry: [m1, m2, m3] }
@@ -50,25 +50,25 @@ expect:
   - { at: 70s, response: after, status: 200 }
   - { at: 70s, members: [m1, m2, m3], on: m1 }
   - { always: discovery-size-respected }
-story:
+narration:
   - step: 1
-    say: Thirty machines get the same configuration. The first three become the cluster.
+    text: Thirty machines get the same config. The first three to register bootstrap the cluster.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: Each of the others finds no free place and becomes a proxy.
+    text: Each of the others finds the cluster full and becomes a proxy.
     when: { kind: process.started, machine: m4, program: etcd }
-    known: true
+    collapse: true
   - step: 3
-    say: A client may use any machine. m30 passes its write on to a member.
-    when: { kind: action.applied, does.id: last }
+    text: A client can use any machine. The proxy m30 forwards its write to a member.
+    when: { kind: action.applied, action.id: last }
   - step: 4
-    say: A member dies. Two of three go on, and no proxy takes its place.
-    when: { kind: action.applied, does.kind: crash }
+    text: A member fails. The other two are still a majority (a quorum), and no proxy is promoted.
+    when: { kind: action.applied, action.kind: crash }
   - step: 5
-    say: m30 finds a living member, and the write succeeds.
-    when: { kind: action.applied, does.id: after }
+    text: m30 forwards to a live member, and the write succeeds.
+    when: { kind: action.applied, action.id: after }
     clauses:
       - { text: the write succeeds, when: { kind: client.responded, id: after, status: 200 } }
-remember: One machine too many becomes a proxy. It never takes a dead member's place.
-ends: 75s
+takeaway: A machine beyond the initial cluster size becomes a proxy. It never replaces a failed member automatically.
+duration: 75s

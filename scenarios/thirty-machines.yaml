@@ -1,44 +1,44 @@
-title: Thirty machines share one configuration
-why: A group of machines grows and shrinks by itself, always with the same configuration. If all thirty had a vote, each write would need sixteen of them.
+title: "An auto-scaling group: nine members and 21 standbys"
+description: An auto-scaling group boots every machine with the same cloud-config. If all thirty were members, every write would need a majority (a quorum) of sixteen.
 source: CoreOS cluster discovery, "Existing Clusters"
-edition: "0.4"
+etcd-version: "0.4"
 seed: "1"
-any-seed: false
+fixed-seed: true
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 1s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 2s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m4, private-ipv4: 10.10.10.4, boots: 3s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m5, private-ipv4: 10.10.10.5, boots: 4s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m6, private-ipv4: 10.10.10.6, boots: 5s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m7, private-ipv4: 10.10.10.7, boots: 6s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m8, private-ipv4: 10.10.10.8, boots: 7s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m9, private-ipv4: 10.10.10.9, boots: 8s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m10, private-ipv4: 10.10.10.10, boots: 9s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m11, private-ipv4: 10.10.10.11, boots: 10s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m12, private-ipv4: 10.10.10.12, boots: 11s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m13, private-ipv4: 10.10.10.13, boots: 12s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m14, private-ipv4: 10.10.10.14, boots: 13s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m15, private-ipv4: 10.10.10.15, boots: 14s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m16, private-ipv4: 10.10.10.16, boots: 15s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m17, private-ipv4: 10.10.10.17, boots: 16s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m18, private-ipv4: 10.10.10.18, boots: 17s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m19, private-ipv4: 10.10.10.19, boots: 18s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m20, private-ipv4: 10.10.10.20, boots: 19s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m21, private-ipv4: 10.10.10.21, boots: 20s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m22, private-ipv4: 10.10.10.22, boots: 21s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m23, private-ipv4: 10.10.10.23, boots: 22s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m24, private-ipv4: 10.10.10.24, boots: 23s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m25, private-ipv4: 10.10.10.25, boots: 24s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m26, private-ipv4: 10.10.10.26, boots: 25s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m27, private-ipv4: 10.10.10.27, boots: 26s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m28, private-ipv4: 10.10.10.28, boots: 27s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m29, private-ipv4: 10.10.10.29, boots: 28s, user-data: user-data/auto-scaling.cloud-config.yaml }
-  - { name: m30, private-ipv4: 10.10.10.30, boots: 29s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m4, private-ipv4: 10.10.10.4, boot-at: 3s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m5, private-ipv4: 10.10.10.5, boot-at: 4s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m6, private-ipv4: 10.10.10.6, boot-at: 5s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m7, private-ipv4: 10.10.10.7, boot-at: 6s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m8, private-ipv4: 10.10.10.8, boot-at: 7s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m9, private-ipv4: 10.10.10.9, boot-at: 8s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m10, private-ipv4: 10.10.10.10, boot-at: 9s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m11, private-ipv4: 10.10.10.11, boot-at: 10s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m12, private-ipv4: 10.10.10.12, boot-at: 11s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m13, private-ipv4: 10.10.10.13, boot-at: 12s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m14, private-ipv4: 10.10.10.14, boot-at: 13s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m15, private-ipv4: 10.10.10.15, boot-at: 14s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m16, private-ipv4: 10.10.10.16, boot-at: 15s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m17, private-ipv4: 10.10.10.17, boot-at: 16s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m18, private-ipv4: 10.10.10.18, boot-at: 17s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m19, private-ipv4: 10.10.10.19, boot-at: 18s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m20, private-ipv4: 10.10.10.20, boot-at: 19s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m21, private-ipv4: 10.10.10.21, boot-at: 20s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m22, private-ipv4: 10.10.10.22, boot-at: 21s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m23, private-ipv4: 10.10.10.23, boot-at: 22s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m24, private-ipv4: 10.10.10.24, boot-at: 23s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m25, private-ipv4: 10.10.10.25, boot-at: 24s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m26, private-ipv4: 10.10.10.26, boot-at: 25s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m27, private-ipv4: 10.10.10.27, boot-at: 26s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m28, private-ipv4: 10.10.10.28, boot-at: 27s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m29, private-ipv4: 10.10.10.29, boot-at: 28s, user-data: user-data/auto-scaling.cloud-config.yaml }
+  - { name: m30, private-ipv4: 10.10.10.30, boot-at: 29s, user-data: user-data/auto-scaling.cloud-config.yaml }
 steps:
-  - { at: 35s, do: { get: { key: /message, via: m1, to: m30, redirects: 0 } }, as: redirected }
+  - { at: 35s, do: { get: { key: /message, from: m1, to: m30, redirects: 0 } }, as: redirected }
   - { at: 40s, do: { crash: m5 } }
 expect:
   - { by: 3s, leader: m1 }
@@ -61,33 +61,33 @@ expect:
   - { always: { event: { kind: process.exited, program: etcd, code: 1 }, count: 0 } }
   - { always: { event: { kind: member.removed, machine: m1 }, count: 0 }, until: 69s }
   - { always: one-cluster-per-token }
-story:
+narration:
   - step: 1
-    say: An auto-scaling group gives thirty machines the same configuration. The first one starts the cluster.
+    text: Thirty machines get the same cloud-config. The first one bootstraps the cluster.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: Eight more join it. Now the cluster has the nine members that it wants.
+    text: Eight more join. The cluster has now reached its active size of nine members.
     when: { kind: process.started, machine: m2, program: etcd }
-    known: true
+    collapse: true
   - step: 3
-    say: The tenth machine finds no free place. That is no failure. It becomes a standby, which has no data and sends clients to the leader.
+    text: The tenth machine finds the cluster full, which is not an error. It becomes a standby, which stores no data and redirects clients to the leader.
     when: { kind: process.started, machine: m10, program: etcd }
   - step: 4
-    say: So do the twenty after it. All thirty are on the list of the token, members and standbys alike.
+    text: So do the next twenty. All thirty are registered at the discovery URL, both members and standbys.
     when: { kind: process.started, machine: m11, program: etcd }
-    known: true
+    collapse: true
   - step: 5
-    say: A client may ask any of them. The standby m30 sends it on to the leader.
-    when: { kind: action.applied, does.id: redirected }
+    text: A client can use any machine. The standby m30 redirects it to the leader.
+    when: { kind: action.applied, action.id: redirected }
   - step: 6
-    say: m5, a member, loses its power. It still counts as a member.
-    when: { kind: action.applied, does.kind: crash }
+    text: m5, a member, loses power. It is still in the member list.
+    when: { kind: action.applied, action.kind: crash }
   - step: 7
-    say: Thirty seconds later the leader removes m5. (Without our setting it waits half an hour.)
+    text: Thirty seconds later the leader removes m5. (The default remove delay is half an hour.)
     when: { kind: member.removed, machine: m1 }
   - step: 8
-    say: Each standby looks for a free place every five seconds. m30 is the first to see this one, and joins.
+    text: Every five seconds, each standby checks whether the cluster is below its active size. m30 notices first and joins.
     when: { kind: http.requested, machine: m30, path: /join }
-remember: One configuration serves any number of machines. Nine vote, the others wait for a free place.
-ends: 80s
+takeaway: One cloud-config works for any number of machines. Nine become members, and the rest wait as standbys.
+duration: 80s

@@ -1,7 +1,7 @@
-title: A key lives longer than it should while there is no leader
-why: A key can end by itself. But who deletes it when there is no leader?
-source: etcd 3.4 as measured, on a cluster with the keys of the second version
-edition: "3.4"
+title: A key outlives its TTL while there is no quorum
+description: A key with a TTL (time to live) expires automatically. What deletes it when there is no leader?
+source: etcd 3.4 as measured, on a cluster with the v2 API enabled
+etcd-version: "3.4"
 seed: "2"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -9,7 +9,7 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, bare: true }
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -30,16 +30,16 @@ steps:
         machine: m3
         env: *cluster
         args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 14s, do: { put: { key: /short, value: a, ttl: 3, via: m1 } }, as: short }
-  - { at: 15s, do: { put: { key: /lease, value: mine, ttl: 10, via: m1 } }, as: lease }
-  - { at: 16s, do: { put: { key: /longer, value: yours, ttl: 60, via: m1 } }, as: longer }
+  - { at: 14s, do: { put: { key: /short, value: a, ttl: 3, from: m1 } }, as: short }
+  - { at: 15s, do: { put: { key: /lease, value: mine, ttl: 10, from: m1 } }, as: lease }
+  - { at: 16s, do: { put: { key: /longer, value: yours, ttl: 60, from: m1 } }, as: longer }
   - { at: 20s, do: { kill: [m1, m2] } }
-  - { at: 21.5s, do: { get: { key: /lease, via: m3 } }, as: in-time }
-  - { at: 30s, do: { put: { key: /lease, value: mine, ttl: 10, via: m3, timeout: 10s } }, as: refresh }
-  - { at: 35.5s, do: { get: { key: /lease, via: m3 } }, as: overdue }
+  - { at: 21.5s, do: { get: { key: /lease, from: m3 } }, as: in-time }
+  - { at: 30s, do: { put: { key: /lease, value: mine, ttl: 10, from: m3, timeout: 10s } }, as: refresh }
+  - { at: 35.5s, do: { get: { key: /lease, from: m3 } }, as: overdue }
   - { at: 40s, do: { start: { machine: m1, env: *cluster, args: *m1 } } }
-  - { at: 50s, do: { get: { key: /lease, via: m3 } }, as: gone }
-  - { at: 50.5s, do: { get: { key: /longer, via: m3 } }, as: alive }
+  - { at: 50s, do: { get: { key: /lease, from: m3 } }, as: gone }
+  - { at: 50.5s, do: { get: { key: /longer, from: m3 } }, as: alive }
 expect:
   - { at: 13s, leader: m1, followers: [m2, m3] }
   - { at: 15.1s, response: lease, status: 201, body: '"ttl":10' }
@@ -56,33 +56,33 @@ expect:
   - { at: 51s, response: gone, status: 404, body: '"errorCode":100' }
   - { at: 51s, response: alive, status: 200, body: '"ttl":26' }
   - { always: state-machine-safety }
-story:
+narration:
   - step: 1
-    say: Three keys are written, to end after three, ten and sixty seconds. etcd notes the moment at which each ends.
+    text: Three keys are written with TTLs of 3, 10 and 60 seconds. etcd stores the expiration time of each.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: Twice a second the leader looks for keys that have ended, and all members delete them. So /short lives a moment too long.
+    text: Twice a second the leader proposes a SYNC entry, which makes all members delete expired keys. So /short slightly outlives its TTL.
     when: { kind: store.expired, machine: m1, key: /short }
   - step: 3
-    say: m1 and m2 are killed. m3 has no leader any more.
-    when: { kind: action.applied, does.kind: kill }
+    text: m1 and m2 are killed. m3 has no leader, and the majority (the quorum) is lost.
+    when: { kind: action.applied, action.kind: kill }
   - step: 4
-    say: m3 still answers simple reads. /lease has four seconds left.
-    when: { kind: action.applied, does.id: in-time }
+    text: m3 still serves reads from its local store. /lease has a TTL of four seconds left.
+    when: { kind: action.applied, action.id: in-time }
   - step: 5
-    say: /lease should have ended ten seconds ago. m3 still returns it, because deleting is a write, too, and needs a majority.
-    when: { kind: action.applied, does.id: overdue }
+    text: /lease should have expired ten seconds ago. m3 still returns it, because expiry is also a write and needs a quorum.
+    when: { kind: action.applied, action.id: overdue }
   - step: 6
-    say: Its owner cannot renew it either. That is a write, too, and gets an error after seven seconds.
+    text: Its owner cannot refresh the TTL either. That is a write too, and it fails after seven seconds.
     when: { kind: client.responded, id: refresh }
   - step: 7
-    say: m1 comes back. Two of three elect a leader.
+    text: m1 comes back. Two of three are a quorum and elect a leader.
     when: { kind: process.started, machine: m1, program: etcd }
     clauses:
       - { text: elect a leader, when: { kind: raft.became-leader, machine: m3 } }
   - step: 8
-    say: The leader deletes /lease, fifteen seconds late. /longer has not ended, and stays.
+    text: The leader deletes /lease, fifteen seconds late. /longer has not expired yet and remains.
     when: { kind: store.expired, machine: m3, key: /lease }
-remember: Without a majority nothing changes. No write succeeds, and no key ends.
-ends: 55s
+takeaway: Without a quorum nothing is committed. No write succeeds, and no key expires.
+duration: 55s

@@ -1,7 +1,7 @@
-title: Two programs count visitors, and one visitor is lost
-why: Two web servers count visitors in the same key. What can go wrong, if every read and every write succeeds?
+title: "Lost update: two clients increment the same counter"
+description: Two web servers count visitors in the same key. What can go wrong if every read and write succeeds?
 source: etcd 3.4.23 as measured
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -11,7 +11,7 @@ machines:
   - { name: web1, private-ipv4: 10.10.10.11, bare: true }
   - { name: web2, private-ipv4: 10.10.10.12, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -30,50 +30,50 @@ steps:
         machine: m3
         env: *cluster
         args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 12s, do: { etcdctl: { run: put /visitors 7, via: web1, to: m1 } }, as: seven }
-  - { at: 15s, do: { etcdctl: { run: get /visitors, via: web1, to: m1 } }, as: read-1 }
-  - { at: 15s, do: { etcdctl: { run: get /visitors, via: web2, to: m2 } }, as: read-2 }
-  - { at: 16s, do: { etcdctl: { run: put /visitors 8, via: web1, to: m1 } }, as: write-1 }
-  - { at: 16.1s, do: { etcdctl: { run: put /visitors 8, via: web2, to: m2 } }, as: write-2 }
-  - { at: 18s, do: { etcdctl: { run: get /visitors, via: web1, to: m1 } }, as: lost }
-  # The last change of /visitors has revision 4.
+  - { at: 12s, do: { etcdctl: { run: put /visitors 7, from: web1, to: m1 } }, as: seven }
+  - { at: 15s, do: { etcdctl: { run: get /visitors, from: web1, to: m1 } }, as: read-1 }
+  - { at: 15s, do: { etcdctl: { run: get /visitors, from: web2, to: m2 } }, as: read-2 }
+  - { at: 16s, do: { etcdctl: { run: put /visitors 8, from: web1, to: m1 } }, as: write-1 }
+  - { at: 16.1s, do: { etcdctl: { run: put /visitors 8, from: web2, to: m2 } }, as: write-2 }
+  - { at: 18s, do: { etcdctl: { run: get /visitors, from: web1, to: m1 } }, as: lost }
+  # The mod revision of /visitors is 4.
   - at: 22s
-    do: { etcdctl: { run: txn, via: web1, to: m1, input: "mod(\"/visitors\") = \"4\"\n\nput /visitors 9\n\nget /visitors\n\n" } }
+    do: { etcdctl: { run: txn, from: web1, to: m1, input: "mod(\"/visitors\") = \"4\"\n\nput /visitors 9\n\nget /visitors\n\n" } }
     as: first
   - at: 22.1s
-    do: { etcdctl: { run: txn, via: web2, to: m2, input: "mod(\"/visitors\") = \"4\"\n\nput /visitors 9\n\nget /visitors\n\n" } }
+    do: { etcdctl: { run: txn, from: web2, to: m2, input: "mod(\"/visitors\") = \"4\"\n\nput /visitors 9\n\nget /visitors\n\n" } }
     as: second
   - at: 23s
-    do: { etcdctl: { run: txn, via: web2, to: m2, input: "mod(\"/visitors\") = \"5\"\n\nput /visitors 10\n\nget /visitors\n\n" } }
+    do: { etcdctl: { run: txn, from: web2, to: m2, input: "mod(\"/visitors\") = \"5\"\n\nput /visitors 10\n\nget /visitors\n\n" } }
     as: again
 expect:
   - { at: 11s, leader: m1, followers: [m2, m3] }
-  - { at: 16s, response: read-1, exit: 0, output: "/visitors\n7\n" }
-  - { at: 16s, response: read-2, exit: 0, output: "/visitors\n7\n" }
-  - { at: 17s, response: write-1, exit: 0, output: OK }
-  - { at: 17s, response: write-2, exit: 0, output: OK }
+  - { at: 16s, response: read-1, exit-code: 0, output: "/visitors\n7\n" }
+  - { at: 16s, response: read-2, exit-code: 0, output: "/visitors\n7\n" }
+  - { at: 17s, response: write-1, exit-code: 0, output: OK }
+  - { at: 17s, response: write-2, exit-code: 0, output: OK }
   - { at: 19s, response: lost, output: "/visitors\n8\n" }
   - { at: 23s, response: first, output: SUCCESS }
-  - { at: 23s, response: second, exit: 0, output: "FAILURE\n\n/visitors\n9\n" }
+  - { at: 23s, response: second, exit-code: 0, output: "FAILURE\n\n/visitors\n9\n" }
   - { at: 24s, response: again, output: SUCCESS }
-story:
+narration:
   - step: 1
-    say: /visitors is 7. Two web servers read it at the same moment.
+    text: /visitors is 7. Two web servers read it at the same time.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: Each adds one and writes 8.
-    when: { kind: action.applied, does.id: write-1 }
+    text: Each adds one and writes 8.
+    when: { kind: action.applied, action.id: write-1 }
   - step: 3
-    say: Two visitors came, but the counter has grown by one. Both writes succeeded, without a warning.
-    when: { kind: action.applied, does.id: lost }
+    text: There were two visitors, but the counter grew by one. This is a lost update, and neither write reported an error.
+    when: { kind: action.applied, action.id: lost }
   - step: 4
-    say: Two more visitors come. Now both servers write with a condition. /visitors must not have changed since it was read.
-    when: { kind: action.applied, does.id: first }
+    text: Two more visitors arrive. Now each server writes in a transaction that checks that /visitors is unchanged since its read (compare-and-swap).
+    when: { kind: action.applied, action.id: first }
   - step: 5
-    say: The first write succeeds. The second is refused, so that server reads 9 and writes 10.
+    text: The first transaction succeeds. The second fails its comparison, so that server reads 9 and writes 10.
     when: { kind: etcdctl.exited, id: second }
     clauses:
       - { text: writes 10, when: { kind: etcdctl.exited, id: again } }
-remember: Reading and then writing are two steps. A transaction makes them one.
-ends: 25s
+takeaway: A read followed by a write is not atomic. Use a compare-and-swap transaction.
+duration: 25s

@@ -1,10 +1,10 @@
-title: Two programs are in charge at the same time
-why: Only one program may give orders, and etcd decides which. Does the other one always know?
+title: Lease expiry leaves two clients acting as the elected leader
+description: An application elects one active instance with an etcd lock. Does an instance always know when it has been replaced?
 source: etcd 3.4.23 as measured
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 start: 2024-08-10T14:00:00Z
-# A works in another building. Nearer by it would notice in time that its lease is over.
+# A's link has high latency. With lower latency, A would detect the lease expiry in time.
 network: { links: [{ from: A, to: m2, latency: 10ms }, { from: m2, to: A, latency: 10ms }] }
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -13,7 +13,7 @@ machines:
   - { name: A, private-ipv4: 10.10.10.11, bare: true }
   - { name: B, private-ipv4: 10.10.10.12, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -32,34 +32,34 @@ steps:
         machine: m3
         env: *cluster
         args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 15.2s, do: { etcdctl: { run: lock boss --ttl=5, via: A, to: m2 } }, as: a-leads }
-  - { at: 16s, do: { etcdctl: { run: lock boss --ttl=5, via: B, to: m1 } }, as: b-leads }
+  - { at: 15.2s, do: { etcdctl: { run: lock boss --ttl=5, from: A, to: m2 } }, as: a-leads }
+  - { at: 16s, do: { etcdctl: { run: lock boss --ttl=5, from: B, to: m1 } }, as: b-leads }
   - { at: 20s, do: { partition: [[m2], [m1, m3]] } }
   - { at: 30s, do: heal }
-  - { at: 32s, do: { etcdctl: { run: lock boss --ttl=5, via: A, to: m2 } }, as: a-waits }
+  - { at: 32s, do: { etcdctl: { run: lock boss --ttl=5, from: A, to: m2 } }, as: a-waits }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 16s, response: a-leads, output: boss/ }
   - { never: { response: b-leads, output: boss/ }, until: 20s }
   - { by: 26s, response: b-leads, output: boss/ }
-  - { by: 27s, response: a-leads, exit: 1 }
+  - { by: 27s, response: a-leads, exit-code: 1 }
   - { never: { response: a-waits, output: boss/ } }
-story:
+narration:
   - step: 1
-    say: Programs A and B both want to be in charge. etcd chooses A, as long as A renews its lease of five seconds. B waits.
+    text: Clients A and B compete for the lock. A wins, and holds it as long as it renews its five-second lease. B waits.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: A talks to m2, and m2 is cut off. A's renewals do not reach the leader any more.
-    when: { kind: action.applied, does.kind: partition }
+    text: A is connected to m2, which a network partition isolates. A's keep-alives no longer reach the etcd leader.
+    when: { kind: action.applied, action.kind: partition }
   - step: 3
-    say: The lease ends. etcd chooses B. It cannot reach A to tell it, so until A notices by its own clock, both give orders.
+    text: The lease expires, and B acquires the lock. etcd cannot notify A, so both are active until A's own timer detects the expiry.
     when: { kind: etcdctl.output, id: b-leads }
   - step: 4
-    say: A stops, a moment too late.
+    text: A stops, slightly too late.
     when: { kind: etcdctl.exited, id: a-leads }
   - step: 5
-    say: When the network works again, A waits behind B.
-    when: { kind: action.applied, does.kind: heal }
-remember: Stop before your lease ends, not when you are told.
-ends: 35s
+    text: When the partition heals, A requests the lock again and waits behind B.
+    when: { kind: action.applied, action.kind: heal }
+takeaway: Stop working before your lease can expire. Do not wait for a notification.
+duration: 35s

@@ -1,7 +1,7 @@
-title: A vote is forgotten in a restart, and one term has two leaders
-why: A vote is a promise for one term. etcd 0.4 does not write it down.
+title: A vote lost on restart gives one term two leaders
+description: Raft allows each member one vote per term, so a vote must survive a restart. etcd 0.4 does not persist it.
 source: etcd 0.4.9, goraft (term and vote are kept in memory only); reported as coreos/bugs 93
-edition: "0.4"
+etcd-version: "0.4"
 seed: "5"
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
@@ -25,17 +25,17 @@ steps:
       start:
         machine: m3
         args: &m3 [-name, m3, -addr, "10.10.10.3:4001", -peer-addr, "10.10.10.3:7001", -peers, "10.10.10.1:7001", -max-retry-attempts, "1"]
-  # m2's clock runs fast and m3 hears the last message of m1 late: m2 is the first to miss its leader.
-  - { at: 19s, do: { skew: { machine: m2, drift: 100000 } } }
-  - { at: 19s, do: { skew: { machine: m3, drift: -100000 } } }
-  - { at: 19s, do: { delay-reply: { from: m2, method: POST, path: /vote, by: 165ms } } }
+  # m2's clock runs fast and m1's last heartbeat reaches m3 late, so m2's election timeout elapses first.
+  - { at: 19s, do: { clock-skew: { machine: m2, drift: 100000 } } }
+  - { at: 19s, do: { clock-skew: { machine: m3, drift: -100000 } } }
+  - { at: 19s, do: { delay-response: { from: m2, method: POST, path: /vote, by: 165ms } } }
   - { at: 19.94s, do: { pause: m3 } }
   - { at: 20s, do: { kill: m1 } }
   - { at: 20.13s, do: { resume: m3 } }
   - { at: 20.36s, do: { kill: { machine: m3, signal: SIGKILL } } }
   - { at: 21s, do: { partition: [[m2], [m1, m3, discovery]] } }
-  - { at: 21s, do: { skew: { machine: m2 } } }
-  - { at: 21s, do: { skew: { machine: m3 } } }
+  - { at: 21s, do: { clock-skew: { machine: m2 } } }
+  - { at: 21s, do: { clock-skew: { machine: m3 } } }
   - { at: 22s, do: { start: { machine: m1, args: *m1 } } }
   - { at: 22s, do: { start: { machine: m3, args: *m3 } } }
   - { at: 40s, do: heal }
@@ -48,33 +48,33 @@ expect:
   - { by: 30s, violated: log-matching }
   - { by: 45s, event: { kind: process.exited, program: etcd, code: 2 } }
   - { by: 45s, event: { kind: journal.line, text: { matches: leader.elected.at.same.term.1 } } }
-story:
+narration:
   - step: 1
-    say: m1 leads, m2 and m3 follow.
+    text: m1 is the leader, and m2 and m3 are followers.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: m1 is killed. m2 misses it first, and asks for votes in term 1.
-    when: { kind: action.applied, does.kind: kill }
+    text: m1 is killed. m2's election timeout elapses first, and it requests votes for term 1.
+    when: { kind: action.applied, action.kind: kill }
     clauses:
-      - { text: asks for votes, when: { kind: raft.became-candidate, machine: m2 } }
+      - { text: requests votes, when: { kind: raft.became-candidate, machine: m2 } }
   - step: 3
-    say: m3 gives m2 its vote. It does not store that on its disk.
+    text: m3 votes for m2, but does not write the vote to disk.
     when: { kind: raft.voted, machine: m3, term: 1 }
   - step: 4
-    say: m3 is killed at once. m2 leads term 1, but no member follows it.
-    when: { kind: action.applied, does.kind: kill }
+    text: m3 is killed immediately. m2 becomes the leader for term 1, with no followers.
+    when: { kind: action.applied, action.kind: kill }
     clauses:
-      - { text: m2 leads term 1, when: { kind: raft.became-leader, machine: m2 } }
+      - { text: m2 becomes the leader for term 1, when: { kind: raft.became-leader, machine: m2 } }
   - step: 5
-    say: m1 and m3 start again, cut off from m2. They know nothing of term 1, so they elect a second leader for it.
-    when: { kind: action.applied, does.kind: start }
+    text: m1 and m3 restart, partitioned from m2. They have no record of term 1, so they elect a second leader for it.
+    when: { kind: action.applied, action.kind: start }
     clauses:
       - { text: elect a second leader, when: { kind: raft.became-leader, machine: { matches: "m1|m3" }, term: 1 } }
   - step: 6
-    say: The network works again. Two leaders of one term meet, and etcd crashes.
-    when: { kind: action.applied, does.kind: heal }
+    text: The partition heals. A leader hears from another leader of the same term, and etcd crashes.
+    when: { kind: action.applied, action.kind: heal }
     clauses:
       - { text: etcd crashes, when: { kind: process.exited, code: 2 } }
-remember: A vote must be on the disk before it is given.
-ends: 60s
+takeaway: A member must persist its term and vote before it responds to a vote request.
+duration: 60s

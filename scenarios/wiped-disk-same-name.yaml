@@ -1,19 +1,19 @@
-title: A machine loses its disk and comes back under its name
-why: A member's disk breaks. Must you tell the cluster before the machine comes back with an empty one?
+title: A member with a wiped disk rejoins under its old name
+description: A member's disk fails. In etcd 0.4, must you reconfigure the cluster before the machine returns with an empty one?
 source: CoreOS cluster discovery, "Existing Clusters"; etcd 0.4.9 as measured
-edition: "0.4"
+etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boots: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boots: 2s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boots: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/new-cluster.cloud-config.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 15s, do: { put: { key: /kept, value: "1", via: m1 } }, as: before }
+  - { at: 15s, do: { put: { key: /kept, value: "1", from: m1 } }, as: before }
   - { at: 20s, do: { crash: { machine: m3, disk: wiped } } }
   - { at: 25s, do: { boot: m3 } }
-  - { at: 30s, do: { get: { key: /kept, via: m3 } }, as: after }
+  - { at: 30s, do: { get: { key: /kept, from: m3 } }, as: after }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { at: 24s, members: [m1, m2, m3], on: m1 }
@@ -23,24 +23,24 @@ expect:
   - { always: { leaders: [m1] }, from: 5s }
   - { always: { event: { kind: member.added, machine: m1 }, count: 0 }, from: 20s }
   - { always: { event: { kind: discovery.failed }, count: 0 } }
-story:
+narration:
   - step: 1
-    say: m1, m2 and m3 are a cluster and store the key /kept.
+    text: m1, m2 and m3 form a cluster and store the key /kept.
     when: { kind: machine.powered-on, machine: m1 }
-    known: true
+    collapse: true
   - step: 2
-    say: m3 loses its power and its disk. For the others it is a member that does not answer.
-    when: { kind: action.applied, does.kind: crash }
+    text: m3 loses power and its disk. To the others, it is just an unreachable member.
+    when: { kind: action.applied, action.kind: crash }
   - step: 3
-    say: m3 comes back with an empty disk. But its name is the same, because it is the id of the machine.
+    text: m3 comes back with an empty disk. Its member name is unchanged, because it is the machine ID.
     when: { kind: machine.powered-on, machine: m3, boot: 2 }
   - step: 4
-    say: m3 behaves like a new machine. It reads the list and calls the others.
+    text: m3 behaves like a new machine. It reads the discovery URL and contacts the registered peers.
     when: { kind: process.started, machine: m3, program: etcd }
   - step: 5
-    say: Its name and address are known, so it takes its old place and gets all data again.
+    text: Its name and peer address are in the member list, so it rejoins as the same member, and the leader replicates all data to it.
     when: { kind: http.requested, machine: m3, path: /join }
     clauses:
-      - { text: it takes its old place, when: { kind: cluster.join-accepted, machine: m3 } }
-remember: A member that lost its disk gets everything back from the others, under its old name.
-ends: 32s
+      - { text: it rejoins as the same member, when: { kind: cluster.join-accepted, machine: m3 } }
+takeaway: etcd 0.4 lets a wiped member rejoin, which is unsafe in Raft because its votes and acknowledged entries are lost. In etcd 3.4, remove the member and add it again.
+duration: 32s

@@ -1,7 +1,7 @@
-title: A new member is started with the wrong setting and stays alone
-why: A new member starts without an error, and never answers. One word in its settings is wrong.
+title: "Cluster ID mismatch: an added member bootstraps its own cluster"
+description: A new member starts without an error but never serves a request. One flag is wrong.
 source: etcd runtime reconfiguration, "Add a new member"; etcd 3.4 as measured
-edition: "3.4"
+etcd-version: "3.4"
 seed: "2"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -10,7 +10,7 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
   - { name: m4, private-ipv4: 10.10.10.4, bare: true }
 steps:
-  # m1 has been asking for votes for a while when m2 starts. So it leads, whatever the seed.
+  # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
     do:
       start:
@@ -31,8 +31,8 @@ steps:
         machine: m3
         env: *cluster
         args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 10s, do: { put: { key: /colour, value: green, via: m1 } }, as: before }
-  - { at: 12s, do: { member: { add: m4, via: m1 } }, as: add }
+  - { at: 10s, do: { put: { key: /colour, value: green, from: m1 } }, as: before }
+  - { at: 12s, do: { member: { add: m4, from: m1 } }, as: add }
   - at: 14s
     do:
       start:
@@ -42,16 +42,16 @@ steps:
           ETCD_INITIAL_CLUSTER_STATE: new
           ETCD_ENABLE_V2: "true"
         args: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
-  - { at: 20s, do: { get: { key: /colour, via: m4 } }, as: unserved }
-  - { at: 20s, do: { put: { key: /colour, value: blue, via: m2 } }, as: others }
-  - { at: 28s, do: { curl: { url: "http://10.10.10.1:2379/v2/members", via: m1 } }, as: list }
+  - { at: 20s, do: { get: { key: /colour, from: m4 } }, as: unserved }
+  - { at: 20s, do: { put: { key: /colour, value: blue, from: m2 } }, as: others }
+  - { at: 28s, do: { curl: { url: "http://10.10.10.1:2379/v2/members", from: m1 } }, as: list }
   - { at: 30s, do: { kill: m4 } }
   - { at: 31s, do: { start: { machine: m4, env: &existing { ETCD_INITIAL_CLUSTER: *four, ETCD_INITIAL_CLUSTER_STATE: existing, ETCD_ENABLE_V2: "true" }, args: *m4 } } }
-  - { at: 36s, do: { get: { key: /colour, via: m4 } }, as: still-unserved }
+  - { at: 36s, do: { get: { key: /colour, from: m4 } }, as: still-unserved }
   - { at: 42s, do: { crash: { machine: m4, disk: wiped } } }
   - { at: 43s, do: { boot: m4 } }
   - { at: 44s, do: { start: { machine: m4, env: *existing, args: *m4 } } }
-  - { at: 50s, do: { get: { key: /colour, via: m4 } }, as: served }
+  - { at: 50s, do: { get: { key: /colour, from: m4 } }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
   - { at: 13s, response: add, status: 201, body: '"id":"278a0e1b1776ea8d","name":""' }
@@ -71,39 +71,39 @@ expect:
   - { by: 46s, followers: [m2, m3, m4] }
   - { at: 51s, response: served, status: 200, body: blue }
   - { at: 54s, members: [m1, m2, m3, m4], on: m4 }
-story:
+narration:
   - step: 1
-    say: m1, m2 and m3 are a cluster. m4 is added to their list of members.
+    text: m1, m2 and m3 form a cluster. m4 is added to the member list.
     when: { kind: process.started, machine: m1, program: etcd }
-    known: true
+    collapse: true
   - step: 2
-    say: m4 is started with the state "new" instead of "existing". So it starts a cluster of its own.
+    text: m4 is started with --initial-cluster-state=new instead of existing. So it bootstraps a separate cluster.
     when: { kind: process.started, machine: m4, program: etcd }
     clauses:
-      - { text: it starts a cluster of its own, when: { kind: cluster.bootstrapped, machine: m4 } }
+      - { text: it bootstraps a separate cluster, when: { kind: cluster.bootstrapped, machine: m4 } }
   - step: 3
-    say: m4 and the others ignore each other's messages, because their cluster ids differ.
+    text: m4 and the others reject each other's messages, because their cluster IDs differ.
     when: { kind: journal.line, machine: m1, text: { contains: cluster ID mismatch } }
   - step: 4
-    say: m4 waits for votes that never come. Until it has a leader it answers no client.
-    when: { kind: action.applied, does.id: unserved }
+    text: m4 requests votes but never gets any. Without a leader, it serves no clients.
+    when: { kind: action.applied, action.id: unserved }
     clauses:
-      - { text: it answers no client, when: { kind: client.failed, id: unserved } }
+      - { text: it serves no clients, when: { kind: client.failed, id: unserved } }
   - step: 5
-    say: The setting is corrected. But m4's disk already belongs to the wrong cluster, and the disk counts more.
-    when: { kind: action.applied, does.kind: kill }
+    text: The flag is corrected. But m4's data directory already holds the wrong cluster ID, and it takes precedence over the flag.
+    when: { kind: action.applied, action.kind: kill }
   - step: 6
-    say: So m4 still does not answer.
-    when: { kind: action.applied, does.id: still-unserved }
+    text: So m4 still does not respond.
+    when: { kind: action.applied, action.id: still-unserved }
     clauses:
-      - { text: does not answer, when: { kind: client.failed, id: still-unserved } }
+      - { text: does not respond, when: { kind: client.failed, id: still-unserved } }
   - step: 7
-    say: The disk is emptied. Now m4 asks the others for their list, and joins their cluster.
-    when: { kind: action.applied, does.kind: crash }
+    text: The data directory is wiped. Now m4 fetches the member list from its peers and joins their cluster.
+    when: { kind: action.applied, action.kind: crash }
   - step: 8
-    say: m4 is a member now. A disk that has belonged to another cluster must be emptied first.
-    when: { kind: action.applied, does.id: served }
+    text: m4 is now a member. A data directory from another cluster must always be wiped first.
+    when: { kind: action.applied, action.id: served }
     clauses:
-      - { text: m4 is a member now, when: { kind: client.responded, id: served, body: { contains: blue } } }
-remember: Start an added member with the state "existing". A wrong start stays on its disk.
-ends: 55s
+      - { text: m4 is now a member, when: { kind: client.responded, id: served, body: { contains: blue } } }
+takeaway: Start an added member with --initial-cluster-state=existing. After a wrong start, wipe its data directory.
+duration: 55s

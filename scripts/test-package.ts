@@ -37,7 +37,7 @@ import { simulate, type World } from 'etcdsim/testing'
 
 export const run: Run = runScenario(loadScenario('scenario.yaml'))
 export const property = fc.asyncProperty(faults(3), (faults) =>
-  simulate(3, { faults }, (world: World) => world.pass(seconds(1))),
+  simulate(3, { faults }, (world: World) => world.advance(seconds(1))),
 )
 
 // These calls would compile if an entry point's types had degraded to any.

@@ -1,9 +1,11 @@
+// Renders the narrated steps of a run as the SVG at the top of the README. `npm run golden` updates
+// it.
+
 import type { BoundStep } from '../src/analysis/render/narration.ts'
-import type { ArrowRow, MarkRow } from '../src/analysis/render/walk/row.ts'
-import { walkRows } from '../src/analysis/render/walk/rows.ts'
+import type { ArrowRow, MarkerRow } from '../src/analysis/render/walk/row.ts'
+import { buildWalkRows } from '../src/analysis/render/walk/rows.ts'
 import type { Run } from '../src/harness/run/run.ts'
 
-/** Colours of a picture: there is one for light and one for dark pages. */
 export const THEMES = {
   light: {
     page: '#ffffff',
@@ -28,57 +30,55 @@ export const THEMES = {
 type Theme = (typeof THEMES)[keyof typeof THEMES]
 
 const WIDTH = 1000
-const SAYING = { x: 56, characters: 46, height: 21 }
+const CAPTION = { x: 56, characters: 46, height: 21 }
 const LANES = { from: 470, to: 930 }
 const ROW_HEIGHT = 27
 const TOP = 64
-/** Between a step's line and its first row. */
+/** Padding between a step's separator and its first row. */
 const STEP_PAD = 20
-/** Of a character of labels, in pixels: they are set in a font of one width. */
-const LETTER = 7.3
+/** Width of one character of the monospace labels, in pixels. */
+const CHAR_WIDTH = 7.3
 
-/** What is drawn on one line: an exchange, or something on one lane. */
-type Item = MarkRow | Exchange
+/** One row of the diagram: a request with its response, or a marker on one lane. */
+type Item = MarkerRow | Exchange
 
 interface Exchange {
   readonly kind: 'exchange'
   readonly row: ArrowRow
-  /** Question and answer in several ways, the best first. */
+  /** Alternative labels for the request and response, longest first. */
   readonly texts: readonly string[]
 }
 
 interface Block {
   readonly step: BoundStep
-  readonly said: readonly string[]
+  readonly captionLines: readonly string[]
   readonly items: readonly Item[]
   readonly y: number
   readonly height: number
 }
 
-/** The steps of a run's story as an SVG: what is said on the left, and beside it what happens. */
-export function drawStory(run: Run, theme: Theme): string {
-  const blocks = blocksOf(run)
+/** Renders each narration step on the left and its events as a sequence diagram on the right. */
+export function renderTimelineImage(run: Run, theme: Theme): string {
+  const blocks = layOutSteps(run)
   const last = blocks.at(-1)
   const height = (last?.y ?? TOP) + (last?.height ?? 0) + 12
   const names = ['discovery', ...run.scenario.machines.map(({ name }) => name)]
   const spacing = (LANES.to - LANES.from) / Math.max(1, names.length - 1)
-  const lanes = new Map(names.map((name, place) => [name, LANES.from + place * spacing]))
+  const lanes = new Map(names.map((name, index) => [name, LANES.from + index * spacing]))
   const { title } = run.scenario
-  const told = blocks.map(({ step }) => `${step.step}. ${step.say}`).join(' ')
+  const description = blocks.map(({ step }) => `${step.step}. ${step.text}`).join(' ')
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" role="img" aria-labelledby="title told">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" role="img" aria-labelledby="title description">`,
     `<title id="title">${escaped(title)}</title>`,
-    `<desc id="told">${escaped(told)}</desc>`,
+    `<desc id="description">${escaped(description)}</desc>`,
     styleOf(theme),
     `<rect width="${WIDTH}" height="${height}" rx="8" fill="${theme.page}"/>`,
-    ...[...lanes].map(([name, x]) => textAt({ x, y: 36, text: sayLane(name), as: 'name' })),
+    ...[...lanes].map(([name, x]) => textAt({ x, y: 36, text: name, as: 'name' })),
     ...drawLanes(blocks, lanes, height - 12),
     ...blocks.flatMap((block) => drawBlock(block, lanes)),
     '</svg>\n',
   ].join('\n')
 }
-
-const sayLane = (name: string): string => (name === 'discovery' ? 'the list' : name)
 
 function styleOf({ text, quiet, line, accent, onAccent, fault, page }: Theme): string {
   return `<style>
@@ -100,40 +100,47 @@ text { font: 13px ui-monospace, SFMono-Regular, Menlo, Consolas, monospace; fill
 </style>`
 }
 
-/** Each step with its rows, one below the other. */
-function blocksOf(run: Run): readonly Block[] {
-  const rows = walkRows([...run.trace], run.story?.bound ?? [], [])
+/** Lays out the steps vertically. */
+function layOutSteps(run: Run): readonly Block[] {
+  const rows = buildWalkRows([...run.trace], run.narration?.bound ?? [], [])
   const blocks: Block[] = []
   let y = TOP
   for (const [position, row] of rows.entries()) {
     if (row.kind !== 'step') continue
-    const next = rows.findIndex(({ kind }, place) => place > position && kind === 'step')
+    const next = rows.findIndex(({ kind }, index) => index > position && kind === 'step')
     const below = rows.slice(position + 1, next < 0 ? rows.length : next)
-    const items = itemsOf(below.filter((one) => one.kind === 'mark' || one.kind === 'arrow'))
-    const said = linesOf(row.step.say)
+    const items = toItems(below.filter((one) => one.kind === 'marker' || one.kind === 'arrow'))
+    const captionLines = wrapCaption(row.step.text)
     const height =
-      STEP_PAD + Math.max(said.length * SAYING.height, items.length * ROW_HEIGHT) + STEP_PAD / 2
-    blocks.push({ step: row.step, said, items, y, height })
+      STEP_PAD +
+      Math.max(captionLines.length * CAPTION.height, items.length * ROW_HEIGHT) +
+      STEP_PAD / 2
+    blocks.push({ step: row.step, captionLines, items, y, height })
     y += height
   }
   return blocks
 }
 
-/** An answer joins its question; of two roles at once only the last is told. */
-function itemsOf(rows: readonly (MarkRow | ArrowRow)[]): readonly Item[] {
+/** Merges each response into its request, and keeps only the last of consecutive role changes. */
+function toItems(rows: readonly (MarkerRow | ArrowRow)[]): readonly Item[] {
   const items: Item[] = []
   for (const [position, row] of rows.entries()) {
     const next = rows[position + 1]
-    if (row.kind === 'mark') {
-      const isPassing = next?.kind === 'mark' && next.actor === row.actor && next.role !== undefined
+    if (row.kind === 'marker') {
+      const isPassing =
+        next?.kind === 'marker' && next.actor === row.actor && next.role !== undefined
       if (row.role === undefined || !isPassing) items.push(row)
     } else if (row.actor === row.from) {
-      const answer = rows
+      const response = rows
         .slice(position + 1)
         .filter((one) => one.kind === 'arrow')
         .find(({ from, to }) => from === row.to && to === row.from)
-      const texts = plainly(row).flatMap((asked) =>
-        answer === undefined ? [asked] : plainly(answer).map((heard) => joined(asked, heard)),
+      const texts = labelsWithoutIp(row).flatMap((requestLabel) =>
+        response === undefined
+          ? [requestLabel]
+          : labelsWithoutIp(response).map((responseLabel) =>
+              joinLabels(requestLabel, responseLabel),
+            ),
       )
       items.push({ kind: 'exchange', row, texts })
     }
@@ -141,18 +148,18 @@ function itemsOf(rows: readonly (MarkRow | ArrowRow)[]): readonly Item[] {
   return items
 }
 
-/** The ways to say it that have no whole address in them. */
-const plainly = ({ label }: ArrowRow): readonly string[] =>
+/** Returns the label variants that contain no IP address. */
+const labelsWithoutIp = ({ label }: ArrowRow): readonly string[] =>
   label.filter((text) => !/\d\.\d+\.\d+\.\d/.test(text))
 
-const joined = (asked: string, heard: string): string =>
-  `${asked}${asked.endsWith('?') ? '' : ':'} ${heard.replace(/^list: /, '')}`
+const joinLabels = (requestLabel: string, responseLabel: string): string =>
+  `${requestLabel}${requestLabel.endsWith('?') ? '' : ':'} ${responseLabel.replace(/^peers: /, '')}`
 
-function linesOf(text: string): readonly string[] {
+function wrapCaption(text: string): readonly string[] {
   const lines: string[] = []
   let line = ''
   for (const word of text.split(' ')) {
-    if (`${line} ${word}`.length > SAYING.characters && line !== '') {
+    if (`${line} ${word}`.length > CAPTION.characters && line !== '') {
       lines.push(line)
       line = word
     } else line = line === '' ? word : `${line} ${word}`
@@ -160,64 +167,64 @@ function linesOf(text: string): readonly string[] {
   return [...lines, line]
 }
 
-const yOf = (block: Block, place: number): number => block.y + STEP_PAD + 8 + place * ROW_HEIGHT
+const yOf = (block: Block, index: number): number => block.y + STEP_PAD + 8 + index * ROW_HEIGHT
 
-/** Each lane in pieces: off, on, with etcd, leading. */
+/** Draws each lane in segments, by state: powered off, on, running etcd, leader. */
 function drawLanes(
   blocks: readonly Block[],
   lanes: ReadonlyMap<string, number>,
   bottom: number,
 ): readonly string[] {
   return [...lanes].flatMap(([name, x]) => {
-    const pieces: string[] = []
+    const segments: string[] = []
     let as = name === 'discovery' ? 'runs' : 'off'
     let from = TOP - 16
     const end = (to: number): void => {
-      pieces.push(`<path class="lane ${as}" d="M${x} ${from}V${to}"/>`)
+      segments.push(`<path class="lane ${as}" d="M${x} ${from}V${to}"/>`)
       from = to
     }
     for (const block of blocks) {
-      for (const [place, item] of block.items.entries()) {
-        const next = item.kind === 'mark' && item.actor === name ? stateAfter(item) : undefined
+      for (const [index, item] of block.items.entries()) {
+        const next = item.kind === 'marker' && item.actor === name ? stateAfter(item) : undefined
         if (next === undefined || next === as) continue
-        end(yOf(block, place))
+        end(yOf(block, index))
         as = next
       }
     }
     end(bottom)
-    return pieces
+    return segments
   })
 }
 
-function stateAfter({ role, lane, label }: MarkRow): string | undefined {
+function stateAfter({ role, lane, label }: MarkerRow): string | undefined {
   if (role !== undefined) return role === 'leader' ? 'leads' : 'runs'
-  if (lane === 'begins') return 'runs'
+  if (lane === 'start') return 'runs'
   return label[0] === 'power on' ? 'on' : undefined
 }
 
 function drawBlock(block: Block, lanes: ReadonlyMap<string, number>): readonly string[] {
-  const { step, said, items, y } = block
+  const { step, captionLines, items, y } = block
   return [
     `<path class="rule" d="M20 ${y}H${WIDTH - 20}"/>`,
     textAt({ x: 34, y: y + STEP_PAD + 13, text: String(step.step), as: 'number' }),
-    ...said.map((text, place) =>
-      textAt({ x: SAYING.x, y: y + STEP_PAD + 13 + place * SAYING.height, text, as: 'say' }),
+    ...captionLines.map((text, index) =>
+      textAt({ x: CAPTION.x, y: y + STEP_PAD + 13 + index * CAPTION.height, text, as: 'say' }),
     ),
-    ...items.flatMap((item, place) =>
-      item.kind === 'mark'
-        ? drawMark(item, lanes.get(item.actor) ?? 0, yOf(block, place))
-        : drawExchange(item, lanes, yOf(block, place)),
+    ...items.flatMap((item, index) =>
+      item.kind === 'marker'
+        ? drawMarker(item, lanes.get(item.actor) ?? 0, yOf(block, index))
+        : drawExchange(item, lanes, yOf(block, index)),
     ),
   ]
 }
 
-function drawMark(
-  { label, role, style, isClient }: MarkRow,
+function drawMarker(
+  { label, role, style, isClient }: MarkerRow,
   x: number,
   y: number,
 ): readonly string[] {
   const text = role === undefined ? label[0] : role
-  const half = (text.length * LETTER) / 2
+  const half = (text.length * CHAR_WIDTH) / 2
   const middle = Math.min(x, WIDTH - 16 - half)
   const as = style === 'fault' ? 'fault' : role !== undefined || isClient === true ? 'role' : ''
   if (role !== 'leader') return [labelAt({ x: middle, y: y + 4, text, as })]
@@ -234,14 +241,14 @@ function drawExchange(
 ): readonly string[] {
   const from = lanes.get(row.from) ?? 0
   const to = lanes.get(row.to) ?? 0
-  const way = Math.sign(to - from)
-  const tip = to - way * 3
-  const room = Math.floor((Math.abs(to - from) - 20) / LETTER)
+  const direction = Math.sign(to - from)
+  const tip = to - direction * 3
+  const room = Math.floor((Math.abs(to - from) - 20) / CHAR_WIDTH)
   const line = y + 6
   const text = texts.find(({ length }) => length <= room) ?? texts.at(-1) ?? ''
   return [
-    `<path class="arrow" d="M${from + way * 3} ${line}H${tip - way * 6}"/>`,
-    `<path class="head" d="M${tip} ${line}l${-way * 9} -4.5v9z"/>`,
+    `<path class="arrow" d="M${from + direction * 3} ${line}H${tip - direction * 6}"/>`,
+    `<path class="head" d="M${tip} ${line}l${-direction * 9} -4.5v9z"/>`,
     labelAt({ x: (from + to) / 2, y: y + 1, text, as: '' }),
   ]
 }
@@ -250,14 +257,14 @@ interface Text {
   readonly x: number
   readonly y: number
   readonly text: string
-  /** A class of the style, or the empty text. */
+  /** CSS class, or empty. */
   readonly as: string
 }
 
-/** A label on the lanes hides what is under it. */
+/** Draws a label on an opaque background, so that it hides the lanes behind it. */
 const labelAt = (label: Text): string => {
   const { x, y, text } = label
-  const width = text.length * LETTER + 6
+  const width = text.length * CHAR_WIDTH + 6
   const under = `<rect class="under" x="${round(x - width / 2)}" y="${round(y - 12)}" width="${round(width)}" height="15"/>`
   return under + textAt(label)
 }

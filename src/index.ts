@@ -1,6 +1,11 @@
 /**
- * The public API of etcdsim: stories, runs, and what a run is made of. It reads no files and runs in a browser
- * as well; `etcdsim/node` adds files.
+ * The public API of etcdsim, a deterministic etcd cluster simulator.
+ *
+ * Build a `Scenario` with `scenario` or `parseScenario`. `runScenario` runs it to the end and
+ * returns a `Run` with its verdict and trace; `Simulation` runs it step by step. The other exports
+ * check and render runs.
+ *
+ * This module does no I/O and also works in a browser. `etcdsim/node` adds file loading.
  *
  * @module etcdsim
  */
@@ -28,7 +33,7 @@ export { scenario } from './harness/scenario/build.ts'
 export { type ParseOptions, parseScenario } from './harness/scenario/parse.ts'
 export type { Scenario } from './harness/scenario/scenario.ts'
 export type { ScenarioInput } from './harness/scenario/schema.ts'
-export { serializeScenario } from './harness/scenario/write.ts'
+export { serializeScenario } from './harness/scenario/serialize.ts'
 export type { MemberView } from './sim/host/member-view.ts'
 export type { Program, ProgramInput } from './sim/host/program.ts'
 export type { System } from './sim/host/system.ts'
@@ -36,8 +41,7 @@ export type { StopReason } from './sim/kernel/run-loop.ts'
 export { BUGS } from './world/bugs/registry.ts'
 export type { Action } from './world/runtime/action.ts'
 export type { InjectedBug } from './world/runtime/bug-hooks.ts'
-export type { StampedEvent } from './world/runtime/trace-record.ts'
+export type { TraceEvent, TraceRecord } from './world/runtime/trace-record.ts'
 export type { MachineView } from './world/runtime/view.ts'
-export type { Recorded, TraceEvent } from './world/trace/event.ts'
 export type { EventPattern } from './world/trace/pattern.ts'
 export type { Trace } from './world/trace/trace-store.ts'

@@ -1,70 +1,70 @@
 import { closeSync, openSync, readFileSync, readSync, type Stats, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { SimError, throwIssue } from './base/errors.ts'
-import { textOfBytes } from './base/text/utf8.ts'
-import { type ReadScenario, readScenario } from './harness/scenario/parse.ts'
+import { decodeUtf8Lossless } from './base/text/utf8.ts'
+import { type ParsedScenario, parseScenarioWithWarnings } from './harness/scenario/parse.ts'
 import type { Scenario } from './harness/scenario/scenario.ts'
 
-/** Larger files are not read at all: they are no scenario and no user-data. */
+/** In bytes. Larger files cannot be scenarios or user-data, so they are not read. */
 const MAX_FILE_SIZE = 4_194_304
-/** The steps of a long session, or a request's body. */
-const MAX_BYTES = 134_217_728
+/** In bytes. The limit for steps files and request bodies, which can be large. */
+const MAX_DATA_FILE_SIZE = 134_217_728
 
 /**
- * Reads a scenario file; user-data files are found beside it.
+ * Loads a scenario file. The files it refers to, such as user-data, are resolved relative to it.
  *
- * @param path From the working directory.
- * @param shownAs How messages and commands name the file; the path when left out.
- * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE, FILE_TOO_LARGE and all codes
- * of `parseScenario`.
+ * @param path - Absolute, or relative to the working directory.
+ * @param displayName - The file name to show in messages and commands. Default: `path`.
+ * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE, FILE_TOO_LARGE, or the codes of
+ *   `parseScenario`.
  */
-export function loadScenario(path: string, shownAs: string = path): Scenario {
-  return openScenarioFile(path, shownAs).scenario
+export function loadScenario(path: string, displayName: string = path): Scenario {
+  return loadScenarioWithWarnings(path, displayName).scenario
 }
 
 /**
- * The same with what its writer should look at again.
+ * Like {@link loadScenario}, but also returns warnings.
  *
- * @throws {SimError} as `loadScenario`.
+ * @throws {SimError} as `loadScenario` does.
  */
-export function openScenarioFile(path: string, shownAs: string): ReadScenario {
-  const text = readScenarioText(path, shownAs)
-  const folder = dirname(path)
-  return readScenario(text, {
-    file: shownAs,
-    read: (file) => readBeside(folder, file),
-    readBytes: (file) => readBytesBeside(folder, file),
+export function loadScenarioWithWarnings(path: string, displayName: string): ParsedScenario {
+  const text = readScenarioText(path, displayName)
+  const directory = dirname(path)
+  return parseScenarioWithWarnings(text, {
+    file: displayName,
+    read: (file) => tryReadDocument(directory, file),
+    readBytes: (file) => tryReadBytes(directory, file),
   })
 }
 
-function readScenarioText(path: string, shownAs: string): string {
-  const found = fileAt(path, shownAs)
-  if (found.size > MAX_FILE_SIZE) refuseLarge(shownAs, `${Math.ceil(found.size / 1_048_576)}`)
+function readScenarioText(path: string, displayName: string): string {
+  const stats = statFile(path, displayName)
+  if (stats.size > MAX_FILE_SIZE) throwTooLarge(displayName, `${Math.ceil(stats.size / 1_048_576)}`)
   try {
-    const text = found.isFile() ? readFileSync(path, 'utf8') : readStream(path)
-    return text ?? refuseLarge(shownAs, `more than ${MAX_FILE_SIZE / 1_048_576}`)
-  } catch (thrown) {
-    if (thrown instanceof SimError) throw thrown
-    const why = thrown instanceof Error ? thrown.message : String(thrown)
+    const text = stats.isFile() ? readFileSync(path, 'utf8') : readStream(path)
+    return text ?? throwTooLarge(displayName, `more than ${MAX_FILE_SIZE / 1_048_576}`)
+  } catch (error) {
+    if (error instanceof SimError) throw error
+    const reason = error instanceof Error ? error.message : String(error)
     return throwIssue({
       code: 'FILE_UNREADABLE',
-      file: shownAs,
-      message: `The file cannot be read: ${why}.`,
-      hint: 'Check its permissions, for example by `ls -l`.',
+      file: displayName,
+      message: `The file cannot be read: ${reason}.`,
+      hint: 'Check its permissions, for example with `ls -l`.',
     })
   }
 }
 
-function refuseLarge(shownAs: string, mebibytes: string): never {
+function throwTooLarge(displayName: string, mebibytes: string): never {
   return throwIssue({
     code: 'FILE_TOO_LARGE',
-    file: shownAs,
-    message: `The file has ${mebibytes} MiB; a scenario has 1 MiB at most.`,
-    hint: 'Name a scenario file, such as scenarios/new-cluster.yaml.',
+    file: displayName,
+    message: `The file is ${mebibytes} MiB, but a scenario may be at most 1 MiB.`,
+    hint: 'Pass a scenario file, such as scenarios/new-cluster.yaml.',
   })
 }
 
-/** Text of a pipe or a device, which may have no end; undefined when it is larger than any file. */
+/** Reads a pipe or device, which may never end. Returns undefined if it exceeds `MAX_FILE_SIZE`. */
 function readStream(path: string): string | undefined {
   const file = openSync(path, 'r')
   try {
@@ -81,29 +81,29 @@ function readStream(path: string): string | undefined {
   }
 }
 
-function fileAt(path: string, shownAs: string): Stats {
-  const found = lookAt(path)
-  if (found === undefined) {
+function statFile(path: string, displayName: string): Stats {
+  const stats = tryStat(path)
+  if (stats === undefined) {
     return throwIssue({
       code: 'FILE_MISSING',
-      file: shownAs,
-      message: 'There is no such file.',
-      hint: 'Check the path, or use a name such as new-cluster.',
+      file: displayName,
+      message: 'File not found.',
+      hint: 'Check the path, or use a built-in scenario such as new-cluster.',
     })
   }
-  if (found.isDirectory()) {
+  if (stats.isDirectory()) {
     return throwIssue({
       code: 'FILE_IS_FOLDER',
-      file: shownAs,
-      message: 'This is a folder.',
-      hint: 'Name one scenario file in it; only `etcdsim run` takes folders.',
+      file: displayName,
+      message: 'This is a directory.',
+      hint: 'Pass a scenario file. Only `etcdsim run` accepts directories.',
     })
   }
-  return found
+  return stats
 }
 
-/** Undefined when there is nothing, or nothing that may be looked at. */
-function lookAt(path: string): Stats | undefined {
+/** Returns undefined if the path does not exist or is not accessible. */
+function tryStat(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false })
   } catch {
@@ -112,29 +112,30 @@ function lookAt(path: string): Stats | undefined {
 }
 
 /**
- * Reads a file that a person has written: text, or what gzip has packed with one character per byte.
+ * Reads a user-supplied file. Returns its text or, for a gzip file, its bytes with one character
+ * per byte.
  *
- * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE, FILE_TOO_LARGE.
+ * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE or FILE_TOO_LARGE.
  */
 export function readDocument(path: string): string {
   const text = readScenarioText(path, path)
-  // Only bytes tell whether it is packed, or which byte is no UTF-8: such a file is read again.
-  if (!text.includes('\ufffd') || lookAt(path)?.isFile() !== true) return text
+  // U+FFFD indicates gzip data or invalid UTF-8. Read the file again to get the original bytes.
+  if (!text.includes('\ufffd') || tryStat(path)?.isFile() !== true) return text
   return text.startsWith('\x1f\ufffd')
     ? readFileSync(path, 'latin1')
-    : textOfBytes(readFileSync(path))
+    : decodeUtf8Lossless(readFileSync(path))
 }
 
-/** Reads a file named from the folder of another; undefined when there is no such file. */
-export function readDocumentBeside(path: string, file: string): string | undefined {
-  return readBeside(dirname(path), file)
+/** Reads `file` relative to the directory of `path`. Returns undefined if it cannot be read. */
+export function readRelativeDocument(path: string, file: string): string | undefined {
+  return tryReadDocument(dirname(path), file)
 }
 
-/** Undefined when there is no such file, or it is none that can be read. One character per byte. */
-function readBytesBeside(folder: string, file: string): string | undefined {
-  const path = join(folder, file)
-  const found = lookAt(path)
-  if (found?.isFile() !== true || found.size > MAX_BYTES) return undefined
+/** Returns one character per byte, or undefined if the file is missing, too large or unreadable. */
+function tryReadBytes(directory: string, file: string): string | undefined {
+  const path = join(directory, file)
+  const stats = tryStat(path)
+  if (stats?.isFile() !== true || stats.size > MAX_DATA_FILE_SIZE) return undefined
   try {
     return readFileSync(path, 'latin1')
   } catch {
@@ -142,11 +143,11 @@ function readBytesBeside(folder: string, file: string): string | undefined {
   }
 }
 
-/** Undefined when there is no such file, or it is none that can be read. */
-function readBeside(folder: string, file: string): string | undefined {
-  const path = join(folder, file)
-  const found = lookAt(path)
-  if (found?.isFile() !== true || found.size > MAX_FILE_SIZE) return undefined
+/** Returns undefined if the file is missing, too large or unreadable. */
+function tryReadDocument(directory: string, file: string): string | undefined {
+  const path = join(directory, file)
+  const stats = tryStat(path)
+  if (stats?.isFile() !== true || stats.size > MAX_FILE_SIZE) return undefined
   try {
     return readDocument(path)
   } catch {

@@ -1,5 +1,5 @@
 /**
- * The public API of etcdsim, and files. Runs in Node.
+ * Everything in `etcdsim`, plus the functions that read files. Requires Node.
  *
  * @module etcdsim/node
  */

@@ -2,19 +2,19 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { ms } from '../src/base/time.ts'
 import { runScenario } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
-import { erase } from '../src/world/runtime/programs.ts'
+import { eraseProgramTypes } from '../src/world/runtime/programs.ts'
 import { World } from '../src/world/runtime/world.ts'
-import { DEAF, leaky, TOYS, toyWorldConfig } from './world/runtime/toy.ts'
+import { leaky, NULL_SINK, TOYS, toyWorldConfig } from './world/runtime/toy.ts'
 
 afterEach(() => {
   vi.restoreAllMocks()
   vi.unstubAllGlobals()
 })
 
-/** Takes the outside away: whoever reads a clock or draws by itself is caught at once. */
-function forbidOutside(): void {
-  const forbidden = (what: string) => () => {
-    throw new Error(`The simulation used ${what}.`)
+/** Makes every use of a real clock, timer or random number throw. */
+function forbidNondeterminism(): void {
+  const forbidden = (api: string) => () => {
+    throw new Error(`The simulation used ${api}.`)
   }
   vi.spyOn(Math, 'random').mockImplementation(forbidden('Math.random'))
   vi.spyOn(Date, 'now').mockImplementation(forbidden('Date.now'))
@@ -32,25 +32,28 @@ function forbidOutside(): void {
   )
 }
 
-describe('without clock and chance from outside', () => {
-  test.each(['new-cluster', 'leader-partition', 'invalid-cloud-config'])('%s runs', (name) => {
-    const story = loadScenario(`scenarios/${name}.yaml`)
-    forbidOutside()
+describe('with real clocks and Math.random disabled', () => {
+  test.each(['new-cluster', 'leader-partition', 'invalid-cloud-config'])(
+    'the scenario %s passes',
+    (name) => {
+      const scenario = loadScenario(`scenarios/${name}.yaml`)
+      forbidNondeterminism()
 
-    const run = runScenario(story)
+      const run = runScenario(scenario)
 
-    expect(run.verdict).toEqual({ kind: 'passed' })
-  })
+      expect(run.verdict).toEqual({ kind: 'passed' })
+    },
+  )
 
   test.each([
     ['Math.random', () => Math.floor(Math.random() * 1000)],
     ['Date.now', () => Date.now()],
-  ])('a program that uses %s is caught', (what, readOutside) => {
-    const programs = [...TOYS, erase(leaky(readOutside))]
-    const world = World.create(toyWorldConfig('s'), DEAF, { programs })
+  ])('a program that calls %s throws', (api, callApi) => {
+    const programs = [...TOYS, eraseProgramTypes(leaky(callApi))]
+    const world = World.create(toyWorldConfig('s'), NULL_SINK, { programs })
     world.apply({ kind: 'start', machine: 'a', program: 'leaky', env: {}, args: [] })
-    forbidOutside()
+    forbidNondeterminism()
 
-    expect(() => world.runUntil(ms(100))).toThrow(`The simulation used ${what}.`)
+    expect(() => world.runUntil(ms(100))).toThrow(`The simulation used ${api}.`)
   })
 })

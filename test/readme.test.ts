@@ -6,13 +6,13 @@ import { builtinScenarios } from '../src/node.ts'
 
 const README = readFileSync(new URL('../README.md', import.meta.url), 'utf8')
 const GUIDE = new URL('../docs/guide/', import.meta.url)
-const pageOf = (name: string): string => readFileSync(new URL(name, GUIDE), 'utf8')
-const all = [README, ...readdirSync(GUIDE).sort().map(pageOf)].join('\n')
+const readGuidePage = (name: string): string => readFileSync(new URL(name, GUIDE), 'utf8')
+const all = [README, ...readdirSync(GUIDE).sort().map(readGuidePage)].join('\n')
 
-/** TypeScript blocks of the README and of the pages it leads to, in their order. */
+/** The TypeScript code blocks of the README and the guide, in order. */
 const snippets = [...all.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map((match) => match[1] ?? '')
 
-/** Examples in the docstrings of what the package exports, file by file. */
+/** The `@example` blocks in the docstrings of the public API. */
 const examples = [
   'index.ts',
   'load-scenario.ts',
@@ -21,19 +21,19 @@ const examples = [
 ]
   .flatMap((list) => [
     list,
-    ...[...sourceOf(list).matchAll(/^export .* from '.\/(.*)'$/gm)].map((m) =>
+    ...[...readSource(list).matchAll(/^export .* from '.\/(.*)'$/gm)].map((m) =>
       posix.join(posix.dirname(list), m[1] ?? ''),
     ),
   ])
   .flatMap((file) => {
-    const blocks = [...sourceOf(file).matchAll(/^ \* ```ts\n([\s\S]*?)^ \* ```$/gm)]
-    return blocks.map(([, text = ''], place) => ({
-      name: `example-${place + 1}-${file.replace(/\W/g, '-')}`,
+    const blocks = [...readSource(file).matchAll(/^ \* ```ts\n([\s\S]*?)^ \* ```$/gm)]
+    return blocks.map(([, text = ''], index) => ({
+      name: `example-${index + 1}-${file.replace(/\W/g, '-')}`,
       text: text.replace(/^ \* ?/gm, ''),
     }))
   })
 
-function sourceOf(file: string): string {
+function readSource(file: string): string {
   return readFileSync(new URL(`../src/${file}`, import.meta.url), 'utf8')
 }
 
@@ -48,38 +48,38 @@ const withSource = (snippet: string): string =>
     .replaceAll("'../src/tickets'", "'../docs/examples/distributed-lock/src/tickets.ts'")
 
 const files: URL[] = []
-const usual = fc.readConfigureGlobal()
+const defaultConfig = fc.readConfigureGlobal()
 
-// Readers look at a hundred worlds; here it is enough that the text is right.
-beforeAll(() => fc.configureGlobal({ ...usual, numRuns: 4 }))
+// The examples default to 100 runs; a few are enough to check that they work.
+beforeAll(() => fc.configureGlobal({ ...defaultConfig, numRuns: 4 }))
 
 afterAll(() => {
-  fc.configureGlobal(usual)
+  fc.configureGlobal(defaultConfig)
   for (const file of files) rmSync(file, { force: true })
 })
 
-test('the README shows at least one snippet', () => {
+test('the documentation has at least one code snippet', () => {
   expect(snippets.length).toBeGreaterThan(0)
 })
 
-test('docstrings show examples', () => {
+test('the public docstrings have examples', () => {
   expect(examples.length).toBeGreaterThan(10)
 })
 
-const shown = snippets.map((text, position) => ({ name: `snippet-${position + 1}`, text }))
+const namedSnippets = snippets.map((text, position) => ({ name: `snippet-${position + 1}`, text }))
 
-describe.each([...shown, ...examples])('$name runs', async ({ name, text }) => {
+describe.each([...namedSnippets, ...examples])('$name runs', async ({ name, text }) => {
   const file = new URL(`${name}.readme.ts`, import.meta.url)
   files.push(file)
   writeFileSync(file, withSource(text))
-  // Its own tests join this one; a snippet without tests has run when it is loaded.
+  // Any tests in the snippet are registered in this suite. Otherwise, importing it runs it.
   await import(file.href)
-  test('it loads', () => undefined)
+  test('loads without errors', () => undefined)
 })
 
-test('the guide names every story that comes with the package, and no other', () => {
-  const rows = [...pageOf('scenarios.md').matchAll(/^\| (`[a-z0-9`, -]+`) \|/gm)].flatMap((match) =>
-    [...(match[1] ?? '').matchAll(/`([a-z0-9-]+)`/g)].map((name) => name[1]),
+test('the guide lists exactly the built-in scenarios', () => {
+  const rows = [...readGuidePage('scenarios.md').matchAll(/^\| (`[a-z0-9`, -]+`) \|/gm)].flatMap(
+    (match) => [...(match[1] ?? '').matchAll(/`([a-z0-9-]+)`/g)].map((name) => name[1]),
   )
 
   expect([...rows].sort()).toEqual(builtinScenarios())
@@ -91,13 +91,13 @@ function foldersIn(path: string): string[] {
     .map(({ name }) => `${path}${name}/`)
 }
 
-test('the README lists every group of src, and no other', () => {
+test('the README lists exactly the top-level folders of src', () => {
   const listed = README.match(/^[a-z0-9]+\/(?= +\S)/gm) ?? []
 
   expect([...listed].sort()).toEqual(foldersIn('').sort())
 })
 
-test('the table in docs/architecture.md lists every folder of every group, and no other', () => {
+test('docs/architecture.md lists exactly the second-level folders of src', () => {
   const page = readFileSync(new URL('../docs/architecture.md', import.meta.url), 'utf8')
   const listed = page.match(/(?<=^\| \[)[a-z0-9/]+(?=\])/gm) ?? []
 

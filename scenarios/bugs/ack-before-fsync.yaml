@@ -1,8 +1,8 @@
-title: "A follower acknowledges entries that its disk does not have yet"
-source: the planted bug ack-before-fsync, made small by etcdsim shrink
-edition: "3.4"
+title: A follower acknowledges log entries before fsync
+source: injected bug ack-before-fsync, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "1"
-fails: event
+expected-failure: event
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -12,12 +12,12 @@ steps:
   - { at: 0s, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 200ms, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
-  - { at: 6s, do: { slow-disk: { machine: m1, by: 800ms } }, lasts: 2s }
-  - { at: 6s, do: { curl: { url: http://10.10.10.2:2379/v2/keys/colour, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
-  - { at: 6.2s, do: { crash: { machine: m1, disk: unsynced-lost } }, lasts: 300ms }
+  - { at: 6s, do: { slow-disk: { machine: m1, by: 800ms } }, duration: 2s }
+  - { at: 6s, do: { curl: { url: http://10.10.10.2:2379/v2/keys/colour, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
+  - { at: 6.2s, do: { crash: { machine: m1, disk: unsynced-lost } }, duration: 300ms }
   - { at: 7s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
 bugs:
   - ack-before-fsync
 expect:
   - { at: 11.999s, event: { kind: process.exited, program: etcd, code: 2 }, count: 0 }
-ends: 12s
+duration: 12s

@@ -1,19 +1,19 @@
-title: "The applied index is saved before its data"
-source: the planted bug applied-index-ahead, made small by etcdsim shrink
-edition: "3.4"
+title: The applied index is persisted before the data it covers
+source: injected bug applied-index-ahead, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "1"
-fails: state-machine-safety
+expected-failure: state-machine-safety
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
 steps:
   - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true, --snapshot-count=5 ] } } }
-  - { at: 4.8s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/k8, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=8, redirects: 3, timeout: 10s } }, as: write-8 }
-  - { at: 5s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/k9, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=9, redirects: 3, timeout: 10s } }, as: write-9 }
-  - { at: 5s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/k10, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=10, redirects: 3, timeout: 10s } }, as: write-10 }
-  - { at: 5s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/k11, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=11, redirects: 3, timeout: 10s } }, as: write-11 }
+  - { at: 4.8s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/k8, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=8, redirects: 3, timeout: 10s } }, as: write-8 }
+  - { at: 5s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/k9, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=9, redirects: 3, timeout: 10s } }, as: write-9 }
+  - { at: 5s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/k10, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=10, redirects: 3, timeout: 10s } }, as: write-10 }
+  - { at: 5s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/k11, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=11, redirects: 3, timeout: 10s } }, as: write-11 }
   - { at: 6s, do: { kill: m1 } }
   - { at: 6s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true, --snapshot-count=5 ] } } }
 bugs:
   - applied-index-ahead
-ends: 6.143277s
+duration: 6.143277s

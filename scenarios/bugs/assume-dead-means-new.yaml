@@ -1,14 +1,14 @@
-title: "A machine that reaches no listed peer takes them all for dead and founds one of its own"
-source: the planted bug assume-dead-means-new, made small by etcdsim shrink
-edition: "0.4"
+title: A machine that reaches no registered peer bootstraps a second cluster
+source: injected bug assume-dead-means-new, minimized with etcdsim shrink
+etcd-version: "0.4"
 seed: "1"
-fails: one-bootstrap-per-token
+expected-failure: one-bootstrap-per-token
 start: 2014-08-10T00:00:00Z
 discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119, names: [ discovery.etcd.io ], ip: 10.10.10.200 }
 machines:
   - name: m1
     private-ipv4: 10.10.10.1
-    boots: 0s
+    boot-at: 0s
     user-data: |
       #cloud-config
       coreos:
@@ -21,7 +21,7 @@ machines:
             command: start
   - name: m2
     private-ipv4: 10.10.10.2
-    boots: 2s
+    boot-at: 2s
     user-data: |
       #cloud-config
       coreos:
@@ -33,7 +33,7 @@ machines:
           - name: etcd.service
             command: start
 steps:
-  - { at: 1s, do: { partition: [ [ m1 ], [ m2 ] ] }, lasts: 30s }
+  - { at: 1s, do: { partition: [ [ m1 ], [ m2 ] ] }, duration: 30s }
 bugs:
   - assume-dead-means-new
-ends: 11.025889s
+duration: 11.025889s

@@ -1,18 +1,18 @@
-title: "A compaction removes the last change of a key along with the old ones"
-source: the planted bug compaction-drops-latest
-edition: "3.4"
+title: Compaction discards the latest revision of a key
+source: injected bug compaction-drops-latest
+etcd-version: "3.4"
 seed: "1"
-fails: linearizable
+expected-failure: linearizable
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
 steps:
   - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true ] } } }
-  - { at: 5s, do: { etcdctl: { run: put colour red, via: operator, to: m1 } } }
+  - { at: 5s, do: { etcdctl: { run: put colour red, from: operator, to: m1 } } }
   - { at: 6s, do: { etcdctl: compaction 2 } }
-  - { at: 7s, do: { etcdctl: { run: get colour, via: operator, to: m1 } } }
+  - { at: 7s, do: { etcdctl: { run: get colour, from: operator, to: m1 } } }
 bugs:
   - compaction-drops-latest
 expect:
   - { at: 7.999s, linearizable: true }
-ends: 8s
+duration: 8s

@@ -1,14 +1,14 @@
-title: "A machine that comes too late takes the last seat of a full token for its own, and founds a cluster that nobody else knows"
-source: the planted bug discovery-over-admission, made small by etcdsim shrink
-edition: "3.4"
+title: A machine that registers beyond the cluster size bootstraps a separate cluster
+source: injected bug discovery-over-admission, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "1"
-fails: discovery-size-respected
+expected-failure: discovery-size-respected
 start: 2014-08-10T00:00:00Z
 discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119, names: [ discovery.etcd.io ], size: 3, ip: 10.10.10.200 }
 machines:
   - name: m1
     private-ipv4: 10.10.10.1
-    boots: 1.452s
+    boot-at: 1.452s
     user-data: |
       variant: flatcar
       version: 1.0.0
@@ -28,7 +28,7 @@ machines:
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
   - name: m2
     private-ipv4: 10.10.10.2
-    boots: 128ms
+    boot-at: 128ms
     user-data: |
       variant: flatcar
       version: 1.0.0
@@ -48,7 +48,7 @@ machines:
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
   - name: m3
     private-ipv4: 10.10.10.3
-    boots: 932ms
+    boot-at: 932ms
     user-data: |
       variant: flatcar
       version: 1.0.0
@@ -68,7 +68,7 @@ machines:
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
   - name: late
     private-ipv4: 10.10.10.4
-    boots: 8s
+    boot-at: 8s
     user-data: |
       variant: flatcar
       version: 1.0.0
@@ -88,4 +88,4 @@ machines:
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
 bugs:
   - discovery-over-admission
-ends: 9.190299s
+duration: 9.190299s

@@ -1,8 +1,8 @@
-title: "Who starts again applies the last request a second time"
-source: the planted bug entry-applied-twice
-edition: "3.4"
+title: A restarted member applies the last log entry twice
+source: injected bug entry-applied-twice
+etcd-version: "3.4"
 seed: "1"
-fails: state-machine-safety
+expected-failure: state-machine-safety
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -14,4 +14,4 @@ steps:
   - { at: 6s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, --initial-cluster=m1=http://10.10.10.1:2380, --enable-v2=true ] } } }
 bugs:
   - entry-applied-twice
-ends: 8s
+duration: 8s

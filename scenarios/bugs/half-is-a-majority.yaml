@@ -1,8 +1,8 @@
-title: "Half of the members decide"
-source: the planted bug half-is-a-majority, made small by etcdsim shrink
-edition: "3.4"
+title: Half of the members count as a quorum
+source: injected bug half-is-a-majority, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "1"
-fails: election-safety
+expected-failure: election-safety
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -12,7 +12,7 @@ steps:
   - { at: 0s, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 200ms, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
-  - { at: 6s, do: { partition: [ [ m1 ], [ m2 ], [ m3 ] ] }, lasts: 5s }
+  - { at: 6s, do: { partition: [ [ m1 ], [ m2 ], [ m3 ] ] }, duration: 5s }
 bugs:
   - half-is-a-majority
-ends: 7.688289s
+duration: 7.688289s

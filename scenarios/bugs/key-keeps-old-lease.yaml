@@ -1,8 +1,8 @@
-title: "A key that is written again under another lease goes with the first one"
-source: the planted bug key-keeps-old-lease
-edition: "3.4"
+title: A key attached to a new lease is still deleted with its old lease
+source: injected bug key-keeps-old-lease
+etcd-version: "3.4"
 seed: "1"
-fails: lease-revoke-atomic
+expected-failure: lease-revoke-atomic
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -15,4 +15,4 @@ steps:
   - { at: 6s, do: { etcdctl: lease revoke $second } }
 bugs:
   - key-keeps-old-lease
-ends: 8s
+duration: 8s

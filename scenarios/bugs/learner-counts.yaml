@@ -1,8 +1,8 @@
-title: "With a learner that never comes, the loss of one member is one too many"
-source: the planted bug learner-counts
-edition: "3.4"
+title: A learner counts towards the quorum size, so one failure blocks writes
+source: injected bug learner-counts
+etcd-version: "3.4"
 seed: "1"
-fails: response
+expected-failure: response
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -14,9 +14,9 @@ steps:
   - { at: 0s, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true, --strict-reconfig-check=false ] } } }
   - { at: 7s, do: { etcdctl: member add late --learner --peer-urls=http://10.10.10.4:2380 } }
   - { at: 8s, do: { kill: m3 } }
-  - { at: 12s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/colour, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
+  - { at: 12s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/colour, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
 bugs:
   - learner-counts
 expect:
   - { at: 21.999s, response: write, status: 201 }
-ends: 22s
+duration: 22s

@@ -1,8 +1,8 @@
-title: "A new leader takes all leases for over"
-source: the planted bug lease-not-refreshed-on-promote
-edition: "3.4"
+title: A new leader treats all leases as expired
+source: injected bug lease-not-refreshed-on-promote
+etcd-version: "3.4"
 seed: "1"
-fails: lease-never-early
+expected-failure: lease-never-early
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -13,8 +13,8 @@ steps:
   - { at: 0s, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 0s, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 6s, do: { etcdctl: lease grant 60 }, as: worker }
-  - { at: 7s, do: { find: { role: leader, as: boss } } }
+  - { at: 7s, do: { select: { role: leader, as: boss } } }
   - { at: 7s, do: { kill: boss } }
 bugs:
   - lease-not-refreshed-on-promote
-ends: 12s
+duration: 12s

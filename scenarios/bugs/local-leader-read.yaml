@@ -1,8 +1,8 @@
-title: "A read that asks for a quorum is answered from the member's own store, which may be behind"
-source: the planted bug local-leader-read, made small by etcdsim shrink
-edition: "3.4"
+title: A quorum read is served from the local store and may be stale
+source: injected bug local-leader-read, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "1"
-fails: linearizable
+expected-failure: linearizable
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -12,11 +12,11 @@ steps:
   - { at: 0s, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 0s, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
-  - { at: 6s, do: { partition: [ [ m1 ], [ m2, m3 ] ] }, lasts: 4s }
-  - { at: 8s, do: { curl: { url: http://10.10.10.2:2379/v2/keys/colour, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
-  - { at: 9s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/colour?quorum=true, via: operator, method: GET, redirects: 3, timeout: 10s } }, as: read }
+  - { at: 6s, do: { partition: [ [ m1 ], [ m2, m3 ] ] }, duration: 4s }
+  - { at: 8s, do: { curl: { url: http://10.10.10.2:2379/v2/keys/colour, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
+  - { at: 9s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/colour?quorum=true, from: operator, method: GET, redirects: 3, timeout: 10s } }, as: read }
 bugs:
   - local-leader-read
 expect:
   - { at: 11.999s, linearizable: true }
-ends: 12s
+duration: 12s

@@ -1,14 +1,14 @@
-title: "A machine that has lost its disk goes on under its old registration as if it had never voted or acknowledged anything"
-source: the planted bug rejoin-empty-directory, made small by etcdsim shrink
-edition: "3.4"
+title: A member with a wiped disk rejoins without its votes and acknowledged entries
+source: injected bug rejoin-empty-directory, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "1"
-fails: event
+expected-failure: event
 start: 2014-08-10T00:00:00Z
 discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119, names: [ discovery.etcd.io ], size: 3, ip: 10.10.10.200 }
 machines:
   - name: m1
     private-ipv4: 10.10.10.1
-    boots: 1.028s
+    boot-at: 1.028s
     user-data: |
       variant: flatcar
       version: 1.0.0
@@ -28,7 +28,7 @@ machines:
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
   - name: m2
     private-ipv4: 10.10.10.2
-    boots: 573ms
+    boot-at: 573ms
     user-data: |
       variant: flatcar
       version: 1.0.0
@@ -48,7 +48,7 @@ machines:
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
   - name: m3
     private-ipv4: 10.10.10.3
-    boots: 591ms
+    boot-at: 591ms
     user-data: |
       variant: flatcar
       version: 1.0.0
@@ -67,9 +67,9 @@ machines:
                   ExecStart=
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
 steps:
-  - { at: 10s, do: { crash: { machine: m3, disk: wiped } }, lasts: 1s }
+  - { at: 10s, do: { crash: { machine: m3, disk: wiped } }, duration: 1s }
 bugs:
   - rejoin-empty-directory
 expect:
   - { at: 29.999s, event: { kind: process.exited, program: etcd, code: 2 }, count: 0 }
-ends: 30s
+duration: 30s

@@ -1,8 +1,8 @@
-title: "The others go on waiting for a member that was removed"
-source: the planted bug removed-member-counts
-edition: "3.4"
+title: A removed member still counts towards the quorum size
+source: injected bug removed-member-counts
+etcd-version: "3.4"
 seed: "1"
-fails: response
+expected-failure: response
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -16,9 +16,9 @@ steps:
   - { at: 0s, do: { start: { machine: m4, program: etcd, env: {}, args: [ --name=m4, --listen-peer-urls=http://10.10.10.4:2380, --initial-advertise-peer-urls=http://10.10.10.4:2380, --listen-client-urls=http://10.10.10.4:2379, --advertise-client-urls=http://10.10.10.4:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380", --enable-v2=true, --strict-reconfig-check=false ] } } }
   - { at: 7s, do: { etcdctl: member remove $m4 } }
   - { at: 9s, do: { kill: m3 } }
-  - { at: 13s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/colour, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
+  - { at: 13s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/colour, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
 bugs:
   - removed-member-counts
 expect:
   - { at: 22.999s, response: write, status: 201 }
-ends: 23s
+duration: 23s

@@ -1,8 +1,8 @@
-title: "A voter does not compare logs"
-source: the planted bug short-log-elected, made small by etcdsim shrink
-edition: "3.4"
+title: A member votes for a candidate whose log is behind its own
+source: injected bug short-log-elected, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "3"
-fails: committed-entries-durable
+expected-failure: committed-entries-durable
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -12,7 +12,7 @@ steps:
   - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true, --heartbeat-interval=20, --election-timeout=100 ] } } }
   - { at: 100ms, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true, --heartbeat-interval=20, --election-timeout=100 ] } } }
   - { at: 100ms, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true, --heartbeat-interval=20, --election-timeout=100 ] } } }
-  - { at: 5s, do: { partition: [ [ m1 ], [ m2, m3 ] ] }, lasts: 737ms }
+  - { at: 5s, do: { partition: [ [ m1 ], [ m2, m3 ] ] }, duration: 737ms }
 bugs:
   - short-log-elected
-ends: 6.045573s
+duration: 6.045573s

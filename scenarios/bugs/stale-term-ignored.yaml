@@ -1,8 +1,8 @@
-title: "Messages of an earlier term are dropped without an answer"
-source: the planted bug stale-term-ignored, made small by etcdsim shrink
-edition: "3.4"
+title: Messages with a stale term are dropped without a response
+source: injected bug stale-term-ignored, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "1"
-fails: response
+expected-failure: response
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -12,10 +12,10 @@ steps:
   - { at: 0s, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 0s, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
-  - { at: 6s, do: { partition: [ [ m1 ], [ m2, m3 ] ] }, lasts: 5s }
-  - { at: 30s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/colour, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
+  - { at: 6s, do: { partition: [ [ m1 ], [ m2, m3 ] ] }, duration: 5s }
+  - { at: 30s, do: { curl: { url: http://10.10.10.1:2379/v2/keys/colour, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=red, redirects: 3, timeout: 10s } }, as: write }
 bugs:
   - stale-term-ignored
 expect:
   - { at: 44.999s, response: write, status: 201 }
-ends: 45s
+duration: 45s

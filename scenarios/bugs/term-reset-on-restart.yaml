@@ -1,8 +1,8 @@
-title: "A member that starts again takes the term of its last entry for its own"
-source: the planted bug term-reset-on-restart, made small by etcdsim shrink
-edition: "3.4"
+title: A restarted member resets its term to that of its last log entry
+source: injected bug term-reset-on-restart, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "1"
-fails: election-safety
+expected-failure: election-safety
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -12,12 +12,12 @@ steps:
   - { at: 0s, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 200ms, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
-  - { at: 6s, do: { slow: { from: m1, to: m3, by: 300ms } }, lasts: 20s }
+  - { at: 6s, do: { delay: { from: m1, to: m3, by: 300ms } }, duration: 20s }
   - { at: 6s, do: { kill: m2 } }
-  - { at: 7.5s, do: { cut: { from: m1, to: "*" } }, lasts: 10s }
+  - { at: 7.5s, do: { partition-oneway: { from: m1, to: "*" } }, duration: 10s }
   - { at: 7.5s, do: { kill: m3 } }
   - { at: 7.5s, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
   - { at: 7.5s, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
 bugs:
   - term-reset-on-restart
-ends: 9.036881s
+duration: 9.036881s

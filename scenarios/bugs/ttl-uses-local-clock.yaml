@@ -1,16 +1,16 @@
-title: "Every member lets keys expire by its own clock, so that members with other clocks hold other keys"
-source: the planted bug ttl-uses-local-clock, made small by etcdsim shrink
-edition: "3.4"
+title: Members expire keys by their local clocks, so their stores diverge
+source: injected bug ttl-uses-local-clock, minimized with etcdsim shrink
+etcd-version: "3.4"
 seed: "1"
-fails: ttl-never-early
+expected-failure: ttl-never-early
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
 steps:
   - { at: 0s, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, --initial-cluster=m3=http://10.10.10.3:2380, --enable-v2=true, --pre-vote=true ] } } }
-  - { at: 3s, do: { curl: { url: http://10.10.10.3:2379/v2/keys/lock?prevExist=false, via: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=c2&ttl=4, redirects: 3, timeout: 10s } }, as: c2-1 }
-  - { at: 5s, do: { stop: m3 }, lasts: 4.071s }
+  - { at: 3s, do: { curl: { url: http://10.10.10.3:2379/v2/keys/lock?prevExist=false, from: operator, method: PUT, headers: { Content-Type: application/x-www-form-urlencoded }, body: value=c2&ttl=4, redirects: 3, timeout: 10s } }, as: c2-1 }
+  - { at: 5s, do: { stop: m3 }, duration: 4.071s }
   - { at: 9s, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, --initial-cluster=m3=http://10.10.10.3:2380, --enable-v2=true, --pre-vote=true ] } } }
 bugs:
   - ttl-uses-local-clock
-ends: 9.136971s
+duration: 9.136971s

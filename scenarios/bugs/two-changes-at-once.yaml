@@ -1,8 +1,8 @@
-title: "Two members are removed at once, and do not know it"
-source: the planted bug two-changes-at-once
-edition: "3.4"
+title: Two membership changes are in progress at the same time
+source: injected bug two-changes-at-once
+etcd-version: "3.4"
 seed: "1"
-fails: committed-entries-durable
+expected-failure: committed-entries-durable
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -16,8 +16,8 @@ steps:
   - { at: 8s, do: { slow-disk: { machine: m3, by: 300ms } } }
   - { at: 8s, do: { etcdctl: { run: member remove $m2, to: m1 } } }
   - { at: 8s, do: { etcdctl: { run: member remove $m3, to: m1 } } }
-  - { at: 8.1s, do: { cut: { from: m1, to: "*" } } }
+  - { at: 8.1s, do: { partition-oneway: { from: m1, to: "*" } } }
   - { at: 9s, do: { etcdctl: put colour red } }
 bugs:
   - two-changes-at-once
-ends: 12s
+duration: 12s

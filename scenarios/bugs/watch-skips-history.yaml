@@ -1,8 +1,8 @@
-title: "Who watches again from a revision is told of new changes only"
-source: the planted bug watch-skips-history
-edition: "3.4"
+title: A watch from a past revision receives only new events
+source: injected bug watch-skips-history
+etcd-version: "3.4"
 seed: "1"
-fails: watch-reliable
+expected-failure: watch-reliable
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
@@ -14,4 +14,4 @@ steps:
   - { at: 7s, do: { etcdctl: put colour blue } }
 bugs:
   - watch-skips-history
-ends: 8s
+duration: 8s

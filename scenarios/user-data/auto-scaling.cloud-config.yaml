@@ -2,11 +2,11 @@
 
 coreos:
   etcd:
-    # one token stands for one cluster: every machine of it gets this same URL
+    # use a new token for each cluster, and the same URL on all its machines
     discovery: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
     addr: $private_ipv4:4001
     peer-addr: $private_ipv4:7001
-    # seconds until a silent member loses its place; 1800 when left out
+    # seconds until an unresponsive member is removed (default: 1800)
     cluster-remove-delay: 30
   units:
     - name: etcd.service

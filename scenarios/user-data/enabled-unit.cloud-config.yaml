@@ -2,7 +2,7 @@
 
 coreos:
   etcd:
-    # one token stands for one cluster: every machine of it gets this same URL
+    # use a new token for each cluster, and the same URL on all its machines
     discovery: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
     addr: $private_ipv4:4001
     peer-addr: $private_ipv4:7001
@@ -10,7 +10,7 @@ coreos:
     - name: etcd.service
       command: start
     - name: web.service
-      # enabled: from the second boot on systemd starts it by itself, and etcd with it
+      # enabled: on later boots systemd starts this unit, and etcd as its dependency
       enable: true
       command: start
       content: |

@@ -2,9 +2,9 @@
 
 coreos:
   etcd:
-    # one token stands for one cluster: every machine of it gets this same URL
+    # use a new token for each cluster, and the same URL on all its machines
     discovery: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
-    # this provider knows no addresses: they stand here
+    # literal addresses: this provider does not support $private_ipv4
     addr: 10.10.10.3:4001
     peer-addr: 10.10.10.3:7001
   units:

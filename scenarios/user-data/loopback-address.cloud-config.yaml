@@ -2,9 +2,9 @@
 
 coreos:
   etcd:
-    # one token stands for one cluster: every machine of it gets this same URL
+    # use a new token for each cluster, and the same URL on all its machines
     discovery: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
-    # on every machine this address is the machine itself
+    # the loopback address is unreachable from other machines
     addr: 127.0.0.1:4001
     peer-addr: 127.0.0.1:7001
   units:

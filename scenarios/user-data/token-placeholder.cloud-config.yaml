@@ -4,7 +4,7 @@ coreos:
   etcd:
     # the placeholder was never replaced
     discovery: https://discovery.etcd.io/<token>
-    # machines in several regions need $public_ipv4 in both places
+    # multi-region deployments need $public_ipv4 in both addresses
     addr: $private_ipv4:4001
     peer-addr: $private_ipv4:7001
   units:

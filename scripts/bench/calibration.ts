@@ -5,19 +5,15 @@ const PENDING = 1000
 const OPERATIONS = 1_000_000
 const TABLE = 1 << 16
 
-/** A slot nobody is in; the end of the list of free slots. */
+/** Terminates the free list. */
 const NONE = -1
 
 /**
- * A 4-ary heap in typed arrays, ties by a sequence number, with slots for what is queued and lazy
- * cancellation: the yardstick of the machine.
- *
- * It is what a good general queue does: `push` gives a handle, `cancel` marks its slot dead, and
- * `pop` shows what was queued and passes over the dead. Budgets are ratios to it, so it must not
- * change.
+ * A 4-ary heap in typed arrays with lazy cancellation, used to measure the speed of the machine.
+ * Results are reported as ratios to it, so it must not change.
  */
 class CalibrationHeap {
-  /** Time, kind and node of what was popped last. */
+  /** Time, kind and node of the entry that was popped last. */
   time = 0
   kind = 0
   node = 0
@@ -84,7 +80,7 @@ class CalibrationHeap {
     return false
   }
 
-  /** Moves the last entry to the top, and from there to where it belongs. */
+  /** Moves the last entry to the root and sifts it down. */
   private sinkLast(): void {
     const { times, sequences, slots, count } = this
     const time = times[count] ?? 0
@@ -127,7 +123,7 @@ class CalibrationHeap {
     this.linkFrom(capacity)
   }
 
-  /** Makes the slots from one on a list of free ones; only when there are no others. */
+  /** Rebuilds the free list from slot `first` onwards. The list must be empty. */
   private linkFrom(first: number): void {
     for (let slot = first; slot < this.capacity; slot += 1) {
       this.nextFree[slot] = slot + 1 < this.capacity ? slot + 1 : NONE
@@ -142,8 +138,8 @@ function grown<A extends Float64Array | Int32Array | Uint8Array>(from: A, into: 
 }
 
 /**
- * Operations per CPU second of the calibration loop, "hold 1k": a thousand pending, one operation
- * pops the least, reads its kind and pushes one that is later by an exponential delay of 1 000 on average.
+ * Returns the operations per CPU second of the calibration loop, the classic "hold" model: with
+ * 1,000 entries pending, pop the earliest and push one that is an exponential delay later.
  */
 export function calibrate(): number {
   const delays = holdDelays()
@@ -164,7 +160,7 @@ export function calibrate(): number {
   })
 }
 
-/** 2^16 exponential delays of 1 000 on average, the same every time. */
+/** Returns a fixed table of 2^16 exponentially distributed delays with a mean of 1,000. */
 export function holdDelays(): Float64Array {
   const delays = new Float64Array(TABLE)
   for (let position = 0; position < TABLE; position += 1) {

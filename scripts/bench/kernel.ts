@@ -1,5 +1,5 @@
 import type { SimTime } from '../../src/base/time.ts'
-import { PACKET, rankOf } from '../../src/sim/kernel/event-priority.ts'
+import { eventRank, PACKET_EVENT } from '../../src/sim/kernel/event-priority.ts'
 import { EventQueue } from '../../src/sim/kernel/event-queue.ts'
 import { Fingerprint } from '../../src/sim/kernel/fingerprint.ts'
 import { Prng } from '../../src/sim/kernel/prng.ts'
@@ -27,23 +27,23 @@ interface Message {
 
 const NO_ENTRIES: readonly string[] = []
 
-/** Five nodes that answer every message: the kernel with as little protocol as there can be. */
-class Bouncing {
+/** Five nodes that reply to every message, to load the kernel with almost no protocol work. */
+class PingPongWorld {
   now: SimTime = 0
   readonly tally = new Float64Array(4)
   readonly fingerprint = new Fingerprint()
   private readonly queue = new EventQueue<Message>()
-  private readonly chance = new Prng('bench')
+  private readonly prng = new Prng('bench')
   private readonly streams = new Int32Array(NODES * NODES)
   private readonly ranks = new Int32Array(NODES * NODES)
   private readonly serials = new Int32Array(NODES * NODES)
-  /** When the last packet of each link arrives: links keep their order. */
+  /** Arrival time of the last packet on each link, to keep links FIFO. */
   private readonly arrivals = new Float64Array(NODES * NODES)
 
   constructor(pending: number) {
     for (let link = 0; link < NODES * NODES; link += 1) {
-      this.streams[link] = this.chance.stream(`latency ${link}`)
-      this.ranks[link] = rankOf(PACKET, link)
+      this.streams[link] = this.prng.stream(`latency ${link}`)
+      this.ranks[link] = eventRank(PACKET_EVENT, link)
     }
     const kinds = ['append', 'append-reply', 'heartbeat', 'heartbeat-reply'] as const
     for (let position = 0; position < pending; position += 1) {
@@ -58,7 +58,7 @@ class Bouncing {
     this.now = queue.at
     const message = queue.payload
     const { rank, serial } = queue
-    this.fingerprint.fold(this.now, rank, message.index & 3, serial, this.chance.draws)
+    this.fingerprint.fold(this.now, rank, message.index & 3, serial, this.prng.draws)
     this.handle(message)
     return 'handled'
   }
@@ -88,9 +88,9 @@ class Bouncing {
   private send(kind: Message['kind'], from: number, to: number, index: number): void {
     const link = from * NODES + to
     const stream = this.streams[link] ?? 0
-    const latency = this.chance.between(stream, LOWEST_LATENCY, HIGHEST_LATENCY)
+    const latency = this.prng.between(stream, LOWEST_LATENCY, HIGHEST_LATENCY)
     const soonest = this.now + latency
-    // The later of both, without a branch that no processor can foresee.
+    // A branch-free Math.max; the branch would be unpredictable.
     const late = ((this.arrivals[link] ?? 0) - soonest) | 0
     const at = soonest + (late & ~(late >> 31))
     this.arrivals[link] = at
@@ -111,17 +111,17 @@ class Bouncing {
   }
 }
 
-function bounce(pending: number): Result {
-  const world = new Bouncing(pending)
+function measurePingPong(pending: number): Result {
+  const world = new PingPongWorld(pending)
   const events = operationsPerSecond(EVENTS, () => {
     runLoop(world, { maxEvents: EVENTS })
     return world.tally[0] ?? 0
   })
-  return { unit: 'events', perSecond: events, yardstick: calibrate() }
+  return { unit: 'events', perSecond: events, calibration: calibrate() }
 }
 
-/** The queue alone: one operation pops the least and pushes one, as the yardstick does. */
-function hold(pending: number): Result {
+/** Measures the event queue alone, with the same pop-and-push loop as the calibration. */
+function measureQueue(pending: number): Result {
   const queue = new EventQueue<object>()
   const payload = {}
   const delays = holdDelays()
@@ -138,23 +138,23 @@ function hold(pending: number): Result {
     }
     return queue.at
   })
-  return { unit: 'holds', perSecond, yardstick: calibrate() }
+  return { unit: 'holds', perSecond, calibration: calibrate() }
 }
 
-const BUDGET = { ...NO_BUDGET, leastPerSecond: 8_000_000, leastRatio: 1.8 }
+const BUDGET = { ...NO_BUDGET, minPerSecond: 8_000_000, minRatio: 1.8 }
 
 /**
- * The kernel alone: ordered, latency drawn, dispatched, fingerprint on, packets not recorded.
+ * Measures the kernel alone: ordering, latency draws, dispatch and fingerprinting, without a trace.
  */
 export const kernelBenchmark = budgetBenchmark({
   name: 'kernel',
-  yardstick: '4-ary heap, hold 1k',
+  calibration: '4-ary heap, hold 1k',
   cases: new Map([
-    ['8 pending', { measure: () => bounce(8), ...BUDGET }],
-    ['100 pending', { measure: () => bounce(100), ...BUDGET }],
-    ['1000 pending', { measure: () => bounce(1000), ...BUDGET }],
-    ['queue, 8', { measure: () => hold(8), ...NO_BUDGET }],
-    ['queue, 100', { measure: () => hold(100), ...NO_BUDGET }],
-    ['queue, 1000', { measure: () => hold(1000), ...NO_BUDGET }],
+    ['8 pending', { measure: () => measurePingPong(8), ...BUDGET }],
+    ['100 pending', { measure: () => measurePingPong(100), ...BUDGET }],
+    ['1000 pending', { measure: () => measurePingPong(1000), ...BUDGET }],
+    ['queue, 8', { measure: () => measureQueue(8), ...NO_BUDGET }],
+    ['queue, 100', { measure: () => measureQueue(100), ...NO_BUDGET }],
+    ['queue, 1000', { measure: () => measureQueue(1000), ...NO_BUDGET }],
   ]),
 })

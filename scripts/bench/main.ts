@@ -1,5 +1,9 @@
+// Entry point of `npm run bench [NAME] [FLAGS]`. Each case runs in its own process, and costs are
+// CPU time. `users` compares whole operations with real etcd; the others measure one layer each.
+
 import { kernelBenchmark } from './kernel.ts'
 import { keyMemoryBenchmark } from './key-memory.ts'
+import { pageBenchmark } from './page.ts'
 import { raftBenchmark } from './raft.ts'
 import { scaleBenchmark } from './scale.ts'
 import { startupBenchmark } from './startup.ts'
@@ -8,19 +12,17 @@ import { CASE } from './subprocess.ts'
 import { usersBenchmark } from './users/users.ts'
 import { worldBenchmark } from './world.ts'
 
-/** Measurements under one name. Each case runs in a process of its own. */
 export interface Benchmark {
   readonly name: string
   /**
-   * Measures one case, in this process; undefined when none is called so. JSON can carry it, or what
-   * it is a promise of.
+   * Measures one case in this process. Returns a JSON-serializable result or a promise of one, or
+   * undefined for an unknown label.
    */
   measure(label: string, flags: readonly string[]): unknown
-  /** Measures all cases, each apart, and prints them; false when one is too slow. */
+  /** Runs and prints all cases. Returns false if one misses its budget. */
   run(flags: readonly string[]): boolean | Promise<boolean>
 }
 
-/** Every benchmark, in the order in which they run. */
 const BENCHMARKS: readonly Benchmark[] = [
   usersBenchmark,
   kernelBenchmark,
@@ -30,6 +32,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   startupBenchmark,
   keyMemoryBenchmark,
   stepBackBenchmark,
+  pageBenchmark,
 ]
 
 async function main(args: readonly string[]): Promise<number> {
@@ -39,7 +42,7 @@ async function main(args: readonly string[]): Promise<number> {
   const first = chosen[0]
   if (first === undefined) {
     const names = BENCHMARKS.map(({ name }) => name).join(', ')
-    console.error(`No benchmark is called "${wanted}". Use one of ${names}.`)
+    console.error(`Unknown benchmark "${wanted}". Use one of ${names}.`)
     return 2
   }
   const [flag, label = '', ...rest] = flags

@@ -2,19 +2,19 @@ const WARM_UPS = 2
 const PASSES = 5
 
 /**
- * Results of measured passes end up here, so that no engine can leave their work out.
+ * Receives the results of measured code, so that the optimizer cannot eliminate it.
  *
  * @public
  */
 export const sink = { value: 0 }
 
-/** CPU seconds this process has used, garbage collection included: other processes do not count. */
+/** Returns the CPU time of this process, including garbage collection. */
 export function cpuSeconds(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1e6
 }
 
-/** The median over five passes, after two to warm up, of operations per CPU second. */
+/** Returns the median throughput of five passes, after two warm-up passes. */
 export function operationsPerSecond(operations: number, pass: () => number): number {
   const rates: number[] = []
   for (let turn = 0; turn < WARM_UPS + PASSES; turn += 1) {
@@ -26,7 +26,7 @@ export function operationsPerSecond(operations: number, pass: () => number): num
   return medianOf(rates)
 }
 
-/** The middle one of some figures; the upper middle one of an even count, 0 of none. */
-export function medianOf(figures: readonly number[]): number {
-  return [...figures].sort((a, b) => a - b)[figures.length >> 1] ?? 0
+/** Returns the median: the upper one for an even count, and 0 for an empty list. */
+export function medianOf(values: readonly number[]): number {
+  return [...values].sort((a, b) => a - b)[values.length >> 1] ?? 0
 }

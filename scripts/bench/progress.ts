@@ -1,10 +1,9 @@
 /**
- * Says on standard error what a long measurement is at, in a terminal only: where no line can be taken
- * away, the rows that appear one by one tell enough.
+ * Shows a progress line on stderr if it is a terminal.
  *
- * @returns Takes the line away.
+ * @returns A function that erases the line.
  */
-export function sayProgress(text: string): () => void {
+export function showProgress(text: string): () => void {
   const { stderr, env } = process
   if (!stderr.isTTY || env.TERM === 'dumb') return () => undefined
   stderr.write(`${text} ...`)

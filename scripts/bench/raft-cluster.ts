@@ -1,5 +1,5 @@
-import { assert, present } from '../../src/base/assert.ts'
-import { fold32, foldNumber, hashText } from '../../src/base/hash.ts'
+import { assert, assertDefined } from '../../src/base/assert.ts'
+import { foldNumber, hashCombine, hashText } from '../../src/base/hash.ts'
 import { CORRECT_RAFT_HOOKS } from '../../src/etcd/raft/bug-hooks.ts'
 import type { ConfState } from '../../src/etcd/raft/conf-change.ts'
 import type { RaftConfig, RaftContext } from '../../src/etcd/raft/config.ts'
@@ -15,9 +15,9 @@ import { RAFT_LATEST } from '../../src/etcd/raft/version.ts'
 import { type Bucket, Network } from './raft-network.ts'
 import { Mulberry32 } from './raft-prng.ts'
 
-const FOUNDING = { index: 1, term: 1 }
+const BOOTSTRAP = { index: 1, term: 1 }
 const TIMEOUT_SALT = 0x9e3779b9
-const NOBODY = -1
+const NO_LEADER = -1
 
 const CONFIG: RaftConfig = {
   id: 1,
@@ -40,58 +40,56 @@ const CONFIG: RaftConfig = {
   hooks: CORRECT_RAFT_HOOKS,
 }
 
-/** What a scenario adds: its client, and what it checks. Nodes are places from 0. */
+/** The workload and checks of one benchmark scenario. Nodes are numbered from 0. */
 export interface Client {
-  /** Called in every round of a tick, before the nodes' turns. */
+  /** Called in every delivery round of a tick, before the nodes process their `Ready`. */
   act(cluster: RaftCluster): void
-  /** An entry was applied by a node. @param hash 32 bits of term, index and payload. */
-  sawApplied(index: number, hash: number): void
-  sawLeader(node: number, term: number): void
+  /** Called when a node applies an entry. `hash` covers its term, index and payload. */
+  onApplied(index: number, hash: number): void
+  onLeader(node: number, term: number): void
 }
 
-/** What was done; two runs of the same work count the same. */
+/** Work counters. They are deterministic for a given scenario. */
 export interface Counts {
-  /** Delivered. */
+  /** Messages delivered. */
   messages: number
   proposals: number
-  /** Of live nodes. */
+  /** Ticks given to running nodes. */
   ticks: number
   virtualTicks: number
 }
 
-export const NOTHING_DONE: Readonly<Counts> = {
+export const ZERO_COUNTS: Readonly<Counts> = {
   messages: 0,
   proposals: 0,
   ticks: 0,
   virtualTicks: 0,
 }
 
-/** Nodes by place; those of one place belong together. */
+/** Per-node state, as parallel arrays. */
 interface Nodes {
   readonly rafts: Raft[]
   readonly storages: readonly MemoryStorage[]
   readonly applied: Float64Array
   readonly hashes: Int32Array
   readonly isUp: Uint8Array
-  /** Messages pass only within a group. */
+  /** Partition side of each node. Messages are delivered only within one side. */
   readonly groups: Uint8Array
-  /** Had an input since its last turn. */
+  /** Set if the node has had an input since its `Ready` was last processed. */
   readonly isAwake: Uint8Array
 }
 
 /**
- * A cluster of voters over a network of its own.
- *
- * Every live node is given every tick by itself, as in the baseline, although the core could be given
- * those that change nothing together.
+ * A cluster of voters on a minimal network. Running nodes are ticked one tick at a time, as in the
+ * Go baseline, although our Raft core could skip idle ticks in bulk.
  */
 export class RaftCluster {
   readonly size: number
-  readonly counts: Counts = { ...NOTHING_DONE }
+  readonly counts: Counts = { ...ZERO_COUNTS }
   now = 0
   private readonly client: Client
   private readonly network: Network
-  private readonly surroundings: RaftContext
+  private readonly context: RaftContext
   private readonly nodes: Nodes
 
   constructor(size: number, seed: number, client: Client) {
@@ -99,14 +97,14 @@ export class RaftCluster {
     this.client = client
     this.network = new Network(size, seed)
     const timeouts = new Mulberry32(seed ^ TIMEOUT_SALT)
-    this.surroundings = {
+    this.context = {
       drawElectionTimeout: (ticks) => ticks + timeouts.below(ticks),
       observe: undefined,
     }
     this.nodes = {
       rafts: [],
-      storages: foundedStorages(size),
-      applied: new Float64Array(size).fill(FOUNDING.index),
+      storages: bootstrapStorages(size),
+      applied: new Float64Array(size).fill(BOOTSTRAP.index),
       hashes: new Int32Array(size),
       isUp: new Uint8Array(size).fill(1),
       groups: new Uint8Array(size),
@@ -115,7 +113,6 @@ export class RaftCluster {
     for (let node = 0; node < size; node += 1) this.start(node)
   }
 
-  /** One virtual tick. */
   tick(): void {
     this.now += 1
     this.counts.virtualTicks += 1
@@ -127,23 +124,23 @@ export class RaftCluster {
     }
     for (;;) {
       this.client.act(this)
-      this.takeTurns()
+      this.processReadyNodes()
       const arrived = this.network.take(this.now)
       if (arrived.count === 0) return
       this.deliver(arrived)
     }
   }
 
-  /** Proposes at a node; false when it refuses. */
+  /** Returns false if the node drops the proposal. */
   propose(node: number, data: string): boolean {
     const isAccepted = propose(this.wake(node), data) === undefined
     if (isAccepted) this.counts.proposals += 1
     return isAccepted
   }
 
-  /** The live leader of the highest term; -1 without any. */
+  /** Returns the running leader with the highest term, or -1. */
   leader(): number {
-    let leader = NOBODY
+    let leader = NO_LEADER
     let highest = -1
     for (let node = 0; node < this.size; node += 1) {
       const { role, term } = this.raft(node)
@@ -154,25 +151,24 @@ export class RaftCluster {
     return leader
   }
 
-  /** The leader that all follow and whose whole stored log all have applied; -1 without any. */
+  /** Returns the leader if all nodes follow it and have applied its whole log, otherwise -1. */
   stableLeader(): number {
     const leader = this.leader()
-    if (leader === NOBODY) return NOBODY
+    if (leader === NO_LEADER) return NO_LEADER
     const { term, id } = this.raft(leader)
     const last = this.storage(leader).lastIndex
     for (let node = 0; node < this.size; node += 1) {
       const raft = this.raft(node)
-      if (raft.term !== term || raft.leader !== id || this.applied(node) < last) return NOBODY
+      if (raft.term !== term || raft.leader !== id || this.applied(node) < last) return NO_LEADER
     }
     return leader
   }
 
-  /** Index of the last entry that a node has applied. */
   applied(node: number): number {
     return this.nodes.applied[node] ?? 0
   }
 
-  /** Hash over everything that a node has applied. */
+  /** Returns a hash of all entries that the node has applied. */
   hashOf(node: number): number {
     return this.nodes.hashes[node] ?? 0
   }
@@ -181,18 +177,17 @@ export class RaftCluster {
     return this.raft(node).term
   }
 
-  /** Puts a node into a group: messages pass only within one. */
   moveTo(node: number, group: number): void {
     this.nodes.groups[node] = group
   }
 
-  /** Stops a node. What it has sent still arrives. */
+  /** Stops a node. Messages that it has already sent are still delivered. */
   crash(node: number): void {
     this.nodes.isUp[node] = 0
     this.nodes.isAwake[node] = 0
   }
 
-  /** Starts a stopped node again from its storage, behind what it has applied. */
+  /** Restarts a crashed node from its storage and applied index. */
   restart(node: number): void {
     this.nodes.isUp[node] = 1
     this.start(node)
@@ -201,16 +196,16 @@ export class RaftCluster {
   private start(node: number): void {
     const { rafts, applied } = this.nodes
     const config = { ...CONFIG, id: node + 1, applied: applied[node] ?? 0 }
-    rafts[node] = createRaft(config, this.storage(node), this.surroundings)
+    rafts[node] = createRaft(config, this.storage(node), this.context)
   }
 
-  /** The node is about to have an input: a turn will be its. */
+  /** Returns the node's Raft state, and schedules its `Ready` for processing. */
   private wake(node: number): Raft {
     this.nodes.isAwake[node] = 1
     return this.raft(node)
   }
 
-  private takeTurns(): void {
+  private processReadyNodes(): void {
     const { isAwake } = this.nodes
     for (let node = 0; node < this.size; node += 1) {
       if (isAwake[node] === 0) continue
@@ -235,17 +230,17 @@ export class RaftCluster {
       const entry = committedEntries[at]
       if (entry !== undefined) this.apply(node, entry)
     }
-    if (given.softState?.role === 'leader') this.client.sawLeader(node, raft.term)
+    if (given.softState?.role === 'leader') this.client.onLeader(node, raft.term)
     advance(raft)
   }
 
   private apply(node: number, { term, index, data }: Entry): void {
     const { applied, hashes } = this.nodes
     assert(index === (applied[node] ?? 0) + 1, 'entries are applied without a gap')
-    const hash = fold32(foldNumber(foldNumber(0, term), index), hashText(data))
+    const hash = hashCombine(foldNumber(foldNumber(0, term), index), hashText(data))
     applied[node] = index
-    hashes[node] = fold32(hashes[node] ?? 0, hash)
-    this.client.sawApplied(index, hash)
+    hashes[node] = hashCombine(hashes[node] ?? 0, hash)
+    this.client.onApplied(index, hash)
   }
 
   private deliver({ messages, count }: Bucket): void {
@@ -261,25 +256,25 @@ export class RaftCluster {
   }
 
   private raft(node: number): Raft {
-    return present(this.nodes.rafts[node], 'every place has its node')
+    return assertDefined(this.nodes.rafts[node], 'the node exists')
   }
 
   private storage(node: number): MemoryStorage {
-    return present(this.nodes.storages[node], 'every place has its storage')
+    return assertDefined(this.nodes.storages[node], 'the node has a storage')
   }
 }
 
-/** Storages that begin with the same snapshot: all nodes are voters. */
-function foundedStorages(size: number): readonly MemoryStorage[] {
+/** Creates storages with the same initial snapshot, in which all nodes are voters. */
+function bootstrapStorages(size: number): readonly MemoryStorage[] {
   const confState: ConfState = {
-    voters: Array.from({ length: size }, (_, place) => place + 1),
+    voters: Array.from({ length: size }, (_, index) => index + 1),
     learners: [],
     votersOutgoing: [],
     learnersNext: [],
     autoLeave: false,
   }
-  const snapshot: Snapshot = { ...FOUNDING, confState, data: '' }
-  const hardState: HardState = { term: FOUNDING.term, vote: 0, commit: FOUNDING.index }
+  const snapshot: Snapshot = { ...BOOTSTRAP, confState, data: '' }
+  const hardState: HardState = { term: BOOTSTRAP.term, vote: 0, commit: BOOTSTRAP.index }
   return Array.from({ length: size }, () => {
     const storage = new MemoryStorage()
     storage.applySnapshot(snapshot)

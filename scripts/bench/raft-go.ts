@@ -1,4 +1,4 @@
-/** A rate, or seconds of CPU time, that the same work has with etcd's own raft. */
+/** The result of running the same benchmark scenario on etcd's Raft library. */
 export interface Baseline {
   readonly scenario: string
   readonly nodes: number
@@ -6,10 +6,8 @@ export interface Baseline {
   readonly value: number
 }
 
-/**
- * etcd 3.4.23's raft under Go 1.19.8 on one core, medians of seven runs, per CPU second.
- */
-export const GO: readonly Baseline[] = [
+/** Measured with etcd 3.4.23 and Go 1.19.8 on one core. Medians of seven runs, per CPU second. */
+export const GO_BASELINES: readonly Baseline[] = [
   { scenario: 'elections', nodes: 3, unit: 'messages/s', value: 239_000 },
   { scenario: 'elections', nodes: 5, unit: 'messages/s', value: 245_000 },
   { scenario: 'elections', nodes: 7, unit: 'messages/s', value: 251_000 },

@@ -1,4 +1,4 @@
-/** The generator of the baseline: 32 bits of state, one draw at a time. */
+/** The PRNG that the Go baseline used, so that both sides do the same work. */
 export class Mulberry32 {
   private state: number
 
@@ -6,7 +6,7 @@ export class Mulberry32 {
     this.state = seed | 0
   }
 
-  /** @returns A draw of 0 to `count - 1`; as in the baseline, the remainder of 32 bits. */
+  /** Returns an integer in [0, count), with the same modulo bias as the baseline. */
   below(count: number): number {
     this.state = (this.state + 0x6d2b79f5) | 0
     let bits = Math.imul(this.state ^ (this.state >>> 15), this.state | 1)

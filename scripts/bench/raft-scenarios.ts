@@ -1,6 +1,6 @@
 import { assert } from '../../src/base/assert.ts'
 import { cpuSeconds } from './measure.ts'
-import { type Client, type Counts, NOTHING_DONE, RaftCluster } from './raft-cluster.ts'
+import { type Client, type Counts, RaftCluster, ZERO_COUNTS } from './raft-cluster.ts'
 import { Mulberry32 } from './raft-prng.ts'
 
 const WINDOW = 64
@@ -10,24 +10,23 @@ const FAULT_EVERY = 20
 const FAULT_SALT = 0x5bd1e995
 const MAX_TICKS = 1_000_000
 
-/** Work that was done and what it cost. */
 export interface Work extends Counts {
   readonly cpuSeconds: number
 }
 
-const NO_WORK: Work = { ...NOTHING_DONE, cpuSeconds: 0 }
+const NO_WORK: Work = { ...ZERO_COUNTS, cpuSeconds: 0 }
 
-export function addWork(one: Work, other: Work): Work {
+export function addWork(a: Work, b: Work): Work {
   return {
-    messages: one.messages + other.messages,
-    proposals: one.proposals + other.proposals,
-    ticks: one.ticks + other.ticks,
-    virtualTicks: one.virtualTicks + other.virtualTicks,
-    cpuSeconds: one.cpuSeconds + other.cpuSeconds,
+    messages: a.messages + b.messages,
+    proposals: a.proposals + b.proposals,
+    ticks: a.ticks + b.ticks,
+    virtualTicks: a.virtualTicks + b.virtualTicks,
+    cpuSeconds: a.cpuSeconds + b.cpuSeconds,
   }
 }
 
-/** What a cluster does from now on, with the CPU time it takes. */
+/** Returns the work and CPU time of `act` alone. */
 function measured(cluster: RaftCluster, act: () => void): Work {
   const before = { ...cluster.counts }
   const start = cpuSeconds()
@@ -42,14 +41,13 @@ function measured(cluster: RaftCluster, act: () => void): Work {
   }
 }
 
-/** Proposes nothing and checks nothing. */
-class Nobody implements Client {
+class IdleClient implements Client {
   act(): void {}
-  sawApplied(): void {}
-  sawLeader(): void {}
+  onApplied(): void {}
+  onLeader(): void {}
 }
 
-const NOBODY = new Nobody()
+const IDLE_CLIENT = new IdleClient()
 
 function elect(cluster: RaftCluster): number {
   for (let count = 0; count < MAX_TICKS; count += 1) {
@@ -57,27 +55,27 @@ function elect(cluster: RaftCluster): number {
     if (leader >= 0) return leader
     cluster.tick()
   }
-  throw new Error('No leader was found.')
+  throw new Error('No leader was elected.')
 }
 
-/** Builds a cluster and runs it to a stable leader, for seeds 1 to `seeds`. */
+/** Measures the election of a stable leader in a new cluster, for seeds 1 to `seeds`. */
 export function elections(nodes: number, seeds: number): Work {
   let work = NO_WORK
   const start = cpuSeconds()
   for (let seed = 1; seed <= seeds; seed += 1) {
-    const cluster = new RaftCluster(nodes, seed, NOBODY)
+    const cluster = new RaftCluster(nodes, seed, IDLE_CLIENT)
     elect(cluster)
     work = addWork(work, { ...cluster.counts, cpuSeconds: 0 })
   }
   return { ...work, cpuSeconds: cpuSeconds() - start }
 }
 
-/** Sixteen bytes, different every time. */
+/** Returns a unique 16-byte payload. */
 function payload(serial: number): string {
   return String(serial).padStart(16, '0')
 }
 
-/** Keeps 64 proposals under way at the leader until there were enough. */
+/** Keeps up to 64 proposals in flight at the leader until `wanted` have been made. */
 class Proposer implements Client {
   leader = -1
   private readonly wanted: number
@@ -103,7 +101,6 @@ class Proposer implements Client {
     }
   }
 
-  /** Whether every node has applied everything. */
   isDone(cluster: RaftCluster): boolean {
     for (let node = 0; node < cluster.size; node += 1) {
       if (cluster.applied(node) < this.baseIndex + this.wanted) return false
@@ -111,8 +108,8 @@ class Proposer implements Client {
     return true
   }
 
-  sawApplied(): void {}
-  sawLeader(): void {}
+  onApplied(): void {}
+  onLeader(): void {}
 }
 
 function proposeAll(cluster: RaftCluster, client: Proposer): void {
@@ -125,7 +122,7 @@ function proposeAll(cluster: RaftCluster, client: Proposer): void {
   }
 }
 
-/** Proposals after an election that is not measured. */
+/** Measures steady-state replication. The initial election is not measured. */
 export function steady(nodes: number, proposals: number): Work {
   const client = new Proposer(proposals)
   const cluster = new RaftCluster(nodes, 42, client)
@@ -133,9 +130,9 @@ export function steady(nodes: number, proposals: number): Work {
   return measured(cluster, () => proposeAll(cluster, client))
 }
 
-/** Time that passes after an election that is not measured; the leader stays. */
+/** Measures `part` of an idle day. The initial election is not measured. */
 export function idle(nodes: number, part: number): Work {
-  const cluster = new RaftCluster(nodes, 7, NOBODY)
+  const cluster = new RaftCluster(nodes, 7, IDLE_CLIENT)
   const leader = elect(cluster)
   const term = cluster.termOf(leader)
   const work = measured(cluster, () => {
@@ -146,9 +143,12 @@ export function idle(nodes: number, part: number): Work {
   return work
 }
 
-/** One proposal a tick; splits and crashes; every rule of safety checked on the way. */
-class Sweep implements Client {
-  private readonly chance: Mulberry32
+/**
+ * Proposes once per tick, injects partitions and crashes, and checks election and state machine
+ * safety.
+ */
+class FaultClient implements Client {
+  private readonly prng: Mulberry32
   private readonly leaders = new Map<number, number>()
   private readonly hashes: number[] = []
   private proposedAt = 0
@@ -157,7 +157,7 @@ class Sweep implements Client {
   private down = -1
 
   constructor(seed: number) {
-    this.chance = new Mulberry32(seed ^ FAULT_SALT)
+    this.prng = new Mulberry32(seed ^ FAULT_SALT)
   }
 
   act(cluster: RaftCluster): void {
@@ -167,7 +167,7 @@ class Sweep implements Client {
     if (leader >= 0) cluster.propose(leader, payload(cluster.now))
   }
 
-  /** What happens to the cluster just before a tick. */
+  /** Heals expired faults and periodically injects a new one. */
   beforeTick(cluster: RaftCluster, next: number): void {
     if (this.healsAt === next) {
       this.healsAt = 0
@@ -181,38 +181,38 @@ class Sweep implements Client {
   }
 
   private inject(cluster: RaftCluster, next: number): void {
-    const span = 10 + this.chance.below(31)
-    const choice = this.chance.below(4)
+    const durationTicks = 10 + this.prng.below(31)
+    const choice = this.prng.below(4)
     if (choice <= 1 && this.healsAt === 0) {
-      this.healsAt = next + span
-      for (let node = 0; node < cluster.size; node += 1) cluster.moveTo(node, this.chance.below(2))
+      this.healsAt = next + durationTicks
+      for (let node = 0; node < cluster.size; node += 1) cluster.moveTo(node, this.prng.below(2))
     }
     if (choice === 2 && this.restartsAt === 0) {
-      this.restartsAt = next + span
-      this.down = this.chance.below(cluster.size)
+      this.restartsAt = next + durationTicks
+      this.down = this.prng.below(cluster.size)
       cluster.crash(this.down)
     }
   }
 
-  sawApplied(index: number, hash: number): void {
+  onApplied(index: number, hash: number): void {
     const known = this.hashes[index]
     if (known === undefined) this.hashes[index] = hash
     else assert(known === hash, 'all nodes apply the same entry at an index')
   }
 
-  sawLeader(node: number, term: number): void {
+  onLeader(node: number, term: number): void {
     const known = this.leaders.get(term) ?? node
     assert(known === node, 'a term has one leader')
     this.leaders.set(term, node)
   }
 }
 
-/** A minute of faults from a cold start, for seeds 1 to `seeds`. */
+/** Measures one minute of faults from a cold start, for seeds 1 to `seeds`. */
 export function faultSweep(nodes: number, seeds: number): Work {
   let work = NO_WORK
   const start = cpuSeconds()
   for (let seed = 1; seed <= seeds; seed += 1) {
-    const client = new Sweep(seed)
+    const client = new FaultClient(seed)
     const cluster = new RaftCluster(nodes, seed, client)
     for (let next = 1; next <= SWEEP_TICKS; next += 1) {
       client.beforeTick(cluster, next)
@@ -223,7 +223,7 @@ export function faultSweep(nodes: number, seeds: number): Work {
   return { ...work, cpuSeconds: cpuSeconds() - start }
 }
 
-/** An election and proposals for seeds from 11 on. */
+/** Measures the election and the replication separately, for `seeds` seeds starting at 11. */
 export function scale(
   nodes: number,
   { seeds, proposals }: { readonly seeds: number; readonly proposals: number },

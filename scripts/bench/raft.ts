@@ -1,75 +1,77 @@
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { assert, present } from '../../src/base/assert.ts'
+import { assert, assertDefined } from '../../src/base/assert.ts'
 import { calibrate } from './calibration.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds } from './measure.ts'
-import { type Baseline, GO } from './raft-go.ts'
+import { type Baseline, GO_BASELINES } from './raft-go.ts'
 import { addWork, elections, faultSweep, idle, scale, steady, type Work } from './raft-scenarios.ts'
-import { measureApart } from './subprocess.ts'
+import { measureInSubprocess } from './subprocess.ts'
 
-/** Times as fast as Go, at least: missing it with the full work is a failure. */
-const LEAST_RATIO = 2
-/** CPU seconds of work before any is measured: short work is compiled no sooner than long work. */
+/** Required speed-up over the Go baseline. Not enforced with `--quick`. */
+const MIN_SPEEDUP = 2
+/** Warm-up is by CPU time, because short cases need more passes before V8 optimizes them. */
 const WARM_UP_SECONDS = 2
-/** CPU seconds and passes, at least, that the median is of: short work suffers more from others. */
+/** Minimum CPU time to sample, because short cases are noisier. */
 const MEASURED_SECONDS = 1.5
 const PASSES = 5
 const TICKS_PER_SECOND = 10
-/** A tenth of the work, for a quick look: too little to judge by. */
+/** Does a tenth of the work, without enforcing the budget. */
 const QUICK = '--quick'
 
-/** What is printed about one scenario and size. */
+/** The result for one scenario and cluster size. */
 interface Line {
   readonly scenario: string
   readonly nodes: number
   readonly cpuSeconds: number
-  /** Delivered. */
+  /** Messages delivered. */
   readonly messages: number
   /** Node ticks, delivered messages and accepted proposals. */
   readonly events: number
   readonly proposals: number
-  /** Of live nodes. */
+  /** Ticks given to running nodes. */
   readonly ticks: number
   readonly virtualSeconds: number
 }
 
-/** A whole process of its own: more is known about it. */
+/** The result of the `scale` scenario, which also reports elections and memory. */
 interface ScaleLine extends Line {
-  /** Part of `cpuSeconds` and `messages`. */
+  /** The election's share of `cpuSeconds` and `messages`. */
   readonly electionCpuSeconds: number
   readonly electionMessages: number
-  /** Peak of the resident set; 0 where the system does not tell. */
+  /** Peak resident set size; 0 on platforms other than Linux. */
   readonly peakMegabytes: number
 }
 
 interface Measured {
   readonly line: Line | ScaleLine
   /** Operations of the calibration loop per CPU second. */
-  readonly yardstick: number
+  readonly calibration: number
 }
 
-function lineOf(scenario: string, nodes: number, work: Work): Line {
+function toLine(scenario: string, nodes: number, work: Work): Line {
   const { cpuSeconds, messages, proposals, ticks, virtualTicks } = work
   const events = ticks + messages + proposals
   const virtualSeconds = virtualTicks / TICKS_PER_SECOND
   return { scenario, nodes, cpuSeconds, messages, events, proposals, ticks, virtualSeconds }
 }
 
-/** The pass of median cost, after some to warm up; all of them must have done the same. */
+/**
+ * Returns the pass with the median cost, after warm-up. Asserts that all passes did the same work.
+ */
 function median(pass: () => Work): Work {
   const expected = countsOf(warmUp(pass))
   const until = cpuSeconds() + MEASURED_SECONDS
   const works: Work[] = []
   while (works.length < PASSES || cpuSeconds() < until) works.push(pass())
   for (const work of works) {
-    assert(isDeepStrictEqual(countsOf(work), expected), 'every pass does the same')
+    assert(isDeepStrictEqual(countsOf(work), expected), 'every pass does the same work')
   }
   const byCost = works.sort((a, b) => a.cpuSeconds - b.cpuSeconds)
-  return present(byCost[byCost.length >> 1], 'there are passes')
+  return assertDefined(byCost[byCost.length >> 1], 'at least one pass ran')
 }
 
-/** Passes until the code is compiled; gives what the last has done. */
+/** Repeats `pass` until V8 has optimized it, and returns its last result. */
 function warmUp<Done>(pass: () => Done): Done {
   const until = cpuSeconds() + WARM_UP_SECONDS
   let done = pass()
@@ -81,12 +83,12 @@ function countsOf(work: Work): Work {
   return { ...work, cpuSeconds: 0 }
 }
 
-/** Once, for the sake of its memory, after other small work to warm up. */
+/** Runs only once, after a smaller warm-up, so that peak memory reflects a single run. */
 function measureScale(nodes: number, isQuick: boolean): ScaleLine {
   warmUp(() => scale(7, { seeds: 5, proposals: 1000 }))
   const work = scale(nodes, isQuick ? { seeds: 1, proposals: 500 } : { seeds: 5, proposals: 1000 })
   return {
-    ...lineOf('scale', nodes, addWork(work.elections, work.proposals)),
+    ...toLine('scale', nodes, addWork(work.elections, work.proposals)),
     electionCpuSeconds: work.elections.cpuSeconds,
     electionMessages: work.elections.messages,
     peakMegabytes: peakMegabytes(),
@@ -101,7 +103,7 @@ function peakMegabytes(): number {
 
 function measureLine(scenario: string, nodes: number, isQuick: boolean): Line | undefined {
   const part = isQuick ? 0.1 : 1
-  const line = (pass: () => Work): Line => lineOf(scenario, nodes, median(pass))
+  const line = (pass: () => Work): Line => toLine(scenario, nodes, median(pass))
   switch (scenario) {
     case 'elections':
       return line(() => elections(nodes, 1000 * part))
@@ -121,11 +123,11 @@ function measureLine(scenario: string, nodes: number, isQuick: boolean): Line | 
 function measure(label: string, flags: readonly string[]): Measured | undefined {
   const [scenario = '', nodes = ''] = label.split(' ')
   const line = measureLine(scenario, Number(nodes), flags.includes(QUICK))
-  return line === undefined ? undefined : { line, yardstick: calibrate() }
+  return line === undefined ? undefined : { line, calibration: calibrate() }
 }
 
-/** The figure of a line in the unit of the baseline. */
-function figureOf({ cpuSeconds, ...line }: Line | ScaleLine, unit: Baseline['unit']): number {
+/** Converts a result to the unit of the baseline. */
+function toBaselineUnit({ cpuSeconds, ...line }: Line | ScaleLine, unit: Baseline['unit']): number {
   switch (unit) {
     case 's':
       return cpuSeconds
@@ -142,46 +144,54 @@ function figureOf({ cpuSeconds, ...line }: Line | ScaleLine, unit: Baseline['uni
 
 const COLUMNS = ['scenario', 'nodes', 'here', 'Go', 'unit', 'x Go', 'x heap', 'memory']
 
-/** Prints the lines for a machine on standard output, and for a person on standard error. */
+/** Prints JSON lines on stdout and a table on stderr. */
 function run(flags: readonly string[]): boolean {
   const isQuick = flags.includes(QUICK)
   console.error('raft (per CPU second; x heap: messages per operation of a 4-ary heap, hold 1k)')
-  tell(COLUMNS)
+  printRow(COLUMNS)
   let isMet = true
-  for (const baseline of GO) {
+  for (const baseline of GO_BASELINES) {
     const label = `${baseline.scenario} ${baseline.nodes}`
-    const measured = measureApart<Measured>('raft', label, isQuick ? [QUICK] : [])
+    const measured = measureInSubprocess<Measured>('raft', label, isQuick ? [QUICK] : [])
     console.log(JSON.stringify(measured.line))
-    const ratio = tellCompared(measured, baseline, isQuick)
-    if (baseline.scenario !== 'scale' && ratio < LEAST_RATIO) isMet = false
+    const ratio = printComparison(measured, baseline, isQuick)
+    if (baseline.scenario !== 'scale' && ratio < MIN_SPEEDUP) isMet = false
   }
   return isMet || isQuick
 }
 
-/** @returns How many times as fast as Go. */
-function tellCompared({ line, yardstick }: Measured, baseline: Baseline, isQuick: boolean): number {
+/** Prints one table row and returns the speed-up over Go. */
+function printComparison(
+  { line, calibration }: Measured,
+  baseline: Baseline,
+  isQuick: boolean,
+): number {
   const { unit } = baseline
-  const found = figureOf(line, unit)
-  // Seconds are of the whole work.
+  const found = toBaselineUnit(line, unit)
+  // The baseline's seconds are for the full workload.
   const value = unit === 's' && isQuick ? baseline.value / 10 : baseline.value
   const ratio = unit === 's' ? value / found : found / value
-  const scaled = line.messages / line.cpuSeconds / yardstick
+  const scaled = line.messages / line.cpuSeconds / calibration
   const memory = 'peakMegabytes' in line ? `${line.peakMegabytes} MB` : ''
   const { scenario, nodes } = line
-  const figures = [figureText(found), figureText(value), unit, ratio.toFixed(2), scaled.toFixed(3)]
-  tell([scenario, `${nodes}`, ...figures, memory])
+  const figures = [
+    formatValue(found),
+    formatValue(value),
+    unit,
+    ratio.toFixed(2),
+    scaled.toFixed(3),
+  ]
+  printRow([scenario, `${nodes}`, ...figures, memory])
   return ratio
 }
 
-function figureText(value: number): string {
+function formatValue(value: number): string {
   return value >= 10_000 ? `${(value / 1000).toFixed(0)} k` : value.toPrecision(3)
 }
 
-function tell(cells: readonly string[]): void {
+function printRow(cells: readonly string[]): void {
   console.error(`  ${cells.map((cell) => cell.padStart(12)).join('')}`)
 }
 
-/**
- * The Raft core alone, doing the same work as etcd's own in Go.
- */
+/** Compares the Raft core with etcd's Go library on the same workloads. */
 export const raftBenchmark: Benchmark = { name: 'raft', measure, run }

@@ -2,19 +2,19 @@ import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
 import { TOKEN, USER_DATA } from '../../test/support/seed-document.ts'
 
-/** An auto-scaling group: so many machines with one cloud-config, a tenth of a second apart. */
-export function groupOf(count: number): Scenario {
+/** Creates an auto-scaling group: `count` machines with one cloud-config that boot 100 ms apart. */
+export function autoScalingScenario(count: number): Scenario {
   return scenario({
     title: `A group of ${count} machines on one URL`,
-    edition: '0.4',
+    'etcd-version': '0.4',
     seed: 'bench',
     discovery: { url: `https://discovery.etcd.io/${TOKEN}` },
-    machines: Array.from({ length: count }, (_, place) => ({
-      name: `m${place + 1}`,
-      'private-ipv4': `10.20.${(place >> 8) + 1}.${place & 255}`,
-      boots: `${place * 100}ms`,
+    machines: Array.from({ length: count }, (_, index) => ({
+      name: `m${index + 1}`,
+      'private-ipv4': `10.20.${(index >> 8) + 1}.${index & 255}`,
+      'boot-at': `${index * 100}ms`,
       'user-data': USER_DATA,
     })),
-    ends: `${Math.ceil(count / 10) + 60}s`,
+    duration: `${Math.ceil(count / 10) + 60}s`,
   })
 }

@@ -3,14 +3,14 @@ import { cpus } from 'node:os'
 import { Simulation } from '../../src/harness/run/simulation.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds } from './measure.ts'
-import { groupOf } from './scale-group.ts'
-import { measureApart } from './subprocess.ts'
+import { autoScalingScenario } from './scale-group.ts'
+import { measureInSubprocess } from './subprocess.ts'
 
 const SIZES = [10, 30, 100, 300, 1000]
-/** Budgets of the largest group: CPU seconds, MB, and events per second against those of a hundred. */
+/** Budgets for 1,000 machines: CPU seconds, memory, and event rate relative to 100 machines. */
 const MAX_SECONDS = 20
 const MAX_MEGABYTES = 1000
-const LEAST_SHARE = 0.5
+const MIN_RELATIVE_RATE = 0.5
 
 interface Measured {
   readonly machines: number
@@ -18,13 +18,13 @@ interface Measured {
   /** Addresses that a machine tried to join through. */
   readonly joinsAttempted: number
   readonly cpuSeconds: number
-  /** Peak of the resident set; 0 where the system does not tell. */
+  /** Peak resident set size; 0 if /proc is not available. */
   readonly peakMegabytes: number
 }
 
 function measure(machines: number): Measured {
   const started = cpuSeconds()
-  const scenario = groupOf(machines)
+  const scenario = autoScalingScenario(machines)
   const simulation = Simulation.start(scenario)
   simulation.runUntil(scenario.endsAt)
   const spent = cpuSeconds() - started
@@ -34,7 +34,13 @@ function measure(machines: number): Measured {
       joinsAttempted += 1
   }
   const peakMegabytes = peak()
-  return { machines, events: simulation.events, joinsAttempted, cpuSeconds: spent, peakMegabytes }
+  return {
+    machines,
+    events: simulation.eventCount,
+    joinsAttempted,
+    cpuSeconds: spent,
+    peakMegabytes,
+  }
 }
 
 function peak(): number {
@@ -48,24 +54,20 @@ function peak(): number {
 
 const rateOf = ({ events, cpuSeconds: seconds }: Measured): number => events / seconds
 
-/**
- * Auto-scaling groups on one discovery URL: what a run of a group costs, by its size.
- */
+/** Measures how the cost of a run grows with the number of machines on one discovery URL. */
 export const scaleBenchmark: Benchmark = {
   name: 'scale',
   measure: (label) => (SIZES.includes(Number(label)) ? measure(Number(label)) : undefined),
   run(flags) {
-    console.log(
-      'scale (a group of machines on one URL, a tenth of a second apart, and a minute more)',
-    )
+    console.log('scale (machines boot 100 ms apart with one discovery URL, then run for a minute)')
     console.log(
       `on one core of ${cpus()[0]?.model ?? 'unknown make'}, Node ${process.versions.node}`,
     )
     console.log('\n| machines | events | joins attempted | CPU s | peak MB | events/s |')
     console.log('| ---: | ---: | ---: | ---: | ---: | ---: |')
     const rows = SIZES.map((size) => {
-      const row = measureApart<Measured>('scale', String(size), flags)
-      console.log(rowOf(row))
+      const row = measureInSubprocess<Measured>('scale', String(size), flags)
+      console.log(formatRow(row))
       return row
     })
     console.log('')
@@ -73,8 +75,7 @@ export const scaleBenchmark: Benchmark = {
   },
 }
 
-/** A line of the README's table. */
-function rowOf(row: Measured): string {
+function formatRow(row: Measured): string {
   const { machines, events, joinsAttempted, cpuSeconds: spent, peakMegabytes } = row
   const rate = Math.round(rateOf(row))
   const cells = [machines, events, joinsAttempted, spent.toFixed(1), peakMegabytes, rate]
@@ -87,13 +88,16 @@ function isWithinBudget(rows: readonly Measured[]): boolean {
   if (hundred === undefined || thousand === undefined) return false
   const share = rateOf(thousand) / rateOf(hundred)
   const { cpuSeconds: spent, peakMegabytes } = thousand
-  const claims: readonly (readonly [claim: string, isMet: boolean])[] = [
+  const budgets: readonly (readonly [description: string, isMet: boolean])[] = [
     [`${spent.toFixed(1)} of ${MAX_SECONDS} CPU s`, spent < MAX_SECONDS],
     [`${peakMegabytes} of ${MAX_MEGABYTES} MB`, peakMegabytes < MAX_MEGABYTES],
-    [`${share.toFixed(2)} x events/s of a hundred (least ${LEAST_SHARE})`, share >= LEAST_SHARE],
+    [
+      `${share.toFixed(2)} x the event rate of 100 machines (minimum ${MIN_RELATIVE_RATE})`,
+      share >= MIN_RELATIVE_RATE,
+    ],
   ]
-  for (const [claim, isMet] of claims) {
-    console.log(`a thousand: ${claim} (${isMet ? 'met' : 'missed'})`)
+  for (const [description, isMet] of budgets) {
+    console.log(`1,000 machines: ${description} (${isMet ? 'met' : 'missed'})`)
   }
-  return claims.every(([, isMet]) => isMet)
+  return budgets.every(([, isMet]) => isMet)
 }

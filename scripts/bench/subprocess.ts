@@ -1,14 +1,13 @@
 import { spawnSync } from 'node:child_process'
 
-/** Marks the process that measures one case. */
+/** The flag that makes a child process measure a single case. */
 export const CASE = '--case'
 
 /**
- * Measures a case in a fresh process: another one would spoil its inline caches.
- *
- * @returns What the case measured, as it came through JSON.
+ * Measures a case in a fresh process, so that other cases cannot pollute V8's inline caches. The
+ * result is passed as JSON.
  */
-export function measureApart<Measured>(
+export function measureInSubprocess<Measured>(
   benchmark: string,
   label: string,
   flags: readonly string[],

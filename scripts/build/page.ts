@@ -2,12 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import type { Lesson } from '../../src/frontends/web/lesson.ts'
-import { type Library, play } from '../../src/frontends/web/play.ts'
+import { play, type ScenarioLibrary } from '../../src/frontends/web/play.ts'
 import { LESSONS } from '../../src/harness/scenario/lessons.ts'
+import { parseScenario } from '../../src/index.ts'
 import { PACKAGE_FOLDER, packageVersion } from '../../src/package.ts'
 import { thirdPartyNotices } from './notices.ts'
 
-const FIRST = { story: 'new-cluster', faults: [], edits: {} }
+const FIRST_RUN = { scenarioName: 'new-cluster', faults: [], edits: {} }
 
 /**
  * Builds the playground as one HTML file that works offline.
@@ -17,12 +18,12 @@ const FIRST = { story: 'new-cluster', faults: [], edits: {} }
  */
 export async function buildPage(): Promise<string> {
   const library = readLibrary(join(PACKAGE_FOLDER, 'scenarios'))
-  const played = play(FIRST, library)
-  if (played.kind !== 'reel') throw new Error(`The scenario ${FIRST.story} is invalid.`)
-  const given = { ask: FIRST, reel: played.reel, lessons: lessonsOf(library) }
+  const played = play(FIRST_RUN, library)
+  if (played.kind !== 'run') throw new Error(`The scenario ${FIRST_RUN.scenarioName} is invalid.`)
+  const pageData = { runSpec: FIRST_RUN, currentRun: played.run, lessons: groupByLesson(library) }
   const [style, ui, engine] = await Promise.all([
     bundleForBrowser('style.css'),
-    bundleForBrowser('main.tsx', { GIVEN: JSON.stringify(given) }),
+    bundleForBrowser('main.tsx', { PAGE_DATA: JSON.stringify(pageData) }),
     bundleForBrowser('worker.ts', { LIBRARY: JSON.stringify(library) }),
   ])
   const notices = thirdPartyNotices(PACKAGE_FOLDER, [...ui.inputs, ...engine.inputs])
@@ -57,29 +58,30 @@ async function bundleForBrowser(entry: string, define: Record<string, string> = 
 /** Escapes the sequences that would end or nest a `<script>` element. */
 const inScript = (text: string): string => text.replace(/<(?=\/script|!--|script)/gi, '\\x3c')
 
-function readLibrary(folder: string): Library {
+function readLibrary(folder: string): ScenarioLibrary {
   const textsIn = (path: string): readonly (readonly [string, string])[] =>
     readdirSync(join(folder, path), { withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map(({ name }) => name)
       .sort()
       .map((name) => [join(path, name), readFileSync(join(folder, path, name), 'utf8')])
-  const stories = textsIn('').map(([name, text]) => [name.replace(/\.ya?ml$/, ''), text])
+  const scenarios = textsIn('').map(([name, text]) => [name.replace(/\.ya?ml$/, ''), text])
   return {
-    stories: Object.fromEntries(stories),
+    scenarios: Object.fromEntries(scenarios),
     files: Object.fromEntries(textsIn('user-data')),
     version: packageVersion(),
   }
 }
 
-/** The way through the stories, then those beside it. */
-function lessonsOf({ stories }: Library): readonly Lesson[] {
-  const titleOf = (name: string): string => /^title: *(.*)$/m.exec(stories[name] ?? '')?.[1] ?? name
+/** Groups the scenarios by lesson. Scenarios that belong to no lesson form a last group. */
+function groupByLesson({ scenarios, files }: ScenarioLibrary): readonly Lesson[] {
+  const titleOf = (name: string): string =>
+    parseScenario(scenarios[name] ?? '', { file: name, read: (path) => files[path] }).title
   const titled = (names: readonly string[]) => names.map((name) => ({ name, title: titleOf(name) }))
-  const way = LESSONS.flatMap((lesson) => lesson.stories)
-  const others = Object.keys(stories).filter((name) => !way.includes(name))
+  const inLessons = LESSONS.flatMap((lesson) => lesson.scenarios)
+  const others = Object.keys(scenarios).filter((name) => !inLessons.includes(name))
   return [
-    ...LESSONS.map((lesson) => ({ title: lesson.title, stories: titled(lesson.stories) })),
-    { title: 'Beside the way', stories: titled(others) },
+    ...LESSONS.map((lesson) => ({ title: lesson.title, scenarios: titled(lesson.scenarios) })),
+    { title: 'More scenarios', scenarios: titled(others) },
   ]
 }

@@ -5,11 +5,12 @@ import { join } from 'node:path'
 import { MUTATIONS, type Mutation } from './mutations.ts'
 
 /**
- * `npm run mutate [WORD]`: breaks behaviours of src/etcd/raft one at a time, in a copy, and runs the tests
- * of Raft on each. A behaviour whose loss no test notices is a gap. With a word: those only whose name has it.
+ * `npm run mutate [FILTER]` applies the mutations of src/etcd/raft one at a time, in a copy of the
+ * tree, and runs the Raft tests on each. A surviving mutant shows a gap in the tests. FILTER
+ * selects mutations by a part of their name.
  */
 const ROOT = new URL('../..', import.meta.url).pathname
-/** The quick ones first: most breaks are seen at once. */
+/** Fast tests first, since they kill most mutants. */
 const STAGES = [['test/etcd/raft'], ['test/conformance/raft', 'test/property/raft']]
 const LIMIT_MS = 300_000
 
@@ -18,20 +19,20 @@ type Outcome =
   | { readonly kind: 'survived' }
   | { readonly kind: 'misplaced'; readonly found: number }
 
-function main(word: string): number {
-  const chosen = MUTATIONS.filter(({ name }) => name.includes(word))
+function main(filter: string): number {
+  const chosen = MUTATIONS.filter(({ name }) => name.includes(filter))
   const folder = copyOfTree()
   let killed = 0
   try {
     const clean = firstFailure(folder)
     if (clean !== undefined) {
-      console.error(`The tests are red before anything is broken: ${clean}`)
+      console.error(`The tests fail without any mutation: ${clean}`)
       return 2
     }
     for (const mutation of chosen) {
       const outcome = attempt(folder, mutation)
       if (outcome.kind === 'killed') killed += 1
-      console.log(tell(mutation, outcome))
+      console.log(formatOutcome(mutation, outcome))
     }
   } finally {
     rmSync(folder, { recursive: true, force: true })
@@ -71,23 +72,23 @@ interface Report {
   }[]
 }
 
-/** Name of the first test that fails; undefined when none does. */
+/** Returns the name of the first failing test, or undefined if all pass. */
 function firstFailure(folder: string): string | undefined {
   for (const tests of STAGES) {
-    const failure = failureOf(folder, tests)
+    const failure = runStage(folder, tests)
     if (failure !== undefined) return failure
   }
   return undefined
 }
 
-function failureOf(folder: string, tests: readonly string[]): string | undefined {
+function runStage(folder: string, tests: readonly string[]): string | undefined {
   const report = join(folder, 'report.json')
   rmSync(report, { force: true })
   const fixtures = process.env.RAFT_FIXTURES ?? join(ROOT, '../shared/fixtures')
-  const words = ['vitest', 'run', '--config', 'test/vitest.config.ts', ...tests]
+  const args = ['vitest', 'run', '--config', 'test/vitest.config.ts', '--mode', 'long', ...tests]
   const { status } = spawnSync(
     'npx',
-    [...words, '--bail', '1', '--reporter', 'json', '--outputFile', report],
+    [...args, '--bail', '1', '--reporter', 'json', '--outputFile', report],
     {
       cwd: folder,
       stdio: 'ignore',
@@ -96,7 +97,7 @@ function failureOf(folder: string, tests: readonly string[]): string | undefined
     },
   )
   if (status === 0) return undefined
-  if (status === null) return `no test came to an end within ${LIMIT_MS / 1000} s`
+  if (status === null) return `the tests timed out after ${LIMIT_MS / 1000} s`
   const { testResults } = JSON.parse(readFileSync(report, 'utf8')) as Report
   const failed = testResults.flatMap(({ assertionResults }) =>
     assertionResults.filter(({ status }) => status === 'failed'),
@@ -104,14 +105,14 @@ function failureOf(folder: string, tests: readonly string[]): string | undefined
   return failed?.fullName ?? 'a test file that does not load'
 }
 
-function tell({ name, file, find }: Mutation, outcome: Outcome): string {
+function formatOutcome({ name, file, find }: Mutation, outcome: Outcome): string {
   switch (outcome.kind) {
     case 'killed':
       return `killed   ${name}\n         by: ${outcome.by}`
     case 'survived':
       return `SURVIVED ${name}`
     default:
-      return `MISPLACED ${name}: ${outcome.found} places in ${file} read ${JSON.stringify(find)}`
+      return `MISPLACED ${name}: ${JSON.stringify(find)} occurs ${outcome.found} times in ${file}`
   }
 }
 

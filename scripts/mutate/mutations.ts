@@ -1,10 +1,10 @@
-/** One behaviour broken on purpose: a textual edit that must turn a test red. */
+/** A text edit that breaks one Raft behaviour. */
 export interface Mutation {
-  /** What is broken, as a claim that is wrong now. */
+  /** The incorrect behaviour that results. */
   readonly name: string
-  /** Below src/etcd/raft. */
+  /** Relative to src/etcd/raft. */
   readonly file: string
-  /** Stands in the file exactly once. */
+  /** Must occur exactly once in the file. */
   readonly find: string
   readonly replace: string
 }
@@ -13,19 +13,19 @@ export interface Mutation {
 export const MUTATIONS: readonly Mutation[] = [
   // Elections
   {
-    name: 'a vote needs no up-to-date log',
+    name: 'a vote is granted to a candidate with a stale log',
     file: 'bug-hooks.ts',
     find: 'return isFree && isUpToDate',
     replace: 'return isFree || isUpToDate',
   },
   {
-    name: 'the length of a log decides before its last term',
+    name: 'log length takes precedence over the last term',
     file: 'bug-hooks.ts',
     find: '(last.term === ownLast.term && last.index >= ownLast.index)',
     replace: 'last.index >= ownLast.index',
   },
   {
-    name: 'who knows a leader grants real votes all the same',
+    name: 'a node that knows a leader still grants votes',
     file: 'bug-hooks.ts',
     find: '(ownVote === 0 && leader === 0)',
     replace: 'ownVote === 0',
@@ -37,7 +37,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'const isFree = ownVote !== 0 || ',
   },
   {
-    name: 'a lease lasts the randomised timeout',
+    name: 'the leader lease uses the randomized election timeout',
     file: 'election.ts',
     find: 'const { checkQuorum, electionTicks, hooks } = raft.config\n',
     replace:
@@ -56,7 +56,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'raft.config.preVote ? PRE_VOTE : isTransfer ? TRANSFER_VOTE : VOTE',
   },
   {
-    name: 'a node campaigns with a change of the configuration to apply',
+    name: 'a node campaigns with an unapplied configuration change',
     file: 'bug-hooks.ts',
     find: 'mayCampaign: (hasUnappliedConfChange) => !hasUnappliedConfChange',
     replace: 'mayCampaign: () => true',
@@ -86,13 +86,13 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: '',
   },
   {
-    name: 'a leader without a quorum goes on',
+    name: 'a leader without an active quorum does not step down',
     file: 'bug-hooks.ts',
     find: 'keepsLeading: (isQuorumActive) => isQuorumActive',
     replace: 'keepsLeading: () => true',
   },
   {
-    name: 'a stale leader is never told of the higher term',
+    name: 'a stale leader is not sent the higher term',
     file: 'step.ts',
     find: 'acknowledge(raft, from, 0)',
     replace: 'return',
@@ -111,7 +111,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: '(voters + 1) >> 1',
   },
   {
-    name: 'an old append cuts a longer log',
+    name: 'a delayed append truncates a longer log',
     file: 'follower.ts',
     find: 'withoutKnownPrefix(log, entries)',
     replace: 'entries',
@@ -123,25 +123,25 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'if (index < 0) {',
   },
   {
-    name: 'a follower appends whatever comes',
+    name: 'a follower skips the log consistency check',
     file: 'bug-hooks.ts',
     find: 'appendFits: (ownTerm, claimedTerm) => ownTerm === claimedTerm',
     replace: 'appendFits: (ownTerm) => ownTerm >= 0',
   },
   {
-    name: 'a follower commits what the leader has, whether it was sent or not',
+    name: 'a follower commits beyond the entries that the append confirmed',
     file: 'follower.ts',
     find: 'Math.min(message.commit, response.index)',
     replace: 'Math.min(message.commit, lastIndex(log))',
   },
   {
-    name: 'heartbeats tell the commit index of the leader',
+    name: "heartbeats carry a commit index beyond the follower's match index",
     file: 'replicate.ts',
     find: 'heartbeat.commit = Math.min(peer.match, raft.log.committed)',
     replace: 'heartbeat.commit = raft.log.committed',
   },
   {
-    name: 'answers leave before the disk has anything',
+    name: 'append responses are sent before the entries are durable',
     file: 'bug-hooks.ts',
     find: "waitsForDisk: (kind) => kind === 'app-resp' || ",
     replace: 'waitsForDisk: (kind) => ',
@@ -159,7 +159,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'committed',
   },
   {
-    name: 'storage may acknowledge what was written over since',
+    name: 'a storage acknowledgement marks overwritten entries as stable',
     file: 'log/writes.ts',
     find: 'if (term === logTerm) {',
     replace: 'if (term !== undefined) {',
@@ -184,7 +184,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: '',
   },
   {
-    name: 'the window has no end',
+    name: 'the number of in-flight appends is unlimited',
     file: 'progress.ts',
     find: 'if (lastIndexes.length >= limits.maxInflightMessages) return true',
     replace: '',
@@ -196,7 +196,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'return false',
   },
   {
-    name: 'a caught-up peer that is probed stays so',
+    name: 'a caught-up peer stays in the probe state',
     file: 'progress.ts',
     find: "version.resumesCaughtUpProbe && flow.state === 'probe' && index === peer.match",
     replace: 'false',
@@ -208,13 +208,13 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: '',
   },
   {
-    name: 'appends have no limit of size',
+    name: 'the size of an append is unlimited',
     file: 'log/entry-size.ts',
     find: 'if (size > maxSize && at > 0) return entries.slice(0, at)',
     replace: '',
   },
   {
-    name: 'the uncommitted end may grow for ever',
+    name: 'the uncommitted log size is unlimited',
     file: 'propose.ts',
     find: 'return config.maxUncommittedSize > 0 &&',
     replace: 'return false &&',
@@ -226,14 +226,14 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: '',
   },
   {
-    name: 'what is applied at once has no limit',
+    name: 'the size of committed entries per Ready is unlimited',
     file: 'log/apply-cursor.ts',
     find: ' && remainingBudget(cursor, config) > 0',
     replace: '',
   },
   // Snapshots
   {
-    name: 'snapshots are sent to peers that were not heard of',
+    name: 'snapshots are sent to inactive peers',
     file: 'bug-hooks.ts',
     find: 'maySendSnapshot: (isRecentlyActive) => isRecentlyActive',
     replace: 'maySendSnapshot: () => true',
@@ -257,14 +257,14 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'rewind(peer, previous + 1, PROBE_READY)',
   },
   {
-    name: 'entries are handed out while a snapshot is pending',
+    name: 'committed entries are delivered while a snapshot is pending',
     file: 'log/apply-cursor.ts',
     find: '  if (log.pendingSnapshot !== undefined && !version.repeatsUnstableEntries) return 0\n',
     replace: '',
   },
   // Membership
   {
-    name: 'two changes of the configuration are under way at once',
+    name: 'two configuration changes can be pending at once',
     file: 'bug-hooks.ts',
     find: "if (pendingIndex > applied) return 'unapplied'",
     replace: '',
@@ -276,7 +276,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'mayLeaveJoint: () => true',
   },
   {
-    name: 'a new leader takes changes before it knows what it inherited',
+    name: 'a new leader accepts configuration changes before applying its log',
     file: 'election.ts',
     find: '  raft.pendingConfIndex = lastIndex(raft.log)\n',
     replace: '',
@@ -300,7 +300,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: '',
   },
   {
-    name: 'a smaller quorum commits nothing by itself',
+    name: 'the commit index does not advance when the quorum shrinks',
     file: 'membership.ts',
     find: 'if (advanceCommit(raft)) broadcastAppends(raft)',
     replace: 'if (raft.term < 0) broadcastAppends(raft)',
@@ -331,13 +331,13 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: 'count = position + 1',
   },
   {
-    name: 'a token that is asked for again takes a second place',
+    name: 'a retried read with the same token is queued twice',
     file: 'read-index.ts',
     find: 'const isRetry = usesToken &&',
     replace: 'const isRetry = false &&',
   },
   {
-    name: 'a read is answered with the commit index of the answer',
+    name: 'a read returns the commit index at response time',
     file: 'read-index.ts',
     find: 'respond(raft, request, index)',
     replace: 'respond(raft, request, raft.log.committed)',
@@ -350,13 +350,13 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   // Transfer
   {
-    name: 'proposals are taken while leadership is handed over',
+    name: 'proposals are accepted during a leadership transfer',
     file: 'propose.ts',
     find: '  if (target !== 0) {',
     replace: '  if (target < 0) {',
   },
   {
-    name: 'a transfer has no end',
+    name: 'a leadership transfer never times out',
     file: 'node.ts',
     find: '    raft.transferTarget = 0\n',
     replace: '',
@@ -381,7 +381,7 @@ export const MUTATIONS: readonly Mutation[] = [
     replace: '',
   },
   {
-    name: 'followers keep proposals to themselves',
+    name: 'followers do not forward proposals',
     file: 'step.ts',
     find: 'const isDisabled = raft.config.disableProposalForwarding',
     replace: 'const isDisabled = !raft.config.disableProposalForwarding',

@@ -1,88 +1,95 @@
-import { courseOf } from './extrapolate.ts'
+import { createExtrapolator } from './extrapolate.ts'
 
-/** Beyond this many dropped items the array behind a list is worth replacing by a smaller one. */
-const WORTH_GIVING_BACK = 1024
+/** The backing array is reallocated only after more than this many items have been dropped. */
+const MIN_DROPPED_TO_SHRINK = 1024
 
-/** Items from one number up to another, the last excluded, as they are. */
-interface Listed<T> {
+/**
+ * A segment whose items are stored explicitly. It covers the indexes from `from` up to, but
+ * excluding, `next`.
+ */
+interface StoredSegment<T> {
   readonly from: number
   readonly next: number
   readonly items: readonly T[]
 }
 
-/** Items by their rule. */
-interface Ruled<T> {
+/** A segment whose items are computed on demand by linear extrapolation. */
+interface ExtrapolatedSegment<T> {
   readonly from: number
   readonly next: number
-  /** The items of one time, and of the time after it: what they changed by is the rule. */
+  /** The two periods that precede the segment. Their difference is the increment per period. */
   readonly before: readonly T[]
   readonly last: readonly T[]
 }
 
-/** Some items in a row, kept or given by a rule. */
-type Stretch<T> = Listed<T> | Ruled<T>
+type Segment<T> = StoredSegment<T> | ExtrapolatedSegment<T>
 
-/** All that a list holds; of the oldest stretch perhaps only the end. */
-export interface Pieces<T> {
+/** The contents of a list. Items of the oldest segment that precede `first` have been dropped. */
+export interface ListSnapshot<T> {
   readonly first: number
-  readonly older: readonly Stretch<T>[]
-  readonly newest: Listed<T>
+  readonly older: readonly Segment<T>[]
+  readonly newest: StoredSegment<T>
 }
 
-function itemOf<T>(stretch: Stretch<T>, index: number): T {
-  const place = index - stretch.from
-  if ('items' in stretch) return stretch.items[place] as T
-  const { before, last } = stretch
-  const within = place % last.length
-  return courseOf(before[within] as T, last[within] as T)(Math.floor(place / last.length) + 1)
+function itemAt<T>(segment: Segment<T>, index: number): T {
+  const offset = index - segment.from
+  if ('items' in segment) return segment.items[offset] as T
+  const { before, last } = segment
+  const within = offset % last.length
+  return createExtrapolator(
+    before[within] as T,
+    last[within] as T,
+  )(Math.floor(offset / last.length) + 1)
 }
 
-/** How each item of a rule goes on. */
-function coursesOf<T>({ before, last }: Ruled<T>): readonly ((times: number) => T)[] {
-  return last.map((item, place) => courseOf(before[place] as T, item))
+/** Returns one extrapolation function for each item of the period. */
+function createExtrapolators<T>({
+  before,
+  last,
+}: ExtrapolatedSegment<T>): readonly ((times: number) => T)[] {
+  return last.map((item, index) => createExtrapolator(before[index] as T, item))
 }
 
-/** Whether immutable values say the same. */
-function isAlike(one: unknown, other: unknown): boolean {
-  if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) {
-    return one === other
+function deepEqual(a: unknown, b: unknown): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) {
+    return a === b
   }
-  const fields = Object.entries(one)
-  if (fields.length !== Object.keys(other).length) return false
-  return fields.every(([name, value]) => isAlike(value, other[name as never]))
+  const fields = Object.entries(a)
+  if (fields.length !== Object.keys(b).length) return false
+  return fields.every(([name, value]) => deepEqual(value, b[name as never]))
 }
 
-/** A stretch without what lies before an item; a rule begins where it comes round. */
-function clipped<T>(stretch: Stretch<T>, index: number): Stretch<T> {
-  const dropped = Math.max(0, index - stretch.from)
-  if ('items' in stretch) return { ...stretch, from: index, items: stretch.items.slice(dropped) }
-  const { from, next, last } = stretch
+/** Drops the items before `index`. An extrapolated segment is trimmed by whole periods only. */
+function trimSegment<T>(segment: Segment<T>, index: number): Segment<T> {
+  const dropped = Math.max(0, index - segment.from)
+  if ('items' in segment) return { ...segment, from: index, items: segment.items.slice(dropped) }
+  const { from, next, last } = segment
   const times = Math.floor(dropped / last.length)
-  if (times === 0) return stretch
-  const courses = coursesOf(stretch)
-  const after = (count: number) => courses.map((course) => course(count))
+  if (times === 0) return segment
+  const extrapolators = createExtrapolators(segment)
+  const after = (count: number) => extrapolators.map((extrapolate) => extrapolate(count))
   return { from: from + times * last.length, next, before: after(times - 1), last: after(times) }
 }
 
 /**
- * A list that grows at its end and is forgotten at its beginning, such as a log. Its items are immutable,
- * and numbered.
+ * An indexed list of immutable items that is appended to at the end and compacted at the start,
+ * like a Raft log.
  *
- * A copy costs nothing: it shares the array behind it, which only ever grows at its end; a list that wants
- * another continuation than the one there takes an array of its own. Items that follow each other evenly,
- * such as a week of clock entries, are kept as a rule and made when they are asked for.
+ * Cloning is O(1): clones share the backing array, and a list copies it only when its appends
+ * diverge from it. Periodic items, such as a week of SYNC entries, are stored as an extrapolation
+ * rule and computed on demand.
  */
-export class GrowingList<T> {
-  /** Number of the first item, or of the next there will be. Only the list itself changes it. */
+export class AppendOnlyList<T> {
+  /** Index of the first item; equals `next` if the list is empty. Read-only for callers. */
   first: number
-  /** Number behind the last item. Only the list itself changes it. */
+  /** Index after the last item. Read-only for callers. */
   next: number
-  /** The newest items, and perhaps later ones of copies. */
+  /** The newest items. May extend past `next` with items appended by clones. */
   private items: T[] = []
-  /** Number of the first of `items`. */
+  /** The list index of `items[0]`. */
   private base: number
-  /** What lies before `base`, in order; at most the beginning of the first one is dropped. */
-  private older: readonly Stretch<T>[] = []
+  /** The segments before `base`, in order. Only the first may contain dropped items. */
+  private older: readonly Segment<T>[] = []
 
   constructor(first: number) {
     this.first = first
@@ -90,18 +97,17 @@ export class GrowingList<T> {
     this.base = first
   }
 
-  /** How many items it holds. */
   get length(): number {
     return this.next - this.first
   }
 
-  /** Undefined for a number that is not held. */
+  /** Returns undefined if `index` is out of range. */
   at(index: number): T | undefined {
     if (index < this.first || index >= this.next) return undefined
     return index >= this.base ? this.items[index - this.base] : this.olderAt(index)
   }
 
-  /** Items from `low` to `high`, the last excluded, which are all held; a fresh array. */
+  /** Returns a new array of the items in [low, high), which must be in range. */
   slice(low: number, high: number): T[] {
     if (low >= this.base) return this.items.slice(low - this.base, high - this.base)
     const items: T[] = []
@@ -109,40 +115,39 @@ export class GrowingList<T> {
     return items
   }
 
-  /** Adds an item. */
   push(item: T): void {
     if (this.items.length > this.next - this.base) this.unshare(this.next)
     this.items.push(item)
     this.next += 1
   }
 
-  /** Drops the items from a number on. */
-  cutFrom(index: number): void {
+  /** Removes the items at and after `index`. */
+  truncate(index: number): void {
     if (index < this.base) this.unshare(index)
     this.first = Math.min(this.first, index)
     this.next = index
   }
 
-  /** Drops the items before a number. */
+  /** Removes the items before `index`. */
   dropBefore(index: number): void {
     this.first = index
     if (this.older.length > 0) this.older = this.older.filter(({ next }) => next > index)
     const dropped = index - this.base
-    if (dropped > WORTH_GIVING_BACK && dropped > this.length * 2) this.unshare(this.next)
+    if (dropped > MIN_DROPPED_TO_SHRINK && dropped > this.length * 2) this.unshare(this.next)
   }
 
-  /** What it holds, in pieces; `restore` takes them back. */
-  pieces(): Pieces<T> {
+  /** Returns the contents in a form that `restore` accepts. */
+  snapshot(): ListSnapshot<T> {
     const { first, next, base } = this
     const from = Math.max(first, base)
-    const older = this.older.map((stretch, place) => {
-      return place === 0 ? clipped(stretch, first) : stretch
+    const older = this.older.map((segment, index) => {
+      return index === 0 ? trimSegment(segment, first) : segment
     })
     return { first, older, newest: { from, next, items: this.slice(from, next) } }
   }
 
-  /** Holds something else from now on. */
-  restore({ first, older, newest }: Pieces<T>): void {
+  /** Replaces the contents with a snapshot. */
+  restore({ first, older, newest }: ListSnapshot<T>): void {
     this.first = first
     this.next = newest.next
     this.base = newest.from
@@ -150,70 +155,75 @@ export class GrowingList<T> {
     this.older = older
   }
 
-  /** A copy that goes on by itself. */
-  clone(): GrowingList<T> {
-    return Object.assign(new GrowingList<T>(this.first), this)
+  clone(): AppendOnlyList<T> {
+    return Object.assign(new AppendOnlyList<T>(this.first), this)
   }
 
-  /** Whether this list is what the other one was, with nothing but items added behind. */
-  continues(other: GrowingList<T>): boolean {
+  /** Returns true if this list is a clone of `other` that has only been appended to since. */
+  isExtensionOf(other: AppendOnlyList<T>): boolean {
     const isSameArray = this.items === other.items && this.older === other.older
     return isSameArray && this.first === other.first && this.next >= other.next
   }
 
   /**
-   * Adds what comes when the last items go on as they did.
+   * Appends `times` periods of items, extrapolated from the last two periods (see
+   * `createExtrapolator`).
    *
-   * @param newest The last `newest.length` items that are added, which may be known elsewhere, too. As many
-   * belong together: each changes by what it changed by since as many before, see `courseOf`.
-   * @param times How many times as many are added; at least 1.
+   * @param newest The items of the final period, which are stored as given because other objects
+   *   may refer to them. Its length is the length of a period.
+   * @param times At least 1.
    */
   repeat(newest: readonly T[], times: number): void {
     const { next } = this
     const count = newest.length
     const base = next + count * (times - 1)
-    this.older = this.olderUntil(base, count)
+    this.older = this.extendSegments(base, count)
     this.base = base
     this.items = [...newest]
     this.next = base + count
   }
 
-  /** What is older when the newest items begin at `base`: up to there `count` items each go on as the last did. */
-  private olderUntil(base: number, count: number): readonly Stretch<T>[] {
+  /**
+   * Returns the older segments, extended up to `base` by extrapolating periods of `count` items.
+   */
+  private extendSegments(base: number, count: number): readonly Segment<T>[] {
     const { next, older } = this
     const rule = older.at(-1)
-    if (rule !== undefined && 'last' in rule && this.goesOn(rule, count)) {
+    if (rule !== undefined && 'last' in rule && this.matchesExtrapolation(rule, count)) {
       return [...older.slice(0, -1), { ...rule, next: base }]
     }
-    const listed = { from: this.base, next, items: this.items }
+    const stored = { from: this.base, next, items: this.items }
     const before = this.slice(next - 2 * count, next - count)
     const last = this.slice(next - count, next)
     return base === next
-      ? [...older, listed]
-      : [...older, listed, { from: next, next: base, before, last }]
+      ? [...older, stored]
+      : [...older, stored, { from: next, next: base, before, last }]
   }
 
-  /** Whether the newest items, enough to tell, are all what a rule for `count` of them says. */
-  private goesOn(rule: Ruled<T>, count: number): boolean {
+  /**
+   * Returns true if the newest items span at least two periods and all match the extrapolation of
+   * `rule`.
+   */
+  private matchesExtrapolation(rule: ExtrapolatedSegment<T>, count: number): boolean {
     if (rule.last.length !== count || this.next - this.base < 2 * count) return false
-    const courses = coursesOf(rule)
-    return this.slice(this.base, this.next).every((item, place) => {
-      const behind = this.base + place - rule.from
-      return isAlike(item, courses[behind % count]?.(Math.floor(behind / count) + 1))
+    const extrapolators = createExtrapolators(rule)
+    return this.slice(this.base, this.next).every((item, index) => {
+      const offset = this.base + index - rule.from
+      return deepEqual(item, extrapolators[offset % count]?.(Math.floor(offset / count) + 1))
     })
   }
 
   private olderAt(index: number): T | undefined {
-    const stretch = this.older.findLast(({ from }) => from <= index)
-    return stretch && itemOf(stretch, index)
+    const segment = this.older.findLast(({ from }) => from <= index)
+    return segment && itemAt(segment, index)
   }
 
-  /** Takes an array of its own, with the items before `end`. */
+  /** Copies the items before `end` into a backing array that no clone shares. */
   private unshare(end: number): void {
     const cut = end < this.base ? this.older.findLast(({ from }) => from < end) : undefined
     const from = Math.min(end, Math.max(this.first, cut?.from ?? this.base))
     this.items = this.slice(from, end)
-    this.older = this.older.filter((stretch) => stretch !== cut && stretch.from < from)
+    this.older = this.older.filter((segment) => segment !== cut && segment.from < from)
     this.base = from
   }
 }

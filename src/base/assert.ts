@@ -1,22 +1,23 @@
 /**
- * Fails when a promise of our own code is broken; never used for a person's mistakes.
+ * Asserts an internal invariant. `message` states the condition that must hold. Invalid user input is
+ * reported with `SimError` instead.
  *
- * @throws {BrokenPromise} when `holds` is false.
+ * @throws {AssertionError} If `condition` is false.
  */
-export function assert(holds: boolean, promise: string): asserts holds {
-  if (!holds) throw new AssertionError(promise)
+export function assert(condition: boolean, message: string): asserts condition {
+  if (!condition) throw new AssertionError(message)
 }
 
-/** Gives the value, or fails when our own code promised one and there is none. */
-export function present<T>(value: T | undefined | null, promise: string): T {
-  if (value === undefined || value === null) throw new AssertionError(promise)
+/** Returns `value`, asserting that it is neither null nor undefined. */
+export function assertDefined<T>(value: T | undefined | null, message: string): T {
+  if (value === undefined || value === null) throw new AssertionError(message)
   return value
 }
 
-/** A defect of etcdsim itself: the command line ends with exit code 3. */
+/** A bug in etcdsim itself. The CLI exits with code 3. */
 export class AssertionError extends Error {
-  constructor(promise: string) {
-    super(`Broken promise: ${promise}. This is a defect of etcdsim.`)
+  constructor(message: string) {
+    super(`Assertion failed: "${message}" does not hold. This is a bug in etcdsim.`)
     this.name = 'AssertionError'
   }
 }

@@ -1,15 +1,15 @@
 import { memoizeLast } from './memoize.ts'
 import type { Micros } from './time.ts'
 
-const DAY = 86_400_000_000
+const DAY_US = 86_400_000_000
 const WEEKDAYS = ['Thu', 'Fri', 'Sat', 'Sun', 'Mon', 'Tue', 'Wed']
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
-/** Days of 400 years of the Gregorian calendar: after them it repeats. */
+/** Days in an era, the 400-year cycle of the Gregorian calendar. */
 const ERA_DAYS = 146_097
 /** Days from 0000-03-01 to 1970-01-01. */
 const EPOCH_DAYS = 719_468
 
-interface Civil {
+interface CivilTime {
   readonly year: number
   /** 1..12. */
   readonly month: number
@@ -23,27 +23,26 @@ interface Civil {
 }
 
 /**
- * The date in RFC 3339 and UTC: "2014-08-10T14:00:00.25Z".
+ * Formats a time as RFC 3339 in UTC: "2014-08-10T14:00:00.25Z".
  *
- * @param us Microseconds since 1970-01-01T00:00:00Z; a safe integer: the years 1684 to 2255.
- * @param digits Most digits of the fraction: what is beyond is cut off, trailing zeros are left out,
- * and a fraction of zero is left out with its point (as Go's layout RFC3339Nano does). 9 gives what
- * 6 gives.
+ * @param us Microseconds since the Unix epoch. Must be a safe integer (years 1684 to 2255).
+ * @param digits Maximum fractional digits; the rest is truncated. Trailing zeros are omitted, as in
+ *   Go's RFC3339Nano. 9 is equivalent to 6.
  */
 export function formatRfc3339(us: Micros, digits: 0 | 3 | 6 | 9): string {
   const second = Math.floor(us / 1_000_000)
-  return `${rfc3339Second(second)}${fractionText(us - second * 1_000_000, digits)}Z`
+  return `${rfc3339Second(second)}${formatFraction(us - second * 1_000_000, digits)}Z`
 }
 
-/** Members that probe each other ask many times within a second. */
+/** Memoized because peer health probes format the same second many times. */
 const rfc3339Second = memoizeLast((unixSecond: number) => {
-  const { year, month, day, hour, minute, second } = civilOf(unixSecond * 1_000_000)
+  const { year, month, day, hour, minute, second } = toCivilTime(unixSecond * 1_000_000)
   const date = `${pad(year, 4)}-${pad(month, 2)}-${pad(day, 2)}`
   return `${date}T${pad(hour, 2)}:${pad(minute, 2)}:${pad(second, 2)}`
 })
 
-/** With its point; nothing for zero. */
-function fractionText(micros: number, digits: number): string {
+/** Includes the decimal point; empty if the fraction is zero. */
+function formatFraction(micros: number, digits: number): string {
   const millis = Math.floor(micros / 1000)
   const text = threeDigits(millis) + threeDigits(micros - millis * 1000)
   let end = Math.min(digits, 6)
@@ -52,31 +51,30 @@ function fractionText(micros: number, digits: number): string {
 }
 
 /**
- * Of 0..999, zeros in front. Members that probe each other ask for fractions often, and engines have
- * the texts of small numbers at hand.
+ * Zero-pads 0 to 999. Faster than `padStart`, because engines cache the strings of small integers.
  */
 function threeDigits(value: number): string {
   return String(1000 + value).slice(1)
 }
 
-/** The date of HTTP headers: "Mon, 23 Nov 2026 17:21:53 GMT". Fractions are cut off. */
+/** Formats an HTTP date: "Mon, 23 Nov 2026 17:21:53 GMT". */
 export function formatHttpDate(us: Micros): string {
-  const { weekday, year, month, day } = civilOf(us)
-  return `${weekday}, ${pad(day, 2)} ${monthName(month)} ${pad(year, 4)} ${clockText(us)} GMT`
+  const { weekday, year, month, day } = toCivilTime(us)
+  return `${weekday}, ${pad(day, 2)} ${monthName(month)} ${pad(year, 4)} ${formatTimeOfDay(us)} GMT`
 }
 
-/** The date of syslog and journal lines: "Nov  3 17:21:53", the day padded with a blank. */
+/** Formats a syslog or journal timestamp, with a space-padded day: "Nov  3 17:21:53". */
 export function formatSyslog(us: Micros): string {
-  const { month, day } = civilOf(us)
-  return `${monthName(month)} ${String(day).padStart(2, ' ')} ${clockText(us)}`
+  const { month, day } = toCivilTime(us)
+  return `${monthName(month)} ${String(day).padStart(2, ' ')} ${formatTimeOfDay(us)}`
 }
 
-/** The date of syslog with milliseconds, cut off: "Nov  3 17:21:53.556". */
+/** Formats a syslog timestamp with milliseconds: "Nov  3 17:21:53.556". */
 export function formatStampMs(us: Micros): string {
-  return `${formatSyslog(us)}.${pad(Math.floor(civilOf(us).micros / 1000), 3)}`
+  return `${formatSyslog(us)}.${pad(Math.floor(toCivilTime(us).micros / 1000), 3)}`
 }
 
-/** The date of Go's classic logs: "2026-11-23 17:21:53.556012". */
+/** Formats a log timestamp with microseconds: "2026-11-23 17:21:53.556012". */
 export function formatStampMicros(us: Micros): string {
   const second = Math.floor(us / 1_000_000)
   const micros = us - second * 1_000_000
@@ -84,20 +82,20 @@ export function formatStampMicros(us: Micros): string {
   return `${stampSecond(second)}.${threeDigits(millis)}${threeDigits(micros - millis * 1000)}`
 }
 
-/** A program that starts or loses a peer prints many lines within a second. */
+/** Memoized because a process logs many lines per second when it starts or loses a peer. */
 const stampSecond = memoizeLast((unixSecond: number) => {
   const us = unixSecond * 1_000_000
-  const { year, month, day } = civilOf(us)
-  return `${pad(year, 4)}-${pad(month, 2)}-${pad(day, 2)} ${clockText(us)}`
+  const { year, month, day } = toCivilTime(us)
+  return `${pad(year, 4)}-${pad(month, 2)}-${pad(day, 2)} ${formatTimeOfDay(us)}`
 })
 
 const RFC3339 =
   /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:\.(\d{1,9}))?(?:Z|([+-])(\d{2}):(\d{2}))$/
 
 /**
- * Microseconds since 1970 of a date in RFC 3339, with `Z` or an offset; what is finer than a
- * microsecond is cut off. Undefined when the text is not such a date, when no such day exists, and
- * outside the years 1684 to 2255, where microseconds are not exact; second 60 is not taken.
+ * Parses an RFC 3339 time into microseconds since the Unix epoch, truncating finer digits. Returns
+ * undefined for invalid syntax, a nonexistent date, a leap second, or a year outside 1684 to 2255
+ * (the safe integer range).
  */
 export function parseRfc3339(text: string): Micros | undefined {
   const match = RFC3339.exec(text)
@@ -107,22 +105,22 @@ export function parseRfc3339(text: string): Micros | undefined {
     .map(Number)
   const offsetHour = Number(match[9] ?? 0)
   const offsetMinute = Number(match[10] ?? 0)
-  if (month < 1 || month > 12 || day < 1 || day > daysOfMonth(year, month)) return undefined
+  if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month)) return undefined
   if (hour > 23 || minute > 59 || second > 59) return undefined
   if (offsetHour > 23 || offsetMinute > 59) return undefined
   const sign = match[8] === '-' ? -1 : 1
   const offsetSeconds = sign * (offsetHour * 3600 + offsetMinute * 60)
   const ofDay = hour * 3600 + minute * 60 + second - offsetSeconds
   const micros = Number((match[7] ?? '').padEnd(6, '0').slice(0, 6))
-  const us = daysOf(year, month, day) * DAY + ofDay * 1_000_000 + micros
+  const us = daysSinceEpoch(year, month, day) * DAY_US + ofDay * 1_000_000 + micros
   return Number.isSafeInteger(us) ? us : undefined
 }
 
-function civilOf(us: Micros): Civil {
-  const days = Math.floor(us / DAY)
-  const ofDay = us - days * DAY
+function toCivilTime(us: Micros): CivilTime {
+  const days = Math.floor(us / DAY_US)
+  const ofDay = us - days * DAY_US
   const seconds = Math.floor(ofDay / 1_000_000)
-  // Years that begin in March put the leap day last, so that months have fixed starts.
+  // Starting the year in March puts the leap day last, so every month has a fixed offset.
   const shifted = days + EPOCH_DAYS
   const era = Math.floor(shifted / ERA_DAYS)
   const dayOfEra = shifted - era * ERA_DAYS
@@ -146,8 +144,7 @@ function civilOf(us: Micros): Civil {
   }
 }
 
-/** Days from 1970-01-01 to a date. */
-function daysOf(year: number, month: number, day: number): number {
+function daysSinceEpoch(year: number, month: number, day: number): number {
   const marchYear = month <= 2 ? year - 1 : year
   const era = Math.floor(marchYear / 400)
   const yearOfEra = marchYear - era * 400
@@ -156,23 +153,23 @@ function daysOf(year: number, month: number, day: number): number {
   return era * ERA_DAYS + dayOfEra - EPOCH_DAYS
 }
 
-/** Days from the first of March of year 0 of an era to that of another of its years. */
+/** Days from the start of an era to March 1 of the given year. */
 function marchDays(yearOfEra: number): number {
   return yearOfEra * 365 + Math.floor(yearOfEra / 4) - Math.floor(yearOfEra / 100)
 }
 
-/** Days from the first of March to the first of a month; March is 0. */
+/** Days from March 1 to the first day of a month, where March is 0. */
 function monthStart(marchMonth: number): number {
   return Math.floor((153 * marchMonth + 2) / 5)
 }
 
-function daysOfMonth(year: number, month: number): number {
-  const next = month === 12 ? daysOf(year + 1, 1, 1) : daysOf(year, month + 1, 1)
-  return next - daysOf(year, month, 1)
+function daysInMonth(year: number, month: number): number {
+  const next = month === 12 ? daysSinceEpoch(year + 1, 1, 1) : daysSinceEpoch(year, month + 1, 1)
+  return next - daysSinceEpoch(year, month, 1)
 }
 
-function clockText(us: Micros): string {
-  const { hour, minute, second } = civilOf(us)
+function formatTimeOfDay(us: Micros): string {
+  const { hour, minute, second } = toCivilTime(us)
   return `${pad(hour, 2)}:${pad(minute, 2)}:${pad(second, 2)}`
 }
 

@@ -12,7 +12,7 @@ export interface TextEdit {
   readonly line: number
   /** Number of lines to remove. */
   readonly deleteCount: number
-  /** Lines to insert in their place, without line ends. */
+  /** Lines to insert instead, without newlines. */
   readonly insert: readonly string[]
 }
 
@@ -26,7 +26,7 @@ export interface Issue {
   readonly severity: Severity
   /** Stable identifier, such as `SCENARIO_UNKNOWN_KEY`. */
   readonly code: string
-  /** The fields depend on `code`. Absent if the code and the location say everything. */
+  /** The fields depend on `code`. Absent if the code and location are sufficient. */
   readonly data?: IssueData
   /** The file as the user named it. Absent if the input did not come from a file. */
   readonly file?: string
@@ -34,9 +34,9 @@ export interface Issue {
   readonly line?: number
   /** Counted from 1. */
   readonly column?: number
-  /** What is wrong, as a full sentence that quotes the offending text. */
+  /** Describes the problem in a full sentence that quotes the offending text. */
   readonly message: string
-  /** How to correct it, as an imperative sentence. */
+  /** Describes the fix in an imperative sentence. */
   readonly hint: string
   /** An edit of the input that resolves the issue, if the intent can be guessed. */
   readonly fix?: TextEdit
@@ -61,7 +61,7 @@ export interface Issue {
  * ```
  */
 export class SimError extends Error {
-  /** At least one. */
+  /** The errors and warnings; never empty. */
   readonly issues: readonly Issue[]
 
   constructor(issues: readonly Issue[]) {
@@ -71,11 +71,11 @@ export class SimError extends Error {
   }
 }
 
-/** The one-line form: `file:line:column: message hint [CODE]`. */
+/** Formats an issue on one line: `file:line:column: message hint [CODE]`. */
 export function formatIssue(issue: Issue): string {
   const { file, line, column, message, hint, code } = issue
-  const place = [file, line, column].filter((part) => part !== undefined).join(':')
-  return `${place === '' ? '' : `${place}: `}${message} ${hint} [${code}]`
+  const location = [file, line, column].filter((part) => part !== undefined).join(':')
+  return `${location === '' ? '' : `${location}: `}${message} ${hint} [${code}]`
 }
 
 /** Throws a `SimError` with a single error. */

@@ -1,67 +1,79 @@
-/** Numbers below this stay below: serial numbers wrap there, and bits are cut. */
-const SMALL = 2 ** 31
+// Linear extrapolation of values that grow by a constant amount per period. Used to fast-forward
+// idle periods; see docs/internals/fast-forward.md.
 
-/** So many times stand for any number of times; small enough to be kept without an object of its own. */
-export const FOR_EVER = 2 ** 30 - 1
+/**
+ * Numbers below this limit are not extrapolated past it, because serials wrap and bit operations
+ * truncate there.
+ */
+const INT32_LIMIT = 2 ** 31
 
-/** Numerals that stand for themselves: no part of a date, a duration, a fraction or a name. */
+/** Stands for an unlimited number of periods. Small enough for V8 to store unboxed. */
+export const UNLIMITED_PERIODS = 2 ** 30 - 1
+
+/** Matches standalone integers, but not digits within a date, duration, fraction or name. */
 const NUMERALS = /(?<=^|[ =(-]|":|")\d+(?=$|[ ,"})])/g
 
 /**
- * How many more times a number can grow as it did twice; 0 when it grew unevenly, or not at all.
- *
- * @param first The same number at three moments, as `second` and `third`.
+ * Given a number sampled in three consecutive periods, returns for how many more periods it can be
+ * extrapolated. Returns 0 unless it grew by the same positive amount both times.
  */
-export function steadyNumber(first: number, second: number, third: number): number {
-  const by = third - second
-  if (by !== second - first || !(by > 0)) return 0
-  const most = third < SMALL ? SMALL : Number.MAX_SAFE_INTEGER
-  return Math.min(FOR_EVER - 1, Math.floor((most - 1 - third) / by))
+export function maxNumberExtrapolation(first: number, second: number, third: number): number {
+  const delta = third - second
+  if (delta !== second - first || !(delta > 0)) return 0
+  const limit = third < INT32_LIMIT ? INT32_LIMIT : Number.MAX_SAFE_INTEGER
+  return Math.min(UNLIMITED_PERIODS - 1, Math.floor((limit - 1 - third) / delta))
 }
 
 /**
- * The same for a text, which grows when the numerals in it do; as long as none needs another digit.
- *
- * A leap must not guess: whatever else changes in a text is not steady.
+ * Like `maxNumberExtrapolation`, for the integers in a string. Extrapolation stops before one of
+ * them would need another digit. Returns 0 if anything else in the string changed.
  */
-export function steadyText(first: string, second: string, third: string): number {
+export function maxStringExtrapolation(first: string, second: string, third: string): number {
   if (first.length !== third.length || second.length !== third.length) return 0
-  const words = third.replace(NUMERALS, '')
-  if (first.replace(NUMERALS, '') !== words || second.replace(NUMERALS, '') !== words) return 0
-  let times = FOR_EVER
+  const template = third.replace(NUMERALS, '')
+  if (first.replace(NUMERALS, '') !== template || second.replace(NUMERALS, '') !== template)
+    return 0
+  let times = UNLIMITED_PERIODS
   for (const { 0: numeral, index } of third.matchAll(NUMERALS)) {
     const end = index + numeral.length
-    const [one, two] = [first.slice(index, end), second.slice(index, end)]
-    if (one === numeral && two === numeral) continue
-    if (one.startsWith('0') || two.startsWith('0')) return 0
+    const [inFirst, inSecond] = [first.slice(index, end), second.slice(index, end)]
+    if (inFirst === numeral && inSecond === numeral) continue
+    if (inFirst.startsWith('0') || inSecond.startsWith('0')) return 0
     const room = Math.floor(
-      (10 ** numeral.length - 1 - Number(numeral)) / (Number(numeral) - Number(two)),
+      (10 ** numeral.length - 1 - Number(numeral)) / (Number(numeral) - Number(inSecond)),
     )
-    times = Math.min(times, steadyNumber(Number(one), Number(two), Number(numeral)), room)
+    times = Math.min(
+      times,
+      maxNumberExtrapolation(Number(inFirst), Number(inSecond), Number(numeral)),
+      room,
+    )
   }
   return times
 }
 
 /**
- * How a steady value goes on: what it is after more times. Made once for many times.
+ * Returns a function that computes a value `times` periods after `now`. Supports numbers, strings,
+ * arrays and plain objects, all immutable.
  *
- * @param before The value one time before `now`; immutable numbers, texts, lists and plain objects.
+ * @param before The value one period before `now`.
  */
-export function courseOf<T>(before: T, now: T): (times: number) => T
-export function courseOf(before: unknown, now: unknown): (times: number) => unknown {
+export function createExtrapolator<T>(before: T, now: T): (times: number) => T
+export function createExtrapolator(before: unknown, now: unknown): (times: number) => unknown {
   if (before === now) return () => now
   if (typeof now === 'number') {
-    const by = now - (before as number)
-    return (times) => now + by * times
+    const delta = now - (before as number)
+    return (times) => now + delta * times
   }
-  if (typeof now === 'string') return courseOfText(before as string, now)
+  if (typeof now === 'string') return createStringExtrapolator(before as string, now)
   const changing = Object.keys(now as Fields).flatMap((name) => {
-    const [was, is] = [(before as Fields)[name], (now as Fields)[name]]
-    return was === is ? [] : [{ name, course: courseOf(was, is) }]
+    const [previous, current] = [(before as Fields)[name], (now as Fields)[name]]
+    return previous === current
+      ? []
+      : [{ name, extrapolate: createExtrapolator(previous, current) }]
   })
   return (times) => {
     const next = (Array.isArray(now) ? [...now] : { ...(now as Fields) }) as Fields
-    for (const { name, course } of changing) next[name] = course(times)
+    for (const { name, extrapolate } of changing) next[name] = extrapolate(times)
     return next
   }
 }
@@ -70,20 +82,21 @@ interface Fields {
   [name: string]: unknown
 }
 
-function courseOfText(before: string, now: string): (times: number) => string {
-  const pieces: { readonly words: string; readonly numeral: number; readonly by: number }[] = []
+function createStringExtrapolator(before: string, now: string): (times: number) => string {
+  const parts: { readonly words: string; readonly numeral: number; readonly by: number }[] = []
   let end = 0
   for (const { 0: numeral, index } of now.matchAll(NUMERALS)) {
-    const was = before.slice(index, index + numeral.length)
-    if (was === numeral) continue
-    const by = Number(numeral) - Number(was)
-    pieces.push({ words: now.slice(end, index), numeral: Number(numeral), by })
+    const previous = before.slice(index, index + numeral.length)
+    if (previous === numeral) continue
+    const delta = Number(numeral) - Number(previous)
+    parts.push({ words: now.slice(end, index), numeral: Number(numeral), by: delta })
     end = index + numeral.length
   }
   const rest = now.slice(end)
   return (times) => {
     let text = ''
-    for (const { words, numeral, by } of pieces) text += words + String(numeral + by * times)
+    for (const { words, numeral, by: delta } of parts)
+      text += words + String(numeral + delta * times)
     return text + rest
   }
 }

@@ -1,24 +1,20 @@
-import { type Fields, isFields } from './json.ts'
+import { isJsonObject, type JsonObject } from './json.ts'
 
 const { imul } = Math
 
-/**
- * Spreads 32 bits over 32 bits, bijectively.
- *
- * Two rounds of xor-shift-multiply.
- */
+/** A bijective 32-bit mixing function: two rounds of xorshift-multiply. */
 export function mix32(value: number): number {
   let bits = imul(value ^ (value >>> 16), 0x21f0aaad)
   bits = imul(bits ^ (bits >>> 15), 0x735a2d97)
   return bits ^ (bits >>> 15)
 }
 
-/** Folds one 32-bit word into a running 32-bit hash; order matters. */
-export function fold32(hash: number, word: number): number {
+/** Combines a 32-bit word into a running hash. Order-sensitive. */
+export function hashCombine(hash: number, word: number): number {
   return mix32((hash ^ word) + 0x9e3779b9)
 }
 
-/** 32-bit hash of a text's UTF-16 units; the empty text gives the mixed seed. */
+/** Returns a 32-bit hash of a string's UTF-16 code units. */
 export function hashText(text: string, seed = 0): number {
   let hash = seed ^ text.length
   for (let position = 0; position < text.length; position += 1) {
@@ -27,81 +23,89 @@ export function hashText(text: string, seed = 0): number {
   return mix32(hash)
 }
 
-/** Lengths of texts that are found sooner than they are hashed; longer ones would take too much room. */
-const SHORTEST_KNOWN = 4
-const LONGEST_KNOWN = 256
-/** Texts with their hashes, each at the place that its length and two letters give: the last one there stays. */
-const PLACES = 4096
-const knownTexts = new Array<string>(PLACES).fill('')
-const knownHashes = new Int32Array(PLACES)
+/**
+ * The range of string lengths to cache. Shorter strings are faster to hash, and longer ones use too
+ * much memory.
+ */
+const MIN_CACHED_LENGTH = 4
+const MAX_CACHED_LENGTH = 256
+/** A direct-mapped cache of string hashes, indexed by the length and two characters. */
+const CACHE_SIZE = 4096
+const cachedStrings = new Array<string>(CACHE_SIZE).fill('')
+const cachedHashes = new Int32Array(CACHE_SIZE)
 
-/** The same as `hashText`, for texts of which most come again and again: names of fields, hosts and headers. */
-function hashOften(text: string): number {
+/** A cached `hashText`, for frequently repeated strings such as host names and headers. */
+function hashTextCached(text: string): number {
   const { length } = text
-  if (length < SHORTEST_KNOWN || length > LONGEST_KNOWN) return hashText(text)
+  if (length < MIN_CACHED_LENGTH || length > MAX_CACHED_LENGTH) return hashText(text)
   const letters = 5 * text.charCodeAt(3) + text.charCodeAt(length - 4)
-  const place = (64 * length + letters) & (PLACES - 1)
-  if (knownTexts[place] !== text) {
-    knownTexts[place] = text
-    knownHashes[place] = hashText(text)
+  const index = (64 * length + letters) & (CACHE_SIZE - 1)
+  if (cachedStrings[index] !== text) {
+    cachedStrings[index] = text
+    cachedHashes[index] = hashText(text)
   }
-  return knownHashes[place] ?? 0
+  return cachedHashes[index] ?? 0
 }
 
-/** 32 lowercase hexadecimal digits that follow from a text alone: an id such as that of a machine. */
-export function hashDigits(text: string): string {
+/** Derives a 32-digit lowercase hexadecimal ID, such as a machine ID, from a string. */
+export function hashToHexId(text: string): string {
   const words = [1, 2, 3, 4].map((seed) => hashText(text, seed) >>> 0)
   return words.map((word) => word.toString(16).padStart(8, '0')).join('')
 }
 
-/** Folds a number of up to 53 bits into a running hash. */
+/** Combines an integer of up to 53 bits into a running hash. */
 export function foldNumber(hash: number, value: number): number {
-  return fold32(fold32(hash, value | 0), (value / 4294967296) | 0)
+  return hashCombine(hashCombine(hash, value | 0), (value / 4294967296) | 0)
 }
 
-/** Folds one word of something that is mixed well in the end: half the work of `fold32`. */
-function stir(hash: number, word: number): number {
+/** A weaker `fold32` at half the cost, for hashes that are fully mixed later. */
+function fastFold(hash: number, word: number): number {
   const bits = imul(hash ^ word, 0x21f0aaad)
   return bits ^ (bits >>> 15)
 }
 
-/** The last long list with its hash: a client tells the headers that the network has told right before. */
+/**
+ * Caches the hash of the last long array. Consecutive network and client events often share one
+ * header array.
+ */
 let lastList: readonly unknown[] = []
 let lastHash = 0
-const LONG = 4
+const MIN_CACHED_LIST_LENGTH = 4
 
 /**
- * Folds a plain value that never changes with all it holds: texts, numbers, booleans, lists, and fields in their
- * order. Names of fields enter by their lengths and first letters.
+ * Combines an immutable JSON-like value into a running hash. Property order matters. Only the
+ * length and first character of a property name are hashed.
  */
 export function foldValue(hash: number, value: unknown): number {
-  // One question after the other: V8 answers each in place, but makes a call for a `switch` over the type.
-  if (typeof value === 'string') return stir(hash, hashOften(value))
-  if (typeof value === 'number') return stirNumber(hash, value)
-  if (typeof value === 'boolean') return stir(hash, value ? 0x3c6ef372 : 0x1b873593)
-  if (!isFields(value)) return stir(hash, value === null ? 0x5bd1e995 : 0x2545f491)
-  return Array.isArray(value) ? stir(hash, hashList(value)) : foldFields(hash, value)
+  // V8 inlines separate `typeof` comparisons, but makes a call for a `switch` on `typeof`.
+  if (typeof value === 'string') return fastFold(hash, hashTextCached(value))
+  if (typeof value === 'number') return fastFoldNumber(hash, value)
+  if (typeof value === 'boolean') return fastFold(hash, value ? 0x3c6ef372 : 0x1b873593)
+  if (!isJsonObject(value)) return fastFold(hash, value === null ? 0x5bd1e995 : 0x2545f491)
+  return Array.isArray(value) ? fastFold(hash, hashList(value)) : foldFields(hash, value)
 }
 
-function stirNumber(hash: number, value: number): number {
+function fastFoldNumber(hash: number, value: number): number {
   const low = value | 0
-  return low === value ? stir(hash, low) : stir(stir(hash, low), (value / 4294967296) | 0)
+  return low === value
+    ? fastFold(hash, low)
+    : fastFold(fastFold(hash, low), (value / 4294967296) | 0)
 }
 
 function hashList(list: readonly unknown[]): number {
   if (list === lastList) return lastHash
   let hash = list.length
-  for (let place = 0; place < list.length; place += 1) hash = foldValue(hash, list[place])
-  if (list.length >= LONG) {
+  for (let index = 0; index < list.length; index += 1) hash = foldValue(hash, list[index])
+  if (list.length >= MIN_CACHED_LIST_LENGTH) {
     lastList = list
     lastHash = hash
   }
   return hash
 }
 
-function foldFields(hash: number, fields: Fields): number {
+function foldFields(hash: number, fields: JsonObject): number {
   let folded = hash
-  // Without a list of the keys, which took a thirtieth of all memory that a write needs.
+  // `for...in` avoids allocating a key array, which was 3% of the memory allocated per write.
   for (const name in fields) {
     folded = foldValue(folded + 32 * name.length + name.charCodeAt(0), fields[name])
   }

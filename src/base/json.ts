@@ -1,29 +1,29 @@
-/** Members of a JSON object, none of them known yet. */
-export type Fields = Readonly<Record<string, unknown>>
+/** A parsed JSON object whose properties have not been validated. */
+export type JsonObject = Readonly<Record<string, unknown>>
 
-/** Whether a value has members; lists have some, too. */
-export function isFields(value: unknown): value is Fields {
+/** Also true for arrays. */
+export function isJsonObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null
 }
 
-/** The object or list of a JSON text; undefined when it is neither. */
-export function parseFields(text: string): Fields | undefined {
+/** Parses a JSON object or array. Returns undefined for any other value and for invalid JSON. */
+export function parseJsonObject(text: string): JsonObject | undefined {
   try {
     const value: unknown = JSON.parse(text)
-    return isFields(value) ? value : undefined
+    return isJsonObject(value) ? value : undefined
   } catch {
     return undefined
   }
 }
 
-/** A member that is a text; empty when it is missing or something else. */
-export function textField(value: unknown, name: string): string {
-  const field = isFields(value) ? value[name] : undefined
+/** Returns a string property; empty if it is missing or has another type. */
+export function stringField(value: unknown, name: string): string {
+  const field = isJsonObject(value) ? value[name] : undefined
   return typeof field === 'string' ? field : ''
 }
 
-/** A member that is a number; 0 when it is missing or something else. */
+/** Returns a numeric property; 0 if it is missing or has another type. */
 export function numberField(value: unknown, name: string): number {
-  const field = isFields(value) ? value[name] : undefined
+  const field = isJsonObject(value) ? value[name] : undefined
   return typeof field === 'number' ? field : 0
 }

@@ -1,21 +1,27 @@
+// Units of simulated time. All times and durations are integer microseconds.
+//
+// `base` holds utilities that know nothing about the simulation: time and dates, user-facing errors
+// (errors.ts), assertions, hashing, memoization and a copy-on-write list. `text/` parses and
+// formats text for users, and `go/` reproduces the behaviour of Go libraries.
+
 declare const micros: unique symbol
 
-/** A span of time or a moment in whole microseconds: a plain number. */
+/** A duration or timestamp in integer microseconds. Any `number` is assignable to it. */
 export type Micros = number & { readonly [micros]?: never }
 
-/** A moment in a run: whole microseconds since its start, as `seconds(30)` gives them. */
+/** Virtual time: integer microseconds since the start of the run, such as `seconds(30)`. */
 export type SimTime = Micros
 
-/** Whole microseconds of a span given in milliseconds; fractions below a microsecond are rounded. */
+/** Converts milliseconds to microseconds, rounding to the nearest integer. */
 export const ms = (count: number): Micros => Math.round(count * 1000)
-/** Whole microseconds of a span given in seconds. */
+/** Converts seconds to microseconds, rounding to the nearest integer. */
 export const seconds = (count: number): Micros => Math.round(count * 1_000_000)
-/** Whole microseconds of a span given in minutes. */
+/** Converts minutes to microseconds. */
 export const minutes = (count: number): Micros => seconds(count * 60)
-/** Whole microseconds of a span given in hours. */
+/** Converts hours to microseconds. */
 export const hours = (count: number): Micros => minutes(count * 60)
-/** Whole microseconds of a span given in days. */
+/** Converts days to microseconds. */
 export const days = (count: number): Micros => hours(count * 24)
 
-/** Later than every event: a deadline that is not armed. */
+/** A time later than every event. Used for deadlines that are not set. */
 export const NEVER: Micros = Number.POSITIVE_INFINITY

@@ -1,8 +1,4 @@
-/**
- * Ends a `switch` over a union: the compiler rejects a case that was forgotten.
- *
- * @throws {Error} always, naming the value that no case handled.
- */
+/** Marks the default case of an exhaustive `switch`, so that a missing case is a compile error. */
 export function unreachable(value: never): never {
-  throw new Error(`No case handles ${JSON.stringify(value)}. This is a defect of etcdsim.`)
+  throw new Error(`Unhandled case ${JSON.stringify(value)}. This is a bug in etcdsim.`)
 }

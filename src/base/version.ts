@@ -1,2 +1,2 @@
-/** Which etcd a world is about: 0.4.9, or 3.4.23 with its v2 API. */
+/** The simulated etcd release: 0.4.9 or 3.4.23. */
 export type EtcdVersion = '0.4' | '3.4'

@@ -8,19 +8,19 @@ import {
   parseRfc3339,
 } from '../../src/base/date.ts'
 
-/** Whole milliseconds whose microseconds are exact: the years 1684 to 2255. */
-const MOST = Math.floor(Number.MAX_SAFE_INTEGER / 1000)
+/** The largest millisecond timestamp that is a safe integer in microseconds (year 2255). */
+const MAX_MS = Math.floor(Number.MAX_SAFE_INTEGER / 1000)
 const DAY = 86_400_000
 const millis = fc.oneof(
-  fc.integer({ min: -MOST + 1, max: MOST - 1 }),
+  fc.integer({ min: -MAX_MS + 1, max: MAX_MS - 1 }),
   fc.integer({ min: Date.UTC(2014, 0, 1), max: Date.UTC(2030, 0, 1) }),
   fc
     .tuple(fc.integer({ min: 1690, max: 2250 }), fc.integer({ min: -2, max: 2 }))
     .map(([year, day]) => Date.UTC(year, 2, 1) + day * DAY),
 )
 
-describe('formats', () => {
-  test('agree with the platform in all years whose microseconds are exact', () => {
+describe('formatting', () => {
+  test('matches Date throughout the safe integer range', () => {
     fc.assert(
       fc.property(millis, (ms) => {
         const date = new Date(ms)
@@ -37,7 +37,7 @@ describe('formats', () => {
     )
   })
 
-  test('look like this', () => {
+  test('formats a sample date in each layout', () => {
     const us = Date.UTC(2026, 10, 3, 17, 21, 53, 556) * 1000 + 7
 
     expect(formatRfc3339(us, 9)).toBe('2026-11-03T17:21:53.556007Z')
@@ -46,10 +46,10 @@ describe('formats', () => {
     expect(formatStampMs(us)).toBe('Nov  3 17:21:53.556')
   })
 
-  test('cut fractions to the digits asked for, and leave trailing zeros and points out', () => {
+  test('truncates the fraction to the requested digits and omits trailing zeros', () => {
     const second = Date.UTC(2014, 7, 10, 14) * 1000
 
-    const texts = [0, 250_000, 250_400, 999_999, 9].map((us) => [
+    const strings = [0, 250_000, 250_400, 999_999, 9].map((us) => [
       formatRfc3339(second + us, 0),
       formatRfc3339(second + us, 3),
       formatRfc3339(second + us, 6),
@@ -57,7 +57,7 @@ describe('formats', () => {
     ])
 
     const at = (fraction: string) => `2014-08-10T14:00:00${fraction}Z`
-    expect(texts).toEqual([
+    expect(strings).toEqual([
       [at(''), at(''), at(''), at('')],
       [at(''), at('.25'), at('.25'), at('.25')],
       [at(''), at('.25'), at('.2504'), at('.2504')],
@@ -68,7 +68,7 @@ describe('formats', () => {
 })
 
 describe('parsing', () => {
-  test('gives back what was formatted', () => {
+  test('round-trips a formatted date', () => {
     fc.assert(
       fc.property(millis, fc.nat({ max: 999 }), (ms, us) => {
         expect(parseRfc3339(formatRfc3339(ms * 1000 + us, 9))).toBe(ms * 1000 + us)
@@ -76,7 +76,7 @@ describe('parsing', () => {
     )
   })
 
-  test('takes offsets, and cuts what is finer than a microsecond', () => {
+  test('accepts UTC offsets and truncates to microseconds', () => {
     const noon = Date.UTC(2014, 7, 10, 12) * 1000
 
     expect(parseRfc3339('2014-08-10T12:00:00Z')).toBe(noon)
@@ -87,22 +87,22 @@ describe('parsing', () => {
     expect(parseRfc3339('1969-12-31T23:59:59.999999Z')).toBe(-1)
   })
 
-  test('takes the 29th of February in leap years only', () => {
+  test('accepts February 29 only in leap years', () => {
     expect(parseRfc3339('2000-02-29T00:00:00Z')).toBe(Date.UTC(2000, 1, 29) * 1000)
     expect(parseRfc3339('2024-02-29T00:00:00Z')).toBe(Date.UTC(2024, 1, 29) * 1000)
     expect(parseRfc3339('1900-02-29T00:00:00Z')).toBeUndefined()
     expect(parseRfc3339('2023-02-29T00:00:00Z')).toBeUndefined()
   })
 
-  test('gives nothing for a moment whose microseconds are not exact', () => {
+  test('returns undefined outside the safe integer range', () => {
     expect(parseRfc3339('2255-06-05T23:47:34.740991Z')).toBe(Number.MAX_SAFE_INTEGER)
     expect(parseRfc3339('2255-06-05T23:47:34.740992Z')).toBeUndefined()
     expect(parseRfc3339('9999-12-31T23:59:59Z')).toBeUndefined()
     expect(parseRfc3339('0001-01-01T00:00:00Z')).toBeUndefined()
   })
 
-  test('gives nothing for what is no date', () => {
-    const texts = [
+  test('returns undefined for invalid dates', () => {
+    const strings = [
       '',
       'yesterday',
       '2014-08-10',
@@ -123,6 +123,6 @@ describe('parsing', () => {
       '2014-08-10T12:00:00Z\n',
     ]
 
-    expect(texts.map(parseRfc3339)).toEqual(texts.map(() => undefined))
+    expect(strings.map(parseRfc3339)).toEqual(strings.map(() => undefined))
   })
 })

@@ -5,22 +5,22 @@ import { butane } from './butane/kind.ts'
 const FOLDER = new URL('../fixtures/butane/', import.meta.url)
 const vectors = readdirSync(FOLDER).filter((file) => file.endsWith('.json'))
 
-test.each(vectors)('%s goes as it was recorded', (file) => {
+test.each(vectors)('matches the recording %s', (file) => {
   const text = readFileSync(new URL(file, FOLDER), 'utf8')
 
   expect(butane.play(text, file)).toBeUndefined()
 })
 
-/** A vector with one recorded value changed; the driver must see it. */
+/** Changes one recorded value, to check that the driver detects it. */
 test.each([
   ['exit code', { exitCode: 7 }],
   ['stderr', { stderr: 'info: nothing\n' }],
   ['stdout', { stdout: '{}\n' }],
   ['strict stderr', { strict: { exitCode: 0, stdoutEmpty: false, stderr: 'more\n' } }],
-])('a changed %s is told', (what, change) => {
+])('reports a changed %s', (field, change) => {
   const text = readFileSync(new URL('seed-etcd-member.json', FOLDER), 'utf8')
 
   expect(butane.play(JSON.stringify({ ...JSON.parse(text), ...change }), 'changed')).toMatch(
-    new RegExp(`^${what}: `),
+    new RegExp(`^${field}: `),
   )
 })

@@ -5,13 +5,13 @@ import { cloudConfig } from './cloud-config/kind.ts'
 const FOLDER = new URL('../fixtures/cloud-config/', import.meta.url)
 const vectors = readdirSync(FOLDER).filter((file) => file.endsWith('.json'))
 
-test.each(vectors)('%s goes as it was recorded', (file) => {
+test.each(vectors)('matches the recording %s', (file) => {
   const text = readFileSync(new URL(file, FOLDER), 'utf8')
 
   expect(cloudConfig.play(text, file)).toBeUndefined()
 })
 
-/** A vector with one recorded value changed; the driver must see it. */
+/** Changes one recorded value, to check that the driver detects it. */
 test.each([
   ['exit code', (vector) => ({ ...vector, exitCode: 7 })],
   ['stderr', (vector) => ({ ...vector, stderr: `${vector.stderr}line 1: error: more\n` })],
@@ -20,19 +20,19 @@ test.each([
   ['log', (vector) => withGenerated(vector, { log: 'Masking unit file "x.service"\n' })],
   ['hostname', (vector) => withGenerated(vector, { hostname: 'other' })],
 ] as const satisfies readonly (readonly [string, Change])[])(
-  'a changed %s is told',
-  (what, change) => {
+  'reports a changed %s',
+  (field, change) => {
     const text = readFileSync(new URL('seed-etcd-discovery.json', FOLDER), 'utf8')
 
     expect(cloudConfig.play(JSON.stringify(change(JSON.parse(text))), 'changed')).toMatch(
-      new RegExp(`^${what}: `),
+      new RegExp(`^${field}: `),
     )
   },
 )
 
-type Recorded = Readonly<Record<string, unknown>> & { readonly generated: object }
-type Change = (vector: Recorded) => object
+type RecordedVector = Readonly<Record<string, unknown>> & { readonly generated: object }
+type Change = (vector: RecordedVector) => object
 
-function withGenerated(vector: Recorded, change: object): object {
+function withGenerated(vector: RecordedVector, change: object): object {
   return { ...vector, generated: { ...vector.generated, ...change } }
 }

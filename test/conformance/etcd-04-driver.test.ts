@@ -1,15 +1,17 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { lookUp } from '../../src/etcd/v2store/read.ts'
+import { peekNode } from '../../src/etcd/v2store/read.ts'
 import { createStore } from '../../src/etcd/v2store/store.ts'
 import { setKey } from '../../src/etcd/v2store/write.ts'
 import { faultSteps } from './etcd-04/faults.ts'
 import { etcd04 } from './etcd-04/kind.ts'
 import { listingDraws } from './etcd-04/listing-order.ts'
-import { playRecording } from './etcd-04/played.ts'
 import type { EnvironmentEntry, Recording } from './etcd-04/recording.ts'
+import { replayRecording } from './etcd-04/replay.ts'
 
-/** Three machines that boot one after the other, as recorded; tests add what happens then. */
+/**
+ * Returns the recorded sequential start of three machines, without its other operations or faults.
+ */
 function threeMachines(): Recording {
   const file = new URL('../fixtures/etcd-0.4/three-machine-timeline.json', import.meta.url)
   const recording = JSON.parse(readFileSync(file, 'utf8')) as Recording
@@ -23,7 +25,7 @@ function endAt(t_ms: number) {
   return { t_ms, kind: 'end' } as const
 }
 
-/** A recording in which the election timers of a machine's first boot ran out at these times. */
+/** Returns a copy of the recording in which a machine's election timer fires at the given times. */
 function withElections(recording: Recording, machine: string, times: readonly number[]): Recording {
   const boots = recording.expectedRandom.boots.map((boot) =>
     boot.machine === machine
@@ -40,12 +42,12 @@ const PARTITION: EnvironmentEntry = {
 }
 const HEAL: EnvironmentEntry = { t_ms: 14_035, kind: 'heal' }
 
-describe('a recording that says something else is not matched', () => {
+describe('detects an altered recording', () => {
   const file = new URL('../fixtures/etcd-0.4/three-machine-timeline.json', import.meta.url)
   const text = readFileSync(file, 'utf8')
 
   test.each([
-    ['an answer', '"status": 412', '"status": 201', /m2 discovery exchange 2 .*status 412/],
+    ['a response status', '"status": 412', '"status": 201', /m2 discovery exchange 2 .*status 412/],
     ['a journal line', 'peer added', 'peer adopted', /journal: ".*peer added.*recorded ".*adopted/],
     ['an index', '\\"createdIndex\\":4', '\\"createdIndex\\":5', /m1 discovery exchange 1 .*body/],
     ['a term', '"X-Raft-Term": "0"', '"X-Raft-Term": "1"', /header X-Raft-Term: 0, recorded 1/],
@@ -57,14 +59,14 @@ describe('a recording that says something else is not matched', () => {
 })
 
 describe('elections (R2)', () => {
-  test('the machine that the recording names runs when it says, and the old leader follows later', () => {
+  test('a machine campaigns at the recorded time, and the old leader steps down after the heal', () => {
     const recording = withElections(
       { ...threeMachines(), environment: [PARTITION, HEAL] },
       'm3',
       [10_310],
     )
 
-    const { run } = playRecording(recording)
+    const { run } = replayRecording(recording)
 
     const states = ['m1', 'm2', 'm3'].flatMap((machine) =>
       (run.lines.get(machine) ?? [])
@@ -78,16 +80,16 @@ describe('elections (R2)', () => {
     ])
   })
 
-  test('a follower cut off runs at every recorded time, and no other machine does', () => {
+  test('a partitioned follower campaigns at every recorded time, and no other machine campaigns', () => {
     const times = Array.from({ length: 12 }, (_, round) => 10_300 + round * 300)
-    const cut: EnvironmentEntry = { ...PARTITION, sides: [['m3'], ['m1', 'm2']] }
+    const isolation: EnvironmentEntry = { ...PARTITION, sides: [['m3'], ['m1', 'm2']] }
     const recording = withElections(
-      { ...threeMachines(), environment: [cut], operations: [...threeMachines().operations] },
+      { ...threeMachines(), environment: [isolation], operations: [...threeMachines().operations] },
       'm3',
       times,
     )
 
-    const { run } = playRecording({
+    const { run } = replayRecording({
       ...recording,
       operations: [...recording.operations.filter(({ kind }) => kind !== 'end'), endAt(13_800)],
     })
@@ -97,7 +99,7 @@ describe('elections (R2)', () => {
   })
 })
 
-describe('the environment', () => {
+describe('environment entries', () => {
   const path = (t_ms: number, state: 'open' | 'dropped', port?: number): EnvironmentEntry => ({
     t_ms,
     kind: 'path',
@@ -107,7 +109,7 @@ describe('the environment', () => {
     ...(port === undefined ? {} : { port }),
   })
 
-  test('a path that opens again leaves other paths and the partition as they were', () => {
+  test('reopening a path heals only that path', () => {
     const environment = [path(1, 'dropped', 7001), path(2, 'dropped', 4001), PARTITION]
 
     const steps = faultSteps({
@@ -115,12 +117,12 @@ describe('the environment', () => {
       environment: [...environment, path(11_000, 'open', 7001)],
     })
 
-    const [first, ...others] = steps.map(({ does }) => does)
+    const [first, ...others] = steps.map(({ action }) => action)
     expect(first).toEqual({ kind: 'block', from: '*', to: 'm1', port: 7001, id: '* m1 7001' })
     expect(others.slice(2)).toEqual([{ kind: 'heal', id: '* m1 7001' }])
   })
 
-  test('a heal ends the partition and leaves the paths (R3: both begin earlier)', () => {
+  test('a heal ends the partition but not blocked paths, and both take effect early (R3)', () => {
     const steps = faultSteps({
       ...threeMachines(),
       environment: [path(1, 'dropped'), PARTITION, HEAL],
@@ -129,15 +131,15 @@ describe('the environment', () => {
     expect(steps.slice(1)).toEqual([
       {
         at: 10_000_000,
-        does: { kind: 'partition', groups: [['m1'], ['m2', 'm3']], id: 'partition' },
+        action: { kind: 'partition', groups: [['m1'], ['m2', 'm3']], id: 'partition' },
       },
-      { at: 14_000_000, does: { kind: 'heal', id: 'partition' } },
+      { at: 14_000_000, action: { kind: 'heal', id: 'partition' } },
     ])
   })
 
-  test('replies are counted over the whole recording, under the names of each boot', () => {
+  test('a delayed response is counted from time 0, with the token and member name filled in', () => {
     const recording = threeMachines()
-    const late: EnvironmentEntry = {
+    const delayed: EnvironmentEntry = {
       t_ms: 5000,
       kind: 'delay-reply',
       from: 'm2',
@@ -147,13 +149,13 @@ describe('the environment', () => {
       delay_ms: 1500,
     }
 
-    const [step] = faultSteps({ ...recording, environment: [late] })
+    const [step] = faultSteps({ ...recording, environment: [delayed] })
 
     const token = recording.topology.discovery?.token
     expect(step).toEqual({
       at: 0,
-      does: {
-        kind: 'tamper-reply',
+      action: {
+        kind: 'tamper-response',
         from: 'm2',
         method: 'PUT',
         path: `/${token}/c72c63ffce6680737ea2b670456aaacd`,
@@ -163,7 +165,7 @@ describe('the environment', () => {
     })
   })
 
-  test('two lost replies of one shape are the two that were lost', () => {
+  test('two lose-reply entries for the same request drop both responses', () => {
     const lost = (nth: number): EnvironmentEntry => ({
       t_ms: 0,
       kind: 'lose-reply',
@@ -173,13 +175,13 @@ describe('the environment', () => {
       nth,
     })
 
-    const { run } = playRecording({ ...threeMachines(), environment: [lost(1), lost(2)] })
+    const { run } = replayRecording({ ...threeMachines(), environment: [lost(1), lost(2)] })
 
     const lines = (run.lines.get('m1') ?? []).map(({ text }) => text)
     expect(lines.some((line) => line.includes('501: All the given peers'))).toBe(true)
   })
 
-  test('another address of a discovery service is a host of its own, an unknown name is none', () => {
+  test('treats a second discovery address as a separate host and ignores an unknown host name', () => {
     const other = (host: string, state: 'refusing' | 'unknown-host'): EnvironmentEntry => ({
       t_ms: 1,
       kind: 'discovery',
@@ -191,24 +193,24 @@ describe('the environment', () => {
       other('nowhere.invalid', 'unknown-host'),
     ]
 
-    expect(faultSteps({ ...threeMachines(), environment }).map(({ does }) => does)).toEqual([
+    expect(faultSteps({ ...threeMachines(), environment }).map(({ action }) => action)).toEqual([
       { kind: 'host', host: '10.10.10.222', state: 'refusing' },
     ])
   })
 })
 
-describe('unsorted listings (R2, S6)', () => {
+describe('unsorted listings (R2)', () => {
   function directory(names: readonly string[]) {
     const store = createStore('0.4')
     for (const name of names) {
       setKey(store, `/d/${name}`, { nowUs: 1, value: '', expirationUs: null, isDirectory: false })
     }
-    const node = lookUp(store, '/d')
-    if (node?.kind !== 'directory') throw new Error('the directory is there')
+    const node = peekNode(store, '/d')
+    if (node?.kind !== 'directory') throw new Error('expected /d to be a directory')
     return node
   }
 
-  test('a rotation has a start slot; hidden keys keep theirs', () => {
+  test('finds the start slot of a rotation, counting the slots of hidden keys', () => {
     const token = directory(['a', '_state', 'b', 'c'])
 
     expect(listingDraws(token, ['a', 'b', 'c'])).toEqual([0])
@@ -216,11 +218,11 @@ describe('unsorted listings (R2, S6)', () => {
     expect(listingDraws(token, ['c', 'a', 'b'])).toEqual([3])
   })
 
-  test('an order that is no rotation has no draw', () => {
+  test('finds no draw for an order that is not a rotation', () => {
     expect(listingDraws(directory(['a', 'b', 'c']), ['b', 'a', 'c'])).toBeUndefined()
   })
 
-  test('of nine children any order has draws', () => {
+  test('finds draws for an arbitrary order of nine children', () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i']
 
     expect(listingDraws(directory(names), [...names].reverse())).toEqual([8, 7, 6, 5, 4, 3, 2, 1])

@@ -9,7 +9,7 @@ const ALL = readdirSync(FOLDER)
   .map((file) => file.replace('.json', ''))
   .sort()
 
-describe('a simulated run says what the recorded one said', () => {
+describe('the simulation matches the etcd 0.4.9 recording', () => {
   test.each(ALL)('%s', (name) => {
     const text = readFileSync(new URL(`${name}.json`, FOLDER), 'utf8')
 

@@ -1,17 +1,20 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../src/base/time.ts'
 import type { Program } from '../../src/sim/host/program.ts'
-import { type WorldConfig, DEFAULT_NETWORK } from '../../src/world/runtime/config.ts'
-import { erase } from '../../src/world/runtime/programs.ts'
+import { DEFAULT_NETWORK, type WorldConfig } from '../../src/world/runtime/config.ts'
+import { eraseProgramTypes } from '../../src/world/runtime/programs.ts'
 import { World } from '../../src/world/runtime/world.ts'
 import { toyMachine } from '../world/runtime/toy.ts'
-import { endpointProgram } from './etcd-v2/endpoint.ts'
+import { createEndpointProgram } from './etcd-v2/endpoint.ts'
 import type { EndpointEffect } from './etcd-v2/endpoint-rules.ts'
+import { OutputCollector } from './etcd-v2/output-collector.ts'
 import type { RequestMatch } from './etcd-v2/recording.ts'
-import { LEAD_US } from './etcd-v2/rules.ts'
-import { Gatherer } from './etcd-v2/simulated.ts'
+import { WARM_UP_US } from './etcd-v2/rules.ts'
 
-/** Answers with its own name and the path asked for; a poll never gets a body. */
+/**
+ * A stub registry that responds with its machine name and the request path. Long polls get only
+ * headers.
+ */
 const registry: Program<null> = {
   name: 'registry',
   timers: [],
@@ -22,25 +25,36 @@ const registry: Program<null> = {
   handle(_, input, system) {
     if (input.kind !== 'request') return
     const { exchange, request } = input
-    if (request.path.includes('wait')) system.respond(exchange, { status: 200, headers: [] })
-    else system.answer(exchange, { status: 200, headers: [] }, `${system.machine} ${request.path}`)
+    if (request.path.includes('wait')) system.writeHead(exchange, { status: 200, headers: [] })
+    else
+      system.sendResponse(
+        exchange,
+        { status: 200, headers: [] },
+        `${system.machine} ${request.path}`,
+      )
   },
   clone: (state) => state,
 }
 
-/** What m1 got for its requests, a second apart, from an endpoint with one rule. */
-function askThrough(effect: EndpointEffect, match: RequestMatch, paths: readonly string[]) {
-  const run = new Gatherer()
-  const plan = {
+/**
+ * Sends requests from m1, one per second, through an endpoint with one rule. Returns their results.
+ */
+function requestThroughEndpoint(
+  effect: EndpointEffect,
+  match: RequestMatch,
+  paths: readonly string[],
+) {
+  const run = new OutputCollector()
+  const config = {
     port: 80,
     registry: ['10.0.0.8', '10.0.0.9'],
     isPublicShape: true,
     rules: [{ fromUs: 0, untilUs: Number.POSITIVE_INFINITY, match, effect }],
-    leadUs: 0,
+    warmUpUs: 0,
     senderOf: (exchange: number) => run.senderOf(exchange),
   }
   const worldConfig: WorldConfig = {
-    edition: '3.4',
+    etcdVersion: '3.4',
     seed: 'endpoint',
     startUs: 0,
     network: DEFAULT_NETWORK,
@@ -54,16 +68,16 @@ function askThrough(effect: EndpointEffect, match: RequestMatch, paths: readonly
     steps: [],
     bugs: [],
   }
-  const programs = [erase(endpointProgram(plan)), erase(registry)]
+  const programs = [eraseProgramTypes(createEndpointProgram(config)), eraseProgramTypes(registry)]
   const world = World.create(worldConfig, run, { programs })
   const start = { kind: 'start', env: {}, args: [] } as const
   world.apply({ ...start, machine: 'disc', program: 'endpoint' })
   for (const machine of ['e1', 'e2']) world.apply({ ...start, machine, program: 'registry' })
   for (const [position, path] of paths.entries()) {
-    world.plan(seconds(position + 1), {
+    world.schedule(seconds(position + 1), {
       kind: 'request',
       id: String(position),
-      via: 'm1',
+      from: 'm1',
       method: 'GET',
       url: `http://10.0.0.2${path}`,
       headers: [],
@@ -74,46 +88,50 @@ function askThrough(effect: EndpointEffect, match: RequestMatch, paths: readonly
   }
   world.runUntil(seconds(paths.length + 10))
   return paths.map((_, position) => {
-    const answer = run.answers.get(String(position))
+    const response = run.responses.get(String(position))
     const failure = run.failures.get(String(position))
-    const askedMs = (run.called.get(String(position)) ?? 0) + LEAD_US / 1000
-    const atMs = answer?.atMs ?? failure?.atMs ?? 0
-    const tookMs = Math.floor((atMs + LEAD_US / 1000 - askedMs) / 100) * 100
-    return { got: answer?.body ?? failure?.failure, tookMs }
+    const requestedMs = (run.requestedAt.get(String(position)) ?? 0) + WARM_UP_US / 1000
+    const atMs = response?.atMs ?? failure?.atMs ?? 0
+    const tookMs = Math.floor((atMs + WARM_UP_US / 1000 - requestedMs) / 100) * 100
+    return { got: response?.body ?? failure?.failure, tookMs }
   })
 }
 
-const SECOND = { nth: [2] }
+const SECOND_REQUEST = { nth: [2] }
 
-test('what no rule is about goes to the members of the registry in turn, under their own paths', () => {
-  expect(askThrough({ kind: 'hangs' }, { from: 'm9' }, ['/a', '/b', '/c'])).toEqual([
+test('forwards unmatched requests round-robin to the registry, adding the key prefix', () => {
+  expect(requestThroughEndpoint({ kind: 'hangs' }, { from: 'm9' }, ['/a', '/b', '/c'])).toEqual([
     { got: 'e1 /v2/keys/_etcd/registry/a', tookMs: 0 },
     { got: 'e2 /v2/keys/_etcd/registry/b', tookMs: 0 },
     { got: 'e1 /v2/keys/_etcd/registry/c', tookMs: 0 },
   ])
 })
 
-test('a rule with a number is about that request only', () => {
-  const [first, second, third] = askThrough({ kind: 'resets' }, SECOND, ['/a', '/b', '/c'])
+test('applies a rule with nth to that request only', () => {
+  const [first, second, third] = requestThroughEndpoint({ kind: 'resets' }, SECOND_REQUEST, [
+    '/a',
+    '/b',
+    '/c',
+  ])
 
   expect(first?.got).toBe('e1 /v2/keys/_etcd/registry/a')
   expect(second).toEqual({ got: 'reset', tookMs: 0 })
   expect(third?.got).toBe('e2 /v2/keys/_etcd/registry/c')
 })
 
-test('a hanging endpoint costs the whole limit', () => {
-  expect(askThrough({ kind: 'hangs' }, {}, ['/a'])).toEqual([
+test('a hanging endpoint makes the request time out', () => {
+  expect(requestThroughEndpoint({ kind: 'hangs' }, {}, ['/a'])).toEqual([
     { got: 'total-timeout', tookMs: 5000 },
   ])
 })
 
-test('a request that is delayed reaches the registry late', () => {
-  expect(askThrough({ kind: 'delays', byUs: ms(700) }, {}, ['/a'])).toEqual([
+test('forwards a delayed request after its delay', () => {
+  expect(requestThroughEndpoint({ kind: 'delays', byUs: ms(700) }, {}, ['/a'])).toEqual([
     { got: 'e1 /v2/keys/_etcd/registry/a', tookMs: 700 },
   ])
 })
 
-test('an answer of its own comes after its delay, the registry hears nothing', () => {
+test('sends an injected response after its delay, without contacting the registry', () => {
   const effect = {
     kind: 'answers',
     status: 504,
@@ -122,14 +140,14 @@ test('an answer of its own comes after its delay, the registry hears nothing', (
     delayUs: ms(500),
   } as const
 
-  expect(askThrough(effect, { nth: [1] }, ['/a', '/b'])).toEqual([
+  expect(requestThroughEndpoint(effect, { nth: [1] }, ['/a', '/b'])).toEqual([
     { got: 'no', tookMs: 500 },
     { got: 'e1 /v2/keys/_etcd/registry/b', tookMs: 0 },
   ])
 })
 
-test('a poll that is cut ends in a reset after its time', () => {
-  expect(askThrough({ kind: 'cuts', afterUs: ms(1500) }, {}, ['/a?wait=true'])).toEqual([
-    { got: 'reset', tookMs: 1500 },
-  ])
+test('resets a long poll after the configured time', () => {
+  expect(requestThroughEndpoint({ kind: 'cuts', afterUs: ms(1500) }, {}, ['/a?wait=true'])).toEqual(
+    [{ got: 'reset', tookMs: 1500 }],
+  )
 })

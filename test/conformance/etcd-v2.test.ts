@@ -9,8 +9,8 @@ const ALL = readdirSync(FOLDER)
   .map((file) => file.replace('.json', ''))
   .sort()
 
-// An error is no difference: a pin that cannot be reached fails here, too.
-test.each(ALL)('a simulated run of %s says what the recorded one said', (name) => {
+// A recorded value that no draw can produce throws, which also fails the test.
+test.each(ALL)('the simulation matches the etcd 3.4.23 recording %s', (name) => {
   const text = readFileSync(new URL(`${name}.json`, FOLDER), 'utf8')
 
   expect(etcdV2.play(text, name)).toBeUndefined()

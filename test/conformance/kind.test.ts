@@ -4,8 +4,8 @@ import { basename, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type ConformanceKind, conformanceFiles, runKind } from './kind.ts'
 
-/** Files that say "good" match. */
-const saysGood: ConformanceKind = {
+/** A stub driver that passes files containing "good". */
+const stubKind: ConformanceKind = {
   extension: '.txt',
   play(text) {
     if (text === 'broken') throw new RangeError('it broke')
@@ -26,18 +26,18 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true }))
 
-test('the files of a kind are found by their ending, in order of their names', () => {
-  const names = conformanceFiles(saysGood, folder).map((file) => basename(file))
+test('lists files by extension, sorted by name, skipping hidden and backup files', () => {
+  const names = conformanceFiles(stubKind, folder).map((file) => basename(file))
 
   expect(names).toEqual(['a.txt', 'b.txt', 'c.txt'])
-  expect(conformanceFiles(saysGood, join(folder, 'b.txt'))).toEqual([join(folder, 'b.txt')])
-  expect(conformanceFiles(saysGood, join(folder, 'missing'))).toEqual([])
+  expect(conformanceFiles(stubKind, join(folder, 'b.txt'))).toEqual([join(folder, 'b.txt')])
+  expect(conformanceFiles(stubKind, join(folder, 'missing'))).toEqual([])
 })
 
-test('each file has its line, and the last line counts', async () => {
+test('prints one line per file and a summary', async () => {
   const lines: string[] = []
 
-  const outcome = await runKind(saysGood, conformanceFiles(saysGood, folder), (line) =>
+  const outcome = await runKind(stubKind, conformanceFiles(stubKind, folder), (line) =>
     lines.push(line),
   )
 

@@ -1,31 +1,38 @@
+// The interface between the conformance runner and its drivers.
+//
+// A conformance test replays a recording of a real program (test/fixtures) in the simulator and
+// compares the outputs. Each subfolder has the driver for one kind of recording and exports it as a
+// `ConformanceKind`. The *.test.ts files run the drivers under Vitest, and main.ts runs them from
+// the command line. See docs/internals/conformance.md.
+
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
-/** How one kind of recording is played and compared. */
+/** A driver that replays one kind of recording and compares the output. */
 export interface ConformanceKind {
-  /** Ending of its files' names, with the dot. */
+  /** File extension of the recordings, including the dot. */
   readonly extension: '.json' | '.ndjson' | '.txt'
   /**
-   * Plays the text of one file; undefined when all is equal, else the first difference, which may
-   * go on for several lines.
+   * Replays one file. Returns the first difference, which may span several lines, or undefined if
+   * there is none.
    */
   play(text: string, name: string): string | undefined | Promise<string | undefined>
-  /** All differences of one file, for somebody who looks into it. */
+  /** Returns all differences in one file, for debugging with `--all`. */
   all?(text: string): Iterable<string>
-  /** Says which program is missing, if one is: nothing is played then. */
-  lacks?(): string | undefined
-  /** Ends what playing has started. */
-  end?(): Promise<void>
+  /** Returns a message if a required program is missing. The recordings are then skipped. */
+  skipReason?(): string | undefined
+  /** Releases the resources that `play` acquired. */
+  close?(): Promise<void>
 }
 
-/** A kind whose recordings are played in this process, at once. */
-export interface PromptKind extends ConformanceKind {
+/** A driver that replays synchronously, in this process. */
+export interface SyncConformanceKind extends ConformanceKind {
   play(text: string, name: string): string | undefined
 }
 
 /**
- * The files of one kind in a folder (or the one file named), in order of their names. Hidden files
- * and what editors leave behind (`.name`, `name~`, `#name#`) are none of them.
+ * Lists a driver's files in a folder, sorted by name, or returns `path` itself if it is a file.
+ * Skips hidden files and editor backups (`.name`, `name~`, `#name#`).
  */
 export function conformanceFiles(kind: ConformanceKind, path: string): readonly string[] {
   if (!existsSync(path)) return []
@@ -36,7 +43,10 @@ export function conformanceFiles(kind: ConformanceKind, path: string): readonly 
     .map((name) => join(path, name))
 }
 
-/** Plays files one after the other: `ok NAME` or `not ok NAME: why`, last the count. */
+/**
+ * Replays files in order, printing `ok NAME` or `not ok NAME: difference` for each and then a
+ * summary.
+ */
 export async function runKind(
   kind: ConformanceKind,
   files: readonly string[],
@@ -45,17 +55,19 @@ export async function runKind(
   let passed = 0
   for (const file of files) {
     const name = basename(file, kind.extension)
-    const why = await attempt(() => kind.play(readFileSync(file, 'utf8'), name))
-    if (why === undefined) passed += 1
-    print(why === undefined ? `ok ${name}` : `not ok ${name}: ${why}`)
+    const difference = await catchAsDifference(() => kind.play(readFileSync(file, 'utf8'), name))
+    if (difference === undefined) passed += 1
+    print(difference === undefined ? `ok ${name}` : `not ok ${name}: ${difference}`)
   }
   const failed = files.length - passed
   print(`${passed} passed, ${failed} failed`)
   return { passed, failed }
 }
 
-/** Prints every difference of each file; kinds that know one only print that. */
-export async function printAll(
+/**
+ * Prints every difference in each file, or only the first if the driver does not implement `all`.
+ */
+export async function printAllDifferences(
   kind: ConformanceKind,
   files: readonly string[],
   print: (line: string) => void,
@@ -68,7 +80,7 @@ export async function printAll(
   }
 }
 
-async function attempt(
+async function catchAsDifference(
   play: () => ReturnType<ConformanceKind['play']>,
 ): Promise<string | undefined> {
   try {

@@ -3,7 +3,7 @@ import { cloudConfig } from './cloud-config/kind.ts'
 import { etcd04 } from './etcd-04/kind.ts'
 import { etcdFlags } from './etcd-flags/kind.ts'
 import { etcdV2 } from './etcd-v2/kind.ts'
-import { type ConformanceKind, conformanceFiles, printAll, runKind } from './kind.ts'
+import { type ConformanceKind, conformanceFiles, printAllDifferences, runKind } from './kind.ts'
 import { raftConfChange } from './raft/confchange/kind.ts'
 import { raftInteraction } from './raft/interaction/kind.ts'
 import { raftQuorum } from './raft/quorum/kind.ts'
@@ -14,8 +14,8 @@ import { v3Etcdctl } from './v3-etcdctl/kind.ts'
 import { v3Keys } from './v3-keys/kind.ts'
 
 /**
- * `npm run conformance -- KIND DIR [--all]`: plays recordings and vectors, one line a file, or one for
- * each difference.
+ * Entry point of `npm run conformance -- KIND DIR [--all]`. Prints one line per recording, or one
+ * per difference with `--all`.
  */
 const KINDS: ReadonlyMap<string, ConformanceKind> = new Map([
   ['etcd-0.4', etcd04],
@@ -42,20 +42,22 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const files = conformanceFiles(kind, folder)
   if (files.length === 0) {
-    console.error(`${folder}: no ${kind.extension} file is here. Name a folder that has some.`)
+    console.error(
+      `${folder}: no ${kind.extension} files found. Pass a folder that contains recordings.`,
+    )
     return 2
   }
-  const missing = kind.lacks?.()
+  const missing = kind.skipReason?.()
   if (missing !== undefined) {
     console.log(`Skipped: ${missing}`)
     return 0
   }
   if (options.includes('--all')) {
-    await printAll(kind, files, (line) => console.log(line))
+    await printAllDifferences(kind, files, (line) => console.log(line))
     return 0
   }
   const outcome = await runKind(kind, files, (line) => console.log(line))
-  await kind.end?.()
+  await kind.close?.()
   return outcome.failed === 0 ? 0 : 1
 }
 

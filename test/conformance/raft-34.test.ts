@@ -8,12 +8,12 @@ const schedules = readdirSync(FOLDER).filter((file) => file.endsWith('.ndjson'))
 
 const read = (file: string): string => readFileSync(new URL(file, FOLDER), 'utf8')
 
-test.each(schedules)('%s goes as in the library of etcd 3.4', (file) => {
+test.each(schedules)('%s matches the raft library of etcd 3.4', (file) => {
   expect(raft34.play(read(file), file)).toBeUndefined()
 })
 
-/** Where each rule of etcd 3.4 shows. */
-const NEEDED: readonly (readonly [keyof RaftVersion, string])[] = [
+/** For each behaviour that is specific to etcd 3.4, a recorded schedule that depends on it. */
+const VERSION_DIFFERENCES: readonly (readonly [keyof RaftVersion, string])[] = [
   ['holdsResponsesUntilDurable', 'handed-again-1'],
   ['countsSelfImmediately', 'lone-9'],
   ['rejectionHint', 'demoted-target-1'],
@@ -31,30 +31,30 @@ const NEEDED: readonly (readonly [keyof RaftVersion, string])[] = [
   ['repeatsUnstableEntries', 'handed-again-1'],
 ]
 
-test.each(NEEDED)('with today’s %s, %s goes another way', (rule, name) => {
+test.each(VERSION_DIFFERENCES)('with the latest behaviour for %s, %s diverges', (rule, name) => {
   const version = { ...RAFT_3_4, [rule]: RAFT_LATEST[rule] }
 
   expect(playSchedule(read(`${name}.ndjson`), version)).toMatch(/^line \d+ \(node \d, [a-z-]+\): /)
 })
 
-test('no other rule differs', () => {
+test('covers every behaviour that differs between 3.4 and the latest version', () => {
   const names = Object.keys(RAFT_LATEST) as (keyof RaftVersion)[]
 
   expect(names.filter((name) => RAFT_LATEST[name] !== RAFT_3_4[name])).toEqual(
-    names.filter((name) => NEEDED.some(([needed]) => needed === name)),
+    names.filter((name) => VERSION_DIFFERENCES.some(([needed]) => needed === name)),
   )
 })
 
-/** A schedule with one value changed; the player must see it. */
+/** Changes one recorded value, to check that the driver detects it. */
 test.each([
-  ['calm-1', '"timeouts":[16]', '"timeouts":[16,16]', 'timeouts drawn too many: expected 0'],
-  ['calm-1', '"kind":"app-resp"', '"kind":"app-resp","commit":1', 'hand-out: expected {'],
+  ['calm-1', '"timeouts":[16]', '"timeouts":[16,16]', 'extra timeouts drawn: expected 0'],
+  ['calm-1', '"kind":"app-resp"', '"kind":"app-resp","commit":1', 'Ready: expected {'],
   ['calm-1', ',"refused":"proposal-dropped"', '', 'refused: expected undefined'],
   ['calm-1', '"conf":[{"voters":[1,2,3]}', '"conf":[{"voters":[1,2]}', 'conf: expected '],
   ['removed-winner-1', ',"panic":"removed-candidate-won"', '', 'panic: expected undefined'],
-] as const)('in %s a changed %s is told', (name, before, after, told) => {
+] as const)('in %s, reports a change to %s', (name, before, after, expected) => {
   const recorded = read(`${name}.ndjson`)
 
   expect(recorded.includes(before)).toBe(true)
-  expect(raft34.play(recorded.replace(before, after), name)).toContain(told)
+  expect(raft34.play(recorded.replace(before, after), name)).toContain(expected)
 })

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest'
 import { confChangeHandler } from './raft/confchange/kind.ts'
 import { readDirectives } from './raft/datadriven/reader.ts'
 
-/** What each of some directives prints; each is a command and, after a slash, its input. */
+/** Returns the output of each directive, written as `command` or `command/input`. */
 function outputs(...directives: readonly string[]): readonly string[] {
-  const text = directives.map((written) => `${written.replace('/', '\n')}\n----\n\n`).join('')
+  const text = directives.map((directive) => `${directive.replace('/', '\n')}\n----\n\n`).join('')
   return [...readDirectives(text)].map(confChangeHandler())
 }
 
-test('a change shows the configuration and when each peer came', () => {
+test("prints the configuration and each peer's progress after a change", () => {
   expect(
     outputs('simple/v1', 'simple/l2', 'enter-joint autoleave=true/v2 l1', 'leave-joint'),
   ).toEqual([
@@ -22,7 +22,7 @@ test('a change shows the configuration and when each peer came', () => {
   ])
 })
 
-test('a directive that is refused counts all the same', () => {
+test('a rejected directive still advances the last index', () => {
   expect(outputs('simple/v1', 'leave-joint', 'dance', 'simple/x2', 'simple/v2').slice(1)).toEqual([
     "can't leave a non-joint config",
     'unknown command',
@@ -42,6 +42,6 @@ test.each([
     "can't apply simple config change in joint config",
   ],
   [['simple/v1', 'enter-joint/v2', 'leave-joint/v3'], 'this command takes no input'],
-])('%j ends in a refusal', (directives, refusal) => {
-  expect(outputs(...directives).at(-1)).toBe(refusal)
+])('rejects the last directive of %j', (directives, error) => {
+  expect(outputs(...directives).at(-1)).toBe(error)
 })

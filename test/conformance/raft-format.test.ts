@@ -3,14 +3,14 @@ import type { ConfChange, ConfState } from '../../src/etcd/raft/conf-change.ts'
 import type { Entry } from '../../src/etcd/raft/log/entry.ts'
 import { APPEND_THREAD, APPLY_THREAD, createMessage } from '../../src/etcd/raft/message.ts'
 import type { Ready } from '../../src/etcd/raft/ready.ts'
-import { bytesOf, quoteBytes } from './raft/format/bytes.ts'
+import { quoteBytes, toByteString } from './raft/format/bytes.ts'
 import {
   describeConfChange,
   describeConfiguration,
   describeSnapshot,
 } from './raft/format/configuration.ts'
 import { describeEntry } from './raft/format/entry.ts'
-import { describeMessage, messageTypeOf } from './raft/format/message.ts'
+import { describeMessage, parseMessageType } from './raft/format/message.ts'
 import { describeReady } from './raft/format/ready.ts'
 
 const SIMPLE: ConfState = {
@@ -41,7 +41,7 @@ const SWAP: ConfChange = {
   context: 'why',
 }
 
-describe('bytes in quotes', () => {
+describe('quoting bytes', () => {
   test.each([
     ['', '""'],
     ['"cat"', '"\\"cat\\""'],
@@ -49,29 +49,29 @@ describe('bytes in quotes', () => {
     ['\x00\x7f', '"\\x00\\x7f"'],
     ['Grüße, 猫', '"Grüße, 猫"'],
     ['\u00a0\u200b', '"\\u00a0\\u200b"'],
-  ])('show the text %j', (text, quoted) => {
-    expect(quoteBytes(bytesOf(text))).toBe(quoted)
+  ])('quotes %j', (text, quoted) => {
+    expect(quoteBytes(toByteString(text))).toBe(quoted)
   })
 
-  test('show what is no UTF-8 byte by byte', () => {
+  test('escapes invalid UTF-8 byte by byte', () => {
     expect(quoteBytes('a\xff\xc3b\xe7\x8c')).toBe('"a\\xff\\xc3b\\xe7\\x8c"')
   })
 })
 
-describe('an entry', () => {
-  test('shows its payload', () => {
+describe('formatting an entry', () => {
+  test('prints the payload', () => {
     expect(describeEntry(normal(7, 'milk'))).toBe('1/7 EntryNormal "milk"')
     expect(describeEntry(normal(8, ''))).toBe('1/8 EntryNormal ""')
   })
 
-  test('shows what it changes, with ids in decimal', () => {
+  test('prints a configuration change with decimal IDs', () => {
     expect(describeEntry(change(9, SWAP))).toBe('1/9 EntryConfChangeV2 r1 v17 l3 u4')
     expect(describeEntry({ ...change(9, SWAP), kind: 'conf-change' })).toMatch(/EntryConfChange r1/)
     expect(describeEntry(change(10, {}))).toBe('1/10 EntryConfChangeV2')
   })
 })
 
-describe('a configuration', () => {
+describe('formatting a configuration', () => {
   const joint = {
     voters: [1, 10],
     learners: [4],
@@ -80,7 +80,7 @@ describe('a configuration', () => {
     autoLeave: true,
   }
 
-  test('has only the parts that say something, with ids in hex', () => {
+  test('omits empty parts and prints IDs in hex', () => {
     expect(describeConfiguration(joint)).toBe(
       'voters=(1 a)&&(1 2) learners=(4) learners_next=(2) autoleave',
     )
@@ -95,7 +95,7 @@ describe('a configuration', () => {
     ).toBe('voters=()')
   })
 
-  test('of a snapshot has all parts', () => {
+  test("prints all fields of a snapshot's ConfState", () => {
     const confState = { ...SIMPLE, voters: [10, 2], votersOutgoing: [3], learnersNext: [3] }
 
     expect(describeSnapshot({ index: 5, term: 2, confState, data: '' })).toBe(
@@ -104,7 +104,7 @@ describe('a configuration', () => {
     )
   })
 
-  test('that is asked for shows how to get there', () => {
+  test('prints the transition and operations of a ConfChange', () => {
     expect(describeConfChange({ ...SWAP, operations: SWAP.operations.slice(0, 2) })).toBe(
       'transition:ConfChangeTransitionJointExplicit ' +
         'changes:{type:ConfChangeRemoveNode node_id:1} ' +
@@ -113,8 +113,8 @@ describe('a configuration', () => {
   })
 })
 
-describe('a message', () => {
-  test('shows the parts that it has', () => {
+describe('formatting a message', () => {
+  test('prints optional fields only if they are set', () => {
     const rejection = createMessage({ kind: 'app-resp', from: 10, to: 0, term: 3, index: 7 })
 
     expect(describeMessage(rejection)).toBe('a->None MsgAppResp Term:3 Log:0/7')
@@ -123,7 +123,7 @@ describe('a message', () => {
     ).toBe('a->None MsgAppResp Term:3 Log:0/7 Rejected (Hint: 4) Commit:2 Vote:9')
   })
 
-  test('gives several entries, a snapshot and responses lines of their own', () => {
+  test('prints multiple entries, a snapshot and responses on separate lines', () => {
     const entries = [normal(2, 'a'), normal(3, 'b')]
     const snapshot = { index: 1, term: 1, confState: SIMPLE, data: '' }
     const app = createMessage({ kind: 'app', from: 1, to: 2, term: 1, entries })
@@ -149,7 +149,7 @@ describe('a message', () => {
     ])
   })
 
-  test('does not show a snapshot without entries behind it', () => {
+  test('omits an empty snapshot', () => {
     const snapshot = { index: 0, term: 0, confState: SIMPLE, data: '' }
 
     expect(describeMessage(createMessage({ kind: 'snap', from: 1, to: 2, snapshot }))).toBe(
@@ -157,13 +157,13 @@ describe('a message', () => {
     )
   })
 
-  test('is found by the name of its type', () => {
-    expect(messageTypeOf('MsgPreVoteResp')).toBe('pre-vote-resp')
-    expect(() => messageTypeOf('MsgCat')).toThrow('no message is called "MsgCat"')
+  test('parses upstream message type names', () => {
+    expect(parseMessageType('MsgPreVoteResp')).toBe('pre-vote-resp')
+    expect(() => parseMessageType('MsgCat')).toThrow('no message is called "MsgCat"')
   })
 })
 
-describe('a Ready', () => {
+describe('formatting a Ready', () => {
   const empty: Ready = {
     softState: undefined,
     hardState: undefined,
@@ -175,11 +175,11 @@ describe('a Ready', () => {
     mustSync: true,
   }
 
-  test('without parts says so, on no line of its own', () => {
+  test('prints a placeholder without a newline if it is empty', () => {
     expect(describeReady(empty)).toBe('<empty Ready>')
   })
 
-  test('shows its parts in order', () => {
+  test('prints its fields in order', () => {
     const full: Ready = {
       softState: { leader: 10, role: 'pre-candidate' },
       hardState: { term: 2, vote: 0, commit: 0 },

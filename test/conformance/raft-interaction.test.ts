@@ -1,29 +1,29 @@
 import { describe, expect, test } from 'vitest'
 import { readDirectives } from './raft/datadriven/reader.ts'
-import { EVERY_DRAWS, seededDraws } from './raft/election-timeouts.ts'
+import { seededStrategy, TIMEOUT_STRATEGIES } from './raft/election-timeouts.ts'
 import { interactionHandler, raftInteraction } from './raft/interaction/kind.ts'
 
-/** What the last of some commands prints. Commands stand one per line, without input. */
+/** Runs the commands in order and returns the output of the last one. */
 function lastOutput(...commands: readonly string[]): string {
-  const handle = interactionHandler(seededDraws('a test').start())
+  const handle = interactionHandler(seededStrategy('a test').start())
   const text = commands.map((command) => `${command}\n----\n\n`).join('')
   return [...readDirectives(text)].map(handle).at(-1) ?? ''
 }
 
-const LINES = ['log-level none', 'add-nodes 3 voters=(1,2,3) index=5']
-const LED = [...LINES, 'campaign 1', 'stabilize', 'log-level debug']
+const SETUP = ['log-level none', 'add-nodes 3 voters=(1,2,3) index=5']
+const WITH_LEADER = [...SETUP, 'campaign 1', 'stabilize', 'log-level debug']
 
-describe('a command that prints nothing', () => {
-  test('says ok', () => {
+describe('a command without output', () => {
+  test('prints ok', () => {
     expect(lastOutput('_breakpoint')).toBe('ok')
     expect(lastOutput('log-level Warn', 'add-nodes 1')).toBe('ok')
     expect(lastOutput('log-level none', 'raft-state')).toBe('ok')
     expect(lastOutput('add-nodes 2', 'status 2')).toBe('ok')
-    expect(lastOutput(...LED, 'stabilize')).toBe('ok')
+    expect(lastOutput(...WITH_LEADER, 'stabilize')).toBe('ok')
   })
 })
 
-describe('a mistake that is part of the language', () => {
+describe('errors that upstream prints as command output', () => {
   test.each([
     ['dance', 'unknown command'],
     ['log-level loud', 'log levels must be either of [DEBUG INFO WARN ERROR FATAL NONE]'],
@@ -38,9 +38,9 @@ describe('a mistake that is part of the language', () => {
     ['propose-conf-change 1 transition=slow', 'unknown transition slow'],
     ['propose-conf-change 1 v2=true', 'unknown command v2'],
     ['compact 1 5', 'requested index is unavailable due to compaction'],
-  ])('%s is answered', (command, answer) => {
-    expect(lastOutput(...LINES, 'log-level debug', command)).toBe(answer)
-    expect(lastOutput(...LINES, command)).toBe(answer)
+  ])('prints the error for %s', (command, expected) => {
+    expect(lastOutput(...SETUP, 'log-level debug', command)).toBe(expected)
+    expect(lastOutput(...SETUP, command)).toBe(expected)
   })
 
   test.each([
@@ -53,18 +53,20 @@ describe('a mistake that is part of the language', () => {
       'v99999999999999999999999',
       'strconv.ParseUint: parsing "99999999999999999999999": value out of range',
     ],
-  ])('the operations %j are answered', (operations, answer) => {
-    expect(lastOutput(...LINES, `propose-conf-change 1\n${operations}`)).toBe(answer)
+  ])('prints the error for the operations %j', (operations, expected) => {
+    expect(lastOutput(...SETUP, `propose-conf-change 1\n${operations}`)).toBe(expected)
   })
 
-  test('a change of the first form has one operation and no transition', () => {
-    const answer = 'v1 conf change can only have one operation and no transition'
+  test('a v1 conf change must have one operation and no transition', () => {
+    const expected = 'v1 conf change can only have one operation and no transition'
 
-    expect(lastOutput(...LINES, 'propose-conf-change 1 v1=true\nv1 v2')).toBe(answer)
-    expect(lastOutput(...LINES, 'propose-conf-change 1 v1=1 transition=explicit\nv1')).toBe(answer)
+    expect(lastOutput(...SETUP, 'propose-conf-change 1 v1=true\nv1 v2')).toBe(expected)
+    expect(lastOutput(...SETUP, 'propose-conf-change 1 v1=1 transition=explicit\nv1')).toBe(
+      expected,
+    )
   })
 
-  test('comes below what was printed before', () => {
+  test('prints the error after earlier log output', () => {
     expect(lastOutput('log-level none', 'add-nodes 1', 'log-level info', 'propose 1 milk')).toBe(
       'INFO 1 no leader at term 0; dropping proposal\nraft proposal dropped',
     )
@@ -74,7 +76,7 @@ describe('a mistake that is part of the language', () => {
   })
 })
 
-describe('a mistake that is not part of the language', () => {
+describe('malformed commands', () => {
   test.each([
     'campaign',
     'campaign one',
@@ -94,15 +96,15 @@ describe('a mistake that is not part of the language', () => {
     'propose-conf-change 1 v1=maybe',
   ])('%s fails the file', (command) => {
     expect(
-      raftInteraction.play(`${LINES.join('\n----\nok\n\n')}\n----\nok\n\n${command}`, ''),
-    ).toMatch(/^line 9: WrongUse: .*\n {4}/)
+      raftInteraction.play(`${SETUP.join('\n----\nok\n\n')}\n----\nok\n\n${command}`, ''),
+    ).toMatch(/^line 9: UsageError: .*\n {4}/)
   })
 })
 
 describe('messages in flight', () => {
-  const VOTES = [...LINES, 'campaign 1', 'process-ready 1', 'log-level error']
+  const VOTES = [...SETUP, 'campaign 1', 'process-ready 1', 'log-level error']
 
-  test('are delivered to some and dropped for others, in the order given', () => {
+  test('are delivered or dropped per recipient, in argument order', () => {
     expect(lastOutput(...VOTES, 'deliver-msgs drop=(3) 2')).toBe(
       'dropped: 1->3 MsgVote Term:1 Log:1/5\n1->2 MsgVote Term:1 Log:1/5\n',
     )
@@ -118,11 +120,15 @@ describe('messages in flight', () => {
     )
   })
 
-  test('of a node to itself are never dropped', () => {
-    const asynchronous = LINES.map((line) => `${line} async-storage-writes=true`)
+  test('are never dropped if a node sends them to itself', () => {
+    const asynchronous = SETUP.map((line) => `${line} async-storage-writes=true`)
     const commands = [
-      ...['log-level none', asynchronous[1] ?? '', 'campaign 1', 'process-ready 1'],
-      ...['process-append-thread 1', 'log-level error'],
+      'log-level none',
+      asynchronous[1] ?? '',
+      'campaign 1',
+      'process-ready 1',
+      'process-append-thread 1',
+      'log-level error',
     ]
 
     expect(lastOutput(...commands, 'deliver-msgs drop=1')).toBe('no messages\n')
@@ -131,16 +137,22 @@ describe('messages in flight', () => {
     )
   })
 
-  test('stay for nodes that are not asked to work', () => {
+  test('stay queued for nodes that stabilize does not name', () => {
     expect(lastOutput(...VOTES, 'stabilize 1 2', 'deliver-msgs 3 type=MsgVote')).toBe(
       '1->3 MsgVote Term:1 Log:1/5\n',
     )
   })
 
-  test('that are refused say why right below', () => {
+  test('are followed by the error if the receiver rejects them', () => {
     const removed = [
-      ...[...LED, 'log-level none', 'propose-conf-change 1\nr3', 'stabilize 1 2'],
-      ...['process-ready 3', 'deliver-msgs 3', 'process-ready 3', 'log-level debug'],
+      ...WITH_LEADER,
+      'log-level none',
+      'propose-conf-change 1\nr3',
+      'stabilize 1 2',
+      'process-ready 3',
+      'deliver-msgs 3',
+      'process-ready 3',
+      'log-level debug',
     ]
 
     expect(lastOutput(...removed, 'deliver-msgs 1')).toMatch(
@@ -149,8 +161,8 @@ describe('messages in flight', () => {
   })
 })
 
-describe('work of several nodes', () => {
-  test('is titled and indented, work of one node is not', () => {
+describe('processing several nodes', () => {
+  test('adds headings and indentation, unlike processing one node', () => {
     expect(lastOutput('add-nodes 2', 'process-ready 1')).toBe('<empty Ready>')
     expect(lastOutput('add-nodes 2', 'process-ready 2 1')).toBe(
       '> 2 handling Ready\n  <empty Ready>\n> 1 handling Ready\n  <empty Ready>\n',
@@ -162,8 +174,8 @@ describe('work of several nodes', () => {
     )
   })
 
-  test('has a log level of its own', () => {
-    const campaign = [...LED, 'campaign 2']
+  test('stabilize accepts a temporary log level', () => {
+    const campaign = [...WITH_LEADER, 'campaign 2']
 
     expect(lastOutput(...campaign, 'stabilize log-level=none')).toBe('ok')
     expect(lastOutput(...campaign, 'stabilize log-level=none', 'raft-state')).toBe(
@@ -171,27 +183,29 @@ describe('work of several nodes', () => {
         '2: StateLeader (Voter) Term:2 Lead:2\n' +
         '3: StateFollower (Voter) Term:2 Lead:2\n',
     )
-    expect(lastOutput(...LINES, 'campaign 2', 'stabilize 2 log-level=error')).toMatch(
+    expect(lastOutput(...SETUP, 'campaign 2', 'stabilize 2 log-level=error')).toMatch(
       /^> 2 handling Ready\n {2}Ready MustSync=true:\n/,
     )
   })
 })
 
-describe('what a node knows', () => {
-  test('is shown as log, state and progress', () => {
-    expect(lastOutput(...LED, 'raft-log 2')).toBe('1/6 EntryNormal ""\n')
-    expect(lastOutput(...LED, 'status 1')).toBe(
+describe('inspecting a node', () => {
+  test('prints its log, state and progress', () => {
+    expect(lastOutput(...WITH_LEADER, 'raft-log 2')).toBe('1/6 EntryNormal ""\n')
+    expect(lastOutput(...WITH_LEADER, 'status 1')).toBe(
       '1: StateReplicate match=6 next=7\n' +
         '2: StateReplicate match=6 next=7\n' +
         '3: StateReplicate match=6 next=7\n',
     )
-    expect(lastOutput(...LED, 'compact 1 6')).toBe('log is empty: first index=7, last index=6')
-    expect(lastOutput(...LED, 'add-nodes 1 voters=1 learners=4 index=9', 'raft-state')).toMatch(
-      /4: StateFollower \(Non-Voter\) Term:0 Lead:0\n$/,
+    expect(lastOutput(...WITH_LEADER, 'compact 1 6')).toBe(
+      'log is empty: first index=7, last index=6',
     )
+    expect(
+      lastOutput(...WITH_LEADER, 'add-nodes 1 voters=1 learners=4 index=9', 'raft-state'),
+    ).toMatch(/4: StateFollower \(Non-Voter\) Term:0 Lead:0\n$/)
   })
 
-  test('is shown as window and pause when a peer is slow', () => {
+  test('prints the paused state and in-flight window of a slow follower', () => {
     const narrow = ['log-level none', 'add-nodes 3 voters=(1,2,3) index=5 inflight=1', 'campaign 1']
 
     expect(
@@ -204,46 +218,48 @@ describe('what a node knows', () => {
   })
 })
 
-describe('commands of which a node is told', () => {
-  test('payloads go to the log as bytes', () => {
-    expect(lastOutput(...LED, 'propose 1 "Käse"', 'stabilize', 'raft-log 3')).toBe(
+describe('commands that act on a node', () => {
+  test('propose appends the payload as bytes', () => {
+    expect(lastOutput(...WITH_LEADER, 'propose 1 "Käse"', 'stabilize', 'raft-log 3')).toBe(
       '1/6 EntryNormal ""\n1/7 EntryNormal "\\"Käse\\""\n',
     )
   })
 
-  test('a snapshot is sent past the core', () => {
+  test('send-snapshot queues a snapshot without involving the Raft state machine', () => {
     const confState = 'Voters:[1 2 3] VotersOutgoing:[] Learners:[] LearnersNext:[] AutoLeave:false'
     const described = `1->3 MsgSnap Term:1 Log:0/0\n  Snapshot: Index:6 Term:1 ConfState:${confState}`
 
-    expect(lastOutput(...LED, 'send-snapshot 1 3')).toBe(described)
-    expect(lastOutput(...LED, 'send-snapshot 1 3', 'deliver-msgs 3')).toBe(
+    expect(lastOutput(...WITH_LEADER, 'send-snapshot 1 3')).toBe(described)
+    expect(lastOutput(...WITH_LEADER, 'send-snapshot 1 3', 'deliver-msgs 3')).toBe(
       `${described}\nINFO 3 [commit: 6] ignored snapshot [index: 6, term: 1]\n`,
     )
   })
 
-  test('an unreachable peer is probed', () => {
-    expect(lastOutput(...LED, 'report-unreachable 1 3')).toBe(
+  test('report-unreachable moves the peer to StateProbe', () => {
+    expect(lastOutput(...WITH_LEADER, 'report-unreachable 1 3')).toBe(
       'DEBUG 1 failed to send message to 3 because it is unreachable ' +
         '[StateProbe match=6 next=7]\n',
     )
   })
 
-  test('a leader is forgotten', () => {
-    expect(lastOutput(...LED, 'forget-leader 2')).toBe('INFO 2 forgetting leader 1 at term 1\n')
-    expect(lastOutput(...LED, 'forget-leader 1')).toBe('ok')
+  test('forget-leader affects a follower but not the leader', () => {
+    expect(lastOutput(...WITH_LEADER, 'forget-leader 2')).toBe(
+      'INFO 2 forgetting leader 1 at term 1\n',
+    )
+    expect(lastOutput(...WITH_LEADER, 'forget-leader 1')).toBe('ok')
   })
 
-  test('leadership is handed over, also when a follower is asked', () => {
-    expect(lastOutput(...LED, 'transfer-leadership from=1 to=2')).toBe(
+  test('transfer-leadership works on the leader and is forwarded by a follower', () => {
+    expect(lastOutput(...WITH_LEADER, 'transfer-leadership from=1 to=2')).toBe(
       'INFO 1 [term 1] starts to transfer leadership to 2\n' +
         'INFO 1 sends MsgTimeoutNow to 2 immediately as 2 already has up-to-date log\n',
     )
-    expect(lastOutput(...LED, 'transfer-leadership from=3 to=2', 'process-ready 3')).toBe(
+    expect(lastOutput(...WITH_LEADER, 'transfer-leadership from=3 to=2', 'process-ready 3')).toBe(
       'Ready MustSync=false:\nMessages:\n2->1 MsgTransferLeader Term:1 Log:0/0\n',
     )
   })
 
-  test('ticks elect a leader when the timeout that is set has passed', () => {
+  test('ticks start an election once the configured timeout has elapsed', () => {
     const quiet = ['log-level none', 'add-nodes 1 voters=(1) index=5', 'log-level info']
 
     expect(
@@ -251,15 +267,17 @@ describe('commands of which a node is told', () => {
     ).toBe('ok')
     expect(
       lastOutput(
-        ...[...quiet, 'set-randomized-election-timeout 1 timeout=4', 'tick-election 1'],
+        ...quiet,
+        'set-randomized-election-timeout 1 timeout=4',
+        'tick-election 1',
         'tick-heartbeat 1',
       ),
     ).toBe('INFO 1 is starting a new election at term 0\nINFO 1 became candidate at term 1\n')
   })
 })
 
-test('every way to draw election timeouts stays in range and repeats itself', () => {
-  for (const draws of EVERY_DRAWS) {
+test('every election timeout strategy is deterministic and stays in range', () => {
+  for (const draws of TIMEOUT_STRATEGIES) {
     const [first, second] = [draws.start(), draws.start()]
     const drawn = Array.from({ length: 100 }, () => first(3))
 
@@ -268,7 +286,7 @@ test('every way to draw election timeouts stays in range and repeats itself', ()
   }
 })
 
-test('a failing file tells how its election timeouts were drawn', () => {
+test('a failure names the election timeout strategy', () => {
   const text = 'add-nodes 1\n----\n\n'
 
   expect(raftInteraction.play(text, '')).toMatch(

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import type { ConfState } from '../../src/etcd/raft/conf-change.ts'
 import { createMessage } from '../../src/etcd/raft/message.ts'
 import type { RaftEvent } from '../../src/etcd/raft/trace-events.ts'
-import { logLineOf } from './raft/log-line/log-line.ts'
+import { toLogLine } from './raft/log-line/log-line.ts'
 
-/** Node 11 is in this term. */
+/** Fields common to all events. Node 11 is logged as `b`. */
 const AT = { node: 11, term: 4 }
 
 const JOINT: ConfState = {
@@ -29,7 +29,7 @@ const SNAPSHOT = {
   data: '',
 }
 
-const LATE = createMessage({ kind: 'app-resp', from: 1, to: 11, term: 3 })
+const STALE_RESPONSE = createMessage({ kind: 'app-resp', from: 1, to: 11, term: 3 })
 const APPEND = createMessage({ kind: 'app', from: 10, to: 11, logTerm: 2, index: 5 })
 
 const LOG = {
@@ -39,7 +39,7 @@ const LOG = {
   unstable: { entries: { first: 5, length: 2 }, offsetInProgress: 6 },
 }
 
-/** What node 11 tells, and the line that upstream logs then. */
+/** Pairs of a Raft event and the line that upstream logs for it. */
 const CASES: readonly (readonly [RaftEvent, string])[] = [
   [
     { ...AT, kind: 'switched-configuration', configuration: JOINT },
@@ -48,13 +48,18 @@ const CASES: readonly (readonly [RaftEvent, string])[] = [
   [{ ...AT, kind: 'became-pre-candidate' }, 'INFO b became pre-candidate at term 4'],
   [
     {
-      ...{ ...AT, kind: 'started', voters: [1, 10] },
-      ...{ commit: 4, applied: 3, lastIndex: 5, lastTerm: 1 },
+      ...AT,
+      kind: 'started',
+      voters: [1, 10],
+      commit: 4,
+      applied: 3,
+      lastIndex: 5,
+      lastTerm: 1,
     },
     'INFO newRaft b ' + '[peers: [1,a], term: 4, commit: 4, applied: 3, lastindex: 5, lastterm: 1]',
   ],
   [
-    { ...AT, kind: 'leave-joint-refused', configuration: JOINT },
+    { ...AT, kind: 'leave-joint-rejected', configuration: JOINT },
     'DEBUG not initiating automatic transition out of joint configuration ' +
       'voters=(1 a)&&(2) autoleave: raft proposal dropped',
   ],
@@ -89,7 +94,7 @@ const CASES: readonly (readonly [RaftEvent, string])[] = [
     'INFO b has received 2 MsgPreVoteResp votes and 1 vote rejections',
   ],
   [
-    { ...AT, kind: 'lower-term-ignored', message: LATE },
+    { ...AT, kind: 'lower-term-ignored', message: STALE_RESPONSE },
     'INFO b [term: 4] ignored a MsgAppResp message with lower term from 1 [term: 3]',
   ],
   [
@@ -102,14 +107,17 @@ const CASES: readonly (readonly [RaftEvent, string])[] = [
   ],
   [
     {
-      ...{ ...AT, kind: 'conf-change-ignored', configuration: JOINT },
+      ...AT,
+      kind: 'conf-change-ignored',
+      configuration: JOINT,
       change: {
         transition: 'auto',
         operations: [{ kind: 'add-learner-node', node: 10 }],
         context: '',
       },
       reason: 'unapplied',
-      ...{ pendingIndex: 7, applied: 6 },
+      pendingIndex: 7,
+      applied: 6,
     },
     'INFO b ignoring conf change transition:ConfChangeTransitionAuto ' +
       'changes:{type:ConfChangeAddLearnerNode node_id:10} at config ' +
@@ -135,7 +143,9 @@ const CASES: readonly (readonly [RaftEvent, string])[] = [
   ],
   [
     {
-      ...{ ...AT, kind: 'snapshot-restoring', snapshot: SNAPSHOT },
+      ...AT,
+      kind: 'snapshot-restoring',
+      snapshot: SNAPSHOT,
       log: LOG,
     },
     'INFO log [committed=4, applied=3, applying=4, unstable.offset=5, ' +
@@ -144,28 +154,34 @@ const CASES: readonly (readonly [RaftEvent, string])[] = [
   ],
   [
     {
-      ...{ ...AT, kind: 'snapshot-fast-forwarded', commit: 4, lastIndex: 8, lastTerm: 2 },
+      ...AT,
+      kind: 'snapshot-fast-forwarded',
+      commit: 4,
+      lastIndex: 8,
+      lastTerm: 2,
       snapshot: SNAPSHOT,
     },
     'INFO b [commit: 4, lastindex: 8, lastterm: 2] ' +
       'fast-forwarded commit to snapshot [index: 8, term: 2]',
   ],
   [
-    { ...AT, kind: 'stale-append-ack', message: LATE },
+    { ...AT, kind: 'stale-append-ack', message: STALE_RESPONSE },
     'INFO b [term: 4] ignored entry appends from a MsgStorageAppendResp message ' +
       'with lower term [term: 3]',
   ],
   [
     {
-      ...{ ...AT, kind: 'stable-mismatch' },
-      ...{ acknowledged: { term: 1, index: 5 }, unstable: { term: 2, index: 5 } },
+      ...AT,
+      kind: 'stable-mismatch',
+      acknowledged: { term: 1, index: 5 },
+      unstable: { term: 2, index: 5 },
     },
     'INFO entry at (index,term)=(5,1) mismatched with entry at (5,2) in unstable log; ignoring',
   ],
 ]
 
-test.each(CASES)('what is told as $kind is logged as upstream would', (told, line) => {
-  const { level, text } = logLineOf(told)
+test.each(CASES)('formats a Raft event like upstream: $kind', (event, line) => {
+  const { level, text } = toLogLine(event)
 
   expect(`${level} ${text}`).toBe(line)
 })

@@ -7,11 +7,11 @@ const files = readdirSync(FOLDER).filter((file) => file.endsWith('.json'))
 
 const read = (file: string): string => readFileSync(new URL(file, FOLDER), 'utf8')
 
-test.each(files)('%s goes as it was recorded', async (file) => {
+test.each(files)('matches the recording %s', async (file) => {
   expect(await v2Keys.play(read(file), file)).toBeUndefined()
 })
 
-/** A recording with one value changed; the driver must see it. */
+/** Changes one recorded value, to check that the driver detects it. */
 test.each([
   ['wait-1.json', '"status": 201', '"status": 202', 'step 1 (request): status: '],
   ['wait-1.json', '"x-etcd-index": "i+1"', '"x-etcd-index": "i+9"', 'step 1 (request): headers: '],
@@ -20,11 +20,11 @@ test.each([
   ['wait-1.json', '"newline": true', '"newline": false', 'step 1 (request): newline: '],
   ['ttl-1.json', '"ttl": ', '"ttl": 9', ' json: '],
   ['bad-methods-paths.json', '404 page', '405 page', 'step 18 (request): text: '],
-] as const)('in %s a changed %s is told', async (file, before, after, told) => {
+] as const)('in %s, reports a change to %s', async (file, before, after, expected) => {
   const recorded = read(file)
 
-  const why = await v2Keys.play(recorded.replace(before, after), file)
+  const difference = await v2Keys.play(recorded.replace(before, after), file)
 
   expect(recorded).toContain(before)
-  expect(why).toContain(told)
+  expect(difference).toContain(expected)
 })

@@ -7,21 +7,21 @@ const files = readdirSync(FOLDER).filter((file) => file.endsWith('.json'))
 
 const read = (file: string): string => readFileSync(new URL(file, FOLDER), 'utf8')
 
-test.each(files)('%s goes as it was recorded', (file) => {
+test.each(files)('matches the recording %s', (file) => {
   expect(v3Keys.play(read(file))).toBeUndefined()
 })
 
-/** A recording with one value changed; the driver must see it. */
+/** Changes one recorded value, to check that the driver detects it. */
 test.each([
   ['kv-errors.json', '"status":400', '"status":401', 'step 1 (request kv/put {}): status: '],
   ['kv-errors.json', '"revision":"2"', '"revision":"3"', 'step 6 (request kv/put {key:a}): json: '],
   ['watch-several.json', '"created":true', '"created":false', ' messages: '],
   ['maintenance.json', '2587454935', '2587454936', 'step 6 (call HashKV revision 0): json: '],
-] as const)('in %s a changed %s is told', (file, before, after, told) => {
+] as const)('in %s, reports a change to %s', (file, before, after, expected) => {
   const recorded = read(file)
 
-  const why = v3Keys.play(recorded.replace(before, after))
+  const difference = v3Keys.play(recorded.replace(before, after))
 
   expect(recorded).toContain(before)
-  expect(why).toContain(told)
+  expect(difference).toContain(expected)
 })

@@ -1,33 +1,32 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 
-/** Whatever becomes of a test, what it has started ends with the process that runs it. */
-const MORTAL = ['--pdeathsig', 'KILL'] as const
+/** `setpriv` arguments that kill the child when the test process exits, even if a test fails. */
+const KILL_WITH_PARENT = ['--pdeathsig', 'KILL'] as const
 
-/** How a program ended, and all that it printed. */
-export interface Ended {
+/** The exit status and complete output of a process. */
+export interface ProcessResult {
   readonly code: number | null
-  /** What has ended it, if a signal did. */
+  /** The signal that killed the process, if any. */
   readonly signal: NodeJS.Signals | null
   readonly out: string
   readonly err: string
 }
 
-/** How a program is started. */
 export interface ChildOptions {
   readonly env?: NodeJS.ProcessEnv
   readonly cwd?: string
-  /** What stands on its standard input; `open` for one that is typed on later. Nothing if left out. */
+  /** The text for standard input, or `open` to keep it open for `write`. Default: no input. */
   readonly stdin?: string | 'open'
 }
 
-/** A program that was started, with its output so far. */
+/** A child process with its output so far. */
 export class Child {
   out = ''
   err = ''
-  readonly ended: Promise<Ended>
+  readonly ended: Promise<ProcessResult>
   private readonly child: ChildProcess
-  private isOver = false
+  private hasExited = false
   private readonly waiting = new Set<() => void>()
 
   constructor(
@@ -36,22 +35,26 @@ export class Child {
   ) {
     const [program, ...args] = command
     const options = cwd === undefined ? {} : { cwd }
-    this.child = spawn('setpriv', [...MORTAL, program, ...args], {
+    this.child = spawn('setpriv', [...KILL_WITH_PARENT, program, ...args], {
       ...options,
       env: { PATH: process.env.PATH, HOME: process.env.HOME, ...env },
       stdio: [stdin === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     })
-    // A program need not read all that it is given.
+    // Ignore EPIPE: the process may exit without reading all of its input.
     this.child.stdin?.on('error', () => {})
     if (stdin !== undefined && stdin !== 'open') this.child.stdin?.end(stdin)
-    this.child.stdout?.setEncoding('utf8').on('data', (text: string) => this.hear('out', text))
-    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => this.hear('err', text))
+    this.child.stdout
+      ?.setEncoding('utf8')
+      .on('data', (text: string) => this.handleOutput('out', text))
+    this.child.stderr
+      ?.setEncoding('utf8')
+      .on('data', (text: string) => this.handleOutput('err', text))
     this.ended = new Promise((resolve, reject) => {
       this.child.on('error', reject)
       this.child.on('close', (code, signal) => {
-        this.isOver = true
+        this.hasExited = true
         resolve({ code, signal, out: this.out, err: this.err })
-        for (const look of this.waiting) look()
+        for (const check of this.waiting) check()
       })
     })
   }
@@ -60,59 +63,60 @@ export class Child {
     return this.child.pid ?? 0
   }
 
-  /** Seconds that it has computed so far, in units of a hundredth as Linux counts them. */
-  get computedSeconds(): number {
+  /** The CPU time used so far, in seconds. Linux reports it in hundredths of a second. */
+  get cpuSeconds(): number {
     const [, numbers = ''] = readFileSync(`/proc/${this.pid}/stat`, 'utf8').split(') ')
     const [user, system] = numbers.split(' ').slice(11, 13)
     return (Number(user) + Number(system)) / 100
   }
 
   /**
-   * Resolves once the output has the text.
+   * Resolves once the output contains the text.
    *
-   * @param from Where to look from: what was printed before does not count.
-   * @throws {Error} when the program ends before.
+   * @param from - The offset to search from.
+   * @throws {Error} if the process exits first.
    */
-  printed(text: string, stream: 'out' | 'err' = 'out', from = 0): Promise<void> {
+  waitForOutput(text: string, stream: 'out' | 'err' = 'out', from = 0): Promise<void> {
     return new Promise((resolve, reject) => {
-      const look = (): void => {
-        const isThere = this[stream].includes(text, from)
-        if (!isThere && !this.isOver) return
-        this.waiting.delete(look)
-        if (isThere) resolve()
-        else reject(new Error(`It ended without saying ${text}:\n${this.out}${this.err}`))
+      const check = (): void => {
+        const isPrinted = this[stream].includes(text, from)
+        if (!isPrinted && !this.hasExited) return
+        this.waiting.delete(check)
+        if (isPrinted) resolve()
+        else
+          reject(new Error(`The process exited without printing ${text}:\n${this.out}${this.err}`))
       }
-      this.waiting.add(look)
-      look()
+      this.waiting.add(check)
+      check()
     })
   }
 
-  /** Writes to its standard input. */
-  type(text: string): void {
+  /** Writes to standard input. */
+  write(text: string): void {
     this.child.stdin?.write(text)
   }
 
-  /** Sends a signal; nothing happens when it has ended. */
+  /** Sends a signal. Does nothing if the process has exited. */
   kill(signal: NodeJS.Signals): void {
     this.child.kill(signal)
   }
 
-  /** Sends a signal and waits for the end. */
-  stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<Ended> {
+  /** Sends a signal and waits for the process to exit. */
+  stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<ProcessResult> {
     this.kill(signal)
     return this.ended
   }
 
-  private hear(stream: 'out' | 'err', text: string): void {
+  private handleOutput(stream: 'out' | 'err', text: string): void {
     this[stream] += text
-    for (const look of this.waiting) look()
+    for (const check of this.waiting) check()
   }
 }
 
-/** Runs a program to its end. */
+/** Runs a program to completion. */
 export function run(
   command: readonly [program: string, ...args: string[]],
   options?: ChildOptions,
-): Promise<Ended> {
+): Promise<ProcessResult> {
   return new Child(command, options).ended
 }

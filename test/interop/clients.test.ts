@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { requireInput } from '../support/required-input.ts'
 import { run } from './child.ts'
-import { type ServedWorld, serve, storyHere } from './served-world.ts'
+import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
 const example = (path: string): string =>
   fileURLToPath(new URL(`../../docs/examples/${path}`, import.meta.url))
@@ -23,7 +23,7 @@ const hasGo = requireInput({
 let world: ServedWorld | undefined
 afterAll(() => world?.stop())
 beforeAll(async () => {
-  world = await serve(storyHere('three-members.yaml'), '--at', '10s', '--base', '127.77.10')
+  world = await serve(scenarioPath('three-members.yaml'), '--at', '10s', '--ip-prefix', '127.77.10')
 })
 
 // All examples write the same key, so a failed write must not find an earlier example's value.

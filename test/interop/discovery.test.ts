@@ -1,15 +1,15 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { sortLines, typeAll } from './etcdctl-session.ts'
+import { runSession, sortLines } from './etcdctl-session.ts'
 import { RealMember } from './real-member.ts'
-import { type ServedWorld, serve, storyHere } from './served-world.ts'
+import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
 const TOKEN = '6a28e078895c5ec737174db2419bb2f3'
-/** Where the machines of both clusters live, one cluster after the other. */
-const BASE = '127.77.2'
+/** The IP prefix of both clusters, which run one after the other. */
+const IP_PREFIX = '127.77.2'
 const IDS = /\b[0-9a-f]{15,16}\b/g
 
-/** What there is to tell of machines that were given one token for three. */
-interface Told {
+/** The observed behaviour of real members that share a discovery token of size 3. */
+interface Observations {
   readonly health: string
   readonly proxied: string
   readonly endpoints: string
@@ -18,11 +18,11 @@ interface Told {
 }
 
 const members: RealMember[] = []
-const told = new Map<string, Told>()
+const results = new Map<string, Observations>()
 
 function start(number: number, discovery: string, ...flags: readonly string[]): RealMember {
-  const place = { name: `m${number}`, ip: `${BASE}.${10 + number}` }
-  const member = new RealMember({ ...place, flags: [`--discovery=${discovery}`, ...flags] })
+  const identity = { name: `m${number}`, ip: `${IP_PREFIX}.${10 + number}` }
+  const member = new RealMember({ ...identity, flags: [`--discovery=${discovery}`, ...flags] })
   members.push(member)
   return member
 }
@@ -31,23 +31,26 @@ async function stopAll(): Promise<void> {
   await Promise.all(members.splice(0).map((member) => member.stop()))
 }
 
-/** Boots six machines with one discovery URL, one of them a second time without its disk. */
-async function tell(discovery: string): Promise<Told> {
-  const founders = [1, 2, 3].map((number) => start(number, discovery))
-  await Promise.all(founders.map((member) => member.ready()))
-  const [first, ...others] = founders
+/**
+ * Bootstraps three members from a discovery URL, starts two more, then restarts the first without
+ * its data directory.
+ */
+async function observeDiscovery(discovery: string): Promise<Observations> {
+  const initialMembers = [1, 2, 3].map((number) => start(number, discovery))
+  await Promise.all(initialMembers.map((member) => member.ready()))
+  const [first, ...others] = initialMembers
   const { client = '' } = first ?? {}
   const health = await etcdctl(client, 'cluster-health')
   await etcdctl(client, 'set /colour green')
 
   const fourth = start(4, discovery)
-  await fourth.process.printed('v2 proxy started listening on client requests', 'err')
+  await fourth.process.waitForOutput('v2 proxy started listening on client requests', 'err')
   const proxied = await etcdctl(fourth.client, '--no-sync get /colour')
   const endpoints = await (await fetch(`${fourth.client}/v2/config/local/proxy`)).text()
 
-  const full = await refusal(start(5, discovery, '--discovery-fallback=exit'))
+  const full = await waitForFailure(start(5, discovery, '--discovery-fallback=exit'))
   await Promise.all([first, ...others].map((member) => member?.stop()))
-  const returned = await refusal(start(1, discovery))
+  const returned = await waitForFailure(start(1, discovery))
   return {
     health,
     proxied,
@@ -60,20 +63,22 @@ async function tell(discovery: string): Promise<Told> {
     returned,
   }
 
-  async function refusal(member: RealMember): Promise<string> {
+  async function waitForFailure(member: RealMember): Promise<string> {
     const { code, err } = await member.process.ended
-    return `${plainLines(err, discovery)}\nexit code ${code}`
+    return `${discoveryLines(err, discovery)}\nexit code ${code}`
   }
 }
 
-/** What `etcdctl` makes of one line; ids depend on the discovery URL. */
+/** Runs one `etcdctl` command. IDs are masked, because they depend on the discovery URL. */
 async function etcdctl(client: string, line: string): Promise<string> {
-  const told = await typeAll({ clients: [client] }, [line])
-  return sortLines(told.join('').replace(IDS, 'ID'))
+  const output = await runSession({ clients: [client] }, [line])
+  return sortLines(output.join('').replace(IDS, 'ID'))
 }
 
-/** What a log says about discovery, without times, ids and the address of the service. */
-function plainLines(log: string, discovery: string): string {
+/**
+ * Extracts the discovery lines of a log, without timestamps, IDs and the address of the service.
+ */
+function discoveryLines(log: string, discovery: string): string {
   return log
     .replaceAll(discovery, 'DISCOVERY')
     .replaceAll(new URL(discovery).origin, 'SERVICE')
@@ -85,11 +90,11 @@ function plainLines(log: string, discovery: string): string {
     .join('\n')
 }
 
-/** An etcd that keeps tokens, as people run it for themselves. */
+/** Starts a real etcd as a self-hosted discovery service. */
 async function realRegistry(): Promise<RealMember> {
-  const place = { name: 'registry', ip: `${BASE}.10` }
-  const flags = [`--initial-cluster=registry=http://${place.ip}:2380`]
-  const registry = new RealMember({ ...place, flags })
+  const identity = { name: 'registry', ip: `${IP_PREFIX}.10` }
+  const flags = [`--initial-cluster=registry=http://${identity.ip}:2380`]
+  const registry = new RealMember({ ...identity, flags })
   await registry.ready()
   const body = new URLSearchParams({ value: '3' })
   const size = `${registry.client}/v2/keys/_etcd/registry/${TOKEN}/_config/size`
@@ -105,37 +110,40 @@ afterAll(() => world?.stop())
 beforeAll(async () => {
   const registry = await realRegistry()
   try {
-    told.set('real', await tell(`${registry.client}/v2/keys/_etcd/registry/${TOKEN}`))
+    results.set(
+      'real',
+      await observeDiscovery(`${registry.client}/v2/keys/_etcd/registry/${TOKEN}`),
+    )
   } finally {
     await stopAll()
     await registry.stop()
   }
-  world = await serve(storyHere('one-token.yaml'), '--at', '5s')
+  world = await serve(scenarioPath('one-token.yaml'), '--at', '5s')
   try {
-    told.set('simulated', await tell(world.discovery ?? ''))
+    results.set('simulated', await observeDiscovery(world.discovery ?? ''))
   } finally {
     await stopAll()
   }
 })
 
-test('three real machines found a healthy cluster through the simulated service', () => {
-  expect(told.get('simulated')?.health).toBe(told.get('real')?.health)
-  expect(told.get('simulated')?.health).toContain('cluster is healthy')
+test('three real members bootstrap a healthy cluster through the simulated discovery service', () => {
+  expect(results.get('simulated')?.health).toBe(results.get('real')?.health)
+  expect(results.get('simulated')?.health).toContain('cluster is healthy')
 })
 
-test('the fourth becomes a proxy of the three', () => {
-  const { proxied, endpoints } = told.get('simulated') ?? {}
+test('a fourth member falls back to proxy mode', () => {
+  const { proxied, endpoints } = results.get('simulated') ?? {}
 
   expect(proxied).toContain('green\nexit code 0')
-  expect(endpoints).toBe(told.get('real')?.endpoints)
+  expect(endpoints).toBe(results.get('real')?.endpoints)
 })
 
-test('a machine that may not become one is refused as by a real registry', () => {
-  expect(told.get('simulated')?.full).toBe(told.get('real')?.full)
-  expect(told.get('simulated')?.full).toContain('cluster is full')
+test('a member with --discovery-fallback=exit gets the same error as from a real discovery service', () => {
+  expect(results.get('simulated')?.full).toBe(results.get('real')?.full)
+  expect(results.get('simulated')?.full).toContain('cluster is full')
 })
 
-test('a machine that comes back without its disk is refused as by a real registry', () => {
-  expect(told.get('simulated')?.returned).toBe(told.get('real')?.returned)
-  expect(told.get('simulated')?.returned).toContain('exit code 1')
+test('a member that lost its data directory gets the same error as from a real discovery service', () => {
+  expect(results.get('simulated')?.returned).toBe(results.get('real')?.returned)
+  expect(results.get('simulated')?.returned).toContain('exit code 1')
 })

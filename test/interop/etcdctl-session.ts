@@ -1,46 +1,46 @@
-import { Child, type Ended, run } from './child.ts'
+import { Child, type ProcessResult, run } from './child.ts'
 
 /**
- * A line as a person types it. `watch` and `exec-watch` stay open until the lines in `meanwhile` were
- * carried out and the output has `until`.
+ * An etcdctl command line, or a background command (`watch`, `exec-watch`) that runs until the
+ * commands in `meanwhile` have finished and its output contains `until`.
  */
-export type Typed =
+export type SessionCommand =
   | string
   | { readonly open: string; readonly meanwhile: readonly string[]; readonly until: string }
 
-/** A cluster that `etcdctl` can ask, real or not. */
-export interface AskedCluster {
-  /** Client URL of each member. */
+/** A real or simulated cluster to run `etcdctl` against. */
+export interface TargetCluster {
+  /** The client URL of each member. */
   readonly clients: readonly string[]
 }
 
-/** What a cluster made of lines that were typed, one after the other. */
-export async function typeAll(
-  { clients }: AskedCluster,
-  lines: readonly Typed[],
+/** Runs the commands in order and returns the normalized output of each. */
+export async function runSession(
+  { clients }: TargetCluster,
+  lines: readonly SessionCommand[],
 ): Promise<readonly string[]> {
   const [first = ''] = clients
-  const names = { base: await indexAt(first), ids: new Map<string, string>() }
-  const told: string[] = []
-  const type = async (line: string): Promise<void> => {
-    const ended = await run(etcdctl(fill(line, names)), { env: environment(first) })
-    if (line.startsWith('member add')) noteAdded(ended.out, names.ids)
-    told.push(normal(line, ended, names))
+  const placeholders = { base: await indexAt(first), ids: new Map<string, string>() }
+  const outputs: string[] = []
+  const runCommand = async (line: string): Promise<void> => {
+    const ended = await run(etcdctl(fill(line, placeholders)), { env: environment(first) })
+    if (line.startsWith('member add')) recordAddedMember(ended.out, placeholders.ids)
+    outputs.push(formatResult(line, ended, placeholders))
   }
   for (const line of lines) {
-    if (typeof line === 'string') await type(line)
+    if (typeof line === 'string') await runCommand(line)
     else {
-      const before = await watchersOf(clients)
-      const open = new Child(etcdctl(fill(line.open, names)), { env: environment(first) })
-      while ((await watchersOf(clients)) <= before) await pause(20)
-      for (const one of line.meanwhile) await type(one)
-      await open.printed(line.until)
-      const isOver = /--forever|^exec-watch/.test(line.open)
-      const ended = await (isOver ? open.stop('SIGINT') : open.ended)
-      told.push(normal(line.open, ended, names))
+      const before = await countWatchers(clients)
+      const open = new Child(etcdctl(fill(line.open, placeholders)), { env: environment(first) })
+      while ((await countWatchers(clients)) <= before) await pause(20)
+      for (const command of line.meanwhile) await runCommand(command)
+      await open.waitForOutput(line.until)
+      const needsInterrupt = /--forever|^exec-watch/.test(line.open)
+      const ended = await (needsInterrupt ? open.stop('SIGINT') : open.ended)
+      outputs.push(formatResult(line.open, ended, placeholders))
     }
   }
-  return told
+  return outputs
 }
 
 const environment = (endpoint: string): NodeJS.ProcessEnv => ({
@@ -48,10 +48,10 @@ const environment = (endpoint: string): NodeJS.ProcessEnv => ({
   ETCDCTL_ENDPOINTS: endpoint,
 })
 
-/** Words are parted by spaces; what stands in quotes is one word. */
+/** Splits a command line at spaces. Single-quoted text is one argument. */
 function etcdctl(line: string): [string, ...string[]] {
-  const words = line.match(/'[^']*'|\S+/g) ?? []
-  return ['etcdctl', ...words.map((word) => word.replace(/^'|'$/g, ''))]
+  const args = line.match(/'[^']*'|\S+/g) ?? []
+  return ['etcdctl', ...args.map((arg) => arg.replace(/^'|'$/g, ''))]
 }
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
@@ -61,7 +61,7 @@ async function indexAt(client: string): Promise<number> {
   return Number(headers.get('x-etcd-index'))
 }
 
-async function watchersOf(clients: readonly string[]): Promise<number> {
+async function countWatchers(clients: readonly string[]): Promise<number> {
   let sum = 0
   for (const client of clients) {
     const statistics: unknown = await (await fetch(`${client}/v2/stats/store`)).json()
@@ -70,45 +70,54 @@ async function watchersOf(clients: readonly string[]): Promise<number> {
   return sum
 }
 
-/** What differs from one cluster to the next. */
-interface Names {
-  /** Store index before the first line. */
+/** The values that differ between clusters. */
+interface Placeholders {
+  /** The store index before the first command. */
   readonly base: number
-  /** Ids that were given by the clock, by the name of the member. */
+  /** The IDs of added members, by name. They depend on the time of the addition. */
   readonly ids: Map<string, string>
 }
 
-/** `{m4}` stands for the id that m4 got when it was added, `{i+2}` for the second change. */
-function fill(line: string, { base, ids }: Names): string {
+/**
+ * Expands placeholders: `{m4}` is the ID of the added member m4, and `{i+2}` the index of the
+ * second change.
+ */
+function fill(line: string, { base, ids }: Placeholders): string {
   return line
     .replace(/\{i\+(\d+)\}/g, (_, offset) => String(base + Number(offset)))
     .replace(/\{(\w+)\}/g, (whole, name) => ids.get(name) ?? whole)
 }
 
-function noteAdded(out: string, ids: Map<string, string>): void {
+function recordAddedMember(out: string, ids: Map<string, string>): void {
   const [, name = '', id = ''] = /member named (\S+) with ID (\w+)/.exec(out) ?? []
   if (id !== '') ids.set(name, id)
 }
 
-function normal(line: string, { code, out, err }: Ended, names: Names): string {
+function formatResult(
+  line: string,
+  { code, out, err }: ProcessResult,
+  placeholders: Placeholders,
+): string {
   const isUnsorted = /^(ls (?!--sort)|member list|cluster-health)/.test(line)
-  const text = isUnsorted ? sortLines(normalText(out, names)) : normalText(out, names)
-  return `$ etcdctl ${line}\n${text}${normalText(err, names)}exit code ${code}`
+  const text = isUnsorted
+    ? sortLines(normalizeText(out, placeholders))
+    : normalizeText(out, placeholders)
+  return `$ etcdctl ${line}\n${text}${normalizeText(err, placeholders)}exit code ${code}`
 }
 
-function normalText(text: string, { base, ids }: Names): string {
+function normalizeText(text: string, { base, ids }: Placeholders): string {
   const counted = (index: string): string => (index === '0' ? index : `i+${Number(index) - base}`)
   let normal = text
     .replace(/\[(\d+) != (\d+)\]/g, (_, a, b) => `[${counted(a)} != ${counted(b)}]`)
     .replace(/(Index"?[:=] ?|\[)(\d+)\b/gi, (_, before, index) => `${before}${counted(index)}`)
     .replace(/"expiration":"[^"]*"/g, '"expiration":"…"')
     .replace(/isLeader=\w+/g, 'isLeader=…')
-    // Who was added has an id of its own time, and so another place among the members.
+    // An added member's ID depends on the time, so its position in the list varies.
     .replace(/(?<=ETCD_INITIAL_CLUSTER=")[^"]*/g, (list) => list.split(',').sort().join())
   for (const [name, id] of ids) normal = normal.replaceAll(id, `{${name}}`)
   return normal
 }
 
-/** The same text with its lines in order; a last line without an end stays where it is. */
+/** Sorts the lines of a text. A final line without a newline stays last. */
 export const sortLines = (text: string): string =>
   text.replace(/(.*\n)+/, (lines) => (lines.match(/.*\n/g) ?? []).sort().join(''))

@@ -1,15 +1,17 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Typed, typeAll } from './etcdctl-session.ts'
+import { runSession, type SessionCommand } from './etcdctl-session.ts'
 import { realCluster } from './real-member.ts'
-import { type ServedWorld, serve, storyHere } from './served-world.ts'
+import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
-/** Both clusters live at these addresses, one after the other: so their members have the same ids. */
-const BASE = '127.77.1'
-/** So long a member must have been in touch with the others before it lets them add one. */
+/**
+ * Both clusters use this IP prefix, one after the other, so that their members have the same IDs.
+ */
+const IP_PREFIX = '127.77.1'
+/** etcd rejects a member addition until the members have been connected for this long. */
 const HEALTH_INTERVAL_MS = 5000
 
-const SESSIONS: Readonly<Record<string, readonly Typed[]>> = {
-  'keys are written, read and removed': [
+const SESSIONS: Readonly<Record<string, readonly SessionCommand[]>> = {
+  'setting, getting and removing keys': [
     'set /colour green',
     'get /colour',
     'set --swap-with-value green /colour blue',
@@ -30,7 +32,7 @@ const SESSIONS: Readonly<Record<string, readonly Typed[]>> = {
     'rm /shape',
     'rm --with-index {i+1} /colour',
   ],
-  'directories are made, listed and removed': [
+  'creating, listing and removing directories': [
     'mkdir /d',
     'mkdir /d',
     'set /d 1',
@@ -56,7 +58,7 @@ const SESSIONS: Readonly<Record<string, readonly Typed[]>> = {
     'rmdir /f/g/h',
     'rmdir /f/g',
   ],
-  'answers are told in three formats': [
+  'output formats': [
     'set /format 1',
     '-o extended get /format',
     '-o json get /format',
@@ -68,7 +70,7 @@ const SESSIONS: Readonly<Record<string, readonly Typed[]>> = {
     '-o json rm /format',
     '--no-sync --debug get /format',
   ],
-  'what is typed wrong is told': [
+  'invalid arguments': [
     'set',
     'set /x',
     'get',
@@ -82,7 +84,7 @@ const SESSIONS: Readonly<Record<string, readonly Typed[]>> = {
     'member add m4 nonsense',
     'member add m4 http://127.77.1.13:2380',
   ],
-  'watches tell what happens': [
+  'watching keys': [
     { open: 'watch /w', meanwhile: ['set /elsewhere 1', 'set /w 1'], until: '1\n' },
     { open: '-o json watch /w', meanwhile: ['rm /w'], until: '}\n' },
     { open: 'watch --recursive /w', meanwhile: ['set /w/a/b deep'], until: 'deep\n' },
@@ -103,7 +105,7 @@ const SESSIONS: Readonly<Record<string, readonly Typed[]>> = {
       until: 'done\n',
     },
   ],
-  'members are listed, added, moved and removed': [
+  'listing, adding, updating and removing members': [
     'member list',
     'cluster-health',
     'member add m4 http://127.77.1.14:2380',
@@ -119,11 +121,11 @@ const SESSIONS: Readonly<Record<string, readonly Typed[]>> = {
   ],
 }
 
-const told = { real: new Map<string, string>(), simulated: new Map<string, string>() }
+const outputs = { real: new Map<string, string>(), simulated: new Map<string, string>() }
 
-async function typeSessions(where: keyof typeof told, clients: readonly string[]): Promise<void> {
+async function runSessions(where: keyof typeof outputs, clients: readonly string[]): Promise<void> {
   for (const [name, lines] of Object.entries(SESSIONS)) {
-    told[where].set(name, (await typeAll({ clients }, lines)).join('\n\n'))
+    outputs[where].set(name, (await runSession({ clients }, lines)).join('\n\n'))
   }
 }
 
@@ -131,23 +133,26 @@ let world: ServedWorld | undefined
 afterAll(() => world?.stop())
 
 beforeAll(async () => {
-  const members = await realCluster(BASE, 3)
+  const members = await realCluster(IP_PREFIX, 3)
   try {
     await new Promise((resolve) => setTimeout(resolve, HEALTH_INTERVAL_MS))
-    await typeSessions(
+    await runSessions(
       'real',
       members.map(({ client }) => client),
     )
   } finally {
     await Promise.all(members.map((member) => member.stop()))
   }
-  world = await serve(storyHere('three-members.yaml'), '--base', BASE, '--at', '10s')
-  await typeSessions(
+  world = await serve(scenarioPath('three-members.yaml'), '--ip-prefix', IP_PREFIX, '--at', '10s')
+  await runSessions(
     'simulated',
     world.machines.map(({ client }) => client),
   )
 })
 
-test.each(Object.keys(SESSIONS))('%s as by a real cluster', (name) => {
-  expect(told.simulated.get(name)).toBe(told.real.get(name))
-})
+test.each(Object.keys(SESSIONS))(
+  '%s: etcdctl prints the same as against a real cluster',
+  (name) => {
+    expect(outputs.simulated.get(name)).toBe(outputs.real.get(name))
+  },
+)

@@ -3,27 +3,25 @@ import { connect as dial } from 'node:net'
 import seedrandom from 'seedrandom'
 import { METHODS, type MethodName } from '../../src/etcd/api/methods.ts'
 import { fromWire, type JsonMessage, toWire } from '../../src/etcd/api/protobuf.ts'
-import { framed, Unframer } from '../../src/frontends/gateway/grpc/framing.ts'
+import { encodeGrpcFrame, GrpcFrameDecoder } from '../../src/frontends/gateway/grpc/framing.ts'
 
-/** How members are troubled. */
-export interface Hostility {
-  /** Client URL of each member. */
+export interface HostileOptions {
+  /** The client URL of each member. */
   readonly members: readonly string[]
-  /** All open at once, each with one call after the other. */
+  /** The number of concurrent connections. Each makes its calls sequentially. */
   readonly connections: number
-  /** Puts in all. */
+  /** The total number of Put calls. */
   readonly calls: number
-  /** Part of the calls that are given up, some of them with their connection. */
+  /** The fraction of calls to cancel. Some are cancelled by closing their connection. */
   readonly aborts: number
-  /** Called each time so many calls are over. */
-  readonly pulse: { readonly every: number; readonly look: () => void }
+  /** A callback to run after every `every` completed calls. */
+  readonly pulse: { readonly every: number; readonly callback: () => void }
 }
 
-/** What became of all calls. */
-export interface HostilityReport {
-  readonly answered: number
+export interface HostileReport {
+  readonly acknowledged: number
   readonly aborted: number
-  /** Calls that were lost, done twice or answered wrongly. */
+  /** Descriptions of calls that were lost, applied twice or got a wrong response. */
   readonly wrong: readonly string[]
 }
 
@@ -31,7 +29,7 @@ const MAX_ABORT_MS = 20
 const PREFIX = 'hostile/'
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'
 const SETTINGS = '\0\0\0\x04\0\0\0\0\0'
-/** What is no HTTP/2, or ends before it should. */
+/** Malformed or truncated requests. */
 const GARBAGE = [
   'PRI * HTT',
   PREFACE,
@@ -42,22 +40,25 @@ const GARBAGE = [
   'POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n{"key',
 ]
 
-/** Lets many clients put values of their own while others send garbage, and compares the answers with the history. */
-export async function troubleMembers(hostility: Hostility): Promise<HostilityReport> {
-  const { members, connections, calls, aborts, pulse } = hostility
+/**
+ * Runs concurrent clients that put unique values, cancel calls and send garbage. Then checks the
+ * responses against the events of a watch.
+ */
+export async function runHostileClients(options: HostileOptions): Promise<HostileReport> {
+  const { members, connections, calls, aborts, pulse } = options
   const memberOf = (number: number): string => members[number % members.length] ?? ''
-  const history = await followPuts(memberOf(0))
-  /** Revisions by the value that was put; undefined for calls that were given up. */
-  const answers = new Map<string, number | undefined>()
+  const history = await watchPuts(memberOf(0))
+  /** The revision of each Put, by value. Undefined for a cancelled call. */
+  const revisions = new Map<string, number | undefined>()
   const wrong: string[] = []
   let next = 0
   const client = async (number: number): Promise<void> => {
-    const chance = seedrandom(`hostile ${number}`)
+    const prng = seedrandom(`hostile ${number}`)
     let session = open(memberOf(number))
     while (next < calls) {
       next += 1
       const value = `v${next}`
-      const abortMs = chance() < aborts ? chance() * MAX_ABORT_MS : undefined
+      const abortMs = prng() < aborts ? prng() * MAX_ABORT_MS : undefined
       const put = call(session, 'etcdserverpb.KV/Put', {
         key: btoa(`${PREFIX}${number % 100}`),
         value: btoa(value),
@@ -65,40 +66,47 @@ export async function troubleMembers(hostility: Hostility): Promise<HostilityRep
       const timer =
         abortMs === undefined
           ? undefined
-          : setTimeout(() => put.giveUp(chance() < 0.2 ? session : undefined), abortMs)
+          : setTimeout(() => put.cancel(prng() < 0.2 ? session : undefined), abortMs)
       const { status, messages } = await put.ended
       clearTimeout(timer)
-      if (status === '0') answers.set(value, revisionOf(messages[0]))
-      else answers.set(value, undefined)
+      if (status === '0') revisions.set(value, revisionOf(messages[0]))
+      else revisions.set(value, undefined)
       if (status !== '0' && abortMs === undefined) wrong.push(`${value} ended with ${status}`)
       if (session.destroyed) session = open(memberOf(number))
-      if (answers.size % pulse.every === 0) pulse.look()
-      if (chance() < 0.02) sendGarbage(memberOf(number), GARBAGE[next % GARBAGE.length] ?? '')
+      if (revisions.size % pulse.every === 0) pulse.callback()
+      if (prng() < 0.02) sendGarbage(memberOf(number), GARBAGE[next % GARBAGE.length] ?? '')
     }
     session.destroy()
   }
   await Promise.all(Array.from({ length: connections }, (_, number) => client(number)))
   const puts = await history.end(memberOf(0))
-  const given = [...answers].filter(([, revision]) => revision === undefined)
+  const cancelled = [...revisions].filter(([, revision]) => revision === undefined)
   return {
-    answered: answers.size - given.length,
-    aborted: given.length,
-    wrong: [...wrong, ...differences(answers, puts)],
+    acknowledged: revisions.size - cancelled.length,
+    aborted: cancelled.length,
+    wrong: [...wrong, ...differences(revisions, puts)],
   }
 }
 
 const revisionOf = (message: JsonMessage | undefined): number =>
   Number((message?.header as JsonMessage | undefined)?.revision)
 
-/** Each put that was answered is there once, at the revision that was told; one that was given up at most once. */
+/**
+ * Checks that each acknowledged Put was applied exactly once, at the returned revision, and each
+ * cancelled Put at most once.
+ */
 function differences(
-  answers: ReadonlyMap<string, number | undefined>,
+  revisions: ReadonlyMap<string, number | undefined>,
   puts: ReadonlyMap<string, readonly number[]>,
 ): readonly string[] {
-  return [...answers].flatMap(([value, revision]) => {
+  return [...revisions].flatMap(([value, revision]) => {
     const found = puts.get(value) ?? []
     const isRight = revision === undefined ? found.length < 2 : String(found) === String(revision)
-    return isRight ? [] : [`${value} was answered ${revision} and is at ${found.join() || 'none'}`]
+    return isRight
+      ? []
+      : [
+          `${value} was acknowledged at revision ${revision} but applied at ${found.join() || 'none'}`,
+        ]
   })
 }
 
@@ -108,8 +116,8 @@ function open(member: string): ClientHttp2Session {
   return session
 }
 
-interface Ended {
-  /** Of gRPC; a word when there was none. */
+interface CallResult {
+  /** The gRPC status code, or a description if none was received. */
   readonly status: string
   readonly messages: readonly JsonMessage[]
 }
@@ -118,7 +126,7 @@ function call(
   session: ClientHttp2Session,
   method: MethodName,
   message: JsonMessage,
-  hear: (message: JsonMessage) => void = () => {},
+  onMessage: (message: JsonMessage) => void = () => {},
 ) {
   const stream = session.request({
     ':method': 'POST',
@@ -127,35 +135,35 @@ function call(
     te: 'trailers',
   })
   const messages: JsonMessage[] = []
-  const unframer = new Unframer(undefined)
+  const decoder = new GrpcFrameDecoder(undefined)
   let status = 'nothing'
-  const hearStatus = (headers: Readonly<Record<string, unknown>>): void => {
+  const recordStatus = (headers: Readonly<Record<string, unknown>>): void => {
     status = String(headers['grpc-status'] ?? status)
   }
-  stream.on('response', hearStatus).on('trailers', hearStatus)
+  stream.on('response', recordStatus).on('trailers', recordStatus)
   stream.on('error', (error) => {
     status = error.message
   })
-  stream.on('data', (piece: Buffer) => {
-    unframer.add(piece)
-    for (let found = unframer.next(); found.kind === 'message'; found = unframer.next()) {
+  stream.on('data', (chunk: Buffer) => {
+    decoder.add(chunk)
+    for (let found = decoder.next(); found.kind === 'message'; found = decoder.next()) {
       const read = fromWire(METHODS[method][1], found.bytes.toString('latin1')) ?? {}
       messages.push(read)
-      hear(read)
+      onMessage(read)
     }
   })
-  stream.end(framed(toWire(METHODS[method][0], message)))
-  const ended = new Promise<Ended>((resolve) => {
+  stream.end(encodeGrpcFrame(toWire(METHODS[method][0], message)))
+  const ended = new Promise<CallResult>((resolve) => {
     stream.on('close', () => resolve({ status, messages }))
   })
-  const giveUp = (whole: ClientHttp2Session | undefined): void => {
-    if (whole === undefined) stream.close(constants.NGHTTP2_CANCEL)
-    else whole.destroy()
+  const cancel = (connection: ClientHttp2Session | undefined): void => {
+    if (connection === undefined) stream.close(constants.NGHTTP2_CANCEL)
+    else connection.destroy()
   }
-  return { ended, giveUp }
+  return { ended, cancel }
 }
 
-/** Sends bytes and leaves them there for a while, now and then with the other half closed. */
+/** Sends bytes and holds the connection open for a second, sometimes half-closed. */
 function sendGarbage(member: string, bytes: string): void {
   const { hostname, port } = new URL(member)
   const socket = dial({ host: hostname, port: Number(port), allowHalfOpen: true })
@@ -170,8 +178,11 @@ interface PutEvent {
   readonly kv: { readonly value: string; readonly mod_revision: string }
 }
 
-/** Collects the revisions of all values, until a last one that it puts itself. */
-async function followPuts(member: string) {
+/**
+ * Watches the prefix and collects the revisions of each value. `end` writes a sentinel and waits
+ * for its event.
+ */
+async function watchPuts(member: string) {
   const puts = new Map<string, number[]>()
   const session = open(member)
   const range = { key: btoa(PREFIX), range_end: btoa('hostile0') }

@@ -1,35 +1,37 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, expect, test } from 'vitest'
-import { troubleMembers } from './hostile-clients.ts'
-import { type ServedWorld, serve, storyHere } from './served-world.ts'
+import { runHostileClients } from './hostile-clients.ts'
+import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
-/** HOSTILE_CALLS=100000 HOSTILE_CONNECTIONS=2000 is the whole of it, in some minutes. */
+/** For a full run, which takes minutes, set HOSTILE_CALLS=100000 HOSTILE_CONNECTIONS=2000. */
 const { HOSTILE_CALLS: CALLS = '2000', HOSTILE_CONNECTIONS: CONNECTIONS = '100' } = process.env
 
 let world: ServedWorld | undefined
 afterAll(() => world?.stop())
 
-/** Megabytes that a process has in memory. */
+/** Returns a process's resident set size in megabytes. */
 function residentMb(pid: number): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8')
   return Math.round(Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024)
 }
 
-test('no call is lost, done twice or answered wrongly while others break off and send garbage', async () => {
-  world = await serve(storyHere('three-members.yaml'), '--at', '10s', '--base', '127.77.8')
+test('applies every acknowledged Put exactly once while clients cancel calls and send garbage', async () => {
+  world = await serve(scenarioPath('three-members.yaml'), '--at', '10s', '--ip-prefix', '127.77.8')
   const { pid } = world.process
   const memory: number[] = []
 
-  const report = await troubleMembers({
+  const report = await runHostileClients({
     members: world.machines.map(({ client }) => client),
     connections: Number(CONNECTIONS),
     calls: Number(CALLS),
     aborts: 0.1,
-    pulse: { every: Number(CALLS) / 4, look: () => memory.push(residentMb(pid)) },
+    pulse: { every: Number(CALLS) / 4, callback: () => memory.push(residentMb(pid)) },
   })
 
-  console.log(`${report.answered} answered, ${report.aborted} given up, MB: ${memory.join()}`)
+  console.log(
+    `${report.acknowledged} acknowledged, ${report.aborted} cancelled, MB: ${memory.join()}`,
+  )
   expect(report.wrong).toEqual([])
-  expect(report.answered + report.aborted).toBe(Number(CALLS))
+  expect(report.acknowledged + report.aborted).toBe(Number(CALLS))
   expect(memory[3]).toBeLessThan((memory[1] ?? 0) * 1.5)
 }, 900_000)

@@ -6,23 +6,22 @@ import type {
   KnownChange,
 } from '../../src/analysis/linearizability/v2-history.ts'
 
-/** Who asks, how often, and what is looked at on the way. */
+/** The parameters of a load test. */
 export interface Load {
-  /** Client URL of each member. */
+  /** The client URL of each member. */
   readonly members: readonly string[]
   readonly clients: number
   readonly requests: number
-  /** Part of the requests that are given up before their answer. */
+  /** The fraction of requests to abort before the response arrives. */
   readonly aborts: number
-  /** Called each time so many requests are over. */
-  readonly pulse?: { readonly every: number; readonly look: () => void }
+  /** A callback to run after every `every` completed requests. */
+  readonly pulse?: { readonly every: number; readonly callback: () => void }
 }
 
-/** What became of all requests. */
 export interface LoadReport {
   readonly operations: readonly ClientOperation[]
   readonly aborted: number
-  /** Requests whose answer was none, twice there, or another's. */
+  /** Descriptions of requests that failed or received another request's response. */
   readonly wrong: readonly string[]
   readonly seconds: number
 }
@@ -30,39 +29,46 @@ export interface LoadReport {
 const KEYS = 20
 const MAX_ABORT_MS = 10
 
-/** Lets many clients write and read a few keys, each one request after the other. */
-export async function putUnderLoad(load: Load): Promise<LoadReport> {
+/** Runs concurrent clients that each read and write a few shared keys sequentially. */
+export async function runLoad(load: Load): Promise<LoadReport> {
   const agent = new Agent({ keepAlive: true, maxSockets: load.clients })
   const operations: ClientOperation[] = []
   const wrong: string[] = []
-  const begun = performance.now()
+  const startMs = performance.now()
   let next = 0
-  let over = 0
+  let completed = 0
   let aborted = 0
   const client = async (number: number): Promise<void> => {
-    const chance = seedrandom(`client ${number}`)
-    const pick = (count: number): number => Math.floor(chance() * count)
+    const prng = seedrandom(`client ${number}`)
+    const pick = (count: number): number => Math.floor(prng() * count)
     while (next < load.requests) {
       next += 1
-      const asked = chooseRequest(`r${next}`, load.members[pick(load.members.length)] ?? '', pick)
-      const abortMs = chance() < load.aborts ? chance() * MAX_ABORT_MS : undefined
-      const { operation, complaint } = await ask(asked, { agent, abortMs })
+      const loadRequest = chooseRequest(
+        `r${next}`,
+        load.members[pick(load.members.length)] ?? '',
+        pick,
+      )
+      const abortMs = prng() < load.aborts ? prng() * MAX_ABORT_MS : undefined
+      const { operation, problem } = await send(loadRequest, { agent, abortMs })
       operations.push(operation)
-      if (complaint === 'aborted') aborted += 1
-      else if (complaint !== undefined) wrong.push(`${asked.method} ${asked.url}: ${complaint}`)
-      over += 1
-      if (load.pulse !== undefined && over % load.pulse.every === 0) load.pulse.look()
+      if (problem === 'aborted') aborted += 1
+      else if (problem !== undefined)
+        wrong.push(`${loadRequest.method} ${loadRequest.url}: ${problem}`)
+      completed += 1
+      if (load.pulse !== undefined && completed % load.pulse.every === 0) load.pulse.callback()
     }
   }
   await Promise.all(Array.from({ length: load.clients }, (_, number) => client(number)))
   agent.destroy()
-  return { operations, aborted, wrong, seconds: (performance.now() - begun) / 1000 }
+  return { operations, aborted, wrong, seconds: (performance.now() - startMs) / 1000 }
 }
 
-type Asked = Pick<ClientOperation, 'id' | 'method' | 'url' | 'body'>
+type LoadRequest = Pick<ClientOperation, 'id' | 'method' | 'url' | 'body'>
 
-/** Values are the requests' ids, so that each tells who wrote it. */
-function chooseRequest(id: string, member: string, pick: (count: number) => number): Asked {
+/**
+ * Picks a random request. Each value is the ID of the request that writes it, so values are unique.
+ */
+function chooseRequest(id: string, member: string, pick: (count: number) => number): LoadRequest {
   const url = `${member}/v2/keys/load/${pick(KEYS)}`
   const kind = pick(10)
   if (kind < 4) return { id, method: 'PUT', url, body: `value=${id}` }
@@ -71,26 +77,26 @@ function chooseRequest(id: string, member: string, pick: (count: number) => numb
   return { id, method: 'GET', url: kind < 8 ? url : `${url}?quorum=true`, body: '' }
 }
 
-interface Asking {
+interface SendOptions {
   readonly agent: Agent
-  /** After so long the client hangs up. */
+  /** The delay after which the client aborts the request. */
   readonly abortMs: number | undefined
 }
 
 const nowUs = (): number => Math.round(performance.now() * 1000)
 
-function ask(
-  asked: Asked,
-  { agent, abortMs }: Asking,
-): Promise<{ readonly operation: ClientOperation; readonly complaint?: string | undefined }> {
+function send(
+  loadRequest: LoadRequest,
+  { agent, abortMs }: SendOptions,
+): Promise<{ readonly operation: ClientOperation; readonly problem?: string | undefined }> {
   const calledAt = nowUs()
-  const { method, url, body } = asked
+  const { method, url, body } = loadRequest
   const headers = { 'Content-Type': 'application/x-www-form-urlencoded' }
   return new Promise((resolve) => {
-    const finish = (outcome: ClientOutcome, complaint?: string): void => {
+    const finish = (outcome: ClientOutcome, problem?: string): void => {
       clearTimeout(timer)
-      const endedAt = outcome.kind === 'answered' ? nowUs() : Infinity
-      resolve({ operation: { ...asked, calledAt, endedAt, outcome }, complaint })
+      const endedAt = outcome.kind === 'responded' ? nowUs() : Infinity
+      resolve({ operation: { ...loadRequest, calledAt, endedAt, outcome }, problem })
     }
     const call = request(url, { method, headers, agent }, (response) => {
       let text = ''
@@ -99,7 +105,7 @@ function ask(
         text += part
       })
       response.on('error', () => {})
-      response.on('end', () => finish(...judge(asked, response, text)))
+      response.on('end', () => finish(...checkResponse(loadRequest, response, text)))
     })
     let isAborted = false
     const abort = (): void => {
@@ -113,34 +119,37 @@ function ask(
   })
 }
 
-function judge(
-  { id, method, url }: Asked,
+function checkResponse(
+  { id, method, url }: LoadRequest,
   { statusCode: status = 0, headers }: IncomingMessage,
   body: string,
 ): [ClientOutcome, string?] {
   const index = Number(headers['x-etcd-index'])
   if (status >= 500 || !Number.isInteger(index)) return [{ kind: 'unknown' }, `${status} ${body}`]
-  const outcome = { kind: 'answered', status, index, body } as const
+  const outcome = { kind: 'responded', status, index, body } as const
   const { node } = JSON.parse(body)
-  // While there is no key at all, their directory is what is missing.
+  // Error responses have no node. Before the first write, they name the missing directory instead
+  // of the key.
   const key = new URL(url).pathname.slice('/v2/keys'.length)
   const isOwn = node === undefined || node.key === key
   const isWritten = method !== 'PUT' || node === undefined || node.value === id
-  return isOwn && isWritten ? [outcome] : [outcome, `got the answer of another: ${body}`]
+  return isOwn && isWritten
+    ? [outcome]
+    : [outcome, `received the response to another request: ${body}`]
 }
 
-/** Collects the changes that a member tells of on one endless answer. */
-export async function followChanges(member: string): Promise<{
+/** Collects a member's changes from a streaming watch. */
+export async function watchChanges(member: string): Promise<{
   readonly changes: ReadonlyMap<number, KnownChange>
   readonly stop: () => void
 }> {
   const changes = new Map<number, KnownChange>()
   const url = `${member}/v2/keys/?wait=true&recursive=true&stream=true`
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
     request(url, resolve).on('error', reject).end()
   })
   let rest = ''
-  answer.setEncoding('utf8').on('data', (text) => {
+  response.setEncoding('utf8').on('data', (text) => {
     const lines = `${rest}${text}`.split('\n')
     rest = lines.pop() ?? ''
     for (const line of lines) {
@@ -148,6 +157,6 @@ export async function followChanges(member: string): Promise<{
       changes.set(node.modifiedIndex, { action, key: node.key })
     }
   })
-  answer.on('error', () => {})
-  return { changes, stop: () => answer.destroy() }
+  response.on('error', () => {})
+  return { changes, stop: () => response.destroy() }
 }

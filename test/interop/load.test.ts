@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs'
 import { afterAll, expect, test } from 'vitest'
 import { checkV2Linearizability } from '../../src/index.ts'
 import type { Child } from './child.ts'
-import { followChanges, type Load, putUnderLoad } from './load-clients.ts'
+import { type Load, runLoad, watchChanges } from './load-clients.ts'
 import { type RealMember, realCluster } from './real-member.ts'
-import { type ServedWorld, serve, storyHere } from './served-world.ts'
+import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
 const REQUESTS = 20_000
 const LOAD = { clients: 200, requests: REQUESTS, aborts: 0.03 }
@@ -16,33 +16,38 @@ afterAll(async () => {
   await Promise.all(real.map((member) => member.stop()))
 })
 
-/** Megabytes that a process has in memory. */
+/** Returns a process's resident set size in megabytes. */
 function residentMb(pid: number): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8')
   return Math.round(Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1024)
 }
 
-/** Puts members under load and tells how fast they were; a busy machine spoils the first number only. */
+/**
+ * Measures throughput and CPU time per request. Only the throughput depends on how busy the machine
+ * is.
+ */
 async function measure(load: Load, programs: readonly Child[]) {
-  const computed = (): number => programs.reduce((sum, one) => sum + one.computedSeconds, 0)
-  const before = computed()
-  const report = await putUnderLoad(load)
+  const totalCpuSeconds = (): number => programs.reduce((sum, child) => sum + child.cpuSeconds, 0)
+  const before = totalCpuSeconds()
+  const report = await runLoad(load)
   const { operations, seconds, aborted } = report
   const row = {
     'requests/s': Math.round(operations.length / seconds),
-    'CPU ms/request': Number(((1000 * (computed() - before)) / operations.length).toFixed(2)),
+    'CPU ms/request': Number(
+      ((1000 * (totalCpuSeconds() - before)) / operations.length).toFixed(2),
+    ),
     aborted,
   }
   return { report, row }
 }
 
-test('200 clients at once are answered once each, as by one key space, in bounded memory', async () => {
-  world = await serve(storyHere('three-members.yaml'), '--at', '10s', '--base', '127.77.5')
+test('serves 200 concurrent clients linearizably and in bounded memory', async () => {
+  world = await serve(scenarioPath('three-members.yaml'), '--at', '10s', '--ip-prefix', '127.77.5')
   const { pid } = world.process
   const members = world.machines.map(({ client }) => client)
-  const { changes, stop } = await followChanges(members[0] ?? '')
+  const { changes, stop } = await watchChanges(members[0] ?? '')
   const memory: number[] = []
-  const pulse = { every: REQUESTS / 2, look: () => memory.push(residentMb(pid)) }
+  const pulse = { every: REQUESTS / 2, callback: () => memory.push(residentMb(pid)) }
 
   const { report, row } = await measure({ ...LOAD, members, pulse }, [world.process])
 

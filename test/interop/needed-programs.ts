@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 
-/** What the tests here need besides Node, and the Debian package that has it. */
+/** The external programs that these tests need, with their Debian packages. */
 const NEEDED = [
   { program: 'etcd', package: 'etcd-server' },
   { program: 'etcdctl', package: 'etcd-client' },
@@ -9,9 +9,9 @@ const NEEDED = [
 ] as const
 
 /**
- * Ends the run before any test when a program is missing.
+ * Global setup: aborts the run if a required program is missing.
  *
- * @throws {Error} that names all missing programs and the command that installs them.
+ * @throws {Error} naming the missing programs and the command that installs them.
  */
 export default function checkPrograms(): void {
   const missing = NEEDED.filter(
@@ -19,8 +19,8 @@ export default function checkPrograms(): void {
   )
   if (missing.length === 0) return
   const programs = missing.map(({ program }) => program).join(' and ')
-  const packages = missing.map((one) => one.package).join(' ')
+  const packages = missing.map((entry) => entry.package).join(' ')
   throw new Error(
-    `${programs} cannot be started. On Debian: apt-get install --no-install-recommends ${packages} (3.4.23 is what is simulated).`,
+    `${programs} cannot be started. On Debian: apt-get install --no-install-recommends ${packages} (the simulated version is 3.4.23).`,
   )
 }

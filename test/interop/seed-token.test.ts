@@ -1,12 +1,13 @@
 import { afterAll, expect, test } from 'vitest'
 import { run } from './child.ts'
-import { type ServedWorld, serve, storyHere } from './served-world.ts'
+import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
 const REGISTRY = '/_etcd/registry/506f6c1bc729377252232a0121247119'
 
 /**
- * What "Stale Tokens" of the document shows, oldest entry first: the address, and to a tenth of a
- * second when it ends. Its lifetimes were read between 00:21:29.43 and 00:21:29.71 of the next day.
+ * The registry entries shown in the "Stale Tokens" section of the CoreOS discovery document, oldest
+ * first: machine ID, peer IP, expiration (to a tenth of a second) and TTL. The TTLs were read on
+ * 2014-08-11 between 00:21:29.43 and 00:21:29.71.
  */
 const ENTRIES = [
   ['c72c63ffce6680737ea2b670456aaacd', '10.65.177.56', '2014-08-17T12:05:57.7', 560669],
@@ -25,28 +26,28 @@ async function curl(...args: readonly string[]): Promise<unknown> {
   return JSON.parse(out)
 }
 
-test('curl gets the JSON of the document when its machines register as they did', async () => {
+test('curl gets the documented registry JSON after the documented registrations are replayed', async () => {
   world = await serve(
-    storyHere('seed-token.yaml'),
+    scenarioPath('seed-token.yaml'),
     '--at',
     '10s',
-    '--pace',
+    '--speed',
     'manual',
-    '--base',
+    '--ip-prefix',
     '127.77.4',
   )
   const { control, discovery } = world
   const until = (date: string): Promise<unknown> =>
     curl(`${control}/_sim/advance`, '--data', JSON.stringify({ until: date }))
 
-  for (const [id, ip, ends] of ENTRIES) {
-    await until(`${ends.replace('-17T', '-10T')}Z`)
+  for (const [id, ip, expiresAt] of ENTRIES) {
+    await until(`${expiresAt.replace('-17T', '-10T')}Z`)
     const value = `value=http://${ip}:7001`
     const put = await curl('-XPUT', `${discovery}/${id}`, '-d', value, '-d', SEVEN_DAYS)
     expect(put).toMatchObject({ action: 'set', node: { key: `${REGISTRY}/${id}` } })
   }
-  const founded = ['-d', 'value=started']
-  await curl('-XPUT', `${discovery}/_state?prevExist=false`, ...founded)
+  const stateArgs = ['-d', 'value=started']
+  await curl('-XPUT', `${discovery}/_state?prevExist=false`, ...stateArgs)
   await until(READ_AT)
 
   expect(await curl(`${discovery}`)).toEqual({
@@ -60,10 +61,10 @@ test('curl gets the JSON of the document when its machines register as they did'
   })
   expect(await curl(`${discovery}?sorted=true`)).toMatchObject({
     node: {
-      nodes: [...ENTRIES].sort().map(([id, ip, ends, ttl]) => ({
+      nodes: [...ENTRIES].sort().map(([id, ip, expiresAt, ttl]) => ({
         key: `${REGISTRY}/${id}`,
         value: `http://${ip}:7001`,
-        expiration: expect.stringMatching(new RegExp(`^${ends}\\d*Z$`)),
+        expiration: expect.stringMatching(new RegExp(`^${expiresAt}\\d*Z$`)),
         ttl,
         ...INDEXES,
       })),

@@ -1,28 +1,28 @@
 import { fileURLToPath } from 'node:url'
-import { Child, type Ended } from './child.ts'
+import { Child, type ProcessResult } from './child.ts'
 
-/** What `etcdsim serve --json` says once it is ready. */
-export interface Ready {
+/** The JSON line that `etcdsim serve --json` prints once it is ready. */
+export interface ServeInfo {
   readonly control: string
   readonly discovery: string | null
   readonly machines: readonly {
     readonly name: string
     readonly ip: string
-    /** Where its etcd answers clients. */
+    /** The client URL. */
     readonly client: string
   }[]
 }
 
-/** A simulated world behind real ports. */
-export interface ServedWorld extends Ready {
+/** A running `etcdsim serve` process. */
+export interface ServedWorld extends ServeInfo {
   readonly process: Child
-  /** Ends it as Ctrl-C does. */
-  stop(): Promise<Ended>
+  /** Stops the process with SIGINT. */
+  stop(): Promise<ProcessResult>
 }
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
-/** Starts `etcdsim serve` as a person would, and waits until it is ready. */
+/** Starts `etcdsim serve` as a child process and waits until it is ready. */
 export async function serve(scenario: string, ...options: string[]): Promise<ServedWorld> {
   const command = [
     '--import',
@@ -35,10 +35,10 @@ export async function serve(scenario: string, ...options: string[]): Promise<Ser
     '0',
   ]
   const child = new Child([process.execPath, ...command, ...options], { cwd: ROOT })
-  await child.printed('\n')
-  const ready: Ready = JSON.parse(child.out.slice(0, child.out.indexOf('\n')))
+  await child.waitForOutput('\n')
+  const ready: ServeInfo = JSON.parse(child.out.slice(0, child.out.indexOf('\n')))
   return { ...ready, process: child, stop: () => child.stop('SIGINT') }
 }
 
-/** A file of this folder, for `serve`. */
-export const storyHere = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
+/** Returns the absolute path of a scenario file in this folder. */
+export const scenarioPath = (name: string): string => fileURLToPath(new URL(name, import.meta.url))

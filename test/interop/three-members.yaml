@@ -1,5 +1,5 @@
-title: Three members of etcd 3.4 that know each other from a list
-edition: "3.4"
+title: A statically bootstrapped three-member etcd 3.4 cluster
+etcd-version: "3.4"
 seed: "1"
 start: 2024-08-10T14:00:00Z
 machines:
@@ -29,4 +29,4 @@ steps:
         args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
 expect:
   - { by: 10s, members: [m1, m2, m3], on: m1 }
-ends: 20s
+duration: 20s

@@ -5,10 +5,10 @@ import { v2KeysHttp } from '../conformance/v2-keys/http-kind.ts'
 const FOLDER = new URL('../fixtures/v2-keys/', import.meta.url)
 const files = readdirSync(FOLDER).filter((file) => file.endsWith('.json'))
 
-afterAll(() => v2KeysHttp.end())
+afterAll(() => v2KeysHttp.close())
 
-test.each(files)('%s goes over HTTP as it was recorded', async (file) => {
-  const why = await v2KeysHttp.play(readFileSync(new URL(file, FOLDER), 'utf8'))
+test.each(files)('%s matches its recording over real HTTP', async (file) => {
+  const difference = await v2KeysHttp.play(readFileSync(new URL(file, FOLDER), 'utf8'))
 
-  expect(why).toBeUndefined()
+  expect(difference).toBeUndefined()
 })

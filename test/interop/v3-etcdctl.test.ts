@@ -5,10 +5,10 @@ import { v3Etcdctl } from '../conformance/v3-etcdctl/kind.ts'
 const FOLDER = new URL('../fixtures/v3-etcdctl/', import.meta.url)
 const files = readdirSync(FOLDER).filter((file) => file.endsWith('.json'))
 
-afterAll(() => v3Etcdctl.end())
+afterAll(() => v3Etcdctl.close())
 
-test.each(files)('etcdctl says in %s what it says to real members', async (file) => {
-  const why = await v3Etcdctl.play(readFileSync(new URL(file, FOLDER), 'utf8'))
+test.each(files)('%s: etcdctl prints the same as against real members', async (file) => {
+  const difference = await v3Etcdctl.play(readFileSync(new URL(file, FOLDER), 'utf8'))
 
-  expect(why).toBeUndefined()
+  expect(difference).toBeUndefined()
 })

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net'
 
-/** A request as it goes over the wire; texts are bytes, one character each. */
+/** A raw HTTP request. All strings are byte strings (one character per byte). */
 export interface WireRequest {
   readonly method: string
   readonly path: string
@@ -14,8 +14,9 @@ export interface WireHead {
 }
 
 /**
- * One request on a connection of its own, and what was heard of its answer so far. Node's own client
- * refuses methods and paths that a server has to refuse, and takes the answer to CONNECT for a tunnel.
+ * A minimal HTTP/1.1 client: one request on its own connection, with the response received so far.
+ * Node's client cannot be used, because it rejects the invalid methods and paths under test and
+ * treats a response to CONNECT as a tunnel.
  */
 export class WireCall {
   head: WireHead | null = null
@@ -23,7 +24,7 @@ export class WireCall {
   end: 'none' | 'whole' | 'failed' = 'none'
   private readonly socket: Socket
   private readonly method: string
-  private readonly hearers = new Set<() => void>()
+  private readonly listeners = new Set<() => void>()
   private rest = ''
 
   constructor(url: string, { method, path, headers, body }: WireRequest) {
@@ -31,43 +32,43 @@ export class WireCall {
     this.method = method
     this.socket = connect({ host: hostname, port: Number(port) })
     this.socket.setEncoding('latin1')
-    const isBodied = body !== '' || ['PUT', 'POST', 'PATCH'].includes(method)
+    const hasBody = body !== '' || ['PUT', 'POST', 'PATCH'].includes(method)
     const all = [['Host', `${hostname}:${port}`] as const, ...headers]
-    if (isBodied) all.push(['Content-Length', String(body.length)])
+    if (hasBody) all.push(['Content-Length', String(body.length)])
     const lines = all.map(([name, value]) => `${name}: ${value}\r\n`).join('')
     this.socket.write(`${method} ${path} HTTP/1.1\r\n${lines}\r\n${body}`, 'latin1')
-    this.socket.on('data', (bytes) => this.hear(String(bytes)))
+    this.socket.on('data', (bytes) => this.handleData(String(bytes)))
     this.socket.on('error', () => this.finish('failed'))
     this.socket.on('close', () => this.finish(this.isUntilClose() ? 'whole' : 'failed'))
   }
 
-  /** Resolves when something holds, the answer is over or the time is up. */
+  /** Resolves when the condition holds, the request fails or the timeout expires. */
   until(holds: () => boolean, timeoutMs = 60_000): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
         clearTimeout(timer)
-        this.hearers.delete(look)
+        this.listeners.delete(check)
         resolve()
       }
-      const look = (): void => {
+      const check = (): void => {
         if (holds() || this.end === 'failed') done()
       }
       const timer = setTimeout(done, timeoutMs)
-      this.hearers.add(look)
-      look()
+      this.listeners.add(check)
+      check()
     })
   }
 
-  hangUp(): void {
+  disconnect(): void {
     this.finish('failed')
     this.socket.destroy()
   }
 
-  private hear(bytes: string): void {
+  private handleData(bytes: string): void {
     this.rest += bytes
     if (this.head === null) this.readHead()
     if (this.head !== null && this.end === 'none') this.readBody(this.head)
-    for (const look of this.hearers) look()
+    for (const check of this.listeners) check()
   }
 
   private readHead(): void {
@@ -76,7 +77,7 @@ export class WireCall {
     const [first = '', ...lines] = this.rest.slice(0, length).split('\r\n')
     this.rest = this.rest.slice(length + 4)
     const status = Number(first.split(' ')[1])
-    // What "100 Continue" announces is still to come.
+    // Skip "100 Continue": the final response follows.
     if (status === 100) this.readHead()
     else this.head = { status, headers: lines.map(readHeader) }
   }
@@ -118,11 +119,11 @@ export class WireCall {
     if (this.end !== 'none') return
     this.end = end
     this.socket.destroy()
-    for (const look of this.hearers) look()
+    for (const check of this.listeners) check()
   }
 }
 
 function readHeader(line: string): readonly [string, string] {
-  const place = line.indexOf(':')
-  return [line.slice(0, place), line.slice(place + 1).trim()]
+  const colon = line.indexOf(':')
+  return [line.slice(0, colon), line.slice(colon + 1).trim()]
 }

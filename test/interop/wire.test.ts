@@ -12,77 +12,88 @@ const get = (path: string, headers = ''): string => `GET ${path} HTTP/1.1\r\n${H
 const put = (path: string, body: string, headers = ''): string =>
   `PUT ${path} HTTP/1.1\r\n${HOST}${FORM}${headers}Content-Length: ${body.length}\r\n\r\n${body}`
 
-/** What clients send, byte for byte; pieces leave one after the other. They share one member. */
-const TALKS: Readonly<Record<string, readonly string[]>> = {
-  'a write and a read at once': [put('/v2/keys/a', 'value=1') + get('/v2/keys/a')],
-  'more after the last request': [
+/**
+ * The raw bytes that each client sends, as chunks written one after another. All cases share one
+ * member.
+ */
+const EXCHANGES: Readonly<Record<string, readonly string[]>> = {
+  'a pipelined write and read': [put('/v2/keys/a', 'value=1') + get('/v2/keys/a')],
+  'a request after Connection: close': [
     put('/v2/keys/a', 'value=2', 'Connection: close\r\n') + get('/v2/keys/a'),
   ],
   HEAD: [`HEAD /v2/keys/a HTTP/1.1\r\n${HOST}\r\n`],
-  'no host': ['GET /v2/keys/a HTTP/1.1\r\n\r\n'],
-  'two hosts': [get('/v2/keys/a', HOST)],
+  'no Host header': ['GET /v2/keys/a HTTP/1.1\r\n\r\n'],
+  'two Host headers': [get('/v2/keys/a', HOST)],
   'a header without a colon': [get('/v2/keys/a', 'no colon\r\n')],
-  'a whole URL': [get('http://elsewhere/v2/keys/a')],
-  'a body that waits for leave': [
+  'an absolute URL': [get('http://elsewhere/v2/keys/a')],
+  'Expect: 100-continue': [
     `PUT /v2/keys/e HTTP/1.1\r\n${HOST}${FORM}Expect: 100-continue\r\nContent-Length: 7\r\n\r\n`,
     'value=1',
   ],
-  'another expectation': [put('/v2/keys/e', 'value=1', 'Expect: miracle\r\n')],
-  'a body in chunks': [
+  'an unknown Expect value': [put('/v2/keys/e', 'value=1', 'Expect: miracle\r\n')],
+  'a chunked body': [
     `PUT /v2/keys/c HTTP/1.1\r\n${HOST}${FORM}Transfer-Encoding: chunked\r\n\r\n`,
     '5\r\nvalue\r\n',
     '2\r\n=1\r\n0\r\n\r\n',
   ],
-  'a length that is none': [`PUT /v2/keys/c HTTP/1.1\r\n${HOST}Content-Length: x\r\n\r\nvalue=1`],
-  'a read with a body': [`GET /v2/keys/a HTTP/1.1\r\n${HOST}Content-Length: 3\r\n\r\nabc`],
-  'a wish to upgrade': [get('/v2/keys/a', 'Connection: Upgrade\r\nUpgrade: websocket\r\n')],
-  'ten mebibytes': [put('/v2/keys/big', `value=${'x'.repeat(TEN_MIB - 6)}`)],
-  'one byte more': [put('/v2/keys/big', `value=${'x'.repeat(TEN_MIB - 5)}`)],
+  'an invalid Content-Length': [
+    `PUT /v2/keys/c HTTP/1.1\r\n${HOST}Content-Length: x\r\n\r\nvalue=1`,
+  ],
+  'a GET with a body': [`GET /v2/keys/a HTTP/1.1\r\n${HOST}Content-Length: 3\r\n\r\nabc`],
+  'an Upgrade request': [get('/v2/keys/a', 'Connection: Upgrade\r\nUpgrade: websocket\r\n')],
+  'a body of 10 MiB': [put('/v2/keys/big', `value=${'x'.repeat(TEN_MIB - 6)}`)],
+  'a body one byte over 10 MiB': [put('/v2/keys/big', `value=${'x'.repeat(TEN_MIB - 5)}`)],
   'a long header': [get('/v2/keys/none', `X-Long: ${'y'.repeat(100_000)}\r\n`)],
   'a control byte': [get('/v2/keys/\x01')],
-  'a wait for what comes': [get('/v2/keys/w?wait=true')],
-  'a wait for what was': [get('/v2/keys/?wait=true&recursive=true&waitIndex=4')],
-  'an endless wait': [get('/v2/keys/?wait=true&recursive=true&stream=true&waitIndex=4')],
+  'a watch for a future event': [get('/v2/keys/w?wait=true')],
+  'a watch for a past event': [get('/v2/keys/?wait=true&recursive=true&waitIndex=4')],
+  'a streaming watch': [get('/v2/keys/?wait=true&recursive=true&stream=true&waitIndex=4')],
 }
 
-/** A first word may take its time on a busy machine; what follows it does not. */
+/**
+ * The first byte of a response may be slow on a busy machine. Later bytes follow within
+ * `SILENCE_MS`.
+ */
 const TIMEOUT_MS = 20_000
 const SILENCE_MS = 400
 
-/** All that a server says until it hangs up or has said nothing for a while. */
-function talk(pieces: readonly string[]): Promise<string> {
+/**
+ * Sends the chunks and returns everything received until the server closes the connection or goes
+ * idle.
+ */
+function exchange(chunks: readonly string[]): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect({ host: IP, port: 2379 })
-    let heard = ''
+    let received = ''
     let end = 'stays open'
     socket.setEncoding('latin1').setTimeout(TIMEOUT_MS, () => socket.destroy())
     socket.on('data', (bytes) => {
-      heard += bytes
+      received += bytes
       socket.setTimeout(SILENCE_MS)
     })
     socket.on('end', () => {
-      end = 'hangs up'
+      end = 'closed by the server'
     })
     socket.on('error', (error) => {
       end = error.message
     })
-    socket.on('close', () => resolve(`${normal(heard)}\n(${end})`))
-    pieces.forEach((piece, position) => {
-      setTimeout(() => socket.write(piece, 'latin1'), position * 50)
+    socket.on('close', () => resolve(`${normalize(received)}\n(${end})`))
+    chunks.forEach((chunk, position) => {
+      setTimeout(() => socket.write(chunk, 'latin1'), position * 50)
     })
   })
 }
 
-const normal = (bytes: string): string =>
+const normalize = (bytes: string): string =>
   bytes
     .replace(/Date: .*/g, 'Date: …')
     .replace(/X-Raft-(Index|Term): \d+/g, 'X-Raft-$1: …')
     .replaceAll('x'.repeat(1024), '')
 
-async function talkAll(): Promise<ReadonlyMap<string, string>> {
-  const heard = new Map<string, string>()
-  for (const [name, pieces] of Object.entries(TALKS)) heard.set(name, await talk(pieces))
-  return heard
+async function runExchanges(): Promise<ReadonlyMap<string, string>> {
+  const received = new Map<string, string>()
+  for (const [name, chunks] of Object.entries(EXCHANGES)) received.set(name, await exchange(chunks))
+  return received
 }
 
 let real: ReadonlyMap<string, string> = new Map()
@@ -95,14 +106,17 @@ beforeAll(async () => {
   const member = new RealMember({ name: 'default', ip: IP, flags })
   try {
     await member.ready()
-    real = await talkAll()
+    real = await runExchanges()
   } finally {
     await member.stop()
   }
-  world = await serve('one-member', '--base', '127.77.7')
-  simulated = await talkAll()
+  world = await serve('one-member', '--ip-prefix', '127.77.7')
+  simulated = await runExchanges()
 })
 
-test.each(Object.keys(TALKS))('%s: every byte is what a real member says', (name) => {
-  expect(simulated.get(name)).toBe(real.get(name))
-})
+test.each(Object.keys(EXCHANGES))(
+  "%s: the response matches a real member's byte for byte",
+  (name) => {
+    expect(simulated.get(name)).toBe(real.get(name))
+  },
+)

@@ -11,42 +11,42 @@ beforeAll(async () => {
 afterAll(() => browser.close())
 
 const PHONE = { width: 390, height: 844 }
-const DESK = { width: 1280, height: 800 }
+const DESKTOP = { width: 1280, height: 800 }
 
-async function troublesOf(page: Page): Promise<readonly string[]> {
+async function findAxeViolations(page: Page): Promise<readonly string[]> {
   const { violations } = await new AxeBuilder({ page }).analyze()
   return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
 }
 
 test.each([
-  ['light', DESK],
-  ['dark', DESK],
+  ['light', DESKTOP],
+  ['dark', DESKTOP],
   ['light', PHONE],
   ['dark', PHONE],
-] as const)('everybody can use the page: %s, %o', async (colorScheme, viewport) => {
+] as const)('has no axe accessibility violations: %s, %o', async (colorScheme, viewport) => {
   const { page } = await openPage(browser, '#s=vote-lost-on-restart', { colorScheme, viewport })
   for (let step = 0; step < 5; step += 1) await page.keyboard.press('ArrowRight')
-  const troubles = [...(await troublesOf(page))]
+  const violations = [...(await findAxeViolations(page))]
 
   await page.keyboard.press('b')
-  troubles.push(...(await troublesOf(page)))
+  violations.push(...(await findAxeViolations(page)))
   await page.keyboard.press('Escape')
-  if (viewport === PHONE) await page.locator('.now-line').click()
+  if (viewport === PHONE) await page.locator('.current-line').click()
   for (const tab of await page.getByRole('tab').all()) {
     await tab.click()
-    troubles.push(...(await troublesOf(page)))
+    violations.push(...(await findAxeViolations(page)))
   }
   await page.keyboard.press('Escape')
   await page.keyboard.press('?')
-  troubles.push(...(await troublesOf(page)))
+  violations.push(...(await findAxeViolations(page)))
   await page.keyboard.press('Escape')
-  await page.getByRole('button', { name: viewport === DESK ? 'Save' : 'More' }).click()
-  troubles.push(...(await troublesOf(page)))
+  await page.getByRole('button', { name: viewport === DESKTOP ? 'Save' : 'More' }).click()
+  violations.push(...(await findAxeViolations(page)))
 
-  expect(troubles).toEqual([])
+  expect(violations).toEqual([])
 })
 
-test('on a phone nothing is too wide or too small to touch', async () => {
+test('has no horizontal overflow or small touch targets on a phone', async () => {
   const { page } = await openPage(browser, '', { viewport: PHONE })
   await page.keyboard.press('End')
   expect(await page.locator('.note').isVisible()).toBe(true)
@@ -54,27 +54,27 @@ test('on a phone nothing is too wide or too small to touch', async () => {
   await settled(page)
 
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(PHONE.width)
-  for (const button of await page.locator('.story button, .head button:visible').all()) {
+  for (const button of await page.locator('.caption-bar button, .header button:visible').all()) {
     expect((await button.boundingBox())?.height).toBeGreaterThanOrEqual(44)
   }
 })
 
-test('without colours and motion everything is still told', async () => {
+test('distinguishes leader from follower with forced colours and reduced motion', async () => {
   const { page } = await openPage(browser, '', { forcedColors: 'active' })
   for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
 
   const moving =
     "document.getAnimations().filter(({ playState }) => playState === 'running').length"
   expect(await page.evaluate(moving)).toBe(0)
-  const looks = `['m1', 'm2'].map((name) => {
+  const colours = `['m1', 'm2'].map((name) => {
     const { fill, stroke } = getComputedStyle(document.querySelector('[data-testid=' + name + '] .box'))
     return fill + stroke
   })`
-  const [leader, follower] = await page.evaluate<string[]>(looks)
+  const [leader, follower] = await page.evaluate<string[]>(colours)
   expect(leader).not.toBe(follower)
 })
 
-test('the same moment is the same picture, to the last pixel', async () => {
+test('renders the same frame identically in two pages', async () => {
   const [one, other] = [await openPage(browser), await openPage(browser)]
 
   for (const { page } of [one, other]) {

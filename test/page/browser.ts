@@ -2,19 +2,24 @@ import { accessSync, constants, readFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
+import { PACKAGE_FOLDER } from '../../src/package.ts'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
-/** Address of the built page. */
-export const PAGE = pathToFileURL(resolve(import.meta.dirname, '../../dist/playground.html')).href
+/** File URL of the built page. */
+export const PAGE = pathToFileURL(resolve(PACKAGE_FOLDER, 'dist/playground.html')).href
 
-/** The system's own Chromium, which asks nobody for anything. */
+/** Launches the system's Chromium with background networking disabled. */
 export function startBrowser(): Promise<Browser> {
   const isRoot = process.getuid?.() === 0
   return chromium.launch({
     executablePath: findBrowser(),
     args: [
-      ...['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking'],
-      ...['--disable-component-update', '--disable-sync'],
+      '--disable-gpu',
+      '--disable-quic',
+      '--no-first-run',
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--disable-sync',
       ...(isRoot ? ['--no-sandbox'] : []),
     ],
   })
@@ -22,12 +27,14 @@ export function startBrowser(): Promise<Browser> {
 
 function findBrowser(): string {
   const folders = (process.env.PATH ?? '').split(delimiter)
-  const found = folders.flatMap((folder) => NAMES.map((name) => join(folder, name))).find(isThere)
+  const found = folders
+    .flatMap((folder) => NAMES.map((name) => join(folder, name)))
+    .find(isExecutable)
   if (found === undefined) throw new Error('No Chromium: run `apt-get install -y chromium`.')
   return found
 }
 
-function isThere(path: string): boolean {
+function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK)
     return true
@@ -36,19 +43,19 @@ function isThere(path: string): boolean {
   }
 }
 
-/** A page with the playground, and what went wrong in it. */
-export interface Opened {
+/** A playground page, with its console errors and network requests. */
+export interface OpenedPage {
   readonly page: Page
   readonly errors: readonly string[]
   readonly requests: readonly string[]
 }
 
-/** Opens the built page from the disk. Films jump, unless motion is wanted. */
+/** Opens the built page from disk. Animations are off unless `options` enables them. */
 export async function openPage(
   browser: Browser,
   hash = '',
   options: BrowserContextOptions = {},
-): Promise<Opened> {
+): Promise<OpenedPage> {
   const context = await browser.newContext({
     viewport: { width: 1440, height: 900 },
     reducedMotion: 'reduce',
@@ -64,23 +71,25 @@ export async function openPage(
   return { page, errors, requests }
 }
 
-/** Waits until nothing is being played any more. */
+/** Waits until the worker has finished. */
 export async function settled(page: Page): Promise<void> {
   await page.waitForTimeout(20)
   await page.locator('main[aria-busy=false]').waitFor({ timeout: 60_000 })
 }
 
-/** What the page says of the run that it shows. */
+/** Returns the current run's fingerprint and frame index. */
 export const shownRun = (page: Page): Promise<{ fingerprint: string; cursor: number }> =>
-  page.evaluate('({ fingerprint: etcdsim.reel.value.fingerprint, cursor: etcdsim.cursor.value })')
+  page.evaluate(
+    '({ fingerprint: etcdsim.currentRun.value.fingerprint, cursor: etcdsim.cursor.value })',
+  )
 
-/** Gives the name of what has the focus; `nothing` when it is lost. */
+/** Page script that returns the focused element's name, or `nothing` if focus was lost. */
 export const FOCUSED = `(() => {
   const { activeElement, body } = document
   return activeElement === body ? 'nothing' : (activeElement.ariaLabel ?? activeElement.textContent)
 })()`
 
-/** Presses Tab until something of this name has the focus, and Enter then. */
+/** Presses Tab until the named element has focus, then presses Enter. */
 export async function choose(page: Page, name: string): Promise<void> {
   for (let presses = 0; presses < 120; presses += 1) {
     await page.keyboard.press('Tab')
@@ -89,12 +98,12 @@ export async function choose(page: Page, name: string): Promise<void> {
       return
     }
   }
-  throw new Error(`"${name}" is out of reach.`)
+  throw new Error(`"${name}" cannot be reached with the Tab key.`)
 }
 
-/** What a button of this name saves. */
+/** Clicks the named button and returns the downloaded file. */
 export async function saveBy(page: Page, name: RegExp): Promise<Buffer> {
-  const coming = page.waitForEvent('download')
+  const download = page.waitForEvent('download')
   await page.getByRole('button', { name }).click()
-  return readFileSync(await (await coming).path())
+  return readFileSync(await (await download).path())
 }

@@ -9,10 +9,10 @@ beforeAll(async () => {
 })
 afterAll(() => browser.close())
 
-test('a fault is shown before it is chosen, compared with the story, and taken back', async () => {
+test('previews, injects, compares and undoes a fault', async () => {
   const { page, errors } = await openPage(browser)
   for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
-  const told = await shownRun(page)
+  const baseline = await shownRun(page)
   const m1 = page.getByTestId('m1')
 
   await page.keyboard.press('b')
@@ -21,21 +21,23 @@ test('a fault is shown before it is chosen, compared with the story, and taken b
 
   await page.getByRole('button', { name: 'm1 loses power' }).click()
   await settled(page)
-  expect(await page.getByTestId('say').textContent()).toBe('m1 loses power. Who will lead then?')
+  expect(await page.getByTestId('caption').textContent()).toBe(
+    'm1 loses power. Who becomes leader?',
+  )
   await page.getByRole('button', { name: 'm3', exact: true }).click()
   await page.keyboard.press('End')
-  expect(await page.locator('.note').textContent()).toBe('You were right: m3 leads.')
+  expect(await page.locator('.note').textContent()).toBe('Correct: m3 is leader.')
 
   await page.getByRole('tab', { name: 'Compare' }).click()
   expect(await page.locator('.compare tr', { hasText: 'm1' }).textContent()).toBe('m1leaderoff')
 
-  await page.getByRole('button', { name: 'Take back' }).click()
+  await page.getByRole('button', { name: 'Undo' }).click()
   await settled(page)
-  expect((await shownRun(page)).fingerprint).toBe(told.fingerprint)
+  expect((await shownRun(page)).fingerprint).toBe(baseline.fingerprint)
   expect(errors).toEqual([])
 })
 
-test('a week passes in a moment, and dead machines leave the list', async () => {
+test('removes a crashed machine from the discovery registry after its 7-day TTL', async () => {
   const { page } = await openPage(browser)
   for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
   const press = async (fault: string): Promise<void> => {
@@ -47,25 +49,25 @@ test('a week passes in a moment, and dead machines leave the list', async () => 
   await press('m1 loses power')
   await press('7 days pass')
   await page.keyboard.press('ArrowRight')
-  await page.getByRole('tab', { name: 'List' }).click()
+  await page.getByRole('tab', { name: 'Registry' }).click()
 
   expect(await page.getByTestId('state').textContent()).toContain('"value": "started"')
-  expect(await page.getByTestId('list').textContent()).not.toContain('10.10.10.1:')
+  expect(await page.getByTestId('registry').textContent()).not.toContain('10.10.10.1:')
 })
 
-test('a mistake in user-data is told at its line, and what is mended boots', async () => {
+test('reports a user-data error with its line number and boots with the corrected file', async () => {
   const { page } = await openPage(browser)
   await page.getByRole('tab', { name: 'Config' }).click()
   const text = page.getByRole('textbox')
   const good = await text.inputValue()
 
   await text.fill(good.replace('  units:', '   units:'))
-  await page.getByTestId('flaws').getByRole('button').first().waitFor()
-  expect(await page.getByTestId('flaws').textContent()).toContain('Line 10')
+  await page.getByTestId('issues').getByRole('button').first().waitFor()
+  expect(await page.getByTestId('issues').textContent()).toContain('Line 10')
 
   await text.fill(good.replace('fleet.service', 'docker.service'))
-  await page.getByTestId('flaws').getByRole('button').first().waitFor({ state: 'detached' })
-  await page.getByRole('button', { name: 'Boot with this' }).click()
+  await page.getByTestId('issues').getByRole('button').first().waitFor({ state: 'detached' })
+  await page.getByRole('button', { name: 'Boot with this config' }).click()
   await settled(page)
   expect(await text.inputValue()).toContain('docker.service')
 })

@@ -9,25 +9,25 @@ beforeAll(async () => {
 })
 afterAll(() => browser.close())
 
-test('no pointer is needed to open a story, look at a machine, cut a link and take it back', async () => {
+test('opens a scenario, selects a machine, partitions a link and undoes it by keyboard', async () => {
   const { page, errors } = await openPage(browser)
 
-  await choose(page, 'Three machines find each other')
-  await choose(page, 'Why a machine must not start a cluster')
+  await choose(page, 'Three machines bootstrap a cluster')
+  await choose(page, 'Split-brain: why etcd aborts discovery')
   await settled(page)
   for (let step = 0; step < 2; step += 1) await page.keyboard.press('ArrowRight')
   await page.keyboard.press('2')
   expect(await page.getByRole('tabpanel').textContent()).toContain('m2 $ journalctl')
 
   await page.keyboard.press('b')
-  await choose(page, 'more')
-  await choose(page, 'Cut m1 and m2 off from each other')
+  await choose(page, 'More faults')
+  await choose(page, 'Partition m1 from m2')
   await settled(page)
   await page.waitForFunction(`${FOCUSED} !== 'nothing'`)
   await page.keyboard.press('.')
-  expect(await page.locator('.island').count()).toBeGreaterThan(0)
+  expect(await page.locator('.partition').count()).toBeGreaterThan(0)
 
-  await choose(page, 'Take back')
+  await choose(page, 'Undo')
   await settled(page)
   expect(await page.locator('.chip').count()).toBe(0)
   await page.waitForFunction(`${FOCUSED} !== 'nothing'`)

@@ -10,35 +10,35 @@ beforeAll(async () => {
 })
 afterAll(() => browser.close())
 
-test('the page needs nothing but its file', async () => {
+test('loads without any additional network request', async () => {
   const { errors, requests } = await openPage(browser)
 
   expect(errors).toEqual([])
   expect(requests.filter((url) => !url.startsWith('blob:'))).toHaveLength(1)
 })
 
-test('seven steps tell how three machines become a cluster, as the terminal does', async () => {
+test('shows the narration of new-cluster step by step, with the same fingerprint as Node', async () => {
   const { page } = await openPage(browser)
   const scenario = loadScenario('scenarios/new-cluster.yaml')
-  const told: (string | null)[] = []
+  const captions: (string | null)[] = []
 
-  for (let step = 0; step < scenario.story.steps.length; step += 1) {
+  for (let step = 0; step < scenario.narration.steps.length; step += 1) {
     await page.keyboard.press('ArrowRight')
-    told.push(await page.getByTestId('say').textContent())
+    captions.push(await page.getByTestId('caption').textContent())
   }
 
-  expect(told).toEqual(scenario.story.steps.map(({ say }) => say))
+  expect(captions).toEqual(scenario.narration.steps.map(({ text }) => text))
   expect((await shownRun(page)).fingerprint).toBe(runScenario(scenario).fingerprint)
   for (const [name, role] of Object.entries({ m1: 'leader', m2: 'follower', m3: 'follower' })) {
     expect(await page.getByTestId(name).getAttribute('aria-label')).toContain(role)
   }
 })
 
-test('a link leads to the same run, moment and view', async () => {
+test('restores the run, frame and tab from a link', async () => {
   const { page } = await openPage(browser)
   for (let step = 0; step < 4; step += 1) await page.keyboard.press('ArrowRight')
-  await page.getByRole('button', { name: 'Break something' }).click()
-  await page.getByRole('button', { name: 'm2 is cut off' }).click()
+  await page.getByRole('button', { name: 'Inject a fault' }).click()
+  await page.getByRole('button', { name: 'm2 is partitioned' }).click()
   await settled(page)
   await page.keyboard.press('ArrowRight')
   await page.getByRole('tab', { name: 'Messages' }).click()
@@ -53,17 +53,21 @@ test('a link leads to the same run, moment and view', async () => {
   expect(hash.length).toBeLessThan(200)
 })
 
-test('a broken rule stops the film and tells how it came to this', async () => {
+test('pauses at an invariant violation and lists the events leading to it', async () => {
   const { page } = await openPage(browser, '#s=vote-lost-on-restart')
 
   for (let step = 0; step < 5; step += 1) await page.keyboard.press('ArrowRight')
 
-  expect(await page.locator('.breach').textContent()).toBe('two leaders in term 1')
-  expect(await page.getByRole('tabpanel').textContent()).toContain('How it came to this')
-  expect(await page.locator('.causes li').last().textContent()).toContain('m3 leads term 1.')
+  expect(await page.locator('.violation').textContent()).toBe('two leaders in term 1')
+  expect(await page.getByRole('tabpanel').textContent()).toContain(
+    'Events leading to the violation',
+  )
+  expect(await page.locator('.causes li').last().textContent()).toContain(
+    'm3 becomes leader in term 1.',
+  )
 })
 
-test('through the eyes of a machine, whoever is cut off looks as dead as a dead one', async () => {
+test('hides partitions and unreachable peers when viewing as one machine', async () => {
   const { page } = await openPage(browser, '#s=split-brain')
   for (let step = 0; step < 2; step += 1) await page.keyboard.press('ArrowRight')
   const m1 = page.getByTestId('m1')
@@ -71,8 +75,8 @@ test('through the eyes of a machine, whoever is cut off looks as dead as a dead 
   await page.keyboard.press('4')
   await page.keyboard.press('l')
   await settled(page)
-  expect(await m1.getAttribute('aria-label')).toContain('never heard')
-  expect(await page.locator('.island').count()).toBe(0)
+  expect(await m1.getAttribute('aria-label')).toContain('no contact')
+  expect(await page.locator('.partition').count()).toBe(0)
 
   await page.keyboard.press('l')
   expect(await m1.getAttribute('aria-label')).toContain('leader')

@@ -16,7 +16,7 @@ async function type(page: Page, line: string): Promise<void> {
   await settled(page)
 }
 
-test('a command is answered in the journal, and all that was done can be saved', async () => {
+test('shows command responses in the journal and exports the run in every format', async () => {
   const { page, errors } = await openPage(browser)
   for (let step = 0; step < 7; step += 1) await page.keyboard.press('ArrowRight')
 
@@ -25,34 +25,38 @@ test('a command is answered in the journal, and all that was done can be saved',
   await type(page, 'curl -L 127.0.0.1:4001/v2/keys/color -XPUT -d value=red')
   const lines = await page.locator('.journal button > span').allTextContents()
   expect(lines.slice(-4).map((line) => /^\$|blue|red/.exec(line)?.[0])).toEqual([
-    ...['$', 'blue'],
-    ...['$', 'red'],
+    '$',
+    'blue',
+    '$',
+    'red',
   ])
   await type(page, 'make coffee')
-  expect(await page.getByRole('alert').textContent()).toContain('no program "make"')
+  expect(await page.getByRole('alert').textContent()).toContain('Unknown command "make"')
 
   const { fingerprint } = await shownRun(page)
   await page.getByRole('button', { name: 'Save' }).click()
   const save = (name: RegExp): Promise<Buffer> => saveBy(page, name)
-  const story = (await save(/^Story/)).toString()
-  const saved = parseScenario(story, { file: 'saved.yaml', read: () => undefined })
+  const yaml = (await save(/^Scenario/)).toString()
+  const saved = parseScenario(yaml, { file: 'saved.yaml', read: () => undefined })
   expect(runScenario(saved).fingerprint).toBe(fingerprint)
-  expect((await save(/^Events/)).toString()).toContain(`"fingerprint":"${fingerprint}"`)
+  expect((await save(/^Trace/)).toString()).toContain(`"fingerprint":"${fingerprint}"`)
   expect((await save(/^Recording/)).toString()).toContain(fingerprint)
 
-  const svg = (await save(/^Picture the/)).toString()
+  const svg = (await save(/^SVG image/)).toString()
   expect(svg).toMatch(/^<svg [^>]*xmlns="http:\/\/www.w3.org\/2000\/svg".*>stored<.*<\/svg>$/s)
   expect(svg).not.toMatch(/class=|var\(/)
-  const png = await save(/^Picture as PNG/)
+  const png = await save(/^PNG image/)
   expect(png.subarray(1, 4).toString()).toBe('PNG')
 
   await page.keyboard.press('Escape')
   await page.getByRole('dialog').waitFor({ state: 'hidden' })
-  await page.getByRole('button', { name: 'Break something' }).click()
+  await page.getByRole('button', { name: 'Inject a fault' }).click()
   await page.getByRole('button', { name: 'm1 loses power' }).click()
   await settled(page)
-  expect(await page.getByTestId('say').textContent()).toBe('m1 loses power. Who will lead then?')
-  await page.getByRole('button', { name: 'Take back: 2 commands' }).click()
+  expect(await page.getByTestId('caption').textContent()).toBe(
+    'm1 loses power. Who becomes leader?',
+  )
+  await page.getByRole('button', { name: 'Undo: 2 commands' }).click()
   await settled(page)
   expect(await page.locator('.chip').allTextContents()).toEqual([
     expect.stringContaining('m1 loses power'),

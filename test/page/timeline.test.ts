@@ -15,24 +15,23 @@ afterAll(() => browser.close())
 
 const scenarioOf = (name: string) => loadScenario(`scenarios/${name}.yaml`)
 
-interface Shown {
+interface FrameInfo {
   readonly t: number
   readonly seq: number
   readonly focus: string
 }
 
-const pictureOf = (page: Page): Promise<Shown> =>
-  page.evaluate('etcdsim.reel.value.film.pictures[etcdsim.cursor.value]')
+const currentFrame = (page: Page): Promise<FrameInfo> =>
+  page.evaluate('etcdsim.currentRun.value.playback.frames[etcdsim.cursor.value]')
 
-/** All that the page shows, but for what a browser keeps to itself. */
-const lookOf = (page: Page): Promise<string> =>
+const pageHtml = (page: Page): Promise<string> =>
   page.evaluate("document.querySelector('main').innerHTML")
 
 async function press(page: Page, key: string, times = 1): Promise<void> {
   for (let count = 0; count < times; count += 1) await page.keyboard.press(key)
 }
 
-/** What the engine knows of machines: role and term of a member, or whether there is power. */
+/** Returns each machine's role and term according to the simulator, or its power state. */
 function rolesOf(simulation: Simulation, hasTerms: boolean): readonly string[] {
   const views = new Map(simulation.members().map(({ machine, view }) => [machine, view]))
   return simulation.machines().map(({ name, power }) => {
@@ -43,91 +42,92 @@ function rolesOf(simulation: Simulation, hasTerms: boolean): readonly string[] {
   })
 }
 
-/** What the page's own words mean. */
-const WORDS: Readonly<Record<string, string>> = {
-  boots: 'booting',
-  starts: 'no member',
-  'looks for peers': 'no member',
+/** Maps the page's status labels to the values of `rolesOf`. */
+const STATUS_ALIASES: Readonly<Record<string, string>> = {
+  starting: 'no member',
+  'discovering peers': 'no member',
 }
 
 async function rolesShown(page: Page): Promise<readonly string[]> {
   const labels = await page
     .locator('.stage [role=button]')
-    .evaluateAll((marks) => marks.map((mark) => mark.getAttribute('aria-label') ?? ''))
+    .evaluateAll((marks) => marks.map((state) => state.getAttribute('aria-label') ?? ''))
   return labels.map((label) => {
-    const [name, word = '', note = ''] = label.split(', ')
-    return `${name} ${WORDS[word] ?? word}${note.startsWith('term') ? `, ${note}` : ''}`
+    const [name, status = '', note = ''] = label.split(', ')
+    return `${name} ${STATUS_ALIASES[status] ?? status}${note.startsWith('term') ? `, ${note}` : ''}`
   })
 }
 
-function listOf(simulation: Simulation): readonly string[] {
-  const { isFounded = false, entries = [] } = simulation.registry() ?? {}
+function registryKeys(simulation: Simulation): readonly string[] {
+  const { hasState = false, entries = [] } = simulation.registry() ?? {}
   const addresses = entries.map(({ url }) => url.replace('http://', ''))
-  return [...(isFounded ? ['_state'] : []), ...addresses].sort()
+  return [...(hasState ? ['_state'] : []), ...addresses].sort()
 }
 
 test.each(['new-cluster', 'reboot-leader'])(
-  'at each step stage, list and journal are as the engine has them: %s',
+  'matches the simulator in roles, registry and journal at every step: %s',
   async (name) => {
     const { page } = await openPage(browser, `#s=${name}`)
     const scenario = scenarioOf(name)
     const { startUs } = scenario
     const run = runScenario(scenario)
     const simulation = Simulation.start(scenario)
-    const hasTerms = await page.evaluate<boolean>('etcdsim.reel.value.film.hasTerms')
+    const hasTerms = await page.evaluate<boolean>('etcdsim.currentRun.value.playback.hasTerms')
     expect(await page.getByTestId('m1').getAttribute('aria-label')).toBe('m1, off, boots at 0 s')
 
-    for (const { step } of scenario.story.steps) {
+    for (const { step } of scenario.narration.steps) {
       await press(page, 'ArrowRight')
-      const { t, seq, focus } = await pictureOf(page)
+      const { t, seq, focus } = await currentFrame(page)
       simulation.runUntil(t)
 
       expect(await rolesShown(page), `stage at step ${step}`).toEqual(rolesOf(simulation, hasTerms))
       const rows = await page.locator('.stage .row text:first-child').allTextContents()
-      expect(rows.sort(), `list at step ${step}`).toEqual(listOf(simulation))
+      expect(rows.sort(), `list at step ${step}`).toEqual(registryKeys(simulation))
       const match = { units: ['etcd'], identifiers: [], executables: [], pids: [] }
       const printed = journalEntries(run.trace, { startUs, machine: focus, match })
       const lines = printed.filter((line) => line.seq <= seq)
-      const told = page.locator('.journal li:not(.later) button > span')
-      const texts = await told.allTextContents()
+      const pastLines = page.locator('.journal li:not(.later) button > span')
+      const texts = await pastLines.allTextContents()
       expect(texts, `journal at step ${step}`).toHaveLength(lines.length)
       for (const [position, { line }] of lines.entries()) expect(line).toContain(texts[position])
     }
   },
 )
 
-/** All moments of the story that is shown, from the first one on. */
+/** Steps through every frame and returns the HTML of each. */
 async function walk(page: Page): Promise<readonly string[]> {
-  const { length } = await page.evaluate<readonly unknown[]>('etcdsim.reel.value.film.pictures')
-  const looks = [await lookOf(page)]
+  const { length } = await page.evaluate<readonly unknown[]>(
+    'etcdsim.currentRun.value.playback.frames',
+  )
+  const looks = [await pageHtml(page)]
   while (looks.length < length) {
     await press(page, '.')
-    looks.push(await lookOf(page))
+    looks.push(await pageHtml(page))
   }
   return looks
 }
 
-test('however one comes to a moment, it looks as on a page that was opened there', async () => {
+test('renders a frame identically however it is reached', async () => {
   const { page } = await openPage(browser)
-  const forth = await walk(page)
-  const back = [await lookOf(page)]
-  while (back.length < forth.length) {
+  const forward = await walk(page)
+  const back = [await pageHtml(page)]
+  while (back.length < forward.length) {
     await press(page, ',')
-    back.unshift(await lookOf(page))
+    back.unshift(await pageHtml(page))
   }
-  expect(back).toEqual(forth)
+  expect(back).toEqual(forward)
 
   const lanes = await page.locator('.lanes').boundingBox()
-  const slider = page.getByRole('slider', { name: 'Moment' })
-  const ways = fc.record({
+  const slider = page.getByRole('slider', { name: 'Playback position' })
+  const navigations = fc.record({
     isPointer: fc.boolean(),
     percent: fc.integer({ min: 0, max: 100 }),
     start: fc.constantFrom('Home', 'End', 'PageUp', 'PageDown'),
     key: fc.constantFrom('ArrowLeft', 'ArrowRight'),
     times: fc.nat({ max: 5 }),
   })
-  const seen = new Set<number>()
-  for (const { isPointer, percent, start, key, times } of fc.sample(ways, {
+  const visited = new Set<number>()
+  for (const { isPointer, percent, start, key, times } of fc.sample(navigations, {
     seed: 19,
     numRuns: 50,
   })) {
@@ -139,35 +139,37 @@ test('however one comes to a moment, it looks as on a page that was opened there
       await press(page, key, times)
     }
     const { cursor } = await shownRun(page)
-    seen.add(cursor)
-    expect(await lookOf(page)).toBe(forth[cursor])
+    visited.add(cursor)
+    expect(await pageHtml(page)).toBe(forward[cursor])
   }
-  expect(seen.size).toBeGreaterThan(15)
+  expect(visited.size).toBeGreaterThan(15)
 
-  for (const cursor of [...seen].slice(0, 3)) {
-    const seq = await page.evaluate<number>(`etcdsim.reel.value.film.pictures[${cursor}].seq`)
+  for (const cursor of [...visited].slice(0, 3)) {
+    const seq = await page.evaluate<number>(
+      `etcdsim.currentRun.value.playback.frames[${cursor}].seq`,
+    )
     const fresh = await openPage(browser, `#s=new-cluster&c=${seq}`)
-    expect(await lookOf(fresh.page)).toBe(forth[cursor])
+    expect(await pageHtml(fresh.page)).toBe(forward[cursor])
     await fresh.page.context().close()
   }
 })
 
-test('who acts in the past leaves the story as it was, and can go back to it', async () => {
+test('keeps the original run when a fault is injected, and restores it on undo', async () => {
   const { page } = await openPage(browser)
   await press(page, 'ArrowRight', 5)
-  const before = { ...(await shownRun(page)), look: await lookOf(page) }
-  const { t } = await pictureOf(page)
-  const lastOf = (reel: string): Promise<unknown> =>
-    page.evaluate(`etcdsim.${reel}.value.film.pictures.at(-1)`)
-  const last = await lastOf('reel')
+  const before = { ...(await shownRun(page)), html: await pageHtml(page) }
+  const { t } = await currentFrame(page)
+  const lastOf = (signal: string): Promise<unknown> =>
+    page.evaluate(`etcdsim.${signal}.value.playback.frames.at(-1)`)
+  const last = await lastOf('currentRun')
 
   await press(page, 'b')
-  await page.getByRole('button', { name: 'm2 is cut off' }).click()
+  await page.getByRole('button', { name: 'm2 is partitioned' }).click()
   await settled(page)
 
-  expect(await page.locator('.chip').textContent()).toContain('m2 is cut off at')
-  expect(await lastOf('original')).toEqual(last)
-  expect(await page.evaluate('etcdsim.original.value.fingerprint')).toBe(before.fingerprint)
+  expect(await page.locator('.chip').textContent()).toContain('m2 is partitioned at')
+  expect(await lastOf('baselineRun')).toEqual(last)
+  expect(await page.evaluate('etcdsim.baselineRun.value.fingerprint')).toBe(before.fingerprint)
   expect((await shownRun(page)).fingerprint).not.toBe(before.fingerprint)
 
   const scenario = scenarioOf('new-cluster')
@@ -177,24 +179,24 @@ test('who acts in the past leaves the story as it was, and can go back to it', a
   fork.runUntil(scenario.endsAt)
   const first = firstDivergence(runScenario(scenario).trace, fork.trace)?.right?.t ?? 0
   await page.getByRole('tab', { name: 'Compare' }).click()
-  await page.getByRole('button', { name: 'It is first seen at' }).click()
-  expect((await pictureOf(page)).t).toBe(first)
+  await page.getByRole('button', { name: 'First visible difference at' }).click()
+  expect((await currentFrame(page)).t).toBe(first)
 
-  await page.getByRole('button', { name: 'Take back' }).click()
+  await page.getByRole('button', { name: 'Undo' }).click()
   await settled(page)
   await page.getByRole('tab', { name: 'Journal' }).click()
-  expect({ ...(await shownRun(page)), look: await lookOf(page) }).toEqual(before)
+  expect({ ...(await shownRun(page)), html: await pageHtml(page) }).toEqual(before)
 })
 
-/** The marked lines, and the events that the picture shows: after the first one, up to the last. */
+/** Page script: the highlighted lines, and the current frame's event range (exclusive start, inclusive end). */
 const MARKED = `({
   marked: [...document.querySelectorAll('.journal [aria-current=step] button')]
     .map((line) => Number(line.dataset.event)),
   shown: [etcdsim.cursor.value - 1, etcdsim.cursor.value]
-    .map((at) => etcdsim.reel.value.film.pictures[at]?.seq ?? 0),
+    .map((at) => etcdsim.currentRun.value.playback.frames[at]?.seq ?? 0),
 })`
 
-test('every line of a journal and every message leads to its moment, and is marked there', async () => {
+test('seeks to and highlights each journal line and message when clicked', async () => {
   const { page } = await openPage(browser)
   const follow = async (): Promise<number> => {
     const events = await page
@@ -224,35 +226,35 @@ interface Entry {
   readonly ttl: number
 }
 
-/** What `curl` gets from the discovery service at a time; entries by key, as etcd 0.4 has no order. */
+/** Gets the discovery URL in a fork. Entries are sorted by key, because etcd 0.4 returns them unordered. */
 function curl(simulation: Simulation): unknown {
   const fork = simulation.fork()
   const url = `https://discovery.etcd.io/${fork.scenario.token}`
-  const call = { id: 'look', via: 'operator', method: 'GET', url, headers: [], body: '' } as const
+  const call = { id: 'probe', from: 'operator', method: 'GET', url, headers: [], body: '' } as const
   fork.apply({ kind: 'request', ...call, redirects: 3, timeoutUs: seconds(5) })
   let body = ''
-  fork.on('client.responded', ({ event }) => (body = event.id === 'look' ? event.body : body))
+  fork.on('client.responded', ({ event }) => (body = event.id === 'probe' ? event.body : body))
   fork.runUntil(() => body !== '')
   return sorted(body)
 }
 
 function sorted(body: string): { readonly node: { readonly nodes: readonly Entry[] } } {
-  const answer: { readonly node: { readonly nodes: readonly Entry[] } } = JSON.parse(body)
-  const nodes = [...answer.node.nodes].sort((a, b) => (a.key < b.key ? -1 : 1))
-  return { ...answer, node: { ...answer.node, nodes } }
+  const response: { readonly node: { readonly nodes: readonly Entry[] } } = JSON.parse(body)
+  const nodes = [...response.node.nodes].sort((a, b) => (a.key < b.key ? -1 : 1))
+  return { ...response, node: { ...response.node, nodes } }
 }
 
-test('the list is what curl gets: lifetimes run with the time, and what has ended is gone', async () => {
+test('shows the same registry as a GET of the discovery URL, including TTLs and expiry', async () => {
   const { page } = await openPage(browser, '#s=ttl-expiry')
   const simulation = Simulation.start(scenarioOf('ttl-expiry'))
-  await page.getByRole('tab', { name: 'List' }).click()
+  await page.getByRole('tab', { name: 'Registry' }).click()
   const counts: number[] = []
 
-  for (const { step } of simulation.scenario.story.steps) {
+  for (const { step } of simulation.scenario.narration.steps) {
     await page.getByRole('button', { name: 'Next step' }).click()
-    const { t } = await pictureOf(page)
+    const { t } = await currentFrame(page)
     simulation.runUntil(t)
-    const shown = sorted((await page.getByTestId('list').textContent()) ?? '')
+    const shown = sorted((await page.getByTestId('registry').textContent()) ?? '')
     expect(shown, `step ${step}`).toEqual(curl(simulation))
     const now = simulation.scenario.startUs + t
     for (const { expiration, ttl } of shown.node.nodes) {
@@ -264,10 +266,10 @@ test('the list is what curl gets: lifetimes run with the time, and what has ende
   expect(counts).toEqual([1, 2, 2, 2, 2, 1])
 })
 
-test('a fourth machine follows in etcd 0.4 and is a proxy in 3.4: step and machine stay', async () => {
+test('keeps the step and the selected machine when switching the etcd version', async () => {
   const { page } = await openPage(browser, '#s=fourth-machine-becomes-proxy')
   const m4 = page.getByTestId('m4')
-  const step = page.locator('.stops [aria-current=step]')
+  const step = page.locator('.steps [aria-current=step]')
   await press(page, 'ArrowRight', 3)
   await press(page, '4')
   expect(await m4.getAttribute('aria-label')).toContain('proxy')
@@ -281,37 +283,43 @@ test('a fourth machine follows in etcd 0.4 and is a proxy in 3.4: step and machi
 
   await page.getByRole('button', { name: 'etcd 0.4' }).click()
   await settled(page)
-  expect(await page.evaluate('etcdsim.ask.value.story')).toBe('fourth-machine-becomes-proxy')
+  expect(await page.evaluate('etcdsim.runSpec.value.scenarioName')).toBe(
+    'fourth-machine-becomes-proxy',
+  )
 })
 
-test('links are cut and healed by the keys alone, also one way', async () => {
+test('partitions and heals links by keyboard, including one-way partitions', async () => {
   const { page } = await openPage(browser)
   await press(page, 'ArrowRight', 7)
-  const votes = page.getByTestId('votes')
-  const links = (): Promise<string[]> => page.locator('.reach tbody tr').allInnerTexts()
+  const votes = page.getByTestId('quorum')
+  const links = (): Promise<string[]> => page.locator('.reachability tbody tr').allInnerTexts()
   const act = async (...keys: readonly string[]): Promise<string> => {
     for (const key of keys) await press(page, key)
     await settled(page)
     return (await links()).map((row) => row.replace(/\s|m\d/g, '')).join(' ')
   }
-  const islands = page.locator('.island')
+  const isolatedGroups = page.locator('.partition')
 
   await press(page, 'b')
-  await page.getByRole('button', { name: 'more' }).focus()
+  await page.getByRole('button', { name: 'More faults' }).focus()
   await press(page, 'Enter')
-  await page.getByRole('tab', { name: 'Reach' }).focus()
+  await page.getByRole('tab', { name: 'Network' }).focus()
   await press(page, 'Tab', 2)
 
   expect(await act('Space')).toBe('✕● ✕● ●●')
-  expect([await islands.count(), await page.locator('.severed').count()]).toEqual([0, 1])
-  expect(await votes.innerText()).toBe('m1, m2, m3: 3 of 3 can commit')
+  expect([await isolatedGroups.count(), await page.locator('.blocked-link').count()]).toEqual([
+    0, 1,
+  ])
+  expect(await votes.innerText()).toBe('m1, m2, m3: quorum (3 of 3)')
 
   expect(await act('ArrowRight', 'Shift+Space')).toBe('✕✕ ✕● ●●')
-  expect(await islands.count()).toBe(1)
-  expect(await votes.innerText()).toBe('m2, m3: 2 of 3 can commit\nm1: 1 of 3 cannot commit')
+  expect(await isolatedGroups.count()).toBe(1)
+  expect(await votes.innerText()).toBe('m2, m3: quorum (2 of 3)\nm1: no quorum (1 of 3)')
 
   expect(await act('Space')).toBe('✕● ✕● ●●')
   expect(await act('ArrowLeft', 'Space')).toBe('●● ●● ●●')
-  expect([await islands.count(), await page.locator('.severed').count()]).toEqual([0, 0])
-  expect(await votes.innerText()).toBe('m1, m2, m3: 3 of 3 can commit')
+  expect([await isolatedGroups.count(), await page.locator('.blocked-link').count()]).toEqual([
+    0, 0,
+  ])
+  expect(await votes.innerText()).toBe('m1, m2, m3: quorum (3 of 3)')
 })

@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config'
 
-/** The built page in a real browser, one file at a time: they share the processor. */
+/** Tests the built page in Chromium. Files run serially so that they do not compete for CPU. */
 export default defineConfig({
   test: {
     root: new URL('../..', import.meta.url).pathname,

@@ -2,30 +2,30 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runScenario } from '../../src/index.ts'
 import {
-  type At,
   bareWorld,
+  bootstrapSteps,
   EXISTING,
-  founded,
   peerUrl,
   start,
+  type TimedStep,
 } from '../harness/run/fixes/clusters.ts'
 
-type Done = At[1]
+type StepAction = TimedStep[1]
 
-const write = { put: { key: '/a', value: '1', via: 'm1' } }
-const numbersTo = (size: number) => Array.from({ length: size }, (_, place) => place + 1)
+const write = { put: { key: '/a', value: '1', from: 'm1' } }
+const numbersTo = (size: number) => Array.from({ length: size }, (_, index) => index + 1)
 
-/** What an operator or the weather does to one of five members, and how it passes. */
-const passing = fc
+/** A temporary fault on one of five members, with the steps that heal it. */
+const temporaryFault = fc
   .record({
     machine: fc.integer({ min: 1, max: 5 }),
     kind: fc.constantFrom('kill', 'crash', 'partition', 'pause'),
     lasts: fc.integer({ min: 1, max: 12 }),
   })
-  .map(({ machine, kind, lasts }): readonly At[] => {
+  .map(({ machine, kind, lasts }): readonly TimedStep[] => {
     const name = `m${machine}`
     const others = numbersTo(5).filter((number) => number !== machine)
-    const again: At = [lasts + 1, start(machine, numbersTo(5))]
+    const again: TimedStep = [lasts + 1, start(machine, numbersTo(5))]
     if (kind === 'kill') return [[0, { kill: name }], again]
     if (kind === 'crash') return [[0, { crash: name }], [lasts, { boot: name }], again]
     if (kind === 'pause')
@@ -39,14 +39,14 @@ const passing = fc
     ]
   })
 
-test('a cluster whose faults have passed has no diagnosis', () => {
+test('reports nothing after temporary faults on a single member have healed', () => {
   fc.assert(
-    fc.property(fc.array(passing, { maxLength: 3 }), fc.nat({ max: 99 }), (faults, seed) => {
-      const steps = faults.flatMap((fault, turn) => [
-        ...fault.map(([second, done]): At => [15 + turn * 30 + second, done]),
-        [43 + turn * 30, write] as const,
+    fc.property(fc.array(temporaryFault, { maxLength: 3 }), fc.nat({ max: 99 }), (faults, seed) => {
+      const steps = faults.flatMap((fault, position) => [
+        ...fault.map(([second, action]): TimedStep => [15 + position * 30 + second, action]),
+        [43 + position * 30, write] as const,
       ])
-      const world = bareWorld(5, [...founded(1, 2, 3, 4, 5), ...steps], { seed: `${seed}` })
+      const world = bareWorld(5, [...bootstrapSteps(1, 2, 3, 4, 5), ...steps], { seed: `${seed}` })
 
       expect(runScenario(world).diagnoses).toEqual([])
     }),
@@ -54,21 +54,24 @@ test('a cluster whose faults have passed has no diagnosis', () => {
   )
 })
 
-/** Troubles of one machine in a cluster of five; the sixth is none of it yet. */
-const TROUBLES: Readonly<Record<string, (victim: number) => readonly Done[]>> = {
+/**
+ * The actions that cause each diagnosis on one machine of a five-member cluster. m6 is not a member
+ * yet.
+ */
+const PROBLEMS: Readonly<Record<string, (victim: number) => readonly StepAction[]>> = {
   'lost-disk': (victim) => [
     { crash: { machine: `m${victim}`, disk: 'wiped' } },
     { boot: `m${victim}` },
     start(victim, numbersTo(5)),
   ],
   'removed-member': (victim) => [
-    { member: { remove: `m${victim}`, via: 'm1' } },
+    { member: { remove: `m${victim}`, from: 'm1' } },
     write,
     start(victim, numbersTo(5), EXISTING),
   ],
-  'bootstrapped-separately': () => [{ member: { add: 'm6', via: 'm1' } }, start(6, numbersTo(6))],
-  'not-added': () => [start(6, numbersTo(6), EXISTING)],
-  'moved-address': (victim) => [
+  'bootstrapped-separately': () => [{ member: { add: 'm6', from: 'm1' } }, start(6, numbersTo(6))],
+  'member-not-added': () => [start(6, numbersTo(6), EXISTING)],
+  'peer-address-changed': (victim) => [
     { kill: `m${victim}` },
     start(victim, numbersTo(5), {
       ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2390',
@@ -77,25 +80,26 @@ const TROUBLES: Readonly<Record<string, (victim: number) => readonly Done[]>> = 
   ],
 }
 
-test('two troubles at once are both told, nothing else is, and both cures work', () => {
-  const pairs = fc.uniqueArray(fc.constantFrom(...Object.keys(TROUBLES)), {
+test('reports exactly the two injected problems and verifies both fixes', () => {
+  const pairs = fc.uniqueArray(fc.constantFrom(...Object.keys(PROBLEMS)), {
     minLength: 2,
     maxLength: 2,
   })
   fc.assert(
     fc.property(pairs, fc.nat({ max: 99 }), (names, seed) => {
-      const steps = names.flatMap((name, turn) =>
-        (TROUBLES[name]?.(2 + turn) ?? []).map(
-          (done, place): At => [15 + turn * 12 + 3 * place, done],
+      const steps = names.flatMap((name, position) =>
+        (PROBLEMS[name]?.(2 + position) ?? []).map(
+          (action, index): TimedStep => [15 + position * 12 + 3 * index, action],
         ),
       )
-      const world = bareWorld(6, [...founded(1, 2, 3, 4, 5), ...steps, [45, write]], {
+      const world = bareWorld(6, [...bootstrapSteps(1, 2, 3, 4, 5), ...steps, [45, write]], {
         seed: `${seed}`,
       })
-      const troubles = runScenario(world).verifyFixes()
+      const diagnoses = runScenario(world).verifyFixes()
 
-      expect(troubles.map(({ name }) => name).sort()).toEqual([...names].sort())
-      for (const { tried } of troubles) expect(tried).toMatch(/^tried: writes work again/)
+      expect(diagnoses.map(({ name }) => name).sort()).toEqual([...names].sort())
+      for (const { verification } of diagnoses)
+        expect(verification).toMatch(/^verified: writes work again/)
     }),
     { numRuns: 5 },
   )

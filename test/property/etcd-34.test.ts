@@ -2,43 +2,42 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkV2Linearizability } from '../../src/analysis/linearizability/v2-checker.ts'
 import { ms } from '../../src/base/time.ts'
-import { countedFrom, storm } from './etcd-34-events.ts'
-import { clusterOf, MACHINES, type SmallCluster } from './etcd-34-world.ts'
+import { faultSchedule, resolveIndexes } from './etcd-34-arbitraries.ts'
+import { forkCluster, MACHINES, type SmallCluster } from './etcd-34-cluster.ts'
 
 /**
- * Sequences with faults; `ETCDSIM_PROPERTY_RUNS=1000000` goes on a long hunt, best together with an
- * `ETCDSIM_PROPERTY_SEED`. fast-check tells seed and path of what it finds.
+ * Number of fault schedules. For a long search, set `ETCDSIM_PROPERTY_RUNS=1000000` and an
+ * `ETCDSIM_PROPERTY_SEED`. fast-check prints the seed and path of any counterexample.
  */
 const RUNS = Number(process.env.ETCDSIM_PROPERTY_RUNS ?? 5000)
-/** They take as long as they take: nothing in them waits for a clock. */
-const UNHURRIED = { timeout: 0 }
+/** The duration depends on RUNS, and the test never waits for real time. */
+const NO_TIMEOUT = { timeout: 0 }
 
-type Storm = typeof storm extends fc.Arbitrary<infer T> ? T : never
+type FaultSchedule = typeof faultSchedule extends fc.Arbitrary<infer T> ? T : never
 
-/** Lets everything happen to a cluster. */
-function befall(cluster: SmallCluster, { happenings }: Storm): void {
-  const base = cluster.indexOn('m1')
-  for (const { what, waitMs } of happenings) {
-    if ('asks' in what) cluster.send(what.at, countedFrom(base, what.asks))
-    else if (what.does.kind === 'restart') cluster.restart(what.at)
-    else cluster.do(what.does)
+function runSchedule(cluster: SmallCluster, { steps }: FaultSchedule): void {
+  const base = cluster.storeIndex('m1')
+  for (const { step, waitMs } of steps) {
+    if ('request' in step) cluster.send(step.at, resolveIndexes(base, step.request))
+    else if (step.action.kind === 'restart') cluster.restart(step.at)
+    else cluster.apply(step.action)
     cluster.wait(ms(waitMs))
   }
 }
 
 test(
-  'no fault breaks an invariant, and all answers could come from one key space',
-  UNHURRIED,
+  'invariants hold and the v2 history is linearizable under any fault schedule',
+  NO_TIMEOUT,
   () => {
     fc.assert(
-      fc.property(storm, (happenings) => {
-        const cluster = clusterOf(MACHINES, happenings.seed)
-        befall(cluster, happenings)
+      fc.property(faultSchedule, (schedule) => {
+        const cluster = forkCluster(MACHINES, schedule.seed)
+        runSchedule(cluster, schedule)
 
-        const isWhole = cluster.heal()
-        const stores = cluster.stores()
+        const hasConverged = cluster.heal()
+        const stores = cluster.readStores()
 
-        expect(isWhole).toBe(true)
+        expect(hasConverged).toBe(true)
         expect(cluster.violations).toEqual([])
         expect(stores.map((store) => store?.status)).toEqual([200, 200, 200])
         expect(checkV2Linearizability(cluster.history)).toMatchObject({ kind: 'linearizable' })

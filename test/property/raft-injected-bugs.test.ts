@@ -2,134 +2,151 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { AssertionError } from '../../src/base/assert.ts'
 import { CORRECT_RAFT_HOOKS, type RaftHooks } from '../../src/etcd/raft/bug-hooks.ts'
-import { heal } from '../etcd/raft/healing.ts'
-import type { Law } from '../etcd/raft/ledger.ts'
-import { beginSchedule, perform, type Schedule } from '../etcd/raft/schedule.ts'
-import { quarrels, schedules, slowDisks } from './raft-schedules.ts'
+import { healAndCheckLiveness } from '../etcd/raft/liveness.ts'
+import type { RaftInvariant } from '../etcd/raft/safety-checker.ts'
+import { createScheduleCluster, runCommand, type Schedule } from '../etcd/raft/schedule.ts'
+import { contestedElections, schedules, slowDisks } from './raft-schedules.ts'
 
-/** A rule broken on purpose, the law that falls with it, and where to look. */
-interface Sabotage {
-  readonly story: string
-  readonly law: Law
-  readonly broken: Partial<RaftHooks>
-  readonly where: fc.Arbitrary<Schedule>
+/** An injected bug, the invariant it violates, and the schedules that expose it. */
+interface InjectedBug {
+  readonly description: string
+  readonly invariant: RaftInvariant
+  readonly hooks: Partial<RaftHooks>
+  readonly arbitrary: fc.Arbitrary<Schedule>
 }
 
-const HALF_IS_ENOUGH: Partial<RaftHooks> = {
+const HALF_QUORUM: Partial<RaftHooks> = {
   majority: (voters) => Math.max(1, Math.floor(voters / 2)),
 }
 
-const NOTHING = { term: 0, index: 0 }
+const EMPTY_LOG = { term: 0, index: 0 }
 
-const SABOTAGES: readonly Sabotage[] = [
+const INJECTED_BUGS: readonly InjectedBug[] = [
   {
-    story: 'a voter forgets whom it voted for',
-    law: 'election-safety',
-    broken: {
+    description: 'a voter forgets its vote',
+    invariant: 'election-safety',
+    hooks: {
       grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownVote: 0, leader: 0 }),
     },
-    where: quarrels,
+    arbitrary: contestedElections,
   },
   {
-    story: 'a voter forgets whom it voted for',
-    law: 'monotonic',
-    broken: {
+    description: 'a voter forgets its vote',
+    invariant: 'monotonic',
+    hooks: {
       grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownVote: 0, leader: 0 }),
     },
-    where: quarrels,
-  },
-  { story: 'half is a majority', law: 'election-safety', broken: HALF_IS_ENOUGH, where: quarrels },
-  {
-    story: 'half is a majority',
-    law: 'committed-is-durable',
-    broken: HALF_IS_ENOUGH,
-    where: quarrels,
+    arbitrary: contestedElections,
   },
   {
-    story: 'half is a majority',
-    law: 'linearizable-reads',
-    broken: HALF_IS_ENOUGH,
-    where: quarrels,
+    description: 'half of the voters count as a quorum',
+    invariant: 'election-safety',
+    hooks: HALF_QUORUM,
+    arbitrary: contestedElections,
   },
   {
-    story: 'any append fits that leaves no gap',
-    law: 'log-matching',
-    broken: { appendFits: (ownTerm) => ownTerm > 0 },
-    where: quarrels,
+    description: 'half of the voters count as a quorum',
+    invariant: 'committed-is-durable',
+    hooks: HALF_QUORUM,
+    arbitrary: contestedElections,
   },
   {
-    story: 'a voter does not look at the candidate’s log',
-    law: 'leader-completeness',
-    broken: {
-      grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownLast: NOTHING }),
+    description: 'half of the voters count as a quorum',
+    invariant: 'linearizable-reads',
+    hooks: HALF_QUORUM,
+    arbitrary: contestedElections,
+  },
+  {
+    description: 'a follower ignores the previous log term of an append',
+    invariant: 'log-matching',
+    hooks: { appendFits: (ownTerm) => ownTerm > 0 },
+    arbitrary: contestedElections,
+  },
+  {
+    description: 'a voter skips the log up-to-date check',
+    invariant: 'leader-completeness',
+    hooks: {
+      grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownLast: EMPTY_LOG }),
     },
-    where: quarrels,
+    arbitrary: contestedElections,
   },
   {
-    story: 'a voter does not look at the candidate’s log',
-    law: 'state-machine-safety',
-    broken: {
-      grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownLast: NOTHING }),
+    description: 'a voter skips the log up-to-date check',
+    invariant: 'state-machine-safety',
+    hooks: {
+      grantsVote: (ballot) => CORRECT_RAFT_HOOKS.grantsVote({ ...ballot, ownLast: EMPTY_LOG }),
     },
-    where: quarrels,
+    arbitrary: contestedElections,
   },
   {
-    story: 'a leader commits entries of earlier terms by counting',
-    law: 'leader-completeness',
-    broken: { mayCommit: () => true },
-    where: quarrels,
+    description: 'a leader commits entries of earlier terms by counting replicas',
+    invariant: 'leader-completeness',
+    hooks: { mayCommit: () => true },
+    arbitrary: contestedElections,
   },
   {
-    story: 'entries are applied before they are written',
-    law: 'committed-is-durable',
-    broken: { applicableUpTo: (committed) => committed },
-    where: slowDisks,
+    description: 'entries are applied before they are written',
+    invariant: 'committed-is-durable',
+    hooks: { applicableUpTo: (committed) => committed },
+    arbitrary: slowDisks,
   },
   {
-    story: 'acknowledgements leave before the write',
-    law: 'committed-is-durable',
-    broken: {
+    description: 'appends are acknowledged before they are written',
+    invariant: 'committed-is-durable',
+    hooks: {
       waitsForDisk: (kind) => kind !== 'app-resp' && CORRECT_RAFT_HOOKS.waitsForDisk(kind),
     },
-    where: slowDisks,
+    arbitrary: slowDisks,
   },
   {
-    story: 'a leader reads before it has committed in its term',
-    law: 'linearizable-reads',
-    broken: { mayRead: () => true },
-    where: quarrels,
+    description: 'a leader serves reads before it has committed in its term',
+    invariant: 'linearizable-reads',
+    hooks: { mayRead: () => true },
+    arbitrary: contestedElections,
   },
   {
-    story: 'nobody may campaign',
-    law: 'progress',
-    broken: { mayCampaign: () => false },
-    where: schedules(),
+    description: 'no member may campaign',
+    invariant: 'progress',
+    hooks: { mayCampaign: () => false },
+    arbitrary: schedules(),
   },
 ]
 
-/** Laws that a schedule breaks, up to where a member notices that a promise is broken. */
-function brokenLaws(schedule: Schedule, rules: RaftHooks, law: Law): ReadonlySet<Law> {
-  const cluster = beginSchedule(schedule, rules)
+/**
+ * Returns the invariants that a schedule violates. The run stops early if a Raft assertion fails.
+ */
+function findViolations(
+  schedule: Schedule,
+  raftHooks: RaftHooks,
+  invariant: RaftInvariant,
+): ReadonlySet<RaftInvariant> {
+  const cluster = createScheduleCluster(schedule, raftHooks)
   try {
-    for (const [position, text] of schedule.commands.entries()) perform(cluster, text, position)
-    if (law === 'progress') heal(cluster)
+    for (const [position, text] of schedule.commands.entries()) runCommand(cluster, text, position)
+    if (invariant === 'progress') healAndCheckLiveness(cluster)
   } catch (error) {
     if (!(error instanceof AssertionError)) throw error
   }
-  cluster.ledger.finish()
-  return new Set(cluster.ledger.violations.map((violation) => violation.law))
+  cluster.checker.finish()
+  return new Set(cluster.checker.violations.map((violation) => violation.invariant))
 }
 
-test.each(SABOTAGES)('when $story, a short schedule breaks $law', ({ law, broken, where }) => {
-  const rules = { ...CORRECT_RAFT_HOOKS, ...broken }
+test.each(INJECTED_BUGS)(
+  'a short schedule violates $invariant when $description',
+  ({ invariant, hooks, arbitrary }) => {
+    const raftHooks = { ...CORRECT_RAFT_HOOKS, ...hooks }
 
-  const found = fc.check(
-    fc.property(where, (schedule) => !brokenLaws(schedule, rules, law).has(law)),
-    { numRuns: 10_000 },
-  )
+    const result = fc.check(
+      fc.property(
+        arbitrary,
+        (schedule) => !findViolations(schedule, raftHooks, invariant).has(invariant),
+      ),
+      { numRuns: 10_000 },
+    )
 
-  const [schedule] = found.counterexample ?? []
-  if (schedule === undefined) throw new Error('no schedule breaks the law')
-  expect(schedule.commands.length).toBeLessThanOrEqual(25)
-  expect(brokenLaws(schedule, CORRECT_RAFT_HOOKS, law)).toEqual(new Set())
-})
+    const [schedule] = result.counterexample ?? []
+    if (schedule === undefined) throw new Error(`No schedule violates ${invariant}.`)
+    expect(schedule.commands.length).toBeLessThanOrEqual(25)
+    expect(findViolations(schedule, CORRECT_RAFT_HOOKS, invariant)).toEqual(new Set())
+  },
+)

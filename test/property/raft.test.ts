@@ -1,29 +1,29 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { heal } from '../etcd/raft/healing.ts'
-import { play, type Schedule } from '../etcd/raft/schedule.ts'
-import { quarrels, schedules, slowDisks } from './raft-schedules.ts'
+import { healAndCheckLiveness } from '../etcd/raft/liveness.ts'
+import { runSchedule, type Schedule } from '../etcd/raft/schedule.ts'
+import { contestedElections, schedules, slowDisks } from './raft-schedules.ts'
 
-// What is judged: test/etcd/raft/ledger.ts, and heal for progress.
-function keepsEveryLaw(schedule: Schedule): void {
-  const cluster = play(schedule)
-  heal(cluster)
-  cluster.ledger.finish()
+// The invariants are in test/etcd/raft/safety-checker.ts and test/etcd/raft/liveness.ts.
+function expectSafeAndLive(schedule: Schedule): void {
+  const cluster = runSchedule(schedule)
+  healAndCheckLiveness(cluster)
+  cluster.checker.finish()
 
-  expect(cluster.ledger.violations).toEqual([])
+  expect(cluster.checker.violations).toEqual([])
 }
 
 test.each([
   ['one to three', [1, 2, 3]],
   ['three to seven', [3, 4, 5, 6, 7]],
-])('no schedule of %s voters breaks a law, and every mended cluster commits', (_, voters) => {
-  fc.assert(fc.property(schedules(voters), keepsEveryLaw), { numRuns: 5000 })
+])('with %s voters, any schedule is safe and the cluster commits after healing', (_, voters) => {
+  fc.assert(fc.property(schedules(voters), expectSafeAndLive), { numRuns: 5000 })
 })
 
-test('no quarrel about the lead breaks a law of Raft', () => {
-  fc.assert(fc.property(quarrels, keepsEveryLaw), { numRuns: 3000 })
+test('contested elections violate no Raft invariant', () => {
+  fc.assert(fc.property(contestedElections, expectSafeAndLive), { numRuns: 3000 })
 })
 
-test('no delay of a disk breaks a law of Raft', () => {
-  fc.assert(fc.property(slowDisks, keepsEveryLaw), { numRuns: 3000 })
+test('slow disks violate no Raft invariant', () => {
+  fc.assert(fc.property(slowDisks, expectSafeAndLive), { numRuns: 3000 })
 })

@@ -1,41 +1,34 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import {
-  type Action,
-  ms,
-  type Scenario,
-  Simulation,
-  scenario,
-  seconds,
-} from '../../src/index.ts'
+import { type Action, ms, type Scenario, Simulation, scenario, seconds } from '../../src/index.ts'
 import { threeMachines } from '../harness/run/small-scenario.ts'
-import { readAgain } from '../harness/scenario/written.ts'
+import { roundTrip } from '../harness/scenario/round-trip.ts'
 
 const machine = fc.constantFrom('m1', 'm2', 'm3')
 const host = fc.constantFrom('m1', 'm2', 'm3', 'discovery')
-const ends = { from: host, to: host }
+const link = { from: host, to: host }
 const byUs = fc.nat(seconds(2))
 const perMillion = fc.nat(400_000)
 const of = <K extends Action['kind']>(kind: K) => fc.constant(kind)
 
-/** What goes wrong, and what clients ask meanwhile. */
-const acts = (port: number): fc.Arbitrary<Action> =>
+/** Faults and client requests. */
+const actions = (port: number): fc.Arbitrary<Action> =>
   fc.oneof(
     fc.record({ kind: fc.constantFrom('boot', 'stop', 'reboot', 'pause', 'resume'), machine }),
     fc.record({ kind: of('crash'), machine, disk: fc.constantFrom('kept', 'torn', 'wiped') }),
-    host.map((alone) => {
-      const rest = ['m1', 'm2', 'm3', 'discovery'].filter((name) => name !== alone)
-      return { kind: 'partition', groups: [[alone], rest] } as const
+    host.map((isolated) => {
+      const rest = ['m1', 'm2', 'm3', 'discovery'].filter((name) => name !== isolated)
+      return { kind: 'partition', groups: [[isolated], rest] } as const
     }),
     fc.record({ kind: of('heal') }),
-    fc.record({ kind: of('slow'), ...ends, byUs }),
-    fc.record({ kind: fc.constantFrom('lose', 'duplicate'), ...ends, perMillion }),
-    fc.record({ kind: of('reorder'), ...ends, perMillion, byUs }),
-    fc.record({ kind: of('skew'), machine, byUs, driftPpm: fc.integer({ min: -9, max: 9 }) }),
+    fc.record({ kind: of('delay'), ...link, byUs }),
+    fc.record({ kind: fc.constantFrom('packet-loss', 'duplicate'), ...link, perMillion }),
+    fc.record({ kind: of('reorder'), ...link, perMillion, byUs }),
+    fc.record({ kind: of('clock-skew'), machine, byUs, driftPpm: fc.integer({ min: -9, max: 9 }) }),
     fc.tuple(fc.uuid(), fc.integer({ min: 1, max: 3 }), fc.string()).map(([id, number, value]) => ({
       kind: 'request' as const,
       id,
-      via: 'operator',
+      from: 'operator',
       method: 'PUT' as const,
       url: `http://10.10.10.${number}:${port}/v2/keys/a`,
       headers: [['Content-Type', 'application/x-www-form-urlencoded']] as const,
@@ -45,16 +38,19 @@ const acts = (port: number): fc.Arbitrary<Action> =>
     })),
   )
 
-/** Where a run stands when something is done: at a time, or in the middle of one. */
+/**
+ * Where to pause before an action: after a duration, or after a number of events, which may fall
+ * between two events with the same timestamp.
+ */
 const stop = fc.oneof(
   fc.record({ us: fc.oneof(fc.constant(0), fc.nat(seconds(3))) }),
   fc.record({ events: fc.nat(400) }),
 )
 const how = fc.constantFrom('apply', 'plan', 'listen')
 
-const sized = scenario({
+const staticCluster = scenario({
   title: 'Three machines',
-  edition: '3.4',
+  'etcd-version': '3.4',
   seed: '1',
   machines: [1, 2, 3].map((number) => ({
     name: `m${number}`,
@@ -78,34 +74,36 @@ const sized = scenario({
     },
   })),
   discovery: { url: 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3' },
-  ends: '20s',
+  duration: '20s',
 })
 
 test.each<[string, Scenario, number]>([
   ['0.4', threeMachines(), 4001],
-  ['3.4', sized, 2379],
-])('a run of etcd %s with whatever was done to it is a story that repeats it', (_, story, port) => {
-  const done = fc.array(fc.record({ stop, how, does: acts(port) }), { maxLength: 12 })
+  ['3.4', staticCluster, 2379],
+])('toScenario reproduces an etcd %s run with arbitrary external actions', (_, input, port) => {
+  const externalActions = fc.array(fc.record({ stop, how, action: actions(port) }), {
+    maxLength: 12,
+  })
 
   fc.assert(
-    fc.property(fc.nat(), done, (seed, acted) => {
-      const run = Simulation.start(story, { seed: String(seed) })
-      for (const { stop, how, does } of acted) {
-        const from = run.events
+    fc.property(fc.nat(), externalActions, (seed, steps) => {
+      const run = Simulation.start(input, { seed: String(seed) })
+      for (const { stop, how, action } of steps) {
+        const from = run.eventCount
         if ('us' in stop) run.runUntil(run.now + stop.us)
-        else run.runUntil(() => run.events >= from + stop.events, { by: run.now + seconds(3) })
-        if (how === 'listen') run.once('*', () => run.apply(does))
-        else if (how === 'apply') run.apply(does)
-        else run.plan(run.now + ms(1), does)
+        else run.runUntil(() => run.eventCount >= from + stop.events, { by: run.now + seconds(3) })
+        if (how === 'listen') run.once('*', () => run.apply(action))
+        else if (how === 'apply') run.apply(action)
+        else run.schedule(run.now + ms(1), action)
       }
       run.runUntil(run.now + seconds(2))
 
-      const recorded = readAgain(run.recorded())
-      const again = Simulation.start(recorded)
-      again.runUntil(recorded.endsAt)
+      const recorded = roundTrip(run.toScenario())
+      const replay = Simulation.start(recorded)
+      replay.runUntil(recorded.endsAt)
 
-      expect([...again.trace]).toEqual([...run.trace])
-      expect(again.fingerprint).toBe(run.fingerprint)
+      expect([...replay.trace]).toEqual([...run.trace])
+      expect(replay.fingerprint).toBe(run.fingerprint)
     }),
     { numRuns: 25 },
   )

@@ -3,21 +3,27 @@ import { readFile } from 'node:fs/promises'
 import { type Plugin, transform } from 'esbuild'
 import { parseAst } from 'vitest/node'
 
-/** The folders whose text is ours. The others print what the simulated programs print. */
+/**
+ * Folders that contain the simulator's own messages. The rest of src produces the output of
+ * simulated programs.
+ */
 const OUR_FOLDERS = /src[\\/](?:analysis|harness|world|base[\\/]text|machine[\\/]lint)[\\/].*\.ts$/
 
 /** Every string in a property or variable of one of these names is prose. */
-const PROSE_NAME = /^(?:message|hint|sentence|remedy|claim|summary|say|advice)$/
+const PROSE_NAME = /^(?:message|hint|causeText|fixText|summary|advice)$/
 
 /** Any other string is prose if it reads like the end of a sentence. */
 const SENTENCE = /\w \w.*\.$/
 
-/** The arguments of these methods are patterns. They stay, so that a search for our old wording fails. */
+/**
+ * Arguments of these methods are patterns. They are not replaced, so code that matches on our
+ * wording fails the test.
+ */
 const MATCHER = /^(?:includes|startsWith|endsWith|indexOf|replace|replaceAll|split|has|get)$/
 
 /** Equal messages get equal placeholders, but no word or value of a message survives. */
 const PLACEHOLDER = `const __placeholder = (text) =>
-  '<' + [...text].reduce((hash, one) => (hash * 31 + one.codePointAt(0)) >>> 0, 0) + '>';`
+  '<' + [...text].reduce((hash, char) => (hash * 31 + char.codePointAt(0)) >>> 0, 0) + '>';`
 
 interface Node {
   readonly type: string

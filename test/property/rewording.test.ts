@@ -1,6 +1,6 @@
 /**
- * No logic reads the simulator's own messages, and no fingerprint hashes them: a build in which they are all
- * placeholders must reach the same results as the sources.
+ * No logic may read the simulator's own messages, and no fingerprint may hash them. A build that
+ * replaces them all with placeholders must therefore produce the same results as the sources.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -9,11 +9,11 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { beforeAll, expect, test } from 'vitest'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
-import { loadScenario, builtinScenarios, scenario } from '../../src/node.ts'
+import { builtinScenarios, loadScenario, scenario } from '../../src/node.ts'
 import { rewordPlugin } from './reword-plugin.ts'
-import { outcomeOf } from './rewording-outcome.ts'
+import { runAndCollect } from './rewording-outcome.ts'
 
-let rewordedOutcomeOf: typeof outcomeOf
+let runReworded: typeof runAndCollect
 
 beforeAll(async () => {
   const folder = mkdtempSync(join(tmpdir(), 'reworded-'))
@@ -25,16 +25,16 @@ beforeAll(async () => {
     platform: 'node',
     plugins: [rewordPlugin],
   })
-  rewordedOutcomeOf = createRequire(import.meta.url)(outfile).outcomeOf
+  runReworded = createRequire(import.meta.url)(outfile).runAndCollect
   rmSync(folder, { recursive: true })
 })
 
 function expectSameFacts(input: Scenario) {
-  const original = outcomeOf(input)
-  const reworded = rewordedOutcomeOf(input)
+  const original = runAndCollect(input)
+  const reworded = runReworded(input)
 
   expect(reworded.facts).toEqual(original.facts)
-  // Otherwise the plugin has missed a message, and the comparison proves nothing about it.
+  // An unchanged message was missed by the plugin, so the comparison above would not cover it.
   expect(reworded.prose.filter((text) => original.prose.includes(text))).toEqual([])
   return original.facts
 }
@@ -71,14 +71,14 @@ test.each([
   ['an unknown command', 'command: start', 'command: strat'],
   ['a unit that is only enabled', 'command: start', 'enable: true'],
   ['a masked unit', 'command: start', 'mask: true'],
-  ['the other etcd', 'etcd.service', 'etcd2.service'],
+  ['a unit for the wrong etcd version', 'etcd.service', 'etcd2.service'],
 ])('rewording does not change the diagnosis of %s', (title, find, replacement) => {
   const userData = CLOUD_CONFIG.replace(find, replacement)
   const names = ['m1', 'm2']
   const { diagnoses } = expectSameFacts(
     scenario({
       title,
-      edition: '0.4',
+      'etcd-version': '0.4',
       seed: '1',
       discovery: { url: `https://discovery.etcd.io/${TOKEN}` },
       machines: names.map((name, position) => ({
@@ -87,7 +87,7 @@ test.each([
         'user-data': userData,
       })),
       steps: names.map((name, position) => ({ at: `${5 * position}s`, do: { boot: name } })),
-      ends: '40s',
+      duration: '40s',
     }),
   )
 

@@ -43,10 +43,10 @@ test('the CLI parses its arguments without loading the simulator', () => {
   expect(files.filter((file) => /^src\/(sim|etcd|machine|world)\//.test(file))).toEqual([])
 })
 
-/** What the built program prints, started in a folder. */
-function etcdsim(folder: string, ...words: readonly string[]) {
+/** Runs the built CLI in `folder`. */
+function etcdsim(folder: string, ...args: readonly string[]) {
   const program = join(dist, 'etcdsim.js')
-  const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...words], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...args], {
     cwd: folder,
     encoding: 'utf8',
     env: { PATH: process.env.PATH },
@@ -54,7 +54,7 @@ function etcdsim(folder: string, ...words: readonly string[]) {
   return { code: status, out: stdout, err: stderr }
 }
 
-test('a story runs alike by its name, from its file and from another folder', () => {
+test('a built-in scenario gives the same result by name and by path', () => {
   const line = /^ok {6}new-cluster .*$/m
   const named = etcdsim(tmpdir(), 'run', 'new-cluster')
   const filed = etcdsim(root, 'run', 'scenarios/new-cluster.yaml')
@@ -63,13 +63,13 @@ test('a story runs alike by its name, from its file and from another folder', ()
   expect(line.exec(named.out)?.[0]).toBe(line.exec(filed.out)?.[0])
 })
 
-test('a file of the same name in the working folder comes first', () => {
+test('a file in the working directory takes precedence over a built-in scenario', () => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-own-'))
   writeFileSync(join(folder, 'new-cluster'), 'title: Mine\n')
 
   expect(etcdsim(folder, 'run', 'new-cluster')).toMatchObject({
     code: 2,
-    err: expect.stringContaining('new-cluster:1:1: The key "edition" is missing.'),
+    err: expect.stringContaining('new-cluster:1:1: Missing key "etcd-version".'),
   })
 })
 
@@ -85,18 +85,18 @@ test('stack traces of the library have the names of the sources', () => {
   expect(stackWith('--enable-source-maps')).toMatch(/scenario[\\/]parse\.ts:\d+/)
 })
 
-test('a failing run proposes the command as the program was started', () => {
+test('the reproduce command uses the path that the CLI was started with', () => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim own '))
-  const file = 'my story.yaml'
-  const story = readFileSync(join(root, 'scenarios/new-cluster.yaml'), 'utf8')
+  const file = 'my scenario.yaml'
+  const source = readFileSync(join(root, 'scenarios/new-cluster.yaml'), 'utf8')
   writeFileSync(
     join(folder, file),
-    story.replace(/user-data:.*/g, '').replace('ends: 20s', 'ends: 25s'),
+    source.replace(/user-data:.*/g, '').replace('duration: 20s', 'duration: 25s'),
   )
   const { code, out } = etcdsim(folder, 'run', file, '--seed', "it's")
 
   expect(code).toBe(1)
-  expect(/Repeat it: (.*)$/m.exec(out)?.[1]).toMatch(
-    /^node \S+\/dist\/etcdsim\.js run 'my story\.yaml' --seed 'it'\\''s'$/,
+  expect(/Reproduce: (.*)$/m.exec(out)?.[1]).toMatch(
+    /^node \S+\/dist\/etcdsim\.js run 'my scenario\.yaml' --seed 'it'\\''s'$/,
   )
 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { drawStory, THEMES } from '../../scripts/timeline-image.ts'
+import { renderTimelineImage, THEMES } from '../../scripts/timeline-image.ts'
 import { loadScenario, runScenario } from '../../src/node.ts'
 
 const run = runScenario(loadScenario('scenarios/new-cluster.yaml'))
@@ -7,8 +7,8 @@ const run = runScenario(loadScenario('scenarios/new-cluster.yaml'))
 test.each([
   ['light', THEMES.light],
   ['dark', THEMES.dark],
-] as const)('the picture of the README for %s pages is drawn from a run', async (name, theme) => {
-  await expect(drawStory(run, theme)).toMatchFileSnapshot(
+] as const)("the README's %s timeline image matches the current run", async (name, theme) => {
+  await expect(renderTimelineImage(run, theme)).toMatchFileSnapshot(
     `../../docs/images/seven-steps-${name}.svg`,
   )
 })

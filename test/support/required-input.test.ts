@@ -8,6 +8,6 @@ test.each([
   [false, { CI: 'true' }, 'fail'],
   [false, { CI: 'true', ETCDSIM_SKIP: 'golang' }, 'fail'],
   [false, { CI: 'true', ETCDSIM_SKIP: 'python,go' }, 'skip'],
-])('present: %s, environment %j: %s', (isPresent, env, policy) => {
+])('with isPresent %s and environment %j, the policy is %s', (isPresent, env, policy) => {
   expect(inputPolicy({ name: 'go', isPresent, hint: '' }, env)).toBe(policy)
 })

@@ -1,11 +1,11 @@
 import { test } from 'vitest'
 
-/** Something that a test needs and the repository does not contain. */
+/** A tool or data set that a test needs and that is not in the repository. */
 export interface ExternalInput {
-  /** Its name in `ETCDSIM_SKIP`. */
+  /** The name by which `ETCDSIM_SKIP` refers to it. */
   readonly name: string
   readonly isPresent: boolean
-  /** A sentence that says how to get it. */
+  /** Instructions for obtaining it. */
   readonly hint: string
 }
 

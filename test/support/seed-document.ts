@@ -1,7 +1,9 @@
 /** The token of the scenarios' discovery URL. */
 export const TOKEN = '506f6c1bc729377252232a0121247119'
 
-/** A cloud-config that starts etcd with exactly the options that the document shows. */
+/**
+ * The cloud-config from the CoreOS cluster discovery documentation, with exactly its etcd options.
+ */
 export const USER_DATA = `#cloud-config
 coreos:
   etcd:

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** Runs once around all tests: what they leave behind in the folder for temporary files goes with it. */
+/** Global setup: points TMPDIR at a new directory and removes it after all tests. */
 export default function setup(): () => void {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-tests-'))
-  // Workers are started with the environment as it is now.
+  // Workers inherit the environment.
   process.env.TMPDIR = folder
   return () => rmSync(folder, { recursive: true, force: true })
 }

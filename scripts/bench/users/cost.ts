@@ -1,7 +1,7 @@
-/** What something costs, simulated or with real etcds. */
+/** The cost of one operation, on a simulated or a real cluster. */
 export interface Cost {
-  /** Milliseconds of processor time, of all members together. */
+  /** CPU time of all members together. */
   readonly cpuMs: number
-  /** Milliseconds that pass for members and clients; 0 where their disks decide. */
+  /** Latency seen by a client; 0 if it depends on disk speed and is not reported. */
   readonly timeMs: number
 }

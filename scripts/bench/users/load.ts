@@ -1,15 +1,13 @@
 /**
- * So many clients ask at once, and again as soon as they are answered. Members save and send many writes together then:
- * one after the other costs real ones six times as much.
+ * Concurrent clients, each with one request in flight. Concurrency lets members batch writes:
+ * sequential writes cost real etcd six times as much.
  */
 export const CLIENTS = 64
 
 const KEYS = 100
 
-/** Either API, over HTTP. */
 export type Api = 'v2' | 'v3'
 
-/** What is asked of a member. */
 export interface Write {
   readonly method: 'PUT' | 'POST'
   readonly path: string
@@ -17,8 +15,8 @@ export interface Write {
   readonly body: string
 }
 
-/** The count-th write: a small value under one of a hundred keys. */
-export const writeOf = (api: Api, count: number): Write =>
+/** Returns the `count`-th write request: a small value for one of 100 keys. */
+export const writeRequest = (api: Api, count: number): Write =>
   api === 'v2'
     ? {
         method: 'PUT',

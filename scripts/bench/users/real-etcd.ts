@@ -4,76 +4,78 @@ import { Agent, request } from 'node:http'
 import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { present } from '../../../src/base/assert.ts'
+import { assertDefined } from '../../../src/base/assert.ts'
 import { type RealMember, startRealCluster } from '../../../test/interop/real-member.ts'
 import { medianOf } from '../measure.ts'
 import type { Cost } from './cost.ts'
-import { type Api, CLIENTS, type Write, writeOf } from './load.ts'
+import { type Api, CLIENTS, type Write, writeRequest } from './load.ts'
 
-/** Loopback addresses of this process alone: other checkouts may measure at the same time. */
+/** A loopback range per process, so that several checkouts can measure at the same time. */
 const BASE = `127.78.${process.pid % 250}`
 const MEMBERS = 3
-/** No measurement takes half as long. */
+/** Timeout for a measurement: more than twice its usual duration. */
 const LIMIT_MS = 120_000
 
-/** The version of the etcd that is installed here; undefined without one. */
+/** Returns the version of the `etcd` on the PATH, or undefined if there is none. */
 export function installedEtcd(): string | undefined {
   const { stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' })
   return /^etcd Version: (\S+)/m.exec(stdout ?? '')?.[1]
 }
 
 /**
- * Gives this process a folder of its own for temporary files. A shell waits beside it, and removes the
- * folder when the process is gone: killed, too, when no handler of ours would run.
+ * Points TMPDIR to a new directory. A detached shell removes it when this process exits, which also
+ * works after SIGKILL.
  */
-function useOwnFolder(): void {
+function useTemporaryFolder(): void {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-bench-'))
   const removal = 'cat; for try in 1 2 3 4 5; do rm -rf "$0" && break; sleep 0.2; done'
   const waiting = spawn('sh', ['-c', removal, folder], {
-    // Out of reach of Ctrl-C.
+    // Keeps Ctrl-C from reaching the shell.
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   })
   waiting.unref()
   if (waiting.stdin instanceof Socket) waiting.stdin.unref()
-  // Members make their directories in it. They end with this process: `Child` sees to that.
+  // Members create their data directories here. `Child` kills them when this process exits.
   process.env.TMPDIR = folder
 }
 
-/** Ends this process when whoever started it has gone, and when it takes too long. */
-function endInTime(): void {
+/** Exits when the parent process dies or the measurement times out. */
+function startWatchdog(): void {
   const { ppid } = process
   const limit = performance.now() + LIMIT_MS
-  const look = (): void => {
+  const poll = (): void => {
     if (process.ppid !== ppid) process.exit(1)
     if (performance.now() < limit) return
     console.error(`Real members of etcd took longer than ${LIMIT_MS / 1000} s.`)
     process.exit(1)
   }
-  setInterval(look, 200).unref()
+  setInterval(poll, 200).unref()
 }
 
-/** Starts three members, waits until each knows who leads, and ends them after their use. */
+/** Starts three members, waits until each knows the leader, calls `use` and stops them. */
 async function withMembers<Result>(
   use: (members: readonly RealMember[]) => Result | Promise<Result>,
 ): Promise<Result> {
   const members = startRealCluster(BASE, MEMBERS)
-  await Promise.all(members.map((member) => member.process.printed(' elected leader ', 'err')))
+  await Promise.all(
+    members.map((member) => member.process.waitForOutput(' elected leader ', 'err')),
+  )
   const result = await use(members)
   await Promise.all(members.map((member) => member.stop()))
   return result
 }
 
-/** CPU milliseconds of all members so far. */
-const computedMs = (members: readonly RealMember[]): number =>
-  members.reduce((sum, member) => sum + member.process.computedSeconds * 1000, 0)
+/** Returns the total CPU time of the members so far. */
+const totalCpuMs = (members: readonly RealMember[]): number =>
+  members.reduce((sum, member) => sum + member.process.cpuSeconds * 1000, 0)
 
 async function ready(): Promise<Cost> {
   const costs: Cost[] = []
   for (let turn = 0; turn < 5; turn += 1) {
-    const begun = performance.now()
+    const start = performance.now()
     const cost = (members: readonly RealMember[]): Cost => {
-      return { cpuMs: computedMs(members), timeMs: performance.now() - begun }
+      return { cpuMs: totalCpuMs(members), timeMs: performance.now() - start }
     }
     costs.push(await withMembers(cost))
   }
@@ -91,31 +93,31 @@ async function write(members: readonly RealMember[], api: Api): Promise<Cost> {
   const putUpTo = async (last: number): Promise<void> => {
     while (written < last) {
       written += 1
-      const { client } = present(members[written % MEMBERS], 'there are members')
-      await putKey(client, writeOf(api, written), agent)
+      const { client } = assertDefined(members[written % MEMBERS], 'there are members')
+      await putKey(client, writeRequest(api, written), agent)
     }
   }
   const spent: number[] = []
-  // The first of them warms up.
+  // The first batch is a warm-up.
   for (let batch = 0; batch < 4; batch += 1) {
-    const before = computedMs(members)
+    const before = totalCpuMs(members)
     const last = written + writes
     await Promise.all(Array.from({ length: CLIENTS }, () => putUpTo(last)))
-    spent.push(computedMs(members) - before)
+    spent.push(totalCpuMs(members) - before)
   }
   agent.destroy()
   return { cpuMs: Math.min(...spent) / writes, timeMs: 0 }
 }
 
-function putKey(client: string, asked: Write, agent: Agent): Promise<void> {
+function putKey(client: string, writeRequestInit: Write, agent: Agent): Promise<void> {
   return new Promise((resolve, reject) => {
-    const { method, path, body } = asked
-    const headers = Object.fromEntries(asked.headers)
-    const put = request(`${client}${path}`, { method, agent, headers }, (answer) => {
-      const isWritten = answer.statusCode === 200 || answer.statusCode === 201
-      answer.resume().on('end', () => {
+    const { method, path, body } = writeRequestInit
+    const headers = Object.fromEntries(writeRequestInit.headers)
+    const put = request(`${client}${path}`, { method, agent, headers }, (response) => {
+      const isWritten = response.statusCode === 200 || response.statusCode === 201
+      response.resume().on('end', () => {
         if (isWritten) resolve()
-        else reject(new Error(`${method} ${client}${path} was answered with ${answer.statusCode}.`))
+        else reject(new Error(`${method} ${client}${path} returned status ${response.statusCode}.`))
       })
     })
     put.on('error', reject).end(body)
@@ -130,23 +132,23 @@ async function leaderLost(members: readonly RealMember[]): Promise<Cost> {
   const times: number[] = []
   let cpuMs = 0
   for (let turn = 0; turn < losses; turn += 1) {
-    const lost = present(leader, 'a cluster has a leader')
+    const lost = assertDefined(leader, 'a cluster has a leader')
     const others = members.filter((member) => member !== lost)
-    // Whoever has just come back is given the time to follow.
+    // Gives the previously paused member time to rejoin.
     await new Promise((resolve) => setTimeout(resolve, 1000))
-    const [begun, before] = [performance.now(), computedMs(members)]
+    const [start, before] = [performance.now(), totalCpuMs(members)]
     lost.process.kill('SIGSTOP')
     leader = await Promise.any(others.map(nextLeadership))
-    times.push(performance.now() - begun)
-    cpuMs += computedMs(members) - before
+    times.push(performance.now() - start)
+    cpuMs += totalCpuMs(members) - before
     lost.process.kill('SIGCONT')
   }
   return { cpuMs: cpuMs / losses, timeMs: medianOf(times) }
 }
 
-/** Resolves when a member leads anew. */
+/** Resolves when the member next becomes leader. */
 async function nextLeadership(member: RealMember): Promise<RealMember> {
-  await member.process.printed(BECAME_LEADER, 'err', member.process.err.length)
+  await member.process.waitForOutput(BECAME_LEADER, 'err', member.process.err.length)
   return member
 }
 
@@ -157,11 +159,11 @@ const MEASURES: ReadonlyMap<string, () => Promise<Cost>> = new Map([
   ['leader', () => withMembers(leaderLost)],
 ])
 
-/** Measures real members of etcd on loopback addresses; undefined for what they are not asked. */
-export async function measureReal(what: string): Promise<Cost | undefined> {
-  const measure = MEASURES.get(what)
+/** Measures a real cluster on loopback addresses. Returns undefined for an unknown label. */
+export async function measureReal(label: string): Promise<Cost | undefined> {
+  const measure = MEASURES.get(label)
   if (measure === undefined) return undefined
-  useOwnFolder()
-  endInTime()
+  useTemporaryFolder()
+  startWatchdog()
   return measure()
 }

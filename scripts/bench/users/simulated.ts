@@ -7,20 +7,22 @@ import { TOKEN, USER_DATA } from '../../../test/support/seed-document.ts'
 import { cpuSeconds, medianOf } from '../measure.ts'
 import { bareCluster, clientUrl } from './cluster.ts'
 import type { Cost } from './cost.ts'
-import { livesThrough, stormsOf } from './fuzz.ts'
-import { type Api, CLIENTS, writeOf } from './load.ts'
+import { generateSchedules, runSchedule } from './fuzz.ts'
+import { type Api, CLIENTS, writeRequest } from './load.ts'
 
 const CLUSTER = bareCluster(3)
 const SETTLED = seconds(12)
 const BATCHES = 20
-/** One time after the other until so many CPU seconds are spent, or all batches are done. */
+/** Stops sampling after this much CPU time, even if batches remain. */
 const TIMEOUT_SECONDS = 10
 
-/** CPU milliseconds of a batch: the least of many short ones, for others use the machine, too. */
-function leastCpuMs(batch: () => void): number {
-  const begun = cpuSeconds()
+/**
+ * Returns the minimum CPU time of many short batches, which is the least affected by machine load.
+ */
+function minCpuMs(batch: () => void): number {
+  const start = cpuSeconds()
   let least = Number.POSITIVE_INFINITY
-  for (let turn = 0; turn < BATCHES && cpuSeconds() - begun < TIMEOUT_SECONDS; turn += 1) {
+  for (let turn = 0; turn < BATCHES && cpuSeconds() - start < TIMEOUT_SECONDS; turn += 1) {
     const before = cpuSeconds()
     batch()
     least = Math.min(least, cpuSeconds() - before)
@@ -28,7 +30,7 @@ function leastCpuMs(batch: () => void): number {
   return least * 1000
 }
 
-/** Three members start, until each knows who leads. */
+/** Measures the start of three members until each knows the leader. */
 export function ready(): Cost {
   const [warmUps, boots] = [100, 50]
   const times: SimTime[] = []
@@ -43,48 +45,48 @@ export function ready(): Cost {
     for (let turn = 0; turn < boots; turn += 1) boot()
   }
   for (let turn = 0; turn < warmUps; turn += 1) boot()
-  return { cpuMs: leastCpuMs(bootMany) / boots, timeMs: medianOf(times) / 1000 }
+  return { cpuMs: minCpuMs(bootMany) / boots, timeMs: medianOf(times) / 1000 }
 }
 
-/** Writes of many clients, asked of all members by turns. */
+/** Measures concurrent writes, sent to the members in round-robin order. */
 export function write(api: Api): Cost {
   const [warmUps, writes] = [5000, 1000]
   const run = Simulation.start(CLUSTER.scenario)
   run.runUntil(SETTLED)
-  let [written, answered] = [0, 0]
+  let [written, responses] = [0, 0]
   run.on('client.responded', () => {
-    answered += 1
+    responses += 1
   })
   const put = (): void => {
     written += 1
     const member = CLUSTER.names[written % CLUSTER.names.length] ?? ''
-    const { path, ...asked } = writeOf(api, written)
+    const { path, ...request } = writeRequest(api, written)
     run.apply({
       kind: 'request',
       id: `w${written}`,
-      via: 'operator',
+      from: 'operator',
       url: `${clientUrl(member)}${path}`,
-      ...asked,
+      ...request,
       redirects: 0,
       timeoutUs: seconds(5),
     })
   }
   const putMany = (count: number): void => {
-    const enough = answered + count
-    while (answered < enough) {
-      while (written - answered < CLIENTS) put()
-      const before = answered
-      run.runUntil(() => answered > before)
+    const enough = responses + count
+    while (responses < enough) {
+      while (written - responses < CLIENTS) put()
+      const before = responses
+      run.runUntil(() => responses > before)
     }
   }
   putMany(warmUps)
-  const cpuMs = leastCpuMs(() => putMany(writes)) / writes
+  const cpuMs = minCpuMs(() => putMany(writes)) / writes
   run.runUntil(run.now + seconds(1))
-  assert(answered === written, 'every write is answered')
+  assert(responses === written, 'every write gets a response')
   return { cpuMs, timeMs: 0 }
 }
 
-/** The leader stands still, until another member leads. */
+/** Measures a failover: the leader is paused until another member is elected. */
 export function leaderLost(): Cost {
   const [warmUps, losses] = [100, 50]
   const run = Simulation.start(CLUSTER.scenario)
@@ -99,10 +101,10 @@ export function leaderLost(): Cost {
   let cpu = 0
   const lose = (): void => {
     const [lost, from, before] = [leader, run.now, changes]
-    const begun = cpuSeconds()
+    const start = cpuSeconds()
     run.apply({ kind: 'pause', machine: lost })
     run.runUntil(() => changes > before)
-    cpu += cpuSeconds() - begun
+    cpu += cpuSeconds() - start
     times.push(run.now - from)
     run.apply({ kind: 'resume', machine: lost })
     run.runUntil(run.now + seconds(5))
@@ -117,46 +119,46 @@ export function leaderLost(): Cost {
   return { cpuMs: (least * 1000) / losses, timeMs: medianOf(times) / 1000 }
 }
 
-/** Three machines of the CoreOS document. */
+/** The three machines of the CoreOS discovery document. */
 const COREOS = scenario({
   title: 'Three idle members of etcd 0.4',
-  edition: '0.4',
+  'etcd-version': '0.4',
   seed: 'bench',
   discovery: { url: `https://discovery.etcd.io/${TOKEN}` },
-  machines: CLUSTER.names.map((name, place) => ({
+  machines: CLUSTER.names.map((name, index) => ({
     name,
-    'private-ipv4': `10.10.10.${place + 1}`,
-    boots: `${place}s`,
+    'private-ipv4': `10.10.10.${index + 1}`,
+    'boot-at': `${index}s`,
     'user-data': USER_DATA,
   })),
-  ends: '8d',
+  duration: '8d',
 })
 
-/** Three members live through seven days in which nobody asks anything of them. */
-export function quietWeek(edition: '3.4' | '0.4'): Cost {
-  const story: Scenario = edition === '3.4' ? CLUSTER.scenario : COREOS
+/** Measures seven idle days of three members. */
+export function idleWeek(etcdVersion: '3.4' | '0.4'): Cost {
+  const cluster: Scenario = etcdVersion === '3.4' ? CLUSTER.scenario : COREOS
   const settled = seconds(30)
   const [warmUps, seeds] = [4, 3]
   const runs = Array.from({ length: (warmUps + BATCHES) * seeds }, (_, turn) => {
-    const run = Simulation.start(story, { seed: `${turn % seeds}` })
+    const run = Simulation.start(cluster, { seed: `${turn % seeds}` })
     run.runUntil(settled)
     return run
   })
-  const live = (): void => {
+  const runWeek = (): void => {
     for (const run of runs.splice(-seeds)) run.runUntil(settled + days(7))
   }
-  for (let turn = 0; turn < warmUps; turn += 1) live()
-  const cpuMs = leastCpuMs(live) / seeds
+  for (let turn = 0; turn < warmUps; turn += 1) runWeek()
+  const cpuMs = minCpuMs(runWeek) / seeds
   return { cpuMs, timeMs: days(7) / 1000 }
 }
 
-/** One of several storms. */
-export function storm(): Cost {
+/** Measures the average fuzz run. */
+export function fuzzRun(): Cost {
   const [warmUps, count] = [48, 12]
-  const storms = stormsOf(count)
+  const schedules = generateSchedules(count)
   const all = (): void => {
-    for (const [place, weather] of storms.entries()) livesThrough(weather, `${place}`)
+    for (const [index, schedule] of schedules.entries()) runSchedule(schedule, `${index}`)
   }
   for (let turn = 0; turn < warmUps / count; turn += 1) all()
-  return { cpuMs: leastCpuMs(all) / count, timeMs: 90_000 }
+  return { cpuMs: minCpuMs(all) / count, timeMs: 90_000 }
 }

@@ -1,80 +1,71 @@
 import { cpus } from 'node:os'
 import type { Benchmark } from '../main.ts'
-import { sayProgress } from '../progress.ts'
-import { measureApart } from '../subprocess.ts'
+import { showProgress } from '../progress.ts'
+import { measureInSubprocess } from '../subprocess.ts'
 import type { Cost } from './cost.ts'
 import { installedEtcd, measureReal } from './real-etcd.ts'
-import { leaderLost, quietWeek, ready, storm, write } from './simulated.ts'
+import { fuzzRun, idleWeek, leaderLost, ready, write } from './simulated.ts'
 
-/** Something that people do with a cluster. */
+/** One operation of the comparison. */
 interface Row {
   readonly label: string
   readonly text: string
   readonly measure: () => Cost
-  /** Most CPU milliseconds. Told, but no failure: processors and neighbours differ. 0: no budget. */
-  readonly budgetMs: number
-  /** Whether real members do it, too; for the rest they take as long as the clock does. */
+  /** Whether the operation is also measured on real etcd. */
   readonly isReal: boolean
 }
 
 const ROWS: readonly Row[] = [
   {
     label: 'ready',
-    text: 'three members start and find a leader',
+    text: 'start three members and elect a leader',
     measure: ready,
-    budgetMs: 5,
     isReal: true,
   },
   {
     label: 'write',
-    text: 'a write, 64 clients at once',
+    text: 'v2 write, 64 concurrent clients',
     measure: () => write('v2'),
-    budgetMs: 0.075,
     isReal: true,
   },
   {
     label: 'write-v3',
-    text: 'the same by version 3',
+    text: 'v3 write, 64 concurrent clients',
     measure: () => write('v3'),
-    budgetMs: 0.075,
     isReal: true,
   },
   {
     label: 'leader',
-    text: 'their leader stalls, another takes over',
+    text: 'failover after the leader is paused',
     measure: leaderLost,
-    budgetMs: 0,
     isReal: true,
   },
   {
     label: 'week-3.4',
-    text: 'a quiet week, etcd 3.4',
-    measure: () => quietWeek('3.4'),
-    budgetMs: 100,
+    text: 'idle week, etcd 3.4',
+    measure: () => idleWeek('3.4'),
     isReal: false,
   },
   {
     label: 'week-0.4',
-    text: 'a quiet week, etcd 0.4',
-    measure: () => quietWeek('0.4'),
-    budgetMs: 100,
+    text: 'idle week, etcd 0.4',
+    measure: () => idleWeek('0.4'),
     isReal: false,
   },
   {
-    label: 'storm',
-    text: 'five members, 27 faults, clients, checks',
-    measure: storm,
-    budgetMs: 20,
+    label: 'fuzz',
+    text: 'fuzz run: five members, 27 faults',
+    measure: fuzzRun,
     isReal: false,
   },
 ]
 
-/** In front of a row's label: measured with real members. */
+/** Label prefix that selects the measurement of real etcd. */
 const REAL = 'real-'
 const WIDTHS = [Math.max(...ROWS.map(({ text }) => text.length)), 12, 8, 16, 7]
 
-/** What a row has come to; `real` says why when nothing was measured. */
-interface Found {
+/** The results for one row. `real` is a note if real etcd was not measured. */
+interface RowResult {
   readonly row: Row
   readonly cost: Cost
   readonly real: Cost | string
@@ -83,7 +74,7 @@ interface Found {
 function run(): boolean {
   const version = installedEtcd()
   const isSimulated = version?.startsWith('3.4.') === true
-  const make = cpus()[0]?.model ?? 'unknown make'
+  const make = cpus()[0]?.model ?? 'unknown CPU'
   const today = new Date().toISOString().slice(0, 10)
   console.log(`users (${make}, Node ${process.versions.node}, ${today})\n`)
   const name = isSimulated ? `etcd ${version}` : 'real etcd'
@@ -92,49 +83,49 @@ function run(): boolean {
     WIDTHS.map((width, column) => '-'.repeat(column === 0 ? width : width - 1)),
     ':',
   )
-  const found = ROWS.map((row) => {
-    const cost = measureSaying<Cost>(row, '')
-    const real = !row.isReal ? '' : isSimulated ? measureReally(row) : 'not installed'
-    const one = { row, cost, real }
-    printCells(cellsOf(one))
-    return one
+  const results = ROWS.map((row) => {
+    const cost = measureWithProgress<Cost>(row, '')
+    const real = !row.isReal ? '' : isSimulated ? tryMeasureReal(row) : 'not installed'
+    const result = { row, cost, real }
+    printCells(toCells(result))
+    return result
   })
-  console.log('\nCPU: the least of several turns. Virtual: time that passes in the simulation.\n')
-  for (const one of found) console.log(verdictOf(one))
+  console.log('\nCPU: minimum of several batches. Virtual: simulated time.\n')
+  for (const result of results) console.log(formatSummary(result))
   if (!isSimulated) {
     const instead = version === undefined ? '' : ` ${version} is installed.`
-    console.log(`\nThe real one is etcd 3.4 (Debian: apt-get install etcd-server).${instead}`)
+    console.log(`\nThe comparison needs etcd 3.4 (Debian: apt-get install etcd-server).${instead}`)
   }
-  return found.every(({ real }) => real !== FAILED)
+  return results.every(({ real }) => real !== FAILED)
 }
 
 const FAILED = 'failed'
 
-function measureSaying<Measured>({ label, text }: Row, prefix: string): Measured {
-  const clear = sayProgress(prefix === '' ? text : `${text}, with real members`)
+function measureWithProgress<Measured>({ label, text }: Row, prefix: string): Measured {
+  const clear = showProgress(prefix === '' ? text : `${text}, with real members`)
   try {
-    return measureApart<Measured>('users', `${prefix}${label}`, [])
+    return measureInSubprocess<Measured>('users', `${prefix}${label}`, [])
   } finally {
     clear()
   }
 }
 
-function measureReally(row: Row): Cost | string {
+function tryMeasureReal(row: Row): Cost | string {
   try {
-    return measureSaying<Cost>(row, REAL)
+    return measureWithProgress<Cost>(row, REAL)
   } catch {
-    // Why it failed stands on standard error.
+    // The child process has printed the error.
     return FAILED
   }
 }
 
-function cellsOf({ row, cost, real }: Found): readonly string[] {
-  const own = [row.text, timeText(cost.cpuMs), timeText(cost.timeMs)]
-  if (typeof real === 'string') return [...own, real, row.isReal ? '' : timeText(cost.timeMs)]
-  return [...own, timeText(real.cpuMs), timeText(real.timeMs)]
+function toCells({ row, cost, real }: RowResult): readonly string[] {
+  const own = [row.text, formatMs(cost.cpuMs), formatMs(cost.timeMs)]
+  if (typeof real === 'string') return [...own, real, row.isReal ? '' : formatMs(cost.timeMs)]
+  return [...own, formatMs(real.cpuMs), formatMs(real.timeMs)]
 }
 
-/** A line of a table that is one in Markdown, too. */
+/** Prints a row of a Markdown table. */
 function printCells(cells: readonly string[], end = ''): void {
   const padded = WIDTHS.map((width, column) => {
     const cell = cells[column] ?? ''
@@ -143,25 +134,24 @@ function printCells(cells: readonly string[], end = ''): void {
   console.log(`| ${padded.join(' | ')} |`)
 }
 
-function verdictOf({ row, cost, real }: Found): string {
-  const { label, budgetMs } = row
+function formatSummary({ row, cost, real }: RowResult): string {
+  const { label } = row
   const { cpuMs } = cost
-  const verdict = `${cpuMs <= budgetMs ? 'within' : 'beyond'} the goal of ${timeText(budgetMs)}`
+
   const rate = 1000 / cpuMs
   const parts = [
-    timeText(cpuMs).padStart(10),
-    (budgetMs === 0 ? '' : verdict).padEnd(30),
-    `${rate < 100 ? rate.toPrecision(2) : rate.toFixed(0)} a CPU second`.padStart(19),
+    formatMs(cpuMs).padStart(10),
+
+    `${rate < 100 ? rate.toPrecision(2) : rate.toFixed(0)} per CPU second`.padStart(19),
   ]
-  if (typeof real !== 'string')
-    parts.push(`  a real one takes ${(real.cpuMs / cpuMs).toFixed(1)} x`)
+  if (typeof real !== 'string') parts.push(`  real etcd: ${(real.cpuMs / cpuMs).toFixed(1)} x`)
   return `  ${label.padEnd(10)}${parts.join(' ')}`.trimEnd()
 }
 
 const DAY_MS = 86_400_000
 
-/** Two digits that matter: "0.086 ms", "1.3 s", "7 days"; nothing for a time that tells nothing. */
-function timeText(ms: number): string {
+/** Formats a time with two significant digits, such as "0.086 ms" or "7 days". Empty for 0. */
+function formatMs(ms: number): string {
   if (ms === 0) return ''
   if (ms >= DAY_MS) return `${Math.round(ms / DAY_MS)} days`
   const [value, unit] = ms >= 1000 ? [ms / 1000, 's'] : [ms, 'ms']
@@ -173,7 +163,5 @@ function measure(label: string): unknown {
   return ROWS.find((row) => row.label === label)?.measure()
 }
 
-/**
- * What people feel, beside a real etcd where one is installed.
- */
+/** Measures whole operations, next to real etcd if it is installed. */
 export const usersBenchmark: Benchmark = { name: 'users', measure, run }

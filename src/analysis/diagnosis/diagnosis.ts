@@ -1,71 +1,80 @@
 /**
- * Explains what went wrong in a run. etcd has no counterpart: a diagnosis sees the whole trace, a member only its part.
+ * Explains what went wrong in a run. etcd has no counterpart: a member sees only its own part of
+ * the trace.
  *
- * 1. `facts/` folds the trace into `RunFacts`: etcd starts, member lists, faults and failed requests.
- * 2. `symptom.ts` derives the `Symptom`s: what an operator would notice, such as a member that exited.
- * 3. Each `DiagnosisRule` (`rule.ts`, `rules/`) returns `Finding`s: possible causes, each with the symptoms that it
- *    would explain and with `Fix`es (`fixes/`), which are data.
+ * 1. `facts/` folds the trace into `RunFacts`: etcd starts, member lists, faults and failed
+ *   requests.
+ * 2. `symptom.ts` derives the `Symptom`s: what an operator would notice, such as a member that
+ *   exited.
+ * 3. Each `DiagnosisRule` (`rule.ts`, `rules/`) returns `Finding`s: possible causes, each with the
+ *   symptoms that it would explain and with `Fix`es (`fixes/`), which are data.
  * 4. `ranking.ts` merges equal findings and picks those that explain the most symptoms.
- * 5. `engine.ts` repeats this before each action that may have fixed something, so that past problems are reported too.
+ * 5. `engine.ts` repeats this before each action that may have fixed something, so that resolved
+ *   problems are reported too.
  *
- * `harness/run/fixes` verifies the fixes on forks of the run.
- *
- * To add a rule, export a `DiagnosisRule` from a new file in a topic folder of `rules/`, and add it to `RULES` in
- * `registry.ts`. Scenario files can then expect its names. `rules/storage/lost-disk.ts` is a short example. A rule may
- * match the output of the simulated programs, but never etcdsim's own messages.
+ * `harness/run/fixes` verifies the fixes on forks of the run. `registry.ts` explains how to add a
+ * rule.
  */
 
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { findIncidents, type Incident } from './engine.ts'
 import type { DiagnosisContext } from './facts/facts.ts'
-import { commandOf } from './facts/rejected-requests.ts'
+import { formatCommand } from './facts/rejected-requests.ts'
 import { isOneOf } from './one-of.ts'
 import type { Symptom } from './symptom.ts'
 import { formatTime } from './text.ts'
 
-/** A trouble with its one cause, said by someone who sees everything. */
+/** One problem in a run: its root cause, its effects and how to fix it. */
 export interface Diagnosis {
-  /** Name of the cause: "quorum-lost". */
+  /** The stable name that scenario files can expect, such as "quorum-lost". */
   readonly name: string
-  /** Where it is put right. */
+  /** The machine on which to apply the fix. */
   readonly machine: string
-  /** All machines that it is about, `machine` first. */
+  /** All machines involved, starting with `machine`. */
   readonly machines: readonly string[]
-  /** The cause, in whole sentences. */
-  readonly sentence: string
-  /** The cure, in whole sentences. */
-  readonly remedy: string
-  /** What follows from it, each half a sentence; empty when nobody is hurt. */
-  readonly follows: readonly string[]
-  /** When it was over, or nobody suffered from it any more; null when it still hurts at the end. */
-  readonly until: SimTime | null
-  /** Numbers of the events that show it, rising. */
+  /** The root cause, in complete sentences. */
+  readonly cause: string
+  /** How to fix the problem, in complete sentences. */
+  readonly fix: string
+  /** The observed effects, one clause each. Empty if the problem has had no effect. */
+  readonly effects: readonly string[]
+  /**
+   * When the problem was resolved or stopped having effects. Null if it persists at the end of the
+   * run.
+   */
+  readonly resolvedAt: SimTime | null
+  /** Sequence numbers of the trace records that show the problem, in ascending order. */
   readonly evidence: readonly number[]
 }
 
-/** What went wrong in a run, by time; empty when nothing did. */
+/**
+ * Returns the problems in a run, or an empty array if there were none. Does not verify their fixes.
+ */
 export const diagnose = (
-  events: readonly Recorded[],
+  events: readonly TraceRecord[],
   context: DiagnosisContext,
 ): readonly Diagnosis[] => findIncidents(events, context).map(toDiagnosis)
 
-/** A cause with what follows from it, in words. */
 export function toDiagnosis(incident: Omit<Incident, 'first' | 'alternatives'>): Diagnosis {
-  const { cause, follows, until, isHarmless = false } = incident
-  const { name, machine, machines, sentence, remedy, seq, evidence = [] } = cause
-  const seqs = [seq, ...evidence, ...follows.map((one) => one.seq)].filter((one) => one > 0)
+  const { cause, effects, resolvedAt, isHarmless = false } = incident
+  const { name, machine, machines, causeText, fixText, seq, evidence = [] } = cause
+  const seqs = [seq, ...evidence, ...effects.map((symptom) => symptom.seq)].filter(
+    (eventSeq) => eventSeq > 0,
+  )
   return {
     name,
     machine,
     machines,
-    sentence:
-      until === null || isHarmless ? sentence : `${sentence} By ${formatTime(until)} it was over.`,
-    remedy,
-    follows: formatEffects(follows, cause.at),
-    until,
+    cause:
+      resolvedAt === null || isHarmless
+        ? causeText
+        : `${causeText} This was resolved by ${formatTime(resolvedAt)}.`,
+    fix: fixText,
+    effects: formatEffects(effects, cause.at),
+    resolvedAt,
     evidence: [...new Set(seqs)].sort((a, b) => a - b),
   }
 }
@@ -75,21 +84,21 @@ export function toDiagnosis(incident: Omit<Incident, 'first' | 'alternatives'>):
  *
  * @param since - The time of the cause.
  */
-export function formatEffects(follows: readonly Symptom[], since: SimTime): readonly string[] {
+export function formatEffects(effects: readonly Symptom[], since: SimTime): readonly string[] {
   const groups = new Map<Symptom | Symptom['kind'], Symptom[]>()
-  for (const one of follows.map((symptom) => sinceCause(symptom, since))) {
+  for (const symptom of effects.map((symptom) => dateFromCause(symptom, since))) {
     const isShared = isOneOf(
-      one.kind,
-      'ended',
+      symptom.kind,
+      'exited',
       'not-started',
-      'waits',
-      'apart',
-      'unheard',
+      'waiting',
+      'separate-cluster',
+      'peer-unreachable',
       'no-quorum',
-      'forgotten',
+      'data-lost',
     )
-    const key = isShared ? one.kind : one
-    groups.set(key, [...(groups.get(key) ?? []), one])
+    const key = isShared ? symptom.kind : symptom
+    groups.set(key, [...(groups.get(key) ?? []), symptom])
   }
   const lines = [...groups.values()].flatMap((all) => {
     const [first, ...others] = all.sort((a, b) => a.at - b.at)
@@ -99,16 +108,19 @@ export function formatEffects(follows: readonly Symptom[], since: SimTime): read
   return [...new Set(lines)]
 }
 
-/** An etcd that had ended before for another reason is told of with the first end that this cause has led to. */
-function sinceCause(symptom: Symptom, since: SimTime): Symptom {
-  if (symptom.kind !== 'ended' || symptom.at >= since) return symptom
-  return { ...symptom, at: symptom.ends.find((at) => at >= since) ?? symptom.at }
+/**
+ * If etcd had already exited for another reason, dates the symptom by its first exit after the
+ * cause.
+ */
+function dateFromCause(symptom: Symptom, since: SimTime): Symptom {
+  if (symptom.kind !== 'exited' || symptom.at >= since) return symptom
+  return { ...symptom, at: symptom.exitTimes.find((at) => at >= since) ?? symptom.at }
 }
 
 /**
- * What is complained about, as half a sentence about one machine or several.
+ * Formats a symptom as a clause about one or more machines.
  *
- * @param last When it began on the last of them.
+ * @param last - When the symptom began on the last of the machines.
  */
 function formatSymptom(
   symptom: Symptom,
@@ -117,42 +129,47 @@ function formatSymptom(
 ): string {
   const since = formatTime(symptom.at)
   const names = formatNameList(machines)
-  const [has, its] = machines.length > 1 ? ['have', 'their'] : ['has', 'its']
+  const has = machines.length > 1 ? 'have' : 'has'
   switch (symptom.kind) {
-    case 'ended':
+    case 'exited':
       return formatTime(last) === since
-        ? `the etcd of ${names} ended at ${since}`
-        : `the etcd of ${names} ended between ${since} and ${formatTime(last)}`
+        ? `etcd on ${names} exited at ${since}`
+        : `etcd on ${names} exited between ${since} and ${formatTime(last)}`
     case 'not-started':
-      return `no etcd runs on ${names}`
+      return `etcd is not running on ${names}`
     case 'no-quorum':
-      return `no write and no change of members has succeeded since ${since}`
-    case 'unsteady':
-      return `the members have stood for election ${symptom.elections} times since ${since}`
+      return `no write or membership change has been committed since ${since}`
+    case 'frequent-elections':
+      return `there have been ${symptom.elections} leader elections since ${since}`
     case 'slow':
-      if (symptom.call !== undefined) return `"${symptom.call}" came to nothing at ${since}`
-      return symptom.tookUs === 0
-        ? 'every write waits, and heartbeats come late'
-        : `a write takes ${formatElapsed(symptom.tookUs)}`
-    case 'waits':
-      return `${names} ${has} answered nobody since ${its} start at ${since}`
-    case 'apart':
-      return `${names} ${has} had a cluster of ${its} own since ${since}`
-    case 'unheard':
-      return `the others have called ${names} in vain since ${since}`
-    case 'barred':
-      return `${names} ${has} called ${symptom.to} in vain since ${since}`
-    case 'refused':
-      return `"${symptom.asked.id}" ${(symptom.asked.status ?? 0) >= 500 ? 'was refused' : `got ${symptom.asked.status ?? 'no connection'}`} at ${since}`
-    case 'rejected':
-      return `"${commandOf(symptom.command)}" ${symptom.command.output === '' ? 'printed nothing' : 'was refused'} at ${since}`
-    case 'forgotten':
-      return `${names} ${has} forgotten what had been written`
-    case 'unanswered':
-      return `"${symptom.id}" came to nothing at ${since}`
-    case 'short-lived':
-      return `${symptom.key.key} was to live for ${symptom.key.ttlSeconds} s and was gone after ${formatTime(symptom.key.livedUs)}`
+      if (symptom.call !== undefined) return `"${symptom.call}" failed at ${since}`
+      return symptom.durationUs === 0
+        ? 'writes are slow and heartbeats are sent late'
+        : `a write takes ${formatElapsed(symptom.durationUs)}`
+    case 'waiting':
+      return `${names} ${has} not served clients since starting at ${since}`
+    case 'separate-cluster':
+      return `${names} ${has} been running separately from the rest of the cluster since ${since}`
+    case 'peer-unreachable':
+      return `the other members have been unable to connect to ${names} since ${since}`
+    case 'peer-blocked':
+      return `${names} ${has} been unable to connect to ${symptom.to} since ${since}`
+    case 'request-failed':
+      return `"${symptom.request.id}" ${formatRequestFailure(symptom.request.status)} at ${since}`
+    case 'command-failed':
+      return `"${formatCommand(symptom.command)}" ${symptom.command.output === '' ? 'printed nothing' : 'failed'} at ${since}`
+    case 'data-lost':
+      return `${names} ${has} lost committed writes`
+    case 'member-unavailable':
+      return `"${symptom.id}" failed at ${since}`
+    case 'expired-early':
+      return `${symptom.key.key} had a TTL of ${symptom.key.ttlSeconds} s but expired after ${formatTime(symptom.key.livedUs)}`
     case 'violated':
-      return `${symptom.invariant} is broken`
+      return `the invariant ${symptom.invariant} is violated`
   }
+}
+
+function formatRequestFailure(status: number | null): string {
+  if (status === null) return 'could not connect'
+  return status >= 500 ? 'was rejected' : `returned HTTP ${status}`
 }

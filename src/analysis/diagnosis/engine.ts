@@ -1,39 +1,39 @@
 import { seconds } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { createFactsBuilder, type FactsBuilder } from './facts/builder.ts'
-import { isUse, observe, toRunFacts } from './facts/collect.ts'
-import type { DiagnosisContext, RunFacts, Start } from './facts/facts.ts'
-import { quorumOf } from './facts/quorum.ts'
+import { isClientTraffic, observeRecord, toRunFacts } from './facts/collect.ts'
+import type { DiagnosisContext, EtcdStart, RunFacts } from './facts/facts.ts'
+import { computeQuorum } from './facts/quorum.ts'
 import { isOneOf } from './one-of.ts'
-import { type Cause, chooseCauses, type Explained, groupFindings } from './ranking.ts'
+import { type Cause, chooseCauses, type Explanation, groupFindings } from './ranking.ts'
 import { RULES } from './registry.ts'
 import { runRule } from './rule.ts'
 import { unexplained } from './rules/unexplained.ts'
-import { type Symptom, symptomsOf } from './symptom.ts'
+import { detectSymptoms, type Symptom } from './symptom.ts'
 
-/** A cause that hurt for a while; `until` is null when it still does. */
-export interface Incident extends Explained {
-  readonly until: number | null
-  /** Whether the fault itself is still there at the end, though nobody suffers from it any more. */
+/** A cause and its effects over a period of the run. `resolvedAt` is null while the problem persists. */
+export interface Incident extends Explanation {
+  readonly resolvedAt: number | null
+  /** Whether the fault is still active at the end of the run but no longer has any symptom. */
   readonly isHarmless?: boolean
-  /** As it was seen first. */
-  readonly first: Explained
+  /** The explanation when the problem was first detected. */
+  readonly first: Explanation
 }
 
 /**
- * What hurts in a situation, each thing under its one cause, and what was meant otherwise; nothing when all is
- * well.
+ * Assigns each current symptom to one cause, and appends notes about likely misconfigurations that
+ * have no symptom.
  */
-export function explain(facts: RunFacts): readonly Explained[] {
-  const symptoms = symptomsOf(facts)
+export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
+  const symptoms = detectSymptoms(facts)
   const rules = symptoms.length === 0 ? RULES.filter(({ hasNotes }) => hasNotes) : RULES
   const causes = groupFindings(rules.map((rule) => runRule(rule, facts, symptoms))).map((cause) =>
-    withQuorum(facts, symptoms, cause),
+    withQuorumEffects(facts, symptoms, cause),
   )
   const chosen = chooseCauses(causes, symptoms)
-  const reported = new Set(chosen.flatMap(({ follows }) => follows))
-  const rest = symptoms.filter((one) => !reported.has(one))
+  const reported = new Set(chosen.flatMap(({ effects }) => effects))
+  const rest = symptoms.filter((symptom) => !reported.has(symptom))
   const unknownCauses = chooseCauses(groupFindings([runRule(unexplained, facts, rest)]), rest)
   const unhealthy = new Set([...chosen, ...unknownCauses].flatMap(({ cause }) => cause.machines))
   const notes = causes.filter(
@@ -42,115 +42,147 @@ export function explain(facts: RunFacts): readonly Explained[] {
   )
   return [
     ...[...chosen, ...unknownCauses].sort((a, b) => rankOf(a) - rankOf(b)),
-    ...notes.map((cause) => ({ cause, follows: [], alternatives: [] })),
+    ...notes.map((cause) => ({ cause, effects: [], alternatives: [] })),
   ]
 }
 
-/** Whether a cluster is affected, 0, or only a call that somebody made, 1: that one is told after it. */
-const rankOf = ({ follows }: Pick<Explained, 'follows'>): number =>
-  Number(follows.every(({ kind }) => isOneOf(kind, 'refused', 'rejected', 'unanswered')))
-
-/** Who names why members did not start names why their cluster has no majority, if they would be one. */
-function withQuorum(facts: RunFacts, symptoms: readonly Symptom[], cause: Cause): Cause {
-  const { isProven = false, explains } = cause
-  const kept = new Set(
-    explains.filter(({ kind }) => isOneOf(kind, 'ended', 'not-started')).map((one) => one.machine),
+/**
+ * Sort key: problems that affect the cluster (0) come before those that only fail a client request
+ * (1).
+ */
+const rankOf = ({ effects }: Pick<Explanation, 'effects'>): number =>
+  Number(
+    effects.every(({ kind }) =>
+      isOneOf(kind, 'request-failed', 'command-failed', 'member-unavailable'),
+    ),
   )
-  if (!isProven || kept.size === 0) return cause
+
+/**
+ * A cause that keeps members from starting also explains the missing quorum, if those members would
+ * complete it.
+ */
+function withQuorumEffects(facts: RunFacts, symptoms: readonly Symptom[], cause: Cause): Cause {
+  const { isProven = false, explains } = cause
+  const stopped = new Set(
+    explains
+      .filter(({ kind }) => isOneOf(kind, 'exited', 'not-started'))
+      .map((symptom) => symptom.machine),
+  )
+  if (!isProven || stopped.size === 0) return cause
   const missed = symptoms.filter((symptom) => {
     if (explains.includes(symptom)) return false
-    if (symptom.kind === 'waits') return isWaitedFor(facts, symptom.start, kept)
+    if (symptom.kind === 'waiting') return isWaitingForMachines(facts, symptom.start, stopped)
     if (symptom.kind !== 'no-quorum') return false
-    const { present, missing, needed } = quorumOf(facts, symptom.clusterId)
-    const back = missing.filter(({ machine = '' }) => kept.has(machine))
+    const { present, missing, needed } = computeQuorum(facts, symptom.clusterId)
+    const back = missing.filter(({ machine = '' }) => stopped.has(machine))
     return present.length + back.length >= needed
   })
   return missed.length === 0 ? cause : { ...cause, explains: [...explains, ...missed] }
 }
 
-/** Whether one of these machines was to register under the token of somebody who waits for more. */
-function isWaitedFor(
-  { documents }: RunFacts,
-  { config, serving }: Start,
-  kept: ReadonlySet<string>,
+/**
+ * Whether a member is still bootstrapping, and one of the given machines has the same discovery
+ * URL.
+ */
+function isWaitingForMachines(
+  { userData }: RunFacts,
+  { config, servingSince }: EtcdStart,
+  stopped: ReadonlySet<string>,
 ): boolean {
-  if (config.discovery === '' || serving !== null) return false
-  return [...kept].some((machine) => documents.get(machine)?.includes(config.discovery) === true)
+  if (config.discovery === '' || servingSince !== null) return false
+  return [...stopped].some((machine) => userData.get(machine)?.includes(config.discovery) === true)
 }
 
-/** By this a cause is known again. */
-export const keyOf = ({ name, machine }: Cause): string => `${name} ${machine}`
+/** Identifies a cause across evaluations at different times. */
+export const causeKey = ({ name, machine }: Cause): string => `${name} ${machine}`
 
 /**
- * What hurt in the course of a run. It is looked at just before each thing that was done to it, before a fault ends, and at its end:
- * what a later step mended is told as over.
+ * Returns every problem that occurred during a run, including those that a later step resolved.
+ *
+ * The rules are evaluated just before each action that may fix something, just before each fault
+ * heals, and at the end of the run.
  */
 export function findIncidents(
-  events: readonly Recorded[],
+  events: readonly TraceRecord[],
   context: DiagnosisContext,
 ): readonly Incident[] {
-  const builder = createFactsBuilder(context.edition)
-  const found = new Map<string, Incident>()
+  const builder = createFactsBuilder(context.etcdVersion)
+  const incidents = new Map<string, Incident>()
   const explained = new Set<number>()
   let last = -seconds(1)
-  for (const [place, recorded] of events.entries()) {
+  for (const [index, recorded] of events.entries()) {
     const { t: now, event } = recorded
     const isFixing =
       event.kind === 'fault.healed' ||
-      (event.kind === 'action.applied' && mayFix(event.does, builder))
+      (event.kind === 'action.applied' && mayFix(event.action, builder))
     if (isFixing && now > last) {
       last = now
       const facts = toRunFacts(builder, { ...context, now, violated: [] }, events)
-      const symptoms = symptomsOf(facts)
-      // The events so far are copied only where something is to be explained.
+      const symptoms = detectSymptoms(facts)
+      // Copy the trace prefix only if there is a symptom to explain.
       const past =
-        symptoms.length === 0 ? [] : explain({ ...facts, events: events.slice(0, place) })
-      note(
-        found,
+        symptoms.length === 0 ? [] : explainSymptoms({ ...facts, events: events.slice(0, index) })
+      updateIncidents(
+        incidents,
         explained,
-        past.filter((one) => isNoticed(one, facts)),
+        past.filter((explanation) => isReportable(explanation, facts)),
         facts,
       )
     }
-    observe(builder, recorded)
+    observeRecord(builder, recorded)
   }
   const facts = toRunFacts(builder, context, events)
-  const present = explain(facts)
-  note(found, explained, present, facts)
-  const keys = new Set(present.map(({ cause }) => keyOf(cause)))
-  return [...found.values()]
-    .map((one) => {
-      const isHarmless = one.until === null && !keys.has(keyOf(one.cause))
-      return isHarmless ? { ...one, ...one.first, until: facts.now, isHarmless } : one
+  const present = explainSymptoms(facts)
+  updateIncidents(incidents, explained, present, facts)
+  const keys = new Set(present.map(({ cause }) => causeKey(cause)))
+  return [...incidents.values()]
+    .map((incident) => {
+      const isHarmless = incident.resolvedAt === null && !keys.has(causeKey(incident.cause))
+      return isHarmless
+        ? { ...incident, ...incident.first, resolvedAt: facts.now, isHarmless }
+        : incident
     })
     .sort((a, b) => rankOf(a) - rankOf(b))
 }
 
-/** Whether the fault itself that a cause names is still there, whoever suffers from it. */
-const isInForce = ({ name, seq }: Cause, { cut, blocked, faults }: RunFacts): boolean =>
+/** Whether the injected fault behind a cause is still active, with or without symptoms. */
+const isFaultActive = (
+  { name, seq }: Cause,
+  { partitionedLinks, blocked, faults }: RunFacts,
+): boolean =>
   (name === 'slow-disk' && faults.some((fault) => fault.seq === seq)) ||
-  (name === 'partitioned' && [...cut.values()].some((fact) => fact.seq === seq)) ||
+  (name === 'partitioned' && [...partitionedLinks.values()].some((fact) => fact.seq === seq)) ||
   (name === 'firewall' &&
-    [...blocked.values()].some((places) => [...places.values()].some((fact) => fact.seq === seq)))
+    [...blocked.values()].some((listenAddresses) =>
+      [...listenAddresses.values()].some((fact) => fact.seq === seq),
+    ))
 
-/** Commands mend what earlier ones were refused for; all other use of a cluster leaves it as it is. */
-const mayFix = (does: Action, { failedCommands }: FactsBuilder): boolean =>
-  !isUse(does) || (does.kind === 'etcdctl' && failedCommands.length > 0)
+/**
+ * Key reads and writes fix nothing, except that an etcdctl command may fix what made an earlier one
+ * fail.
+ */
+const mayFix = (action: Action, { failedCommands }: FactsBuilder): boolean =>
+  !isClientTraffic(action) || (action.kind === 'etcdctl' && failedCommands.length > 0)
 
-/** A cluster that stands still while nobody asks is being built or mended. */
-function isNoticed({ cause, follows }: Explained, { failures }: RunFacts): boolean {
-  // That a member is not there, or not yet, is no trouble once it is; so it is with who is let in later.
+/**
+ * Whether a mid-run problem is worth reporting. An outage in which no request failed is not: the
+ * cluster is probably being set up or repaired.
+ */
+function isReportable({ cause, effects }: Explanation, { failures }: RunFacts): boolean {
+  // These are normal while members are starting or being added, so they count only at the end of
+  // the run.
   if (
     isOneOf(cause.name, 'not-running', 'member-add-rejected', 'member-remove-rejected') ||
-    follows.every(({ kind }) => kind === 'unanswered') ||
-    (cause.name === 'unexplained' && follows.every(({ kind }) => kind === 'waits'))
+    effects.every(({ kind }) => kind === 'member-unavailable') ||
+    (cause.name === 'unexplained' && effects.every(({ kind }) => kind === 'waiting'))
   )
     return false
-  const isQuiet = ({ kind }: Symptom): boolean => isOneOf(kind, 'no-quorum', 'unsteady', 'slow')
-  return !follows.every(isQuiet) || failures.some(({ at }) => at >= cause.at)
+  const isQuiet = ({ kind }: Symptom): boolean =>
+    isOneOf(kind, 'no-quorum', 'frequent-elections', 'slow')
+  return !effects.every(isQuiet) || failures.some(({ at }) => at >= cause.at)
 }
 
-const isWider = (cause: Cause, other: Cause): boolean =>
+const isSuperset = (cause: Cause, other: Cause): boolean =>
   cause.name === other.name && other.machines.every((machine) => cause.machines.includes(machine))
 
 /** A cluster-wide problem shows on whichever member receives a request. */
@@ -159,54 +191,63 @@ const isSameProblem = (cause: Cause, other: Cause): boolean =>
   cause.problemKey !== undefined &&
   cause.problemKey === other.problemKey
 
-/** Whether all that a cause has led to is still there, under another cause. */
-const isStillFelt = ({ follows }: Explained, reported: readonly Explained[]): boolean =>
-  follows.length > 0 &&
-  follows.every(({ kind, machine, seq }) =>
-    reported.some((one) =>
-      one.follows.some((affected) => {
+/** Whether every effect of an incident persists and is now attributed to another cause. */
+const effectsPersist = ({ effects }: Explanation, reported: readonly Explanation[]): boolean =>
+  effects.length > 0 &&
+  effects.every(({ kind, machine, seq }) =>
+    reported.some((explanation) =>
+      explanation.effects.some((affected) => {
         return affected.kind === kind && affected.machine === machine && affected.seq === seq
       }),
     ),
   )
 
-function note(
-  found: Map<string, Incident>,
+function updateIncidents(
+  incidents: Map<string, Incident>,
   explained: Set<number>,
-  causes: readonly Explained[],
+  causes: readonly Explanation[],
   facts: RunFacts,
 ): void {
-  const { now, touchedAt } = facts
-  // What has been explained once needs no guess later, when its cause is half mended.
+  const { now, lastActionAt } = facts
+  // Do not report a symptom as unexplained if it was explained earlier: its cause may be partly
+  // fixed.
   const reported = causes.filter(
-    ({ cause, follows }) =>
-      cause.name !== 'unexplained' || !follows.every(({ seq }) => explained.has(seq)),
+    ({ cause, effects }) =>
+      cause.name !== 'unexplained' || !effects.every(({ seq }) => explained.has(seq)),
   )
-  for (const { cause, follows } of reported) {
-    if (cause.name !== 'unexplained') for (const { seq } of follows) explained.add(seq)
+  for (const { cause, effects } of reported) {
+    if (cause.name !== 'unexplained') for (const { seq } of effects) explained.add(seq)
   }
-  const keys = new Set(reported.map(({ cause }) => keyOf(cause)))
-  for (const [key, incident] of found) {
-    if (incident.until !== null || keys.has(key) || isInForce(incident.cause, facts)) continue
-    found.delete(key)
-    const heir = reported.find(({ cause }) => isSameProblem(cause, incident.cause))
-    if (heir !== undefined) {
-      found.set(keyOf(heir.cause), incident)
+  const keys = new Set(reported.map(({ cause }) => causeKey(cause)))
+  for (const [key, incident] of incidents) {
+    if (incident.resolvedAt !== null || keys.has(key) || isFaultActive(incident.cause, facts))
+      continue
+    incidents.delete(key)
+    const successor = reported.find(({ cause }) => isSameProblem(cause, incident.cause))
+    if (successor !== undefined) {
+      incidents.set(causeKey(successor.cause), incident)
       continue
     }
-    // A cure that is half done changes the cause and mends nothing.
-    if (isStillFelt(incident, reported)) continue
-    // What is told of more machines by now is no trouble of its own.
-    if (reported.some(({ cause }) => isWider(cause, incident.cause))) continue
-    // What was done about it meanwhile is no part of it.
-    const until = isOneOf(incident.cause.name, 'partitioned', 'firewall', 'slow-disk') ? touchedAt : now
-    found.set(`${key} ${incident.first.cause.seq}`, { ...incident, ...incident.first, until })
+    // A partial fix changes the cause without resolving the problem.
+    if (effectsPersist(incident, reported)) continue
+    // The problem has spread to more machines and is reported once, for all of them.
+    if (reported.some(({ cause }) => isSuperset(cause, incident.cause))) continue
+    // An injected fault ends when it is healed. Report it as first detected, before any attempt to
+    // fix it.
+    const resolvedAt = isOneOf(incident.cause.name, 'partitioned', 'firewall', 'slow-disk')
+      ? lastActionAt
+      : now
+    incidents.set(`${key} ${incident.first.cause.seq}`, {
+      ...incident,
+      ...incident.first,
+      resolvedAt,
+    })
   }
-  for (const one of reported) {
-    const key = keyOf(one.cause)
-    const closed = `${key} ${one.cause.seq}`
-    const first = (found.get(key) ?? found.get(closed))?.first ?? one
-    found.delete(closed)
-    found.set(key, { ...one, first, until: null })
+  for (const explanation of reported) {
+    const key = causeKey(explanation.cause)
+    const closed = `${key} ${explanation.cause.seq}`
+    const first = (incidents.get(key) ?? incidents.get(closed))?.first ?? explanation
+    incidents.delete(closed)
+    incidents.set(key, { ...explanation, first, resolvedAt: null })
   }
 }

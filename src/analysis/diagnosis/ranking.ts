@@ -3,17 +3,20 @@ import type { Fix } from './fixes/fix.ts'
 import type { Finding } from './rule.ts'
 import type { Symptom } from './symptom.ts'
 
-/** A finding that may be about several machines. */
+/** One or more merged findings. */
 export interface Cause extends Finding {
-  /** All that it is about, `machine` first. */
+  /** All machines involved, starting with `machine`. */
   readonly machines: readonly string[]
 }
 
-/** A cause, and what it alone explains. */
-export interface Explained {
+/** A cause and the symptoms attributed to it. */
+export interface Explanation {
   readonly cause: Cause
-  readonly follows: readonly Symptom[]
-  /** Other causes that would explain all of it, the likeliest first; for when the cure of this one fails. */
+  readonly effects: readonly Symptom[]
+  /**
+   * Other causes that explain all of these symptoms, most likely first. Used if this cause's fix
+   * fails verification.
+   */
   readonly alternatives: readonly Cause[]
 }
 
@@ -23,81 +26,87 @@ export function groupFindings(byRule: readonly (readonly Finding[])[]): readonly
   const groups = new Map<string, Finding[]>()
   for (const [rule, findings] of byRule.entries()) {
     for (const finding of findings) {
-      const params = JSON.stringify(finding.remedyParams ?? [])
+      const params = JSON.stringify(finding.fixParams ?? [])
         .replace(/\d+(?:\.\d+){3}/g, '*')
         .replace(/[\w-]+/g, (word) => (machines.has(word) ? '*' : word))
       const key = `${rule} ${finding.name} ${params}`
       groups.set(key, [...(groups.get(key) ?? []), finding])
     }
   }
-  return [...groups.values()].flatMap((all) => (all[0] === undefined ? [] : [joined(all[0], all)]))
+  return [...groups.values()].flatMap((all) =>
+    all[0] === undefined ? [] : [mergeFindings(all[0], all)],
+  )
 }
 
-function joined(first: Finding, all: readonly Finding[]): Cause {
-  const machines = [...new Set(all.flatMap(({ machine, also = [] }) => [machine, ...also]))]
+function mergeFindings(first: Finding, all: readonly Finding[]): Cause {
+  const machines = [
+    ...new Set(all.flatMap(({ machine, otherMachines = [] }) => [machine, ...otherMachines])),
+  ]
   const others = [...new Set(all.map(({ machine }) => machine))].slice(1)
   if (others.length === 0) return { ...first, machines }
   const count = others.length > 2 ? ` (${others.length} machines)` : ''
   return {
     ...first,
     machines,
-    sentence: `${first.sentence} The same goes for ${formatNameList(others)}${count}.`,
+    causeText: `${first.causeText} The same applies to ${formatNameList(others)}${count}.`,
     explains: [...new Set(all.flatMap(({ explains }) => explains))],
     evidence: all.flatMap(({ seq, evidence = [] }) => [seq, ...evidence]),
     fixes: combineFixes(all),
   }
 }
 
-/** The first cures of all, done together. */
+/** Combines the first fix of each finding, so that they are applied together. */
 function combineFixes(all: readonly Finding[]): readonly Fix[] {
   const firsts = all.flatMap(({ fixes }) => fixes.slice(0, 1))
   const changes = firsts.flatMap((fix) => (fix.kind === 'rebuild' ? fix.changes : []))
-  const moves = firsts.flatMap((fix) => (fix.kind === 'now' ? fix.moves : []))
+  const steps = firsts.flatMap((fix) => (fix.kind === 'now' ? fix.steps : []))
   return [
-    ...(moves.length === 0 ? [] : [{ kind: 'now' as const, moves }]),
+    ...(steps.length === 0 ? [] : [{ kind: 'now' as const, steps }]),
     ...(changes.length === 0 ? [] : [{ kind: 'rebuild' as const, changes }]),
   ]
 }
 
-const alternativesTo = (
+const findAlternatives = (
   causes: readonly Cause[],
   chosen: Cause,
-  follows: readonly Symptom[],
+  effects: readonly Symptom[],
 ): readonly Cause[] =>
   causes
     .filter((cause) => cause !== chosen && cause.fixes.length > 0)
-    .filter(({ explains }) => follows.every((one) => explains.includes(one)))
+    .filter(({ explains }) => effects.every((symptom) => explains.includes(symptom)))
     .sort((a, b) => Number(b.isProven ?? false) - Number(a.isProven ?? false) || a.at - b.at)
 
 /**
- * Takes the cause that explains most, of equals the one that the failure itself names, of equals the earliest;
- * then the next one for what is left. What explains nothing that hurts is harmless, and is not told.
+ * Greedily picks the cause that explains the most remaining symptoms, until all are explained.
+ *
+ * Ties go to a proven cause (`isProven`), then to the earliest. Causes that explain no symptom are
+ * dropped.
  */
 export function chooseCauses(
   causes: readonly Cause[],
   symptoms: readonly Symptom[],
-): readonly Explained[] {
+): readonly Explanation[] {
   const open = new Set(symptoms)
-  const chosen: Omit<Explained, 'alternatives'>[] = []
+  const chosen: Omit<Explanation, 'alternatives'>[] = []
   for (let left = causes.length; left > 0 && open.size > 0; left -= 1) {
     const [best] = causes
-      .map((cause) => ({ cause, follows: cause.explains.filter((one) => open.has(one)) }))
-      .filter(({ follows }) => follows.length > 0)
+      .map((cause) => ({ cause, effects: cause.explains.filter((symptom) => open.has(symptom)) }))
+      .filter(({ effects }) => effects.length > 0)
       .sort(
         (a, b) =>
-          b.follows.length - a.follows.length ||
+          b.effects.length - a.effects.length ||
           Number(b.cause.isProven ?? false) - Number(a.cause.isProven ?? false) ||
           a.cause.at - b.cause.at,
       )
     if (best === undefined) break
     chosen.push(best)
-    for (const one of best.follows) open.delete(one)
+    for (const symptom of best.effects) open.delete(symptom)
   }
   return chosen
-    .map(({ cause, follows }) => ({
+    .map(({ cause, effects }) => ({
       cause,
-      follows,
-      alternatives: alternativesTo(causes, cause, follows),
+      effects,
+      alternatives: findAlternatives(causes, cause, effects),
     }))
     .sort((a, b) => a.cause.at - b.cause.at || a.cause.seq - b.cause.seq)
 }

@@ -18,24 +18,30 @@ export interface Finding extends Fact {
   readonly name: string
   /** The machine on which to fix it. */
   readonly machine: string
-  /** Other machines that `sentence` is about. */
-  readonly also?: readonly string[]
+  /** Other machines involved. */
+  readonly otherMachines?: readonly string[]
   /** The cause, for the user. No logic may read it. */
-  readonly sentence: string
+  readonly causeText: string
   /** The fix, for the user. No logic may read it. */
-  readonly remedy: string
+  readonly fixText: string
   /**
-   * The JSON values that `remedy` depends on. A rule's findings are merged if they have the same name and the same
-   * values, apart from machine names and IP addresses.
+   * The JSON values that `fixText` depends on. A rule's findings are merged if they have the same
+   * name and the same values, apart from machine names and IP addresses.
    */
-  readonly remedyParams?: readonly unknown[]
-  /** Whether `remedy` already advises saving the keys or restoring them, so that it needs no data-loss warning. */
+  readonly fixParams?: readonly unknown[]
+  /**
+   * Whether `fixText` already advises backing up or restoring the keys, so that it needs no
+   * data-loss warning.
+   */
   readonly mentionsBackup?: boolean
   /** Identifies a cluster-wide problem, which stays the same problem when it shows on another machine. */
   readonly problemKey?: string
   /** The symptoms that this cause would explain. */
   readonly explains: readonly Symptom[]
-  /** Whether the failure itself names this cause. Such a finding outranks an earlier one. */
+  /**
+   * Whether the error message or configuration points directly at this cause. Such a finding
+   * outranks an earlier one.
+   */
   readonly isProven?: boolean
   /** Whether to report it even if it explains no symptom. */
   readonly isNote?: boolean
@@ -45,13 +51,13 @@ export interface Finding extends Fact {
   readonly fixes: readonly Fix[]
 }
 
-/** Dates a finding by the first of the events that show it. */
+/** Returns the time and sequence number of the first evidence event, for use in a `Finding`. */
 export function fromEvidence(
   { events }: RunFacts,
   evidence: readonly number[],
 ): Pick<Finding, 'at' | 'seq' | 'evidence'> {
   const [seq = 0] = evidence
-  return { at: events.find((one) => one.seq === seq)?.t ?? 0, seq, evidence }
+  return { at: events.find((record) => record.seq === seq)?.t ?? 0, seq, evidence }
 }
 
 /** Keeps the first item of each machine: a unit that restarts forever fails in the same way each time. */
@@ -74,6 +80,6 @@ export function runRule(
 ): readonly Finding[] {
   const findings = rule.detect(facts, symptoms)
   for (const { name } of findings)
-    assert(rule.names.includes(name), `a rule declares its name "${name}"`)
+    assert(rule.names.includes(name), `the rule must list "${name}" in its names`)
   return findings
 }

@@ -1,221 +1,303 @@
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import type {
   ClientRequest,
+  EarlyExpiry,
+  EtcdStart,
   Fact,
   FailedCommand,
-  Listed,
+  MemberEntry,
   RunFacts,
-  ShortLived,
-  Start,
-  StartStep,
+  StartAction,
   StartupFailure,
 } from './facts/facts.ts'
-import { lastOn, mainClusterId, membersOf, ownerOf, runningOn } from './facts/members.ts'
-import { type Missing, quorumOf, removedFrom, strangers } from './facts/quorum.ts'
-import { blockedIn, blockedPlace, isHeard, isProxyOfNobody } from './facts/reachability.ts'
-import { foundedAgain } from './facts/rebootstrap.ts'
-import { deafened, refusedChange, rejected } from './facts/rejected-requests.ts'
-import { strayed } from './facts/separate-cluster.ts'
+import {
+  findMachineByUrl,
+  lastEtcdOn,
+  mainClusterId,
+  membersOf,
+  runningEtcdOn,
+} from './facts/members.ts'
+import {
+  computeQuorum,
+  findMembersInOtherClusters,
+  findRemovedMembers,
+  type MissingMember,
+} from './facts/quorum.ts'
+import {
+  findBlockedAddress,
+  findFirewalledPeers,
+  isOrphanedProxy,
+  isPeerReachable,
+} from './facts/reachability.ts'
+import { findRebootstraps } from './facts/rebootstrap.ts'
+import {
+  findCommandErrors,
+  findRejectedChangeTarget,
+  findUnreachableCommands,
+} from './facts/rejected-requests.ts'
+import { findSeparateClusters } from './facts/separate-cluster.ts'
 import { isOneOf } from './one-of.ts'
 
-/** What somebody on the spot would complain about now. */
+/** A problem that an operator would notice, without its cause. */
 export type Symptom = Fact & { readonly machine: string } & (
     | {
-        readonly kind: 'ended'
-        readonly start: Start
-        /** When, each time: it may have been started again. */
-        readonly ends: readonly SimTime[]
+        readonly kind: 'exited'
+        readonly start: EtcdStart
+        /** The time of each exit. There are several if etcd was restarted. */
+        readonly exitTimes: readonly SimTime[]
       }
-    /** No etcd has read its settings there; `words`: why, as far as anybody says. */
-    | { readonly kind: 'not-started'; readonly byHand: StartStep | null; readonly words: string }
+    /**
+     * No etcd on the machine got as far as loading its configuration. `errorMessage` may be empty.
+     */
+    | {
+        readonly kind: 'not-started'
+        readonly startAction: StartAction | null
+        readonly errorMessage: string
+      }
     | { readonly kind: 'no-quorum'; readonly clusterId: string }
-    | { readonly kind: 'unsteady'; readonly clusterId: string; readonly elections: number }
-    /** `call`: the one that came to nothing for it, if one did. */
+    | {
+        readonly kind: 'frequent-elections'
+        readonly clusterId: string
+        readonly elections: number
+      }
+    /** `call` is the ID of a request that failed because the cluster was slow. */
     | {
         readonly kind: 'slow'
         readonly clusterId: string
-        readonly tookUs: Micros
+        readonly durationUs: Micros
         readonly call?: string
       }
-    | { readonly kind: 'waits'; readonly start: Start }
-    | { readonly kind: 'apart'; readonly start: Start }
-    | { readonly kind: 'unheard'; readonly listed: Listed }
-    | { readonly kind: 'barred'; readonly to: string }
-    | { readonly kind: 'refused'; readonly asked: ClientRequest }
-    /** etcdctl was told what is wrong. */
-    | { readonly kind: 'rejected'; readonly command: FailedCommand }
-    /** It has founded its cluster once more, beside one who remembers it. */
-    | { readonly kind: 'forgotten'; readonly start: Start }
-    /** A call to a member that the others go on without. */
-    | { readonly kind: 'unanswered'; readonly id: string; readonly missing: Missing }
-    | { readonly kind: 'short-lived'; readonly key: ShortLived }
+    | { readonly kind: 'waiting'; readonly start: EtcdStart }
+    | { readonly kind: 'separate-cluster'; readonly start: EtcdStart }
+    | { readonly kind: 'peer-unreachable'; readonly listed: MemberEntry }
+    | { readonly kind: 'peer-blocked'; readonly to: string }
+    | { readonly kind: 'request-failed'; readonly request: ClientRequest }
+    /** An etcdctl command failed with a specific error, not a timeout. */
+    | { readonly kind: 'command-failed'; readonly command: FailedCommand }
+    /** A member lost its disk and bootstrapped its old cluster again. */
+    | { readonly kind: 'data-lost'; readonly start: EtcdStart }
+    /** A request to an unavailable member failed while the rest of the cluster has quorum. */
+    | { readonly kind: 'member-unavailable'; readonly id: string; readonly missing: MissingMember }
+    | { readonly kind: 'expired-early'; readonly key: EarlyExpiry }
     | { readonly kind: 'violated'; readonly invariant: string }
   )
 
-type Of<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K }>
+type SymptomOf<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K }>
 
-/** All complaints, in the order in which they began; none when all is well. */
-export function symptomsOf(facts: RunFacts): readonly Symptom[] {
-  const { starts, now, violated, shortLived } = facts
+/** Returns the current symptoms, ordered by when they began. */
+export function detectSymptoms(facts: RunFacts): readonly Symptom[] {
+  const { starts, now, violated, earlyExpiries } = facts
   const machines = new Set(starts.map(({ machine }) => machine))
   return [
-    ...[...machines].flatMap((machine) => endedOn(facts, machine)),
-    ...notStarted(facts),
-    ...[...facts.lists.keys()].flatMap((clusterId) => ofCluster(facts, clusterId)),
-    ...starts.flatMap((start) => (isWaiting(facts, start) ? [{ ...start, ...waits(start) }] : [])),
-    ...strayed(facts).map((start) => {
-      // It may have looked for the others for long before it founded its own.
-      return { ...start, at: start.serving ?? start.at, kind: 'apart' as const, start }
-    }),
-    ...refused(facts),
-    ...rejected(facts).map((one) => ({ ...one, kind: 'rejected' as const })),
-    ...foundedAgain(facts).flatMap(({ start, witness, isAlone }) =>
-      (witness === undefined && !isAlone) || start.end !== null
-        ? []
-        : [{ ...start, kind: 'forgotten' as const, start }],
+    ...[...machines].flatMap((machine) => detectExit(facts, machine)),
+    ...detectNotStarted(facts),
+    ...[...facts.memberLists.keys()].flatMap((clusterId) =>
+      detectClusterSymptoms(facts, clusterId),
     ),
-    ...shortLived.map((key) => ({ ...key, kind: 'short-lived' as const, machine: '', key })),
-    ...violated.map((one) => ({ ...one, kind: 'violated' as const, machine: '' })),
+    ...starts.flatMap((start) =>
+      isWaiting(facts, start) ? [{ ...start, ...waitingSymptom(start) }] : [],
+    ),
+    ...findSeparateClusters(facts).map((start) => {
+      // Use the time when it began serving: it may have tried to reach its peers for a long time
+      // first.
+      return {
+        ...start,
+        at: start.servingSince ?? start.at,
+        kind: 'separate-cluster' as const,
+        start,
+      }
+    }),
+    ...detectFailedRequests(facts),
+    ...findCommandErrors(facts).map((candidate) => ({
+      ...candidate,
+      kind: 'command-failed' as const,
+    })),
+    ...findRebootstraps(facts).flatMap(({ start, survivor, isAlone }) =>
+      (survivor === undefined && !isAlone) || start.exit !== null
+        ? []
+        : [{ ...start, kind: 'data-lost' as const, start }],
+    ),
+    ...earlyExpiries.map((key) => ({ ...key, kind: 'expired-early' as const, machine: '', key })),
+    ...violated.map((violation) => ({ ...violation, kind: 'violated' as const, machine: '' })),
   ]
     .filter(({ at }) => at <= now)
     .sort((a, b) => a.at - b.at || a.seq - b.seq)
 }
 
-const waits = (start: Start) => ({ kind: 'waits' as const, start })
+const waitingSymptom = (start: EtcdStart) => ({ kind: 'waiting' as const, start })
 
-/** An etcd ended by itself, and none has served on that machine since. */
-function endedOn({ starts, down }: RunFacts, machine: string): readonly Of<'ended'>[] {
+/** Detects an unexpected etcd exit on a machine where no etcd is serving now. */
+function detectExit({ starts, down }: RunFacts, machine: string): readonly SymptomOf<'exited'>[] {
   if (down.has(machine)) return []
   const own = starts.filter((start) => start.machine === machine)
-  const served = own.findLastIndex(({ serving, end }) => serving !== null && end === null)
-  const start = own.slice(served + 1).find(({ end }) => end !== null && !end.violationExpected)
-  // Whoever was stopped on purpose afterwards is missed by nobody.
-  if (start?.end == null || own.at(-1)?.end?.violationExpected === true) return []
-  const ends = own.slice(served + 1).flatMap(({ end }) => (end === null ? [] : [end.at]))
-  return [{ kind: 'ended', machine, start, ends, at: start.end.at, seq: start.end.seq }]
+  const served = own.findLastIndex(
+    ({ servingSince, exit }) => servingSince !== null && exit === null,
+  )
+  const start = own.slice(served + 1).find(({ exit }) => exit !== null && !exit.isExpected)
+  // No symptom if the most recent etcd was stopped deliberately.
+  if (start?.exit == null || own.at(-1)?.exit?.isExpected === true) return []
+  const exitTimes = own.slice(served + 1).flatMap(({ exit }) => (exit === null ? [] : [exit.at]))
+  return [{ kind: 'exited', machine, start, exitTimes, at: start.exit.at, seq: start.exit.seq }]
 }
 
-/** Longer than any election takes, and any start. */
-const TIMEOUT_US = seconds(5)
+/** Longer than any normal election or start-up. */
+const GRACE_PERIOD_US = seconds(5)
 
-/** Flaws of user-data that keep etcd from being started at all. */
+/** Matches the codes of user-data warnings about a unit that is never started. */
 const NEVER_STARTED = /_NEVER_STARTED$/
 const FAILED_UNIT = /^(?:Failed to start .*|[\w@.-]*etcd[\w@.-]*: .*)/
 
-/** Whether a machine's user-data name a unit of etcd, wherever it stands. */
-const wantsEtcd = ({ documents }: RunFacts, machine: string): boolean =>
-  /name: *["']?etcd2?\.service/.test(documents.get(machine) ?? '')
+/** Whether a machine's user-data mentions an etcd unit anywhere, even under the wrong key. */
+const wantsEtcd = ({ userData }: RunFacts, machine: string): boolean =>
+  /name: *["']?etcd2?\.service/.test(userData.get(machine) ?? '')
 
-/** No etcd has come so far as to read its settings. */
-function notStarted(facts: RunFacts): readonly Of<'not-started'>[] {
-  const { startupFailures, flaws, unitErrors, unprepared, wanted, standIns } = facts
+/**
+ * Detects machines that should run etcd, but where no etcd got as far as loading its configuration.
+ */
+function detectNotStarted(facts: RunFacts): readonly SymptomOf<'not-started'>[] {
+  const { startupFailures, warnings, unitErrors, userDataFailures, expectsEtcd, stubUnits } = facts
   const { starts, down, now } = facts
-  const first = new Map<string, Of<'not-started'>>()
-  const note = (machine: string, { at, seq }: Fact, words: string, by?: StartupFailure): void => {
-    const isThere = starts.some((start) => start.machine === machine)
-    if (first.has(machine) || isThere || down.has(machine)) return
-    const byHand = by?.byHand ?? null
-    first.set(machine, { kind: 'not-started', machine, at, seq, byHand, words })
+  const first = new Map<string, SymptomOf<'not-started'>>()
+  const record = (
+    machine: string,
+    { at, seq }: Fact,
+    errorMessage: string,
+    by?: StartupFailure,
+  ): void => {
+    const hasStarted = starts.some((start) => start.machine === machine)
+    if (first.has(machine) || hasStarted || down.has(machine)) return
+    const startAction = by?.startAction ?? null
+    first.set(machine, { kind: 'not-started', machine, at, seq, startAction, errorMessage })
   }
-  for (const one of startupFailures) note(one.machine, one, one.words, one)
-  for (const [machine, one] of standIns) note(machine, one, '')
+  for (const candidate of startupFailures)
+    record(candidate.machine, candidate, candidate.errorMessage, candidate)
+  for (const [machine, candidate] of stubUnits) record(machine, candidate, '')
   for (const [machine, errors] of unitErrors) {
     const isWanted = wantsEtcd(facts, machine)
-    const refusal = errors.find(({ text }) => text.startsWith('Failed to apply cloud-config'))
-    if (isWanted && refusal !== undefined) note(machine, refusal, refusal.text)
+    const applyError = errors.find(({ text }) => text.startsWith('Failed to apply cloud-config'))
+    if (isWanted && applyError !== undefined) record(machine, applyError, applyError.text)
     const isOfEtcd = errors.some(({ text }) => /etcd/.test(text))
     const line = errors.find(({ text }) => FAILED_UNIT.test(text))
-    if (isOfEtcd && line !== undefined) note(machine, line, line.text)
+    if (isOfEtcd && line !== undefined) record(machine, line, line.text)
   }
-  for (const [machine, fact] of unprepared) note(machine, fact, '')
-  for (const [machine, fact] of wanted) {
-    if (now - fact.at >= TIMEOUT_US) note(machine, fact, '')
+  for (const [machine, fact] of userDataFailures) record(machine, fact, '')
+  for (const [machine, fact] of expectsEtcd) {
+    if (now - fact.at >= GRACE_PERIOD_US) record(machine, fact, '')
   }
-  for (const flaw of flaws) {
-    const isLeftOut =
-      /_(?:UNKNOWN_KEY|WRONG_TYPE)$/.test(flaw.code) && wantsEtcd(facts, flaw.machine)
+  for (const warning of warnings) {
+    const isIgnored =
+      /_(?:UNKNOWN_KEY|WRONG_TYPE)$/.test(warning.code) && wantsEtcd(facts, warning.machine)
     const isOfEtcd =
-      NEVER_STARTED.test(flaw.code) && /etcd/.test(String(flaw.data.unit ?? flaw.data.value))
-    if (isOfEtcd || (isLeftOut && now - flaw.at >= TIMEOUT_US)) note(flaw.machine, flaw, '')
+      NEVER_STARTED.test(warning.code) &&
+      /etcd/.test(String(warning.data.unit ?? warning.data.value))
+    if (isOfEtcd || (isIgnored && now - warning.at >= GRACE_PERIOD_US))
+      record(warning.machine, warning, '')
   }
   return [...first.values()]
 }
 
-function ofCluster(facts: RunFacts, clusterId: string): readonly Symptom[] {
+function detectClusterSymptoms(facts: RunFacts, clusterId: string): readonly Symptom[] {
   const { now, failures } = facts
-  const quorum = quorumOf(facts, clusterId)
+  const quorum = computeQuorum(facts, clusterId)
   const { needed, present, missing, members } = quorum
-  const [one] = present
-  if (one !== undefined && present.length >= needed) {
+  const [start] = present
+  if (start !== undefined && present.length >= needed) {
     return [
-      ...unsteady(facts, one),
-      ...slow(facts, one),
-      ...unheard(facts, clusterId),
-      ...blockedIn(facts, clusterId).map((one) => ({ ...one, kind: 'barred' as const })),
-      ...[...missing, ...removedFrom(facts, clusterId)].flatMap((gone) => {
-        return unanswered(facts, gone)
+      ...detectFrequentElections(facts, start),
+      ...detectSlowWrites(facts, start),
+      ...detectUnreachablePeers(facts, clusterId),
+      ...findFirewalledPeers(facts, clusterId).map((candidate) => ({
+        ...candidate,
+        kind: 'peer-blocked' as const,
+      })),
+      ...[...missing, ...findRemovedMembers(facts, clusterId)].flatMap((gone) => {
+        return detectUnavailableMember(facts, gone)
       }),
-      ...strangers(facts, quorum).map((start) => ({
+      ...findMembersInOtherClusters(facts, quorum).map((start) => ({
         ...start,
-        kind: 'apart' as const,
+        kind: 'separate-cluster' as const,
         start,
       })),
     ]
   }
   const lostBy = missing[members.length - needed]
-  if (lostBy === undefined || now - lostBy.at < TIMEOUT_US) return []
-  // Where nobody is left, nobody complains unless somebody asks.
-  const isAsked = ({ at, url }: RunFacts['failures'][number]): boolean => {
-    const owner = ownerOf(facts, url) ?? ''
+  if (lostBy === undefined || now - lostBy.at < GRACE_PERIOD_US) return []
+  // If every member is down, the lost quorum is a symptom only once a client request fails.
+  const isTarget = ({ at, url }: RunFacts['failures'][number]): boolean => {
+    const owner = findMachineByUrl(facts, url) ?? ''
     const isGone = missing.some(({ machine }) => machine === owner)
-    return at >= lostBy.at && isGone && runningOn(facts, owner) === undefined
+    return at >= lostBy.at && isGone && runningEtcdOn(facts, owner) === undefined
   }
-  const isMissed = one !== undefined || failures.some(isAsked)
-  const hasServed = facts.starts.some((own) => own.clusterId === clusterId && own.serving !== null)
-  // A cluster that has never been one, beside another: its member waits, and no write is missed.
+  const isMissed = start !== undefined || failures.some(isTarget)
+  const hasServed = facts.starts.some(
+    (own) => own.clusterId === clusterId && own.servingSince !== null,
+  )
+  // This cluster never served clients and another one did, so report a waiting member instead of a
+  // lost quorum.
   if (!hasServed && mainClusterId(facts) !== '') {
-    return one === undefined || isWaiting(facts, one) ? [] : [{ ...one, ...waits(one) }]
+    return start === undefined || isWaiting(facts, start)
+      ? []
+      : [{ ...start, ...waitingSymptom(start) }]
   }
-  const machine = one?.machine ?? lostBy.machine ?? ''
+  const machine = start?.machine ?? lostBy.machine ?? ''
   return isMissed ? [{ kind: 'no-quorum', machine, clusterId, at: lostBy.at, seq: lostBy.seq }] : []
 }
 
-/** The last thing that somebody asked of a member that is not there came to nothing. */
-function unanswered(facts: RunFacts, missing: Missing): readonly Of<'unanswered'>[] {
-  const { machine, why } = missing
-  if (machine === undefined || !isOneOf(why, 'off', 'stopped', 'paused', 'partitioned', 'removed'))
+/** Detects a failed request to a member after it became unavailable. */
+function detectUnavailableMember(
+  facts: RunFacts,
+  missing: MissingMember,
+): readonly SymptomOf<'member-unavailable'>[] {
+  const { machine, reason } = missing
+  if (
+    machine === undefined ||
+    !isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned', 'removed')
+  )
     return []
-  // Who ended by itself is complained about as such.
-  if (lastOn(facts, machine)?.end?.violationExpected === false) return []
-  const failure = facts.failures.findLast(({ url }) => ownerOf(facts, url) === machine)
+  // An unexpected exit is already reported as its own symptom.
+  if (lastEtcdOn(facts, machine)?.exit?.isExpected === false) return []
+  const failure = facts.failures.findLast(({ url }) => findMachineByUrl(facts, url) === machine)
   if (failure === undefined || failure.at < missing.at) return []
   const { at, seq, id } = failure
-  return [{ kind: 'unanswered', at, seq, machine, id, missing }]
+  return [{ kind: 'member-unavailable', at, seq, machine, id, missing }]
 }
 
-/** So many elections after the last change from outside are no coincidence. */
+/** This many elections after the last external action indicate an unstable leader. */
 const MANY_ELECTIONS = 3
 
-function unsteady(
-  { leaders, touchedAt, now }: RunFacts,
-  { clusterId, machine }: Start,
-): readonly Of<'unsteady'>[] {
+function detectFrequentElections(
+  { leaders, lastActionAt, now }: RunFacts,
+  { clusterId, machine }: EtcdStart,
+): readonly SymptomOf<'frequent-elections'>[] {
   const known = leaders.get(clusterId)
   if (known === undefined) return []
-  const calmFrom = touchedAt + TIMEOUT_US
-  const elections = known.elections.filter((at) => at > calmFrom)
+  const stableFrom = lastActionAt + GRACE_PERIOD_US
+  const elections = known.elections.filter((at) => at > stableFrom)
   const last = elections.at(-1) ?? 0
   const [at] = elections
   if (at === undefined || elections.length < MANY_ELECTIONS || now - last > seconds(20)) return []
-  return [{ kind: 'unsteady', machine, clusterId, elections: elections.length, at, seq: known.seq }]
+  return [
+    {
+      kind: 'frequent-elections',
+      machine,
+      clusterId,
+      elections: elections.length,
+      at,
+      seq: known.seq,
+    },
+  ]
 }
 
-/** A disk that needs longer than a heartbeat for a write makes everybody wait. */
-function slow(facts: RunFacts, start: Start): readonly Of<'slow'>[] {
-  const { clusterId, config, serving } = start
-  const { overloaded, syncUs, edition, slowWrite } = facts
-  const took = { kind: 'slow', clusterId, tookUs: slowWrite?.tookUs ?? 0 } as const
-  const members = facts.starts.filter((one) => one.clusterId === clusterId && one.end === null)
+/**
+ * Detects overload warnings, slow writes, and an fsync latency far above the heartbeat interval.
+ */
+function detectSlowWrites(facts: RunFacts, start: EtcdStart): readonly SymptomOf<'slow'>[] {
+  const { clusterId, config, servingSince } = start
+  const { overloaded, fsyncUs, etcdVersion, slowWrite } = facts
+  const took = { kind: 'slow', clusterId, durationUs: slowWrite?.durationUs ?? 0 } as const
+  const members = facts.starts.filter(
+    (other) => other.clusterId === clusterId && other.exit === null,
+  )
   const warned = members.flatMap(({ machine }) => {
     const fact = overloaded.get(machine)
     return fact === undefined ? [] : [{ ...fact, machine }]
@@ -224,106 +306,142 @@ function slow(facts: RunFacts, start: Start): readonly Of<'slow'>[] {
   if (first !== undefined) return [{ ...first, ...took }]
   if (slowWrite !== null)
     return [{ ...took, machine: slowWrite.via, at: slowWrite.at, seq: slowWrite.seq }]
-  const vain = callInVain(facts)
-  if (vain !== undefined) {
-    const { at, seq, id: call, slowed } = vain
-    // Whoever has a disk of its own speed tells whether the cluster works.
-    const { machine } = members.find((one) => one.machine !== slowed) ?? start
+  const failedCall = findFailedCall(facts)
+  if (failedCall !== undefined) {
+    const { at, seq, id: call, slowed } = failedCall
+    // Attribute it to a member with a healthy disk, so that fix verification writes through that
+    // member.
+    const { machine } = members.find((other) => other.machine !== slowed) ?? start
     return [{ ...took, at, seq, call, machine }]
   }
-  const isSlow = edition === '3.4' && members.length > 1 && syncUs >= 5 * config.heartbeatUs
-  if (!isSlow || serving === null) return []
-  return [{ ...took, machine: start.machine, at: serving, seq: start.seq }]
-}
-
-/** The last call that came to nothing since a step has slowed a disk; undefined when a write went well later. */
-function callInVain({ faults, failures, wroteAt }: RunFacts) {
-  const fault = faults.find(({ does }) => does.kind === 'slow-disk')
-  const last = failures.at(-1)
-  const isOpen = fault !== undefined && last !== undefined && last.at >= Math.max(fault.at, wroteAt)
-  return isOpen && 'machine' in fault.does ? { ...last, slowed: fault.does.machine } : undefined
+  const isSlow = etcdVersion === '3.4' && members.length > 1 && fsyncUs >= 5 * config.heartbeatUs
+  if (!isSlow || servingSince === null) return []
+  return [{ ...took, machine: start.machine, at: servingSince, seq: start.seq }]
 }
 
 /**
- * It runs, and has served nobody for longer than any start takes; who calls in vain, or finds another etcd in its
- * data directory, is noticed earlier.
+ * Returns the last request that failed during a slow-disk fault, unless a write succeeded after it.
  */
-function isWaiting(facts: RunFacts, start: Start): boolean {
-  const { now, down, blocked, starts } = facts
-  const { end, serving, at, config, machine } = start
-  if (isProxyOfNobody(facts, start)) return true
-  if (config.begins === 'proxy' || down.has(machine)) return false
-  const isLockedOut = starts.some(
-    (one) =>
-      one.machine === machine &&
-      one.end === null &&
-      one.seq < start.seq &&
-      one.config.dataDir === config.dataDir,
-  )
-  const timeoutUs = blocked.has(machine) || isLockedOut ? TIMEOUT_US : seconds(25)
-  return end === null && serving === null && now - at >= timeoutUs
+function findFailedCall({ faults, failures, lastWriteAt }: RunFacts) {
+  const fault = faults.find(({ action }) => action.kind === 'slow-disk')
+  const last = failures.at(-1)
+  const isOpen =
+    fault !== undefined && last !== undefined && last.at >= Math.max(fault.at, lastWriteAt)
+  return isOpen && 'machine' in fault.action ? { ...last, slowed: fault.action.machine } : undefined
 }
 
-/** The list names a peer address at which the member does not listen. */
-function unheard(facts: RunFacts, clusterId: string): readonly Of<'unheard'>[] {
+/**
+ * Whether etcd is running but has not begun serving in time. The timeout is shorter if one of its
+ * dials was blocked or another etcd holds its data directory.
+ */
+function isWaiting(facts: RunFacts, start: EtcdStart): boolean {
+  const { now, down, blocked, starts } = facts
+  const { exit, servingSince, at, config, machine } = start
+  if (isOrphanedProxy(facts, start)) return true
+  if (config.bootstrapMode === 'proxy' || down.has(machine)) return false
+  const isLockedOut = starts.some(
+    (other) =>
+      other.machine === machine &&
+      other.exit === null &&
+      other.seq < start.seq &&
+      other.config.dataDir === config.dataDir,
+  )
+  const timeoutUs = blocked.has(machine) || isLockedOut ? GRACE_PERIOD_US : seconds(25)
+  return exit === null && servingSince === null && now - at >= timeoutUs
+}
+
+/** Detects members that do not listen on their peer URL in the member list. */
+function detectUnreachablePeers(
+  facts: RunFacts,
+  clusterId: string,
+): readonly SymptomOf<'peer-unreachable'>[] {
   const members = membersOf(facts, clusterId)
   if (members.length < 2) return []
-  return members.flatMap((listed): readonly Of<'unheard'>[] => {
+  return members.flatMap((listed): readonly SymptomOf<'peer-unreachable'>[] => {
     const start = facts.starts.findLast(
-      (one) => one.id === listed.id && one.clusterId === clusterId && one.end === null,
+      (other) => other.id === listed.id && other.clusterId === clusterId && other.exit === null,
     )
     if (start === undefined || listed.url === '') return []
     const { at, seq, machine } = start
-    return isHeard(facts, listed, start) ? [] : [{ kind: 'unheard', at, seq, machine, listed }]
+    return isPeerReachable(facts, listed, start)
+      ? []
+      : [{ kind: 'peer-unreachable', at, seq, machine, listed }]
   })
 }
 
-/** Answers that speak of settings. Silence and errors of a cluster are effects of something else. */
-function refused(facts: RunFacts): readonly Of<'refused'>[] {
-  const { refusals, starts } = facts
-  return [...refusals, ...deafened(facts)].flatMap((asked): readonly Of<'refused'>[] => {
-    const { at, seq, via, url, failure, status } = asked
-    if (status !== null && status >= 500) {
-      const machine = refusedChange(facts, asked)
-      return machine === undefined ? [] : [{ kind: 'refused', at, seq, machine, asked }]
-    }
-    const machine = ownerOf(facts, url) ?? via
-    const isAlive = runningOn(facts, machine) !== undefined
-    const isBlocked = blockedPlace(facts, asked) !== undefined
-    const isUnknown = !starts.some((start) => start.machine === machine)
-    const isHeld = failure === 'refused' ? isAlive || isUnknown : isBlocked
-    return failure === null || isHeld ? [{ kind: 'refused', at, seq, machine, asked }] : []
-  })
+/**
+ * Detects failed requests that point to a misconfiguration. Other timeouts and server errors are
+ * effects of a different symptom.
+ */
+function detectFailedRequests(facts: RunFacts): readonly SymptomOf<'request-failed'>[] {
+  const { failedRequests, starts } = facts
+  return [...failedRequests, ...findUnreachableCommands(facts)].flatMap(
+    (request): readonly SymptomOf<'request-failed'>[] => {
+      const { at, seq, via, url, failure, status } = request
+      if (status !== null && status >= 500) {
+        const machine = findRejectedChangeTarget(facts, request)
+        return machine === undefined ? [] : [{ kind: 'request-failed', at, seq, machine, request }]
+      }
+      const machine = findMachineByUrl(facts, url) ?? via
+      const isAlive = runningEtcdOn(facts, machine) !== undefined
+      const isBlocked = findBlockedAddress(facts, request) !== undefined
+      const isUnknown = !starts.some((start) => start.machine === machine)
+      const isMisconfigured = failure === 'refused' ? isAlive || isUnknown : isBlocked
+      return failure === null || isMisconfigured
+        ? [{ kind: 'request-failed', at, seq, machine, request }]
+        : []
+    },
+  )
 }
 
-/** The symptoms of these machines. */
-export const on = (
+export const symptomsOn = (
   symptoms: readonly Symptom[],
   ...machines: readonly string[]
 ): readonly Symptom[] => symptoms.filter(({ machine }) => machines.includes(machine))
 
-/** Ends by themselves, and with them what never began. */
-export const endings = (symptoms: readonly Symptom[]): readonly Of<'ended'>[] =>
-  symptoms.filter((one): one is Of<'ended'> => one.kind === 'ended')
+export const exitSymptoms = (symptoms: readonly Symptom[]): readonly SymptomOf<'exited'>[] =>
+  symptoms.filter((symptom): symptom is SymptomOf<'exited'> => symptom.kind === 'exited')
 
-/** Whether a machine's last etcd still runs. */
+/** Whether the most recently started etcd on a machine is still running. */
 export const isRunning = (facts: RunFacts, machine: string): boolean =>
-  lastOn(facts, machine)?.end === null
+  lastEtcdOn(facts, machine)?.exit === null
 
-/** Failures that an address or a token can explain. */
+/** Whether a wrong address or discovery token could explain a symptom. */
 export const isConnectivitySymptom = ({ kind }: Symptom): boolean =>
-  isOneOf(kind, 'ended', 'waits', 'apart', 'unheard', 'no-quorum', 'refused')
+  isOneOf(
+    kind,
+    'exited',
+    'waiting',
+    'separate-cluster',
+    'peer-unreachable',
+    'no-quorum',
+    'request-failed',
+  )
 
-type TimingSymptom = Extract<Symptom, { readonly kind: 'unsteady' | 'slow' }>
+type TimingSymptom = Extract<Symptom, { readonly kind: 'frequent-elections' | 'slow' }>
 
 export const timingSymptoms = (symptoms: readonly Symptom[]): readonly TimingSymptom[] =>
-  symptoms.filter((one): one is TimingSymptom => one.kind === 'unsteady' || one.kind === 'slow')
+  symptoms.filter(
+    (symptom): symptom is TimingSymptom =>
+      symptom.kind === 'frequent-elections' || symptom.kind === 'slow',
+  )
 
-/** The symptoms of these machines that a failed bootstrap can explain: not those of a cluster that works. */
+/**
+ * Returns the symptoms on these machines that a failed bootstrap can explain, excluding those that
+ * need a running cluster.
+ */
 export const bootSymptoms = (
   symptoms: readonly Symptom[],
   ...machines: readonly string[]
 ): readonly Symptom[] =>
-  on(symptoms, ...machines).filter(
-    ({ kind }) => !isOneOf(kind, 'barred', 'refused', 'unheard', 'unsteady', 'slow'),
+  symptomsOn(symptoms, ...machines).filter(
+    ({ kind }) =>
+      !isOneOf(
+        kind,
+        'peer-blocked',
+        'request-failed',
+        'peer-unreachable',
+        'frequent-elections',
+        'slow',
+      ),
   )

@@ -1,43 +1,51 @@
-import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
 import {
-  cloneFoundings,
+  type BootstrapEpochs,
+  cloneEpochs,
   clusterOfLeader,
-  createFoundings,
-  FOUNDING_KINDS,
-  type Foundings,
-  followFoundings,
+  createEpochs,
+  EPOCH_KINDS,
+  trackEpochs,
 } from './bootstrap-epochs.ts'
-import { causesOf, type Invariant, type Violation } from './invariant.ts'
+import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 import { memberKey } from './running-members.ts'
 
-/** Places remembered per lineage; a power of two. What is older is not compared any more. */
+/** Number of recent log indexes compared per cluster. Must be a power of two. */
 const WINDOW = 4096
 
-/** What was found first at the last places of a lineage, in slots: columns, for there are millions. */
-interface Places {
-  /** The index whose finding a slot holds; 0 before the first. */
+/**
+ * The first value observed at each recent index of a cluster. A columnar ring buffer, since a run
+ * can apply millions of entries.
+ */
+interface ObservedValues {
+  /** The log index in each slot; 0 if the slot is empty. */
   readonly indexes: Float64Array
   readonly values: Float64Array
   readonly seqs: Float64Array
   readonly machines: string[]
 }
 
-const createPlaces = (): Places => ({
+const createObservedValues = (): ObservedValues => ({
   indexes: new Float64Array(WINDOW),
   values: new Float64Array(WINDOW),
   seqs: new Float64Array(WINDOW),
   machines: new Array<string>(WINDOW).fill(''),
 })
 
-const clonePlaces = ({ indexes, values, seqs, machines }: Places): Places => ({
+const cloneObservedValues = ({
+  indexes,
+  values,
+  seqs,
+  machines,
+}: ObservedValues): ObservedValues => ({
   indexes: indexes.slice(),
   values: values.slice(),
   seqs: seqs.slice(),
   machines: machines.slice(),
 })
 
-/** What a machine found at an index, and the event that told of it. */
-interface Finding {
+/** The value that a machine reported at an index, and the event that reported it. */
+interface Observation {
   readonly index: number
   readonly value: number
   readonly machine: string
@@ -45,80 +53,90 @@ interface Finding {
 }
 
 /**
- * Notes what was found at an index.
- *
- * @returns True if another value was found there first; its slot still holds it.
+ * Records the value if it is the first at its index.
+ * @returns True if a different value was recorded first. That value stays in its slot.
  */
-function isDisputed(places: Places, { index, value, machine, seq }: Finding): boolean {
+function recordAndCompare(
+  observed: ObservedValues,
+  { index, value, machine, seq }: Observation,
+): boolean {
   const slot = index & (WINDOW - 1)
-  const known = places.indexes[slot] ?? 0
-  if (known === index) return places.values[slot] !== value
+  const known = observed.indexes[slot] ?? 0
+  if (known === index) return observed.values[slot] !== value
   if (known < index) {
-    places.indexes[slot] = index
-    places.values[slot] = value
-    places.seqs[slot] = seq
-    places.machines[slot] = machine
+    observed.indexes[slot] = index
+    observed.values[slot] = value
+    observed.seqs[slot] = seq
+    observed.machines[slot] = machine
   }
   return false
 }
 
-/** What an agreement remembers while it reads. */
-export interface State {
-  /** By lineage. */
-  readonly places: Map<string, Places>
-  /** Told already: `lineage machine`. */
-  readonly told: Set<string>
-  readonly foundings: Foundings
+export interface AgreementState {
+  /** By cluster ID. */
+  readonly observed: Map<string, ObservedValues>
+  /** Violations already reported, as `clusterId machine`. */
+  readonly reported: Set<string>
+  readonly epochs: BootstrapEpochs
 }
 
-/** What members of a lineage must agree about. */
-export interface Matter {
+/** Defines a value on which all members of a cluster must agree at each log index. */
+export interface AgreementOptions {
   readonly name: string
-  readonly claim: string
+  readonly description: string
   readonly kind: TraceEvent['kind']
-  /** Where an event stands and what it found; undefined for what is not compared. */
+  /** Extracts the index and value from an event. Returns undefined to skip the event. */
   readonly read: (
     event: TraceEvent,
   ) => { readonly clusterId: string; readonly index: number; readonly value: number } | undefined
-  /** The breach in words: who the two are, and the index at which they differ. */
-  readonly tell: (machines: string, index: number) => string
+  /** Formats the violation message from the two machines and the index at which they differ. */
+  readonly formatMessage: (machines: string, index: number) => string
 }
 
 const memberOf = (event: TraceEvent, machine: string): string =>
   memberKey(machine, 'name' in event ? event.name : machine)
 
-function placesOf(state: State, clusterId: string): Places {
-  const known = state.places.get(clusterId)
+function getObservedValues(state: AgreementState, clusterId: string): ObservedValues {
+  const known = state.observed.get(clusterId)
   if (known !== undefined) return known
-  const places = createPlaces()
-  state.places.set(clusterId, places)
-  return places
+  const observed = createObservedValues()
+  state.observed.set(clusterId, observed)
+  return observed
 }
 
-/** The invariant that members of one lineage have found the same at each index; told once a member. */
-export function agreementOn({ name, claim, kind, read, tell }: Matter): Invariant<State> {
-  const fold = (state: State, heard: Recorded): Violation | undefined => {
-    const { event, machine, seq, t } = heard
-    const found = read(event)
-    if (found === undefined || machine === null) {
-      followFoundings(state.foundings, heard)
+/**
+ * Creates an invariant that all members of a cluster report the same value at each index. Reports
+ * each member at most once.
+ */
+export function createAgreementInvariant({
+  name,
+  description,
+  kind,
+  read,
+  formatMessage,
+}: AgreementOptions): Invariant<AgreementState> {
+  const onEvent = (state: AgreementState, record: TraceRecord): Violation | undefined => {
+    const { event, machine, seq, t } = record
+    const observation = read(event)
+    if (observation === undefined || machine === null) {
+      trackEpochs(state.epochs, record)
       return undefined
     }
-    const { index, value } = found
-    const clusterId = state.foundings.isRepeated
-      ? clusterOfLeader(state.foundings, memberOf(event, machine), found.clusterId)
-      : found.clusterId
-    const places = placesOf(state, clusterId)
-    if (!isDisputed(places, { index, value, machine, seq })) return undefined
-    if (state.told.has(`${clusterId} ${machine}`)) return undefined
-    state.told.add(`${clusterId} ${machine}`)
+    const { index, value } = observation
+    const clusterId = state.epochs.isRepeated
+      ? clusterOfLeader(state.epochs, memberOf(event, machine), observation.clusterId)
+      : observation.clusterId
+    const observed = getObservedValues(state, clusterId)
+    if (!recordAndCompare(observed, { index, value, machine, seq })) return undefined
+    if (state.reported.has(`${clusterId} ${machine}`)) return undefined
+    state.reported.add(`${clusterId} ${machine}`)
     const slot = index & (WINDOW - 1)
-    const said = tell(`${places.machines[slot]} and ${machine}`, index)
-    const causes = causesOf(places.seqs[slot] ?? 0, seq)
+    const message = formatMessage(`${observed.machines[slot]} and ${machine}`, index)
+    const causes = normalizeCauses(observed.seqs[slot] ?? 0, seq)
     return {
       invariant: name,
-      claim: said,
-      data: { machines: [places.machines[slot] ?? machine, machine], index },
+      message,
+      data: { machines: [observed.machines[slot] ?? machine, machine], index },
       at: t,
       seq,
       causes,
@@ -126,14 +144,16 @@ export function agreementOn({ name, claim, kind, read, tell }: Matter): Invarian
   }
   return {
     name,
-    claim,
-    kinds: [kind, ...FOUNDING_KINDS],
-    create: () => ({ places: new Map(), told: new Set(), foundings: createFoundings() }),
-    clone: ({ places, told, foundings }) => ({
-      places: new Map([...places].map(([clusterId, known]) => [clusterId, clonePlaces(known)])),
-      told: new Set(told),
-      foundings: cloneFoundings(foundings),
+    description,
+    kinds: [kind, ...EPOCH_KINDS],
+    create: () => ({ observed: new Map(), reported: new Set(), epochs: createEpochs() }),
+    clone: ({ observed, reported, epochs }) => ({
+      observed: new Map(
+        [...observed].map(([clusterId, known]) => [clusterId, cloneObservedValues(known)]),
+      ),
+      reported: new Set(reported),
+      epochs: cloneEpochs(epochs),
     }),
-    fold,
+    onEvent,
   }
 }

@@ -1,59 +1,60 @@
-import type { TraceEvent } from '../../world/trace/event.ts'
-import type { Heard } from './invariant.ts'
+import type { TraceEvent } from '../../world/runtime/trace-record.ts'
+import type { CheckerEvent } from './invariant.ts'
 import { memberKey } from './running-members.ts'
 
 /**
- * Which founding of a cluster its members go back to.
+ * Distinguishes clusters that share a cluster ID by numbering their bootstraps (epochs).
  *
- * Members of etcd 3.4 that have lost their disks can found their cluster once more, and it has the same id: two
- * clusters in one name. So have all who found a cluster for themselves alone by the same settings, such as none at
- * all. What holds within a cluster does not hold between them.
+ * etcd 3.4 members that lost their data directories can bootstrap again and get the same cluster
+ * ID. So do single-member clusters with identical settings, such as the defaults. Raft's guarantees
+ * hold within one epoch, not across epochs.
  */
-export interface Foundings {
-  /** By lineage and member: how often the member has founded it; `alone`: how often anybody did for itself. */
+export interface BootstrapEpochs {
+  /**
+   * Bootstrap count by `clusterId member`. The key `clusterId alone` counts single-member
+   * bootstraps.
+   */
   readonly counts: Map<string, number>
-  /** By member: the founding that its log goes back to. */
-  readonly origins: Map<string, number>
-  /** By member: the founding that its leader went back to when it last found one. */
-  readonly companies: Map<string, number>
+  /** By member: the epoch in which its log began. */
+  readonly logEpochs: Map<string, number>
+  /** By member: the epoch of the last leader that it followed. */
+  readonly leaderEpochs: Map<string, number>
   /** By member. */
   readonly clusterIds: Map<string, string>
-  /** By lineage: the company of its last leader. */
-  readonly leading: Map<string, number>
-  /** Whether a lineage was founded more than once: until then every question has one answer. */
+  /** By cluster ID: the epoch of its latest leader. */
+  readonly clusterEpochs: Map<string, number>
+  /** True once any cluster ID has been bootstrapped twice. Until then every epoch is 1. */
   isRepeated: boolean
 }
 
-/** The kinds of event that `followFoundings` wants to see. */
-export const FOUNDING_KINDS = [
+/** The event kinds that `trackEpochs` needs. */
+export const EPOCH_KINDS = [
   'cluster.bootstrapped',
   'raft.became-leader',
   'raft.leader-changed',
 ] as const satisfies readonly TraceEvent['kind'][]
 
-/** No cluster yet. */
-export const createFoundings = (): Foundings => ({
+export const createEpochs = (): BootstrapEpochs => ({
   counts: new Map(),
-  origins: new Map(),
-  companies: new Map(),
+  logEpochs: new Map(),
+  leaderEpochs: new Map(),
   clusterIds: new Map(),
-  leading: new Map(),
+  clusterEpochs: new Map(),
   isRepeated: false,
 })
 
-/** A copy that goes on by itself. */
-export const cloneFoundings = (foundings: Foundings): Foundings => ({
-  counts: new Map(foundings.counts),
-  origins: new Map(foundings.origins),
-  companies: new Map(foundings.companies),
-  clusterIds: new Map(foundings.clusterIds),
-  leading: new Map(foundings.leading),
-  isRepeated: foundings.isRepeated,
+export const cloneEpochs = (epochs: BootstrapEpochs): BootstrapEpochs => ({
+  counts: new Map(epochs.counts),
+  logEpochs: new Map(epochs.logEpochs),
+  leaderEpochs: new Map(epochs.leaderEpochs),
+  clusterIds: new Map(epochs.clusterIds),
+  clusterEpochs: new Map(epochs.clusterEpochs),
+  isRepeated: epochs.isRepeated,
 })
 
-/** Takes an event into account; other kinds change nothing. */
-export function followFoundings(foundings: Foundings, { machine, event }: Heard): void {
-  const { counts, origins, companies, clusterIds, leading } = foundings
+/** Updates the epochs with an event. Ignores unrelated kinds. */
+export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: CheckerEvent): void {
+  const { counts, logEpochs, leaderEpochs, clusterIds, clusterEpochs } = epochs
   if (!('name' in event)) return
   const member = memberKey(machine ?? event.name, event.name)
   switch (event.kind) {
@@ -64,33 +65,44 @@ export function followFoundings(foundings: Foundings, { machine, event }: Heard)
       const count = Math.max(before, counts.get(`${clusterId} ${member}`) ?? 0) + 1
       counts.set(`${clusterId} ${member}`, count)
       if (isAlone) counts.set(`${clusterId} alone`, count)
-      origins.set(member, count)
-      companies.set(member, count)
+      logEpochs.set(member, count)
+      leaderEpochs.set(member, count)
       clusterIds.set(member, clusterId)
-      if (count > 1) foundings.isRepeated = true
+      if (count > 1) epochs.isRepeated = true
       return
     }
     case 'raft.became-leader':
-      leading.set(event.clusterId, companies.get(member) ?? leading.get(event.clusterId) ?? 1)
+      clusterEpochs.set(
+        event.clusterId,
+        leaderEpochs.get(member) ?? clusterEpochs.get(event.clusterId) ?? 1,
+      )
       return
     case 'raft.leader-changed': {
-      const company = leading.get(clusterIds.get(member) ?? '')
-      if (event.to !== '' && company !== undefined) companies.set(member, company)
+      const epoch = clusterEpochs.get(clusterIds.get(member) ?? '')
+      if (event.to !== '' && epoch !== undefined) leaderEpochs.set(member, epoch)
       return
     }
     default:
   }
 }
 
-/** Names the cluster that a member's log comes from: the lineage itself where it was founded once. */
-export function clusterOfLog(foundings: Foundings, member: string, clusterId: string): string {
-  return foundings.isRepeated ? named(clusterId, foundings.origins.get(member)) : clusterId
+/** Returns the cluster ID qualified by the epoch of the member's log. Epoch 1 is the plain ID. */
+export function clusterOfLog(epochs: BootstrapEpochs, member: string, clusterId: string): string {
+  return epochs.isRepeated ? qualifyClusterId(clusterId, epochs.logEpochs.get(member)) : clusterId
 }
 
-/** Names the cluster that a member belongs to now: the one that its leader comes from. */
-export function clusterOfLeader(foundings: Foundings, member: string, clusterId: string): string {
-  return foundings.isRepeated ? named(clusterId, foundings.companies.get(member)) : clusterId
+/**
+ * Returns the cluster ID qualified by the epoch of the member's leader. Epoch 1 is the plain ID.
+ */
+export function clusterOfLeader(
+  epochs: BootstrapEpochs,
+  member: string,
+  clusterId: string,
+): string {
+  return epochs.isRepeated
+    ? qualifyClusterId(clusterId, epochs.leaderEpochs.get(member))
+    : clusterId
 }
 
-const named = (clusterId: string, founding = 1): string =>
-  founding === 1 ? clusterId : `${clusterId}, founding ${founding}`
+const qualifyClusterId = (clusterId: string, epoch = 1): string =>
+  epoch === 1 ? clusterId : `${clusterId}, bootstrap ${epoch}`

@@ -1,15 +1,14 @@
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 
-/** Links followed at most. */
 const MAX_LINKS = 10_000
 
 /**
- * What led to an event: the events along its `cause` links, the earliest first, the event itself
- * last. Empty when there is no event of that number.
+ * Follows `cause` links back from event `seq` and returns the chain, oldest first. Empty if there
+ * is no such event.
  */
-export function causeChain(trace: Trace, seq: number): readonly Recorded[] {
-  const chain: Recorded[] = []
+export function causeChain(trace: Trace, seq: number): readonly TraceRecord[] {
+  const chain: TraceRecord[] = []
   let recorded = trace.at(seq)
   while (recorded !== undefined && chain.length < MAX_LINKS) {
     chain.push(recorded)

@@ -1,145 +1,142 @@
-import type { Repetition } from '../../sim/kernel/sink.ts'
-import type { StampedEvent, WorldSink } from '../../world/runtime/trace-record.ts'
-import type { Heard, RunningCheck, Violation } from './invariant.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { EventBatch } from '../../sim/kernel/sink.ts'
+import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
+import type { CheckerEvent, RunningCheck, Violation } from './invariant.ts'
 import { startChecks } from './registry.ts'
 
-/** Violations kept per run; later ones are counted only. */
+/** Violations beyond this number are counted but not retained. */
 const MAX_VIOLATIONS = 1000
 
 /**
- * So many events are looked at together: the processor then has the code of all checks at hand, which takes a third
- * less time.
+ * Events are checked in batches. This keeps the checks' code in the CPU cache and saves a third of
+ * the time.
  */
-const AT_ONCE = 128
+const BATCH_SIZE = 128
 
-/** Positions of the checks that want a kind which none does. */
-const NOBODY: readonly number[] = []
+const NO_SUBSCRIBERS: readonly number[] = []
 
-/** How one invariant fared. */
+/** The result of one invariant. */
 export interface CheckResult {
   readonly name: string
-  readonly claim: string
-  /** Events it looked at. */
-  readonly looked: number
+  readonly description: string
+  /** Number of events that the invariant received. */
+  readonly eventCount: number
   readonly violations: readonly Violation[]
 }
 
 /**
- * All invariants at work on one run, fed every event, routine ones included.
+ * Checks all invariants against the events of one run, including transient events.
  *
- * It only looks: give it to a world as (part of) its sink, or feed it a chronicle afterwards
- * (then routine entries are missing and gaps in the log are taken as they are).
+ * Use it as a world's sink, or feed it a trace afterwards. A trace lacks transient events, so gaps
+ * in the log are then tolerated.
  */
 export class Checker implements WorldSink {
   private readonly checks: readonly RunningCheck[]
-  /** Which checks want a kind; positions in `checks`. */
-  private readonly wanted: ReadonlyMap<string, readonly number[]>
-  private readonly looked: number[]
-  private readonly found: Violation[] = []
-  /** What is to be looked at yet, before anybody asks; and whether each is routine. */
-  private waiting: StampedEvent[] = []
-  private areRoutine: boolean[] = []
-  private missed = 0
+  /** Indexes into `checks`, by subscribed event kind. */
+  private readonly subscribers: ReadonlyMap<string, readonly number[]>
+  private readonly eventCounts: number[]
+  private readonly retained: Violation[] = []
+  /** The current batch of unchecked events. It is flushed before any result is read. */
+  private batch: TraceRecord<DomainEvent>[] = []
+  private transientFlags: boolean[] = []
+  private dropped = 0
 
-  /** With all invariants of `registry.ts` unless others are given. */
+  /** @param checks Default: all built-in invariants. */
   constructor(checks: readonly RunningCheck[] = startChecks()) {
     this.checks = checks
-    this.wanted = byKind(checks)
-    this.looked = checks.map(() => 0)
+    this.subscribers = indexByKind(checks)
+    this.eventCounts = checks.map(() => 0)
   }
 
-  /** Takes a chronicled event. */
-  emit(event: StampedEvent): void {
+  emit(event: TraceRecord<DomainEvent>): void {
     this.add(event, false)
   }
 
-  /** Takes repeated events, if a check wants any of them. */
-  repeat(events: Repetition<StampedEvent>): void {
-    if (![...events.kinds].some((kind) => this.wanted.has(kind))) return
-    for (let place = 0; place < events.length; place += 1) this.add(events.at(place), false)
+  /** Checks events repeated during a fast-forward, if any invariant subscribes to them. */
+  repeat(events: EventBatch<TraceRecord<DomainEvent>>): void {
+    if (![...events.kinds].some((kind) => this.subscribers.has(kind))) return
+    for (let index = 0; index < events.length; index += 1) this.add(events.at(index), false)
   }
 
-  /** Takes a routine event; nothing of it is kept. */
-  routine(event: StampedEvent): void {
+  emitTransient(event: TraceRecord<DomainEvent>): void {
     this.add(event, true)
   }
 
-  /** Drops the packet: checks fold over events. */
+  /** Invariants ignore packets. */
   packet(): void {}
 
-  /** In the order in which they showed; the first 1000. */
+  /** The first 1000 violations, in order of detection. */
   get violations(): readonly Violation[] {
-    this.catchUp()
-    return this.found
+    this.flush()
+    return this.retained
   }
 
-  /** Violations found beyond those kept. */
-  get unkept(): number {
-    this.catchUp()
-    return this.missed
+  /** Number of violations beyond `MAX_VIOLATIONS`. */
+  get droppedViolations(): number {
+    this.flush()
+    return this.dropped
   }
 
-  /** One result per invariant, in the order of the list. */
+  /** One result per invariant, in the order of `checks`. */
   get results(): readonly CheckResult[] {
-    this.catchUp()
-    return this.checks.map(({ name, claim }, position) => ({
+    this.flush()
+    return this.checks.map(({ name, description }, position) => ({
       name,
-      claim,
-      looked: this.looked[position] ?? 0,
-      violations: this.found.filter((violation) => violation.invariant === name),
+      description,
+      eventCount: this.eventCounts[position] ?? 0,
+      violations: this.retained.filter((violation) => violation.invariant === name),
     }))
   }
 
-  /** A checker that goes on by itself from here. */
   fork(): Checker {
-    this.catchUp()
+    this.flush()
     const copy = new Checker(this.checks.map((check) => check.fork()))
-    copy.found.push(...this.found)
-    copy.missed = this.missed
-    for (const [position, count] of this.looked.entries()) copy.looked[position] = count
+    copy.retained.push(...this.retained)
+    copy.dropped = this.dropped
+    for (const [position, count] of this.eventCounts.entries()) copy.eventCounts[position] = count
     return copy
   }
 
-  private add(event: StampedEvent, isRoutine: boolean): void {
-    this.waiting.push(event)
-    this.areRoutine.push(isRoutine)
-    if (this.waiting.length === AT_ONCE) this.catchUp()
+  private add(event: TraceRecord<DomainEvent>, isTransient: boolean): void {
+    this.batch.push(event)
+    this.transientFlags.push(isTransient)
+    if (this.batch.length === BATCH_SIZE) this.flush()
   }
 
-  private catchUp(): void {
-    const { waiting, areRoutine } = this
-    if (waiting.length === 0) return
-    this.waiting = []
-    this.areRoutine = []
-    for (let place = 0; place < waiting.length; place += 1) {
-      const event = waiting[place]
-      if (event !== undefined) this.take(event, areRoutine[place] === true)
+  private flush(): void {
+    const { batch, transientFlags } = this
+    if (batch.length === 0) return
+    this.batch = []
+    this.transientFlags = []
+    for (let index = 0; index < batch.length; index += 1) {
+      const event = batch[index]
+      if (event !== undefined) this.dispatch(event, transientFlags[index] === true)
     }
   }
 
-  private take(event: StampedEvent, isRoutine: boolean): void {
-    for (const position of this.wanted.get(event.event.kind) ?? NOBODY) {
-      this.looked[position] = (this.looked[position] ?? 0) + 1
-      // The world's sink is typed by the events' common shape; what a world emits is typed.
-      const violation = this.checks[position]?.fold(event as Heard, isRoutine)
-      if (violation !== undefined) this.keep(violation)
+  private dispatch(event: TraceRecord<DomainEvent>, isTransient: boolean): void {
+    for (const position of this.subscribers.get(event.event.kind) ?? NO_SUBSCRIBERS) {
+      this.eventCounts[position] = (this.eventCounts[position] ?? 0) + 1
+      // Sinks are typed with the base event type, but the world only emits checker events.
+      const violation = this.checks[position]?.onEvent(event as CheckerEvent, isTransient)
+      if (violation !== undefined) this.recordViolation(violation)
     }
   }
 
-  private keep(violation: Violation): void {
-    if (this.found.length < MAX_VIOLATIONS) this.found.push(violation)
-    else this.missed += 1
+  private recordViolation(violation: Violation): void {
+    if (this.retained.length < MAX_VIOLATIONS) this.retained.push(violation)
+    else this.dropped += 1
   }
 }
 
-function byKind(checks: readonly RunningCheck[]): ReadonlyMap<string, readonly number[]> {
-  const wanted = new Map<string, number[]>()
+function indexByKind(checks: readonly RunningCheck[]): ReadonlyMap<string, readonly number[]> {
+  const subscribers = new Map<string, number[]>()
   for (const [position, check] of checks.entries()) {
     for (const kind of check.kinds) {
-      const positions = wanted.get(kind) ?? []
+      const positions = subscribers.get(kind) ?? []
       positions.push(position)
-      wanted.set(kind, positions)
+      subscribers.set(kind, positions)
     }
   }
-  return wanted
+  return subscribers
 }

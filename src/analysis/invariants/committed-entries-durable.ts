@@ -1,38 +1,43 @@
-import { fold32 } from '../../base/hash.ts'
-import type { Recorded } from '../../world/trace/event.ts'
+import { hashCombine } from '../../base/hash.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import {
-  cloneFoundings,
+  type BootstrapEpochs,
+  cloneEpochs,
   clusterOfLog,
-  createFoundings,
-  FOUNDING_KINDS,
-  type Foundings,
-  followFoundings,
+  createEpochs,
+  EPOCH_KINDS,
+  trackEpochs,
 } from './bootstrap-epochs.ts'
-import { causesOf, type Invariant, type Violation } from './invariant.ts'
-import { cloneLeaderships, type Leaderships, leadersOf, noteLeader } from './leaders-by-term.ts'
+import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 import {
-  chainAt,
+  cloneLeadersByTerm,
+  findLeaderEvents,
+  type LeadersByTerm,
+  recordLeader,
+} from './leaders-by-term.ts'
+import {
   cloneWindow,
   createWindow,
   digestAt,
   type LogWindow,
+  prefixHashAt,
   putEntry,
-  remembers,
+  retainsEntry,
   seqAt,
   termAt,
 } from './log-window.ts'
 import {
-  cloneResidents,
-  createResidents,
-  follow,
-  isGone,
+  cloneRunningMembers,
+  createRunningMembers,
+  isMemberStopped,
   machineOfKey,
-  RESIDENT_KINDS,
-  type Residents,
-  showName,
+  observeMember,
+  PROCESS_LIFECYCLE_KINDS,
+  type RunningMembers,
+  trackProcesses,
 } from './running-members.ts'
 
-/** Commits kept per member until its lineage is known. */
+/** Maximum number of commits buffered per member until its cluster ID is known. */
 const MAX_PENDING = 256
 
 interface Commit {
@@ -43,7 +48,7 @@ interface Commit {
 }
 
 interface Member {
-  /** Highest index it counts as committed; 0 after a restart, when it must learn it again. */
+  /** The member's commit index. Resets to 0 on restart, when the member must learn it again. */
   last: number
   /** Hash of its committed entries up to `last`; NaN when unknown. */
   chain: number
@@ -51,44 +56,42 @@ interface Member {
 }
 
 interface State {
-  /** What was committed first at each index, by lineage. */
+  /** The first entry committed at each index, by cluster ID. */
   readonly committed: Map<string, LogWindow>
   /** By member. */
   readonly members: Map<string, Member>
-  readonly residents: Residents
-  readonly leaderships: Leaderships
-  /** Places that were told already: `lineage member`. */
-  readonly told: Set<string>
-  readonly foundings: Foundings
+  readonly running: RunningMembers
+  readonly leaderships: LeadersByTerm
+  /** Violations already reported, as `clusterId member` or `cut member`. */
+  readonly reported: Set<string>
+  readonly epochs: BootstrapEpochs
 }
 
 /**
- * An entry that some member counts as committed is what every member of the lineage commits at that
- * index, and no member that knows it committed drops it.
- *
- * What a member forgets by a restart it may commit anew, if it is the same.
+ * Every member of a cluster commits the same entry at a given index, and no member truncates an
+ * entry that it knows is committed. After a restart a member may commit the same entries again.
  *
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3,
  * Leader Completeness and State Machine Safety.
  */
-export const committedEntriesStay: Invariant<State> = {
+export const committedEntriesDurable: Invariant<State> = {
   name: 'committed-entries-durable',
-  claim: 'What one member counts as committed is never replaced or dropped.',
+  description: 'A committed log entry is never overwritten or truncated.',
   kinds: [
     'raft.applied',
     'raft.truncated',
-    ...FOUNDING_KINDS,
+    ...EPOCH_KINDS,
     'cluster.created',
     'cluster.id-learned',
-    ...RESIDENT_KINDS,
+    ...PROCESS_LIFECYCLE_KINDS,
   ],
   create: () => ({
     committed: new Map(),
     members: new Map(),
-    residents: createResidents(),
+    running: createRunningMembers(),
     leaderships: new Map(),
-    told: new Set(),
-    foundings: createFoundings(),
+    reported: new Set(),
+    epochs: createEpochs(),
   }),
   clone: (state) => ({
     committed: new Map([...state.committed].map(([key, window]) => [key, cloneWindow(window)])),
@@ -98,54 +101,57 @@ export const committedEntriesStay: Invariant<State> = {
         { last: member.last, chain: member.chain, pending: [...member.pending] },
       ]),
     ),
-    residents: cloneResidents(state.residents),
-    leaderships: cloneLeaderships(state.leaderships),
-    told: new Set(state.told),
-    foundings: cloneFoundings(state.foundings),
+    running: cloneRunningMembers(state.running),
+    leaderships: cloneLeadersByTerm(state.leaderships),
+    reported: new Set(state.reported),
+    epochs: cloneEpochs(state.epochs),
   }),
-  fold,
+  onEvent,
 }
 
-function fold(state: State, recorded: Recorded, routine: boolean): Violation | undefined {
+function onEvent(state: State, recorded: TraceRecord, isTransient: boolean): Violation | undefined {
   const { event } = recorded
   switch (event.kind) {
     case 'raft.applied': {
       const member = keyOf(state, recorded, event.name)
       const { index, term, digest } = event
-      // What no event tells of goes back to the leader that made it.
-      const commit = { index, term, digest, seq: routine ? 0 : recorded.seq }
-      if (event.clusterId !== '') return judge(state, event.clusterId, member, commit, recorded)
+      // A transient event has no sequence number, so the entry is attributed to the leader of its
+      // term.
+      const commit = { index, term, digest, seq: isTransient ? 0 : recorded.seq }
+      if (event.clusterId !== '')
+        return checkCommit(state, event.clusterId, member, commit, recorded)
       const { pending } = memberOf(state, member)
       if (pending.length < MAX_PENDING) pending.push(commit)
       return undefined
     }
     case 'cluster.bootstrapped':
     case 'raft.leader-changed':
-      followFoundings(state.foundings, recorded)
+      trackEpochs(state.epochs, recorded)
       return undefined
     case 'raft.became-leader':
-      followFoundings(state.foundings, recorded)
-      noteLeader(state.leaderships, event, recorded.seq)
+      trackEpochs(state.epochs, recorded)
+      recordLeader(state.leaderships, event, recorded.seq)
       return undefined
     case 'raft.truncated':
-      return judgeCut(state, keyOf(state, recorded, event.name), event.from, recorded)
+      return checkTruncation(state, keyOf(state, recorded, event.name), event.from, recorded)
     case 'cluster.created':
     case 'cluster.id-learned':
-      return judgePending(state, keyOf(state, recorded, event.name), event.clusterId, recorded)
+      return checkPending(state, keyOf(state, recorded, event.name), event.clusterId, recorded)
     default:
-      forgetGone(state, recorded)
+      removeStopped(state, recorded)
       return undefined
   }
 }
 
-function keyOf(state: State, recorded: Recorded, name: string): string {
-  return showName(state.residents, recorded.machine ?? name, name)
+function keyOf(state: State, recorded: TraceRecord, name: string): string {
+  return observeMember(state.running, recorded.machine ?? name, name)
 }
 
-function forgetGone(state: State, recorded: Recorded): void {
-  const gone = follow(state.residents, recorded)
-  if (gone === undefined) return
-  for (const key of [...state.members.keys()]) if (isGone(gone, key)) state.members.delete(key)
+function removeStopped(state: State, recorded: TraceRecord): void {
+  const stopped = trackProcesses(state.running, recorded)
+  if (stopped === undefined) return
+  for (const key of [...state.members.keys()])
+    if (isMemberStopped(stopped, key)) state.members.delete(key)
 }
 
 function memberOf(state: State, key: string): Member {
@@ -164,84 +170,86 @@ function committedIn(state: State, clusterId: string): LogWindow {
   return window
 }
 
-function judgePending(
+function checkPending(
   state: State,
   key: string,
   clusterId: string,
-  recorded: Recorded,
+  recorded: TraceRecord,
 ): Violation | undefined {
   const { pending } = memberOf(state, key)
   let violation: Violation | undefined
   for (const commit of pending.splice(0)) {
-    violation ??= judge(state, clusterId, key, commit, recorded)
+    violation ??= checkCommit(state, clusterId, key, commit, recorded)
   }
   return violation
 }
 
-function judge(
+function checkCommit(
   state: State,
-  learnt: string,
+  rawClusterId: string,
   key: string,
   commit: Commit,
-  recorded: Recorded,
+  recorded: TraceRecord,
 ): Violation | undefined {
-  const clusterId = clusterOfLog(state.foundings, key, learnt)
+  const clusterId = clusterOfLog(state.epochs, key, rawClusterId)
   const window = committedIn(state, clusterId)
   const member = memberOf(state, key)
   const { index, term, digest, seq } = commit
-  const chain = index === member.last + 1 ? member.chain : chainAt(window, index - 1)
-  member.chain = Number.isNaN(chain) ? chain : fold32(chain, digest)
+  const chain = index === member.last + 1 ? member.chain : prefixHashAt(window, index - 1)
+  member.chain = Number.isNaN(chain) ? chain : hashCombine(chain, digest)
   member.last = index
   if (index > window.last) {
     putEntry(window, index, { term, digest, seq })
     return undefined
   }
   if (!differs(window, index, digest, member.chain)) return undefined
-  if (!isNews(state, `${clusterId} ${key}`)) return undefined
+  if (!markReported(state, `${clusterId} ${key}`)) return undefined
   const before = termAt(window, index)
-  const leaders = [before, term].flatMap((one) => leadersOf(state.leaderships, learnt, one))
+  const leaders = [before, term].flatMap((entryTerm) =>
+    findLeaderEvents(state.leaderships, rawClusterId, entryTerm),
+  )
   const shownBy = recorded.event.kind === 'raft.applied' ? 0 : recorded.seq
   return {
     invariant: 'committed-entries-durable',
-    claim: `${machineOfKey(key)} commits another entry (term ${term}) at index ${index} than was committed there before (term ${before}).`,
+    message: `${machineOfKey(key)} committed an entry of term ${term} at index ${index}, where a different entry of term ${before} was already committed.`,
     data: { machines: [machineOfKey(key)], term, index },
     at: recorded.t,
     seq: recorded.seq,
-    causes: causesOf(seqAt(window, index), seq, shownBy, ...leaders),
+    causes: normalizeCauses(seqAt(window, index), seq, shownBy, ...leaders),
   }
 }
 
 function differs(window: LogWindow, index: number, digest: number, chain: number): boolean {
-  if (remembers(window, index)) return digestAt(window, index) !== digest
-  const known = chainAt(window, index)
+  if (retainsEntry(window, index)) return digestAt(window, index) !== digest
+  const known = prefixHashAt(window, index)
   return !Number.isNaN(known) && !Number.isNaN(chain) && known !== chain
 }
 
-/** A member that drops what it counts as committed. */
-function judgeCut(
+/** Reports a truncation at or below the member's commit index. */
+function checkTruncation(
   state: State,
   key: string,
   from: number,
-  recorded: Recorded,
+  recorded: TraceRecord,
 ): Violation | undefined {
   const member = state.members.get(key)
   if (member === undefined || from > member.last) return undefined
   const { last } = member
   member.last = from - 1
   member.chain = Number.NaN
-  if (!isNews(state, `cut ${key}`)) return undefined
+  if (!markReported(state, `cut ${key}`)) return undefined
   return {
     invariant: 'committed-entries-durable',
-    claim: `${machineOfKey(key)} drops its log from index ${from} on, but counts it as committed up to ${last}.`,
+    message: `${machineOfKey(key)} truncated its log from index ${from}, although its commit index is ${last}.`,
     data: { machines: [machineOfKey(key)], index: from },
     at: recorded.t,
     seq: recorded.seq,
-    causes: causesOf(recorded.cause, recorded.seq),
+    causes: normalizeCauses(recorded.cause, recorded.seq),
   }
 }
 
-function isNews(state: State, place: string): boolean {
-  if (state.told.has(place)) return false
-  state.told.add(place)
+function markReported(state: State, key: string): boolean {
+  if (state.reported.has(key)) return false
+  state.reported.add(key)
   return true
 }

@@ -1,87 +1,90 @@
-import type { Recorded } from '../../world/trace/event.ts'
-import { causesOf, type Invariant, type Violation } from './invariant.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 
-interface Founding {
+interface Bootstrap {
   readonly members: string
   readonly machine: string
   readonly seq: number
   readonly size: number
-  /** Machines that founded it, by member id. */
-  readonly founders: Map<string, string>
+  /** The machines that bootstrapped, by member ID. */
+  readonly machines: Map<string, string>
 }
 
 interface State {
-  /** The first founding under each token. */
-  readonly foundings: Map<string, Founding>
-  /** Told already: `token machine`. */
-  readonly told: Set<string>
+  /** The first bootstrap under each token. */
+  readonly bootstraps: Map<string, Bootstrap>
+  /** Violations already reported, as `token machine`. */
+  readonly reported: Set<string>
 }
 
 /**
- * All machines that found a cluster by sized discovery found the same one: with as many members as
- * the token's size says, and each of them among these.
+ * All machines that bootstrap through v2 discovery with one token use the same member list, of the
+ * token's size, and each of them is a distinct member of it.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, joinCluster.
  */
-export const exactlySizeMembers: Invariant<State> = {
+export const discoverySizeRespected: Invariant<State> = {
   name: 'discovery-size-respected',
-  claim: 'A cluster founded by sized discovery has exactly the members that its token names.',
+  description:
+    'A cluster bootstrapped by v2 discovery has exactly the members selected by its token.',
   kinds: ['cluster.bootstrapped'],
-  create: () => ({ foundings: new Map(), told: new Set() }),
-  clone: ({ foundings, told }) => ({
-    foundings: new Map(
-      [...foundings].map(([token, founding]) => [
+  create: () => ({ bootstraps: new Map(), reported: new Set() }),
+  clone: ({ bootstraps, reported }) => ({
+    bootstraps: new Map(
+      [...bootstraps].map(([token, bootstrap]) => [
         token,
-        { ...founding, founders: new Map(founding.founders) },
+        { ...bootstrap, machines: new Map(bootstrap.machines) },
       ]),
     ),
-    told: new Set(told),
+    reported: new Set(reported),
   }),
-  fold,
+  onEvent,
 }
 
-function fold(state: State, recorded: Recorded): Violation | undefined {
+function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   const { event, machine, seq, t } = recorded
   if (event.kind !== 'cluster.bootstrapped' || machine === null) return undefined
   const { token, id, members } = event
   if (token === null) return undefined
-  const first = state.foundings.get(token) ?? {
+  const first = state.bootstraps.get(token) ?? {
     members: members.join(' '),
     size: members.length,
     machine,
     seq,
-    founders: new Map(),
+    machines: new Map(),
   }
-  state.foundings.set(token, first)
-  const other = first.founders.get(id)
-  first.founders.set(id, machine)
-  const trouble = troubleOf(first, { machine, id, members, other })
-  if (trouble === undefined || state.told.has(`${token} ${machine}`)) return undefined
-  state.told.add(`${token} ${machine}`)
+  state.bootstraps.set(token, first)
+  const other = first.machines.get(id)
+  first.machines.set(id, machine)
+  const problem = findProblem(first, { machine, id, members, other })
+  if (problem === undefined || state.reported.has(`${token} ${machine}`)) return undefined
+  state.reported.add(`${token} ${machine}`)
   return {
     invariant: 'discovery-size-respected',
-    claim: `${trouble} (token ${token}).`,
+    message: `${problem} (token ${token}).`,
     data: { machines: [...new Set([other ?? first.machine, machine])] },
     at: t,
     seq,
-    causes: causesOf(first.seq, seq),
+    causes: normalizeCauses(first.seq, seq),
   }
 }
 
-function troubleOf(
-  first: Founding,
-  found: {
+function findProblem(
+  first: Bootstrap,
+  current: {
     readonly machine: string
     readonly id: string
     readonly members: readonly string[]
     readonly other: string | undefined
   },
 ): string | undefined {
-  const { machine, id, members, other } = found
+  const { machine, id, members, other } = current
   if (members.join(' ') !== first.members) {
-    return `${first.machine} and ${machine} start clusters of different members`
+    return `${first.machine} and ${machine} bootstrapped with different member lists`
   }
-  if (!members.includes(id)) return `${machine} starts a cluster that it is not a member of`
-  if (other !== undefined && other !== machine) return `${other} and ${machine} are the same member`
+  if (!members.includes(id))
+    return `${machine} bootstrapped with a member list that does not include it`
+  if (other !== undefined && other !== machine)
+    return `${other} and ${machine} have the same member ID`
   return undefined
 }

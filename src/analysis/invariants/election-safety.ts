@@ -1,65 +1,65 @@
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import {
-  cloneFoundings,
+  type BootstrapEpochs,
+  cloneEpochs,
   clusterOfLog,
-  createFoundings,
-  FOUNDING_KINDS,
-  type Foundings,
-  followFoundings,
+  createEpochs,
+  EPOCH_KINDS,
+  trackEpochs,
 } from './bootstrap-epochs.ts'
-import { causesOf, type Invariant, type Violation } from './invariant.ts'
-import { machineOfKey, memberKey, sayTwo } from './running-members.ts'
+import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { formatMemberPair, machineOfKey, memberKey } from './running-members.ts'
 
-/** Leaderships remembered per lineage; the oldest are forgotten. */
+/** Maximum number of terms retained per cluster. The oldest are evicted. */
 const MAX_TERMS = 4096
-/** Leaderships kept per member until its lineage is known. */
+/** Maximum number of election wins buffered per member until its cluster ID is known. */
 const MAX_PENDING = 16
 
 interface Leadership {
-  /** Key of the member. */
+  /** See `memberKey`. */
   readonly member: string
   readonly term: number
   readonly seq: number
 }
 
 interface State {
-  /** By lineage, then by term. */
+  /** By cluster ID, then by term. */
   readonly leaders: Map<string, Map<number, Leadership>>
-  /** By member: won before it knew its lineage. */
+  /** By member: elections won before it knew its cluster ID. */
   readonly pending: Map<string, Leadership[]>
-  readonly foundings: Foundings
+  readonly epochs: BootstrapEpochs
 }
 
 /**
- * Within one lineage, one term has one leader. A leader that is elected before it has learnt its
- * lineage is judged when it learns it.
+ * A cluster has at most one leader per term. A leader elected before it knows its cluster ID is
+ * checked once it learns the ID.
  *
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3,
  * Election Safety.
  */
-export const oneLeaderPerTerm: Invariant<State> = {
+export const electionSafety: Invariant<State> = {
   name: 'election-safety',
-  claim: 'No two members of a cluster lead in the same term.',
-  kinds: [...FOUNDING_KINDS, 'cluster.created', 'cluster.id-learned'],
-  create: () => ({ leaders: new Map(), pending: new Map(), foundings: createFoundings() }),
+  description: 'At most one leader is elected in a given term.',
+  kinds: [...EPOCH_KINDS, 'cluster.created', 'cluster.id-learned'],
+  create: () => ({ leaders: new Map(), pending: new Map(), epochs: createEpochs() }),
   clone: (state) => ({
     leaders: new Map([...state.leaders].map(([clusterId, terms]) => [clusterId, new Map(terms)])),
     pending: new Map([...state.pending].map(([member, won]) => [member, [...won]])),
-    foundings: cloneFoundings(state.foundings),
+    epochs: cloneEpochs(state.epochs),
   }),
-  fold,
+  onEvent,
 }
 
-function fold(state: State, recorded: Recorded): Violation | undefined {
+function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   const { event, seq } = recorded
-  followFoundings(state.foundings, recorded)
+  trackEpochs(state.epochs, recorded)
   switch (event.kind) {
     case 'raft.became-leader': {
       const member = memberKey(recorded.machine ?? event.name, event.name)
       const leadership = { member, term: event.term, seq }
       if (event.clusterId !== '') {
-        const cluster = clusterOfLog(state.foundings, member, event.clusterId)
-        return judge(state, cluster, leadership, recorded)
+        const cluster = clusterOfLog(state.epochs, member, event.clusterId)
+        return checkLeader(state, cluster, leadership, recorded)
       }
       const won = state.pending.get(member) ?? []
       state.pending.set(member, [...won.slice(1 - MAX_PENDING), leadership])
@@ -67,7 +67,7 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
     }
     case 'cluster.created':
     case 'cluster.id-learned':
-      return judgePending(
+      return checkPending(
         state,
         memberKey(recorded.machine ?? event.name, event.name),
         event.clusterId,
@@ -78,25 +78,25 @@ function fold(state: State, recorded: Recorded): Violation | undefined {
   }
 }
 
-function judgePending(
+function checkPending(
   state: State,
   member: string,
   clusterId: string,
-  recorded: Recorded,
+  recorded: TraceRecord,
 ): Violation | undefined {
   const won = state.pending.get(member)
   if (won === undefined) return undefined
   state.pending.delete(member)
   let violation: Violation | undefined
-  for (const leadership of won) violation ??= judge(state, clusterId, leadership, recorded)
+  for (const leadership of won) violation ??= checkLeader(state, clusterId, leadership, recorded)
   return violation
 }
 
-function judge(
+function checkLeader(
   state: State,
   clusterId: string,
   leadership: Leadership,
-  recorded: Recorded,
+  recorded: TraceRecord,
 ): Violation | undefined {
   const terms = state.leaders.get(clusterId) ?? new Map<number, Leadership>()
   state.leaders.set(clusterId, terms)
@@ -104,22 +104,22 @@ function judge(
   const other = terms.get(term)
   if (other === undefined) {
     terms.set(term, leadership)
-    forgetOldest(terms)
+    evictOldest(terms)
     return undefined
   }
   if (other.member === member) return undefined
   return {
     invariant: 'election-safety',
-    claim: `${sayTwo(other.member, member)} both became leader in term ${term} of cluster ${clusterId}.`,
-    summary: `${sayTwo(other.member, member)} both became leader in term ${term}.`,
+    message: `${formatMemberPair(other.member, member)} both became leader in term ${term} of cluster ${clusterId}.`,
+    summary: `${formatMemberPair(other.member, member)} both became leader in term ${term}.`,
     data: { machines: [other.member, member].map(machineOfKey), term },
     at: recorded.t,
     seq: recorded.seq,
-    causes: causesOf(other.seq, seq, recorded.seq),
+    causes: normalizeCauses(other.seq, seq, recorded.seq),
   }
 }
 
-function forgetOldest(terms: Map<number, Leadership>): void {
+function evictOldest(terms: Map<number, Leadership>): void {
   if (terms.size <= MAX_TERMS) return
   for (const term of terms.keys()) {
     terms.delete(term)

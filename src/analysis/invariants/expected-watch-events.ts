@@ -1,74 +1,82 @@
-import type { WatchBegan } from '../../etcd/shared/event.ts'
-import { isBelow, isHiddenBelow } from '../../etcd/v2store/path.ts'
+import type { V2WatchStartedEvent } from '../../etcd/shared/event.ts'
+import { isDescendant, isHiddenBelow } from '../../etcd/v2store/path.ts'
 
-/** A change of a key space. */
-export interface Change {
+/** A change to the v2 store. */
+export interface StoreChange {
   readonly key: string
   readonly index: number
   readonly isRemoval: boolean
   readonly seq: number
 }
 
-/** A client that waits. */
-export interface Watch extends Pick<WatchBegan, 'key' | 'isRecursive' | 'isStream' | 'from'> {
+/** A v2 watch and the events that it should receive. */
+export interface TrackedWatch
+  extends Pick<V2WatchStartedEvent, 'key' | 'isRecursive' | 'isStream' | 'from'> {
   /** Whether the key exists now. */
-  isThere: boolean
-  /** Changes that it must be told of at once. */
-  readonly owed: Change[]
-  /** Indexes of changes that it was told of before they were announced, rising. */
-  readonly ahead: number[]
-  /** The last event before it began to wait. */
+  keyExists: boolean
+  /** Changes that must be delivered immediately. */
+  readonly pending: StoreChange[]
+  /** Indexes, ascending, that were delivered before their store event was emitted. */
+  readonly deliveredEarly: number[]
+  /** Sequence number of the last event before the watch started. */
   readonly seq: number
 }
 
-/** A copy that goes on by itself. */
-export function cloneWatch(watch: Watch): Watch {
-  return { ...watch, owed: [...watch.owed], ahead: [...watch.ahead] }
-}
-
-/** Whether an old change answers who asks for it: hidden keys count, other than in live waits. */
-export function isOfInterest(
-  { key, isRecursive }: Pick<WatchBegan, 'key' | 'isRecursive'>,
-  change: Change,
-): boolean {
-  return change.key === key || (isRecursive && isBelow(change.key, key))
+export function cloneWatch(watch: TrackedWatch): TrackedWatch {
+  return { ...watch, pending: [...watch.pending], deliveredEarly: [...watch.deliveredEarly] }
 }
 
 /**
- * Takes a change into account for one who waits.
- *
- * @returns `fulfilled` for one who is told of no more; `unasked` for one who was told of this change
- * and should not have been.
+ * Returns true if a change in the event history matches a watch. Hidden keys match here, unlike in
+ * live notifications.
  */
-export function judgeChange(watch: Watch, change: Change): 'waiting' | 'fulfilled' | 'unasked' {
-  const { ahead, isStream } = watch
-  if (!isStream && ahead[0] !== undefined && ahead[0] < change.index) return 'fulfilled'
-  let missing = timesTold(watch, change)
-  noteExistence(watch, change)
-  while (ahead[0] === change.index) {
-    ahead.shift()
+export function matchesHistory(
+  { key, isRecursive }: Pick<V2WatchStartedEvent, 'key' | 'isRecursive'>,
+  change: StoreChange,
+): boolean {
+  return change.key === key || (isRecursive && isDescendant(change.key, key))
+}
+
+/**
+ * Updates the events that a watch should receive with a new change.
+ * @returns `fulfilled` if a one-shot watch has received its event; `unexpected` if this change was
+ *   delivered but should not have been.
+ */
+export function applyChangeToWatch(
+  watch: TrackedWatch,
+  change: StoreChange,
+): 'waiting' | 'fulfilled' | 'unexpected' {
+  const { deliveredEarly, isStream } = watch
+  if (!isStream && deliveredEarly[0] !== undefined && deliveredEarly[0] < change.index)
+    return 'fulfilled'
+  let missing = countNotifications(watch, change)
+  updateKeyExists(watch, change)
+  while (deliveredEarly[0] === change.index) {
+    deliveredEarly.shift()
     missing -= 1
-    if (missing < 0) return 'unasked'
+    if (missing < 0) return 'unexpected'
     if (!isStream) return 'fulfilled'
   }
-  for (; missing > 0; missing -= 1) watch.owed.push(change)
+  for (; missing > 0; missing -= 1) watch.pending.push(change)
   return 'waiting'
 }
 
 /**
- * How often a change is told to one who waits. A stream on the very key that goes is told twice.
+ * Returns how many times a change is delivered to a watch. A streaming watch on a deleted key is
+ * notified twice.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2store/store.go, Delete; watcher_hub.go, notify.
  */
-function timesTold(watch: Watch, { key, index, isRemoval }: Change): number {
+function countNotifications(watch: TrackedWatch, { key, index, isRemoval }: StoreChange): number {
   if (index < watch.from) return 0
   if (key === watch.key) return isRemoval && watch.isStream ? 2 : 1
-  if (isBelow(key, watch.key)) return watch.isRecursive && !isHiddenBelow(key, watch.key) ? 1 : 0
-  // The key goes with the directory above it.
-  return isRemoval && watch.isThere && isBelow(watch.key, key) ? 1 : 0
+  if (isDescendant(key, watch.key))
+    return watch.isRecursive && !isHiddenBelow(key, watch.key) ? 1 : 0
+  // Removing an ancestor directory also removes the watched key.
+  return isRemoval && watch.keyExists && isDescendant(watch.key, key) ? 1 : 0
 }
 
-function noteExistence(watch: Watch, { key, isRemoval }: Change): void {
-  if (isRemoval) watch.isThere &&= key !== watch.key && !isBelow(watch.key, key)
-  else watch.isThere ||= key === watch.key || isBelow(key, watch.key)
+function updateKeyExists(watch: TrackedWatch, { key, isRemoval }: StoreChange): void {
+  if (isRemoval) watch.keyExists &&= key !== watch.key && !isDescendant(watch.key, key)
+  else watch.keyExists ||= key === watch.key || isDescendant(key, watch.key)
 }

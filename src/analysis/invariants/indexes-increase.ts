@@ -1,13 +1,13 @@
-import type { Recorded } from '../../world/trace/event.ts'
-import { causesOf, type Invariant, type Violation } from './invariant.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 import {
-  cloneResidents,
-  createResidents,
-  follow,
-  isGone,
-  RESIDENT_KINDS,
-  type Residents,
-  showName,
+  cloneRunningMembers,
+  createRunningMembers,
+  isMemberStopped,
+  observeMember,
+  PROCESS_LIFECYCLE_KINDS,
+  type RunningMembers,
+  trackProcesses,
 } from './running-members.ts'
 
 interface Change {
@@ -16,49 +16,48 @@ interface Change {
 }
 
 interface State {
-  /** The last change of the key space, by member. */
+  /** The latest store change, by member. */
   readonly last: Map<string, Change>
-  readonly residents: Residents
+  readonly running: RunningMembers
 }
 
 /**
- * Within one process the index of the key space rises with every change.
- *
- * A restart applies the log once more, and so does a standby of etcd 0.4 that becomes a member; a snapshot
- * may jump ahead.
+ * Within one process, the v2 store index increases with every change. It starts over when the log
+ * is replayed after a restart or after an etcd 0.4 standby is promoted, and a snapshot can skip
+ * ahead.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2store/store.go: CurrentIndex counts changes.
  */
 export const indexesIncrease: Invariant<State> = {
   name: 'indexes-increase',
-  claim: 'Every change of a key space has a higher index than the one before.',
-  kinds: ['store.changed', 'store.expired', 'standby.promoted', ...RESIDENT_KINDS],
-  create: () => ({ last: new Map(), residents: createResidents() }),
-  clone: ({ last, residents }) => ({ last: new Map(last), residents: cloneResidents(residents) }),
-  fold,
+  description: 'The v2 store index increases with every change.',
+  kinds: ['store.changed', 'store.expired', 'standby.promoted', ...PROCESS_LIFECYCLE_KINDS],
+  create: () => ({ last: new Map(), running: createRunningMembers() }),
+  clone: ({ last, running }) => ({ last: new Map(last), running: cloneRunningMembers(running) }),
+  onEvent,
 }
 
-function fold(state: State, recorded: Recorded): Violation | undefined {
+function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   const { event, machine, seq, t } = recorded
-  const gone = follow(state.residents, recorded)
-  if (gone !== undefined) {
-    for (const key of state.last.keys()) if (isGone(gone, key)) state.last.delete(key)
+  const stopped = trackProcesses(state.running, recorded)
+  if (stopped !== undefined) {
+    for (const key of state.last.keys()) if (isMemberStopped(stopped, key)) state.last.delete(key)
   }
   if (machine === null) return undefined
   if (event.kind === 'standby.promoted') {
-    state.last.delete(showName(state.residents, machine, event.name))
+    state.last.delete(observeMember(state.running, machine, event.name))
   }
   if (event.kind !== 'store.changed' && event.kind !== 'store.expired') return undefined
-  const member = showName(state.residents, machine, event.name)
+  const member = observeMember(state.running, machine, event.name)
   const before = state.last.get(member)
   state.last.set(member, { index: event.index, seq })
   if (before === undefined || before.index < event.index) return undefined
   return {
     invariant: 'indexes-increase',
-    claim: `On ${machine} the change of ${event.key} has index ${event.index}, after ${before.index}.`,
+    message: `On ${machine}, the store index did not increase: ${event.key} changed at index ${event.index}, after index ${before.index}.`,
     data: { machines: [machine], index: event.index, keys: [event.key] },
     at: t,
     seq,
-    causes: causesOf(before.seq, seq),
+    causes: normalizeCauses(before.seq, seq),
   }
 }

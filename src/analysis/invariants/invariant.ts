@@ -1,12 +1,15 @@
 import type { SimTime } from '../../base/time.ts'
-import type { EtcdRoutine } from '../../etcd/shared/event.ts'
-import type { StampedEvent } from '../../world/runtime/trace-record.ts'
-import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
+import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
 
-/** What checks hear: events of the trace, and some that are for them alone. */
-export type Heard = Recorded | StampedEvent<EtcdRoutine>
-/** What checks can ask for. */
-export type HeardKind = TraceEvent['kind'] | EtcdRoutine['kind']
+/**
+ * An event that invariants receive: a recorded trace event, or a transient one that only checkers
+ * see.
+ */
+export type CheckerEvent = TraceRecord | TraceRecord<EtcdTransientEvent>
+/** The event kinds that an invariant can subscribe to. */
+export type CheckerEventKind = TraceEvent['kind'] | EtcdTransientEvent['kind']
 
 /** What a violation is about. Reports use it to select the events that led there. */
 export interface ViolationData {
@@ -22,122 +25,127 @@ export interface ViolationData {
   readonly requests?: readonly string[]
 }
 
-/** One breach of an invariant. */
+/** One violation of an invariant. */
 export interface Violation {
   /** Name of the invariant: "election-safety". */
   readonly invariant: string
-  /** What is wrong, a whole sentence with names, terms and indexes. */
-  readonly claim: string
-  /** `claim` without the details that only a reader of the trace needs. Absent if there are none. */
+  /** A full sentence that describes the violation, with member names, terms and indexes. */
+  readonly message: string
+  /**
+   * `message` without the details that only a reader of the trace needs. Absent if there are none.
+   */
   readonly summary?: string
-  /** The values that `claim` mentions. Every built-in invariant provides them. */
+  /** The values that `message` mentions. Every built-in invariant provides them. */
   readonly data?: ViolationData
   readonly at: SimTime
-  /** Number of the chronicled event at which it shows (of the last one before, for routine events). */
+  /**
+   * Sequence number of the event that revealed the violation. For a transient event, that of the
+   * preceding recorded event.
+   */
   readonly seq: number
-  /** Numbers of the events that together show it, rising, without repetition. */
+  /**
+   * Sequence numbers of the events that together demonstrate the violation, ascending and unique.
+   */
   readonly causes: readonly number[]
 }
 
 /**
- * What must stay true, as a fold over events. State is plain data; memory stays bounded however
- * long a run lasts. `H` is what it hears: for events of a program of one's own, `Stamped<MyEvent>`.
- *
+ * A safety property that is checked on every event of a run. Its state `S` should be plain data of
+ * bounded size. `H` is the type of the events it receives; use `TraceRecord<MyEvent>` for events of
+ * a custom program.
  * @example
  * ```ts
- * import { type Invariant, type Recorded, runScenario } from 'etcdsim'
+ * import { type Invariant, type TraceRecord, runScenario } from 'etcdsim'
  * import { loadScenario } from 'etcdsim/node'
  *
- * const firstLeaderStays: Invariant<{ seen: number }, Recorded> = {
- *   name: 'first-leader-stays',
- *   claim: 'Nobody leads after the first leader.',
+ * const singleElection: Invariant<{ seen: number }, TraceRecord> = {
+ *   name: 'single-election',
+ *   description: 'Only one leader is ever elected.',
  *   kinds: ['raft.became-leader'],
  *   create: () => ({ seen: 0 }),
  *   clone: (state) => ({ ...state }),
- *   fold(state, { seq, t, machine }) {
+ *   onEvent(state, { seq, t, machine }) {
  *     state.seen += 1
  *     if (state.seen === 1) return undefined
- *     const claim = `${machine} leads as well.`
- *     return { invariant: 'first-leader-stays', claim, at: t, seq, causes: [seq] }
+ *     const message = `${machine} won a later election.`
+ *     return { invariant: 'single-election', message, at: t, seq, causes: [seq] }
  *   },
  * }
- * const story = loadScenario('scenarios/reboot-leader.yaml')
- * const { violations } = runScenario(story, { invariants: [firstLeaderStays] })
+ * const scenario = loadScenario('scenarios/reboot-leader.yaml')
+ * const { violations } = runScenario(scenario, { invariants: [singleElection] })
  * ```
  */
-export interface Invariant<S, H extends StampedEvent = Heard> {
-  /** As reports and expectations name it: "election-safety". */
+export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent> {
+  /** The name used in reports and expectations, such as "election-safety". */
   readonly name: string
-  /** What must stay true, a whole sentence. */
-  readonly claim: string
-  /** The only kinds `fold` is called for. */
+  /** The property, as a full sentence. */
+  readonly description: string
+  /** The event kinds for which `onEvent` is called. */
   readonly kinds: readonly H['event']['kind'][]
-  /** The state before the first event. */
+  /** Returns the initial state. */
   create(): S
-  /** A copy that goes on by itself. */
+  /** Returns an independent copy of the state, for a forked run. */
   clone(state: S): S
   /**
-   * Takes one event into account; gives the breach it shows, if any.
-   * @param routine True: the object is reused by the world and must not be kept.
+   * Updates the state with one event and returns the violation that it reveals, if any.
+   * @param isTransient If true, the world reuses the event object, so do not retain it.
    */
-  fold(state: S, heard: H, routine: boolean): Violation | undefined
+  onEvent(state: S, record: H, isTransient: boolean): Violation | undefined
 }
 
-/** An invariant at work: the fold with its state. */
+/** An invariant together with its state in one run. */
 export interface RunningCheck {
   readonly name: string
-  readonly claim: string
+  readonly description: string
   readonly kinds: readonly string[]
-  /** See `Invariant.fold`. */
-  fold(heard: Heard, routine: boolean): Violation | undefined
-  /** A copy that goes on by itself. */
+  /** See `Invariant.onEvent`. */
+  onEvent(record: CheckerEvent, isTransient: boolean): Violation | undefined
   fork(): RunningCheck
 }
 
-/** Begins an invariant's fold, before the first event. */
-export function startCheck<S>(invariant: Invariant<S, StampedEvent>): RunningCheck {
-  return new Running(invariant, invariant.create())
+export function startCheck<S>(invariant: Invariant<S, TraceRecord<DomainEvent>>): RunningCheck {
+  return new InvariantCheck(invariant, invariant.create())
 }
 
-class Running<S> implements RunningCheck {
+class InvariantCheck<S> implements RunningCheck {
   readonly name: string
-  readonly claim: string
+  readonly description: string
   readonly kinds: readonly string[]
-  private readonly invariant: Invariant<S, StampedEvent>
+  private readonly invariant: Invariant<S, TraceRecord<DomainEvent>>
   private readonly state: S
 
-  constructor(invariant: Invariant<S, StampedEvent>, state: S) {
+  constructor(invariant: Invariant<S, TraceRecord<DomainEvent>>, state: S) {
     this.name = invariant.name
-    this.claim = invariant.claim
+    this.description = invariant.description
     this.kinds = invariant.kinds
     this.invariant = invariant
     this.state = state
   }
 
-  fold(heard: Heard, routine: boolean): Violation | undefined {
-    return this.invariant.fold(this.state, heard, routine)
+  onEvent(record: CheckerEvent, isTransient: boolean): Violation | undefined {
+    return this.invariant.onEvent(this.state, record, isTransient)
   }
 
   fork(): RunningCheck {
-    return new Running(this.invariant, this.invariant.clone(this.state))
+    return new InvariantCheck(this.invariant, this.invariant.clone(this.state))
   }
 }
 
-/** A breach that shows at an event. */
-export function violationAt(
-  { seq, t }: Heard,
+/** Creates a violation with the time and sequence number of an event. */
+export function createViolation(
+  { seq, t }: CheckerEvent,
   {
     invariant,
-    claim,
+    message,
     data,
     causes,
-  }: Required<Pick<Violation, 'invariant' | 'claim' | 'data' | 'causes'>>,
+  }: Required<Pick<Violation, 'invariant' | 'message' | 'data' | 'causes'>>,
 ): Violation {
-  return { invariant, claim, data, at: t, seq, causes: causesOf(...causes) }
+  return { invariant, message, data, at: t, seq, causes: normalizeCauses(...causes) }
 }
 
-/** Gives the numbers sorted, each once, without 0 (which stands for no event). */
-export function causesOf(...seqs: readonly number[]): readonly number[] {
-  const rising = [...seqs].sort((a, b) => a - b)
-  return rising.filter((seq, position) => seq > 0 && seq !== rising[position - 1])
+/** Sorts and deduplicates sequence numbers, dropping 0 (no event). */
+export function normalizeCauses(...seqs: readonly number[]): readonly number[] {
+  const sorted = [...seqs].sort((a, b) => a - b)
+  return sorted.filter((seq, position) => seq > 0 && seq !== sorted[position - 1])
 }

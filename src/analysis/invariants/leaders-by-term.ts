@@ -1,17 +1,16 @@
-/** Terms remembered; the oldest are forgotten. */
+/** Maximum number of terms retained. The oldest are evicted. */
 const MAX_TERMS = 4096
-/** Leaders remembered of one term: two show what is wrong. */
+/** Maximum number of leaders retained per term. Two already demonstrate a violation. */
 const MAX_LEADERS = 4
 
 /**
- * By `lineage term`: numbers of the events by which members came to lead that term. Every entry of a
- * term was made by its leader, so these are what an entry goes back to that no event tells of.
+ * Sequence numbers of `raft.became-leader` events, by `clusterId term`. A term's leader creates all
+ * its entries, so these events serve as the cause of entries that have no recorded event.
  */
-export type Leaderships = Map<string, number[]>
+export type LeadersByTerm = Map<string, number[]>
 
-/** Notes that a member leads a term. */
-export function noteLeader(
-  leaderships: Leaderships,
+export function recordLeader(
+  leaderships: LeadersByTerm,
   won: { readonly clusterId: string; readonly term: number },
   seq: number,
 ): void {
@@ -24,16 +23,15 @@ export function noteLeader(
   if (oldest !== undefined) leaderships.delete(oldest)
 }
 
-/** Events by which members came to lead a term, in order; empty when none is known. */
-export function leadersOf(
-  leaderships: Leaderships,
+/** Returns the sequence numbers of the elections won in a term, in order. */
+export function findLeaderEvents(
+  leaderships: LeadersByTerm,
   clusterId: string,
   term: number,
 ): readonly number[] {
   return leaderships.get(`${clusterId} ${term}`) ?? []
 }
 
-/** A copy that goes on by itself. */
-export function cloneLeaderships(leaderships: Leaderships): Leaderships {
+export function cloneLeadersByTerm(leaderships: LeadersByTerm): LeadersByTerm {
   return new Map([...leaderships].map(([term, leaders]) => [term, [...leaders]]))
 }

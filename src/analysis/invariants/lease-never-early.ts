@@ -1,7 +1,7 @@
-import { ofMembers } from './per-member.ts'
+import { createMemberInvariant } from './per-member.ts'
 
-/** The time of one lease, as it must last at least: monotonic clock of the machine. */
-interface Lifetime {
+/** A lease's TTL and the time of its last renewal, on the machine's monotonic clock. */
+interface LeaseTtl {
   readonly ttlSeconds: number
   readonly sinceUs: number
 }
@@ -9,33 +9,32 @@ interface Lifetime {
 const SECOND_US = 1_000_000
 
 /**
- * A lease lasts its whole time from its last renewal on, and again from the moment on at which another member begins to
- * count.
- *
- * A lease that came with a snapshot is judged from its next renewal on.
+ * A lease lasts its full TTL after its last renewal, and again after a new leader promotes its
+ * lessor. A lease restored from a snapshot is checked from its next renewal.
  *
  * Source: etcd v3.4.23, lease/lessor.go, Renew, Promote and findExpiredLeases.
  */
-export const leaseNeverEarly = ofMembers({
+export const leaseNeverEarly = createMemberInvariant({
   name: 'lease-never-early',
-  claim: 'No lease ends before its time, counted from its last renewal.',
+  description: 'A lease never expires before its TTL has elapsed since its last renewal.',
   kinds: ['lease.renewed', 'lease.expired', 'kv.changed'],
-  create: () => ({ lifetimes: new Map<string, Lifetime>() }),
-  clone: ({ lifetimes }) => ({ lifetimes: new Map(lifetimes) }),
-  judge({ lifetimes }, { event, seq }) {
+  create: () => ({ leases: new Map<string, LeaseTtl>() }),
+  clone: ({ leases }) => ({ leases: new Map(leases) }),
+  check({ leases }, { event, seq }) {
     if (event.kind === 'lease.renewed') {
       const { lease, ttlSeconds, clockUs: sinceUs } = event
-      if (lease !== null) lifetimes.set(lease, { ttlSeconds, sinceUs })
-      else for (const [id, one] of lifetimes) lifetimes.set(id, { ...one, sinceUs })
-    } else if (event.kind === 'kv.changed' && event.ends !== null) lifetimes.delete(event.ends)
+      if (lease !== null) leases.set(lease, { ttlSeconds, sinceUs })
+      else for (const [id, ttl] of leases) leases.set(id, { ...ttl, sinceUs })
+    } else if (event.kind === 'kv.changed' && event.revokedLease !== null)
+      leases.delete(event.revokedLease)
     if (event.kind !== 'lease.expired') return undefined
-    const lifetime = lifetimes.get(event.lease)
-    if (lifetime === undefined) return undefined
-    const { ttlSeconds, sinceUs } = lifetime
+    const ttl = leases.get(event.lease)
+    if (ttl === undefined) return undefined
+    const { ttlSeconds, sinceUs } = ttl
     const leftUs = sinceUs + ttlSeconds * SECOND_US - event.clockUs
     if (leftUs <= 0) return undefined
     return {
-      text: `a lease of ${ttlSeconds} s ends ${leftUs} us before its time`,
+      text: `a lease with a TTL of ${ttlSeconds} s expired ${leftUs} us early`,
       data: {},
       causes: [seq],
     }

@@ -1,32 +1,32 @@
-import { ofMembers } from './per-member.ts'
+import { createMemberInvariant } from './per-member.ts'
 
 /**
- * With a lease go all keys that hang on it, in one revision.
+ * Revoking a lease deletes all keys attached to it in one revision.
  *
  * Source: etcd v3.4.23, lease/lessor.go, Revoke.
  */
-export const leaseKeysTogether = ofMembers({
+export const leaseRevokeAtomic = createMemberInvariant({
   name: 'lease-revoke-atomic',
-  claim: 'All keys of a lease go with it, in one revision.',
+  description: 'Revoking a lease deletes all its attached keys in one revision.',
   kinds: ['kv.changed'],
   create: () => ({ last: 0, leases: new Map<string, string>() }),
   clone: ({ last, leases }) => ({ last, leases: new Map(leases) }),
-  judge(member, { event, seq }) {
+  check(member, { event, seq }) {
     if (event.kind !== 'kv.changed') return undefined
     const { leases, last } = member
-    // What a snapshot has skipped may have deleted keys.
+    // Revisions skipped by a snapshot may have deleted keys.
     if (event.revision > last + 1) leases.clear()
     member.last = event.revision
     for (const { key, lease, isDelete } of event.changes) {
       if (isDelete || lease === '0') leases.delete(key)
       else leases.set(key, lease)
     }
-    if (event.ends === null) return undefined
-    const left = [...leases].filter(([, lease]) => lease === event.ends).map(([key]) => key)
+    if (event.revokedLease === null) return undefined
+    const left = [...leases].filter(([, lease]) => lease === event.revokedLease).map(([key]) => key)
     if (left.length === 0) return undefined
     for (const key of left) leases.delete(key)
     return {
-      text: `the key ${left[0]} stays when its lease ends`,
+      text: `key ${left[0]} still exists after its lease was revoked`,
       data: { keys: left },
       causes: [seq],
     }

@@ -1,31 +1,36 @@
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import {
-  cloneFoundings,
+  type BootstrapEpochs,
+  cloneEpochs,
   clusterOfLog,
-  createFoundings,
-  FOUNDING_KINDS,
-  type Foundings,
-  followFoundings,
+  createEpochs,
+  EPOCH_KINDS,
+  trackEpochs,
 } from './bootstrap-epochs.ts'
-import { causesOf, type Heard, type Invariant, type Violation } from './invariant.ts'
-import { cloneLeaderships, type Leaderships, leadersOf, noteLeader } from './leaders-by-term.ts'
+import { type CheckerEvent, type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 import {
-  chainAt,
+  cloneLeadersByTerm,
+  findLeaderEvents,
+  type LeadersByTerm,
+  recordLeader,
+} from './leaders-by-term.ts'
+import {
   cloneWindow,
   createWindow,
-  cutWindow,
   digestAt,
   type LogWindow,
+  prefixHashAt,
   putEntry,
-  remembers,
+  retainsEntry,
   seqAt,
   termAt,
+  truncateWindow,
 } from './log-window.ts'
-import { machineOfKey, memberKey, sayTwo } from './running-members.ts'
+import { formatMemberPair, machineOfKey, memberKey } from './running-members.ts'
 
 interface MemberLog {
   readonly member: string
-  /** Empty until learnt. */
+  /** Empty until the member learns it. */
   clusterId: string
   window: LogWindow
 }
@@ -33,29 +38,29 @@ interface MemberLog {
 interface State {
   /** By member. */
   readonly logs: Map<string, MemberLog>
-  readonly leaderships: Leaderships
-  /** Pairs that were told already: `lineage member member`. */
-  readonly told: Set<string>
-  readonly foundings: Foundings
+  readonly leaderships: LeadersByTerm
+  /** Pairs already reported, as `clusterId member member`. */
+  readonly reported: Set<string>
+  readonly epochs: BootstrapEpochs
 }
 
 /**
- * Two logs of one lineage that have an entry of the same index and term are equal up to there.
- *
- * Each new entry is compared with the other logs as they stand; see `LogWindow` for what is
- * compared beyond the window.
+ * If two logs of a cluster contain an entry with the same index and term, they are identical up to
+ * that index. Each new entry is compared with the other members' current logs; see `LogWindow` for
+ * how older entries are compared.
  *
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3,
  * Log Matching.
  */
-export const logsMatch: Invariant<State> = {
+export const logMatching: Invariant<State> = {
   name: 'log-matching',
-  claim: 'Logs that agree on index and term of an entry are the same up to that entry.',
+  description:
+    'If two logs contain an entry with the same index and term, they are identical up to that index.',
   kinds: [
     'raft.appended',
     'raft.truncated',
     'raft.restored',
-    ...FOUNDING_KINDS,
+    ...EPOCH_KINDS,
     'cluster.created',
     'cluster.id-learned',
     'machine.wiped',
@@ -63,57 +68,63 @@ export const logsMatch: Invariant<State> = {
   create: () => ({
     logs: new Map(),
     leaderships: new Map(),
-    told: new Set(),
-    foundings: createFoundings(),
+    reported: new Set(),
+    epochs: createEpochs(),
   }),
   clone: (state) => ({
     logs: new Map(
       [...state.logs].map(([member, log]) => [member, { ...log, window: cloneWindow(log.window) }]),
     ),
-    leaderships: cloneLeaderships(state.leaderships),
-    told: new Set(state.told),
-    foundings: cloneFoundings(state.foundings),
+    leaderships: cloneLeadersByTerm(state.leaderships),
+    reported: new Set(state.reported),
+    epochs: cloneEpochs(state.epochs),
   }),
-  fold,
+  onEvent,
 }
 
-function fold(state: State, heard: Heard, routine: boolean): Violation | undefined {
-  const { event, machine } = heard
-  // The rest are events of the trace.
-  if (event.kind !== 'raft.restored') return foldRecorded(state, heard as Recorded, routine)
-  // Nobody tells of the entries in a snapshot, and those that were there before are gone.
-  cutWindow(logOf(state, memberKey(machine ?? event.name, event.name)).window, 1)
+function onEvent(state: State, record: CheckerEvent, isTransient: boolean): Violation | undefined {
+  const { event, machine } = record
+  // All other subscribed kinds are trace events.
+  if (event.kind !== 'raft.restored') return onTraceEvent(state, record as TraceRecord, isTransient)
+  // A snapshot replaces the log, and its entries produce no events.
+  truncateWindow(logOf(state, memberKey(machine ?? event.name, event.name)).window, 1)
   return undefined
 }
 
-function foldRecorded(state: State, recorded: Recorded, routine: boolean): Violation | undefined {
+function onTraceEvent(
+  state: State,
+  recorded: TraceRecord,
+  isTransient: boolean,
+): Violation | undefined {
   const { event } = recorded
   switch (event.kind) {
     case 'raft.appended': {
       const member = memberKey(recorded.machine ?? event.name, event.name)
       const log = logOf(state, member)
-      if (event.clusterId !== '') log.clusterId = clusterOfLog(state.foundings, member, event.clusterId)
+      if (event.clusterId !== '')
+        log.clusterId = clusterOfLog(state.epochs, member, event.clusterId)
       else if (event.index === 1) log.clusterId = ''
       const { index, term, digest } = event
-      // What no event tells of goes back to the leader that made it.
-      putEntry(log.window, index, { term, digest, seq: routine ? 0 : recorded.seq })
+      // A transient event has no sequence number, so the entry is attributed to the leader of its
+      // term.
+      putEntry(log.window, index, { term, digest, seq: isTransient ? 0 : recorded.seq })
       return log.clusterId === '' ? undefined : compareAll(state, log, index, recorded)
     }
     case 'raft.truncated':
-      cutWindow(
+      truncateWindow(
         logOf(state, memberKey(recorded.machine ?? event.name, event.name)).window,
         event.from,
       )
       return undefined
     case 'raft.became-leader':
-      followFoundings(state.foundings, recorded)
-      noteLeader(state.leaderships, event, recorded.seq)
+      trackEpochs(state.epochs, recorded)
+      recordLeader(state.leaderships, event, recorded.seq)
       return undefined
     case 'cluster.created':
     case 'cluster.id-learned': {
       const member = memberKey(recorded.machine ?? event.name, event.name)
       const log = logOf(state, member)
-      log.clusterId = clusterOfLog(state.foundings, member, event.clusterId)
+      log.clusterId = clusterOfLog(state.epochs, member, event.clusterId)
       return compareAll(state, log, log.window.last, recorded)
     }
     case 'machine.wiped':
@@ -122,7 +133,7 @@ function foldRecorded(state: State, recorded: Recorded, routine: boolean): Viola
       }
       return undefined
     default:
-      followFoundings(state.foundings, recorded)
+      trackEpochs(state.epochs, recorded)
       return undefined
   }
 }
@@ -135,48 +146,54 @@ function logOf(state: State, member: string): MemberLog {
   return log
 }
 
-/** Compares one entry of a log with the same place of all others of the lineage. */
+/** Compares one entry with the same index in every other log of the cluster. */
 function compareAll(
   state: State,
   log: MemberLog,
   index: number,
-  recorded: Recorded,
+  recorded: TraceRecord,
 ): Violation | undefined {
   const { member } = log
   for (const other of state.logs.values()) {
     if (other === log || other.clusterId !== log.clusterId) continue
     if (index > other.window.last || index === 0) continue
     const difference = differenceAt(log.window, other.window, index)
-    if (difference === undefined || !isNews(state, log.clusterId, member, other.member)) continue
+    if (difference === undefined || !markReported(state, log.clusterId, member, other.member))
+      continue
     const term = termAt(log.window, index)
-    const leaders = leadersOf(state.leaderships, log.clusterId, term)
+    const leaders = findLeaderEvents(state.leaderships, log.clusterId, term)
     const shownBy = recorded.event.kind === 'raft.appended' ? 0 : recorded.seq
     return {
       invariant: 'log-matching',
-      claim: `The logs of ${sayTwo(other.member, member)} both have index ${index} of term ${term}, but ${difference}.`,
+      message: `The logs of ${formatMemberPair(other.member, member)} both have an entry with index ${index} and term ${term}, but ${difference}.`,
       data: { machines: [other.member, member].map(machineOfKey), term, index },
       at: recorded.t,
       seq: recorded.seq,
-      causes: causesOf(seqAt(other.window, index), seqAt(log.window, index), shownBy, ...leaders),
+      causes: normalizeCauses(
+        seqAt(other.window, index),
+        seqAt(log.window, index),
+        shownBy,
+        ...leaders,
+      ),
     }
   }
   return undefined
 }
 
-/** In words; undefined when the two logs may stand side by side. */
+/** Describes how two logs violate Log Matching at an index. Undefined if they do not. */
 function differenceAt(log: LogWindow, other: LogWindow, index: number): string | undefined {
   if (termAt(log, index) !== termAt(other, index)) return undefined
-  const isExact = remembers(log, index) && remembers(other, index)
-  if (isExact && digestAt(log, index) !== digestAt(other, index)) return 'with different commands'
-  const chain = chainAt(log, index)
-  const otherChain = chainAt(other, index)
+  const isExact = retainsEntry(log, index) && retainsEntry(other, index)
+  if (isExact && digestAt(log, index) !== digestAt(other, index)) return 'the commands differ'
+  const chain = prefixHashAt(log, index)
+  const otherChain = prefixHashAt(other, index)
   if (Number.isNaN(chain) || Number.isNaN(otherChain) || chain === otherChain) return undefined
-  return 'what stands before it differs'
+  return 'the preceding entries differ'
 }
 
-function isNews(state: State, clusterId: string, one: string, two: string): boolean {
-  const pair = one < two ? `${clusterId} ${one} ${two}` : `${clusterId} ${two} ${one}`
-  if (state.told.has(pair)) return false
-  state.told.add(pair)
+function markReported(state: State, clusterId: string, a: string, b: string): boolean {
+  const pair = a < b ? `${clusterId} ${a} ${b}` : `${clusterId} ${b} ${a}`
+  if (state.reported.has(pair)) return false
+  state.reported.add(pair)
   return true
 }

@@ -1,44 +1,41 @@
-import { fold32 } from '../../base/hash.ts'
+import { hashCombine } from '../../base/hash.ts'
 
-/** Entries remembered one by one; older ones only at every mark. A power of two. */
+/** Maximum number of entries retained individually. Must be a power of two. */
 const MAX_WINDOW = 8192
-const FIRST_WINDOW = 64
-/** Distance of the indexes at which the whole log up to there stays comparable for ever. */
-const MARK = 4096
+const INITIAL_CAPACITY = 64
+/** Number of entries between checkpoints, which are retained permanently. */
+const CHECKPOINT_INTERVAL = 4096
 
 /**
- * A log in bounded memory: its last 8192 entries, and before them one hash of everything up to each
- * multiple of 4096. Two logs that differ anywhere differ at every later mark, so nothing escapes;
- * only the place is told more coarsely.
+ * A Raft log in bounded memory: the last 8192 entries, plus a checkpoint with the hash of the log
+ * prefix at each multiple of 4096. Logs that differ anywhere also differ at every later checkpoint,
+ * so an old difference is still detected, only at a less precise index.
  */
 export interface LogWindow {
-  /** Lowest index remembered; above `last` when none is. */
+  /** Lowest retained index; greater than `last` if no entry is retained. */
   first: number
   /** Highest index; 0 for an empty log. */
   last: number
   terms: Float64Array
   digests: Int32Array
-  /** Hash of the log up to each index; NaN when its beginning is unknown. */
+  /** Hash of the log up to each index; NaN if the start of the log is unknown. */
   chains: Float64Array
-  /** Number of the event that told of each entry. */
+  /** Sequence number of the event that reported each entry. */
   seqs: Float64Array
-  /** Term and chain at each multiple of 4096, two numbers each. */
-  marks: number[]
+  /** Term and prefix hash at each multiple of 4096, stored in pairs. */
+  checkpoints: number[]
 }
 
-/** One remembered entry. */
 export interface WindowEntry {
   readonly term: number
   readonly digest: number
   readonly seq: number
 }
 
-/** An empty log. */
 export function createWindow(): LogWindow {
-  return { first: 1, last: 0, ...createColumns(FIRST_WINDOW), marks: [] }
+  return { first: 1, last: 0, ...createColumns(INITIAL_CAPACITY), checkpoints: [] }
 }
 
-/** A copy that goes on by itself. */
 export function cloneWindow(window: LogWindow): LogWindow {
   return {
     first: window.first,
@@ -47,81 +44,82 @@ export function cloneWindow(window: LogWindow): LogWindow {
     digests: window.digests.slice(),
     chains: window.chains.slice(),
     seqs: window.seqs.slice(),
-    marks: [...window.marks],
+    checkpoints: [...window.checkpoints],
   }
 }
 
 /**
- * Puts an entry at an index. Whatever stood there or behind is gone; a gap before it makes the
- * beginning of the log unknown.
+ * Stores an entry, truncating any entries at or after its index. A gap before it makes the prefix
+ * hash unknown.
  */
 export function putEntry(window: LogWindow, index: number, entry: WindowEntry): void {
-  if (index <= window.last) cutWindow(window, index)
-  const before = index === window.last + 1 ? chainAt(window, window.last) : Number.NaN
+  if (index <= window.last) truncateWindow(window, index)
+  const before = index === window.last + 1 ? prefixHashAt(window, window.last) : Number.NaN
   if (index !== window.last + 1) window.first = index
   if (index - window.first >= window.terms.length) makeRoom(window)
   const slot = index & (window.terms.length - 1)
-  const chain = fold32(before, entry.digest)
+  const chain = hashCombine(before, entry.digest)
   window.terms[slot] = entry.term
   window.digests[slot] = entry.digest
   window.chains[slot] = Number.isNaN(before) ? Number.NaN : chain
   window.seqs[slot] = entry.seq
   window.last = index
-  if (index % MARK === 0) mark(window, index, entry.term, window.chains[slot] ?? Number.NaN)
+  if (index % CHECKPOINT_INTERVAL === 0)
+    saveCheckpoint(window, index, entry.term, window.chains[slot] ?? Number.NaN)
 }
 
-/** Drops the entries from an index on; nothing happens beyond the end. */
-export function cutWindow(window: LogWindow, from: number): void {
+/** Removes the entries at and after `from`, if any. */
+export function truncateWindow(window: LogWindow, from: number): void {
   if (from > window.last) return
   window.last = Math.max(0, from - 1)
   if (window.first > window.last) window.first = window.last + 1
-  const kept = Math.floor(window.last / MARK) * 2
-  if (window.marks.length > kept) window.marks.length = kept
+  const kept = Math.floor(window.last / CHECKPOINT_INTERVAL) * 2
+  if (window.checkpoints.length > kept) window.checkpoints.length = kept
 }
 
-/** True when the entry itself is remembered. */
-export function remembers(window: LogWindow, index: number): boolean {
+/** Returns true if the entry is retained individually. */
+export function retainsEntry(window: LogWindow, index: number): boolean {
   return index >= window.first && index <= window.last
 }
 
-/** Term of the entry; of a mark when the entry itself is forgotten; NaN when neither is known. */
+/** Returns the term of a retained entry or a checkpoint, or else NaN. */
 export function termAt(window: LogWindow, index: number): number {
-  if (remembers(window, index)) return window.terms[slotOf(window, index)] ?? Number.NaN
-  return markAt(window, index, 0)
+  if (retainsEntry(window, index)) return window.terms[slotOf(window, index)] ?? Number.NaN
+  return readCheckpoint(window, index, 0)
 }
 
-/** Digest of a remembered entry. */
+/** Returns the digest of an entry, which must be retained. */
 export function digestAt(window: LogWindow, index: number): number {
   return window.digests[slotOf(window, index)] ?? 0
 }
 
-/** Event number of a remembered entry; 0 for others. */
+/** Returns the event sequence number of a retained entry, or else 0. */
 export function seqAt(window: LogWindow, index: number): number {
-  return remembers(window, index) ? (window.seqs[slotOf(window, index)] ?? 0) : 0
+  return retainsEntry(window, index) ? (window.seqs[slotOf(window, index)] ?? 0) : 0
 }
 
-/** Hash of the log up to and with an index; 0 for index 0, NaN when unknown. */
-export function chainAt(window: LogWindow, index: number): number {
+/** Returns the hash of the log up to and including `index`: 0 for index 0, NaN if unknown. */
+export function prefixHashAt(window: LogWindow, index: number): number {
   if (index === 0) return 0
-  if (remembers(window, index)) return window.chains[slotOf(window, index)] ?? Number.NaN
-  return markAt(window, index, 1)
+  if (retainsEntry(window, index)) return window.chains[slotOf(window, index)] ?? Number.NaN
+  return readCheckpoint(window, index, 1)
 }
 
 const slotOf = (window: LogWindow, index: number): number => index & (window.terms.length - 1)
 
-function mark(window: LogWindow, index: number, term: number, chain: number): void {
-  const place = (index / MARK - 1) * 2
-  while (window.marks.length < place) window.marks.push(Number.NaN)
-  window.marks[place] = term
-  window.marks[place + 1] = chain
+function saveCheckpoint(window: LogWindow, index: number, term: number, chain: number): void {
+  const offset = (index / CHECKPOINT_INTERVAL - 1) * 2
+  while (window.checkpoints.length < offset) window.checkpoints.push(Number.NaN)
+  window.checkpoints[offset] = term
+  window.checkpoints[offset + 1] = chain
 }
 
-function markAt(window: LogWindow, index: number, member: 0 | 1): number {
-  if (index % MARK !== 0 || index > window.last) return Number.NaN
-  return window.marks[(index / MARK - 1) * 2 + member] ?? Number.NaN
+function readCheckpoint(window: LogWindow, index: number, field: 0 | 1): number {
+  if (index % CHECKPOINT_INTERVAL !== 0 || index > window.last) return Number.NaN
+  return window.checkpoints[(index / CHECKPOINT_INTERVAL - 1) * 2 + field] ?? Number.NaN
 }
 
-/** Doubles the columns, or forgets the oldest entry when they are large enough. */
+/** Doubles the capacity, or evicts the oldest entry at `MAX_WINDOW`. */
 function makeRoom(window: LogWindow): void {
   const length = window.terms.length
   if (length === MAX_WINDOW) {

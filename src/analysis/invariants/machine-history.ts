@@ -1,14 +1,17 @@
-import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
 
-/** Steps kept per machine: the first ones and the last ones. */
+/**
+ * Maximum number of events per machine. The first `FIRST_STEPS` and the most recent ones are
+ * retained.
+ */
 const MAX_STEPS = 32
 const FIRST_STEPS = 8
 
-/** By machine: numbers of the events that led it to where it is since its last registration. */
-export type Trails = Map<string, number[]>
+/** By machine: sequence numbers of its discovery and join events since its last registration. */
+export type DiscoveryHistories = Map<string, number[]>
 
-/** The kinds of event that `follow` wants to see. */
-export const TRAIL_KINDS: readonly TraceEvent['kind'][] = [
+/** The event kinds that `trackDiscovery` needs. */
+export const DISCOVERY_HISTORY_KINDS: readonly TraceEvent['kind'][] = [
   'discovery.registered',
   'discovery.state-created',
   'discovery.state-found',
@@ -18,25 +21,29 @@ export const TRAIL_KINDS: readonly TraceEvent['kind'][] = [
   'cluster.join-accepted',
 ]
 
-/** Takes an event into account; a registration begins a new trail. Other kinds change nothing. */
-export function follow(trails: Trails, recorded: Recorded): void {
+/**
+ * Appends an event to its machine's history. A registration starts a new history; unrelated kinds
+ * are ignored.
+ */
+export function trackDiscovery(histories: DiscoveryHistories, recorded: TraceRecord): void {
   const { machine, seq, event } = recorded
-  if (machine === null || !TRAIL_KINDS.includes(event.kind)) return
-  const trail = trails.get(machine)
-  if (trail === undefined || event.kind === 'discovery.registered') {
-    trails.set(machine, [seq])
+  if (machine === null || !DISCOVERY_HISTORY_KINDS.includes(event.kind)) return
+  const history = histories.get(machine)
+  if (history === undefined || event.kind === 'discovery.registered') {
+    histories.set(machine, [seq])
     return
   }
-  if (trail.length === MAX_STEPS) trail.splice(FIRST_STEPS, 1)
-  trail.push(seq)
+  if (history.length === MAX_STEPS) history.splice(FIRST_STEPS, 1)
+  history.push(seq)
 }
 
-/** The trail of a machine; empty when it has none. */
-export function trailOf(trails: Trails, machine: string): readonly number[] {
-  return trails.get(machine) ?? []
+export function getDiscoveryHistory(
+  histories: DiscoveryHistories,
+  machine: string,
+): readonly number[] {
+  return histories.get(machine) ?? []
 }
 
-/** A copy that goes on by itself. */
-export function cloneTrails(trails: Trails): Trails {
-  return new Map([...trails].map(([machine, steps]) => [machine, [...steps]]))
+export function cloneDiscoveryHistories(histories: DiscoveryHistories): DiscoveryHistories {
+  return new Map([...histories].map(([machine, steps]) => [machine, [...steps]]))
 }

@@ -1,18 +1,18 @@
-import { agreementOn } from './agreement.ts'
+import { createAgreementInvariant } from './agreement.ts'
 
 /**
- * Members of one lineage agree about who belongs to the cluster after the same entry.
+ * Members of a cluster have the same member list after applying the same entry.
  *
- * Source: etcd v3.4.23, etcdserver/server.go, applyConfChange: it depends on nothing but the log.
+ * Source: etcd v3.4.23, etcdserver/server.go, applyConfChange: it depends only on the log.
  */
-export const membershipAgrees = agreementOn({
+export const membershipAgrees = createAgreementInvariant({
   name: 'membership-agrees',
-  claim: 'Members that have applied the same change agree about who belongs to the cluster.',
+  description: 'Members that have applied the same configuration change have the same member list.',
   kind: 'membership.applied',
   read: (event) => {
     if (event.kind !== 'membership.applied') return undefined
     return { clusterId: event.clusterId, index: event.index, value: event.members }
   },
-  tell: (machines, index) =>
-    `${machines} have applied the change at index ${index}, but know different members.`,
+  formatMessage: (machines, index) =>
+    `${machines} applied the configuration change at index ${index}, but their member lists differ.`,
 })

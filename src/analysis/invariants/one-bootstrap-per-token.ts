@@ -1,66 +1,76 @@
-import type { Recorded } from '../../world/trace/event.ts'
-import { causesOf, type Invariant, type Violation } from './invariant.ts'
-import { cloneTrails, follow, TRAIL_KINDS, type Trails, trailOf } from './machine-history.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import {
+  cloneDiscoveryHistories,
+  DISCOVERY_HISTORY_KINDS,
+  type DiscoveryHistories,
+  getDiscoveryHistory,
+  trackDiscovery,
+} from './machine-history.ts'
 
-interface Founder {
+interface InitialMember {
   readonly machine: string
-  /** Null as long as it has only created `_state`. */
+  /** The member name. Null if the machine has only created `_state` so far. */
   readonly name: string | null
   readonly seq: number
 }
 
 interface State {
-  /** The first founder of each token. */
-  readonly founders: Map<string, Founder>
-  readonly trails: Trails
-  /** Told already: `token machine`. */
-  readonly told: Set<string>
+  /** The first member to bootstrap under each token. */
+  readonly initialMembers: Map<string, InitialMember>
+  readonly histories: DiscoveryHistories
+  /** Violations already reported, as `token machine`. */
+  readonly reported: Set<string>
 }
 
 /**
- * A token has at most one founder: one machine creates `_state`, and no other founds a cluster.
+ * At most one machine creates `_state` and bootstraps a cluster under a discovery token.
  *
  * Source: etcd 0.4.9, discovery/discovery.go: `_state` is created with `prevExist=false`.
  */
-export const oneFounderPerToken: Invariant<State> = {
+export const oneBootstrapPerToken: Invariant<State> = {
   name: 'one-bootstrap-per-token',
-  claim: 'At most one machine founds a cluster under a token.',
-  kinds: [...TRAIL_KINDS, 'cluster.created'],
-  create: () => ({ founders: new Map(), trails: new Map(), told: new Set() }),
+  description: 'At most one machine bootstraps a cluster with a given discovery token.',
+  kinds: [...DISCOVERY_HISTORY_KINDS, 'cluster.created'],
+  create: () => ({ initialMembers: new Map(), histories: new Map(), reported: new Set() }),
   clone: (state) => ({
-    founders: new Map(state.founders),
-    trails: cloneTrails(state.trails),
-    told: new Set(state.told),
+    initialMembers: new Map(state.initialMembers),
+    histories: cloneDiscoveryHistories(state.histories),
+    reported: new Set(state.reported),
   }),
-  fold,
+  onEvent,
 }
 
-function fold(state: State, recorded: Recorded): Violation | undefined {
+function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   const { event, machine } = recorded
-  follow(state.trails, recorded)
-  const isFounding = event.kind === 'cluster.created' || event.kind === 'discovery.state-created'
-  if (machine === null || !isFounding || event.token === null) return undefined
+  trackDiscovery(state.histories, recorded)
+  const isBootstrap = event.kind === 'cluster.created' || event.kind === 'discovery.state-created'
+  if (machine === null || !isBootstrap || event.token === null) return undefined
   const { token } = event
   const name = event.kind === 'cluster.created' ? event.name : null
-  const first = state.founders.get(token)
+  const first = state.initialMembers.get(token)
   if (first === undefined) {
-    state.founders.set(token, { machine, name, seq: recorded.seq })
+    state.initialMembers.set(token, { machine, name, seq: recorded.seq })
     return undefined
   }
   const isFirst = first.machine === machine && isSameName(first.name, name)
-  if (isFirst && first.name === null) state.founders.set(token, { ...first, name })
-  if (isFirst || state.told.has(`${token} ${machine}`)) return undefined
-  state.told.add(`${token} ${machine}`)
+  if (isFirst && first.name === null) state.initialMembers.set(token, { ...first, name })
+  if (isFirst || state.reported.has(`${token} ${machine}`)) return undefined
+  state.reported.add(`${token} ${machine}`)
   return {
     invariant: 'one-bootstrap-per-token',
-    claim: `${machine} starts a cluster under token ${token}, which ${first.machine} started before.`,
+    message: `${machine} bootstrapped a cluster with token ${token}, which ${first.machine} had already used to bootstrap.`,
     data: { machines: [machine, first.machine] },
     at: recorded.t,
     seq: recorded.seq,
-    causes: causesOf(first.seq, ...trailOf(state.trails, machine), recorded.seq),
+    causes: normalizeCauses(
+      first.seq,
+      ...getDiscoveryHistory(state.histories, machine),
+      recorded.seq,
+    ),
   }
 }
 
-/** A creation of `_state` does not say whose it is: it may be that of anybody on the machine. */
-const isSameName = (one: string | null, two: string | null): boolean =>
-  one === null || two === null || one === two
+/** The creation of `_state` carries no member name, so null matches any member on the machine. */
+const isSameName = (a: string | null, b: string | null): boolean =>
+  a === null || b === null || a === b

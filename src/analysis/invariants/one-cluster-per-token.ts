@@ -1,179 +1,207 @@
-import type { Recorded } from '../../world/trace/event.ts'
-import { causesOf, type Invariant, type Violation } from './invariant.ts'
-import { cloneTrails, follow, TRAIL_KINDS, type Trails, trailOf } from './machine-history.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 import {
-  cloneResidents,
-  createResidents,
-  follow as followResidents,
-  isGone,
+  cloneDiscoveryHistories,
+  DISCOVERY_HISTORY_KINDS,
+  type DiscoveryHistories,
+  getDiscoveryHistory,
+  trackDiscovery,
+} from './machine-history.ts'
+import {
+  cloneRunningMembers,
+  createRunningMembers,
+  isMemberStopped,
   machineOfKey,
-  RESIDENT_KINDS,
-  type Residents,
-  showName,
+  observeMember,
+  PROCESS_LIFECYCLE_KINDS,
+  type RunningMembers,
+  trackProcesses,
 } from './running-members.ts'
 
-/** Doings of the outside kept as circumstances of a founding. */
-const MAX_CIRCUMSTANCES = 16
+/** Maximum number of recent actions and healed faults listed among a violation's causes. */
+const MAX_RECENT_ACTIONS = 16
 
-interface ClusterId {
+interface Cluster {
   readonly token: string
-  readonly founder: string
-  /** What led to the founding, and the founding last. */
-  readonly founding: readonly number[]
-  /** Keys of its members that run. */
+  readonly bootstrappedBy: string
+  /** Sequence numbers of the events that led to the bootstrap, ending with the bootstrap itself. */
+  readonly bootstrapEvents: readonly number[]
+  /** Keys of the cluster's running members. */
   readonly alive: Set<string>
 }
 
 interface State {
-  /** By name, in order of founding. */
-  readonly clusterIds: Map<string, ClusterId>
-  readonly trails: Trails
-  readonly residents: Residents
-  /** What was last done to network and machines from outside. */
-  readonly circumstances: number[]
-  /** Told already: `lineage lineage`, in order of their names. */
-  readonly told: Set<string>
+  /** By cluster ID, in bootstrap order. */
+  readonly clusters: Map<string, Cluster>
+  readonly histories: DiscoveryHistories
+  readonly running: RunningMembers
+  /** Sequence numbers of the latest actions on the network and machines. */
+  readonly recentActions: number[]
+  /** Pairs already reported, as two sorted cluster IDs. */
+  readonly reported: Set<string>
 }
 
 /**
- * Under one token lives at most one cluster.
+ * At most one live cluster exists per discovery token; two are a split brain.
  *
- * A lineage lives while an etcd process runs that founded it or has learnt it: from then until that
- * process exits or its machine loses power. Pauses and partitions do not end it: it goes on serving
- * whoever reaches it. A lineage may die and live again after a restart.
+ * A cluster is live while any etcd process that bootstrapped it or learned its ID is running.
+ * Paused and partitioned members count, because they still serve the clients that reach them. A
+ * cluster can become live again after a restart.
  */
 export const oneClusterPerToken: Invariant<State> = {
   name: 'one-cluster-per-token',
-  claim: 'No two live clusters were founded under one token.',
+  description:
+    'At most one running cluster was bootstrapped with a given discovery token (no split brain).',
   kinds: [
-    ...TRAIL_KINDS,
+    ...DISCOVERY_HISTORY_KINDS,
     'cluster.created',
     'cluster.id-learned',
-    ...RESIDENT_KINDS,
+    ...PROCESS_LIFECYCLE_KINDS,
     'action.applied',
     'fault.healed',
   ],
   create: () => ({
-    clusterIds: new Map(),
-    trails: new Map(),
-    residents: createResidents(),
-    circumstances: [],
-    told: new Set(),
+    clusters: new Map(),
+    histories: new Map(),
+    running: createRunningMembers(),
+    recentActions: [],
+    reported: new Set(),
   }),
   clone: (state) => ({
-    clusterIds: new Map(
-      [...state.clusterIds].map(([name, clusterId]) => [
+    clusters: new Map(
+      [...state.clusters].map(([name, cluster]) => [
         name,
-        { ...clusterId, alive: new Set(clusterId.alive) },
+        { ...cluster, alive: new Set(cluster.alive) },
       ]),
     ),
-    trails: cloneTrails(state.trails),
-    residents: cloneResidents(state.residents),
-    circumstances: [...state.circumstances],
-    told: new Set(state.told),
+    histories: cloneDiscoveryHistories(state.histories),
+    running: cloneRunningMembers(state.running),
+    recentActions: [...state.recentActions],
+    reported: new Set(state.reported),
   }),
-  fold,
+  onEvent,
 }
 
-function fold(state: State, recorded: Recorded): Violation | undefined {
+function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   const { event, machine } = recorded
-  follow(state.trails, recorded)
+  trackDiscovery(state.histories, recorded)
   switch (event.kind) {
     case 'cluster.created':
       if (machine === null) return undefined
-      if (event.token !== null) found(state, event.clusterId, event.token, machine, recorded.seq)
-      return enliven(state, event.clusterId, showName(state.residents, machine, event.name), recorded)
+      if (event.token !== null)
+        recordBootstrap(state, event.clusterId, event.token, machine, recorded.seq)
+      return addRunningMember(
+        state,
+        event.clusterId,
+        observeMember(state.running, machine, event.name),
+        recorded,
+      )
     case 'cluster.id-learned':
       if (machine === null) return undefined
-      return enliven(state, event.clusterId, showName(state.residents, machine, event.name), recorded)
+      return addRunningMember(
+        state,
+        event.clusterId,
+        observeMember(state.running, machine, event.name),
+        recorded,
+      )
     case 'action.applied':
     case 'fault.healed':
-      noteCircumstance(state, event.does.kind, recorded.seq)
+      recordAction(state, event.action.kind, recorded.seq)
       return undefined
     default: {
-      const gone = followResidents(state.residents, recorded)
-      if (gone !== undefined) bury(state, (member) => isGone(gone, member))
+      const stopped = trackProcesses(state.running, recorded)
+      if (stopped !== undefined) removeMembers(state, (member) => isMemberStopped(stopped, member))
       return undefined
     }
   }
 }
 
-function found(state: State, name: string, token: string, founder: string, seq: number): void {
-  if (state.clusterIds.has(name)) return
-  const founding = [...trailOf(state.trails, founder), seq]
-  state.clusterIds.set(name, { token, founder, founding, alive: new Set() })
+function recordBootstrap(
+  state: State,
+  name: string,
+  token: string,
+  bootstrappedBy: string,
+  seq: number,
+): void {
+  if (state.clusters.has(name)) return
+  const bootstrapEvents = [...getDiscoveryHistory(state.histories, bootstrappedBy), seq]
+  state.clusters.set(name, { token, bootstrappedBy, bootstrapEvents, alive: new Set() })
 }
 
-/** A member is one of the lineage, and of no other, from now on. */
-function enliven(
+/**
+ * Moves a running member into a cluster and checks for another live cluster with the same token.
+ */
+function addRunningMember(
   state: State,
   name: string,
   member: string,
-  recorded: Recorded,
+  recorded: TraceRecord,
 ): Violation | undefined {
-  bury(state, (other) => other === member)
-  const clusterId = state.clusterIds.get(name)
-  if (clusterId === undefined) return undefined
-  clusterId.alive.add(member)
-  for (const [otherName, other] of state.clusterIds) {
-    const isRival = otherName !== name && other.token === clusterId.token && other.alive.size > 0
-    if (isRival && isNews(state, name, otherName)) {
-      return violationOf(state, [other, clusterId], recorded)
+  removeMembers(state, (other) => other === member)
+  const cluster = state.clusters.get(name)
+  if (cluster === undefined) return undefined
+  cluster.alive.add(member)
+  for (const [otherName, other] of state.clusters) {
+    const isSplitBrain = otherName !== name && other.token === cluster.token && other.alive.size > 0
+    if (isSplitBrain && markReported(state, name, otherName)) {
+      return createSplitBrainViolation(state, [other, cluster], recorded)
     }
   }
   return undefined
 }
 
-/** These members do not run any more. */
-function bury(state: State, isDead: (member: string) => boolean): void {
-  for (const { alive } of state.clusterIds.values()) {
-    for (const member of [...alive]) if (isDead(member)) alive.delete(member)
+function removeMembers(state: State, shouldRemove: (member: string) => boolean): void {
+  for (const { alive } of state.clusters.values()) {
+    for (const member of [...alive]) if (shouldRemove(member)) alive.delete(member)
   }
 }
 
-function violationOf(
+function createSplitBrainViolation(
   state: State,
-  [one, two]: readonly [ClusterId, ClusterId],
-  recorded: Recorded,
+  [a, b]: readonly [Cluster, Cluster],
+  recorded: TraceRecord,
 ): Violation {
-  const begin = Math.min(...one.founding, ...two.founding)
+  const begin = Math.min(...a.bootstrapEvents, ...b.bootstrapEvents)
   return {
     invariant: 'one-cluster-per-token',
-    claim: `Two clusters live under token ${one.token}: one started by ${sayClusterId(one)}, one started by ${sayClusterId(two)}.`,
-    summary: `Two clusters live under token ${one.token}: one started by ${one.founder}, one started by ${two.founder}.`,
+    message: `Split brain: two clusters are running with token ${a.token}, one bootstrapped by ${formatCluster(a)} and one by ${formatCluster(b)}.`,
+    summary: `Split brain: two clusters are running with token ${a.token}, one bootstrapped by ${a.bootstrappedBy} and one by ${b.bootstrappedBy}.`,
     data: {
       machines: [
         ...new Set(
-          [one, two].flatMap(({ founder, alive }) => [founder, ...[...alive].map(machineOfKey)]),
+          [a, b].flatMap(({ bootstrappedBy, alive }) => [
+            bootstrappedBy,
+            ...[...alive].map(machineOfKey),
+          ]),
         ),
       ],
     },
     at: recorded.t,
     seq: recorded.seq,
-    causes: causesOf(
-      ...one.founding,
-      ...two.founding,
-      ...state.circumstances.filter((seq) => seq > begin),
+    causes: normalizeCauses(
+      ...a.bootstrapEvents,
+      ...b.bootstrapEvents,
+      ...state.recentActions.filter((seq) => seq > begin),
       recorded.seq,
     ),
   }
 }
 
-function sayClusterId(clusterId: ClusterId): string {
-  const machines = new Set([...clusterId.alive].map(machineOfKey))
-  return `${clusterId.founder} (alive on ${[...machines].join(', ')})`
+function formatCluster(cluster: Cluster): string {
+  const machines = new Set([...cluster.alive].map(machineOfKey))
+  return `${cluster.bootstrappedBy} (running on ${[...machines].join(', ')})`
 }
 
-/** Client requests are no circumstance: they change neither network nor machines. */
-function noteCircumstance(state: State, kind: string, seq: number): void {
+/** Skips client requests, which change neither the network nor machines. */
+function recordAction(state: State, kind: string, seq: number): void {
   if (kind === 'request') return
-  if (state.circumstances.length === MAX_CIRCUMSTANCES) state.circumstances.shift()
-  state.circumstances.push(seq)
+  if (state.recentActions.length === MAX_RECENT_ACTIONS) state.recentActions.shift()
+  state.recentActions.push(seq)
 }
 
-function isNews(state: State, one: string, two: string): boolean {
-  const pair = one < two ? `${one} ${two}` : `${two} ${one}`
-  if (state.told.has(pair)) return false
-  state.told.add(pair)
+function markReported(state: State, a: string, b: string): boolean {
+  const pair = a < b ? `${a} ${b}` : `${b} ${a}`
+  if (state.reported.has(pair)) return false
+  state.reported.add(pair)
   return true
 }

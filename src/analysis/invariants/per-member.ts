@@ -1,72 +1,76 @@
 import {
-  type Heard,
-  type HeardKind,
+  type CheckerEvent,
+  type CheckerEventKind,
+  createViolation,
   type Invariant,
   type ViolationData,
-  violationAt,
 } from './invariant.ts'
 import {
-  cloneResidents,
-  createResidents,
-  follow,
-  isGone,
-  RESIDENT_KINDS,
-  type Residents,
-  showName,
+  cloneRunningMembers,
+  createRunningMembers,
+  isMemberStopped,
+  observeMember,
+  PROCESS_LIFECYCLE_KINDS,
+  type RunningMembers,
+  trackProcesses,
 } from './running-members.ts'
 
-/** What is wrong on a machine, as words behind its name, and the events that show it. */
-export interface PlaybackViolation {
+/** A violation on one member. `text` is a clause that follows "On <machine>,". */
+export interface MemberViolation {
   readonly text: string
   readonly data: Omit<ViolationData, 'machines'>
   readonly causes: readonly number[]
 }
 
-/** A claim about each member by itself, as long as its process runs. */
-interface MemberClaim<M> {
+/** Defines a property that each member must satisfy independently while its process runs. */
+interface MemberInvariantOptions<M> {
   readonly name: string
-  readonly claim: string
-  /** Events that give the member's name. */
-  readonly kinds: readonly HeardKind[]
+  readonly description: string
+  /** Event kinds to subscribe to. Each must carry the member's name. */
+  readonly kinds: readonly CheckerEventKind[]
   readonly create: () => M
   readonly clone: (member: M) => M
-  readonly judge: (member: M, heard: Heard) => PlaybackViolation | undefined
+  readonly check: (member: M, record: CheckerEvent) => MemberViolation | undefined
 }
 
-/** What is remembered of all members. */
 export interface MemberStates<M> {
   readonly members: Map<string, M>
-  readonly residents: Residents
+  readonly running: RunningMembers
 }
 
-/** The invariant that the claim holds of every member: what a process knew goes with it. */
-export function ofMembers<M>(about: MemberClaim<M>): Invariant<MemberStates<M>> {
-  const { name, claim, kinds, create, clone, judge } = about
+/**
+ * Creates an invariant with separate state for each member. The state is discarded when the process
+ * exits.
+ */
+export function createMemberInvariant<M>(
+  options: MemberInvariantOptions<M>,
+): Invariant<MemberStates<M>> {
+  const { name, description, kinds, create, clone, check } = options
   return {
     name,
-    claim,
-    kinds: [...kinds, ...RESIDENT_KINDS],
-    create: () => ({ members: new Map(), residents: createResidents() }),
-    clone: ({ members, residents }) => ({
+    description,
+    kinds: [...kinds, ...PROCESS_LIFECYCLE_KINDS],
+    create: () => ({ members: new Map(), running: createRunningMembers() }),
+    clone: ({ members, running }) => ({
       members: new Map([...members].map(([key, member]) => [key, clone(member)])),
-      residents: cloneResidents(residents),
+      running: cloneRunningMembers(running),
     }),
-    fold({ members, residents }, heard) {
-      const { event, machine } = heard
-      const gone = follow(residents, heard)
-      if (gone !== undefined) {
-        for (const key of members.keys()) if (isGone(gone, key)) members.delete(key)
+    onEvent({ members, running }, record) {
+      const { event, machine } = record
+      const stopped = trackProcesses(running, record)
+      if (stopped !== undefined) {
+        for (const key of members.keys()) if (isMemberStopped(stopped, key)) members.delete(key)
       }
       if (machine === null || !('name' in event)) return undefined
-      const key = showName(residents, machine, event.name)
+      const key = observeMember(running, machine, event.name)
       const member = members.get(key) ?? create()
       members.set(key, member)
-      const violation = judge(member, heard)
+      const violation = check(member, record)
       if (violation === undefined) return undefined
       const { text, data, causes } = violation
-      return violationAt(heard, {
+      return createViolation(record, {
         invariant: name,
-        claim: `On ${machine} ${text}.`,
+        message: `On ${machine}, ${text}.`,
         data: { machines: [machine], ...data },
         causes,
       })

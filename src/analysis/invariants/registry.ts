@@ -1,63 +1,73 @@
+// Safety invariants that are checked on every run.
+//
+// An `Invariant` (invariant.ts) is a state machine over events that returns a `Violation` when its
+// property fails. The `Checker` (checker.ts) dispatches events to all of them. Each built-in
+// invariant has a file of the same name and is listed here. They cover the Raft safety properties
+// (figure 3 of the Raft paper), discovery, and etcd's guarantees for revisions, TTLs, leases and
+// watches.
+//
+// agreement.ts and per-member.ts build invariants of two common shapes. The remaining files track
+// shared state, such as running members and Raft logs, in bounded memory.
+
 import { throwIssue } from '../../base/errors.ts'
-import type { StampedEvent } from '../../world/runtime/trace-record.ts'
-import { committedEntriesStay } from './committed-entries-durable.ts'
-import { exactlySizeMembers } from './discovery-size-respected.ts'
-import { oneLeaderPerTerm } from './election-safety.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { committedEntriesDurable } from './committed-entries-durable.ts'
+import { discoverySizeRespected } from './discovery-size-respected.ts'
+import { electionSafety } from './election-safety.ts'
 import { indexesIncrease } from './indexes-increase.ts'
 import { type Invariant, type RunningCheck, startCheck } from './invariant.ts'
 import { leaseNeverEarly } from './lease-never-early.ts'
-import { leaseKeysTogether } from './lease-revoke-atomic.ts'
-import { logsMatch } from './log-matching.ts'
+import { leaseRevokeAtomic } from './lease-revoke-atomic.ts'
+import { logMatching } from './log-matching.ts'
 import { membershipAgrees } from './membership-agrees.ts'
-import { oneFounderPerToken } from './one-bootstrap-per-token.ts'
+import { oneBootstrapPerToken } from './one-bootstrap-per-token.ts'
 import { oneClusterPerToken } from './one-cluster-per-token.ts'
 import { revisionsIncrease } from './revisions-increase.ts'
-import { appliedStateAgrees } from './state-machine-safety.ts'
+import { stateMachineSafety } from './state-machine-safety.ts'
 import { ttlNeverEarly } from './ttl-never-early.ts'
-import { watchEventsComplete } from './v2-watch-reliable.ts'
-import { watchersHearAll } from './watch-reliable.ts'
+import { v2WatchReliable } from './v2-watch-reliable.ts'
+import { watchReliable } from './watch-reliable.ts'
 
 /**
- * Every invariant that each run is checked for, in the order in which reports name them. Expectations of a
- * scenario name them, too: `always: election-safety`.
+ * The built-in invariants, in report order. Every run is checked against all of them, and a
+ * scenario's expectations can refer to them by name: `always: election-safety`.
  */
-export const INVARIANTS: readonly Invariant<unknown, StampedEvent>[] = [
-  oneLeaderPerTerm,
-  logsMatch,
-  committedEntriesStay,
-  oneFounderPerToken,
+export const INVARIANTS: readonly Invariant<unknown, TraceRecord<DomainEvent>>[] = [
+  electionSafety,
+  logMatching,
+  committedEntriesDurable,
+  oneBootstrapPerToken,
   oneClusterPerToken,
-  exactlySizeMembers,
+  discoverySizeRespected,
   membershipAgrees,
-  appliedStateAgrees,
+  stateMachineSafety,
   indexesIncrease,
   ttlNeverEarly,
-  watchEventsComplete,
+  v2WatchReliable,
   revisionsIncrease,
   leaseNeverEarly,
-  leaseKeysTogether,
-  watchersHearAll,
+  leaseRevokeAtomic,
+  watchReliable,
 ]
 
-/** Their names: what a scenario may name. */
 export const INVARIANT_NAMES: readonly string[] = INVARIANTS.map(({ name }) => name)
 
 /**
- * Begins every invariant there is, then others.
- *
+ * Starts the built-in invariants, followed by the custom ones.
  * @throws {SimError} INVARIANT_NAME_TAKEN.
  */
 export function startChecks(
-  own: readonly Invariant<unknown, StampedEvent>[] = [],
+  custom: readonly Invariant<unknown, TraceRecord<DomainEvent>>[] = [],
 ): readonly RunningCheck[] {
   const all = [...INVARIANTS]
-  for (const invariant of own) {
+  for (const invariant of custom) {
     const { name } = invariant
     if (all.some((known) => known.name === name)) {
       throwIssue({
         code: 'INVARIANT_NAME_TAKEN',
-        message: `Two invariants are called "${name}".`,
-        hint: `Call yours otherwise, such as "my-${name}".`,
+        message: `Duplicate invariant name "${name}".`,
+        hint: `Rename the custom invariant, for example to "my-${name}".`,
       })
     }
     all.push(invariant)

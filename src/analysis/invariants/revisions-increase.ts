@@ -1,24 +1,24 @@
-import { ofMembers } from './per-member.ts'
+import { createMemberInvariant } from './per-member.ts'
 
 /**
- * Each change of version 3's keys has a higher revision than the one before, within one process. A snapshot may jump
+ * Within one process, the revision increases with every change to the v3 store. A snapshot can skip
  * ahead.
  *
  * Source: etcd v3.4.23, mvcc/kvstore_txn.go, End.
  */
-export const revisionsIncrease = ofMembers({
+export const revisionsIncrease = createMemberInvariant({
   name: 'revisions-increase',
-  claim: 'Every change of keys of version 3 has a higher revision than the one before.',
+  description: 'The v3 store revision increases with every change.',
   kinds: ['kv.changed'],
   create: () => ({ last: 0, seq: 0 }),
   clone: (member) => ({ ...member }),
-  judge(member, { event, seq }) {
+  check(member, { event, seq }) {
     if (event.kind !== 'kv.changed' || event.changes.length === 0) return undefined
     const { last, seq: before } = member
     Object.assign(member, { last: event.revision, seq })
     if (event.revision > last) return undefined
     return {
-      text: `revision ${event.revision} came after ${last}`,
+      text: `the revision did not increase: ${event.revision} followed ${last}`,
       data: { revision: event.revision },
       causes: [before, seq],
     }

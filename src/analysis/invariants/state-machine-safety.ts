@@ -1,19 +1,19 @@
-import { agreementOn } from './agreement.ts'
+import { createAgreementInvariant } from './agreement.ts'
 
 /**
- * Members of one lineage that have applied the same index have the same key space.
+ * Members of a cluster that have applied the same index have identical stores.
  *
  * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3,
  * State Machine Safety.
  */
-export const appliedStateAgrees = agreementOn({
+export const stateMachineSafety = createAgreementInvariant({
   name: 'state-machine-safety',
-  claim: 'Members that have applied the same index have the same key space.',
+  description: 'Members that have applied the same log index have the same state machine contents.',
   kind: 'raft.applied',
   read: (event) => {
     if (event.kind !== 'raft.applied' || event.clusterId === '') return undefined
     return { clusterId: event.clusterId, index: event.index, value: event.store }
   },
-  tell: (machines, index) =>
-    `${machines} have applied index ${index}, but their key spaces differ.`,
+  formatMessage: (machines, index) =>
+    `${machines} applied index ${index}, but their stores differ.`,
 })

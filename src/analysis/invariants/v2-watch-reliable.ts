@@ -1,60 +1,60 @@
-import type { WatchBegan } from '../../etcd/shared/event.ts'
+import type { V2WatchStartedEvent } from '../../etcd/shared/event.ts'
 import { HISTORY_CAPACITY } from '../../etcd/v2store/history.ts'
 import {
-  type Change,
+  applyChangeToWatch,
   cloneWatch,
-  isOfInterest,
-  judgeChange,
-  type Watch,
+  matchesHistory,
+  type StoreChange,
+  type TrackedWatch,
 } from './expected-watch-events.ts'
 import {
-  type Heard,
+  type CheckerEvent,
+  createViolation,
   type Invariant,
   type Violation,
   type ViolationData,
-  violationAt,
 } from './invariant.ts'
 import {
-  cloneResidents,
-  createResidents,
-  follow,
-  isGone,
-  RESIDENT_KINDS,
-  type Residents,
-  showName,
+  cloneRunningMembers,
+  createRunningMembers,
+  isMemberStopped,
+  observeMember,
+  PROCESS_LIFECYCLE_KINDS,
+  type RunningMembers,
+  trackProcesses,
 } from './running-members.ts'
 
-/** What clients of one member may ask for. */
-interface Changes {
-  /** The last thousand, in no order. */
-  readonly recent: Change[]
+/** The event history and watches of one member. */
+interface MemberState {
+  /** Ring buffer of the last 1000 changes. */
+  readonly recent: StoreChange[]
   count: number
-  /** Index of the last one. */
+  /** Index of the latest change. */
   last: number
-  /** Index of a renewal that is told next. */
-  renewal: number
-  readonly watches: Map<number, Watch>
+  /** Index of a TTL refresh whose store event comes next. Refreshes do not notify watchers. */
+  refreshIndex: number
+  readonly watches: Map<number, TrackedWatch>
 }
 
 interface State {
   /** By member. */
-  readonly members: Map<string, Changes>
-  readonly residents: Residents
+  readonly members: Map<string, MemberState>
+  readonly running: RunningMembers
 }
 
 const NAME = 'v2-watch-reliable'
 
 /**
- * Whoever waits for changes of a key or of all below it is sent each of them from the index on that
- * was asked for: once, in order; or is refused because they are forgotten.
- *
- * What a member took over with a snapshot of the leader's it never saw happen: nobody hears of it.
+ * A v2 watch receives every matching change from its `waitIndex` onwards, exactly once and in
+ * order, or is rejected because that index has been cleared from the event history. Changes that a
+ * member received in a snapshot produce no watch events.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2store, watcher_hub.go and event_history.go.
  */
-export const watchEventsComplete: Invariant<State> = {
+export const v2WatchReliable: Invariant<State> = {
   name: NAME,
-  claim: 'Who waits for changes is sent each of them once and in order, or is refused.',
+  description:
+    'A v2 watch receives every matching change exactly once and in order, unless its index was cleared.',
   kinds: [
     'store.changed',
     'store.expired',
@@ -63,112 +63,120 @@ export const watchEventsComplete: Invariant<State> = {
     'v2watch.rejected',
     'v2watch.notified',
     'v2watch.ended',
-    ...RESIDENT_KINDS,
+    ...PROCESS_LIFECYCLE_KINDS,
   ],
-  create: () => ({ members: new Map(), residents: createResidents() }),
-  clone: ({ members, residents }) => ({
-    members: new Map([...members].map(([name, changes]) => [name, cloneChanges(changes)])),
-    residents: cloneResidents(residents),
+  create: () => ({ members: new Map(), running: createRunningMembers() }),
+  clone: ({ members, running }) => ({
+    members: new Map(
+      [...members].map(([name, memberState]) => [name, cloneMemberState(memberState)]),
+    ),
+    running: cloneRunningMembers(running),
   }),
-  fold,
+  onEvent,
 }
 
-function cloneChanges(changes: Changes): Changes {
-  const watches = new Map([...changes.watches].map(([id, watch]) => [id, cloneWatch(watch)]))
-  return { ...changes, recent: [...changes.recent], watches }
+function cloneMemberState(memberState: MemberState): MemberState {
+  const watches = new Map([...memberState.watches].map(([id, watch]) => [id, cloneWatch(watch)]))
+  return { ...memberState, recent: [...memberState.recent], watches }
 }
 
-function fold(state: State, heard: Heard): Violation | undefined {
-  const { event, machine } = heard
-  const gone = follow(state.residents, heard)
-  if (gone !== undefined) {
-    for (const key of state.members.keys()) if (isGone(gone, key)) state.members.delete(key)
+function onEvent(state: State, record: CheckerEvent): Violation | undefined {
+  const { event, machine } = record
+  const stopped = trackProcesses(state.running, record)
+  if (stopped !== undefined) {
+    for (const key of state.members.keys())
+      if (isMemberStopped(stopped, key)) state.members.delete(key)
   }
   if (machine === null || !('name' in event)) return undefined
-  const changes = changesOf(state, showName(state.residents, machine, event.name))
-  const claim = judge(changes, heard)
-  if (claim === undefined) return undefined
-  const { text, data, causes } = claim
-  return violationAt(heard, {
+  const memberState = getMemberState(state, observeMember(state.running, machine, event.name))
+  const violation = checkEvent(memberState, record)
+  if (violation === undefined) return undefined
+  const { text, data, causes } = violation
+  return createViolation(record, {
     invariant: NAME,
-    claim: `On ${machine} ${text}.`,
+    message: `On ${machine}, ${text}.`,
     data: { machines: [machine], ...data },
     causes,
   })
 }
 
-function changesOf({ members }: State, member: string): Changes {
+function getMemberState({ members }: State, member: string): MemberState {
   const known = members.get(member)
   if (known !== undefined) return known
-  const changes = { recent: [], count: 0, last: 0, renewal: 0, watches: new Map() }
-  members.set(member, changes)
-  return changes
+  const memberState = { recent: [], count: 0, last: 0, refreshIndex: 0, watches: new Map() }
+  members.set(member, memberState)
+  return memberState
 }
 
-/** What is wrong, and the events that show it. */
-interface PlaybackViolation {
+/** A violation on one member. `text` is a clause that follows "On <machine>,". */
+interface WatchViolation {
   readonly text: string
   readonly data: Omit<ViolationData, 'machines'>
   readonly causes: readonly number[]
 }
 
-function judge(changes: Changes, { event, seq }: Heard): PlaybackViolation | undefined {
+function checkEvent(
+  memberState: MemberState,
+  { event, seq }: CheckerEvent,
+): WatchViolation | undefined {
   switch (event.kind) {
     case 'store.ttl-refreshed':
-      changes.renewal = event.index
+      memberState.refreshIndex = event.index
       return undefined
     case 'store.changed':
     case 'store.expired': {
       const { key, index } = event
       const action = event.kind === 'store.expired' ? 'expire' : event.action
       const isRemoval = ['delete', 'expire', 'compareAndDelete'].includes(action)
-      return takeChange(changes, { key, index, isRemoval, seq })
+      return handleChange(memberState, { key, index, isRemoval, seq })
     }
     case 'v2watch.started':
-      return beginWatch(changes, event, seq)
+      return handleWatchStarted(memberState, event, seq)
     case 'v2watch.rejected': {
       const { from, index } = event
       if (from <= index - HISTORY_CAPACITY) return undefined
       return {
-        text: `changes from ${from} on are refused at ${index}`,
+        text: `a watch from index ${from} was rejected at index ${index}, although the event history still covers it`,
         data: { index: from },
         causes: [seq],
       }
     }
     case 'v2watch.notified':
-      return takeTold(changes, event.told, seq)
+      return handleNotifications(memberState, event.notifications, seq)
     case 'v2watch.ended':
-      changes.watches.delete(event.watch)
+      memberState.watches.delete(event.watch)
       return undefined
     default:
       return undefined
   }
 }
 
-function takeChange(changes: Changes, change: Change): PlaybackViolation | undefined {
-  const violation = findOwed(changes)
-  changes.last = change.index
-  if (change.index === changes.renewal) return violation
-  changes.recent[changes.count % HISTORY_CAPACITY] = change
-  changes.count += 1
-  let wrong = violation
-  for (const [id, watch] of changes.watches) {
-    const outcome = judgeChange(watch, change)
-    if (outcome === 'fulfilled') changes.watches.delete(id)
-    if (outcome !== 'unasked') continue
-    changes.watches.delete(id)
-    wrong ??= sayUnasked(watch, change.index, change.seq)
+function handleChange(memberState: MemberState, change: StoreChange): WatchViolation | undefined {
+  const violation = findUndelivered(memberState)
+  memberState.last = change.index
+  if (change.index === memberState.refreshIndex) return violation
+  memberState.recent[memberState.count % HISTORY_CAPACITY] = change
+  memberState.count += 1
+  let firstViolation = violation
+  for (const [id, watch] of memberState.watches) {
+    const outcome = applyChangeToWatch(watch, change)
+    if (outcome === 'fulfilled') memberState.watches.delete(id)
+    if (outcome !== 'unexpected') continue
+    memberState.watches.delete(id)
+    firstViolation ??= unexpectedEventViolation(watch, change.index, change.seq)
   }
-  return wrong
+  return firstViolation
 }
 
-/** Everybody who is owed a change has been told by now. */
-function findOwed({ watches }: Changes): PlaybackViolation | undefined {
-  for (const [id, { key, owed, seq }] of watches) {
-    if (owed.length === 0) continue
+/**
+ * Reports a watch with an undelivered change. All earlier changes must have been delivered by now.
+ */
+function findUndelivered({ watches }: MemberState): WatchViolation | undefined {
+  for (const [id, { key, pending, seq }] of watches) {
+    if (pending.length === 0) continue
     watches.delete(id)
-    const [first] = owed
-    const text = `who waits for ${key} was not told of change ${first?.index} of ${first?.key}`
+    const [first] = pending
+    const text = `the watch on ${key} missed the change to ${first?.key} at index ${first?.index}`
     return {
       text,
       data: first === undefined ? { keys: [key] } : { keys: [key, first.key], index: first.index },
@@ -178,42 +186,54 @@ function findOwed({ watches }: Changes): PlaybackViolation | undefined {
   return undefined
 }
 
-function takeTold(
-  changes: Changes,
-  told: readonly { readonly watch: number; readonly index: number }[],
+function handleNotifications(
+  memberState: MemberState,
+  notifications: readonly { readonly watch: number; readonly index: number }[],
   seq: number,
-): PlaybackViolation | undefined {
-  let wrong: PlaybackViolation | undefined
-  for (const { watch: id, index } of told) {
-    const watch = changes.watches.get(id)
+): WatchViolation | undefined {
+  let firstViolation: WatchViolation | undefined
+  for (const { watch: id, index } of notifications) {
+    const watch = memberState.watches.get(id)
     if (watch === undefined) continue
-    if (watch.owed[0]?.index === index) {
-      watch.owed.shift()
-      if (!watch.isStream) changes.watches.delete(id)
-    } else if (index > changes.last) {
-      // Keys that expire together are told together, and then announced one by one.
-      watch.ahead.push(index)
+    if (watch.pending[0]?.index === index) {
+      watch.pending.shift()
+      if (!watch.isStream) memberState.watches.delete(id)
+    } else if (index > memberState.last) {
+      // Keys that expire together notify their watchers first, and emit their store events
+      // afterwards.
+      watch.deliveredEarly.push(index)
     } else {
-      changes.watches.delete(id)
-      wrong ??= sayUnasked(watch, index, seq)
+      memberState.watches.delete(id)
+      firstViolation ??= unexpectedEventViolation(watch, index, seq)
     }
   }
-  return wrong ?? findOwed(changes)
+  return firstViolation ?? findUndelivered(memberState)
 }
 
-function sayUnasked({ key, seq }: Watch, index: number, at: number): PlaybackViolation {
-  const text = `who waits for ${key} was told of change ${index}, out of turn or for nothing`
+function unexpectedEventViolation(
+  { key, seq }: TrackedWatch,
+  index: number,
+  at: number,
+): WatchViolation {
+  const text = `the watch on ${key} received an unexpected or out-of-order event at index ${index}`
   return { text, data: { keys: [key], index }, causes: [seq, at] }
 }
 
-function beginWatch(changes: Changes, began: WatchBegan, seq: number): PlaybackViolation | undefined {
-  const { watch, key, answer, from } = began
-  if (answer === null) changes.watches.set(watch, { ...began, seq, owed: [], ahead: [] })
-  const missed = changes.recent.find(
+function handleWatchStarted(
+  memberState: MemberState,
+  started: V2WatchStartedEvent,
+  seq: number,
+): WatchViolation | undefined {
+  const { watch, key, immediateIndex, from } = started
+  if (immediateIndex === null)
+    memberState.watches.set(watch, { ...started, seq, pending: [], deliveredEarly: [] })
+  const missed = memberState.recent.find(
     (change) =>
-      change.index >= from && change.index < (answer ?? Infinity) && isOfInterest(began, change),
+      change.index >= from &&
+      change.index < (immediateIndex ?? Infinity) &&
+      matchesHistory(started, change),
   )
   if (missed === undefined) return undefined
-  const text = `who asks for ${key} from ${from} on is not told of change ${missed.index}`
+  const text = `the watch on ${key} from index ${from} missed the change at index ${missed.index}`
   return { text, data: { keys: [key], index: missed.index }, causes: [missed.seq, seq] }
 }

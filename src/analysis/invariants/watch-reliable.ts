@@ -1,41 +1,44 @@
-import type { KeyChange, KeysChanged, WatcherBegan } from '../../etcd/shared/event.ts'
-import { type PlaybackViolation, ofMembers } from './per-member.ts'
+import type { KeyChange, KvChangedEvent, WatcherStartedEvent } from '../../etcd/shared/event.ts'
+import { createMemberInvariant, type MemberViolation } from './per-member.ts'
 
-/** A watcher and what it is still to hear of. */
 interface Watcher {
-  readonly began: WatcherBegan
-  /** Changes that it has not been told of, in order. */
-  owed: readonly KeyChange[]
-  /** It began in the past and has not caught up. */
-  isLate: boolean
-  /** Its past is not known here: only the order is judged until it has caught up. */
-  isUnsure: boolean
-  /** Revision of the last change that it was told of. */
+  readonly started: WatcherStartedEvent
+  /** Changes not yet delivered to the watcher, in order. */
+  pending: readonly KeyChange[]
+  /** True if the watcher started at a past revision and has not caught up. */
+  isUnsynced: boolean
+  /**
+   * True if it started before the history retained here. Only ordering is checked until it is
+   * synced.
+   */
+  isHistoryUnknown: boolean
+  /** Revision of the last delivered change. */
   last: number
 }
 
-/** What one member remembers and owes. */
+/** The change history and watchers of one member. */
 interface Member {
-  /** The last changes in their order. */
+  /** The most recent changes, in order. */
   readonly recent: KeyChange[]
-  /** From this revision on they are all there; 0 before the first. */
+  /** First revision from which `recent` is complete; 0 before the first change. */
   from: number
   last: number
   readonly watchers: Map<number, Watcher>
 }
 
-/** Changes that are remembered for watchers that begin in the past. */
+/** Number of changes retained for watchers that start at a past revision. */
 const MAX_RECENT = 1000
 
 /**
- * Whoever watches keys of version 3 is sent each change of them from the wanted revision on: once, in order, and as soon
- * as it has happened. Who begins before the oldest change that is remembered here is judged by the order alone.
+ * A v3 watcher receives every matching change from its start revision onwards: exactly once, in
+ * order and without delay. For a watcher that starts before the history retained here, only
+ * ordering is checked.
  *
  * Source: etcd v3.4.23, mvcc/watchable_store.go.
  */
-export const watchersHearAll = ofMembers<Member>({
+export const watchReliable = createMemberInvariant<Member>({
   name: 'watch-reliable',
-  claim: 'Who watches keys of version 3 is sent each change of them once and in order.',
+  description: 'A v3 watcher receives every matching change exactly once and in revision order.',
   kinds: ['kv.changed', 'watcher.started', 'watcher.notified', 'watcher.synced', 'watcher.ended'],
   create: () => ({ recent: [], from: 0, last: 0, watchers: new Map() }),
   clone: (member) => ({
@@ -43,18 +46,18 @@ export const watchersHearAll = ofMembers<Member>({
     recent: [...member.recent],
     watchers: new Map([...member.watchers].map(([id, watcher]) => [id, { ...watcher }])),
   }),
-  judge(member, { event, seq }) {
+  check(member, { event, seq }) {
     switch (event.kind) {
       case 'kv.changed':
-        takeChanges(member, event)
+        handleChanges(member, event)
         return undefined
       case 'watcher.started':
-        member.watchers.set(event.watcher, beginWatcher(member, event))
+        member.watchers.set(event.watcher, createWatcher(member, event))
         return undefined
       case 'watcher.notified':
-        return takeTold(member, event.watcher, event.changes, seq)
+        return handleNotification(member, event.watcher, event.changes, seq)
       case 'watcher.synced':
-        return settle(member, event.watcher, event.revision, seq)
+        return checkSynced(member, event.watcher, event.revision, seq)
       case 'watcher.ended':
         member.watchers.delete(event.watcher)
         return undefined
@@ -64,7 +67,7 @@ export const watchersHearAll = ofMembers<Member>({
   },
 })
 
-function takeChanges(member: Member, { revision, changes }: KeysChanged): void {
+function handleChanges(member: Member, { revision, changes }: KvChangedEvent): void {
   if (changes.length === 0) return
   const { recent } = member
   if (revision !== member.last + 1) {
@@ -77,63 +80,69 @@ function takeChanges(member: Member, { revision, changes }: KeysChanged): void {
   member.last = revision
   recent.push(...changes)
   for (const watcher of member.watchers.values()) {
-    const own = changes.filter((change) => isWanted(watcher.began, change))
-    if (own.length > 0) watcher.owed = [...watcher.owed, ...own]
+    const matching = changes.filter((change) => matchesWatcher(watcher.started, change))
+    if (matching.length > 0) watcher.pending = [...watcher.pending, ...matching]
   }
 }
 
-function beginWatcher({ recent, from, last }: Member, began: WatcherBegan): Watcher {
-  const { next, revision } = began
-  const isLate = next <= revision
-  const isUnsure = isLate && (next < from || last !== revision)
-  const owed = isLate && !isUnsure ? recent.filter((change) => isWanted(began, change)) : []
-  return { began, owed, isLate, isUnsure, last: 0 }
+function createWatcher({ recent, from, last }: Member, started: WatcherStartedEvent): Watcher {
+  const { next, revision } = started
+  const isUnsynced = next <= revision
+  const isHistoryUnknown = isUnsynced && (next < from || last !== revision)
+  const pending =
+    isUnsynced && !isHistoryUnknown
+      ? recent.filter((change) => matchesWatcher(started, change))
+      : []
+  return { started, pending, isUnsynced, isHistoryUnknown, last: 0 }
 }
 
-function isWanted(began: WatcherBegan, { key, modRevision, isDelete }: KeyChange): boolean {
-  const { rangeEnd, next, isWithoutPuts, isWithoutDeletes } = began
+function matchesWatcher(
+  started: WatcherStartedEvent,
+  { key, modRevision, isDelete }: KeyChange,
+): boolean {
+  const { rangeEnd, next, isWithoutPuts, isWithoutDeletes } = started
   if (modRevision < next || (isDelete ? isWithoutDeletes : isWithoutPuts)) return false
-  if (rangeEnd === '') return key === began.key
-  return key >= began.key && (rangeEnd === '\0' || key < rangeEnd)
+  if (rangeEnd === '') return key === started.key
+  return key >= started.key && (rangeEnd === '\0' || key < rangeEnd)
 }
 
-function takeTold(
+function handleNotification(
   { watchers }: Member,
   id: number,
   changes: readonly KeyChange[],
   seq: number,
-): PlaybackViolation | undefined {
+): MemberViolation | undefined {
   const watcher = watchers.get(id)
   if (watcher === undefined) return undefined
-  const { began, isUnsure, last } = watcher
-  const owed = watcher.owed.filter(
-    (change) => !mayBeGone(watcher, change) || isAmong(changes, change),
+  const { started, isHistoryUnknown, last } = watcher
+  const pending = watcher.pending.filter(
+    (change) => !mayBeCompacted(watcher, change) || isAmong(changes, change),
   )
   const first = changes[0]?.modRevision ?? 0
   watcher.last = changes.at(-1)?.modRevision ?? last
-  watcher.owed = owed.slice(isUnsure ? owed.length : changes.length)
-  const isRight = isUnsure
+  watcher.pending = pending.slice(isHistoryUnknown ? pending.length : changes.length)
+  const isValid = isHistoryUnknown
     ? first > last
-    : changes.every(({ key, modRevision }, place) => {
-        const due = owed[place]
-        return due?.key === key && due.modRevision === modRevision
+    : changes.every(({ key, modRevision }, index) => {
+        const expected = pending[index]
+        return expected?.key === key && expected.modRevision === modRevision
       })
-  if (isRight) return undefined
+  if (isValid) return undefined
   watchers.delete(id)
-  const text = `who watches ${began.key} was told of revision ${first} out of turn or for nothing`
+  const text = `the watcher on ${started.key} received an unexpected or out-of-order event at revision ${first}`
   return {
     text,
-    data: { keys: [began.key], ...(first === undefined ? {} : { revision: first }) },
+    data: { keys: [started.key], ...(first === undefined ? {} : { revision: first }) },
     causes: [seq],
   }
 }
 
 /**
- * Who begins at the very revision up to which keys were compacted does not hear of what was overwritten or deleted there:
- * it is gone. Earlier revisions are refused.
+ * A watcher that starts exactly at the compaction revision misses what was overwritten or deleted
+ * at that revision. Earlier start revisions are rejected.
  */
-const mayBeGone = ({ isLate, began }: Watcher, { modRevision }: KeyChange): boolean =>
-  isLate && modRevision === began.next
+const mayBeCompacted = ({ isUnsynced, started }: Watcher, { modRevision }: KeyChange): boolean =>
+  isUnsynced && modRevision === started.next
 
 const isAmong = (
   changes: readonly KeyChange[],
@@ -143,24 +152,27 @@ const isAmong = (
     return change.modRevision === modRevision && change.key === key && change.isDelete === isDelete
   })
 
-/** Everybody who is not behind has heard of everything up to a revision. */
-function settle(
+/**
+ * Checks that watcher `id` (or every synced watcher, if null) has received all changes up to
+ * `revision`.
+ */
+function checkSynced(
   { watchers }: Member,
   id: number | null,
   revision: number,
   seq: number,
-): PlaybackViolation | undefined {
+): MemberViolation | undefined {
   for (const [number, watcher] of watchers) {
-    if (id === null ? watcher.isLate : id !== number) continue
-    const owed = watcher.owed.filter((change) => !mayBeGone(watcher, change))
-    Object.assign(watcher, { owed, isLate: false, isUnsure: false })
-    const [missed] = watcher.owed
+    if (id === null ? watcher.isUnsynced : id !== number) continue
+    const pending = watcher.pending.filter((change) => !mayBeCompacted(watcher, change))
+    Object.assign(watcher, { pending, isUnsynced: false, isHistoryUnknown: false })
+    const [missed] = watcher.pending
     if (missed === undefined || missed.modRevision > revision) continue
     watchers.delete(number)
-    const text = `who watches ${watcher.began.key} was not told of revision ${missed.modRevision}`
+    const text = `the watcher on ${watcher.started.key} missed revision ${missed.modRevision}`
     return {
       text,
-      data: { keys: [watcher.began.key], revision: missed.modRevision },
+      data: { keys: [watcher.started.key], revision: missed.modRevision },
       causes: [seq],
     }
   }

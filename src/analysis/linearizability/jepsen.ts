@@ -2,15 +2,18 @@ import { parseEDNString } from 'edn-data'
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { RegisterCall, RegisterOperation } from './register.ts'
 
-/** One entry of a history of Jepsen. */
+/** One entry of a Jepsen history. */
 interface Entry {
   readonly process: string
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
   readonly f: string
   readonly value: unknown
-  /** From 1. */
+  /** 1-based. */
   readonly line: number
-  /** True: a swap that failed has found another value there; otherwise it only was not done. */
+  /**
+   * If true, a failed CAS means that the comparison failed. Otherwise it only means that the CAS
+   * had no effect.
+   */
   readonly isCompared: boolean
 }
 
@@ -18,26 +21,26 @@ const TYPES = ['invoke', 'ok', 'fail', 'info'] as const
 const LOG_LINE = /jepsen\.util - (\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*(.*)$/
 
 /**
- * Reads a history of registers: EDN (one vector, or a map in each line), JSON (an array, or an object in each
- * line), or the lines that Jepsen's log had (`INFO  jepsen.util - 3 :invoke :cas [1 2]`). Operations are `read`,
- * `write` and `cas`; with several registers a value is `[key value]`. What a process leaves open may have happened.
+ * Parses a Jepsen register history. Accepts EDN (one vector, or one map per line), JSON (one array,
+ * or one object per line) and Jepsen's log format (`INFO jepsen.util - 3 :invoke :cas [1 2]`).
+ * Operations are `read`, `write` and `cas`; with several registers a value is `[key value]`. An
+ * operation that never completes may or may not have taken effect.
  *
  * Source: jepsen.history.
- *
- * @throws {SimError} HISTORY_BAD_ENTRY for each entry that is none, HISTORY_EMPTY.
+ * @throws {SimError} HISTORY_BAD_ENTRY for each invalid entry, HISTORY_EMPTY.
  */
 export function readJepsenHistory(text: string, file: string): readonly RegisterOperation[] {
   const issues: Issue[] = []
-  const entries = entriesOf(text, file, issues)
+  const entries = parseEntries(text, file, issues)
   if (issues.length > 0) throw new SimError(issues)
-  const operations = operationsOf(entries, file, issues)
+  const operations = pairOperations(entries, file, issues)
   if (operations.length === 0 && issues.length === 0) {
     issues.push({
       severity: 'error',
       code: 'HISTORY_EMPTY',
       file,
-      message: 'There is no operation in this history.',
-      hint: `Name a file with entries such as ${EXAMPLE}.`,
+      message: 'The history contains no operations.',
+      hint: `Use a file with entries such as ${EXAMPLE}.`,
     })
   }
   if (issues.length > 0) throw new SimError(issues)
@@ -46,40 +49,44 @@ export function readJepsenHistory(text: string, file: string): readonly Register
 
 const EXAMPLE = '{:process 0, :type :invoke, :f :write, :value 3}'
 
-const bad = (file: string, line: number, message: string): Issue => ({
+const invalidEntry = (file: string, line: number, message: string): Issue => ({
   severity: 'error',
   code: 'HISTORY_BAD_ENTRY',
   file,
   line,
   column: 1,
   message,
-  hint: `Write it as in ${EXAMPLE}.`,
+  hint: `Use the format ${EXAMPLE}.`,
 })
 
-function entriesOf(text: string, file: string, issues: Issue[]): readonly Entry[] {
-  const lines = text.split('\n').map((line, place) => ({ line: place + 1, text: line.trim() }))
-  if (lines.some((line) => LOG_LINE.test(line.text))) return logEntries(lines)
-  const whole = valueIn(text)
+function parseEntries(text: string, file: string, issues: Issue[]): readonly Entry[] {
+  const lines = text.split('\n').map((line, index) => ({ line: index + 1, text: line.trim() }))
+  if (lines.some((line) => LOG_LINE.test(line.text))) return parseLogEntries(lines)
+  const whole = parseValue(text)
   if (Array.isArray(whole)) {
-    return whole.flatMap((value, place) => entryOf(value, { file, line: place + 1, issues }))
+    return whole.flatMap((value, index) => toEntries(value, { file, line: index + 1, issues }))
   }
-  return lines.flatMap(({ line, text: one }) => {
-    if (one === '' || one.startsWith(';')) return []
-    return entryOf(valueIn(one), { file, line, issues })
+  return lines.flatMap(({ line, text: content }) => {
+    if (content === '' || content.startsWith(';')) return []
+    return toEntries(parseValue(content), { file, line, issues })
   })
 }
 
-/** A value of JSON or EDN; undefined for neither, and for several. */
-function valueIn(text: string): unknown {
+/** Parses a single JSON or EDN value. Returns undefined for anything else. */
+function parseValue(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    // It may be EDN.
+    // Not JSON; try EDN.
   }
   try {
     const read = parseEDNString(`[${text}\n]`, {
-      ...{ mapAs: 'object', keywordAs: 'string', listAs: 'array', setAs: 'array' },
-      ...{ symbolAs: 'string', charAs: 'string' },
+      mapAs: 'object',
+      keywordAs: 'string',
+      listAs: 'array',
+      setAs: 'array',
+      symbolAs: 'string',
+      charAs: 'string',
     })
     return Array.isArray(read) && read.length === 1 ? read[0] : undefined
   } catch {
@@ -87,24 +94,26 @@ function valueIn(text: string): unknown {
   }
 }
 
-function logEntries(lines: readonly { readonly line: number; readonly text: string }[]) {
+function parseLogEntries(lines: readonly { readonly line: number; readonly text: string }[]) {
   return lines.flatMap(({ line, text }): readonly Entry[] => {
-    const [, process = '', word, f = '', rest = ''] = LOG_LINE.exec(text) ?? []
-    const type = TYPES.find((known) => known === word)
+    const [, process = '', typeName, f = '', rest = ''] = LOG_LINE.exec(text) ?? []
+    const type = TYPES.find((known) => known === typeName)
     if (type === undefined) return []
-    return [{ process, type, f, value: valueIn(rest), line, isCompared: true }]
+    return [{ process, type, f, value: parseValue(rest), line, isCompared: true }]
   })
 }
 
-function entryOf(
+function toEntries(
   value: unknown,
   at: { readonly file: string; readonly line: number; readonly issues: Issue[] },
 ): readonly Entry[] {
   const fields = (typeof value === 'object' ? value : null) as Record<string, unknown> | null
-  const word = `${fields?.type}`.replace(/^:/, '')
-  const type = TYPES.find((known) => known === word)
+  const typeName = `${fields?.type}`.replace(/^:/, '')
+  const type = TYPES.find((known) => known === typeName)
   if (fields === null || type === undefined || fields.process === undefined) {
-    at.issues.push(bad(at.file, at.line, 'This is no entry with a process and a type.'))
+    at.issues.push(
+      invalidEntry(at.file, at.line, 'Invalid history entry: expected a process and a type.'),
+    )
     return []
   }
   const f = `${fields.f}`.replace(/^:/, '')
@@ -112,7 +121,7 @@ function entryOf(
   return [{ process, type, f, value: fields.value ?? null, line: at.line, isCompared: false }]
 }
 
-function operationsOf(
+function pairOperations(
   entries: readonly Entry[],
   file: string,
   issues: Issue[],
@@ -120,60 +129,71 @@ function operationsOf(
   const open = new Map<string, { readonly entry: Entry; readonly calledAt: number }>()
   const operations: RegisterOperation[] = []
   const close = (process: string, end: Entry | undefined, endedAt: number): void => {
-    const begun = open.get(process)
+    const invocation = open.get(process)
     open.delete(process)
-    if (begun === undefined) return
-    const call = callOf(begun.entry, end)
+    if (invocation === undefined) return
+    const call = toCall(invocation.entry, end)
     if (call === 'none') return
     if (call === undefined) {
-      const { line, f } = begun.entry
-      issues.push(bad(file, line, `"${f}" with this value is no operation on a register.`))
+      const { line, f } = invocation.entry
+      issues.push(
+        invalidEntry(
+          file,
+          line,
+          `Invalid register operation "${f}": expected read, write, or cas with a [from to] pair.`,
+        ),
+      )
       return
     }
-    operations.push({ ...call, process, calledAt: begun.calledAt, endedAt })
+    operations.push({ ...call, process, calledAt: invocation.calledAt, endedAt })
   }
-  for (const [place, entry] of entries.entries()) {
+  for (const [index, entry] of entries.entries()) {
     const { process, type } = entry
     if (process === 'nemesis') continue
     if (type === 'invoke') {
       close(process, undefined, Infinity)
-      open.set(process, { entry, calledAt: place })
-    } else close(process, entry, type === 'info' ? Infinity : place)
+      open.set(process, { entry, calledAt: index })
+    } else close(process, entry, type === 'info' ? Infinity : index)
   }
   for (const process of [...open.keys()]) close(process, undefined, Infinity)
   return operations.sort((a, b) => a.calledAt - b.calledAt)
 }
 
-type Called = { readonly key: string; readonly asks: RegisterCall }
+type KeyedCall = { readonly key: string; readonly call: RegisterCall }
 
-/** "none" for what says nothing: reads without answer, and what certainly was not done. */
-function callOf(begun: Entry, end: Entry | undefined): Called | 'none' | undefined {
-  const { f } = begun
+/**
+ * Returns "none" for operations that constrain nothing: reads without a response, and operations
+ * that definitely had no effect. Undefined if invalid.
+ */
+function toCall(invocation: Entry, end: Entry | undefined): KeyedCall | 'none' | undefined {
+  const { f } = invocation
   const isKnown = end !== undefined && end.type !== 'info'
   if (f === 'read') {
     if (end?.type !== 'ok') return 'none'
-    const [key, found] = keyed(f, end.value)
-    return { key, asks: { kind: 'read', found: found === null ? null : textOf(found) } }
+    const [key, found] = splitKey(f, end.value)
+    return { key, call: { kind: 'read', found: found === null ? null : stringify(found) } }
   }
-  const [key, value] = keyed(f, begun.value)
+  const [key, value] = splitKey(f, invocation.value)
   if (f === 'write') {
     if (end?.type === 'fail') return 'none'
-    return { key, asks: { kind: 'write', value: textOf(value) } }
+    return { key, call: { kind: 'write', value: stringify(value) } }
   }
   if (f !== 'cas' || !Array.isArray(value) || value.length !== 2) return undefined
   if (end?.type === 'fail' && !end.isCompared) return 'none'
   const [from, to] = value
   const swapped = isKnown ? end.type === 'ok' : null
-  const held = from === null ? null : textOf(from)
-  return { key, asks: { kind: 'cas', from: held, to: textOf(to), swapped } }
+  const held = from === null ? null : stringify(from)
+  return { key, call: { kind: 'cas', from: held, to: stringify(to), swapped } }
 }
 
-/** A register and what is said of it: `[key value]` where there are several; a swap's value is a pair itself. */
-function keyed(f: string, value: unknown): readonly [string, unknown] {
+/**
+ * Splits `[key value]` when the history has several registers. The value of a CAS is itself a pair.
+ */
+function splitKey(f: string, value: unknown): readonly [string, unknown] {
   const isPair = Array.isArray(value) && value.length === 2
   const isKeyed = isPair && (f !== 'cas' || Array.isArray(value[1]))
-  return isKeyed ? [textOf(value[0]), value[1]] : ['', value]
+  return isKeyed ? [stringify(value[0]), value[1]] : ['', value]
 }
 
-const textOf = (value: unknown): string =>
+const stringify = (value: unknown): string =>
   typeof value === 'string' ? value : (JSON.stringify(value) ?? '')

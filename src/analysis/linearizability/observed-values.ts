@@ -1,44 +1,48 @@
-/** A value under a key, with the number of the change that wrote it: an index of version 2, a revision of version 3. */
-export interface Sighting {
+/** A value observed under a key. `at` is the v2 index or v3 revision that wrote it. */
+export interface Observation {
   readonly at: number
   readonly key: string
-  /** Null where only the change itself shows. */
+  /** Null if the change was observed but its value was not. */
   readonly value: string | null
 }
 
 /**
- * What answers show of changes that nobody was told of: the value that one has left. It tells which request of unknown
- * outcome made it, and leaves few orders to try.
+ * The values that responses show for each index or revision. They identify which request with an
+ * unknown outcome made a change, which prunes the search.
  */
-export class Sightings {
-  /** What a change has left, by its number. */
+export class ObservedValues {
+  /** Values written, by index or revision and then by key. */
   private readonly seen = new Map<number, Map<string, string | null>>()
-  /** Numbers by key and value, of values that only one request writes. */
-  private readonly places = new Map<string, number>()
+  /** Index or revision by key and value, for values that only one request writes. */
+  private readonly uniqueWrites = new Map<string, number>()
 
   /**
-   * @param shown All that answers show.
-   * @param written Keys and values of all requests that write; null for one that writes again what is there.
+   * @param shown All values that appear in responses.
+   * @param written The key and value of every write request; null for a write that keeps the
+   *   current value.
    */
-  constructor(shown: Iterable<Sighting>, written: Iterable<Omit<Sighting, 'at'>>) {
+  constructor(shown: Iterable<Observation>, written: Iterable<Omit<Observation, 'at'>>) {
     const writers = new Map<string, number>()
-    const again = new Set<string>()
+    const rewrittenKeys = new Set<string>()
     for (const { key, value } of written) {
-      const what = `${key}\0${value}`
-      if (value === null) again.add(key)
-      else writers.set(what, (writers.get(what) ?? 0) + 1)
+      const pair = `${key}\0${value}`
+      if (value === null) rewrittenKeys.add(key)
+      else writers.set(pair, (writers.get(pair) ?? 0) + 1)
     }
     for (const { at, key, value } of shown) {
-      const there = this.seen.get(at) ?? new Map<string, string | null>()
-      this.seen.set(at, there.set(key, value ?? there.get(key) ?? null))
-      const what = `${key}\0${value}`
-      const isOnce = value !== null && !again.has(key) && writers.get(what) === 1
-      if (isOnce) this.places.set(what, at)
+      const values = this.seen.get(at) ?? new Map<string, string | null>()
+      this.seen.set(at, values.set(key, value ?? values.get(key) ?? null))
+      const pair = `${key}\0${value}`
+      const isUnique = value !== null && !rewrittenKeys.has(key) && writers.get(pair) === 1
+      if (isUnique) this.uniqueWrites.set(pair, at)
     }
   }
 
-  /** Whether a change can have been the one of this number. @param left All values that it has left, by key. */
-  fits(at: number, left: ReadonlyMap<string, string>): boolean {
+  /**
+   * Returns true if a change that wrote the values in `left` is consistent with the observations at
+   * `at`.
+   */
+  isConsistent(at: number, left: ReadonlyMap<string, string>): boolean {
     for (const [key, value] of this.seen.get(at) ?? []) {
       const found = left.get(key)
       if (found === undefined || (value !== null && found !== value)) return false
@@ -46,9 +50,11 @@ export class Sightings {
     return true
   }
 
-  /** Whether the request that writes this value did so by another change. */
-  isElsewhere({ at, key, value }: Sighting): boolean {
-    const place = this.places.get(`${key}\0${value}`)
-    return place !== undefined && place !== at
+  /**
+   * Returns true if the only write of this value is known to have a different index or revision.
+   */
+  isWrittenElsewhere({ at, key, value }: Observation): boolean {
+    const writtenAt = this.uniqueWrites.get(`${key}\0${value}`)
+    return writtenAt !== undefined && writtenAt !== at
   }
 }

@@ -1,73 +1,77 @@
 import { mix32 } from '../../base/hash.ts'
-import { afterCall, type RegisterOperation, sayCall } from './register.ts'
+import { applyRegisterCall, formatRegisterCall, type RegisterOperation } from './register.ts'
 
-/** Whether a history could come from registers that do one thing after the other. */
+/** The result of checking a register history for linearizability. */
 export type RegisterVerdict =
   | { readonly kind: 'linearizable'; readonly operations: number }
-  /** `claim`: what fits no order, a whole sentence. */
-  | { readonly kind: 'violated'; readonly key: string; readonly claim: string }
-  /** Too many orders were left to try. */
-  | { readonly kind: 'undecided'; readonly keys: readonly string[] }
+  /** `message` is a full sentence that names the operation that cannot be linearized. */
+  | { readonly kind: 'violated'; readonly key: string; readonly message: string }
+  /** The search reached its step limit on these keys. */
+  | { readonly kind: 'unknown'; readonly keys: readonly string[] }
 
-/** Steps of all keys together; some seconds. */
+/** Step limit for all keys together; takes a few seconds. */
 const MAX_STEPS = 20_000_000
 const FIRST_STEPS = 2000
 
 /**
- * Looks for an order of all operations, each between its call and its answer, in which every register gives the
- * answers that were given. Registers are searched by turns with growing budgets, so that a small broken one tells
- * before a hard one eats all time.
+ * Searches for a linearization: an order in which each operation takes effect between its call and
+ * its response, and returns the observed result. Registers are searched round-robin with growing
+ * budgets, so a hard register cannot hide an easy violation in another.
  *
- * Source: Wing and Gong, "Testing and Verifying Concurrent Objects"; Lowe, "Testing for Linearizability"; Horn and
- * Kroening, "Faster Linearizability Checking via P-Compositionality".
+ * Source: Wing and Gong, "Testing and Verifying Concurrent Objects"; Lowe, "Testing for
+ * Linearizability"; Horn and Kroening, "Faster Linearizability Checking via P-Compositionality".
  */
 export function checkRegisters(
   operations: readonly RegisterOperation[],
   maxSteps: number = MAX_STEPS,
 ): RegisterVerdict {
   const keys = new Map<string, RegisterOperation[]>()
-  for (const one of operations) {
-    const own = keys.get(one.key)
-    if (own === undefined) keys.set(one.key, [one])
-    else own.push(one)
+  for (const entry of operations) {
+    const forKey = keys.get(entry.key)
+    if (forKey === undefined) keys.set(entry.key, [entry])
+    else forKey.push(entry)
   }
-  let open = [...keys].map(([key, own]) => ({ key, search: new RegisterSearch(own) }))
+  let open = [...keys].map(([key, forKey]) => ({ key, search: new RegisterSearch(forKey) }))
   let steps = 0
   for (let budget = FIRST_STEPS; open.length > 0; budget *= 4) {
     const left: typeof open = []
-    for (const one of open) {
-      const answer = one.search.advance(Math.min(budget, maxSteps - steps))
+    for (const entry of open) {
+      const result = entry.search.advance(Math.min(budget, maxSteps - steps))
       steps += Math.min(budget, maxSteps - steps)
-      if (answer === false) return { kind: 'violated', key: one.key, claim: one.search.claim }
-      if (answer === undefined) left.push(one)
+      if (result === false)
+        return { kind: 'violated', key: entry.key, message: entry.search.failureMessage }
+      if (result === undefined) left.push(entry)
     }
     open = left
     if (steps >= maxSteps && open.length > 0) {
-      return { kind: 'undecided', keys: open.map(({ key }) => key) }
+      return { kind: 'unknown', keys: open.map(({ key }) => key) }
     }
   }
   return { kind: 'linearizable', operations: operations.length }
 }
 
-/** An order that was tried already: which operations it has, and what the register holds after them. */
-interface Tried {
+/**
+ * A visited search state: the bit set of linearized operations and the resulting register value.
+ */
+interface VisitedState {
   readonly taken: Int32Array
   readonly held: string | null
 }
 
 /**
- * The search on one register. Calls and answers stand in a chain; what has been put in order is taken out of it. An
- * answer at the front of the chain whose call is still there proves the last choice wrong.
+ * Backtracking search on one register. Calls and responses form a linked list, from which
+ * linearized operations are removed. Reaching a response whose call is still in the list forces a
+ * backtrack.
  */
 class RegisterSearch {
   private readonly operations: readonly RegisterOperation[]
-  /** Node 0 is the head; the call of operation n is 2n+1, its answer 2n+2. */
+  /** Node 0 is the head. The call of operation n is node 2n+1 and its response is node 2n+2. */
   private readonly next: Int32Array
-  private readonly before: Int32Array
+  private readonly previous: Int32Array
   private readonly taken: Int32Array
-  private readonly tried = new Map<number, Tried[]>()
-  private readonly chosen: { readonly operation: number; readonly held: string | null }[] = []
-  private held: string | null = null
+  private readonly tried = new Map<number, VisitedState[]>()
+  private readonly chosen: { readonly operation: number; readonly value: string | null }[] = []
+  private value: string | null = null
   private hash = 0
   private node: number
   private furthest = { depth: -1, operation: 0 }
@@ -76,73 +80,75 @@ class RegisterSearch {
     this.operations = operations
     const count = operations.length
     this.next = new Int32Array(2 * count + 1)
-    this.before = new Int32Array(2 * count + 1)
+    this.previous = new Int32Array(2 * count + 1)
     this.taken = new Int32Array((count >> 5) + 1)
-    const nodes = operations.flatMap(({ calledAt, endedAt }, place) => [
-      { node: 2 * place + 1, at: calledAt },
-      { node: 2 * place + 2, at: endedAt },
+    const nodes = operations.flatMap(({ calledAt, endedAt }, index) => [
+      { node: 2 * index + 1, at: calledAt },
+      { node: 2 * index + 2, at: endedAt },
     ])
-    // Two that never end stand in the order of their numbers.
+    // Ties, such as operations that never complete, are ordered by node number.
     nodes.sort((a, b) => (a.at === b.at ? a.node - b.node : a.at < b.at ? -1 : 1))
     let last = 0
     for (const { node } of nodes) {
       this.next[last] = node
-      this.before[node] = last
+      this.previous[node] = last
       last = node
     }
     this.node = this.next[0] ?? 0
   }
 
-  /** True when there is an order, false when there is none, undefined when the steps are used up. */
+  /**
+   * Returns true if a linearization exists, false if none does, or undefined if `steps` ran out.
+   */
   advance(steps: number): boolean | undefined {
     for (let step = 0; step < steps; step += 1) {
       if (this.next[0] === 0) return true
-      // Only calls and answers are in the chain, and an answer comes before its end.
+      // Odd nodes are calls. The scan always meets a response before the end of the list.
       const isCall = (this.node & 1) === 1
       const operation = (this.node - 1) >> 1
       if (isCall) {
         if (!this.choose(operation)) this.node = this.next[this.node] ?? 0
-      } else if (!this.takeBack(operation)) return false
+      } else if (!this.backtrack(operation)) return false
     }
     return undefined
   }
 
-  /** What fits no order. */
-  get claim(): string {
-    const one = this.operations[this.furthest.operation]
-    if (one === undefined) return ''
-    const where = one.key === '' ? '' : ` under ${one.key}`
-    return `Process ${one.process} ${sayCall(one.asks)}${where} (entries ${one.calledAt + 1} to ${one.endedAt + 1}), which fits no order of the others.`
+  /** Describes the operation that blocked the deepest search path. */
+  get failureMessage(): string {
+    const entry = this.operations[this.furthest.operation]
+    if (entry === undefined) return ''
+    const where = entry.key === '' ? '' : ` on key ${entry.key}`
+    return `Process ${entry.process} ${formatRegisterCall(entry.call)}${where} (entries ${entry.calledAt + 1} to ${entry.endedAt + 1}), which no linearization allows.`
   }
 
   private choose(operation: number): boolean {
-    const one = this.operations[operation]
-    const held = one === undefined ? undefined : afterCall(this.held, one.asks)
+    const entry = this.operations[operation]
+    const held = entry === undefined ? undefined : applyRegisterCall(this.value, entry.call)
     if (held === undefined) return false
     this.flip(operation)
     if (this.hasTried(held)) {
       this.flip(operation)
       return false
     }
-    this.chosen.push({ operation, held: this.held })
-    this.held = held
-    this.cut(2 * operation + 1)
-    this.cut(2 * operation + 2)
+    this.chosen.push({ operation, value: this.value })
+    this.value = held
+    this.unlink(2 * operation + 1)
+    this.unlink(2 * operation + 2)
     this.node = this.next[0] ?? 0
     return true
   }
 
-  private takeBack(blocking: number): boolean {
+  private backtrack(blocking: number): boolean {
     if (this.chosen.length > this.furthest.depth) {
       this.furthest = { depth: this.chosen.length, operation: blocking }
     }
     const last = this.chosen.pop()
     if (last === undefined) return false
-    const { operation, held } = last
-    this.held = held
+    const { operation, value } = last
+    this.value = value
     this.flip(operation)
-    this.putBack(2 * operation + 2)
-    this.putBack(2 * operation + 1)
+    this.relink(2 * operation + 2)
+    this.relink(2 * operation + 1)
     this.node = this.next[2 * operation + 1] ?? 0
     return true
   }
@@ -160,23 +166,25 @@ class RegisterSearch {
       this.tried.set(hash, [{ taken: taken.slice(), held }])
       return false
     }
-    const isSame = (one: Tried): boolean =>
-      one.held === held && one.taken.every((word, place) => word === taken[place])
+    const isSame = (entry: VisitedState): boolean =>
+      entry.held === held && entry.taken.every((word, index) => word === taken[index])
     if (known.some(isSame)) return true
     known.push({ taken: taken.slice(), held })
     return false
   }
 
-  private cut(node: number): void {
-    const [before = 0, next = 0] = [this.before[node], this.next[node]]
+  private unlink(node: number): void {
+    const [before = 0, next = 0] = [this.previous[node], this.next[node]]
     this.next[before] = next
-    if (next !== 0) this.before[next] = before
+    if (next !== 0) this.previous[next] = before
   }
 
-  /** In the opposite order of `cut`: a node still knows its neighbours. */
-  private putBack(node: number): void {
-    const [before = 0, next = 0] = [this.before[node], this.next[node]]
+  /**
+   * Must be called in the reverse order of `unlink`, so that the node's own links are still valid.
+   */
+  private relink(node: number): void {
+    const [before = 0, next = 0] = [this.previous[node], this.next[node]]
     this.next[before] = node
-    if (next !== 0) this.before[next] = node
+    if (next !== 0) this.previous[next] = node
   }
 }

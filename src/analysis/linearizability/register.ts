@@ -1,20 +1,23 @@
-/** One operation of a client on a register, as a history of Jepsen has it. */
+/** One client operation on a register, as in a Jepsen history. */
 export interface RegisterOperation {
-  /** Registers are independent of each other; empty where there is one only. */
+  /** Identifies the register; empty if there is only one. Registers are independent. */
   readonly key: string
-  /** Who asked, for messages. */
+  /** The Jepsen process, for messages. */
   readonly process: string
-  readonly asks: RegisterCall
-  /** Places in the history, from 0; without an answer it ends never, and may have happened or not. */
+  readonly call: RegisterCall
+  /**
+   * 0-based positions in the history. Without a response, `endedAt` is infinite and the operation
+   * may or may not have taken effect.
+   */
   readonly calledAt: number
   readonly endedAt: number
 }
 
-/** What was asked, and what came of it. Values are texts; the first value is `null`. */
+/** A register call and its result. Values are strings; the initial value is `null`. */
 export type RegisterCall =
   | { readonly kind: 'read'; readonly found: string | null }
   | { readonly kind: 'write'; readonly value: string }
-  /** `from`: null for nothing held. `swapped`: null when nobody knows. */
+  /** `from` is null for an empty register. `swapped` is null if the outcome is unknown. */
   | {
       readonly kind: 'cas'
       readonly from: string | null
@@ -22,33 +25,36 @@ export type RegisterCall =
       readonly swapped: boolean | null
     }
 
-/** What a register holds after a call; undefined when the call cannot have had this outcome. */
-export function afterCall(held: string | null, call: RegisterCall): string | null | undefined {
+/** Returns the register's value after a call, or undefined if the call's result is impossible. */
+export function applyRegisterCall(
+  current: string | null,
+  call: RegisterCall,
+): string | null | undefined {
   switch (call.kind) {
     case 'read':
-      return call.found === held ? held : undefined
+      return call.found === current ? current : undefined
     case 'write':
       return call.value
     case 'cas': {
-      const fits = held === call.from
-      if (call.swapped !== null && call.swapped !== fits) return undefined
-      return fits ? call.to : held
+      const matches = current === call.from
+      if (call.swapped !== null && call.swapped !== matches) return undefined
+      return matches ? call.to : current
     }
   }
 }
 
-/** An operation in a few words: `read "3"`. */
-export function sayCall(call: RegisterCall): string {
+/** Formats a call for messages: `read "3"`. */
+export function formatRegisterCall(call: RegisterCall): string {
   switch (call.kind) {
     case 'read':
-      return `read ${sayHeld(call.found)}`
+      return `read ${formatValue(call.found)}`
     case 'write':
       return `wrote "${call.value}"`
     case 'cas': {
       const how = call.swapped === false ? 'did not swap' : 'swapped'
-      return `${how} ${sayHeld(call.from)} for "${call.to}"`
+      return `${how} ${formatValue(call.from)} for "${call.to}"`
     }
   }
 }
 
-const sayHeld = (value: string | null): string => (value === null ? 'nothing' : `"${value}"`)
+const formatValue = (value: string | null): string => (value === null ? 'nothing' : `"${value}"`)

@@ -1,227 +1,252 @@
+// Linearizability checkers for client histories, comparable to Porcupine in etcd's robustness
+// tests.
+//
+// v2-history.ts and v3-history.ts extract histories from a trace. This file and v3-checker.ts
+// replay them on a single model store. Responses carry an index or revision that fixes their order,
+// so the search only has to place requests with an unknown outcome; observed-values.ts prunes it.
+//
+// register-checker.ts is a general checker for read/write/CAS registers, used for the Jepsen
+// histories that jepsen.ts parses.
+
 import { cloneStore, createStore, digestStore, type Store } from '../../etcd/v2store/store.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
-import { Sightings } from './observed-values.ts'
+import { ObservedValues } from './observed-values.ts'
 import type { ClientHistory, ClientOperation, KnownChange } from './v2-history.ts'
 import {
-  type Asked,
-  carryOutAsked,
+  applyV2ModelRequest,
   expireKey,
-  meaningOfAnswer,
-  meaningOfResult,
-  readOperation,
-  valueLeft,
-  valuesIn,
-  valueWritten,
+  extractObservations,
+  findWrittenValue,
+  normalizeV2Response,
+  normalizeV2Result,
+  parseV2Operation,
+  type V2ModelRequest,
+  valuesWrittenBy,
 } from './v2-model.ts'
 
-/** Whether a history of clients could come from a single key space. */
+/** The result of checking a client history for linearizability. */
 export type LinearizabilityResult =
-  /** `operations`: how many answers were put in order. */
+  /** `operations` is the number of completed operations that were linearized. */
   | { readonly kind: 'linearizable'; readonly operations: number }
-  /** `claim`: what fits no order, a whole sentence. */
+  /** `message` is a full sentence about `operation`, the request that cannot be linearized. */
   | {
       readonly kind: 'violated'
-      readonly claim: string
+      readonly message: string
       readonly operation: string
       readonly data?: ViolationData
     }
-  /** Too many orders were left to try. */
-  | { readonly kind: 'undecided'; readonly steps: number }
+  /** The search reached its step limit. */
+  | { readonly kind: 'unknown'; readonly steps: number }
 
-/** Bounds of one check. */
+/** Limits for one linearizability check. */
 export interface LinearizabilityLimits {
-  /** Most requests to carry out, all tries together; 1 000 000 when left out. */
+  /**
+   * Maximum number of requests to apply across all search branches. Default: 1,000,000 for v2 and
+   * 100,000 for v3.
+   */
   readonly maxSteps?: number
 }
 
 const MAX_STEPS = 1_000_000
 
 /**
- * Looks for an order in which one key space would have answered all clients as they were answered,
- * each request taking effect between its beginning and its end.
+ * Checks that a v2 API history is linearizable: a single store could have returned every response,
+ * with each request taking effect between its call and its response.
  *
- * Answers carry the index of the key space, so their order is known; what is searched for is which
- * requests of unknown outcome took effect in between. Plain reads are answered by one member, which
- * may be behind: they must show a state that was, not the newest. For clusters of edition 3.4 (quorum
- * reads of 0.4 do not tell where they stand).
+ * Responses carry the store index, which fixes their order. The search decides which requests with
+ * an unknown outcome took effect in between. Non-quorum reads are served locally and may be stale,
+ * so they only have to match some past state. Supports etcd 3.4 only, since quorum reads in 0.4 do
+ * not report their index.
  *
- * Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects";
- * etcd v3.4.23, etcdserver/api/v2http/client.go, writeKeyEvent.
- *
+ * Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects"; etcd
+ * v3.4.23, etcdserver/api/v2http/client.go, writeKeyEvent.
  * @example
  * ```ts
- * import { checkLinearizability, clientHistory, runScenario } from 'etcdsim'
+ * import { checkV2Linearizability, clientHistory, runScenario } from 'etcdsim'
  * import { loadScenario } from 'etcdsim/node'
  *
- * const { chronicle } = runScenario(loadScenario('scenarios/leader-partition-3.yaml'))
- * const answer = checkLinearizability(clientHistory(chronicle))
- * if (answer.kind === 'violated') throw new Error(answer.claim)
+ * const { trace } = runScenario(loadScenario('scenarios/leader-partition-3.yaml'))
+ * const result = checkV2Linearizability(clientHistory(trace))
+ * if (result.kind === 'violated') throw new Error(result.message)
  * ```
  */
 export function checkV2Linearizability(
   history: ClientHistory,
   { maxSteps = MAX_STEPS }: LinearizabilityLimits = {},
 ): LinearizabilityResult {
-  const plan = planOf(history)
-  const early = findTooEarly(plan)
+  const plan = prepareSearch(history)
+  const early = findRealTimeViolation(plan)
   return early ?? search(plan, maxSteps)
 }
 
-/** A request whose answer says where it stands. */
-interface Known {
+/** A request whose response gives its store index. */
+interface CompletedRequest {
   readonly operation: ClientOperation
-  readonly asked: Asked
+  readonly parsed: V2ModelRequest
   readonly index: number
-  /** It made the index what it is. */
+  /** True if this request produced `index`. */
   readonly isChange: boolean
-  readonly meaning: string
+  readonly response: string
 }
 
-/** A write of which nobody knows whether and when it took effect. */
-interface Maybe {
+/** A write that may or may not have taken effect. */
+interface IndeterminateWrite {
   readonly operation: ClientOperation
-  readonly asked: Asked
+  readonly parsed: V2ModelRequest
 }
 
-interface Plan {
+interface SearchInput {
   /** In the order in which they took effect. */
-  readonly known: readonly Known[]
-  readonly maybes: readonly Maybe[]
-  /** By position in `known`: when the first of the rest had ended. */
+  readonly completed: readonly CompletedRequest[]
+  readonly indeterminate: readonly IndeterminateWrite[]
+  /** For each position in `completed`: the earliest response time from that position onwards. */
   readonly endedBy: readonly number[]
   readonly changes: ClientHistory['changes']
-  readonly sightings: Sightings
+  readonly observed: ObservedValues
 }
 
-function planOf({ operations, changes }: ClientHistory): Plan {
-  const known: Known[] = []
-  const maybes: Maybe[] = []
+function prepareSearch({ operations, changes }: ClientHistory): SearchInput {
+  const completed: CompletedRequest[] = []
+  const indeterminate: IndeterminateWrite[] = []
   for (const operation of operations) {
-    const asked = readOperation(operation)
-    if (asked === undefined) continue
+    const parsed = parseV2Operation(operation)
+    if (parsed === undefined) continue
     const { outcome } = operation
-    const isRead = asked.request.method === 'QGET'
+    const isRead = parsed.request.method === 'QGET'
     if (outcome.kind === 'unknown') {
-      if (!isRead) maybes.push({ operation, asked })
+      if (!isRead) indeterminate.push({ operation, parsed })
       continue
     }
     const { index, status, body } = outcome
     const isChange = !isRead && status < 300
-    known.push({ operation, asked, index, isChange, meaning: meaningOfAnswer(body) })
+    completed.push({ operation, parsed, index, isChange, response: normalizeV2Response(body) })
   }
-  known.sort(byEffect)
+  completed.sort(byEffect)
   const endedBy = [Infinity]
-  for (const { operation } of [...known].reverse()) {
+  for (const { operation } of [...completed].reverse()) {
     endedBy.push(Math.min(operation.endedAt, endedBy[endedBy.length - 1] ?? Infinity))
   }
-  const shown = known.flatMap(({ operation: { outcome } }) =>
-    outcome.kind === 'answered' ? valuesIn(outcome.body) : [],
+  const shown = completed.flatMap(({ operation: { outcome } }) =>
+    outcome.kind === 'responded' ? extractObservations(outcome.body) : [],
   )
-  const written = [...known, ...maybes].flatMap(({ asked }) => valueWritten(asked) ?? [])
-  const sightings = new Sightings(shown, written)
-  return { known, maybes, endedBy: endedBy.reverse(), changes, sightings }
+  const written = [...completed, ...indeterminate].flatMap(
+    ({ parsed }) => findWrittenValue(parsed) ?? [],
+  )
+  const observed = new ObservedValues(shown, written)
+  return { completed, indeterminate, endedBy: endedBy.reverse(), changes, observed }
 }
 
-/** What leaves the index as it is comes behind the change that made it, in the order of calls. */
-function byEffect(a: Known, b: Known): number {
+/** Orders by index. At one index the write comes first, then the other requests in call order. */
+function byEffect(a: CompletedRequest, b: CompletedRequest): number {
   const kind = Number(b.isChange) - Number(a.isChange)
   return a.index - b.index || kind || a.operation.calledAt - b.operation.calledAt
 }
 
-/** A request that took effect before others which had been answered when it was made. */
-function findTooEarly({ known, endedBy }: Plan): LinearizabilityResult | undefined {
-  for (const [place, { operation, asked, index }] of known.entries()) {
-    if (asked.isLocal || operation.calledAt <= (endedBy[place + 1] ?? Infinity)) continue
-    const later = known.slice(place + 1).find((one) => one.operation.endedAt < operation.calledAt)
-    const claim = `${sayOperation(operation)} took effect at index ${index}, before ${later?.operation.id}, which had been answered when it was made.`
+/** Finds a request that took effect before another one that had completed before it was sent. */
+function findRealTimeViolation({
+  completed,
+  endedBy,
+}: SearchInput): LinearizabilityResult | undefined {
+  for (const [position, { operation, parsed, index }] of completed.entries()) {
+    if (parsed.isLocal || operation.calledAt <= (endedBy[position + 1] ?? Infinity)) continue
+    const later = completed
+      .slice(position + 1)
+      .find((candidate) => candidate.operation.endedAt < operation.calledAt)
+    const message = `${formatOperation(operation)} took effect at index ${index}, before ${later?.operation.id}, which had completed before it was sent.`
     const requests = later === undefined ? [operation.id] : [operation.id, later.operation.id]
-    return { kind: 'violated', claim, operation: operation.id, data: { index, requests } }
+    return { kind: 'violated', message, operation: operation.id, data: { index, requests } }
   }
   return undefined
 }
 
-/** One way in which it may have been so far. */
+/** One candidate linearization of a prefix of the history. */
 interface Branch {
   readonly store: Store
-  /** Position of the next known request. */
+  /** Position of the next completed request. */
   next: number
-  /** Positions of the requests of unknown outcome that took effect. */
+  /** Positions of the indeterminate writes that took effect. */
   readonly used: readonly number[]
 }
 
-function search(plan: Plan, maxSteps: number): LinearizabilityResult {
+function search(plan: SearchInput, maxSteps: number): LinearizabilityResult {
   const work = new Search(plan)
   while (work.branches.length > 0) {
-    if (work.steps > maxSteps) return { kind: 'undecided', steps: work.steps }
+    if (work.steps > maxSteps) return { kind: 'unknown', steps: work.steps }
     const branch = work.branches.pop()
     if (branch !== undefined && work.follow(branch)) {
-      return { kind: 'linearizable', operations: plan.known.length }
+      return { kind: 'linearizable', operations: plan.completed.length }
     }
   }
-  const { claim, operation, data } = work.furthest
-  return { kind: 'violated', claim, operation, data }
+  const { message, operation, data } = work.furthest
+  return { kind: 'violated', message, operation, data }
 }
 
 class Search {
   readonly branches: Branch[] = [{ store: createStore('3.4'), next: 0, used: [] }]
   steps = 0
-  /** Why the way that led furthest ended. */
-  furthest = { place: -1, claim: '', operation: '', data: {} as ViolationData }
+  /** The failure of the branch that got furthest. */
+  furthest = { position: -1, message: '', operation: '', data: {} as ViolationData }
   private readonly seen = new Set<string>()
-  private readonly plan: Plan
+  private readonly plan: SearchInput
 
-  constructor(plan: Plan) {
+  constructor(plan: SearchInput) {
     this.plan = plan
   }
 
-  /** Follows a way to its end or its next fork; true when everything fits. */
+  /** Advances a branch until it fails or forks. Returns true if it linearizes the whole history. */
   follow(branch: Branch): boolean {
     const { store } = branch
     for (;;) {
-      const known = this.plan.known[branch.next]
-      if (known === undefined) return true
-      const isNext = known.index === store.index + Number(known.isChange)
+      const completed = this.plan.completed[branch.next]
+      if (completed === undefined) return true
+      const isNext = completed.index === store.index + Number(completed.isChange)
       if (isNext) {
-        if (!this.fits(branch, known)) return false
+        if (!this.matchesModel(branch, completed)) return false
         branch.next += 1
-      } else if (known.index <= store.index) {
-        const claim = `${sayOperation(known.operation)} made change ${known.index}, which another made, too.`
-        return this.fail(branch, known, claim, {})
-      } else if (!this.fill(branch, known)) return false
+      } else if (completed.index <= store.index) {
+        const message = `${formatOperation(completed.operation)} wrote index ${completed.index}, which another request also wrote.`
+        return this.fail(branch, completed, message, {})
+      } else if (!this.fillGap(branch, completed)) return false
     }
   }
 
-  private fits(branch: Branch, known: Known): boolean {
+  private matchesModel(branch: Branch, completed: CompletedRequest): boolean {
     this.steps += 1
     const { store } = branch
-    const meaning = meaningOfResult(carryOutAsked(store, known.asked), known.asked.isSilent)
-    if (meaning === known.meaning && store.index === known.index) return true
-    const claim = `${sayOperation(known.operation)} was answered ${known.meaning} at index ${known.index}, where one key space says ${meaning}.`
-    return this.fail(branch, known, claim, { index: known.index })
+    const expected = normalizeV2Result(
+      applyV2ModelRequest(store, completed.parsed),
+      completed.parsed.isSilent,
+    )
+    if (expected === completed.response && store.index === completed.index) return true
+    const message = `${formatOperation(completed.operation)} returned ${completed.response} at index ${completed.index}, but the model returns ${expected}.`
+    return this.fail(branch, completed, message, { index: completed.index })
   }
 
-  /** Makes the next change, of which no answer tells; false when the way ends or forks here. */
-  private fill(branch: Branch, known: Known): boolean {
+  /**
+   * Applies the next change, which no response accounts for. Returns false if the branch fails or
+   * forks.
+   */
+  private fillGap(branch: Branch, completed: CompletedRequest): boolean {
     const { store } = branch
     const { changes } = this.plan
-    if (changes === null) return this.guess(branch)
+    if (changes === null) return this.forkOnUnknownChange(branch)
     const change = changes.get(store.index + 1)
     if (change === undefined) {
       store.index += 1
       return true
     }
     if (change.action === 'expire' && expireKey(store, change)) return true
-    if (this.hasBeenAt(branch)) return false
+    if (this.checkVisited(branch)) return false
     const before = this.branches.length
-    if (change.action !== 'expire') this.tryMaybes(branch, change)
+    if (change.action !== 'expire') this.forkOnIndeterminate(branch, change)
     if (this.branches.length > before) return false
     const { action, key } = change
-    const claim = `Nobody can have asked for change ${store.index + 1} (${action} ${key}).`
-    return this.fail(branch, known, claim, { keys: [key] })
+    const message = `No request accounts for the change at index ${store.index + 1} (${action} ${key}).`
+    return this.fail(branch, completed, message, { keys: [key] })
   }
 
-  /** Whether another way has led to the same state: it does not matter in which order. */
-  private hasBeenAt({ store, next, used }: Branch): boolean {
+  /** Marks the state as visited. Returns true if another branch has already reached it. */
+  private checkVisited({ store, next, used }: Branch): boolean {
     const taken = [...used].sort((a, b) => a - b).join()
     const state = `${next} ${store.index} ${digestStore(store)} ${taken}`
     if (this.seen.has(state)) return true
@@ -229,14 +254,18 @@ class Search {
     return false
   }
 
-  /** Without anybody who saw it: a write, the end of a lifetime, or a change that no client sees. */
-  private guess(branch: Branch): false {
+  /**
+   * Without recorded store changes, forks on every possibility: a write, a TTL expiry, or an
+   * internal change.
+   */
+  private forkOnUnknownChange(branch: Branch): false {
     const { store, next, used } = branch
-    if (this.hasBeenAt(branch)) return false
+    if (this.checkVisited(branch)) return false
     this.steps += 1
     const unseen = cloneStore(store)
     unseen.index += 1
-    // The last one is tried first: before the first answer most likely nothing was asked.
+    // Branches are a stack. Before the first response an internal change is most likely, so it is
+    // pushed last.
     if (next > 0) this.branches.push({ store: unseen, next, used })
     for (const { path } of store.expiries.entries) {
       const copy = cloneStore(store)
@@ -244,49 +273,50 @@ class Search {
         this.branches.push({ store: copy, next, used })
       }
     }
-    this.tryMaybes(branch, null)
+    this.forkOnIndeterminate(branch, null)
     if (next === 0) this.branches.push({ store: unseen, next, used })
     return false
   }
 
-  private tryMaybes({ store, next, used }: Branch, change: KnownChange | null): void {
-    const { endedBy, maybes, sightings } = this.plan
+  private forkOnIndeterminate({ store, next, used }: Branch, change: KnownChange | null): void {
+    const { endedBy, indeterminate, observed } = this.plan
     const by = Math.min(endedBy[next] ?? Infinity, change?.at ?? Infinity)
     const at = store.index + 1
     const tried = new Set<string>()
-    for (const [place, { operation, asked }] of maybes.entries()) {
-      if (operation.calledAt > by || used.includes(place)) continue
-      const value = valueWritten(asked)
-      if (value !== undefined && sightings.isElsewhere({ ...value, at })) continue
-      // Of several that ask the same, the first one called can take the place of any other.
+    for (const [position, { operation, parsed }] of indeterminate.entries()) {
+      if (operation.calledAt > by || used.includes(position)) continue
+      const value = findWrittenValue(parsed)
+      if (value !== undefined && observed.isWrittenElsewhere({ ...value, at })) continue
+      // Among identical requests, the earliest can stand in for any other.
       const { method, url, body } = operation
       const same = `${method} ${url.replace(/^\w+:\/\/[^/]*/, '')} ${body}`
       if (tried.has(same)) continue
       tried.add(same)
       this.steps += 1
       const copy = cloneStore(store)
-      const result = carryOutAsked(copy, asked)
+      const result = applyV2ModelRequest(copy, parsed)
       if (result.kind === 'error') continue
       const { action, node } = result.event
       if (change !== null && (action !== change.action || node.key.slice(2) !== change.key)) {
         continue
       }
-      if (!sightings.fits(at, valueLeft(result.event))) continue
-      this.branches.push({ store: copy, next, used: [...used, place] })
+      if (!observed.isConsistent(at, valuesWrittenBy(result.event))) continue
+      this.branches.push({ store: copy, next, used: [...used, position] })
     }
   }
 
   private fail(
-    { next: place }: Branch,
-    { operation }: Known,
-    claim: string,
+    { next }: Branch,
+    { operation }: CompletedRequest,
+    message: string,
     data: ViolationData,
   ): false {
-    if (place > this.furthest.place) this.furthest = { place, claim, operation: operation.id, data }
+    if (next > this.furthest.position)
+      this.furthest = { position: next, message, operation: operation.id, data }
     return false
   }
 }
 
-function sayOperation({ id, method, url, body }: ClientOperation): string {
+function formatOperation({ id, method, url, body }: ClientOperation): string {
   return `${id} (${method} ${url}${body === '' ? '' : ` ${body}`})`
 }

@@ -1,21 +1,21 @@
 import type { SimTime } from '../../base/time.ts'
-import type { ClientAnswered } from '../../etcd/client/event.ts'
-import { type ConnectionFailure, headerOf } from '../../sim/network/http.ts'
-import type { Recorded } from '../../world/trace/event.ts'
+import type { ClientResponded } from '../../etcd/client/event.ts'
+import { type ConnectionFailure, getHeader } from '../../sim/network/http.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 
-/** What a client heard of a request for the key space. */
+/** The outcome of a v2 keys request, as the client saw it. */
 export type ClientOutcome =
-  /** `index`: the key space's when the request took effect. */
+  /** `index` is the store index at which the request took effect. */
   | {
-      readonly kind: 'answered'
+      readonly kind: 'responded'
       readonly status: number
       readonly index: number
       readonly body: string
     }
-  /** It may have taken effect, may do so later, or never. */
+  /** The request may have taken effect, may do so later, or may never. */
   | { readonly kind: 'unknown' }
 
-/** One request of a client with its outcome. */
+/** One client request and its outcome. Times are in microseconds. */
 export interface ClientOperation {
   readonly id: string
   readonly method: string
@@ -27,65 +27,69 @@ export interface ClientOperation {
   readonly outcome: ClientOutcome
 }
 
-/** A change of the key space that a member told of. */
+/** A store change reported by a member. */
 export interface KnownChange {
   readonly action: string
   readonly key: string
-  /** When a member first told of it: whoever asked for it had done so by then. */
+  /** Time of the first report. The request that caused the change was sent no later than this. */
   readonly at?: SimTime
 }
 
-/** What clients of one cluster asked and heard, in the order in which they asked. */
+/** The v2 requests and responses of one cluster's clients, in call order. */
 export interface ClientHistory {
   readonly operations: readonly ClientOperation[]
   /**
-   * By index: what really changed, from those who saw it; the rest are changes that no client sees.
-   * Without it every outcome that is unknown has to be guessed.
+   * The store changes that members reported, by index. Missing indexes are internal changes that
+   * clients cannot see. If null, the checker must guess every unknown outcome.
    */
   readonly changes: ReadonlyMap<number, KnownChange> | null
 }
 
 /**
- * Reads the history of client requests out of a run, for `checkV2Linearizability`. Waits, what never was sent and
- * what a member refused without looking are left out.
- *
- * @param chronicle Events of a run in their order, such as `run.chronicle`.
+ * Extracts the v2 client history of a run for `checkV2Linearizability`. Omits watches, requests
+ * that were never sent, and requests rejected before they reached the store.
+ * @param trace The events of a run in order, such as `run.trace`.
  */
-export function clientHistory(trace: Iterable<Recorded>): ClientHistory {
-  const called = new Map<string, ClientOperation>()
+export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
+  const operations = new Map<string, ClientOperation>()
   const changes = new Map<number, KnownChange>()
   for (const { t, machine, event } of trace) {
-    // The discovery service has a key space of its own.
-    if (machine !== null && SERVICE.test(machine)) continue
+    // The discovery service has its own store.
+    if (machine !== null && DISCOVERY_HOST.test(machine)) continue
     switch (event.kind) {
       case 'client.requested': {
         const { id, method, url, body } = event
         const outcome = { kind: 'unknown' } as const
-        called.set(id, { id, method, url, body, calledAt: t, endedAt: Infinity, outcome })
+        operations.set(id, { id, method, url, body, calledAt: t, endedAt: Infinity, outcome })
         break
       }
       case 'client.responded':
-        conclude(called, event.id, t, outcomeOf(event))
+        recordOutcome(operations, event.id, t, toOutcome(event))
         break
       case 'client.failed':
-        conclude(called, event.id, t, NEVER_SENT.has(event.failure) ? null : { kind: 'unknown' })
+        recordOutcome(
+          operations,
+          event.id,
+          t,
+          NEVER_SENT.has(event.failure) ? null : { kind: 'unknown' },
+        )
         break
       case 'store.changed':
       case 'store.expired': {
-        if (OWN_KEYS.test(event.key)) break
+        if (INTERNAL_KEYS.test(event.key)) break
         const action = event.kind === 'store.changed' ? event.action : 'expire'
         if (!changes.has(event.index)) changes.set(event.index, { action, key: event.key, at: t })
       }
     }
   }
-  return { operations: [...called.values()], changes }
+  return { operations: [...operations.values()], changes }
 }
 
-/** The hosts of the discovery service. */
-const SERVICE = /^discovery(-\d+)?$/
+/** Host names of the discovery service. */
+const DISCOVERY_HOST = /^discovery(-\d+)?$/
 
-/** What members of etcd 0.4 write about themselves, unasked. */
-const OWN_KEYS = /^\/_etcd\/(machines\/|config$)/
+/** Internal keys that etcd 0.4 members write without a client request. */
+const INTERNAL_KEYS = /^\/_etcd\/(machines\/|config$)/
 
 const NEVER_SENT: ReadonlySet<ConnectionFailure> = new Set<ConnectionFailure>([
   'refused',
@@ -94,24 +98,24 @@ const NEVER_SENT: ReadonlySet<ConnectionFailure> = new Set<ConnectionFailure>([
   'dial-timeout',
 ])
 
-function conclude(
-  called: Map<string, ClientOperation>,
+function recordOutcome(
+  operations: Map<string, ClientOperation>,
   id: string,
   endedAt: SimTime,
   outcome: ClientOutcome | null,
 ): void {
-  const operation = called.get(id)
+  const operation = operations.get(id)
   if (operation === undefined) return
-  if (outcome === null) called.delete(id)
-  else if (outcome.kind === 'answered') called.set(id, { ...operation, endedAt, outcome })
+  if (outcome === null) operations.delete(id)
+  else if (outcome.kind === 'responded') operations.set(id, { ...operation, endedAt, outcome })
 }
 
-/** Null for an answer that says that nothing was done. */
-function outcomeOf({ status, headers, body }: ClientAnswered): ClientOutcome | null {
+/** Returns null if the response shows that the request had no effect. */
+function toOutcome({ status, headers, body }: ClientResponded): ClientOutcome | null {
   if (status >= 500) return { kind: 'unknown' }
-  const index = Number(headerOf(headers, 'X-Etcd-Index'))
-  // Redirects, and what a member refuses before it looks into the key space.
-  const isRefused = /^\{"errorCode":[2-9]/.test(body)
-  if (!Number.isInteger(index) || status < 200 || isRefused) return null
-  return { kind: 'answered', status, index, body }
+  const index = Number(getHeader(headers, 'X-Etcd-Index'))
+  // Skip redirects and requests rejected before they reached the store.
+  const isRejected = /^\{"errorCode":[2-9]/.test(body)
+  if (!Number.isInteger(index) || status < 200 || isRejected) return null
+  return { kind: 'responded', status, index, body }
 }

@@ -1,75 +1,77 @@
-import { readMessage } from '../../etcd/api/read-json.ts'
+import { parseJsonMessage } from '../../etcd/api/read-json.ts'
 import type { Message } from '../../etcd/api/schema.ts'
-import { textOf, written } from '../../etcd/api/typed-message.ts'
+import { encodeTypedMessage, typedMessage } from '../../etcd/api/typed-message.ts'
 import type { Change } from '../../etcd/mvcc/event.ts'
 import { cloneMvcc, createMvcc, type Mvcc } from '../../etcd/mvcc/mvcc.ts'
 import { readRange } from '../../etcd/mvcc/range.ts'
-import { isRefused } from '../../etcd/mvcc/response.ts'
+import { isRejected } from '../../etcd/mvcc/response.ts'
 import { applyDeleteRange, applyPut, applyTransaction } from '../../etcd/mvcc/transaction.ts'
-import { beginWriting, deleteKeys, endWriting } from '../../etcd/mvcc/write.ts'
-import type { HeldChange, MemberView } from '../../sim/host/member-view.ts'
-import type { Recorded } from '../../world/trace/event.ts'
-import { type Sighting, Sightings } from './observed-values.ts'
-import type { LinearizabilityResult, LinearizabilityLimits } from './v2-checker.ts'
-import {
-  type KeysHistory,
-  type KeysOperation,
-  type KeysRequest,
-  keysHistory,
-} from './v3-history.ts'
+import { beginWriteTxn, deleteKeys, endWriteTxn } from '../../etcd/mvcc/write.ts'
+import type { KeyRevision, MemberView } from '../../sim/host/member-view.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { type Observation, ObservedValues } from './observed-values.ts'
+import type { LinearizabilityLimits, LinearizabilityResult } from './v2-checker.ts'
+import { extractV3History, type V3History, type V3Operation, type V3Request } from './v3-history.ts'
 
 const MAX_STEPS = 100_000
 
-/** An answered request: its revision says where it stands. */
-interface Known {
-  readonly operation: KeysOperation
+/** A request whose response gives its revision. */
+interface CompletedRequest {
+  readonly operation: V3Operation
   readonly revision: number
-  /** It made the revision. */
+  /** True if this request produced `revision`. */
   readonly isChange: boolean
-  readonly meaning: string
-  readonly shown: readonly Sighting[]
+  readonly response: string
+  readonly shown: readonly Observation[]
 }
 
-/** One way in which it may have been so far. */
+/** One candidate linearization of a prefix of the history. */
 interface Branch {
   readonly store: Mvcc
   readonly next: number
-  /** Writes of unknown outcome that took effect. */
-  readonly used: readonly KeysOperation[]
+  /** The writes with an unknown outcome that took effect. */
+  readonly used: readonly V3Operation[]
 }
 
-/** Bounds of one check, and what is known besides what clients have heard. */
-export interface KeysLimits extends LinearizabilityLimits {
-  /** The cluster's members, such as `run.members()`: what they hold tells what became of writes without an answer. */
+/** Options for `checkV3Linearizability`. */
+export interface V3LinearizabilityOptions extends LinearizabilityLimits {
+  /**
+   * The cluster's members, such as `simulation.members()`. Their stores reveal the outcome of
+   * writes that got no response. Default: none.
+   */
   readonly members?: readonly { readonly view: MemberView }[]
 }
 
 /**
- * Looks for an order in which one store would have answered all requests for keys of version 3 as they were answered,
- * transactions included, each taking effect between its beginning and its end. Serializable reads may be behind: they
- * must show a state that was.
+ * Checks that the v3 KV requests of a run, including transactions, are linearizable: a single store
+ * could have returned every response, with each request taking effect between its call and its
+ * response. Serializable reads may be stale, so they only have to match some past state.
  *
- * Answers carry the store's revision, so their order is known; what is searched for is which writes of unknown outcome,
- * and which ends of leases, came in between.
- *
- * @param chronicle Events of a run in their order, such as `run.chronicle`.
+ * Responses carry the store revision, which fixes their order. The search decides which writes with
+ * an unknown outcome, and which lease revocations, took effect in between.
  *
  * Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects".
+ * @param trace The events of a run in order, such as `run.trace`.
  */
 export function checkV3Linearizability(
-  trace: Iterable<Recorded>,
-  { maxSteps = MAX_STEPS, members = [] }: KeysLimits = {},
+  trace: Iterable<TraceRecord>,
+  { maxSteps = MAX_STEPS, members = [] }: V3LinearizabilityOptions = {},
 ): LinearizabilityResult {
-  const history = keysHistory(trace)
-  const known = history.operations.flatMap(placeOf).sort(byEffect)
-  return findTooEarly(known) ?? new Search(history, known, changesHeld(members)).decide(maxSteps)
+  const history = extractV3History(trace)
+  const completed = history.operations.flatMap(toCompleted).sort(byEffect)
+  return (
+    findRealTimeViolation(completed) ??
+    new Search(history, completed, findLongestHistory(members)).run(maxSteps)
+  )
 }
 
-/** What the member that is furthest ahead holds of the history. */
-function changesHeld(members: readonly { readonly view: MemberView }[]): readonly HeldChange[] {
-  const held = members.map(({ view }) => view.changes?.() ?? [])
-  const lastOf = (changes: readonly HeldChange[]): number => changes.at(-1)?.revision ?? 0
-  return held.reduce((most, one) => (lastOf(one) > lastOf(most) ? one : most), [])
+/** Returns the change history of the member with the highest revision. */
+function findLongestHistory(
+  members: readonly { readonly view: MemberView }[],
+): readonly KeyRevision[] {
+  const stored = members.map(({ view }) => view.changes?.() ?? [])
+  const lastOf = (changes: readonly KeyRevision[]): number => changes.at(-1)?.revision ?? 0
+  return stored.reduce((longest, item) => (lastOf(item) > lastOf(longest) ? item : longest), [])
 }
 
 const RESPONSES = {
@@ -79,19 +81,23 @@ const RESPONSES = {
   txn: 'TxnResponse',
 } as const
 
-function placeOf(operation: KeysOperation): readonly Known[] {
-  const { asked, answer } = operation
-  if (answer === null) return []
-  const reading = readMessage(RESPONSES[asked.kind], answer)
-  if (reading.kind === 'refused') return []
-  const { message } = reading
+function toCompleted(operation: V3Operation): readonly CompletedRequest[] {
+  const { call, response: body } = operation
+  if (body === null) return []
+  const parsed = parseJsonMessage(RESPONSES[call.kind], body)
+  if (parsed.kind === 'invalid') return []
+  const { message } = parsed
   const revision = message.header?.revision ?? 0
-  const [isChange, meaning, shown] = [hasChanged(message), meaningOf(answer), valuesIn(message)]
-  return [{ operation, revision, isChange, meaning, shown }]
+  const [isChange, response, shown] = [
+    hasChanged(message),
+    stripHeader(body),
+    extractObservations(message),
+  ]
+  return [{ operation, revision, isChange, response, shown }]
 }
 
-/** All values that a message shows, however deep they stand in it. */
-function valuesIn(message: object): readonly Sighting[] {
+/** Returns every key-value pair in a message, at any depth. */
+function extractObservations(message: object): readonly Observation[] {
   if ('modRevision' in message) {
     const { key, value, modRevision, createRevision } = message as Message<'KeyValue'>
     return [
@@ -100,14 +106,14 @@ function valuesIn(message: object): readonly Sighting[] {
     ]
   }
   return Object.values(message).flatMap((part: unknown) =>
-    typeof part === 'object' && part !== null ? valuesIn(part) : [],
+    typeof part === 'object' && part !== null ? extractObservations(part) : [],
   )
 }
 
-/** The values that a request can write; null for the one that is there. */
-function valuesOf(asked: KeysRequest): readonly Omit<Sighting, 'at'>[] {
+/** Returns the key-value pairs that a request can write. `value` is null with `ignoreValue`. */
+function findWrittenValues(call: V3Request): readonly Omit<Observation, 'at'>[] {
   const puts =
-    asked.kind === 'put' ? [asked.request] : asked.kind === 'txn' ? putsIn(asked.request) : []
+    call.kind === 'put' ? [call.request] : call.kind === 'txn' ? putsIn(call.request) : []
   return puts.map(({ key, value, ignoreValue }) => ({ key, value: ignoreValue ? null : value }))
 }
 
@@ -117,37 +123,39 @@ const putsIn = ({ success, failure }: Message<'TxnRequest'>): readonly Message<'
     ...(requestTxn === undefined ? [] : putsIn(requestTxn)),
   ])
 
-/** Whether an answer tells of a change. */
+/** Returns true if a response reports a write. */
 function hasChanged(message: object): boolean {
   if ('deleted' in message) return Number(message.deleted) > 0
   if ('responses' in message) {
-    return (message as Message<'TxnResponse'>).responses.some((one) => {
-      const inner = one.responsePut ?? one.responseDeleteRange ?? one.responseTxn
+    return (message as Message<'TxnResponse'>).responses.some((item) => {
+      const inner = item.responsePut ?? item.responseDeleteRange ?? item.responseTxn
       return inner !== undefined && hasChanged(inner)
     })
   }
   return !('kvs' in message)
 }
 
-/** What an answer says, without who gave it. */
-const meaningOf = (answer: string): string => answer.replace(/^\{"header":\{[^}]*\},?/, '{')
+/** Removes the header, which identifies the responding member. */
+const stripHeader = (body: string): string => body.replace(/^\{"header":\{[^}]*\},?/, '{')
 
-function byEffect(a: Known, b: Known): number {
+function byEffect(a: CompletedRequest, b: CompletedRequest): number {
   const kind = Number(b.isChange) - Number(a.isChange)
   return a.revision - b.revision || kind || a.operation.calledAt - b.operation.calledAt
 }
 
-const isOldAllowed = ({ asked }: KeysOperation): boolean =>
-  asked.kind === 'range' && asked.request.serializable
+const isSerializableRead = ({ call }: V3Operation): boolean =>
+  call.kind === 'range' && call.request.serializable
 
-/** A request that took effect before one that had been answered when it was made. */
-function findTooEarly(known: readonly Known[]): LinearizabilityResult | undefined {
-  let first: KeysOperation | undefined
-  for (const { operation, revision } of [...known].reverse()) {
+/** Finds a request that took effect before another one that had completed before it was sent. */
+function findRealTimeViolation(
+  completed: readonly CompletedRequest[],
+): LinearizabilityResult | undefined {
+  let first: V3Operation | undefined
+  for (const { operation, revision } of [...completed].reverse()) {
     const { label, calledAt } = operation
-    if (first !== undefined && first.endedAt < calledAt && !isOldAllowed(operation)) {
-      const claim = `${label} took effect at revision ${revision}, before ${first.label}, which had been answered when it was made.`
-      return { kind: 'violated', claim, operation: label }
+    if (first !== undefined && first.endedAt < calledAt && !isSerializableRead(operation)) {
+      const message = `${label} took effect at revision ${revision}, before ${first.label}, which had completed before it was sent.`
+      return { kind: 'violated', message, operation: label }
     }
     if (first === undefined || operation.endedAt < first.endedAt) first = operation
   }
@@ -155,60 +163,67 @@ function findTooEarly(known: readonly Known[]): LinearizabilityResult | undefine
 }
 
 class Search {
-  private readonly history: KeysHistory
-  private readonly known: readonly Known[]
-  private readonly sightings: Sightings
-  /** What has changed, by revision, as far as it is known. */
-  private readonly held = new Map<number, string>()
+  private readonly history: V3History
+  private readonly completed: readonly CompletedRequest[]
+  private readonly observed: ObservedValues
+  /** The serialized changes of each revision, where known from a member's store. */
+  private readonly stored = new Map<number, string>()
   private readonly branches: Branch[] = [{ store: createMvcc(), next: 0, used: [] }]
-  /** States that a way has led to: it does not matter by which. */
+  /** States already reached by some branch. */
   private readonly seen = new Set<string>()
 
-  constructor(history: KeysHistory, known: readonly Known[], changes: readonly HeldChange[]) {
+  constructor(
+    history: V3History,
+    completed: readonly CompletedRequest[],
+    changes: readonly KeyRevision[],
+  ) {
     this.history = history
-    this.known = known
-    const written = history.operations.flatMap(({ asked }) => valuesOf(asked))
-    const held = changes.flatMap(({ revision: at, key, value }) =>
+    this.completed = completed
+    const written = history.operations.flatMap(({ call }) => findWrittenValues(call))
+    const stored = changes.flatMap(({ revision: at, key, value }) =>
       value === null ? [] : [{ at, key, value }],
     )
-    this.sightings = new Sightings([...known.flatMap(({ shown }) => shown), ...held], written)
+    this.observed = new ObservedValues(
+      [...completed.flatMap(({ shown }) => shown), ...stored],
+      written,
+    )
     for (const change of changes) {
       const { revision } = change
-      this.held.set(revision, (this.held.get(revision) ?? '') + sayChange(change))
+      this.stored.set(revision, (this.stored.get(revision) ?? '') + serializeChange(change))
     }
   }
 
-  decide(maxSteps: number): LinearizabilityResult {
-    const { branches, known } = this
-    let furthest = { place: -1, claim: '', operation: '' }
+  run(maxSteps: number): LinearizabilityResult {
+    const { branches, completed } = this
+    let furthest = { position: -1, message: '', operation: '' }
     for (let steps = 0; branches.length > 0; steps += 1) {
-      if (steps > maxSteps) return { kind: 'undecided', steps }
+      if (steps > maxSteps) return { kind: 'unknown', steps }
       const branch = branches.pop()
-      const due = known[branch?.next ?? 0]
+      const due = completed[branch?.next ?? 0]
       if (branch === undefined || due === undefined) {
-        return { kind: 'linearizable', operations: known.length }
+        return { kind: 'linearizable', operations: completed.length }
       }
       const { store, next } = branch
       if (due.revision > store.revision + Number(due.isChange)) {
-        if (!this.hasBeenAt(branch)) branches.push(...this.fill(branch, due))
+        if (!this.checkVisited(branch)) branches.push(...this.fillGap(branch, due))
         continue
       }
-      const said = carryOut(store, due.operation.asked)
-      if (said === due.meaning && store.revision === due.revision) {
+      const expected = applyToModel(store, due.operation.call)
+      if (expected === due.response && store.revision === due.revision) {
         branches.push({ ...branch, next: next + 1 })
-      } else if (next > furthest.place) {
+      } else if (next > furthest.position) {
         const { label } = due.operation
-        const claim = `${label} was answered ${due.meaning} at revision ${due.revision}, where one store says ${said} at ${store.revision}.`
-        furthest = { place: next, claim, operation: label }
+        const message = `${label} returned ${due.response} at revision ${due.revision}, but the model returns ${expected} at revision ${store.revision}.`
+        furthest = { position: next, message, operation: label }
       }
     }
-    const { claim, operation } = furthest
-    return claim === ''
-      ? { kind: 'violated', claim: 'Nobody can have asked for a change that was seen.', operation }
-      : { kind: 'violated', claim, operation }
+    const { message, operation } = furthest
+    return message === ''
+      ? { kind: 'violated', message: 'No request accounts for an observed change.', operation }
+      : { kind: 'violated', message, operation }
   }
 
-  private hasBeenAt({ store, next, used }: Branch): boolean {
+  private checkVisited({ store, next, used }: Branch): boolean {
     const taken = used.map(({ label }) => label).sort()
     const state = `${next} ${store.revision} ${store.digest} ${taken.join()}`
     if (this.seen.has(state)) return true
@@ -216,78 +231,88 @@ class Search {
     return false
   }
 
-  /** All ways in which the next revision can have come about without an answer. */
-  private fill({ store, next, used }: Branch, due: Known): readonly Branch[] {
-    const { history, sightings } = this
+  /**
+   * Returns a branch for each way in which the next revision could have been written without a
+   * response.
+   */
+  private fillGap({ store, next, used }: Branch, due: CompletedRequest): readonly Branch[] {
+    const { history, observed } = this
     const at = store.revision + 1
-    const held = this.held.get(at)
-    const ways: Branch[] = []
-    const add = (change: (copy: Mvcc) => void, more: readonly KeysOperation[] = []): void => {
+    const stored = this.stored.get(at)
+    const branches: Branch[] = []
+    const add = (change: (copy: Mvcc) => void, more: readonly V3Operation[] = []): void => {
       const copy = cloneMvcc(store)
       change(copy)
       const made = copy.changes.slice(store.changes.length)
-      const left = new Map(made.flatMap((one) => (one.isDelete ? [] : [[one.key, one.value]])))
-      if (copy.revision !== at || (made.length > 0 && !sightings.fits(at, left))) return
-      if (held !== undefined && made.length > 0 && held !== made.map(sayMade).join('')) return
-      ways.push({ store: copy, next, used: [...used, ...more] })
+      const left = new Map(made.flatMap((item) => (item.isDelete ? [] : [[item.key, item.value]])))
+      if (copy.revision !== at || (made.length > 0 && !observed.isConsistent(at, left))) return
+      if (
+        stored !== undefined &&
+        made.length > 0 &&
+        stored !== made.map(serializeModelChange).join('')
+      )
+        return
+      branches.push({ store: copy, next, used: [...used, ...more] })
     }
-    if (history.hasUnseen) add((copy) => Object.assign(copy, { revision: at }))
+    if (history.hasUnmodelledWrites) add((copy) => Object.assign(copy, { revision: at }))
     const leases = new Set([...store.latest.values()].map(({ change }) => change.lease))
     leases.delete('0')
-    for (const lease of leases) add((copy) => endLease(copy, lease))
+    for (const lease of leases) add((copy) => revokeLease(copy, lease))
     for (const operation of history.operations) {
-      const { asked, answer, calledAt } = operation
-      const isOpen = answer === null && !used.includes(operation)
+      const { call, response: body, calledAt } = operation
+      const isOpen = body === null && !used.includes(operation)
       if (!isOpen || calledAt > due.operation.endedAt) continue
-      const isElsewhere = valuesOf(asked).some((value) => sightings.isElsewhere({ ...value, at }))
-      if (!isElsewhere) add((copy) => carryOut(copy, asked), [operation])
+      const isElsewhere = findWrittenValues(call).some((value) =>
+        observed.isWrittenElsewhere({ ...value, at }),
+      )
+      if (!isElsewhere) add((copy) => applyToModel(copy, call), [operation])
     }
-    return ways
+    return branches
   }
 }
 
-const sayChange = ({ key, value }: Omit<HeldChange, 'revision'>): string =>
+const serializeChange = ({ key, value }: Omit<KeyRevision, 'revision'>): string =>
   JSON.stringify([key, value])
 
-const sayMade = ({ key, value, isDelete }: Change): string =>
-  sayChange({ key, value: isDelete ? null : value })
+const serializeModelChange = ({ key, value, isDelete }: Change): string =>
+  serializeChange({ key, value: isDelete ? null : value })
 
-function endLease(store: Mvcc, lease: string): void {
-  const writing = beginWriting(store)
+function revokeLease(store: Mvcc, lease: string): void {
+  const writing = beginWriteTxn(store)
   const keys = [...store.latest.values()].flatMap(({ change }) =>
     change.lease === lease && !change.isDelete ? [change.key] : [],
   )
   for (const key of keys.sort()) deleteKeys(writing, { key, rangeEnd: '' })
-  endWriting(writing)
+  endWriteTxn(writing)
 }
 
 const anyLease = (): boolean => true
 
-/** Carries out a request; gives what one store answers. */
-function carryOut(store: Mvcc, asked: KeysRequest): string {
-  if (asked.kind === 'range') {
-    const response = readRange(store, asked.request)
-    return isRefused(response)
-      ? response.refused
-      : meaningOf(textOf(written('RangeResponse', response)))
+/** Applies a request to the model store and returns the normalized response or the error. */
+function applyToModel(store: Mvcc, call: V3Request): string {
+  if (call.kind === 'range') {
+    const response = readRange(store, call.request)
+    return isRejected(response)
+      ? response.error
+      : stripHeader(encodeTypedMessage(typedMessage('RangeResponse', response)))
   }
-  const writing = beginWriting(store)
-  if (asked.kind === 'delete') {
-    const response = applyDeleteRange(writing, asked.request)
-    endWriting(writing)
-    return meaningOf(textOf(written('DeleteRangeResponse', response)))
+  const writing = beginWriteTxn(store)
+  if (call.kind === 'delete') {
+    const response = applyDeleteRange(writing, call.request)
+    endWriteTxn(writing)
+    return stripHeader(encodeTypedMessage(typedMessage('DeleteRangeResponse', response)))
   }
-  if (asked.kind === 'put') {
-    const response = applyPut(writing, asked.request, anyLease)
-    endWriting(writing)
-    return isRefused(response)
-      ? response.refused
-      : meaningOf(textOf(written('PutResponse', response)))
+  if (call.kind === 'put') {
+    const response = applyPut(writing, call.request, anyLease)
+    endWriteTxn(writing)
+    return isRejected(response)
+      ? response.error
+      : stripHeader(encodeTypedMessage(typedMessage('PutResponse', response)))
   }
-  const response = applyTransaction(writing, asked.request, anyLease)
-  endWriting(writing)
-  if ('kind' in response) return response.why
-  return isRefused(response)
-    ? response.refused
-    : meaningOf(textOf(written('TxnResponse', response)))
+  const response = applyTransaction(writing, call.request, anyLease)
+  endWriteTxn(writing)
+  if ('kind' in response) return response.reason
+  return isRejected(response)
+    ? response.error
+    : stripHeader(encodeTypedMessage(typedMessage('TxnResponse', response)))
 }

@@ -1,77 +1,79 @@
 import { formatNameList } from '../../base/text/name-list.ts'
-import type { ArrowRow, KnownRow, MarkRow, WalkRow } from './walk/row.ts'
+import type { ArrowRow, CollapsedRow, MarkerRow, WalkRow } from './walk/row.ts'
 
-/** Fewer rows than this are shown as they are. */
-const LEAST = 3
+/** Shorter sequences are not collapsed. */
+const MIN_COLLAPSED_ROWS = 3
 
 /**
- * The rows with one in place of those that only tell how a cluster came to be, below each step that says that this is
- * known: up to the last machine that leads or follows, or the first thing that a client or anyone else outside does.
- * Where no cluster has come to be, the rows tell of addresses on the list.
+ * Replaces the bootstrap rows under each step that has `collapse` set with one summary row. The
+ * collapsed range ends at the last role change before the first client request, injected action or
+ * exit. If no cluster formed, the summary names the machines that registered at the discovery URL.
  */
-export function withoutKnown(rows: readonly WalkRow[]): readonly WalkRow[] {
+export function collapseBootstrap(rows: readonly WalkRow[]): readonly WalkRow[] {
   const kept: WalkRow[] = []
   let position = 0
   for (let row = rows[position]; row !== undefined; row = rows[position]) {
     kept.push(row)
     position += 1
-    if (row.kind !== 'step' || row.step.known !== true) continue
-    const known = beginningOf(rows, position)
-    const [first] = known
-    if (first === undefined || known.length < LEAST) continue
-    kept.push(foldOf(first, known))
-    position += known.length
+    if (row.kind !== 'step' || row.step.collapse !== true) continue
+    const bootstrapRows = findBootstrapRows(rows, position)
+    const [first] = bootstrapRows
+    if (first === undefined || bootstrapRows.length < MIN_COLLAPSED_ROWS) continue
+    kept.push(createCollapsedRow(first, bootstrapRows))
+    position += bootstrapRows.length
   }
   return kept
 }
 
-type Folded = MarkRow | ArrowRow
+type CollapsibleRow = MarkerRow | ArrowRow
 
-function beginningOf(rows: readonly WalkRow[], from: number): readonly Folded[] {
-  const known: Folded[] = []
+function findBootstrapRows(rows: readonly WalkRow[], from: number): readonly CollapsibleRow[] {
+  const bootstrapRows: CollapsibleRow[] = []
   for (const row of rows.slice(from)) {
-    if (row.kind !== 'arrow' && (row.kind !== 'mark' || isNews(row))) break
-    known.push(row)
+    if (row.kind !== 'arrow' && (row.kind !== 'marker' || endsCollapse(row))) break
+    bootstrapRows.push(row)
   }
-  const last = known.findLastIndex((row) => row.kind === 'mark' && hasRole(row))
-  if (last < 0) return known.some(isRegistration) ? known : []
-  const next = known.findIndex(({ kind }, position) => position > last && kind !== 'arrow')
-  return next < 0 ? known : known.slice(0, next)
+  const last = bootstrapRows.findLastIndex((row) => row.kind === 'marker' && hasRole(row))
+  if (last < 0) return bootstrapRows.some(isRegistration) ? bootstrapRows : []
+  const next = bootstrapRows.findIndex(({ kind }, position) => position > last && kind !== 'arrow')
+  return next < 0 ? bootstrapRows : bootstrapRows.slice(0, next)
 }
 
-const isRegistration = (row: Folded): boolean => row.kind === 'arrow' && row.isRegistration === true
+const isRegistration = (row: CollapsibleRow): boolean =>
+  row.kind === 'arrow' && row.isRegistration === true
 
-/** What a client does, and the end of a server or machine. */
-const isNews = ({ isClient, lane, attempt }: MarkRow): boolean =>
-  isClient === true || lane === 'ends' || attempt === 'ends'
+/** Client activity, etcd exits and power-offs are never collapsed. */
+const endsCollapse = ({ isClient, lane, attempt }: MarkerRow): boolean =>
+  isClient === true || lane === 'end' || attempt === 'end'
 
-const hasRole = ({ role }: MarkRow): boolean => role !== undefined
+const hasRole = ({ role }: MarkerRow): boolean => role !== undefined
 
-function foldOf(first: Folded, rows: readonly Folded[]): KnownRow {
-  const last = new Map<string, MarkRow['role']>()
+function createCollapsedRow(first: CollapsibleRow, rows: readonly CollapsibleRow[]): CollapsedRow {
+  const last = new Map<string, MarkerRow['role']>()
   for (const row of rows) {
-    if (row.kind === 'mark' && row.role !== undefined) last.set(row.actor, row.role)
+    if (row.kind === 'marker' && row.role !== undefined) last.set(row.actor, row.role)
   }
-  const withRole = (...roles: readonly MarkRow['role'][]): readonly string[] =>
+  const withRole = (...roles: readonly MarkerRow['role'][]): readonly string[] =>
     [...last].flatMap(([name, role]) => (roles.includes(role) ? [name] : []))
-  const listed = [...new Set(rows.filter(isRegistration).map(({ actor }) => actor))]
+  const registered = [...new Set(rows.filter(isRegistration).map(({ actor }) => actor))]
   const parts = [
-    last.size > 0 ? '' : `${formatNameList(listed)} write their address on the list`,
-    sayMembers(withRole('leader', 'follower'), withRole('leader').at(-1)),
-    sayOthers(withRole('standby'), 'a standby', 'standbys'),
-    sayOthers(withRole('proxy'), 'a proxy', 'proxies'),
+    last.size > 0 ? '' : `${formatNameList(registered)} register at the discovery URL`,
+    formatMembers(withRole('leader', 'follower'), withRole('leader').at(-1)),
+    formatNonMembers(withRole('standby'), 'a standby', 'standbys'),
+    formatNonMembers(withRole('proxy'), 'a proxy', 'proxies'),
   ].filter((part) => part !== '')
-  return { kind: 'known', t: rows.at(-1)?.t ?? first.t, text: parts.join('; '), rows }
+  return { kind: 'collapsed', t: rows.at(-1)?.t ?? first.t, text: parts.join('; '), rows }
 }
 
-function sayMembers(names: readonly string[], leader: string | undefined): string {
+function formatMembers(names: readonly string[], leader: string | undefined): string {
   if (names.length === 0) return ''
-  if (leader === undefined) return `${formatNameList(names)} ${names.length === 1 ? 'joins' : 'join'}`
-  if (names.length === 1) return `${leader} starts a cluster`
-  return `${formatNameList(names)} become a cluster, and ${leader} leads`
+  if (leader === undefined)
+    return `${formatNameList(names)} ${names.length === 1 ? 'joins' : 'join'}`
+  if (names.length === 1) return `${leader} bootstraps a cluster`
+  return `${formatNameList(names)} bootstrap a cluster with ${leader} as leader`
 }
 
-const sayOthers = (names: readonly string[], one: string, many: string): string =>
+const formatNonMembers = (names: readonly string[], singular: string, plural: string): string =>
   names.length === 0
     ? ''
-    : `${formatNameList(names)} ${names.length === 1 ? `becomes ${one}` : `become ${many}`}`
+    : `${formatNameList(names)} ${names.length === 1 ? `becomes ${singular}` : `become ${plural}`}`

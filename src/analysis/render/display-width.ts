@@ -1,13 +1,15 @@
 import stringWidth from 'string-width'
 
-/** A unit that a terminal draws as a whole: a letter with its marks, or an emoji sequence. */
-export interface Cluster {
+/** A grapheme cluster: a character with its combining marks, or an emoji sequence. */
+export interface Grapheme {
   readonly text: string
-  /** Columns; at least 1. */
+  /** Width in columns; at least 1. */
   readonly width: number
 }
 
-/** ASCII signs for those that walkthroughs draw with; anything else becomes a question mark. */
+/**
+ * ASCII fallbacks for the glyphs used in walkthroughs. Any other non-ASCII character becomes `?`.
+ */
 const ASCII: ReadonlyMap<string, string> = new Map([
   ['│', '|'],
   ['┊', ':'],
@@ -48,17 +50,17 @@ const CLUSTER = /(?:\p{RI}{2}|.)(?:\u200d.|[\p{M}\p{Cf}\p{Emoji_Modifier}\u1160-
  * Splits a line into clusters, dropping invisible ones. Tabs and newlines become spaces and other
  * control characters become `?`, so that untrusted text cannot control the terminal.
  */
-export function clustersOf(text: string, ascii: boolean): readonly Cluster[] {
+export function splitGraphemes(text: string, ascii: boolean): readonly Grapheme[] {
   const safe = text.replace(WHITESPACE, ' ').replace(UNSAFE, '?')
-  if (ascii) return Array.from(safe, (char) => ({ text: asciiFor(char), width: 1 }))
+  if (ascii) return Array.from(safe, (char) => ({ text: toAscii(char), width: 1 }))
   return (safe.match(CLUSTER) ?? [])
     .map((cluster) => ({ text: cluster, width: clusterWidth(cluster) }))
     .filter(({ width }) => width > 0)
 }
 
 /** Returns the number of columns that `text` occupies. */
-export function widthOf(text: string, ascii = false): number {
-  return clustersOf(text, ascii).reduce((sum, cluster) => sum + cluster.width, 0)
+export function displayWidth(text: string, ascii = false): number {
+  return splitGraphemes(text, ascii).reduce((sum, cluster) => sum + cluster.width, 0)
 }
 
 /** Nearly all output is ASCII and our own glyphs, which skip the library's slow Unicode lookup. */
@@ -67,6 +69,6 @@ function clusterWidth(cluster: string): number {
   return isNarrow ? 1 : stringWidth(cluster)
 }
 
-function asciiFor(char: string): string {
+function toAscii(char: string): string {
   return char <= '~' ? char : (ASCII.get(char) ?? '?')
 }

@@ -1,55 +1,60 @@
-import type { Recorded } from '../../world/trace/event.ts'
-import { formatEvent } from '../../world/trace/ndjson.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { serializeRecord } from '../../world/trace/ndjson.ts'
 
-/** Where two runs begin to differ. A side is null where its run has ended. */
+/**
+ * The first difference between two traces. `left` or `right` is null if that trace has already
+ * ended.
+ */
 export interface Divergence {
-  /** Number of the first event that differs. */
+  /** Sequence number of the first event that differs. */
   readonly seq: number
-  /** The last event that both have in common; null when there is none. */
-  readonly common: Recorded | null
-  readonly left: Recorded | null
-  readonly right: Recorded | null
+  /** The last event common to both traces, or null if there is none. */
+  readonly common: TraceRecord | null
+  readonly left: TraceRecord | null
+  readonly right: TraceRecord | null
 }
 
-/** The first event in which two runs differ; undefined when they are the same. */
+/** Finds the first event at which two traces differ. Returns undefined if they are identical. */
 export function firstDivergence(
-  left: Iterable<Recorded>,
-  right: Iterable<Recorded>,
+  left: Iterable<TraceRecord>,
+  right: Iterable<TraceRecord>,
 ): Divergence | undefined {
   const rights = right[Symbol.iterator]()
-  let common: Recorded | null = null
+  let common: TraceRecord | null = null
   let seq = 0
-  for (const one of left) {
+  for (const a of left) {
     seq += 1
     const other = rights.next()
-    const two = other.done === true ? null : other.value
-    if (two === null || !isSame(one, two)) return { seq, common, left: one, right: two }
-    common = one
+    const b = other.done === true ? null : other.value
+    if (b === null || !isSameRecord(a, b)) return { seq, common, left: a, right: b }
+    common = a
   }
   const rest = rights.next()
   if (rest.done === true) return undefined
   return { seq: seq + 1, common, left: null, right: rest.value }
 }
 
-/** Says a divergence, one event a line, as a trace file has them. */
+/** Renders a divergence with one event per line, in trace file format. */
 export function renderDivergence(
   { seq, common, left, right }: Divergence,
   names: { readonly left: string; readonly right: string },
 ): readonly string[] {
   const width = Math.max(names.left.length, names.right.length, 'both'.length)
-  const say = (name: string, recorded: Recorded | null): string =>
-    `  ${name.padEnd(width)}  ${recorded === null ? '(the run has ended)' : formatEvent(recorded)}`
+  const formatLine = (name: string, recorded: TraceRecord | null): string =>
+    `  ${name.padEnd(width)}  ${recorded === null ? '(the run has ended)' : serializeRecord(recorded)}`
   return [
-    `The runs differ first at event ${seq}.`,
-    ...(common === null ? [] : [say('both', common)]),
-    say(names.left, left),
-    say(names.right, right),
+    `The runs first differ at event ${seq}.`,
+    ...(common === null ? [] : [formatLine('both', common)]),
+    formatLine(names.left, left),
+    formatLine(names.right, right),
   ]
 }
 
-/** Runs of one program build their events alike, so equal events are equal lines. */
-function isSame(one: Recorded, two: Recorded): boolean {
-  if (one === two) return true
-  if (one.t !== two.t || one.event.kind !== two.event.kind) return false
-  return formatEvent(one) === formatEvent(two)
+/**
+ * Events are always built with the same field order, so comparing their serialized form is enough.
+ */
+function isSameRecord(a: TraceRecord, b: TraceRecord): boolean {
+  if (a === b) return true
+  if (a.t !== b.t || a.event.kind !== b.event.kind) return false
+  return serializeRecord(a) === serializeRecord(b)
 }

@@ -1,76 +1,85 @@
-import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
-import type { BoundStep, Story } from './narration.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { BoundStep, Narration } from './narration.ts'
 
-/** A document that walkthroughs replay. */
+/** An upstream document that the built-in walkthroughs follow. */
 export type DocumentName = 'CoreOS cluster discovery' | 'Flatcar cluster discovery'
 
-/** A statement of a document, and what the real software does instead or besides. */
-export interface Difference {
+/** A statement from an upstream document, compared with what etcd actually does. */
+export interface DocComparison {
   readonly document: DocumentName
   readonly section: string
-  /** The document's own number; where it has none, the statement's place in the section. */
+  /** The step number in the document or, in an unnumbered section, the statement's position. */
   readonly step: number
   /**
-   * Where the document has no numbers of its own: whether an event shows the statement. A story's
-   * numbers are the document's only in its numbered section.
+   * Returns true if the event demonstrates the statement. Set for unnumbered sections only; in the
+   * numbered section, narration steps are matched by number.
    */
   readonly isShownBy?: (event: TraceEvent) => boolean
-  /** What is stated there, in our own words. */
+  /** The statement, paraphrased. */
   readonly statement: string
-  /** What etcd 0.4.9 really does, in our own words. */
-  readonly real: string
-  /** Whether etcd behaves as stated, so that `real` only adds detail. */
+  /** The actual behaviour of etcd 0.4.9. */
+  readonly actual: string
+  /** True if etcd behaves as documented, so `actual` only adds detail. */
   readonly isConfirmed?: boolean
 }
 
-/** A note below a step. */
+/** A note printed under a narration step. */
 export interface StepNote {
   readonly label: string
   readonly text: string
-  /** Whether the note says where etcd contradicts the document. */
+  /** True if the note contradicts the document. */
   readonly isCorrection?: boolean
 }
 
-type Statement = Omit<Difference, 'document' | 'section'>
+type Statement = Omit<DocComparison, 'document' | 'section'>
 
 const TIMELINE: readonly Statement[] = [
   {
     step: 1,
-    statement: 'Every machine gets the same user-data.',
+    statement: 'All machines boot with the same user-data.',
     isConfirmed: true,
-    real: 'True. Only names and addresses differ; whoever asks first leads.',
+    actual:
+      'True. Only names and addresses differ. The first machine to create "_state" becomes the leader.',
   },
   {
     step: 2,
-    statement: 'The first machine asks about the cluster, then hands in its peer address.',
-    real: 'The other way round: it stores its address first (a whole URL with a ttl of 604800 s), then tries to create "_state". The founder never reads the list.',
+    statement:
+      'The first machine requests information about the cluster, then submits its peer address.',
+    actual:
+      'The order is reversed: it registers its peer address first (a full URL with a TTL of 604800 s), then tries to create "_state". The machine that bootstraps the cluster never reads the list of peers.',
   },
   {
     step: 3,
-    statement: 'Nothing is recorded yet, so the first machine leads and records that it started.',
-    real: 'It is one atomic request, a creation that fails when the key exists: whoever creates "_state" leads. Only the word is stored, not who, and the founder leads term 0 without any election.',
+    statement:
+      'No state is recorded yet, so the first machine becomes the leader and records the state as "started".',
+    actual:
+      'This is one atomic create, which fails if the key exists: the machine that creates "_state" becomes the leader. Only the word "started" is stored, not the leader\'s name, and there is no election for term 0.',
   },
   {
     step: 4,
-    statement: 'The second machine hands in its address and reads back the first one alone.',
-    real: 'The answer holds both addresses; the client drops its own.',
+    statement:
+      "The second machine submits its peer address and reads back only the first machine's.",
+    actual: 'The response contains both peer addresses; the client filters out its own.',
   },
   {
     step: 5,
-    statement: 'The second machine connects and follows.',
+    statement: 'The second machine connects and becomes a follower.',
     isConfirmed: true,
-    real: 'True: four calls to port 7001, and it follows about 10 ms later. Its log arrives with the next append.',
+    actual:
+      'True: it sends four requests to port 7001 and is a follower about 10 ms later. It receives the log with the next append.',
   },
   {
     step: 6,
-    statement: 'The third machine picks one address and is told of all members there.',
-    real: 'It tries the addresses in the order of the answer, which is partly chance; the first success ends the search. The join is answered by 8 bytes only; the members are learnt from the replicated log.',
+    statement:
+      'The third machine picks one peer address and receives the full member list from that peer.',
+    actual:
+      'It tries the peer addresses in the order of the response, which is partly random, until one works. The join response is only 8 bytes; the member list comes from the replicated log.',
   },
   {
     step: 7,
-    statement: 'One leader and two followers: the cluster is complete.',
+    statement: 'The cluster is bootstrapped, with one leader and two followers.',
     isConfirmed: true,
-    real: 'True.',
+    actual: 'True.',
   },
 ]
 
@@ -78,36 +87,43 @@ const EXISTING: readonly Statement[] = [
   {
     step: 1,
     isShownBy: ({ kind }) => kind === 'discovery.registered',
-    statement: 'A machine with the same URL joins a running cluster by itself.',
+    statement: 'A machine with the same discovery URL joins an existing cluster automatically.',
     isConfirmed: true,
-    real: 'True up to nine active members; later machines run as standbys, which redirect clients and take no part in Raft.',
+    actual:
+      'True for up to nine active members. Later machines run as standbys, which redirect clients and do not take part in Raft.',
   },
   {
     step: 2,
     isShownBy: ({ kind }) => kind === 'cluster.join-accepted',
-    statement: 'New machines see that a cluster exists and join through one listed address.',
+    statement:
+      'New machines see that a cluster exists and join through one of the registered peer addresses.',
     isConfirmed: true,
-    real: 'True. Members keep a list of everybody registered, not of the healthy: a dead one counts for the quorum until it is removed after 30 minutes.',
+    actual:
+      'True. The member list holds all members, not just healthy ones: a dead member counts towards the quorum size until it is removed after 30 minutes.',
   },
   {
     step: 3,
     isShownBy: ({ kind }) => kind === 'store.expired' || kind === 'discovery.heartbeat-sent',
-    statement: 'Addresses are dropped after seven days.',
+    statement: 'Each entry at the discovery URL has a TTL of 7 days.',
     isConfirmed: true,
-    real: 'True for addresses, which a running process renews every 21 hours; "_state" never expires.',
+    actual:
+      'True for peer addresses, whose TTL a running etcd refreshes every 21 hours. "_state" never expires.',
   },
   {
     step: 4,
     isShownBy: (event) => event.kind === 'discovery.peers-listed' && event.peers.length > 1,
-    statement: 'Addresses of the dead do no harm, since one living peer is enough.',
-    real: 'Each silent one that is tried earlier costs 1.35 s per round; otherwise true.',
+    statement: 'Stale peer addresses do no harm, since one live peer is enough to join.',
+    actual:
+      'Mostly true, but each unresponsive peer that is tried first adds a 1.35 s timeout per round.',
   },
   {
     step: 5,
     isShownBy: (event) => event.kind === 'discovery.failed' && event.reason === 'no-peer-listed',
-    statement: 'A URL without addresses belongs to a dead cluster and is of no use any more.',
+    statement:
+      'A discovery URL with no peer addresses represents a dead cluster and no longer works.',
     isConfirmed: true,
-    real: 'True, but the refused machine has registered itself first: the next one finds that address, and fails by trying it.',
+    actual:
+      'True, but the failing machine registers itself first. The next machine finds that peer address and fails to join through it.',
   },
 ]
 
@@ -115,30 +131,33 @@ const STALE: readonly Statement[] = [
   {
     step: 1,
     isShownBy: ({ kind }) => kind === 'discovery.state-found',
-    statement: 'Under a used URL a new machine takes itself for a newcomer to an old cluster.',
+    statement: 'With a stale token, a new machine assumes that it should join an existing cluster.',
     isConfirmed: true,
-    real: 'True: "_state" exists, so it never founds.',
+    actual: 'True: "_state" exists, so it never bootstraps a cluster.',
   },
   {
     step: 2,
     isShownBy: (event) => event.kind === 'discovery.failed' && event.reason === 'no-peer-answers',
-    statement: 'It tries every old address in vain and gives up.',
+    statement: 'It tries each old peer address, and bootstrapping fails.',
     isConfirmed: true,
-    real: 'True: three rounds with 2 to 4 s between them, then exit code 1. The unit starts it again ten seconds later, and each try renews its own entry.',
+    actual:
+      'True: three rounds, 2 to 4 s apart, then exit code 1. systemd restarts etcd ten seconds later, and each attempt refreshes the TTL of its own entry.',
   },
   {
     step: 3,
     isShownBy: ({ kind }) => kind === 'cluster.join-failed' || kind === 'cluster.created',
-    statement: 'A full outage looks like a partition, so it must not found a new cluster.',
+    statement:
+      'A full outage looks like a network partition, so starting a new cluster could cause a split-brain.',
     isConfirmed: true,
-    real: 'True. etcd says nothing of stale tokens: it cannot know.',
+    actual: 'True. etcd never reports a stale token, because it cannot detect one.',
   },
   {
     step: 4,
     isShownBy: ({ kind }) => kind === 'dial.blocked',
-    statement: 'curl to each listed address, from each machine, rules out a firewall.',
+    statement: 'To rule out a firewall, curl each peer address from each machine.',
     isConfirmed: true,
-    real: 'True. In the log a rule that drops looks like a dead machine, and one that refuses like a machine without etcd.',
+    actual:
+      'True. In the log, a DROP rule looks like a dead machine, and a REJECT rule like a machine that is not running etcd.',
   },
 ]
 
@@ -146,21 +165,22 @@ const INVALID: readonly Statement[] = [
   {
     step: 1,
     isShownBy: ({ kind }) => kind === 'config.rejected',
-    statement: 'User-data that is not valid is not applied.',
+    statement: 'An invalid cloud-config is not applied.',
     isConfirmed: true,
-    real: 'True for all of it: no unit file is written and etcd is never started.',
+    actual: 'True, none of it is: no unit file is written and etcd never starts.',
   },
   {
     step: 2,
     isShownBy: ({ kind }) => kind === 'journal.line',
-    statement: 'The log of coreos-cloudinit names the line.',
-    real: 'It names the line where the parser stumbled, which may be the one after the mistake.',
+    statement: 'The coreos-cloudinit log shows which line is invalid.',
+    actual: 'It shows the line where parsing failed, which may be the line after the error.',
   },
   {
     step: 3,
     isShownBy: ({ kind }) => kind === 'config.warning',
-    statement: 'A YAML validator finds the mistakes of a new cloud-config.',
-    real: 'Not these: a wrong key or type is good YAML. All the rest is applied, and no log tells of it.',
+    statement: 'A YAML validator finds the errors in a new cloud-config.',
+    actual:
+      'Not all of them: a wrong key or type is still valid YAML. The rest of the config is applied, and nothing is logged.',
   },
 ]
 
@@ -168,15 +188,17 @@ const OVERVIEW: readonly Statement[] = [
   {
     step: 1,
     isShownBy: ({ kind }) => kind === 'config.applied',
-    statement: 'A cloud-config with a fresh and unique token is all that a machine needs.',
+    statement: 'A machine only needs a cloud-config with a fresh, unique discovery token.',
     isConfirmed: true,
-    real: 'True. But whatever stands in the place of the token is applied, too: the service then answers 404, and etcd ends.',
+    actual:
+      'True. But the token is not validated: with a placeholder, the discovery service responds with 404 and etcd exits.',
   },
   {
     step: 2,
     isShownBy: ({ kind }) => kind === 'config.warning',
-    statement: 'Not every provider can fill in $private_ipv4.',
-    real: 'Where it cannot, the variable becomes empty and nothing warns of it: etcd refuses ":4001" at each start.',
+    statement: 'Not all providers support the $private_ipv4 substitution.',
+    actual:
+      'On those providers it expands to an empty string without a warning, and etcd rejects ":4001" on every start.',
   },
 ]
 
@@ -184,15 +206,17 @@ const COMMUNICATING: readonly Statement[] = [
   {
     step: 1,
     isShownBy: ({ kind }) => kind === 'discovery.failed',
-    statement: 'Without a way to the public service discovery does not work.',
+    statement: 'Discovery does not work without access to the public discovery service.',
     isConfirmed: true,
-    real: 'True for a new machine: two tries, 0.4 s when refused and 2.4 s in silence, then exit code 1. The unit tries again ten seconds later.',
+    actual:
+      'True for a new machine: two attempts (0.4 s if refused, 2.4 s if they time out), then exit code 1. systemd restarts etcd ten seconds later.',
   },
   {
     step: 2,
     isShownBy: ({ kind }) => kind === 'cluster.join-accepted',
-    statement: 'Such a cluster needs a discovery service of its own.',
-    real: 'Only to take in new machines: a member that restarts is warned, and goes by the addresses in its log.',
+    statement: 'Such a cluster needs its own discovery service.',
+    actual:
+      'Only to add new machines. A restarting member logs a warning and uses the peer addresses in its Raft log.',
   },
 ]
 
@@ -200,16 +224,18 @@ const PEER_ADDRESSES: readonly Statement[] = [
   {
     step: 1,
     isShownBy: ({ kind }) => kind === 'discovery.registered',
-    statement: 'Each etcd hands in its peer address, which all the others must be able to reach.',
+    statement: 'Each etcd submits its peer address, which all other peers must be able to reach.',
     isConfirmed: true,
-    real: 'True. Neither the service nor etcd tries it before it is given to others.',
+    actual:
+      'True. Neither the discovery service nor etcd checks the address before other peers use it.',
   },
   {
     step: 2,
     isShownBy: ({ kind }) => kind === 'dial.blocked',
     statement: 'A private address does not work between two regions.',
     isConfirmed: true,
-    real: 'True, and worse: that of the first machine keeps all others out, that of the second freezes the cluster, that of the third is a member that never gets an entry.',
+    actual:
+      'True, and the effect depends on the machine. On the first, no other machine can join. On the second, the cluster loses quorum. On the third, that member never receives a log entry.',
   },
 ]
 
@@ -218,23 +244,25 @@ const OWN_SERVICE: readonly Statement[] = [
     step: 1,
     isShownBy: ({ kind }) => kind === 'discovery.state-created',
     statement:
-      'The service stores who was first, so no two machines may both take themselves for it.',
-    real: 'It stores that somebody was first, not who. One creation that fails when the key exists decides.',
+      'The discovery service stores the result of the first leader election, so two machines cannot both become the initial leader.',
+    actual:
+      'The service records only that a cluster was started. The machine that atomically creates "_state" bootstraps it.',
   },
   {
     step: 2,
     isShownBy: (event) => event.kind === 'http.responded' && event.status === 307,
-    statement: 'A cluster of etcd is all that such a service needs.',
+    statement: 'A discovery service is just an etcd cluster.',
     isConfirmed: true,
-    real: 'True: the URL is http://host:4001/v2/keys/ and any path. Followers redirect writes to the leader, and the client goes there.',
+    actual:
+      'True: the discovery URL is http://host:4001/v2/keys/ plus any path. Followers redirect writes to the leader, and the client follows the redirect.',
   },
 ]
 
-const inSection = (section: string, statements: readonly Statement[]): readonly Difference[] =>
+const inSection = (section: string, statements: readonly Statement[]): readonly DocComparison[] =>
   statements.map((statement) => ({ document: 'CoreOS cluster discovery', section, ...statement }))
 
-/** Every statement that walkthroughs refer to. */
-export const DIFFERENCES: readonly Difference[] = [
+/** All documented statements that walkthroughs refer to. */
+export const DOC_COMPARISONS: readonly DocComparison[] = [
   ...inSection('New Clusters', TIMELINE),
   ...inSection('Existing Clusters', EXISTING),
   ...inSection('Invalid Cloud-Config', INVALID),
@@ -245,58 +273,60 @@ export const DIFFERENCES: readonly Difference[] = [
   ...inSection('Running Your Own Discovery Service', OWN_SERVICE),
 ]
 
-/** What happens from one step to the next. */
-export interface StepSpan {
-  /** The step's number in the story. */
+/** The events from one narration step up to the next. */
+export interface StepEvents {
+  /** The step's number in the narration. */
   readonly number: number
   readonly events: readonly TraceEvent[]
 }
 
 /**
- * What `--explain` adds to each step: which statement of the document it shows, and what really happens. Each statement
- * is told once. A step has none when the story's source names no known document and section, or it shows no statement.
+ * Returns the `--explain` notes for each step: the documented statement that it demonstrates, and
+ * etcd's actual behaviour. Each statement is used at most once. A step gets no notes if `source`
+ * names no known document and section, or if no statement matches.
  *
- * @param source As in a story: `CoreOS cluster discovery, "New Clusters"`.
+ * @param source - The narration's source, e.g. `CoreOS cluster discovery, "New Clusters"`.
  */
 export function explainSteps(
   source: string,
-  steps: readonly StepSpan[],
+  steps: readonly StepEvents[],
 ): readonly (readonly StepNote[])[] {
-  const left = new Set(
-    DIFFERENCES.filter(
+  const unused = new Set(
+    DOC_COMPARISONS.filter(
       ({ document, section }) => source.startsWith(document) && source.includes(`"${section}"`),
     ),
   )
   let isNamed = false
   return steps.map(({ number, events }) => {
-    const difference = [...left].find(({ step, isShownBy }) =>
+    const comparison = [...unused].find(({ step, isShownBy }) =>
       isShownBy === undefined ? step === number : events.some(isShownBy),
     )
-    if (difference === undefined) return []
-    left.delete(difference)
-    const { section, step, statement, real, isConfirmed = false } = difference
-    // The first note says which document it is.
-    const place = isNamed ? '' : `${difference.document}, `
+    if (comparison === undefined) return []
+    unused.delete(comparison)
+    const { section, step, statement, actual, isConfirmed = false } = comparison
+    // Only the first note names the document.
+    const prefix = isNamed ? '' : `${comparison.document}, `
     isNamed = true
     return [
-      { label: 'document', text: `${place}"${section}", ${step}: ${statement}` },
-      { label: 'really', text: real, isCorrection: !isConfirmed },
+      { label: 'documented', text: `${prefix}"${section}", ${step}: ${statement}` },
+      { label: 'actual', text: actual, isCorrection: !isConfirmed },
     ]
   })
 }
 
-/** What `--explain` says below each step, by the number of the step's event. */
-export function notesOf(
-  { source }: Story,
+/** Returns the `--explain` notes, keyed by the sequence number of each step's event. */
+export function collectStepNotes(
+  { source }: Narration,
   bound: readonly BoundStep[],
-  all: readonly Recorded[],
+  all: readonly TraceRecord[],
 ): ReadonlyMap<number, readonly StepNote[]> {
-  const spans = bound.map(({ step, seq, known }, position) => {
+  const stepEvents = bound.map(({ step, seq, collapse: isCollapsed }, position) => {
     const end = bound[position + 1]?.seq ?? Infinity
-    // What is known from other stories is explained there.
-    const events = known === true ? [] : all.filter((one) => one.seq >= seq && one.seq < end)
+    // Collapsed steps are explained in other scenarios.
+    const events =
+      isCollapsed === true ? [] : all.filter((record) => record.seq >= seq && record.seq < end)
     return { number: step, events: events.map(({ event }) => event) }
   })
-  const notes = explainSteps(source, spans)
+  const notes = explainSteps(source, stepEvents)
   return new Map(bound.map(({ seq }, position) => [seq, notes[position] ?? []]))
 }

@@ -1,174 +1,203 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import type { Micros } from '../../base/time.ts'
-import type { Fault, Action } from '../../world/runtime/action.ts'
+import type { Action, Fault } from '../../world/runtime/action.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
-/** How people hear of one kind of intervention. */
-interface Words<I> {
-  /** In a few words. */
-  readonly say: (does: I) => string
-  /** Whether a walkthrough says so across all lanes, or the machine shows it on its own. */
+interface ActionFormat<I> {
+  readonly format: (action: I) => string
+  /**
+   * `note`: shown as a full-width row. `lane`: not shown, because the resulting events appear on
+   * the machine's lane.
+   */
   readonly shows: 'note' | 'lane'
 }
 
-const order = (does: { readonly kind: string; readonly machine: string }): string =>
-  `${does.kind} ${does.machine}`
+const formatCommand = (action: { readonly kind: string; readonly machine: string }): string =>
+  `${action.kind} ${action.machine}`
 
 const SERVICE_STATES = {
   up: 'works',
-  refusing: 'refuses all calls',
-  silent: 'is silent',
-  hanging: 'accepts calls and never answers',
+  refusing: 'refuses connections',
+  silent: 'drops all packets',
+  hanging: 'accepts connections but never responds',
   'storage-down': 'has lost its storage',
-  'unknown-host': 'has no address any more',
+  'unknown-host': 'has no DNS record',
 } as const
 
-const FAULTS: { readonly [K in Fault['kind']]: Words<Of<K>> } = {
-  cut: { shows: 'note', say: ({ from, to }) => `cut: nothing from ${from} reaches ${to}` },
+const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
+  'partition-oneway': {
+    shows: 'note',
+    format: ({ from, to }) => `one-way partition: packets from ${from} to ${to} are dropped`,
+  },
   block: {
     shows: 'note',
-    say: ({ from, to, port }) =>
-      `firewall: ${from} cannot dial ${to}${port === undefined ? '' : ` port ${port}`}`,
+    format: ({ from, to, port }) =>
+      `firewall: ${from} cannot connect to ${to}${port === undefined ? '' : ` port ${port}`}`,
   },
-  slow: {
+  delay: {
     shows: 'note',
-    say: ({ from, to, byUs }) => `${from} to ${to} is slower by ${formatElapsed(byUs)}`,
+    format: ({ from, to, byUs }) =>
+      `packets from ${from} to ${to} are delayed by ${formatElapsed(byUs)}`,
   },
-  lose: { shows: 'note', say: sayRate },
-  duplicate: { shows: 'note', say: sayRate },
+  'packet-loss': { shows: 'note', format: formatRate },
+  duplicate: { shows: 'note', format: formatRate },
   reorder: {
     shows: 'note',
-    say: ({ from, to, perMillion, byUs }) =>
-      `${from} to ${to}: ${perMillion} packets in a million come up to ${formatElapsed(byUs)} late`,
+    format: ({ from, to, perMillion, byUs }) =>
+      `${from} to ${to}: ${perMillion} packets per million are delayed by up to ${formatElapsed(byUs)}`,
   },
   partition: {
     shows: 'note',
-    say: ({ groups }) => `partition: ${groups.map((group) => group.join(', ')).join(' | ')}`,
+    format: ({ groups }) => `partition: ${groups.map((group) => group.join(', ')).join(' | ')}`,
   },
-  firewall: { shows: 'note', say: sayFirewall },
-  'tamper-reply': {
+  firewall: { shows: 'note', format: formatFirewall },
+  'tamper-response': {
     shows: 'note',
-    say: ({ from, method, path, nth, effect }) =>
-      `answer ${nth} to ${method} ${path} from ${from} is ${effect.kind}`,
+    format: ({ from, method, path, nth, effect }) =>
+      `response ${nth} to ${method} ${path} from ${from} is ${effect.kind}`,
   },
-  host: { shows: 'note', say: ({ host, state }) => `host ${host} is ${state}` },
+  host: { shows: 'note', format: ({ host, state }) => `host ${host} is ${state}` },
   discovery: {
     shows: 'note',
-    say: ({ state }) => `the discovery service ${SERVICE_STATES[state]}`,
+    format: ({ state }) => `the discovery service ${SERVICE_STATES[state]}`,
   },
-  stop: { shows: 'lane', say: order },
+  stop: { shows: 'lane', format: formatCommand },
   crash: {
     shows: 'lane',
-    say: ({ machine, disk }) => `power loss on ${machine}, disk ${disk}`,
+    format: ({ machine, disk }) => `power loss on ${machine}, disk ${disk}`,
   },
   'slow-disk': {
     shows: 'note',
-    say: ({ machine, byUs }) => `the disk of ${machine} is slower by ${formatElapsed(byUs)}`,
+    format: ({ machine, byUs }) => `disk latency on ${machine} increases by ${formatElapsed(byUs)}`,
   },
-  'full-disk': { shows: 'note', say: ({ machine }) => `the disk of ${machine} is full` },
-  pause: { shows: 'lane', say: order },
-  skew: { shows: 'lane', say: (does) => `clock of ${does.machine} ${sayClockChange(does)}` },
+  'full-disk': { shows: 'note', format: ({ machine }) => `the disk of ${machine} is full` },
+  pause: { shows: 'lane', format: formatCommand },
+  'clock-skew': {
+    shows: 'lane',
+    format: (action) => `clock of ${action.machine} ${formatClockChange(action)}`,
+  },
 }
 
-const ACTS: {
-  readonly [K in Exclude<Action['kind'], Fault['kind']>]: Words<Of<K>>
+const OTHER_ACTIONS: {
+  readonly [K in Exclude<Action['kind'], Fault['kind']>]: ActionFormat<Of<K>>
 } = {
   heal: {
     shows: 'note',
-    say: ({ id }) => (id === undefined ? 'the network heals' : `healed: ${id}`),
+    format: ({ id }) => (id === undefined ? 'the network heals' : `healed: ${id}`),
   },
-  boot: { shows: 'lane', say: sayBoot },
-  reboot: { shows: 'lane', say: sayBoot },
-  'copy-disk': { shows: 'note', say: ({ machine }) => `a copy is made of the disk of ${machine}` },
+  boot: { shows: 'lane', format: formatBoot },
+  reboot: { shows: 'lane', format: formatBoot },
+  'backup-disk': { shows: 'note', format: ({ machine }) => `the disk of ${machine} is backed up` },
   'restore-disk': {
     shows: 'note',
-    say: ({ machine, of }) =>
-      `the copy of ${machine === of ? 'its disk' : `the disk of ${of}`} is put back on ${machine}`,
+    format: ({ machine, of }) =>
+      `${machine} is restored from ${machine === of ? 'its backup' : `the backup of ${of}`}`,
   },
-  wipe: { shows: 'lane', say: order },
-  'damage-disk': { shows: 'note', say: ({ machine }) => `the disk of ${machine} is damaged` },
-  resume: { shows: 'lane', say: order },
-  start: { shows: 'lane', say: ({ program, machine }) => `start ${program} on ${machine}` },
+  wipe: { shows: 'lane', format: formatCommand },
+  'corrupt-disk': { shows: 'note', format: ({ machine }) => `the disk of ${machine} is corrupted` },
+  resume: { shows: 'lane', format: formatCommand },
+  start: { shows: 'lane', format: ({ program, machine }) => `start ${program} on ${machine}` },
   kill: {
     shows: 'note',
-    say: ({ signal, program, machine }) => `${signal} to ${program} on ${machine}`,
+    format: ({ signal, program, machine }) => `${signal} to ${program} on ${machine}`,
   },
-  request: { shows: 'lane', say: ({ method, url, via }) => `${method} ${url} from ${via}` },
+  request: {
+    shows: 'lane',
+    format: ({ method, url, from: via }) => `${method} ${url} from ${via}`,
+  },
   member: {
     shows: 'lane',
-    say: ({ change, via }) => `${change.kind} member ${change.member} from ${via}`,
+    format: ({ change, from: via }) => `${change.kind} member ${change.member} from ${via}`,
   },
-  etcdctl: { shows: 'lane', say: ({ args, via }) => `etcdctl ${args.join(' ')} on ${via}` },
-  relay: {
+  etcdctl: {
     shows: 'lane',
-    say: ({ method, path, to }) => `${method} ${path} to ${to.host}:${to.port} from outside`,
+    format: ({ args, from: via }) => `etcdctl ${args.join(' ')} on ${via}`,
+  },
+  'raw-request': {
+    shows: 'lane',
+    format: ({ method, path, to }) => `${method} ${path} to ${to.host}:${to.port} from outside`,
   },
   send: {
     shows: 'lane',
-    say: ({ id, body }) => `client of ${id} ${body === null ? 'has said all' : 'sends more'}`,
+    format: ({ id, body }) =>
+      `client of ${id} ${body === null ? 'closes its request stream' : 'sends more data'}`,
   },
-  'hang-up': { shows: 'lane', say: ({ id }) => `client of ${id} hangs up` },
-  find: {
+  disconnect: { shows: 'lane', format: ({ id }) => `client of ${id} disconnects` },
+  select: {
     shows: 'note',
-    say: ({ role, name, machine }) => `${machine ?? 'nobody'} is the ${role} (${name})`,
+    format: ({ role, name, machine }) => `${machine ?? 'no machine'} is the ${role} (${name})`,
   },
-  bug: { shows: 'note', say: ({ name }) => `bug "${name}" is on` },
+  bug: { shows: 'note', format: ({ name }) => `bug "${name}" is injected` },
 }
 
-const WORDS = { ...FAULTS, ...ACTS }
+const FORMATS = { ...FAULTS, ...OTHER_ACTIONS }
 
-/** What the outside did, in a few words: `partition: m1 | m2, m3 for 5s`. */
-export function formatAction(does: Action): string {
-  const { say }: Words<never> = WORDS[does.kind]
-  const words = say(does as never)
-  if (!isFault(does)) return words
-  const { id, lastsUs } = does
-  const span = lastsUs === undefined ? '' : ` for ${formatElapsed(lastsUs)}`
-  return `${words}${span}${id === undefined ? '' : ` (${id})`}`
+/** Formats an action as a short phrase, e.g. `partition: m1 | m2, m3 for 5s`. */
+export function formatAction(action: Action): string {
+  const { format }: ActionFormat<never> = FORMATS[action.kind]
+  const text = format(action as never)
+  if (!isFault(action)) return text
+  const { id, durationUs } = action
+  const duration = durationUs === undefined ? '' : ` for ${formatElapsed(durationUs)}`
+  return `${text}${duration}${id === undefined ? '' : ` (${id})`}`
 }
 
-/** The end of a fault that was to last so long: `over: partition: m1 | m2, m3`. */
-export function sayFaultEnd({ lastsUs: _, ...does }: Fault): string {
-  return `over: ${formatAction(does)}`
+/** Formats the end of a timed fault, e.g. `healed: partition: m1 | m2, m3`. */
+export function formatHealedFault({ durationUs: _, ...action }: Fault): string {
+  return `healed: ${formatAction(action)}`
 }
 
-/** Whether a walkthrough says it across all lanes: a machine tells of its own power, clock and clients. */
-export const isShownAsNote = ({ kind }: Action): boolean => WORDS[kind].shows === 'note'
+/**
+ * Returns true if a walkthrough shows the action as a full-width row. Power, clock and client
+ * actions appear on the machine's lane instead.
+ */
+export const isShownAsNote = ({ kind }: Action): boolean => FORMATS[kind].shows === 'note'
 
-const isFault = (does: Action): does is Fault => does.kind in FAULTS
+const isFault = (action: Action): action is Fault => action.kind in FAULTS
 
-/** What becomes of a clock: "moves by 3s, drift 0 ppm", or "drifts by 200 ppm" where it stands. */
-export function sayClockChange({ byUs, driftPpm }: ClockChange): string {
-  if (byUs !== 0) return `moves by ${formatElapsed(byUs)}, drift ${driftPpm} ppm`
-  return driftPpm === 0 ? 'runs true' : `drifts by ${driftPpm} ppm`
+/**
+ * Formats a clock change: "jumps by 3s, drift 0 ppm", or "drifts by 200 ppm" if it does not jump.
+ */
+export function formatClockChange({ byUs, driftPpm }: ClockChange): string {
+  if (byUs !== 0) return `jumps by ${formatElapsed(byUs)}, drift ${driftPpm} ppm`
+  return driftPpm === 0 ? 'has no drift' : `drifts by ${driftPpm} ppm`
 }
 
 interface ClockChange {
   readonly byUs: Micros
-  /** Parts per million that it runs fast. */
+  /** Parts per million; positive if the clock runs fast. */
   readonly driftPpm: number
 }
 
-function sayRate({ from, to, kind, perMillion }: Of<'lose' | 'duplicate'>): string {
-  return `${from} to ${to}: ${kind} ${perMillion} packets in a million`
+function formatRate({ from, to, kind, perMillion }: Of<'packet-loss' | 'duplicate'>): string {
+  return `${from} to ${to}: ${kind}, ${perMillion} packets per million`
 }
 
-/** What is another from then on stands behind it: "reboot m2: private address 10.10.10.9". */
-function sayBoot(does: Of<'boot' | 'reboot'>): string {
-  const { privateIpv4, publicIpv4, userData } = does.change ?? {}
+/**
+ * Formats a boot or reboot with any configuration change, e.g. "reboot m2: private address
+ * 10.10.10.9".
+ */
+function formatBoot(action: Of<'boot' | 'reboot'>): string {
+  const { privateIpv4, publicIpv4, userData } = action.change ?? {}
   const changes = [
     privateIpv4 === undefined ? '' : `private address ${privateIpv4}`,
     publicIpv4 === undefined ? '' : `public address ${publicIpv4}`,
-    userData === undefined ? '' : 'other user-data',
+    userData === undefined ? '' : 'new user-data',
   ].filter((change) => change !== '')
-  return changes.length === 0 ? order(does) : `${order(does)}: ${changes.join(', ')}`
+  return changes.length === 0
+    ? formatCommand(action)
+    : `${formatCommand(action)}: ${changes.join(', ')}`
 }
 
-const ANSWERS = { open: 'can dial', silent: 'cannot dial', refused: 'is refused by' } as const
+const FIREWALL_VERBS = {
+  accept: 'can connect to',
+  drop: 'cannot connect to',
+  reject: 'is refused by',
+} as const
 
-function sayFirewall({ from, to, port, action }: Of<'firewall'>): string {
-  const named = (host: string): string => (host === '*' ? 'everybody' : host)
+function formatFirewall({ from, to, port, action }: Of<'firewall'>): string {
+  const formatHost = (host: string): string => (host === '*' ? 'any host' : host)
   const where = port === null ? '' : ` port ${port}`
-  return `firewall: ${named(from)} ${ANSWERS[action]} ${named(to)}${where}`
+  return `firewall: ${formatHost(from)} ${FIREWALL_VERBS[action]} ${formatHost(to)}${where}`
 }

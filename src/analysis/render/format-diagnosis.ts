@@ -1,55 +1,55 @@
-import { type LineLook, wrapped } from './line.ts'
+import { type LineLayout, wrapText } from './line.ts'
 
-/** A trouble in words. */
-export interface SaidTrouble {
-  /** The cause. */
-  readonly sentence: string
-  /** Half sentences; empty when nobody is hurt. */
-  readonly follows: readonly string[]
-  /** The cure. */
-  readonly remedy: string
-  /** What came of trying it; null when it was not. */
-  readonly tried: string | null
+/** The text of a diagnosis. */
+export interface DiagnosisText {
+  readonly cause: string
+  /** Sentence fragments; empty if no machine is affected. */
+  readonly effects: readonly string[]
+  readonly fix: string
+  /** The result of verifying the fix, or null if it was not verified. */
+  readonly verification: string | null
 }
 
-/** Effects that are told; more are counted. */
-const MAX_TOLD = 3
+/** Further effects are only counted. */
+const MAX_EFFECTS = 3
 
-/** What follows from a cause, as one sentence; empty when nothing does. */
-function sayEffects({ follows }: Pick<SaidTrouble, 'follows'>): string {
-  if (follows.length === 0) return ''
-  const told = follows.slice(0, MAX_TOLD).join('; ')
-  const more = follows.length - MAX_TOLD
-  return `${told}${more > 0 ? `; and ${more} more` : ''}.`
+/** Joins the effects into one sentence. Returns an empty string if there are none. */
+function formatEffects({ effects }: Pick<DiagnosisText, 'effects'>): string {
+  if (effects.length === 0) return ''
+  const shown = effects.slice(0, MAX_EFFECTS).join('; ')
+  const more = effects.length - MAX_EFFECTS
+  return `${shown}${more > 0 ? `; and ${more} more` : ''}.`
 }
 
-/** The same for reports, a line for each part. */
-export function sayTrouble(trouble: SaidTrouble): readonly string[] {
-  const { sentence, remedy, tried } = trouble
-  const effects = sayEffects(trouble)
+/** Formats a diagnosis for test reports, with one unwrapped line each for cause, effect and fix. */
+export function formatDiagnosis(diagnosis: DiagnosisText): readonly string[] {
+  const { cause, fix, verification } = diagnosis
+  const effects = formatEffects(diagnosis)
   return [
-    `Cause: ${sentence}`,
-    ...(effects === '' ? [] : [`So: ${effects}`]),
-    `Cure: ${remedy}${tried === null ? '' : ` (${tried})`}`,
+    `Cause: ${cause}`,
+    ...(effects === '' ? [] : [`Effect: ${effects}`]),
+    `Fix: ${fix}${verification === null ? '' : ` (${verification})`}`,
   ]
 }
 
 /**
- * A trouble in four parts: cause, what follows, cure, and what came of trying it.
+ * Renders a diagnosis for the terminal: cause, effect, fix and verification result.
  *
- * @param indent Column at which the sentences begin.
+ * @param indent - Column at which the text starts.
  */
-export function troubleLines(
-  look: LineLook,
-  trouble: SaidTrouble,
+export function renderDiagnosis(
+  layout: LineLayout,
+  diagnosis: DiagnosisText,
   indent: number,
 ): readonly string[] {
-  const { sentence, remedy, tried } = trouble
-  const effects = sayEffects(trouble)
+  const { cause, fix, verification } = diagnosis
+  const effects = formatEffects(diagnosis)
   return [
-    ...wrapped(look, { first: ' cause', indent, text: sentence, style: 'fault' }),
-    ...(effects === '' ? [] : wrapped(look, { first: ' so', indent, text: effects })),
-    ...wrapped(look, { first: ' cure', indent, text: remedy }),
-    ...(tried === null ? [] : wrapped(look, { indent, text: tried, style: 'heading' })),
+    ...wrapText(layout, { first: ' cause', indent, text: cause, style: 'fault' }),
+    ...(effects === '' ? [] : wrapText(layout, { first: ' effect', indent, text: effects })),
+    ...wrapText(layout, { first: ' fix', indent, text: fix }),
+    ...(verification === null
+      ? []
+      : wrapText(layout, { indent, text: verification, style: 'heading' })),
   ]
 }

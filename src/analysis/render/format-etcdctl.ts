@@ -1,15 +1,15 @@
 import type { EtcdctlEvent } from '../../etcd/etcdctl/event.ts'
-import { type Call, sayFailed } from './format-http.ts'
-import { cut, named } from './format-rpc.ts'
+import { type ClientCall, formatFailedCall } from './format-http.ts'
+import { quoteName, truncateValue } from './format-rpc.ts'
 
 type Of<K extends EtcdctlEvent['kind']> = Extract<EtcdctlEvent, { readonly kind: K }>
 
-/** What a command of etcdctl does, in words that its outcome is put behind. */
-export interface Command extends Call {
-  /** `put`, `lock`. */
+/** The description of an etcdctl command. */
+export interface EtcdctlCall extends ClientCall {
+  /** The subcommand, e.g. `put` or `lock`. */
   readonly name: string
-  /** What it is about: a key, the name of a lock. */
-  readonly about: string
+  /** The first positional argument: a key, or a lock or election name. */
+  readonly target: string
 }
 
 const RPCS: Readonly<Record<string, string>> = {
@@ -23,95 +23,103 @@ const RPCS: Readonly<Record<string, string>> = {
 }
 
 /**
- * A request to version 3's API in a word; empty for one that says nothing to people, such as the renewal of a lease.
- * Undefined for any other request.
+ * Returns a one-word label for a v3 API request, an empty string for RPCs that are not shown (such
+ * as LeaseKeepAlive), or undefined if the request is not an RPC.
  */
-export function rpcOf({ path }: { readonly path: string }): string | undefined {
+export function getRpcLabel({ path }: { readonly path: string }): string | undefined {
   const [, method] = /^\/(?:etcdserver|v3lock|v3election)pb\.\w+\/(\w+)$/.exec(path) ?? []
   return method === undefined ? undefined : (RPCS[method] ?? '')
 }
 
-/** Values longer than this say nothing in a row. */
-const LONGEST_VALUE = 30
+/** Longer output is omitted from a row. */
+const MAX_VALUE_LENGTH = 30
 
 const VERBS: Readonly<Record<string, string>> = {
   put: 'writes',
   get: 'reads',
   del: 'deletes',
   watch: 'watches',
-  lock: 'asks for the lock',
-  elect: 'wants to lead',
+  lock: 'requests lock',
+  elect: 'campaigns in election',
 }
 
-/** What a command line means. */
-export function commandOf({ args, input }: Pick<Of<'etcdctl.started'>, 'args' | 'input'>): Command {
-  const [name = '', ...words] = args
-  const [about = '', value = ''] = words.filter((word) => !word.startsWith('-'))
-  if (name === 'txn') return transactionOf(input)
+export function describeEtcdctlCall({
+  args,
+  input,
+}: Pick<Of<'etcdctl.started'>, 'args' | 'input'>): EtcdctlCall {
+  const [name = '', ...operands] = args
+  const [target = '', value = ''] = operands.filter((arg) => !arg.startsWith('-'))
+  if (name === 'txn') return describeTxn(input)
   const verb = VERBS[name]
   if (verb === undefined) {
-    return { name, about, deed: cut(`etcdctl ${args.join(' ')}`), value: '' }
+    return { name, target, description: truncateValue(`etcdctl ${args.join(' ')}`), value: '' }
   }
-  const isOld = args.some((word) => /^--consistency=s$/.test(word))
-  const written = name === 'put' ? cut(value || input) : ''
+  const isSerializable = args.some((arg) => /^--consistency=s$/.test(arg))
+  const written = name === 'put' ? truncateValue(value || input) : ''
   return {
     name,
-    about,
-    deed: `${verb} ${named(about)}${isOld ? ' from its own data' : ''}`,
+    target,
+    description: `${verb} ${quoteName(target)}${isSerializable ? ' (serializable)' : ''}`,
     value: written,
   }
 }
 
-/** What is written if the condition holds; it stands in the second part. */
-function transactionOf(input: string): Command {
+/**
+ * Describes a txn by the first put in its success branch, which is the second section of the input.
+ */
+function describeTxn(input: string): EtcdctlCall {
   const [, success = ''] = input.split(/\n\s*\n|^\n/)
-  const [, about = '', value = ''] = /^put\s+(\S+)\s+"?(.*?)"?$/m.exec(success) ?? []
-  const deed = about === '' ? 'etcdctl txn' : `writes ${named(about)} on a condition`
-  return { name: 'txn', about, deed, value: cut(value) }
+  const [, target = '', value = ''] = /^put\s+(\S+)\s+"?(.*?)"?$/m.exec(success) ?? []
+  const description = target === '' ? 'etcdctl txn' : `conditionally writes ${quoteName(target)}`
+  return { name: 'txn', target, description, value: truncateValue(value) }
 }
 
-/** What a command that goes on has printed. */
-export function sayPrinted({ name, about }: Command, text: string): string {
+/** Describes output from a long-running command: lock, elect, lease keep-alive or watch. */
+export function formatEtcdctlOutput({ name, target }: EtcdctlCall, text: string): string {
   const [first = '', key = '', value = ''] = text.split('\n')
-  if (name === 'lock') return `has the lock ${named(about)}`
-  if (name === 'elect') return `leads ${named(about)}: ${cut(key)}`
-  if (name === 'lease') return 'renews its lease'
-  if (name !== 'watch') return cut(first)
+  if (name === 'lock') return `holds lock ${quoteName(target)}`
+  if (name === 'elect') return `wins election ${quoteName(target)}: ${truncateValue(key)}`
+  if (name === 'lease') return 'keeps its lease alive'
+  if (name !== 'watch') return truncateValue(first)
   return first === 'DELETE'
-    ? `hears that ${named(key)} is gone`
-    : `hears of ${named(key)}: ${cut(value)}`
+    ? `watch event: ${quoteName(key)} deleted`
+    : `watch event: ${quoteName(key)} = ${truncateValue(value)}`
 }
 
-/** What a command came to: the value that was written or read, or what went wrong. */
-export function sayEnded(
-  command: Command,
+/** Describes the result of a finished command: the value written or read, or the error. */
+export function formatEtcdctlExit(
+  command: EtcdctlCall,
   { code, output }: Pick<Of<'etcdctl.exited'>, 'code' | 'output'>,
 ) {
-  const { name, deed, value, about } = command
+  const { name, description, value, target } = command
   const lines = output.trimEnd().split('\n')
   if (name === 'lock' || name === 'elect') {
-    const what = name === 'lock' ? `the lock ${named(about)}` : `the lead of ${named(about)}`
-    if (code === 0) return `gives back ${what}`
-    return output.startsWith('Error') ? `never gets ${what}` : `has lost ${what}`
+    const resource =
+      name === 'lock' ? `lock ${quoteName(target)}` : `leadership of ${quoteName(target)}`
+    if (code === 0) return `releases ${resource}`
+    return output.startsWith('Error') ? `fails to acquire ${resource}` : `loses ${resource}`
   }
-  if (code !== 0) return sayFailed(command, complaintIn(lines))
-  if (lines.at(-1)?.endsWith(' expired or revoked.') === true) return 'has lost its lease'
-  if (name === 'txn' && lines[0] === 'FAILURE') return sayFailed(command, 'refused')
-  if (name === 'get') return `${deed}: ${valueIn(lines)}`
-  if (name === 'del' && lines[0] === '0') return sayFailed(command, 'no such key')
+  if (code !== 0) return formatFailedCall(command, extractError(lines))
+  if (lines.at(-1)?.endsWith(' expired or revoked.') === true) return 'loses its lease'
+  if (name === 'txn' && lines[0] === 'FAILURE') return formatFailedCall(command, 'compare failed')
+  if (name === 'get') return `${description}: ${extractValue(lines)}`
+  if (name === 'del' && lines[0] === '0') return formatFailedCall(command, 'key not found')
   const isShort = VERBS[name] === undefined && name !== 'txn' && lines.length === 1
-  const said = value || (isShort && output.length <= LONGEST_VALUE ? lines[0] : '')
-  return said ? `${deed}: ${said}` : deed
+  const result = value || (isShort && output.length <= MAX_VALUE_LENGTH ? lines[0] : '')
+  return result ? `${description}: ${result}` : description
 }
 
-function valueIn(lines: readonly string[]): string {
-  if (lines.join('') === '') return 'no such key'
-  return lines.length <= 2 ? cut(lines.at(-1) ?? '') : `${Math.floor(lines.length / 2)} keys`
+function extractValue(lines: readonly string[]): string {
+  if (lines.join('') === '') return 'key not found'
+  return lines.length <= 2
+    ? truncateValue(lines.at(-1) ?? '')
+    : `${Math.floor(lines.length / 2)} keys`
 }
 
-/** The error without the words around it. */
-function complaintIn(lines: readonly string[]): string {
-  const line = lines.findLast((one) => /^Error: |\(.*\)$/.test(one)) ?? lines.at(-1) ?? ''
+/** Extracts the error message from etcdctl's output, without its prefixes. */
+function extractError(lines: readonly string[]): string {
+  const line =
+    lines.findLast((candidate) => /^Error: |\(.*\)$/.test(candidate)) ?? lines.at(-1) ?? ''
   const inner = /canceled \((.*)\)/.exec(lines.join('\n'))?.[1]
   const text = (inner ?? line).replace(/^Error: /, '').replace(/(etcdserver|mvcc): /g, '')
   return text === 'context deadline exceeded' ? 'timeout' : text

@@ -1,57 +1,64 @@
+// `analysis/render` turns traces and simulation state into text and diagrams. It does no I/O;
+// `harness/run/view` passes it the data of a run.
+//
+// This file and the other `format-*` files describe one event, action or diagnosis. journal.ts,
+// state-table.ts, reach-table.ts, divergence.ts and mermaid.ts each render one view, and line.ts
+// and ansi.ts handle terminal layout and colour. `walk/` draws the walkthrough, `playback/` builds
+// the playground's frames, and `export/` writes the formats of other tools.
+
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
-import type { RefusalReason } from '../../etcd/discovery/event.ts'
+import type { DiscoveryFailureReason } from '../../etcd/discovery/event.ts'
 import { describeWarning } from '../../machine/lint/messages.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
-import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
-import { sayClockChange, sayFaultEnd, formatAction } from './format-action.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import { formatAction, formatClockChange, formatHealedFault } from './format-action.ts'
 
-/** What happened, in one short line of our own words, beginning with the machine if there is one. */
-export function describe(recorded: Recorded): string {
+/** Formats a trace record as one short line, prefixed with the machine name if it has one. */
+export function formatRecord(recorded: TraceRecord): string {
   const { machine, event } = recorded
-  const words = sayEvent(event)
-  return machine === null ? words : `${machine}: ${words}`
+  const text = formatEvent(event)
+  return machine === null ? text : `${machine}: ${text}`
 }
 
-/** Why a machine is not let into a cluster, in a few words. */
-export function sayRefusal(reason: RefusalReason): string {
+/** Formats the reason why discovery failed, short enough for a lane label. */
+export function formatDiscoveryFailure(reason: DiscoveryFailureReason): string {
   switch (reason) {
     case 'no-peer-listed':
-      return 'no other address'
+      return 'no peers registered'
     case 'no-peer-answers':
-      return 'no member answers'
+      return 'no peer responds'
     case 'service-unreachable':
-      return 'no discovery service'
+      return 'discovery unreachable'
     case 'service-error':
       return 'discovery error'
     case 'cluster-full':
-      return 'no free place'
+      return 'cluster is full'
     case 'previously-registered':
-      return 'already on the list'
+      return 'already registered'
     case 'duplicate-name':
-      return 'two members have one name'
+      return 'duplicate member name'
     case 'bad-size':
-      return 'the cluster size is no number'
+      return 'invalid cluster size'
     case 'version-mismatch':
       return 'version mismatch'
     case 'address-taken':
-      return 'address is taken'
+      return 'peer address in use'
     default:
       return unreachable(reason)
   }
 }
 
-/** Why an exchange failed, in a few words. */
-export function sayFailure(failure: ConnectionFailure): string {
+export function formatConnectionFailure(failure: ConnectionFailure): string {
   switch (failure) {
     case 'refused':
       return 'refused'
     case 'dial-timeout':
-      return 'no answer'
+      return 'dial timeout'
     case 'no-route':
-      return 'no such host'
+      return 'no route to host'
     case 'unknown-host':
-      return 'unknown name'
+      return 'unknown host'
     case 'header-timeout':
     case 'total-timeout':
       return 'timed out'
@@ -62,199 +69,203 @@ export function sayFailure(failure: ConnectionFailure): string {
   }
 }
 
-/** How a process ended, in a few words: `exit 1`, `SIGKILL`. */
-export function sayExit(event: {
+/** Formats a process's exit status, e.g. `exit 1` or `SIGKILL`. */
+export function formatExitStatus(event: {
   readonly code: number | null
   readonly signal: string | null
 }): string {
   return event.signal ?? `exit ${event.code ?? 0}`
 }
 
-const MAX_SHOWN = 60
+const MAX_TEXT_LENGTH = 60
 
-/** A text of several lines in one, cut where it is long. */
+/** Joins the lines of a text and truncates the result. */
 const oneLine = (text: string): string => {
   const line = text.trim().replace(/\s*\n\s*/g, ' | ')
-  return line.length > MAX_SHOWN ? `${line.slice(0, MAX_SHOWN)}…` : line
+  return line.length > MAX_TEXT_LENGTH ? `${line.slice(0, MAX_TEXT_LENGTH)}…` : line
 }
 
 type Of<P extends string> = Extract<TraceEvent, { readonly kind: `${P}.${string}` }>
 
-function sayEvent(event: TraceEvent): string {
+function formatEvent(event: TraceEvent): string {
   switch (event.kind) {
     case 'journal.line':
       return `${event.source}[${event.pid}]: ${event.text}`
     case 'http.requested':
-      return `asks ${event.to}:${event.port}: ${event.method} ${event.path}`
+      return `sends ${event.method} ${event.path} to ${event.to}:${event.port}`
     case 'http.responded':
-      return `gets ${event.status} from ${event.from}`
+      return `receives ${event.status} from ${event.from}`
     case 'http.failed':
-      return `gets nothing from ${event.to}:${event.port}: ${sayFailure(event.failure)}`
+      return `request to ${event.to}:${event.port} fails: ${formatConnectionFailure(event.failure)}`
     case 'link.dropping':
-      return `packets from ${event.from} to ${event.to} are lost (${event.reason})`
+      return `packets from ${event.from} to ${event.to} are dropped (${event.reason})`
     case 'link.delivering':
-      return `packets from ${event.from} reach ${event.to} again after ${event.dropped} lost ones`
+      return `packets from ${event.from} reach ${event.to} again (${event.dropped} dropped)`
     case 'dial.blocked':
-      return `dials ${event.address} of ${event.to} in vain (${event.why})`
+      return `cannot connect to ${event.to} at ${event.address} (${event.reason})`
     case 'client.requested':
-      return `client calls ${event.method} ${event.url}`
+      return `client sends ${event.method} ${event.url}`
     case 'client.head':
-      return `client hears ${event.status}`
+      return `client receives response headers (${event.status})`
     case 'client.chunk':
-      return `client gets ${event.body.length} bytes`
+      return `client receives ${event.body.length} bytes`
     case 'client.responded':
-      return `client gets ${event.status}`
+      return `client receives ${event.status}`
     case 'client.failed':
-      return `client gets nothing: ${sayFailure(event.failure)}`
+      return `client request fails: ${formatConnectionFailure(event.failure)}`
     case 'etcdctl.started':
       return `client runs etcdctl ${event.args.join(' ')}`
     case 'etcdctl.output':
-      return `client reads ${oneLine(event.text)}`
+      return `etcdctl prints ${oneLine(event.text)}`
     case 'etcdctl.exited':
-      return `etcdctl ends with ${event.code}: ${oneLine(event.output)}`
+      return `etcdctl exits with code ${event.code}: ${oneLine(event.output)}`
     case 'etcd.configured':
-      return `etcd ${event.name} has read its settings (${event.begins})`
+      return `etcd ${event.name} loads its configuration (${event.bootstrapMode})`
     case 'action.applied':
-      return formatAction(event.does)
+      return formatAction(event.action)
     case 'fault.healed':
-      return sayFaultEnd(event.does)
+      return formatHealedFault(event.action)
     case 'invariant.violated':
-      return `${event.invariant} is violated: ${event.claim}`
+      return `${event.invariant} is violated: ${event.message}`
     case 'store.expired':
       return `key ${event.key} expires at index ${event.index}`
     case 'store.changed':
       return `key ${event.key}: ${event.action} at index ${event.index}`
     default:
-      return sayMore(event)
+      return formatHostEvent(event)
   }
 }
 
-type More =
+type HostEvent =
   | Of<'machine' | 'clock' | 'config' | 'datasource' | 'unit' | 'process' | 'discovery'>
-  | Protocol
+  | ProtocolEvent
 
-function sayMore(event: More): string {
+function formatHostEvent(event: HostEvent): string {
   switch (event.kind) {
     case 'machine.powered-on':
       return `power on, boot ${event.boot}`
     case 'machine.powered-off':
       return 'power off'
     case 'machine.crashed':
-      return `power is lost, disk ${event.disk}`
+      return `power loss, disk ${event.disk}`
     case 'machine.paused':
-      return 'stands still'
+      return 'is paused'
     case 'machine.resumed':
-      return 'goes on'
+      return 'resumes'
     case 'machine.wiped':
-      return 'disk is empty'
+      return 'disk is wiped'
     case 'clock.skewed':
-      return `clock ${sayClockChange(event)}`
+      return `clock ${formatClockChange(event)}`
     case 'config.applied':
       return `user-data applied (${event.format}), starts ${event.units.join(', ') || 'nothing'}`
     case 'config.rejected':
       return `user-data rejected at line ${event.line}: ${event.message}`
     case 'config.warning':
-      return `user-data is not what was meant at line ${event.line}: ${describeWarning(event).message}`
+      return `user-data warning at line ${event.line}: ${describeWarning(event).message}`
     case 'datasource.awaited':
       return `${event.unit} waits for ${event.sources.join(' or ')}`
     case 'datasource.failed':
-      return `${event.unit} goes without: ${event.why}`
+      return `${event.unit} finds no datasource: ${event.reason}`
     case 'unit.started':
       return `unit ${event.unit} starts`
     case 'unit.exited':
-      return `unit ${event.unit} ends with ${sayExit(event)}${sayRestart(event.restartInUs)}`
+      return `unit ${event.unit} exits (${formatExitStatus(event)})${formatRestart(event.restartInUs)}`
     case 'process.started':
       return `${event.program} starts as process ${event.process}`
     case 'process.exited':
-      return `${event.program} ends with ${sayExit(event)}`
+      return `${event.program} exits (${formatExitStatus(event)})`
     default:
-      return sayProtocol(event)
+      return formatProtocolEvent(event)
   }
 }
 
-const sayRestart = (span: number | null): string =>
-  span === null ? '' : `, again in ${formatElapsed(span)}`
+const formatRestart = (delayUs: number | null): string =>
+  delayUs === null ? '' : `, restarts in ${formatElapsed(delayUs)}`
 
-type Protocol = Of<'discovery'> | Cluster
+type ProtocolEvent = Of<'discovery'> | ClusterEvent
 
-function sayProtocol(event: Protocol): string {
+function formatProtocolEvent(event: ProtocolEvent): string {
   switch (event.kind) {
     case 'discovery.registered':
-      return `its address ${event.url} stands under the token`
+      return `registers peer address ${event.url} at the discovery URL`
     case 'discovery.state-created':
-      return 'is first: sets the mark that a cluster was started'
+      return 'creates _state, so it is the initial leader'
     case 'discovery.state-found':
-      return 'finds the mark: a cluster was started before'
+      return 'finds that _state exists, so it must join an existing cluster'
     case 'discovery.peers-listed':
       return `reads back ${event.peers.length} peers${event.peers.map((peer) => ` ${peer}`).join('')}`
     case 'discovery.failed':
-      return `is not let in: ${sayRefusal(event.reason)}`
+      return `fails discovery: ${formatDiscoveryFailure(event.reason)}`
     case 'discovery.heartbeat-sent':
-      return 'renews its address under the token'
+      return 'refreshes the TTL of its peer address'
     default:
-      return sayCluster(event)
+      return formatClusterEvent(event)
   }
 }
 
-type Cluster = Of<'server' | 'cluster' | 'member' | 'membership' | 'standby' | 'proxy'> | Of<'raft'>
+type ClusterEvent =
+  | Of<'server' | 'cluster' | 'member' | 'membership' | 'standby' | 'proxy'>
+  | Of<'raft'>
 
-function sayCluster(event: Cluster): string {
+function formatClusterEvent(event: ClusterEvent): string {
   switch (event.kind) {
     case 'server.listening':
       return `serves clients at ${event.clientUrl} and peers at ${event.peerUrl}`
     case 'cluster.created':
-      return `starts the cluster ${event.clusterId}`
+      return `bootstraps cluster ${event.clusterId}`
     case 'cluster.bootstrapped':
-      return `starts the cluster ${event.clusterId} with ${event.members.length} members`
+      return `bootstraps cluster ${event.clusterId} with ${event.members.length} members`
     case 'membership.applied':
-      return `has applied the change of members at index ${event.index}`
+      return `applies the membership change at index ${event.index}`
     case 'cluster.join-accepted':
-      return `is let in by ${event.via}`
+      return `joins the cluster through ${event.via}`
     case 'cluster.join-failed':
-      return `cannot join through ${event.via}: ${event.why}`
+      return `cannot join through ${event.via}: ${event.reason}`
     case 'cluster.id-learned':
-      return `learns that its cluster is ${event.clusterId}`
+      return `learns cluster ID ${event.clusterId}`
     case 'member.added':
-      return `counts ${event.member} as a member at ${event.peerUrl}`
+      return `adds member ${event.member} at ${event.peerUrl}`
     case 'member.updated':
-      return `has the peer address ${event.peerUrl} for ${event.member}`
+      return `updates the peer address of ${event.member} to ${event.peerUrl}`
     case 'member.removed':
-      return `counts ${event.member} as a member no longer`
+      return `removes member ${event.member}`
     case 'standby.started':
-      return event.leader === '' ? 'stands by' : `stands by and leads to ${event.leader}`
+      return event.leader === ''
+        ? 'becomes a standby'
+        : `becomes a standby and redirects to ${event.leader}`
     case 'standby.promoted':
-      return `stands by no longer: it has joined through ${event.via}`
+      return `is promoted from standby and joins through ${event.via}`
     case 'proxy.started':
-      return 'is a proxy: passes requests on to members'
+      return 'becomes a proxy and forwards requests to members'
     default:
-      return sayRaft(event)
+      return formatRaftEvent(event)
   }
 }
 
-function sayRaft(event: Of<'raft'>): string {
+function formatRaftEvent(event: Of<'raft'>): string {
   switch (event.kind) {
     case 'raft.became-follower':
-      return `is follower in term ${event.term}`
+      return `becomes follower in term ${event.term}`
     case 'raft.became-candidate':
-      return `is candidate in term ${event.term}`
+      return `becomes candidate in term ${event.term}`
     case 'raft.became-leader':
-      return `is leader in term ${event.term}`
+      return `becomes leader in term ${event.term}`
     case 'raft.leader-changed':
-      return event.to === '' ? 'knows no leader' : `knows ${event.to} as leader`
+      return event.to === '' ? 'has no leader' : `recognizes ${event.to} as leader`
     case 'raft.term-started':
       return `enters term ${event.term}`
     case 'raft.voted':
       return `votes for ${event.candidate} in term ${event.term}`
     case 'raft.peer-unreachable':
-      return `has missed ${event.missed} answers of ${event.peer}`
+      return `gets no response from ${event.peer} (${event.missed} missed)`
     case 'raft.appended':
-      return `has entry ${event.index} of term ${event.term} (${event.command})`
+      return `appends entry ${event.index} of term ${event.term} (${event.command})`
     case 'raft.truncated':
-      return `drops its log from index ${event.from} on`
+      return `truncates its log from index ${event.from}`
     case 'raft.applied':
-      return `has applied entry ${event.index}`
+      return `applies entry ${event.index}`
     case 'raft.snapshot-taken':
-      return `has a snapshot up to entry ${event.index}`
+      return `takes a snapshot at index ${event.index}`
     default:
       return unreachable(event)
   }

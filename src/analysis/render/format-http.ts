@@ -1,63 +1,61 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { seconds } from '../../base/time.ts'
-import type { HttpAnswered, HttpRequested } from '../../sim/network/event.ts'
-import { rpcDeedOf, rpcOutcomeOf } from './format-rpc.ts'
+import type { HttpRequested, HttpResponded } from '../../sim/network/event.ts'
+import { describeRpc, summarizeRpcResponse } from './format-rpc.ts'
 import type { Label } from './label.ts'
 
-/** What an exchange is about, as far as a picture of it is concerned. */
+/** The purpose of an HTTP exchange, which determines its label in diagrams. */
 export type ExchangeTopic =
-  /** Own address under a token. */
+  /** Registers a peer address at the discovery URL. */
   | 'register'
-  /** Creation of the note that a cluster was founded. */
-  | 'found'
-  /** Reading the list of a token. */
+  /** Tries to create `_state`. */
+  | 'create-state'
+  /** Reads the discovery registry. */
   | 'list'
-  /** How many members a token wants. */
+  /** Reads the expected cluster size. */
   | 'size'
-  /** A poll for the next registration. */
+  /** Watches for the next registration. */
   | 'wait'
   | 'join'
-  /** Questions between peers before a join. */
-  | 'peer-question'
+  /** Queries a peer before joining, e.g. for its version or member list. */
+  | 'peer-query'
   | 'other'
 
-/** Tells what a request is about, from its method, path and body. */
-export function topicOf({ method, path, body }: HttpRequested): ExchangeTopic {
+export function classifyExchange({ method, path, body }: HttpRequested): ExchangeTopic {
   const route = routeOf(path)
   if (route.endsWith('/join')) return 'join'
   if (/^\/(version|name|etcdURL|members)/.test(route) || route.startsWith('/v2/admin/')) {
-    return 'peer-question'
+    return 'peer-query'
   }
-  if (route.endsWith('/_state')) return 'found'
+  if (route.endsWith('/_state')) return 'create-state'
   if (method === 'GET' && route.endsWith('/_config/size')) return 'size'
-  if (method === 'GET' && SIZED_WAIT.test(path)) return 'wait'
+  if (method === 'GET' && V2_DISCOVERY_WATCH.test(path)) return 'wait'
   if (method === 'PUT' && /(^|&)value=(http|[^&]*%3Dhttp)/.test(body)) return 'register'
   if (method === 'GET' && /^\/[0-9a-f]{32}\/?$/.test(route)) return 'list'
   if (method === 'GET' && route.startsWith('/v2/keys/_etcd/registry/')) return 'list'
   return 'other'
 }
 
-/** A poll of sized discovery: for the own registration, or for one more. */
-const SIZED_WAIT = /\/[0-9a-f]{32}(\/[0-9a-f]{1,16})?\/?\?recursive=(true|false)&wait=true/
+/** Matches a v2 discovery watch, either for the member's own registration or for the next one. */
+const V2_DISCOVERY_WATCH = /\/[0-9a-f]{32}(\/[0-9a-f]{1,16})?\/?\?recursive=(true|false)&wait=true/
 
-/** A request in a few words, the important ones first. */
-export function sayRequest(request: HttpRequested): Label {
+export function createRequestLabel(request: HttpRequested): Label {
   const { method } = request
-  switch (topicOf(request)) {
+  switch (classifyExchange(request)) {
     case 'register': {
       const host = hostOf(formField(request.body, 'value').replace(/^[^=]*=/, ''))
-      return [`PUT ${host}`, `PUT ${lastPart(host)}`]
+      return [`PUT ${host}`, `PUT ${abbreviateHost(host)}`]
     }
-    case 'found':
+    case 'create-state':
       return [`${method} _state`, '_state']
     case 'list':
-      return ['GET list', 'list?']
+      return ['GET peers', 'peers?']
     case 'size':
       return ['GET size', 'size?']
     case 'wait':
-      return ['waits', 'wait']
+      return ['watch']
     case 'join':
-      return ['join?']
+      return ['join']
     default: {
       const route = shortRoute(request.path)
       const verb = isKey(request.path) ? verbOf(request) : method
@@ -66,170 +64,184 @@ export function sayRequest(request: HttpRequested): Label {
   }
 }
 
-/** An answer in a few words. */
-export function sayAnswer(request: HttpRequested, answer: HttpAnswered): Label {
-  const { status, body } = answer
-  switch (topicOf(request)) {
+export function createResponseLabel(request: HttpRequested, response: HttpResponded): Label {
+  const { status, body } = response
+  switch (classifyExchange(request)) {
     case 'register':
-      if (status === 412) return ['is there']
-      return status < 300 ? ['stored'] : sayError(status, body)
-    case 'found':
-      if (status === 201) return ['mark set', 'set']
-      return status === 412 ? ['was set'] : sayError(status, body)
+      if (status === 412) return ['already registered', 'exists']
+      return status < 300 ? ['registered', 'stored'] : createErrorLabel(status, body)
+    case 'create-state':
+      if (status === 201) return ['_state created', 'created']
+      return status === 412 ? ['_state exists', 'exists'] : createErrorLabel(status, body)
     case 'list':
-      return status === 200 ? sayHosts(listedHosts(body)) : sayError(status, body)
+      return status === 200
+        ? createPeersLabel(extractPeerHosts(body))
+        : createErrorLabel(status, body)
     case 'size':
-      return status === 200 ? sayValue(body, 'size') : sayError(status, body)
+      return status === 200 ? createValueLabel(body, 'size') : createErrorLabel(status, body)
     case 'wait':
-      return status === 200 ? sayValue(body, 'new') : sayError(status, body)
+      return status === 200 ? createValueLabel(body, 'new') : createErrorLabel(status, body)
     case 'join':
       if (status === 200) return ['joined']
-      return status === 307 ? ['follower'] : sayError(status, body)
+      return status === 307
+        ? ['redirect to leader', 'redirect', '307']
+        : createErrorLabel(status, body)
     default: {
-      if (status >= 300) return sayError(status, body)
+      if (status >= 300) return createErrorLabel(status, body)
       const { method, path } = request
       if (!isKey(path))
-        return [body.startsWith('{"error"') ? rpcOutcomeOf('', body).text : 'answer']
-      return method === 'GET' ? [valueIn(body) || 'answer', 'answer'] : ['stored']
+        return [body.startsWith('{"error"') ? summarizeRpcResponse('', body).text : 'OK']
+      return method === 'GET' ? [extractValue(body) || 'OK', 'OK'] : ['stored']
     }
   }
 }
 
-function sayValue(body: string, what: string): Label {
-  const value = member(member(parse(body), 'node'), 'value')
+function createValueLabel(body: string, prefix: string): Label {
+  const value = getField(getField(parse(body), 'node'), 'value')
   const shown = typeof value === 'string' ? hostOf(value.replace(/^[^=]*=/, '')) : ''
-  return [`${what} ${shown}`, lastPart(shown) || what]
+  return [`${prefix} ${shown}`, abbreviateHost(shown) || prefix]
 }
 
-function sayHosts(hosts: readonly string[]): Label {
-  if (hosts.length === 0) return ['list: empty', 'empty']
-  const short = hosts.map(lastPart).join(', ')
+function createPeersLabel(hosts: readonly string[]): Label {
+  if (hosts.length === 0) return ['no peers', 'empty']
+  const short = hosts.map(abbreviateHost).join(', ')
   return [
-    `list: ${hosts.join(', ')}`,
-    `list: ${short}`,
+    `peers: ${hosts.join(', ')}`,
+    `peers: ${short}`,
     short,
-    `list of ${hosts.length}`,
+    `${hosts.length} peers`,
     `${hosts.length}`,
   ]
 }
 
-/** `.1` of an IPv4 address; the whole text of anything else. */
-export function lastPart(host: string): string {
+/** Abbreviates an IPv4 address to its last octet, e.g. `.1`. Other hosts are returned unchanged. */
+export function abbreviateHost(host: string): string {
   return /^\d+(\.\d+){3}$/.test(host) ? host.slice(host.lastIndexOf('.')) : host
 }
 
-/** Hosts of the values in a token's list, hidden keys left out; empty when it cannot be read. */
-function listedHosts(body: string): readonly string[] {
-  const nodes = member(member(parse(body), 'node'), 'nodes')
+/**
+ * Extracts the peer hosts from a discovery registry listing. Returns an empty array if the body
+ * cannot be parsed.
+ */
+function extractPeerHosts(body: string): readonly string[] {
+  const nodes = getField(getField(parse(body), 'node'), 'nodes')
   if (!Array.isArray(nodes)) return []
   return nodes.flatMap((node: unknown) => {
-    const value = member(node, 'value')
+    const value = getField(node, 'value')
     return typeof value === 'string' ? [hostOf(value.replace(/^[^=,]*=/, ''))] : []
   })
 }
 
-function sayError(status: number, body: string): Label {
-  const message = member(parse(body), 'message')
-  if (status < 400) return ['sent on']
+function createErrorLabel(status: number, body: string): Label {
+  const message = getField(parse(body), 'message')
+  if (status < 400) return ['redirect']
   const code = `error ${status}`
   return typeof message === 'string'
     ? [`${code}: ${message}`, code, String(status)]
     : [code, String(status)]
 }
 
-/** What a client does, in words that its outcome is put behind. */
-export interface Call {
-  /** `writes /colour`, `curl 10.10.10.1:4001`. */
-  readonly deed: string
-  /** What is written, with its lifetime; empty for what writes nothing. */
+/** The description of a client request. Formatters append its outcome. */
+export interface ClientCall {
+  /** For example `writes /colour` or `curl 10.10.10.1:4001`. */
+  readonly description: string
+  /** The value written, with its TTL; empty if the request writes nothing. */
   readonly value: string
-  /** The method, if it is a call of version 3's API. */
+  /** The RPC method name, for v3 API requests. */
   readonly rpc?: string
 }
 
-/** What a client's request does. */
-export function callOf(request: {
+export function describeClientCall(request: {
   readonly method: string
   readonly url: string
   readonly body: string
-}): Call {
+}): ClientCall {
   const path = request.url.replace(/^[a-z]+:\/\/[^/]*/, '')
-  const rpc = rpcDeedOf(path, request.body)
+  const rpc = describeRpc(path, request.body)
   if (rpc !== undefined) return rpc
   if (!isKey(path)) {
-    const place = request.url.replace(/^[a-z]+:\/\//, '').replace(/\/version$/, '')
+    const location = request.url.replace(/^[a-z]+:\/\//, '').replace(/\/version$/, '')
     return {
-      deed: `curl ${request.method === 'GET' ? '' : `-X ${request.method} `}${place}`,
+      description: `curl ${request.method === 'GET' ? '' : `-X ${request.method} `}${location}`,
       value: '',
     }
   }
-  const isStrict = /[?&]quorum=true/.test(path)
-  const deed = `${verbOf({ ...request, path })} ${shortRoute(path)}${isStrict ? ' by majority' : ''}`
+  const isQuorum = /[?&]quorum=true/.test(path)
+  const description = `${verbOf({ ...request, path })} ${shortRoute(path)}${isQuorum ? ' (quorum)' : ''}`
   const ttl = Number.parseInt(formField(request.body, 'ttl'), 10)
   const value = formField(request.body, 'value')
-  return { deed, value: Number.isNaN(ttl) ? value : `${value}, ${sayTtl(ttl)}` }
+  return { description, value: Number.isNaN(ttl) ? value : `${value}, ${formatTtl(ttl)}` }
 }
 
-/** A call that waits for its answer. */
-export const sayWaiting = ({ deed, value }: Call): string =>
-  `${deed}: ${value === '' ? '' : `${value}, `}waits`
+export const formatPendingCall = ({ description, value }: ClientCall): string =>
+  `${description}: ${value === '' ? '' : `${value}, `}pending`
 
-/** A call that has come to nothing, or to an error. */
-export const sayFailed = ({ deed, value }: Call, why: string): string =>
-  `${deed}: ${value === '' ? '' : `${value}, `}${why}`
+export const formatFailedCall = ({ description, value }: ClientCall, reason: string): string =>
+  `${description}: ${value === '' ? '' : `${value}, `}${reason}`
 
-/** Whether an answer tells of a trouble. A key that is not there is none. */
-export const isTrouble = ({ rpc }: Call, { status, body }: Answer): boolean =>
-  rpc === undefined ? status >= 400 && status !== 404 : rpcOutcomeOf(rpc, body).isFailure
+/** Returns true if the response is an error. A missing key does not count as one. */
+export const isErrorResponse = ({ rpc }: ClientCall, { status, body }: CallResponse): boolean =>
+  rpc === undefined ? status >= 400 && status !== 404 : summarizeRpcResponse(rpc, body).isFailure
 
-/** A call and its answer: what was written or read, or what went wrong. */
-export function sayAnswered(call: Call, { status, headers, body }: Answer): string {
+/** Formats a request with its result: the value written or read, or the error. */
+export function formatCompletedCall(
+  call: ClientCall,
+  { status, headers, body }: CallResponse,
+): string {
   if (call.rpc !== undefined) {
-    const { isFailure, text } = rpcOutcomeOf(call.rpc, body)
-    if (isFailure) return sayFailed(call, text)
-    const said = text || call.value
-    return said === '' ? call.deed : `${call.deed}: ${said}`
+    const { isFailure, text } = summarizeRpcResponse(call.rpc, body)
+    if (isFailure) return formatFailedCall(call, text)
+    const result = text || call.value
+    return result === '' ? call.description : `${call.description}: ${result}`
   }
   if (status >= 400) {
-    const isMissing = status === 404 && member(parse(body), 'errorCode') === 100
-    return sayFailed(call, isMissing ? 'no such key' : `error ${status}`)
+    const isMissing = status === 404 && getField(parse(body), 'errorCode') === 100
+    return formatFailedCall(call, isMissing ? 'key not found' : `error ${status}`)
   }
   if (status >= 300) {
-    const [, place = ''] = headers.find(([name]) => name.toLowerCase() === 'location') ?? []
-    return sayFailed(call, `sent on to ${hostOf(place)}`)
+    const [, location = ''] = headers.find(([name]) => name.toLowerCase() === 'location') ?? []
+    return formatFailedCall(call, `redirected to ${hostOf(location)}`)
   }
   const value =
-    call.value || valueIn(body) || (call.deed.startsWith('curl ') ? shortText(body) : '')
-  return value === '' ? call.deed : `${call.deed}: ${value}`
+    call.value ||
+    extractValue(body) ||
+    (call.description.startsWith('curl ') ? shortText(body) : '')
+  return value === '' ? call.description : `${call.description}: ${value}`
 }
 
-type Answer = Pick<HttpAnswered, 'status' | 'headers' | 'body'>
+type CallResponse = Pick<HttpResponded, 'status' | 'headers' | 'body'>
 
-/** Values longer than this say nothing in a row. */
-const LONGEST_VALUE = 30
+/** Longer values are truncated or omitted. */
+const MAX_VALUE_LENGTH = 30
 
-/** A short answer in words as it is; `answer` for others. */
+/** Returns the body if it is one short line of text, otherwise `OK`. */
 const shortText = (body: string): string => {
   const text = body.trim()
-  return /^[^\n]*[a-z][^\n]*$/i.test(text) && text.length <= LONGEST_VALUE ? text : 'answer'
+  return /^[^\n]*[a-z][^\n]*$/i.test(text) && text.length <= MAX_VALUE_LENGTH ? text : 'OK'
 }
 
-/** The value of the key in an answer, and how long it has still to live; empty when there is none. */
-function valueIn(body: string): string {
-  const node = member(parse(body), 'node')
-  const value = member(node, 'value')
+/**
+ * Extracts the key's value and remaining TTL from a v2 response. Returns an empty string if there
+ * is no value.
+ */
+function extractValue(body: string): string {
+  const node = getField(parse(body), 'node')
+  const value = getField(node, 'value')
   if (typeof value !== 'string') return ''
-  const text = value.length > LONGEST_VALUE ? `${value.slice(0, LONGEST_VALUE - 1)}…` : value
-  const ttl = member(node, 'ttl')
+  const text = value.length > MAX_VALUE_LENGTH ? `${value.slice(0, MAX_VALUE_LENGTH - 1)}…` : value
+  const ttl = getField(node, 'ttl')
   if (typeof ttl !== 'number') return text
-  return `${text}, ${sayTtl(ttl)}`
+  return `${text}, ${formatTtl(ttl)}`
 }
 
-/** Seconds, as clients give them, as long as they are easy to read. */
-function sayTtl(ttl: number): string {
+/**
+ * Formats a TTL, in seconds up to two minutes. A negative TTL means that the key should already
+ * have expired.
+ */
+function formatTtl(ttl: number): string {
   const left = Math.abs(ttl)
-  const span = left <= 120 ? `${left}s` : formatElapsed(seconds(left))
-  return ttl < 0 ? `${span} too late` : `for ${span}`
+  const duration = left <= 120 ? `${left}s` : formatElapsed(seconds(left))
+  return ttl < 0 ? `TTL expired ${duration} ago` : `TTL ${duration}`
 }
 
 const isKey = (path: string): boolean => /^\/v2\/keys(\/|$)/.test(routeOf(path))
@@ -247,15 +259,15 @@ function parse(body: string): unknown {
   }
 }
 
-function member(value: unknown, name: string): unknown {
+function getField(value: unknown, name: string): unknown {
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return undefined
   return Reflect.get(value, name)
 }
 
-/** Path without query and doubled slashes. */
+/** Strips the query and collapses repeated slashes. */
 const routeOf = (path: string): string => path.replace(/\?.*$/s, '').replace(/\/{2,}/g, '/')
 
-/** A path without query, and without the prefix of the keys API. */
+/** Strips the query and the `/v2/keys` prefix. */
 const shortRoute = (path: string): string => routeOf(path).replace(/^\/v2\/keys\//, '/')
 
 function formField(body: string, name: 'value' | 'ttl'): string {
@@ -267,5 +279,5 @@ function formField(body: string, name: 'value' | 'ttl'): string {
   }
 }
 
-/** Host of a URL, or the text itself. */
+/** Returns the host of a URL, or the input unchanged if it is not a URL. */
 export const hostOf = (url: string): string => /^[a-z]+:\/\/([^/:]*)/.exec(url)?.[1] ?? url

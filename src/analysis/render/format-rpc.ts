@@ -1,96 +1,101 @@
-import { textOfBytes } from '../../base/text/utf8.ts'
+import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 
-/** Values longer than this say nothing in a row. */
-const LONGEST_VALUE = 30
+const MAX_VALUE_LENGTH = 30
 
-/** A text that is short enough for a row. */
-export const cut = (text: string): string =>
-  text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE - 1)}…` : text
+export const truncateValue = (text: string): string =>
+  text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH - 1)}…` : text
 
-/** The name of a key or of a lock, in quotes where it could be read as a word of the sentence. */
-export const named = (name: string): string =>
+/**
+ * Quotes a key or lock name, unless it starts with a slash and so cannot be mistaken for a word.
+ */
+export const quoteName = (name: string): string =>
   name === '' || name.startsWith('/') ? name : `"${name}"`
 
-/** A message as members and their clients write it in JSON: keys and values in base64. */
-interface Json {
+/** The JSON form of a v3 request or response. Keys and values are base64-encoded. */
+interface RpcJson {
   readonly key?: string
   readonly value?: string
   readonly name?: string
   readonly TTL?: string
-  readonly kvs?: readonly Json[]
+  readonly kvs?: readonly RpcJson[]
   readonly deleted?: string
   readonly succeeded?: boolean
-  readonly success?: readonly { readonly request_put?: Json }[]
-  readonly create_request?: Json
+  readonly success?: readonly { readonly request_put?: RpcJson }[]
+  readonly create_request?: RpcJson
 }
 
-/** What a call does, and by which method. */
-interface RpcDeed {
-  readonly deed: string
-  /** The same without names, for small pictures. */
+/** The description of a v3 API request. */
+interface RpcCall {
+  readonly description: string
+  /** The description without key names, for narrow diagrams. */
   readonly short: string
   readonly value: string
   readonly rpc: string
 }
 
-/** Deeds in general. */
-const DEEDS: Readonly<Record<string, string>> = {
+/** Generic descriptions by RPC method. */
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
   Range: 'reads keys',
   Put: 'writes a key',
   DeleteRange: 'deletes keys',
-  Txn: 'makes a transaction',
-  Compact: 'drops old versions',
+  Txn: 'runs a transaction',
+  Compact: 'compacts old revisions',
   Watch: 'watches keys',
-  LeaseGrant: 'takes a lease',
-  LeaseKeepAlive: 'renews a lease',
-  LeaseRevoke: 'ends a lease',
-  Lock: 'asks for the lock',
-  Unlock: 'gives the lock back',
-  Campaign: 'wants to lead',
-  Resign: 'steps down',
-  MemberList: 'asks for the members',
-  Status: 'asks for the status',
-  Alarm: 'asks for alarms',
+  LeaseGrant: 'requests a lease',
+  LeaseKeepAlive: 'keeps a lease alive',
+  LeaseRevoke: 'revokes a lease',
+  Lock: 'requests a lock',
+  Unlock: 'releases a lock',
+  Campaign: 'campaigns',
+  Resign: 'resigns',
+  MemberList: 'lists members',
+  Status: 'requests status',
+  Alarm: 'requests alarms',
   Defragment: 'defragments',
 }
 
-type Said = readonly [deed: string, value?: string]
+type DescriptionAndValue = readonly [description: string, value?: string]
 
-/** Deeds with what they are done to. */
-const NAMED: Readonly<Record<string, (message: Json) => Said | undefined>> = {
-  Put: ({ key, value }) => [`writes ${nameIn(key)}`, textIn(value)],
-  Range: ({ key }) => [`reads ${nameIn(key)}`],
-  DeleteRange: ({ key }) => [`deletes ${nameIn(key)}`],
+/** Descriptions that include the key, lock or election name. */
+const DETAILED_DESCRIPTIONS: Readonly<
+  Record<string, (message: RpcJson) => DescriptionAndValue | undefined>
+> = {
+  Put: ({ key, value }) => [`writes ${decodeName(key)}`, decodeValue(value)],
+  Range: ({ key }) => [`reads ${decodeName(key)}`],
+  DeleteRange: ({ key }) => [`deletes ${decodeName(key)}`],
   Txn({ success = [] }) {
-    const put = success.find((one) => one.request_put !== undefined)?.request_put
-    return put && [`writes ${nameIn(put.key)} on a condition`, textIn(put.value)]
+    const put = success.find((op) => op.request_put !== undefined)?.request_put
+    return put && [`conditionally writes ${decodeName(put.key)}`, decodeValue(put.value)]
   },
-  Watch: ({ create_request: asked }) =>
-    asked?.key === undefined ? undefined : [`watches ${nameIn(asked.key)}`],
-  LeaseGrant: ({ TTL }) => ['takes a lease', `for ${TTL}s`],
-  Lock: ({ name }) => [`asks for the lock ${nameIn(name)}`],
-  Campaign: ({ name }) => [`wants to lead ${nameIn(name)}`],
+  Watch: ({ create_request: request }) =>
+    request?.key === undefined ? undefined : [`watches ${decodeName(request.key)}`],
+  LeaseGrant: ({ TTL }) => ['requests a lease', `TTL ${TTL}s`],
+  Lock: ({ name }) => [`requests lock ${decodeName(name)}`],
+  Campaign: ({ name }) => [`campaigns in election ${decodeName(name)}`],
 }
 
-/** What a client's call of version 3's API does; undefined for any other request. */
-export function rpcDeedOf(path: string, body: string): RpcDeed | undefined {
+/** Describes a v3 API request. Returns undefined for any other request. */
+export function describeRpc(path: string, body: string): RpcCall | undefined {
   const [, rpc] = /^\/(?:etcdserver|v3lock|v3election)pb\.\w+\/(\w+)$/.exec(path) ?? []
   if (rpc === undefined) return undefined
   const [line = ''] = body.split('\n', 1)
-  const message: Json = line === '' ? {} : JSON.parse(line)
-  const short = DEEDS[rpc] ?? `asks for ${rpc}`
-  const [deed, value = ''] = NAMED[rpc]?.(message) ?? [short]
-  return { deed, short, value, rpc }
+  const message: RpcJson = line === '' ? {} : JSON.parse(line)
+  const short = DESCRIPTIONS[rpc] ?? `calls ${rpc}`
+  const [description, value = ''] = DETAILED_DESCRIPTIONS[rpc]?.(message) ?? [short]
+  return { description, short, value, rpc }
 }
 
-/** What came of a call of version 3's API: something to tell, or why it has failed. */
-export function rpcOutcomeOf(
+/**
+ * Summarizes a v3 API response as its result or error message. The text is empty if there is
+ * nothing to show.
+ */
+export function summarizeRpcResponse(
   rpc: string,
   body: string,
 ): { readonly isFailure: boolean; readonly text: string } {
   const [line = ''] = body.split('\n', 1)
   const { result = {}, error } = (line === '' ? {} : JSON.parse(line)) as {
-    readonly result?: Json
+    readonly result?: RpcJson
     readonly error?: { readonly message: string }
   }
   if (error !== undefined) {
@@ -98,15 +103,18 @@ export function rpcOutcomeOf(
   }
   const { kvs = [], deleted, succeeded } = result
   if (rpc === 'Range' && kvs.length > 0) {
-    return { isFailure: false, text: kvs.length > 1 ? `${kvs.length} keys` : textIn(kvs[0]?.value) }
+    return {
+      isFailure: false,
+      text: kvs.length > 1 ? `${kvs.length} keys` : decodeValue(kvs[0]?.value),
+    }
   }
-  // What is false, zero or empty is not said.
-  const isNothing = rpc === 'Range' || (rpc === 'DeleteRange' && deleted === undefined)
-  if (isNothing) return { isFailure: false, text: 'no such key' }
-  return { isFailure: false, text: rpc === 'Txn' && succeeded !== true ? 'refused' : '' }
+  // The JSON encoding omits false, zero and empty fields.
+  const isMissing = rpc === 'Range' || (rpc === 'DeleteRange' && deleted === undefined)
+  if (isMissing) return { isFailure: false, text: 'key not found' }
+  return { isFailure: false, text: rpc === 'Txn' && succeeded !== true ? 'compare failed' : '' }
 }
 
-const textIn = (base64 = ''): string =>
-  cut(textOfBytes(Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0))))
+const decodeValue = (base64 = ''): string =>
+  truncateValue(decodeUtf8Lossless(Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0))))
 
-const nameIn = (base64 = ''): string => named(textIn(base64))
+const decodeName = (base64 = ''): string => quoteName(decodeValue(base64))

@@ -1,30 +1,29 @@
 import { type JournalUnits, unitOfSystemdLine } from './journal-units.ts'
 
-/** What `journalctl` is asked for: every list that is not empty must have one that fits. */
-export interface JournalMatch {
-  /** Units as a person names them, as after `-u`: "etcd" or "etcd.service". */
+/** `journalctl` filters. A line must match at least one entry of every non-empty list. */
+export interface JournalFilter {
+  /** `-u` values, e.g. "etcd" or "etcd.service". */
   readonly units: readonly string[]
-  /** Identifiers, as after `-t`: "coreos-cloudinit". */
+  /** `-t` values, e.g. "coreos-cloudinit". */
   readonly identifiers: readonly string[]
-  /** Paths of programs, as after `_EXE=`. */
+  /** `_EXE=` values. */
   readonly executables: readonly string[]
-  /** As after `_PID=`. */
+  /** `_PID=` values. */
   readonly pids: readonly number[]
 }
 
-/** A line as it is compared. */
+/** The fields of a journal line that filters are applied to. */
 export interface JournalLineView {
   readonly source: string
   readonly pid: number
   readonly text: string
-  /** Of its machine; undefined when that has none. */
+  /** The units of the line's machine, or undefined if it has none. */
   readonly units: JournalUnits | undefined
 }
 
 const SYSTEMD = '/usr/lib/systemd/systemd'
 
-/** Whether a line is among those that were asked for. */
-export function isShown(match: JournalMatch, view: JournalLineView): boolean {
+export function matchesJournalFilter(match: JournalFilter, view: JournalLineView): boolean {
   return (
     anyOf(match.units, (unit) => isOfUnit(fullName(unit), view)) &&
     anyOf(match.identifiers, (identifier) => identifier === view.source) &&
@@ -33,11 +32,11 @@ export function isShown(match: JournalMatch, view: JournalLineView): boolean {
   )
 }
 
-function anyOf<T>(wanted: readonly T[], fits: (one: T) => boolean): boolean {
-  return wanted.length === 0 || wanted.some(fits)
+function anyOf<T>(wanted: readonly T[], matches: (value: T) => boolean): boolean {
+  return wanted.length === 0 || wanted.some(matches)
 }
 
-/** Path of the program that writes under an identifier. */
+/** Returns the path of the executable that logs under a syslog identifier. */
 const executableOf = (source: string): string =>
   source === 'systemd' ? SYSTEMD : `/usr/bin/${source}`
 
@@ -47,8 +46,8 @@ const fullName = (unit: string): string =>
     : `${unit}.service`
 
 /**
- * A unit's own lines, and what systemd says about it. Of a program that was started by hand the lines
- * count as those of the unit with its name.
+ * Matches a unit's own output and systemd's messages about it. Output of a manually started program
+ * is attributed to the unit of the same name.
  */
 function isOfUnit(unit: string, { source, text, units }: JournalLineView): boolean {
   if (source === 'systemd') return units !== undefined && unitOfSystemdLine(units, text) === unit

@@ -1,15 +1,17 @@
-import { widthOf } from './display-width.ts'
-import { cutTo } from './line.ts'
+import { displayWidth } from './display-width.ts'
+import { truncateToWidth } from './line.ts'
 
-/** The same thing said in several ways, the longest first. */
+/** Alternative wordings of a label, longest first. */
 export type Label = readonly [string, ...string[]]
 
-/** The first way that fits; undefined when none does. */
-export function fitting(label: Label, width: number, ascii: boolean): string | undefined {
-  return label.find((text) => widthOf(text, ascii) <= width)
+/** Returns the first wording that fits in `width` columns, if any. */
+export function findFittingLabel(label: Label, width: number, ascii: boolean): string | undefined {
+  return label.find((text) => displayWidth(text, ascii) <= width)
 }
 
-/** The first way that fits, or the shortest one cut. */
-export function fitted(label: Label, width: number, ascii: boolean): string {
-  return fitting(label, width, ascii) ?? cutTo(label.at(-1) ?? label[0], width, ascii)
+/** Returns the first wording that fits, or else the shortest one, truncated. */
+export function fitLabel(label: Label, width: number, ascii: boolean): string {
+  return (
+    findFittingLabel(label, width, ascii) ?? truncateToWidth(label.at(-1) ?? label[0], width, ascii)
+  )
 }

@@ -1,78 +1,78 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
-import type { TraceEvent } from '../../world/trace/event.ts'
+import type { TraceEvent } from '../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../world/trace/is-etcd.ts'
 import type { Style } from './ansi.ts'
-import { sayExit, sayRefusal } from './format-event.ts'
+import { formatDiscoveryFailure, formatExitStatus } from './format-event.ts'
 import type { Label } from './label.ts'
 
-/** A sign on a machine's lane with a word behind it. */
-export interface Mark {
+/** A symbol and label on a machine's lane. */
+export interface LaneMarker {
   readonly sign: string
   readonly label: Label
   readonly style: Style
-  /** Whether the machine's lane is drawn as a full line from here on. */
-  readonly lane?: 'begins' | 'ends'
-  /** Where a server's try to get into a cluster begins and ends. */
-  readonly attempt?: 'begins' | 'ends'
-  /** What the machine is in its cluster from here on. */
+  /** `start`: the lane is solid from this row on. `end`: it is dotted. */
+  readonly lane?: 'start' | 'end'
+  /** Delimits one attempt by etcd to bootstrap or join a cluster. */
+  readonly attempt?: 'start' | 'end'
+  /** The machine's role from this row on. */
   readonly role?: 'leader' | 'follower' | 'standby' | 'proxy'
-  /** Marks that follow each other with the same value here are shown once. */
+  /** Consecutive markers with the same value are shown once. */
   readonly repeats?: string
 }
 
-/** How an event shows on the lane of its machine; undefined when it does not. */
-export function markOf(event: TraceEvent): Mark | undefined {
+/** Returns the lane marker for an event, or undefined if the event is not shown. */
+export function toLaneMarker(event: TraceEvent): LaneMarker | undefined {
   switch (event.kind) {
     case 'config.rejected':
-      return fault(event.line === 0 ? 'config rejected' : `config line ${event.line}`)
+      return fault(event.line === 0 ? 'config rejected' : `config error, line ${event.line}`)
     case 'config.warning':
-      return { ...plain('?', `config line ${event.line}`), repeats: 'flawed' }
+      return { ...plain('?', `config warning, line ${event.line}`), repeats: 'config-warning' }
     case 'datasource.awaited':
-      return notYet('no user-data yet')
+      return inactive('waits for user-data')
     case 'datasource.failed':
       return fault('no user-data')
     case 'process.started':
       if (!isEtcd(event.program)) return undefined
-      return { ...plain('●', 'up'), lane: 'begins', attempt: 'begins' }
+      return { ...plain('●', 'up'), lane: 'start', attempt: 'start' }
     case 'process.exited':
-      return isEtcd(event.program) ? { ...fault(sayEnd(event)), attempt: 'ends' } : undefined
+      return isEtcd(event.program) ? { ...fault(formatExit(event)), attempt: 'end' } : undefined
     case 'discovery.failed':
-      return fault(sayRefusal(event.reason))
+      return fault(formatDiscoveryFailure(event.reason))
     case 'cluster.created':
-      return plain('●', 'starts the cluster')
+      return plain('●', 'bootstraps cluster')
     case 'cluster.bootstrapped':
-      return plain('●', ...sayBeginning(event.members.length))
+      return plain('●', ...bootstrapLabel(event.members.length))
     case 'standby.started':
       return { ...plain('○', 'STANDBY'), role: 'standby' }
     case 'proxy.started':
       return { ...plain('▷', 'PROXY'), role: 'proxy' }
     case 'raft.became-leader':
-      return { sign: '◆', label: sayRole('LEADER', event.term), style: 'leader', role: 'leader' }
+      return { sign: '◆', label: roleLabel('LEADER', event.term), style: 'leader', role: 'leader' }
     case 'raft.became-follower':
-      return { ...plain('○', ...sayRole('FOLLOWER', event.term)), role: 'follower' }
+      return { ...plain('○', ...roleLabel('FOLLOWER', event.term)), role: 'follower' }
     case 'raft.became-candidate':
-      return { ...plain('◇', ...sayRole('CANDIDATE', event.term)), repeats: 'candidate' }
+      return { ...plain('◇', ...roleLabel('CANDIDATE', event.term)), repeats: 'candidate' }
     case 'store.expired':
-      return { sign: '✗', label: [`${event.key} ends`], style: 'registry' }
+      return { sign: '✗', label: [`${event.key} expires`], style: 'registry' }
     default:
-      return markOfMachine(event)
+      return toMachineMarker(event)
   }
 }
 
-function markOfMachine(event: TraceEvent): Mark | undefined {
+function toMachineMarker(event: TraceEvent): LaneMarker | undefined {
   switch (event.kind) {
     case 'machine.powered-on':
-      return notYet('power on')
+      return inactive('power on')
     case 'machine.powered-off':
-      return { ...notYet('power off'), lane: 'ends' }
+      return { ...inactive('power off'), lane: 'end' }
     case 'machine.crashed':
-      return { ...fault('power lost'), lane: 'ends' }
+      return { ...fault('power lost'), lane: 'end' }
     case 'machine.paused':
-      return notYet('stands still')
+      return inactive('paused')
     case 'machine.resumed':
-      return plain('●', 'goes on')
+      return plain('●', 'resumed')
     case 'machine.wiped':
-      return notYet('disk emptied')
+      return inactive('disk wiped')
     case 'clock.skewed':
       return plain('·', ...clockLabel(event.byUs, event.driftPpm))
     default:
@@ -80,51 +80,55 @@ function markOfMachine(event: TraceEvent): Mark | undefined {
   }
 }
 
-/** A move, a drift or both; a clock that is set right again neither moves nor drifts. */
+/** Labels a clock jump, drift or both. Zero for both means that the clock was reset. */
 function clockLabel(byUs: number, driftPpm: number): Label {
   const move = `${byUs < 0 ? '' : '+'}${formatElapsed(byUs)}`
   const drift = `${driftPpm < 0 ? '' : '+'}${driftPpm} ppm`
-  if (driftPpm === 0) return byUs === 0 ? ['clock runs true', 'clock true'] : [`clock ${move}`]
+  if (driftPpm === 0) return byUs === 0 ? ['no clock drift', 'no drift'] : [`clock ${move}`]
   if (byUs === 0) return [`clock drift ${drift}`, `drift ${drift}`, drift]
   return [`clock ${move}, drift ${drift}`, `clock ${move}`]
 }
 
-const plain = (sign: string, ...label: Label): Mark => ({ sign, label, style: 'plain' })
-const notYet = (...label: Label): Mark => ({ sign: '┊', label, style: 'plain' })
-const fault = (...label: Label): Mark => ({ sign: '✗', label, style: 'fault' })
+const plain = (sign: string, ...label: Label): LaneMarker => ({ sign, label, style: 'plain' })
+const inactive = (...label: Label): LaneMarker => ({ sign: '┊', label, style: 'plain' })
+const fault = (...label: Label): LaneMarker => ({ sign: '✗', label, style: 'fault' })
 
-/** How a server ended; by the signals that people stop and kill it with, in words. */
-function sayEnd(event: { readonly code: number | null; readonly signal: string | null }): string {
+/** Formats an exit status, with SIGTERM as "stopped" and SIGKILL as "killed". */
+function formatExit(event: {
+  readonly code: number | null
+  readonly signal: string | null
+}): string {
   if (event.signal === 'SIGTERM') return 'stopped'
-  return event.signal === 'SIGKILL' ? 'killed' : sayExit(event)
+  return event.signal === 'SIGKILL' ? 'killed' : formatExitStatus(event)
 }
 
-const sayBeginning = (members: number): Label =>
-  members === 1
-    ? ['starts the cluster']
-    : [`starts with ${members} members`, `starts with ${members}`]
+const bootstrapLabel = (members: number): Label =>
+  members === 1 ? ['bootstraps cluster'] : [`bootstraps with ${members} members`, 'bootstraps']
 
 /**
- * In one way only, even if that needs the room of the next lane: "T0" would have to be explained. A term of 0.4 that has
- * fallen below 0 is a number that says nothing.
+ * Role labels have no short form, even if they overlap the next lane, because "T0" would need
+ * explaining. The term is omitted if it has underflowed, which can happen in etcd 0.4.
  */
-const sayRole = (role: string, term: number): Label =>
+const roleLabel = (role: string, term: number): Label =>
   Number.isSafeInteger(term) ? [`${role} term ${term}`] : [role]
 
-/** What a step of a story tells of and rows otherwise leave out; undefined for what has no words. */
-export function sayTold(event: TraceEvent): string | undefined {
+/**
+ * Returns a label for an event that is normally hidden but that a narration step refers to, or
+ * undefined if the event has none.
+ */
+export function formatNarratedEvent(event: TraceEvent): string | undefined {
   switch (event.kind) {
     case 'journal.line':
-      // Without the time, which stands in front of the row.
+      // Strip the log prefix: the row already shows the time.
       return `log: ${event.text.replace(/^.*? \| /, '')}`
     case 'cluster.join-failed':
-      return `finds no member at ${event.via}`
+      return `cannot join via ${event.via}`
     case 'raft.appended':
-      return 'has it in its log'
+      return 'appends the entry'
     case 'raft.voted':
       return `votes for ${event.candidate}`
     case 'store.changed':
-      return 'carries it out'
+      return 'applies the entry'
     default:
       return undefined
   }

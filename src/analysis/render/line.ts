@@ -1,45 +1,48 @@
 import { paint, type Style } from './ansi.ts'
-import { clustersOf, widthOf } from './display-width.ts'
+import { displayWidth, splitGraphemes } from './display-width.ts'
 
-/** How lines look, whatever stands on them. */
-export interface LineLook {
-  /** Columns; no line is longer. */
+/** Terminal settings for rendering. */
+export interface LineLayout {
+  /** Maximum line width in columns. */
   readonly width: number
   readonly ascii: boolean
   readonly color: boolean
 }
 
 interface Cell {
-  /** Empty in the right half of a wide sign. */
+  /** Empty for the right half of a double-width character. */
   readonly text: string
   readonly style: Style
 }
 
 const BLANK: Cell = { text: ' ', style: 'plain' }
 
-/** One line of a fixed width on which texts are put at columns, counted from 0. */
+/** A fixed-width line buffer. Text is written at zero-based columns. */
 export class Line {
-  private readonly look: LineLook
+  private readonly layout: LineLayout
   private readonly cells: Cell[]
 
-  constructor(look: LineLook) {
-    this.look = look
-    this.cells = Array.from({ length: look.width }, () => BLANK)
+  constructor(layout: LineLayout) {
+    this.layout = layout
+    this.cells = Array.from({ length: layout.width }, () => BLANK)
   }
 
   get ascii(): boolean {
-    return this.look.ascii
+    return this.layout.ascii
   }
 
   /**
-   * Puts a text and gives the column behind it. What would reach `end` (excluded; the line's end at
-   * most) is cut with an ellipsis.
+   * Writes text at `column` and returns the column after it. Text that would reach `end`
+   * (exclusive, at most the line width) is truncated with an ellipsis.
    */
-  put(column: number, text: string, style: Style = 'plain', end = this.look.width): number {
-    const room = Math.min(end, this.look.width) - column
+  put(column: number, text: string, style: Style = 'plain', end = this.layout.width): number {
+    const room = Math.min(end, this.layout.width) - column
     if (room <= 0 || column < 0) return column
     let next = column
-    for (const cluster of clustersOf(cutTo(text, room, this.look.ascii), this.look.ascii)) {
+    for (const cluster of splitGraphemes(
+      truncateToWidth(text, room, this.layout.ascii),
+      this.layout.ascii,
+    )) {
       this.set(next, { text: cluster.text, style })
       for (let extra = 1; extra < cluster.width; extra += 1)
         this.set(next + extra, { text: '', style })
@@ -48,12 +51,12 @@ export class Line {
     return next
   }
 
-  /** Repeats a sign of one column from `from` up to `to` (excluded). */
+  /** Fills columns `from` to `to` (exclusive) with a single-width character. */
   fill(from: number, to: number, sign: string, style: Style = 'plain'): void {
     for (let column = Math.max(0, from); column < to; column += 1) this.put(column, sign, style)
   }
 
-  /** The finished line, without blanks at its end. */
+  /** Returns the line as a string, without trailing spaces. */
   finish(): string {
     let end = this.cells.length
     while (end > 0 && this.cells[end - 1]?.text === ' ') end -= 1
@@ -62,17 +65,17 @@ export class Line {
     let style: Style = 'plain'
     for (const cell of this.cells.slice(0, end)) {
       if (cell.style !== style) {
-        text += paint(run, style, this.look.color)
+        text += paint(run, style, this.layout.color)
         run = ''
         style = cell.style
       }
       run += cell.text
     }
-    return text + paint(run, style, this.look.color)
+    return text + paint(run, style, this.layout.color)
   }
 
   private set(column: number, cell: Cell): void {
-    // Half a wide sign cannot stay: its other half turns blank.
+    // Overwriting half of a double-width character blanks the other half.
     const isRightHalf = this.cells[column]?.text === '' && cell.text !== ''
     if (isRightHalf && column > 0) this.cells[column - 1] = BLANK
     if (this.cells[column + 1]?.text === '') this.cells[column + 1] = BLANK
@@ -80,12 +83,15 @@ export class Line {
   }
 }
 
-/** The text, or as much of it as fits before an ellipsis. At least one column. */
-export function cutTo(text: string, width: number, ascii: boolean): string {
-  if (widthOf(text, ascii) <= width) return text
+/**
+ * Truncates text to `width` columns with an ellipsis. A truncated result is at least one column
+ * wide.
+ */
+export function truncateToWidth(text: string, width: number, ascii: boolean): string {
+  if (displayWidth(text, ascii) <= width) return text
   let kept = ''
   let used = 1
-  for (const cluster of clustersOf(text, ascii)) {
+  for (const cluster of splitGraphemes(text, ascii)) {
     used += cluster.width
     if (used > width) break
     kept += cluster.text
@@ -93,38 +99,37 @@ export function cutTo(text: string, width: number, ascii: boolean): string {
   return `${kept}…`
 }
 
-/** Lines of a text: words are kept whole, the lines after the first begin at `indent`. */
-export function wrapped(
-  look: LineLook,
+/** Word-wraps text with a hanging indent. */
+export function wrapText(
+  layout: LineLayout,
   { first = '', indent = 0, text, style = 'plain' }: WrapOptions,
 ): readonly string[] {
-  const begin = Math.min(indent, Math.max(0, look.width - 10))
-  const width = look.width - begin
-  const words = text.split(/\s+/).flatMap((word) => pieces(word, width, look))
-  const rows = breakWords(words, width, look)
+  const begin = Math.min(indent, Math.max(0, layout.width - 10))
+  const width = layout.width - begin
+  const words = text.split(/\s+/).flatMap((word) => splitLongWord(word, width, layout))
+  const rows = breakWords(words, width, layout)
   return (rows.length === 0 ? [''] : rows).map((row, position) => {
-    const line = new Line(look)
+    const line = new Line(layout)
     if (position === 0) line.put(0, first, 'plain', begin)
     line.put(begin, row, style)
     return line.finish()
   })
 }
 
-/** A text with a hanging indent. */
 export interface WrapOptions {
-  /** Stands before the indent on the first line, e.g. a number. */
+  /** Printed in the indent of the first line, e.g. a step number. */
   readonly first?: string
   readonly indent?: number
   readonly text: string
   readonly style?: Style
 }
 
-/** A word that is longer than a line, in parts that are not; nothing for the empty word. */
-function pieces(word: string, width: number, look: LineLook): readonly string[] {
+/** Splits a word into chunks of at most `width` columns. Returns no chunks for an empty word. */
+function splitLongWord(word: string, width: number, layout: LineLayout): readonly string[] {
   const parts: string[] = []
   let part = ''
   let used = 0
-  for (const cluster of clustersOf(word, look.ascii)) {
+  for (const cluster of splitGraphemes(word, layout.ascii)) {
     if (used + cluster.width > width) {
       parts.push(part)
       part = ''
@@ -136,12 +141,16 @@ function pieces(word: string, width: number, look: LineLook): readonly string[] 
   return part === '' ? parts : [...parts, part]
 }
 
-function breakWords(words: readonly string[], width: number, look: LineLook): readonly string[] {
+function breakWords(
+  words: readonly string[],
+  width: number,
+  layout: LineLayout,
+): readonly string[] {
   const rows: string[] = []
   let row = ''
   for (const word of words) {
     const longer = row === '' ? word : `${row} ${word}`
-    if (widthOf(longer, look.ascii) <= width) {
+    if (displayWidth(longer, layout.ascii) <= width) {
       row = longer
       continue
     }
@@ -152,18 +161,21 @@ function breakWords(words: readonly string[], width: number, look: LineLook): re
   return rows
 }
 
-/** Packs items side by side, `gap` blanks apart, on as few lines as their order allows. */
-export function packed(
-  look: LineLook,
+/**
+ * Lays out items left to right, `gap` spaces apart, starting a new line when the next item does not
+ * fit.
+ */
+export function packItems(
+  layout: LineLayout,
   { first = '', indent = 0, items, gap = 3 }: PackOptions,
 ): readonly string[] {
   const lines: Line[] = []
   let line: Line | undefined
   let column = indent
   for (const { text, style = 'plain' } of items) {
-    const end = column + widthOf(text, look.ascii)
-    if (line === undefined || end > look.width) {
-      line = new Line(look)
+    const end = column + displayWidth(text, layout.ascii)
+    if (line === undefined || end > layout.width) {
+      line = new Line(layout)
       if (lines.length === 0) line.put(0, first)
       lines.push(line)
       column = indent
@@ -173,7 +185,6 @@ export function packed(
   return lines.map((finished) => finished.finish())
 }
 
-/** Short texts side by side. */
 export interface PackOptions {
   readonly first?: string
   readonly indent?: number

@@ -1,51 +1,51 @@
 import { formatTime } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { Label } from './label.ts'
 import type { WalkMachine } from './walk/options.ts'
-import type { ArrowRow, MarkRow, WalkRow } from './walk/row.ts'
+import type { ArrowRow, MarkerRow, WalkRow } from './walk/row.ts'
 
-/** What a diagram is drawn with. */
 export interface MermaidOptions {
-  /** One lifeline each, in this order; whoever else takes part comes after them. */
+  /** One lifeline per host, in this order. Other participants are appended. */
   readonly hosts: readonly WalkMachine[]
-  /** The longest time that may be told. */
-  readonly longest: SimTime
+  /** The latest timestamp, which determines the time format. */
+  readonly maxTime: SimTime
 }
 
-/** Arrows of one diagram: Mermaid takes 50 000 characters, and nobody reads more. */
+/** Mermaid accepts at most 50,000 characters, and longer diagrams are unreadable anyway. */
 const MAX_ARROWS = 200
-/** Notes of one diagram. */
 const MAX_NOTES = 200
 
 /**
- * A sequence diagram in Mermaid's language: requests as solid arrows, answers as dotted ones, what
- * does not arrive with a cross at its end. What is beyond the first 200 arrows and the first 200
- * notes is counted in a last note. Lines have no line ends.
+ * Formats rows as a Mermaid sequence diagram. Requests are solid arrows, responses are dotted, and
+ * lost messages end in a cross. Rows beyond the first 200 arrows or 200 notes are counted in a
+ * final note. Lines have no trailing newline.
  *
  * Source: Mermaid 11, packages/mermaid/src/diagrams/sequence/parser/sequenceDiagram.jison.
  */
 export function formatMermaid(
   rows: readonly WalkRow[],
-  { hosts, longest }: MermaidOptions,
+  { hosts, maxTime }: MermaidOptions,
 ): readonly string[] {
   const lifelines = new Lifelines(hosts)
   const body: string[] = []
   let arrows = 0
   let notes = 0
-  let left = 0
+  let omitted = 0
   for (const row of rows) {
     const isArrow = row.kind === 'arrow'
     if (isArrow ? arrows >= MAX_ARROWS : notes >= MAX_NOTES || arrows >= MAX_ARROWS) {
-      left += 1
+      omitted += 1
       continue
     }
     if (isArrow) arrows += 1
     else notes += 1
-    body.push(...linesOf(row, lifelines, longest))
+    body.push(...formatRow(row, lifelines, maxTime))
   }
-  if (left > 0) {
-    body.push(noteOverAll(lifelines, `... and ${left} more: choose a part by --from and --to`))
+  if (omitted > 0) {
+    body.push(
+      noteOverAll(lifelines, `... and ${omitted} more: select a time range with --from and --to`),
+    )
   }
   return ['sequenceDiagram', ...lifelines.lines(), ...body].map((line, position) =>
     position === 0 ? line : `  ${line}`,
@@ -53,14 +53,14 @@ export function formatMermaid(
 }
 
 /**
- * The rows with an arrow more wherever a link begins to lose what is sent on it: calls between peers
- * are in no chronicle, but that they are lost is.
+ * Inserts an arrow wherever a link starts dropping packets. Raft messages are not recorded in the
+ * trace, but their loss is.
  */
-export function withLosses(
+export function addPacketLossRows(
   rows: readonly WalkRow[],
-  events: readonly Recorded[],
+  events: readonly TraceRecord[],
 ): readonly WalkRow[] {
-  const losses = events.flatMap(lossesOf)
+  const losses = events.flatMap(toLossRows)
   const times = new Map(events.map(({ seq, t }) => [seq, t]))
   const merged: WalkRow[] = []
   let next = 0
@@ -78,14 +78,14 @@ export function withLosses(
   return merged
 }
 
-function lossesOf({ t, event }: Recorded): readonly ArrowRow[] {
+function toLossRows({ t, event }: TraceRecord): readonly ArrowRow[] {
   if (event.kind !== 'link.dropping') return []
   const { from, to, reason } = event
   const label: Label = [`lost (${reason})`]
-  return [{ kind: 'arrow', t, actor: from, from, to, label, style: 'fault', isBroken: true }]
+  return [{ kind: 'arrow', t, actor: from, from, to, label, style: 'fault', isFailed: true }]
 }
 
-/** Those who take part, with names that cannot be taken for words of the language. */
+/** Assigns participant IDs (`p0`, `p1`, ...) that cannot collide with Mermaid keywords. */
 class Lifelines {
   private readonly ids = new Map<string, string>()
   private readonly labels: string[] = []
@@ -94,7 +94,7 @@ class Lifelines {
     for (const { name, ip } of hosts) this.add(name, ip === '' ? name : `${name} ${ip}`)
   }
 
-  /** The short name of a host; one that is not known yet gets a lifeline. */
+  /** Returns the participant ID of a host, adding a lifeline on first use. */
   of(host: string): string {
     return this.ids.get(host) ?? this.add(host, host)
   }
@@ -105,8 +105,8 @@ class Lifelines {
   }
 
   lines(): readonly string[] {
-    const labels = this.labels.length === 0 ? ['nobody'] : this.labels
-    return labels.map((label, position) => `participant p${position} as ${escaped(label)}`)
+    const labels = this.labels.length === 0 ? ['(none)'] : this.labels
+    return labels.map((label, position) => `participant p${position} as ${escapeText(label)}`)
   }
 
   private add(host: string, label: string): string {
@@ -117,45 +117,48 @@ class Lifelines {
   }
 }
 
-function linesOf(row: WalkRow, lifelines: Lifelines, longest: SimTime): readonly string[] {
+function formatRow(row: WalkRow, lifelines: Lifelines, maxTime: SimTime): readonly string[] {
   switch (row.kind) {
     case 'step':
-      return [noteOverAll(lifelines, `${row.step.step}. ${row.step.say}`)]
-    case 'known':
+      return [noteOverAll(lifelines, `${row.step.step}. ${row.step.text}`)]
+    case 'collapsed':
       return []
     case 'note':
-      return [noteOverAll(lifelines, `${formatTime(row.t, longest)} ${row.text}`)]
-    case 'mark':
-      return [markLine(row, lifelines, longest)]
+      return [noteOverAll(lifelines, `${formatTime(row.t, maxTime)} ${row.text}`)]
+    case 'marker':
+      return [markerLine(row, lifelines, maxTime)]
     case 'arrow':
-      return [arrowLine(row, lifelines, longest)]
+      return [arrowLine(row, lifelines, maxTime)]
   }
 }
 
 const noteOverAll = (lifelines: Lifelines, text: string): string =>
-  `Note over ${lifelines.all()}: ${escaped(text)}`
+  `Note over ${lifelines.all()}: ${escapeText(text)}`
 
-function markLine({ t, actor, sign, label }: MarkRow, lifelines: Lifelines, longest: SimTime) {
-  const text = `${formatTime(t, longest)} ${sign} ${label[0]}`
-  return `Note over ${lifelines.of(actor)}: ${escaped(text)}`
+function markerLine({ t, actor, sign, label }: MarkerRow, lifelines: Lifelines, maxTime: SimTime) {
+  const text = `${formatTime(t, maxTime)} ${sign} ${label[0]}`
+  return `Note over ${lifelines.of(actor)}: ${escapeText(text)}`
 }
 
-function arrowLine(row: ArrowRow, lifelines: Lifelines, longest: SimTime): string {
-  const { t, actor, from, to, label, isBroken } = row
-  const isAnswer = actor === to
-  const sign = isBroken ? '-x' : isAnswer ? '-->>' : '->>'
-  const text = `${formatTime(t, longest)} ${label[0]}`
-  return `${lifelines.of(from)}${sign}${lifelines.of(to)}: ${escaped(text)}`
+function arrowLine(row: ArrowRow, lifelines: Lifelines, maxTime: SimTime): string {
+  const { t, actor, from, to, label, isFailed } = row
+  const isResponse = actor === to
+  const sign = isFailed ? '-x' : isResponse ? '-->>' : '->>'
+  const text = `${formatTime(t, maxTime)} ${label[0]}`
+  return `${lifelines.of(from)}${sign}${lifelines.of(to)}: ${escapeText(text)}`
 }
 
-const LONGEST_LABEL = 120
+const MAX_LABEL_LENGTH = 120
 
-/** A text in which nothing means something to Mermaid, on one line. */
-function escaped(text: string): string {
+/** Escapes Mermaid syntax and reduces the text to one line of limited length. */
+function escapeText(text: string): string {
   const line = text.replace(/\s+/g, ' ').trim()
-  const short = line.length > LONGEST_LABEL ? `${line.slice(0, LONGEST_LABEL - 1)}…` : line
-  return short.replace(/[#;%<>{}"\\`]|wrap:/g, (found) => `${found.slice(0, -1)}${code(found)}`)
+  const short = line.length > MAX_LABEL_LENGTH ? `${line.slice(0, MAX_LABEL_LENGTH - 1)}…` : line
+  return short.replace(
+    /[#;%<>{}"\\`]|wrap:/g,
+    (found) => `${found.slice(0, -1)}${toEntityCode(found)}`,
+  )
 }
 
-/** The last character as Mermaid's number for it. */
-const code = (found: string): string => `#${found.charCodeAt(found.length - 1)};`
+/** Encodes the last character as a Mermaid entity code. */
+const toEntityCode = (found: string): string => `#${found.charCodeAt(found.length - 1)};`

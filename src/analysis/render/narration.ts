@@ -1,57 +1,63 @@
-import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
-import { type EventPattern, matches } from '../../world/trace/pattern.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import { type EventPattern, matchesPattern } from '../../world/trace/pattern.ts'
 
-/** A narration in our own words, in the order in which its steps happen. */
-export interface Story {
+/**
+ * The text that accompanies a scenario in walkthroughs and the playground. Steps are in
+ * chronological order.
+ */
+export interface Narration {
   readonly title: string
-  /** Document and section, e.g. `CoreOS cluster discovery, "New Clusters"`. */
+  /** The upstream document and section, e.g. `CoreOS cluster discovery, "New Clusters"`. */
   readonly source: string
-  /** What is at stake, in a sentence or two under the title; empty for none. */
-  readonly why: string
-  /** The one sentence that should stay, told last; empty for none. */
-  readonly remember: string
-  readonly steps: readonly StoryStep[]
+  /** One or two introductory sentences, shown under the title; may be empty. */
+  readonly description: string
+  /** A one-sentence summary, shown last; may be empty. */
+  readonly takeaway: string
+  readonly steps: readonly NarrationStep[]
 }
 
-/** One step; several may carry the same number of the document. */
-export interface StoryStep {
-  /** The document's number. */
+/** One step of a narration. Several steps may share a number. */
+export interface NarrationStep {
+  /** The step number, as in the upstream document if there is one. */
   readonly step: number
-  /** What happens, in our own words. */
-  readonly say: string
-  /** The event with which it begins. */
+  /** The text shown for this step. */
+  readonly text: string
+  /** Matches the event at which the step starts. */
   readonly when: EventPattern
-  /** Parts of `say` that have a moment of their own, in their order. */
-  readonly clauses?: readonly Clause[]
-  /** True: what happens below is known from other stories, so it is folded to one line. */
-  readonly known?: boolean
+  /** Parts of `text` that are each tied to a separate event, in order. */
+  readonly clauses?: readonly NarrationClause[]
+  /** If true, the bootstrap rows under this step are collapsed into one line. Default: false. */
+  readonly collapse?: boolean
 }
 
-/** A part of what a step says, and the event that makes it true. */
-export interface Clause {
-  /** As it stands in `say`. */
+/** A part of a step's text, with the event that it describes. */
+export interface NarrationClause {
+  /** A substring of the step's `text`. */
   readonly text: string
   readonly when: EventPattern
 }
 
-/** A step with the event that showed it. */
-export interface BoundStep extends StoryStep {
+/** A narration step matched to a trace event. */
+export interface BoundStep extends NarrationStep {
   readonly seq: number
   readonly shownBy: TraceEvent
-  /** Events of those clauses that came true, in order; the first may be that of the step. */
+  /**
+   * Sequence numbers of the events that matched clauses, in order. The first may be the step's own
+   * event.
+   */
   readonly clauseSeqs: readonly number[]
 }
 
-/** A story laid over a run. */
-export interface Bindings {
-  /** In order of the story, `seq` strictly rising. */
+/** The result of matching a narration against a trace. */
+export interface NarrationBindings {
+  /** Matched steps in narration order, with strictly increasing `seq`. */
   readonly bound: readonly BoundStep[]
-  /** Steps and clauses (as steps of their own) that no event showed: each fails a run. */
-  readonly unbound: readonly StoryStep[]
+  /** Steps and clauses (as separate steps) that matched no event. Any entry fails the run. */
+  readonly unbound: readonly NarrationStep[]
 }
 
-/** Kinds of the events that can show a step. */
-export function kindsIn({ steps }: Story): ReadonlySet<string> {
+/** Returns the event kinds that a narration's steps and clauses refer to. */
+export function narratedEventKinds({ steps }: Narration): ReadonlySet<string> {
   return new Set(
     steps
       .flatMap(({ when, clauses = [] }) => [when, ...clauses.map((clause) => clause.when)])
@@ -60,18 +66,21 @@ export function kindsIn({ steps }: Story): ReadonlySet<string> {
 }
 
 /**
- * Binds each step to the first event after all that the steps before it told, and its clauses to events from there
- * on: a sentence that is only half true is found out.
+ * Matches each step to the first matching event after those of the previous step, and its clauses
+ * to events from there on. Checking clauses catches text that is only partly true.
  *
- * A step that never fires is skipped: the next one is searched from the same place. A story without
- * steps gives two empty lists.
+ * A step that matches nothing is reported as unbound, and the search for the next step starts at
+ * the same position.
  */
-export function bindStory(story: Story, events: Iterable<Recorded>): Bindings {
+export function bindNarration(
+  narration: Narration,
+  events: Iterable<TraceRecord>,
+): NarrationBindings {
   const all = [...events]
   const bound: BoundStep[] = []
-  const unbound: StoryStep[] = []
+  const unbound: NarrationStep[] = []
   let from = 0
-  for (const step of story.steps) {
+  for (const step of narration.steps) {
     const position = findFrom(all, from, step.when)
     const found = all[position]
     if (found === undefined) {
@@ -81,12 +90,12 @@ export function bindStory(story: Story, events: Iterable<Recorded>): Bindings {
     let last = position
     const clauseSeqs: number[] = []
     for (const { text, when } of step.clauses ?? []) {
-      const place = findFrom(all, last, when)
-      const shown = all[place]
-      if (shown === undefined) unbound.push({ step: step.step, say: text, when })
+      const clauseIndex = findFrom(all, last, when)
+      const shown = all[clauseIndex]
+      if (shown === undefined) unbound.push({ step: step.step, text, when })
       else {
         clauseSeqs.push(shown.seq)
-        last = place
+        last = clauseIndex
       }
     }
     bound.push({ ...step, seq: found.seq, shownBy: found.event, clauseSeqs })
@@ -95,11 +104,11 @@ export function bindStory(story: Story, events: Iterable<Recorded>): Bindings {
   return { bound, unbound }
 }
 
-/** -1 when none matches. */
-function findFrom(all: readonly Recorded[], from: number, when: EventPattern): number {
+/** Returns the index of the first matching record at or after `from`, or -1. */
+function findFrom(all: readonly TraceRecord[], from: number, when: EventPattern): number {
   for (let position = from; position < all.length; position += 1) {
     const recorded = all[position]
-    if (recorded !== undefined && matches(when, recorded)) return position
+    if (recorded !== undefined && matchesPattern(when, recorded)) return position
   }
   return -1
 }

@@ -1,35 +1,43 @@
-import { widthOf } from './display-width.ts'
-import { Line, type LineLook, wrapped } from './line.ts'
-import { type ReachCell, type ReachMatrix, type ReachTarget, sayObstacle } from './reachability.ts'
+import { displayWidth } from './display-width.ts'
+import { Line, type LineLayout, wrapText } from './line.ts'
+import {
+  formatUnreachableReason,
+  type ReachCell,
+  type ReachMatrix,
+  type ReachTarget,
+} from './reachability.ts'
 
 const GAP = 2
-const WORD = { open: 'ok', 'not-asked': '-', 'unknown-host': 'no name' } as const
+const OUTCOME_LABELS = { open: 'ok', skipped: '-', 'unknown-host': 'no DNS' } as const
 
 /**
- * The matrix as a table, one row for each address and one column for each machine, with the reasons
- * below it. Where it is wider than the terminal the reasons stand alone. Lines have no line ends.
+ * Renders the matrix with one row per address and one column per machine, followed by the reasons
+ * for failures. The table is omitted if it is wider than the terminal. Lines have no trailing
+ * newline.
  */
-export function renderReach(matrix: ReachMatrix, look: LineLook): readonly string[] {
+export function renderReachMatrix(matrix: ReachMatrix, layout: LineLayout): readonly string[] {
   const { targets, machines } = matrix
-  if (targets.length === 0) return ['No address is registered yet: there is nothing to ask.']
-  const heads = targets.map(sayTarget)
-  const left = Math.max(...heads.map((head) => widthOf(head, look.ascii))) + 1 + GAP
-  const widths = machines.map((name) => Math.max(7, widthOf(name, look.ascii)) + GAP)
-  const width = left + widths.reduce((sum, one) => sum + one, 0) - GAP
-  const table = width > look.width ? [] : [...tableLines(matrix, { look, heads, left, widths }), '']
-  return [...table, ...reasonLines(matrix, look), countLine(matrix)]
+  if (targets.length === 0)
+    return ['No peer address is registered yet, so there is nothing to probe.']
+  const headers = targets.map(formatTarget)
+  const left = Math.max(...headers.map((head) => displayWidth(head, layout.ascii))) + 1 + GAP
+  const widths = machines.map((name) => Math.max(7, displayWidth(name, layout.ascii)) + GAP)
+  const width = left + widths.reduce((sum, columnWidth) => sum + columnWidth, 0) - GAP
+  const table =
+    width > layout.width ? [] : [...tableLines(matrix, { layout, headers, left, widths }), '']
+  return [...table, ...reasonLines(matrix, layout), countLine(matrix)]
 }
 
 interface Columns {
-  readonly look: LineLook
-  readonly heads: readonly string[]
+  readonly layout: LineLayout
+  readonly headers: readonly string[]
   readonly left: number
   readonly widths: readonly number[]
 }
 
 function tableLines(matrix: ReachMatrix, columns: Columns): readonly string[] {
-  const { look, heads, left, widths } = columns
-  const head = new Line(look)
+  const { layout, headers, left, widths } = columns
+  const head = new Line(layout)
   const title = 'curl from'
   head.put(left - GAP - title.length, title)
   let column = left
@@ -37,87 +45,95 @@ function tableLines(matrix: ReachMatrix, columns: Columns): readonly string[] {
     head.put(column, name)
     column += widths[position] ?? 0
   }
-  const rows = heads.map((text, row) => {
-    const line = new Line(look)
+  const rows = headers.map((text, row) => {
+    const line = new Line(layout)
     line.put(1, text)
-    let place = left
+    let cellColumn = left
     for (const [position] of matrix.machines.entries()) {
-      const cell = matrix.cells[position * heads.length + row]
-      if (cell !== undefined) line.put(place, wordOf(cell), isFault(cell) ? 'fault' : 'plain')
-      place += widths[position] ?? 0
+      const cell = matrix.cells[position * headers.length + row]
+      if (cell !== undefined)
+        line.put(cellColumn, formatOutcome(cell), isFault(cell) ? 'fault' : 'plain')
+      cellColumn += widths[position] ?? 0
     }
     return line.finish()
   })
   return [head.finish(), ...rows]
 }
 
-interface Reason {
+interface FailureGroup {
   readonly cell: ReachCell
   readonly from: readonly string[]
   readonly ports: readonly number[]
 }
 
-/** What is not open: one line for all machines and ports of an address with the same reason. */
-function reasonLines(matrix: ReachMatrix, look: LineLook): readonly string[] {
-  return reasonsOf(matrix).flatMap(({ cell, from, ports }) => {
-    const { outcome, target, why } = cell
-    const reason = why === null ? '' : sayObstacle(why)
+/**
+ * Renders one line per address and failure reason, listing the affected ports and source machines.
+ */
+function reasonLines(matrix: ReachMatrix, layout: LineLayout): readonly string[] {
+  return groupFailures(matrix).flatMap(({ cell, from, ports }) => {
+    const { outcome, target, reason } = cell
+    const explanation = reason === null ? '' : formatUnreachableReason(reason)
     const text =
-      outcome === 'not-asked'
-        ? `${cell.from} asks nobody: ${reason}`
-        : `${target.host} port ${ports.join(', ')} from ${from.join(', ')}: ${reason}`
+      outcome === 'skipped'
+        ? `${cell.from} sends no requests: ${explanation}`
+        : `${target.host} port ${ports.join(', ')} from ${from.join(', ')}: ${explanation}`
     const style = isFault(cell) ? 'fault' : 'plain'
-    return wrapped(look, { first: ` ${wordOf(cell)}`, indent: 10, text, style })
+    return wrapText(layout, { first: ` ${formatOutcome(cell)}`, indent: 10, text, style })
   })
 }
 
-function reasonsOf({ cells }: ReachMatrix): readonly Reason[] {
-  const byPort = gathered(
-    cells.filter(({ why }) => why !== null).map((cell) => ({ cell, from: [cell.from], ports: [] })),
-    ({ cell: { outcome, from, target, why } }) =>
-      outcome === 'not-asked'
-        ? `${from} ${why}`
-        : `${target.host} ${target.port} ${outcome} ${why}`,
-  ).map((reason) => ({ ...reason, ports: [reason.cell.target.port] }))
-  return gathered(byPort, ({ cell: { outcome, from: one, target, why }, from }) =>
-    outcome === 'not-asked' ? one : `${target.host} ${outcome} ${why} ${from.join()}`,
+function groupFailures({ cells }: ReachMatrix): readonly FailureGroup[] {
+  const byPort = mergeByKey(
+    cells
+      .filter(({ reason }) => reason !== null)
+      .map((cell) => ({ cell, from: [cell.from], ports: [] })),
+    ({ cell: { outcome, from, target, reason } }) =>
+      outcome === 'skipped'
+        ? `${from} ${reason}`
+        : `${target.host} ${target.port} ${outcome} ${reason}`,
+  ).map((group) => ({ ...group, ports: [group.cell.target.port] }))
+  return mergeByKey(byPort, ({ cell: { outcome, from: source, target, reason }, from }) =>
+    outcome === 'skipped' ? source : `${target.host} ${outcome} ${reason} ${from.join()}`,
   )
 }
 
-/** Puts together what has the same key, in the order in which the keys come first. */
-function gathered(all: readonly Reason[], keyOf: (reason: Reason) => string): readonly Reason[] {
-  const groups = new Map<string, Reason>()
-  for (const reason of all) {
-    const key = keyOf(reason)
-    const { cell, from, ports } = groups.get(key) ?? { ...reason, from: [], ports: [] }
+/** Merges groups that have the same key, in order of first appearance. */
+function mergeByKey(
+  all: readonly FailureGroup[],
+  keyOf: (group: FailureGroup) => string,
+): readonly FailureGroup[] {
+  const groups = new Map<string, FailureGroup>()
+  for (const group of all) {
+    const key = keyOf(group)
+    const { cell, from, ports } = groups.get(key) ?? { ...group, from: [], ports: [] }
     groups.set(key, {
       cell,
-      from: [...new Set([...from, ...reason.from])],
-      ports: [...new Set([...ports, ...reason.ports])],
+      from: [...new Set([...from, ...group.from])],
+      ports: [...new Set([...ports, ...group.ports])],
     })
   }
   return [...groups.values()]
 }
 
 function countLine({ cells }: ReachMatrix): string {
-  const asked = cells.filter(({ outcome }) => outcome !== 'not-asked')
-  const open = asked.filter(({ outcome }) => outcome === 'open').length
-  return `${open} of ${asked.length} answered.`
+  const probed = cells.filter(({ outcome }) => outcome !== 'skipped')
+  const open = probed.filter(({ outcome }) => outcome === 'open').length
+  return `${open} of ${probed.length} requests got a response.`
 }
 
-function sayTarget({ machine, role, host, port }: ReachTarget): string {
-  return `${machine ?? '(nobody)'} ${role} ${host}:${port}`
+function formatTarget({ machine, role, host, port }: ReachTarget): string {
+  return `${machine ?? '(unknown)'} ${role} ${host}:${port}`
 }
 
-function wordOf({ outcome }: ReachCell): string {
+function formatOutcome({ outcome }: ReachCell): string {
   switch (outcome) {
     case 'open':
-    case 'not-asked':
+    case 'skipped':
     case 'unknown-host':
-      return WORD[outcome]
+      return OUTCOME_LABELS[outcome]
     default:
       return outcome
   }
 }
 
-const isFault = ({ outcome }: ReachCell): boolean => outcome !== 'open' && outcome !== 'not-asked'
+const isFault = ({ outcome }: ReachCell): boolean => outcome !== 'open' && outcome !== 'skipped'

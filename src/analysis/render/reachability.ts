@@ -1,38 +1,38 @@
 import type { SimTime } from '../../base/time.ts'
 
-/** Who can reach whom at one moment of a run, by `curl` from every machine. */
+/** The result of running `curl` from every machine to every address at one point in a run. */
 export interface ReachMatrix {
   readonly at: SimTime
-  /** Machines that ask, in the scenario's order. */
+  /** The source machines, in scenario order. */
   readonly machines: readonly string[]
   readonly targets: readonly ReachTarget[]
-  /** One for each machine and target: all of the first machine come first. */
+  /** One cell per machine and target, grouped by machine. */
   readonly cells: readonly ReachCell[]
 }
 
-/** An address that is asked. */
+/** An address to probe. */
 export interface ReachTarget {
   readonly host: string
   readonly port: number
   readonly role: 'peer' | 'client' | 'port'
-  /** Whose it is; null when no machine of the scenario has it. */
+  /** The machine that has this address, or null if none does. */
   readonly machine: string | null
 }
 
-/** What one machine gets from one address. */
+/** The result of probing one address from one machine. */
 export interface ReachCell {
   readonly from: string
   readonly target: ReachTarget
-  /** `not-asked`: the machine that should ask is off or paused. */
-  readonly outcome: 'open' | 'refused' | 'silent' | 'reset' | 'unknown-host' | 'not-asked'
-  /** Why not; null when it is open. */
-  readonly why: ReachObstacle | null
+  /** `skipped`: the source machine is off or paused. */
+  readonly outcome: 'open' | 'refused' | 'timeout' | 'reset' | 'unknown-host' | 'skipped'
+  /** The reason for the failure, or null if the address responded. */
+  readonly reason: UnreachableReason | null
 }
 
-/** What is in the way, as only somebody who sees everything can tell. */
-export type ReachObstacle =
-  | 'nobody-listens'
-  | 'listens-elsewhere'
+/** The root cause of a failed probe. The simulator knows it; a real `curl` would not. */
+export type UnreachableReason =
+  | 'not-listening'
+  | 'listen-address-mismatch'
   | 'firewall'
   | 'host-refuses'
   | 'no-route'
@@ -41,29 +41,29 @@ export type ReachObstacle =
   | 'off'
   | 'paused'
   | 'host-silent'
-  | 'cut'
+  | 'partition'
   | 'lost'
   | 'died'
-  | 'asking-off'
-  | 'asking-paused'
+  | 'source-off'
+  | 'source-paused'
 
-const WORDS: Readonly<Record<ReachObstacle, string>> = {
-  'nobody-listens': 'nothing listens on this port',
-  'listens-elsewhere': 'the port is open on another address of the machine only',
-  firewall: 'a firewall rule is in the way',
-  'host-refuses': 'the host refuses every dial',
-  'no-route': 'a private address of another region: there is no route',
+const REASON_TEXTS: Readonly<Record<UnreachableReason, string>> = {
+  'not-listening': 'no process listens on this port',
+  'listen-address-mismatch': 'the port is bound to a different address on that machine',
+  firewall: 'blocked by a firewall rule',
+  'host-refuses': 'the host refuses all connections',
+  'no-route': 'no route to a private address in another region',
   'no-such-address': 'no host has this address',
-  'no-such-name': 'no host has this name',
+  'no-such-name': 'the host name does not resolve',
   off: 'the machine is off',
   paused: 'the machine is paused',
-  'host-silent': 'the host answers nobody',
-  cut: 'the network is cut between the two',
-  lost: 'packets are lost, or the answer is too late',
-  died: 'the server ended before it had answered',
-  'asking-off': 'the machine that should ask is off',
-  'asking-paused': 'the machine that should ask is paused',
+  'host-silent': 'the host drops all packets',
+  partition: 'a network partition separates the two machines',
+  lost: 'packets were lost or the response timed out',
+  died: 'the server exited before responding',
+  'source-off': 'the source machine is off',
+  'source-paused': 'the source machine is paused',
 }
 
-/** What is in the way, in words that can follow a colon. */
-export const sayObstacle = (why: ReachObstacle): string => WORDS[why]
+/** Formats a failure reason as a lower-case phrase. */
+export const formatUnreachableReason = (reason: UnreachableReason): string => REASON_TEXTS[reason]

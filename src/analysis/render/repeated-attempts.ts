@@ -1,78 +1,79 @@
 import type { Label } from './label.ts'
-import type { MarkRow, WalkRow } from './walk/row.ts'
+import type { MarkerRow, WalkRow } from './walk/row.ts'
 
-/** What a machine's tries to get into a cluster have come to so far. */
-interface Tries {
-  /** Places of the rows of the try under way; undefined between tries. */
+/** Tracks one machine's attempts to bootstrap or join a cluster. */
+interface Attempts {
+  /** Row indexes of the current attempt; undefined between attempts. */
   current: number[] | undefined
-  /** Fault marks of the try under way. */
+  /** Labels of the fault markers in the current attempt. */
   faults: string[]
-  /** How the last whole try ended; empty when it was no failure. */
+  /** The fault labels of the last finished attempt; empty if it did not fail. */
   outcome: string
-  /** Place of the row that stands for the repeated ones; -1 for none. */
-  standIn: number
+  /** Index of the row that summarizes the repeats, or -1. */
+  summaryIndex: number
   count: number
 }
 
 /**
- * The rows without tries that fail as the one before did: a unit that restarts every ten seconds
- * fills pages otherwise. One mark says how many were left out. Steps and notes stay, and so does the
- * try that a step about its machine tells of.
+ * Replaces attempts that fail in the same way as the previous one with a marker that counts them.
+ * Otherwise a unit that restarts every ten seconds would fill pages. Steps and notes are kept, as
+ * is an attempt during which a narration step refers to that machine.
  */
-export function withoutRepeats(rows: readonly WalkRow[]): readonly WalkRow[] {
+export function collapseRepeatedAttempts(rows: readonly WalkRow[]): readonly WalkRow[] {
   const kept: (WalkRow | undefined)[] = [...rows]
-  const tries = new Map<string, Tries>()
+  const byMachine = new Map<string, Attempts>()
   for (const [position, row] of rows.entries()) {
-    if (row.kind === 'step') renew(tries, row.step.when.machine)
-    if (row.kind !== 'mark' && row.kind !== 'arrow') continue
-    const own = tries.get(row.actor) ?? createTries()
-    tries.set(row.actor, own)
-    if (row.kind === 'mark' && row.attempt === 'begins') begin(own)
-    if (own.current === undefined) {
-      own.outcome = ''
+    if (row.kind === 'step') resetOutcome(byMachine, row.step.when.machine)
+    if (row.kind !== 'marker' && row.kind !== 'arrow') continue
+    const attempts = byMachine.get(row.actor) ?? createAttempts()
+    byMachine.set(row.actor, attempts)
+    if (row.kind === 'marker' && row.attempt === 'start') beginAttempt(attempts)
+    if (attempts.current === undefined) {
+      attempts.outcome = ''
       continue
     }
-    own.current.push(position)
-    if (row.kind === 'mark' && row.style === 'fault') own.faults.push(row.label[0])
-    if (row.kind === 'mark' && row.attempt === 'ends') end(own, kept, row)
+    attempts.current.push(position)
+    if (row.kind === 'marker' && row.style === 'fault') attempts.faults.push(row.label[0])
+    if (row.kind === 'marker' && row.attempt === 'end') endAttempt(attempts, kept, row)
   }
   return kept.filter((row) => row !== undefined)
 }
 
-function renew(tries: ReadonlyMap<string, Tries>, machine: unknown): void {
-  const own = typeof machine === 'string' ? tries.get(machine) : undefined
-  if (own !== undefined) own.outcome = ''
+function resetOutcome(byMachine: ReadonlyMap<string, Attempts>, machine: unknown): void {
+  const attempts = typeof machine === 'string' ? byMachine.get(machine) : undefined
+  if (attempts !== undefined) attempts.outcome = ''
 }
 
-const createTries = (): Tries => ({
+const createAttempts = (): Attempts => ({
   current: undefined,
   faults: [],
   outcome: '',
-  standIn: -1,
+  summaryIndex: -1,
   count: 0,
 })
 
-function begin(own: Tries): void {
-  own.current = []
-  own.faults = []
+function beginAttempt(attempts: Attempts): void {
+  attempts.current = []
+  attempts.faults = []
 }
 
-function end(own: Tries, kept: (WalkRow | undefined)[], last: MarkRow): void {
-  const positions = own.current ?? []
-  const outcome = own.faults.join(', ')
-  own.current = undefined
-  if (outcome !== own.outcome) {
-    own.outcome = outcome
-    own.standIn = -1
-    own.count = 0
+function endAttempt(attempts: Attempts, kept: (WalkRow | undefined)[], last: MarkerRow): void {
+  const positions = attempts.current ?? []
+  const outcome = attempts.faults.join(', ')
+  attempts.current = undefined
+  if (outcome !== attempts.outcome) {
+    attempts.outcome = outcome
+    attempts.summaryIndex = -1
+    attempts.count = 0
     return
   }
   for (const position of positions) kept[position] = undefined
-  if (own.standIn >= 0) kept[own.standIn] = undefined
-  own.standIn = positions.at(-1) ?? -1
-  own.count += 1
-  const { count } = own
+  if (attempts.summaryIndex >= 0) kept[attempts.summaryIndex] = undefined
+  attempts.summaryIndex = positions.at(-1) ?? -1
+  attempts.count += 1
+  const { count } = attempts
   const times = `${count} more times`
-  const label: Label = count === 1 ? ['ended again'] : [`ended ${times}`, times, `${count} more`]
-  kept[own.standIn] = { ...last, label }
+  const label: Label =
+    count === 1 ? ['exited again'] : [`exited ${times}`, `${count} more exits`, `${count} more`]
+  kept[attempts.summaryIndex] = { ...last, label }
 }

@@ -1,23 +1,26 @@
 import { type SimTime, seconds } from '../../base/time.ts'
-import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
 
-/** A client that waits longer than this is seen to wait. */
-const TIMEOUT_US = seconds(1)
+/** A request that takes longer than this gets a "pending" row. */
+const SLOW_THRESHOLD_US = seconds(1)
 
 const OUTCOMES: ReadonlySet<TraceEvent['kind']> = new Set([
-  ...(['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const),
+  'client.responded',
+  'client.failed',
+  'etcdctl.output',
+  'etcdctl.exited',
 ])
 
-/** Calls whose outcome comes late or never. */
-export function slowCalls(events: readonly Recorded[]): ReadonlySet<string> {
-  const begun = new Map<string, SimTime>()
+/** Returns the IDs of client requests that complete slowly or never. */
+export function findSlowCalls(events: readonly TraceRecord[]): ReadonlySet<string> {
+  const startTimes = new Map<string, SimTime>()
   const slow = new Set<string>()
   for (const { t, event } of events) {
     if (event.kind === 'client.requested' || event.kind === 'etcdctl.started') {
-      if (!begun.has(event.id)) begun.set(event.id, t)
+      if (!startTimes.has(event.id)) startTimes.set(event.id, t)
       slow.add(event.id)
     } else if (OUTCOMES.has(event.kind) && 'id' in event) {
-      if (t - (begun.get(event.id) ?? t) <= TIMEOUT_US) slow.delete(event.id)
+      if (t - (startTimes.get(event.id) ?? t) <= SLOW_THRESHOLD_US) slow.delete(event.id)
     }
   }
   return slow

@@ -4,49 +4,52 @@ import type { TokenEntry, TokenView } from '../../etcd/discovery/token-view.ts'
 import type { KeyStats, MemberView } from '../../sim/host/member-view.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 
-/** A moment of a run. */
-export interface MomentView {
-  /** Microseconds since the start. */
+/** A point in virtual time. */
+export interface TimeView {
+  /** Microseconds since the start of the run. */
   readonly time: SimTime
-  /** The same on a clock that runs true, with all its digits. */
+  /** The corresponding wall-clock time without skew, in RFC 3339 with microseconds. */
   readonly date: string
 }
 
 /**
- * What every machine is and what every member knows at one moment: the answer of `etcdsim state --json`, and a part
- * of that of `GET /_sim/state`. Members are called by their machines everywhere but in `name`.
+ * A snapshot of all machines and members: the output of `etcdsim state --json`, and part of the
+ * response to `GET /_sim/state`. Members are identified by machine name in every field except
+ * `name`.
  */
-export interface StateView extends MomentView {
-  /** Name of the scenario. */
+export interface StateView extends TimeView {
+  /** The scenario name. */
   readonly scenario: string
-  readonly edition: EtcdVersion
+  readonly etcdVersion: EtcdVersion
   readonly seed: string
-  /** In the scenario's order. */
+  /** In scenario order. */
   readonly machines: readonly MachineState[]
-  /** Every etcd that runs, by machine; those of the discovery service are left out. */
+  /** All running etcd members, ordered by machine, except those of the discovery service. */
   readonly members: readonly MemberState[]
-  /** Null without a token, and while the storage of the discovery service does not run. */
+  /** Null if the scenario has no token or the discovery service's storage is down. */
   readonly registry: TokenState | null
 }
 
-/** A machine from outside. */
 export interface MachineState extends Omit<MachineView, 'exits'> {
-  /** Processes that have ended, newest last; at most 64. */
+  /** Exited processes, newest last; at most 64. */
   readonly exits: readonly Omit<MachineView['exits'][number], 'process'>[]
 }
 
-/** An etcd that runs: what it is, and what it knows. */
+/** The state of a running etcd member. */
 export interface MemberState
   extends Omit<RunningMember, 'view'>,
-    Omit<MemberView, 'leader' | 'members' | 'keys' | 'valueOf' | 'childrenOf'> {
-  /** Machine that this member takes for the leader; null when it knows none. */
+    Omit<MemberView, 'leader' | 'members' | 'keys' | 'getV2' | 'childrenOf'> {
+  /** The machine that this member considers the leader, or null if it has none. */
   readonly leader: string | null
-  /** Machines that this member lists as members; the peer URL of one that has never told its name. */
+  /**
+   * This member's member list, as machine names. A member that has not published its name appears
+   * as its peer URL.
+   */
   readonly members: readonly string[]
   readonly keys: KeyStats
 }
 
-/** The token's directory at the discovery service. */
+/** The token's directory in the discovery service. */
 export interface TokenState extends Omit<TokenView, 'entries'> {
   readonly entries: readonly (TokenEntry & { readonly machine: string })[]
 }

@@ -1,37 +1,36 @@
 import { formatTime } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { EventPattern } from '../../world/trace/pattern.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
-import { describe } from './format-event.ts'
+import { formatRecord } from './format-event.ts'
 
-/** What was broken, as far as the way to it is concerned. */
-export interface BrokenClaim {
-  /** A whole sentence with names, terms and indexes. */
-  readonly claim: string
+/** A violated invariant or failed expectation. */
+export interface TimelineFailure {
+  /** A full sentence, including machine names, terms and indexes. */
+  readonly message: string
   readonly data?: ViolationData
   readonly at: SimTime
-  /** Numbers of the events that together show it; empty when only the sentence does. */
+  /** Sequence numbers of the events that demonstrate the failure; may be empty. */
   readonly causes: readonly number[]
 }
 
-/** One event on the way to a broken rule. */
-export interface CourseStep {
+/** One event leading up to a violation. */
+export interface TimelineStep {
   readonly seq: number
   readonly t: SimTime
-  /** A whole sentence. */
-  readonly say: string
-  /** What it looks like. */
+  /** A full sentence. */
+  readonly text: string
+  /** A pattern that matches the event. */
   readonly when: EventPattern
 }
 
-/** Characters of one sentence. */
-const LONGEST = 120
-/** Sentences before the one that names the breach. */
-const MOST = 8
+const MAX_SENTENCE_LENGTH = 120
+/** Maximum number of events listed before the violation. */
+const MAX_STEPS = 8
 
-/** What may be told of, and how much it usually matters. */
-const WEIGHTS: Readonly<Partial<Record<Recorded['event']['kind'], number>>> = {
+/** The event kinds that may appear in a timeline, with their base relevance. */
+const WEIGHTS: Readonly<Partial<Record<TraceRecord['event']['kind'], number>>> = {
   'action.applied': 30,
   'machine.crashed': 30,
   'process.exited': 25,
@@ -48,54 +47,61 @@ const WEIGHTS: Readonly<Partial<Record<Recorded['event']['kind'], number>>> = {
 }
 
 /**
- * The events that led to a broken rule, in their order, five to eight where there are so many: those that show it,
- * and of everything before them what is about the same machines, term, entry or request.
+ * Selects the events most relevant to a violation, in trace order: those that demonstrate it, then
+ * earlier events that involve the same machines, term, log index or request.
  */
-function courseOf(
-  events: Iterable<Recorded>,
-  { data = {}, at, causes }: BrokenClaim,
-): readonly CourseStep[] {
+function buildTimeline(
+  events: Iterable<TraceRecord>,
+  { data = {}, at, causes }: TimelineFailure,
+): readonly TimelineStep[] {
   const shown = new Set(causes)
-  const weighed: { readonly recorded: Recorded; readonly weight: number }[] = []
+  const weighed: { readonly recorded: TraceRecord; readonly weight: number }[] = []
   const kinds = new Set<string>()
   for (const recorded of events) {
     if (recorded.t > at) break
-    // The discovery service has a cluster of its own.
+    // Skip the discovery service, which is a separate cluster.
     if (recorded.machine?.startsWith('discovery') === true) continue
-    // Of what a machine tries again and again, once is enough.
+    // If a machine retries, give only the first event of each kind top priority.
     const kind = `${recorded.event.kind} ${recorded.machine}`
     const isShown = shown.has(recorded.seq) && !kinds.has(kind)
     if (isShown) kinds.add(kind)
-    const weight = isShown ? 1000 : weightOf(recorded, data)
+    const weight = isShown ? 1000 : scoreRelevance(recorded, data)
     if (weight > 0) weighed.push({ recorded, weight })
   }
-  // Of what matters alike, the latest.
+  // Break ties in favour of later events.
   return weighed
     .sort((a, b) => b.weight - a.weight || b.recorded.seq - a.recorded.seq)
-    .slice(0, MOST)
+    .slice(0, MAX_STEPS)
     .sort((a, b) => a.recorded.seq - b.recorded.seq)
     .map(({ recorded }) => ({
       seq: recorded.seq,
       t: recorded.t,
-      say: sentenceOf(recorded),
-      when: patternOf(recorded),
+      text: toSentence(recorded),
+      when: toEventPattern(recorded),
     }))
 }
 
-/** What belongs to every run, or mends something. */
-const UNTOLD: ReadonlySet<string> = new Set(['request', 'find', 'start', 'boot', 'heal', 'resume'])
+/** Actions that are routine or that undo a fault. */
+const IGNORED_ACTIONS: ReadonlySet<string> = new Set([
+  'request',
+  'select',
+  'start',
+  'boot',
+  'heal',
+  'resume',
+])
 
-function weightOf({ machine, event }: Recorded, data: ViolationData): number {
+function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): number {
   const { term, index, machines = [], keys = [], requests = [] } = data
-  const usual = WEIGHTS[event.kind]
-  if (usual === undefined) return 0
+  const base = WEIGHTS[event.kind]
+  if (base === undefined) return 0
   if (event.kind === 'process.exited' && event.program !== 'etcd') return 0
   if (event.kind === 'action.applied') {
-    const { kind } = event.does
-    if (UNTOLD.has(kind)) return 0
-    const action = JSON.stringify(event.does)
+    const { kind } = event.action
+    if (IGNORED_ACTIONS.has(kind)) return 0
+    const action = JSON.stringify(event.action)
     const isAbout = machines.some((name) => action.includes(JSON.stringify(name)))
-    return usual + (isAbout ? 15 : 0)
+    return base + (isAbout ? 15 : 0)
   }
   // Requests are shown only if the violation names them or a key that they write.
   if (event.kind === 'client.requested') {
@@ -105,43 +111,50 @@ function weightOf({ machine, event }: Recorded, data: ViolationData): number {
   if (event.kind === 'client.responded') return requests.includes(event.id) ? 900 : 0
   const isOfTerm = 'term' in event && event.term === term
   const isOfIndex = 'index' in event && event.index === index
-  if (usual === 0 && !isOfIndex) return 0
-  // Whoever votes in the term is involved, too.
+  if (base === 0 && !isOfIndex) return 0
+  // A machine that votes in the term counts as involved.
   const isVoter = isOfTerm && event.kind === 'raft.voted'
   const isOfMachine = isVoter || (machine !== null && machines.includes(machine))
-  return usual + (isOfTerm ? 20 : 0) + (isOfIndex ? 30 : 0) + (isOfMachine ? 10 : 0)
+  return base + (isOfTerm ? 20 : 0) + (isOfIndex ? 30 : 0) + (isOfMachine ? 10 : 0)
 }
 
-function sentenceOf(recorded: Recorded): string {
+function toSentence(recorded: TraceRecord): string {
   const { event, machine } = recorded
   if (event.kind === 'client.requested') {
     const body = event.body === '' ? '' : ` ${event.body}`
-    return `${event.id} asks: ${event.method} ${event.url}${body}.`
+    return `${event.id} sends ${event.method} ${event.url}${body}.`
   }
   if (event.kind === 'client.responded') {
-    return `${event.id} is answered ${event.status}: ${event.body.trim().slice(0, 160)}`
+    return `${event.id} receives ${event.status}: ${event.body.trim().slice(0, 160)}`
   }
-  const words = describe(recorded).replace(': ', machine === null ? ': ' : ' ')
-  const short = words.length > LONGEST ? `${words.slice(0, LONGEST - 3)}..` : words
+  const text = formatRecord(recorded).replace(': ', machine === null ? ': ' : ' ')
+  const short =
+    text.length > MAX_SENTENCE_LENGTH ? `${text.slice(0, MAX_SENTENCE_LENGTH - 3)}..` : text
   return `${short.slice(0, 1).toUpperCase()}${short.slice(1)}.`.replace(/^M(?=\d)/, 'm')
 }
 
-/** Fields by which an event is found again. */
-const TELLING = ['term', 'index', 'candidate', 'id', 'program'] as const
+/** Fields that identify an event in a pattern. */
+const IDENTIFYING_FIELDS = ['term', 'index', 'candidate', 'id', 'program'] as const
 
-function patternOf({ machine, event }: Recorded): EventPattern {
+function toEventPattern({ machine, event }: TraceRecord): EventPattern {
   const fields: Record<string, string | number> = {}
-  for (const name of TELLING) {
+  for (const name of IDENTIFYING_FIELDS) {
     const value: unknown = Reflect.get(event, name)
     if (typeof value === 'string' || typeof value === 'number') fields[name] = value
   }
-  if (event.kind === 'action.applied') fields['does.kind'] = event.does.kind
+  if (event.kind === 'action.applied') fields['action.kind'] = event.action.kind
   return { kind: event.kind, ...(machine === null ? {} : { machine }), ...fields }
 }
 
-/** The way to a broken rule as sentences with their times; the last one names the breach. */
-export function sayCourse(events: Iterable<Recorded>, broken: BrokenClaim): readonly string[] {
-  const steps = courseOf(events, broken)
-  const lines = steps.map(({ t, say }) => `${formatTime(t, broken.at)}  ${say}`)
-  return [...lines, `${formatTime(broken.at, broken.at)}  ${broken.claim}`]
+/**
+ * Formats the events leading up to a violation as timestamped sentences. The last line is the
+ * violation itself.
+ */
+export function formatViolationTimeline(
+  events: Iterable<TraceRecord>,
+  failure: TimelineFailure,
+): readonly string[] {
+  const steps = buildTimeline(events, failure)
+  const lines = steps.map(({ t, text }) => `${formatTime(t, failure.at)}  ${text}`)
+  return [...lines, `${formatTime(failure.at, failure.at)}  ${failure.message}`]
 }

@@ -1,12 +1,8 @@
 import { goQuote } from './quote.ts'
 
-/**
- * A span as Go's `Duration.String` prints it: "163.113ms", "2.1s", "30m0.5s", "0s".
- *
- * @param us Whole microseconds; negative ones get a minus sign.
- */
-export function goDuration(us: number): string {
-  if (us < 0) return `-${goDuration(-us)}`
+/** Formats microseconds like Go's `Duration.String`: "163.113ms", "2.1s", "30m0.5s", "0s". */
+export function formatGoDuration(us: number): string {
+  if (us < 0) return `-${formatGoDuration(-us)}`
   if (us === 0) return '0s'
   if (us < 1_000) return `${us}µs`
   if (us < 1_000_000) return `${decimal(us, 1_000)}ms`
@@ -30,11 +26,11 @@ function decimal(us: number, unit: number): string {
 const TERM = /(?=.)(\d*\.?\d*)([^\d.]*)/gs
 
 /**
- * Why a text is no span to Go, in its words; undefined when it is one.
+ * Returns Go's error message for an invalid duration; undefined if it is valid.
  *
  * Source: Go 1.19, time/format.go, ParseDuration.
  */
-export function durationComplaint(text: string): string | undefined {
+export function validateGoDuration(text: string): string | undefined {
   if (/^[+-]?0$/.test(text)) return undefined
   const terms = splitTerms(text)
   const invalid = terms.find(
@@ -66,9 +62,9 @@ const UNIT_US: Readonly<Record<string, number>> = {
   h: 3_600_000_000,
 }
 
-/** The span that a text names, in whole microseconds; undefined when it is none to Go. */
+/** Parses a Go duration into microseconds; undefined if it is invalid. */
 export function parseGoDuration(text: string): number | undefined {
-  if (durationComplaint(text) !== undefined) return undefined
+  if (validateGoDuration(text) !== undefined) return undefined
   const us = splitTerms(text).reduce(
     (sum, { count, unit }) => sum + count * (UNIT_US[unit] ?? 0),
     0,

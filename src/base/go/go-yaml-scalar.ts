@@ -1,47 +1,47 @@
-import { CORE_TAG_PREFIX, type LibyamlScalar } from './yaml-node.ts'
-import { implicitValue } from './yaml-types.ts'
+import { CORE_TAG_PREFIX, type GoYamlScalarNode } from './yaml-node.ts'
+import { resolveImplicitValue } from './yaml-types.ts'
 
-/** What a scalar means to Go's YAML library: its short tag, and its value where that is not the text. */
-export type GoYamlScalar =
+/** A scalar as resolved by go-yaml v3: its short tag and, for booleans and numbers, its value. */
+export type ResolvedScalar =
   | { readonly kind: 'null'; readonly tag: '!!null' }
   | { readonly kind: 'bool'; readonly tag: '!!bool'; readonly value: boolean }
   | { readonly kind: 'number'; readonly tag: '!!int' | '!!float'; readonly value: number }
   | { readonly kind: 'string'; readonly tag: string }
 
 export type ScalarResult =
-  | { readonly kind: 'scalar'; readonly scalar: GoYamlScalar }
-  /** A tag that promises what the text does not hold. */
+  | { readonly kind: 'scalar'; readonly scalar: ResolvedScalar }
+  /** The text does not match its explicit tag. */
   | { readonly kind: 'failed'; readonly message: string }
 
 /** Tags that the text must agree with. Any other tag makes the scalar a string. */
 const CHECKED_TAGS = new Set(['!!bool', '!!int', '!!float', '!!null', '!!timestamp'])
 
-/** A tag as messages have it: `!!int`; a tag of one's own stays as it is written. */
-export function shortTag(tag: string): string {
+/** Abbreviates a core tag, as in `!!int`. Custom tags are returned unchanged. */
+export function shortYamlTag(tag: string): string {
   return tag.startsWith(CORE_TAG_PREFIX) ? `!!${tag.slice(CORE_TAG_PREFIX.length)}` : tag
 }
 
 /**
- * Resolves a scalar as the third release does: `yes` is text (a boolean field takes it all the same),
- * `0644` is octal, `1:30` is text.
+ * Resolves a scalar like go-yaml v3: `0644` is octal, and `1:30` and `yes` are strings (but see
+ * `decodeYamlBool`).
  *
  * Source: go-yaml v3.0.1, resolve.go, resolve; decode.go, indicatedString.
  */
-export function resolveGoYaml({ text, isPlain, tag }: LibyamlScalar): ScalarResult {
+export function resolveScalarV3({ text, isPlain, tag }: GoYamlScalarNode): ScalarResult {
   const inferred = inferType(text)
   const implied = isPlain ? inferred.tag : '!!str'
-  const declared = tag === '' || tag === '!' ? implied : shortTag(tag)
+  const declared = tag === '' || tag === '!' ? implied : shortYamlTag(tag)
   if (!CHECKED_TAGS.has(declared))
     return { kind: 'scalar', scalar: { kind: 'string', tag: declared } }
-  const scalar: GoYamlScalar =
+  const scalar: ResolvedScalar =
     inferred.kind === 'number' && declared === '!!float' ? { ...inferred, tag: declared } : inferred
   if (scalar.tag === declared) return { kind: 'scalar', scalar }
   const found = scalar.tag === '!!timestamp' ? '!!str' : scalar.tag
   return { kind: 'failed', message: `yaml: cannot decode ${found} \`${text}\` as a ${declared}` }
 }
 
-function inferType(text: string): GoYamlScalar {
-  const implicit = implicitValue(text, 'v3')
+function inferType(text: string): ResolvedScalar {
+  const implicit = resolveImplicitValue(text, 'v3')
   switch (implicit?.kind) {
     case 'null':
       return { kind: 'null', tag: '!!null' }
@@ -59,7 +59,7 @@ function inferType(text: string): GoYamlScalar {
 const TIMESTAMP =
   /^(\d{4})-(\d{1,2})-(\d{1,2})([Tt ](\d{1,2}):(\d{1,2}):(\d{1,2})(\.\d+)?(Z|[-+]\d{2}:\d{2})?)?$/
 
-/** True for a day that the calendar has, alone or with a time. */
+/** Returns true for a valid calendar date, with or without a time. */
 function isTimestamp(text: string): boolean {
   const match = TIMESTAMP.exec(text)
   if (match === null) return false
@@ -73,14 +73,14 @@ function isTimestamp(text: string): boolean {
 }
 
 /**
- * What a boolean field makes of a scalar: also of `yes`, `off` and the like, even in quotes. Undefined
- * when it refuses it.
+ * Decodes a scalar into a Go `bool` field, which also accepts YAML 1.1 values such as `yes` and
+ * `off`, even when quoted. Returns undefined if the scalar is rejected.
  *
  * Source: go-yaml v3.0.1, decode.go, scalar.
  */
-export function booleanOf(scalar: GoYamlScalar, text: string): boolean | undefined {
+export function decodeYamlBool(scalar: ResolvedScalar, text: string): boolean | undefined {
   if (scalar.kind === 'bool') return scalar.value
   if (scalar.kind !== 'string') return undefined
-  const implicit = implicitValue(text, 'v1')
+  const implicit = resolveImplicitValue(text, 'v1')
   return implicit?.kind === 'bool' ? implicit.value : undefined
 }

@@ -1,136 +1,135 @@
-import { type Fields, isFields } from '../json.ts'
+import { isJsonObject, type JsonObject } from '../json.ts'
 import { goQuote } from './quote.ts'
 
-/** Said of a text that ends too soon. */
-const END = 'unexpected end of JSON input'
+const UNEXPECTED_END = 'unexpected end of JSON input'
 
-/** Deepest nesting that is read. Source: Go 1.19, encoding/json/scanner.go, maxNestingDepth. */
+/** Source: Go 1.19, encoding/json/scanner.go, maxNestingDepth. */
 const MAX_DEPTH = 10_000
 
-/** Where reading stands: a place in the text, or what is wrong there. */
-type Reading = number | string
+/** The offset at which scanning continues, or an error message. */
+type ScanResult = number | string
 
 /**
- * Says what is wrong with a text that is no JSON, in Go's words; undefined when it is JSON.
+ * Returns Go's error message for invalid JSON; undefined if the text is valid.
  *
  * Source: Go 1.19, encoding/json/scanner.go, checkValid.
  */
-export function jsonComplaint(text: string): string | undefined {
-  const end = readValue(text, skipBlanks(text, 0))
+export function validateGoJson(text: string): string | undefined {
+  const end = readValue(text, skipWhitespace(text, 0))
   if (typeof end === 'string') return end
-  const rest = skipBlanks(text, end)
-  return rest < text.length ? wrongAt(text, rest, 'after top-level value') : undefined
+  const rest = skipWhitespace(text, end)
+  return rest < text.length ? errorAt(text, rest, 'after top-level value') : undefined
 }
 
-/**
- * The position of the character that `jsonComplaint` is about: the end of a text that ends too soon.
- *
- * @param text A text that is no JSON.
- */
-export function complaintPosition(text: string): number {
-  // Up to that character the text is only unfinished.
-  let fine = 0
-  let wrong = text.length + 1
-  while (wrong - fine > 1) {
-    const middle = (fine + wrong) >> 1
-    const complaint = jsonComplaint(text.slice(0, middle))
-    if (complaint === undefined || complaint === END) fine = middle
-    else wrong = middle
+/** Returns the offset of the syntax error in invalid JSON; the text's length if it is truncated. */
+export function findJsonErrorOffset(text: string): number {
+  // Binary search for the longest prefix that is valid or merely incomplete.
+  let valid = 0
+  let invalid = text.length + 1
+  while (invalid - valid > 1) {
+    const middle = (valid + invalid) >> 1
+    const message = validateGoJson(text.slice(0, middle))
+    if (message === undefined || message === UNEXPECTED_END) valid = middle
+    else invalid = middle
   }
-  return fine
+  return valid
 }
 
-/** What the beginning of a stream says, or why Go's decoder refuses it. */
-export type FirstObject =
-  | { readonly kind: 'object'; readonly fields: Fields }
-  | { readonly kind: 'refused'; readonly complaint: string }
+export type JsonObjectResult =
+  | { readonly kind: 'object'; readonly fields: JsonObject }
+  | { readonly kind: 'failed'; readonly message: string }
 
 /**
- * The object that a stream begins with; without members for `null`. What follows it does not count.
+ * Decodes the first value of a JSON stream as an object and ignores the rest. `null` decodes as an
+ * empty object.
  *
- * @param type Go's name of what it is read into.
+ * @param type The name of the Go target type, for error messages.
  *
  * Source: Go 1.19, encoding/json/stream.go, Decode.
  */
-export function readFirstObject(text: string, type: string): FirstObject {
+export function decodeFirstJsonObject(text: string, type: string): JsonObjectResult {
   const found = nextJsonValue(text, 0)
-  if (found.kind === 'end') return refused('EOF')
-  if (found.kind === 'refused') return found
+  if (found.kind === 'end') return failed('EOF')
+  if (found.kind === 'failed') return found
   const value: unknown = JSON.parse(text.slice(found.from, found.to))
   if (value === null) return { kind: 'object', fields: {} }
-  if (isFields(value) && !Array.isArray(value)) return { kind: 'object', fields: value }
+  if (isJsonObject(value) && !Array.isArray(value)) return { kind: 'object', fields: value }
   const kind = typeof value === 'boolean' ? 'bool' : Array.isArray(value) ? 'array' : typeof value
-  return refused(`json: cannot unmarshal ${kind} into Go value of type ${type}`)
+  return failed(`json: cannot unmarshal ${kind} into Go value of type ${type}`)
 }
 
-/** Where the next value of a stream stands, or why Go's decoder refuses it. */
-export type NextValue =
+/** The offsets of the next value in a JSON stream, or Go's error message. */
+export type JsonValueResult =
   | { readonly kind: 'value'; readonly from: number; readonly to: number }
-  /** Only blanks are left. */
+  /** Only whitespace remains. */
   | { readonly kind: 'end' }
-  | { readonly kind: 'refused'; readonly complaint: string }
+  | { readonly kind: 'failed'; readonly message: string }
 
-/** Finds the next value of a stream from a place on. Source: Go 1.19, encoding/json/stream.go. */
-export function nextJsonValue(text: string, place: number): NextValue {
-  const from = skipBlanks(text, place)
+/**
+ * Finds the next value of a JSON stream at or after `offset`.
+ *
+ * Source: Go 1.19, encoding/json/stream.go.
+ */
+export function nextJsonValue(text: string, offset: number): JsonValueResult {
+  const from = skipWhitespace(text, offset)
   if (from === text.length) return { kind: 'end' }
   const to = readValue(text, from)
   if (typeof to === 'number') return { kind: 'value', from, to }
-  // A complaint that another character would change is about the end of the text.
-  const isOpen = to === END || readValue(`${text}!`, from) !== to
-  return refused(isOpen ? 'unexpected EOF' : to)
+  // If appending a character changes the error, the input is truncated.
+  const isTruncated = to === UNEXPECTED_END || readValue(`${text}!`, from) !== to
+  return failed(isTruncated ? 'unexpected EOF' : to)
 }
 
-const refused = (complaint: string) => ({ kind: 'refused', complaint }) as const
+const failed = (message: string) => ({ kind: 'failed', message }) as const
 
-function skipBlanks(text: string, from: number): number {
-  let place = from
-  while (' \t\r\n'.includes(text.charAt(place)) && place < text.length) place += 1
-  return place
+function skipWhitespace(text: string, from: number): number {
+  let offset = from
+  while (' \t\r\n'.includes(text.charAt(offset)) && offset < text.length) offset += 1
+  return offset
 }
 
-/** Blanks may stand there, and so may the end: it is told as such. */
-function wrongAt(text: string, place: number, where: string): string {
-  return place < text.length ? wrongInside(text, place, where) : END
+/** Formats an error between tokens, where the end of the input is reported as such. */
+function errorAt(text: string, offset: number, context: string): string {
+  return offset < text.length ? errorInToken(text, offset, context) : UNEXPECTED_END
 }
 
-/** Inside a word or number the end of the text is taken for a blank, as Go's scanner does. */
-function wrongInside(text: string, place: number, where: string): string {
-  const character = text.charAt(place) || ' '
-  return `invalid character ${quoteCharacter(character)} ${where}`
+/** Formats an error within a token, where Go's scanner treats the end of the input as a space. */
+function errorInToken(text: string, offset: number, context: string): string {
+  const character = text.charAt(offset) || ' '
+  return `invalid character ${quoteCharacter(character)} ${context}`
 }
 
-/** The first byte of a character in UTF-8, as a character. */
-function firstByteOf(character: string): string {
+/** Returns the first byte of a character's UTF-8 encoding. */
+function firstUtf8Byte(character: string): string {
   const code = character.charCodeAt(0)
   if (code < 0x800) return String.fromCharCode(0xc0 | (code >> 6))
-  const isHalf = code >= 0xd800 && code < 0xe000
-  return String.fromCharCode(isHalf ? 0xf0 : 0xe0 | (code >> 12))
+  const isSurrogate = code >= 0xd800 && code < 0xe000
+  return String.fromCharCode(isSurrogate ? 0xf0 : 0xe0 | (code >> 12))
 }
 
 function quoteCharacter(character: string): string {
   if (character === "'") return "'\\''"
   if (character === '"') return `'"'`
-  // Go looks at single bytes, and takes the first one of a character for a character of its own.
-  const byte = character > '\x7f' ? firstByteOf(character) : character
+  // Go scans bytes, so it reports only the first byte of a multi-byte character.
+  const byte = character > '\x7f' ? firstUtf8Byte(character) : character
   return `'${goQuote(byte).slice(1, -1)}'`
 }
 
 /** Iterative, because the nesting that Go allows would overflow the JavaScript stack. */
-function readValue(text: string, start: number): Reading {
+function readValue(text: string, start: number): ScanResult {
   // The closing bracket of each open object or array, innermost last.
   const closers: string[] = []
-  let offset: Reading = start
+  let offset: ScanResult = start
   while (typeof offset === 'number') {
     const closer = CLOSERS.get(text.charAt(offset))
     if (closer === undefined) {
       const end = readScalar(text, offset)
       if (typeof end === 'string' || closers.length === 0) return end
-      offset = skipBlanks(text, end)
+      offset = skipWhitespace(text, end)
     } else {
-      if (closers.length === MAX_DEPTH) return wrongAt(text, offset, 'exceeded max depth')
+      if (closers.length === MAX_DEPTH) return errorAt(text, offset, 'exceeded max depth')
       closers.push(closer)
-      offset = skipBlanks(text, offset + 1)
+      offset = skipWhitespace(text, offset + 1)
       if (text.charAt(offset) !== closer) {
         if (closer === '}') offset = readKey(text, offset)
         continue
@@ -139,7 +138,7 @@ function readValue(text: string, start: number): Reading {
     while (text.charAt(offset) === closers.at(-1)) {
       closers.pop()
       if (closers.length === 0) return offset + 1
-      offset = skipBlanks(text, offset + 1)
+      offset = skipWhitespace(text, offset + 1)
     }
     offset = readSeparator(text, offset, closers.at(-1) === '}')
   }
@@ -152,101 +151,101 @@ const CLOSERS: ReadonlyMap<string, string> = new Map([
 ])
 
 /** Reads a comma and, in an object, the next key. Returns the offset of the next value. */
-function readSeparator(text: string, start: number, isInObject: boolean): Reading {
+function readSeparator(text: string, start: number, isInObject: boolean): ScanResult {
   if (text.charAt(start) !== ',') {
-    return wrongAt(text, start, isInObject ? 'after object key:value pair' : 'after array element')
+    return errorAt(text, start, isInObject ? 'after object key:value pair' : 'after array element')
   }
-  const next = skipBlanks(text, start + 1)
+  const next = skipWhitespace(text, start + 1)
   return isInObject ? readKey(text, next) : next
 }
 
 /** Reads an object key and its colon. Returns the offset of the value. */
-function readKey(text: string, start: number): Reading {
+function readKey(text: string, start: number): ScanResult {
   if (text.charAt(start) !== '"') {
-    return wrongAt(text, start, 'looking for beginning of object key string')
+    return errorAt(text, start, 'looking for beginning of object key string')
   }
   const end = readString(text, start)
   if (typeof end === 'string') return end
-  const colon = skipBlanks(text, end)
-  if (text.charAt(colon) !== ':') return wrongAt(text, colon, 'after object key')
-  return skipBlanks(text, colon + 1)
+  const colon = skipWhitespace(text, end)
+  if (text.charAt(colon) !== ':') return errorAt(text, colon, 'after object key')
+  return skipWhitespace(text, colon + 1)
 }
 
-function readScalar(text: string, place: number): Reading {
-  const first = text.charAt(place)
+function readScalar(text: string, offset: number): ScanResult {
+  const first = text.charAt(offset)
   switch (first) {
     case '"':
-      return readString(text, place)
+      return readString(text, offset)
     case 't':
-      return readLiteral(text, place, 'true')
+      return readLiteral(text, offset, 'true')
     case 'f':
-      return readLiteral(text, place, 'false')
+      return readLiteral(text, offset, 'false')
     case 'n':
-      return readLiteral(text, place, 'null')
+      return readLiteral(text, offset, 'null')
     default:
-      if (first === '-' || isDigit(first)) return readNumber(text, place)
-      return wrongAt(text, place, 'looking for beginning of value')
+      if (first === '-' || isDigit(first)) return readNumber(text, offset)
+      return errorAt(text, offset, 'looking for beginning of value')
   }
 }
 
-function readLiteral(text: string, start: number, literal: string): Reading {
+function readLiteral(text: string, start: number, literal: string): ScanResult {
   for (let offset = 1; offset < literal.length; offset += 1) {
     const expected = literal.charAt(offset)
     if (text.charAt(start + offset) === expected) continue
-    return wrongInside(text, start + offset, `in literal ${literal} (expecting '${expected}')`)
+    return errorInToken(text, start + offset, `in literal ${literal} (expecting '${expected}')`)
   }
   return start + literal.length
 }
 
-function readString(text: string, start: number): Reading {
-  let place = start + 1
-  while (place < text.length) {
-    const character = text.charAt(place)
-    if (character === '"') return place + 1
-    if (character < ' ') return wrongAt(text, place, 'in string literal')
+function readString(text: string, start: number): ScanResult {
+  let offset = start + 1
+  while (offset < text.length) {
+    const character = text.charAt(offset)
+    if (character === '"') return offset + 1
+    if (character < ' ') return errorAt(text, offset, 'in string literal')
     if (character === '\\') {
-      const end = readEscape(text, place + 1)
+      const end = readEscape(text, offset + 1)
       if (typeof end === 'string') return end
-      place = end
-    } else place += 1
+      offset = end
+    } else offset += 1
   }
-  return END
+  return UNEXPECTED_END
 }
 
-function readEscape(text: string, place: number): Reading {
-  const character = text.charAt(place)
-  if (character !== '' && '"\\/bfnrt'.includes(character)) return place + 1
-  if (character !== 'u') return wrongInside(text, place, 'in string escape code')
-  for (let offset = 1; offset <= 4; offset += 1) {
-    if (/^[0-9a-fA-F]$/.test(text.charAt(place + offset))) continue
-    return wrongInside(text, place + offset, 'in \\u hexadecimal character escape')
+function readEscape(text: string, offset: number): ScanResult {
+  const character = text.charAt(offset)
+  if (character !== '' && '"\\/bfnrt'.includes(character)) return offset + 1
+  if (character !== 'u') return errorInToken(text, offset, 'in string escape code')
+  for (let digit = 1; digit <= 4; digit += 1) {
+    if (/^[0-9a-fA-F]$/.test(text.charAt(offset + digit))) continue
+    return errorInToken(text, offset + digit, 'in \\u hexadecimal character escape')
   }
-  return place + 5
+  return offset + 5
 }
 
-function readNumber(text: string, start: number): Reading {
-  let place = text.charAt(start) === '-' ? start + 1 : start
-  if (!isDigit(text.charAt(place))) return wrongInside(text, place, 'in numeric literal')
-  // A leading zero ends the whole part.
-  place = text.charAt(place) === '0' ? place + 1 : skipDigits(text, place)
-  if (text.charAt(place) === '.') {
-    place += 1
-    if (!isDigit(text.charAt(place))) {
-      return wrongInside(text, place, 'after decimal point in numeric literal')
+function readNumber(text: string, start: number): ScanResult {
+  let offset = text.charAt(start) === '-' ? start + 1 : start
+  if (!isDigit(text.charAt(offset))) return errorInToken(text, offset, 'in numeric literal')
+  // A leading zero ends the integer part.
+  offset = text.charAt(offset) === '0' ? offset + 1 : skipDigits(text, offset)
+  if (text.charAt(offset) === '.') {
+    offset += 1
+    if (!isDigit(text.charAt(offset))) {
+      return errorInToken(text, offset, 'after decimal point in numeric literal')
     }
-    place = skipDigits(text, place)
+    offset = skipDigits(text, offset)
   }
-  if (text.charAt(place) !== 'e' && text.charAt(place) !== 'E') return place
-  place += 1
-  if (text.charAt(place) === '+' || text.charAt(place) === '-') place += 1
-  if (isDigit(text.charAt(place))) return skipDigits(text, place)
-  return wrongInside(text, place, 'in exponent of numeric literal')
+  if (text.charAt(offset) !== 'e' && text.charAt(offset) !== 'E') return offset
+  offset += 1
+  if (text.charAt(offset) === '+' || text.charAt(offset) === '-') offset += 1
+  if (isDigit(text.charAt(offset))) return skipDigits(text, offset)
+  return errorInToken(text, offset, 'in exponent of numeric literal')
 }
 
 function skipDigits(text: string, from: number): number {
-  let place = from
-  while (isDigit(text.charAt(place))) place += 1
-  return place
+  let offset = from
+  while (isDigit(text.charAt(offset))) offset += 1
+  return offset
 }
 
 const isDigit = (character: string): boolean => character >= '0' && character <= '9'

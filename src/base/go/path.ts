@@ -1,4 +1,7 @@
-/** Go's `path.Clean`: no empty, `.` or resolvable `..` parts. An empty path is ".". */
+/**
+ * Like Go's `path.Clean`: removes empty, `.` and resolvable `..` elements. An empty path becomes
+ * ".".
+ */
 export function cleanPath(path: string): string {
   const isRooted = path.startsWith('/')
   const parts: string[] = []

@@ -1,3 +1,10 @@
+// `base/go` reproduces the behaviour of the Go libraries that the simulated programs use, so that
+// they accept the same input and print the same errors as the real ones.
+//
+// From the standard library: strconv (this file and number.ts), time (duration.ts), net/url, path,
+// encoding/json (json-syntax.ts), gzip and Base64. The `yaml-*` files imitate go-yaml; start with
+// yaml-parse.ts. Error strings are upstream's and must not be reworded.
+
 const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['"', '\\"'],
   ['\\', '\\\\'],
@@ -13,8 +20,8 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
 const PRINTABLE = /[\p{L}\p{M}\p{N}\p{P}\p{S} ]/u
 
 /**
- * A text in double quotes as Go's `%q` prints it: quotes, backslashes and everything that does not print
- * are escaped (`\n`, `\x00`, `\u00a0`); letters of any script stay.
+ * Quotes a string like Go's `%q`. Quotes, backslashes and non-printable characters are escaped
+ * (`\n`, `\x00`, `\u00a0`); printable Unicode is kept.
  *
  * Source: Go, strconv/quote.go, Quote.
  */

@@ -1,27 +1,25 @@
 import { memoize, memoizeLast } from '../memoize.ts'
 import { goQuote } from './quote.ts'
 
-/** A URL taken apart. */
 export interface ParsedUrl {
-  /** Lower case: "http". Empty for a path alone. */
+  /** Lowercase, such as "http". Empty for a relative URL. */
   readonly scheme: string
-  /** Name or address without port; brackets of an IPv6 address removed. Empty when missing. */
+  /** The host without the port or IPv6 brackets. Empty if missing. */
   readonly host: string
-  /** Null when none is written. */
+  /** Null if the URL has no explicit port. */
   readonly port: number | null
   /** Host and port as written: "10.10.10.1:7001". */
   readonly authority: string
-  /** From the first slash, percent signs as written; empty when missing. */
+  /** The path, not percent-decoded. Empty if missing. */
   readonly path: string
   /** Without the question mark; empty when missing. */
   readonly query: string
 }
 
-/** Why a text is no URL, in Go's words. */
+/** A URL parse error, like Go's `url.Error`. */
 export interface UrlFailure {
-  /** The text that was read. */
   readonly url: string
-  /** "missing protocol scheme", without the text. */
+  /** Go's message without the URL, such as "missing protocol scheme". */
   readonly reason: string
 }
 
@@ -29,11 +27,12 @@ export type UrlResult =
   | { readonly kind: 'url'; readonly url: ParsedUrl }
   | { readonly kind: 'failed'; readonly failure: UrlFailure }
 
-/** Which Go release a program was built with: since 1.14 the text is quoted in messages. */
-export type GoEra = 'unquoted' | 'quoted'
+/** Whether error messages quote the URL, as they do since Go 1.14. */
+export type UrlErrorStyle = 'unquoted' | 'quoted'
 
 /**
- * Reads a URL by Go's rules, which accept more than browsers: relative paths, placeholders, blanks.
+ * Parses a URL like Go, which accepts more than browsers do: relative paths, placeholders and
+ * spaces.
  *
  * Source: Go 1.3 to 1.14, net/url/url.go, Parse.
  */
@@ -42,7 +41,7 @@ export const parseUrl = memoizeLast(
 )
 
 /**
- * Reads a URL as it stands in a request: with a scheme, or a path that starts with a slash.
+ * Parses the target of an HTTP request: an absolute URL or an absolute path.
  *
  * Source: Go, net/url/url.go, ParseRequestURI.
  */
@@ -50,13 +49,13 @@ export function parseRequestUri(text: string): UrlResult {
   return toResult(text, splitUri(text, 'request'))
 }
 
-/** The message of Go's `url.Error`: `parse :4001: missing protocol scheme`. */
-export function formatUrlFailure(failure: UrlFailure, era: GoEra): string {
-  const url = era === 'quoted' ? goQuote(failure.url) : failure.url
+/** Formats the error like Go's `url.Error`: `parse :4001: missing protocol scheme`. */
+export function formatUrlFailure(failure: UrlFailure, style: UrlErrorStyle): string {
+  const url = style === 'quoted' ? goQuote(failure.url) : failure.url
   return `parse ${url}: ${failure.reason}`
 }
 
-/** `host:port` of an address text; undefined when the port is missing or no port number. */
+/** Splits `host:port`. Returns undefined if the port is missing or invalid. */
 export function splitHostPort(text: string): { host: string; port: number } | undefined {
   const match = /^(?:\[([^\]]*)\]|([^:[\]]*)):(\d{1,5})$/.exec(text)
   const port = Number(match?.[3])
@@ -84,7 +83,7 @@ const URI = /^(?:([A-Za-z][A-Za-z0-9+.-]*):)?(?:\/\/([^/?]*))?([^?]*)(?:\?(.*))?
 const PATH_ONLY = /^()()([^?]*)(?:\?(.*))?$/s
 
 function splitUri(text: string, form: Components['form']): Components {
-  // To Go, these leading slashes belong to the path.
+  // Go treats these leading slashes as part of the path.
   const pattern = text.startsWith(form === 'request' ? '//' : '///') ? PATH_ONLY : URI
   const [, scheme = '', authority = '', path = '', query = ''] = pattern.exec(text) ?? []
   return { form, text, scheme, authority: splitAuthority(authority), path, query }

@@ -137,8 +137,9 @@ function missingColon(source: YamlSource, offset: number): YamlSyntaxError {
 }
 
 /**
- * The nodes that contain an offset, outermost first. js-yaml returns no events with an error, so
- * the text before the offset is parsed with its quotes and brackets closed. Empty if that fails too.
+ * Returns the nodes that contain an offset, outermost first. js-yaml returns no events on error, so
+ * the text before the offset is parsed with its quotes and brackets closed. Empty if that fails
+ * too.
  */
 function findOpenNodes(source: YamlSource, offset: number): OpenNode[] {
   let text = source.text.slice(0, offset)

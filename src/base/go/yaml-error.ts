@@ -1,5 +1,5 @@
 /** go-yaml's syntax errors: their codes, their wording, and the line that each release prints. */
-import { type GoYamlVersion, MAX_DEPTH, type Mark } from './yaml-node.ts'
+import { type GoYamlVersion, MAX_YAML_DEPTH, type YamlMark } from './yaml-node.ts'
 
 const SCANNER_MESSAGES = {
   'control-character': 'control characters are not allowed',
@@ -23,7 +23,7 @@ const SCANNER_MESSAGES = {
   'invalid-anchor': 'did not find expected alphabetic or numeric character',
   'invalid-tag': 'did not find expected whitespace or line break',
   'invalid-directive': 'found unknown directive name',
-  'too-deep': `exceeded max depth of ${MAX_DEPTH}`,
+  'too-deep': `exceeded max depth of ${MAX_YAML_DEPTH}`,
 }
 
 const PARSER_MESSAGES = {
@@ -49,44 +49,46 @@ const V1_MESSAGES: typeof MESSAGES = {
 
 export type SyntaxErrorCode = keyof typeof MESSAGES
 
-/** A syntax error before it is worded. */
+/** A syntax error, independent of any release's wording. */
 export interface YamlSyntaxError {
   readonly code: SyntaxErrorCode
-  /** Where the error was noticed; absent for encoding errors. */
-  readonly at?: Mark | undefined
+  /** The position at which the error was detected; absent for encoding errors. */
+  readonly at?: YamlMark | undefined
   /** The start of the enclosing construct, such as the quote that is never closed. */
-  readonly context?: Mark | undefined
+  readonly context?: YamlMark | undefined
 }
 
-export interface LibyamlFailure extends Omit<YamlSyntaxError, 'code'> {
+export interface GoYamlError extends Omit<YamlSyntaxError, 'code'> {
   readonly kind: 'failed'
   readonly code: SyntaxErrorCode | 'unknown-anchor'
   /** go-yaml's wording, without the line: "did not find expected key". */
   readonly problem: string
 }
 
-export function toFailure(error: YamlSyntaxError, version: GoYamlVersion): LibyamlFailure {
+export function toGoYamlError(error: YamlSyntaxError, version: GoYamlVersion): GoYamlError {
   const messages = version === 'v1' ? V1_MESSAGES : MESSAGES
   return { kind: 'failed', ...error, problem: messages[error.code] }
 }
 
-/** go-yaml v1's message. Its line counts from 0, so it is one less than an editor shows. */
-export function libyamlMessage({ problem, at, context }: LibyamlFailure): string {
+/** Formats an error like go-yaml v1. Its line numbers start at 0, one less than in an editor. */
+export function formatGoYamlV1Error({ problem, at, context }: GoYamlError): string {
   return `YAML error: ${withLine(at?.line || context?.line || 0, problem)}`
 }
 
-/** go-yaml v2's message, which has the line where the error was noticed. */
-export function goYaml2Message({ code, problem, at, context }: LibyamlFailure): string {
+/** Formats an error like go-yaml v2, which prints the line where the error was detected. */
+export function formatGoYamlV2Error({ code, problem, at, context }: GoYamlError): string {
   return `yaml: ${withLine(printedLine(code, at) || context?.line || 0, problem)}`
 }
 
-/** go-yaml v3's message, which prefers the line where the enclosing construct starts. */
-export function goYaml3Message({ code, problem, at, context }: LibyamlFailure): string {
+/**
+ * Formats an error like go-yaml v3, which prefers the line where the enclosing construct starts.
+ */
+export function formatGoYamlV3Error({ code, problem, at, context }: GoYamlError): string {
   return `yaml: ${withLine(printedLine(code, context) || printedLine(code, at), problem)}`
 }
 
 /** Since v2, scanner errors count lines from 1; parser errors still count from 0. */
-function printedLine(code: LibyamlFailure['code'], mark: Mark | undefined): number {
+function printedLine(code: GoYamlError['code'], mark: YamlMark | undefined): number {
   if (mark === undefined || mark.line === 0) return 0
   return code in PARSER_MESSAGES ? mark.line : mark.line + 1
 }

@@ -1,6 +1,6 @@
 /** Runs js-yaml's parser and maps its offsets to positions in the original text. */
 import { type Event, parseEvents, YAMLException } from 'js-yaml'
-import { MAX_DEPTH, type Mark } from './yaml-node.ts'
+import { MAX_YAML_DEPTH, type YamlMark } from './yaml-node.ts'
 
 export interface ParserError {
   /** js-yaml's wording. */
@@ -46,7 +46,7 @@ export class YamlSource {
   parse(text: string): readonly Event[] | ParserError {
     this.budget -= text.length
     try {
-      return parseEvents(text, { maxDepth: MAX_DEPTH })
+      return parseEvents(text, { maxDepth: MAX_YAML_DEPTH })
     } catch (error) {
       if (!(error instanceof YAMLException)) throw error
       return { reason: error.reason, offset: Math.min(error.mark?.position ?? 0, text.length) }
@@ -61,7 +61,7 @@ export class YamlSource {
     return this.lineStarts[this.lineAt(offset)] ?? 0
   }
 
-  mark(offset: number): Mark {
+  mark(offset: number): YamlMark {
     const line = this.lineAt(offset)
     const start = this.originalLineStarts[line] ?? 0
     const width = Math.max(0, offset - this.lineStart(offset) - (this.padding.get(line) ?? 0))

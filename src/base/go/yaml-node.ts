@@ -1,22 +1,22 @@
 /** A position in a document. All three numbers count from 0; the column counts code points. */
-export interface Mark {
+export interface YamlMark {
   readonly index: number
   readonly line: number
   readonly column: number
 }
 
-export const START: Mark = { index: 0, line: 0, column: 0 }
+export const START_MARK: YamlMark = { index: 0, line: 0, column: 0 }
 
 /** A syntax node: scalars are not resolved to types yet, and aliases are not followed. */
-export type LibyamlNode =
-  | LibyamlScalar
-  | { readonly kind: 'list'; readonly at: Mark; readonly items: readonly LibyamlNode[] }
-  | { readonly kind: 'map'; readonly at: Mark; readonly entries: readonly LibyamlEntry[] }
-  | { readonly kind: 'alias'; readonly at: Mark; readonly name: string }
+export type GoYamlNode =
+  | GoYamlScalarNode
+  | { readonly kind: 'list'; readonly at: YamlMark; readonly items: readonly GoYamlNode[] }
+  | { readonly kind: 'map'; readonly at: YamlMark; readonly entries: readonly GoYamlEntry[] }
+  | { readonly kind: 'alias'; readonly at: YamlMark; readonly name: string }
 
-export interface LibyamlScalar {
+export interface GoYamlScalarNode {
   readonly kind: 'scalar'
-  readonly at: Mark
+  readonly at: YamlMark
   readonly text: string
   /** Neither quoted nor a block scalar, so it may be a number, a boolean or null. */
   readonly isPlain: boolean
@@ -24,24 +24,24 @@ export interface LibyamlScalar {
   readonly tag: string
 }
 
-export interface LibyamlEntry {
-  readonly key: LibyamlNode
-  readonly value: LibyamlNode
+export interface GoYamlEntry {
+  readonly key: GoYamlNode
+  readonly value: GoYamlNode
 }
 
-export interface LibyamlDocument {
+export interface GoYamlDocument {
   readonly kind: 'document'
   /** Null when the text has no content. */
-  readonly root: LibyamlNode | null
+  readonly root: GoYamlNode | null
   /** The target of each alias, by the alias node's `name`. */
-  readonly anchors: ReadonlyMap<string, LibyamlNode>
+  readonly anchors: ReadonlyMap<string, GoYamlNode>
 }
 
 /** The expansion of the `!!` tag handle. */
 export const CORE_TAG_PREFIX = 'tag:yaml.org,2002:'
 
 /** Deeper nesting is rejected, so that recursion over a document cannot overflow the stack. */
-export const MAX_DEPTH = 1000
+export const MAX_YAML_DEPTH = 1000
 
 /** The go-yaml release to imitate: coreos-cloudinit has v1, Butane v3. etcd's v2 parses like v3. */
 export type GoYamlVersion = 'v1' | 'v3'

@@ -6,14 +6,14 @@
  * rejects, and `yaml-error-mapping.ts` converts the errors. docs/guide/fidelity.md lists the
  * differences that remain.
  */
-import { loneByte } from '../text/utf8.ts'
-import { type LibyamlFailure, type SyntaxErrorCode, toFailure } from './yaml-error.ts'
+import { escapedByteAt } from '../text/utf8.ts'
+import { type GoYamlError, type SyntaxErrorCode, toGoYamlError } from './yaml-error.ts'
 import { toSyntaxError } from './yaml-error-mapping.ts'
 import { YamlSource } from './yaml-events.ts'
-import type { GoYamlVersion, LibyamlDocument } from './yaml-node.ts'
-import { buildTree } from './yaml-tree.ts'
+import type { GoYamlDocument, GoYamlVersion } from './yaml-node.ts'
+import { buildYamlTree } from './yaml-tree.ts'
 
-type ParseResult = LibyamlDocument | LibyamlFailure
+type ParseResult = GoYamlDocument | GoYamlError
 
 /** Outside YAML 1.1's printable set, or U+FFFD, which stands for a byte that was not UTF-8. */
 const FORBIDDEN = /[^\t\n\r -~\u0085\u00a0-\ud7ff\ue000-\ufffc\u{10000}-\u{10ffff}]/u
@@ -22,26 +22,26 @@ const FORBIDDEN = /[^\t\n\r -~\u0085\u00a0-\ud7ff\ue000-\ufffc\u{10000}-\u{10fff
 const BUFFER_SIZE = 512
 
 /** Parses the first document of a text. Never throws. */
-export function readLibyaml(text: string, version: GoYamlVersion = 'v1'): ParseResult {
+export function parseGoYaml(text: string, version: GoYamlVersion = 'v1'): ParseResult {
   const document = firstDocument(text)
   const forbidden = document.search(FORBIDDEN)
   if (forbidden === -1) return parseDocument(document, version)
   const validated = forbidden - (forbidden % BUFFER_SIZE)
   const earlier = parseDocument(document.slice(0, forbidden), version)
   const isEarlier = earlier.kind === 'failed' && (earlier.at?.index ?? validated) < validated
-  return isEarlier ? earlier : toFailure({ code: encodingError(text, forbidden) }, version)
+  return isEarlier ? earlier : toGoYamlError({ code: encodingError(text, forbidden) }, version)
 }
 
 function parseDocument(text: string, version: GoYamlVersion): ParseResult {
   const source = new YamlSource(text)
-  if (!('reason' in source.result)) return buildTree(source, source.result, version)
+  if (!('reason' in source.result)) return buildYamlTree(source, source.result, version)
   const error = toSyntaxError(source, source.result)
   if (error.code === 'expected-document' && version === 'v3') {
     // v3 stops at the end of the root node and ignores what follows.
     const root = new YamlSource(text.slice(0, error.at?.index))
-    if (!('reason' in root.result)) return buildTree(root, root.result, version)
+    if (!('reason' in root.result)) return buildYamlTree(root, root.result, version)
   }
-  return toFailure(error, version)
+  return toGoYamlError(error, version)
 }
 
 /** The text up to the first document marker that follows content. */
@@ -57,7 +57,7 @@ const REPLACED_BYTE = 0xe9
 
 /** Classifies a forbidden character. The byte ranges are those of RFC 3629, section 3. */
 function encodingError(text: string, offset: number): SyntaxErrorCode {
-  const byte = text[offset] === '\ufffd' ? REPLACED_BYTE : loneByte(text, offset)
+  const byte = text[offset] === '\ufffd' ? REPLACED_BYTE : escapedByteAt(text, offset)
   if (byte === undefined) return 'control-character'
   const length = Math.clz32(~byte << 24)
   if (length < 2 || length > 4) return 'utf8-leading'

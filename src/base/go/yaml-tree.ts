@@ -10,14 +10,14 @@ import {
   type ScalarEvent,
   type SequenceEvent,
 } from 'js-yaml'
-import { type LibyamlFailure, type SyntaxErrorCode, toFailure } from './yaml-error.ts'
+import { type GoYamlError, type SyntaxErrorCode, toGoYamlError } from './yaml-error.ts'
 import type { YamlSource } from './yaml-events.ts'
 import {
   CORE_TAG_PREFIX,
+  type GoYamlDocument,
+  type GoYamlEntry,
+  type GoYamlNode,
   type GoYamlVersion,
-  type LibyamlDocument,
-  type LibyamlEntry,
-  type LibyamlNode,
 } from './yaml-node.ts'
 
 type CollectionEvent = SequenceEvent | MappingEvent
@@ -34,11 +34,11 @@ interface Parent {
 /** The indicator that an empty node follows, after any whitespace, comments and closing brackets. */
 const INDICATOR = /(?:[\s\]}]|#.*$)*[-?:]/my
 
-export function buildTree(
+export function buildYamlTree(
   source: YamlSource,
   events: readonly Event[],
   version: GoYamlVersion,
-): LibyamlDocument | LibyamlFailure {
+): GoYamlDocument | GoYamlError {
   const builder = new TreeBuilder(source, events, version)
   const document = builder.build()
   return builder.failure ?? document
@@ -46,12 +46,12 @@ export function buildTree(
 
 class TreeBuilder {
   /** The first construct that go-yaml rejects, if any. */
-  failure: LibyamlFailure | undefined
+  failure: GoYamlError | undefined
 
   private readonly source: YamlSource
   private readonly events: Iterator<Event, undefined>
   private readonly version: GoYamlVersion
-  private readonly anchors = new Map<string, LibyamlNode>()
+  private readonly anchors = new Map<string, GoYamlNode>()
   /** For each anchor seen so far, its key in `anchors`. */
   private readonly anchorKeys = new Map<string, string>()
   private readonly tagHandles = new Map([['!!', CORE_TAG_PREFIX]])
@@ -66,7 +66,7 @@ class TreeBuilder {
     this.version = version
   }
 
-  build(): LibyamlDocument {
+  build(): GoYamlDocument {
     const document = this.events.next().value
     for (const directive of document?.type === EVENT_ID.DOCUMENT ? document.directives : []) {
       if (directive.kind === 'tag') this.tagHandles.set(directive.handle, directive.prefix)
@@ -77,7 +77,7 @@ class TreeBuilder {
   }
 
   /** Undefined at the end of the parent. */
-  private nextNode(parent: Parent, isKey = false): LibyamlNode | undefined {
+  private nextNode(parent: Parent, isKey = false): GoYamlNode | undefined {
     const event = this.events.next().value
     if (event === undefined || event.type === EVENT_ID.POP || event.type === EVENT_ID.DOCUMENT) {
       return undefined
@@ -96,14 +96,14 @@ class TreeBuilder {
     return node
   }
 
-  private collection(event: CollectionEvent, parent: Parent): LibyamlNode {
+  private collection(event: CollectionEvent, parent: Parent): GoYamlNode {
     this.skipTo(event.start)
     const at = this.source.mark(event.start)
     const isFlow = event.style === COLLECTION_STYLE.FLOW
     const isList = event.type === EVENT_ID.SEQUENCE
     const self = { isFlow, isList, start: event.start, column: isFlow ? parent.column : at.column }
     if (isFlow) this.tabColumn = 0
-    const children: LibyamlNode[] = []
+    const children: GoYamlNode[] = []
     for (;;) {
       const child = this.nextNode(self, !isList && children.length % 2 === 0)
       if (child === undefined) break
@@ -114,7 +114,7 @@ class TreeBuilder {
     return { kind: 'map', at, entries: toEntries(children) }
   }
 
-  private scalar(event: ScalarEvent, parent: Parent, isKey: boolean): LibyamlNode {
+  private scalar(event: ScalarEvent, parent: Parent, isKey: boolean): GoYamlNode {
     const start =
       event.valueStart < 0 ? this.locateEmpty(event, isKey) : this.locateScalar(event, parent)
     const text = getScalarValue(this.source.text, event)
@@ -155,7 +155,7 @@ class TreeBuilder {
     return start
   }
 
-  private alias(event: AliasEvent): LibyamlNode {
+  private alias(event: AliasEvent): GoYamlNode {
     const name = this.anchorName(event)
     this.skipTo(event.anchorEnd)
     const key = this.anchorKeys.get(name)
@@ -212,11 +212,11 @@ class TreeBuilder {
 
   private reject(code: SyntaxErrorCode, offset: number, context = offset): void {
     const error = { code, at: this.source.mark(offset), context: this.source.mark(context) }
-    this.failure ??= toFailure(error, this.version)
+    this.failure ??= toGoYamlError(error, this.version)
   }
 }
 
-function toEntries(children: readonly LibyamlNode[]): LibyamlEntry[] {
+function toEntries(children: readonly GoYamlNode[]): GoYamlEntry[] {
   return children.flatMap((key, index) => {
     const value = children[index + 1]
     return index % 2 === 0 && value !== undefined ? [{ key, value }] : []

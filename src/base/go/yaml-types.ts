@@ -56,8 +56,11 @@ const SCHEMAS: Readonly<Record<GoYamlVersion, readonly Rule[]>> = {
   ],
 }
 
-/** Undefined for a string. */
-export function implicitValue(text: string, version: GoYamlVersion): ImplicitValue | undefined {
+/** Resolves a plain scalar to null, a boolean or a number. Returns undefined for a string. */
+export function resolveImplicitValue(
+  text: string,
+  version: GoYamlVersion,
+): ImplicitValue | undefined {
   for (const rule of SCHEMAS[version]) {
     const value = rule(text)
     if (value !== undefined) return value

@@ -1,59 +1,58 @@
 import { goQuote } from './quote.ts'
 import {
   CORE_TAG_PREFIX,
-  type LibyamlDocument,
-  type LibyamlEntry,
-  type LibyamlNode,
-  MAX_DEPTH,
+  type GoYamlDocument,
+  type GoYamlEntry,
+  type GoYamlNode,
+  MAX_YAML_DEPTH,
 } from './yaml-node.ts'
-import { brokenPromise, resolveScalar, type YamlValue } from './yaml-scalar.ts'
+import { resolveScalarV1, validateScalarTag, type YamlValue } from './yaml-scalar.ts'
 
-export type ValueResult =
+export type YamlDecodeResult =
   | { readonly kind: 'value'; readonly value: YamlValue }
   | { readonly kind: 'failed'; readonly problem: string }
 
 const MAX_NODES = 100_000
 
-/** The node that an alias means; undefined when nothing has that name. */
-export function followAlias(document: LibyamlDocument, node: LibyamlNode): LibyamlNode | undefined {
-  let found: LibyamlNode | undefined = node
+/** Follows aliases to their target node. Returns undefined for an unknown anchor. */
+export function followAlias(document: GoYamlDocument, node: GoYamlNode): GoYamlNode | undefined {
+  let found: GoYamlNode | undefined = node
   for (let hops = 0; found?.kind === 'alias' && hops < 100; hops += 1) {
     found = document.anchors.get(found.name)
   }
   return found?.kind === 'alias' ? undefined : found
 }
 
-/** True for the key `<<`, unless it is in quotes. */
-export function isMerge(key: LibyamlNode): boolean {
+/** Returns true for the merge key `<<`, unless it is quoted. */
+export function isMergeKey(key: GoYamlNode): boolean {
   if (key.kind !== 'scalar' || key.text !== '<<') return false
   return key.tag === '' ? key.isPlain : key.tag === '!' || key.tag === `${CORE_TAG_PREFIX}merge`
 }
 
 /**
- * The entries of a map in the order in which they take effect: a merge key `<<` gives those of its maps.
- *
- * Undefined when something other than maps is merged.
+ * Replaces each merge key (`<<`) with the entries of its maps; later entries override earlier ones.
+ * Returns undefined if a merged value is not a map.
  */
-export function effectiveEntries(
-  document: LibyamlDocument,
-  entries: readonly LibyamlEntry[],
+export function expandMergeKeys(
+  document: GoYamlDocument,
+  entries: readonly GoYamlEntry[],
   depth = 0,
   budget = { merges: MAX_NODES },
-): LibyamlEntry[] | undefined {
-  const effective: LibyamlEntry[] = []
+): GoYamlEntry[] | undefined {
+  const effective: GoYamlEntry[] = []
   for (const entry of entries) {
     const { key, value } = entry
-    if (!isMerge(key)) {
+    if (!isMergeKey(key)) {
       effective.push(entry)
       continue
     }
-    // The first map of a list is the strongest, so it comes last.
+    // The first map of a list takes precedence, so it is applied last.
     const maps = value.kind === 'list' ? [...value.items].reverse() : [value]
     for (const item of maps) {
       const map = followAlias(document, item)
       budget.merges -= 1
       if (map?.kind !== 'map' || depth > 20 || budget.merges < 0) return undefined
-      const inner = effectiveEntries(document, map.entries, depth + 1, budget)
+      const inner = expandMergeKeys(document, map.entries, depth + 1, budget)
       if (inner === undefined || inner.length + effective.length > MAX_NODES) return undefined
       effective.push(...inner)
     }
@@ -61,17 +60,20 @@ export function effectiveEntries(
   return effective
 }
 
-/** The document as plain values; later keys replace earlier ones. A null root gives an empty map. */
-export function documentValue(document: LibyamlDocument): ValueResult {
-  const state: Unfolding = { document, count: 0, depth: 0, open: new Set(), problem: undefined }
+/**
+ * Decodes a document into plain values. Later keys override earlier ones. An empty document decodes
+ * as an empty map.
+ */
+export function decodeYamlDocument(document: GoYamlDocument): YamlDecodeResult {
+  const state: DecodeState = { document, count: 0, depth: 0, open: new Set(), problem: undefined }
   const { root } = document
-  const value = root === null ? undefined : unfold(state, root)
+  const value = root === null ? undefined : decode(state, root)
   if (state.problem !== undefined) return { kind: 'failed', problem: state.problem }
   return { kind: 'value', value: value ?? { kind: 'map', entries: new Map() } }
 }
 
-interface Unfolding {
-  readonly document: LibyamlDocument
+interface DecodeState {
+  readonly document: GoYamlDocument
   readonly open: Set<string>
   count: number
   depth: number
@@ -80,35 +82,35 @@ interface Unfolding {
 
 const NULL: YamlValue = { kind: 'null' }
 
-function unfold(state: Unfolding, node: LibyamlNode): YamlValue {
+function decode(state: DecodeState, node: GoYamlNode): YamlValue {
   state.count += 1
   // Aliases can nest a value more deeply than the parser allows.
-  if (state.count > MAX_NODES || state.depth > MAX_DEPTH)
+  if (state.count > MAX_NODES || state.depth > MAX_YAML_DEPTH)
     state.problem ??= 'document contains excessive aliasing'
   if (state.problem !== undefined) return NULL
   state.depth += 1
-  const value = unfoldNode(state, node)
+  const value = decodeNode(state, node)
   state.depth -= 1
   return value
 }
 
-function unfoldNode(state: Unfolding, node: LibyamlNode): YamlValue {
+function decodeNode(state: DecodeState, node: GoYamlNode): YamlValue {
   switch (node.kind) {
     case 'alias':
-      return unfoldAlias(state, node.name)
+      return decodeAlias(state, node.name)
     case 'scalar': {
-      const value = resolveScalar(node)
-      state.problem = brokenPromise(node, value)
+      const value = resolveScalarV1(node)
+      state.problem = validateScalarTag(node, value)
       return value
     }
     case 'list':
-      return { kind: 'list', items: node.items.map((item) => unfold(state, item)) }
+      return { kind: 'list', items: node.items.map((item) => decode(state, item)) }
     case 'map':
-      return unfoldMap(state, node.entries)
+      return decodeMap(state, node.entries)
   }
 }
 
-function unfoldAlias(state: Unfolding, name: string): YamlValue {
+function decodeAlias(state: DecodeState, name: string): YamlValue {
   const target = state.document.anchors.get(name)
   if (target === undefined) {
     state.problem = `Unknown anchor '${name}' referenced`
@@ -119,56 +121,56 @@ function unfoldAlias(state: Unfolding, name: string): YamlValue {
     return NULL
   }
   state.open.add(name)
-  const value = unfold(state, target)
+  const value = decode(state, target)
   state.open.delete(name)
   return value
 }
 
-function unfoldMap(state: Unfolding, entries: readonly LibyamlEntry[]): YamlValue {
+function decodeMap(state: DecodeState, entries: readonly GoYamlEntry[]): YamlValue {
   const values = new Map<string, YamlValue>()
   for (const { key, value } of entries) {
-    if (isMerge(key)) {
+    if (isMergeKey(key)) {
       mergeInto(state, value, values)
       continue
     }
-    const name = keyName(state, unfold(state, key))
-    const unfolded = unfold(state, value)
+    const name = formatKey(state, decode(state, key))
+    const decoded = decode(state, value)
     if (state.problem !== undefined) return NULL
-    values.set(name, unfolded)
+    values.set(name, decoded)
   }
   return { kind: 'map', entries: values }
 }
 
-function mergeInto(state: Unfolding, node: LibyamlNode, values: Map<string, YamlValue>): void {
-  for (const map of mergedMaps(state, node)) {
-    const merged = unfold(state, map)
+function mergeInto(state: DecodeState, node: GoYamlNode, values: Map<string, YamlValue>): void {
+  for (const map of findMergedMaps(state, node)) {
+    const merged = decode(state, map)
     if (merged.kind !== 'map') return
     for (const [name, value] of merged.entries) values.set(name, value)
   }
 }
 
 /**
- * What a merge key names: maps or aliases of maps, the strongest last, which is the first of a list. Notes the
- * problem when there is anything else.
+ * Returns the maps (or aliases) under a merge key, highest precedence last. Sets `state.problem` if
+ * one of them is not a map.
  *
  * Source: coreos/yaml (go-yaml v1), decode.go, merge.
  */
-export function mergedMaps(
-  state: { readonly document: LibyamlDocument; problem: string | undefined },
-  node: LibyamlNode,
-): readonly LibyamlNode[] {
+export function findMergedMaps(
+  state: { readonly document: GoYamlDocument; problem: string | undefined },
+  node: GoYamlNode,
+): readonly GoYamlNode[] {
   const maps = node.kind === 'list' ? [...node.items].reverse() : [node]
-  const isWrong = maps.some((map) => {
+  const isInvalid = maps.some((map) => {
     const target = map.kind === 'alias' ? state.document.anchors.get(map.name) : map
     return target !== undefined && target.kind !== 'map'
   })
-  if (!isWrong) return maps
+  if (!isInvalid) return maps
   state.problem ??= 'map merge requires map or sequence of maps as the value'
   return []
 }
 
-/** The name of a key as Go prints it with `%s`; a list or a map cannot be one. */
-function keyName(state: Unfolding, key: YamlValue): string {
+/** Formats a key like Go's `%s`. Lists and maps are invalid as keys. */
+function formatKey(state: DecodeState, key: YamlValue): string {
   switch (key.kind) {
     case 'string':
       return key.value
@@ -176,7 +178,7 @@ function keyName(state: Unfolding, key: YamlValue): string {
       return '%!s(<nil>)'
     case 'list':
     case 'map':
-      state.problem ??= `invalid map key: ${goSyntax(key)}`
+      state.problem ??= `invalid map key: ${formatGoSyntax(key)}`
       return ''
     case 'float':
       return `%!s(float64=${key.value})`
@@ -185,17 +187,19 @@ function keyName(state: Unfolding, key: YamlValue): string {
   }
 }
 
-/** A value as Go writes it in its own syntax, with `%#v`: `[]interface {}{"a", 1}`. */
-function goSyntax(value: YamlValue): string {
+/** Formats a value like Go's `%#v`: `[]interface {}{"a", 1}`. */
+function formatGoSyntax(value: YamlValue): string {
   switch (value.kind) {
     case 'null':
       return 'interface {}(nil)'
     case 'string':
       return goQuote(value.value)
     case 'list':
-      return `[]interface {}{${value.items.map(goSyntax).join(', ')}}`
+      return `[]interface {}{${value.items.map(formatGoSyntax).join(', ')}}`
     case 'map': {
-      const entries = [...value.entries].map(([name, item]) => `${goQuote(name)}:${goSyntax(item)}`)
+      const entries = [...value.entries].map(
+        ([name, item]) => `${goQuote(name)}:${formatGoSyntax(item)}`,
+      )
       return `map[interface {}]interface {}{${entries.sort().join(', ')}}`
     }
     default:

@@ -12,17 +12,17 @@ const UNITS: ReadonlyMap<string, number> = new Map([
 
 const PART = /^(\d{1,15})(?:\.(\d{1,9}))?(us|µs|ms|s|m|h|d)/
 
-/** Whole microseconds, both ends included; `from` is at most `to`. */
+/** An inclusive range in microseconds, with `from <= to`. */
 export interface DurationRange {
   readonly from: Micros
   readonly to: Micros
 }
 
 /**
- * Whole microseconds of a duration: "50ms", "1.5s", "7d", "1m30s".
+ * Parses a duration such as "50ms", "1.5s", "7d" or "1m30s" into microseconds.
  *
- * Units are us, ms, s, m, h and d. Undefined when the unit is missing or unknown, for blanks, signs and
- * empty text, below a whole microsecond, and beyond what a number holds exactly.
+ * The units are us, ms, s, m, h and d. Returns undefined for a missing or unknown unit, whitespace,
+ * a sign, an empty string, a fraction of a microsecond, or a result that is not a safe integer.
  */
 export function parseDuration(text: string): Micros | undefined {
   let rest = text
@@ -38,7 +38,7 @@ export function parseDuration(text: string): Micros | undefined {
   return text === '' || !Number.isSafeInteger(total) ? undefined : total
 }
 
-/** A range "0.2ms..1.5ms", or one duration as a range of itself; undefined when it is neither. */
+/** Parses a range such as "0.2ms..1.5ms", or a single duration. Returns undefined if invalid. */
 export function parseDurationRange(text: string): DurationRange | undefined {
   const dots = text.indexOf('..')
   const from = parseDuration(dots === -1 ? text : text.slice(0, dots))
@@ -48,21 +48,20 @@ export function parseDurationRange(text: string): DurationRange | undefined {
 }
 
 /**
- * A duration as people write it: "200us", "1.5ms", "1.204s", "1m30s", "7d".
- *
- * Exact: `parseDuration` gives the same number back, except for negative spans ("-4s") and `NEVER` ("never").
+ * Formats a duration: "200us", "1.5ms", "1.204s", "1m30s", "7d". Round-trips through
+ * `parseDuration`, except for negative durations ("-4s") and `NEVER` ("never").
  */
-export function formatDuration(span: Micros): string {
-  if (span === NEVER) return 'never'
-  if (span < 0) return `-${formatDuration(-span)}`
-  if (span === 0) return '0s'
-  if (span < 1_000) return `${span}us`
-  if (span < 1_000_000) return `${decimal(span, 3)}ms`
-  if (span < 60_000_000) return `${decimal(span, 6)}s`
-  return formatLong(span)
+export function formatDuration(us: Micros): string {
+  if (us === NEVER) return 'never'
+  if (us < 0) return `-${formatDuration(-us)}`
+  if (us === 0) return '0s'
+  if (us < 1_000) return `${us}us`
+  if (us < 1_000_000) return `${decimal(us, 3)}ms`
+  if (us < 60_000_000) return `${decimal(us, 6)}s`
+  return formatLong(us)
 }
 
-/** A range as people write it: "0.2ms..1.5ms"; a single value when both ends are equal. */
+/** Formats a range as "200us..1.5ms", or as one duration if both ends are equal. */
 export function formatDurationRange(range: DurationRange): string {
   if (range.from === range.to) return formatDuration(range.from)
   return `${formatDuration(range.from)}..${formatDuration(range.to)}`
@@ -77,17 +76,17 @@ function partMicros(whole: string, fraction: string, unit: number): number | und
   return main + scaled / scale
 }
 
-function decimal(span: number, places: number): string {
+function decimal(us: number, places: number): string {
   const scale = 10 ** places
-  const fraction = String(span % scale)
+  const fraction = String(us % scale)
     .padStart(places, '0')
     .replace(/0+$/, '')
-  const whole = String(Math.floor(span / scale))
+  const whole = String(Math.floor(us / scale))
   return fraction === '' ? whole : `${whole}.${fraction}`
 }
 
-function formatLong(span: number): string {
-  let rest = span
+function formatLong(us: number): string {
+  let rest = us
   let text = ''
   for (const [name, size] of [
     ['d', 86_400_000_000],

@@ -1,19 +1,20 @@
-const LONGEST = 64
+const MAX_NAME_LENGTH = 64
 
 /**
- * The known name that a person most likely meant, for "Did you mean ...?"; undefined when none is near.
+ * Returns the closest known name for a "Did you mean ...?" hint, or undefined if none is close.
  *
- * Compared without regard to case, and with `-` equal to `_`. A missing, extra, wrong or swapped letter
- * costs one; near means at most a third of the letters, at least one. Ties go to the name listed first.
+ * Uses edit distance with transpositions, ignoring case and treating `-` and `_` as equal. The
+ * distance may be at most a third of the name's length, or 1 for short names. Ties go to the first
+ * candidate.
  */
-export function nearestName(name: string, known: Iterable<string>): string | undefined {
-  if (name.length > LONGEST) return undefined
-  const wanted = normalised(name)
+export function findClosestName(name: string, known: Iterable<string>): string | undefined {
+  if (name.length > MAX_NAME_LENGTH) return undefined
+  const target = normalize(name)
   let best: string | undefined
   let bestCost = Math.max(1, Math.floor(name.length / 3)) + 1
   for (const candidate of known) {
     if (Math.abs(candidate.length - name.length) >= bestCost) continue
-    const cost = editDistance(wanted, normalised(candidate))
+    const cost = editDistance(target, normalize(candidate))
     if (cost >= bestCost) continue
     best = candidate
     bestCost = cost
@@ -22,19 +23,21 @@ export function nearestName(name: string, known: Iterable<string>): string | und
 }
 
 /**
- * Known names that a person may have meant, for a long list: the nearest one, or else up to three that have a word of
- * four letters or more in common with it. Empty when there is none.
+ * Suggests names from a long list: the closest one, or else up to three that share a word of at
+ * least four letters with `name`.
  */
-export function likelyNames(name: string, known: readonly string[]): readonly string[] {
-  const nearest = nearestName(name, known)
+export function suggestNames(name: string, known: readonly string[]): readonly string[] {
+  const nearest = findClosestName(name, known)
   if (nearest !== undefined) return [nearest]
-  const words = wordsOf(name.slice(0, LONGEST)).filter((word) => word.length >= 4)
-  return known.filter((one) => wordsOf(one).some((word) => words.includes(word))).slice(0, 3)
+  const words = splitWords(name.slice(0, MAX_NAME_LENGTH)).filter((word) => word.length >= 4)
+  return known
+    .filter((candidate) => splitWords(candidate).some((word) => words.includes(word)))
+    .slice(0, 3)
 }
 
-const wordsOf = (name: string): readonly string[] => normalised(name).split(/[^a-z0-9]+/)
+const splitWords = (name: string): readonly string[] => normalize(name).split(/[^a-z0-9]+/)
 
-const normalised = (name: string): string => name.toLowerCase().replaceAll('_', '-')
+const normalize = (name: string): string => name.toLowerCase().replaceAll('_', '-')
 
 function editDistance(from: string, to: string): number {
   let older: number[] = []

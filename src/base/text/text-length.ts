@@ -1,2 +1,5 @@
-/** Longest text that is read at all, in characters: 1 MiB. Apart from the YAML parser, which is large. */
+/**
+ * Maximum input length in characters (1 MiB). In its own file so that importing it does not load
+ * the YAML parser.
+ */
 export const MAX_TEXT_LENGTH = 1_048_576

@@ -1,5 +1,7 @@
-/** Where the stand-ins for single bytes begin: byte 0xe9 becomes U+DCE9, which no text holds by itself. */
-const STAND_IN = 0xdc00
+/**
+ * An invalid byte maps to a lone surrogate, which valid text never contains: 0xe9 becomes U+DCE9.
+ */
+const SURROGATE_ESCAPE_BASE = 0xdc00
 
 const TRAILING_COUNTS: readonly (readonly [lead: number, count: number])[] = [
   [0xf0, 3],
@@ -8,35 +10,38 @@ const TRAILING_COUNTS: readonly (readonly [lead: number, count: number])[] = [
 ]
 
 /**
- * Bytes as text in UTF-8. A byte that belongs to no character stays apart as a lone surrogate, so that
- * whoever reads the text can still tell which byte it was; a byte order mark stays, too.
+ * Decodes UTF-8 losslessly, like Python's `surrogateescape`: each invalid byte becomes a lone
+ * surrogate, so that errors can report its value. A byte order mark is kept.
  */
-export function textOfBytes(bytes: Uint8Array): string {
+export function decodeUtf8Lossless(bytes: Uint8Array): string {
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
   const text = decoder.decode(bytes)
   if (!text.includes('\ufffd')) return text
-  let kept = ''
+  let decoded = ''
   for (let at = 0; at < bytes.length; ) {
     const lead = bytes[at] ?? 0
-    const more = TRAILING_COUNTS.find(([least]) => lead >= least)?.[1] ?? 0
-    const character = decoder.decode(bytes.subarray(at, at + 1 + more))
-    const isWhole =
+    const trailing = TRAILING_COUNTS.find(([minLead]) => lead >= minLead)?.[1] ?? 0
+    const character = decoder.decode(bytes.subarray(at, at + 1 + trailing))
+    const isValid =
       [...character].length === 1 && (character !== '\ufffd' || isReplacement(bytes, at))
-    kept += isWhole ? character : String.fromCharCode(STAND_IN + lead)
-    at += isWhole ? 1 + more : 1
+    decoded += isValid ? character : String.fromCharCode(SURROGATE_ESCAPE_BASE + lead)
+    at += isValid ? 1 + trailing : 1
   }
-  return kept
+  return decoded
 }
 
-/** U+FFFD itself, written in the file. */
+/** Returns true if the bytes at `at` are a literal U+FFFD. */
 function isReplacement(bytes: Uint8Array, at: number): boolean {
   return bytes[at] === 0xef && bytes[at + 1] === 0xbf && bytes[at + 2] === 0xbd
 }
 
-/** The byte that a character of `textOfBytes` stands for; undefined when it is a character like any other. */
-export function loneByte(text: string, at: number): number | undefined {
+/**
+ * Returns the invalid byte that `decodeUtf8Lossless` escaped at an offset; undefined for an
+ * ordinary character.
+ */
+export function escapedByteAt(text: string, at: number): number | undefined {
   const unit = text.charCodeAt(at)
-  if (unit < STAND_IN + 0x80 || unit > STAND_IN + 0xff) return undefined
+  if (unit < SURROGATE_ESCAPE_BASE + 0x80 || unit > SURROGATE_ESCAPE_BASE + 0xff) return undefined
   const before = text.charCodeAt(at - 1)
-  return before >= 0xd800 && before < 0xdc00 ? undefined : unit - STAND_IN
+  return before >= 0xd800 && before < 0xdc00 ? undefined : unit - SURROGATE_ESCAPE_BASE
 }

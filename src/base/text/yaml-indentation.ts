@@ -1,27 +1,30 @@
 import type { Issue } from '../errors.ts'
-import { issueAt, lineText, type Place, type SourceText } from './source.ts'
+import { issueAt, lineText, type SourceLocation, type SourceText } from './source.ts'
 
-/** A block that is open before a line: keys or items may follow at its column. */
+/** A block map or list that is still open at some line, and that the line could continue. */
 export interface OpenBlock {
-  /** Blanks before its lines. */
+  /** Indentation in spaces. */
   readonly indent: number
-  /** The key or item of its last line: "etcd", "- name". */
+  /** The block's most recent key, such as "etcd"; "-" for a list. */
   readonly last: string
-  /** Keys that lead to it: "coreos.etcd"; empty for the top level. */
+  /** The block's key path, such as "coreos.etcd"; empty for the top level. */
   readonly path: string
 }
 
-/** Blocks that are open before a line, outermost first: those of the lines above that are indented less and less. */
-function openBlocks(source: SourceText, line: number): OpenBlock[] {
+/**
+ * Returns the blocks that are open at a line, outermost first, judging by the indentation of
+ * earlier lines.
+ */
+function findOpenBlocks(source: SourceText, line: number): OpenBlock[] {
   const starts: { indent: number; last: string }[] = []
-  let least = Number.POSITIVE_INFINITY
-  for (let above = line - 1; above >= 1 && least > 0; above -= 1) {
+  let minIndent = Number.POSITIVE_INFINITY
+  for (let above = line - 1; above >= 1 && minIndent > 0; above -= 1) {
     const text = lineText(source, above)
     if (/^\s*(#.*)?$/.test(text)) continue
     for (const start of blockStarts(text)) {
-      if (start.indent >= least) continue
+      if (start.indent >= minIndent) continue
       starts.unshift(start)
-      least = start.indent
+      minIndent = start.indent
     }
   }
   const names: string[] = []
@@ -32,7 +35,10 @@ function openBlocks(source: SourceText, line: number): OpenBlock[] {
   })
 }
 
-/** Where blocks begin on a line, deepest first: `  - a: 1` begins one at 2 and one at 4. */
+/**
+ * Returns the blocks that start on a line, innermost first: ` - a: 1` starts blocks at indents 4
+ * and 2.
+ */
 function blockStarts(text: string): { indent: number; last: string }[] {
   const match = /^( *)((?:- +)*)([^:\s]*)/.exec(text)
   const indent = match?.[1]?.length ?? 0
@@ -44,87 +50,95 @@ function blockStarts(text: string): { indent: number; last: string }[] {
   return starts
 }
 
-/** Says whether a key may stand under a path of keys: "coreos.etcd". */
-export type Belongs = (path: string, key: string) => boolean
+/** Returns true if the schema allows `key` under a key path such as "coreos.etcd". */
+export type KeyPredicate = (path: string, key: string) => boolean
 
 /**
- * The mistake of a line whose indentation matches no block that is open there.
- *
- * The remedy moves it to the nearest block of its kind; `belongs` decides between the next one to the left
- * and to the right when it knows better.
+ * Creates the issue for a line whose indentation matches no open block. The hint suggests the
+ * nearest block of the same kind; `isKeyAllowed` can decide between the outer and the inner
+ * candidate.
  */
-export function misindented(source: SourceText, line: number, belongs?: Belongs): Issue {
+export function createIndentationIssue(
+  source: SourceText,
+  line: number,
+  isKeyAllowed?: KeyPredicate,
+): Issue {
   const text = lineText(source, line)
   const indent = indentOf(text)
-  const open = openBlocks(source, line)
+  const open = findOpenBlocks(source, line)
   const at = { line, column: indent + 1 }
   const note = open.map((block) => `${block.indent} (${block.path || 'top level'})`).join(', ')
   const same = open.find((block) => block.indent === indent)
   if (same !== undefined) return wrongKindOfLine(source, at, same)
-  const own = blockStarts(text).at(-1)?.last ?? ''
-  const nearest = blockFor(text, open, belongs)
-  const blanks = Math.abs((nearest?.indent ?? 0) - indent)
+  const key = blockStarts(text).at(-1)?.last ?? ''
+  const nearest = findLikelyBlock(text, open, isKeyAllowed)
+  const spaces = Math.abs((nearest?.indent ?? 0) - indent)
   const verb = (nearest?.indent ?? 0) > indent ? 'Add' : 'Remove'
-  const beside =
-    nearest === undefined || nearest.last === '-' || own === '-'
-      ? 'it lines up with the lines of its block'
-      : `"${own}" stands below "${nearest.last}"`
+  const goal =
+    nearest === undefined || nearest.last === '-' || key === '-'
+      ? 'it lines up with the rest of its block'
+      : `"${key}" lines up with "${nearest.last}"`
   return issueAt(source, at, {
     code: 'YAML_INDENTATION',
-    message: `The line is indented by ${count(indent, 'blank')}, which matches no open block.`,
-    hint: `${verb} ${count(blanks, 'blank')}, so that ${beside}.`,
-    note: open.length === 0 ? 'no block is open here' : `open blocks, by blanks: ${note}`,
+    message: `The line is indented by ${count(indent, 'space')}, which matches no open block.`,
+    hint: `${verb} ${count(spaces, 'space')} so that ${goal}.`,
+    note: open.length === 0 ? 'no block is open here' : `valid indents: ${note}`,
   })
 }
 
 /**
- * By how many blanks a line is to be moved to stand in the block it most likely belongs to: negative to the
- * left, 0 when no block is open.
+ * Returns the number of spaces to add (negative: remove) to align a line with its most likely
+ * block; 0 if no block is open.
  */
-export function indentShift(source: SourceText, line: number, belongs?: Belongs): number {
+export function suggestIndentShift(
+  source: SourceText,
+  line: number,
+  isKeyAllowed?: KeyPredicate,
+): number {
   const text = lineText(source, line)
-  const nearest = blockFor(text, openBlocks(source, line), belongs)
+  const nearest = findLikelyBlock(text, findOpenBlocks(source, line), isKeyAllowed)
   return nearest === undefined ? 0 : nearest.indent - indentOf(text)
 }
 
 const indentOf = (text: string): number => /^ */.exec(text)?.[0].length ?? 0
 
-/** The open block of its kind that a line is nearest to. */
-function blockFor(
+/** Finds the nearest open block, preferring lists for a list item and maps for a key. */
+function findLikelyBlock(
   text: string,
   open: readonly OpenBlock[],
-  belongs: Belongs | undefined,
+  isKeyAllowed: KeyPredicate | undefined,
 ): OpenBlock | undefined {
-  const own = blockStarts(text).at(-1)?.last ?? ''
-  const ofKind = open.filter((block) => (block.last === '-') === (own === '-'))
+  const key = blockStarts(text).at(-1)?.last ?? ''
+  const ofKind = open.filter((block) => (block.last === '-') === (key === '-'))
   return nearestBlock(ofKind.length > 0 ? ofKind : open, indentOf(text), (path) =>
-    belongs === undefined ? false : belongs(path, own),
+    isKeyAllowed === undefined ? false : isKeyAllowed(path, key),
   )
 }
 
-/** The indentation is right, but a list has items and a map has keys, and this is the other. */
-function wrongKindOfLine(source: SourceText, at: Place, block: OpenBlock): Issue {
+/** Creates the issue for a correctly indented key in a list, or list item in a map. */
+function wrongKindOfLine(source: SourceText, at: SourceLocation, block: OpenBlock): Issue {
   const isList = block.last === '-'
   return issueAt(source, at, {
     code: 'YAML_INDENTATION',
     message: isList
-      ? 'A list item must begin with "-" here, and the line does not.'
-      : `A key must stand here, as "${block.last}" does above.`,
+      ? 'Expected a list item starting with "-".'
+      : `Expected a key, like "${block.last}" above.`,
     hint: isList
-      ? 'Begin the line with "- ", or indent it to where its key belongs.'
-      : 'Write "key: value", or indent the line to where it belongs.',
+      ? 'Start the line with "- ", or fix its indentation.'
+      : 'Write "key: value", or fix the indentation.',
   })
 }
 
 function nearestBlock(
   open: readonly OpenBlock[],
   indent: number,
-  belongs: (path: string) => boolean,
+  isKeyAllowed: (path: string) => boolean,
 ): OpenBlock | undefined {
   const below = open.filter((block) => block.indent < indent).at(-1)
   const above = open.find((block) => block.indent > indent)
   if (below === undefined || above === undefined) return below ?? above
-  if (belongs(below.path) !== belongs(above.path)) return belongs(below.path) ? below : above
+  if (isKeyAllowed(below.path) !== isKeyAllowed(above.path))
+    return isKeyAllowed(below.path) ? below : above
   return above.indent - indent < indent - below.indent ? above : below
 }
 

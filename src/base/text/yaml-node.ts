@@ -1,11 +1,11 @@
 import type { Issue } from '../errors.ts'
-import type { Place } from './source.ts'
+import type { SourceLocation } from './source.ts'
 
-/** A node of a YAML document, with the place where a person finds it. */
+/** A node of a YAML document, with its source location. */
 export type YamlNode = YamlMap | YamlList | YamlScalar | YamlNull
 
-/** Where a node begins and ends in the text: offsets, and line and column of the begin. */
-export interface YamlSpan extends Place {
+/** A node's start and end offsets, and the line and column of its start. */
+export interface YamlSpan extends SourceLocation {
   readonly from: number
   readonly to: number
 }
@@ -13,14 +13,16 @@ export interface YamlSpan extends Place {
 export interface YamlMap {
   readonly kind: 'map'
   readonly at: YamlSpan
-  /** In the order of the file; a key that is written twice stands here once, the first time. */
+  /** In file order. Only the first occurrence of a duplicate key is kept. */
   readonly entries: readonly YamlEntry[]
 }
 
 export interface YamlEntry {
-  /** Keys are texts here; a number or a boolean as key gives its source text. */
+  /** Always a string; a numeric or boolean key is its source text. */
   readonly key: string
   readonly keyAt: YamlSpan
+  /** Present if the entry comes from a merge key (`<<: *name`). */
+  readonly isMerged?: true
   readonly value: YamlNode
 }
 
@@ -33,20 +35,20 @@ export interface YamlList {
 export interface YamlScalar {
   readonly kind: 'scalar'
   readonly at: YamlSpan
-  /** As written, without quotes: `"1"` and `1` both give 1. */
+  /** The source text without quotes: `"1"` and `1` are both 1. */
   readonly raw: string
-  /** Resolved by YAML 1.2: `1` is a number, `"1"` and `4s` are texts, `yes` is a text. */
+  /** Resolved as in YAML 1.2: `1` is a number; `"1"`, `4s` and `yes` are strings. */
   readonly value: string | number | boolean
   readonly isQuoted: boolean
 }
 
-/** Nothing, `~` or `null`. */
+/** An empty value, `~` or `null`. */
 export interface YamlNull {
   readonly kind: 'null'
   readonly at: YamlSpan
 }
 
-/** The tree, and all mistakes in the order of the file. With mistakes the tree holds what could be read. */
+/** The tree and all issues, in file order. If there are issues, the tree may be partial. */
 export interface YamlResult {
   readonly document: YamlNode
   readonly issues: readonly Issue[]

@@ -10,48 +10,49 @@ import {
   type Scalar,
 } from 'yaml'
 import type { Issue } from '../errors.ts'
-import { placeAt, quoteShort, type SourceText } from './source.ts'
-import { compareIssues, explainYamlError, issueAtOffset, unreadableText } from './yaml-errors.ts'
+import { locationAt, quoteShort, type SourceText } from './source.ts'
+import { compareIssues, issueAtOffset, validateText, yamlErrorToIssue } from './yaml-errors.ts'
 import type { YamlEntry, YamlNode, YamlResult, YamlSpan } from './yaml-node.ts'
 
-/** No text of the largest size has so many without aliases, unless it is made of brackets. */
+/**
+ * Limits alias expansion. Without aliases, only a maximum-size file full of brackets can reach it.
+ */
 const MAX_NODES = 400_000
 const MAX_DEPTH = 100
 const MAX_BRACKETS = 500
 const MAX_DASHES = 2000
 
-/** What one reading shares: the nodes so far, and how deep it is. */
-interface Reading {
+interface ParseState {
   readonly source: SourceText
-  /** Nodes with a name, as far as the reading has come. */
+  /** The anchors defined so far. */
   readonly anchors: Map<string, ParsedNode>
-  /** Values that are being read, from the root inwards. */
+  /** The ancestors of the current node, for detecting circular aliases. */
   readonly open: Set<ParsedNode>
   readonly issues: Issue[]
   nodeCount: number
 }
 
-/** Does the work of `parseYaml`: see there. */
+/** Implements `parseYaml` with a configurable length limit. */
 export function readYaml(source: SourceText, maxLength: number): YamlResult {
-  const nothing: YamlNode = { kind: 'null', at: spanOf(source, 0, 0) }
-  const unreadable = unreadableText(source, maxLength)
-  if (unreadable !== undefined) return { document: nothing, issues: [unreadable] }
+  const empty: YamlNode = { kind: 'null', at: spanOf(source, 0, 0) }
+  const textIssue = validateText(source, maxLength)
+  if (textIssue !== undefined) return { document: empty, issues: [textIssue] }
   const document = parseSafely(source)
-  if (document === undefined) return { document: nothing, issues: [tooDeep(source, 0)] }
-  const reading: Reading = {
+  if (document === undefined) return { document: empty, issues: [tooDeep(source, 0)] }
+  const state: ParseState = {
     source,
     anchors: new Map(),
     open: new Set(),
     issues: [],
     nodeCount: 0,
   }
-  const root = readNode(reading, document.contents, 0)
-  for (const error of document.errors) reading.issues.push(explainYamlError(source, error))
-  for (const warning of document.warnings) reading.issues.push(explainYamlError(source, warning))
-  return { document: root, issues: withoutEchoes(reading.issues) }
+  const root = readNode(state, document.contents, 0)
+  for (const error of document.errors) state.issues.push(yamlErrorToIssue(source, error))
+  for (const warning of document.warnings) state.issues.push(yamlErrorToIssue(source, warning))
+  return { document: root, issues: dropFollowOnErrors(state.issues) }
 }
 
-/** The parser descends by calls: text that is nested beyond the stack ends as undefined, not as a crash. */
+/** Returns undefined if the nesting would overflow the stack of the recursive parser. */
 function parseSafely(source: SourceText): Document.Parsed | undefined {
   if (isNestedTooDeep(source.text)) return undefined
   try {
@@ -61,7 +62,7 @@ function parseSafely(source: SourceText): Document.Parsed | undefined {
   }
 }
 
-/** Rough, and on the safe side: brackets in quotes count, too. */
+/** A conservative estimate: brackets inside quotes count too. */
 function isNestedTooDeep(text: string): boolean {
   let depth = 0
   let dashes = 0
@@ -76,8 +77,11 @@ function isNestedTooDeep(text: string): boolean {
   return false
 }
 
-/** One slip often makes the parser stumble several times on the same line: the first one is kept. */
-function withoutEchoes(issues: readonly Issue[]): Issue[] {
+/**
+ * Drops follow-on errors: keeps the first issue per line, and no generic syntax error after another
+ * parse error.
+ */
+function dropFollowOnErrors(issues: readonly Issue[]): Issue[] {
   const sorted = [...issues].sort(compareIssues)
   const lines = new Set<number>()
   let hasSyntax = false
@@ -91,51 +95,51 @@ function withoutEchoes(issues: readonly Issue[]): Issue[] {
   })
 }
 
-function readNode(reading: Reading, node: ParsedNode | null, depth: number): YamlNode {
-  const { source, anchors } = reading
+function readNode(state: ParseState, node: ParsedNode | null, depth: number): YamlNode {
+  const { source, anchors } = state
   const from = node?.range?.[0] ?? 0
   const to = node?.range?.[1] ?? from
   const at = spanOf(source, from, to)
-  reading.nodeCount += 1
-  if (depth > MAX_DEPTH || reading.nodeCount > MAX_NODES) {
-    const issue = depth > MAX_DEPTH ? tooDeep(source, from) : tooMany(source, from)
-    if (!reading.issues.some(({ code }) => code === issue.code)) reading.issues.push(issue)
+  state.nodeCount += 1
+  if (depth > MAX_DEPTH || state.nodeCount > MAX_NODES) {
+    const issue = depth > MAX_DEPTH ? tooDeep(source, from) : tooManyNodes(source, from)
+    if (!state.issues.some(({ code }) => code === issue.code)) state.issues.push(issue)
     return { kind: 'null', at }
   }
   if (node === null) return { kind: 'null', at }
   if (isAlias(node)) {
     const target = anchors.get(node.source)
-    if (target !== undefined && !reading.open.has(target)) {
-      return { ...readNode(reading, target, depth + 1), at }
+    if (target !== undefined && !state.open.has(target)) {
+      return { ...readNode(state, target, depth + 1), at }
     }
-    reading.issues.push(idleAlias(source, from, { name: node.source, isWithin: !!target }))
+    state.issues.push(invalidAlias(source, from, { name: node.source, isWithin: !!target }))
     return { kind: 'null', at }
   }
   if (node.anchor !== undefined) anchors.set(node.anchor, node)
-  reading.open.add(node)
-  const read = readContent(reading, node, { at, depth })
-  reading.open.delete(node)
+  state.open.add(node)
+  const read = readContent(state, node, { at, depth })
+  state.open.delete(node)
   return read
 }
 
 function readContent(
-  reading: Reading,
+  state: ParseState,
   node: ParsedNode,
   { at, depth }: { readonly at: YamlSpan; readonly depth: number },
 ): YamlNode {
   if (isSeq(node)) {
-    const items = node.items.map((item) => readItem(reading, item as ParsedNode, depth + 1))
+    const items = node.items.map((item) => readItem(state, item as ParsedNode, depth + 1))
     return { kind: 'list', at, items }
   }
-  if (isMap(node)) return { kind: 'map', at, entries: readEntries(reading, node.items, depth + 1) }
+  if (isMap(node)) return { kind: 'map', at, entries: readEntries(state, node.items, depth + 1) }
   return readScalar(node as Scalar.Parsed, at)
 }
 
-/** A pair as list item is `[a: 1]`, a map of one key. */
-function readItem(reading: Reading, item: ParsedNode, depth: number): YamlNode {
-  if (!isPair(item)) return readNode(reading, item, depth)
-  const entries = readEntries(reading, [item], depth + 1)
-  const at = entries[0]?.keyAt ?? spanOf(reading.source, 0, 0)
+/** A pair used as a list item, as in `[a: 1]`, is a map with one key. */
+function readItem(state: ParseState, item: ParsedNode, depth: number): YamlNode {
+  if (!isPair(item)) return readNode(state, item, depth)
+  const entries = readEntries(state, [item], depth + 1)
+  const at = entries[0]?.keyAt ?? spanOf(state.source, 0, 0)
   return { kind: 'map', at, entries }
 }
 
@@ -150,67 +154,69 @@ function readScalar(node: Scalar.Parsed, at: YamlSpan): YamlNode {
 }
 
 function readEntries(
-  reading: Reading,
+  state: ParseState,
   pairs: readonly { readonly key: unknown; readonly value: unknown }[],
   depth: number,
 ): YamlEntry[] {
   const entries = new Map<string, YamlEntry>()
   for (const pair of pairs) {
     const keyNode = pair.key as ParsedNode | null
-    const keyAt = spanOf(reading.source, keyNode?.range?.[0] ?? 0, keyNode?.range?.[1] ?? 0)
-    const value = readNode(reading, pair.value as ParsedNode | null, depth)
+    const keyAt = spanOf(state.source, keyNode?.range?.[0] ?? 0, keyNode?.range?.[1] ?? 0)
+    const value = readNode(state, pair.value as ParsedNode | null, depth)
     const key = isScalar(keyNode) ? (keyNode.source ?? String(keyNode.value)) : undefined
     const first = key === undefined ? undefined : entries.get(key)
-    if (key === undefined) reading.issues.push(keyIsNoText(reading.source, keyAt))
+    if (key === undefined) state.issues.push(invalidKey(state.source, keyAt))
     else if (first !== undefined)
-      reading.issues.push(twice(reading.source, key, keyAt, first.keyAt))
-    else entries.set(key, { key, keyAt, value: placed(value, keyAt) })
+      state.issues.push(duplicateKey(state.source, key, keyAt, first.keyAt))
+    else entries.set(key, { key, keyAt, value: locateEmptyValue(value, keyAt) })
   }
-  return merged(entries)
+  return expandMergeKey(entries)
 }
 
 /**
- * A map with what `<<: *name` (or a list of such) adds: the map's own keys count before those, earlier ones before
- * later ones. Source: yaml.org/type/merge.html.
+ * Expands the merge key `<<`. The map's own keys override merged ones, and earlier merged maps
+ * override later ones.
+ *
+ * Source: yaml.org/type/merge.html.
  */
-function merged(entries: ReadonlyMap<string, YamlEntry>): YamlEntry[] {
+function expandMergeKey(entries: ReadonlyMap<string, YamlEntry>): YamlEntry[] {
   const merge = entries.get('<<')?.value
   const maps = merge?.kind === 'list' ? merge.items : merge === undefined ? [] : [merge]
   if (maps.length === 0 || !maps.every(({ kind }) => kind === 'map')) return [...entries.values()]
   const all = new Map(entries)
   all.delete('<<')
   for (const entry of maps.flatMap((map) => (map.kind === 'map' ? map.entries : []))) {
-    if (!all.has(entry.key)) all.set(entry.key, entry)
+    if (!all.has(entry.key)) all.set(entry.key, { ...entry, isMerged: true })
   }
   return [...all.values()]
 }
 
-/** A missing value stands where its key stands. */
-function placed(value: YamlNode, keyAt: YamlSpan): YamlNode {
+/** Gives an empty value the location of its key. */
+function locateEmptyValue(value: YamlNode, keyAt: YamlSpan): YamlNode {
   return value.kind === 'null' && value.at.to === value.at.from ? { ...value, at: keyAt } : value
 }
 
 function spanOf(source: SourceText, from: number, to: number): YamlSpan {
-  return { from, to, ...placeAt(source, from) }
+  return { from, to, ...locationAt(source, from) }
 }
 
 function tooDeep(source: SourceText, offset: number): Issue {
   return issueAtOffset(source, offset, {
     code: 'YAML_TOO_DEEP',
     message: `The document is nested deeper than ${MAX_DEPTH} levels.`,
-    hint: 'Write it with fewer levels; a scenario needs six.',
+    hint: 'Reduce the nesting; a scenario needs at most six levels.',
   })
 }
 
-function tooMany(source: SourceText, offset: number): Issue {
+function tooManyNodes(source: SourceText, offset: number): Issue {
   return issueAtOffset(source, offset, {
     code: 'YAML_TOO_MANY',
-    message: `The document has more than ${MAX_NODES} values, each alias counted as what it stands for.`,
-    hint: 'Write the values out, without aliases that multiply, or split the file.',
+    message: `The document has more than ${MAX_NODES} values after expanding aliases.`,
+    hint: 'Remove nested aliases, or split the file.',
   })
 }
 
-function idleAlias(
+function invalidAlias(
   source: SourceText,
   offset: number,
   { name, isWithin }: { readonly name: string; readonly isWithin: boolean },
@@ -218,15 +224,15 @@ function idleAlias(
   return issueAtOffset(source, offset, {
     code: 'YAML_ALIAS',
     message: isWithin
-      ? `The alias ${quoteShort(`*${name}`)} stands within the very value it refers to.`
-      : `The alias ${quoteShort(`*${name}`)} refers to nothing.`,
+      ? `The alias ${quoteShort(`*${name}`)} is inside the value that it refers to.`
+      : `The alias ${quoteShort(`*${name}`)} has no matching anchor.`,
     hint: isWithin
-      ? 'Write the value out instead.'
-      : `Put the text in quotes, or mark a value before it with "&${name}".`,
+      ? 'Replace the alias with a literal value.'
+      : `Quote the value, or define the anchor "&${name}" earlier in the file.`,
   })
 }
 
-function keyIsNoText(source: SourceText, keyAt: YamlSpan): Issue {
+function invalidKey(source: SourceText, keyAt: YamlSpan): Issue {
   return issueAtOffset(source, keyAt.from, {
     code: 'YAML_SYNTAX',
     message: 'A key is missing, or it is a list or a map.',
@@ -234,10 +240,10 @@ function keyIsNoText(source: SourceText, keyAt: YamlSpan): Issue {
   })
 }
 
-function twice(source: SourceText, key: string, keyAt: YamlSpan, firstAt: YamlSpan): Issue {
+function duplicateKey(source: SourceText, key: string, keyAt: YamlSpan, firstAt: YamlSpan): Issue {
   return issueAtOffset(source, keyAt.from, {
     code: 'YAML_DUPLICATE_KEY',
-    message: `The key ${quoteShort(key)} is written twice; the first one is on line ${firstAt.line}.`,
-    hint: `Remove one of the two, or move what is under both together.`,
+    message: `Duplicate key ${quoteShort(key)}; it first appears on line ${firstAt.line}.`,
+    hint: 'Remove one of them, or merge their values.',
   })
 }

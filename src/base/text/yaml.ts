@@ -14,32 +14,32 @@ export type {
   YamlSpan,
 } from './yaml-node.ts'
 
-/** A place in a tree: keys of maps and positions in lists, from the root. */
+/** A path of map keys and list indexes from the root of a document. */
 export type YamlPath = readonly (string | number)[]
 
 /**
- * Reads one YAML 1.2 document into a tree of places; never throws.
+ * Parses one YAML 1.2 document into a tree with source locations. Never throws.
  *
- * Codes: TEXT_TOO_LARGE, TEXT_BINARY, TEXT_EMPTY, YAML_TAB, YAML_INDENTATION, YAML_DUPLICATE_KEY,
- * YAML_ALIAS, YAML_TAG, YAML_TOO_DEEP, YAML_TOO_MANY, YAML_MANY_DOCUMENTS, YAML_SYNTAX. Text that is
- * empty, too large or binary gives a null document and one mistake.
+ * Issue codes: TEXT_TOO_LARGE, TEXT_BINARY, TEXT_EMPTY, YAML_TAB, YAML_INDENTATION,
+ * YAML_DUPLICATE_KEY, YAML_ALIAS, YAML_TAG, YAML_TOO_DEEP, YAML_TOO_MANY, YAML_MANY_DOCUMENTS,
+ * YAML_SYNTAX. Empty, oversized or binary input yields a null document and one issue.
  */
 export function parseYaml(source: SourceText): YamlResult {
   return readYaml(source, MAX_TEXT_LENGTH)
 }
 
-/** Value of a key; undefined when the node is no map or has no such key. */
-export function entryOf(node: YamlNode, key: string): YamlEntry | undefined {
+/** Returns undefined if the node is not a map or lacks the key. */
+export function findYamlEntry(node: YamlNode, key: string): YamlEntry | undefined {
   return node.kind === 'map' ? node.entries.find((entry) => entry.key === key) : undefined
 }
 
 /**
- * The tree as plain values (objects, arrays, texts, numbers, booleans, null), for a schema.
+ * Converts a tree to plain JavaScript values for schema validation.
  *
- * A number that would not be written as it is (`007`, `1e3`, one of twenty digits) is the text as it
- * is written: a seed or a token keeps all its digits.
+ * A number that does not round-trip (`007`, `1e3`, twenty digits) stays a string, so that a seed or
+ * token keeps all of its digits.
  */
-export function plainValue(node: YamlNode): unknown {
+export function toPlainValue(node: YamlNode): unknown {
   switch (node.kind) {
     case 'null':
       return null
@@ -48,19 +48,22 @@ export function plainValue(node: YamlNode): unknown {
         ? node.raw
         : node.value
     case 'list':
-      return node.items.map(plainValue)
+      return node.items.map(toPlainValue)
     case 'map':
       // fromEntries defines own properties, so that a key "__proto__" stays an ordinary key.
-      return Object.fromEntries(node.entries.map((entry) => [entry.key, plainValue(entry.value)]))
+      return Object.fromEntries(node.entries.map((entry) => [entry.key, toPlainValue(entry.value)]))
   }
 }
 
 /**
- * Where a path leads: the node's span, or that of the deepest node of the path that exists.
- *
- * With `wants: 'key'` the span of the last key itself, for mistakes about a name.
+ * Returns the span of the node at `path`, or of its deepest existing ancestor. With `target` set to
+ * 'key', returns the span of the last key instead of its value.
  */
-export function spanAt(root: YamlNode, path: YamlPath, wants: 'value' | 'key' = 'value'): YamlSpan {
+export function spanAt(
+  root: YamlNode,
+  path: YamlPath,
+  target: 'value' | 'key' = 'value',
+): YamlSpan {
   let node = root
   let span = root.at
   for (const [position, step] of path.entries()) {
@@ -70,11 +73,11 @@ export function spanAt(root: YamlNode, path: YamlPath, wants: 'value' | 'key' = 
       node = item
       span = item.at
     } else {
-      const entry = entryOf(node, String(step))
+      const entry = findYamlEntry(node, String(step))
       if (entry === undefined) return span
       const isLast = position === path.length - 1
       span =
-        (wants === 'key' && isLast) || entry.value.kind === 'null' ? entry.keyAt : entry.value.at
+        (target === 'key' && isLast) || entry.value.kind === 'null' ? entry.keyAt : entry.value.at
       node = entry.value
     }
   }

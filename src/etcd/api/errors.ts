@@ -1,9 +1,9 @@
-import type { AuthRefusal } from '../auth/store.ts'
-import type { LeaseRefusal } from '../lease/lessor.ts'
-import type { KeyRefusal } from '../mvcc/response.ts'
+import type { AuthError } from '../auth/store.ts'
+import type { LeaseError } from '../lease/lessor.ts'
+import type { KvError } from '../mvcc/response.ts'
 
-/** Why a call fails that no core refuses. */
-type MemberRefusal =
+/** Errors raised by the server itself, not by the MVCC store, the lessor or the auth store. */
+type ServerErrorName =
   | 'no-space'
   | 'corrupt'
   | 'request-too-large'
@@ -22,21 +22,21 @@ type MemberRefusal =
   | 'election-not-leader'
   | 'leader-missing'
 
-/** Names of all ways in which a call fails. */
-export type FailureName = KeyRefusal | LeaseRefusal | AuthRefusal | MemberRefusal
+/** The names of all v3 API errors. */
+export type RpcErrorName = KvError | LeaseError | AuthError | ServerErrorName
 
-/** How a call fails: gRPC's code and the text that clients tell failures by. */
-export interface Failure {
+/** A gRPC error status. Clients identify etcd errors by `text`. */
+export interface RpcStatus {
   readonly code: number
   readonly text: string
 }
 
 /**
- * What clients are told, and what the server itself calls it where that differs.
- *
+ * For each error: the gRPC code, the message sent to clients and, if different, the server's
+ * internal message.
  * Source: etcd v3.4.23, api/v3rpc/rpctypes/error.go and api/v3rpc/util.go.
  */
-const FAILURES: Readonly<Record<FailureName, readonly [number, string, string?]>> = {
+const ERRORS: Readonly<Record<RpcErrorName, readonly [number, string, string?]>> = {
   'key-not-provided': [3, 'etcdserver: key is not provided'],
   'key-not-found': [3, 'etcdserver: key not found'],
   'value-provided': [3, 'etcdserver: value is provided'],
@@ -123,36 +123,52 @@ const FAILURES: Readonly<Record<FailureName, readonly [number, string, string?]>
   ],
 }
 
-/** What a client is told. */
-export function failureOf(name: FailureName): Failure {
-  const [code, text] = FAILURES[name]
+/** Returns the status that a client receives for an error. */
+export function toRpcStatus(name: RpcErrorName): RpcStatus {
+  const [code, text] = ERRORS[name]
   return { code, text }
 }
 
-/** What the server itself calls a failure: in its journal, and where it is not translated. */
-export function innerText(name: FailureName): string {
-  const [, text, inner = text] = FAILURES[name]
-  return inner
+/**
+ * Returns the server's internal message for an error, used in logs and wherever etcd does not
+ * translate it.
+ */
+export function internalErrorMessage(name: RpcErrorName): string {
+  const [, text, internal = text] = ERRORS[name]
+  return internal
 }
 
-/** HTTP's status for each of gRPC's codes. Source: grpc-gateway v1.9.5, runtime/errors.go. */
-const STATUSES = [
+/** HTTP statuses, indexed by gRPC code. Source: grpc-gateway v1.9.5, runtime/errors.go. */
+const HTTP_STATUSES = [
   200, 408, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500, 401,
 ] as const
 
-/** HTTP's status for a code of gRPC. */
-export function statusOfCode(code: number): number {
-  return STATUSES[code] ?? 500
+export function grpcCodeToHttpStatus(code: number): number {
+  return HTTP_STATUSES[code] ?? 500
 }
 
-/** Names of gRPC's codes as Go prints them. */
+/** Names of gRPC codes, indexed by code, as Go prints them. */
 const CODE_NAMES = [
-  ...['OK', 'Canceled', 'Unknown', 'InvalidArgument', 'DeadlineExceeded', 'NotFound'],
-  ...['AlreadyExists', 'PermissionDenied', 'ResourceExhausted', 'FailedPrecondition', 'Aborted'],
-  ...['OutOfRange', 'Unimplemented', 'Internal', 'Unavailable', 'DataLoss', 'Unauthenticated'],
+  'OK',
+  'Canceled',
+  'Unknown',
+  'InvalidArgument',
+  'DeadlineExceeded',
+  'NotFound',
+  'AlreadyExists',
+  'PermissionDenied',
+  'ResourceExhausted',
+  'FailedPrecondition',
+  'Aborted',
+  'OutOfRange',
+  'Unimplemented',
+  'Internal',
+  'Unavailable',
+  'DataLoss',
+  'Unauthenticated',
 ]
 
-/** A failure as a Go program prints the whole error. */
-export function printedFailure({ code, text }: Failure): string {
+/** Formats a status as grpc-go's `Error()` does. */
+export function formatRpcStatus({ code, text }: RpcStatus): string {
   return `rpc error: code = ${CODE_NAMES[code]} desc = ${text}`
 }

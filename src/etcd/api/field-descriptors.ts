@@ -1,15 +1,15 @@
 import { ENUMS, type EnumName, MESSAGES, type MessageName } from './schema.ts'
 
-/** One field of a message as reading and writing need it. */
-export interface PlannedField {
-  /** Name of the property here. */
+/** A message field, preprocessed for encoding and decoding. */
+export interface FieldDescriptor {
+  /** The TypeScript property name. */
   readonly property: string
-  /** Name in JSON. */
+  /** The JSON field name. */
   readonly name: string
-  /** The other name that is understood in requests. */
+  /** The camelCase name, which is also accepted in requests. */
   readonly camelName: string
   readonly number: number
-  /** Of one item, if it is a list. */
+  /** For a repeated field, the element type. */
   readonly type: string
   readonly isList: boolean
   readonly message: MessageName | undefined
@@ -25,12 +25,12 @@ const toCamel = (name: string): string =>
 const isMessage = (type: string): type is MessageName => type in MESSAGES
 const isEnum = (type: string): type is EnumName => type in ENUMS
 
-function planOf(name: MessageName): readonly PlannedField[] {
+function describeFields(name: MessageName): readonly FieldDescriptor[] {
   return Object.entries<readonly [number, string, string?]>(MESSAGES[name]).map(
-    ([property, [number, declared, given]]) => {
+    ([property, [number, declared, explicitName]]) => {
       const isList = declared.endsWith('[]')
       const type = isList ? declared.slice(0, -2) : declared
-      const jsonName = given ?? toSnake(property)
+      const jsonName = explicitName ?? toSnake(property)
       return {
         property,
         name: jsonName,
@@ -45,18 +45,20 @@ function planOf(name: MessageName): readonly PlannedField[] {
   )
 }
 
-/** The fields of each message, in the order of their declaration. */
-const PLANS: ReadonlyMap<MessageName, readonly PlannedField[]> = new Map(
-  (Object.keys(MESSAGES) as MessageName[]).map((name) => [name, planOf(name)]),
+/** The fields of each message, in declaration order. */
+const FIELDS_BY_MESSAGE: ReadonlyMap<MessageName, readonly FieldDescriptor[]> = new Map(
+  (Object.keys(MESSAGES) as MessageName[]).map((name) => [name, describeFields(name)]),
 )
 
-/** The fields of one message. */
-export function fieldsOf(name: MessageName): readonly PlannedField[] {
-  return PLANS.get(name) ?? []
+export function fieldsOf(name: MessageName): readonly FieldDescriptor[] {
+  return FIELDS_BY_MESSAGE.get(name) ?? []
 }
 
-/** Whether a value is the one that is not said: zero, false, or nothing. Only ids are kept as digits. */
-export function isZero(type: string, value: unknown): boolean {
+/**
+ * Whether a value is the proto3 default, which is not encoded. IDs are decimal strings, so their
+ * default is '0'.
+ */
+export function isDefaultValue(type: string, value: unknown): boolean {
   if (value === '0') return type === 'id' || type === 'uid'
   return value === 0 || value === '' || value === false
 }

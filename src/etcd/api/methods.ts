@@ -1,8 +1,8 @@
 import type { MessageName } from './schema.ts'
 
 /**
- * One method of the API: what it takes and gives, whether it answers by a stream, and the paths at which the JSON
- * gateway takes it, `/v3` left out.
+ * An RPC method: its request and response messages, whether the response is a stream, and its JSON
+ * gateway paths without the `/v3` prefix.
  */
 type Method = readonly [
   request: MessageName,
@@ -12,8 +12,7 @@ type Method = readonly [
 ]
 
 /**
- * All methods of version 3's API by their names on the wire.
- *
+ * All v3 API methods, by full gRPC name.
  * Source: etcd v3.4.23, etcdserverpb/rpc.proto, v3lockpb/lock.proto, v3electionpb/election.proto.
  */
 export const METHODS = {
@@ -104,7 +103,7 @@ export const METHODS = {
     'call',
     '/maintenance/defragment',
   ],
-  // The gateway's path belongs to this one, though HashKV claims it, too.
+  // HashKV declares the same gateway path, but Hash wins.
   'etcdserverpb.Maintenance/Hash': ['EmptyRequest', 'HashResponse', 'call', '/maintenance/hash'],
   'etcdserverpb.Maintenance/HashKV': ['HashKVRequest', 'HashKVResponse', 'call'],
   'etcdserverpb.Maintenance/Snapshot': [
@@ -199,17 +198,17 @@ export const METHODS = {
   'v3electionpb.Election/Resign': ['ResignRequest', 'HeaderResponse', 'call', '/election/resign'],
 } as const satisfies Readonly<Record<string, Method>>
 
-/** Names of methods as they stand on the wire, a slash in front left out. */
+/** A full gRPC method name, without the leading slash. */
 export type MethodName = keyof typeof METHODS
 
-/** What a method takes. */
+/** The name of a method's request message. */
 export type RequestOf<M extends MethodName> = (typeof METHODS)[M][0]
 
-/** What a method gives. */
+/** The name of a method's response message. */
 export type ResponseOf<M extends MethodName> = (typeof METHODS)[M][1]
 
-/** Methods by their paths in the JSON gateway, `/v3` left out. */
-export const METHOD_AT: ReadonlyMap<string, MethodName> = new Map(
+/** Maps JSON gateway paths, without the `/v3` prefix, to methods. */
+export const METHOD_BY_GATEWAY_PATH: ReadonlyMap<string, MethodName> = new Map(
   Object.entries(METHODS).flatMap(([name, [, , , ...paths]]) =>
     paths.map((path) => [path, name as MethodName] as const),
   ),

@@ -9,7 +9,7 @@ import {
   FieldDescriptorProto_Type as Type,
 } from '@bufbuild/protobuf/wkt'
 import { assert } from '../../base/assert.ts'
-import { fieldsOf, type PlannedField } from './field-descriptors.ts'
+import { type FieldDescriptor, fieldsOf } from './field-descriptors.ts'
 import { ENUMS, MESSAGES, type MessageName } from './schema.ts'
 
 const SCALAR_TYPES: Readonly<Record<string, Type>> = {
@@ -23,7 +23,7 @@ const SCALAR_TYPES: Readonly<Record<string, Type>> = {
   uid: Type.UINT64,
 }
 
-function describeField({ property, name, number, type, isList, message }: PlannedField) {
+function describeField({ property, name, number, type, isList, message }: FieldDescriptor) {
   const scalar = SCALAR_TYPES[type]
   return {
     name: property,
@@ -38,7 +38,7 @@ function describeField({ property, name, number, type, isList, message }: Planne
 
 const file = create(FileDescriptorProtoSchema, {
   name: 'etcd.proto',
-  // Unlike proto3, this edition keeps a zero that was sent explicitly, as in Compare's oneof.
+  // Unlike proto3, this syntax keeps a zero that was sent explicitly, as in Compare's oneof.
   syntax: 'editions',
   edition: Edition.EDITION_2023,
   // etcd accepts strings that are not valid UTF-8.

@@ -6,8 +6,8 @@
 
 import { fromBinary, fromJson, type JsonObject, toBinary, toJson } from '@bufbuild/protobuf'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
-import { bytesFromText, textFromBytes } from '../../sim/network/http.ts'
-import type { Failure } from './errors.ts'
+import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
+import type { RpcStatus } from './errors.ts'
 import { fieldsOf } from './field-descriptors.ts'
 import { METHODS, type MethodName } from './methods.ts'
 import { descriptorOf } from './protobuf-descriptors.ts'
@@ -19,17 +19,17 @@ export type JsonMessage = Readonly<Record<string, unknown>>
 /** Converts a binary request to the JSON line that members read; undefined if it is malformed. */
 export function lineFromWire(method: MethodName, bytes: string): string | undefined {
   const message = fromWire(METHODS[method][0], bytes)
-  return message === undefined ? undefined : bytesFromText(`${JSON.stringify(message)}\n`)
+  return message === undefined ? undefined : encodeUtf8(`${JSON.stringify(message)}\n`)
 }
 
 /** One line of a response: a binary message, or the error that ended the call. */
-export type AnswerLine =
+export type ResponseLine =
   | { readonly kind: 'message'; readonly bytes: string }
-  | ({ readonly kind: 'failed' } & Failure)
+  | ({ readonly kind: 'failed' } & RpcStatus)
 
 /** Converts a JSON line written by a member. A call to an unknown method can only fail. */
-export function wireFromLine(method: MethodName | undefined, line: string): AnswerLine {
-  const { result, error } = JSON.parse(textFromBytes(line)) as {
+export function wireFromLine(method: MethodName | undefined, line: string): ResponseLine {
+  const { result, error } = JSON.parse(decodeUtf8(line)) as {
     readonly result?: JsonMessage
     readonly error?: { readonly grpc_code: number; readonly message: string }
   }

@@ -1,158 +1,166 @@
-import { jsonComplaint, nextJsonValue } from '../../base/go/json-syntax.ts'
+import { nextJsonValue, validateGoJson } from '../../base/go/json-syntax.ts'
 import { goQuote } from '../../base/go/quote.ts'
-import { isFields } from '../../base/json.ts'
-import { bytesFromText, textFromBytes } from '../../sim/network/http.ts'
-import { readBase64 } from './base64.ts'
-import { failureOf } from './errors.ts'
-import { fieldsOf, type PlannedField } from './field-descriptors.ts'
+import { isJsonObject } from '../../base/json.ts'
+import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
+import { decodePaddedBase64 } from './base64.ts'
+import { toRpcStatus } from './errors.ts'
+import { type FieldDescriptor, fieldsOf } from './field-descriptors.ts'
 import { MAX_MESSAGE_DEPTH, type Message, type MessageName } from './schema.ts'
 
-/** A message, or why its text is refused, in the words of Go's libraries. */
-export type MessageReading<N extends MessageName> =
+/** A decoded message, or the error that Go's libraries would report. */
+export type ParsedMessage<N extends MessageName> =
   | { readonly kind: 'message'; readonly message: Message<N> }
-  | { readonly kind: 'refused'; readonly complaint: string }
+  | { readonly kind: 'invalid'; readonly error: string }
 
 /**
- * Reads the message at the beginning of a text; what follows it does not count, and nothing is the empty message.
- *
- * @param text Bytes.
- *
+ * Decodes the first JSON value as a message. Trailing data is ignored, and empty input is an empty
+ * message.
+ * @param text A byte string.
  * Source: github.com/golang/protobuf v1.3.2, jsonpb/jsonpb.go, unmarshal.
  */
-export function readMessage<N extends MessageName>(name: N, text: string): MessageReading<N> {
-  const whole = textFromBytes(text)
-  const found = nextJsonValueIn(whole)
-  if (found.kind === 'refused') return { ...found, complaint: bytesFromText(found.complaint) }
-  return decodeValue(name, found.kind === 'end' ? null : found.value)
+export function parseJsonMessage<N extends MessageName>(name: N, text: string): ParsedMessage<N> {
+  const json = decodeUtf8(text)
+  const next = firstJsonValue(json)
+  if (next.kind === 'failed') return { kind: 'invalid', error: encodeUtf8(next.message) }
+  return decodeValue(name, next.kind === 'end' ? null : next.value)
 }
 
-/** Reads a stream of messages up to the first that is refused; blanks hold none. */
-export function readMessages<N extends MessageName>(
+/**
+ * Decodes a sequence of JSON messages, stopping at the first error. Blank input has no messages.
+ */
+export function parseJsonMessages<N extends MessageName>(
   name: N,
   text: string,
-): { readonly messages: readonly Message<N>[]; readonly complaint: string | undefined } {
-  const whole = textFromBytes(text)
+): { readonly messages: readonly Message<N>[]; readonly error: string | undefined } {
+  const json = decodeUtf8(text)
   const messages: Message<N>[] = []
-  for (let place = 0; ; ) {
-    const found = nextJsonValue(whole, place)
-    if (found.kind === 'end') return { messages, complaint: undefined }
-    if (found.kind === 'refused') return { messages, complaint: bytesFromText(found.complaint) }
-    place = found.to
-    const reading = decodeValue(name, parseMarked(whole.slice(found.from, found.to)))
-    if (reading.kind === 'refused') return { messages, complaint: reading.complaint }
-    messages.push(reading.message)
+  for (let offset = 0; ; ) {
+    const next = nextJsonValue(json, offset)
+    if (next.kind === 'end') return { messages, error: undefined }
+    if (next.kind === 'failed') return { messages, error: encodeUtf8(next.message) }
+    offset = next.to
+    const parsed = decodeValue(name, parseMarked(json.slice(next.from, next.to)))
+    if (parsed.kind === 'invalid') return { messages, error: parsed.error }
+    messages.push(parsed.message)
   }
 }
 
-type FoundValue =
+type ScannedValue =
   | { readonly kind: 'value'; readonly value: unknown }
   | Exclude<ReturnType<typeof nextJsonValue>, { kind: 'value' }>
 
-function nextJsonValueIn(text: string): FoundValue {
+function firstJsonValue(text: string): ScannedValue {
   try {
     return { kind: 'value', value: parseMarked(text) }
   } catch {
-    const found = nextJsonValue(text, 0)
-    if (found.kind !== 'value') return found
-    return { kind: 'value', value: parseMarked(text.slice(found.from, found.to)) }
+    const next = nextJsonValue(text, 0)
+    if (next.kind !== 'value') return next
+    return { kind: 'value', value: parseMarked(text.slice(next.from, next.to)) }
   }
 }
 
-/** Numbers are kept as they are written, behind this. */
-const NUMBER = '\0number '
-const MARK = '"\\u0000number '
+/** Prefix that marks a string as holding the source text of a JSON number. */
+const NUMBER_PREFIX = '\0number '
+const QUOTED_NUMBER_PREFIX = '"\\u0000number '
 const TOKENS = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g
 
-/** Parses JSON; numbers become marked texts, since 64 bits and `1e2` have to be told from what they look like. */
+/**
+ * Parses JSON, turning numbers into marked strings. This keeps 64-bit precision and distinguishes
+ * `1e2` from `100`.
+ */
 function parseMarked(text: string): unknown {
   const value: unknown = JSON.parse(text)
-  // Most requests have no numbers outside of texts.
+  // Fast path: most requests have no unquoted numbers.
   if (!/[:,[\s]-?\d/.test(text) && typeof value !== 'number') return value
   return JSON.parse(
-    text.replace(TOKENS, (token) => (token[0] === '"' ? token : `${MARK}${token}"`)),
+    text.replace(TOKENS, (token) =>
+      token[0] === '"' ? token : `${QUOTED_NUMBER_PREFIX}${token}"`,
+    ),
   )
 }
 
 const literalOf = (value: unknown): string | undefined =>
-  typeof value === 'string' && value.startsWith(NUMBER) ? value.slice(NUMBER.length) : undefined
+  typeof value === 'string' && value.startsWith(NUMBER_PREFIX)
+    ? value.slice(NUMBER_PREFIX.length)
+    : undefined
 
-function decodeValue<N extends MessageName>(name: N, value: unknown): MessageReading<N> {
-  const reader: Reader = { complaint: undefined, depth: 0 }
-  const message = decode(reader, name, value) as Message<N>
-  const { complaint } = reader
-  return complaint === undefined ? { kind: 'message', message } : { kind: 'refused', complaint }
+function decodeValue<N extends MessageName>(name: N, value: unknown): ParsedMessage<N> {
+  const decoder: Decoder = { error: undefined, depth: 0 }
+  const message = decode(decoder, name, value) as Message<N>
+  const { error } = decoder
+  return error === undefined ? { kind: 'message', message } : { kind: 'invalid', error }
 }
 
-/** Holds the first complaint. */
-interface Reader {
-  complaint: string | undefined
+/** Decoder state. Only the first error is kept. */
+interface Decoder {
+  error: string | undefined
   /** Number of messages that enclose the current value. */
   depth: number
 }
 
 /**
- * Not a complaint of Go's: a list with nothing in one of its places ends the connection, as the gateway looks for a
- * message there. Measured.
+ * A sentinel, not a Go error message. A null in a list of messages makes the real gateway drop the
+ * connection (measured).
  */
-export const NOTHING_THERE = 'nothing in a list'
+export const NULL_ELEMENT_ERROR = 'null element in a list'
 
 const OBJECT = 'map[string]json.RawMessage'
 const LIST = '[]json.RawMessage'
 
-function decode(reader: Reader, name: MessageName, value: unknown): object {
+function decode(decoder: Decoder, name: MessageName, value: unknown): object {
   const message: Record<string, unknown> = {}
-  if (reader.depth >= MAX_MESSAGE_DEPTH) {
+  if (decoder.depth >= MAX_MESSAGE_DEPTH) {
     // etcd decodes such a transaction, and then rejects it with this error.
-    complain(reader, failureOf('too-many-operations').text)
+    recordError(decoder, toRpcStatus('too-many-operations').text)
     return message
   }
-  reader.depth += 1
-  const isObject = isFields(value) && !Array.isArray(value)
-  if (!isObject && value !== null) mismatch(reader, value, OBJECT)
+  decoder.depth += 1
+  const isObject = isJsonObject(value) && !Array.isArray(value)
+  if (!isObject && value !== null) recordTypeMismatch(decoder, value, OBJECT)
   for (const field of fieldsOf(name)) {
-    const given = isObject ? (value[field.camelName] ?? value[field.name]) : undefined
+    const raw = isObject ? (value[field.camelName] ?? value[field.name]) : undefined
     message[field.property] = field.isList
-      ? decodeList(reader, field, given)
-      : decodeItem(reader, field, given ?? null)
+      ? decodeList(decoder, field, raw)
+      : decodeItem(decoder, field, raw ?? null)
   }
-  reader.depth -= 1
+  decoder.depth -= 1
   return message
 }
 
-function decodeList(reader: Reader, field: PlannedField, value: unknown): readonly unknown[] {
+function decodeList(decoder: Decoder, field: FieldDescriptor, value: unknown): readonly unknown[] {
   if (value === undefined || value === null) return []
-  if (Array.isArray(value)) return value.map((item) => decodeItem(reader, field, item))
-  mismatch(reader, value, LIST)
+  if (Array.isArray(value)) return value.map((item) => decodeItem(decoder, field, item))
+  recordTypeMismatch(decoder, value, LIST)
   return []
 }
 
-function decodeItem(reader: Reader, field: PlannedField, value: unknown): unknown {
+function decodeItem(decoder: Decoder, field: FieldDescriptor, value: unknown): unknown {
   const { message, values, type, isList } = field
   if (message !== undefined) {
-    if (value === null && isList) complain(reader, NOTHING_THERE)
-    return value === null ? undefined : decode(reader, message, value)
+    if (value === null && isList) recordError(decoder, NULL_ELEMENT_ERROR)
+    return value === null ? undefined : decode(decoder, message, value)
   }
-  if (values !== undefined) return decodeEnum(reader, values, value)
+  if (values !== undefined) return decodeEnum(decoder, values, value)
   switch (type) {
     case 'bytes':
-      return decodeBytes(reader, value)
+      return decodeBytes(decoder, value)
     case 'string':
-      if (typeof value === 'string' && literalOf(value) === undefined) return bytesFromText(value)
-      if (value !== null) mismatch(reader, value, 'string')
+      if (typeof value === 'string' && literalOf(value) === undefined) return encodeUtf8(value)
+      if (value !== null) recordTypeMismatch(decoder, value, 'string')
       return ''
     case 'bool':
-      if (value !== null && typeof value !== 'boolean') mismatch(reader, value, 'bool')
+      if (value !== null && typeof value !== 'boolean') recordTypeMismatch(decoder, value, 'bool')
       return value === true
     case 'id':
-      return decodeInteger(reader, value, INT64)
+      return decodeInteger(decoder, value, INT64)
     case 'uid':
-      return decodeInteger(reader, value, UINT64)
+      return decodeInteger(decoder, value, UINT64)
     default:
-      return Number(decodeInteger(reader, value, type === 'uint64' ? UINT64 : INT64))
+      return Number(decodeInteger(decoder, value, type === 'uint64' ? UINT64 : INT64))
   }
 }
 
-function mismatch(reader: Reader, value: unknown, type: string, isNamed = false): void {
+function recordTypeMismatch(decoder: Decoder, value: unknown, type: string, isNamed = false): void {
   const literal = literalOf(value)
   const kind =
     literal !== undefined
@@ -164,76 +172,81 @@ function mismatch(reader: Reader, value: unknown, type: string, isNamed = false)
         : Array.isArray(value)
           ? 'array'
           : typeof value
-  complain(reader, `json: cannot unmarshal ${kind} into Go value of type ${type}`)
+  recordError(decoder, `json: cannot unmarshal ${kind} into Go value of type ${type}`)
 }
 
-function complain(reader: Reader, complaint: string): void {
-  reader.complaint ??= complaint
+function recordError(decoder: Decoder, error: string): void {
+  decoder.error ??= error
 }
 
-function decodeBytes(reader: Reader, value: unknown): string {
+function decodeBytes(decoder: Decoder, value: unknown): string {
   if (value === null) return ''
   if (typeof value === 'string' && literalOf(value) === undefined) {
-    const reading = readBase64(value)
-    if (reading.kind === 'bytes') return reading.bytes
-    complain(reader, `illegal base64 data at input byte ${reading.position}`)
+    const parsed = decodePaddedBase64(value)
+    if (parsed.kind === 'bytes') return parsed.bytes
+    recordError(decoder, `illegal base64 data at input byte ${parsed.position}`)
     return ''
   }
   if (!Array.isArray(value)) {
-    mismatch(reader, value, '[]uint8')
+    recordTypeMismatch(decoder, value, '[]uint8')
     return ''
   }
-  const codes = value.map((item) => Number(decodeInteger(reader, item, UINT8)))
+  const codes = value.map((item) => Number(decodeInteger(decoder, item, UINT8)))
   return codes.map((code) => String.fromCharCode(code)).join('')
 }
 
-/** A range of whole numbers, and what Go calls it. */
-interface Integers {
+/** A Go integer type and its range. */
+interface IntegerType {
   readonly type: string
-  readonly least: bigint
-  readonly most: bigint
+  readonly min: bigint
+  readonly max: bigint
 }
 
-const INT64: Integers = { type: 'int64', least: -(2n ** 63n), most: 2n ** 63n - 1n }
-const UINT64: Integers = { type: 'uint64', least: 0n, most: 2n ** 64n - 1n }
-const UINT8: Integers = { type: 'uint8', least: 0n, most: 255n }
-const INT32 = { least: -(2n ** 31n), most: 2n ** 31n - 1n }
+const INT64: IntegerType = { type: 'int64', min: -(2n ** 63n), max: 2n ** 63n - 1n }
+const UINT64: IntegerType = { type: 'uint64', min: 0n, max: 2n ** 64n - 1n }
+const UINT8: IntegerType = { type: 'uint8', min: 0n, max: 255n }
+const INT32 = { min: -(2n ** 31n), max: 2n ** 31n - 1n }
 
-/** Digits that fit every 64-bit number. */
-const SURELY_SMALL = 18
+/** Any decimal with this many digits fits in an int64. */
+const SAFE_INT64_DIGITS = 18
 
-/** Decimal text without a useless sign. Numbers may stand in a text; what is wrong there JSON's scanner says. */
-function decodeInteger(reader: Reader, value: unknown, integers: Integers): string {
+/**
+ * Decodes an integer to a decimal string, with -0 normalized to 0. A quoted number is parsed as
+ * JSON, so it gets the JSON scanner's errors.
+ */
+function decodeInteger(decoder: Decoder, value: unknown, integerType: IntegerType): string {
   if (value === null) return '0'
   const literal = literalOf(value)
-  const isText = literal === undefined && typeof value === 'string' && integers !== UINT8
+  const isText = literal === undefined && typeof value === 'string' && integerType !== UINT8
   const digits = isText ? value.trim() : literal
   if (digits === undefined) {
-    mismatch(reader, value, integers.type)
+    recordTypeMismatch(decoder, value, integerType.type)
     return '0'
   }
   if (/^-?(?:0|[1-9]\d*)$/.test(digits)) {
-    const isSmall = digits.length <= SURELY_SMALL && integers === INT64
+    const isSmall = digits.length <= SAFE_INT64_DIGITS && integerType === INT64
     const number = isSmall ? 0n : BigInt(digits)
-    if (number >= integers.least && number <= integers.most) return digits === '-0' ? '0' : digits
+    if (number >= integerType.min && number <= integerType.max)
+      return digits === '-0' ? '0' : digits
   }
-  const complaint = isText ? jsonComplaint(digits) : undefined
-  if (complaint !== undefined) complain(reader, complaint)
+  const error = isText ? validateGoJson(digits) : undefined
+  if (error !== undefined) recordError(decoder, error)
   else if (/^[\s-]*\d/.test(digits)) {
-    mismatch(reader, `${NUMBER}${digits.trim()}`, integers.type, true)
-  } else if (digits.trim() !== 'null') mismatch(reader, JSON.parse(digits), integers.type)
+    recordTypeMismatch(decoder, `${NUMBER_PREFIX}${digits.trim()}`, integerType.type, true)
+  } else if (digits.trim() !== 'null')
+    recordTypeMismatch(decoder, JSON.parse(digits), integerType.type)
   return '0'
 }
 
 function decodeEnum(
-  reader: Reader,
-  { type, names }: NonNullable<PlannedField['values']>,
+  decoder: Decoder,
+  { type, names }: NonNullable<FieldDescriptor['values']>,
   value: unknown,
 ): number {
   if (typeof value !== 'string' || literalOf(value) !== undefined) {
-    return Number(decodeInteger(reader, value, { type, ...INT32 }))
+    return Number(decodeInteger(decoder, value, { type, ...INT32 }))
   }
   const number = (names as readonly string[]).indexOf(value)
-  if (number < 0) complain(reader, `unknown value ${goQuote(value)} for enum ${type}`)
+  if (number < 0) recordError(decoder, `unknown value ${goQuote(value)} for enum ${type}`)
   return Math.max(0, number)
 }

@@ -1,16 +1,27 @@
+// The messages of etcd's v3 API, shared by the simulated server, the clients and the gRPC front
+// ends.
+//
+// `MESSAGES` and `ENUMS` transcribe the .proto files, and the `Message` and `MessageInit` types are
+// derived from them. methods.ts lists the RPCs and errors.ts the gRPC errors. Inside the
+// simulation, messages travel as JSON (read-json.ts and write-json.ts); protobuf.ts converts them
+// to binary for real clients, and size.ts computes their encoded size.
+//
+// Upstream: etcd v3.4.23, etcdserverpb, mvccpb, authpb and rpctypes.
+
 /**
- * One field: its number, its type, and its name in JSON where that is not the one here with underscores.
+ * A field: its number, its type and, if it is not the snake_case property name, its JSON name.
  *
- * Types: `int64` and `uint64` as numbers, `id` (int64) and `uid` (uint64) as decimal text, because these have to be
- * exact; an enumeration or message by its name; `[]` for lists.
+ * `int64` and `uint64` are held as numbers. `id` (int64) and `uid` (uint64) are held as decimal
+ * strings, because they must be exact. Enums and messages are referenced by name, and `[]` marks a
+ * repeated field.
  */
 type Field = readonly [number: number, type: string, name?: string]
 
 const HEADER = { header: [1, 'ResponseHeader'] } as const
 
 /**
- * Names and values of enumerations. `type`: as Go calls it in complaints.
- *
+ * The protobuf enums. `type` is the Go type name used in error messages, and `names` is indexed by
+ * value.
  * Source: etcd v3.4.23, etcdserverpb/rpc.proto, authpb/auth.proto, mvccpb/kv.proto.
  */
 export const ENUMS = {
@@ -41,10 +52,10 @@ export const ENUMS = {
 } as const
 
 /**
- * All messages of version 3's API: JSON inside of the world and binary messages outside come from this table.
- * Fields stand in the order of their declaration, as JSON has them.
- *
- * Source: etcd v3.4.23, the .proto files of mvccpb, authpb, etcdserverpb, v3lockpb and v3electionpb.
+ * All v3 API messages. Both the JSON and the binary encoding are driven by this table. Fields are
+ * in declaration order, which is also the JSON order.
+ * Source: etcd v3.4.23, the .proto files of mvccpb, authpb, etcdserverpb, v3lockpb and
+ * v3electionpb.
  */
 export const MESSAGES = {
   KeyValue: {
@@ -124,9 +135,9 @@ export const MESSAGES = {
   },
   TxnResponse: { ...HEADER, succeeded: [2, 'bool'], responses: [3, 'ResponseOp[]'] },
   CompactionRequest: { revision: [1, 'int64'], physical: [2, 'bool'] },
-  /** Of every answer that says no more than that it was done. */
+  /** Stands in for every response that has only a header. */
   HeaderResponse: HEADER,
-  /** Of every request that asks for nothing in particular. */
+  /** Stands in for every request that has no fields. */
   EmptyRequest: {},
   HashKVRequest: { revision: [1, 'int64'] },
   HashKVResponse: { ...HEADER, hash: [2, 'uint32'], compactRevision: [3, 'int64'] },
@@ -167,7 +178,7 @@ export const MESSAGES = {
     ttl: [3, 'int64', 'TTL'],
     error: [4, 'string'],
   },
-  /** Names a lease, and nothing else. */
+  /** Stands in for every message that has only a lease ID. */
   LeaseRequest: { id: [1, 'id', 'ID'] },
   LeaseKeepAliveResponse: { ...HEADER, id: [2, 'id', 'ID'], ttl: [3, 'int64', 'TTL'] },
   LeaseTimeToLiveRequest: { id: [1, 'id', 'ID'], keys: [2, 'bool'] },
@@ -191,7 +202,7 @@ export const MESSAGES = {
     isLearner: [2, 'bool', 'isLearner'],
   },
   MemberAddResponse: { ...HEADER, member: [2, 'Member'], members: [3, 'Member[]'] },
-  /** Names a member, and nothing else. */
+  /** Stands in for every request that has only a member ID. */
   MemberRequest: { id: [1, 'uid', 'ID'] },
   MemberUpdateRequest: { id: [1, 'uid', 'ID'], peerUrls: [2, 'string[]', 'peerURLs'] },
   MembersResponse: { ...HEADER, members: [2, 'Member[]'] },
@@ -223,11 +234,11 @@ export const MESSAGES = {
     password: [2, 'string'],
     options: [3, 'UserAddOptions'],
   },
-  /** Names a user or a role, and nothing else. */
+  /** Stands in for every auth request that has only a `name` field. */
   AuthNameRequest: { name: [1, 'string'] },
   AuthUserGrantRoleRequest: { user: [1, 'string'], role: [2, 'string'] },
   AuthUserRevokeRoleRequest: { name: [1, 'string'], role: [2, 'string'] },
-  /** Names a role where the field is called so. */
+  /** Stands in for every auth request that has only a `role` field. */
   AuthRoleRequest: { role: [1, 'string'] },
   Permission: {
     permType: [1, 'PermissionType', 'permType'],
@@ -261,14 +272,12 @@ export const MESSAGES = {
  */
 export const MAX_MESSAGE_DEPTH = 500
 
-/** Names of messages. */
 export type MessageName = keyof typeof MESSAGES
 
-/** Names of enumerations. */
 export type EnumName = keyof typeof ENUMS
 
-/** How values of the plain types are kept. */
-interface Plain {
+/** The TypeScript representation of each scalar type. */
+interface Scalars {
   readonly bytes: string
   readonly string: string
   readonly bool: boolean
@@ -279,46 +288,46 @@ interface Plain {
   readonly uid: string
 }
 
-/** The type that a field is declared with. */
+/** Extracts the declared type of a field. */
 type TypeAt<F> = F extends readonly [number, infer T, ...unknown[]] ? T : never
 
-/** What reading gives for a type. */
-type ReadValue<T> = T extends keyof Plain
-  ? Plain[T]
+/** The TypeScript type of a field in a decoded message. */
+type DecodedValue<T> = T extends keyof Scalars
+  ? Scalars[T]
   : T extends EnumName
     ? number
     : T extends `${infer Item}[]`
-      ? readonly ReadValue<Item>[]
+      ? readonly DecodedValue<Item>[]
       : T extends MessageName
         ? Message<T>
         : never
 
-/** What writing takes for a type. */
-type DraftValue<T> = T extends keyof Plain
-  ? Plain[T]
+/** The TypeScript type of a field in a message to be encoded. */
+type InitValue<T> = T extends keyof Scalars
+  ? Scalars[T]
   : T extends EnumName
     ? number
     : T extends `${infer Item}[]`
-      ? readonly DraftValue<Item>[]
+      ? readonly InitValue<Item>[]
       : T extends MessageName
-        ? Draft<T>
+        ? MessageInit<T>
         : never
 
 /**
- * A message as it was read: what was not said is zero, false or empty, and a message within it undefined. Texts and
- * bytes have one character per byte.
+ * A decoded message. Absent scalar fields have their default value, and absent nested messages are
+ * undefined. Strings and bytes hold one character per byte.
  */
 export type Message<N extends MessageName> = {
   readonly [F in keyof (typeof MESSAGES)[N]]: TypeAt<
     (typeof MESSAGES)[N][F]
   > extends infer T extends MessageName
     ? Message<T> | undefined
-    : ReadValue<TypeAt<(typeof MESSAGES)[N][F]>>
+    : DecodedValue<TypeAt<(typeof MESSAGES)[N][F]>>
 }
 
-/** A message that is written: what is left out is not said. */
-export type Draft<N extends MessageName> = {
+/** A message to be encoded. All fields are optional. */
+export type MessageInit<N extends MessageName> = {
   readonly [F in keyof (typeof MESSAGES)[N]]?:
-    | DraftValue<TypeAt<(typeof MESSAGES)[N][F]>>
+    | InitValue<TypeAt<(typeof MESSAGES)[N][F]>>
     | undefined
 }

@@ -1,9 +1,9 @@
 import { varintSize } from '../../base/varint.ts'
-import { fieldsOf, isZero, type PlannedField } from './field-descriptors.ts'
-import type { Draft, MessageName } from './schema.ts'
+import { type FieldDescriptor, fieldsOf, isDefaultValue } from './field-descriptors.ts'
+import type { MessageInit, MessageName } from './schema.ts'
 
-/** Bytes that a message takes on the wire. */
-export function sizeOfMessage<N extends MessageName>(name: N, message: Draft<N>): number {
+/** Returns the size of a message's protobuf encoding, in bytes. */
+export function sizeOfMessage<N extends MessageName>(name: N, message: MessageInit<N>): number {
   return sizeOfFields(name, message as Readonly<Record<string, unknown>>)
 }
 
@@ -15,22 +15,22 @@ function sizeOfFields(name: MessageName, message: Readonly<Record<string, unknow
     const tag = varintSize(field.number * 8)
     const items = field.isList ? (value as readonly unknown[]) : [value]
     for (const item of items) {
-      const own = sizeOfItem(field, item)
-      if (own > 0 || field.isList) size += tag + own
+      const itemSize = sizeOfItem(field, item)
+      if (itemSize > 0 || field.isList) size += tag + itemSize
     }
   }
   return size
 }
 
-/** Without its tag; 0 for what is left out. */
-function sizeOfItem({ message, type }: PlannedField, value: unknown): number {
+/** Returns a value's size without its tag; 0 for a default value. */
+function sizeOfItem({ message, type }: FieldDescriptor, value: unknown): number {
   if (message !== undefined) {
-    return withLength(sizeOfFields(message, value as Readonly<Record<string, unknown>>))
+    return withLengthPrefix(sizeOfFields(message, value as Readonly<Record<string, unknown>>))
   }
-  if (isZero(type, value)) return 0
-  if (type === 'bytes' || type === 'string') return withLength((value as string).length)
+  if (isDefaultValue(type, value)) return 0
+  if (type === 'bytes' || type === 'string') return withLengthPrefix((value as string).length)
   return varintSize(Number(value))
 }
 
-/** The same with the length in front of it. */
-export const withLength = (size: number): number => varintSize(size) + size
+/** Adds the size of the varint length prefix. */
+export const withLengthPrefix = (size: number): number => varintSize(size) + size

@@ -1,22 +1,24 @@
-import type { FailureName } from './errors.ts'
-import type { Draft, MessageName } from './schema.ts'
-import { writeFields } from './write-json.ts'
+import type { RpcErrorName } from './errors.ts'
+import type { MessageInit, MessageName } from './schema.ts'
+import { encodeJsonMessage } from './write-json.ts'
 
-/** A message that waits to be written, whichever it is. */
-export interface Written {
+/** A message of any type, tagged with its type name. */
+export interface TypedMessage {
   readonly name: MessageName
   readonly fields: Readonly<Record<string, unknown>>
 }
 
-/** What came of a request: its answer, or why there is none. */
-export type Result = Written | { readonly refused: FailureName }
+/** The result of a v3 request: a response message or an error. */
+export type RpcResult = TypedMessage | { readonly error: RpcErrorName }
 
-/** A message of this name. */
-export function written<N extends MessageName>(name: N, message: Draft<N>): Written {
-  return { name, fields: message as Written['fields'] }
+export function typedMessage<N extends MessageName>(
+  name: N,
+  message: MessageInit<N>,
+): TypedMessage {
+  return { name, fields: message as TypedMessage['fields'] }
 }
 
-/** Its text in JSON, as bytes. */
-export function textOf({ name, fields }: Written): string {
-  return writeFields(name, fields)
+/** Encodes a message as JSON, in a byte string. */
+export function encodeTypedMessage({ name, fields }: TypedMessage): string {
+  return encodeJsonMessage(name, fields)
 }

@@ -1,10 +1,11 @@
-import { type AuthRefusal, type Permission, ROOT, type Users } from './store.ts'
+import { type AuthError, type AuthStore, type Permission, ROOT } from './store.ts'
 
-// Changes of users and roles. Each gives why it is refused, or undefined when it is done.
-// Source: etcd v3.4.23, auth/store.go, the functions of the same names.
+// User and role administration. Each function returns an error, or undefined on success.
+//
+// Source: etcd v3.4.23, auth/store.go.
 
-/** Begins to ask who somebody is. */
-export function enableAuth(auth: Users): AuthRefusal | undefined {
+/** Enables authentication. Requires a `root` user with the `root` role. */
+export function enableAuth(auth: AuthStore): AuthError | undefined {
   if (auth.isEnabled) return undefined
   const root = auth.users.get(ROOT)
   if (root === undefined) return 'root-user-missing'
@@ -13,26 +14,25 @@ export function enableAuth(auth: Users): AuthRefusal | undefined {
   return undefined
 }
 
-/** Ceases to ask. */
-export function disableAuth(auth: Users): undefined {
+export function disableAuth(auth: AuthStore): undefined {
   if (!auth.isEnabled) return
   auth.isEnabled = false
   auth.revision += 1
 }
 
-/** `password`: null for a user who can have none. */
+/** @param password Null for a user created with `--no-password`. */
 export function addUser(
-  auth: Users,
+  auth: AuthStore,
   name: string,
   password: string | null,
-): AuthRefusal | undefined {
+): AuthError | undefined {
   if (name === '') return 'user-name-empty'
   if (auth.users.has(name)) return 'user-exists'
-  return keepUser(auth, name, { password, roles: [] })
+  return putUser(auth, name, { password, roles: [] })
 }
 
-function keepUser(
-  auth: Users,
+function putUser(
+  auth: AuthStore,
   name: string,
   user: { readonly password: string | null; readonly roles: readonly string[] },
 ): undefined {
@@ -40,57 +40,57 @@ function keepUser(
   auth.revision += 1
 }
 
-/** Who is `root` stays while authentication is on. */
-export function deleteUser(auth: Users, name: string): AuthRefusal | undefined {
+/** Deletes a user. `root` cannot be deleted while authentication is enabled. */
+export function deleteUser(auth: AuthStore, name: string): AuthError | undefined {
   if (auth.isEnabled && name === ROOT) return 'invalid-auth-management'
   if (!auth.users.delete(name)) return 'user-not-found'
   auth.revision += 1
   return undefined
 }
 
-/** The password is another from now on. */
 export function changePassword(
-  auth: Users,
+  auth: AuthStore,
   name: string,
   password: string,
-): AuthRefusal | undefined {
+): AuthError | undefined {
   const user = auth.users.get(name)
-  return user === undefined ? 'user-not-found' : keepUser(auth, name, { ...user, password })
+  return user === undefined ? 'user-not-found' : putUser(auth, name, { ...user, password })
 }
 
-/** Granting what a user has is no mistake, and changes nothing. */
-export function grantRole(auth: Users, name: string, role: string): AuthRefusal | undefined {
+/** Grants a role to a user. Does nothing if the user already has it. */
+export function grantRole(auth: AuthStore, name: string, role: string): AuthError | undefined {
   const user = auth.users.get(name)
   if (user === undefined) return 'user-not-found'
   if (role !== ROOT && !auth.roles.has(role)) return 'role-not-found'
   if (user.roles.includes(role)) return undefined
-  return keepUser(auth, name, { ...user, roles: [...user.roles, role].sort() })
+  return putUser(auth, name, { ...user, roles: [...user.roles, role].sort() })
 }
 
-/** Takes a role from a user; `root` keeps its own while authentication is on. */
-export function revokeRole(auth: Users, name: string, role: string): AuthRefusal | undefined {
+/**
+ * Revokes a role from a user. `root` cannot lose the `root` role while authentication is enabled.
+ */
+export function revokeRole(auth: AuthStore, name: string, role: string): AuthError | undefined {
   if (auth.isEnabled && name === ROOT && role === ROOT) return 'invalid-auth-management'
   const user = auth.users.get(name)
   if (user === undefined) return 'user-not-found'
   if (!user.roles.includes(role)) return 'role-not-granted'
   const roles = user.roles.filter((other) => other !== role)
-  return keepUser(auth, name, { ...user, roles })
+  return putUser(auth, name, { ...user, roles })
 }
 
-/** A role that may do nothing yet. */
-export function addRole(auth: Users, name: string): AuthRefusal | undefined {
+export function addRole(auth: AuthStore, name: string): AuthError | undefined {
   if (name === '') return 'role-name-empty'
   if (auth.roles.has(name)) return 'role-exists'
-  return keepRole(auth, name, [])
+  return putRole(auth, name, [])
 }
 
-function keepRole(auth: Users, name: string, permissions: readonly Permission[]): undefined {
+function putRole(auth: AuthStore, name: string, permissions: readonly Permission[]): undefined {
   auth.roles.set(name, permissions)
   auth.revision += 1
 }
 
-/** Takes the role from all who have it, too. */
-export function deleteRole(auth: Users, name: string): AuthRefusal | undefined {
+/** Deletes a role and revokes it from all users. */
+export function deleteRole(auth: AuthStore, name: string): AuthError | undefined {
   if (auth.isEnabled && name === ROOT) return 'invalid-auth-management'
   if (!auth.roles.delete(name)) return 'role-not-found'
   for (const [owner, user] of auth.users) {
@@ -102,37 +102,45 @@ export function deleteRole(auth: Users, name: string): AuthRefusal | undefined {
 }
 
 /**
- * Of permissions with one beginning only the first is looked at: an equal range takes the new kind, any other
- * is added.
+ * Grants a permission to a role. Only the first permission with the same key is examined: if its
+ * range is equal, its type is replaced. Otherwise the permission is added.
  */
 export function grantPermission(
-  auth: Users,
+  auth: AuthStore,
   role: string,
-  given: Permission,
-): AuthRefusal | undefined {
+  permission: Permission,
+): AuthError | undefined {
   const permissions = auth.roles.get(role)
   if (permissions === undefined) return 'role-not-found'
-  const place = permissions.findIndex(({ key }) => key >= given.key)
-  const known = permissions[place]
-  if (known !== undefined && known.key === given.key && known.rangeEnd === given.rangeEnd) {
-    return keepRole(auth, role, permissions.with(place, given))
+  const index = permissions.findIndex(({ key }) => key >= permission.key)
+  const existing = permissions[index]
+  if (
+    existing !== undefined &&
+    existing.key === permission.key &&
+    existing.rangeEnd === permission.rangeEnd
+  ) {
+    return putRole(auth, role, permissions.with(index, permission))
   }
-  const all = [...permissions, given]
-  return keepRole(
+  const all = [...permissions, permission]
+  return putRole(
     auth,
     role,
-    all.sort((one, other) => (one.key < other.key ? -1 : one.key > other.key ? 1 : 0)),
+    all.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)),
   )
 }
 
-/** Takes back what was granted for exactly this range. */
+/** Revokes the permissions with exactly this range. */
 export function revokePermission(
-  auth: Users,
+  auth: AuthStore,
   role: string,
   { key, rangeEnd }: Pick<Permission, 'key' | 'rangeEnd'>,
-): AuthRefusal | undefined {
+): AuthError | undefined {
   const permissions = auth.roles.get(role)
   if (permissions === undefined) return 'role-not-found'
-  const left = permissions.filter((one) => one.key !== key || one.rangeEnd !== rangeEnd)
-  return left.length === permissions.length ? 'permission-not-granted' : keepRole(auth, role, left)
+  const remaining = permissions.filter(
+    (permission) => permission.key !== key || permission.rangeEnd !== rangeEnd,
+  )
+  return remaining.length === permissions.length
+    ? 'permission-not-granted'
+    : putRole(auth, role, remaining)
 }

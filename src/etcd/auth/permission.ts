@@ -1,16 +1,22 @@
-import { type AuthRefusal, isRoot, PERMISSION, type Permission, type Users } from './store.ts'
+import {
+  type AuthError,
+  type AuthStore,
+  hasRootRole,
+  PERMISSION,
+  type Permission,
+} from './store.ts'
 
-/** Who asks: nobody has the empty name and revision 0. */
-export interface Asker {
+/** The identity behind a request. */
+export interface AuthInfo {
   readonly user: string
-  /** Revision of the users when the request came. */
+  /** Revision of the auth store when the request arrived. */
   readonly revision: number
 }
 
-/** Somebody who has not said who it is. */
-export const NOBODY: Asker = { user: '', revision: 0 }
+/** The identity of an unauthenticated request. */
+export const ANONYMOUS: AuthInfo = { user: '', revision: 0 }
 
-/** What is asked for. */
+/** A read or write of a key range. */
 export interface Access {
   readonly kind: 'read' | 'write'
   readonly key: string
@@ -18,53 +24,66 @@ export interface Access {
 }
 
 /**
- * Why somebody may not read or write keys; undefined when all is well, as it is without authentication.
+ * Returns an error if the user may not access the range. Always passes when authentication is
+ * disabled.
  *
  * Source: etcd v3.4.23, auth/store.go, isOpPermitted.
  */
-export function refuseAccess(auth: Users, asker: Asker, access: Access): AuthRefusal | undefined {
+export function checkKeyPermission(
+  auth: AuthStore,
+  authInfo: AuthInfo,
+  access: Access,
+): AuthError | undefined {
   if (!auth.isEnabled) return undefined
-  if (asker.revision === 0) return 'user-name-empty'
-  if (asker.revision < auth.revision) return 'old-auth-revision'
-  const user = auth.users.get(asker.user)
+  if (authInfo.revision === 0) return 'user-name-empty'
+  if (authInfo.revision < auth.revision) return 'old-auth-revision'
+  const user = auth.users.get(authInfo.user)
   if (user === undefined) return 'permission-denied'
-  if (isRoot(auth, asker.user)) return undefined
+  if (hasRootRole(auth, authInfo.user)) return undefined
   const granted = user.roles.flatMap((role) => auth.roles.get(role) ?? [])
-  const other = access.kind === 'read' ? PERMISSION.WRITE : PERMISSION.READ
-  const useful = granted.filter(({ permType }) => permType !== other)
-  return isCovered(useful, access) ? undefined : 'permission-denied'
+  const oppositeType = access.kind === 'read' ? PERMISSION.WRITE : PERMISSION.READ
+  const applicable = granted.filter(({ permType }) => permType !== oppositeType)
+  return isCovered(applicable, access) ? undefined : 'permission-denied'
 }
 
-/** Why somebody may not do what only `root` may. Source: auth/store.go, IsAdminPermitted. */
-export function refuseAdministration(auth: Users, { user }: Asker): AuthRefusal | undefined {
+/**
+ * Returns an error if authentication is enabled and the user lacks the `root` role.
+ *
+ * Source: auth/store.go, IsAdminPermitted.
+ */
+export function checkAdminPermission(auth: AuthStore, { user }: AuthInfo): AuthError | undefined {
   if (!auth.isEnabled) return undefined
   if (user === '') return 'user-name-empty'
-  return isRoot(auth, user) ? undefined : 'permission-denied'
+  return hasRootRole(auth, user) ? undefined : 'permission-denied'
 }
 
-/** From a key up to another, that one excluded; null: without end. */
+/** The half-open key interval [from, to). A null `to` is unbounded. */
 interface Interval {
   readonly from: string
   readonly to: string | null
 }
 
-function intervalOf({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEnd'>): Interval {
+function toInterval({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEnd'>): Interval {
   if (rangeEnd === '') return { from: key, to: `${key}\0` }
   return { from: key, to: rangeEnd === '\0' ? null : rangeEnd }
 }
 
-/** Whether ranges that touch each other hold all of another. Source: auth/range_perm_cache.go. */
+/**
+ * Returns true if the union of the granted ranges contains the accessed range.
+ *
+ * Source: auth/range_perm_cache.go.
+ */
 function isCovered(granted: readonly Permission[], access: Access): boolean {
-  const wanted = intervalOf(access)
+  const requested = toInterval(access)
   const intervals = granted
-    .map(intervalOf)
-    .sort((one, other) => (one.from < other.from ? -1 : one.from > other.from ? 1 : 0))
-  // Everything before this key is granted.
-  let covered = wanted.from
+    .map(toInterval)
+    .sort((a, b) => (a.from < b.from ? -1 : a.from > b.from ? 1 : 0))
+  // All requested keys below this one are covered.
+  let covered = requested.from
   for (const { from, to } of intervals) {
     if (from > covered) break
     if (to === null) return true
     if (to > covered) covered = to
   }
-  return wanted.to !== null && covered >= wanted.to && covered > wanted.from
+  return requested.to !== null && covered >= requested.to && covered > requested.from
 }

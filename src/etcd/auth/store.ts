@@ -1,34 +1,39 @@
 import { foldValue } from '../../base/hash.ts'
 
-// Users and what they may do, a pure core. Source: etcd v3.4.23, auth/store.go.
+// The v3 auth store: users, roles and key-range permissions, as plain data without I/O.
+//
+// This file defines `AuthStore`, its snapshots and the password check. `admin.ts` changes users and
+// roles, and `permission.ts` authorizes requests. The server issues the tokens.
+//
+// Upstream: etcd v3.4.23, auth/store.go.
 
-/** Kinds of permissions, as messages number them. */
+/** The values of `authpb.Permission.Type`. */
 export const PERMISSION = { READ: 0, WRITE: 1, READWRITE: 2 } as const
 
-/** What a role may do with a range of keys; ends as in the key space. */
+/** A role's access to a key range. `rangeEnd` has the same meaning as in `KeyRange`. */
 export interface Permission {
   readonly permType: number
   readonly key: string
   readonly rangeEnd: string
 }
 
-/** One user. `password`: as given; null for one that has none. Roles in byte order. */
+/** `password` is in plain text, or null for a user without one. `roles` is sorted in byte order. */
 export interface User {
   readonly password: string | null
   readonly roles: readonly string[]
 }
 
-/** Users and roles by name. All values are immutable. */
-export interface Users {
+/** Users and roles by name. The map values are immutable. */
+export interface AuthStore {
   isEnabled: boolean
-  /** Counts the changes; 1 at the beginning. */
+  /** Incremented when users or roles change and when authentication is disabled. Starts at 1. */
   revision: number
   readonly users: Map<string, User>
   readonly roles: Map<string, readonly Permission[]>
 }
 
-/** Why a change or a question is refused. */
-export type AuthRefusal =
+/** The reasons for which the auth store rejects a request. */
+export type AuthError =
   | 'root-user-missing'
   | 'root-role-missing'
   | 'user-exists'
@@ -46,56 +51,52 @@ export type AuthRefusal =
   | 'invalid-auth-management'
   | 'old-auth-revision'
 
-/** The user, and the role, that may do everything. */
+/** Name of the superuser and of its role. */
 export const ROOT = 'root'
 
-/** Nobody, and authentication is off. */
-export function createUsers(): Users {
+/** Creates an empty store with authentication disabled. */
+export function createAuthStore(): AuthStore {
   return { isEnabled: false, revision: 1, users: new Map(), roles: new Map() }
 }
 
-/** A copy that goes its own way. */
-export function cloneUsers({ users, roles, ...rest }: Users): Users {
+export function cloneAuthStore({ users, roles, ...rest }: AuthStore): AuthStore {
   return { ...rest, users: new Map(users), roles: new Map(roles) }
 }
 
-/** Users as a snapshot holds them. */
-export interface SavedUsers {
+/** A snapshot of the auth store. */
+export interface SavedAuthStore {
   readonly isEnabled: boolean
   readonly revision: number
   readonly users: readonly (readonly [string, User])[]
   readonly roles: readonly (readonly [string, readonly Permission[]])[]
 }
 
-/** What a snapshot holds of users. */
-export function saveUsers({ isEnabled, revision, users, roles }: Users): SavedUsers {
+export function saveAuthStore({ isEnabled, revision, users, roles }: AuthStore): SavedAuthStore {
   return { isEnabled, revision, users: [...users], roles: [...roles] }
 }
 
-/** The users that were saved. */
-export function recoverUsers({ isEnabled, revision, users, roles }: SavedUsers): Users {
+export function recoverAuthStore({ isEnabled, revision, users, roles }: SavedAuthStore): AuthStore {
   return { isEnabled, revision, users: new Map(users), roles: new Map(roles) }
 }
 
-/** 32-bit hash; 0 before the first change. */
-export function digestUsers(users: Users): number {
-  return users.revision === 1 ? 0 : foldValue(0, saveUsers(users))
+/** Returns a 32-bit hash of the store; 0 before the first change. */
+export function digestAuthStore(auth: AuthStore): number {
+  return auth.revision === 1 ? 0 : foldValue(0, saveAuthStore(auth))
 }
 
-/** Whether a user may do everything. */
-export function isRoot({ users }: Users, name: string): boolean {
+export function hasRootRole({ users }: AuthStore, name: string): boolean {
   return users.get(name)?.roles.includes(ROOT) ?? false
 }
 
 /**
- * Whether a password is right, as far as there can be one; why not otherwise.
+ * Returns an error unless authentication is enabled and the password matches.
  *
  * Source: etcd v3.4.23, auth/store.go, CheckPassword.
  */
-export function refuseLogin(
-  { isEnabled, users }: Users,
+export function checkPassword(
+  { isEnabled, users }: AuthStore,
   { name, password }: { readonly name: string; readonly password: string },
-): AuthRefusal | undefined {
+): AuthError | undefined {
   if (!isEnabled) return 'auth-not-enabled'
   const user = users.get(name)
   if (user === undefined) return 'auth-failed'

@@ -1,6 +1,6 @@
 import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
 
-/** What one client call of the outside (a scenario step, a test, the gateway) came to. */
+/** Trace events of a client request made by a scenario step, a test or the gateway. */
 export type ClientEvent =
   | {
       readonly kind: 'client.requested'
@@ -9,20 +9,20 @@ export type ClientEvent =
       readonly url: string
       readonly body: string
     }
-  /** Status and headers of an answer that is told as it comes. */
+  /** The status and headers of a streamed response. */
   | {
       readonly kind: 'client.head'
       readonly id: string
       readonly status: number
       readonly headers: Headers
     }
-  /** A piece of its body, as bytes. */
+  /** A chunk of a streamed response body, as a byte string. */
   | { readonly kind: 'client.chunk'; readonly id: string; readonly body: string }
-  | ClientAnswered
+  | ClientResponded
   | { readonly kind: 'client.failed'; readonly id: string; readonly failure: ConnectionFailure }
 
-/** A client's request has its whole answer. */
-export interface ClientAnswered {
+/** A client received the complete response to its request. */
+export interface ClientResponded {
   readonly kind: 'client.responded'
   readonly id: string
   readonly status: number

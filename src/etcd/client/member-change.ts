@@ -1,92 +1,104 @@
 import { parseUrl } from '../../base/go/url.ts'
-import { type Fields, isFields, parseFields, textField } from '../../base/json.ts'
+import { isJsonObject, type JsonObject, parseJsonObject, stringField } from '../../base/json.ts'
 import type { Micros } from '../../base/time.ts'
 import { type ClientRequest, curlRequest } from './v2-requests.ts'
 
-/** What is to become of one member. Source: etcd 3.4, the members API. */
+/** A membership change. Source: etcd 3.4, the v2 members API. */
 export type MemberChange =
   | { readonly kind: 'add'; readonly member: string; readonly peerUrls: readonly string[] }
-  | (Listed & { readonly kind: 'remove' })
-  | (Listed & { readonly kind: 'update'; readonly peerUrls: readonly string[] })
-  /** Makes a voter of a learner. */
-  | (Listed & { readonly kind: 'promote' })
+  | (ExistingMember & { readonly kind: 'remove' })
+  | (ExistingMember & { readonly kind: 'update'; readonly peerUrls: readonly string[] })
+  /** Promotes a learner to a voting member. */
+  | (ExistingMember & { readonly kind: 'promote' })
 
-/** A member that is found on the list by where its peer URLs lead: a dead or new one has no name. */
-interface Listed {
+/**
+ * An existing member. It is identified by the host of its peer URLs, because an unstarted member
+ * has no name in the member list.
+ */
+interface ExistingMember {
   readonly member: string
-  /** Addresses of its machine. */
+  /** The addresses of the member's machine. */
   readonly hosts: readonly string[]
 }
 
-/** What a change must know before it can be asked for, in this order. */
-export type Question = 'members' | 'leader'
+/** A query that must precede a membership change. */
+export type MemberQuery = 'members' | 'leader'
 
-/** What has been answered so far. */
-export interface Knowledge {
-  /** Hex id of the member; undefined when nobody on the list has its address. */
+/** The results of the queries so far. */
+export interface MemberQueryResults {
+  /** The member's ID in hex; undefined if no listed member has its address. */
   readonly id?: string
   /** Peer URL of the leader. */
   readonly leader?: string
 }
 
-/** How the API is asked. */
-export interface ApiCall {
-  /** Client URL of a member, without a slash at the end. */
+/** The endpoint and timeout for requests to the members API. */
+export interface MembersApiOptions {
+  /** Client URL of a member, without a trailing slash. */
   readonly endpoint: string
   readonly timeoutUs: Micros
 }
 
-const QUESTIONS: Readonly<Record<MemberChange['kind'], readonly Question[]>> = {
+const REQUIRED_QUERIES: Readonly<Record<MemberChange['kind'], readonly MemberQuery[]>> = {
   add: [],
   remove: ['members'],
   update: ['members'],
   promote: ['members', 'leader'],
 }
 
-/** What a change must ask first. */
-export const questionsOf = ({ kind }: MemberChange): readonly Question[] => QUESTIONS[kind]
+/** Returns the queries that a change needs, in order. */
+export const requiredMemberQueries = ({ kind }: MemberChange): readonly MemberQuery[] =>
+  REQUIRED_QUERIES[kind]
 
-/** The request that asks it. */
-export function questionRequest(
-  question: Question,
-  { endpoint, timeoutUs }: ApiCall,
+export function memberQueryRequest(
+  query: MemberQuery,
+  { endpoint, timeoutUs }: MembersApiOptions,
 ): ClientRequest {
-  const path = question === 'members' ? '/v2/members' : '/v2/members/leader'
+  const path = query === 'members' ? '/v2/members' : '/v2/members/leader'
   return curlRequest({ url: `${endpoint}${path}`, timeoutUs })
 }
 
-/** What the body of an answer adds to what is known; nothing when it is no such answer. */
-export function learn(question: Question, body: string, change: MemberChange): Knowledge {
-  const answer = parseFields(body)
-  if (question === 'leader') return { leader: peerUrlsOf(answer)[0] ?? '' }
+/**
+ * Extracts the member ID or the leader's peer URL from a response body. Tolerates malformed bodies.
+ */
+export function parseMemberQueryResponse(
+  query: MemberQuery,
+  body: string,
+  change: MemberChange,
+): MemberQueryResults {
+  const response = parseJsonObject(body)
+  if (query === 'leader') return { leader: peerUrlsOf(response)[0] ?? '' }
   const hosts = change.kind === 'add' ? [] : change.hosts
-  const found = listOf(answer?.members).find((member) =>
+  const found = toObjectArray(response?.members).find((member) =>
     peerUrlsOf(member).some((url) => hosts.includes(hostOf(url))),
   )
-  return found === undefined ? {} : { id: textField(found, 'id') }
+  return found === undefined ? {} : { id: stringField(found, 'id') }
 }
 
 /**
- * The request that makes the change. Who is on no list is asked for by the machine's name, and told
- * by the API itself that there is no such member.
- *
- * A promotion goes to the leader's peer port, where members pass it on to: the second version's API
- * has none.
+ * Builds the request for the change itself. If the member is not listed, its machine name is sent
+ * as the ID, so the API reports the error. The v2 API cannot promote, so a promotion goes to the
+ * leader's peer port, where members forward promotions.
  */
-export function changeRequest(
+export function memberChangeRequest(
   change: MemberChange,
-  { id, leader = '' }: Knowledge,
-  { endpoint, timeoutUs }: ApiCall,
+  { id, leader = '' }: MemberQueryResults,
+  { endpoint, timeoutUs }: MembersApiOptions,
 ): ClientRequest {
   const members = `${endpoint}/v2/members`
   const url = `${members}/${id ?? change.member}`
   switch (change.kind) {
     case 'add':
-      return curlRequest({ url: members, method: 'POST', timeoutUs, ...bodyOf(change.peerUrls) })
+      return curlRequest({
+        url: members,
+        method: 'POST',
+        timeoutUs,
+        ...peerUrlsBody(change.peerUrls),
+      })
     case 'remove':
       return curlRequest({ url, method: 'DELETE', timeoutUs })
     case 'update':
-      return curlRequest({ url, method: 'PUT', timeoutUs, ...bodyOf(change.peerUrls) })
+      return curlRequest({ url, method: 'PUT', timeoutUs, ...peerUrlsBody(change.peerUrls) })
     case 'promote': {
       const number = id === undefined ? change.member : BigInt(`0x${id}`).toString()
       return curlRequest({ url: `${leader}/members/promote/${number}`, method: 'POST', timeoutUs })
@@ -94,15 +106,15 @@ export function changeRequest(
   }
 }
 
-function bodyOf(peerURLs: readonly string[]) {
+function peerUrlsBody(peerURLs: readonly string[]) {
   const headers = [['Content-Type', 'application/json']] as const
   return { headers, body: JSON.stringify({ peerURLs }) }
 }
 
-const listOf = (value: unknown): readonly Fields[] =>
-  Array.isArray(value) ? value.filter(isFields) : []
+const toObjectArray = (value: unknown): readonly JsonObject[] =>
+  Array.isArray(value) ? value.filter(isJsonObject) : []
 
-const peerUrlsOf = (member: Fields | undefined): readonly string[] =>
+const peerUrlsOf = (member: JsonObject | undefined): readonly string[] =>
   Array.isArray(member?.peerURLs) ? member.peerURLs.map(String) : []
 
 function hostOf(url: string): string {

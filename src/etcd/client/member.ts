@@ -1,82 +1,105 @@
 import type { Micros } from '../../base/time.ts'
 import type { Program } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import { type Call, type CallOutcome, continueCall, newCall, sendCall } from './http-call.ts'
 import {
-  type ApiCall,
-  changeRequest,
-  type Knowledge,
-  learn,
+  createHttpCall,
+  type HttpCall,
+  type HttpCallOutcome,
+  handleHttpCallInput,
+  sendHttpCall,
+} from './http-call.ts'
+import {
   type MemberChange,
-  type Question,
-  questionRequest,
-  questionsOf,
+  type MemberQuery,
+  type MemberQueryResults,
+  type MembersApiOptions,
+  memberChangeRequest,
+  memberQueryRequest,
+  parseMemberQueryResponse,
+  requiredMemberQueries,
 } from './member-change.ts'
-import { finish, tellCalled } from './request.ts'
+import { emitClientRequested, exitWithOutcome } from './request.ts'
 
-/** What a change of members is started with. */
-export interface MemberOptions extends ApiCall {
-  /** Names the answer in events. */
+export interface MemberOptions extends MembersApiOptions {
+  /** Identifies the request in trace events. */
   readonly id: string
   readonly change: MemberChange
 }
 
-/** State of one change. */
+/** The process state of `memberCommand`. */
 export interface MemberCommand {
   readonly options: MemberOptions
   readonly begunAt: Micros
-  /** What is still to be asked; the first is being asked now. */
-  questions: readonly Question[]
-  known: Knowledge
-  call: Call
+  /** The remaining queries; the first one is in progress. */
+  queries: readonly MemberQuery[]
+  results: MemberQueryResults
+  call: HttpCall
 }
 
 /**
- * Changes the members of a cluster as a person does: looks the member up on the list, then asks the
- * members API. Only the change itself is reported as `client.*` events, or the question that got no
- * good answer. It ends as curl would.
+ * Changes cluster membership as an operator would: looks up the member ID, then calls the members
+ * API. Emits `client.*` events only for the change itself or for a query that failed. Exits with
+ * curl's exit codes.
  */
 export const memberCommand: Program<MemberCommand, MemberOptions> = {
   name: 'member',
   timers: [],
   start(system, options) {
     const begunAt = system.monotonic()
-    const questions = questionsOf(options.change)
-    const request = nextRequest(options, questions, {})
-    const command = { options, begunAt, questions, known: {}, call: newCall(request, begunAt) }
+    const queries = requiredMemberQueries(options.change)
+    const request = nextRequest(options, queries, {})
+    const command = {
+      options,
+      begunAt,
+      queries,
+      results: {},
+      call: createHttpCall(request, begunAt),
+    }
     send(command, system)
     return command
   },
   handle(command, input, system) {
-    take(command, continueCall(command.call, input, system), system)
+    handleOutcome(command, handleHttpCallInput(command.call, input, system), system)
   },
   clone: (command) => ({ ...command, call: { ...command.call } }),
 }
 
-function nextRequest(options: MemberOptions, [question]: readonly Question[], known: Knowledge) {
-  if (question === undefined) return changeRequest(options.change, known, options)
-  return questionRequest(question, options)
+function nextRequest(
+  options: MemberOptions,
+  [query]: readonly MemberQuery[],
+  results: MemberQueryResults,
+) {
+  if (query === undefined) return memberChangeRequest(options.change, results, options)
+  return memberQueryRequest(query, options)
 }
 
 function send(command: MemberCommand, system: System): void {
-  const { options, questions, call } = command
-  if (questions.length === 0) tellCalled(options.id, call.request, system)
-  take(command, sendCall(call, system), system)
+  const { options, queries, call } = command
+  if (queries.length === 0) emitClientRequested(options.id, call.request, system)
+  handleOutcome(command, sendHttpCall(call, system), system)
 }
 
-function take(command: MemberCommand, outcome: CallOutcome | undefined, system: System): void {
+function handleOutcome(
+  command: MemberCommand,
+  outcome: HttpCallOutcome | undefined,
+  system: System,
+): void {
   if (outcome === undefined) return
   const { options, begunAt, call } = command
-  const [question, ...questions] = command.questions
-  const isGood = outcome.kind === 'answered' && outcome.flaw === 'none' && outcome.status < 300
-  if (question === undefined || !isGood) {
-    if (question !== undefined) tellCalled(options.id, call.request, system)
-    finish(options.id, outcome, system)
+  const [query, ...queries] = command.queries
+  const isSuccess =
+    outcome.kind === 'response' && outcome.problem === 'none' && outcome.status < 300
+  if (query === undefined || !isSuccess) {
+    if (query !== undefined) emitClientRequested(options.id, call.request, system)
+    exitWithOutcome(options.id, outcome, system)
     return
   }
-  command.questions = questions
-  command.known = { ...command.known, ...learn(question, outcome.body, options.change) }
-  // One limit holds for all that is asked.
-  command.call = newCall(nextRequest(options, questions, command.known), begunAt)
+  command.queries = queries
+  command.results = {
+    ...command.results,
+    ...parseMemberQueryResponse(query, outcome.body, options.change),
+  }
+  // All requests share one timeout.
+  command.call = createHttpCall(nextRequest(options, queries, command.results), begunAt)
   send(command, system)
 }

@@ -1,37 +1,36 @@
 import { type Micros, NEVER } from '../../base/time.ts'
 import type { Program } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import type { Endpoint, ExchangeId, Head, HttpRequest } from '../../sim/network/http.ts'
+import type { Endpoint, ExchangeId, HttpRequest, ResponseHead } from '../../sim/network/http.ts'
 import type { ClientEvent } from './event.ts'
 
-/** What a relay is started with. */
-export interface RelayOptions {
-  /** Names the answer in events, and the request for whoever hangs up. */
+export interface RawRequestOptions {
+  /** Identifies the request in trace events and in a later `disconnect`. */
   readonly id: string
   readonly to: Endpoint
   readonly request: HttpRequest
-  /** Limit of the dial; none without. */
+  /** Dial timeout. Default: none. */
   readonly connectTimeoutUs?: Micros
 }
 
-/** State of one request that is passed on. */
-export interface Relay {
+/** The process state of `rawRequestProgram`. */
+export interface RawRequestState {
   readonly id: string
   readonly exchange: ExchangeId
-  head: Head | null
+  head: ResponseHead | null
   body: string
 }
 
-/** The client outside has its own patience. */
-const NO_LIMITS = { header: NEVER, total: NEVER }
-/** How much of an answer is told once more at its end: a stream may have none. */
-const MAX_KEPT = 1_048_576
+/** No timeout here: the external client enforces its own. */
+const NO_TIMEOUTS = { header: NEVER, total: NEVER }
+/** Limit on the body buffered for `client.responded`, since a stream may never end. */
+const MAX_BUFFERED_BYTES = 1_048_576
 
 /**
- * Passes on one request of a client outside of the world, word for word, and tells the answer piece by
- * piece as it comes. To hang up is to end this process.
+ * Forwards an external client's request unchanged and emits the response chunk by chunk. Killing
+ * the process closes the connection.
  */
-export const relay: Program<Relay, RelayOptions> = {
+export const rawRequestProgram: Program<RawRequestState, RawRequestOptions> = {
   name: 'relay',
   timers: [],
   start(system, { id, to, request, connectTimeoutUs: dial = NEVER }) {
@@ -46,30 +45,30 @@ export const relay: Program<Relay, RelayOptions> = {
     })
     return {
       id,
-      exchange: system.request(to, request, { ...NO_LIMITS, dial }),
+      exchange: system.request(to, request, { ...NO_TIMEOUTS, dial }),
       head: null,
       body: '',
     }
   },
-  handle(relay, input, system) {
-    const { id } = relay
-    if (!('exchange' in input) || input.exchange !== relay.exchange) return
+  handle(state, input, system) {
+    const { id } = state
+    if (!('exchange' in input) || input.exchange !== state.exchange) return
     if (input.kind === 'head') {
-      relay.head = input.head
+      state.head = input.head
       emit(system, { kind: 'client.head', id, ...input.head })
     } else if (input.kind === 'chunk' && typeof input.body === 'string') {
-      if (relay.body.length < MAX_KEPT) relay.body += input.body
+      if (state.body.length < MAX_BUFFERED_BYTES) state.body += input.body
       emit(system, { kind: 'client.chunk', id, body: input.body })
     } else if (input.kind === 'ended') {
-      const { status, headers } = relay.head ?? { status: 0, headers: [] }
-      emit(system, { kind: 'client.responded', id, status, headers, body: relay.body })
+      const { status, headers } = state.head ?? { status: 0, headers: [] }
+      emit(system, { kind: 'client.responded', id, status, headers, body: state.body })
       system.exit(0)
     } else if (input.kind === 'failed') {
       emit(system, { kind: 'client.failed', id, failure: input.failure })
       system.exit(1)
     }
   },
-  clone: (relay) => ({ ...relay }),
+  clone: (state) => ({ ...state }),
 }
 
 function emit(system: System, event: ClientEvent): void {

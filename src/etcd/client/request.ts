@@ -1,25 +1,40 @@
+// Simulated HTTP clients, which run as short-lived processes on a machine and emit `client.*`
+// events.
+//
+// `curl` (this file) sends one `ClientRequest`, built by `v2-requests.ts`; `http-call.ts` handles
+// its redirects and timeouts. `member.ts` and `member-change.ts` call the members API.
+// `raw-request.ts` forwards the requests of external clients, including the gRPC calls that
+// `v3-call.ts` encodes.
+//
+// Upstream: curl 7.88.1.
+
 import { unreachable } from '../../base/unreachable.ts'
 import type { Program } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { ClientEvent } from './event.ts'
-import { type Call, type CallOutcome, continueCall, newCall, sendCall } from './http-call.ts'
+import {
+  createHttpCall,
+  type HttpCall,
+  type HttpCallOutcome,
+  handleHttpCallInput,
+  sendHttpCall,
+} from './http-call.ts'
 import type { ClientRequest } from './v2-requests.ts'
 
-/** What the one-shot client is started with. */
 export interface CurlOptions {
-  /** Names the answer in events. */
+  /** Identifies the request in trace events. */
   readonly id: string
   readonly request: ClientRequest
 }
 
-/** State of one call. */
+/** The process state of `curl`. */
 export interface Curl {
   readonly id: string
-  readonly call: Call
+  readonly call: HttpCall
 }
 
-/** Exit codes of curl that a call can end with. */
+/** The curl exit codes that are simulated. */
 const CURL_EXIT = {
   ok: 0,
   badUrl: 3,
@@ -31,54 +46,61 @@ const CURL_EXIT = {
 } as const
 
 /**
- * Makes one HTTP request, reports it as `client.*` events and exits as curl does.
- *
- * An answer that is still open at the time limit counts as answered with what has arrived; exit
- * code 28 tells it from a whole one.
+ * Sends one HTTP request, emits `client.*` events and exits with curl's exit code. A response that
+ * is still streaming at the timeout is reported with its partial body and exit code 28.
  */
 export const curl: Program<Curl, CurlOptions> = {
   name: 'curl',
   timers: [],
   start(system, { id, request }) {
-    const call = newCall(request, system.monotonic())
-    tellCalled(id, request, system)
-    finish(id, sendCall(call, system), system)
+    const call = createHttpCall(request, system.monotonic())
+    emitClientRequested(id, request, system)
+    exitWithOutcome(id, sendHttpCall(call, system), system)
     return { id, call }
   },
   handle({ id, call }, input, system) {
-    finish(id, continueCall(call, input, system), system)
+    exitWithOutcome(id, handleHttpCallInput(call, input, system), system)
   },
   clone({ id, call }) {
     return { id, call: { ...call } }
   },
 }
 
-/** Says that the request of this name is made. */
-export function tellCalled(id: string, { method, url, body }: ClientRequest, system: System): void {
+export function emitClientRequested(
+  id: string,
+  { method, url, body }: ClientRequest,
+  system: System,
+): void {
   emit(system, { kind: 'client.requested', id, method, url, body })
 }
 
-/** Says what the request of this name came to, and ends the process; nothing while it is open. */
-export function finish(id: string, outcome: CallOutcome | undefined, system: System): void {
+/**
+ * Emits the outcome of a request and exits. Does nothing if `outcome` is undefined (still pending).
+ */
+export function exitWithOutcome(
+  id: string,
+  outcome: HttpCallOutcome | undefined,
+  system: System,
+): void {
   if (outcome === undefined) return
-  if (outcome.kind === 'answered') {
+  if (outcome.kind === 'response') {
     const { status, headers, body } = outcome
     emit(system, { kind: 'client.responded', id, status, headers, body })
   } else {
     const failure = outcome.kind === 'failed' ? outcome.failure : 'unknown-host'
     emit(system, { kind: 'client.failed', id, failure })
   }
-  system.exit(exitCodeOf(outcome))
+  system.exit(toExitCode(outcome))
 }
 
-function exitCodeOf(outcome: CallOutcome): number {
+function toExitCode(outcome: HttpCallOutcome): number {
   if (outcome.kind === 'bad-url') return CURL_EXIT.badUrl
-  if (outcome.kind === 'failed') return exitCodeOfFailure(outcome.failure)
-  if (outcome.flaw === 'cut-short') return CURL_EXIT.timedOut
-  return outcome.flaw === 'none' ? CURL_EXIT.ok : CURL_EXIT.tooManyRedirects
+  if (outcome.kind === 'failed') return failureToExitCode(outcome.failure)
+  if (outcome.problem === 'truncated') return CURL_EXIT.timedOut
+  return outcome.problem === 'none' ? CURL_EXIT.ok : CURL_EXIT.tooManyRedirects
 }
 
-function exitCodeOfFailure(failure: ConnectionFailure): number {
+function failureToExitCode(failure: ConnectionFailure): number {
   switch (failure) {
     case 'refused':
     case 'no-route':

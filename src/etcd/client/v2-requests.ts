@@ -2,84 +2,84 @@ import { type Micros, seconds } from '../../base/time.ts'
 import type { Headers, Method } from '../../sim/network/http.ts'
 import { encodeForm, escapeSegment } from '../../sim/network/request-url.ts'
 
-/** One HTTP request of a person or test, ready to be made on a machine. */
+/** An HTTP request for the simulated curl to send. */
 export interface ClientRequest {
   readonly method: Method
-  /** Absolute: `http://10.10.10.1:4001/v2/keys/a?recursive=true`. */
+  /** Absolute URL, such as `http://10.10.10.1:4001/v2/keys/a?recursive=true`. */
   readonly url: string
-  /** Beyond Host, User-Agent, Accept and Content-Length. */
+  /** Headers in addition to Host, User-Agent, Accept and Content-Length. */
   readonly headers: Headers
-  /** Raw bytes; empty for none. */
+  /** Byte string; empty for no body. */
   readonly body: string
-  /** How many redirects are followed; 0 shows the redirect itself. */
+  /** Maximum redirects to follow. With 0, the redirect itself is the response. */
   readonly redirects: number
-  /** Limit of the whole call; `NEVER` for none. */
+  /** Timeout for the whole request, including redirects; `NEVER` for none. */
   readonly timeoutUs: Micros
-  /** Limit of each dial (`--connect-timeout`); the operating system's own without. */
+  /** Timeout for each dial (`--connect-timeout`). Default: the operating system's. */
   readonly connectTimeoutUs?: Micros
 }
 
-/** How a call is made, for all kinds of calls. */
+/** Redirect and timeout options common to all requests. */
 export interface CallLimits {
-  /** Redirects that are followed; 10 when left out: writes find the leader by themselves. */
+  /** Maximum redirects to follow, so that writes reach the leader. Default: 10. */
   readonly redirects?: number | undefined
-  /** Limit of the whole call; when left out 5 s, for a watch a minute. */
+  /** Timeout for the whole request. Default: 5 s, or 60 s for a watch. */
   readonly timeoutUs?: Micros | undefined
-  /** Limit of each dial; the operating system's own when left out. */
+  /** Timeout for each dial. Default: the operating system's. */
   readonly connectTimeoutUs?: Micros | undefined
 }
 
-/** Where a key is: client URL of the member that is asked, and the key with its leading slash. */
-export interface KeyPlace {
+/** A key and the client URL of the member to contact. */
+export interface KeyTarget {
   /** `http://10.10.10.1:4001`, without a trailing slash. */
   readonly endpoint: string
   /** `/a/b`; a missing leading slash is added. */
   readonly key: string
 }
 
-/** What a write carries; what is left out is not sent. */
-export interface PutFields extends KeyPlace, CallLimits {
+/** Parameters of a v2 PUT. Undefined fields are not sent. */
+export interface PutFields extends KeyTarget, CallLimits {
   readonly value?: string | undefined
-  /** Seconds; the empty text removes a lifetime. */
+  /** In seconds; an empty string removes the TTL. */
   readonly ttl?: number | '' | undefined
-  /** True makes a directory. */
+  /** Create a directory. */
   readonly dir?: boolean | undefined
   readonly prevValue?: string | undefined
   readonly prevIndex?: number | undefined
   readonly prevExist?: boolean | undefined
 }
 
-/** What a read asks for; what is left out is not sent. */
-export interface GetFields extends KeyPlace, CallLimits {
+/** Parameters of a v2 GET. Undefined fields are not sent. */
+export interface GetFields extends KeyTarget, CallLimits {
   readonly recursive?: boolean | undefined
   readonly sorted?: boolean | undefined
-  /** Ask the leader (0.4). */
+  /** Redirect the read to the leader (0.4). */
   readonly consistent?: boolean | undefined
-  /** Read through the log. */
+  /** Send the read through the Raft log. */
   readonly quorum?: boolean | undefined
 }
 
-/** What a removal asks for; what is left out is not sent. */
-export interface DeleteFields extends KeyPlace, CallLimits {
+/** Parameters of a v2 DELETE. Undefined fields are not sent. */
+export interface DeleteFields extends KeyTarget, CallLimits {
   readonly recursive?: boolean | undefined
   readonly dir?: boolean | undefined
   readonly prevValue?: string | undefined
   readonly prevIndex?: number | undefined
 }
 
-/** What a watch asks for; what is left out is not sent. */
-export interface WatchFields extends KeyPlace, CallLimits {
+/** Parameters of a v2 watch. Undefined fields are not sent. */
+export interface WatchFields extends KeyTarget, CallLimits {
   readonly recursive?: boolean | undefined
-  /** First store index of interest. */
+  /** First store index to report. */
   readonly waitIndex?: number | undefined
-  /** True keeps the answer open for all further events. */
+  /** Keep the response open and stream all later events. */
   readonly stream?: boolean | undefined
 }
 
-/** Any request, as with curl. */
+/** Parameters of an arbitrary HTTP request. */
 export interface CurlFields extends CallLimits {
   readonly url: string
-  /** GET when left out, PUT when there is a body. */
+  /** Default: GET, or PUT if there is a body. */
   readonly method?: Method | undefined
   readonly headers?: Headers | undefined
   readonly body?: string | undefined
@@ -90,17 +90,20 @@ const DEFAULT_TIMEOUT_US = seconds(5)
 const WATCH_TIMEOUT_US = seconds(60)
 const DEFAULT_REDIRECTS = 10
 
-/** `PUT /v2/keys/<key>`: value, lifetime and kind in the form, conditions in the query. */
+/**
+ * Builds `PUT /v2/keys/<key>`, with `value`, `ttl` and `dir` in the form body and the conditions in
+ * the query.
+ */
 export function putRequest(fields: PutFields): ClientRequest {
   const { value, ttl, dir, prevValue, prevIndex, prevExist } = fields
   const body = encodeForm(
-    present([
+    definedFields([
       ['value', value],
       ['ttl', ttl],
       ['dir', dir],
     ]),
   )
-  const query = present([
+  const query = definedFields([
     ['prevValue', prevValue],
     ['prevIndex', prevIndex],
     ['prevExist', prevExist],
@@ -111,7 +114,7 @@ export function putRequest(fields: PutFields): ClientRequest {
 /** `GET /v2/keys/<key>`. */
 export function getRequest(fields: GetFields): ClientRequest {
   const { recursive, sorted, consistent, quorum } = fields
-  const query = present([
+  const query = definedFields([
     ['recursive', recursive],
     ['sorted', sorted],
     ['consistent', consistent],
@@ -123,7 +126,7 @@ export function getRequest(fields: GetFields): ClientRequest {
 /** `DELETE /v2/keys/<key>`. */
 export function deleteRequest(fields: DeleteFields): ClientRequest {
   const { recursive, dir, prevValue, prevIndex } = fields
-  const query = present([
+  const query = definedFields([
     ['recursive', recursive],
     ['dir', dir],
     ['prevValue', prevValue],
@@ -132,10 +135,13 @@ export function deleteRequest(fields: DeleteFields): ClientRequest {
   return { method: 'DELETE', url: keyUrl(fields, query), headers: [], body: '', ...limits(fields) }
 }
 
-/** `GET /v2/keys/<key>?wait=true`: answers with the first change, or with all of a stream. */
+/**
+ * Builds `GET /v2/keys/<key>?wait=true`, which returns the first change, or every change with
+ * `stream`.
+ */
 export function watchRequest(fields: WatchFields): ClientRequest {
   const { recursive, waitIndex, stream } = fields
-  const query = present([
+  const query = definedFields([
     ['wait', true],
     ['recursive', recursive],
     ['waitIndex', waitIndex],
@@ -145,25 +151,25 @@ export function watchRequest(fields: WatchFields): ClientRequest {
   return { method: 'GET', url: keyUrl(fields, query), headers: [], body: '', ...limited }
 }
 
-/** Any request; a body without a Content-Type is sent as a form, as curl does. */
+/** Builds an arbitrary request. As in curl, a body without a Content-Type is sent as a form. */
 export function curlRequest(fields: CurlFields): ClientRequest {
   const { url, headers = [], body = '' } = fields
   const method = fields.method ?? (body === '' ? 'GET' : 'PUT')
-  const isTyped = headers.some(([name]) => name.toLowerCase() === 'content-type')
-  const sent = body === '' || isTyped ? headers : [...headers, ...FORM]
+  const hasContentType = headers.some(([name]) => name.toLowerCase() === 'content-type')
+  const sent = body === '' || hasContentType ? headers : [...headers, ...FORM]
   return { method, url, headers: sent, body, ...limits(fields) }
 }
 
 type Field = readonly [name: string, value: string | number | boolean | undefined]
 
-/** The fields that are there, as text. */
-function present(fields: readonly Field[]): [string, string][] {
+/** Drops undefined fields and converts the rest to strings. */
+function definedFields(fields: readonly Field[]): [string, string][] {
   const given: [string, string][] = []
   for (const [name, value] of fields) if (value !== undefined) given.push([name, String(value)])
   return given
 }
 
-function keyUrl({ endpoint, key }: KeyPlace, query: readonly [string, string][]): string {
+function keyUrl({ endpoint, key }: KeyTarget, query: readonly [string, string][]): string {
   const path = key
     .split('/')
     .filter((part, position) => part !== '' || position > 0)

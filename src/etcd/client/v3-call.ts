@@ -1,90 +1,105 @@
 import type { Endpoint, Headers } from '../../sim/network/http.ts'
-import type { Failure } from '../api/errors.ts'
+import type { RpcStatus } from '../api/errors.ts'
 import { METHODS, type MethodName, type RequestOf, type ResponseOf } from '../api/methods.ts'
-import { readMessage } from '../api/read-json.ts'
-import type { Draft, Message } from '../api/schema.ts'
-import { textOf, written } from '../api/typed-message.ts'
+import { parseJsonMessage } from '../api/read-json.ts'
+import type { Message, MessageInit } from '../api/schema.ts'
+import { encodeTypedMessage, typedMessage } from '../api/typed-message.ts'
 
-/** A call of etcd's v3 API, as a client of gRPC makes it. */
+/** A gRPC call to the v3 API. */
 export interface V3Call<M extends MethodName> {
-  /** Names the answer in events, and the call for what is sent or given up later. */
+  /** Identifies the call in trace events and in later `send` or `disconnect` actions. */
   readonly id: string
-  /** The host on which it is made. */
-  readonly via: string
-  /** Client port of the member that is asked. */
+  /** The host that makes the call. */
+  readonly from: string
+  /** Client address of the member to call. */
   readonly to: Endpoint
   readonly method: M
-  /** What is sent at once; a stream can begin with none. */
-  readonly messages: readonly Draft<RequestOf<M>>[]
-  /** `token`, `hasleader` and the like. */
+  /** The initial request messages; may be empty for a stream. */
+  readonly messages: readonly MessageInit<RequestOf<M>>[]
+  /** gRPC metadata, such as `token` or `hasleader`. */
   readonly metadata?: Headers
-  /** More will be sent by `v3Further`. */
+  /** Keep the request stream open for `v3Send`. Default: false. */
   readonly isOpen?: boolean
 }
 
-/** What members look at besides the message: who asks, how long it waits, and whether there has to be a leader. */
-export const CALL_METADATA = ['token', 'authorization', 'hasleader', 'grpc-timeout'] as const
+/**
+ * The gRPC metadata keys that members read: credentials, the require-leader flag and the deadline.
+ */
+export const GRPC_METADATA_KEYS = ['token', 'authorization', 'hasleader', 'grpc-timeout'] as const
 
-/** Marks a request as a call of gRPC: it has to be the first of its headers. */
-export const CALL_MARK = [':scheme', 'http'] as const
+/** Marks a request as gRPC. Must be its first header. */
+export const GRPC_MARKER_HEADER = [':scheme', 'http'] as const
 
-/** A call as an intervention: `run.apply(v3Call({...}))`. Its answer comes as the events of a relayed request. */
+/**
+ * Builds the action for a call: `run.apply(v3Call({...}))`. The response arrives as `client.*`
+ * events.
+ */
 export function v3Call<M extends MethodName>(call: V3Call<M>) {
-  const { id, via, to, method, messages, metadata = [], isOpen = false } = call
-  const body = messages.map((message) => v3Line(method, message)).join('')
-  const headers: Headers = [CALL_MARK, ...metadata]
+  const { id, from, to, method, messages, metadata = [], isOpen = false } = call
+  const body = messages.map((message) => encodeV3Request(method, message)).join('')
+  const headers: Headers = [GRPC_MARKER_HEADER, ...metadata]
   const request = { method: 'POST', path: `/${method}`, headers, body } as const
-  return { kind: 'relay', id, via, to, ...request, ...(isOpen ? { isOpen } : {}) } as const
+  return { kind: 'raw-request', id, from, to, ...request, ...(isOpen ? { isOpen } : {}) } as const
 }
 
-/** A message of a call as the line that members read. */
-export function v3Line<M extends MethodName>(method: M, message: Draft<RequestOf<M>>): string {
+/** Encodes a request message as one line of the request body. */
+export function encodeV3Request<M extends MethodName>(
+  method: M,
+  message: MessageInit<RequestOf<M>>,
+): string {
   const name: RequestOf<M> = METHODS[method][0]
-  return `${textOf(written(name, message))}\n`
+  return `${encodeTypedMessage(typedMessage(name, message))}\n`
 }
 
-/** A further message of an open call; without one the client has said all. */
-export function v3Further<M extends MethodName>(
+/**
+ * Builds the action that sends another message on an open call. Without a message, it closes the
+ * request stream.
+ */
+export function v3Send<M extends MethodName>(
   { id, method }: Pick<V3Call<M>, 'id' | 'method'>,
-  message?: Draft<RequestOf<M>>,
+  message?: MessageInit<RequestOf<M>>,
 ) {
-  return { kind: 'send', id, body: message === undefined ? null : v3Line(method, message) } as const
+  return {
+    kind: 'send',
+    id,
+    body: message === undefined ? null : encodeV3Request(method, message),
+  } as const
 }
 
-/** Cuts the body of an answer into lines, as it comes. */
-export class AnswerLines {
+/** Splits a streamed response body into lines. */
+export class LineSplitter {
   private rest = ''
 
-  /** The lines that end in this piece. */
-  take(piece: string): readonly string[] {
-    const lines = `${this.rest}${piece}`.split('\n')
+  /** Returns the lines that this chunk completes. */
+  take(chunk: string): readonly string[] {
+    const lines = `${this.rest}${chunk}`.split('\n')
     this.rest = lines.pop() ?? ''
     return lines
   }
 
-  /** The last line, if nothing has ended it. */
+  /** Returns the last line if it has no trailing newline. */
   end(): readonly string[] {
     return this.rest === '' ? [] : [this.rest]
   }
 }
 
-/** What a call was answered so far. */
-export interface V3Answer<M extends MethodName> {
+/** The response messages of a call received so far. */
+export interface V3Response<M extends MethodName> {
   readonly messages: readonly Message<ResponseOf<M>>[]
-  /** Undefined as long as all is well. */
-  readonly failure: Failure | undefined
+  /** The gRPC error, if the call has failed. */
+  readonly failure: RpcStatus | undefined
 }
 
-const RESULT = '{"result":'
+const RESULT_PREFIX = '{"result":'
 
-/** Reads what has come of a call: the body of its answer, whole or in part. */
-export function readV3Answer<M extends MethodName>(method: M, body: string): V3Answer<M> {
+/** Parses a complete or partial response body. */
+export function parseV3Response<M extends MethodName>(method: M, body: string): V3Response<M> {
   const name: ResponseOf<M> = METHODS[method][1]
   const messages: Message<ResponseOf<M>>[] = []
   for (const line of body.split('\n')) {
-    if (line.startsWith(RESULT)) {
-      const reading = readMessage(name, line.slice(RESULT.length, -1))
-      if (reading.kind === 'message') messages.push(reading.message)
+    if (line.startsWith(RESULT_PREFIX)) {
+      const parsed = parseJsonMessage(name, line.slice(RESULT_PREFIX.length, -1))
+      if (parsed.kind === 'message') messages.push(parsed.message)
     } else if (line !== '') {
       const { error } = JSON.parse(line)
       return { messages, failure: { code: error.grpc_code, text: error.message } }

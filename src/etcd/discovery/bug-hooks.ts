@@ -1,49 +1,51 @@
-import { isFull, type Registration } from './v2-decision.ts'
+import { isClusterFull, type Registration } from './v2-decision.ts'
 
-/** What a machine knows when it asks whether it may found the cluster of its token. */
-export interface FoundingEvidence {
-  /** This machine's own request created `_state`: the service answered 201 to it. */
+/** The evidence on which a machine decides whether to bootstrap a new cluster. */
+export interface BootstrapEvidence {
+  /** This machine's own request created `_state` (HTTP 201). */
   readonly stateCreated: boolean
-  /** Peers registered under the token besides this machine. */
+  /** Number of other machines registered under the token. */
   readonly peersListed: number
-  /** How many of them answered; 0 when none was asked yet. */
-  readonly peersAnswering: number
+  /** Number of those peers that responded; 0 if none has been contacted yet. */
+  readonly peersResponding: number
 }
 
-/** The safety-relevant choices of discovery, as a value: a planted bug replaces one of them. */
+/** The safety-critical decisions of discovery. An injected bug replaces one of them. */
 export interface DiscoveryRules {
   /**
-   * Whether this machine may found a new cluster. Asked after discovery, and again when the join
-   * has failed with every peer.
+   * Whether this machine may bootstrap a new cluster in 0.4 discovery. Called after discovery, and
+   * again if the join fails with every peer.
    */
-  readonly mayFound: (evidence: FoundingEvidence) => boolean
+  readonly mayBootstrap: (evidence: BootstrapEvidence) => boolean
   /**
-   * The registrations that make the cluster of a sized token, as a machine sees it; null when it is full without
-   * this machine. `found` is oldest first.
+   * Selects the initial members in v2 discovery from `registrations`, which are sorted oldest
+   * first. Returns null if the cluster is full without this machine.
    */
-  readonly seats: (
-    found: readonly Registration[],
+  readonly selectMembers: (
+    registrations: readonly Registration[],
     size: number,
     ownId: string,
   ) => readonly Registration[] | null
-  /** May a machine without a log go on that has registered before? */
-  readonly registersAgain: boolean
+  /**
+   * Whether v2 discovery continues when a machine with no WAL finds its own ID already registered.
+   */
+  readonly allowDuplicateId: boolean
 }
 
 /**
- * Lets only the machine found that created `_state`.
- *
- * Peers that do not answer are no evidence of their death: a machine that is cut off sees the same.
+ * Allows only the machine that created `_state` to bootstrap. Unreachable peers may still be alive:
+ * a partitioned machine sees the same thing, and bootstrapping again would cause a split brain.
  *
  * Source: etcd v0.4.9, discovery/discovery.go, Do; server/peer_server.go, FindCluster.
  */
-export function mayFound(evidence: FoundingEvidence): boolean {
+export function mayBootstrap(evidence: BootstrapEvidence): boolean {
   return evidence.stateCreated
 }
 
-/** The rules of the real software. */
+/** The discovery decisions that real etcd makes. */
 export const REAL_DISCOVERY_RULES: DiscoveryRules = {
-  mayFound,
-  seats: (found, size, ownId) => (isFull(found, size, ownId) ? null : found.slice(0, size)),
-  registersAgain: false,
+  mayBootstrap,
+  selectMembers: (registrations, size, ownId) =>
+    isClusterFull(registrations, size, ownId) ? null : registrations.slice(0, size),
+  allowDuplicateId: false,
 }

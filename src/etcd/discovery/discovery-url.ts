@@ -2,46 +2,48 @@ import { cleanPath } from '../../base/go/path.ts'
 import { formatUrlFailure, parseUrl } from '../../base/go/url.ts'
 import { escapePath } from '../../sim/network/request-url.ts'
 
-/** Where a discovery URL leads: which host is asked, and for which keys. */
-export interface DiscoveryPlace {
-  /** `scheme://host[:port]` as written; empty when the URL has none. */
+/** A parsed 0.4 discovery URL. */
+export interface DiscoveryUrl {
+  /** `scheme://host[:port]` as configured; empty if the URL has neither scheme nor host. */
   readonly base: string
-  /** As the log prints it: `/<token>` or, of a keys URL, `_etcd/registry/<token>`. */
+  /**
+   * The key prefix as etcd logs it: `/<token>`, or `_etcd/registry/<token>` for a `/v2/keys` URL.
+   */
   readonly prefix: string
-  /** Put before the cleaned prefix on the wire: `/` (hence a doubled slash) or `/v2/keys/`. */
+  /** Precedes the cleaned prefix in request paths: `/` (which doubles the slash) or `/v2/keys/`. */
   readonly root: string
-  /** The last segment of the path: what events call the token. */
+  /** The last path segment. Trace events report it as the token. */
   readonly token: string
 }
 
 const KEYS_PATH = '/v2/keys/'
 
-/** A discovery URL taken apart, or what Go says about it. */
-export type PlaceResult =
-  | { readonly kind: 'place'; readonly place: DiscoveryPlace }
-  | { readonly kind: 'unreadable'; readonly error: string }
+/** The parsed URL, or Go's parse error. */
+export type DiscoveryUrlResult =
+  | { readonly kind: 'parsed'; readonly url: DiscoveryUrl }
+  | { readonly kind: 'invalid'; readonly error: string }
 
 /**
- * Takes a discovery URL apart. Query and fragment are ignored.
+ * Parses a discovery URL, ignoring its query and fragment.
  *
- * The two URL forms differ on the wire: below `/v2/keys` the client speaks to an etcd; of any
- * other path it takes all as it is, with one more slash in front.
+ * A URL under `/v2/keys` addresses an etcd directly. Any other path is used unchanged, with an
+ * extra leading slash.
  *
  * Source: etcd v0.4.9, discovery/discovery.go, Do; measured request paths.
  */
-export function discoveryPlace(url: string): PlaceResult {
+export function parseDiscoveryUrl(url: string): DiscoveryUrlResult {
   const parsed = parseUrl(url)
   if (parsed.kind === 'failed') {
-    return { kind: 'unreadable', error: formatUrlFailure(parsed.failure, 'quoted') }
+    return { kind: 'invalid', error: formatUrlFailure(parsed.failure, 'quoted') }
   }
   const { scheme, authority, path } = parsed.url
   const base = scheme === '' && authority === '' ? '' : `${scheme}://${authority}`
   const prefix = path.startsWith(KEYS_PATH) ? path.slice(KEYS_PATH.length) : path
   const root = path.startsWith('/v2/keys') ? KEYS_PATH : '/'
-  return { kind: 'place', place: { base, prefix, root, token: lastSegment(path) } }
+  return { kind: 'parsed', url: { base, prefix, root, token: lastSegment(path) } }
 }
 
-/** The last path segment of a discovery URL, what events call the token; empty without a path. */
+/** Returns the token of a discovery URL: its last path segment, or '' if it has no path. */
 export function discoveryToken(url: string): string {
   const parsed = parseUrl(url)
   return parsed.kind === 'url' ? lastSegment(parsed.url.path) : ''
@@ -51,24 +53,27 @@ function lastSegment(path: string): string {
   return cleanPath(`/${path}`).split('/').pop() ?? ''
 }
 
-/** URL of the key under which a machine registers. */
-export function registrationUrl(place: DiscoveryPlace, name: string): string {
-  return keyUrl(place, `${place.prefix}/${name}`)
+/** Returns the URL of the key under which a machine registers its peer address. */
+export function registrationUrl(url: DiscoveryUrl, name: string): string {
+  return keyUrl(url, `${url.prefix}/${name}`)
 }
 
-/** URL of the key that says that somebody has founded, to be created only. */
-export function stateUrl(place: DiscoveryPlace): string {
-  return `${keyUrl(place, `${place.prefix}/_state`)}?prevExist=false`
+/**
+ * Returns the URL that atomically creates `_state`. The machine that creates it bootstraps the
+ * cluster.
+ */
+export function createStateUrl(url: DiscoveryUrl): string {
+  return `${keyUrl(url, `${url.prefix}/_state`)}?prevExist=false`
 }
 
-/** URL of the list of all machines of the token. */
-export function listUrl(place: DiscoveryPlace): string {
-  return `${keyUrl(place, place.prefix)}?consistent=true&recursive=true&sorted=false`
+/** Returns the URL that lists all machines registered under the token. */
+export function listPeersUrl(url: DiscoveryUrl): string {
+  return `${keyUrl(url, url.prefix)}?consistent=true&recursive=true&sorted=false`
 }
 
-function keyUrl(place: DiscoveryPlace, key: string): string {
+function keyUrl(url: DiscoveryUrl, key: string): string {
   const path = key === '' ? '' : cleanPath(key)
-  // A keys URL never gets a doubled slash: its root ends in one already.
-  const relative = place.root === KEYS_PATH ? path.replace(/^\//, '') : path
-  return place.base + place.root + escapePath(relative)
+  // The `/v2/keys/` root already ends in a slash, so do not add a second one.
+  const relative = url.root === KEYS_PATH ? path.replace(/^\//, '') : path
+  return url.base + url.root + escapePath(relative)
 }

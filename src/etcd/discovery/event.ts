@@ -1,45 +1,58 @@
-/** What a machine learns and does under its token. */
+/** Trace events emitted by the discovery clients. */
 export type DiscoveryEvent =
-  /** The service has stored this machine's address under the token (the machine knows, too). */
+  /** The service acknowledged this machine's registration under the token. */
   | {
       readonly kind: 'discovery.registered'
       readonly token: string
       readonly name: string
       readonly url: string
     }
-  /** This machine created `_state`: it founds the cluster. */
+  /** This machine created `_state`, so it bootstraps the cluster. */
   | { readonly kind: 'discovery.state-created'; readonly token: string }
-  /** `_state` was there before: somebody else founded. */
+  /** `_state` already existed, so this machine must join an existing cluster. */
   | { readonly kind: 'discovery.state-found'; readonly token: string }
-  /** Peers listed besides this machine, in the order of the answer. */
+  /** The registered peers, in response order. 0.4 discovery omits this machine. */
   | {
       readonly kind: 'discovery.peers-listed'
       readonly token: string
       readonly peers: readonly string[]
     }
-  | { readonly kind: 'discovery.failed'; readonly token: string; readonly reason: RefusalReason }
+  | {
+      readonly kind: 'discovery.failed'
+      readonly token: string
+      readonly reason: DiscoveryFailureReason
+    }
   | { readonly kind: 'discovery.heartbeat-sent'; readonly token: string }
 
-/** Every way in which a machine is not let into a cluster, with the file that decides it. */
-export type RefusalReason =
-  /** A stale token of 0.4: founded before, but no other machine is registered. `v04-decision.ts`. */
+/** Why a machine could not join a cluster. Each reason names the file that decides it. */
+export type DiscoveryFailureReason =
+  /**
+   * Stale token in 0.4: `_state` exists, but no other machine is registered. See `v04-decision.ts`.
+   */
   | 'no-peer-listed'
-  /** A stale token of 0.4: registered machines are gone or cut off. `etcd/v04/boot/join.ts`. */
+  /**
+   * Stale token in 0.4: every registered peer is down or partitioned. See `etcd/v04/boot/join.ts`.
+   */
   | 'no-peer-answers'
-  /** `v04-client.ts`, `v2-client.ts`. */
+  /** Requests to the discovery service failed or timed out. See `v04-client.ts`, `v2-client.ts`. */
   | 'service-unreachable'
-  /** `v04-decision.ts`, `v2-client.ts`. */
+  /** The discovery service returned an error. See `v04-decision.ts`, `v2-client.ts`. */
   | 'service-error'
-  /** A stale token of 3.4: others have all places, and may be gone. `v2-decision.ts`. In 0.4 the
-   * active size is reached, and the machine stands by: `etcd/v04/boot/join-decision.ts`. */
+  /**
+   * Stale token in v2 discovery: other machines, which may be gone, hold the first `size`
+   * registrations. See `v2-decision.ts`. In 0.4 it means that the cluster has reached its active
+   * size, and the machine becomes a standby. See `etcd/v04/boot/join-decision.ts`.
+   */
   | 'cluster-full'
-  /** `etcd/v04/boot/join-decision.ts`. */
+  /**
+   * The cluster's internal protocol version is incompatible. See `etcd/v04/boot/join-decision.ts`.
+   */
   | 'version-mismatch'
-  /** Another name of the cluster holds this peer address. `etcd/v04/boot/join.ts`. */
+  /** A member with a different name already uses this peer address. See `etcd/v04/boot/join.ts`. */
   | 'address-taken'
-  /** The machine's own registration under the token is still there. `v2-client.ts`. */
+  /** This member ID is already registered under the token. See `v2-client.ts`. */
   | 'previously-registered'
-  /** `v2-decision.ts`. */
+  /** Two registrations use the same member name. See `v2-decision.ts`. */
   | 'duplicate-name'
-  /** `v2-progress.ts`. */
+  /** `_config/size` is not an unsigned integer. See `v2-progress.ts`. */
   | 'bad-size'

@@ -5,46 +5,46 @@ import type { System } from '../../sim/host/system.ts'
 import type {
   Endpoint,
   ExchangeId,
-  Head,
   Headers,
   HttpRequest,
+  ResponseHead,
   Timeouts,
 } from '../../sim/network/http.ts'
-import { headerOf } from '../../sim/network/http.ts'
-import { resolveLocation, targetOf } from '../../sim/network/request-url.ts'
-import type { ServiceRoute } from './service-2014-route.ts'
-import { routeService } from './service-2014-route.ts'
+import { getHeader } from '../../sim/network/http.ts'
+import { parseRequestTarget, resolveLocation } from '../../sim/network/request-url.ts'
+import type { ServiceRoute2014 } from './service-2014-route.ts'
+import { routeService2014 } from './service-2014-route.ts'
 import {
-  answerLocally,
-  documentationAnswer,
-  drawToken,
-  openService,
-  textAnswer,
+  documentationRedirect,
+  generateDiscoveryToken,
+  plainTextResponse,
+  sendServiceResponse,
+  startDiscoveryService,
 } from './service-response.ts'
 
-/** State of the discovery service. It keeps nothing of a token: that is the storage's. */
-export interface DiscoveryFront {
-  /** What stands before a fresh token. */
+/** State of the 2014 discovery service. Tokens are stored in the backing etcd, not here. */
+export interface DiscoveryService2014 {
+  /** Base of the discovery URLs that `/new` returns. */
   readonly publicUrl: string
-  /** The etcd that answered last; a redirect of a write moves it. */
+  /** The backing etcd member. Updated when a write is redirected to the leader. */
   storage: Endpoint
-  /** From the own exchange with the storage to what waits for its answer. */
-  readonly pending: Map<ExchangeId, Pending>
+  /** Pending client requests, keyed by the exchange with the backing etcd. */
+  readonly pending: Map<ExchangeId, PendingRequest>
 }
 
-/** A request of a client that waits for the storage. */
-interface Pending {
+/** A client request that is waiting for the backing etcd. */
+interface PendingRequest {
   readonly client: ExchangeId
-  readonly purpose: Purpose
-  /** Sent again when the storage redirects. */
+  readonly continuation: Continuation
+  /** Kept so that it can be resent after a redirect. */
   readonly request: HttpRequest
   readonly redirects: number
-  head: Head | null
+  head: ResponseHead | null
   body: string
 }
 
-type Purpose =
-  /** `streams`: each piece is passed on as it comes; otherwise the answer goes out whole. */
+type Continuation =
+  /** If `streams` is set, chunks are relayed as they arrive; otherwise the response is buffered. */
   | { readonly kind: 'forward'; readonly streams: boolean }
   | { readonly kind: 'new'; readonly token: string }
   | { readonly kind: 'health-create'; readonly token: string }
@@ -52,63 +52,67 @@ type Purpose =
 
 const REGISTRY = '/v2/keys/_etcd/registry'
 const STORAGE: Endpoint = { host: '127.0.0.1', port: 4001 }
-const NO_LIMITS: Timeouts = { dial: NEVER, header: NEVER, total: NEVER }
-/** The first request and ten more. */
+const NO_TIMEOUTS: Timeouts = { dial: NEVER, header: NEVER, total: NEVER }
+/** The original request plus ten redirects. */
 const MAX_REQUESTS = 11
 
 /**
- * The discovery.etcd.io application: a stateless front of an etcd on the same host.
+ * The discovery.etcd.io service of 2014: a stateless proxy for an etcd on the same host.
  *
  * Source: discovery.etcd.io of August 2014, handlers/token.go, new.go, health.go, home.go.
  */
-export const discoveryFront: Program<DiscoveryFront> = {
+export const discoveryService2014: Program<DiscoveryService2014> = {
   name: 'discovery-front',
   timers: [],
   start(system, options) {
-    return { publicUrl: openService(system, options), storage: STORAGE, pending: new Map() }
+    return {
+      publicUrl: startDiscoveryService(system, options),
+      storage: STORAGE,
+      pending: new Map(),
+    }
   },
   handle(state, input, system) {
-    handleFront(state, input, system)
+    handleInput(state, input, system)
   },
   clone(state) {
-    const pending = new Map<ExchangeId, Pending>()
-    for (const [own, waiting] of state.pending) pending.set(own, { ...waiting })
+    const pending = new Map<ExchangeId, PendingRequest>()
+    for (const [exchange, waiting] of state.pending) pending.set(exchange, { ...waiting })
     return { ...state, pending }
   },
 }
 
-function handleFront(state: DiscoveryFront, input: ProgramInput, system: System): void {
+function handleInput(state: DiscoveryService2014, input: ProgramInput, system: System): void {
   switch (input.kind) {
     case 'request':
-      serve(state, input.exchange, input.request, system)
+      handleRequest(state, input.exchange, input.request, system)
       break
     case 'aborted':
-      giveUp(state, input.exchange, system)
+      abortClientRequests(state, input.exchange, system)
       break
     case 'head':
-      takeHead(state, input.exchange, input.head, system)
+      handleHead(state, input.exchange, input.head, system)
       break
     case 'chunk':
-      if (typeof input.body === 'string') takeChunk(state, input.exchange, input.body, system)
+      if (typeof input.body === 'string') handleChunk(state, input.exchange, input.body, system)
       break
     case 'ended':
-      takeEnd(state, input.exchange, system)
+      handleEnd(state, input.exchange, system)
       break
     case 'failed':
-      takeFailure(state, input.exchange, system)
+      handleFailure(state, input.exchange, system)
       break
     default:
       break
   }
 }
 
-function serve(
-  state: DiscoveryFront,
+function handleRequest(
+  state: DiscoveryService2014,
   client: ExchangeId,
   request: HttpRequest,
   system: System,
 ): void {
-  const route: ServiceRoute = routeService(request.method, request.path)
+  const route: ServiceRoute2014 = routeService2014(request.method, request.path)
   switch (route.kind) {
     case 'new':
       createToken(state, client, { kind: 'new', size: route.size }, system)
@@ -117,182 +121,222 @@ function serve(
       createToken(state, client, { kind: 'health-create', size: null }, system)
       break
     case 'home':
-      answerLocally(client, documentationAnswer(), system)
+      sendServiceResponse(client, documentationRedirect(), system)
       break
     case 'forward': {
-      const purpose: Purpose = { kind: 'forward', streams: route.streams }
-      ask(state, client, purpose, { ...request, path: REGISTRY + route.path }, system)
+      const continuation: Continuation = { kind: 'forward', streams: route.streams }
+      requestStorage(
+        state,
+        client,
+        continuation,
+        { ...request, path: REGISTRY + route.path },
+        system,
+      )
       break
     }
     case 'not-found':
-      answerText(client, 404, '404 page not found\n', system)
+      sendText(client, 404, '404 page not found\n', system)
       break
     default:
       unreachable(route)
   }
 }
 
-/** Creates the directory of a fresh token, or its size in it: 32 hexadecimal digits. */
+/** Generates a token and creates its directory, or its `_config/size` key if a size is given. */
 function createToken(
-  state: DiscoveryFront,
+  state: DiscoveryService2014,
   client: ExchangeId,
   { kind, size }: { readonly kind: 'new' | 'health-create'; readonly size: string | null },
   system: System,
 ): void {
-  const token = drawToken(system)
-  const where = `${REGISTRY}/${token}`
+  const token = generateDiscoveryToken(system)
+  const tokenPath = `${REGISTRY}/${token}`
   const path =
     size === null
-      ? `${where}?dir=true&prevExist=false`
-      : `${where}/_config/size?value=${size}&prevExist=false`
-  ask(state, client, { kind, token }, { method: 'PUT', path, headers: [], body: '' }, system)
+      ? `${tokenPath}?dir=true&prevExist=false`
+      : `${tokenPath}/_config/size?value=${size}&prevExist=false`
+  requestStorage(
+    state,
+    client,
+    { kind, token },
+    { method: 'PUT', path, headers: [], body: '' },
+    system,
+  )
 }
 
 function deleteToken(
-  state: DiscoveryFront,
+  state: DiscoveryService2014,
   client: ExchangeId,
   token: string,
   system: System,
 ): void {
   const path = `${REGISTRY}/${token}?recursive=true`
   const request: HttpRequest = { method: 'DELETE', path, headers: [], body: '' }
-  ask(state, client, { kind: 'health-delete' }, request, system)
+  requestStorage(state, client, { kind: 'health-delete' }, request, system)
 }
 
-function ask(
-  state: DiscoveryFront,
+function requestStorage(
+  state: DiscoveryService2014,
   client: ExchangeId,
-  purpose: Purpose,
+  continuation: Continuation,
   request: HttpRequest,
   system: System,
 ): void {
   send(
     state,
-    { client, purpose, request, redirects: 0, head: null, body: '' },
+    { client, continuation, request, redirects: 0, head: null, body: '' },
     state.storage,
     system,
   )
 }
 
-function send(state: DiscoveryFront, waiting: Pending, to: Endpoint, system: System): void {
+function send(
+  state: DiscoveryService2014,
+  waiting: PendingRequest,
+  to: Endpoint,
+  system: System,
+): void {
   const { request } = waiting
   const authority = `${to.host}:${to.port}`
   const rest = request.headers.filter(([name]) => name.toLowerCase() !== 'host')
   const headers: Headers = [['Host', authority], ...rest]
-  const own = system.request(to, { ...request, headers }, NO_LIMITS)
-  state.pending.set(own, waiting)
+  const exchange = system.request(to, { ...request, headers }, NO_TIMEOUTS)
+  state.pending.set(exchange, waiting)
 }
 
-function giveUp(state: DiscoveryFront, client: ExchangeId, system: System): void {
-  for (const [own, waiting] of state.pending) {
+function abortClientRequests(
+  state: DiscoveryService2014,
+  client: ExchangeId,
+  system: System,
+): void {
+  for (const [exchange, waiting] of state.pending) {
     if (waiting.client !== client) continue
-    state.pending.delete(own)
-    system.abort(own)
+    state.pending.delete(exchange)
+    system.abort(exchange)
   }
 }
 
-function takeHead(state: DiscoveryFront, own: ExchangeId, head: Head, system: System): void {
-  const waiting = state.pending.get(own)
+function handleHead(
+  state: DiscoveryService2014,
+  exchange: ExchangeId,
+  head: ResponseHead,
+  system: System,
+): void {
+  const waiting = state.pending.get(exchange)
   if (waiting === undefined) return
   waiting.head = head
-  if (isPassedOn(waiting)) system.respond(waiting.client, head)
+  if (isStreaming(waiting)) system.writeHead(waiting.client, head)
 }
 
-function takeChunk(state: DiscoveryFront, own: ExchangeId, body: string, system: System): void {
-  const waiting = state.pending.get(own)
+function handleChunk(
+  state: DiscoveryService2014,
+  exchange: ExchangeId,
+  body: string,
+  system: System,
+): void {
+  const waiting = state.pending.get(exchange)
   if (waiting === undefined) return
-  if (isPassedOn(waiting)) system.write(waiting.client, body)
+  if (isStreaming(waiting)) system.write(waiting.client, body)
   else waiting.body += body
 }
 
-function takeEnd(state: DiscoveryFront, own: ExchangeId, system: System): void {
-  const waiting = state.pending.get(own)
+function handleEnd(state: DiscoveryService2014, exchange: ExchangeId, system: System): void {
+  const waiting = state.pending.get(exchange)
   if (waiting === undefined) return
-  state.pending.delete(own)
+  state.pending.delete(exchange)
   if (waiting.head?.status === 307) followRedirect(state, waiting, system)
-  else if (isPassedOn(waiting)) system.end(waiting.client)
-  else finish(state, waiting, system)
+  else if (isStreaming(waiting)) system.end(waiting.client)
+  else handleResponse(state, waiting, system)
 }
 
-function takeFailure(state: DiscoveryFront, own: ExchangeId, system: System): void {
-  const waiting = state.pending.get(own)
+function handleFailure(state: DiscoveryService2014, exchange: ExchangeId, system: System): void {
+  const waiting = state.pending.get(exchange)
   if (waiting === undefined) return
-  state.pending.delete(own)
+  state.pending.delete(exchange)
   failClient(waiting, system)
 }
 
-/** Whether pieces go to the client as they come. */
-function isPassedOn({ purpose, head }: Pending): boolean {
-  return purpose.kind === 'forward' && purpose.streams && head !== null && head.status !== 307
+function isStreaming({ continuation, head }: PendingRequest): boolean {
+  return (
+    continuation.kind === 'forward' && continuation.streams && head !== null && head.status !== 307
+  )
 }
 
-/** Repeats a request where a redirect points; a write makes that the storage from now on. */
-function followRedirect(state: DiscoveryFront, waiting: Pending, system: System): void {
+/** Resends a request to the redirect target. After a write, later requests also go there. */
+function followRedirect(
+  state: DiscoveryService2014,
+  waiting: PendingRequest,
+  system: System,
+): void {
   const { request, head, redirects } = waiting
-  const location = headerOf(head?.headers ?? [], 'Location')
+  const location = getHeader(head?.headers ?? [], 'Location')
   const from = `http://${state.storage.host}:${state.storage.port}${request.path}`
   const url = location === undefined ? undefined : resolveLocation(from, location)
-  const target = url === undefined ? undefined : targetOf(url)
+  const target = url === undefined ? undefined : parseRequestTarget(url)
   if (target === undefined || redirects + 1 >= MAX_REQUESTS) {
     failClient(waiting, system)
     return
   }
   if (request.method !== 'GET') state.storage = target.endpoint
-  const again: Pending = { ...waiting, redirects: redirects + 1, head: null, body: '' }
-  send(state, again, target.endpoint, system)
+  const redirected: PendingRequest = { ...waiting, redirects: redirects + 1, head: null, body: '' }
+  send(state, redirected, target.endpoint, system)
 }
 
-/** The storage has answered in full: what the client is told. */
-function finish(state: DiscoveryFront, waiting: Pending, system: System): void {
-  const { client, purpose, head, body } = waiting
+/** Handles a complete, buffered response from the backing etcd. */
+function handleResponse(
+  state: DiscoveryService2014,
+  waiting: PendingRequest,
+  system: System,
+): void {
+  const { client, continuation, head, body } = waiting
   const status = head?.status ?? 0
-  const isDone = status === 200 || status === 201
-  switch (purpose.kind) {
+  const isSuccess = status === 200 || status === 201
+  switch (continuation.kind) {
     case 'forward':
-      if (head !== null) system.answer(client, head, body)
+      if (head !== null) system.sendResponse(client, head, body)
       break
     case 'new':
-      if (isDone) answerText(client, 200, `${state.publicUrl}/${purpose.token}`, system)
+      if (isSuccess) sendText(client, 200, `${state.publicUrl}/${continuation.token}`, system)
       else failClient(waiting, system)
       break
     case 'health-create':
-      if (isDone) deleteToken(state, client, purpose.token, system)
+      if (isSuccess) deleteToken(state, client, continuation.token, system)
       else failClient(waiting, system)
       break
     case 'health-delete':
-      if (isDone) answerText(client, 200, 'OK', system)
+      if (isSuccess) sendText(client, 200, 'OK', system)
       else failClient(waiting, system)
       break
     default:
-      unreachable(purpose)
+      unreachable(continuation)
   }
 }
 
 /**
- * Tells a client that the storage gave no answer. On token routes the application dies of it in
- * this one request: the connection closes without an answer.
+ * Fails a client request after the backing etcd failed. On token routes the real handler crashes,
+ * which closes the connection without a response.
  *
  * Source: test/fixtures/etcd-0.4/discovery-unreachable-first-boot.json.
  */
-function failClient({ client, purpose }: Pending, system: System): void {
-  switch (purpose.kind) {
+function failClient({ client, continuation }: PendingRequest, system: System): void {
+  switch (continuation.kind) {
     case 'forward':
       system.drop(client)
       break
     case 'new':
-      answerText(client, 400, 'Unable to generate token\n', system)
+      sendText(client, 400, 'Unable to generate token\n', system)
       break
     case 'health-create':
-      answerText(client, 400, 'health failed to setupToken\n', system)
+      sendText(client, 400, 'health failed to setupToken\n', system)
       break
     case 'health-delete':
-      answerText(client, 400, 'health failed to deleteToken\n', system)
+      sendText(client, 400, 'health failed to deleteToken\n', system)
       break
     default:
-      unreachable(purpose)
+      unreachable(continuation)
   }
 }
 
-function answerText(client: ExchangeId, status: number, body: string, system: System): void {
-  answerLocally(client, textAnswer(status, body), system)
+function sendText(client: ExchangeId, status: number, body: string, system: System): void {
+  sendServiceResponse(client, plainTextResponse(status, body), system)
 }

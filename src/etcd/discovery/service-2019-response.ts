@@ -1,60 +1,63 @@
-import { isFields, parseFields } from '../../base/json.ts'
-import { type Head, headerOf } from '../../sim/network/http.ts'
-import { type OwnAnswer, textAnswer } from './service-response.ts'
+import { isJsonObject, parseJsonObject } from '../../base/json.ts'
+import { getHeader, type ResponseHead } from '../../sim/network/http.ts'
+import { plainTextResponse, type ServiceResponse } from './service-response.ts'
 
-/** What of the storage's keys no client sees. */
-export const REGISTRY = '/_etcd/registry'
+/** Key prefix of all tokens in the backing etcd. It is stripped from responses. */
+export const REGISTRY_PREFIX = '/_etcd/registry'
 
 /**
- * What a client is told of the storage's answer: the event with keys that begin at the token. It is
- * always 200, also for what was created; whatever went wrong is one text.
+ * Converts a response of the backing etcd into the response for the client, with keys relative to
+ * the registry. Success is always 200, even for a created key, and every error becomes the same
+ * 400.
  *
  * Source: discoveryserver of 2019, handlers/token.go, TokenHandler.
  */
-export function publicAnswer(method: string, head: Head, body: string): OwnAnswer {
-  const event = parseFields(body)
+export function toClientResponse(
+  method: string,
+  head: ResponseHead,
+  body: string,
+): ServiceResponse {
+  const event = parseJsonObject(body)
   const isEvent = (head.status === 200 || head.status === 201) && event !== undefined
-  if (!isEvent) return refusal(`unable to ${method} token`)
+  if (!isEvent) return badRequestResponse(`unable to ${method} token`)
   return {
     status: 200,
     headers: [
       ['Content-Type', 'application/json'],
-      ['X-Etcd-Index', headerOf(head.headers, 'X-Etcd-Index') ?? '0'],
+      ['X-Etcd-Index', getHeader(head.headers, 'X-Etcd-Index') ?? '0'],
     ],
-    body: JSON.stringify(fromToken(event)),
+    body: JSON.stringify(stripKeyPrefixes(event)),
   }
 }
 
-/** What a wait is answered that nothing has ended within a minute. */
-export const NOTHING_CAME: OwnAnswer = { status: 200, headers: [], body: '' }
+/** The response to a watch that sees no event within a minute. */
+export const WATCH_TIMEOUT_RESPONSE: ServiceResponse = { status: 200, headers: [], body: '' }
 
-/** What a request is answered that cannot be met. */
-export function refusal(why: string): OwnAnswer {
-  const { headers, ...rest } = textAnswer(400, `${why}\n`)
+export function badRequestResponse(message: string): ServiceResponse {
+  const { headers, ...rest } = plainTextResponse(400, `${message}\n`)
   return { ...rest, headers: [...headers, ['X-Content-Type-Options', 'nosniff']] }
 }
 
-/** The event with the keys of all its nodes shortened; the order of members stays. */
-function fromToken(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(fromToken)
-  if (!isFields(value)) return value
+/** Strips the registry prefix from every `key` in an event, preserving field order. */
+function stripKeyPrefixes(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(stripKeyPrefixes)
+  if (!isJsonObject(value)) return value
   return Object.fromEntries(
     Object.entries(value).map(([name, field]) => [
       name,
-      name === 'key' && typeof field === 'string' ? shorten(field) : fromToken(field),
+      name === 'key' && typeof field === 'string' ? stripPrefix(field) : stripKeyPrefixes(field),
     ]),
   )
 }
 
-function shorten(key: string): string {
-  return key.startsWith(`${REGISTRY}/`) ? key.slice(REGISTRY.length) : key
+function stripPrefix(key: string): string {
+  return key.startsWith(`${REGISTRY_PREFIX}/`) ? key.slice(REGISTRY_PREFIX.length) : key
 }
 
-/** Tokens are collected when they are this old, and no longer when they are older than that. */
-const COLLECTED_FROM_HOURS = 168
-const COLLECTED_TO_HOURS = 11 * COLLECTED_FROM_HOURS
+/** Only tokens whose age is in this range are garbage-collected. Older ones are skipped. */
+const GC_MIN_AGE_HOURS = 168
+const GC_MAX_AGE_HOURS = 11 * GC_MIN_AGE_HOURS
 
-/** Whether a token whose record is so many hours old is collected. */
-export function isCollected(hours: number): boolean {
-  return hours >= COLLECTED_FROM_HOURS && hours < COLLECTED_TO_HOURS
+export function shouldCollectToken(ageHours: number): boolean {
+  return ageHours >= GC_MIN_AGE_HOURS && ageHours < GC_MAX_AGE_HOURS
 }

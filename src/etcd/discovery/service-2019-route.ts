@@ -1,16 +1,16 @@
 import { parseGoBool } from '../../base/go/number.ts'
 import type { Method } from '../../sim/network/http.ts'
 
-/** What the discovery service of 2019 does with a request. */
-export type Route2019 =
-  /** Mint a token; `size` as given, empty when it is not. */
+/** The handler that the 2019 discovery service selects for a request. */
+export type ServiceRoute2019 =
+  /** Create a token. `size` is the raw query parameter, or '' if absent. */
   | { readonly kind: 'new'; readonly size: string }
   | { readonly kind: 'health' }
   | { readonly kind: 'home' }
   | { readonly kind: 'robots' }
-  /** `key`: `/<token>` or `/<token>/<key>`. */
+  /** `key` is `/<token>` or `/<token>/<key>`. */
   | { readonly kind: 'read'; readonly key: string; readonly isRecursive: boolean }
-  /** `index`: the first one that counts; 1 when none is given. */
+  /** Watch a key, starting at `index`. Default index: 1. */
   | {
       readonly kind: 'wait'
       readonly key: string
@@ -27,23 +27,23 @@ const MACHINE = /^\/[a-f0-9]{32}\/[^/]+$/
 const SIZE = /^\/[a-f0-9]{32}\/_config\/size$/
 
 /**
- * Decides what a request is for. Tokens are matched to the letter: 32 lowercase hexadecimal digits.
+ * Routes a request to the 2019 discovery service. A token must be exactly 32 lowercase hex digits.
  *
- * A wait begins with the index that is asked for: the handler adds one, and the revisions of the v3
- * store below it are one ahead of the indexes that it shows.
+ * A watch starts at `waitIndex` itself. Upstream's handler adds one, but the revisions of its v3
+ * store are also one ahead of the v2 indexes that it reports.
  *
  * Source: discoveryserver of 2019, http/http.go; handlers/token.go, TokenHandler; etcd v3.4,
  * etcdserver/api/v2v3/watcher.go, Watch.
  */
-export function routeService2019(method: Method, target: string): Route2019 {
-  const mark = target.indexOf('?')
-  const path = mark === -1 ? target : target.slice(0, mark)
-  const query = mark === -1 ? '' : target.slice(mark + 1)
+export function routeService2019(method: Method, target: string): ServiceRoute2019 {
+  const queryStart = target.indexOf('?')
+  const path = queryStart === -1 ? target : target.slice(0, queryStart)
+  const query = queryStart === -1 ? '' : target.slice(queryStart + 1)
   switch (path) {
     case '/':
       return { kind: 'home' }
     case '/new':
-      return { kind: 'new', size: parameter(query, 'size') }
+      return { kind: 'new', size: queryParam(query, 'size') }
     case '/health':
       return { kind: 'health' }
     case '/robots.txt':
@@ -53,16 +53,16 @@ export function routeService2019(method: Method, target: string): Route2019 {
   }
 }
 
-function routeToken(method: Method, path: string, query: string): Route2019 {
-  const methods = methodsOn(path)
+function routeToken(method: Method, path: string, query: string): ServiceRoute2019 {
+  const methods = allowedMethods(path)
   if (methods.length === 0) return { kind: 'not-found' }
   if (!methods.includes(method)) return { kind: 'wrong-method' }
   const key = path.replace(/\/$/, '')
   if (method === 'PUT') return { kind: 'set', key }
   if (method === 'DELETE') return { kind: 'delete', key }
-  const isRecursive = parseGoBool(parameter(query, 'recursive')) === true
-  if (parameter(query, 'wait') === '') return { kind: 'read', key, isRecursive }
-  const index = parameter(query, 'waitIndex')
+  const isRecursive = parseGoBool(queryParam(query, 'recursive')) === true
+  if (queryParam(query, 'wait') === '') return { kind: 'read', key, isRecursive }
+  const index = queryParam(query, 'waitIndex')
   return {
     kind: 'wait',
     key,
@@ -71,41 +71,40 @@ function routeToken(method: Method, path: string, query: string): Route2019 {
   }
 }
 
-function methodsOn(path: string): readonly Method[] {
+function allowedMethods(path: string): readonly Method[] {
   if (TOKEN.test(path)) return ['GET', 'PUT']
   if (SIZE.test(path)) return ['GET']
   return MACHINE.test(path) ? ['GET', 'PUT', 'DELETE'] : []
 }
 
-/** First value of a parameter as written; empty when it is missing. */
-function parameter(query: string, name: string): string {
-  const pair = query.split('&').find((one) => one === name || one.startsWith(`${name}=`))
+/** Returns the first value of a query parameter, undecoded, or '' if it is absent. */
+function queryParam(query: string, name: string): string {
+  const pair = query.split('&').find((entry) => entry === name || entry.startsWith(`${name}=`))
   return pair?.slice(name.length + 1) ?? ''
 }
 
-/** A size that the service takes, or why it does not, in the words of Go's parser. */
-export type SizeReading =
+/** A valid cluster size, or the error from Go's `strconv.Atoi`. */
+export type TokenSizeResult =
   | { readonly kind: 'size'; readonly size: string }
-  | { readonly kind: 'refused'; readonly why: string }
+  | { readonly kind: 'invalid'; readonly error: string }
 
 const DEFAULT_SIZE = '3'
-const LARGEST = 2n ** 63n
+const INT64_LIMIT = 2n ** 63n
 
 /**
- * Reads the size of a new token. Nothing is too small: 0 and negative numbers are taken.
- *
- * @param text Empty for none, which is 3.
+ * Parses the `size` parameter of `/new`. An empty string means 3. Zero and negative sizes are
+ * accepted.
  *
  * Source: discoveryserver of 2019, handlers/new.go, NewTokenHandler.
  */
-export function readNewSize(text: string): SizeReading {
+export function parseTokenSize(text: string): TokenSizeResult {
   if (text === '') return { kind: 'size', size: DEFAULT_SIZE }
-  const refuse = (reason: string): SizeReading => ({
-    kind: 'refused',
-    why: `strconv.Atoi: parsing ${JSON.stringify(text)}: ${reason}`,
+  const invalid = (reason: string): TokenSizeResult => ({
+    kind: 'invalid',
+    error: `strconv.Atoi: parsing ${JSON.stringify(text)}: ${reason}`,
   })
-  if (!/^[+-]?\d+$/.test(text)) return refuse('invalid syntax')
+  if (!/^[+-]?\d+$/.test(text)) return invalid('invalid syntax')
   const size = BigInt(text.replace('+', ''))
-  if (size >= LARGEST || size < -LARGEST) return refuse('value out of range')
+  if (size >= INT64_LIMIT || size < -INT64_LIMIT) return invalid('value out of range')
   return { kind: 'size', size: String(size) }
 }

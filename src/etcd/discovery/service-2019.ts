@@ -3,173 +3,190 @@ import { hours, minutes, NEVER } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { Program, ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import type { ExchangeId, Head, HttpRequest, Method, Timeouts } from '../../sim/network/http.ts'
+import type {
+  ExchangeId,
+  HttpRequest,
+  Method,
+  ResponseHead,
+  Timeouts,
+} from '../../sim/network/http.ts'
 import {
-  isCollected,
-  NOTHING_CAME,
-  publicAnswer,
-  REGISTRY,
-  refusal,
+  badRequestResponse,
+  REGISTRY_PREFIX,
+  shouldCollectToken,
+  toClientResponse,
+  WATCH_TIMEOUT_RESPONSE,
 } from './service-2019-response.ts'
-import { type Route2019, readNewSize, routeService2019 } from './service-2019-route.ts'
+import { parseTokenSize, routeService2019, type ServiceRoute2019 } from './service-2019-route.ts'
 import {
-  creation,
-  RECORDS,
-  read,
-  recordOf,
-  recordsIn,
-  removal,
-  remove,
-  STORAGE,
-  valueIn,
-  write,
+  createTokenRequests,
+  deleteTokenRequests,
+  findValueParam,
+  GC_PREFIX,
+  gcRecordKey,
+  parseGcRecords,
+  STORAGE_ENDPOINT,
+  storageDeleteRequest,
+  storageGetRequest,
+  storageSetRequest,
 } from './service-2019-storage.ts'
 import {
-  answerLocally,
-  documentationAnswer,
-  drawToken,
-  type OwnAnswer,
-  openService,
-  textAnswer,
+  documentationRedirect,
+  generateDiscoveryToken,
+  plainTextResponse,
+  type ServiceResponse,
+  sendServiceResponse,
+  startDiscoveryService,
 } from './service-response.ts'
 
-/** State of the service of 2019: what waits for the storage. Tokens are the storage's. */
-export interface DiscoveryFront2019 {
-  /** What stands before a fresh token. */
+/** State of the 2019 discovery service. Tokens are stored in the backing etcd, not here. */
+export interface DiscoveryService2019 {
+  /** Base of the discovery URLs that `/new` returns. */
   readonly publicUrl: string
-  /** By the own exchange with the storage. */
-  readonly pending: Map<ExchangeId, Pending2019>
+  /** Pending requests, keyed by the exchange with the backing etcd. */
+  readonly pending: Map<ExchangeId, PendingRequest>
 }
 
-interface Pending2019 {
-  /** Null when nobody is answered. */
+interface PendingRequest {
+  /** Null for garbage collection, which has no client. */
   readonly client: ExchangeId | null
   readonly job: Job
-  head: Head | null
+  head: ResponseHead | null
   body: string
 }
 
 type Job =
-  /** The storage's answer is the client's. */
-  | { readonly kind: 'pass'; readonly method: Method }
+  /** Relay the response to the client. */
+  | { readonly kind: 'forward'; readonly method: Method }
   | { readonly kind: 'wait' }
-  /** Requests that follow when this one has gone well, then the answer. */
+  /** Send the `rest` of the requests one by one, then respond. Stops at the first failure. */
   | {
       readonly kind: 'chain'
       readonly rest: readonly HttpRequest[]
-      readonly success: OwnAnswer
-      readonly failure: OwnAnswer
+      readonly success: ServiceResponse
+      readonly failure: ServiceResponse
     }
-  /** Lists the records of all tokens, to collect the old ones. */
+  /** List the garbage collection records and delete the expired tokens. */
   | { readonly kind: 'collect' }
 
-const COLLECT_TIMER = 'collect-tokens'
-const COLLECT_EVERY_US = minutes(5)
-const NO_LIMITS: Timeouts = { dial: NEVER, header: NEVER, total: NEVER }
-const WAIT_LIMIT: Timeouts = { dial: NEVER, header: NEVER, total: minutes(1) }
+const GC_TIMER = 'collect-tokens'
+const GC_INTERVAL_US = minutes(5)
+const NO_TIMEOUTS: Timeouts = { dial: NEVER, header: NEVER, total: NEVER }
+const WATCH_TIMEOUTS: Timeouts = { dial: NEVER, header: NEVER, total: minutes(1) }
 
 /**
- * The discovery.etcd.io application of 2019, in front of an etcd on the same host.
+ * The discovery.etcd.io service of 2019, backed by an etcd on the same host.
  *
- * It sets what machines register, whatever they ask for: nobody is ever told that his key exists.
- * What it keeps lies in the keys of an etcd 3.4; there the real one has the same tree in its v3
- * store.
+ * It ignores `prevExist`, so a repeated registration never fails with "key already exists".
+ *
+ * Departure: tokens are stored through the v2 API of an etcd 3.4. The real service keeps the same
+ * tree in the v3 store.
  *
  * Source: discoveryserver of 2019, http/http.go; handlers/token.go, new.go, health.go, home.go.
  */
-export const discoveryFront2019: Program<DiscoveryFront2019> = {
+export const discoveryService2019: Program<DiscoveryService2019> = {
   name: 'discovery-front-2019',
-  timers: [COLLECT_TIMER],
+  timers: [GC_TIMER],
   start(system, options) {
-    const publicUrl = openService(system, options)
-    system.setTimer(COLLECT_TIMER, 0, COLLECT_EVERY_US)
+    const publicUrl = startDiscoveryService(system, options)
+    system.setTimer(GC_TIMER, 0, GC_INTERVAL_US)
     return { publicUrl, pending: new Map() }
   },
   handle(state, input, system) {
-    handleFront(state, input, system)
+    handleInput(state, input, system)
   },
   clone({ publicUrl, pending }) {
     return {
       publicUrl,
-      pending: new Map([...pending].map(([own, waiting]) => [own, { ...waiting }])),
+      pending: new Map([...pending].map(([exchange, waiting]) => [exchange, { ...waiting }])),
     }
   },
 }
 
-function handleFront(state: DiscoveryFront2019, input: ProgramInput, system: System): void {
+function handleInput(state: DiscoveryService2019, input: ProgramInput, system: System): void {
   switch (input.kind) {
     case 'timer':
-      system.setTimer(COLLECT_TIMER, 0, COLLECT_EVERY_US)
-      ask(
+      system.setTimer(GC_TIMER, 0, GC_INTERVAL_US)
+      requestStorage(
         state,
         { client: null, job: { kind: 'collect' } },
-        read(RECORDS, 'recursive=true'),
+        storageGetRequest(GC_PREFIX, 'recursive=true'),
         system,
       )
       break
     case 'request':
-      serve(state, input.exchange, input.request, system)
+      handleRequest(state, input.exchange, input.request, system)
       break
     case 'aborted':
-      giveUp(state, input.exchange, system)
+      abortClientRequests(state, input.exchange, system)
       break
     case 'head':
     case 'chunk':
-      collectAnswer(state, input)
+      bufferResponse(state, input)
       break
     case 'ended':
-      takeEnd(state, input.exchange, system)
+      handleEnd(state, input.exchange, system)
       break
     case 'failed':
-      takeFailure(state, input.exchange, input.failure === 'total-timeout', system)
+      handleFailure(state, input.exchange, input.failure === 'total-timeout', system)
       break
     default:
       break
   }
 }
 
-function serve(
-  state: DiscoveryFront2019,
+function handleRequest(
+  state: DiscoveryService2019,
   client: ExchangeId,
   request: HttpRequest,
   system: System,
 ): void {
-  const route: Route2019 = routeService2019(request.method, request.path)
-  const pass = (asked: HttpRequest) =>
-    ask(state, { client, job: { kind: 'pass', method: request.method } }, asked, system)
+  const route: ServiceRoute2019 = routeService2019(request.method, request.path)
+  const forward = (storageRequest: HttpRequest) =>
+    requestStorage(
+      state,
+      { client, job: { kind: 'forward', method: request.method } },
+      storageRequest,
+      system,
+    )
   switch (route.kind) {
     case 'new':
-      mint(state, client, route.size, system)
+      createToken(state, client, route.size, system)
       break
     case 'health':
       checkHealth(state, client, system)
       break
     case 'read':
-      pass(read(REGISTRY + route.key, `recursive=${route.isRecursive}&sorted=true`))
+      forward(
+        storageGetRequest(
+          REGISTRY_PREFIX + route.key,
+          `recursive=${route.isRecursive}&sorted=true`,
+        ),
+      )
       break
     case 'wait': {
       const query = `recursive=${route.isRecursive}&wait=true&waitIndex=${route.index}`
-      const asked = read(REGISTRY + route.key, query)
-      ask(state, { client, job: { kind: 'wait' } }, asked, system)
+      const storageRequest = storageGetRequest(REGISTRY_PREFIX + route.key, query)
+      requestStorage(state, { client, job: { kind: 'wait' } }, storageRequest, system)
       break
     }
     case 'set':
-      pass(write(REGISTRY + route.key, valueIn(request)))
+      forward(storageSetRequest(REGISTRY_PREFIX + route.key, findValueParam(request)))
       break
     case 'delete':
-      pass(remove(REGISTRY + route.key))
+      forward(storageDeleteRequest(REGISTRY_PREFIX + route.key))
       break
     case 'home':
-      answerLocally(client, documentationAnswer(), system)
+      sendServiceResponse(client, documentationRedirect(), system)
       break
     case 'robots':
-      answerLocally(client, textAnswer(200, 'User-agent: *\nDisallow: /\n'), system)
+      sendServiceResponse(client, plainTextResponse(200, 'User-agent: *\nDisallow: /\n'), system)
       break
     case 'wrong-method':
-      answerLocally(client, { status: 405, headers: [], body: '' }, system)
+      sendServiceResponse(client, { status: 405, headers: [], body: '' }, system)
       break
     case 'not-found':
-      answerLocally(client, textAnswer(404, '404 page not found\n'), system)
+      sendServiceResponse(client, plainTextResponse(404, '404 page not found\n'), system)
       break
     default:
       unreachable(route)
@@ -177,49 +194,62 @@ function serve(
 }
 
 /** Source: handlers/new.go, NewTokenHandler and setupToken. */
-function mint(state: DiscoveryFront2019, client: ExchangeId, text: string, system: System): void {
-  const reading = readNewSize(text)
-  if (reading.kind === 'refused') {
-    answerLocally(client, refusal(reading.why), system)
+function createToken(
+  state: DiscoveryService2019,
+  client: ExchangeId,
+  text: string,
+  system: System,
+): void {
+  const parsed = parseTokenSize(text)
+  if (parsed.kind === 'invalid') {
+    sendServiceResponse(client, badRequestResponse(parsed.error), system)
     return
   }
-  const token = drawToken(system)
-  const success = textAnswer(200, `${state.publicUrl}/${token}`)
-  const failure = refusal('unable to generate token')
-  const [first, ...rest] = creation(token, reading.size, system)
-  ask(state, { client, job: { kind: 'chain', rest, success, failure } }, first, system)
+  const token = generateDiscoveryToken(system)
+  const success = plainTextResponse(200, `${state.publicUrl}/${token}`)
+  const failure = badRequestResponse('unable to generate token')
+  const [first, ...rest] = createTokenRequests(token, parsed.size, system)
+  requestStorage(state, { client, job: { kind: 'chain', rest, success, failure } }, first, system)
 }
 
 /** Creates and deletes a token. Source: handlers/health.go. */
-function checkHealth(state: DiscoveryFront2019, client: ExchangeId, system: System): void {
-  const token = drawToken(system)
-  const [first, second] = creation(token, '0', system)
-  const rest = [second, ...removal(token, recordOf(token, system))]
-  const success = textAnswer(200, 'OK')
-  const failure = refusal('health failed to setupToken')
-  ask(state, { client, job: { kind: 'chain', rest, success, failure } }, first, system)
+function checkHealth(state: DiscoveryService2019, client: ExchangeId, system: System): void {
+  const token = generateDiscoveryToken(system)
+  const [first, second] = createTokenRequests(token, '0', system)
+  const rest = [second, ...deleteTokenRequests(token, gcRecordKey(token, system))]
+  const success = plainTextResponse(200, 'OK')
+  const failure = badRequestResponse('health failed to setupToken')
+  requestStorage(state, { client, job: { kind: 'chain', rest, success, failure } }, first, system)
 }
 
-function ask(
-  { pending }: DiscoveryFront2019,
-  waiting: Pick<Pending2019, 'client' | 'job'>,
+function requestStorage(
+  { pending }: DiscoveryService2019,
+  waiting: Pick<PendingRequest, 'client' | 'job'>,
   request: HttpRequest,
   system: System,
 ): void {
-  const limits = waiting.job.kind === 'wait' ? WAIT_LIMIT : NO_LIMITS
-  pending.set(system.request(STORAGE, request, limits), { ...waiting, head: null, body: '' })
+  const timeouts = waiting.job.kind === 'wait' ? WATCH_TIMEOUTS : NO_TIMEOUTS
+  pending.set(system.request(STORAGE_ENDPOINT, request, timeouts), {
+    ...waiting,
+    head: null,
+    body: '',
+  })
 }
 
-function giveUp({ pending }: DiscoveryFront2019, client: ExchangeId, system: System): void {
-  for (const [own, waiting] of pending) {
+function abortClientRequests(
+  { pending }: DiscoveryService2019,
+  client: ExchangeId,
+  system: System,
+): void {
+  for (const [exchange, waiting] of pending) {
     if (waiting.client !== client) continue
-    pending.delete(own)
-    system.abort(own)
+    pending.delete(exchange)
+    system.abort(exchange)
   }
 }
 
-function collectAnswer(
-  { pending }: DiscoveryFront2019,
+function bufferResponse(
+  { pending }: DiscoveryService2019,
   input: Extract<ProgramInput, { kind: 'head' | 'chunk' }>,
 ): void {
   const waiting = pending.get(input.exchange)
@@ -228,64 +258,68 @@ function collectAnswer(
   else if (typeof input.body === 'string') waiting.body += input.body
 }
 
-function takeEnd(state: DiscoveryFront2019, own: ExchangeId, system: System): void {
-  const waiting = state.pending.get(own)
+function handleEnd(state: DiscoveryService2019, exchange: ExchangeId, system: System): void {
+  const waiting = state.pending.get(exchange)
   if (waiting === undefined) return
-  state.pending.delete(own)
+  state.pending.delete(exchange)
   const { client, job, body } = waiting
   const head = waiting.head ?? { status: 0, headers: [] }
   switch (job.kind) {
-    case 'pass':
-      answer(client, publicAnswer(job.method, head, body), system)
+    case 'forward':
+      respond(client, toClientResponse(job.method, head, body), system)
       break
     case 'wait': {
-      // A wait that cannot begin ends like one that nothing ends.
-      const event = publicAnswer('GET', head, body)
-      answer(client, event.status === 200 ? event : NOTHING_CAME, system)
+      // A watch that fails to start gets the same response as one that times out.
+      const event = toClientResponse('GET', head, body)
+      respond(client, event.status === 200 ? event : WATCH_TIMEOUT_RESPONSE, system)
       break
     }
     case 'chain': {
-      const isDone = head.status === 200 || head.status === 201
-      if (!isDone) {
-        answer(client, job.failure, system)
+      const isSuccess = head.status === 200 || head.status === 201
+      if (!isSuccess) {
+        respond(client, job.failure, system)
         return
       }
       const [next, ...rest] = job.rest
       if (next === undefined) {
-        answer(client, job.success, system)
+        respond(client, job.success, system)
         return
       }
-      ask(state, { client, job: { ...job, rest } }, next, system)
+      requestStorage(state, { client, job: { ...job, rest } }, next, system)
       break
     }
     case 'collect':
-      collect(state, body, system)
+      collectGarbage(state, body, system)
       break
     default:
       unreachable(job)
   }
 }
 
-/** Departure: the real one goes on trying to reach its storage for a while before it says so. */
-function takeFailure(
-  state: DiscoveryFront2019,
-  own: ExchangeId,
-  isOverdue: boolean,
+/** Departure: the real service retries the backing etcd for a while before it returns an error. */
+function handleFailure(
+  state: DiscoveryService2019,
+  exchange: ExchangeId,
+  timedOut: boolean,
   system: System,
 ): void {
-  const waiting = state.pending.get(own)
+  const waiting = state.pending.get(exchange)
   if (waiting === undefined) return
-  state.pending.delete(own)
+  state.pending.delete(exchange)
   const { client, job } = waiting
   switch (job.kind) {
-    case 'pass':
-      answer(client, refusal(`unable to ${job.method} token`), system)
+    case 'forward':
+      respond(client, badRequestResponse(`unable to ${job.method} token`), system)
       break
     case 'wait':
-      answer(client, isOverdue ? NOTHING_CAME : refusal('unable to GET token'), system)
+      respond(
+        client,
+        timedOut ? WATCH_TIMEOUT_RESPONSE : badRequestResponse('unable to GET token'),
+        system,
+      )
       break
     case 'chain':
-      answer(client, job.failure, system)
+      respond(client, job.failure, system)
       break
     case 'collect':
       break
@@ -294,19 +328,19 @@ function takeFailure(
   }
 }
 
-function answer(client: ExchangeId | null, own: OwnAnswer, system: System): void {
-  if (client !== null) answerLocally(client, own, system)
+function respond(client: ExchangeId | null, exchange: ServiceResponse, system: System): void {
+  if (client !== null) sendServiceResponse(client, exchange, system)
 }
 
-/** Deletes the tokens whose time has come. Source: discoveryserver of 2019, handlers/gc.go. */
-function collect(state: DiscoveryFront2019, body: string, system: System): void {
-  for (const { born, token, key } of recordsIn(body)) {
-    const bornUs = parseRfc3339(born)
-    if (bornUs === undefined) continue
-    if (!isCollected((system.wallClock() - bornUs) / hours(1))) continue
-    const [first, second] = removal(token, key)
-    const done = textAnswer(200, '')
+/** Deletes expired tokens. Source: discoveryserver of 2019, handlers/gc.go. */
+function collectGarbage(state: DiscoveryService2019, body: string, system: System): void {
+  for (const { createdAt, token, key } of parseGcRecords(body)) {
+    const createdUs = parseRfc3339(createdAt)
+    if (createdUs === undefined) continue
+    if (!shouldCollectToken((system.wallClock() - createdUs) / hours(1))) continue
+    const [first, second] = deleteTokenRequests(token, key)
+    const done = plainTextResponse(200, '')
     const job = { kind: 'chain', rest: [second], success: done, failure: done } as const
-    ask(state, { client: null, job }, first, system)
+    requestStorage(state, { client: null, job }, first, system)
   }
 }

@@ -3,22 +3,22 @@ import type { StartOptions } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
 import type { ExchangeId, Headers } from '../../sim/network/http.ts'
 
-/** An answer that a service gives by itself. */
-export interface OwnAnswer {
+/** A response that the discovery service generates itself instead of relaying it. */
+export interface ServiceResponse {
   readonly status: number
   readonly headers: Headers
-  /** Bytes. */
+  /** A byte string: one character per byte. */
   readonly body: string
 }
 
-/** Ports of the public services: behind the name's TLS, and the application's own. */
+/** The public HTTP and HTTPS ports, and the application's own port. */
 const PORTS = [80, 443, 8087]
 /** Source: discovery.etcd.io of 2019, README, "Configuration". */
 export const PUBLIC_URL_VARIABLE = 'DISC_HOST'
 const PUBLIC_URL = 'https://discovery.etcd.io'
 
-/** Opens the ports of a public service. @returns What `/new` puts before a token. */
-export function openService(system: System, { env }: StartOptions): string {
+/** Listens on the service's ports and returns the base of the discovery URLs that it issues. */
+export function startDiscoveryService(system: System, { env }: StartOptions): string {
   for (const port of PORTS) system.listen(port)
   return env.get(PUBLIC_URL_VARIABLE) ?? PUBLIC_URL
 }
@@ -26,24 +26,26 @@ export function openService(system: System, { env }: StartOptions): string {
 const DOCUMENTATION = 'https://coreos.com/docs/cluster-management/setup/etcd-cluster-discovery/'
 const TEXT: Headers = [['Content-Type', 'text/plain; charset=utf-8']]
 
-/** Answers a client with date and length in front of the answer's own headers. */
-export function answerLocally(client: ExchangeId, answer: OwnAnswer, system: System): void {
-  const { status, headers, body } = answer
-  const own: Headers = [
+/** Sends a response, prepending the Date and Content-Length headers. */
+export function sendServiceResponse(
+  client: ExchangeId,
+  response: ServiceResponse,
+  system: System,
+): void {
+  const { status, headers, body } = response
+  const allHeaders: Headers = [
     ['Date', formatHttpDate(system.wallClock())],
     ['Content-Length', String(body.length)],
     ...headers,
   ]
-  system.answer(client, { status, headers: own }, body)
+  system.sendResponse(client, { status, headers: allHeaders }, body)
 }
 
-/** An answer of plain text. */
-export function textAnswer(status: number, body: string): OwnAnswer {
+export function plainTextResponse(status: number, body: string): ServiceResponse {
   return { status, headers: TEXT, body }
 }
 
-/** Sends a reader on to the documentation. */
-export function documentationAnswer(): OwnAnswer {
+export function documentationRedirect(): ServiceResponse {
   return {
     status: 301,
     headers: [
@@ -54,11 +56,11 @@ export function documentationAnswer(): OwnAnswer {
   }
 }
 
-/** A fresh token: 32 lowercase hexadecimal digits. */
-export function drawToken(system: System): string {
+/** Generates a random token of 32 lowercase hex digits. */
+export function generateDiscoveryToken(system: System): string {
   let token = ''
   for (let group = 0; group < 8; group += 1) {
-    token += system.draw('token', 0, 0xffff).toString(16).padStart(4, '0')
+    token += system.randomInt('token', 0, 0xffff).toString(16).padStart(4, '0')
   }
   return token
 }

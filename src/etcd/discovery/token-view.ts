@@ -1,23 +1,26 @@
-/** One address under a token. */
+/** One machine's registration under a discovery token. */
 export interface TokenEntry {
-  /** Where it stands, from the root on. */
+  /** Absolute key of the registration. */
   readonly key: string
-  /** etcd's name of the machine. */
+  /** The member name. */
   readonly name: string
   readonly url: string
-  /** Whole seconds left; null when no machine put the address there, and in 3.4: there it stays for ever. */
+  /**
+   * Remaining TTL in whole seconds. Null if the key has no TTL: it was written by hand, or by v2
+   * discovery.
+   */
   readonly ttlSeconds: number | null
 }
 
-/** What stands under a token at the discovery service. */
+/** The contents of a token's directory in the discovery service. */
 export interface TokenView {
   readonly token: string
-  /** Its key, from the root on. */
+  /** Absolute key of the token's directory. */
   readonly directory: string
-  /** `_config/size` as it was written: how many members found the cluster; null without one. */
+  /** The raw value of `_config/size`, the expected cluster size; null if the key is absent. */
   readonly size: string | null
-  /** Whether `_state` is recorded: somebody has founded, or tried to. */
-  readonly isFounded: boolean
-  /** By key in code unit order. */
+  /** Whether `_state` exists, i.e. a machine has bootstrapped a cluster or started to. */
+  readonly hasState: boolean
+  /** Registrations, sorted by key in code unit order. */
   readonly entries: readonly TokenEntry[]
 }

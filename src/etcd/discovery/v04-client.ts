@@ -1,186 +1,207 @@
-import { present } from '../../base/assert.ts'
+// Cluster discovery. This file is the etcd 0.4 client (upstream: discovery/discovery.go). It
+// registers the peer address with a TTL, tries to create `_state`, and then bootstraps or lists the
+// peers to join. `v2-client.ts` is the v2 discovery client of etcd 3.4 (v2discovery), and
+// `service-2014.ts` and `service-2019.ts` are discovery.etcd.io. The `*-decision.ts` files are pure
+// logic, and `event.ts` lists every failure reason.
+//
+// A stale token is one whose cluster is gone. Reusing it fails in one of these places:
+// - 0.4, old registrations have not expired: `handleJoinFailure` in `../v04/boot/boot.ts`.
+// - 0.4, they have expired but `_state` remains: `decidePeerList` in `v04-decision.ts`.
+// - v2, other machines hold the first `size` registrations: `isClusterFull` in `v2-decision.ts`.
+// - v2, this member ID is already registered: `handleResponse` in `v2-client.ts`.
+// `mayBootstrap` in `bug-hooks.ts` explains why 0.4 does not just bootstrap again.
+
+import { assertDefined } from '../../base/assert.ts'
 import { type Micros, seconds } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { ProgramInput, TimerName } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
 import { encodeForm } from '../../sim/network/request-url.ts'
-import type { DiscoveryPlace } from './discovery-url.ts'
-import { discoveryPlace, listUrl, registrationUrl, stateUrl } from './discovery-url.ts'
-import type { DiscoveryEvent, RefusalReason } from './event.ts'
-import type { DiscoveryAnswer } from './v04-decision.ts'
+import type { DiscoveryUrl } from './discovery-url.ts'
 import {
-  decideClaim,
-  decideList,
+  createStateUrl,
+  listPeersUrl,
+  parseDiscoveryUrl,
+  registrationUrl,
+} from './discovery-url.ts'
+import type { DiscoveryEvent, DiscoveryFailureReason } from './event.ts'
+import type { DiscoveryResponse } from './v04-decision.ts'
+import {
+  decideCreateState,
+  decidePeerList,
   decideRegistration,
-  SERVICE_UNREACHABLE,
+  SERVICE_UNREACHABLE_ERROR,
   withoutScheme,
 } from './v04-decision.ts'
-import type { Call, CallResult } from './v04-http-client.ts'
-import { advanceCall, beginCall, cloneCall, isCallInput, RETRY_TIMER } from './v04-http-client.ts'
+import type { GoEtcdCall, GoEtcdResult } from './v04-http-client.ts'
+import {
+  advanceGoEtcdCall,
+  cloneGoEtcdCall,
+  DISCOVERY_RETRY_TIMER,
+  isGoEtcdInput,
+  startGoEtcdCall,
+} from './v04-http-client.ts'
 
-/** Lifetime of a registration: seven days. */
+/** Seven days. */
 const REGISTRATION_TTL_SECONDS = 604_800
 
-/** Pause between two registrations of a running etcd 0.4: an eighth of their lifetime. */
-export const HEARTBEAT_INTERVAL_US: Micros = seconds(REGISTRATION_TTL_SECONDS / 8)
+/** Interval at which a running etcd 0.4 refreshes its registration: an eighth of the TTL. */
+export const DISCOVERY_HEARTBEAT_INTERVAL_US: Micros = seconds(REGISTRATION_TTL_SECONDS / 8)
 
 const HEARTBEAT_TIMER = 'discovery-heartbeat'
 
-/** Timers of the client: a program that embeds it lists them among its own. */
-export const DISCOVERY_TIMERS: readonly TimerName[] = [RETRY_TIMER, HEARTBEAT_TIMER]
+/** The client's timers. A program that embeds the client must declare them. */
+export const DISCOVERY_TIMERS: readonly TimerName[] = [DISCOVERY_RETRY_TIMER, HEARTBEAT_TIMER]
 
-/** What one machine brings to discovery. */
 export interface DiscoveryOptions {
-  /** As configured: `https://discovery.etcd.io/<token>` or `http://host:4001/v2/keys/<path>`. */
+  /**
+   * The discovery URL: `https://discovery.etcd.io/<token>` or `http://host:4001/v2/keys/<path>`.
+   */
   readonly url: string
   /** `ETCD_NAME`: the key under which this machine registers. */
   readonly name: string
-  /** Own peer URL with scheme: `http://10.10.10.1:7001`. */
+  /** The advertised peer URL, e.g. `http://10.10.10.1:7001`. */
   readonly peerUrl: string
 }
 
-/** Writes one line of the program's log; the program adds time and prefix. */
-export type Say = (priority: 'INFO' | 'WARNING' | 'CRITICAL', text: string) => void
+/** Writes a log line. The program adds the timestamp and prefix. */
+export type DiscoveryLogger = (priority: 'INFO' | 'WARNING' | 'CRITICAL', text: string) => void
 
-/** What discovery came to. */
 export type DiscoveryOutcome =
   /** This machine created `_state`. */
   | { readonly kind: 'initial-leader' }
-  /** `host:port` of the other machines in the order of the answer; at least one. */
+  /** The `host:port` of each other machine, in response order. Never empty. */
   | { readonly kind: 'peers'; readonly peers: readonly string[] }
   /**
-   * `error` is the text that etcd prints after "failed to connect discovery service[URL]: ". The
-   * program emits `discovery.failed` itself, when it gives up for this reason: a restart does not.
+   * `error` is the text that etcd logs after "failed to connect discovery service[URL]: ". The
+   * caller emits `discovery.failed` only if it gives up, which a restarting member does not.
    */
-  | { readonly kind: 'failed'; readonly error: string; readonly reason: RefusalReason }
+  | { readonly kind: 'failed'; readonly error: string; readonly reason: DiscoveryFailureReason }
 
 /**
- * The 0.4 discovery client inside a program's state. It lives as long as the process: it goes on
- * registering every `HEARTBEAT_INTERVAL_US`.
+ * State of the 0.4 discovery client. It lasts as long as the process, because it keeps refreshing
+ * the registration.
  *
- * A program embeds it like this: `beginDiscovery` once; every input for which `isDiscoveryInput`
- * holds goes to `advanceDiscovery`, whose first outcome that is not undefined is the result.
+ * Call `startDiscovery` once, then pass every input that matches `isDiscoveryInput` to
+ * `advanceDiscovery` until it returns an outcome. Later inputs drive the heartbeat.
  */
 export interface DiscoveryClient {
   readonly options: DiscoveryOptions
-  /** Null when the URL cannot be read. */
-  readonly place: DiscoveryPlace | null
+  /** Null if the discovery URL is invalid. */
+  readonly parsedUrl: DiscoveryUrl | null
   step: DiscoveryStep
-  /** The first registration was accepted: from then on it is repeated for the life of the process. */
+  /** Set once the first registration succeeds. The heartbeat runs from then on. */
   isRegistered: boolean
-  /** The registration under way that keeps the entry alive; null when none is. */
-  heartbeat: Call | null
+  /** The in-flight request that refreshes the TTL, if any. */
+  heartbeat: GoEtcdCall | null
 }
 
-/** Where the sequence of requests stands. */
 export type DiscoveryStep =
-  /** Nothing can be asked: the outcome follows with the next input. */
-  | { readonly kind: 'unreadable-url'; readonly error: string }
-  | { readonly kind: 'registering'; readonly call: Call }
-  | { readonly kind: 'claiming'; readonly call: Call }
-  | { readonly kind: 'listing'; readonly call: Call }
+  /** No request can be sent. A zero-delay timer delivers the failure. */
+  | { readonly kind: 'invalid-url'; readonly error: string }
+  | { readonly kind: 'registering'; readonly call: GoEtcdCall }
+  | { readonly kind: 'creating-state'; readonly call: GoEtcdCall }
+  | { readonly kind: 'listing'; readonly call: GoEtcdCall }
   | { readonly kind: 'done' }
 
 const SEQUENCE_KEY = 0
 const HEARTBEAT_KEY = 1
 
 /**
- * Starts discovery: says where it goes and sends the first request.
+ * Starts discovery by sending the registration request.
  *
- * The order is fixed: register oneself, claim `_state`, list the others. A machine therefore stands
- * in the list before it knows whether its boot can succeed.
+ * The order is always: register, create `_state`, list peers. A machine is therefore in the
+ * discovery registry even if its boot later fails.
  *
  * Source: etcd v0.4.9, discovery/discovery.go, Do.
  */
-export function beginDiscovery(
+export function startDiscovery(
   options: DiscoveryOptions,
   system: System,
-  say: Say,
+  log: DiscoveryLogger,
 ): DiscoveryClient {
-  const result = discoveryPlace(options.url)
-  if (result.kind === 'unreadable') {
-    system.setTimer(RETRY_TIMER, SEQUENCE_KEY, 0)
-    const step: DiscoveryStep = { kind: 'unreadable-url', error: result.error }
-    return { options, place: null, step, isRegistered: false, heartbeat: null }
+  const result = parseDiscoveryUrl(options.url)
+  if (result.kind === 'invalid') {
+    system.setTimer(DISCOVERY_RETRY_TIMER, SEQUENCE_KEY, 0)
+    const step: DiscoveryStep = { kind: 'invalid-url', error: result.error }
+    return { options, parsedUrl: null, step, isRegistered: false, heartbeat: null }
   }
-  const { place } = result
-  say('INFO', `Discovery via ${place.base} using prefix ${place.prefix}.`)
-  const call = beginRegistration(options, place, SEQUENCE_KEY, system)
+  const parsedUrl = result.url
+  log('INFO', `Discovery via ${parsedUrl.base} using prefix ${parsedUrl.prefix}.`)
+  const call = startRegistration(options, parsedUrl, SEQUENCE_KEY, system)
   const step: DiscoveryStep = { kind: 'registering', call }
-  return { options, place, step, isRegistered: false, heartbeat: null }
+  return { options, parsedUrl, step, isRegistered: false, heartbeat: null }
 }
 
-/** Whether an input of the program belongs to discovery: its timers and its exchanges. */
+/** Returns true for the client's timers and for responses to its requests. */
 export function isDiscoveryInput(client: DiscoveryClient, input: ProgramInput): boolean {
   if (input.kind === 'timer') {
-    return input.timer === RETRY_TIMER || input.timer === HEARTBEAT_TIMER
+    return input.timer === DISCOVERY_RETRY_TIMER || input.timer === HEARTBEAT_TIMER
   }
   const call = callOf(client.step)
-  if (call !== null && isCallInput(call, input)) return true
-  return client.heartbeat !== null && isCallInput(client.heartbeat, input)
+  if (call !== null && isGoEtcdInput(call, input)) return true
+  return client.heartbeat !== null && isGoEtcdInput(client.heartbeat, input)
 }
 
 /**
- * Handles one input that belongs to discovery; gives the outcome once, undefined otherwise.
+ * Handles a discovery input. Returns the outcome exactly once, and undefined otherwise.
  *
- * Log lines are those of etcd, up to and with "Discovery encountered an error" or "Discovery
- * fetched back peer list"; what follows from the outcome is the program's to say.
+ * Logs etcd's lines up to and including "Discovery encountered an error" or "Discovery fetched back
+ * peer list". The caller logs the rest.
  */
 export function advanceDiscovery(
   client: DiscoveryClient,
   input: ProgramInput,
   system: System,
-  say: Say,
+  log: DiscoveryLogger,
 ): DiscoveryOutcome | undefined {
   const { step, heartbeat } = client
   if (input.kind === 'timer' && input.timer === HEARTBEAT_TIMER) {
     sendHeartbeat(client, system)
     return undefined
   }
-  if (heartbeat !== null && isCallInput(heartbeat, input)) {
-    const result = advanceCall(heartbeat, input, system)
-    if (result !== undefined) endHeartbeat(client, result, system, say)
+  if (heartbeat !== null && isGoEtcdInput(heartbeat, input)) {
+    const result = advanceGoEtcdCall(heartbeat, input, system)
+    if (result !== undefined) finishHeartbeat(client, result, system, log)
     return undefined
   }
   if (step.kind === 'done') return undefined
-  if (step.kind === 'unreadable-url') return fail(client, 'service-error', step.error, say)
-  if (!isCallInput(step.call, input)) return undefined
-  const result = advanceCall(step.call, input, system)
+  if (step.kind === 'invalid-url') return fail(client, 'service-error', step.error, log)
+  if (!isGoEtcdInput(step.call, input)) return undefined
+  const result = advanceGoEtcdCall(step.call, input, system)
   if (result === undefined) return undefined
   if (result.kind === 'unreachable') {
-    return fail(client, 'service-unreachable', SERVICE_UNREACHABLE, say)
+    return fail(client, 'service-unreachable', SERVICE_UNREACHABLE_ERROR, log)
   }
-  return goOn(client, result.answer, system, say)
+  return handleResponse(client, result.response, system, log)
 }
 
-/** A copy that shares only immutable values. */
 export function cloneDiscoveryClient(client: DiscoveryClient): DiscoveryClient {
-  const { options, place, step, isRegistered, heartbeat } = client
-  const copy: DiscoveryStep = 'call' in step ? { ...step, call: cloneCall(step.call) } : step
+  const { options, parsedUrl, step, isRegistered, heartbeat } = client
+  const copy: DiscoveryStep = 'call' in step ? { ...step, call: cloneGoEtcdCall(step.call) } : step
   return {
     options,
-    place,
+    parsedUrl,
     step: copy,
     isRegistered,
-    heartbeat: heartbeat === null ? null : cloneCall(heartbeat),
+    heartbeat: heartbeat === null ? null : cloneGoEtcdCall(heartbeat),
   }
 }
 
-/** Takes the answer of one request and goes on to the next, or ends. */
-function goOn(
+function handleResponse(
   client: DiscoveryClient,
-  answer: DiscoveryAnswer,
+  response: DiscoveryResponse,
   system: System,
-  say: Say,
+  log: DiscoveryLogger,
 ): DiscoveryOutcome | undefined {
   switch (client.step.kind) {
     case 'registering':
-      return afterRegistration(client, answer, system, say)
-    case 'claiming':
-      return afterClaim(client, answer, system, say)
+      return handleRegistrationResponse(client, response, system, log)
+    case 'creating-state':
+      return handleCreateStateResponse(client, response, system, log)
     case 'listing':
-      return afterList(client, answer, system, say)
-    case 'unreadable-url':
+      return handleListResponse(client, response, system, log)
+    case 'invalid-url':
     case 'done':
       return undefined
     default:
@@ -188,45 +209,45 @@ function goOn(
   }
 }
 
-function afterRegistration(
+function handleRegistrationResponse(
   client: DiscoveryClient,
-  answer: DiscoveryAnswer,
+  response: DiscoveryResponse,
   system: System,
-  say: Say,
+  log: DiscoveryLogger,
 ): DiscoveryOutcome | undefined {
-  const decision = decideRegistration(answer)
-  if (decision.kind === 'refused') return fail(client, 'service-error', decision.error, say)
-  tellRegistered(client, system)
+  const decision = decideRegistration(response)
+  if (decision.kind === 'error') return fail(client, 'service-error', decision.error, log)
+  emitRegistered(client, system)
   client.isRegistered = true
-  system.setTimer(HEARTBEAT_TIMER, HEARTBEAT_KEY, HEARTBEAT_INTERVAL_US)
+  system.setTimer(HEARTBEAT_TIMER, HEARTBEAT_KEY, DISCOVERY_HEARTBEAT_INTERVAL_US)
   const body = encodeForm([['value', 'started']])
-  const url = stateUrl(placeOf(client))
-  const call = beginCall({ method: 'PUT', url, body }, SEQUENCE_KEY, system)
-  client.step = { kind: 'claiming', call }
+  const url = createStateUrl(parsedUrlOf(client))
+  const call = startGoEtcdCall({ method: 'PUT', url, body }, SEQUENCE_KEY, system)
+  client.step = { kind: 'creating-state', call }
   return undefined
 }
 
-function afterClaim(
+function handleCreateStateResponse(
   client: DiscoveryClient,
-  answer: DiscoveryAnswer,
+  response: DiscoveryResponse,
   system: System,
-  say: Say,
+  log: DiscoveryLogger,
 ): DiscoveryOutcome | undefined {
-  const decision = decideClaim(answer)
-  const { token } = placeOf(client)
+  const decision = decideCreateState(response)
+  const { token } = parsedUrlOf(client)
   switch (decision.kind) {
-    case 'refused':
-      return fail(client, 'service-error', decision.error, say)
+    case 'error':
+      return fail(client, 'service-error', decision.error, log)
     case 'created':
       emit(system, { kind: 'discovery.state-created', token })
       client.step = { kind: 'done' }
-      say('INFO', 'Discovery _state was empty, so this machine is the initial leader.')
-      say('INFO', 'Discovery fetched back peer list: []')
+      log('INFO', 'Discovery _state was empty, so this machine is the initial leader.')
+      log('INFO', 'Discovery fetched back peer list: []')
       return { kind: 'initial-leader' }
-    case 'found': {
+    case 'exists': {
       emit(system, { kind: 'discovery.state-found', token })
-      const url = listUrl(placeOf(client))
-      const call = beginCall({ method: 'GET', url, body: '' }, SEQUENCE_KEY, system)
+      const url = listPeersUrl(parsedUrlOf(client))
+      const call = startGoEtcdCall({ method: 'GET', url, body: '' }, SEQUENCE_KEY, system)
       client.step = { kind: 'listing', call }
       return undefined
     }
@@ -235,26 +256,26 @@ function afterClaim(
   }
 }
 
-function afterList(
+function handleListResponse(
   client: DiscoveryClient,
-  answer: DiscoveryAnswer,
+  response: DiscoveryResponse,
   system: System,
-  say: Say,
+  log: DiscoveryLogger,
 ): DiscoveryOutcome {
-  const { token, prefix } = placeOf(client)
-  const decision = decideList(answer, client.options.name, prefix)
+  const { token, prefix } = parsedUrlOf(client)
+  const decision = decidePeerList(response, client.options.name, prefix)
   switch (decision.kind) {
-    case 'refused':
-      return fail(client, 'service-error', decision.error, say)
-    case 'alone':
+    case 'error':
+      return fail(client, 'service-error', decision.error, log)
+    case 'no-peers':
       emit(system, { kind: 'discovery.peers-listed', token, peers: [] })
-      return fail(client, 'no-peer-listed', decision.error, say)
+      return fail(client, 'no-peer-listed', decision.error, log)
     case 'peers': {
       const peers = decision.urls.map(withoutScheme)
       emit(system, { kind: 'discovery.peers-listed', token, peers })
       client.step = { kind: 'done' }
-      say('INFO', `Discovery found peers [${decision.urls.join(' ')}]`)
-      say('INFO', `Discovery fetched back peer list: [${peers.join(' ')}]`)
+      log('INFO', `Discovery found peers [${decision.urls.join(' ')}]`)
+      log('INFO', `Discovery fetched back peer list: [${peers.join(' ')}]`)
       return { kind: 'peers', peers }
     }
     default:
@@ -264,71 +285,81 @@ function afterList(
 
 function fail(
   client: DiscoveryClient,
-  reason: RefusalReason,
+  reason: DiscoveryFailureReason,
   error: string,
-  say: Say,
+  log: DiscoveryLogger,
 ): DiscoveryOutcome {
   client.step = { kind: 'done' }
-  say('WARNING', `Discovery encountered an error: ${error}`)
+  log('WARNING', `Discovery encountered an error: ${error}`)
   return { kind: 'failed', error, reason }
 }
 
 /**
- * Registers again. The ticker runs on whatever becomes of it; a beat that is due while the previous
- * one still waits for its answer is dropped.
+ * Refreshes the registration's TTL. The ticker continues after a failure. A tick is skipped while
+ * the previous request is in flight.
  *
  * Source: etcd v0.4.9, discovery/discovery.go, startHeartbeat.
  */
 function sendHeartbeat(client: DiscoveryClient, system: System): void {
-  system.setTimer(HEARTBEAT_TIMER, HEARTBEAT_KEY, HEARTBEAT_INTERVAL_US)
+  system.setTimer(HEARTBEAT_TIMER, HEARTBEAT_KEY, DISCOVERY_HEARTBEAT_INTERVAL_US)
   if (client.heartbeat !== null) return
-  const place = placeOf(client)
-  client.heartbeat = beginRegistration(client.options, place, HEARTBEAT_KEY, system)
-  emit(system, { kind: 'discovery.heartbeat-sent', token: place.token })
+  const parsedUrl = parsedUrlOf(client)
+  client.heartbeat = startRegistration(client.options, parsedUrl, HEARTBEAT_KEY, system)
+  emit(system, { kind: 'discovery.heartbeat-sent', token: parsedUrl.token })
 }
 
-function endHeartbeat(client: DiscoveryClient, result: CallResult, system: System, say: Say): void {
+function finishHeartbeat(
+  client: DiscoveryClient,
+  result: GoEtcdResult,
+  system: System,
+  log: DiscoveryLogger,
+): void {
   client.heartbeat = null
   const error = heartbeatError(result)
-  if (error === null) tellRegistered(client, system)
-  else say('WARNING', `Discovery heartbeat failed: ${error}`)
+  if (error === null) emitRegistered(client, system)
+  else log('WARNING', `Discovery heartbeat failed: ${error}`)
 }
 
-function heartbeatError(result: CallResult): string | null {
-  if (result.kind === 'unreachable') return SERVICE_UNREACHABLE
-  const decision = decideRegistration(result.answer)
-  return decision.kind === 'refused' ? decision.error : null
+function heartbeatError(result: GoEtcdResult): string | null {
+  if (result.kind === 'unreachable') return SERVICE_UNREACHABLE_ERROR
+  const decision = decideRegistration(result.response)
+  return decision.kind === 'error' ? decision.error : null
 }
 
-function beginRegistration(
+function startRegistration(
   options: DiscoveryOptions,
-  place: DiscoveryPlace,
+  parsedUrl: DiscoveryUrl,
   key: number,
   system: System,
-): Call {
+): GoEtcdCall {
   const body = encodeForm([
     ['ttl', String(REGISTRATION_TTL_SECONDS)],
     ['value', options.peerUrl],
   ])
-  const url = registrationUrl(place, options.name)
-  return beginCall({ method: 'PUT', url, body }, key, system)
+  const url = registrationUrl(parsedUrl, options.name)
+  return startGoEtcdCall({ method: 'PUT', url, body }, key, system)
 }
 
-function tellRegistered(client: DiscoveryClient, system: System): void {
+function emitRegistered(client: DiscoveryClient, system: System): void {
   const { name, peerUrl } = client.options
-  emit(system, { kind: 'discovery.registered', token: placeOf(client).token, name, url: peerUrl })
+  emit(system, {
+    kind: 'discovery.registered',
+    token: parsedUrlOf(client).token,
+    name,
+    url: peerUrl,
+  })
 }
 
 function emit(system: System, event: DiscoveryEvent): void {
   system.emit(event)
 }
 
-function callOf(step: DiscoveryStep): Call | null {
+function callOf(step: DiscoveryStep): GoEtcdCall | null {
   return 'call' in step ? step.call : null
 }
 
-function placeOf(client: DiscoveryClient): DiscoveryPlace {
-  return present(client.place, 'a client that asks has a place to ask')
+function parsedUrlOf(client: DiscoveryClient): DiscoveryUrl {
+  return assertDefined(client.parsedUrl, 'discovery sends requests only for a valid URL')
 }
 
 export { discoveryToken } from './discovery-url.ts'

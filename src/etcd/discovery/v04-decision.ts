@@ -1,86 +1,92 @@
-/** A final answer of the discovery service: status and whole body. */
-export interface DiscoveryAnswer {
+/** A complete response from the discovery service, after redirects and retries. */
+export interface DiscoveryResponse {
   readonly status: number
   readonly body: string
 }
 
 export type RegistrationDecision =
   | { readonly kind: 'registered' }
-  /** `error` as etcd prints it. */
-  | { readonly kind: 'refused'; readonly error: string }
+  /** `error` is the text that etcd logs. */
+  | { readonly kind: 'error'; readonly error: string }
 
-export type ClaimDecision =
+export type CreateStateDecision =
   /** This machine created `_state`. */
   | { readonly kind: 'created' }
-  /** Somebody had created it before. */
-  | { readonly kind: 'found' }
-  | { readonly kind: 'refused'; readonly error: string }
+  /** `_state` already existed. */
+  | { readonly kind: 'exists' }
+  | { readonly kind: 'error'; readonly error: string }
 
-export type ListDecision =
-  /** Peer URLs of the other machines, in the order of the answer; at least one. */
+export type PeerListDecision =
+  /** Peer URLs of the other machines, in response order. Never empty. */
   | { readonly kind: 'peers'; readonly urls: readonly string[] }
-  /** Nobody but this machine is registered. */
-  | { readonly kind: 'alone'; readonly error: string }
-  | { readonly kind: 'refused'; readonly error: string }
+  /** No other machine is registered. */
+  | { readonly kind: 'no-peers'; readonly error: string }
+  | { readonly kind: 'error'; readonly error: string }
 
-/** What etcd says of an empty list when `_state` exists; "reachable" misleads: none was asked. */
-export const NO_PEER_LISTED =
+/**
+ * etcd's error when `_state` exists but no other machine is registered. Despite "reachable", no
+ * peer was contacted.
+ */
+export const NO_PEERS_ERROR =
   'Discovery found an initialized cluster but no reachable peers are registered.'
 
-/** What the client says when both tries of a request failed. */
-export const SERVICE_UNREACHABLE =
+/** go-etcd's error after both attempts of a request have failed. */
+export const SERVICE_UNREACHABLE_ERROR =
   '501: All the given peers are not reachable (Tried to connect to each peer twice and failed) [0]'
 
 const KEY_EXISTS = 105
 
 /**
- * Decides whether this machine's address now stands in the list.
+ * Decides whether the registration succeeded.
  *
  * Source: etcd v0.4.9, discovery/discovery.go, heartbeat.
  */
-export function decideRegistration(answer: DiscoveryAnswer): RegistrationDecision {
-  const reading = readAnswer(answer)
-  return reading.kind === 'event'
-    ? { kind: 'registered' }
-    : { kind: 'refused', error: reading.error }
+export function decideRegistration(response: DiscoveryResponse): RegistrationDecision {
+  const parsed = parseResponse(response)
+  return parsed.kind === 'event' ? { kind: 'registered' } : { kind: 'error', error: parsed.error }
 }
 
 /**
- * Decides who founded: whoever created `_state`.
+ * Decides whether this machine created `_state` and so bootstraps the cluster.
  *
- * A repeated create cannot tell its own first success from another machine's: when the answer to it
- * was lost, this machine believes that somebody else founded, and the token is burnt.
+ * If the response to a successful create is lost, the retry gets "key already exists". The machine
+ * then assumes that a cluster exists, no machine ever bootstraps one, and the token is unusable.
  *
  * Source: etcd v0.4.9, discovery/discovery.go, Do.
  */
-export function decideClaim(answer: DiscoveryAnswer): ClaimDecision {
-  const reading = readAnswer(answer)
-  if (reading.kind === 'event') {
-    return reading.node?.value === 'started' ? { kind: 'created' } : { kind: 'found' }
+export function decideCreateState(response: DiscoveryResponse): CreateStateDecision {
+  const parsed = parseResponse(response)
+  if (parsed.kind === 'event') {
+    return parsed.node?.value === 'started' ? { kind: 'created' } : { kind: 'exists' }
   }
-  return reading.errorCode === KEY_EXISTS
-    ? { kind: 'found' }
-    : { kind: 'refused', error: reading.error }
+  return parsed.errorCode === KEY_EXISTS
+    ? { kind: 'exists' }
+    : { kind: 'error', error: parsed.error }
 }
 
 /**
- * Decides whom to join: everybody listed besides this machine, in the order of the answer.
+ * Selects the peers to join: every registered machine except this one, in response order. With a
+ * stale token whose registrations have expired, there are none.
  *
- * @param prefix As the log prints it, for the message about a missing key.
+ * @param prefix - The key prefix, used in the error for a missing key.
  *
  * Source: etcd v0.4.9, discovery/discovery.go, findPeers.
  */
-export function decideList(answer: DiscoveryAnswer, name: string, prefix: string): ListDecision {
-  const reading = readAnswer(answer)
-  if (reading.kind === 'error') return { kind: 'refused', error: reading.error }
-  if (reading.node === null) return { kind: 'refused', error: `${prefix} key doesn't exist.` }
-  const urls = listed(reading.node.nodes)
+export function decidePeerList(
+  response: DiscoveryResponse,
+  name: string,
+  prefix: string,
+): PeerListDecision {
+  const parsed = parseResponse(response)
+  if (parsed.kind === 'error') return { kind: 'error', error: parsed.error }
+  if (parsed.node === null) return { kind: 'error', error: `${prefix} key doesn't exist.` }
+  const urls = toEntries(parsed.node.nodes)
     .filter((entry) => !entry.key.endsWith(`/${name}`))
     .map((entry) => entry.value)
-  return urls.length > 0 ? { kind: 'peers', urls } : { kind: 'alone', error: NO_PEER_LISTED }
+  return urls.length > 0 ? { kind: 'peers', urls } : { kind: 'no-peers', error: NO_PEERS_ERROR }
 }
 
-/** `host:port` of a peer URL; a value without a scheme stays as it is. */
+/** Returns the `host:port` of a peer URL. A value without a scheme is returned unchanged. */
 export function withoutScheme(url: string): string {
   return /^[a-z][a-z0-9+.-]*:\/\/([^/?#]*)/i.exec(url)?.[1] ?? url
 }
@@ -90,16 +96,16 @@ interface Entry {
   readonly value: string
 }
 
-type Reading =
+type ParsedResponse =
   | { readonly kind: 'event'; readonly node: Fields | null }
   | { readonly kind: 'error'; readonly errorCode: number; readonly error: string }
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** Reads an answer as go-etcd does: 200 and 201 carry an event, everything else an error. */
-function readAnswer({ status, body }: DiscoveryAnswer): Reading {
+/** Parses a response as go-etcd does: 200 and 201 carry an event, any other status an error. */
+function parseResponse({ status, body }: DiscoveryResponse): ParsedResponse {
   const json = parseObject(body)
-  if (json === undefined) return { kind: 'error', errorCode: 0, error: jsonComplaint(body) }
+  if (json === undefined) return { kind: 'error', errorCode: 0, error: formatJsonError(body) }
   if (status === 200 || status === 201) return { kind: 'event', node: fieldsOf(json.node) }
   const errorCode = typeof json.errorCode === 'number' ? json.errorCode : 0
   const index = typeof json.index === 'number' ? json.index : 0
@@ -107,7 +113,7 @@ function readAnswer({ status, body }: DiscoveryAnswer): Reading {
   return { kind: 'error', errorCode, error }
 }
 
-function listed(nodes: unknown): Entry[] {
+function toEntries(nodes: unknown): Entry[] {
   if (!Array.isArray(nodes)) return []
   return nodes.map((node) => {
     const fields = fieldsOf(node)
@@ -136,14 +142,14 @@ function textOf(value: unknown): string {
 }
 
 /**
- * What Go's JSON reader says about a body that is no JSON object; only texts and pages of HTTP
- * servers are told apart, as no etcd sends other ones.
+ * Returns the encoding/json error for a body that is not a JSON object. Covers only empty bodies
+ * and the text or HTML pages of HTTP servers, since etcd sends no other invalid body.
  */
-function jsonComplaint(body: string): string {
+function formatJsonError(body: string): string {
   const text = body.trim()
   if (text === '') return 'unexpected end of JSON input'
   const number = /^-?\d+\s*/.exec(text)
-  const culprit = number === null ? text.charAt(0) : text.charAt(number[0].length)
-  const where = number === null ? 'looking for beginning of value' : 'after top-level value'
-  return `invalid character '${culprit}' ${where}`
+  const char = number === null ? text.charAt(0) : text.charAt(number[0].length)
+  const context = number === null ? 'looking for beginning of value' : 'after top-level value'
+  return `invalid character '${char}' ${context}`
 }

@@ -1,79 +1,75 @@
 import { ms, NEVER, seconds } from '../../base/time.ts'
 import type { ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import type { ExchangeId, Head, Headers, Method, Timeouts } from '../../sim/network/http.ts'
-import { headerOf } from '../../sim/network/http.ts'
-import { resolveLocation, targetOf } from '../../sim/network/request-url.ts'
-import type { DiscoveryAnswer } from './v04-decision.ts'
+import type { ExchangeId, Headers, Method, ResponseHead, Timeouts } from '../../sim/network/http.ts'
+import { getHeader } from '../../sim/network/http.ts'
+import { parseRequestTarget, resolveLocation } from '../../sim/network/request-url.ts'
+import type { DiscoveryResponse } from './v04-decision.ts'
 
-/** The timer that ends the pause after a failed try; its key is the call's. */
-export const RETRY_TIMER = 'discovery-retry'
+/** Fires when the delay after a failed attempt ends. Keyed by the call's `key`. */
+export const DISCOVERY_RETRY_TIMER = 'discovery-retry'
 
-/** What is asked, the same in every try. */
-export interface CallRequest {
+export interface GoEtcdRequest {
   readonly method: Method
-  /** Absolute; every try begins here again. */
+  /** Absolute URL. Every attempt starts here, even after a redirect. */
   readonly url: string
-  /** A form; empty for none. */
+  /** URL-encoded form; empty for no body. */
   readonly body: string
 }
 
 /**
- * One request of the go-etcd client with its tries, as part of a program's state.
+ * State of one go-etcd request across its retries and redirects.
  *
  * Source: etcd v0.4.9, go-etcd, etcd/requests.go, sendRequest and handleResp.
  */
-export interface Call {
-  readonly request: CallRequest
-  /** Key of its pause timer; calls that run at the same time differ in it. */
+export interface GoEtcdCall {
+  readonly request: GoEtcdRequest
+  /** Key of the retry timer. Concurrent calls need different keys. */
   readonly key: number
-  /** Tries begun so far, 1 or 2. */
-  tries: number
-  /** Redirects followed within this try. */
+  /** Attempts started so far: 1 or 2. */
+  attempts: number
+  /** Redirects followed in the current attempt. */
   redirects: number
-  /** URL of the exchange under way or last made. */
+  /** URL of the current or most recent exchange. */
   url: string
-  /** Null during the pause between two tries. */
+  /** Null during the retry delay. */
   exchange: ExchangeId | null
-  head: Head | null
+  head: ResponseHead | null
   body: string
 }
 
-/** What a call came to. */
-export type CallResult =
-  | { readonly kind: 'answered'; readonly answer: DiscoveryAnswer }
-  /** Both tries failed. */
+export type GoEtcdResult =
+  | { readonly kind: 'response'; readonly response: DiscoveryResponse }
+  /** Both attempts failed. */
   | { readonly kind: 'unreachable' }
 
-/** Two tries for each machine that the client knows, and it knows one. */
-const MAX_TRIES = 2
-const PAUSE_US = ms(200)
-/** Go's HTTP library gives up when the tenth redirect would make the eleventh request. */
+/** go-etcd makes two attempts per known endpoint, and discovery has one endpoint. */
+const MAX_ATTEMPTS = 2
+const RETRY_DELAY_US = ms(200)
+/** Go's net/http stops at the tenth redirect, before an eleventh request. */
 const MAX_REQUESTS = 10
 const TIMEOUTS: Timeouts = { dial: seconds(1), header: NEVER, total: NEVER }
 const FINAL_STATUSES: ReadonlySet<number> = new Set([200, 201, 400, 403, 404, 412])
 
-/** Begins a call with its first try. */
-export function beginCall(request: CallRequest, key: number, system: System): Call {
-  const call: Call = {
+export function startGoEtcdCall(request: GoEtcdRequest, key: number, system: System): GoEtcdCall {
+  const call: GoEtcdCall = {
     request,
     key,
-    tries: 0,
+    attempts: 0,
     redirects: 0,
     url: request.url,
     exchange: null,
     head: null,
     body: '',
   }
-  tryOnce(call, system)
+  startAttempt(call, system)
   return call
 }
 
-/** Whether an input is about this call. */
-export function isCallInput(call: Call, input: ProgramInput): boolean {
+export function isGoEtcdInput(call: GoEtcdCall, input: ProgramInput): boolean {
   switch (input.kind) {
     case 'timer':
-      return input.timer === RETRY_TIMER && input.key === call.key
+      return input.timer === DISCOVERY_RETRY_TIMER && input.key === call.key
     case 'head':
     case 'chunk':
     case 'ended':
@@ -84,15 +80,15 @@ export function isCallInput(call: Call, input: ProgramInput): boolean {
   }
 }
 
-/** Handles one input of this call; gives the result when it is decided. */
-export function advanceCall(
-  call: Call,
+/** Handles an input of this call. Returns the result once the call has finished. */
+export function advanceGoEtcdCall(
+  call: GoEtcdCall,
   input: ProgramInput,
   system: System,
-): CallResult | undefined {
+): GoEtcdResult | undefined {
   switch (input.kind) {
     case 'timer':
-      return tryAgain(call, system)
+      return retry(call, system)
     case 'head':
       call.head = input.head
       return undefined
@@ -100,83 +96,81 @@ export function advanceCall(
       if (typeof input.body === 'string') call.body += input.body
       return undefined
     case 'ended':
-      return judge(call, system)
+      return handleResponse(call, system)
     case 'failed':
-      return failedTry(call, system)
+      return handleFailure(call, system)
     default:
       return undefined
   }
 }
 
-/** A copy that shares only immutable values. */
-export function cloneCall(call: Call): Call {
+export function cloneGoEtcdCall(call: GoEtcdCall): GoEtcdCall {
   return { ...call }
 }
 
-/** Judges a whole answer by its status. */
-function judge(call: Call, system: System): CallResult | undefined {
+function handleResponse(call: GoEtcdCall, system: System): GoEtcdResult | undefined {
   const status = call.head?.status ?? 0
   if (FINAL_STATUSES.has(status)) {
-    return { kind: 'answered', answer: { status, body: call.body } }
+    return { kind: 'response', response: { status, body: call.body } }
   }
-  if (status === 307) return follow(call, system)
-  if (status === 500) return pause(call, system)
-  return tryAgain(call, system)
+  if (status === 307) return followRedirect(call, system)
+  if (status === 500) return scheduleRetry(call, system)
+  return retry(call, system)
 }
 
 /**
- * Follows a redirect inside the HTTP library: it costs no try, and the next try begins at the first
- * host again.
+ * Follows a redirect as net/http does. It does not count as an attempt, and the next attempt starts
+ * at the original URL.
  *
- * Departure: binaries of 2014 could not repeat a PUT by themselves; the client remembered the new
- * host instead, at the cost of one try. The recordings were made with a newer Go.
+ * Departure: binaries built in 2014 did not follow a redirected PUT in net/http. go-etcd switched
+ * to the new host instead, which used up an attempt. The recordings were made with a newer Go.
  *
- * Source: recording own-discovery-cluster; Go 1.19, net/http/client.go, defaultCheckRedirect.
+ * Source: test/fixtures/etcd-0.4/own-discovery-cluster.json; Go 1.19, net/http/client.go, defaultCheckRedirect.
  */
-function follow(call: Call, system: System): CallResult | undefined {
-  const location = call.head === null ? undefined : headerOf(call.head.headers, 'Location')
+function followRedirect(call: GoEtcdCall, system: System): GoEtcdResult | undefined {
+  const location = call.head === null ? undefined : getHeader(call.head.headers, 'Location')
   const next = location === undefined ? undefined : resolveLocation(call.url, location)
   call.redirects += 1
-  if (next === undefined || call.redirects >= MAX_REQUESTS) return pause(call, system)
+  if (next === undefined || call.redirects >= MAX_REQUESTS) return scheduleRetry(call, system)
   return send(call, next, call.url, system)
 }
 
-/** A broken answer with a final status is tried again at once, any other failure after a pause. */
-function failedTry(call: Call, system: System): CallResult | undefined {
-  if (call.head !== null && FINAL_STATUSES.has(call.head.status)) return tryAgain(call, system)
-  return pause(call, system)
+/** Retries at once if the body of a final response was truncated, and after a delay otherwise. */
+function handleFailure(call: GoEtcdCall, system: System): GoEtcdResult | undefined {
+  if (call.head !== null && FINAL_STATUSES.has(call.head.status)) return retry(call, system)
+  return scheduleRetry(call, system)
 }
 
-/** The client pauses after every failed try, the last one included. */
-function pause(call: Call, system: System): undefined {
+/** go-etcd sleeps even after the last attempt, before it reports the failure. */
+function scheduleRetry(call: GoEtcdCall, system: System): undefined {
   call.exchange = null
-  system.setTimer(RETRY_TIMER, call.key, PAUSE_US)
+  system.setTimer(DISCOVERY_RETRY_TIMER, call.key, RETRY_DELAY_US)
 }
 
-function tryAgain(call: Call, system: System): CallResult | undefined {
-  if (call.tries >= MAX_TRIES) return { kind: 'unreachable' }
-  return tryOnce(call, system)
+function retry(call: GoEtcdCall, system: System): GoEtcdResult | undefined {
+  if (call.attempts >= MAX_ATTEMPTS) return { kind: 'unreachable' }
+  return startAttempt(call, system)
 }
 
-function tryOnce(call: Call, system: System): undefined {
-  call.tries += 1
+function startAttempt(call: GoEtcdCall, system: System): undefined {
+  call.attempts += 1
   call.redirects = 0
   return send(call, call.request.url, null, system)
 }
 
-function send(call: Call, url: string, referer: string | null, system: System): undefined {
+function send(call: GoEtcdCall, url: string, referer: string | null, system: System): undefined {
   call.url = url
   call.head = null
   call.body = ''
-  const target = targetOf(url)
-  if (target === undefined) return pause(call, system)
+  const target = parseRequestTarget(url)
+  if (target === undefined) return scheduleRetry(call, system)
   const { method, body } = call.request
   const headers = requestHeaders(target.authority, body, referer)
   const request = { method, path: target.path, headers, body }
   call.exchange = system.request(target.endpoint, request, TIMEOUTS)
 }
 
-/** Headers in the order in which they were recorded. */
+/** Returns the headers in the order seen in the recordings. */
 function requestHeaders(authority: string, body: string, referer: string | null): Headers {
   const headers: [string, string][] = [
     ['Host', authority],

@@ -1,27 +1,32 @@
+// The v2 discovery client (upstream: etcdserver/api/v2discovery). It reads the cluster size, lists
+// the registrations, registers this member, and watches until `size` members have registered. This
+// file handles inputs, errors and retries. `v2-request.ts` holds the state and sends requests,
+// `v2-response.ts` parses responses, and `v2-progress.ts` moves to the next step after a success.
+
 import { seconds } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import { goDialFailure } from '../../sim/network/go-errors.ts'
-import { type ConnectionFailure, headerOf } from '../../sim/network/http.ts'
-import { targetOf } from '../../sim/network/request-url.ts'
-import { pauseSeconds, pauseText } from './v2-decision.ts'
-import { failed, type SizedOutcome, type SizedTools } from './v2-outcome.ts'
-import { panic, takeNode } from './v2-progress.ts'
+import { formatGoDialError } from '../../sim/network/go-errors.ts'
+import { type ConnectionFailure, getHeader } from '../../sim/network/http.ts'
+import { parseRequestTarget } from '../../sim/network/request-url.ts'
+import { backoffSeconds, formatBackoff } from './v2-decision.ts'
+import { failedOutcome, type V2DiscoveryContext, type V2DiscoveryOutcome } from './v2-outcome.ts'
+import { handleRegistryNode, nilPointerPanic } from './v2-progress.ts'
 import {
-  askSize,
-  askWait,
-  createSized,
-  follow,
-  PAUSE_TIMER,
-  type SizedClient,
-  type SizedOptions,
-  undialable,
+  BACKOFF_TIMER,
+  createV2DiscoveryClient,
+  followRedirect,
+  formatUndialableUrlError,
+  requestClusterSize,
+  type V2DiscoveryClient,
+  type V2DiscoveryOptions,
+  watchRegistry,
 } from './v2-request.ts'
-import { type RegistryAnswer, readAnswer } from './v2-response.ts'
+import { parseRegistryResponse, type RegistryResponse } from './v2-response.ts'
 
-/** Timers of the client: a program that embeds it lists them among its own. */
-export const SIZED_TIMERS = [PAUSE_TIMER]
+/** The client's timers. A program that embeds the client must declare them. */
+export const V2_DISCOVERY_TIMERS = [BACKOFF_TIMER]
 
 const MAX_REDIRECTS = 10
 const INVALID_JSON =
@@ -29,177 +34,188 @@ const INVALID_JSON =
 const KEY_EXISTS = 105
 
 /**
- * Begins: asks for the size.
- *
- * A program embeds the client like this: `startSized` once; every input for which `isSizedInput`
- * holds goes to `advanceSized`, whose first outcome that is not undefined is the result.
+ * Starts v2 discovery by requesting the cluster size. Pass every input that matches
+ * `isV2DiscoveryInput` to `advanceV2Discovery` until it returns an outcome.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, joinCluster and getCluster.
  */
-export function startSized(options: SizedOptions, system: System): SizedClient {
-  const client = createSized(options)
-  askSize(client, false, system)
+export function startV2Discovery(options: V2DiscoveryOptions, system: System): V2DiscoveryClient {
+  const client = createV2DiscoveryClient(options)
+  requestClusterSize(client, false, system)
   return client
 }
 
-/** Whether an input is about this client. */
-export function isSizedInput({ exchange }: SizedClient, input: ProgramInput): boolean {
-  if (input.kind === 'timer') return input.timer === PAUSE_TIMER
-  const isMine = 'exchange' in input && input.kind !== 'request' && input.kind !== 'aborted'
-  return isMine && exchange !== 0 && input.exchange === exchange
+export function isV2DiscoveryInput({ exchange }: V2DiscoveryClient, input: ProgramInput): boolean {
+  if (input.kind === 'timer') return input.timer === BACKOFF_TIMER
+  const isResponse = 'exchange' in input && input.kind !== 'request' && input.kind !== 'aborted'
+  return isResponse && exchange !== 0 && input.exchange === exchange
 }
 
-/** Takes an input that belongs to the client; the outcome once it is over. */
-export function advanceSized(
-  client: SizedClient,
+/** Handles an input of this client. Returns the outcome once discovery has finished. */
+export function advanceV2Discovery(
+  client: V2DiscoveryClient,
   input: ProgramInput,
-  tools: SizedTools,
-): SizedOutcome | undefined {
+  context: V2DiscoveryContext,
+): V2DiscoveryOutcome | undefined {
   switch (input.kind) {
     case 'timer':
-      if (client.step.kind !== 'paused') return takeTrouble(client, undialable(client.asked), tools)
-      askSize(client, client.step.isChecking, tools.system)
+      if (client.step.kind !== 'backoff')
+        return handleClusterError(client, formatUndialableUrlError(client.requestUrl), context)
+      requestClusterSize(client, client.step.isRecheck, context.system)
       return undefined
     case 'head':
       client.status = input.head.status
-      client.index = headerOf(input.head.headers, 'X-Etcd-Index') ?? ''
-      client.location = headerOf(input.head.headers, 'Location') ?? ''
+      client.index = getHeader(input.head.headers, 'X-Etcd-Index') ?? ''
+      client.location = getHeader(input.head.headers, 'Location') ?? ''
       return undefined
     case 'chunk':
       if (typeof input.body === 'string') client.body += input.body
       return undefined
     case 'ended':
-      return takeEnd(client, tools)
+      return handleEnd(client, context)
     case 'failed':
-      return takeFailure(client, input.failure, tools)
+      return handleFailure(client, input.failure, context)
     default:
       return undefined
   }
 }
 
-/** A copy that goes its own way. */
-export function cloneSized(client: SizedClient): SizedClient {
+export function cloneV2Discovery(client: V2DiscoveryClient): V2DiscoveryClient {
   return { ...client, found: [...client.found] }
 }
 
 /** Source: etcd v3.4.23, client/client.go, redirectFollowingHTTPClient.Do. */
-function takeEnd(client: SizedClient, tools: SizedTools): SizedOutcome | undefined {
+function handleEnd(
+  client: V2DiscoveryClient,
+  context: V2DiscoveryContext,
+): V2DiscoveryOutcome | undefined {
   const { status, location } = client
-  if (status < 300 || status > 399) return takeAnswer(client, readAnswer(client), tools)
-  if (location === '') return takeTrouble(client, 'location header not set', tools)
+  if (status < 300 || status > 399)
+    return handleResponse(client, parseRegistryResponse(client), context)
+  if (location === '') return handleClusterError(client, 'location header not set', context)
   if (client.redirects >= MAX_REDIRECTS) {
-    return takeTrouble(client, 'client: too many redirects', tools)
+    return handleClusterError(client, 'client: too many redirects', context)
   }
-  follow(client, location, tools.system)
+  followRedirect(client, location, context.system)
   return undefined
 }
 
-function takeFailure(
-  client: SizedClient,
+function handleFailure(
+  client: V2DiscoveryClient,
   failure: ConnectionFailure,
-  tools: SizedTools,
-): SizedOutcome | undefined {
-  // The limit of a request is shorter than that of its dial; a wait feels only the latter.
-  const isOverdue = client.deadline !== null && failure.endsWith('-timeout')
-  if (isOverdue) return failed('context deadline exceeded', 'unanswered')
-  return takeTrouble(client, failureText(client, failure), tools)
+  context: V2DiscoveryContext,
+): V2DiscoveryOutcome | undefined {
+  // The request timeout is shorter than the dial timeout, so only a watch can hit the latter.
+  const timedOut = client.deadline !== null && failure.endsWith('-timeout')
+  if (timedOut) return failedOutcome('context deadline exceeded', 'timeout')
+  return handleClusterError(client, formatConnectionFailure(client, failure), context)
 }
 
-function takeAnswer(
-  client: SizedClient,
-  answer: RegistryAnswer,
-  tools: SizedTools,
-): SizedOutcome | undefined {
+function handleResponse(
+  client: V2DiscoveryClient,
+  response: RegistryResponse,
+  context: V2DiscoveryContext,
+): V2DiscoveryOutcome | undefined {
   const { step } = client
-  switch (answer.kind) {
-    case 'trouble':
-      return takeTrouble(client, answer.detail, tools)
+  switch (response.kind) {
+    case 'server-error':
+      return handleClusterError(client, response.detail, context)
     case 'error': {
-      const isTaken = step.kind === 'registering' && answer.code === KEY_EXISTS
-      if (isTaken && tools.rules?.registersAgain === true) {
-        askSize(client, true, tools.system)
+      const isDuplicateId = step.kind === 'registering' && response.code === KEY_EXISTS
+      if (isDuplicateId && context.rules?.allowDuplicateId === true) {
+        requestClusterSize(client, true, context.system)
         return undefined
       }
-      return isTaken ? failed(answer.text, 'duplicate-id') : failed(answer.text)
+      return isDuplicateId
+        ? failedOutcome(response.text, 'duplicate-id')
+        : failedOutcome(response.text)
     }
     case 'empty':
-      // A service that gives up on a wait says nothing: the same is asked once more.
-      if (step.kind !== 'waiting' && step.kind !== 'seeing-self') {
-        return failed('client: response body is empty')
+      // The service ends a timed-out watch with an empty body. Restart the watch.
+      if (step.kind !== 'waiting' && step.kind !== 'watching-self') {
+        return failedOutcome('client: response body is empty')
       }
-      askWait(client, tools.system)
+      watchRegistry(client, context.system)
       return undefined
     case 'not-json':
-      return failed(step.kind === 'size' ? 'discovery: bad discovery endpoint' : INVALID_JSON)
+      return failedOutcome(
+        step.kind === 'size' ? 'discovery: bad discovery endpoint' : INVALID_JSON,
+      )
     case 'no-node':
-      return panic()
+      return nilPointerPanic()
     case 'node':
-      return takeNode(client, answer, tools)
+      return handleRegistryNode(client, response, context)
     default:
-      return unreachable(answer)
+      return unreachable(response)
   }
 }
 
-const DISCOVERY = 'discovery'
+const LOG_PACKAGE = 'discovery'
 
-/** Why an exchange failed, in the words of Go's network library. */
-function failureText(client: SizedClient, failure: ConnectionFailure): string {
+/** Formats a connection failure as Go's net package does. */
+function formatConnectionFailure(client: V2DiscoveryClient, failure: ConnectionFailure): string {
   if (failure === 'reset') return client.status === 0 ? 'EOF' : 'unexpected EOF'
-  const through = targetOf(client.proxy)
-  const endpoint = (through ?? targetOf(client.asked))?.endpoint ?? { host: '', port: 0 }
-  // Whatever limit ran out, it is told as that of the dial.
+  const proxy = parseRequestTarget(client.proxy)
+  const endpoint = (proxy ?? parseRequestTarget(client.requestUrl))?.endpoint ?? {
+    host: '',
+    port: 0,
+  }
+  // Every timeout is reported as a dial timeout.
   const isTimeout = failure.endsWith('-timeout')
-  const why = goDialFailure(endpoint, isTimeout ? 'dial-timeout' : failure) ?? ''
-  return through === undefined ? why : `proxyconnect tcp: ${why}`
+  const message = formatGoDialError(endpoint, isTimeout ? 'dial-timeout' : failure) ?? ''
+  return proxy === undefined ? message : `proxyconnect tcp: ${message}`
 }
 
 /**
- * Takes what went wrong between the client and the registry: it is asked again after a pause, except
- * about the own registration, which is made once.
+ * Handles a network error or 5xx response. Reads and the watch for peers are retried with backoff.
+ * The registration and the watch that confirms it are not retried.
  *
  * Source: etcd v3.4.23, client/client.go, httpClusterClient.Do; client/cluster_error.go;
  * etcdserver/api/v2discovery/discovery.go, createSelf.
  */
-function takeTrouble(
-  client: SizedClient,
+function handleClusterError(
+  client: V2DiscoveryClient,
   detail: string,
-  tools: SizedTools,
-): SizedOutcome | undefined {
+  context: V2DiscoveryContext,
+): V2DiscoveryOutcome | undefined {
   const { step } = client
   switch (step.kind) {
     case 'registering':
-      return failed(detail)
-    case 'seeing-self': {
-      // Only here the whole error is printed, with the line break that ends each of its details.
+      return failedOutcome(detail)
+    case 'watching-self': {
+      // Only this step prints the full ClusterError, which ends each detail with a newline.
       const unavailable = 'client: etcd cluster is unavailable or misconfigured'
-      return failed(`${unavailable}; error #0: ${detail}\n`)
+      return failedOutcome(`${unavailable}; error #0: ${detail}\n`)
     }
     case 'size':
     case 'list':
-      return pause(client, { detail, what: 'cluster status check' }, step.isChecking, tools)
+      return backOff(client, { detail, operation: 'cluster status check' }, step.isRecheck, context)
     case 'waiting':
-      return pause(client, { detail, what: 'waiting for other nodes' }, true, tools)
-    case 'paused':
+      return backOff(client, { detail, operation: 'waiting for other nodes' }, true, context)
+    case 'backoff':
       return undefined
     default:
       return unreachable(step)
   }
 }
 
-/** Source: the same, checkClusterRetry, waitNodesRetry and logAndBackoffForRetry. */
-function pause(
-  client: SizedClient,
-  { detail, what }: { readonly detail: string; readonly what: string },
-  isChecking: boolean,
-  { system, say }: SizedTools,
+/**
+ * Source: etcd v3.4.23, v2discovery/discovery.go, checkClusterRetry, waitNodesRetry and
+ * logAndBackoffForRetry.
+ */
+function backOff(
+  client: V2DiscoveryClient,
+  { detail, operation }: { readonly detail: string; readonly operation: string },
+  isRecheck: boolean,
+  { system, log }: V2DiscoveryContext,
 ): undefined {
-  client.pauses += 1
-  const length = pauseSeconds(client.pauses)
-  const next = `retrying in ${pauseText(length)}`
-  say('E', DISCOVERY, `error #0: ${detail}`)
-  say('I', DISCOVERY, `${what}: error connecting to ${client.endpoint}, ${next}`)
-  client.step = { kind: 'paused', isChecking }
+  client.retries += 1
+  const delaySeconds = backoffSeconds(client.retries)
+  const next = `retrying in ${formatBackoff(delaySeconds)}`
+  log('E', LOG_PACKAGE, `error #0: ${detail}`)
+  log('I', LOG_PACKAGE, `${operation}: error connecting to ${client.endpoint}, ${next}`)
+  client.step = { kind: 'backoff', isRecheck }
   client.exchange = 0
-  system.setTimer(PAUSE_TIMER, 0, seconds(length))
+  system.setTimer(BACKOFF_TIMER, 0, seconds(delaySeconds))
   return undefined
 }

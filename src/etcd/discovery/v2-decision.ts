@@ -1,58 +1,57 @@
 import { baseName, compareBytes } from '../v2store/path.ts'
 import type { RegistryNode } from './v2-response.ts'
 
-/** One registration as the registry holds it. */
+/** A member's entry in the discovery registry. */
 export interface Registration {
-  /** The member's id: the last part of its key. */
+  /** The member ID, which is the last segment of the key. */
   readonly id: string
   /** `name=url,name=url`. */
   readonly value: string
   readonly createdIndex: number
 }
 
-/** The longest pause is 2 to this power, in seconds. */
-const MAX_DOUBLINGS = 8
+/** The maximum backoff is 2 to this power, in seconds. */
+const MAX_BACKOFF_EXPONENT = 8
 
 /**
- * The cluster size that a text means; undefined for what Go's unsigned parser refuses.
+ * Parses `_config/size`. Returns undefined if Go's `strconv.ParseUint` would reject it.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, checkCluster.
  */
-export function parseSize(text: string): number | undefined {
+export function parseClusterSize(text: string): number | undefined {
   if (!/^\d+$/.test(text) || BigInt(text) >= 2n ** 64n) return undefined
   return Number(text)
 }
 
 /**
- * The registrations of a listing, oldest first: all children but `_config`.
+ * Returns the registrations in a token's directory, oldest first: every child except `_config`.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, checkCluster.
  */
-export function registrationsIn(node: RegistryNode): readonly Registration[] {
+export function listRegistrations(node: RegistryNode): readonly Registration[] {
   return node.nodes
     .filter(({ key }) => baseName(key) !== '_config')
-    .map(registrationOf)
+    .map(toRegistration)
     .sort((a, b) => a.createdIndex - b.createdIndex || compareBytes(a.id, b.id))
 }
 
-/** A registration as a node of the registry, or an event about it, shows it. */
-export function registrationOf({ key, value, createdIndex }: RegistryNode): Registration {
+export function toRegistration({ key, value, createdIndex }: RegistryNode): Registration {
   return { id: baseName(key), value, createdIndex }
 }
 
 /**
- * Whether the cluster is full for this machine: place `size - 1` is taken, and this machine has none
- * of the places up to it.
+ * Returns true if there are at least `size` registrations and this machine is not among the first
+ * `size`.
  *
- * The first `size` registrations are the cluster for good. Anyone later is refused, even if all of
- * them are gone: "gone" and "cut off" look alike from here. A size of 0 is never reached, as the
- * place before the first one wraps around.
+ * Those registrations form the cluster permanently. A later member is rejected even if all of them
+ * are gone (a stale token), because a dead cluster and a partitioned one look the same from here. A
+ * cluster of size 0 is never full, because upstream's unsigned `size - 1` wraps around.
  *
- * @param registrations Oldest first.
+ * @param registrations - Sorted oldest first.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, checkCluster.
  */
-export function isFull(
+export function isClusterFull(
   registrations: readonly Registration[],
   size: number,
   ownId: string,
@@ -62,42 +61,41 @@ export function isFull(
 }
 
 /**
- * Whole seconds before the next attempt: 2, 4, 8 and so on to 256, which then repeats.
+ * Returns the delay before a retry, in seconds: 2, 4, 8 and so on, capped at 256.
  *
- * @param attempt Pauses so far, this one included; at least 1.
+ * @param attempt - The number of this retry, starting at 1.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, logAndBackoffForRetry.
  */
-export function pauseSeconds(attempt: number): number {
-  return 2 ** Math.min(attempt, MAX_DOUBLINGS)
+export function backoffSeconds(attempt: number): number {
+  return 2 ** Math.min(attempt, MAX_BACKOFF_EXPONENT)
 }
 
-/** A pause as Go prints it: `2s`, `1m4s`, `4m16s`. */
-export function pauseText(seconds: number): string {
+/** Formats a delay as a Go duration: `2s`, `1m4s`, `4m16s`. */
+export function formatBackoff(seconds: number): string {
   const minutes = Math.floor(seconds / 60)
   return minutes === 0 ? `${seconds}s` : `${minutes}m${seconds % 60}s`
 }
 
-/** What the registrations of a whole cluster make. */
-export type ClusterVerdict =
-  /** `text`: the values of all, joined by commas. */
+export type InitialClusterResult =
+  /** `text` is the initial cluster string: all registration values, joined by commas. */
   | { readonly kind: 'cluster'; readonly text: string }
   | { readonly kind: 'invalid-url' }
   | { readonly kind: 'duplicate-name' }
 
 /**
- * Puts the values of all registrations together.
+ * Joins the registrations into an initial cluster string and validates it.
  *
- * @param countNames How many different names a list of `name=url` pairs has; undefined when it
- * cannot be read.
+ * @param countNames - Counts the distinct names in a list of `name=url` pairs, or returns undefined
+ *   if the list is invalid.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, nodesToCluster.
  */
-export function judgeRegistrations(
+export function registrationsToCluster(
   registrations: readonly Registration[],
   size: number,
   countNames: (text: string) => number | undefined,
-): ClusterVerdict {
+): InitialClusterResult {
   const text = registrations.map(({ value }) => value).join(',')
   const names = countNames(text)
   if (names === undefined) return { kind: 'invalid-url' }

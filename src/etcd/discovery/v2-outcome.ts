@@ -1,36 +1,48 @@
 import type { System } from '../../sim/host/system.ts'
 import type { DiscoveryRules } from './bug-hooks.ts'
 
-/** How discovery ends. */
-export type SizedOutcome =
-  /** `text`: `name=url` pairs of exactly as many registrations as the size says. */
+export type V2DiscoveryOutcome =
+  /** `text` is the initial cluster string: the `name=url` pairs of exactly `size` registrations. */
   | { readonly kind: 'cluster'; readonly text: string }
-  /** Others have all places. A proxy hears this only after a wait: before, a full cluster is one. */
+  /**
+   * Other machines hold the first `size` registrations. A proxy gets this outcome only on a
+   * recheck; on its first listing it gets `cluster`.
+   */
   | { readonly kind: 'full' }
-  /** `reason` as etcd prints it; it can hold a line break. */
-  | { readonly kind: 'failed'; readonly error: SizedFailure; readonly reason: string }
-  /** The process panics; the line is the first of what Go prints. */
+  /** `reason` is the text that etcd logs. It may contain a newline. */
+  | { readonly kind: 'failed'; readonly error: V2DiscoveryFailure; readonly reason: string }
+  /** The process panics. `line` is the first line of Go's panic output. */
   | { readonly kind: 'panic'; readonly line: string }
 
-/** Kinds of failures; only of the first two etcd says more than the reason. */
-export type SizedFailure = 'duplicate-id' | 'duplicate-name' | 'bad-size' | 'unanswered' | 'other'
+/** etcd logs additional advice only for `duplicate-id` and `duplicate-name`. */
+export type V2DiscoveryFailure =
+  | 'duplicate-id'
+  | 'duplicate-name'
+  | 'bad-size'
+  | 'timeout'
+  | 'other'
 
-/** Prints a line: level, package, text. */
-export type SizedSay = (level: 'I' | 'N' | 'E', source: string, text: string) => void
+/** Writes a log line. `source` is the Go package name. */
+export type V2DiscoveryLogger = (level: 'I' | 'N' | 'E', source: string, text: string) => void
 
-/** Counts the names in a list of `name=url` pairs; undefined when it cannot be read. */
+/**
+ * Counts the distinct names in a list of `name=url` pairs. Returns undefined if the list is
+ * invalid.
+ */
 export type CountNames = (text: string) => number | undefined
 
-/** What the client needs besides its state. */
-export interface SizedTools {
+/** Dependencies of the v2 discovery client. */
+export interface V2DiscoveryContext {
   readonly system: System
-  readonly say: SizedSay
+  readonly log: V2DiscoveryLogger
   readonly countNames: CountNames
-  /** Those of the real software when left out. */
+  /** Default: the behaviour of real etcd. */
   readonly rules?: DiscoveryRules
 }
 
-/** The outcome of a client that gives up. */
-export function failed(reason: string, error: SizedFailure = 'other'): SizedOutcome {
+export function failedOutcome(
+  reason: string,
+  error: V2DiscoveryFailure = 'other',
+): V2DiscoveryOutcome {
   return { kind: 'failed', error, reason }
 }

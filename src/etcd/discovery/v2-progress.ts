@@ -4,143 +4,156 @@ import { REAL_DISCOVERY_RULES } from './bug-hooks.ts'
 import { discoveryToken } from './discovery-url.ts'
 import type { DiscoveryEvent } from './event.ts'
 import type { Registration } from './v2-decision.ts'
-import { judgeRegistrations, parseSize, registrationOf, registrationsIn } from './v2-decision.ts'
-import { failed, type SizedOutcome, type SizedTools } from './v2-outcome.ts'
-import type { SizedClient, SizedStep } from './v2-request.ts'
-import { askList, askSize, askWait, register } from './v2-request.ts'
-import type { RegistryAnswer } from './v2-response.ts'
+import {
+  listRegistrations,
+  parseClusterSize,
+  registrationsToCluster,
+  toRegistration,
+} from './v2-decision.ts'
+import { failedOutcome, type V2DiscoveryContext, type V2DiscoveryOutcome } from './v2-outcome.ts'
+import type { V2DiscoveryClient, V2DiscoveryStep } from './v2-request.ts'
+import {
+  registerSelf,
+  requestClusterSize,
+  requestRegistrations,
+  watchRegistry,
+} from './v2-request.ts'
+import type { RegistryResponse } from './v2-response.ts'
 
-const DISCOVERY = 'discovery'
+const LOG_PACKAGE = 'discovery'
 const PANIC = 'panic: runtime error: invalid memory address or nil pointer dereference'
 
-/** What Go prints first when a program looks into nothing. */
-export function panic(): SizedOutcome {
+/** Returns the outcome for a nil pointer dereference in etcd. */
+export function nilPointerPanic(): V2DiscoveryOutcome {
   return { kind: 'panic', line: PANIC }
 }
 
 /**
- * Takes the node that an answer shows, and asks the next question or ends.
+ * Handles a successful response: sends the next request or returns the outcome.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, joinCluster, getCluster,
  * checkCluster.
  */
-export function takeNode(
-  client: SizedClient,
-  { node, index }: Extract<RegistryAnswer, { kind: 'node' }>,
-  tools: SizedTools,
-): SizedOutcome | undefined {
+export function handleRegistryNode(
+  client: V2DiscoveryClient,
+  { node, index }: Extract<RegistryResponse, { kind: 'node' }>,
+  context: V2DiscoveryContext,
+): V2DiscoveryOutcome | undefined {
   const { step } = client
   switch (step.kind) {
     case 'size': {
-      const size = parseSize(node.value)
-      if (size === undefined) return failed('discovery: size key is bad', 'bad-size')
-      client.step = { kind: 'list', isChecking: step.isChecking, size }
-      askList(client, tools.system)
+      const size = parseClusterSize(node.value)
+      if (size === undefined) return failedOutcome('discovery: size key is bad', 'bad-size')
+      client.step = { kind: 'list', isRecheck: step.isRecheck, size }
+      requestRegistrations(client, context.system)
       return undefined
     }
     case 'list':
-      client.found = [...registrationsIn(node)]
-      tellListed(client, tools.system)
-      return afterList(client, step, index, tools)
+      client.found = [...listRegistrations(node)]
+      emitPeersListed(client, context.system)
+      return handleList(client, step, index, context)
     case 'registering':
-      tellRegistered(client, tools.system)
-      client.step = { kind: 'seeing-self', index: node.createdIndex }
-      askWait(client, tools.system)
+      emitRegistered(client, context.system)
+      client.step = { kind: 'watching-self', index: node.createdIndex }
+      watchRegistry(client, context.system)
       return undefined
-    case 'seeing-self':
-      askSize(client, true, tools.system)
+    case 'watching-self':
+      requestClusterSize(client, true, context.system)
       return undefined
     case 'waiting':
-      // Whatever happened to a registration counts as one more, also that it is gone.
-      client.found.push(registrationOf(node))
-      tools.say('N', DISCOVERY, `found peer ${registrationOf(node).id} in the cluster`)
-      return waitOn(client, { size: step.size, index: node.modifiedIndex }, tools)
-    case 'paused':
+      // As in etcd, every watch event counts as a new registration, even a deletion.
+      client.found.push(toRegistration(node))
+      context.log('N', LOG_PACKAGE, `found peer ${toRegistration(node).id} in the cluster`)
+      return waitForPeers(client, { size: step.size, index: node.modifiedIndex }, context)
+    case 'backoff':
       return undefined
     default:
       return unreachable(step)
   }
 }
 
-function tellListed({ url, found }: SizedClient, system: System): void {
+function emitPeersListed({ url, found }: V2DiscoveryClient, system: System): void {
   const peers = found.map(({ value }) => value)
-  tell(system, { kind: 'discovery.peers-listed', token: discoveryToken(url), peers })
+  emit(system, { kind: 'discovery.peers-listed', token: discoveryToken(url), peers })
 }
 
-function tellRegistered({ url: from, registration }: SizedClient, system: System): void {
+function emitRegistered(
+  { url: discoveryUrl, registration }: V2DiscoveryClient,
+  system: System,
+): void {
   const [, name = '', url = ''] = /^([^=]*)=([^,]*)/.exec(registration) ?? []
-  tell(system, { kind: 'discovery.registered', token: discoveryToken(from), name, url })
+  emit(system, { kind: 'discovery.registered', token: discoveryToken(discoveryUrl), name, url })
 }
 
-function tell(system: System, event: DiscoveryEvent): void {
+function emit(system: System, event: DiscoveryEvent): void {
   system.emit(event)
 }
 
-function afterList(
-  client: SizedClient,
-  { size, isChecking }: Extract<SizedStep, { kind: 'list' }>,
+function handleList(
+  client: V2DiscoveryClient,
+  { size, isRecheck }: Extract<V2DiscoveryStep, { kind: 'list' }>,
   index: number,
-  tools: SizedTools,
-): SizedOutcome | undefined {
+  context: V2DiscoveryContext,
+): V2DiscoveryOutcome | undefined {
   const { found, memberId, purpose } = client
   const isJoining = purpose === 'join'
-  const { seats } = tools.rules ?? REAL_DISCOVERY_RULES
-  const seated = seats(found, size, memberId)
-  if (seated === null) {
-    // At its first look a proxy only wants to know who fills the cluster.
-    const isLeftOut = isJoining || isChecking
-    return isLeftOut ? { kind: 'full' } : conclude(found.slice(0, size), size, tools)
+  const { selectMembers } = context.rules ?? REAL_DISCOVERY_RULES
+  const members = selectMembers(found, size, memberId)
+  if (members === null) {
+    // A full cluster is not an error on a proxy's first listing: it only needs the member list.
+    const isRejected = isJoining || isRecheck
+    return isRejected ? { kind: 'full' } : finish(found.slice(0, size), size, context)
   }
-  if (!isChecking && isJoining) {
-    register(client, tools.system)
+  if (!isRecheck && isJoining) {
+    registerSelf(client, context.system)
     return undefined
   }
-  client.found = [...seated]
+  client.found = [...members]
   for (const registration of client.found) {
-    tools.say('N', DISCOVERY, foundLine(client, registration))
+    context.log('N', LOG_PACKAGE, formatFoundLine(client, registration))
   }
-  return waitOn(client, { size, index }, tools)
+  return waitForPeers(client, { size, index }, context)
 }
 
-function foundLine({ memberId }: SizedClient, { id }: Registration): string {
+function formatFoundLine({ memberId }: V2DiscoveryClient, { id }: Registration): string {
   return `found ${id === memberId ? 'self' : 'peer'} ${id} in the cluster`
 }
 
-/** Source: the same, waitNodes. */
-function waitOn(
-  client: SizedClient,
+/** Watches until `size` members have registered. Source: v2discovery/discovery.go, waitNodes. */
+function waitForPeers(
+  client: V2DiscoveryClient,
   { size, index }: { readonly size: number; readonly index: number },
-  tools: SizedTools,
-): SizedOutcome | undefined {
+  context: V2DiscoveryContext,
+): V2DiscoveryOutcome | undefined {
   const { found, purpose } = client
   if (found.length < size) {
     const missing = size - found.length
-    tools.say('N', DISCOVERY, `found ${found.length} peer(s), waiting for ${missing} more`)
+    context.log('N', LOG_PACKAGE, `found ${found.length} peer(s), waiting for ${missing} more`)
     client.step = { kind: 'waiting', size, index: index + 1 }
-    askWait(client, tools.system)
+    watchRegistry(client, context.system)
     return undefined
   }
-  tools.say('N', DISCOVERY, `found ${size} needed peer(s)`)
-  // A member of a cluster without members looks at the first of them; a proxy does not.
-  if (size === 0 && purpose === 'join') return panic()
-  return conclude(found, size, tools)
+  context.log('N', LOG_PACKAGE, `found ${size} needed peer(s)`)
+  // With size 0, a joining member accesses the first member of an empty cluster. A proxy does not.
+  if (size === 0 && purpose === 'join') return nilPointerPanic()
+  return finish(found, size, context)
 }
 
-/** Source: the same, nodesToCluster. */
-function conclude(
+/** Source: v2discovery/discovery.go, nodesToCluster. */
+function finish(
   found: readonly Registration[],
   size: number,
-  { countNames }: SizedTools,
-): SizedOutcome {
-  const verdict = judgeRegistrations(found, size, countNames)
-  switch (verdict.kind) {
+  { countNames }: V2DiscoveryContext,
+): V2DiscoveryOutcome {
+  const result = registrationsToCluster(found, size, countNames)
+  switch (result.kind) {
     case 'cluster':
-      return verdict
+      return result
     case 'invalid-url':
-      return failed('discovery: invalid URL')
+      return failedOutcome('discovery: invalid URL')
     case 'duplicate-name':
-      return failed('discovery: found duplicate name', 'duplicate-name')
+      return failedOutcome('discovery: found duplicate name', 'duplicate-name')
     default:
-      return unreachable(verdict)
+      return unreachable(result)
   }
 }

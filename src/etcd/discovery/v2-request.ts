@@ -2,78 +2,76 @@ import { parseUrl } from '../../base/go/url.ts'
 import { type Micros, NEVER, seconds } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
 import type { ExchangeId, Headers, Timeouts } from '../../sim/network/http.ts'
-import { encodeForm, escapePath, targetOf } from '../../sim/network/request-url.ts'
+import { encodeForm, escapePath, parseRequestTarget } from '../../sim/network/request-url.ts'
 import { joinPath, normalizeKey } from '../v2store/path.ts'
 import type { Registration } from './v2-decision.ts'
 
-/** The timer that ends a pause before the next attempt. */
-export const PAUSE_TIMER = 'sized-pause'
+/** Fires when a backoff ends, or immediately to report a URL that cannot be dialed. */
+export const BACKOFF_TIMER = 'v2-discovery-backoff'
 
-/** Limit of a whole request with its redirects; waits have none. */
-const REQUEST_LIMIT_US = seconds(5)
-/** Waits alone feel it: all other requests are over before. */
-const DIAL_LIMIT_US = seconds(30)
-const PLAIN = 'quorum=false&recursive=false&sorted=false'
+/** Covers a whole request, including redirects. Watches have no timeout. */
+const REQUEST_TIMEOUT_US = seconds(5)
+/** Affects only watches: other requests reach the request timeout first. */
+const DIAL_TIMEOUT_US = seconds(30)
+const GET_QUERY = 'quorum=false&recursive=false&sorted=false'
 
-/** What the client is about to learn. */
-export type SizedStep =
-  /** Steps 1 and 2: size and list; before the registration, or, `isChecking`, after it. */
-  | { readonly kind: 'size'; readonly isChecking: boolean }
-  | { readonly kind: 'list'; readonly isChecking: boolean; readonly size: number }
+/** The request that the client is waiting for. */
+export type V2DiscoveryStep =
+  /** `size` and `list` run before registering, and again afterwards with `isRecheck` set. */
+  | { readonly kind: 'size'; readonly isRecheck: boolean }
+  | { readonly kind: 'list'; readonly isRecheck: boolean; readonly size: number }
   | { readonly kind: 'registering' }
-  | { readonly kind: 'seeing-self'; readonly index: number }
+  | { readonly kind: 'watching-self'; readonly index: number }
   | { readonly kind: 'waiting'; readonly size: number; readonly index: number }
-  | { readonly kind: 'paused'; readonly isChecking: boolean }
+  | { readonly kind: 'backoff'; readonly isRecheck: boolean }
 
-/** What a machine brings to sized discovery. */
-export interface SizedOptions {
-  /** As configured, to the byte: `http://host:port/v2/keys/<path>/<token>`. */
+export interface V2DiscoveryOptions {
+  /** The discovery URL exactly as configured: `http://host:port/v2/keys/<path>/<token>`. */
   readonly url: string
-  /** `get-cluster`: a proxy, which never registers. */
+  /** An etcd proxy uses `get-cluster`, which never registers. */
   readonly purpose: 'join' | 'get-cluster'
   /** The key under which this machine registers; empty for a proxy. */
   readonly memberId: string
   /** `name=url` pairs, sorted and joined by commas; empty for a proxy. */
   readonly registration: string
-  /** URL of the HTTP proxy through which the service is asked; empty for none. */
+  /** URL of the HTTP proxy for discovery requests; empty for none. */
   readonly proxy: string
 }
 
 /**
- * The client of sized discovery, as part of a program's state.
+ * State of the v2 discovery client.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go.
  */
-export interface SizedClient extends SizedOptions {
+export interface V2DiscoveryClient extends V2DiscoveryOptions {
   /** `scheme://host:port`; empty for a URL without scheme. */
   readonly base: string
-  /** `base` as the log shows it: with the URL's query. */
+  /** `base` plus the URL's query, as it appears in log lines. */
   readonly endpoint: string
-  /** Path of the token as given. */
+  /** Path of the discovery URL, not normalized. */
   readonly path: string
-  step: SizedStep
+  step: V2DiscoveryStep
   /** Registrations found so far, oldest first. */
   found: Registration[]
-  /** Pauses made so far: never reset. */
-  pauses: number
-  /** 0 during a pause, and when a URL leads nowhere. */
+  /** Number of backoffs so far. Never reset. */
+  retries: number
+  /** 0 during a backoff, or if the URL cannot be dialed. */
   exchange: ExchangeId
   /** Redirects followed by this request. */
   redirects: number
-  /** URL of the request, redirects followed. */
-  asked: string
-  /** When the request has taken too long, by the monotonic clock; null for a wait. */
+  /** URL of the current request, after redirects. */
+  requestUrl: string
+  /** Request deadline on the monotonic clock; null for a watch. */
   deadline: Micros | null
-  /** 0 until the answer has begun. */
+  /** 0 until the response headers arrive. */
   status: number
-  /** `X-Etcd-Index` as written; empty when absent. */
+  /** The raw `X-Etcd-Index` header; empty if absent. */
   index: string
   location: string
   body: string
 }
 
-/** A client that has asked nothing yet. */
-export function createSized(options: SizedOptions): SizedClient {
+export function createV2DiscoveryClient(options: V2DiscoveryOptions): V2DiscoveryClient {
   const parsed = parseUrl(options.url)
   const { scheme, authority, path, query } =
     parsed.kind === 'url' ? parsed.url : { scheme: '', authority: '', path: '', query: '' }
@@ -83,12 +81,12 @@ export function createSized(options: SizedOptions): SizedClient {
     base,
     endpoint: query === '' ? base : `${base}?${query}`,
     path,
-    step: { kind: 'size', isChecking: false },
+    step: { kind: 'size', isRecheck: false },
     found: [],
-    pauses: 0,
+    retries: 0,
     exchange: 0,
     redirects: 0,
-    asked: '',
+    requestUrl: '',
     deadline: null,
     status: 0,
     index: '',
@@ -97,48 +95,56 @@ export function createSized(options: SizedOptions): SizedClient {
   }
 }
 
-/** Asks for the size: before the registration, or, `isChecking`, after it. */
-export function askSize(client: SizedClient, isChecking: boolean, system: System): void {
-  client.step = { kind: 'size', isChecking }
-  ask(client, `${below(client, '_config/size')}?${PLAIN}`, system)
+/**
+ * Requests `_config/size`. `isRecheck` is true once this member has registered or started waiting
+ * for peers.
+ */
+export function requestClusterSize(
+  client: V2DiscoveryClient,
+  isRecheck: boolean,
+  system: System,
+): void {
+  client.step = { kind: 'size', isRecheck }
+  startRequest(client, `${keyPath(client, '_config/size')}?${GET_QUERY}`, system)
 }
 
-/** Asks for all registrations. */
-export function askList(client: SizedClient, system: System): void {
-  ask(client, `${client.path}?${PLAIN}`, system)
+export function requestRegistrations(client: V2DiscoveryClient, system: System): void {
+  startRequest(client, `${client.path}?${GET_QUERY}`, system)
 }
 
-/** Registers this machine, unless it is registered. */
-export function register(client: SizedClient, system: System): void {
+/** Creates this member's registration. The request fails if the key already exists. */
+export function registerSelf(client: V2DiscoveryClient, system: System): void {
   client.step = { kind: 'registering' }
-  ask(client, `${below(client, client.memberId)}?prevExist=false`, system)
+  startRequest(client, `${keyPath(client, client.memberId)}?prevExist=false`, system)
 }
 
-/** Waits for the own registration to be seen, or for one more. */
-export function askWait(client: SizedClient, system: System): void {
+/**
+ * Starts the watch of the current step: for this member's own registration, or for the next peer.
+ */
+export function watchRegistry(client: V2DiscoveryClient, system: System): void {
   const { step } = client
-  if (step.kind === 'seeing-self') {
+  if (step.kind === 'watching-self') {
     const query = `recursive=false&wait=true&waitIndex=${step.index}`
-    ask(client, `${below(client, client.memberId)}?${query}`, system)
+    startRequest(client, `${keyPath(client, client.memberId)}?${query}`, system)
   } else if (step.kind === 'waiting') {
     const query = `recursive=true&wait=true&waitIndex=${step.index}`
-    ask(client, `${client.path}?${query}`, system)
+    startRequest(client, `${client.path}?${query}`, system)
   }
 }
 
 /**
- * Sends the request of the step on to where a redirect leads: method, form and even the Host header
- * stay. A relative address is not completed, and so leads nowhere.
+ * Resends the current request to a redirect target, keeping the method, the body and even the Host
+ * header. A relative location is not resolved, so it cannot be dialed.
  *
  * Source: etcd v3.4.23, client/client.go, redirectedHTTPAction.
  */
-export function follow(client: SizedClient, location: string, system: System): void {
+export function followRedirect(client: V2DiscoveryClient, location: string, system: System): void {
   client.redirects += 1
   send(client, location, system)
 }
 
-/** Why no connection can be tried for a URL, in the words of Go's HTTP library. */
-export function undialable(url: string): string {
+/** Returns the net/http error for a URL that cannot be dialed. */
+export function formatUndialableUrlError(url: string): string {
   const parsed = parseUrl(url)
   const { scheme, authority } = parsed.kind === 'url' ? parsed.url : { scheme: '', authority: '' }
   if (scheme !== 'http' && scheme !== 'https') return `unsupported protocol scheme "${scheme}"`
@@ -146,29 +152,29 @@ export function undialable(url: string): string {
   return `dial tcp: address ${authority.slice(authority.lastIndexOf(':') + 1)}: invalid port`
 }
 
-/** Longer keys are cleaned, so that one slash joins them; the token's own path is not. */
-function below({ path }: SizedClient, key: string): string {
+/** Returns the path of a key under the token. Unlike the token's own path, it is normalized. */
+function keyPath({ path }: V2DiscoveryClient, key: string): string {
   return joinPath(normalizeKey(path), key)
 }
 
-function ask(client: SizedClient, path: string, system: System): void {
-  const isWait = client.step.kind === 'waiting' || client.step.kind === 'seeing-self'
+function startRequest(client: V2DiscoveryClient, path: string, system: System): void {
+  const isWatch = client.step.kind === 'waiting' || client.step.kind === 'watching-self'
   client.redirects = 0
-  client.deadline = isWait ? null : system.monotonic() + REQUEST_LIMIT_US
+  client.deadline = isWatch ? null : system.monotonic() + REQUEST_TIMEOUT_US
   send(client, client.base + path, system)
 }
 
-function send(client: SizedClient, url: string, system: System): void {
-  client.asked = url
+function send(client: V2DiscoveryClient, url: string, system: System): void {
+  client.requestUrl = url
   client.status = 0
   client.index = ''
   client.location = ''
   client.body = ''
-  const target = targetOf(url)
+  const target = parseRequestTarget(url)
   if (target === undefined) {
-    // No connection can be tried: the client learns it at once.
+    // The URL cannot be dialed. A zero-delay timer delivers the error.
     client.exchange = 0
-    system.setTimer(PAUSE_TIMER, 0, 0)
+    system.setTimer(BACKOFF_TIMER, 0, 0)
     return
   }
   const isPut = client.step.kind === 'registering'
@@ -176,16 +182,16 @@ function send(client: SizedClient, url: string, system: System): void {
   const request = {
     method: isPut ? 'PUT' : 'GET',
     path: escapePath(target.path),
-    headers: headersOf(client, body),
+    headers: requestHeaders(client, body),
     body,
   } as const
-  const through = targetOf(client.proxy)
-  const asked = through === undefined ? request : { ...request, path: target.base + request.path }
-  const endpoint = (through ?? target).endpoint
-  client.exchange = system.request(endpoint, asked, limitsOf(client, system))
+  const proxy = parseRequestTarget(client.proxy)
+  const outgoing = proxy === undefined ? request : { ...request, path: target.base + request.path }
+  const endpoint = (proxy ?? target).endpoint
+  client.exchange = system.request(endpoint, outgoing, requestTimeouts(client, system))
 }
 
-function headersOf({ base }: SizedClient, body: string): Headers {
+function requestHeaders({ base }: V2DiscoveryClient, body: string): Headers {
   const form: Headers =
     body === ''
       ? []
@@ -201,8 +207,8 @@ function headersOf({ base }: SizedClient, body: string): Headers {
   ]
 }
 
-function limitsOf({ deadline }: SizedClient, system: System): Timeouts {
-  if (deadline === null) return { dial: DIAL_LIMIT_US, header: NEVER, total: NEVER }
+function requestTimeouts({ deadline }: V2DiscoveryClient, system: System): Timeouts {
+  if (deadline === null) return { dial: DIAL_TIMEOUT_US, header: NEVER, total: NEVER }
   const total = Math.max(1, deadline - system.monotonic())
   return { dial: total, header: NEVER, total }
 }

@@ -1,6 +1,6 @@
-import { type Fields, isFields } from '../../base/json.ts'
+import { isJsonObject, type JsonObject } from '../../base/json.ts'
 
-/** A node of the registry. */
+/** A v2 store node in a response from the discovery service. */
 export interface RegistryNode {
   readonly key: string
   readonly value: string
@@ -9,21 +9,21 @@ export interface RegistryNode {
   readonly nodes: readonly RegistryNode[]
 }
 
-/** What an answer came to. */
-export type RegistryAnswer =
-  /** `index`: the registry's when it answered; 0 when it did not say. */
+/** A parsed response from the discovery service. */
+export type RegistryResponse =
+  /** `index` is the `X-Etcd-Index` header, or 0 if absent. */
   | { readonly kind: 'node'; readonly node: RegistryNode; readonly index: number }
-  /** The server is in trouble, in the client's words. */
-  | { readonly kind: 'trouble'; readonly detail: string }
-  /** An error of the registry; code 0 when the answer cannot be used for another reason. */
+  /** A 5xx status. `detail` is the etcd client's error message. */
+  | { readonly kind: 'server-error'; readonly detail: string }
+  /** A v2 API error. The code is 0 if the response is invalid for another reason. */
   | { readonly kind: 'error'; readonly code: number; readonly text: string }
-  /** No registry answers here. */
+  /** The body is not the expected JSON, so the endpoint is probably not an etcd. */
   | { readonly kind: 'not-json' }
   | { readonly kind: 'empty' }
-  /** JSON, but no node in it. */
+  /** Valid JSON without a `node` field. */
   | { readonly kind: 'no-node' }
 
-/** Texts of statuses that tell of the server. Source: Go, net/http/status.go. */
+/** Reason phrases of 5xx statuses. Source: Go, net/http/status.go. */
 const STATUS_TEXTS: ReadonlyMap<number, string> = new Map([
   [501, 'Not Implemented'],
   [502, 'Bad Gateway'],
@@ -37,26 +37,24 @@ const STATUS_TEXTS: ReadonlyMap<number, string> = new Map([
 ])
 
 /**
- * Reads a whole answer of the registry.
- *
- * @param endpoint `scheme://host:port`, for the texts.
- * @param index `X-Etcd-Index` as written; empty without one.
+ * Parses a complete response. `endpoint` (`scheme://host:port`) is used in error messages. `index`
+ * is the raw `X-Etcd-Index` header, or '' if absent.
  *
  * Source: etcd v3.4.23, client/client.go, httpClusterClient.Do; client/keys.go,
  * unmarshalHTTPResponse.
  */
-export function readAnswer(answer: {
+export function parseRegistryResponse(response: {
   readonly endpoint: string
   readonly status: number
   readonly index: string
   readonly body: string
-}): RegistryAnswer {
-  const { endpoint, status, index, body } = answer
-  if (status >= 500) return { kind: 'trouble', detail: troubleText(endpoint, status) }
-  if (status !== 200 && status !== 201) return readError(body)
+}): RegistryResponse {
+  const { endpoint, status, index, body } = response
+  if (status >= 500) return { kind: 'server-error', detail: formatServerError(endpoint, status) }
+  if (status !== 200 && status !== 201) return parseError(body)
   if (body === '') return { kind: 'empty' }
   const fields = parseStruct(body)
-  const node = fields === undefined ? undefined : readNode(fields.node)
+  const node = fields === undefined ? undefined : parseNode(fields.node)
   if (node === undefined) return { kind: 'not-json' }
   if (!/^\d*$/.test(index)) {
     const text = `strconv.ParseUint: parsing ${JSON.stringify(index)}: invalid syntax`
@@ -65,57 +63,59 @@ export function readAnswer(answer: {
   return node === null ? { kind: 'no-node' } : { kind: 'node', node, index: Number(index) }
 }
 
-function troubleText(endpoint: string, status: number): string {
+function formatServerError(endpoint: string, status: number): string {
   const member = `client: etcd member ${endpoint}`
   if (status === 500 || status === 503) return `${member} has no leader`
   return `${member} returns server error [${STATUS_TEXTS.get(status) ?? ''}]`
 }
 
-/** Missing members and null are zero; one of another type makes the text unreadable. */
-function readError(body: string): RegistryAnswer {
+/**
+ * As in Go, a missing or null field has its zero value, and a field of the wrong type is an error.
+ */
+function parseError(body: string): RegistryResponse {
   const fields = parseStruct(body)
   if (fields === undefined) return { kind: 'not-json' }
   const code = numberOf(fields.errorCode)
   const message = textOf(fields.message)
   const cause = textOf(fields.cause)
   const index = numberOf(fields.index)
-  const isRead =
+  const isValid =
     code !== undefined && message !== undefined && cause !== undefined && index !== undefined
-  if (!isRead) return { kind: 'not-json' }
+  if (!isValid) return { kind: 'not-json' }
   return { kind: 'error', code, text: `${code}: ${message} (${cause}) [${index}]` }
 }
 
-/** A JSON object, or null, which is one without members; undefined for everything else. */
-function parseStruct(text: string): Fields | undefined {
+/** Parses a JSON object, treating `null` as `{}`. Returns undefined for anything else. */
+function parseStruct(text: string): JsonObject | undefined {
   try {
     const value: unknown = JSON.parse(text)
     if (value === null) return {}
-    return isFields(value) && !Array.isArray(value) ? value : undefined
+    return isJsonObject(value) && !Array.isArray(value) ? value : undefined
   } catch {
     return undefined
   }
 }
 
-/** Null when there is none; undefined when it is something else than a node. */
-function readNode(value: unknown): RegistryNode | null | undefined {
+/** Returns null if the node is absent, and undefined if it is malformed. */
+function parseNode(value: unknown): RegistryNode | null | undefined {
   if (value === undefined || value === null) return null
-  if (!isFields(value) || Array.isArray(value)) return undefined
+  if (!isJsonObject(value) || Array.isArray(value)) return undefined
   const key = textOf(value.key)
   const text = textOf(value.value)
   const createdIndex = numberOf(value.createdIndex)
   const modifiedIndex = numberOf(value.modifiedIndex)
-  const nodes = readNodes(value.nodes)
+  const nodes = parseNodes(value.nodes)
   if (key === undefined || text === undefined || nodes === undefined) return undefined
   if (createdIndex === undefined || modifiedIndex === undefined) return undefined
   return { key, value: text, createdIndex, modifiedIndex, nodes }
 }
 
-function readNodes(value: unknown): readonly RegistryNode[] | undefined {
+function parseNodes(value: unknown): readonly RegistryNode[] | undefined {
   if (value === undefined || value === null) return []
   if (!Array.isArray(value)) return undefined
   const nodes: RegistryNode[] = []
   for (const child of value) {
-    const node = readNode(child)
+    const node = parseNode(child)
     if (node === undefined || node === null) return undefined
     nodes.push(node)
   }

@@ -1,53 +1,57 @@
 import type { Task } from './command-step.ts'
 import type { FlagTable } from './flags.ts'
 
-/** A command as it was typed, and where. All texts are bytes. */
-export interface Typed {
-  /** Without the command's own name. */
+/** The parsed arguments and environment of a command. All strings are byte strings. */
+export interface Invocation {
+  /** Positional arguments, without the command name. */
   readonly args: readonly string[]
   readonly flags: ReadonlyMap<string, string>
   readonly input: string
-  /** `host:port` of the members that are asked. */
+  /** The members to contact, as `host:port`. */
   readonly endpoints: readonly string[]
-  /** Id of the lease that the command would be granted, decimal: others can name it beforehand. */
-  readonly ownLease: string
-  /** Runs another program of the machine; its words are what was typed behind the command's own. */
-  readonly execute: (words: readonly string[]) => Task
+  /**
+   * The decimal ID to request if the command grants a lease. It is known in advance, so other steps
+   * can refer to it.
+   */
+  readonly leaseId: string
+  /** Runs a subprocess, as in `etcdctl lock NAME COMMAND...`. */
+  readonly execute: (args: readonly string[]) => Task
 }
 
-/** One command of `etcdctl`. */
+/** An `etcdctl` subcommand. */
 export interface Command {
   readonly flags: FlagTable
-  readonly run: (typed: Typed) => Task
+  readonly run: (invocation: Invocation) => Task
 }
 
-/** Whether a switch is on. */
-export const isOn = ({ flags }: Pick<Typed, 'flags'>, name: string): boolean =>
+/** Returns true if a boolean flag is set. */
+export const isFlagSet = ({ flags }: Pick<Invocation, 'flags'>, name: string): boolean =>
   flags.get(name) === 'true'
 
-/** A number as Go reads it, as decimal text; or Go's complaint. Source: Go 1.19, strconv/atoi.go. */
-export type NumberReading = { readonly number: string } | { readonly complaint: string }
+/**
+ * A parsed integer as a decimal string, or Go's error message.
+ *
+ * Source: Go 1.19, strconv/atoi.go.
+ */
+export type ParsedInt = { readonly number: string } | { readonly error: string }
 
-/** Reads a whole number of 64 bits. @param sign Whether it may have one. */
-export function readNumber(
-  text: string,
-  base: 10 | 16,
-  sign: 'signed' | 'unsigned',
-): NumberReading {
+/** Parses a 64-bit integer like Go's `ParseInt` (signed) or `ParseUint` (unsigned). */
+export function parseGoInt(text: string, base: 10 | 16, sign: 'signed' | 'unsigned'): ParsedInt {
   const name = sign === 'signed' ? 'ParseInt' : 'ParseUint'
-  const refuse = (why: string) => ({ complaint: `strconv.${name}: parsing "${text}": ${why}` })
+  const fail = (reason: string) => ({ error: `strconv.${name}: parsing "${text}": ${reason}` })
   const digits = base === 16 ? '[0-9a-fA-F]+' : '\\d+'
-  const found = new RegExp(`^(${sign === 'signed' ? '[+-]?' : ''})(${digits})$`).exec(text)
-  if (found === null) return refuse('invalid syntax')
-  const [, minus, figures] = found
-  const size = BigInt(base === 16 ? `0x${figures}` : `${figures}`)
-  const number = minus === '-' ? -size : size
+  const match = new RegExp(`^(${sign === 'signed' ? '[+-]?' : ''})(${digits})$`).exec(text)
+  if (match === null) return fail('invalid syntax')
+  const [, minus, digitText] = match
+  const magnitude = BigInt(base === 16 ? `0x${digitText}` : `${digitText}`)
+  const number = minus === '-' ? -magnitude : magnitude
   const bits = sign === 'signed' ? BigInt.asIntN(64, number) : BigInt.asUintN(64, number)
-  return bits === number ? { number: String(number) } : refuse('value out of range')
+  return bits === number ? { number: String(number) } : fail('value out of range')
 }
 
-/** An id as `etcdctl` prints it: hexadecimal. */
-export const hexOf = (decimal: string): string => BigInt.asUintN(64, BigInt(decimal)).toString(16)
+/** Formats a decimal ID in hex, as `etcdctl` prints it. */
+export const formatHexId = (decimal: string): string =>
+  BigInt.asUintN(64, BigInt(decimal)).toString(16)
 
-/** The same of a lease: with leading zeros. */
-export const leaseHex = (decimal: string): string => hexOf(decimal).padStart(16, '0')
+/** Formats a decimal lease ID as 16 zero-padded hex digits. */
+export const formatLeaseId = (decimal: string): string => formatHexId(decimal).padStart(16, '0')

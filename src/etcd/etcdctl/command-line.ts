@@ -1,6 +1,6 @@
 import type { Command } from './args.ts'
 import { CLUSTER_COMMANDS } from './endpoint.ts'
-import { GLOBAL_FLAGS, type Sorted, sortWords } from './flags.ts'
+import { GLOBAL_FLAGS, type ParsedFlags, parseEtcdctlFlags } from './flags.ts'
 import { KEY_COMMANDS } from './keys.ts'
 import { LEASE_COMMANDS } from './leases.ts'
 import { SESSION_COMMANDS } from './lock-elect.ts'
@@ -20,17 +20,17 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
   } satisfies Readonly<Record<string, Command>>),
 )
 
-/** Every command that is simulated: `put`, `lease grant`. */
+/** The names of all simulated commands, such as `put` and `lease grant`. */
 const COMMAND_NAMES: readonly string[] = [...COMMANDS.keys()]
 
-/** A command line with the command that it names. */
-export interface CommandLine extends Sorted {
+/** A parsed command line and the command that it selects. */
+export interface CommandLine extends ParsedFlags {
   readonly name: string
   readonly command: Command
 }
 
-/** What nobody means: the real program would only show its usage. */
-export type CommandMistake =
+/** A command line that cannot be run. Real etcdctl would mostly just print its usage. */
+export type CommandLineError =
   | { readonly kind: 'unknown-command'; readonly name: string; readonly known: readonly string[] }
   | {
       readonly kind: 'unknown-flag'
@@ -39,33 +39,33 @@ export type CommandMistake =
       readonly known: readonly string[]
     }
   | { readonly kind: 'flag-without-value'; readonly name: string }
-  /** Only the simple form of answers is simulated. */
+  /** Only `--write-out=simple` is simulated. */
   | { readonly kind: 'other-format'; readonly name: string }
 
 /**
- * Reads the words behind `etcdctl`.
+ * Parses the arguments of `etcdctl`.
  *
- * Departure: flags stand behind their command, as nearly everybody writes them.
+ * Departure: flags must follow the command name.
  */
-export function readCommandLine(words: readonly string[]): CommandLine | CommandMistake {
-  const [first = '', second = ''] = words
+export function parseEtcdctlArgs(args: readonly string[]): CommandLine | CommandLineError {
+  const [first = '', second = ''] = args
   const name = COMMANDS.has(first) ? first : `${first} ${second}`.trim()
   const command = COMMANDS.get(name)
   if (command === undefined) {
-    const family = COMMAND_NAMES.filter((known) => known.startsWith(`${first} `))
-    return family.length > 0
-      ? { kind: 'unknown-command', name, known: family }
+    const subcommands = COMMAND_NAMES.filter((known) => known.startsWith(`${first} `))
+    return subcommands.length > 0
+      ? { kind: 'unknown-command', name, known: subcommands }
       : { kind: 'unknown-command', name: first, known: COMMAND_NAMES }
   }
   const table = { ...command.flags, ...GLOBAL_FLAGS }
-  const sorted = sortWords(words.slice(name.split(' ').length), table)
-  if ('why' in sorted) {
-    const { flag } = sorted
-    if (sorted.why === 'without-value') return { kind: 'flag-without-value', name: flag }
-    const known = Object.keys(table).map((one) => `--${one}`)
+  const parsed = parseEtcdctlFlags(args.slice(name.split(' ').length), table)
+  if ('reason' in parsed) {
+    const { flag } = parsed
+    if (parsed.reason === 'without-value') return { kind: 'flag-without-value', name: flag }
+    const known = Object.keys(table).map((flagName) => `--${flagName}`)
     return { kind: 'unknown-flag', name: flag, command: name, known }
   }
-  const format = sorted.flags.get('write-out') ?? 'simple'
+  const format = parsed.flags.get('write-out') ?? 'simple'
   if (format !== 'simple') return { kind: 'other-format', name: format }
-  return { ...sorted, name, command }
+  return { ...parsed, name, command }
 }

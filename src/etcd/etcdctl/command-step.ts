@@ -1,149 +1,159 @@
 import type { Micros } from '../../base/time.ts'
 import type { MethodName, RequestOf, ResponseOf } from '../api/methods.ts'
-import type { Draft, Message } from '../api/schema.ts'
+import type { Message, MessageInit } from '../api/schema.ts'
 
 /**
- * What a command does next. Its functions are never kept: a process keeps the answers that it got, and finds out
- * from the beginning where it stands.
+ * The next step of a command, with its continuation. Continuations are never stored, so process
+ * state stays cloneable: the process records the RPC outcomes and replays them to find the current
+ * task.
  */
-export type Task = Spoken & (Asking | Waiting | Following | Renewing | Holding | Ending)
+export type Task = TaskEffects &
+  (RpcTask | SleepTask | StreamTask | KeepAliveTask | HoldTask | EndTask)
 
-/** What is printed before; bytes. */
-interface Spoken {
+/** Effects that precede a task. `out` (stdout) and `errors` (stderr) are byte strings. */
+interface TaskEffects {
   readonly out?: string
   readonly errors?: string
-  /** From here on a lease is kept alive in the background, and the command ends with it. */
+  /**
+   * Starts keeping this lease alive in the background. The command exits if the session expires.
+   */
   readonly session?: Session
-  /** From here on calls are made with this token. */
+  /** The auth token for all later RPCs. */
   readonly token?: string
 }
 
-/** A lease that lives as long as its command. */
+/** A lease that is kept alive while the command runs. */
 export interface Session {
-  /** Decimal. */
+  /** Decimal lease ID. */
   readonly lease: string
   readonly ttlSeconds: number
 }
 
-/** What came of a question. */
-export type Outcome =
-  | { readonly kind: 'answered'; readonly message: object; readonly tookUs: Micros }
+/** The result of a unary RPC. */
+export type RpcOutcome =
+  | { readonly kind: 'response'; readonly message: object; readonly tookUs: Micros }
   | { readonly kind: 'failed'; readonly text: string }
 
-interface Asking {
-  readonly kind: 'ask'
+interface RpcTask {
+  readonly kind: 'rpc'
   readonly method: MethodName
   readonly message: object
-  /** The member that is asked; any when left out. */
+  /** The member to call. Default: any endpoint. */
   readonly endpoint: string | undefined
-  /** No limit of time holds. */
-  readonly isPatient: boolean
-  readonly go: (outcome: Outcome) => Task
+  /** The command timeout does not apply. */
+  readonly hasNoTimeout: boolean
+  readonly andThen: (outcome: RpcOutcome) => Task
 }
 
-/** Nothing happens for a while. */
-interface Waiting {
+interface SleepTask {
   readonly kind: 'wait'
   readonly us: Micros
-  readonly go: () => Task
+  readonly andThen: () => Task
 }
 
-interface Following {
-  readonly kind: 'follow'
+interface StreamTask {
+  readonly kind: 'stream'
   readonly method: MethodName
-  /** @param next First revision that was not heard of yet; 0 at the beginning. */
+  /** @param next The first revision not yet received; 0 initially. */
   readonly message: (next: number) => object
-  readonly hear: (message: object) => Heard
+  readonly onMessage: (message: object) => StreamUpdate
   readonly fail: (text: string) => Task
 }
 
-interface Renewing {
+interface KeepAliveTask {
   readonly kind: 'renew'
-  /** Decimal. */
+  /** Decimal lease ID. */
   readonly lease: string
   readonly isOnce: boolean
-  /** @param ttlSeconds 0 when the lease is over. */
-  readonly hear: (ttlSeconds: number) => Heard
+  /** @param ttlSeconds 0 if the lease has expired. */
+  readonly onMessage: (ttlSeconds: number) => StreamUpdate
 }
 
-interface Holding {
+interface HoldTask {
   readonly kind: 'hold'
 }
 
-interface Ending {
+interface EndTask {
   readonly kind: 'end'
   readonly code: number
 }
 
-/** What one message of several makes of a command. */
-export interface Heard {
-  /** What is printed; bytes. */
+/** The effect of one stream message on the command. */
+export interface StreamUpdate {
+  /** Byte string to print. */
   readonly out: string
-  /** The first revision that is still to be heard of; the same when left out. */
+  /** The revision from which to resume the stream. Default: unchanged. */
   readonly next?: number
-  /** The same at the beginning of a stream: it does not count for one that was broken off and goes on. */
+  /** The initial value of `next`. Ignored when a broken stream is resumed. */
   readonly first?: number
-  /** What ends the command. */
+  /** If set, the command exits with this task. */
   readonly end?: Task
 }
 
-/** How a question differs from others. */
-interface Manner<M extends MethodName> {
+interface RpcOptions<M extends MethodName> {
   readonly endpoint?: string
-  readonly isPatient?: boolean
-  /** Prints the error and ends with 1 when left out. */
+  readonly hasNoTimeout?: boolean
+  /** Default: print the error and exit with code 1. */
   readonly failed?: (text: string) => Task
-  readonly go: (message: Message<ResponseOf<M>>, tookUs: Micros) => Task
+  readonly andThen: (message: Message<ResponseOf<M>>, tookUs: Micros) => Task
 }
 
-/** Asks something, and goes on with the answer. */
-export function ask<M extends MethodName>(
+/** Creates a task that makes a unary RPC and continues with the response. */
+export function unaryRpc<M extends MethodName>(
   method: M,
-  message: Draft<RequestOf<M>>,
-  { endpoint, isPatient = false, failed = (text) => complain(text), go }: Manner<M>,
+  message: MessageInit<RequestOf<M>>,
+  {
+    endpoint,
+    hasNoTimeout = false,
+    failed = (text) => exitWithError(text),
+    andThen,
+  }: RpcOptions<M>,
 ): Task {
   return {
-    kind: 'ask',
+    kind: 'rpc',
     method,
     message,
     endpoint,
-    isPatient,
-    go: (outcome) =>
+    hasNoTimeout,
+    andThen: (outcome) =>
       outcome.kind === 'failed'
         ? failed(outcome.text)
-        : // The program reads an answer by its method.
-          go(outcome.message as Message<ResponseOf<M>>, outcome.tookUs),
+        : // The response was decoded with this method's response type.
+          andThen(outcome.message as Message<ResponseOf<M>>, outcome.tookUs),
   }
 }
 
-/** What has ended, and what it leaves to be printed. */
-export type Ended = Extract<Task, { readonly kind: 'end' }>
+/** The final task of a command, with its exit code and remaining output. */
+export type ExitTask = Extract<Task, { readonly kind: 'end' }>
 
-/** Goes on when another task has ended, however it did. What has no end of its own is not followed. */
-export function afterwards(task: Task, next: (ended: Ended) => Task): Task {
+/**
+ * Continues with `next` when `task` exits, with any code. Stream, keep-alive and hold tasks are
+ * returned unchanged.
+ */
+export function chainTask(task: Task, next: (ended: ExitTask) => Task): Task {
   if (task.kind === 'end') return next(task)
-  if (task.kind === 'wait') return { ...task, go: () => afterwards(task.go(), next) }
-  if (task.kind !== 'ask') return task
-  return { ...task, go: (outcome) => afterwards(task.go(outcome), next) }
+  if (task.kind === 'wait') return { ...task, andThen: () => chainTask(task.andThen(), next) }
+  if (task.kind !== 'rpc') return task
+  return { ...task, andThen: (outcome) => chainTask(task.andThen(outcome), next) }
 }
 
-/** Follows a stream. */
-export function follow<M extends MethodName>(
+/** Creates a task that consumes a streaming RPC. */
+export function streamRpc<M extends MethodName>(
   method: M,
-  course: {
-    readonly message: (next: number) => Draft<RequestOf<M>>
-    readonly hear: (message: Message<ResponseOf<M>>) => Heard
+  handlers: {
+    readonly message: (next: number) => MessageInit<RequestOf<M>>
+    readonly onMessage: (message: Message<ResponseOf<M>>) => StreamUpdate
     readonly fail: (text: string) => Task
   },
 ): Task {
-  const hear = (message: object) => course.hear(message as Message<ResponseOf<M>>)
-  return { kind: 'follow', method, message: course.message, hear, fail: course.fail }
+  const onMessage = (message: object) => handlers.onMessage(message as Message<ResponseOf<M>>)
+  return { kind: 'stream', method, message: handlers.message, onMessage, fail: handlers.fail }
 }
 
-/** Prints something and ends well. */
-export const done = (out = ''): Task => ({ kind: 'end', code: 0, out })
+/** Prints `out` and exits with code 0. */
+export const exitOk = (out = ''): Task => ({ kind: 'end', code: 0, out })
 
-/** What `etcdctl` ends with. Source: etcd v3.4.23, etcdctl/ctlv3/command/error.go. */
+/** Exit codes. Source: etcd v3.4.23, etcdctl/ctlv3/command/error.go. */
 export const EXIT = {
   error: 1,
   badConnection: 2,
@@ -153,13 +163,11 @@ export const EXIT = {
   badArguments: 128,
 } as const
 
-/** Prints an error and ends. */
-export const complain = (text: string, code: number = EXIT.error, out = ''): Task => ({
+export const exitWithError = (text: string, code: number = EXIT.error, out = ''): Task => ({
   kind: 'end',
   code,
   out,
   errors: `Error: ${text}\n`,
 })
 
-/** What a wrong command line comes to. */
-export const refuseArguments = (text: string): Task => complain(text, EXIT.badArguments)
+export const exitWithBadArgs = (text: string): Task => exitWithError(text, EXIT.badArguments)

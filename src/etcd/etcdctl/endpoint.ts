@@ -1,134 +1,187 @@
-import { goDuration } from '../../base/go/duration.ts'
-import { type Command, hexOf, isOn, type Typed } from './args.ts'
-import { ask, complain, done, EXIT, refuseArguments, type Task } from './command-step.ts'
-import { findMember } from './members.ts'
-import { humanBytes, printAlarms } from './printer.ts'
+import { formatGoDuration } from '../../base/go/duration.ts'
+import { type Command, formatHexId, type Invocation, isFlagSet } from './args.ts'
+import {
+  EXIT,
+  exitOk,
+  exitWithBadArgs,
+  exitWithError,
+  type Task,
+  unaryRpc,
+} from './command-step.ts'
+import { resolveMemberId } from './members.ts'
+import { formatAlarms, humanizeBytes } from './printer.ts'
 
-/** What was printed for the members so far, one after the other. */
-interface Told {
+/** The output accumulated over the endpoints so far. */
+interface Output {
   readonly out: string
   readonly errors: string
-  /** The last failure; empty for none. */
-  readonly why: string
+  /** The last error; empty if there was none. */
+  readonly reason: string
 }
 
-type AskOne = (endpoint: string, told: Told, next: (told: Told) => Task) => Task
+type EndpointVisitor = (endpoint: string, output: Output, next: (output: Output) => Task) => Task
 
-/** Asks each of the given members, or each member of the cluster, in order; then ends. */
-function askEach(typed: Typed, askOne: AskOne, sayFailed = (_: string) => ''): Task {
-  const go = (endpoints: readonly string[], told: Told): Task => {
+/** Runs `visit` for each endpoint in order (for every member with `--cluster`), then exits. */
+function forEachEndpoint(
+  invocation: Invocation,
+  visit: EndpointVisitor,
+  formatFailure = (_: string) => '',
+): Task {
+  const loop = (endpoints: readonly string[], output: Output): Task => {
     const [endpoint, ...rest] = endpoints
-    if (endpoint !== undefined) return askOne(endpoint, told, (more) => go(rest, more))
-    const { out, errors, why } = told
+    if (endpoint !== undefined) return visit(endpoint, output, (more) => loop(rest, more))
+    const { out, errors, reason } = output
     return {
       kind: 'end',
-      code: why === '' ? 0 : EXIT.error,
+      code: reason === '' ? 0 : EXIT.error,
       out,
-      errors: why === '' ? errors : errors + sayFailed(why),
+      errors: reason === '' ? errors : errors + formatFailure(reason),
     }
   }
-  const nothing = { out: '', errors: '', why: '' }
-  if (!isOn(typed, 'cluster')) return go(typed.endpoints, nothing)
-  return ask(
+  const emptyOutput = { out: '', errors: '', reason: '' }
+  if (!isFlagSet(invocation, 'cluster')) return loop(invocation.endpoints, emptyOutput)
+  return unaryRpc(
     'etcdserverpb.Cluster/MemberList',
     {},
     {
-      failed: (why) => complain(`failed to fetch endpoints from etcd cluster member list: ${why}`),
-      go: ({ members }) =>
-        go(
+      failed: (reason) =>
+        exitWithError(`failed to fetch endpoints from etcd cluster member list: ${reason}`),
+      andThen: ({ members }) =>
+        loop(
           members.flatMap(({ clientUrls }) => clientUrls),
-          nothing,
+          emptyOutput,
         ),
     },
   )
 }
 
-const tell = (told: Told, out: string): Told => ({ ...told, out: told.out + out })
-const fail = (told: Told, why: string, errors: string): Told => ({
-  ...told,
-  errors: told.errors + errors,
-  why,
+const appendOutput = (output: Output, out: string): Output => ({ ...output, out: output.out + out })
+const appendError = (output: Output, reason: string, errors: string): Output => ({
+  ...output,
+  errors: output.errors + errors,
+  reason,
 })
 
-const CLUSTER = { cluster: 'switch' } as const
+const CLUSTER_FLAG = { cluster: 'switch' } as const
 
-/** Source: etcd v3.4.23, etcdctl/ctlv3/command/ep_command.go. Departure: members are asked one after the other. */
+/**
+ * Source: etcd v3.4.23, etcdctl/ctlv3/command/ep_command.go.
+ *
+ * Departure: endpoints are contacted sequentially.
+ */
 const ENDPOINT_COMMANDS = {
   'endpoint health': {
-    flags: CLUSTER,
-    run: (typed) =>
-      askEach(
-        typed,
-        (endpoint, told, next) => {
-          const unhealthy = (why: string) =>
-            next(fail(told, why, `${endpoint} is unhealthy: failed to commit proposal: ${why}\n`))
+    flags: CLUSTER_FLAG,
+    run: (invocation) =>
+      forEachEndpoint(
+        invocation,
+        (endpoint, output, next) => {
+          const unhealthy = (reason: string) =>
+            next(
+              appendError(
+                output,
+                reason,
+                `${endpoint} is unhealthy: failed to commit proposal: ${reason}\n`,
+              ),
+            )
           const healthy = (tookUs: number) => {
-            const took = `successfully committed proposal: took = ${goDuration(tookUs)}`
-            return next({ ...told, errors: `${told.errors}${endpoint} is healthy: ${took}\n` })
+            const took = `successfully committed proposal: took = ${formatGoDuration(tookUs)}`
+            return next({ ...output, errors: `${output.errors}${endpoint} is healthy: ${took}\n` })
           }
           const message = { key: 'health' }
-          const go = (_: object, tookUs: number) => healthy(tookUs)
-          return ask('etcdserverpb.KV/Range', message, { endpoint, failed: unhealthy, go })
+          const andThen = (_: object, tookUs: number) => healthy(tookUs)
+          return unaryRpc('etcdserverpb.KV/Range', message, {
+            endpoint,
+            failed: unhealthy,
+            andThen,
+          })
         },
         () => 'Error: unhealthy cluster\n',
       ),
   },
   'endpoint status': {
-    flags: CLUSTER,
-    run: (typed) =>
-      askEach(typed, (endpoint, told, next) =>
-        ask(
+    flags: CLUSTER_FLAG,
+    run: (invocation) =>
+      forEachEndpoint(invocation, (endpoint, output, next) =>
+        unaryRpc(
           'etcdserverpb.Maintenance/Status',
           {},
           {
             endpoint,
-            failed: (why) =>
-              next(fail(told, why, `Failed to get the status of endpoint ${endpoint} (${why})\n`)),
-            go: (status) => {
+            failed: (reason) =>
+              next(
+                appendError(
+                  output,
+                  reason,
+                  `Failed to get the status of endpoint ${endpoint} (${reason})\n`,
+                ),
+              ),
+            andThen: (status) => {
               const { header, version, dbSize, leader, isLearner, raftTerm, errors } = status
               const id = header?.memberId ?? '0'
               const { raftIndex, raftAppliedIndex } = status
-              const facts = [
-                ...[endpoint, hexOf(id), version, humanBytes(dbSize), id === leader, isLearner],
-                ...[raftTerm, raftIndex, raftAppliedIndex, errors.join(', ')],
+              const columns = [
+                endpoint,
+                formatHexId(id),
+                version,
+                humanizeBytes(dbSize),
+                id === leader,
+                isLearner,
+                raftTerm,
+                raftIndex,
+                raftAppliedIndex,
+                errors.join(', '),
               ]
-              return next(tell(told, `${facts.join(', ')}\n`))
+              return next(appendOutput(output, `${columns.join(', ')}\n`))
             },
           },
         ),
       ),
   },
   'endpoint hashkv': {
-    flags: { ...CLUSTER, rev: 'text' },
-    run: (typed) =>
-      askEach(
-        typed,
-        (endpoint, told, next) =>
-          ask(
+    flags: { ...CLUSTER_FLAG, rev: 'text' },
+    run: (invocation) =>
+      forEachEndpoint(
+        invocation,
+        (endpoint, output, next) =>
+          unaryRpc(
             'etcdserverpb.Maintenance/HashKV',
-            { revision: Number(typed.flags.get('rev') ?? 0) || 0 },
+            { revision: Number(invocation.flags.get('rev') ?? 0) || 0 },
             {
               endpoint,
-              failed: (why) =>
-                next(fail(told, why, `Failed to get the hash of endpoint ${endpoint} (${why})\n`)),
-              go: ({ hash }) => next(tell(told, `${endpoint}, ${hash}\n`)),
+              failed: (reason) =>
+                next(
+                  appendError(
+                    output,
+                    reason,
+                    `Failed to get the hash of endpoint ${endpoint} (${reason})\n`,
+                  ),
+                ),
+              andThen: ({ hash }) => next(appendOutput(output, `${endpoint}, ${hash}\n`)),
             },
           ),
-        (why) => `Error: ${why}\n`,
+        (reason) => `Error: ${reason}\n`,
       ),
   },
   defrag: {
-    flags: CLUSTER,
-    run: (typed) =>
-      askEach(typed, (endpoint, told, next) =>
-        ask(
+    flags: CLUSTER_FLAG,
+    run: (invocation) =>
+      forEachEndpoint(invocation, (endpoint, output, next) =>
+        unaryRpc(
           'etcdserverpb.Maintenance/Defragment',
           {},
           {
             endpoint,
-            failed: (why) =>
-              next(fail(told, why, `Failed to defragment etcd member[${endpoint}] (${why})\n`)),
-            go: () => next(tell(told, `Finished defragmenting etcd member[${endpoint}]\n`)),
+            failed: (reason) =>
+              next(
+                appendError(
+                  output,
+                  reason,
+                  `Failed to defragment etcd member[${endpoint}] (${reason})\n`,
+                ),
+              ),
+            andThen: () =>
+              next(appendOutput(output, `Finished defragmenting etcd member[${endpoint}]\n`)),
           },
         ),
       ),
@@ -140,65 +193,78 @@ const ALARM_COMMANDS = {
   'alarm list': {
     flags: {},
     run: () =>
-      ask('etcdserverpb.Maintenance/Alarm', {}, { go: (answer) => done(printAlarms(answer)) }),
+      unaryRpc(
+        'etcdserverpb.Maintenance/Alarm',
+        {},
+        { andThen: (response) => exitOk(formatAlarms(response)) },
+      ),
   },
   'alarm disarm': {
     flags: {},
     run: () =>
-      ask('etcdserverpb.Maintenance/Alarm', {}, { go: ({ alarms }) => disarm(alarms, '') }),
+      unaryRpc(
+        'etcdserverpb.Maintenance/Alarm',
+        {},
+        { andThen: ({ alarms }) => disarm(alarms, '') },
+      ),
   },
 } as const satisfies Readonly<Record<string, Command>>
 
-/** Each alarm that stands is ended by a request of its own. Source: clientv3/maintenance.go, AlarmDisarm. */
+/**
+ * Disarms each active alarm with a separate request.
+ *
+ * Source: clientv3/maintenance.go, AlarmDisarm.
+ */
 function disarm(
   [alarm, ...rest]: readonly { readonly memberId: string; readonly alarm: number }[],
   out: string,
 ): Task {
-  if (alarm === undefined) return done(out)
-  return ask(
+  if (alarm === undefined) return exitOk(out)
+  return unaryRpc(
     'etcdserverpb.Maintenance/Alarm',
     { action: 2, ...alarm },
-    { go: (answer) => disarm(rest, out + printAlarms(answer)) },
+    { andThen: (response) => disarm(rest, out + formatAlarms(response)) },
   )
 }
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/move_leader_command.go. */
-function moveLeader({ args, endpoints }: Typed): Task {
+function moveLeader({ args, endpoints }: Invocation): Task {
   const [text, ...more] = args
   if (text === undefined || more.length > 0) {
-    return refuseArguments('move-leader command needs 1 argument')
+    return exitWithBadArgs('move-leader command needs 1 argument')
   }
   const find = (target: string, [endpoint, ...rest]: readonly string[]): Task => {
     if (endpoint === undefined) {
-      return refuseArguments(`no leader endpoint given at [${endpoints.join(' ')}]`)
+      return exitWithBadArgs(`no leader endpoint given at [${endpoints.join(' ')}]`)
     }
-    return ask(
+    return unaryRpc(
       'etcdserverpb.Maintenance/Status',
       {},
       {
         endpoint,
-        go: ({ header, leader }) =>
+        andThen: ({ header, leader }) =>
           header?.memberId === leader ? move(target, endpoint, leader) : find(target, rest),
       },
     )
   }
   const move = (target: string, endpoint: string, leader: string): Task =>
-    ask(
+    unaryRpc(
       'etcdserverpb.Maintenance/MoveLeader',
       { targetId: target },
       {
         endpoint,
-        go: () => done(`Leadership transferred from ${hexOf(leader)} to ${hexOf(target)}\n`),
+        andThen: () =>
+          exitOk(`Leadership transferred from ${formatHexId(leader)} to ${formatHexId(target)}\n`),
       },
     )
-  return findMember(
+  return resolveMemberId(
     text,
     (target) => find(target, endpoints),
-    (complaint) => complaint,
+    (message) => message,
   )
 }
 
-/** Commands about the members as servers. */
+/** The `endpoint`, `defrag`, `alarm` and `move-leader` commands. */
 export const CLUSTER_COMMANDS = {
   ...ENDPOINT_COMMANDS,
   ...ALARM_COMMANDS,

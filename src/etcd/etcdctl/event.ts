@@ -1,17 +1,17 @@
-/** What a run of `etcdctl` says of itself. */
+/** Trace events of an `etcdctl` process. */
 export type EtcdctlEvent =
   | {
       readonly kind: 'etcdctl.started'
-      /** Names the step. */
+      /** The ID of the step. */
       readonly id: string
-      /** The words behind `etcdctl`. */
+      /** The arguments after `etcdctl`. */
       readonly args: readonly string[]
       /** Standard input; empty for none. */
       readonly input: string
     }
-  /** It has printed something and goes on. */
+  /** Output printed while the command is still running. */
   | { readonly kind: 'etcdctl.output'; readonly id: string; readonly text: string }
-  /** `output`: all it printed, errors included. */
+  /** `output` is everything the command printed, including stderr. */
   | {
       readonly kind: 'etcdctl.exited'
       readonly id: string

@@ -1,10 +1,9 @@
-/** What stands behind a flag: a text, or nothing but perhaps `=false`. */
+/** A `text` flag takes a value. A `switch` is boolean, with an optional `=false`. */
 export type FlagKind = 'text' | 'switch'
 
-/** The flags of a command by their names. */
 export type FlagTable = Readonly<Record<string, FlagKind>>
 
-/** Flags of every command that mean something here. */
+/** The global flags that are simulated. */
 export const GLOBAL_FLAGS: FlagTable = {
   'command-timeout': 'text',
   endpoints: 'text',
@@ -14,49 +13,54 @@ export const GLOBAL_FLAGS: FlagTable = {
   'write-out': 'text',
 }
 
-const SHORT: Readonly<Record<string, string>> = {
+const SHORT_FLAGS: Readonly<Record<string, string>> = {
   i: 'interactive',
   l: 'listen',
   w: 'write-out',
 }
 
-/** Words of a command line, sorted out. */
-export interface Sorted {
-  /** What is no flag, in order. */
-  readonly plain: readonly string[]
-  /** The last value of each flag; `true` for a switch that is on. */
+export interface ParsedFlags {
+  /** The positional arguments, in order. */
+  readonly positionals: readonly string[]
+  /** The last value of each flag; `true` for a switch without a value. */
   readonly flags: ReadonlyMap<string, string>
 }
 
-/** A flag that is unknown, or has no value. */
-export interface FlagMistake {
+export interface FlagError {
   readonly flag: string
-  readonly why: 'unknown' | 'without-value'
+  readonly reason: 'unknown' | 'without-value'
 }
 
-/** Tells flags from the rest; behind `--` there are none. Source: github.com/spf13/pflag v1.0.1, flag.go. */
-export function sortWords(words: readonly string[], table: FlagTable): Sorted | FlagMistake {
-  const plain: string[] = []
+/**
+ * Separates flags from positional arguments. Everything after `--` is positional.
+ *
+ * Source: github.com/spf13/pflag v1.0.1, flag.go.
+ */
+export function parseEtcdctlFlags(
+  args: readonly string[],
+  table: FlagTable,
+): ParsedFlags | FlagError {
+  const positionals: string[] = []
   const flags = new Map<string, string>()
-  for (let place = 0; place < words.length; place += 1) {
-    const word = words[place] ?? ''
-    if (word === '--') return { plain: [...plain, ...words.slice(place + 1)], flags }
-    if (!word.startsWith('-') || word === '-') {
-      plain.push(word)
+  for (let index = 0; index < args.length; index += 1) {
+    const arg = args[index] ?? ''
+    if (arg === '--') return { positionals: [...positionals, ...args.slice(index + 1)], flags }
+    if (!arg.startsWith('-') || arg === '-') {
+      positionals.push(arg)
       continue
     }
-    const [, dashes = '', given = '', value] = /^(--?)([^=]*)(?:=(.*))?$/s.exec(word) ?? []
-    const name = dashes === '--' ? given : (SHORT[given] ?? given)
+    const [, dashes = '', given = '', value] = /^(--?)([^=]*)(?:=(.*))?$/s.exec(arg) ?? []
+    const name = dashes === '--' ? given : (SHORT_FLAGS[given] ?? given)
     const kind = Object.hasOwn(table, name) ? table[name] : undefined
-    if (kind === undefined) return { flag: `${dashes}${given}`, why: 'unknown' }
+    if (kind === undefined) return { flag: `${dashes}${given}`, reason: 'unknown' }
     if (kind === 'switch') flags.set(name, value ?? 'true')
     else if (value !== undefined) flags.set(name, value)
     else {
-      place += 1
-      const next = words[place]
-      if (next === undefined) return { flag: `${dashes}${given}`, why: 'without-value' }
+      index += 1
+      const next = args[index]
+      if (next === undefined) return { flag: `${dashes}${given}`, reason: 'without-value' }
       flags.set(name, next)
     }
   }
-  return { plain, flags }
+  return { positionals, flags }
 }

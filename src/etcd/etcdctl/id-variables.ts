@@ -1,29 +1,39 @@
-import { hashDigits } from '../../base/hash.ts'
+import { hashToHexId } from '../../base/hash.ts'
 
 /**
- * The id of the lease that a command takes, by the command's name among all steps: sixteen hexadecimal digits, and no
- * sign.
+ * Derives the ID of the lease that a step grants from the step's name: 16 hex digits, always
+ * positive.
  *
- * Departure: the real program lets the member choose. So a story can name a lease that is yet to be granted.
+ * Departure: real etcdctl lets the server choose the ID. Deriving it lets a scenario refer to a
+ * lease before it is granted.
  */
-export const ownLeaseOf = (name: string): string => `4${hashDigits(name).slice(0, 15)}`
+export const deriveLeaseId = (name: string): string => `4${hashToHexId(name).slice(0, 15)}`
 
-const NAMED = /\$([A-Za-z][\w-]*)/g
-
-/** Names in a text whose ids are meant: `--lease=$worker`. */
-export const namesIn = (text: string): readonly string[] =>
-  [...text.matchAll(NAMED)].map(([, name = '']) => name)
+const ID_VARIABLE = /\$([A-Za-z][\w-]*)/g
 
 /**
- * The same text with ids: of the lease that a command of this name takes, or of the member on a machine.
- *
- * @param addressOf Address of the machine of a name; undefined for none.
+ * Returns the names of the `$name` variables in a string, such as `worker` in `--lease=$worker`.
  */
-export const withIds = (text: string, addressOf: (name: string) => string | undefined): string =>
-  text.replace(NAMED, (_, name: string) => {
+export const findIdVariables = (text: string): readonly string[] =>
+  [...text.matchAll(ID_VARIABLE)].map(([, name = '']) => name)
+
+/**
+ * Replaces each `$name` with a reference to the member on that machine, or else with the lease ID
+ * of that step.
+ *
+ * @param addressOf Returns a machine's address, or undefined if there is no such machine.
+ */
+export const expandIdVariables = (
+  text: string,
+  addressOf: (name: string) => string | undefined,
+): string =>
+  text.replace(ID_VARIABLE, (_, name: string) => {
     const address = addressOf(name)
-    return address === undefined ? ownLeaseOf(name) : `${MEMBER_AT}${address}`
+    return address === undefined ? deriveLeaseId(name) : `${MEMBER_ADDRESS_PREFIX}${address}`
   })
 
-/** Stands before the address of a machine whose member is meant: the command looks its id up. */
-export const MEMBER_AT = '$'
+/**
+ * Prefix of a machine address that stands for a member ID. The command resolves it through the
+ * member list.
+ */
+export const MEMBER_ADDRESS_PREFIX = '$'

@@ -1,62 +1,69 @@
-import { type Command, readNumber, type Typed } from './args.ts'
-import { afterwards, ask, type Ended, follow, refuseArguments, type Task } from './command-step.ts'
-import { printPair } from './printer.ts'
+import { type Command, type Invocation, parseGoInt } from './args.ts'
+import {
+  chainTask,
+  type ExitTask,
+  exitWithBadArgs,
+  streamRpc,
+  type Task,
+  unaryRpc,
+} from './command-step.ts'
+import { formatKeyValue } from './printer.ts'
 
 /** Source: etcd v3.4.23, clientv3/concurrency/session.go, defaultSessionTTL. */
-const DEFAULT_SECONDS = 60
+const DEFAULT_SESSION_TTL_SECONDS = 60
 
-/** Takes a lease and keeps it alive until the command ends. */
-function inSession(typed: Typed, ttl: number, task: (lease: string) => Task): Task {
-  return ask(
+/** Grants a lease and keeps it alive until the command exits. */
+function withSession(invocation: Invocation, ttl: number, task: (lease: string) => Task): Task {
+  return unaryRpc(
     'etcdserverpb.Lease/LeaseGrant',
-    { ttl, id: typed.ownLease },
+    { ttl, id: invocation.leaseId },
     {
-      isPatient: true,
-      go: ({ id, ttl: ttlSeconds }) => ({ ...task(id), session: { lease: id, ttlSeconds } }),
+      hasNoTimeout: true,
+      andThen: ({ id, ttl: ttlSeconds }) => ({ ...task(id), session: { lease: id, ttlSeconds } }),
     },
   )
 }
 
-/** The lock goes with the command that was run under it; the lease ends by itself. */
-function unlock(key: string, { code, out = '', errors = '' }: Ended): Task {
+/** Releases the lock after the subprocess exits. The lease is left to expire. */
+function unlock(key: string, { code, out = '', errors = '' }: ExitTask): Task {
   const end = { kind: 'end', code } as const
   return {
-    ...ask('v3lockpb.Lock/Unlock', { key }, { isPatient: true, go: () => end }),
+    ...unaryRpc('v3lockpb.Lock/Unlock', { key }, { hasNoTimeout: true, andThen: () => end }),
     out,
     errors,
   }
 }
 
-const plain = { flags: new Map<string, string>() }
+const NO_FLAGS = { flags: new Map<string, string>() }
 
 /**
- * Locks and elections last as long as their commands.
+ * The `lock` and `elect` commands, which hold the lock or leadership until they exit.
  *
- * Departure: the queue is kept by the member's own lock and election services, where the real client keeps it by
- * requests of its own; keys and order are the same.
+ * Departure: these call the server's Lock and Election services, whereas real etcdctl implements
+ * the queue on the client. The keys and their order are the same.
  *
  * Source: etcd v3.4.23, etcdctl/ctlv3/command/lock_command.go and elect_command.go.
  */
 export const SESSION_COMMANDS = {
   lock: {
     flags: { ttl: 'text' },
-    run(typed) {
-      const [name, ...command] = typed.args
+    run(invocation) {
+      const [name, ...command] = invocation.args
       if (name === undefined) {
-        return refuseArguments('lock takes a lock name argument and an optional command to execute')
+        return exitWithBadArgs('lock takes a lock name argument and an optional command to execute')
       }
-      const ttl = readNumber(typed.flags.get('ttl') ?? '10', 10, 'signed')
-      if ('complaint' in ttl) return refuseArguments(ttl.complaint)
-      return inSession(typed, Number(ttl.number), (lease) =>
-        ask(
+      const ttl = parseGoInt(invocation.flags.get('ttl') ?? '10', 10, 'signed')
+      if ('error' in ttl) return exitWithBadArgs(ttl.error)
+      return withSession(invocation, Number(ttl.number), (lease) =>
+        unaryRpc(
           'v3lockpb.Lock/Lock',
           { name, lease },
           {
-            isPatient: true,
-            go: ({ key }) =>
+            hasNoTimeout: true,
+            andThen: ({ key }) =>
               command.length === 0
-                ? { kind: 'hold', out: printPair(plain, { key, value: '' }) }
-                : afterwards(typed.execute(command), (ended) => unlock(key, ended)),
+                ? { kind: 'hold', out: formatKeyValue(NO_FLAGS, { key, value: '' }) }
+                : chainTask(invocation.execute(command), (ended) => unlock(key, ended)),
           },
         ),
       )
@@ -64,28 +71,28 @@ export const SESSION_COMMANDS = {
   },
   elect: {
     flags: { listen: 'switch' },
-    run(typed) {
-      const [name, proposal, ...more] = typed.args
-      const isListening = typed.flags.get('listen') === 'true'
+    run(invocation) {
+      const [name, proposal, ...more] = invocation.args
+      const isListening = invocation.flags.get('listen') === 'true'
       if (name === undefined || more.length > 0) {
-        return refuseArguments(
+        return exitWithBadArgs(
           'elect takes one election name argument and an optional proposal argument',
         )
       }
       if (isListening) {
-        if (proposal !== undefined) return refuseArguments('proposal given but -l is set')
+        if (proposal !== undefined) return exitWithBadArgs('proposal given but -l is set')
         return observe(name)
       }
-      if (proposal === undefined) return refuseArguments('no proposal argument but -l not set')
-      return inSession(typed, DEFAULT_SECONDS, (lease) =>
-        ask(
+      if (proposal === undefined) return exitWithBadArgs('no proposal argument but -l not set')
+      return withSession(invocation, DEFAULT_SESSION_TTL_SECONDS, (lease) =>
+        unaryRpc(
           'v3electionpb.Election/Campaign',
           { name, lease, value: proposal },
           {
-            isPatient: true,
-            go: ({ leader }) => ({
+            hasNoTimeout: true,
+            andThen: ({ leader }) => ({
               kind: 'hold',
-              out: printPair(plain, { key: leader?.key ?? '', value: proposal }),
+              out: formatKeyValue(NO_FLAGS, { key: leader?.key ?? '', value: proposal }),
             }),
           },
         ),
@@ -95,8 +102,8 @@ export const SESSION_COMMANDS = {
 } as const satisfies Readonly<Record<string, Command>>
 
 const observe = (name: string): Task =>
-  follow('v3electionpb.Election/Observe', {
+  streamRpc('v3electionpb.Election/Observe', {
     message: () => ({ name }),
-    hear: ({ kv }) => ({ out: kv === undefined ? '' : printPair(plain, kv) }),
+    onMessage: ({ kv }) => ({ out: kv === undefined ? '' : formatKeyValue(NO_FLAGS, kv) }),
     fail: () => ({ kind: 'end', code: 1, errors: 'Error: elect: observer lost\n' }),
   })

@@ -1,36 +1,44 @@
 import { parseUrl } from '../../base/go/url.ts'
 import type { Message } from '../api/schema.ts'
-import { type Command, hexOf, isOn, readNumber, type Typed } from './args.ts'
-import { ask, complain, done, refuseArguments, type Task } from './command-step.ts'
-import { MEMBER_AT } from './id-variables.ts'
+import { type Command, formatHexId, type Invocation, isFlagSet, parseGoInt } from './args.ts'
+import { exitOk, exitWithBadArgs, exitWithError, type Task, unaryRpc } from './command-step.ts'
+import { MEMBER_ADDRESS_PREFIX } from './id-variables.ts'
 
 type Member = Message<'Member'>
 
-function withMember({ args }: Typed, go: (id: string) => Task): Task {
+function withMember({ args }: Invocation, andThen: (id: string) => Task): Task {
   const [text, ...more] = args
-  if (text === undefined || more.length > 0) return refuseArguments('member ID is not provided')
-  return findMember(text, go, (why) => `bad member ID arg (${why}), expecting ID in Hex`)
+  if (text === undefined || more.length > 0) return exitWithBadArgs('member ID is not provided')
+  return resolveMemberId(
+    text,
+    andThen,
+    (reason) => `bad member ID arg (${reason}), expecting ID in Hex`,
+  )
 }
 
-/** Goes on with the decimal id of the member that a text names. @param refusal What is said of a bad one. */
-export function findMember(
+/**
+ * Resolves a hex ID or a `$address` reference, and continues with the decimal member ID.
+ *
+ * @param formatError Formats the error for an invalid ID.
+ */
+export function resolveMemberId(
   text: string,
-  go: (id: string) => Task,
-  refusal: (complaint: string) => string,
+  andThen: (id: string) => Task,
+  formatError: (error: string) => string,
 ): Task {
   const withId = (): Task => {
-    const id = readNumber(text, 16, 'unsigned')
-    return 'number' in id ? go(id.number) : refuseArguments(refusal(id.complaint))
+    const id = parseGoInt(text, 16, 'unsigned')
+    return 'number' in id ? andThen(id.number) : exitWithBadArgs(formatError(id.error))
   }
-  if (!text.startsWith(MEMBER_AT)) return withId()
-  return ask(
+  if (!text.startsWith(MEMBER_ADDRESS_PREFIX)) return withId()
+  return unaryRpc(
     'etcdserverpb.Cluster/MemberList',
     {},
     {
-      go({ members }) {
-        const host = text.slice(MEMBER_AT.length)
+      andThen({ members }) {
+        const host = text.slice(MEMBER_ADDRESS_PREFIX.length)
         const found = members.find(({ peerUrls }) => peerUrls.some((url) => hostOf(url) === host))
-        return found === undefined ? withId() : go(found.id)
+        return found === undefined ? withId() : andThen(found.id)
       },
     },
   )
@@ -41,16 +49,16 @@ function hostOf(url: string): string {
   return parsed.kind === 'failed' ? '' : parsed.url.host
 }
 
-/** The peer URLs behind their flag; undefined without it. */
-function peerUrlsIn({ flags }: Typed): readonly string[] | undefined {
+/** Returns the URLs in `--peer-urls`, or undefined if the flag is absent. */
+function parsePeerUrlsFlag({ flags }: Invocation): readonly string[] | undefined {
   const text = flags.get('peer-urls') ?? ''
   return text === '' ? undefined : text.split(',')
 }
 
 const NO_URLS = 'member peer urls not provided'
 
-/** Source: etcd v3.4.23, pkg/types/urls.go, NewURLs, by which the command checks what it is given. */
-function complaintAbout(urls: readonly string[]): string | undefined {
+/** Source: etcd v3.4.23, pkg/types/urls.go, NewURLs. */
+function validatePeerUrls(urls: readonly string[]): string | undefined {
   const bad = urls.find((url) => !/^(https?|unixs?):\/\//.test(url))
   return bad === undefined ? undefined : `URL scheme must be http, https, unix, or unixs: ${bad}`
 }
@@ -60,72 +68,87 @@ export const MEMBER_COMMANDS = {
   'member list': {
     flags: {},
     run: () =>
-      ask(
+      unaryRpc(
         'etcdserverpb.Cluster/MemberList',
         {},
-        { go: ({ members }) => done(members.map(printMember).join('')) },
+        { andThen: ({ members }) => exitOk(members.map(formatMember).join('')) },
       ),
   },
   'member add': { flags: { learner: 'switch', 'peer-urls': 'text' }, run: addMember },
   'member remove': {
     flags: {},
-    run: (typed) =>
-      withMember(typed, (id) =>
-        ask('etcdserverpb.Cluster/MemberRemove', { id }, { go: sayChanged(id, 'removed from') }),
+    run: (invocation) =>
+      withMember(invocation, (id) =>
+        unaryRpc(
+          'etcdserverpb.Cluster/MemberRemove',
+          { id },
+          { andThen: reportChanged(id, 'removed from') },
+        ),
       ),
   },
   'member update': {
     flags: { 'peer-urls': 'text' },
-    run(typed) {
-      const peerUrls = peerUrlsIn(typed)
-      if (typed.args.length === 1 && peerUrls === undefined) return refuseArguments(NO_URLS)
-      return withMember(typed, (id) =>
-        ask(
+    run(invocation) {
+      const peerUrls = parsePeerUrlsFlag(invocation)
+      if (invocation.args.length === 1 && peerUrls === undefined) return exitWithBadArgs(NO_URLS)
+      return withMember(invocation, (id) =>
+        unaryRpc(
           'etcdserverpb.Cluster/MemberUpdate',
           { id, peerUrls },
-          { go: sayChanged(id, 'updated in') },
+          { andThen: reportChanged(id, 'updated in') },
         ),
       )
     },
   },
   'member promote': {
     flags: {},
-    run: (typed) =>
-      withMember(typed, (id) =>
-        ask('etcdserverpb.Cluster/MemberPromote', { id }, { go: sayChanged(id, 'promoted in') }),
+    run: (invocation) =>
+      withMember(invocation, (id) =>
+        unaryRpc(
+          'etcdserverpb.Cluster/MemberPromote',
+          { id },
+          { andThen: reportChanged(id, 'promoted in') },
+        ),
       ),
   },
 } as const satisfies Readonly<Record<string, Command>>
 
-/** Sentences about members have room for sixteen digits. */
-const wideHex = (decimal: string): string => hexOf(decimal).padStart(16)
+/** Pads an ID with spaces to 16 hex digits, like Go's `%16x`. */
+const formatPaddedId = (decimal: string): string => formatHexId(decimal).padStart(16)
 
-const sayChanged =
-  (id: string, how: string) =>
+const reportChanged =
+  (id: string, verb: string) =>
   ({ header }: Message<'MembersResponse'>): Task =>
-    done(`Member ${wideHex(id)} ${how} cluster ${wideHex(header?.clusterId ?? '0')}\n`)
+    exitOk(
+      `Member ${formatPaddedId(id)} ${verb} cluster ${formatPaddedId(header?.clusterId ?? '0')}\n`,
+    )
 
-function printMember({ id, name, peerUrls, clientUrls, isLearner }: Member): string {
+function formatMember({ id, name, peerUrls, clientUrls, isLearner }: Member): string {
   const state = name === '' ? 'unstarted' : 'started'
-  return `${[hexOf(id), state, name, peerUrls.join(','), clientUrls.join(','), isLearner].join(', ')}\n`
+  return `${[formatHexId(id), state, name, peerUrls.join(','), clientUrls.join(','), isLearner].join(', ')}\n`
 }
 
-function addMember(typed: Typed): Task {
-  const [name, ...more] = typed.args
-  if (name === undefined || more.length > 0) return refuseArguments('member name not provided')
-  const peerUrls = peerUrlsIn(typed)
-  if (peerUrls === undefined) return refuseArguments(NO_URLS)
-  const complaint = complaintAbout(peerUrls)
-  if (complaint !== undefined) return complain(complaint)
-  return ask(
+function addMember(invocation: Invocation): Task {
+  const [name, ...more] = invocation.args
+  if (name === undefined || more.length > 0) return exitWithBadArgs('member name not provided')
+  const peerUrls = parsePeerUrlsFlag(invocation)
+  if (peerUrls === undefined) return exitWithBadArgs(NO_URLS)
+  const error = validatePeerUrls(peerUrls)
+  if (error !== undefined) return exitWithError(error)
+  return unaryRpc(
     'etcdserverpb.Cluster/MemberAdd',
-    { peerUrls, isLearner: isOn(typed, 'learner') },
-    { go: ({ header, member, members }) => sayAdded(name, header?.clusterId, member, members) },
+    { peerUrls, isLearner: isFlagSet(invocation, 'learner') },
+    {
+      andThen: ({ header, member, members }) =>
+        reportAdded(name, header?.clusterId, member, members),
+    },
   )
 }
 
-/** What the new member is to be started with. */
-function sayAdded(
+/**
+ * Prints the result of `member add`, with the environment variables for starting the new member.
+ */
+function reportAdded(
   name: string,
   clusterId = '0',
   added: Member | undefined,
@@ -133,8 +156,8 @@ function sayAdded(
 ): Task {
   const id = added?.id ?? '0'
   const cluster = members.flatMap((member) => {
-    const own = member.id === id ? name : member.name
-    return member.peerUrls.map((url) => `${own}=${url}`)
+    const memberName = member.id === id ? name : member.name
+    return member.peerUrls.map((url) => `${memberName}=${url}`)
   })
   const settings = [
     `ETCD_NAME="${name}"`,
@@ -142,6 +165,6 @@ function sayAdded(
     `ETCD_INITIAL_ADVERTISE_PEER_URLS="${added?.peerUrls.join(',') ?? ''}"`,
     'ETCD_INITIAL_CLUSTER_STATE="existing"',
   ]
-  const said = `Member ${wideHex(id)} added to cluster ${wideHex(clusterId)}\n\n`
-  return done(`${said}${settings.join('\n')}\n`)
+  const summary = `Member ${formatPaddedId(id)} added to cluster ${formatPaddedId(clusterId)}\n\n`
+  return exitOk(`${summary}${settings.join('\n')}\n`)
 }

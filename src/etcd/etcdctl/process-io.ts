@@ -1,166 +1,176 @@
-import type { GrowingList } from '../../base/append-only-list.ts'
+import type { AppendOnlyList } from '../../base/append-only-list.ts'
 import type { Micros } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
-import { bytesFromText, textFromBytes } from '../../sim/network/http.ts'
-import type { Typed } from './args.ts'
-import { readCommandLine } from './command-line.ts'
+import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
+import type { Invocation } from './args.ts'
+import { parseEtcdctlArgs } from './command-line.ts'
 import {
-  ask,
-  complain,
-  done,
-  type Heard,
-  type Outcome,
+  exitOk,
+  exitWithError,
+  type RpcOutcome,
   type Session,
+  type StreamUpdate,
   type Task,
+  unaryRpc,
 } from './command-step.ts'
 import type { EtcdctlEvent } from './event.ts'
-import { execute } from './execute.ts'
-import { ownLeaseOf } from './id-variables.ts'
-import type { Pending } from './rpc.ts'
+import { runSubprocess } from './execute.ts'
+import { deriveLeaseId } from './id-variables.ts'
+import type { PendingRpc } from './rpc.ts'
 
-/** What a run of `etcdctl` is started with. */
 export interface EtcdctlOptions {
-  /** Names it in events. */
+  /** Identifies the process in trace events. */
   readonly id: string
-  /** What was typed, before names became ids: for events only. */
-  readonly typed: { readonly args: readonly string[]; readonly input: string }
-  /** The words behind `etcdctl`. */
+  /** The command before `$name` variables were expanded. Used only in trace events. */
+  readonly unexpanded: { readonly args: readonly string[]; readonly input: string }
+  /** The arguments after `etcdctl`. */
   readonly args: readonly string[]
   /** Standard input; empty for none. */
   readonly input: string
-  /** `host:port` of the members that are asked. */
+  /** The members to contact, as `host:port`. */
   readonly endpoints: readonly string[]
-  /** Limit of each call that has one; 5 s for null. */
+  /** Timeout for each RPC that has one. If null, `--command-timeout` or 5 s. */
   readonly limitUs: Micros | null
 }
 
-/** State of one run. */
-export interface Etcdctl {
+/** The process state of `etcdctl`. */
+export interface EtcdctlState {
   readonly options: EtcdctlOptions
-  /** What has come of all questions so far: from it follows where the command stands. */
-  outcomes: readonly Outcome[]
-  call: Pending | null
-  /** When the present question was first asked. */
-  askedUs: Micros
-  /** Counts members that could not be reached. */
-  place: number
+  /** The outcomes of all RPCs so far, from which `currentTask` derives the command's position. */
+  outcomes: readonly RpcOutcome[]
+  call: PendingRpc | null
+  /** Monotonic time of the current RPC's first attempt. */
+  rpcStartUs: Micros
+  /** Number of connection failures, which selects the endpoint round-robin. */
+  endpointIndex: number
   session: Session | null
-  /** The stream on which the lease of the session is kept alive. */
-  renewal: Pending | null
+  /** The session's keep-alive stream. */
+  keepAliveStream: PendingRpc | null
   token: string
-  /** See `Heard.next`. */
+  /** See `StreamUpdate.next`. */
   next: number
-  /** All that was printed, piece by piece; bytes. */
-  readonly printed: GrowingList<string>
-  /** The lease of its session was over before it was its turn. */
-  isLapsed: boolean
-  /** Somebody has interrupted it. */
-  isLeaving: boolean
+  /** All output so far, as chunks of bytes. */
+  readonly printed: AppendOnlyList<string>
+  /** The session expired while waiting for the lock or election. */
+  isSessionExpired: boolean
+  /** The process received a signal and is revoking its lease. */
+  isInterrupted: boolean
 }
 
-/** How much is told at the end of what was printed. */
-const MAX_PRINTED = 1_048_576
+/** Limit on the output repeated in `etcdctl.exited`. */
+const MAX_OUTPUT_BYTES = 1_048_576
 
-/** Tells what a command did. */
-export function emit(system: System, event: EtcdctlEvent): void {
+export function emitEtcdctlEvent(system: System, event: EtcdctlEvent): void {
   system.emit(event)
 }
 
-/** Where the command stands. */
-export function taskOf({ options, outcomes, isLeaving, session }: Etcdctl): Task {
-  let task = isLeaving ? leave(session) : beginTask(options)
+/** Returns the current task by replaying the recorded outcomes from the start of the command. */
+export function currentTask({ options, outcomes, isInterrupted, session }: EtcdctlState): Task {
+  let task = isInterrupted ? closeSession(session) : initialTask(options)
   for (const outcome of outcomes) {
-    if (task.kind === 'ask') task = task.go(outcome)
-    else if (task.kind === 'wait') task = task.go()
+    if (task.kind === 'rpc') task = task.andThen(outcome)
+    else if (task.kind === 'wait') task = task.andThen()
   }
   return task
 }
 
-/** Who holds a lock or an office gives it back. */
-const leave = (session: Session | null): Task =>
-  ask(
+/** Revokes the session's lease, which releases its lock or leadership. */
+const closeSession = (session: Session | null): Task =>
+  unaryRpc(
     'etcdserverpb.Lease/LeaseRevoke',
     { id: session?.lease ?? '0' },
-    { failed: () => done(), go: () => done() },
+    { failed: () => exitOk(), andThen: () => exitOk() },
   )
 
-const NO_USERS = 'etcdserver: authentication is not enabled'
+const AUTH_NOT_ENABLED = 'etcdserver: authentication is not enabled'
 
-function beginTask({ id, args, input, endpoints }: EtcdctlOptions): Task {
-  const line = readCommandLine(args.map(bytesFromText))
+function initialTask({ id, args, input, endpoints }: EtcdctlOptions): Task {
+  const line = parseEtcdctlArgs(args.map(encodeUtf8))
   if ('kind' in line) {
-    return complain(
+    return exitWithError(
       line.kind === 'unknown-command' ? `unknown command "${line.name}" for "etcdctl"` : line.name,
     )
   }
-  const { command, plain, flags } = line
+  const { command, positionals, flags } = line
   const given = flags.get('endpoints')?.split(',') ?? endpoints
-  const typed: Typed = {
-    args: plain,
+  const invocation: Invocation = {
+    args: positionals,
     flags,
-    input: bytesFromText(input),
+    input: encodeUtf8(input),
     endpoints: given,
-    ownLease: String(BigInt(`0x${ownLeaseOf(id)}`)),
-    execute: (words: readonly string[]) => execute(words, typed),
+    leaseId: String(BigInt(`0x${deriveLeaseId(id)}`)),
+    execute: (argv: readonly string[]) => runSubprocess(argv, invocation),
   }
   const user = flags.get('user')
-  if (user === undefined) return command.run(typed)
+  if (user === undefined) return command.run(invocation)
   const [, name = '', password = flags.get('password') ?? ''] =
     /^([^:]*)(?::(.*))?$/s.exec(user) ?? []
-  return ask(
+  return unaryRpc(
     'etcdserverpb.Auth/Authenticate',
     { name, password },
     {
-      failed: (why) => (why === NO_USERS ? command.run(typed) : complain(why)),
-      go: ({ token }) => ({ ...command.run(typed), token }),
+      failed: (reason) =>
+        reason === AUTH_NOT_ENABLED ? command.run(invocation) : exitWithError(reason),
+      andThen: ({ token }) => ({ ...command.run(invocation), token }),
     },
   )
 }
 
-/** Prints the last words and ends the process. */
-export function finish(shell: Etcdctl, task: Extract<Task, { kind: 'end' }>, system: System): void {
-  const { id } = shell.options
-  const output = textFromBytes(`${allOf(shell.printed)}${task.out ?? ''}${task.errors ?? ''}`)
-  emit(system, { kind: 'etcdctl.exited', id, code: task.code, output })
+/** Emits the final output and exits the process. */
+export function exitEtcdctl(
+  state: EtcdctlState,
+  task: Extract<Task, { kind: 'end' }>,
+  system: System,
+): void {
+  const { id } = state.options
+  const output = decodeUtf8(`${joinOutput(state.printed)}${task.out ?? ''}${task.errors ?? ''}`)
+  emitEtcdctlEvent(system, { kind: 'etcdctl.exited', id, code: task.code, output })
   system.exit(task.code)
 }
 
-function allOf(printed: GrowingList<string>): string {
+function joinOutput(printed: AppendOnlyList<string>): string {
   let text = ''
-  for (let place = printed.first; text.length < MAX_PRINTED && place < printed.next; place += 1) {
-    text += printed.at(place) ?? ''
+  for (
+    let index = printed.first;
+    text.length < MAX_OUTPUT_BYTES && index < printed.next;
+    index += 1
+  ) {
+    text += printed.at(index) ?? ''
   }
   return text
 }
 
-/** Prints something; nothing for no bytes. */
-export function print(shell: Etcdctl, bytes: string, system: System): void {
+/** Prints a byte string, unless it is empty. */
+export function printOutput(state: EtcdctlState, bytes: string, system: System): void {
   if (bytes === '') return
-  shell.printed.push(bytes)
-  emit(system, { kind: 'etcdctl.output', id: shell.options.id, text: textFromBytes(bytes) })
+  state.printed.push(bytes)
+  emitEtcdctlEvent(system, {
+    kind: 'etcdctl.output',
+    id: state.options.id,
+    text: decodeUtf8(bytes),
+  })
 }
 
-/** Prints what was heard; false when the command ends by it. */
-export function takeHeard(
-  shell: Etcdctl,
-  { out, next, first, end }: Heard,
+/** Applies a stream update. Returns false if the command exited. */
+export function applyStreamUpdate(
+  state: EtcdctlState,
+  { out, next, first, end }: StreamUpdate,
   system: System,
 ): boolean {
-  print(shell, out, system)
-  shell.next = next ?? (shell.next || (first ?? 0))
-  if (end !== undefined) endBy(shell, end, system)
+  printOutput(state, out, system)
+  state.next = next ?? (state.next || (first ?? 0))
+  if (end !== undefined) exitIfEnded(state, end, system)
   return end === undefined
 }
 
-/** Ends the command, if the task is an end. */
-export function endBy(shell: Etcdctl, task: Task, system: System): void {
-  if (task.kind === 'end') finish(shell, task, system)
+export function exitIfEnded(state: EtcdctlState, task: Task, system: System): void {
+  if (task.kind === 'end') exitEtcdctl(state, task, system)
 }
 
-/** The member that is asked now. */
-export function endpointOf({ options, place }: Etcdctl): string {
-  const line = readCommandLine(options.args)
+/** Returns the endpoint for the next RPC. */
+export function currentEndpoint({ options, endpointIndex }: EtcdctlState): string {
+  const line = parseEtcdctlArgs(options.args)
   const given = 'kind' in line ? undefined : line.flags.get('endpoints')?.split(',')
   const endpoints = given ?? options.endpoints
-  return endpoints[place % endpoints.length] ?? ''
+  return endpoints[endpointIndex % endpoints.length] ?? ''
 }

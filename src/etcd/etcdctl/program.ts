@@ -1,230 +1,242 @@
-import { GrowingList } from '../../base/append-only-list.ts'
+// A simulated `etcdctl` for the v3 API, which prints the same output as the real one.
+//
+// `command-line.ts` selects a `Command` (from `keys.ts`, `leases.ts`, `members.ts` and so on),
+// which turns its arguments into a chain of `Task`s (`command-step.ts`): RPCs, streams and a final
+// exit. This file runs those tasks and handles timeouts, retries and signals. `rpc.ts` sends the
+// calls, `keep-alive.ts` renews leases, and `process-io.ts` holds the process state.
+//
+// Upstream: etcd v3.4.23, `etcdctl/ctlv3` and `clientv3`.
+
+import { AppendOnlyList } from '../../base/append-only-list.ts'
 import { parseGoDuration } from '../../base/go/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { Program, ProgramInput, Signal } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import { readCommandLine } from './command-line.ts'
-import { complain, type Outcome, type Task } from './command-step.ts'
+import { parseEtcdctlArgs } from './command-line.ts'
+import { exitWithError, type RpcOutcome, type Task } from './command-step.ts'
 import {
   beginSession,
-  FIRST_ANSWER_US,
-  hearRenewal,
-  isWaiting,
-  lapse,
-  lost,
-  renewAgain,
-  renewalOf,
+  delayUntilKeepAlive,
+  delayUntilPoll,
+  FIRST_KEEP_ALIVE_TIMEOUT_US,
+  handleKeepAliveInput,
+  handleSessionExpired,
+  isWaitingToAcquire,
+  keepAliveRequest,
+  keepAliveTtl,
   renewSession,
-  STREAM_AGAIN_US,
-  ttlIn,
-  untilNoticed,
-  untilRenewal,
+  STREAM_RETRY_US,
+  sendKeepAlive,
+  sessionExpiredExit,
 } from './keep-alive.ts'
 import {
-  type Etcdctl,
+  applyStreamUpdate,
+  currentEndpoint,
+  currentTask,
   type EtcdctlOptions,
-  emit,
-  endBy,
-  endpointOf,
-  finish,
-  print,
-  takeHeard,
-  taskOf,
+  type EtcdctlState,
+  emitEtcdctlEvent,
+  exitEtcdctl,
+  exitIfEnded,
+  printOutput,
 } from './process-io.ts'
 import {
-  brokenBy,
-  call,
-  isForeign,
-  isRepeated,
-  type Pending,
-  read,
-  readWhole,
-  sayFailure,
+  connectionFailureToStatus,
+  formatEtcdctlError,
+  isNonGrpcResponse,
+  isRetryable,
+  type PendingRpc,
+  parseRpcResponse,
+  startRpc,
+  takeCompleteMessages,
 } from './rpc.ts'
 
-const USUAL_LIMIT_US = seconds(5)
+const DEFAULT_COMMAND_TIMEOUT_US = seconds(5)
 /** Source: etcd v3.4.23, clientv3/options.go, defaultBackoffWaitBetween; grpc-go v1.33.3, backoff. */
-const SOON_US = ms(25)
-const LATER_US = seconds(1)
+const RETRY_BACKOFF_US = ms(25)
+const RECONNECT_BACKOFF_US = seconds(1)
 
-/** Runs one command of `etcdctl` 3.4.23 and prints what the real one prints, in its simple form. */
-export const etcdctl: Program<Etcdctl, EtcdctlOptions> = {
+/** Runs one `etcdctl` 3.4.23 command, with the `simple` output format. */
+export const etcdctl: Program<EtcdctlState, EtcdctlOptions> = {
   name: 'etcdctl',
-  timers: ['limit', 'again', 'renew', 'lapse'],
+  timers: ['limit', 'resend', 'renew', 'session-expiry'],
   handlesSignals: true,
   start(system, options) {
-    const { id, typed } = options
-    emit(system, { kind: 'etcdctl.started', id, ...typed })
-    const shell: Etcdctl = {
+    const { id, unexpanded } = options
+    emitEtcdctlEvent(system, { kind: 'etcdctl.started', id, ...unexpanded })
+    const state: EtcdctlState = {
       options,
       outcomes: [],
       call: null,
-      askedUs: 0,
-      place: 0,
+      rpcStartUs: 0,
+      endpointIndex: 0,
       session: null,
-      renewal: null,
+      keepAliveStream: null,
       token: '',
       next: 0,
-      printed: new GrowingList(0),
-      isLapsed: false,
-      isLeaving: false,
+      printed: new AppendOnlyList(0),
+      isSessionExpired: false,
+      isInterrupted: false,
     }
-    advance(shell, system)
-    return shell
+    advance(state, system)
+    return state
   },
-  handle(shell, input, system) {
-    if (input.kind === 'signal') interrupt(shell, input.signal, system)
-    else if (input.kind === 'timer') onTimer(shell, input.timer, system)
-    else if ('exchange' in input) hear(shell, input, system)
+  handle(state, input, system) {
+    if (input.kind === 'signal') interrupt(state, input.signal, system)
+    else if (input.kind === 'timer') onTimer(state, input.timer, system)
+    else if ('exchange' in input) handleNetworkInput(state, input, system)
   },
-  clone: (shell) => ({ ...shell, printed: shell.printed.clone() }),
+  clone: (state) => ({ ...state, printed: state.printed.clone() }),
 }
 
-/** Does what comes next. */
-function advance(shell: Etcdctl, system: System): void {
-  const task = taskOf(shell)
-  if (task.token !== undefined) shell.token = task.token
-  if (task.session !== undefined && shell.session === null)
-    beginSession(shell, task.session, system)
+/** Starts the current task. */
+function advance(state: EtcdctlState, system: System): void {
+  const task = currentTask(state)
+  if (task.token !== undefined) state.token = task.token
+  if (task.session !== undefined && state.session === null)
+    beginSession(state, task.session, system)
   if (task.kind === 'end') {
-    finish(shell, task, system)
+    exitEtcdctl(state, task, system)
     return
   }
-  print(shell, `${task.out ?? ''}${task.errors ?? ''}`, system)
-  shell.askedUs = system.monotonic()
+  printOutput(state, `${task.out ?? ''}${task.errors ?? ''}`, system)
+  state.rpcStartUs = system.monotonic()
   if (task.kind === 'wait') system.setTimer('limit', 0, task.us)
-  if (task.kind === 'ask' && !task.isPatient) system.setTimer('limit', 0, limitOf(shell))
-  if (task.kind === 'renew' && !task.isOnce) system.setTimer('limit', 0, FIRST_ANSWER_US)
-  send(shell, task, system)
+  if (task.kind === 'rpc' && !task.hasNoTimeout)
+    system.setTimer('limit', 0, commandTimeoutUs(state))
+  if (task.kind === 'renew' && !task.isOnce)
+    system.setTimer('limit', 0, FIRST_KEEP_ALIVE_TIMEOUT_US)
+  send(state, task, system)
 }
 
-function limitOf({ options }: Etcdctl): Micros {
+function commandTimeoutUs({ options }: EtcdctlState): Micros {
   if (options.limitUs !== null) return options.limitUs
-  const line = readCommandLine(options.args)
-  const said = 'kind' in line ? undefined : line.flags.get('command-timeout')
-  return parseGoDuration(said ?? '') ?? USUAL_LIMIT_US
+  const line = parseEtcdctlArgs(options.args)
+  const flag = 'kind' in line ? undefined : line.flags.get('command-timeout')
+  return parseGoDuration(flag ?? '') ?? DEFAULT_COMMAND_TIMEOUT_US
 }
 
-/** Asks, once more if need be. */
-function send(shell: Etcdctl, task: Task, system: System): void {
-  const { token, next } = shell
+/** Sends or resends the task's request. */
+function send(state: EtcdctlState, task: Task, system: System): void {
+  const { token, next } = state
   if (task.kind === 'hold' || task.kind === 'wait' || task.kind === 'end') return
-  const asked =
+  const request =
     task.kind === 'renew'
-      ? renewalOf(task)
-      : { method: task.method, message: task.kind === 'ask' ? task.message : task.message(next) }
-  const own = task.kind === 'ask' ? task.endpoint : undefined
-  shell.call = call(asked, own ?? endpointOf(shell), token, system)
+      ? keepAliveRequest(task)
+      : { method: task.method, message: task.kind === 'rpc' ? task.message : task.message(next) }
+  const taskEndpoint = task.kind === 'rpc' ? task.endpoint : undefined
+  state.call = startRpc(request, taskEndpoint ?? currentEndpoint(state), token, system)
 }
 
-type NetworkNews = Extract<ProgramInput, { readonly exchange: number }>
+type NetworkInput = Extract<ProgramInput, { readonly exchange: number }>
 
-function hear(shell: Etcdctl, input: NetworkNews, system: System): void {
-  const { call: pending, renewal } = shell
-  if (renewal?.exchange === input.exchange) {
-    hearRenewal(shell, renewal, input, system)
+function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: System): void {
+  const { call: pending, keepAliveStream } = state
+  if (keepAliveStream?.exchange === input.exchange) {
+    handleKeepAliveInput(state, keepAliveStream, input, system)
     return
   }
   if (pending?.exchange !== input.exchange) return
   if (input.kind === 'chunk') {
-    shell.call = { ...pending, body: `${pending.body}${input.body}` }
-    if (!isForeign(shell.call)) followOn(shell, shell.call, system)
+    state.call = { ...pending, body: `${pending.body}${input.body}` }
+    if (!isNonGrpcResponse(state.call)) handleStreamMessages(state, state.call, system)
   } else if (input.kind === 'ended') {
-    if (isForeign(pending)) askAgain(shell, LATER_US, system)
-    else takeAnswer(shell, pending, system)
+    if (isNonGrpcResponse(pending)) scheduleRetry(state, RECONNECT_BACKOFF_US, system)
+    else handleResponse(state, pending, system)
   } else if (input.kind === 'failed') {
-    const broken = brokenBy(input.failure)
-    const task = taskOf(shell)
-    if (broken === undefined || task.kind !== 'ask' || isRepeated(pending, broken)) {
-      shell.place += 1
-      const isRound = shell.place % shell.options.endpoints.length === 0
-      askAgain(shell, isRound ? LATER_US : SOON_US, system)
-    } else conclude(shell, { kind: 'failed', text: sayFailure(broken) }, system)
+    const status = connectionFailureToStatus(input.failure)
+    const task = currentTask(state)
+    if (status === undefined || task.kind !== 'rpc' || isRetryable(pending, status)) {
+      state.endpointIndex += 1
+      const triedAllEndpoints = state.endpointIndex % state.options.endpoints.length === 0
+      scheduleRetry(state, triedAllEndpoints ? RECONNECT_BACKOFF_US : RETRY_BACKOFF_US, system)
+    } else completeTask(state, { kind: 'failed', text: formatEtcdctlError(status) }, system)
   }
 }
 
-function askAgain(shell: Etcdctl, inUs: Micros, system: System): void {
-  shell.call = null
-  system.setTimer('again', 0, inUs)
+function scheduleRetry(state: EtcdctlState, inUs: Micros, system: System): void {
+  state.call = null
+  system.setTimer('resend', 0, inUs)
 }
 
-function conclude(shell: Etcdctl, outcome: Outcome, system: System): void {
-  if (shell.isLapsed) {
-    endBy(shell, lost(shell, 'lock lost on init'), system)
+function completeTask(state: EtcdctlState, outcome: RpcOutcome, system: System): void {
+  if (state.isSessionExpired) {
+    exitIfEnded(state, sessionExpiredExit(state, 'lock lost on init'), system)
     return
   }
-  shell.call = null
+  state.call = null
   system.clearTimer('limit', 0)
-  shell.outcomes = [...shell.outcomes, outcome]
-  advance(shell, system)
+  state.outcomes = [...state.outcomes, outcome]
+  advance(state, system)
 }
 
-function takeAnswer(shell: Etcdctl, pending: Pending, system: System): void {
-  const task = taskOf(shell)
-  const { messages, failure } = read(pending)
+function handleResponse(state: EtcdctlState, pending: PendingRpc, system: System): void {
+  const task = currentTask(state)
+  const { messages, failure } = parseRpcResponse(pending)
   const [message] = messages
-  if (task.kind === 'renew') askAgain(shell, STREAM_AGAIN_US, system)
-  else if (task.kind === 'follow') {
-    if (failure === undefined) askAgain(shell, LATER_US, system)
-    else endBy(shell, task.fail(sayFailure(failure)), system)
-  } else if (failure !== undefined && isRepeated(pending, failure)) askAgain(shell, SOON_US, system)
+  if (task.kind === 'renew') scheduleRetry(state, STREAM_RETRY_US, system)
+  else if (task.kind === 'stream') {
+    if (failure === undefined) scheduleRetry(state, RECONNECT_BACKOFF_US, system)
+    else exitIfEnded(state, task.fail(formatEtcdctlError(failure)), system)
+  } else if (failure !== undefined && isRetryable(pending, failure))
+    scheduleRetry(state, RETRY_BACKOFF_US, system)
   else if (message === undefined) {
-    const why = failure ?? { code: 14, text: 'transport is closing' }
-    conclude(shell, { kind: 'failed', text: sayFailure(why) }, system)
+    const status = failure ?? { code: 14, text: 'transport is closing' }
+    completeTask(state, { kind: 'failed', text: formatEtcdctlError(status) }, system)
   } else {
-    const tookUs = system.monotonic() - shell.askedUs
-    conclude(shell, { kind: 'answered', message, tookUs }, system)
+    const tookUs = system.monotonic() - state.rpcStartUs
+    completeTask(state, { kind: 'response', message, tookUs }, system)
   }
 }
 
-/** Takes whole messages of a stream. */
-function followOn(shell: Etcdctl, pending: Pending, system: System): void {
-  const task = taskOf(shell)
-  if (task.kind !== 'follow' && task.kind !== 'renew') return
-  const { messages, rest } = readWhole(pending)
-  shell.call = rest
+/** Processes the complete messages buffered on a stream. */
+function handleStreamMessages(state: EtcdctlState, pending: PendingRpc, system: System): void {
+  const task = currentTask(state)
+  if (task.kind !== 'stream' && task.kind !== 'renew') return
+  const { messages, rest } = takeCompleteMessages(pending)
+  state.call = rest
   for (const message of messages) {
-    if (task.kind === 'follow') {
-      if (!takeHeard(shell, task.hear(message), system)) return
+    if (task.kind === 'stream') {
+      if (!applyStreamUpdate(state, task.onMessage(message), system)) return
     } else {
-      const ttl = ttlIn(message)
-      if (!takeHeard(shell, task.hear(ttl), system)) return
-      system.setTimer('again', 0, untilRenewal(pending, ttl, system))
-      system.setTimer('limit', 0, untilNoticed(pending, seconds(ttl), system))
+      const ttl = keepAliveTtl(message)
+      if (!applyStreamUpdate(state, task.onMessage(ttl), system)) return
+      system.setTimer('resend', 0, delayUntilKeepAlive(pending, ttl, system))
+      system.setTimer('limit', 0, delayUntilPoll(pending, seconds(ttl), system))
     }
   }
 }
 
-function onTimer(shell: Etcdctl, timer: string, system: System): void {
-  const { call: pending, session } = shell
-  const task = taskOf(shell)
-  if (timer === 'lapse') lapse(shell, system)
+function onTimer(state: EtcdctlState, timer: string, system: System): void {
+  const { call: pending, session } = state
+  const task = currentTask(state)
+  if (timer === 'session-expiry') handleSessionExpired(state, system)
   else if (timer === 'renew') {
-    if (session !== null) renewSession(shell, session, system)
+    if (session !== null) renewSession(state, session, system)
   } else if (task.kind === 'renew') {
-    if (timer === 'limit') takeHeard(shell, task.hear(0), system)
-    else if (pending !== null) renewAgain(pending, task, system)
-    else send(shell, task, system)
-  } else if (timer === 'again') send(shell, task, system)
+    if (timer === 'limit') applyStreamUpdate(state, task.onMessage(0), system)
+    else if (pending !== null) sendKeepAlive(pending, task, system)
+    else send(state, task, system)
+  } else if (timer === 'resend') send(state, task, system)
   else {
     if (pending !== null) system.abort(pending.exchange)
-    system.clearTimer('again', 0)
-    conclude(shell, { kind: 'failed', text: 'context deadline exceeded' }, system)
+    system.clearTimer('resend', 0)
+    completeTask(state, { kind: 'failed', text: 'context deadline exceeded' }, system)
   }
 }
 
-function interrupt(shell: Etcdctl, signal: Exclude<Signal, 'SIGKILL'>, system: System): void {
-  if (shell.session === null || shell.isLeaving) {
+function interrupt(state: EtcdctlState, signal: Exclude<Signal, 'SIGKILL'>, system: System): void {
+  if (state.session === null || state.isInterrupted) {
     system.exitBySignal(signal)
     return
   }
-  if (shell.call !== null) system.abort(shell.call.exchange)
-  if (isWaiting(taskOf(shell))) {
-    // The key goes, the lease stays until its time is over. Measured.
-    endBy(shell, complain('context canceled'), system)
+  if (state.call !== null) system.abort(state.call.exchange)
+  if (isWaitingToAcquire(currentTask(state))) {
+    // The key is deleted, but the lease stays until it expires. Measured.
+    exitIfEnded(state, exitWithError('context canceled'), system)
     return
   }
-  for (const timer of ['again', 'renew', 'lapse'] as const) system.clearTimer(timer, 0)
-  Object.assign(shell, { isLeaving: true, outcomes: [], call: null })
-  advance(shell, system)
+  for (const timer of ['resend', 'renew', 'session-expiry'] as const) system.clearTimer(timer, 0)
+  Object.assign(state, { isInterrupted: true, outcomes: [], call: null })
+  advance(state, system)
 }

@@ -1,33 +1,32 @@
-import { isOn, type Typed } from './args.ts'
+import { type Invocation, isFlagSet } from './args.ts'
 
-/** One zero byte: up to the last key. */
-const TO_THE_END = '\0'
+/** A zero byte, which as `rangeEnd` means no upper bound. */
+const ZERO_BYTE = '\0'
 
-/** The end of the range of all keys with a beginning. Source: etcd v3.4.23, clientv3/op.go, getPrefix. */
-function endOfPrefix(prefix: string): string {
-  for (let place = prefix.length - 1; place >= 0; place -= 1) {
-    const code = prefix.charCodeAt(place)
-    if (code < 0xff) return prefix.slice(0, place) + String.fromCharCode(code + 1)
+/** Returns the `rangeEnd` for a prefix. Source: etcd v3.4.23, clientv3/op.go, getPrefix. */
+function prefixRangeEnd(prefix: string): string {
+  for (let index = prefix.length - 1; index >= 0; index -= 1) {
+    const code = prefix.charCodeAt(index)
+    if (code < 0xff) return prefix.slice(0, index) + String.fromCharCode(code + 1)
   }
-  return TO_THE_END
+  return ZERO_BYTE
 }
 
-/** Keys as a request names them. */
-export interface NamedRange {
+export interface KeyRangeArgs {
   readonly key: string
   readonly rangeEnd: string
 }
 
-/** The keys that a command is about, by its arguments and its flags `prefix` and `from-key`. */
-export function rangeOf(
-  typed: Pick<Typed, 'flags'>,
+/** Returns the key range selected by the arguments and by `--prefix` or `--from-key`. */
+export function parseKeyRange(
+  invocation: Pick<Invocation, 'flags'>,
   [key = '', rangeEnd = '']: readonly string[],
-): NamedRange {
-  if (isOn(typed, 'prefix')) {
+): KeyRangeArgs {
+  if (isFlagSet(invocation, 'prefix')) {
     return key === ''
-      ? { key: TO_THE_END, rangeEnd: TO_THE_END }
-      : { key, rangeEnd: endOfPrefix(key) }
+      ? { key: ZERO_BYTE, rangeEnd: ZERO_BYTE }
+      : { key, rangeEnd: prefixRangeEnd(key) }
   }
-  if (!isOn(typed, 'from-key')) return { key, rangeEnd }
-  return { key: key === '' ? TO_THE_END : key, rangeEnd: TO_THE_END }
+  if (!isFlagSet(invocation, 'from-key')) return { key, rangeEnd }
+  return { key: key === '' ? ZERO_BYTE : key, rangeEnd: ZERO_BYTE }
 }

@@ -5,24 +5,24 @@ const ESCAPED_IN_DOUBLE_QUOTES = '$`"\\\n'
  * Splits a command line into arguments with a POSIX shell's quoting rules, without expansions.
  * Returns undefined when a quote is not closed.
  */
-export function splitWords(text: string): readonly string[] | undefined {
+export function shellSplit(text: string): readonly string[] | undefined {
   const words: string[] = []
   let word: string | undefined
   let quote = ''
-  for (let place = 0; place < text.length; place += 1) {
-    const sign = text.charAt(place)
-    if (quote === '' && /\s/.test(sign)) {
+  for (let index = 0; index < text.length; index += 1) {
+    const char = text.charAt(index)
+    if (quote === '' && /\s/.test(char)) {
       if (word !== undefined) words.push(word)
       word = undefined
-    } else if (sign === quote) quote = ''
-    else if (quote === '' && (sign === '"' || sign === "'")) {
-      quote = sign
+    } else if (char === quote) quote = ''
+    else if (quote === '' && (char === '"' || char === "'")) {
+      quote = char
       word ??= ''
-    } else if (sign === '\\' && isEscaped(text[place + 1], quote)) {
-      place += 1
+    } else if (char === '\\' && isEscaped(text[index + 1], quote)) {
+      index += 1
       // An escaped newline continues the line.
-      if (text[place] !== '\n') word = `${word ?? ''}${text.charAt(place)}`
-    } else word = `${word ?? ''}${sign}`
+      if (text[index] !== '\n') word = `${word ?? ''}${text.charAt(index)}`
+    } else word = `${word ?? ''}${char}`
   }
   if (quote !== '') return undefined
   return word === undefined ? words : [...words, word]

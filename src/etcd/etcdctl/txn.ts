@@ -1,68 +1,78 @@
-import type { Draft, Message } from '../api/schema.ts'
-import { type Command, isOn, readNumber, type Typed } from './args.ts'
-import { ask, complain, done, EXIT, type Task } from './command-step.ts'
-import { sortWords } from './flags.ts'
-import { KEY_COMMANDS, readDelete, readGet, readPut } from './keys.ts'
-import { printTxn } from './printer.ts'
-import { splitWords } from './shell-split.ts'
+import type { Message, MessageInit } from '../api/schema.ts'
+import { type Command, type Invocation, isFlagSet, parseGoInt } from './args.ts'
+import { EXIT, exitOk, exitWithError, type Task, unaryRpc } from './command-step.ts'
+import { parseEtcdctlFlags } from './flags.ts'
+import { KEY_COMMANDS, parseDelArgs, parseGetArgs, parsePutArgs } from './keys.ts'
+import { formatTxnResponse } from './printer.ts'
+import { shellSplit } from './shell-split.ts'
 
 const RESULTS: Readonly<Record<string, number>> = { '=': 0, '>': 1, '<': 2, '!=': 3 }
 
-/** `mod("a") > "0"`, as far as it goes: blanks and quotes have to be where they are here. */
+/**
+ * Matches a comparison such as `mod("a") > "0"`, or a prefix of one. The spaces and quotes are
+ * required.
+ */
 const COMPARISON = /^\s*(\w+)\("((?:[^"\\]|\\.)*)"\)(?:\s+(\S+)(?:\s+"((?:[^"\\]|\\.)*)")?)?/
 
-const refuse = (text: string): Task => complain(text, EXIT.badInput)
+const exitWithBadInput = (text: string): Task => exitWithError(text, EXIT.badInput)
 
-/** Source: etcd v3.4.23, etcdctl/ctlv3/command/txn_command.go, ParseCompare; complaints as measured. */
-function readComparison(line: string): Draft<'Compare'> | Task {
-  const found = COMPARISON.exec(line)
-  if (found === null) return refuse(`malformed comparison: ${line}`)
-  const [, target = '', key = '', sign = '', text] = found
-  const result = RESULTS[sign]
+/**
+ * Source: etcd v3.4.23, etcdctl/ctlv3/command/txn_command.go, ParseCompare; error messages as
+ * recorded.
+ */
+function parseCompare(line: string): MessageInit<'Compare'> | Task {
+  const match = COMPARISON.exec(line)
+  if (match === null) return exitWithBadInput(`malformed comparison: ${line}`)
+  const [, target = '', key = '', operator = '', text] = match
+  const result = RESULTS[operator]
   if (text === undefined || result === undefined) {
-    const got = `${target}("${key}") ${sign} "${text ?? ''}"`
-    return refuse(`malformed comparison: ${line}; got ${got}`)
+    const got = `${target}("${key}") ${operator} "${text ?? ''}"`
+    return exitWithBadInput(`malformed comparison: ${line}; got ${got}`)
   }
   if (/^val(ue)?$/.test(target)) return { key, result, target: 3, value: text }
-  const reading = readNumber(text, target === 'lease' ? 16 : 10, 'signed')
-  if ('complaint' in reading) return refuse(`invalid txn compare request: ${line}`)
-  const number = Number(reading.number)
+  const parsed = parseGoInt(text, target === 'lease' ? 16 : 10, 'signed')
+  if ('error' in parsed) return exitWithBadInput(`invalid txn compare request: ${line}`)
+  const number = Number(parsed.number)
   if (/^ver(sion)?$/.test(target)) return { key, result, target: 0, version: number }
   if (/^c(reate)?$/.test(target)) return { key, result, target: 1, createRevision: number }
   if (/^m(od)?$/.test(target)) return { key, result, target: 2, modRevision: number }
-  if (target === 'lease') return { key, result, target: 4, lease: reading.number }
-  return refuse(`malformed comparison: ${line}`)
+  if (target === 'lease') return { key, result, target: 4, lease: parsed.number }
+  return exitWithBadInput(`malformed comparison: ${line}`)
 }
 
-/** One request of a transaction, or what it ends with. Source: txn_command.go, parseRequestUnion. */
-function readOperation(line: string): Draft<'RequestOp'> | Task {
-  const [name = '', ...words] = splitWords(line) ?? []
-  const invalid = complain(`invalid txn request: ${line}`, EXIT.badInput)
+/**
+ * Parses one request of a transaction, or returns an exit task.
+ *
+ * Source: txn_command.go, parseRequestUnion.
+ */
+function parseRequestOp(line: string): MessageInit<'RequestOp'> | Task {
+  const [name = '', ...args] = shellSplit(line) ?? []
+  const invalid = exitWithError(`invalid txn request: ${line}`, EXIT.badInput)
   if (name !== 'get' && name !== 'put' && name !== 'del') return invalid
-  const sorted = sortWords(words, KEY_COMMANDS[name].flags)
-  if ('why' in sorted) return invalid
-  const typed = {
-    args: sorted.plain,
-    flags: sorted.flags,
+  const parsedFlags = parseEtcdctlFlags(args, KEY_COMMANDS[name].flags)
+  if ('reason' in parsedFlags) return invalid
+  const invocation = {
+    args: parsedFlags.positionals,
+    flags: parsedFlags.flags,
     input: '',
     endpoints: [],
-    execute: () => done(),
-    ownLease: '0',
+    execute: () => exitOk(),
+    leaseId: '0',
   }
   if (name === 'get') {
-    const reading = readGet(typed)
-    return 'refused' in reading ? reading.refused : { requestRange: reading.request }
+    const parsed = parseGetArgs(invocation)
+    return 'exit' in parsed ? parsed.exit : { requestRange: parsed.request }
   }
   if (name === 'put') {
-    const reading = readPut(typed)
-    return 'refused' in reading ? reading.refused : { requestPut: reading.request }
+    const parsed = parsePutArgs(invocation)
+    return 'exit' in parsed ? parsed.exit : { requestPut: parsed.request }
   }
-  const reading = readDelete(typed)
-  return 'refused' in reading ? reading.refused : { requestDeleteRange: reading.request }
+  const parsed = parseDelArgs(invocation)
+  return 'exit' in parsed ? parsed.exit : { requestDeleteRange: parsed.request }
 }
 
-/** The lines up to the next empty one, and the rest; undefined when the input ends before. */
-function nextPart(lines: readonly string[]): readonly [string[], string[]] | undefined {
+/** Splits the lines at the next empty one. Returns undefined if the input ends first. */
+function nextSection(lines: readonly string[]): readonly [string[], string[]] | undefined {
   const end = lines.findIndex((line) => line.trim() === '')
   return end < 0 || end === lines.length - 1
     ? undefined
@@ -75,35 +85,34 @@ const PROMPTS = [
   'failure requests (get, put, del):\n',
 ]
 
-/** Reads a transaction as three parts, each ended by an empty line. */
-function transact(typed: Typed): Task {
-  const prompts = isOn(typed, 'interactive') ? PROMPTS : ['', '', '']
+/** Reads a transaction from stdin as three sections, each terminated by an empty line. */
+function runTxn(invocation: Invocation): Task {
+  const prompts = isFlagSet(invocation, 'interactive') ? PROMPTS : ['', '', '']
   const parts: string[][] = []
-  let rest = typed.input.split('\n')
+  let rest = invocation.input.split('\n')
   let out = ''
   for (const prompt of prompts) {
     out += prompt
-    const part = nextPart(rest)
-    if (part === undefined) return complain('EOF', EXIT.badInput, out)
+    const part = nextSection(rest)
+    if (part === undefined) return exitWithError('EOF', EXIT.badInput, out)
     parts.push(part[0])
     rest = part[1]
   }
-  const [comparisons = [], ...paths] = parts
-  const compare: Draft<'Compare'>[] = []
+  const [comparisons = [], ...branches] = parts
+  const compare: MessageInit<'Compare'>[] = []
   for (const line of comparisons) {
-    const read = readComparison(line)
-    if ('kind' in read) return { ...read, out }
-    compare.push(read)
+    const parsed = parseCompare(line)
+    if ('kind' in parsed) return { ...parsed, out }
+    compare.push(parsed)
   }
-  const [success = [], failure = []] = paths.map((lines) => lines.map(readOperation))
-  const refused = [...success, ...failure].find((read) => 'kind' in read)
-  if (refused !== undefined) return refused as Task
-  const request = { compare, success, failure } as Draft<'TxnRequest'>
-  const go = (message: Message<'TxnResponse'>): Task => done(printTxn(message))
-  return { ...ask('etcdserverpb.KV/Txn', request, { isPatient: true, go }), out }
+  const [success = [], failure = []] = branches.map((lines) => lines.map(parseRequestOp))
+  const error = [...success, ...failure].find((parsed) => 'kind' in parsed)
+  if (error !== undefined) return error as Task
+  const request = { compare, success, failure } as MessageInit<'TxnRequest'>
+  const andThen = (message: Message<'TxnResponse'>): Task => exitOk(formatTxnResponse(message))
+  return { ...unaryRpc('etcdserverpb.KV/Txn', request, { hasNoTimeout: true, andThen }), out }
 }
 
-/** A transaction; its parts come as input. */
 export const TXN_COMMANDS = {
-  txn: { flags: { interactive: 'switch' }, run: transact },
+  txn: { flags: { interactive: 'switch' }, run: runTxn },
 } as const satisfies Readonly<Record<string, Command>>

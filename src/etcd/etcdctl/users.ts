@@ -1,182 +1,213 @@
 import type { Message } from '../api/schema.ts'
-import { type Command, isOn, type Typed } from './args.ts'
-import { ask, complain, done, refuseArguments, type Task } from './command-step.ts'
-import { rangeOf } from './ranges.ts'
+import { type Command, type Invocation, isFlagSet } from './args.ts'
+import { exitOk, exitWithBadArgs, exitWithError, type Task, unaryRpc } from './command-step.ts'
+import { parseKeyRange } from './ranges.ts'
 
-/** So many arguments, or what the command ends with. */
-function namesIn({ args }: Typed, count: number, refusal: string): readonly string[] | Task {
-  return args.length === count ? args : refuseArguments(refusal)
+/** Returns the arguments if there are exactly `count`, otherwise an exit task. */
+function requireArgs(
+  { args }: Invocation,
+  count: number,
+  usageError: string,
+): readonly string[] | Task {
+  return args.length === count ? args : exitWithBadArgs(usageError)
 }
 
 const isTask = (value: readonly string[] | Task): value is Task => 'kind' in value
 
-/** A command about one name. */
-const about = (refusal: string, run: (name: string, typed: Typed) => Task): Command => ({
+/** Creates a command that takes one user or role name. */
+const commandWithName = (
+  usageError: string,
+  run: (name: string, invocation: Invocation) => Task,
+): Command => ({
   flags: {},
-  run(typed) {
-    const names = namesIn(typed, 1, refusal)
-    return isTask(names) ? names : run(names[0] ?? '', typed)
+  run(invocation) {
+    const names = requireArgs(invocation, 1, usageError)
+    return isTask(names) ? names : run(names[0] ?? '', invocation)
   },
 })
 
-const needs = (what: string) => `${what} as its argument`
+const argumentError = (what: string) => `${what} as its argument`
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/user_command.go. */
 const USERS: Readonly<Record<string, Command>> = {
   'user add': {
     flags: { interactive: 'switch', 'new-user-password': 'text', 'no-password': 'switch' },
-    run(typed) {
-      const names = namesIn(typed, 1, needs('user add command requires user name'))
+    run(invocation) {
+      const names = requireArgs(invocation, 1, argumentError('user add command requires user name'))
       if (isTask(names)) return names
-      const [, user = '', inName] = /^([^:]*)(?::(.*))?$/s.exec(names[0] ?? '') ?? []
-      const noPassword = isOn(typed, 'no-password')
-      const given = typed.flags.get('new-user-password') ?? inName ?? typed.input.split('\n')[0]
+      const [, user = '', inlinePassword] = /^([^:]*)(?::(.*))?$/s.exec(names[0] ?? '') ?? []
+      const noPassword = isFlagSet(invocation, 'no-password')
+      const given =
+        invocation.flags.get('new-user-password') ??
+        inlinePassword ??
+        invocation.input.split('\n')[0]
       const password = noPassword ? '' : (given ?? '')
-      if (user === '') return refuseArguments('empty user name is not allowed')
-      return ask(
+      if (user === '') return exitWithBadArgs('empty user name is not allowed')
+      return unaryRpc(
         'etcdserverpb.Auth/UserAdd',
         { name: user, password, options: { noPassword } },
-        { go: () => done(`User ${user} created\n`) },
+        { andThen: () => exitOk(`User ${user} created\n`) },
       )
     },
   },
-  'user delete': about(needs('user delete command requires user name'), (name) =>
-    ask('etcdserverpb.Auth/UserDelete', { name }, { go: () => done(`User ${name} deleted\n`) }),
+  'user delete': commandWithName(argumentError('user delete command requires user name'), (name) =>
+    unaryRpc(
+      'etcdserverpb.Auth/UserDelete',
+      { name },
+      { andThen: () => exitOk(`User ${name} deleted\n`) },
+    ),
   ),
   'user get': {
     flags: { detail: 'switch' },
-    run(typed) {
-      const names = namesIn(typed, 1, needs('user get command requires user name'))
+    run(invocation) {
+      const names = requireArgs(invocation, 1, argumentError('user get command requires user name'))
       if (isTask(names)) return names
       const [name = ''] = names
-      const go = ({ roles }: Message<'AuthRolesResponse'>) =>
-        isOn(typed, 'detail')
-          ? sayRoles(roles, `User: ${name}\n`)
-          : done(`User: ${name}\nRoles:${roles.map((role) => ` ${role}`).join('')}\n`)
-      return ask('etcdserverpb.Auth/UserGet', { name }, { go })
+      const andThen = ({ roles }: Message<'AuthRolesResponse'>) =>
+        isFlagSet(invocation, 'detail')
+          ? printRoles(roles, `User: ${name}\n`)
+          : exitOk(`User: ${name}\nRoles:${roles.map((role) => ` ${role}`).join('')}\n`)
+      return unaryRpc('etcdserverpb.Auth/UserGet', { name }, { andThen })
     },
   },
   'user list': {
     flags: {},
     run: () =>
-      ask(
+      unaryRpc(
         'etcdserverpb.Auth/UserList',
         {},
-        { go: ({ users }) => done(users.map((user) => `${user}\n`).join('')) },
+        { andThen: ({ users }) => exitOk(users.map((user) => `${user}\n`).join('')) },
       ),
   },
   'user passwd': {
     flags: { interactive: 'switch' },
-    run(typed) {
-      const names = namesIn(typed, 1, needs('user passwd command requires user name'))
+    run(invocation) {
+      const names = requireArgs(
+        invocation,
+        1,
+        argumentError('user passwd command requires user name'),
+      )
       if (isTask(names)) return names
       const [name = ''] = names
-      return ask(
+      return unaryRpc(
         'etcdserverpb.Auth/UserChangePassword',
-        { name, password: typed.input.split('\n')[0] ?? '' },
-        { go: () => done('Password updated\n') },
+        { name, password: invocation.input.split('\n')[0] ?? '' },
+        { andThen: () => exitOk('Password updated\n') },
       )
     },
   },
   'user grant-role': {
     flags: {},
-    run(typed) {
-      const names = namesIn(
-        typed,
+    run(invocation) {
+      const names = requireArgs(
+        invocation,
         2,
         'user grant command requires user name and role name as its argument',
       )
       if (isTask(names)) return names
       const [user = '', role = ''] = names
-      const go = () => done(`Role ${role} is granted to user ${user}\n`)
-      return ask('etcdserverpb.Auth/UserGrantRole', { user, role }, { go })
+      const andThen = () => exitOk(`Role ${role} is granted to user ${user}\n`)
+      return unaryRpc('etcdserverpb.Auth/UserGrantRole', { user, role }, { andThen })
     },
   },
   'user revoke-role': {
     flags: {},
-    run(typed) {
-      const names = namesIn(
-        typed,
+    run(invocation) {
+      const names = requireArgs(
+        invocation,
         2,
         'user revoke-role requires user name and role name as its argument',
       )
       if (isTask(names)) return names
       const [name = '', role = ''] = names
-      const go = () => done(`Role ${role} is revoked from user ${name}\n`)
-      return ask('etcdserverpb.Auth/UserRevokeRole', { name, role }, { go })
+      const andThen = () => exitOk(`Role ${role} is revoked from user ${name}\n`)
+      return unaryRpc('etcdserverpb.Auth/UserRevokeRole', { name, role }, { andThen })
     },
   },
 }
 
-function sayRoles([role, ...rest]: readonly string[], out: string): Task {
-  if (role === undefined) return done(out)
-  const go = (answer: Message<'AuthRoleGetResponse'>) =>
-    sayRoles(rest, `${out}\n${printRole(role, answer)}`)
-  return ask('etcdserverpb.Auth/RoleGet', { role }, { go })
+function printRoles([role, ...rest]: readonly string[], out: string): Task {
+  if (role === undefined) return exitOk(out)
+  const andThen = (response: Message<'AuthRoleGetResponse'>) =>
+    printRoles(rest, `${out}\n${formatRole(role, response)}`)
+  return unaryRpc('etcdserverpb.Auth/RoleGet', { role }, { andThen })
 }
 
 const RANGE_FLAGS = { 'from-key': 'switch', prefix: 'switch' } as const
-const KINDS = ['read', 'write', 'readwrite']
+const PERMISSION_TYPES = ['read', 'write', 'readwrite']
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/role_command.go. */
 const ROLES: Readonly<Record<string, Command>> = {
-  'role add': about(needs('role add command requires role name'), (name) =>
-    ask('etcdserverpb.Auth/RoleAdd', { name }, { go: () => done(`Role ${name} created\n`) }),
+  'role add': commandWithName(argumentError('role add command requires role name'), (name) =>
+    unaryRpc(
+      'etcdserverpb.Auth/RoleAdd',
+      { name },
+      { andThen: () => exitOk(`Role ${name} created\n`) },
+    ),
   ),
-  'role delete': about(needs('role delete command requires role name'), (role) =>
-    ask('etcdserverpb.Auth/RoleDelete', { role }, { go: () => done(`Role ${role} deleted\n`) }),
+  'role delete': commandWithName(argumentError('role delete command requires role name'), (role) =>
+    unaryRpc(
+      'etcdserverpb.Auth/RoleDelete',
+      { role },
+      { andThen: () => exitOk(`Role ${role} deleted\n`) },
+    ),
   ),
-  'role get': about(needs('role get command requires role name'), (role) =>
-    ask('etcdserverpb.Auth/RoleGet', { role }, { go: (answer) => done(printRole(role, answer)) }),
+  'role get': commandWithName(argumentError('role get command requires role name'), (role) =>
+    unaryRpc(
+      'etcdserverpb.Auth/RoleGet',
+      { role },
+      { andThen: (response) => exitOk(formatRole(role, response)) },
+    ),
   ),
   'role list': {
     flags: {},
     run: () =>
-      ask(
+      unaryRpc(
         'etcdserverpb.Auth/RoleList',
         {},
-        { go: ({ roles }) => done(roles.map((role) => `${role}\n`).join('')) },
+        { andThen: ({ roles }) => exitOk(roles.map((role) => `${role}\n`).join('')) },
       ),
   },
   'role grant-permission': {
     flags: RANGE_FLAGS,
-    run(typed) {
-      const [name, kind, ...keys] = typed.args
+    run(invocation) {
+      const [name, kind, ...keys] = invocation.args
       if (name === undefined || kind === undefined || keys.length === 0) {
-        return refuseArguments(
+        return exitWithBadArgs(
           'role grant-permission command requires role name, permission type, and key [endkey] as its argument',
         )
       }
-      const permType = KINDS.indexOf(kind.toLowerCase())
-      if (permType < 0) return refuseArguments(`invalid permission type: ${kind}`)
-      return ask(
+      const permType = PERMISSION_TYPES.indexOf(kind.toLowerCase())
+      if (permType < 0) return exitWithBadArgs(`invalid permission type: ${kind}`)
+      return unaryRpc(
         'etcdserverpb.Auth/RoleGrantPermission',
-        { name, perm: { permType, ...rangeOf(typed, keys) } },
-        { go: () => done(`Role ${name} updated\n`) },
+        { name, perm: { permType, ...parseKeyRange(invocation, keys) } },
+        { andThen: () => exitOk(`Role ${name} updated\n`) },
       )
     },
   },
   'role revoke-permission': {
     flags: RANGE_FLAGS,
-    run(typed) {
-      const [role, ...keys] = typed.args
+    run(invocation) {
+      const [role, ...keys] = invocation.args
       if (role === undefined || keys.length === 0) {
-        return refuseArguments(
+        return exitWithBadArgs(
           'role revoke-permission command requires role name and key [endkey] as its argument',
         )
       }
-      const range = rangeOf(typed, keys)
-      const what = range.rangeEnd === '' ? `key ${range.key}` : `range ${printPermitted(range)}`
-      return ask(
+      const range = parseKeyRange(invocation, keys)
+      const what =
+        range.rangeEnd === '' ? `key ${range.key}` : `range ${formatPermissionRange(range)}`
+      return unaryRpc(
         'etcdserverpb.Auth/RoleRevokePermission',
         { role, ...range },
-        { go: () => done(`Permission of ${what} is revoked from role ${role}\n`) },
+        { andThen: () => exitOk(`Permission of ${what} is revoked from role ${role}\n`) },
       )
     },
   },
 }
 
-function printPermitted({
+function formatPermissionRange({
   key,
   rangeEnd,
 }: {
@@ -190,13 +221,13 @@ function printPermitted({
 const BY_PREFIX = { flags: new Map([['prefix', 'true']]) }
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/printer_simple.go, RoleGet. */
-function printRole(role: string, { perm }: Message<'AuthRoleGetResponse'>): string {
+function formatRole(role: string, { perm }: Message<'AuthRoleGetResponse'>): string {
   const lines = (kind: number) =>
     perm
       .filter(({ permType }) => permType === kind || permType === 2)
-      .map((one) => {
-        const isPrefix = rangeOf(BY_PREFIX, [one.key]).rangeEnd === one.rangeEnd
-        return `\t${printPermitted(one)}${isPrefix ? ` (prefix ${one.key})` : ''}\n`
+      .map((permission) => {
+        const isPrefix = parseKeyRange(BY_PREFIX, [permission.key]).rangeEnd === permission.rangeEnd
+        return `\t${formatPermissionRange(permission)}${isPrefix ? ` (prefix ${permission.key})` : ''}\n`
       })
       .join('')
   return `Role ${role}\nKV Read:\n${lines(0)}KV Write:\n${lines(1)}`
@@ -204,31 +235,43 @@ function printRole(role: string, { perm }: Message<'AuthRoleGetResponse'>): stri
 
 const NO_ROOT_ROLE = 'etcdserver: root user does not have root role'
 
-/** Source: etcd v3.4.23, etcdctl/ctlv3/command/auth_command.go: the role of root is given when it is missing. */
+/**
+ * Grants the `root` role to the `root` user if it is missing.
+ *
+ * Source: etcd v3.4.23, etcdctl/ctlv3/command/auth_command.go.
+ */
 function enable(): Task {
   const root = { user: 'root', role: 'root' }
-  const go = () => done('Authentication Enabled\n')
-  const grant = () => ask('etcdserverpb.Auth/UserGrantRole', root, { go: enable })
-  return ask(
+  const andThen = () => exitOk('Authentication Enabled\n')
+  const grant = () => unaryRpc('etcdserverpb.Auth/UserGrantRole', root, { andThen: enable })
+  return unaryRpc(
     'etcdserverpb.Auth/AuthEnable',
     {},
     {
-      failed(why) {
-        if (why !== NO_ROOT_ROLE) return complain(why)
-        return ask('etcdserverpb.Auth/RoleAdd', { name: 'root' }, { failed: grant, go: grant })
+      failed(reason) {
+        if (reason !== NO_ROOT_ROLE) return exitWithError(reason)
+        return unaryRpc(
+          'etcdserverpb.Auth/RoleAdd',
+          { name: 'root' },
+          { failed: grant, andThen: grant },
+        )
       },
-      go,
+      andThen,
     },
   )
 }
 
-/** Commands about who may do what. */
+/** The `auth`, `user` and `role` commands. */
 export const USER_COMMANDS: Readonly<Record<string, Command>> = {
   'auth enable': { flags: {}, run: enable },
   'auth disable': {
     flags: {},
     run: () =>
-      ask('etcdserverpb.Auth/AuthDisable', {}, { go: () => done('Authentication Disabled\n') }),
+      unaryRpc(
+        'etcdserverpb.Auth/AuthDisable',
+        {},
+        { andThen: () => exitOk('Authentication Disabled\n') },
+      ),
   },
   ...USERS,
   ...ROLES,

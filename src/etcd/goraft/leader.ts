@@ -1,4 +1,4 @@
-import { fold32, hashText } from '../../base/hash.ts'
+import { hashCombine, hashText } from '../../base/hash.ts'
 import type { RequestId } from './effect.ts'
 import { appendEntry } from './log.ts'
 import type { Command, LogEntry } from './message.ts'
@@ -10,7 +10,7 @@ import { becomeLeader } from './role.ts'
 /** A new leader's first entry. Committing it also commits the entries of earlier terms. */
 export const NOP_COMMAND: Command = {
   name: 'raft:nop',
-  digest: fold32(0, hashText('raft:nop')),
+  digest: hashCombine(0, hashText('raft:nop')),
 }
 
 /**

@@ -1,4 +1,4 @@
-import { GrowingList } from '../../base/append-only-list.ts'
+import { AppendOnlyList } from '../../base/append-only-list.ts'
 import { assert } from '../../base/assert.ts'
 import { type LogEntry, NO_ENTRIES } from './message.ts'
 
@@ -12,7 +12,7 @@ export interface RaftLog {
   lastIndex: number
   /** Equals `startTerm` if the log is empty. */
   lastTerm: number
-  readonly entries: GrowingList<LogEntry>
+  readonly entries: AppendOnlyList<LogEntry>
 }
 
 export function createLog(startIndex: number, startTerm: number): RaftLog {
@@ -21,7 +21,7 @@ export function createLog(startIndex: number, startTerm: number): RaftLog {
     startTerm,
     lastIndex: startIndex,
     lastTerm: startTerm,
-    entries: new GrowingList(startIndex + 1),
+    entries: new AppendOnlyList(startIndex + 1),
   }
 }
 
@@ -53,7 +53,7 @@ export function truncateAfter(log: RaftLog, index: number): void {
     'the truncation index must be within the log',
   )
   if (index === log.lastIndex) return
-  log.entries.cutFrom(index + 1)
+  log.entries.truncate(index + 1)
   log.lastTerm = termAt(log, index)
   log.lastIndex = index
 }

@@ -11,7 +11,7 @@
  * entries, and the election restriction is stricter. etcd 2 and later use `../raft` instead.
  */
 
-import { present } from '../../base/assert.ts'
+import { assertDefined } from '../../base/assert.ts'
 import type { GoRaftRules } from './bug-hooks.ts'
 import type { Attempt, Effect, RaftState, RequestId } from './effect.ts'
 import type { RaftInput } from './input.ts'
@@ -198,7 +198,7 @@ export function takeEffect(raft: GoRaft): Effect | undefined {
 export function nextCommitted(raft: GoRaft): LogEntry | undefined {
   if (raft.commitIndex === raft.commitTarget) return undefined
   raft.commitIndex += 1
-  return present(entryAt(raft.log, raft.commitIndex), 'a committed entry must be in the log')
+  return assertDefined(entryAt(raft.log, raft.commitIndex), 'a committed entry must be in the log')
 }
 
 /** Removes the proposal that is pending at `index`, if any, and returns its request ID. */

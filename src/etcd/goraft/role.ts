@@ -23,7 +23,7 @@ export function changeState(raft: GoRaft, to: RaftState): void {
   raft.state = to
 }
 
-export function changeLeader(raft: GoRaft, to: string): void {
+function changeLeader(raft: GoRaft, to: string): void {
   if (to !== raft.leader) emit(raft, { kind: 'leader-changed', from: raft.leader, to })
   raft.leader = to
 }

@@ -1,88 +1,106 @@
+// The lessor: a member's v3 leases, their deadlines and the keys attached to them.
+//
+// `Lessor` is plain data, and the caller passes in the time (monotonic, in microseconds). Grants,
+// revocations and attachments are replicated through Raft, but only the primary lessor, the
+// leader's, tracks deadlines. A new leader restarts each lease from its full TTL or its last
+// checkpoint. Timers and the revocation of expired leases are the server's job.
+//
+// Upstream: etcd v3.4.23, lease/lessor.go.
+
 import { foldNumber, hashText } from '../../base/hash.ts'
 
-/** Id of a lease: a 64-bit number as decimal text; `0` is none. */
+/** A 64-bit lease ID as a decimal string; `0` means no lease. */
 export type LeaseId = string
 
-/** One lease. Only the functions of this file change it. */
 export interface Lease {
   readonly id: LeaseId
-  /** Whole seconds. */
+  /** The granted TTL, in whole seconds. */
   readonly ttlSeconds: number
-  /** Monotonic clock; infinite on members that do not lead: they count no time. */
-  endsUs: number
+  /** Deadline on the monotonic clock. Infinite unless the lessor is primary. */
+  expiryUs: number
   readonly keys: Set<string>
-  /** What it had left when that was noted last: a new leader goes on from there. 0: nothing is noted. */
-  noted: { readonly seconds: number; readonly isKept: boolean }
-  /** When that is noted next: monotonic clock of the member that counts; infinite when it is not. */
-  notedNextUs: number
+  /**
+   * The remaining TTL at the last checkpoint, from which a new leader resumes; 0 if there is none.
+   * `isPersisted` is true if the checkpoint is persisted across restarts.
+   */
+  checkpoint: { readonly seconds: number; readonly isPersisted: boolean }
+  /** Monotonic time of the next checkpoint; infinite if none is scheduled. */
+  nextCheckpointUs: number
 }
 
-/** Nothing is noted of a lease. */
-const UNNOTED = { seconds: 0, isKept: false } as const
+const NO_CHECKPOINT = { seconds: 0, isPersisted: false } as const
 
-/**
- * All leases of a member, a pure core: times are handed in, in microseconds.
- *
- * Source: etcd v3.4.23, lease/lessor.go.
- */
-export interface Leases {
+/** All leases of one member. */
+export interface Lessor {
   readonly byId: Map<LeaseId, Lease>
-  /** The lease that each key hangs on. */
+  /** The lease to which each key is attached. */
   readonly byKey: Map<string, LeaseId>
-  /** Whether this member counts their time: it leads. */
-  isCounting: boolean
-  /** 32-bit hash of what was granted and revoked; 0 before. */
+  /** True on the leader, the only member that tracks deadlines. */
+  isPrimary: boolean
+  /** 32-bit hash of all grants and revocations; initially 0. */
   digest: number
 }
 
-/** Why a lease is refused. */
-export type LeaseRefusal = 'lease-exists' | 'lease-not-found' | 'ttl-too-large'
+/** The reasons for which a lease request is rejected. */
+export type LeaseError = 'lease-exists' | 'lease-not-found' | 'ttl-too-large'
 
 /** Source: etcd v3.4.23, lease/lessor.go, MaxLeaseTTL. */
-const MAX_SECONDS = 9_000_000_000
+const MAX_TTL_SECONDS = 9_000_000_000
 const SECOND_US = 1_000_000
 
-/** From so many leases on, a new leader spreads their ends. Source: leaseRevokeRate. */
-const MANY_LEASES = 1000
-/** So many may then end within a second. */
-const MAX_ENDS = 750
+/**
+ * With at least this many leases, a new leader spreads out their deadlines.
+ *
+ * Source: leaseRevokeRate.
+ */
+const LEASE_REVOKE_RATE = 1000
+/** Maximum expirations per second after spreading. */
+const MAX_EXPIRIES_PER_SECOND = 750
 
-/** No leases, and nobody who counts. */
-export function createLeases(): Leases {
-  return { byId: new Map(), byKey: new Map(), isCounting: false, digest: 0 }
+export function createLessor(): Lessor {
+  return { byId: new Map(), byKey: new Map(), isPrimary: false, digest: 0 }
 }
 
-/** A copy that goes its own way. */
-export function cloneLeases({ byId, byKey, isCounting, digest }: Leases): Leases {
+export function cloneLessor({ byId, byKey, isPrimary, digest }: Lessor): Lessor {
   const copied = new Map<LeaseId, Lease>()
   for (const [id, lease] of byId) copied.set(id, { ...lease, keys: new Set(lease.keys) })
-  return { byId: copied, byKey: new Map(byKey), isCounting, digest }
+  return { byId: copied, byKey: new Map(byKey), isPrimary, digest }
 }
 
 function createLease(id: LeaseId, ttlSeconds: number, keys: Set<string>): Lease {
   const never = Number.POSITIVE_INFINITY
-  return { id, ttlSeconds, endsUs: never, keys, noted: UNNOTED, notedNextUs: never }
+  return {
+    id,
+    ttlSeconds,
+    expiryUs: never,
+    keys,
+    checkpoint: NO_CHECKPOINT,
+    nextCheckpointUs: never,
+  }
 }
 
-/** Grants a lease; a short lifetime is raised to the least one. */
+/** Grants a lease. A TTL below the minimum is raised to the minimum. */
 export function grantLease(
-  leases: Leases,
+  leases: Lessor,
   { id, ttlSeconds }: { readonly id: LeaseId; readonly ttlSeconds: number },
-  { leastSeconds, nowUs }: { readonly leastSeconds: number; readonly nowUs: number },
-): Lease | { readonly refused: LeaseRefusal } {
-  if (ttlSeconds > MAX_SECONDS) return { refused: 'ttl-too-large' }
-  if (leases.byId.has(id)) return { refused: 'lease-exists' }
-  const seconds = Math.max(ttlSeconds, leastSeconds)
-  const endsUs = leases.isCounting ? nowUs + seconds * SECOND_US : Number.POSITIVE_INFINITY
+  { minTtlSeconds, nowUs }: { readonly minTtlSeconds: number; readonly nowUs: number },
+): Lease | { readonly error: LeaseError } {
+  if (ttlSeconds > MAX_TTL_SECONDS) return { error: 'ttl-too-large' }
+  if (leases.byId.has(id)) return { error: 'lease-exists' }
+  const seconds = Math.max(ttlSeconds, minTtlSeconds)
+  const expiryUs = leases.isPrimary ? nowUs + seconds * SECOND_US : Number.POSITIVE_INFINITY
   const lease: Lease = createLease(id, seconds, new Set())
-  lease.endsUs = endsUs
+  lease.expiryUs = expiryUs
   leases.byId.set(id, lease)
   leases.digest = foldNumber(hashText(id, leases.digest), seconds)
   return lease
 }
 
-/** Ends a lease; gives its keys in byte order, which are to be deleted. Undefined: it is unknown. */
-export function revokeLease(leases: Leases, id: LeaseId): readonly string[] | undefined {
+/**
+ * Revokes a lease and returns its keys in byte order, for the caller to delete. Returns undefined
+ * for an unknown lease.
+ */
+export function revokeLease(leases: Lessor, id: LeaseId): readonly string[] | undefined {
   const lease = leases.byId.get(id)
   if (lease === undefined) return undefined
   leases.byId.delete(id)
@@ -91,8 +109,8 @@ export function revokeLease(leases: Leases, id: LeaseId): readonly string[] | un
   return [...lease.keys].sort()
 }
 
-/** A key hangs on this lease from now on, and on no other; on none with the id 0. */
-export function attachKey({ byId, byKey }: Leases, key: string, id: LeaseId): void {
+/** Attaches a key to a lease, detaching it from its previous one. ID 0 only detaches it. */
+export function attachKey({ byId, byKey }: Lessor, key: string, id: LeaseId): void {
   const before = byKey.get(key)
   if (before === id || (before === undefined && id === '0')) return
   if (before !== undefined) byId.get(before)?.keys.delete(key)
@@ -104,41 +122,41 @@ export function attachKey({ byId, byKey }: Leases, key: string, id: LeaseId): vo
   }
 }
 
-/** Begins the lifetime of a lease anew. */
+/** Resets the deadline to a full TTL from now. */
 export function renewLease(lease: Lease, nowUs: number): void {
-  lease.endsUs = nowUs + lease.ttlSeconds * SECOND_US
+  lease.expiryUs = nowUs + lease.ttlSeconds * SECOND_US
 }
 
-/** Whole seconds that a lease has left, rounded down towards zero; 0 when its time is over. */
-export function secondsLeft({ endsUs }: Lease, nowUs: number): number {
-  return Math.max(0, Math.trunc((endsUs - nowUs) / SECOND_US))
+/** Returns the remaining TTL, truncated to whole seconds; 0 once expired. */
+export function remainingTtlSeconds({ expiryUs }: Lease, nowUs: number): number {
+  return Math.max(0, Math.trunc((expiryUs - nowUs) / SECOND_US))
 }
 
-/** Leases by the time they have left; of equal ones the older first. */
-export function byTimeLeft({ byId }: Leases): readonly Lease[] {
-  return [...byId.values()].sort((one, other) =>
-    one.endsUs === other.endsUs ? 0 : one.endsUs - other.endsUs,
+/** Returns the leases by deadline, earliest first. Ties are in grant order. */
+export function leasesByExpiry({ byId }: Lessor): readonly Lease[] {
+  return [...byId.values()].sort((a, b) =>
+    a.expiryUs === b.expiryUs ? 0 : a.expiryUs - b.expiryUs,
   )
 }
 
 /**
- * This member leads: every lease has its whole lifetime again, and some time more in which clients can find the
- * new leader.
+ * Makes the lessor primary. Each lease gets its full (or checkpointed) TTL plus `extraUs`, which
+ * gives clients time to find the new leader.
  *
- * @param isRenewed False: nothing but that time is left of them.
+ * @param isRenewed If false (an injected bug), leases get only `extraUs`.
  *
  * Source: etcd v3.4.23, lease/lessor.go, Promote.
  */
-export function beginCounting(
-  leases: Leases,
+export function promoteLessor(
+  leases: Lessor,
   nowUs: number,
   { extraUs, isRenewed }: { readonly extraUs: number; readonly isRenewed: boolean },
 ): void {
-  leases.isCounting = true
+  leases.isPrimary = true
   for (const lease of leases.byId.values()) {
-    lease.endsUs = nowUs + (isRenewed ? secondsDue(lease) * SECOND_US : 0) + extraUs
+    lease.expiryUs = nowUs + (isRenewed ? checkpointedTtl(lease) * SECOND_US : 0) + extraUs
   }
-  if (leases.byId.size >= MANY_LEASES) spreadEnds(byTimeLeft(leases))
+  if (leases.byId.size >= LEASE_REVOKE_RATE) spreadExpiries(leasesByExpiry(leases))
 }
 
 /** Leases that expire close together. */
@@ -148,87 +166,100 @@ interface Burst {
 }
 
 /** Limits the expiry rate: beyond its first 750, the leases of a burst get evenly spaced deadlines. */
-function spreadEnds(soonestFirst: readonly Lease[]): void {
+function spreadExpiries(soonestFirst: readonly Lease[]): void {
   const bursts: Burst[] = []
   for (const lease of soonestFirst) {
     const open = bursts.at(-1)
-    if (open !== undefined && lease.endsUs <= open.startUs + reachUs(open)) open.leases.push(lease)
-    else bursts.push({ startUs: lease.endsUs, leases: [lease] })
+    if (open !== undefined && lease.expiryUs <= open.startUs + reachUs(open))
+      open.leases.push(lease)
+    else bursts.push({ startUs: lease.expiryUs, leases: [lease] })
   }
   for (const burst of bursts) {
     for (const [index, lease] of burst.leases.entries()) {
-      if (index >= MAX_ENDS) lease.endsUs = slotUs(burst, index + 1)
+      if (index >= MAX_EXPIRIES_PER_SECOND) lease.expiryUs = slotUs(burst, index + 1)
     }
   }
 }
 
 /** The deadline of the lease with a 1-based rank in an overfull burst. */
 const slotUs = ({ startUs }: Burst, rank: number): number =>
-  startUs + Math.floor((SECOND_US * rank) / MAX_ENDS)
+  startUs + Math.floor((SECOND_US * rank) / MAX_EXPIRIES_PER_SECOND)
 
 /** How far a burst extends: one second or, once it is overfull, the delay of its last lease. */
 function reachUs(burst: Burst): number {
   const { length } = burst.leases
-  const overflowing = length > MAX_ENDS ? burst.leases.at(-1) : undefined
-  return overflowing === undefined ? SECOND_US : slotUs(burst, length) - overflowing.endsUs
+  const overflowing = length > MAX_EXPIRIES_PER_SECOND ? burst.leases.at(-1) : undefined
+  return overflowing === undefined ? SECOND_US : slotUs(burst, length) - overflowing.expiryUs
 }
 
-/** Another member leads: nobody here knows how long leases last. */
-export function endCounting(leases: Leases): void {
-  leases.isCounting = false
+/** Stops tracking deadlines when the member loses leadership. */
+export function demoteLessor(leases: Lessor): void {
+  leases.isPrimary = false
   for (const lease of leases.byId.values()) {
-    lease.endsUs = Number.POSITIVE_INFINITY
-    lease.notedNextUs = Number.POSITIVE_INFINITY
+    lease.expiryUs = Number.POSITIVE_INFINITY
+    lease.nextCheckpointUs = Number.POSITIVE_INFINITY
   }
 }
 
-const secondsDue = ({ noted, ttlSeconds }: Lease): number => noted.seconds || ttlSeconds
+const checkpointedTtl = ({ checkpoint, ttlSeconds }: Lease): number =>
+  checkpoint.seconds || ttlSeconds
 
-/** What longer leases have left is noted so often. Source: defaultLeaseCheckpointInterval. */
-const NOTE_SECONDS = 300
+/** Source: defaultLeaseCheckpointInterval. */
+const CHECKPOINT_INTERVAL_SECONDS = 300
 
-/** Sets when it is noted next how long a lease has left. Source: lease/lessor.go, scheduleCheckpointIfNeeded. */
-export function planNote(lease: Lease, nowUs: number): void {
-  const isLong = secondsDue(lease) > NOTE_SECONDS
-  lease.notedNextUs = isLong ? nowUs + NOTE_SECONDS * SECOND_US : Number.POSITIVE_INFINITY
+/**
+ * Schedules the next checkpoint if the lease outlasts the interval.
+ *
+ * Source: lease/lessor.go, scheduleCheckpointIfNeeded.
+ */
+export function scheduleCheckpoint(lease: Lease, nowUs: number): void {
+  const isLong = checkpointedTtl(lease) > CHECKPOINT_INTERVAL_SECONDS
+  lease.nextCheckpointUs = isLong
+    ? nowUs + CHECKPOINT_INTERVAL_SECONDS * SECOND_US
+    : Number.POSITIVE_INFINITY
 }
 
-/** What is to be noted now of a lease; undefined when nothing is. Source: findDueScheduledCheckpoints. */
-export function dueNote(lease: Lease, nowUs: number): number | undefined {
-  if (lease.notedNextUs > nowUs) return undefined
-  lease.notedNextUs = Number.POSITIVE_INFINITY
-  const seconds = Math.ceil((lease.endsUs - nowUs) / SECOND_US)
+/**
+ * Consumes a due checkpoint and returns the remaining TTL to record, in seconds, or undefined if
+ * there is nothing to record.
+ *
+ * Source: findDueScheduledCheckpoints.
+ */
+export function takeDueCheckpoint(lease: Lease, nowUs: number): number | undefined {
+  if (lease.nextCheckpointUs > nowUs) return undefined
+  lease.nextCheckpointUs = Number.POSITIVE_INFINITY
+  const seconds = Math.ceil((lease.expiryUs - nowUs) / SECOND_US)
   return seconds <= 0 || seconds >= lease.ttlSeconds ? undefined : seconds
 }
 
-/** Leases as a snapshot holds them. */
+/** A snapshot of the lessor. */
 export interface SavedLeases {
   readonly digest: number
   readonly leases: readonly {
     readonly id: LeaseId
     readonly ttlSeconds: number
     readonly keys: readonly string[]
-    /** What it had left when that was noted, where a restart keeps it. */
-    readonly notedSeconds?: number
+    /** The checkpointed remaining TTL, if it is persisted. */
+    readonly checkpointSeconds?: number
   }[]
 }
 
-/** What a snapshot holds of leases: not how long they last. */
-export function saveLeases({ byId, digest }: Leases): SavedLeases {
-  const leases = [...byId.values()].map(({ id, ttlSeconds, keys, noted }) => {
+/** Takes a snapshot. Deadlines are not saved. */
+export function saveLeases({ byId, digest }: Lessor): SavedLeases {
+  const leases = [...byId.values()].map(({ id, ttlSeconds, keys, checkpoint }) => {
     const saved = { id, ttlSeconds, keys: [...keys] }
-    return noted.isKept ? { ...saved, notedSeconds: noted.seconds } : saved
+    return checkpoint.isPersisted ? { ...saved, checkpointSeconds: checkpoint.seconds } : saved
   })
   return { digest, leases }
 }
 
-/** The leases that were saved. */
-export function recoverLeases(saved: SavedLeases): Leases {
-  const leases = createLeases()
+export function recoverLeases(saved: SavedLeases): Lessor {
+  const leases = createLessor()
   leases.digest = saved.digest
-  for (const { id, ttlSeconds, keys, notedSeconds } of saved.leases) {
+  for (const { id, ttlSeconds, keys, checkpointSeconds } of saved.leases) {
     const lease = createLease(id, ttlSeconds, new Set(keys))
-    if (notedSeconds !== undefined) lease.noted = { seconds: notedSeconds, isKept: true }
+    if (checkpointSeconds !== undefined)
+      lease.checkpoint = { seconds: checkpointSeconds, isPersisted: true }
     leases.byId.set(id, lease)
     for (const key of keys) leases.byKey.set(key, id)
   }

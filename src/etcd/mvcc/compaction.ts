@@ -1,39 +1,43 @@
 import type { Change, Version } from './event.ts'
-import { forgetKeys } from './key-index.ts'
+import { removeFromKeyIndex } from './key-index.ts'
 import type { Mvcc } from './mvcc.ts'
-import type { Refused } from './response.ts'
+import type { Rejected } from './response.ts'
 
 /**
- * Forgets what nobody needs who reads from a revision on: every change up to it that is not its key's last
- * one, and deletes, those at the revision included.
+ * Compacts the history up to and including `revision`: drops superseded changes and tombstones.
  *
- * @param keepsLatest False: the last ones go, too, and their keys with them.
+ * @param keepsLatest If false (an injected bug), also drops each key's latest change, and with it
+ *   the key.
  *
  * Source: etcd v3.4.23, mvcc/kvstore.go, Compact; mvcc/key_index.go, compact.
  */
-export function compactTo(store: Mvcc, revision: number, keepsLatest = true): Refused | undefined {
-  if (revision <= store.compacted) return { refused: 'compacted' }
-  if (revision > store.revision) return { refused: 'future-revision' }
+export function compactTo(store: Mvcc, revision: number, keepsLatest = true): Rejected | undefined {
+  if (revision <= store.compacted) return { error: 'compacted' }
+  if (revision > store.revision) return { error: 'future-revision' }
   store.compacted = revision
   const { changes } = store
-  const end = placeAfter(changes, revision)
-  const kept = keepsLatest ? keptAt(changes, end) : new Set<Change>()
+  const end = indexAfterRevision(changes, revision)
+  const kept = keepsLatest ? findLiveChanges(changes, end) : new Set<Change>()
   if (kept.size === end) return undefined
-  const shortened = new Set<string>()
+  const compactedKeys = new Set<string>()
   const remaining: Change[] = []
-  for (let place = 0; place < changes.length; place += 1) {
-    const change = changes[place]
+  for (let index = 0; index < changes.length; index += 1) {
+    const change = changes[index]
     if (change === undefined) break
-    if (place >= end || kept.has(change)) remaining.push(change)
-    else shortened.add(change.key)
+    if (index >= end || kept.has(change)) remaining.push(change)
+    else compactedKeys.add(change.key)
   }
   store.changes = remaining
-  shorten(store, shortened, (change) => change.modRevision > revision || kept.has(change))
+  compactVersions(
+    store,
+    compactedKeys,
+    (change) => change.modRevision > revision || kept.has(change),
+  )
   return undefined
 }
 
-/** How many changes there are up to a revision. */
-export function placeAfter(changes: readonly Change[], revision: number): number {
+/** Returns the index of the first change after `revision`. */
+export function indexAfterRevision(changes: readonly Change[], revision: number): number {
   let low = 0
   let high = changes.length
   while (low < high) {
@@ -45,15 +49,15 @@ export function placeAfter(changes: readonly Change[], revision: number): number
 }
 
 /**
- * Of the first changes of a history the last one of each key that is there then.
+ * Returns the latest change of each key within the first `end` changes, excluding tombstones.
  *
  * Source: etcd v3.4.23, mvcc/key_index.go, keep.
  */
-export function keptAt(changes: readonly Change[], end: number): ReadonlySet<Change> {
+export function findLiveChanges(changes: readonly Change[], end: number): ReadonlySet<Change> {
   const seen = new Set<string>()
   const kept = new Set<Change>()
-  for (let place = end - 1; place >= 0; place -= 1) {
-    const change = changes[place]
+  for (let index = end - 1; index >= 0; index -= 1) {
+    const change = changes[index]
     if (change === undefined || seen.has(change.key)) continue
     seen.add(change.key)
     if (!change.isDelete) kept.add(change)
@@ -61,24 +65,24 @@ export function keptAt(changes: readonly Change[], end: number): ReadonlySet<Cha
   return kept
 }
 
-function shorten(
+function compactVersions(
   store: Mvcc,
   keys: ReadonlySet<string>,
   isKept: (change: Change) => boolean,
 ): void {
-  const gone = new Set<string>()
+  const removedKeys = new Set<string>()
   for (const key of keys) {
     const kept: Change[] = []
-    for (let one = store.latest.get(key) ?? null; one !== null; one = one.before) {
-      if (isKept(one.change)) kept.push(one.change)
+    for (let entry = store.latest.get(key) ?? null; entry !== null; entry = entry.before) {
+      if (isKept(entry.change)) kept.push(entry.change)
     }
     let version: Version | null = null
     for (const change of kept.reverse()) version = { change, before: version }
     if (version !== null) store.latest.set(key, version)
     else {
       store.latest.delete(key)
-      gone.add(key)
+      removedKeys.add(key)
     }
   }
-  forgetKeys(store.order, gone)
+  removeFromKeyIndex(store.order, removedKeys)
 }

@@ -1,30 +1,30 @@
 import { encodeVarint } from '../../base/varint.ts'
-import { type Change, NONE } from './event.ts'
+import { type Change, NO_ID } from './event.ts'
 
-// How the database of a member holds changes, in bytes with one character each.
+// The backend (bbolt) encoding of changes, as byte strings with one character per byte.
 
-/** The place of a change in the database. Source: etcd v3.4.23, mvcc/revision.go, revToBytes. */
-export function revisionBytes({
+/** Returns the backend key of a change. Source: etcd v3.4.23, mvcc/revision.go, revToBytes. */
+export function encodeRevision({
   modRevision,
   sub,
   isDelete,
 }: Pick<Change, 'modRevision' | 'sub' | 'isDelete'>): string {
-  return `${bigEndian(modRevision)}_${bigEndian(sub)}${isDelete ? 't' : ''}`
+  return `${encodeUint64BE(modRevision)}_${encodeUint64BE(sub)}${isDelete ? 't' : ''}`
 }
 
-/** Eight bytes of a whole number that is not negative. */
-export function bigEndian(value: number): string {
+/** Encodes a non-negative integer as eight big-endian bytes. */
+export function encodeUint64BE(value: number): string {
   let bytes = ''
   let rest = value
-  for (let place = 0; place < 8; place += 1) {
+  for (let index = 0; index < 8; index += 1) {
     bytes = String.fromCharCode(rest % 256) + bytes
     rest = Math.floor(rest / 256)
   }
   return bytes
 }
 
-/** A change as the database holds it: the message KeyValue. Source: mvcc/mvccpb/kv.proto. */
-export function valueBytes({
+/** Returns the backend value of a change: a protobuf `KeyValue`. Source: mvcc/mvccpb/kv.proto. */
+export function encodeKeyValue({
   key,
   createRevision,
   modRevision,
@@ -37,6 +37,6 @@ export function valueBytes({
   if (isDelete) return keyField
   const revisions = `\x10${encodeVarint(createRevision)}\x18${encodeVarint(modRevision)}`
   const valueField = value === '' ? '' : `\x2a${encodeVarint(value.length)}${value}`
-  const leaseField = lease === NONE ? '' : `\x30${encodeVarint(lease)}`
+  const leaseField = lease === NO_ID ? '' : `\x30${encodeVarint(lease)}`
   return `${keyField}${revisions}\x20${encodeVarint(version)}${valueField}${leaseField}`
 }

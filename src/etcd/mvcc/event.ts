@@ -1,33 +1,33 @@
-/** A 64-bit number as decimal text, so that it is exact: `-5`, `7587862094072345864`. */
+/** A 64-bit integer as a decimal string, to avoid losing precision: `-5`, `7587862094072345864`. */
 export type Int64Text = string
 
-/** Of a key without lease, and of ids that are not given. */
-export const NONE: Int64Text = '0'
+/** The zero ID: a key without a lease, or an ID that a request leaves unset. */
+export const NO_ID: Int64Text = '0'
 
-/** A key as it stood after one of its changes. Keys and values are bytes, one character each. */
+/** One version of a key. Keys and values are byte strings, with one character per byte. */
 export interface KeyValue {
   readonly key: string
-  /** Revision of the first put of this life of the key. */
+  /** Revision at which the key was last created. */
   readonly createRevision: number
   readonly modRevision: number
-  /** How many puts this life has seen, this one included. */
+  /** Number of puts since the key was last created, including this one. */
   readonly version: number
   readonly value: string
   readonly lease: Int64Text
 }
 
 /**
- * One change of a key; immutable. A delete carries the key and its revision, nothing else.
+ * An immutable put or delete of one key. A delete (tombstone) has only the key and revision.
  *
  * Source: etcd v3.4.23, mvcc/kvstore_txn.go, put and delete; mvcc/revision.go.
  */
 export interface Change extends KeyValue {
-  /** Place within its revision, from 0. */
+  /** Sub-revision: the position within the revision, starting at 0. */
   readonly sub: number
   readonly isDelete: boolean
 }
 
-/** The changes of one key, latest first. */
+/** A linked list of one key's changes, newest first. */
 export interface Version {
   readonly change: Change
   readonly before: Version | null

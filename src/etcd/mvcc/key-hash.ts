@@ -1,9 +1,9 @@
-import { keptAt, placeAfter } from './compaction.ts'
-import { revisionBytes, valueBytes } from './encoding.ts'
+import { findLiveChanges, indexAfterRevision } from './compaction.ts'
+import { encodeKeyValue, encodeRevision } from './encoding.ts'
 import type { Mvcc } from './mvcc.ts'
-import type { Refused } from './response.ts'
+import type { Rejected } from './response.ts'
 
-/** The bits of CRC-32C's polynomial, lowest first. */
+/** The CRC-32C polynomial, in reversed bit order. */
 const CASTAGNOLI = 0x82f63b78
 
 const TABLE: Uint32Array = Uint32Array.from({ length: 256 }, (_, byte) => {
@@ -12,40 +12,40 @@ const TABLE: Uint32Array = Uint32Array.from({ length: 256 }, (_, byte) => {
   return rest
 })
 
-/** Goes on with a CRC-32C whose first value is 0xffffffff, and whose last one is inverted. */
-function take(crc: number, bytes: string): number {
+/** Feeds bytes into a CRC-32C. The caller starts with 0xffffffff and inverts the final value. */
+function updateCrc(crc: number, bytes: string): number {
   let rest = crc
-  for (let place = 0; place < bytes.length; place += 1) {
-    rest = (rest >>> 8) ^ (TABLE[(rest ^ bytes.charCodeAt(place)) & 0xff] ?? 0)
+  for (let index = 0; index < bytes.length; index += 1) {
+    rest = (rest >>> 8) ^ (TABLE[(rest ^ bytes.charCodeAt(index)) & 0xff] ?? 0)
   }
   return rest
 }
 
-/** What members compare to find out whether they hold the same. */
+/** The result of HashKV, which members compare to detect corruption. */
 export interface KeyHash {
-  /** 32 bits, unsigned. */
+  /** Unsigned 32-bit integer. */
   readonly hash: number
   readonly compactRevision: number
 }
 
 /**
- * Hashes the changes up to a revision, to the number that the real program gives.
+ * Hashes the changes up to a revision. The result equals real etcd's.
  *
- * @param revision 0: the present one.
+ * @param revision 0 for the current revision.
  *
  * Source: etcd v3.4.23, mvcc/kvstore.go, HashByRev.
  */
-export function hashKeys(store: Mvcc, revision: number): KeyHash | Refused {
+export function hashKeys(store: Mvcc, revision: number): KeyHash | Rejected {
   const { compacted, changes } = store
-  if (revision > 0 && revision <= compacted) return { refused: 'compacted' }
-  if (revision > 0 && revision > store.revision) return { refused: 'future-revision' }
-  const end = placeAfter(changes, revision === 0 ? store.revision : revision)
-  const kept = keptAt(changes, end)
-  let crc = take(0xffffffff, 'key')
+  if (revision > 0 && revision <= compacted) return { error: 'compacted' }
+  if (revision > 0 && revision > store.revision) return { error: 'future-revision' }
+  const end = indexAfterRevision(changes, revision === 0 ? store.revision : revision)
+  const kept = findLiveChanges(changes, end)
+  let crc = updateCrc(0xffffffff, 'key')
   for (const change of changes.slice(0, end)) {
-    // What a compaction at this revision would drop is left out as far as one was ever asked for.
+    // Skips changes at or below the compacted revision that a compaction at `revision` would drop.
     const isDropped = change.modRevision <= compacted && kept.size > 0 && !kept.has(change)
-    if (!isDropped) crc = take(take(crc, revisionBytes(change)), valueBytes(change))
+    if (!isDropped) crc = updateCrc(updateCrc(crc, encodeRevision(change)), encodeKeyValue(change))
   }
   return { hash: (crc ^ 0xffffffff) >>> 0, compactRevision: compacted }
 }

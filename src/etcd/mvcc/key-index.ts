@@ -1,48 +1,48 @@
-/** Up to so many new keys are put into their places one by one. */
-const MAX_PLACED = 4
+/** Up to this many pending keys are inserted individually; more trigger a full sort. */
+const MAX_SINGLE_INSERTS = 4
 
-/** Keys in byte order. New ones wait until a range is read: a loop that only writes need not sort. */
-export interface KeyOrder {
+/**
+ * Keys in byte order. New keys are sorted lazily on the next range read, so write-only workloads
+ * never sort.
+ */
+export interface KeyIndex {
   sorted: string[]
-  fresh: string[]
+  pending: string[]
 }
 
-/** No keys. */
-export function createOrder(): KeyOrder {
-  return { sorted: [], fresh: [] }
+export function createKeyIndex(): KeyIndex {
+  return { sorted: [], pending: [] }
 }
 
-/** A copy that goes its own way. */
-export function cloneOrder({ sorted, fresh }: KeyOrder): KeyOrder {
-  return { sorted: [...sorted], fresh: [...fresh] }
+export function cloneKeyIndex({ sorted, pending }: KeyIndex): KeyIndex {
+  return { sorted: [...sorted], pending: [...pending] }
 }
 
-/** Takes in a key that is not there yet. */
-export function noteKey(order: KeyOrder, key: string): void {
-  order.fresh.push(key)
+/** Adds a key that must not be in the index yet. */
+export function addToKeyIndex(index: KeyIndex, key: string): void {
+  index.pending.push(key)
 }
 
-/** Takes keys out. */
-export function forgetKeys(order: KeyOrder, keys: ReadonlySet<string>): void {
+export function removeFromKeyIndex(index: KeyIndex, keys: ReadonlySet<string>): void {
   if (keys.size === 0) return
-  order.sorted = sortedKeys(order).filter((key) => !keys.has(key))
+  index.sorted = sortedKeys(index).filter((key) => !keys.has(key))
 }
 
-/** All keys in byte order. */
-export function sortedKeys(order: KeyOrder): string[] {
-  const { sorted, fresh } = order
-  if (fresh.length === 0) return sorted
-  order.fresh = []
-  if (fresh.length > MAX_PLACED) {
-    for (const key of fresh) sorted.push(key)
-    // Without a function texts are compared by their units, which are bytes here.
+/** Returns all keys in byte order, merging in the pending ones first. */
+export function sortedKeys(index: KeyIndex): string[] {
+  const { sorted, pending } = index
+  if (pending.length === 0) return sorted
+  index.pending = []
+  if (pending.length > MAX_SINGLE_INSERTS) {
+    for (const key of pending) sorted.push(key)
+    // The default sort compares UTF-16 code units, which are bytes here.
     sorted.sort()
-  } else for (const key of fresh) sorted.splice(placeOf(sorted, key), 0, key)
+  } else for (const key of pending) sorted.splice(lowerBound(sorted, key), 0, key)
   return sorted
 }
 
-/** Position of the first key that is not before the given one. */
-export function placeOf(sorted: readonly string[], key: string): number {
+/** Binary search for the index of the first key that is not less than `key`. */
+export function lowerBound(sorted: readonly string[], key: string): number {
   let low = 0
   let high = sorted.length
   while (low < high) {

@@ -1,66 +1,69 @@
-import { fold32, foldNumber, hashText } from '../../base/hash.ts'
+import { foldNumber, hashCombine, hashText } from '../../base/hash.ts'
 import type { Change, Version } from './event.ts'
-import { cloneOrder, createOrder, type KeyOrder, noteKey } from './key-index.ts'
+import { addToKeyIndex, cloneKeyIndex, createKeyIndex, type KeyIndex } from './key-index.ts'
 
-// The key space of version 3, a pure core. What it holds: this file. Reading it: `range.ts`. Changing it:
-// `write.ts` and, many things at once, `transaction.ts`. Forgetting its past: `compaction.ts`. What changes
-// watchers see: `watch.ts`. What requests are refused for their form alone: `form.ts`.
+// The v3 multi-version key-value store (MVCC), as plain data and functions without I/O.
+//
+// This file defines the `Mvcc` state and its snapshots. `range.ts` reads it, `write.ts` and
+// `transaction.ts` modify it, `compaction.ts` drops old revisions, and `watch.ts` selects events
+// for watchers. `validate.ts` has the request checks that do not depend on the store's state.
+//
+// Upstream: etcd v3.4.23, package `mvcc`, and the KV parts of `etcdserver/apply.go`.
 
 /**
- * A key space with its history. Its owner changes it by the functions of this folder.
+ * A key-value store with its revision history, mutated in place by the functions in this folder.
  *
  * Source: etcd v3.4.23, mvcc/kvstore.go.
  */
 export interface Mvcc {
-  /** Of the last request that changed a key; 1 at the beginning. */
+  /** Revision of the last request that changed a key. Starts at 1. */
   revision: number
-  /** What lies before this revision cannot be read; -1 before the first compaction. */
+  /** Revisions below this one cannot be read; -1 before the first compaction. */
   compacted: number
-  /** All changes that are kept, in their order. */
+  /** All retained changes, in revision order. */
   changes: Change[]
-  /** The latest change of each key, deleted ones included. */
+  /** The latest change of each key, including tombstones. */
   readonly latest: Map<string, Version>
-  readonly order: KeyOrder
+  readonly order: KeyIndex
   /** 32-bit hash of the history; 0 before the first change. */
   digest: number
 }
 
-/** An empty key space. */
 export function createMvcc(): Mvcc {
   return {
     revision: 1,
     compacted: -1,
     changes: [],
     latest: new Map(),
-    order: createOrder(),
+    order: createKeyIndex(),
     digest: 0,
   }
 }
 
-/** A copy that goes its own way; changes are shared. */
+/** Returns an independent copy that shares the immutable changes. */
 export function cloneMvcc(store: Mvcc): Mvcc {
   const { changes, latest, order } = store
   return {
     ...store,
     changes: [...changes],
     latest: new Map(latest),
-    order: cloneOrder(order),
+    order: cloneKeyIndex(order),
   }
 }
 
-/** Adds a change to the history of its key. */
-export function keepChange(store: Mvcc, change: Change): void {
+/** Appends a change to the history and updates the key index and the digest. */
+export function appendChange(store: Mvcc, change: Change): void {
   const { latest, order, changes } = store
   const { key, value, lease, modRevision } = change
   const before = latest.get(key)
-  if (before === undefined) noteKey(order, key)
+  if (before === undefined) addToKeyIndex(order, key)
   latest.set(key, { change, before: before ?? null })
   changes.push(change)
   const content = hashText(value, hashText(key))
-  store.digest = foldNumber(fold32(store.digest, content), modRevision + lease.length)
+  store.digest = foldNumber(hashCombine(store.digest, content), modRevision + lease.length)
 }
 
-/** Everything of a key space, as plain data. */
+/** A snapshot of the store. */
 export interface SavedMvcc {
   readonly revision: number
   readonly compacted: number
@@ -68,14 +71,12 @@ export interface SavedMvcc {
   readonly digest: number
 }
 
-/** What a snapshot holds of a key space. */
 export function saveMvcc({ revision, compacted, changes, digest }: Mvcc): SavedMvcc {
   return { revision, compacted, changes, digest }
 }
 
-/** The key space that was saved. */
 export function recoverMvcc({ revision, compacted, changes, digest }: SavedMvcc): Mvcc {
   const store = createMvcc()
-  for (const change of changes) keepChange(store, change)
+  for (const change of changes) appendChange(store, change)
   return Object.assign(store, { revision, compacted, digest })
 }

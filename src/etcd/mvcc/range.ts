@@ -1,25 +1,25 @@
-import { type Int64Text, type KeyValue, NONE, type Version } from './event.ts'
-import { placeOf, sortedKeys } from './key-index.ts'
-import { type KeyRange, TO_THE_END } from './key-range.ts'
+import { type Int64Text, type KeyValue, NO_ID, type Version } from './event.ts'
+import { lowerBound, sortedKeys } from './key-index.ts'
+import { type KeyRange, OPEN_RANGE_END } from './key-range.ts'
 import type { Mvcc } from './mvcc.ts'
 import { type RangeRequest, SORT_ORDER, SORT_TARGET } from './request.ts'
-import type { RangeResponse, Refused } from './response.ts'
+import type { RangeResponse, Rejected } from './response.ts'
 
-/** How a key stood at a revision; undefined when it was not there. */
+/** Returns a key as of a revision, or undefined if it did not exist then. */
 export function keyAt({ latest }: Mvcc, key: string, revision: number): KeyValue | undefined {
   let version: Version | null = latest.get(key) ?? null
   while (version !== null && version.change.modRevision > revision) version = version.before
   return version === null || version.change.isDelete ? undefined : version.change
 }
 
-/** How many keys there are now. */
+/** Counts the keys that exist at the current revision. */
 export function countKeys({ latest }: Mvcc): number {
   let count = 0
   for (const { change } of latest.values()) if (!change.isDelete) count += 1
   return count
 }
 
-/** The keys of a range as they stood at a revision, in byte order. */
+/** Returns the keys in a range as of a revision, in byte order. */
 export function keysAt(store: Mvcc, range: KeyRange, revision: number): readonly KeyValue[] {
   const { key, rangeEnd } = range
   if (rangeEnd === '') {
@@ -27,40 +27,41 @@ export function keysAt(store: Mvcc, range: KeyRange, revision: number): readonly
     return found === undefined ? [] : [found]
   }
   const sorted = sortedKeys(store.order)
-  const end = rangeEnd === TO_THE_END ? sorted.length : placeOf(sorted, rangeEnd)
+  const end = rangeEnd === OPEN_RANGE_END ? sorted.length : lowerBound(sorted, rangeEnd)
   const found: KeyValue[] = []
-  for (let place = placeOf(sorted, key); place < end; place += 1) {
-    const kept = keyAt(store, sorted[place] ?? '', revision)
-    if (kept !== undefined) found.push(kept)
+  for (let index = lowerBound(sorted, key); index < end; index += 1) {
+    const kv = keyAt(store, sorted[index] ?? '', revision)
+    if (kv !== undefined) found.push(kv)
   }
   return found
 }
 
 /**
- * Reads a range.
+ * Serves a Range request.
  *
- * @param present The revision that counts as the present one: within a transaction that has written, the
- * next.
+ * @param currentRevision The store's revision, or the next one inside a transaction that has
+ *   already written.
  *
  * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Range.
  */
 export function readRange(
   store: Mvcc,
   request: RangeRequest,
-  present = store.revision,
-): RangeResponse | Refused {
+  currentRevision = store.revision,
+): RangeResponse | Rejected {
   const { revision, countOnly, keysOnly, limit, sortOrder } = request
-  if (revision > present) return { refused: 'future-revision' }
-  const wanted = revision > 0 ? revision : present
-  if (wanted < store.compacted) return { refused: 'compacted' }
-  const header = { revision: present }
-  const all = keysAt(store, request, wanted)
+  if (revision > currentRevision) return { error: 'future-revision' }
+  const readRevision = revision > 0 ? revision : currentRevision
+  if (readRevision < store.compacted) return { error: 'compacted' }
+  const header = { revision: currentRevision }
+  const all = keysAt(store, request, readRevision)
   const count = all.length
   if (countOnly) return { header, kvs: [], more: false, count }
-  // Without order and filters the limit comes first, and leaves one more to show that there are more.
-  const isCutFirst = limit > 0 && sortOrder === SORT_ORDER.NONE && !hasFilter(request)
-  const fetched = isCutFirst ? all.slice(0, limit + 1) : all
-  const sorted = sortKeys(fetched.filter(filterOf(request)), request)
+  // Without sorting or filters, the limit applies first. One extra key is fetched to compute
+  // `more`.
+  const limitsFirst = limit > 0 && sortOrder === SORT_ORDER.NONE && !hasFilter(request)
+  const fetched = limitsFirst ? all.slice(0, limit + 1) : all
+  const sorted = sortKeys(fetched.filter(createRevisionFilter(request)), request)
   const more = limit > 0 && sorted.length > limit
   const kvs = more ? sorted.slice(0, limit) : sorted
   return { header, kvs: keysOnly ? kvs.map(withoutValue) : kvs, more, count }
@@ -73,7 +74,7 @@ function hasFilter(request: RangeRequest): boolean {
   )
 }
 
-function filterOf(request: RangeRequest): (found: KeyValue) => boolean {
+function createRevisionFilter(request: RangeRequest): (found: KeyValue) => boolean {
   if (!hasFilter(request)) return () => true
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request
   return ({ modRevision, createRevision }) =>
@@ -83,44 +84,44 @@ function filterOf(request: RangeRequest): (found: KeyValue) => boolean {
     (minCreateRevision === 0 || createRevision >= minCreateRevision)
 }
 
-function withoutValue(found: KeyValue): KeyValue {
-  const { key, createRevision, modRevision, version, lease } = found
+function withoutValue(kv: KeyValue): KeyValue {
+  const { key, createRevision, modRevision, version, lease } = kv
   return { key, createRevision, modRevision, version, value: '', lease }
 }
 
-type Comparison = (one: KeyValue, other: KeyValue) => number
+type Comparator = (a: KeyValue, b: KeyValue) => number
 
-const COMPARISONS: ReadonlyMap<number, Comparison> = new Map([
-  [SORT_TARGET.KEY, (one, other) => compareTexts(one.key, other.key)],
-  [SORT_TARGET.VERSION, (one, other) => one.version - other.version],
-  [SORT_TARGET.CREATE, (one, other) => one.createRevision - other.createRevision],
-  [SORT_TARGET.MOD, (one, other) => one.modRevision - other.modRevision],
-  [SORT_TARGET.VALUE, (one, other) => compareTexts(one.value, other.value)],
-] as readonly (readonly [number, Comparison])[])
+const COMPARATORS: ReadonlyMap<number, Comparator> = new Map([
+  [SORT_TARGET.KEY, (a, b) => compareStrings(a.key, b.key)],
+  [SORT_TARGET.VERSION, (a, b) => a.version - b.version],
+  [SORT_TARGET.CREATE, (a, b) => a.createRevision - b.createRevision],
+  [SORT_TARGET.MOD, (a, b) => a.modRevision - b.modRevision],
+  [SORT_TARGET.VALUE, (a, b) => compareStrings(a.value, b.value)],
+] as readonly (readonly [number, Comparator])[])
 
-/** Equal ones keep their order, also when it is turned round, as Go's sort does with up to 12. */
+/** The sort is stable in both directions, like Go's `sort.Sort` for up to 12 elements. */
 function sortKeys(
-  found: readonly KeyValue[],
+  kvs: readonly KeyValue[],
   { sortOrder, sortTarget }: RangeRequest,
 ): readonly KeyValue[] {
   const isByKey = sortTarget === SORT_TARGET.KEY
   const order = sortOrder === SORT_ORDER.NONE && !isByKey ? SORT_ORDER.ASCEND : sortOrder
-  const compare = COMPARISONS.get(sortTarget)
-  if (compare === undefined) return found
-  if (order === SORT_ORDER.ASCEND) return isByKey ? found : [...found].sort(compare)
-  if (order !== SORT_ORDER.DESCEND) return found
-  return [...found].sort((one, other) => compare(other, one))
+  const compare = COMPARATORS.get(sortTarget)
+  if (compare === undefined) return kvs
+  if (order === SORT_ORDER.ASCEND) return isByKey ? kvs : [...kvs].sort(compare)
+  if (order !== SORT_ORDER.DESCEND) return kvs
+  return [...kvs].sort((a, b) => compare(b, a))
 }
 
-/** Order of texts by their bytes: negative, zero or positive. */
-export function compareTexts(one: string, other: string): number {
-  return one < other ? -1 : one > other ? 1 : 0
+/** Compares strings in byte order. */
+export function compareStrings(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0
 }
 
-/** Order of 64-bit numbers: negative, zero or positive. */
-export function compareInt64(one: Int64Text, other: Int64Text): number {
-  if (one === other) return 0
-  // Nearly all keys have no lease, and then the sign of the other tells.
-  if (one === NONE) return other.startsWith('-') ? 1 : -1
-  return BigInt(one) < BigInt(other) ? -1 : 1
+/** Compares decimal 64-bit integers numerically. */
+export function compareInt64(a: Int64Text, b: Int64Text): number {
+  if (a === b) return 0
+  // Fast path: most keys have no lease, so the sign of `b` decides.
+  if (a === NO_ID) return b.startsWith('-') ? 1 : -1
+  return BigInt(a) < BigInt(b) ? -1 : 1
 }

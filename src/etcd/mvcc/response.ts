@@ -1,7 +1,7 @@
 import type { KeyValue } from './event.ts'
 
-/** Why the key space refuses a request. */
-export type KeyRefusal =
+/** The reasons for which a KV request is rejected. */
+export type KvError =
   | 'compacted'
   | 'future-revision'
   | 'key-not-found'
@@ -12,46 +12,42 @@ export type KeyRefusal =
   | 'too-many-operations'
   | 'duplicate-key'
 
-/** A refusal, in place of a response. */
-export interface Refused<Reason extends string = KeyRefusal> {
-  readonly refused: Reason
+/** Returned instead of a response when a request is rejected. */
+export interface Rejected<Reason extends string = KvError> {
+  readonly error: Reason
 }
 
-/** Whether a request was refused. */
-export function isRefused<R extends object, Reason extends string>(
-  outcome: R | Refused<Reason>,
-): outcome is Refused<Reason> {
-  return 'refused' in outcome
+export function isRejected<R extends object, Reason extends string>(
+  outcome: R | Rejected<Reason>,
+): outcome is Rejected<Reason> {
+  return 'error' in outcome
 }
 
-/** What the key space knows of an answer's header; the header of a nested transaction is empty. */
+/** The part of the response header that the store fills in. Empty for a nested transaction. */
 export interface RevisionHeader {
   readonly revision?: number
 }
 
-/** What a read found. */
 export interface RangeResponse {
   readonly header: RevisionHeader
   readonly kvs: readonly KeyValue[]
   readonly more: boolean
-  /** Keys of the range, whatever limit and filters have left of them. */
+  /** Number of keys in the range, before the limit and filters are applied. */
   readonly count: number
 }
 
-/** What came of a write. */
 export interface PutResponse {
   readonly header: RevisionHeader
   readonly prevKv: KeyValue | undefined
 }
 
-/** What came of a deletion. */
 export interface DeleteRangeResponse {
   readonly header: RevisionHeader
   readonly deleted: number
   readonly prevKvs: readonly KeyValue[]
 }
 
-/** What came of one operation of a transaction. */
+/** The response to one operation of a transaction. */
 export interface ResponseOp {
   readonly responseRange?: RangeResponse
   readonly responsePut?: PutResponse
@@ -59,7 +55,7 @@ export interface ResponseOp {
   readonly responseTxn?: TxnResponse
 }
 
-/** What came of a transaction; one for each operation of the branch that was taken. */
+/** `responses` has one entry per operation of the executed branch. */
 export interface TxnResponse {
   readonly header: RevisionHeader
   readonly succeeded: boolean

@@ -1,7 +1,7 @@
 import type { Int64Text, KeyValue } from './event.ts'
-import { NONE } from './event.ts'
+import { NO_ID } from './event.ts'
 import type { Mvcc } from './mvcc.ts'
-import { compareInt64, compareTexts, keyAt, keysAt, readRange } from './range.ts'
+import { compareInt64, compareStrings, keyAt, keysAt, readRange } from './range.ts'
 import {
   COMPARE_RESULT,
   COMPARE_TARGET,
@@ -13,59 +13,59 @@ import {
 } from './request.ts'
 import {
   type DeleteRangeResponse,
-  isRefused,
+  isRejected,
   type PutResponse,
-  type Refused,
+  type Rejected,
   type ResponseOp,
   type TxnResponse,
 } from './response.ts'
-import { deleteKeys, presentOf, putKey, type Writing } from './write.ts'
+import { deleteKeys, putKey, txnRevision, type WriteTxn } from './write.ts'
 
-/** Whether a lease exists. */
+/** Returns true if the lease exists. */
 export type LeaseCheck = (lease: Int64Text) => boolean
 
 /**
- * Carries out a put, the lease checked before the key.
+ * Applies a Put. The lease is validated before the key.
  *
  * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Put.
  */
 export function applyPut(
-  writing: Writing,
+  txn: WriteTxn,
   request: PutRequest,
   hasLease: LeaseCheck,
-): PutResponse | Refused {
-  if (request.lease !== NONE && !hasLease(request.lease)) return { refused: 'lease-not-found' }
-  return putWithin(writing, request)
+): PutResponse | Rejected {
+  if (request.lease !== NO_ID && !hasLease(request.lease)) return { error: 'lease-not-found' }
+  return executePut(txn, request)
 }
 
-function putWithin(writing: Writing, request: PutRequest): PutResponse | Refused {
+function executePut(txn: WriteTxn, request: PutRequest): PutResponse | Rejected {
   const { key, ignoreValue, ignoreLease, prevKv } = request
-  const { store, base } = writing
-  const isBeforeAsked = ignoreValue || ignoreLease || prevKv
-  const before = isBeforeAsked ? keyAt(store, key, presentOf(writing)) : undefined
-  if ((ignoreValue || ignoreLease) && before === undefined) return { refused: 'key-not-found' }
-  putKey(writing, {
+  const { store, base } = txn
+  const needsPrevious = ignoreValue || ignoreLease || prevKv
+  const previous = needsPrevious ? keyAt(store, key, txnRevision(txn)) : undefined
+  if ((ignoreValue || ignoreLease) && previous === undefined) return { error: 'key-not-found' }
+  putKey(txn, {
     key,
-    value: ignoreValue && before !== undefined ? before.value : request.value,
-    lease: ignoreLease && before !== undefined ? before.lease : request.lease,
+    value: ignoreValue && previous !== undefined ? previous.value : request.value,
+    lease: ignoreLease && previous !== undefined ? previous.lease : request.lease,
   })
-  return { header: { revision: base + 1 }, prevKv: prevKv ? before : undefined }
+  return { header: { revision: base + 1 }, prevKv: prevKv ? previous : undefined }
 }
 
-/** Carries out a deletion. Source: etcd v3.4.23, etcdserver/apply.go, DeleteRange. */
-export function applyDeleteRange(
-  writing: Writing,
-  request: DeleteRangeRequest,
-): DeleteRangeResponse {
-  const deleted = deleteKeys(writing, request)
-  const header = { revision: presentOf(writing) }
+/** Applies a DeleteRange. Source: etcd v3.4.23, etcdserver/apply.go, DeleteRange. */
+export function applyDeleteRange(txn: WriteTxn, request: DeleteRangeRequest): DeleteRangeResponse {
+  const deleted = deleteKeys(txn, request)
+  const header = { revision: txnRevision(txn) }
   return { header, deleted: deleted.length, prevKvs: request.prevKv ? deleted : [] }
 }
 
-/** A transaction whose checks have missed something: real members end there, each time they apply it. */
-export interface Broken {
-  readonly kind: 'broken'
-  readonly why: 'key-not-found'
+/**
+ * A transaction that passed validation but failed during execution. Real etcd panics every time it
+ * applies such an entry.
+ */
+export interface TxnPanic {
+  readonly kind: 'panic'
+  readonly reason: 'key-not-found'
 }
 
 /**
@@ -75,11 +75,11 @@ export interface Broken {
  * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Txn.
  */
 export function applyTransaction(
-  writing: Writing,
+  txn: WriteTxn,
   request: TxnRequest,
   hasLease: LeaseCheck,
-): TxnResponse | Refused | Broken {
-  const { store } = writing
+): TxnResponse | Rejected | TxnPanic {
+  const { store } = txn
   const steps: Step[] = []
   const { succeeded, responses } = plan(store, request, steps)
   // Any error of a put takes precedence over any error of a range, wherever they are.
@@ -90,11 +90,11 @@ export function applyTransaction(
   const error = errors.find((found) => found !== undefined)
   if (error !== undefined) return error
   for (const step of steps) {
-    const response = execute(writing, step)
-    if (response === 'key-not-found') return { kind: 'broken', why: response }
+    const response = execute(txn, step)
+    if (response === 'key-not-found') return { kind: 'panic', reason: response }
     if (response !== undefined) step.into.push(response)
   }
-  return { header: { revision: presentOf(writing) }, succeeded, responses }
+  return { header: { revision: txnRevision(txn) }, succeeded, responses }
 }
 
 /** The response of a transaction. Its `responses` fill up as its steps execute. */
@@ -112,16 +112,16 @@ interface Step {
   nested?: PendingResponse
 }
 
-/** Whether all comparisons of a transaction hold now. */
-export const comparesWell = (store: Mvcc, { compare }: TxnRequest): boolean =>
-  compare.every((wanted) => holds(store, wanted))
+/** Returns true if all comparisons of a transaction hold at the current revision. */
+export const evaluateCompares = (store: Mvcc, { compare }: TxnRequest): boolean =>
+  compare.every((condition) => evaluateCompare(store, condition))
 
 /**
  * Appends the operations of the chosen branches to `steps`, in execution order. Nothing is written
  * yet, so nested comparisons also see the state before the outermost transaction.
  */
 function plan(store: Mvcc, request: TxnRequest, steps: Step[]): PendingResponse {
-  const succeeded = comparesWell(store, request)
+  const succeeded = evaluateCompares(store, request)
   const responses: ResponseOp[] = []
   for (const op of succeeded ? request.success : request.failure) {
     const step: Step = { op, into: responses }
@@ -132,20 +132,20 @@ function plan(store: Mvcc, request: TxnRequest, steps: Step[]): PendingResponse 
 }
 
 /**
- * Whether a comparison holds for all keys of its range; a missing key counts as zeros, and has no value
- * that could be compared.
+ * Returns true if a comparison holds for every key in its range. A missing key has zero for all
+ * numeric targets and fails any value comparison.
  *
  * Source: etcd v3.4.23, etcdserver/apply.go, applyCompare and compareKV.
  */
-function holds(store: Mvcc, wanted: Compare): boolean {
-  const found = keysAt(store, wanted, store.revision)
-  if (found.length > 0) return found.every((one) => fits(wanted, one))
-  return wanted.target !== COMPARE_TARGET.VALUE && fits(wanted, undefined)
+function evaluateCompare(store: Mvcc, condition: Compare): boolean {
+  const found = keysAt(store, condition, store.revision)
+  if (found.length > 0) return found.every((kv) => compareKv(condition, kv))
+  return condition.target !== COMPARE_TARGET.VALUE && compareKv(condition, undefined)
 }
 
-function fits(wanted: Compare, found: KeyValue | undefined): boolean {
-  const order = orderOf(wanted, found)
-  switch (wanted.result) {
+function compareKv(condition: Compare, found: KeyValue | undefined): boolean {
+  const order = compareTarget(condition, found)
+  switch (condition.result) {
     case COMPARE_RESULT.EQUAL:
       return order === 0
     case COMPARE_RESULT.NOT_EQUAL:
@@ -159,47 +159,47 @@ function fits(wanted: Compare, found: KeyValue | undefined): boolean {
   }
 }
 
-function orderOf(wanted: Compare, found: KeyValue | undefined): number {
-  switch (wanted.target) {
+function compareTarget(condition: Compare, found: KeyValue | undefined): number {
+  switch (condition.target) {
     case COMPARE_TARGET.VERSION:
-      return (found?.version ?? 0) - wanted.version
+      return (found?.version ?? 0) - condition.version
     case COMPARE_TARGET.CREATE:
-      return (found?.createRevision ?? 0) - wanted.createRevision
+      return (found?.createRevision ?? 0) - condition.createRevision
     case COMPARE_TARGET.MOD:
-      return (found?.modRevision ?? 0) - wanted.modRevision
+      return (found?.modRevision ?? 0) - condition.modRevision
     case COMPARE_TARGET.VALUE:
-      return compareTexts(found?.value ?? '', wanted.value)
+      return compareStrings(found?.value ?? '', condition.value)
     case COMPARE_TARGET.LEASE:
-      return compareInt64(found?.lease ?? NONE, wanted.lease)
+      return compareInt64(found?.lease ?? NO_ID, condition.lease)
     default:
       return 0
   }
 }
 
-function putError(store: Mvcc, put: PutRequest, hasLease: LeaseCheck): Refused | undefined {
+function putError(store: Mvcc, put: PutRequest, hasLease: LeaseCheck): Rejected | undefined {
   const needsKey = put.ignoreValue || put.ignoreLease
   if (needsKey && keyAt(store, put.key, store.revision) === undefined) {
-    return { refused: 'key-not-found' }
+    return { error: 'key-not-found' }
   }
-  return put.lease === NONE || hasLease(put.lease) ? undefined : { refused: 'lease-not-found' }
+  return put.lease === NO_ID || hasLease(put.lease) ? undefined : { error: 'lease-not-found' }
 }
 
-function revisionError(store: Mvcc, revision: number): Refused | undefined {
-  if (revision > store.revision) return { refused: 'future-revision' }
-  return revision !== 0 && revision < store.compacted ? { refused: 'compacted' } : undefined
+function revisionError(store: Mvcc, revision: number): Rejected | undefined {
+  if (revision > store.revision) return { error: 'future-revision' }
+  return revision !== 0 && revision < store.compacted ? { error: 'compacted' } : undefined
 }
 
 /** Returns undefined for an operation that has no response. */
-function execute(writing: Writing, { op, nested }: Step): ResponseOp | Broken['why'] | undefined {
+function execute(txn: WriteTxn, { op, nested }: Step): ResponseOp | TxnPanic['reason'] | undefined {
   if (nested !== undefined) return { responseTxn: { header: {}, ...nested } }
   if (op.requestPut !== undefined) {
-    const responsePut = putWithin(writing, op.requestPut)
-    return isRefused(responsePut) ? 'key-not-found' : { responsePut }
+    const responsePut = executePut(txn, op.requestPut)
+    return isRejected(responsePut) ? 'key-not-found' : { responsePut }
   }
   if (op.requestDeleteRange !== undefined) {
-    return { responseDeleteRange: applyDeleteRange(writing, op.requestDeleteRange) }
+    return { responseDeleteRange: applyDeleteRange(txn, op.requestDeleteRange) }
   }
   if (op.requestRange === undefined) return undefined
-  const responseRange = readRange(writing.store, op.requestRange, presentOf(writing))
-  return isRefused(responseRange) ? undefined : { responseRange }
+  const responseRange = readRange(txn.store, op.requestRange, txnRevision(txn))
+  return isRejected(responseRange) ? undefined : { responseRange }
 }

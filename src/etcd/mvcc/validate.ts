@@ -1,19 +1,21 @@
-import { NONE } from './event.ts'
+import { NO_ID } from './event.ts'
 import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from './request.ts'
-import type { KeyRefusal } from './response.ts'
+import type { KvError } from './response.ts'
 
 // Request validation that does not depend on the stored keys.
 
-/** Why a put is malformed; undefined when it is not. Source: etcd v3.4.23, v3rpc/key.go, checkPutRequest. */
-export function malformedPut(request: PutRequest): KeyRefusal | undefined {
+/** Source: etcd v3.4.23, v3rpc/key.go, checkPutRequest. */
+export function validatePutRequest(request: PutRequest): KvError | undefined {
   const { key, value, lease, ignoreValue, ignoreLease } = request
   if (key === '') return 'key-not-provided'
   if (ignoreValue && value !== '') return 'value-provided'
-  return ignoreLease && lease !== NONE ? 'lease-provided' : undefined
+  return ignoreLease && lease !== NO_ID ? 'lease-provided' : undefined
 }
 
-/** The same of a read or a deletion. */
-export function malformedRange({ key }: Pick<DeleteRangeRequest, 'key'>): KeyRefusal | undefined {
+/** Validates a Range or DeleteRange request. */
+export function validateRangeRequest({
+  key,
+}: Pick<DeleteRangeRequest, 'key'>): KvError | undefined {
   return key === '' ? 'key-not-provided' : undefined
 }
 
@@ -23,7 +25,7 @@ export function malformedRange({ key }: Pick<DeleteRangeRequest, 'key'>): KeyRef
  *
  * Source: etcd v3.4.23, v3rpc/key.go.
  */
-export function malformedTransaction(request: TxnRequest, maxOps: number): KeyRefusal | undefined {
+export function validateTxnRequest(request: TxnRequest, maxOps: number): KvError | undefined {
   const operations: Operation[] = []
   for (const operation of flatten({ op: { requestTxn: request }, route: [], maxOps })) {
     const error = operationError(operation)
@@ -58,10 +60,10 @@ function* flatten(operation: Operation): Generator<Operation> {
   }
 }
 
-function operationError({ op, maxOps }: Operation): KeyRefusal | undefined {
-  if (op.requestPut !== undefined) return malformedPut(op.requestPut)
+function operationError({ op, maxOps }: Operation): KvError | undefined {
+  if (op.requestPut !== undefined) return validatePutRequest(op.requestPut)
   const keyed = op.requestRange ?? op.requestDeleteRange
-  if (keyed !== undefined) return malformedRange(keyed)
+  if (keyed !== undefined) return validateRangeRequest(keyed)
   if (op.requestTxn === undefined) return 'key-not-found'
   if (sizeOf(op.requestTxn) > maxOps) return 'too-many-operations'
   return op.requestTxn.compare.some(({ key }) => key === '') ? 'key-not-provided' : undefined
@@ -79,21 +81,21 @@ function hasDuplicateKey(operations: readonly Operation[]): boolean {
     if (previous !== undefined && canBothExecute(previous, put)) return true
     previousPuts.set(key, put)
     const conflicts = (del: Operation): boolean =>
-      deletesKey(del, key) && canBothExecute(put, del) && !isOverlooked(put, del)
+      deletesKey(del, key) && canBothExecute(put, del) && !isMissedByEtcd(put, del)
     if (deletes.some(conflicts)) return true
   }
   return false
 }
 
-const forkOf = (a: Operation, b: Operation): number =>
+const findFork = (a: Operation, b: Operation): number =>
   a.route.findIndex((choice, position) => choice !== b.route[position])
 
 /** Routes that fork at an even position lie in opposite branches of one transaction. */
-const canBothExecute = (a: Operation, b: Operation): boolean => forkOf(a, b) % 2 === 1
+const canBothExecute = (a: Operation, b: Operation): boolean => findFork(a, b) % 2 === 1
 
 /** etcd misses the conflict of a put in one nested transaction with a delete in a later one. */
-function isOverlooked(put: Operation, del: Operation): boolean {
-  const fork = forkOf(put, del)
+function isMissedByEtcd(put: Operation, del: Operation): boolean {
+  const fork = findFork(put, del)
   const areBothNested = Math.min(put.route.length, del.route.length) > fork + 1
   return areBothNested && (put.route[fork] ?? 0) < (del.route[fork] ?? 0)
 }

@@ -1,59 +1,59 @@
-import { placeAfter } from './compaction.ts'
+import { indexAfterRevision } from './compaction.ts'
 import type { Change, KeyValue } from './event.ts'
 import { isInRange, type KeyRange } from './key-range.ts'
 import type { Mvcc } from './mvcc.ts'
 import { keyAt } from './range.ts'
 
-/** What somebody wants to hear of. */
-export interface Interest extends KeyRange {
+/** A watcher's key range and its NOPUT and NODELETE filters. */
+export interface WatchFilter extends KeyRange {
   readonly isWithoutPuts: boolean
   readonly isWithoutDeletes: boolean
 }
 
-/** Whether a change is of interest. */
-export function isOfInterest(interest: Interest, change: Change): boolean {
-  if (change.isDelete ? interest.isWithoutDeletes : interest.isWithoutPuts) return false
-  return isInRange(interest, change.key)
+export function matchesWatchFilter(filter: WatchFilter, change: Change): boolean {
+  if (change.isDelete ? filter.isWithoutDeletes : filter.isWithoutPuts) return false
+  return isInRange(filter, change.key)
 }
 
-/** Old changes for somebody who comes late, and where they end. */
-export interface History {
+/** A batch of past changes for an unsynced watcher. */
+export interface ChangeBatch {
   readonly changes: readonly Change[]
-  /** Revision from which on the next part goes. */
+  /** Revision at which the next batch starts. */
   readonly next: number
 }
 
 /**
- * The changes of a range from a revision on, of so many revisions with any of them; none is cut in two. Kinds of
- * changes count that are of no interest, too.
+ * Returns the changes to a range, starting at revision `from` and covering at most `maxRevisions`
+ * matching revisions. A revision is never split. Changes that the watcher filters out count too.
  *
  * Source: etcd v3.4.23, mvcc/watcher_group.go, eventBatch.add.
  */
-export function historyFrom(
+export function readChangeBatch(
   { changes, revision }: Mvcc,
   range: KeyRange,
-  { from, mostRevisions }: { readonly from: number; readonly mostRevisions: number },
-): History {
+  { from, maxRevisions }: { readonly from: number; readonly maxRevisions: number },
+): ChangeBatch {
   const found: Change[] = []
   let revisions = 0
-  for (let place = placeAfter(changes, from - 1); place < changes.length; place += 1) {
-    const change = changes[place]
+  for (let index = indexAfterRevision(changes, from - 1); index < changes.length; index += 1) {
+    const change = changes[index]
     if (change === undefined || !isInRange(range, change.key)) continue
-    const isNext = change.modRevision !== found.at(-1)?.modRevision
-    if (isNext && revisions === mostRevisions) return { changes: found, next: change.modRevision }
-    if (isNext) revisions += 1
+    const isNewRevision = change.modRevision !== found.at(-1)?.modRevision
+    if (isNewRevision && revisions === maxRevisions)
+      return { changes: found, next: change.modRevision }
+    if (isNewRevision) revisions += 1
     found.push(change)
   }
   return { changes: found, next: revision + 1 }
 }
 
 /**
- * The key as it was in the revision before a change; undefined when the change made it, or when that
- * revision is forgotten.
+ * Returns the `prevKv` of a watch event. Undefined if the change created the key or the previous
+ * revision is compacted.
  *
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/watch.go, sendLoop.
  */
-export function keyBefore(store: Mvcc, change: Change): KeyValue | undefined {
+export function findPrevKv(store: Mvcc, change: Change): KeyValue | undefined {
   const { isDelete, createRevision, modRevision, key } = change
   const isCreation = !isDelete && createRevision === modRevision
   if (isCreation || modRevision - 1 < store.compacted) return undefined

@@ -1,34 +1,34 @@
-import { type Change, type Int64Text, type KeyValue, NONE } from './event.ts'
+import { type Change, type Int64Text, type KeyValue, NO_ID } from './event.ts'
 import type { KeyRange } from './key-range.ts'
-import { keepChange, type Mvcc } from './mvcc.ts'
+import { appendChange, type Mvcc } from './mvcc.ts'
 import { keysAt } from './range.ts'
 
-/** Writes that share one revision. */
-export interface Writing {
+/** A write transaction. All its changes share one revision. */
+export interface WriteTxn {
   readonly store: Mvcc
   /** Revision before the first write. */
   readonly base: number
-  /** What was written so far, in order. */
+  /** The changes made so far, in order. */
   readonly written: Change[]
 }
 
-/** Begins to write; `endWriting` makes it the present. */
-export function beginWriting(store: Mvcc): Writing {
+/** Starts a write transaction; `endWriteTxn` advances the store's revision. */
+export function beginWriteTxn(store: Mvcc): WriteTxn {
   return { store, base: store.revision, written: [] }
 }
 
-/** The revision that reads within the writing see, and that answers show. */
-export function presentOf({ base, written }: Writing): number {
+/** Returns the revision that reads inside the transaction see and that response headers report. */
+export function txnRevision({ base, written }: WriteTxn): number {
   return written.length > 0 ? base + 1 : base
 }
 
 /**
- * Puts a key. After a delete its life begins anew.
+ * Puts a key. After a delete, its version restarts at 1 with a new create revision.
  *
  * Source: etcd v3.4.23, mvcc/kvstore_txn.go, put.
  */
 export function putKey(
-  { store, base, written }: Writing,
+  { store, base, written }: WriteTxn,
   {
     key,
     value,
@@ -48,18 +48,18 @@ export function putKey(
     sub: written.length,
     isDelete: false,
   }
-  keepChange(store, change)
+  appendChange(store, change)
   written.push(change)
 }
 
 /**
- * Deletes the keys of a range, in byte order; gives them as they were.
+ * Deletes the keys in a range, in byte order, and returns their previous key-values.
  *
  * Source: etcd v3.4.23, mvcc/kvstore_txn.go, deleteRange.
  */
-export function deleteKeys(writing: Writing, range: KeyRange): readonly KeyValue[] {
-  const { store, base, written } = writing
-  const found = keysAt(store, range, presentOf(writing))
+export function deleteKeys(txn: WriteTxn, range: KeyRange): readonly KeyValue[] {
+  const { store, base, written } = txn
+  const found = keysAt(store, range, txnRevision(txn))
   for (const { key } of found) {
     const change: Change = {
       key,
@@ -67,18 +67,18 @@ export function deleteKeys(writing: Writing, range: KeyRange): readonly KeyValue
       modRevision: base + 1,
       version: 0,
       value: '',
-      lease: NONE,
+      lease: NO_ID,
       sub: written.length,
       isDelete: true,
     }
-    keepChange(store, change)
+    appendChange(store, change)
     written.push(change)
   }
   return found
 }
 
-/** Ends the writing: the store has its revision now, if anything was written. */
-export function endWriting(writing: Writing): readonly Change[] {
-  writing.store.revision = presentOf(writing)
-  return writing.written
+/** Advances the store's revision if anything was written, and returns the changes. */
+export function endWriteTxn(txn: WriteTxn): readonly Change[] {
+  txn.store.revision = txnRevision(txn)
+  return txn.written
 }

@@ -44,7 +44,7 @@ export type ConfVerdict = 'accept' | 'unapplied' | 'leave-joint-first' | 'not-jo
  */
 export interface RaftHooks {
   /** Whether a node responds to a message of an earlier term, so that the sender catches up. */
-  readonly answersOldTerms: boolean
+  readonly respondsToStaleTerms: boolean
   /** Returns the quorum size for a number of voters. */
   majority(voters: number): number
   grantsVote(request: VoteRequest): boolean
@@ -73,7 +73,7 @@ export interface RaftHooks {
 
 /** The hooks with no bug injected. Source: Raft paper, section 5; Raft thesis, 4, 6.4 and 9.6. */
 export const CORRECT_RAFT_HOOKS: RaftHooks = {
-  answersOldTerms: true,
+  respondsToStaleTerms: true,
   majority: (voters) => (voters >> 1) + 1,
   grantsVote: ({ from, ownVote, leader, isFuturePreVote, last, ownLast }) => {
     const isFree = ownVote === from || (ownVote === 0 && leader === 0) || isFuturePreVote

@@ -46,13 +46,13 @@ export function isPromotable({ members, id, config, log }: Raft): boolean {
  * @throws {RaftPanic} in etcd 3.4, if a snapshot is waiting to be written.
  */
 export function startElection(raft: Raft, isTransfer: boolean): void {
-  const reason = whyIneligible(raft, isTransfer)
+  const reason = findIneligibilityReason(raft, isTransfer)
   emit(raft, { kind: reason ?? 'starting-election' })
   if (reason !== undefined) return
   startRound(raft, isTransfer ? TRANSFER_VOTE : raft.config.preVote ? PRE_VOTE : VOTE)
 }
 
-function whyIneligible(raft: Raft, isTransfer: boolean) {
+function findIneligibilityReason(raft: Raft, isTransfer: boolean) {
   const { log, applyCursor, config } = raft
   if (raft.role === 'leader') return 'hup-ignored-by-leader'
   if (!isPromotable(raft)) return 'unpromotable'

@@ -56,5 +56,5 @@ export function leaveJointIfDue(raft: Raft): void {
   if (!configuration.autoLeave || raft.role !== 'leader') return
   if (!raft.config.hooks.mayLeaveJoint(raft.applyCursor.applied, raft.pendingConfIndex)) return
   const isDropped = proposeAsLeader(raft, [LEAVE_JOINT]) !== undefined
-  emit(raft, { kind: isDropped ? 'leave-joint-refused' : 'leaving-joint', configuration })
+  emit(raft, { kind: isDropped ? 'leave-joint-rejected' : 'leaving-joint', configuration })
 }

@@ -2,7 +2,7 @@ import { assert } from '../../base/assert.ts'
 import { isJoint } from './changer.ts'
 import type { ConfChange } from './conf-change.ts'
 import { EMPTY_ENTRY, type Entry } from './log/entry.ts'
-import { payloadSizeOf } from './log/entry-size.ts'
+import { totalPayloadSize } from './log/entry-size.ts'
 import { lastIndex, putEntries } from './log/log.ts'
 import { emit, type Raft } from './raft.ts'
 import type { StepError } from './ready.ts'
@@ -36,7 +36,7 @@ export function proposeAsLeader(raft: Raft, proposed: readonly Entry[]): StepErr
 /** Assigns terms and indexes and appends. Returns false if `maxUncommittedSize` prevents it. */
 export function appendAsLeader(raft: Raft, proposed: readonly Entry[]): boolean {
   const { term, log, config } = raft
-  const size = payloadSizeOf(proposed)
+  const size = totalPayloadSize(proposed)
   if (exceedsUncommittedLimit(raft, size)) {
     emit(raft, { kind: 'proposal-dropped-too-large' })
     return false

@@ -76,7 +76,7 @@ function respond(raft: Raft, request: Message, index: number): void {
 export function handleReadIndexResponse(raft: Raft, response: Message): void {
   const { from, index, entries } = response
   if (entries.length === 1) raft.readStates.push({ index, token: tokenOf(response) })
-  else emit(raft, { kind: 'read-answer-malformed', from, count: entries.length })
+  else emit(raft, { kind: 'read-response-malformed', from, count: entries.length })
 }
 
 function tokenOf({ entries }: Message): string {

@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts'
 import { type Entry, NO_ENTRIES } from './log/entry.ts'
-import { payloadSizeOf } from './log/entry-size.ts'
+import { totalPayloadSize } from './log/entry-size.ts'
 import { firstIndex, raiseCommit, readBatch, termAt } from './log/log.ts'
 import { type Progress, recordAppend, recordSnapshot, sendAllowance } from './progress.ts'
 import { quorumIndex } from './quorum.ts'
@@ -66,7 +66,7 @@ function sendAppend(raft: Raft, peer: Progress, entries: readonly Entry[]): void
   append.entries = entries
   append.commit = log.committed
   post(raft, append)
-  recordAppend(peer, entries.length, payloadSizeOf(entries), log.committed)
+  recordAppend(peer, entries.length, totalPayloadSize(entries), log.committed)
 }
 
 function sendSnapshot(raft: Raft, progress: Progress): void {

@@ -137,8 +137,8 @@ function rejectOldTerm(raft: Raft, message: Message): void {
   // With these options, this node's vote requests may never raise the old leader's term, and the
   // node could not rejoin. A response carries the newer term instead.
   const informsLeader = (checkQuorum || preVote) && (kind === 'app' || kind === 'heartbeat')
-  if (hooks.answersOldTerms && informsLeader) acknowledge(raft, from, 0)
-  else if (hooks.answersOldTerms && kind === 'pre-vote') respondToVote(raft, message, false)
+  if (hooks.respondsToStaleTerms && informsLeader) acknowledge(raft, from, 0)
+  else if (hooks.respondsToStaleTerms && kind === 'pre-vote') respondToVote(raft, message, false)
   else emit(raft, { kind: 'lower-term-ignored', message })
 }
 

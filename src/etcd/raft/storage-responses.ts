@@ -1,6 +1,6 @@
 import { markApplied } from './log/apply-cursor.ts'
 import type { Entry } from './log/entry.ts'
-import { encodedSizeOf, payloadSizeOf } from './log/entry-size.ts'
+import { totalEncodedSize, totalPayloadSize } from './log/entry-size.ts'
 import { releaseEntries, releaseSnapshot } from './log/writes.ts'
 import { leaveJointIfDue } from './membership.ts'
 import type { WriteReceipt } from './message.ts'
@@ -30,7 +30,7 @@ export function handleWritten(raft: Raft, receipt: WriteReceipt): void {
 export function handleApplied(raft: Raft, entries: readonly Entry[]): void {
   const last = entries.at(-1)
   if (last === undefined) return
-  markApplied(raft.applyCursor, raft.log, last.index, encodedSizeOf(entries))
-  raft.uncommittedSize = Math.max(0, raft.uncommittedSize - payloadSizeOf(entries))
+  markApplied(raft.applyCursor, raft.log, last.index, totalEncodedSize(entries))
+  raft.uncommittedSize = Math.max(0, raft.uncommittedSize - totalPayloadSize(entries))
   leaveJointIfDue(raft)
 }

@@ -5,7 +5,7 @@ import type { Message, Snapshot, WriteReceipt } from './message.ts'
 import type { Progress } from './progress.ts'
 import type { Role } from './ready.ts'
 
-type Nothing = Record<never, never>
+type NoFields = Record<never, never>
 type Target = { target: number }
 type Index = { index: number }
 type Membership = { configuration: ConfState }
@@ -19,24 +19,24 @@ type Log = {
   applying: number
   unstable: { entries: { first: number; length: number }; offsetInProgress: number }
 }
-type Restored = { commit: number; lastIndex: number; lastTerm: number; snapshot: Snapshot }
+type RestoreFields = { commit: number; lastIndex: number; lastTerm: number; snapshot: Snapshot }
 
 /** The fields of each kind of event. Each kind corresponds to one log line of etcd-io/raft. */
 interface EventFields {
   'switched-configuration': Membership
-  'became-follower': Nothing
-  'became-candidate': Nothing
-  'became-pre-candidate': Nothing
-  'became-leader': Nothing
-  started: Omit<Restored, 'snapshot'> & { voters: readonly number[]; applied: number }
+  'became-follower': NoFields
+  'became-candidate': NoFields
+  'became-pre-candidate': NoFields
+  'became-leader': NoFields
+  started: Omit<RestoreFields, 'snapshot'> & { voters: readonly number[]; applied: number }
   'leaving-joint': Membership
-  'leave-joint-refused': Membership
+  'leave-joint-rejected': Membership
   'forgot-leader': { leader: number }
-  'forget-leader-ignored': Nothing
-  'hup-ignored-by-leader': Nothing
-  unpromotable: Nothing
-  'campaign-blocked': Nothing
-  'starting-election': Nothing
+  'forget-leader-ignored': NoFields
+  'hup-ignored-by-leader': NoFields
+  unpromotable: NoFields
+  'campaign-blocked': NoFields
+  'starting-election': NoFields
   'vote-requested': { request: 'vote' | 'pre-vote'; last: EntryId; to: number }
   'vote-ignored-in-lease': Vote
   'vote-granted': Vote
@@ -45,29 +45,29 @@ interface EventFields {
   'votes-counted': Votes & { granted: number; rejected: number }
   'higher-term': { message: Message }
   'lower-term-ignored': { message: Message }
-  'quorum-inactive': Nothing
+  'quorum-inactive': NoFields
   'timeout-now-ignored': { role: Role; from: number }
-  'transfer-ignored-learner': Nothing
+  'transfer-ignored-learner': NoFields
   'transfer-ignored-same-target': Target
   'transfer-aborted-for-next': Target
-  'transfer-ignored-self': Nothing
+  'transfer-ignored-self': NoFields
   'transfer-started': Target
   'timeout-now-sent-at-once': Target
   'timeout-now-sent-after-append': Target
   'timeout-now-received': { from: number }
-  'transfer-dropped-leaderless': Nothing
-  'proposal-dropped-leaderless': Nothing
+  'transfer-dropped-leaderless': NoFields
+  'proposal-dropped-leaderless': NoFields
   'proposal-not-forwarded': { leader: number }
   'proposal-dropped-in-transfer': Target
-  'proposal-dropped-too-large': Nothing
+  'proposal-dropped-too-large': NoFields
   'conf-change-ignored': Membership & {
     change: ConfChange
     reason: Exclude<ConfVerdict, 'accept'>
     pendingIndex: number
     applied: number
   }
-  'read-dropped-leaderless': Nothing
-  'read-answer-malformed': { from: number; count: number }
+  'read-dropped-leaderless': NoFields
+  'read-response-malformed': { from: number; count: number }
   'no-progress': { peer: number }
   'append-rejection-received': { from: number; index: number; hint: EntryId }
   'progress-decreased': Peer
@@ -86,8 +86,8 @@ interface EventFields {
   'snapshot-succeeded': Peer
   'snapshot-failed': Peer
   'snapshot-restoring': { log: Log; snapshot: Snapshot }
-  'snapshot-restored': Restored
-  'snapshot-fast-forwarded': Restored
+  'snapshot-restored': RestoreFields
+  'snapshot-fast-forwarded': RestoreFields
   'snapshot-accepted': { commit: number; snapshot: Snapshot }
   'snapshot-ignored': { commit: number; snapshot: Snapshot }
   'snapshot-without-self': { snapshot: Snapshot }

@@ -5,7 +5,7 @@ import type { RaftHooks } from '../raft/bug-hooks.ts'
 import type { HardState } from '../raft/ready.ts'
 import type { ExpiryRules } from '../shared/expiry-rules.ts'
 
-/** The safety-relevant choices of the 3.4 edition, as a value: a planted bug replaces one of them. */
+/** The safety-critical decisions of the etcd 3.4 server. An injected bug overrides one of them. */
 export interface Etcd34Rules {
   readonly raft: RaftHooks
   readonly expiry: ExpiryRules
@@ -13,79 +13,100 @@ export interface Etcd34Rules {
   readonly member: MemberRules
 }
 
-/** What a member wants its disk to keep. */
-export interface Unsaved {
+/** Describes a pending WAL write. */
+export interface PendingWalWrite {
   readonly hasEntries: boolean
-  /** A new term or vote, or entries. */
-  readonly isPromise: boolean
+  /** True if the write contains entries or a new term or vote (upstream's `MustSync`). */
+  readonly needsSync: boolean
 }
 
-/** What a member does around its Raft: disk, restart, and reads. */
-export interface MemberRules extends KeysRules, MembershipRules {
-  /** May messages leave while the disk is still at work on what they promise? */
-  sendsUnsaved(isLeader: boolean): boolean
-  /** May an entry be applied, and its client answered, before the only disk that counts has it? */
-  readonly appliesUnsaved: boolean
-  /** Must this be durable before anything else happens? */
-  mustSync(unsaved: Unsaved): boolean
-  /** What of its promises a member knows when it starts again. @param lastTerm Of the last entry; 0 without one. */
-  recalls(kept: HardState, lastTerm: number): HardState
-  /** The entry after which a member that starts from a snapshot goes on. */
-  resumesAfter(snapshotIndex: number, committed: number): number
-  /** Does a read that asks for a quorum go through the log? */
+/** Hooks for the code around Raft: persistence, restart and reads. */
+export interface MemberRules extends V3Rules, MembershipRules {
+  /** Whether Raft messages may be sent before the WAL fsync completes. True only on the leader. */
+  sendsBeforeSync(isLeader: boolean): boolean
+  /**
+   * Whether a sole voter may apply an entry and respond to the client before the entry is durable.
+   */
+  readonly appliesBeforeSync: boolean
+  /** Whether a WAL write must be fsynced before the member continues. */
+  mustSync(write: PendingWalWrite): boolean
+  /**
+   * Returns the HardState that a member restarts with.
+   *
+   * @param lastTerm - Term of the last log entry, or 0 if the log is empty.
+   */
+  restoreHardState(stored: HardState, lastTerm: number): HardState
+  /** Returns the applied index of a member that restarts from a snapshot. */
+  appliedIndexOnRestart(snapshotIndex: number, committed: number): number
+  /** Whether a v2 quorum read goes through the Raft log. */
   readonly readsThroughLog: boolean
-  /** The first change that a waiting client is told of; 0: the next one. */
-  watchesFrom(waitIndex: number): number
-  /** May a member found a cluster in which others have known it as one that serves? */
-  readonly foundsAgain: boolean
+  /** Returns the first index that a v2 watch delivers. 0 means the next change. */
+  v2WatchStartIndex(waitIndex: number): number
+  /** Whether a member may bootstrap again although a peer lists it as already started. */
+  readonly allowsRebootstrap: boolean
 }
 
-/** What a member does for clients of version 3. */
-interface KeysRules {
-  /** Does a read wait for what the leader has committed, unless it may be old? */
-  readonly readsByIndex: boolean
-  /** Has every lease its whole time again when another member begins to count it? */
-  readonly renewsLeases: boolean
-  /** The first revision that a watcher is told of. @param next The one that it wants. */
-  watchesKeysFrom(next: number, presentRevision: number): number
-  /** A transaction as it goes into the log: there it is decided. */
-  logsTransaction<T extends TxnRequest>(request: T, keys: Mvcc): T
-  /** Is a request applied once more? @param lastBefore Of the entries that were committed before this start. */
+/** Hooks for the v3 API. */
+interface V3Rules {
+  /** Whether a linearizable read waits for ReadIndex. */
+  readonly usesReadIndex: boolean
+  /** Whether a new leader refreshes all leases to their full TTL. */
+  readonly refreshesLeasesOnPromote: boolean
+  /**
+   * Returns the first revision that a watcher receives.
+   *
+   * @param next - The revision that the watcher requested.
+   */
+  watchStartRevision(next: number, currentRevision: number): number
+  /**
+   * Returns the transaction to propose. etcd proposes it unchanged and evaluates its compares at
+   * apply time.
+   */
+  txnToPropose<T extends TxnRequest>(request: T, keys: Mvcc): T
+  /**
+   * Whether a request is applied a second time.
+   *
+   * @param lastBefore - The last index that was committed before this process started.
+   */
   appliesAgain(index: number, lastBefore: number): boolean
-  /** Does a key that is written under another lease leave the one before? */
-  readonly movesKeys: boolean
-  /** Are leases in snapshots? */
+  /** Whether a put with a different lease detaches the key from its previous lease. */
+  readonly detachesFromOldLease: boolean
+  /** Whether snapshots include leases. */
   readonly savesLeases: boolean
-  /** Does a compaction leave the last change of each key? */
+  /** Whether compaction keeps the latest revision of each key. */
   readonly keepsLatest: boolean
 }
 
-/** What a member makes of changes of the membership. */
+/** Hooks for membership changes. */
 interface MembershipRules {
-  /** Does a learner count for the quorum? */
+  /** Whether learners count towards the quorum. */
   readonly learnersVote: boolean
-  /** Does Raft hear of a removal, so that nobody waits for who is gone? */
-  readonly tellsOfRemovals: boolean
+  /** Whether a member removal is applied to the Raft configuration, so that the quorum shrinks. */
+  readonly appliesRemovalToRaft: boolean
 }
 
-/** Source: etcd v3.4.23, etcdserver/raft.go, server.go, v3_server.go, api/v2http/client.go. */
+/**
+ * The behaviour of real etcd, with no bug injected.
+ *
+ * Source: etcd v3.4.23, etcdserver/raft.go, server.go, v3_server.go, api/v2http/client.go.
+ */
 export const REAL_MEMBER_RULES: MemberRules = {
-  sendsUnsaved: (isLeader) => isLeader,
-  appliesUnsaved: false,
-  mustSync: ({ isPromise }) => isPromise,
-  recalls: (kept) => kept,
-  resumesAfter: (snapshotIndex) => snapshotIndex,
+  sendsBeforeSync: (isLeader) => isLeader,
+  appliesBeforeSync: false,
+  mustSync: ({ needsSync }) => needsSync,
+  restoreHardState: (stored) => stored,
+  appliedIndexOnRestart: (snapshotIndex) => snapshotIndex,
   readsThroughLog: true,
-  watchesFrom: (waitIndex) => waitIndex,
-  foundsAgain: false,
-  readsByIndex: true,
-  renewsLeases: true,
-  watchesKeysFrom: (next) => next,
-  logsTransaction: (request) => request,
+  v2WatchStartIndex: (waitIndex) => waitIndex,
+  allowsRebootstrap: false,
+  usesReadIndex: true,
+  refreshesLeasesOnPromote: true,
+  watchStartRevision: (next) => next,
+  txnToPropose: (request) => request,
   appliesAgain: () => false,
-  movesKeys: true,
+  detachesFromOldLease: true,
   savesLeases: true,
   keepsLatest: true,
   learnersVote: false,
-  tellsOfRemovals: true,
+  appliesRemovalToRaft: true,
 }

@@ -3,89 +3,93 @@ import { memoize } from '../../base/memoize.ts'
 import { compareBytes } from '../v2store/path.ts'
 
 /**
- * Id of a member or a cluster: 64 bits as lower-case hex without leading zeros, as etcd prints it.
- * Ids are ordered as numbers: see `compareIds`.
+ * A 64-bit member or cluster ID in lowercase hex without leading zeros, as etcd prints it. Use
+ * `compareIds` to order IDs numerically.
  */
 export type HexId = string
 
-/** What this program says it is. */
+/** The etcd version that the server reports. */
 export const SERVER_VERSION = '3.4.23'
 
-/** The first eight bytes of the SHA-1 of a text with a byte per character, big-endian. */
-const leadingId = memoize((text: string): HexId => {
+/** Returns the first 8 bytes (big-endian) of the SHA-1 of a byte string. */
+const hashToId = memoize((text: string): HexId => {
   const input = Uint8Array.from(text, (char) => char.charCodeAt(0))
   let hex = ''
   for (const byte of sha1(input).subarray(0, 8)) hex += byte.toString(16).padStart(2, '0')
-  return withoutZeros(hex)
+  return trimLeadingZeros(hex)
 })
 
-function withoutZeros(hex: string): HexId {
+function trimLeadingZeros(hex: string): HexId {
   const trimmed = hex.replace(/^0+/, '')
   return trimmed === '' ? '0' : trimmed
 }
 
 /**
- * Id of a member that is there from the founding on. The name does not count.
+ * Computes the ID of an initial member. The member's name does not affect it.
  *
- * @param peerUrls In any order.
- * @param token `--initial-cluster-token`, or the discovery URL exactly as given.
+ * @param peerUrls - Peer URLs, in any order.
+ * @param token - `--initial-cluster-token`, or the discovery URL exactly as given.
  *
  * Source: etcd v3.4.23, etcdserver/api/membership/member.go, NewMember.
  */
-export function foundingMemberId(peerUrls: readonly string[], token: string): HexId {
-  return leadingId([...peerUrls].sort(compareBytes).join('') + token)
+export function computeMemberId(peerUrls: readonly string[], token: string): HexId {
+  return hashToId([...peerUrls].sort(compareBytes).join('') + token)
 }
 
 /**
- * Id of a member added to a running cluster.
+ * Computes the ID of a member that is added to a running cluster.
  *
- * @param unixSeconds Clock of the member that handled the request.
+ * @param unixSeconds - Wall clock of the member that handles the request.
  */
-export function addedMemberId(peerUrls: readonly string[], unixSeconds: number): HexId {
-  return foundingMemberId(peerUrls, String(unixSeconds))
+export function computeAddedMemberId(peerUrls: readonly string[], unixSeconds: number): HexId {
+  return computeMemberId(peerUrls, String(unixSeconds))
 }
 
 /**
- * Id of a cluster: of its founding members, for ever.
+ * Computes the cluster ID from the IDs of the initial members. It never changes afterwards.
  *
  * Source: etcd v3.4.23, etcdserver/api/membership/cluster.go, genID.
  */
-export function clusterId(members: readonly HexId[]): HexId {
+export function computeClusterId(members: readonly HexId[]): HexId {
   const padded = members.map((id) => id.padStart(16, '0')).sort(compareBytes)
   const bytes = padded.join('').replace(/../g, (pair) => String.fromCharCode(Number(`0x${pair}`)))
-  return leadingId(bytes)
+  return hashToId(bytes)
 }
 
-/** Order of ids as numbers: negative, zero or positive. */
+/** Compares two IDs numerically, for use with `sort`. */
 export function compareIds(a: HexId, b: HexId): number {
   return a.length - b.length || compareBytes(a, b)
 }
 
 /**
- * Number of a member inside Raft: the upper 53 bits of its id, so that the order stays the same.
- * 64-bit hashes that share them all, or have a place at one of the ends, are taken for impossible;
- * a client may name such an id all the same, so it gets the nearest number that Raft has.
+ * Converts a member ID to the number that Raft uses: its upper 53 bits, which preserves the order.
+ *
+ * Hashed IDs are assumed never to collide in those bits or to fall on the reserved values at either
+ * end of the range. A client can still send such an ID, so the result is clamped to the valid
+ * range.
  */
-export function raftIdOf(id: HexId): number {
+export function toRaftId(id: HexId): number {
   const high = Number.parseInt(id.padStart(16, '0').slice(0, 8), 16)
   const low = Number.parseInt(id.padStart(16, '0').slice(8), 16)
   const number = high * 2 ** 21 + Math.floor(low / 2 ** 11)
   return Math.min(Math.max(number, 1), 2 ** 53 - 3)
 }
 
-/** An id as `/members` and Raft's configuration lines print it: unsigned decimal, all 64 bits. */
-export function decimalId(id: HexId): string {
+/**
+ * Formats an ID as an unsigned 64-bit decimal, as in `/members` and Raft's configuration log lines.
+ */
+export function formatDecimalId(id: HexId): string {
   return BigInt(`0x${id}`).toString()
 }
 
-/** Reads what `decimalId` gives; undefined for what is no unsigned decimal of 64 bits. */
-export function idOfDecimal(text: string): HexId | undefined {
-  return /^\d{1,20}$/.test(text) ? parseId(BigInt(text).toString(16)) : undefined
+/** Parses an unsigned 64-bit decimal ID. Returns undefined if it is invalid. */
+export function parseDecimalId(text: string): HexId | undefined {
+  return /^\d{1,20}$/.test(text) ? parseHexId(BigInt(text).toString(16)) : undefined
 }
 
-/** Reads an id as a path names it; undefined for what is no hex number of 64 bits. */
-export function parseId(text: string): HexId | undefined {
+/** Parses a 64-bit hex ID, such as one in a URL path. Returns undefined if it is invalid. */
+export function parseHexId(text: string): HexId | undefined {
   if (!/^[0-9a-fA-F]+$/.test(text)) return undefined
-  const id = withoutZeros(text.toLowerCase())
+  const id = trimLeadingZeros(text.toLowerCase())
   return id.length > 16 ? undefined : id
 }

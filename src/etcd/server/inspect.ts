@@ -1,27 +1,27 @@
 import { type MemberView, NO_MEMBER } from '../../sim/host/member-view.ts'
-import { placeAfter } from '../mvcc/compaction.ts'
+import { indexAfterRevision } from '../mvcc/compaction.ts'
 import { countKeys, keyAt } from '../mvcc/range.ts'
 import { isHidden } from '../v2store/path.ts'
-import { childrenOf, countFiles, lookUp } from '../v2store/read.ts'
+import { countFiles, listChildren, peekNode } from '../v2store/read.ts'
 import { storeIndex } from '../v2store/store.ts'
-import { idOf } from './apply/membership.ts'
+import { toMemberId } from './apply/membership.ts'
 import { KEYS_NAMESPACE } from './apply/v2.ts'
 import { sortedMembers } from './member.ts'
 import { digestState } from './raft/apply-entry.ts'
 import type { Etcd34, Server } from './state.ts'
 
-/** Looks into the state of a running etcd 3.4. */
-export function inspectEtcd34({ stage }: Etcd34): MemberView {
-  switch (stage.kind) {
+/** Returns a read-only view of an etcd 3.4 process for checkers and reports. */
+export function inspectEtcd34({ phase }: Etcd34): MemberView {
+  switch (phase.kind) {
     case 'booting': {
-      const { config, step } = stage.boot
+      const { config, step } = phase.boot
       const role = step.kind === 'discovering' ? 'discovering' : 'initialized'
       return { ...NO_MEMBER, name: config.name, role }
     }
     case 'member':
-      return inspectServer(stage.server)
+      return inspectServer(phase.server)
     case 'proxy':
-      return { ...NO_MEMBER, name: stage.proxy.config.name, role: 'proxy' }
+      return { ...NO_MEMBER, name: phase.proxy.config.name, role: 'proxy' }
     case 'ended':
       return NO_MEMBER
   }
@@ -29,7 +29,7 @@ export function inspectEtcd34({ stage }: Etcd34): MemberView {
 
 function inspectServer(server: Server): MemberView {
   const { raft, store, backend, driver, membership, config, applied } = server
-  const leaderId = idOf(membership, raft.leader)
+  const leaderId = toMemberId(membership, raft.leader)
   const members = sortedMembers(membership.members.values())
   return {
     name: config.name,
@@ -47,12 +47,12 @@ function inspectServer(server: Server): MemberView {
     lastIndex: driver.storage.lastIndex,
     appliedIndex: applied.index,
     storeIndex: storeIndex(store),
-    valueOf: (key) => {
-      const node = lookUp(store, KEYS_NAMESPACE + key)
+    getV2: (key) => {
+      const node = peekNode(store, KEYS_NAMESPACE + key)
       return node?.kind === 'file' ? node.value : undefined
     },
     childrenOf: (key) =>
-      childrenOf(store, KEYS_NAMESPACE + (key === '/' ? '' : key))
+      listChildren(store, KEYS_NAMESPACE + (key === '/' ? '' : key))
         .map(({ path }) => path.slice(KEYS_NAMESPACE.length))
         .filter((path) => !isHidden(path)),
     keys: () => ({
@@ -60,10 +60,10 @@ function inspectServer(server: Server): MemberView {
       v3: { count: countKeys(backend.keys), revision: backend.keys.revision },
       digest: digestState(server),
     }),
-    holds: (key) => keyAt(backend.keys, key, backend.keys.revision) !== undefined,
+    hasV3Key: (key) => keyAt(backend.keys, key, backend.keys.revision) !== undefined,
     changes: () =>
       backend.keys.changes
-        .slice(placeAfter(backend.keys.changes, backend.keys.compacted))
+        .slice(indexAfterRevision(backend.keys.changes, backend.keys.compacted))
         .map(({ modRevision: revision, key, value, isDelete }) => {
           return { revision, key, value: isDelete ? null : value }
         }),

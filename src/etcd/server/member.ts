@@ -1,28 +1,28 @@
 import type { HexId } from './ids.ts'
 import { compareIds } from './ids.ts'
 
-/** A member as the cluster knows it; immutable. */
+/** An entry of the cluster's member list. Immutable. */
 export interface Member {
   readonly id: HexId
-  /** Sorted. */
+  /** Peer URLs, sorted. */
   readonly peerUrls: readonly string[]
-  /** Empty until it has published itself. */
+  /** Empty until the member has published its attributes. */
   readonly name: string
   readonly clientUrls: readonly string[]
   readonly isLearner: boolean
 }
 
-/** Members by ascending id. */
+/** Returns the members in ascending order of ID. */
 export function sortedMembers(members: Iterable<Member>): readonly Member[] {
   return [...members].sort((a, b) => compareIds(a.id, b.id))
 }
 
-/** Whether a member has ever run: it has published its name. */
-export function isStarted(member: Member): boolean {
+/** Returns true if the member has started at least once, that is, has published its name. */
+export function isMemberStarted(member: Member): boolean {
   return member.name !== ''
 }
 
-/** A member as Go prints the structure, names of fields included. */
+/** Formats a member like Go's `%+v`, with field names. */
 export function formatMember({ id, peerUrls, isLearner, name, clientUrls }: Member): string {
   const raft = `{PeerURLs:[${peerUrls.join(' ')}] IsLearner:${isLearner}}`
   const attributes = `{Name:${name} ClientURLs:[${clientUrls.join(' ')}]}`

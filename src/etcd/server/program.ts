@@ -1,122 +1,152 @@
+// The etcd 3.4 server, simulated as a `Program` that runs on a machine. Upstream: etcdmain, embed
+// and etcdserver.
+//
+// A process (`Etcd34` in `state.ts`) parses its configuration (`options/`) and boots (`boot/`). It
+// then runs either as a v2 proxy (`proxy/`) or as a member (`Server`, started by
+// `start-member.ts`). A member drives Raft and the WAL (`raft/`), exchanges messages with its peers
+// (`transport/`), applies committed entries (`apply/`) and serves the v2 and v3 APIs (`api/`).
+//
+// There are no goroutines: all state is plain data, and this file dispatches each input (request,
+// timer, fsync completion, signal) to its handler. `server.ts` creates and clones that state,
+// `inspect.ts` exposes it to the checkers, and `bug-hooks.ts` lists the decisions that an injected
+// bug can override.
+
 import { NEVER } from '../../base/time.ts'
 import type { Program, ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import { SIZED_TIMERS } from '../discovery/v2-client.ts'
-import { endWatches } from '../shared/v2-watch.ts'
-import { MERGE_TIMER, onMergeTimer } from './api/merge-logger.ts'
-import { isRelayInput, takeRelayInput } from './api/promotion.ts'
-import { answerConcluded, serve } from './api/router.ts'
+import { V2_DISCOVERY_TIMERS } from '../discovery/v2-client.ts'
+import { cancelV2Watches } from '../shared/v2-watch.ts'
+import { MERGE_LOG_TIMER, onMergeLogTimer } from './api/merge-logger.ts'
+import { handlePromotionRelayInput, isPromotionRelayInput } from './api/promotion.ts'
+import { respondToCompleted, routeRequest } from './api/router.ts'
 import { COMPACTOR_TIMER, onCompactorTimer } from './api/v3/compactor.ts'
 import {
   CORRUPTION_TIMER,
-  isHashInput,
+  handlePeerHashInput,
+  isPeerHashInput,
   onCorruptionTimer,
-  takeHashInput,
 } from './api/v3/corruption.ts'
-import { DEADLINE_TIMER, onDeadline } from './api/v3/deadline.ts'
+import { CALL_DEADLINE_TIMER, onCallDeadline } from './api/v3/deadline.ts'
 import {
-  ERRAND_TIMER,
-  isErrandInput,
-  onErrandTimer,
-  takeErrandInput,
+  FORWARD_RETRY_TIMER,
+  handleForwardedInput,
+  isForwardedInput,
+  onForwardRetryTimer,
 } from './api/v3/forward-to-leader.ts'
-import { LEASE_TIMER, onLeaseTimer } from './api/v3/lease-expiry.ts'
-import { onTransferTimer, TRANSFER_TIMER } from './api/v3/maintenance.ts'
-import { forgetCaller, takeFurther } from './api/v3/serve.ts'
-import { LEADER_TIMER, onLeaderTimer } from './api/v3/stream.ts'
+import { LEASE_EXPIRY_TIMER, onLeaseExpiryTimer } from './api/v3/lease-expiry.ts'
+import { LEADER_TRANSFER_TIMER, onLeaderTransferTimer } from './api/v3/maintenance.ts'
+import { cancelClientCalls, handleStreamInput } from './api/v3/serve.ts'
+import { LEADER_MONITOR_TIMER, onLeaderMonitorTimer } from './api/v3/stream.ts'
 import {
-  HISTORY_TIMER,
-  onHistoryTimer,
-  onProgressTimer,
-  PROGRESS_TIMER,
+  onSyncWatchersTimer,
+  onWatchProgressTimer,
+  SYNC_WATCHERS_TIMER,
+  WATCH_PROGRESS_TIMER,
 } from './api/v3/watchable-store.ts'
-import { LEAVING_TIMER } from './apply/conf-change.ts'
-import { VERSION_TIMER } from './apply/membership.ts'
-import { startEtcd, takeBootInput } from './boot/boot.ts'
-import { START_TIMER } from './boot/create-wal.ts'
-import { LOCK_TIMER } from './boot/data-dir.ts'
-import { onExpelled, onLeavingTimer, onSignal } from './boot/shutdown.ts'
+import { SHUTDOWN_TIMER } from './apply/conf-change.ts'
+import { VERSION_MONITOR_TIMER } from './apply/membership.ts'
+import { handleBootInput, startEtcd } from './boot/boot.ts'
+import { RAFT_START_TIMER } from './boot/create-wal.ts'
+import { DATABASE_LOCK_TIMER } from './boot/data-dir.ts'
+import { handleRemovalByPeer, onShutdownTimer, onSignal } from './boot/shutdown.ts'
 import type { Boot } from './boot/state.ts'
 import type { Etcd34Rules } from './bug-hooks.ts'
 import { inspectEtcd34 } from './inspect.ts'
-import { PROXY_TIMERS, takeProxyInput } from './proxy/proxy.ts'
-import { LIMIT_TIMER } from './raft/pending-requests.ts'
-import { onLimit, onReadTimeout } from './raft/propose.ts'
-import { onTick, onWritten, receive, TICK_TIMER, takeReports } from './raft/raft-node.ts'
-import { READ_TIMER } from './raft/read-index.ts'
+import { handleProxyInput, PROXY_TIMERS } from './proxy/proxy.ts'
+import { REQUEST_TIMEOUT_TIMER } from './raft/pending-requests.ts'
+import { onReadTimeout, onRequestTimeout } from './raft/propose.ts'
+import {
+  handleFsyncComplete,
+  handleRaftMessage,
+  handleTransportReports,
+  onRaftTick,
+  TICK_TIMER,
+} from './raft/raft-node.ts'
+import { READ_INDEX_TIMER } from './raft/read-index.ts'
 import { snapshotCountOf } from './raft/storage.ts'
-import { armSweep, onSweep, SWEEP_TIMER } from './raft/v2-sync.ts'
-import { isMonitorInput, onVersionTimer, takeMonitorInput } from './raft/version-monitor.ts'
+import { onV2SyncTimer, updateV2SyncTimer, V2_SYNC_TIMER } from './raft/v2-sync.ts'
+import {
+  handleVersionMonitorInput,
+  isVersionMonitorInput,
+  onVersionTimer,
+} from './raft/version-monitor.ts'
 import { cloneEtcd34 } from './server.ts'
-import { onPoll, POLL_TIMER, startMember } from './start-member.ts'
+import { ACTIVE_PEERS_TIMER, onActivePeersTimer, startMember } from './start-member.ts'
 import type { Etcd34, Server } from './state.ts'
-import { takeStreamed } from './transport/stream-reader.ts'
-import { isTransportInput, TRANSPORT_TIMERS, takeTransportInput } from './transport/transport.ts'
+import { readStreamChunk } from './transport/stream-reader.ts'
+import { handleTransportInput, isTransportInput, TRANSPORT_TIMERS } from './transport/transport.ts'
 
-/** What a member does when its timers go off; those that are due together come in this order. */
-const ON_TIMER: ReadonlyMap<string, (server: Server, system: System) => void> = new Map([
-  [TICK_TIMER, onTick],
-  [LIMIT_TIMER, onLimit],
-  [SWEEP_TIMER, onSweep],
-  [VERSION_TIMER, onVersionTimer],
-  [POLL_TIMER, onPoll],
-  [LEAVING_TIMER, onLeavingTimer],
-  [MERGE_TIMER, onMergeTimer],
+/** A member's timer handlers. Timers that are due at the same time fire in this order. */
+const TIMER_HANDLERS: ReadonlyMap<string, (server: Server, system: System) => void> = new Map([
+  [TICK_TIMER, onRaftTick],
+  [REQUEST_TIMEOUT_TIMER, onRequestTimeout],
+  [V2_SYNC_TIMER, onV2SyncTimer],
+  [VERSION_MONITOR_TIMER, onVersionTimer],
+  [ACTIVE_PEERS_TIMER, onActivePeersTimer],
+  [SHUTDOWN_TIMER, onShutdownTimer],
+  [MERGE_LOG_TIMER, onMergeLogTimer],
 ])
 
-/** The same of version 3's API; their names come last, so that the others keep their ranks. */
-const ON_CALL_TIMER: ReadonlyMap<string, OnCallTimer> = new Map<string, OnCallTimer>([
-  [READ_TIMER, onReadTimeout],
-  [HISTORY_TIMER, onHistoryTimer],
-  [LEASE_TIMER, onLeaseTimer],
-  [ERRAND_TIMER, onErrandTimer],
-  [TRANSFER_TIMER, onTransferTimer],
-  [LEADER_TIMER, onLeaderTimer],
+/**
+ * Timer handlers of the v3 API. They are registered last so that the other timers keep their
+ * priorities.
+ */
+const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V3TimerHandler>([
+  [READ_INDEX_TIMER, onReadTimeout],
+  [SYNC_WATCHERS_TIMER, onSyncWatchersTimer],
+  [LEASE_EXPIRY_TIMER, onLeaseExpiryTimer],
+  [FORWARD_RETRY_TIMER, onForwardRetryTimer],
+  [LEADER_TRANSFER_TIMER, onLeaderTransferTimer],
+  [LEADER_MONITOR_TIMER, onLeaderMonitorTimer],
   [COMPACTOR_TIMER, onCompactorTimer],
-  [PROGRESS_TIMER, (server, system, key) => onProgressTimer(server, key, system)],
-  [DEADLINE_TIMER, onDeadline],
+  [WATCH_PROGRESS_TIMER, (server, system, key) => onWatchProgressTimer(server, key, system)],
+  [CALL_DEADLINE_TIMER, onCallDeadline],
   [CORRUPTION_TIMER, onCorruptionTimer],
 ])
 
-type OnCallTimer = (server: Server, system: System, key: number) => void
+type V3TimerHandler = (server: Server, system: System, key: number) => void
 
 /**
- * The server of etcd 3.4.23 as a program of a machine: a member, or a proxy.
+ * Creates the program that simulates etcd 3.4.23, as a member or a proxy. It is configured by the
+ * flags and `ETCD_*` variables in `StartOptions`.
  *
- * Configuration comes from flags and `ETCD_*` variables in `StartOptions`.
- *
- * Departure: TLS is not there.
- *
+ * Departure: TLS is not simulated.
  * Source: etcd v3.4.23, etcdmain/etcd.go.
  */
 export function createEtcd34(rules: Etcd34Rules): Program<Etcd34> {
   return {
     name: 'etcd',
-    edition: '3.4',
+    etcdVersion: '3.4',
     timers: [
-      ...[...ON_TIMER.keys(), START_TIMER, LOCK_TIMER],
-      ...[...TRANSPORT_TIMERS, ...SIZED_TIMERS, ...PROXY_TIMERS, ...ON_CALL_TIMER.keys()],
+      ...TIMER_HANDLERS.keys(),
+      RAFT_START_TIMER,
+      DATABASE_LOCK_TIMER,
+      ...TRANSPORT_TIMERS,
+      ...V2_DISCOVERY_TIMERS,
+      ...PROXY_TIMERS,
+      ...V3_TIMER_HANDLERS.keys(),
     ],
     handlesSignals: true,
-    start: (system, options) => ({ stage: startEtcd(rules, system, options) }),
+    start: (system, options) => ({ phase: startEtcd(rules, system, options) }),
     handle,
-    fastForwardLimits: ({ stage }, host) => (stage.kind === 'member' ? fastForwardLimits(stage.server, host) : []),
+    fastForwardLimits: ({ phase }, host) =>
+      phase.kind === 'member' ? fastForwardLimits(phase.server, host) : [],
     inspect: inspectEtcd34,
     clone: cloneEtcd34,
   }
 }
 
 function handle(etcd: Etcd34, input: ProgramInput, system: System): void {
-  const { stage } = etcd
-  switch (stage.kind) {
+  const { phase } = etcd
+  switch (phase.kind) {
     case 'booting':
-      handleBooting(etcd, stage.boot, input, system)
+      handleBooting(etcd, phase.boot, input, system)
       return
     case 'member':
-      handleMember(stage.server, input, system)
+      handleMember(phase.server, input, system)
       return
     case 'proxy':
-      takeProxyInput(stage.proxy, input, system)
+      handleProxyInput(phase.proxy, input, system)
       return
     case 'ended':
   }
@@ -128,10 +158,10 @@ function handleBooting(etcd: Etcd34, boot: Boot, input: ProgramInput, system: Sy
     boot.held = boot.held.filter(({ exchange }) => exchange !== input.exchange)
   } else if (input.kind === 'signal') system.exitBySignal(input.signal)
   else {
-    const next = takeBootInput(boot, input, system)
-    if (next?.kind === 'proxy') etcd.stage = next
+    const next = handleBootInput(boot, input, system)
+    if (next?.kind === 'proxy') etcd.phase = next
     else if (next?.kind === 'member') {
-      etcd.stage = { kind: 'member', server: startMember(boot, next.plan, system) }
+      etcd.phase = { kind: 'member', server: startMember(boot, next.plan, system) }
     }
   }
 }
@@ -139,71 +169,79 @@ function handleBooting(etcd: Etcd34, boot: Boot, input: ProgramInput, system: Sy
 function handleMember(server: Server, input: ProgramInput, system: System): void {
   switch (input.kind) {
     case 'chunk': {
-      const streamed = takeStreamed(server.transport, input, system)
-      if (streamed === undefined) takeAnswer(server, input, system)
-      else if (streamed !== 'sign-of-life') receive(server, streamed, system)
+      const streamed = readStreamChunk(server.transport, input, system)
+      if (streamed === undefined) handleResponse(server, input, system)
+      else if (streamed !== 'link-heartbeat') handleRaftMessage(server, streamed, system)
       break
     }
     case 'timer': {
-      const onTimer = ON_TIMER.get(input.timer) ?? ON_CALL_TIMER.get(input.timer)
-      if (onTimer === undefined) takeTransport(server, input, system)
+      const onTimer = TIMER_HANDLERS.get(input.timer) ?? V3_TIMER_HANDLERS.get(input.timer)
+      if (onTimer === undefined) dispatchToTransport(server, input, system)
       else onTimer(server, system, input.key)
       break
     }
     case 'request':
-      serve(server, input, system)
+      routeRequest(server, input, system)
       break
     case 'aborted':
-      if (!isTransportInput(server.transport, input)) forgetExchange(server, input.exchange, system)
-      else takeTransport(server, input, system)
+      if (!isTransportInput(server.transport, input))
+        handleClientDisconnect(server, input.exchange, system)
+      else dispatchToTransport(server, input, system)
       break
-    case 'further':
+    case 'request-chunk':
     case 'half-closed':
-      takeFurther(server, input, system)
+      handleStreamInput(server, input, system)
       break
-    case 'written':
-      onWritten(server, input.upTo, system)
+    case 'synced':
+      handleFsyncComplete(server, input.upTo, system)
       break
     case 'signal':
       onSignal(server, input.signal, system)
       break
     default:
-      takeAnswer(server, input, system)
+      handleResponse(server, input, system)
   }
-  answerConcluded(server, system)
-  if (server.leaving !== null) onExpelled(server, system)
-  if (!server.driver.isStopped) armSweep(server, system)
+  respondToCompleted(server, system)
+  if (server.leaving !== null) handleRemovalByPeer(server, system)
+  if (!server.driver.isStopped) updateV2SyncTimer(server, system)
 }
 
-/** What a member does when a counter or a clock says so: take a snapshot, and let a key expire. */
-function fastForwardLimits({ config, applied, driver, store }: Server, system: System): readonly number[] {
+/**
+ * Bounds a fast-forward: returns the entries left until the next snapshot and the microseconds left
+ * until the next key expires.
+ */
+function fastForwardLimits(
+  { config, applied, driver, store }: Server,
+  system: System,
+): readonly number[] {
   const entriesLeft = snapshotCountOf(config) - (applied.index - driver.snapshotIndex)
   const untilExpiry = (store.expiries.entries[0]?.expirationUs ?? NEVER) - system.wallClock()
   return [entriesLeft, untilExpiry - 1]
 }
 
-function takeAnswer(server: Server, input: ProgramInput, system: System): void {
-  if (isTransportInput(server.transport, input)) takeTransport(server, input, system)
-  else if (isMonitorInput(server, input)) takeMonitorInput(server, input, system)
-  else if (isRelayInput(server.serving, input)) takeRelayInput(server, input, system)
-  else if (isErrandInput(server, input)) takeErrandInput(server, input, system)
-  else if (isHashInput(server, input)) takeHashInput(server, input, system)
+function handleResponse(server: Server, input: ProgramInput, system: System): void {
+  if (isTransportInput(server.transport, input)) dispatchToTransport(server, input, system)
+  else if (isVersionMonitorInput(server, input)) handleVersionMonitorInput(server, input, system)
+  else if (isPromotionRelayInput(server.serving, input))
+    handlePromotionRelayInput(server, input, system)
+  else if (isForwardedInput(server, input)) handleForwardedInput(server, input, system)
+  else if (isPeerHashInput(server, input)) handlePeerHashInput(server, input, system)
 }
 
-function takeTransport(server: Server, input: ProgramInput, system: System): void {
-  takeReports(server, takeTransportInput(server.transport, input, system), system)
+function dispatchToTransport(server: Server, input: ProgramInput, system: System): void {
+  handleTransportReports(server, handleTransportInput(server.transport, input, system), system)
 }
 
-/** A client went away: its requests need no answers. */
-function forgetExchange(server: Server, exchange: number, system: System): void {
+/** Drops all state held for a request whose client disconnected. */
+function handleClientDisconnect(server: Server, exchange: number, system: System): void {
   const { serving, requests } = server
   serving.held = serving.held.filter((held) => held.exchange !== exchange)
-  for (const [own, relay] of serving.relays) {
-    if (relay.exchange === exchange) serving.relays.delete(own)
+  for (const [relayId, relay] of serving.relays) {
+    if (relay.exchange === exchange) serving.relays.delete(relayId)
   }
-  for (const number of requests.waiting.keys()) {
-    if (requests.waiting.get(number)?.exchange === exchange) requests.waiting.delete(number)
+  for (const requestId of requests.waiting.keys()) {
+    if (requests.waiting.get(requestId)?.exchange === exchange) requests.waiting.delete(requestId)
   }
-  endWatches(server, exchange, system)
-  forgetCaller(server, exchange, system)
+  cancelV2Watches(server, exchange, system)
+  cancelClientCalls(server, exchange, system)
 }

@@ -1,65 +1,65 @@
 import type { System } from '../../sim/host/system.ts'
-import { cloneSized } from '../discovery/v2-client.ts'
+import { cloneV2Discovery } from '../discovery/v2-client.ts'
 import { cloneRaft, createRaft } from '../raft/create.ts'
 import type { MemoryStorage } from '../raft/log/memory-storage.ts'
 import { recoverStore } from '../v2store/snapshot.ts'
 import { cloneStore, createStore } from '../v2store/store.ts'
-import { cloneCalls, createCalls } from './api/v3/state.ts'
-import { decodeState } from './apply/apply.ts'
+import { cloneV3ApiState, createV3ApiState } from './api/v3/state.ts'
+import { decodeSnapshotState } from './apply/apply.ts'
 import { cloneMembership, createMembership, recoverMembership } from './apply/membership.ts'
 import { cloneBackend, createBackend, recoverBackend } from './apply/v3/backend.ts'
 import type { Boot, BootStep } from './boot/state.ts'
-import { raftIdOf } from './ids.ts'
+import { toRaftId } from './ids.ts'
 import { cloneProxy } from './proxy/proxy.ts'
 import { createLeadership } from './raft/events.ts'
-import { cloneCounters, createCounters } from './raft/metrics.ts'
-import { cloneRequests, createRequests } from './raft/pending-requests.ts'
-import { NO_TICKER } from './raft/raft-node.ts'
-import { createReads } from './raft/read-index.ts'
-import { RaftSurroundings, raftSettings } from './raft/settings.ts'
-import type { Driver } from './raft/state.ts'
+import { cloneServerMetrics, createServerMetrics } from './raft/metrics.ts'
+import { clonePendingRequests, createPendingRequests } from './raft/pending-requests.ts'
+import { INITIAL_TICKER } from './raft/raft-node.ts'
+import { createPendingReads } from './raft/read-index.ts'
+import { createRaftConfig, ServerRaftContext } from './raft/settings.ts'
+import type { RaftDriver } from './raft/state.ts'
 import type { LoadedMember } from './raft/storage.ts'
-import type { Etcd34, Server, Stage } from './state.ts'
-import { viewOf } from './transport/request.ts'
+import type { Etcd34, ProcessPhase, Server } from './state.ts'
+import { createTransportView } from './transport/request.ts'
 import { cloneTransport, createTransport } from './transport/state.ts'
 
-/** A member as its log and snapshot make it, or one that knows nothing yet but itself. */
+/** Creates a member's state from its WAL and snapshot, or from empty storage for a new member. */
 export function createServer(
   { config, rules, startedUs }: Boot,
   { id, clusterId, storage, snapshot }: LoadedMember,
   system: System,
 ): Server {
-  const saved = snapshot === null ? null : decodeState(snapshot.data)
+  const saved = snapshot === null ? null : decodeSnapshotState(snapshot.data)
   const membership = createMembership(clusterId, id)
   if (saved !== null) recoverMembership(membership, saved.nodes)
   const backend = createBackend(storage.hardState.commit)
   if (saved?.v3 !== undefined) recoverBackend(backend, saved.v3)
   const { term = 0 } = snapshot ?? {}
   const { commit } = storage.hardState
-  const index = snapshot === null ? 0 : rules.member.resumesAfter(snapshot.index, commit)
-  const surroundings = new RaftSurroundings()
-  surroundings.system = system
-  const settings = { ...raftSettings(config, rules, raftIdOf(id)), applied: index }
+  const index = snapshot === null ? 0 : rules.member.appliedIndexOnRestart(snapshot.index, commit)
+  const raftContext = new ServerRaftContext()
+  raftContext.system = system
+  const settings = { ...createRaftConfig(config, rules, toRaftId(id)), applied: index }
   return {
     config,
     rules,
     id,
-    raft: createRaft(settings, storage, surroundings),
+    raft: createRaft(settings, storage, raftContext),
     store: saved === null ? createStore('3.4') : recoverStore(saved),
     backend,
     membership,
-    transport: createTransport(viewOf({ id, config, membership })),
+    transport: createTransport(createTransportView({ id, config, membership })),
     watches: new Map(),
     applied: { index, term },
     leaving: null,
-    driver: createDriver(storage, surroundings, index),
-    requests: createRequests(`${id}-${system.wallClock()}-`),
+    driver: createDriver(storage, raftContext, index),
+    requests: createPendingRequests(`${id}-${system.wallClock()}-`),
     leadership: createLeadership(system.wallClock()),
-    reads: createReads(),
-    counters: createCounters(),
-    calls: createCalls(startedUs),
-    sweep: { isArmed: false, unreadSinceUs: system.monotonic() },
-    monitor: { asked: null, found: [], left: [], startedUs: 0 },
+    reads: createPendingReads(),
+    metrics: createServerMetrics(),
+    calls: createV3ApiState(startedUs),
+    v2Sync: { isArmed: false, unreadSinceUs: system.monotonic() },
+    monitor: { inFlight: null, results: [], remaining: [], startedUs: 0 },
     serving: {
       isReady: false,
       held: [],
@@ -73,16 +73,16 @@ export function createServer(
 
 function createDriver(
   storage: MemoryStorage,
-  surroundings: RaftSurroundings,
+  raftContext: ServerRaftContext,
   snapshotIndex: number,
-): Driver {
+): RaftDriver {
   return {
     storage,
-    surroundings,
-    ticker: { startUs: surroundings.system?.monotonic() ?? 0, ...NO_TICKER },
+    raftContext,
+    ticker: { startUs: raftContext.system?.monotonic() ?? 0, ...INITIAL_TICKER },
     isDriving: false,
     isStopped: false,
-    saving: null,
+    pendingSync: null,
     walBuffer: [],
     snapshotIndex,
     heartbeats: new Map(),
@@ -90,31 +90,31 @@ function createDriver(
   }
 }
 
-/** A copy that shares only immutable values. */
-export function cloneEtcd34({ stage }: Etcd34): Etcd34 {
-  return { stage: cloneStage(stage) }
+/** Returns a deep copy of the process state. Only immutable values are shared. */
+export function cloneEtcd34({ phase }: Etcd34): Etcd34 {
+  return { phase: clonePhase(phase) }
 }
 
-function cloneStage(stage: Stage): Stage {
-  switch (stage.kind) {
+function clonePhase(phase: ProcessPhase): ProcessPhase {
+  switch (phase.kind) {
     case 'booting':
-      return { kind: 'booting', boot: { ...stage.boot, step: cloneStep(stage.boot.step) } }
+      return { kind: 'booting', boot: { ...phase.boot, step: cloneBootStep(phase.boot.step) } }
     case 'member':
-      return { kind: 'member', server: cloneServer(stage.server) }
+      return { kind: 'member', server: cloneServer(phase.server) }
     case 'proxy':
-      return { kind: 'proxy', proxy: cloneProxy(stage.proxy) }
+      return { kind: 'proxy', proxy: cloneProxy(phase.proxy) }
     case 'ended':
-      return stage
+      return phase
   }
 }
 
-function cloneStep(step: BootStep): BootStep {
+function cloneBootStep(step: BootStep): BootStep {
   switch (step.kind) {
-    case 'asking-founders':
+    case 'checking-bootstrapped':
     case 'fetching-cluster':
       return { ...step, fetch: { ...step.fetch } }
     case 'discovering':
-      return { ...step, client: cloneSized(step.client) }
+      return { ...step, client: cloneV2Discovery(step.client) }
     case 'locked-out':
     case 'starting':
       return step
@@ -124,35 +124,35 @@ function cloneStep(step: BootStep): BootStep {
 function cloneServer(server: Server): Server {
   const driver = cloneDriver(server.driver)
   const membership = cloneMembership(server.membership)
-  const { leadership, sweep, serving } = server
+  const { leadership, v2Sync, serving } = server
   return {
     ...server,
-    raft: cloneRaft(server.raft, driver.storage, driver.surroundings),
+    raft: cloneRaft(server.raft, driver.storage, driver.raftContext),
     store: cloneStore(server.store),
     backend: cloneBackend(server.backend),
     membership,
-    transport: cloneTransport(server.transport, viewOf({ ...server, membership })),
+    transport: cloneTransport(server.transport, createTransportView({ ...server, membership })),
     watches: new Map(server.watches),
     driver,
-    requests: cloneRequests(server.requests),
+    requests: clonePendingRequests(server.requests),
     leadership: { ...leadership, statistics: { ...leadership.statistics } },
     reads: { ...server.reads },
-    counters: cloneCounters(server.counters),
-    calls: cloneCalls(server.calls),
-    sweep: { ...sweep },
+    metrics: cloneServerMetrics(server.metrics),
+    calls: cloneV3ApiState(server.calls),
+    v2Sync: { ...v2Sync },
     monitor: { ...server.monitor },
     serving: { ...serving, relays: new Map(serving.relays) },
   }
 }
 
-function cloneDriver(driver: Driver): Driver {
-  const surroundings = new RaftSurroundings()
-  surroundings.told = [...driver.surroundings.told]
+function cloneDriver(driver: RaftDriver): RaftDriver {
+  const raftContext = new ServerRaftContext()
+  raftContext.events = [...driver.raftContext.events]
   const { storage, ticker, walBuffer } = driver
   return {
     ...driver,
     storage: storage.clone(),
-    surroundings,
+    raftContext,
     ticker: { ...ticker },
     walBuffer: [...walBuffer],
     heartbeats: new Map(driver.heartbeats),

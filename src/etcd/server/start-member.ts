@@ -3,154 +3,162 @@ import type { System } from '../../sim/host/system.ts'
 import { discoveryToken } from '../discovery/discovery-url.ts'
 import { MemoryStorage } from '../raft/log/memory-storage.ts'
 import { bootstrap } from '../raft/node.ts'
-import { tell } from '../shared/emit.ts'
-import { answerConcluded, publish, serve } from './api/router.ts'
+import { emitEvent } from '../shared/emit.ts'
+import { publishAttributes, respondToCompleted, routeRequest } from './api/router.ts'
 import { startCompactor } from './api/v3/compactor.ts'
-import { compareAtStart, startComparing } from './api/v3/corruption.ts'
-import { contextOf, endByUrls } from './apply/conf-change.ts'
+import { startCorruptionMonitor, startInitialCorruptionCheck } from './api/v3/corruption.ts'
+import { encodeConfChangeContext, panicOnInvalidUrls } from './apply/conf-change.ts'
 import type { Boot, RaftPlan } from './boot/state.ts'
-import { raftIdOf, SERVER_VERSION } from './ids.ts'
-import { say } from './logger.ts'
+import { SERVER_VERSION, toRaftId } from './ids.ts'
+import { logLine } from './logger.ts'
 import type { Config } from './options/config.ts'
-import { sayOutput } from './options/output-line.ts'
-import { boundAddress } from './options/urls.ts'
-import { reportObservations } from './raft/events.ts'
-import { driveRaft, skipTicks, startTicker } from './raft/raft-node.ts'
-import { createLog, forceNewCluster, loadMember, sayCompacted } from './raft/storage.ts'
+import { printOutputLines } from './options/output-line.ts'
+import { formatBoundAddress } from './options/urls.ts'
+import { flushRaftEvents } from './raft/events.ts'
+import { advanceTicks, driveRaft, startTicker } from './raft/raft-node.ts'
+import { createWal, forceNewCluster, loadMember, logCompactedRevision } from './raft/storage.ts'
 import { createServer } from './server.ts'
 import type { Server } from './state.ts'
 import { activeSince, addPeer } from './transport/transport.ts'
 
-/** The timer of the next look at the peers' connections. */
-export const POLL_TIMER = 'active-peers'
+/** Timer that polls for active peer connections after start-up. */
+export const ACTIVE_PEERS_TIMER = 'active-peers'
 
-const POLL_US = ms(50)
-/** For five seconds. Source: etcd v3.4.23, etcdserver/server.go, adjustTicks. */
+const POLL_INTERVAL_US = ms(50)
+/**
+ * Polling stops after 5 s.
+ *
+ * Source: etcd v3.4.23, etcdserver/server.go, adjustTicks.
+ */
 const MAX_POLLS = 100
 
 /**
- * Starts Raft and everything around it.
+ * Starts a member: Raft, the peer transport and the background tasks.
  *
  * Source: etcd v3.4.23, etcdserver/server.go, NewServer and Start.
  */
 export function startMember(boot: Boot, plan: RaftPlan, system: System): Server {
   const { config } = boot
   const server =
-    plan.kind === 'restart' ? restartMember(boot, system) : beginMember(boot, plan, system)
+    plan.kind === 'restart' ? restartMember(boot, system) : startNewMember(boot, plan, system)
   const { membership, transport, id: ownId } = server
   if (plan.kind !== 'join') {
     const { clusterId } = membership
-    const clusterIdLearnt = { name: config.name, clusterId, token: tokenOf(config) }
-    tell(system, { kind: 'cluster.id-learned', ...clusterIdLearnt })
+    const details = { name: config.name, clusterId, token: configuredDiscoveryToken(config) }
+    emitEvent(system, { kind: 'cluster.id-learned', ...details })
   }
-  reportObservations(server, system)
+  flushRaftEvents(server, system)
   const members = plan.kind === 'restart' ? [...membership.members.values()] : plan.members
   for (const { id, peerUrls: urls } of members) {
-    if (id === ownId || endByUrls(server, urls, system)) continue
-    addPeer(transport, { id, raftId: raftIdOf(id), urls }, system)
+    if (id === ownId || panicOnInvalidUrls(server, urls, system)) continue
+    addPeer(transport, { id, raftId: toRaftId(id), urls }, system)
   }
   startTicker(server, system)
-  sayOutput(config.serverNotices, system)
-  if (plan.kind === 'restart') sayCompacted(config, system)
-  // A member without a snapshot does not know yet who else there is.
-  const known = [...membership.members.values()]
-  const isCompared = plan.kind === 'restart' && config.v3.isStartChecked
-  if (isCompared && known.length === 0) compareAtStart(server, known, system)
+  printOutputLines(config.serverNotices, system)
+  if (plan.kind === 'restart') logCompactedRevision(config, system)
+  // Without a snapshot, the member list is empty until the log has been replayed.
+  const knownMembers = [...membership.members.values()]
+  const checksCorruption = plan.kind === 'restart' && config.v3.isInitialCorruptCheckEnabled
+  if (checksCorruption && knownMembers.length === 0)
+    startInitialCorruptionCheck(server, knownMembers, system)
   const cluster = 'cluster version: to_be_decided'
-  say(system, 'I', 'etcdserver', `starting server... [version: ${SERVER_VERSION}, ${cluster}]`)
+  logLine(system, 'I', 'etcdserver', `starting server... [version: ${SERVER_VERSION}, ${cluster}]`)
   for (const address of config.peerListen) {
-    say(system, 'I', 'embed', `listening for peers on ${boundAddress(address)}`)
+    logLine(system, 'I', 'embed', `listening for peers on ${formatBoundAddress(address)}`)
   }
-  publish(server, system)
+  publishAttributes(server, system)
   startCompactor(server, system)
-  startComparing(server, system)
+  startCorruptionMonitor(server, system)
   adjustTicks(server, members.length, system)
-  if (isCompared && known.length > 0) compareAtStart(server, known, system)
-  for (const held of boot.held) serve(server, held, system)
-  answerConcluded(server, system)
+  if (checksCorruption && knownMembers.length > 0)
+    startInitialCorruptionCheck(server, knownMembers, system)
+  for (const held of boot.held) routeRequest(server, held, system)
+  respondToCompleted(server, system)
   return server
 }
 
-function beginMember(
+function startNewMember(
   boot: Boot,
   { kind, id, clusterId, members }: Exclude<RaftPlan, { kind: 'restart' }>,
   system: System,
 ): Server {
   const { config } = boot
-  createLog(config, { id, clusterId }, system)
-  say(system, 'I', 'etcdserver', `starting member ${id} in cluster ${clusterId}`)
+  createWal(config, { id, clusterId }, system)
+  logLine(system, 'I', 'etcdserver', `starting member ${id} in cluster ${clusterId}`)
   const empty = { id, clusterId, storage: new MemoryStorage(), snapshot: null }
   const server = createServer(boot, empty, system)
-  server.membership.listed = members
-  for (const member of members) server.membership.names.set(raftIdOf(member.id), member.id)
+  server.membership.initialMembers = members
+  for (const member of members) server.membership.idsByRaftId.set(toRaftId(member.id), member.id)
   if (kind === 'join') return server
   const peers = members.map((member) => ({
-    id: raftIdOf(member.id),
-    context: contextOf({ id: '', change: { kind: 'add', member } }),
+    id: toRaftId(member.id),
+    context: encodeConfChangeContext({ id: '', change: { kind: 'add', member } }),
   }))
   bootstrap(server.raft, peers)
   const ids = members.map((member) => member.id)
-  const founding = { id, clusterId, token: tokenOf(config), members: ids }
-  tell(system, { kind: 'cluster.bootstrapped', name: config.name, ...founding })
+  const details = { id, clusterId, token: configuredDiscoveryToken(config), members: ids }
+  emitEvent(system, { kind: 'cluster.bootstrapped', name: config.name, ...details })
   return server
 }
 
 function restartMember(boot: Boot, system: System): Server {
   const { config } = boot
-  const found = loadMember(config, system)
-  const { storage } = found
+  const stored = loadMember(config, system)
+  const { storage } = stored
   const lastTerm = storage.term(storage.lastIndex) ?? 0
-  storage.setHardState(boot.rules.member.recalls(storage.hardState, lastTerm))
-  const loaded = config.isNewClusterForced ? forceNewCluster(config, found, system) : found
+  storage.setHardState(boot.rules.member.restoreHardState(storage.hardState, lastTerm))
+  const loaded = config.isNewClusterForced ? forceNewCluster(config, stored, system) : stored
   const verb = config.isNewClusterForced ? 'forcing restart of' : 'restarting'
-  const where = `in cluster ${loaded.clusterId} at commit index ${loaded.storage.hardState.commit}`
-  say(system, 'I', 'etcdserver', `${verb} member ${loaded.id} ${where}`)
+  const position = `in cluster ${loaded.clusterId} at commit index ${loaded.storage.hardState.commit}`
+  logLine(system, 'I', 'etcdserver', `${verb} member ${loaded.id} ${position}`)
   const server = createServer(boot, loaded, system)
   if (config.isNewClusterForced) {
     const { id, clusterId } = loaded
-    const founding = { id, clusterId, token: null, members: [id] }
-    tell(system, { kind: 'cluster.bootstrapped', name: config.name, ...founding })
+    const details = { id, clusterId, token: null, members: [id] }
+    emitEvent(system, { kind: 'cluster.bootstrapped', name: config.name, ...details })
   }
   return server
 }
 
-/** Last path segment of the discovery URL, or of the registry key; null without discovery. */
-const tokenOf = ({ discovery }: Config): string | null =>
+/**
+ * Returns the last path segment of the discovery URL or registry key, or null without discovery.
+ */
+const configuredDiscoveryToken = ({ discovery }: Config): string | null =>
   discovery === '' ? null : discoveryToken(discovery)
 
 /**
- * Lets a member skip most of its first timeout: alone at once, in company as soon as two others are
- * connected.
+ * Skips most of the first election timeout. A single-member cluster does so immediately; otherwise
+ * the member waits until two peers are connected.
  */
 function adjustTicks(server: Server, memberCount: number, system: System): void {
   const { electionTicks, isInitialElectionTickAdvance } = server.config
   if (memberCount === 1) {
     const ticks = electionTicks - 1
-    const what = `as single-node; fast-forwarding ${ticks} ticks (election ticks ${electionTicks})`
-    say(system, 'I', 'etcdserver', `${server.id} ${what}`)
-    skipTicks(server, ticks, system)
+    const message = `as single-node; fast-forwarding ${ticks} ticks (election ticks ${electionTicks})`
+    logLine(system, 'I', 'etcdserver', `${server.id} ${message}`)
+    advanceTicks(server, ticks, system)
     return
   }
   driveRaft(server, system)
   if (!isInitialElectionTickAdvance) return
   server.pollsLeft = MAX_POLLS
-  system.setTimer(POLL_TIMER, 0, POLL_US)
+  system.setTimer(ACTIVE_PEERS_TIMER, 0, POLL_INTERVAL_US)
 }
 
-/** Looks whether two peers are connected. */
-export function onPoll(server: Server, system: System): void {
+/** Advances the election ticks once at least two peers are connected, or polls again. */
+export function onActivePeersTimer(server: Server, system: System): void {
   const { config, membership, transport } = server
   const { electionTicks } = config
   const peers = [...membership.members.keys()].filter((id) => id !== server.id)
-  const active = peers.filter((id) => activeSince(transport, raftIdOf(id)) !== null).length
+  const active = peers.filter((id) => activeSince(transport, toRaftId(id)) !== null).length
   if (active > 1) {
     const ticks = electionTicks - 2
-    const what = `fast-forwarding ${ticks} ticks (election ticks ${electionTicks})`
-    const why = `initialized peer connection; ${what} with ${active} active peer(s)`
-    say(system, 'I', 'etcdserver', `${server.id} ${why}`)
-    skipTicks(server, ticks, system)
+    const message = `fast-forwarding ${ticks} ticks (election ticks ${electionTicks})`
+    const line = `initialized peer connection; ${message} with ${active} active peer(s)`
+    logLine(system, 'I', 'etcdserver', `${server.id} ${line}`)
+    advanceTicks(server, ticks, system)
     return
   }
   server.pollsLeft -= 1
-  if (server.pollsLeft > 0) system.setTimer(POLL_TIMER, 0, POLL_US)
+  if (server.pollsLeft > 0) system.setTimer(ACTIVE_PEERS_TIMER, 0, POLL_INTERVAL_US)
 }

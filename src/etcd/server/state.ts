@@ -1,18 +1,21 @@
 import type { ApiMember } from './api/state.ts'
-import type { Booted } from './boot/state.ts'
-import type { SweepingMember } from './raft/v2-sync.ts'
-import type { MonitoringMember } from './raft/version-monitor.ts'
+import type { NonMemberPhase } from './boot/state.ts'
+import type { V2SyncMember } from './raft/v2-sync.ts'
+import type { VersionMonitorMember } from './raft/version-monitor.ts'
 
-/** One process of etcd 3.4. */
+/** The state of one etcd 3.4 process. */
 export interface Etcd34 {
-  stage: Stage
+  phase: ProcessPhase
 }
 
-/** What a process is doing. */
-export type Stage = Booted | { readonly kind: 'member'; readonly server: Server }
+/** The lifecycle phase of a process, with the state of that phase. */
+export type ProcessPhase = NonMemberPhase | { readonly kind: 'member'; readonly server: Server }
 
-/** A member whose Raft runs: each room of the program has declared its part. The world owns it. */
-export interface Server extends ApiMember, SweepingMember, MonitoringMember {
-  /** Looks at the peers' connections until the first ticks are skipped. */
+/**
+ * The state of a running member, combined from the interfaces that its subsystems declare.
+ * Upstream: `EtcdServer`.
+ */
+export interface Server extends ApiMember, V2SyncMember, VersionMonitorMember {
+  /** Remaining polls for active peers before `adjustTicks` gives up. */
   pollsLeft: number
 }

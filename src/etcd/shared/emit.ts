@@ -1,13 +1,13 @@
 import type { System } from '../../sim/host/system.ts'
 import type { DiscoveryEvent } from '../discovery/event.ts'
-import type { EtcdEvent, EtcdRoutine } from './event.ts'
+import type { EtcdEvent, EtcdTransientEvent } from './event.ts'
 
-/** Tells the trace something that people may want to read. */
-export function tell(system: System, event: EtcdEvent | DiscoveryEvent): void {
+/** Emits an event that is recorded in the trace. */
+export function emitEvent(system: System, event: EtcdEvent | DiscoveryEvent): void {
   system.emit(event)
 }
 
-/** Tells the checks something that an idle cluster does for ever. */
-export function tellRoutine(system: System, event: EtcdEvent | EtcdRoutine): void {
+/** Emits a transient event: the invariant checkers see it, but the trace does not record it. */
+export function emitTransientEvent(system: System, event: EtcdEvent | EtcdTransientEvent): void {
   system.emitTransient(event)
 }

@@ -1,4 +1,15 @@
-/** Names of members are etcd's (`ETCD_NAME`), not the machines' names in the scenario. */
+// Code shared by the etcd 0.4 server (`../v04`) and the later versions (`../server`).
+//
+// This file defines the events that a server emits: `EtcdEvent` is recorded in the trace, while
+// `EtcdTransientEvent` is seen only by the invariant checkers. `emit.ts` emits both.
+// `store-events.ts` and `v2-watch.ts` connect the v2 store to those events and to HTTP watch
+// requests. The remaining files are small helpers for the v2 API: form parsing, the `Date` header,
+// follower statistics and TTL expiry.
+
+/**
+ * Trace events emitted by an etcd server. `name` is the member name (`ETCD_NAME`), not the machine
+ * name in the scenario.
+ */
 export type EtcdEvent =
   | EtcdConfigured
   | {
@@ -7,7 +18,9 @@ export type EtcdEvent =
       readonly clientUrl: string
       readonly peerUrl: string
     }
-  /** This member founded a cluster; `lineage` is new. `token` is null without discovery. */
+  /**
+   * This member bootstrapped a cluster with a new `clusterId`. `token` is null without discovery.
+   */
   | {
       readonly kind: 'cluster.created'
       readonly name: string
@@ -15,8 +28,8 @@ export type EtcdEvent =
       readonly token: string | null
     }
   /**
-   * 3.4: this member founds a cluster together with all others of the list; none is first.
-   * `members`: ids, ascending; `token` is null without discovery.
+   * etcd 3.4: this member bootstrapped a cluster together with the other initial members. `members`
+   * holds their IDs in ascending order. `token` is null without discovery.
    */
   | {
       readonly kind: 'cluster.bootstrapped'
@@ -26,7 +39,7 @@ export type EtcdEvent =
       readonly token: string | null
       readonly members: readonly string[]
     }
-  /** A change of the membership was applied; `members` is a 32-bit hash of all there are now. */
+  /** A membership change was applied. `members` is a 32-bit hash of the resulting member list. */
   | {
       readonly kind: 'membership.applied'
       readonly name: string
@@ -34,21 +47,21 @@ export type EtcdEvent =
       readonly index: number
       readonly members: number
     }
-  /** This member's join was accepted by the cluster. */
+  /** The cluster accepted this member's join request. */
   | {
       readonly kind: 'cluster.join-accepted'
       readonly name: string
       readonly via: string
       readonly token: string | null
     }
-  /** One address was tried in vain. */
+  /** A join request to the address `via` failed. */
   | {
       readonly kind: 'cluster.join-failed'
       readonly name: string
       readonly via: string
-      readonly why: string
+      readonly reason: string
     }
-  /** This member learnt its cluster's lineage from the log (replay, first append or snapshot). */
+  /** This member learned its cluster ID from the Raft log (replay, first append or snapshot). */
   | {
       readonly kind: 'cluster.id-learned'
       readonly name: string
@@ -61,7 +74,7 @@ export type EtcdEvent =
       readonly member: string
       readonly peerUrl: string
     }
-  /** 3.4: the list has other peer URLs for a member from now on. */
+  /** etcd 3.4: a member's peer URLs were updated. */
   | {
       readonly kind: 'member.updated'
       readonly name: string
@@ -69,11 +82,14 @@ export type EtcdEvent =
       readonly peerUrl: string
     }
   | { readonly kind: 'member.removed'; readonly name: string; readonly member: string }
-  /** This machine stands by; `leader` is the client URL it leads clients to, empty for none. */
+  /**
+   * This machine entered standby mode. `leader` is the client URL that it redirects clients to, or
+   * empty if unknown.
+   */
   | { readonly kind: 'standby.started'; readonly name: string; readonly leader: string }
-  /** This standby has become a member, through the leader's peer URL. */
+  /** This standby was promoted to a member by joining through the leader's peer URL. */
   | { readonly kind: 'standby.promoted'; readonly name: string; readonly via: string }
-  /** 3.4: this machine passes requests on and is no member. */
+  /** etcd 3.4: this process started as a proxy, which forwards requests and is not a member. */
   | { readonly kind: 'proxy.started'; readonly name: string }
   | {
       readonly kind: 'raft.became-follower'
@@ -137,39 +153,50 @@ export type EtcdEvent =
       readonly index: number
     }
 
-/** A process has read its settings and looked at its data directory. Nothing is decided by it. */
+/**
+ * Emitted after a process has parsed its configuration and inspected its data directory.
+ * Informational only.
+ */
 export interface EtcdConfigured {
   readonly kind: 'etcd.configured'
   readonly name: string
   readonly dataDir: string
-  /** Id of the member whose log lies there (0.4: its name); empty without one. */
-  readonly onDisk: string
-  /** What it sets out to do. */
-  readonly begins: 'new' | 'existing' | 'restart' | 'proxy'
-  /** What others are told: whole URLs. */
+  /**
+   * ID of the member whose log is in the data directory (etcd 0.4: its name). Empty if there is no
+   * log.
+   */
+  readonly storedMemberId: string
+  /** How the process will start. */
+  readonly bootstrapMode: 'new' | 'existing' | 'restart' | 'proxy'
+  /** Advertised URLs, including the scheme. */
   readonly peerUrls: readonly string[]
   readonly clientUrls: readonly string[]
-  /** `host:port`; the host of every address is `0.0.0.0`. */
+  /** Listen addresses as `host:port`. The wildcard host is `0.0.0.0`. */
   readonly peerListen: readonly string[]
   readonly clientListen: readonly string[]
-  /** `--initial-cluster`: `name=url` pairs with commas; in 0.4 the peers as given. */
+  /**
+   * `--initial-cluster` as comma-separated `name=url` pairs. In etcd 0.4, the peer list as given.
+   */
   readonly cluster: string
-  /** Discovery URL; empty for none. */
+  /** Discovery URL, or empty if discovery is not used. */
   readonly discovery: string
   readonly heartbeatUs: number
   readonly electionUs: number
-  /** Settings that decide what clients and other members meet: `v2-off`, `forced`. */
-  readonly traits: readonly ('v2-off' | 'forced')[]
+  /**
+   * Settings that affect clients and peers: `v2-off` (v2 API disabled) and `force-new-cluster`
+   * (`--force-new-cluster`).
+   */
+  readonly traits: readonly ('v2-off' | 'force-new-cluster')[]
 }
 
-/** What checks alone want to hear of: always a routine event, so it leaves no trace. */
-export type EtcdRoutine =
-  | KeysRoutine
-  /** A snapshot of the leader's has taken the place of this member's log, up to an index. */
+/** Events that only the invariant checkers see. They are never recorded in the trace. */
+export type EtcdTransientEvent =
+  | V3TransientEvent
+  /** A snapshot from the leader replaced this member's log up to `index`. */
   | { readonly kind: 'raft.restored'; readonly name: string; readonly index: number }
   /**
-   * A key expired. `dueUs` is when it had to, null when it was to live for ever; `clockUs` what the
-   * clock showed by which it was decided. Both microseconds since 1970.
+   * A key expired. `dueUs` is its expiration time, or null if it had no TTL. `clockUs` is the time
+   * that it was compared with. Both are microseconds since the Unix epoch.
    */
   | {
       readonly kind: 'store.ttl-elapsed'
@@ -178,92 +205,110 @@ export type EtcdRoutine =
       readonly dueUs: number | null
       readonly clockUs: number
     }
-  /** The change of this index, told next, only renews a lifetime: no client is told of it. */
+  /**
+   * The change at `index`, which is emitted next, only refreshes a TTL and does not notify
+   * watchers.
+   */
   | { readonly kind: 'store.ttl-refreshed'; readonly name: string; readonly index: number }
-  | WatchBegan
-  /** A client asked for changes that this member no longer remembers; `index` is its last one. */
+  | V2WatchStartedEvent
+  /**
+   * A watch was rejected because `from` is no longer in the event history. `index` is the current
+   * store index.
+   */
   | {
       readonly kind: 'v2watch.rejected'
       readonly name: string
       readonly from: number
       readonly index: number
     }
-  /** After a change, while clients wait: which changes each was sent, in this order. */
+  /**
+   * Emitted after a change while watches are open. Lists the events sent to each watch, in order.
+   */
   | {
       readonly kind: 'v2watch.notified'
       readonly name: string
-      readonly told: readonly { readonly watch: number; readonly index: number }[]
+      readonly notifications: readonly { readonly watch: number; readonly index: number }[]
     }
-  /** The client went away, or will never be answered. */
+  /** The client disconnected, or the server dropped the watch. */
   | { readonly kind: 'v2watch.ended'; readonly name: string; readonly watch: number }
 
-/** Version 3: the keys of a member have changed, or a lease has ended. */
-export interface KeysChanged {
+/** v3 API: a member's key-value store changed, or a lease was revoked. */
+export interface KvChangedEvent {
   readonly kind: 'kv.changed'
   readonly name: string
   readonly revision: number
-  /** All changes of this revision in their order; none for a lease without keys. */
+  /**
+   * All changes of this revision, in order. Empty when a lease with no attached keys is revoked.
+   */
   readonly changes: readonly KeyChange[]
-  /** The lease that ended by it; null for none. */
-  readonly ends: string | null
+  /** ID of the lease that this change revoked, or null. */
+  readonly revokedLease: string | null
 }
 
-/** One change of a key of version 3; bytes. */
+/** A put or delete of one v3 key. `key` is a byte string. */
 export interface KeyChange {
   readonly key: string
   readonly modRevision: number
   readonly isDelete: boolean
-  /** `0` for none. */
+  /** Lease ID, or `0` if the key has no lease. */
   readonly lease: string
 }
 
-/** Version 3: the time of a lease begins anew on the member that counts it; null: of all leases. */
+/**
+ * v3 API: the primary lessor refreshed a lease's TTL. `lease` is null when all leases were
+ * refreshed.
+ */
 export interface LeaseRenewed {
   readonly kind: 'lease.renewed'
   readonly name: string
   readonly lease: string | null
-  /** Whole seconds; 0 for all leases. */
+  /** TTL in whole seconds, or 0 when all leases were refreshed. */
   readonly ttlSeconds: number
-  /** Monotonic clock of the machine. */
+  /** The machine's monotonic clock, in microseconds. */
   readonly clockUs: number
 }
 
-/** Version 3: a client watches keys. */
-export interface WatcherBegan {
+/** v3 API: a watcher was created. */
+export interface WatcherStartedEvent {
   readonly kind: 'watcher.started'
   readonly name: string
-  /** Unique within the process. A watcher begins again when its member gets a snapshot. */
+  /**
+   * Watcher ID, unique within the process. The event is repeated when the member restores a
+   * snapshot.
+   */
   readonly watcher: number
   readonly key: string
   readonly rangeEnd: string
-  /** First revision of interest. */
+  /** First revision to deliver. */
   readonly next: number
-  /** The present one. */
+  /** Current revision of the store. */
   readonly revision: number
   readonly isWithoutPuts: boolean
   readonly isWithoutDeletes: boolean
 }
 
-/** What the checks hear of version 3. */
-export type KeysRoutine =
-  | KeysChanged
+/** Transient events of the v3 API. */
+export type V3TransientEvent =
+  | KvChangedEvent
   | LeaseRenewed
-  | WatcherBegan
-  /** The time of a lease is over: the member that counts asks for its end. */
+  | WatcherStartedEvent
+  /** A lease expired, and the primary lessor proposes to revoke it. */
   | {
       readonly kind: 'lease.expired'
       readonly name: string
       readonly lease: string
       readonly clockUs: number
     }
-  /** A watcher is sent changes. */
+  /** Events were sent to a watcher. */
   | {
       readonly kind: 'watcher.notified'
       readonly name: string
       readonly watcher: number
       readonly changes: readonly KeyChange[]
     }
-  /** A watcher has been told of everything up to a revision; null: all that were not behind. */
+  /**
+   * A watcher has received all events up to `revision`. `watcher` is null for all synced watchers.
+   */
   | {
       readonly kind: 'watcher.synced'
       readonly name: string
@@ -272,24 +317,27 @@ export type KeysRoutine =
     }
   | { readonly kind: 'watcher.ended'; readonly name: string; readonly watcher: number }
 
-/** A client waits for changes. */
-export interface WatchBegan {
+/** v2 API: a client started a watch. */
+export interface V2WatchStartedEvent {
   readonly kind: 'v2watch.started'
   readonly name: string
-  /** Unique within the process; 0 when an old change answers it at once. */
+  /**
+   * Watch ID, unique within the process. 0 if the request is served immediately from the event
+   * history.
+   */
   readonly watch: number
   readonly key: string
   readonly isRecursive: boolean
   readonly isStream: boolean
-  /** First index of interest. */
+  /** First index to deliver. */
   readonly from: number
-  /** Whether the key exists now. */
-  readonly isThere: boolean
-  /** Index of the old change that answers it; null when it waits. */
-  readonly answer: number | null
+  /** Whether the key exists when the watch starts. */
+  readonly keyExists: boolean
+  /** Index of the historical event that is returned immediately, or null if the watch waits. */
+  readonly immediateIndex: number | null
 }
 
-/** An entry stands in this member's log. Clock entries (`etcd:sync`) come as routine events. */
+/** An entry was appended to this member's log. Transient for SYNC entries (`etcd:sync`). */
 export interface RaftAppended {
   readonly kind: 'raft.appended'
   readonly name: string
@@ -297,19 +345,19 @@ export interface RaftAppended {
   readonly index: number
   readonly term: number
   readonly command: string
-  /** 32-bit hash of term and command. */
+  /** 32-bit hash of the entry's term and command. */
   readonly digest: number
 }
 
-/** The member counts this entry as committed and has applied it: it does both in one go. */
+/** This member committed and applied an entry. The simulator does both in one step. */
 export interface RaftApplied {
   readonly kind: 'raft.applied'
   readonly name: string
   readonly clusterId: string
   readonly index: number
   readonly term: number
-  /** 32-bit hash of term and command, as in `raft.appended`. */
+  /** 32-bit hash of the entry's term and command, as in `raft.appended`. */
   readonly digest: number
-  /** 32-bit hash of the store after the entry. */
+  /** 32-bit hash of the store after applying the entry. */
   readonly store: number
 }

@@ -1,18 +1,20 @@
-/** The clocks that a member could go by when it applies a clock entry; microseconds since 1970. */
+/**
+ * The clocks available when a member applies a SYNC entry, in microseconds since the Unix epoch.
+ */
 export interface ExpiryClocks {
-  /** The leader's, as it stands in the log: the same for all. */
+  /** The leader's time, as recorded in the entry. It is identical on all members. */
   readonly loggedUs: number
-  readonly ownUs: number
+  readonly localUs: number
 }
 
-/** The safety-relevant choice about lifetimes: a planted bug replaces it. */
+/** Hook for TTL expiry, which an injected bug can replace. */
 export interface ExpiryRules {
-  /** What is due by this clock goes. */
+  /** Returns the cutoff time: keys that are due by then expire. */
   dueBy(clocks: ExpiryClocks): number
 }
 
 /**
- * Everybody goes by the leader's clock, so that keys expire at the same place of the log.
+ * All members use the leader's time, so a key expires at the same log index everywhere.
  *
  * Source: etcd v0.4.9, store/v2/sync_command.go; etcd v3.4.23, etcdserver/apply_v2.go, Sync.
  */

@@ -1,43 +1,42 @@
-/** Times of the appends that one peer got, in microseconds. */
-export interface Latency {
+/** Latency and outcome counts of the append requests sent to one follower. */
+export interface FollowerStats {
   successCount: number
   failCount: number
   currentUs: number
   totalUs: number
   totalSquares: number
-  leastUs: number
-  mostUs: number
+  minUs: number
+  maxUs: number
 }
 
-/** Nothing sent yet. `leastUs`: what is shown as the least time until there is one. */
-export function createLatency(leastUs: number): Latency {
-  const times = { currentUs: 0, totalUs: 0, totalSquares: 0, leastUs, mostUs: 0 }
+/** Creates empty statistics. `minUs` is the minimum that is reported until the first success. */
+export function createFollowerStats(minUs: number): FollowerStats {
+  const times = { currentUs: 0, totalUs: 0, totalSquares: 0, minUs, maxUs: 0 }
   return { successCount: 0, failCount: 0, ...times }
 }
 
-/** The statistics of one peer as both editions show them; times in milliseconds. */
-export function renderLatency(latency: Latency): string {
-  const { successCount, totalUs, totalSquares } = latency
+/** Formats one follower's entry of `/v2/stats/leader`. Times are in milliseconds. */
+export function formatFollowerStats(stats: FollowerStats): string {
+  const { successCount, totalUs, totalSquares } = stats
   const averageUs = successCount === 0 ? 0 : totalUs / successCount
   const variance = successCount === 0 ? 0 : totalSquares / successCount - averageUs * averageUs
   return JSON.stringify({
     latency: {
-      current: latency.currentUs / 1000,
+      current: stats.currentUs / 1000,
       average: averageUs / 1000,
       standardDeviation: Math.sqrt(Math.max(0, variance)) / 1000,
-      minimum: latency.leastUs / 1000,
-      maximum: latency.mostUs / 1000,
+      minimum: stats.minUs / 1000,
+      maximum: stats.maxUs / 1000,
     },
-    counts: { fail: latency.failCount, success: successCount },
+    counts: { fail: stats.failCount, success: successCount },
   })
 }
 
-/** Counts an append that went well. */
-export function noteAnswered(latency: Latency, tookUs: number): void {
-  latency.leastUs = latency.successCount === 0 ? tookUs : Math.min(latency.leastUs, tookUs)
-  latency.mostUs = Math.max(latency.mostUs, tookUs)
-  latency.successCount += 1
-  latency.currentUs = tookUs
-  latency.totalUs += tookUs
-  latency.totalSquares += tookUs * tookUs
+export function recordAppendSuccess(stats: FollowerStats, latencyUs: number): void {
+  stats.minUs = stats.successCount === 0 ? latencyUs : Math.min(stats.minUs, latencyUs)
+  stats.maxUs = Math.max(stats.maxUs, latencyUs)
+  stats.successCount += 1
+  stats.currentUs = latencyUs
+  stats.totalUs += latencyUs
+  stats.totalSquares += latencyUs * latencyUs
 }

@@ -1,9 +1,9 @@
-/** Names with their values in order, as Go's `url.Values`. */
+/** Form fields with their values in order, like Go's `url.Values`. */
 export type FormValues = ReadonlyMap<string, readonly string[]>
 
 /**
- * Reads `a=b&c` as Go's `url.ParseQuery` does, onto bytes: `+` is a blank, pairs with a broken
- * escape are dropped. The empty text gives no values.
+ * Parses `a=b&c` into byte strings, like Go's `url.ParseQuery`: `+` is a space, and pairs with an
+ * invalid escape are dropped.
  */
 export function parseForm(text: string, into: Map<string, string[]> = new Map()): FormValues {
   for (const pair of text.split('&')) {
@@ -19,20 +19,20 @@ export function parseForm(text: string, into: Map<string, string[]> = new Map())
   return into
 }
 
-/** First value of a name; empty when there is none. */
+/** Returns the first value of a field, or an empty string if the field is absent. */
 export function formValue(form: FormValues, name: string): string {
   return form.get(name)?.[0] ?? ''
 }
 
 /**
- * Replaces `%XX` by the byte it stands for; in a form also `+` by a blank. Undefined when an escape
- * is broken.
+ * Decodes `%XX` escapes to bytes and, in a form, `+` to a space. Returns undefined if an escape is
+ * invalid.
  */
-export function unescapeBytes(text: string, where: 'path' | 'form'): string | undefined {
-  const blanks = where === 'form' && text.includes('+') ? text.replaceAll('+', ' ') : text
-  if (!blanks.includes('%')) return blanks
-  if (/%(?![0-9A-Fa-f]{2})/.test(blanks)) return undefined
-  return blanks.replace(/%(..)/g, (_, digits: string) =>
+export function unescapeBytes(text: string, mode: 'path' | 'form'): string | undefined {
+  const spaced = mode === 'form' && text.includes('+') ? text.replaceAll('+', ' ') : text
+  if (!spaced.includes('%')) return spaced
+  if (/%(?![0-9A-Fa-f]{2})/.test(spaced)) return undefined
+  return spaced.replace(/%(..)/g, (_, digits: string) =>
     String.fromCharCode(Number.parseInt(digits, 16)),
   )
 }

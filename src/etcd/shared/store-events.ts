@@ -3,79 +3,87 @@ import type { ExchangeId } from '../../sim/network/http.ts'
 import type { StoreEvent } from '../v2store/event.ts'
 import type { Store } from '../v2store/store.ts'
 import { takeNotifications } from '../v2store/watch.ts'
-import { tell, tellRoutine } from './emit.ts'
+import { emitEvent, emitTransientEvent } from './emit.ts'
 
-/** The part of a member at which clients wait for changes. */
-export interface Watched {
+/** The server state that v2 watches need. */
+export interface V2WatchServer {
   readonly config: { readonly name: string }
   readonly store: Store
-  /** Exchanges by the store's number of their watcher. */
+  /** Open watch requests, keyed by the store's watcher ID. */
   readonly watches: Map<number, ExchangeId>
 }
 
-/** How an edition shows its key space to clients. */
-export interface Face {
-  /** Taken off the front of every key. */
+/** How an etcd version presents its v2 store to clients. */
+export interface V2StoreAdapter {
+  /** Prefix that is stripped from every key. */
   readonly namespace: string
   readonly render: (event: StoreEvent) => string
 }
 
-/** A key as clients and events name it. */
-export function keyIn({ namespace }: Face, path: string): string {
+/** Converts a store path to the key that appears in responses and trace events. */
+export function toClientKey({ namespace }: V2StoreAdapter, path: string): string {
   return path.slice(namespace.length) || '/'
 }
 
-/** Tells the trace and all waiting clients of a change of the key space. */
-export function tellChange(server: Watched, face: Face, event: StoreEvent, system: System): void {
+/** Emits the trace event for a store change and notifies watchers. */
+export function emitStoreChange(
+  server: V2WatchServer,
+  adapter: V2StoreAdapter,
+  event: StoreEvent,
+  system: System,
+): void {
   const { name } = server.config
   const { modifiedIndex: index } = event.node
-  const key = keyIn(face, event.node.key)
-  if (event.isRefresh) tellRoutine(system, { kind: 'store.ttl-refreshed', name, index })
-  if (event.action === 'expire') tell(system, { kind: 'store.expired', name, key, index })
-  else tell(system, { kind: 'store.changed', name, action: event.action, key, index })
-  tellWatchers(server, face, system)
+  const key = toClientKey(adapter, event.node.key)
+  if (event.isRefresh) emitTransientEvent(system, { kind: 'store.ttl-refreshed', name, index })
+  if (event.action === 'expire') emitEvent(system, { kind: 'store.expired', name, key, index })
+  else emitEvent(system, { kind: 'store.changed', name, action: event.action, key, index })
+  notifyWatchers(server, adapter, system)
 }
 
-/** What a clock entry of the log let expire, and the clock in it, microseconds since 1970. */
-export interface Expired {
+/** The keys that a SYNC entry expired, and its time in microseconds since the Unix epoch. */
+export interface ExpiredKeys {
   readonly events: readonly StoreEvent[]
   readonly clockUs: number
 }
 
-/** Tells the trace and all waiting clients of keys whose time is over. */
-export function tellExpired(
-  server: Watched,
-  face: Face,
-  { events, clockUs }: Expired,
+/** Emits the trace events for expired keys and notifies watchers. */
+export function emitExpiredKeys(
+  server: V2WatchServer,
+  adapter: V2StoreAdapter,
+  { events, clockUs }: ExpiredKeys,
   system: System,
 ): void {
   const { name } = server.config
   for (const event of events) {
-    tellChange(server, face, event, system)
-    const key = keyIn(face, event.node.key)
+    emitStoreChange(server, adapter, event, system)
+    const key = toClientKey(adapter, event.node.key)
     const dueUs = event.prevNode?.expirationUs ?? null
-    tellRoutine(system, { kind: 'store.ttl-elapsed', name, key, dueUs, clockUs })
+    emitTransientEvent(system, { kind: 'store.ttl-elapsed', name, key, dueUs, clockUs })
   }
 }
 
 /**
- * Sends what happened to the clients that wait for it. One who asked for a single event gets no
- * other.
+ * Sends pending events to the watching clients. A non-streaming watch ends after its first event.
  *
  * Source: etcd v0.4.9, store/watcher_hub.go, notify; server/v2/get_handler.go, handleWatch.
  */
-function tellWatchers(server: Watched, { render }: Face, system: System): void {
+function notifyWatchers(server: V2WatchServer, { render }: V2StoreAdapter, system: System): void {
   const notifications = takeNotifications(server.store)
   if (server.watches.size === 0) return
-  const told: { readonly watch: number; readonly index: number }[] = []
+  const notified: { readonly watch: number; readonly index: number }[] = []
   for (const { watcherId, event, isLast } of notifications) {
     const exchange = server.watches.get(watcherId)
     if (exchange === undefined) continue
-    told.push({ watch: watcherId, index: event.node.modifiedIndex })
+    notified.push({ watch: watcherId, index: event.node.modifiedIndex })
     system.write(exchange, render(event))
     if (!isLast) continue
     system.end(exchange)
     server.watches.delete(watcherId)
   }
-  tellRoutine(system, { kind: 'v2watch.notified', name: server.config.name, told })
+  emitTransientEvent(system, {
+    kind: 'v2watch.notified',
+    name: server.config.name,
+    notifications: notified,
+  })
 }

@@ -1,11 +1,11 @@
 import { type MemberRole, type MemberView, NO_MEMBER } from '../../sim/host/member-view.ts'
 import { isHidden } from '../v2store/path.ts'
-import { childrenOf, countFiles, lookUp } from '../v2store/read.ts'
+import { countFiles, listChildren, peekNode } from '../v2store/read.ts'
 import { digestStore, storeIndex } from '../v2store/store.ts'
 import { listMembers } from './registry.ts'
 import type { Etcd04, Server } from './state.ts'
 
-/** Looks into the state of a running etcd 0.4. */
+/** Returns a read-only view of a running etcd 0.4. */
 export function inspectEtcd04(etcd: Etcd04): MemberView {
   const { server } = etcd
   if (server === null) return NO_MEMBER
@@ -24,15 +24,15 @@ export function inspectEtcd04(etcd: Etcd04): MemberView {
     })),
     commitIndex: raft.commitIndex,
     lastIndex: raft.log.lastIndex,
-    // Committing is applying: goraft, log.go, setCommitIndex.
+    // goraft applies entries as it commits them. Source: goraft, log.go, setCommitIndex.
     appliedIndex: raft.commitIndex,
     storeIndex: storeIndex(store),
-    valueOf: (key) => {
-      const node = lookUp(store, key)
+    getV2: (key) => {
+      const node = peekNode(store, key)
       return node?.kind === 'file' ? node.value : undefined
     },
     childrenOf: (key) =>
-      childrenOf(store, key)
+      listChildren(store, key)
         .map((node) => node.path)
         .filter((path) => !isHidden(path)),
     keys: () => ({ count: countFiles(store, '/'), v3: null, digest: digestStore(store) }),
@@ -46,11 +46,11 @@ function roleOf(server: Server): MemberRole {
       return 'discovering'
     case 'joining':
       return 'joining'
-    case 'retreating':
-    case 'standing-by':
-    case 'returning':
+    case 'demoting':
+    case 'standby':
+    case 'promoting':
       return 'standby'
-    case 'ended':
+    case 'exited':
       return 'stopped'
     case 'opening':
     case 'serving':

@@ -1,36 +1,36 @@
 import type { Endpoint } from '../../sim/network/http.ts'
-import { encodeForm, targetOf } from '../../sim/network/request-url.ts'
+import { encodeForm, parseRequestTarget } from '../../sim/network/request-url.ts'
 import { formValue, parseForm } from '../shared/form.ts'
 
-/** Directory of the members in the key space. Source: etcd v0.4.9, server/registry.go. */
+/** The directory that holds the member registry. Source: etcd v0.4.9, server/registry.go. */
 export const MACHINES_KEY = '/_etcd/machines'
 
-/** One entry of the registry. Immutable. */
+/** An entry of the member registry. */
 export interface Member {
   readonly name: string
   readonly peerUrl: string
   readonly clientUrl: string
-  /** Where the peer URL leads; null when it leads nowhere. */
+  /** Host and port of the peer URL; null if the URL is invalid. */
   readonly endpoint: Endpoint | null
 }
 
-/** Key of a member; that of the directory itself for the empty name. */
+/** Returns a member's registry key. An empty name gives the directory itself. */
 export function memberKey(name: string): string {
   return name === '' ? MACHINES_KEY : `${MACHINES_KEY}/${name}`
 }
 
-/** Value of a member's key: names sorted, escaped as in a URL. */
-export function memberValue(peerUrl: string, clientUrl: string): string {
+/** Encodes a member's registry value as a URL query string with sorted keys. */
+export function encodeMemberValue(peerUrl: string, clientUrl: string): string {
   return encodeForm([
     ['etcd', clientUrl],
     ['raft', peerUrl],
   ])
 }
 
-/** Reads the value of a member's key; what is missing there is empty. */
+/** Parses a member's registry value. A missing URL becomes ''. */
 export function parseMember(name: string, value: string): Member {
   const form = parseForm(value)
   const peerUrl = formValue(form, 'raft')
   const clientUrl = formValue(form, 'etcd')
-  return { name, peerUrl, clientUrl, endpoint: targetOf(peerUrl)?.endpoint ?? null }
+  return { name, peerUrl, clientUrl, endpoint: parseRequestTarget(peerUrl)?.endpoint ?? null }
 }

@@ -1,5 +1,5 @@
 import { baseName } from '../v2store/path.ts'
-import { childrenOf, lookUp } from '../v2store/read.ts'
+import { listChildren, peekNode } from '../v2store/read.ts'
 import {
   type ClusterConfig,
   DEFAULT_CLUSTER_CONFIG,
@@ -8,48 +8,47 @@ import {
 import { MACHINES_KEY, type Member, memberKey, parseMember } from './member.ts'
 import type { Server } from './state.ts'
 
-/** Key of the cluster's settings. Source: etcd v0.4.9, server/peer_server.go. */
-export const CONFIG_KEY = '/_etcd/config'
+/** The key that holds the cluster config. Source: etcd v0.4.9, server/peer_server.go. */
+export const CLUSTER_CONFIG_KEY = '/_etcd/config'
 
-/** Whether the key space names a member. */
-export const isRegistered = (server: Server, name: string): boolean =>
-  lookUp(server.store, memberKey(name))?.kind === 'file'
+/** Returns true if the store has a registry key for the member. */
+export const isMemberRegistered = (server: Server, name: string): boolean =>
+  peekNode(server.store, memberKey(name))?.kind === 'file'
 
 /**
- * Where a member is: as it was looked up first, whatever has become of its key since. Undefined when it
- * never had one.
+ * Returns a member's URLs, or undefined if it was never registered. As in upstream, the first
+ * lookup is cached and survives later changes to the key.
  *
  * Source: etcd v0.4.9, server/registry.go, ClientURL and PeerURL.
  */
 export function findMember(server: Server, name: string): Member | undefined {
-  const known = server.members.get(name)
-  if (known !== undefined) return known
-  const node = lookUp(server.store, memberKey(name))
+  const cached = server.members.get(name)
+  if (cached !== undefined) return cached
+  const node = peekNode(server.store, memberKey(name))
   if (node === undefined || node.kind !== 'file') return undefined
   const member = parseMember(name, node.value)
   server.members.set(name, member)
   return member
 }
 
-/** Forgets where a member is: the next look finds what its key says. */
-export function forgetMember(server: Server, name: string): void {
+/** Drops a member's cached URLs, so that the next lookup reads the store. */
+export function invalidateMember(server: Server, name: string): void {
   server.members.delete(name)
   const link = server.links.get(name)
   if (link !== undefined) link.endpoint = undefined
 }
 
-/** How many members there are. */
 export function countMembers(server: Server): number {
-  const node = lookUp(server.store, MACHINES_KEY)
+  const node = peekNode(server.store, MACHINES_KEY)
   return node?.kind === 'directory' ? node.children.size : 0
 }
 
-/** Names of all members in byte order. */
+/** Returns the member names in byte order. */
 export function memberNames(server: Server): readonly string[] {
-  return childrenOf(server.store, MACHINES_KEY).map((node) => baseName(node.path))
+  return listChildren(server.store, MACHINES_KEY).map((node) => baseName(node.path))
 }
 
-/** All members by name in byte order. */
+/** Returns the members sorted by name in byte order. */
 export function listMembers(server: Server): readonly Member[] {
   const members: Member[] = []
   for (const name of memberNames(server)) {
@@ -59,8 +58,12 @@ export function listMembers(server: Server): readonly Member[] {
   return members
 }
 
-/** The member of another name that holds a peer URL; undefined when none does. */
-export function holderOf(server: Server, peerUrl: string, exceptName: string): Member | undefined {
+/** Finds a member other than `exceptName` that uses a peer URL. */
+export function findMemberByPeerUrl(
+  server: Server,
+  peerUrl: string,
+  exceptName: string,
+): Member | undefined {
   for (const name of memberNames(server)) {
     if (name === exceptName) continue
     const member = findMember(server, name)
@@ -69,9 +72,9 @@ export function holderOf(server: Server, peerUrl: string, exceptName: string): M
   return undefined
 }
 
-/** The cluster's settings as this member knows them. */
-export function clusterConfigOf(server: Server): ClusterConfig {
-  const node = lookUp(server.store, CONFIG_KEY)
+/** Returns the cluster config from the local store, or the default if none is set. */
+export function getClusterConfig(server: Server): ClusterConfig {
+  const node = peekNode(server.store, CLUSTER_CONFIG_KEY)
   if (node?.kind !== 'file') return DEFAULT_CLUSTER_CONFIG
   if (server.clusterConfig?.text !== node.value) {
     server.clusterConfig = { text: node.value, config: parseClusterConfig(node.value) }

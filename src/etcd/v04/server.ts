@@ -1,37 +1,41 @@
 import { NEVER } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
-import { InFlight } from '../../sim/network/in-flight.ts'
+import { InFlightMap } from '../../sim/network/in-flight.ts'
 import { cloneDiscoveryClient, discoveryToken } from '../discovery/v04-client.ts'
 import { cloneRaft, type RaftSettings } from '../goraft/raft.ts'
-import { dropWatches } from '../shared/v2-watch.ts'
+import { dropV2Watches } from '../shared/v2-watch.ts'
 import { cloneStore } from '../v2store/store.ts'
 import { cloneJoin } from './boot/join.ts'
 import { cloneStandby, createStandby } from './boot/standby-state.ts'
 import type { Etcd04Rules } from './bug-hooks.ts'
 import type { Config } from './options/config.ts'
-import { dataFilesIn } from './raft/data-files.ts'
-import { forgetData, type LoadedData, load, loadStandby } from './raft/persistence.ts'
-import type { Etcd04, PeerLink, Phase, Server } from './state.ts'
+import { dataFilePaths } from './raft/data-files.ts'
+import { type LoadedData, loadDataDir, loadStandby, removeDataFiles } from './raft/persistence.ts'
+import type { Etcd04, PeerLink, Server, ServerPhase } from './state.ts'
 
-/** A dial may take one heartbeat interval, and its timer fires a little late. */
-const LATE_DIAL_US = 900
+/** The dial timeout is one heartbeat interval, and its timer fires this much late. */
+const DIAL_TIMER_LAG_US = 900
 
-/** A process with its configuration and what its disk holds, before it asks other members. */
+/** Creates the server state from the configuration and the data directory. */
 export function createServer(
   config: Config,
   rules: Etcd04Rules,
   system: System,
 ): { readonly server: Server; readonly loaded: LoadedData } {
   const { heartbeatUs, electionUs } = config
-  const files = dataFilesIn(config.dataDir)
-  if (config.forgetsData) forgetData(files, system.disk)
-  const loaded = load(raftSettings(config, rules), files, system.disk)
-  const callLimit = 3 * heartbeatUs + electionUs
+  const files = dataFilePaths(config.dataDir)
+  if (config.force) removeDataFiles(files, system.disk)
+  const loaded = loadDataDir(raftSettings(config, rules), files, system.disk)
+  const requestTimeoutUs = 3 * heartbeatUs + electionUs
   const startedUs = system.wallClock()
   const server: Server = {
     config,
     files,
-    peerTimeouts: { dial: heartbeatUs + LATE_DIAL_US, header: callLimit, total: callLimit },
+    peerTimeouts: {
+      dial: heartbeatUs + DIAL_TIMER_LAG_US,
+      header: requestTimeoutUs,
+      total: requestTimeoutUs,
+    },
     rules,
     phase: { kind: 'starting' },
     discovery: null,
@@ -44,10 +48,10 @@ export function createServer(
     token: config.discoveryUrl === '' ? null : discoveryToken(config.discoveryUrl),
     links: new Map(),
     linkNames: [],
-    calls: new InFlight(),
-    waiting: new Map(),
+    calls: new InFlightMap(),
+    pendingRequests: new Map(),
     watches: new Map(),
-    tickers: { syncUs: NEVER, isSyncKept: false, monitorUs: NEVER, startedUs: 0 },
+    tickers: { syncUs: NEVER, isSyncDeferred: false, monitorUs: NEVER, startedUs: 0 },
     statistics: {
       startedUs,
       state: '',
@@ -56,35 +60,35 @@ export function createServer(
       receivedAppends: 0,
       sentAppends: 0,
     },
-    duties: [],
+    internalProposals: [],
     joinIndex: 0,
     isRemoved: false,
     retryUnits: 0,
     logFileStart: loaded.logFileStart,
-    packedReply: null,
+    cachedReply: null,
   }
   return { server, loaded }
 }
 
 /**
- * Makes a standby's process ready to be a member again: everything in memory is new, and the disk
- * is read as at a start. Waiting clients of former times never get an answer.
+ * Reinitializes a promoted standby from its data directory, as at start-up. Requests that were
+ * still pending never get a response.
  *
  * Source: etcd v0.4.9, etcd/etcd.go, runServer.
  */
-export function renewServer(server: Server, system: System): LoadedData {
-  const loaded = load(raftSettings(server.config, server.rules), server.files, system.disk)
+export function resetServer(server: Server, system: System): LoadedData {
+  const loaded = loadDataDir(raftSettings(server.config, server.rules), server.files, system.disk)
   server.raft = loaded.raft
   server.store = loaded.store
   server.logFileStart = loaded.logFileStart
   server.members = new Map()
   for (const link of server.links.values()) link.endpoint = undefined
-  server.calls = new InFlight()
-  server.waiting = new Map()
-  dropWatches(server, system)
-  server.duties = []
+  server.calls = new InFlightMap()
+  server.pendingRequests = new Map()
+  dropV2Watches(server, system)
+  server.internalProposals = []
   server.isRemoved = false
-  server.packedReply = null
+  server.cachedReply = null
   return loaded
 }
 
@@ -93,14 +97,13 @@ function raftSettings(config: Config, rules: Etcd04Rules): RaftSettings {
   return { name, rules: rules.goraft, heartbeatUs, electionUs }
 }
 
-/** Uses other rules from now on; a member that runs keeps everything else. */
-export function adoptRules(server: Server, rules: Etcd04Rules): void {
+/** Replaces the bug hooks of a running member, keeping the rest of its state. */
+export function replaceRules(server: Server, rules: Etcd04Rules): void {
   server.rules = rules
   const settings: RaftSettings = { ...server.raft.settings, rules: rules.goraft }
   server.raft = { ...server.raft, settings }
 }
 
-/** A copy that shares only immutable values. */
 export function cloneEtcd(etcd: Etcd04): Etcd04 {
   return { server: etcd.server === null ? null : cloneServer(etcd.server) }
 }
@@ -118,15 +121,15 @@ function cloneServer(server: Server): Server {
     links: cloneValues(server.links, cloneLink),
     linkNames: [...server.linkNames],
     calls: server.calls.clone(),
-    waiting: new Map(server.waiting),
+    pendingRequests: new Map(server.pendingRequests),
     watches: new Map(server.watches),
     tickers: { ...server.tickers },
     statistics: { ...server.statistics },
-    duties: [...server.duties],
+    internalProposals: [...server.internalProposals],
   }
 }
 
-function clonePhase(phase: Phase): Phase {
+function clonePhase(phase: ServerPhase): ServerPhase {
   return phase.kind === 'joining' ? { ...phase, attempt: cloneJoin(phase.attempt) } : phase
 }
 

@@ -6,11 +6,11 @@ import type {
   PeerCall,
   Timeouts,
 } from '../../sim/network/http.ts'
-import type { InFlight } from '../../sim/network/in-flight.ts'
+import type { InFlightMap } from '../../sim/network/in-flight.ts'
 import type { DiscoveryClient } from '../discovery/v04-client.ts'
 import type { AppendReply, AppendRequest } from '../goraft/message.ts'
 import type { GoRaft } from '../goraft/raft.ts'
-import type { Latency } from '../shared/follower-stats.ts'
+import type { FollowerStats } from '../shared/follower-stats.ts'
 import type { Store } from '../v2store/store.ts'
 import type { ClusterConfig } from './apply/cluster-config.ts'
 import type { BootFacts, BootKind } from './boot/boot-decision.ts'
@@ -21,127 +21,129 @@ import type { Member } from './member.ts'
 import type { Config } from './options/config.ts'
 import type { DataFiles } from './raft/data-files.ts'
 
-/** One process of etcd 0.4. */
+/** State of an etcd 0.4 process. */
 export interface Etcd04 {
-  /** Null when the process ended before it had a configuration. */
+  /** Null if the process exited while parsing its configuration. */
   readonly server: Server | null
 }
 
-/** What a configured process is doing. */
-export type Phase =
+/** The lifecycle phase of a process. */
+export type ServerPhase =
   | { readonly kind: 'discovering'; readonly facts: BootFacts }
   | { readonly kind: 'starting' }
   | { readonly kind: 'joining'; readonly boot: BootKind; readonly attempt: JoinAttempt }
-  /** A last look at the cluster before standing by; after a removal both ports are open already. */
-  | { readonly kind: 'retreating'; readonly isOpen: boolean }
-  /** It is decided how this process runs; its ports are not open yet. */
-  | { readonly kind: 'opening'; readonly as: 'founder' | 'member' | 'standby' }
-  /** Both ports are open and Raft runs, or has been stopped by a removal. */
+  /**
+   * Syncing with the cluster before entering standby mode. A removed member's ports are already
+   * open.
+   */
+  | { readonly kind: 'demoting'; readonly isOpen: boolean }
+  /** The mode is decided, but the ports are not listening yet. */
+  | { readonly kind: 'opening'; readonly as: 'bootstrap' | 'member' | 'standby' }
+  /** Peer mode: both ports are open, and Raft is running unless a removal has stopped it. */
   | { readonly kind: 'serving' }
-  /** Both ports are open: the one leads to the leader, the other to nothing. */
-  | { readonly kind: 'standing-by' }
-  /** A member again, as soon as its old log is read; both ports are still a standby's. */
-  | { readonly kind: 'returning' }
-  | { readonly kind: 'ended' }
+  /** Standby mode: the client port redirects to the leader, and the peer port returns 404. */
+  | { readonly kind: 'standby' }
+  /** A promoted standby is replaying its old log. Both ports still behave as in standby mode. */
+  | { readonly kind: 'promoting' }
+  | { readonly kind: 'exited' }
 
-/** State of a configured process. Plain data; the world owns it. */
+/** State of a configured process. It is plain data, so that the world can clone it. */
 export interface Server {
   readonly config: Config
   readonly files: DataFiles
-  /** Limits of one call to a peer. */
+  /** Timeouts of a Raft RPC. */
   readonly peerTimeouts: Timeouts
   rules: Etcd04Rules
-  phase: Phase
+  phase: ServerPhase
   discovery: DiscoveryClient | null
   standby: Standby
   raft: GoRaft
   store: Store
-  /** Parsed registry entries by name; what is missing stands in the store all the same. */
+  /** Cache of parsed registry entries by name. The store is authoritative. */
   members: Map<string, Member>
-  /** The cluster's settings as parsed last, with their text; null before the first look. */
+  /** Cache of the parsed cluster config and its JSON text; null until first read. */
   clusterConfig: { readonly text: string; readonly config: ClusterConfig } | null
-  /** Identity of the cluster; empty until the founding entry is in the log. */
+  /** Synthetic cluster ID; empty until the first log entry, which carries it, arrives. */
   clusterId: string
-  /** Last path segment of the discovery URL; null without one. */
+  /** The discovery token; null without a discovery URL. */
   readonly token: string | null
-  /** By name of the peer. */
+  /** Keyed by peer name. */
   links: Map<string, PeerLink>
-  /** Peers' names by the numbers of their links. */
+  /** Peer names, indexed by link number. */
   linkNames: string[]
-  /** Raft calls on their way to peers. */
-  calls: InFlight<OutgoingCall>
-  /** Requests that wait for an entry of the log. */
-  waiting: Map<ExchangeId, Waiting>
-  /** Clients that wait for changes, by the store's watcher number. */
+  /** In-flight Raft RPCs. */
+  calls: InFlightMap<OutgoingCall>
+  /** Requests waiting for their log entry to be applied. */
+  pendingRequests: Map<ExchangeId, PendingRequest>
+  /** Watch requests, keyed by the store's watcher ID. */
   watches: Map<number, ExchangeId>
   tickers: Tickers
   statistics: ServerStatistics
   /**
-   * Request IDs of entries that the leader put into the log on its own and waits for; at most three, and
-   * a set would build itself anew for each that comes and goes.
+   * Request IDs of the leader's own uncommitted proposals (SYNC and removals). An array, because it
+   * holds at most three and a Set would keep reallocating.
    */
-  duties: number[]
-  /** Index at which the last join of this process was accepted; 0 without one. */
+  internalProposals: number[]
+  /** Log index of this process's last accepted join; 0 if none. */
   joinIndex: number
-  /** The log says last that this member was removed. */
+  /** The latest membership change for this member is its removal. */
   isRemoved: boolean
-  /** Whole steps of 50 ms between two rounds of a join; 0 until drawn. */
+  /** Join retry interval in units of 50 ms; 0 until it is randomly chosen. */
   retryUnits: number
-  /** Index right before the first record of the log file. */
+  /** Index of the entry just before the first record in the log file. */
   logFileStart: number
-  /** The answer sent last to an append, packed; sent again while it is the same. */
-  packedReply: PeerCall | null
+  /** The last AppendEntries response body, reused while the reply is unchanged. */
+  cachedReply: PeerCall | null
 }
 
-/** The way to one peer. */
+/** Transport state for one peer. */
 export interface PeerLink {
-  /** Key of its ticker; stays the same for the life of the process. */
+  /** Key of the peer's heartbeat timer. Stable for the life of the process. */
   readonly number: number
   readonly name: string
-  /** Present peer URL's place; undefined: look it up; null: there is none. */
+  /** Cached endpoint of the peer URL. Undefined if not looked up yet, null if there is none. */
   endpoint: Endpoint | null | undefined
-  /** Next tick on the monotonic clock. */
+  /** Time of the next heartbeat, on the monotonic clock. */
   nextTickUs: Micros
-  /** Calls each of which left when the dial of the one before was given up: how many, and since when. */
+  /** Length and start time of the current run of back-to-back dial timeouts. */
   dials: number
   dialsSinceUs: Micros
-  /** The request packed last, and the message in it. */
-  packed: HttpRequest | null
-  packedMessage: AppendRequest | null
-  latency: Latency
+  /** The last AppendEntries request and its message, reused for identical heartbeats. */
+  cachedRequest: HttpRequest | null
+  cachedMessage: AppendRequest | null
+  latency: FollowerStats
 }
 
-/** A call to a peer whose outcome is outstanding. */
+/** An in-flight Raft RPC. */
 export interface OutgoingCall {
   readonly kind: 'append' | 'vote' | 'snapshot'
   readonly peer: string
-  /** Attempt of an append or a snapshot, term of a vote. */
+  /** The attempt number of an append or snapshot, or the term of a vote. */
   readonly number: number
   readonly sentUs: Micros
 }
 
-/** What a waiting request gets when its entry is applied. */
-export interface Waiting {
+/** Describes the response to send when a request's log entry is applied. */
+export interface PendingRequest {
   readonly kind: 'key' | 'join' | 'config' | 'removal'
-  /** HEAD: the head only. */
+  /** A HEAD request gets no body. */
   readonly isHead: boolean
 }
 
-/** Next ticks on the monotonic clock; they begin with "starting in peer mode". */
+/** Next tick times on the monotonic clock. The tickers start on entering peer mode. */
 export interface Tickers {
   syncUs: Micros
-  /** A sync tick came while the entry of the one before was not committed. */
-  isSyncKept: boolean
+  /** A sync tick fired while the previous SYNC entry was still uncommitted. */
+  isSyncDeferred: boolean
   monitorUs: Micros
-  /** When they began. */
   startedUs: Micros
 }
 
 /** Counters of `/v2/stats/self`. */
 export interface ServerStatistics {
-  /** Wall clock, microseconds since 1970. */
+  /** Unix time in microseconds. */
   readonly startedUs: number
-  /** Empty until the first append was sent or received. */
+  /** Empty until the first AppendEntries is sent or received. */
   state: '' | 'leader' | 'follower'
   leader: string
   leaderSinceUs: number
@@ -149,7 +151,7 @@ export interface ServerStatistics {
   sentAppends: number
 }
 
-/** The last answer as goraft gave it, to see whether the packed one still holds. */
-export function holdsReply(packed: PeerCall | null, message: AppendReply): packed is PeerCall {
-  return packed !== null && packed.message === message
+/** Returns true if the cached response body wraps this same reply object. */
+export function isCachedReply(cached: PeerCall | null, message: AppendReply): cached is PeerCall {
+  return cached !== null && cached.message === message
 }

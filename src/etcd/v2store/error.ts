@@ -1,30 +1,29 @@
-import { present } from '../../base/assert.ts'
+import { assertDefined } from '../../base/assert.ts'
 import { quoteJson } from './go-json-quote.ts'
 
-/** The number that etcd gives a kind of error. */
+/** A v2 API `errorCode`. */
 export type StoreErrorCode =
   | (100 | 101 | 102 | 103 | 104 | 105 | 106 | 107 | 108 | 109 | 110)
   | (201 | 202 | 203 | 204 | 209 | 210 | 211 | 212)
   | (300 | 301 | 400 | 401 | 402 | 500 | 501)
 
-/** An error answer of the keys API, before it becomes text. */
+/** A v2 API error, before JSON encoding. */
 export interface StoreError {
   readonly code: StoreErrorCode
   readonly message: string
-  /** What exactly was wrong; empty when there is nothing to add. */
+  /** Details such as the offending key; may be empty. */
   readonly cause: string
-  /** Store index at the time of the error (of a join refused with 109: the raft index). */
+  /** Store index at the time of the error. For a join rejected with 109, the Raft index. */
   readonly index: number
 }
 
-/** Message and HTTP status of an error code. */
 export interface StoreErrorKind {
   readonly message: string
   readonly status: number
 }
 
 /**
- * All error codes of the v2 API. 500 and 501 stand in log lines only; their status is never used.
+ * The v2 API error codes. 500 and 501 appear only in log lines, so their status is never used.
  *
  * Source: etcd v0.4.9, error/error.go; 110 and 209 to 212: etcd v3.4, etcdserver/api/v2error.
  */
@@ -57,27 +56,25 @@ const STORE_ERRORS: ReadonlyMap<StoreErrorCode, StoreErrorKind> = new Map([
   [501, { message: 'All the given peers are not reachable', status: 400 }],
 ])
 
-/** Builds an error of the given code. */
-export function storeError(code: StoreErrorCode, cause: string, index: number): StoreError {
+export function createStoreError(code: StoreErrorCode, cause: string, index: number): StoreError {
   return { code, message: kindOf(code).message, cause, index }
 }
 
-/** HTTP status of the answer that carries this error. */
-export function statusOfError(error: StoreError): number {
+export function storeErrorStatus(error: StoreError): number {
   return kindOf(error.code).status
 }
 
 /**
- * Body of an error answer, with its newline at the end; the cause is left out when empty.
+ * Returns the JSON body of an error response, with a trailing newline. An empty cause is omitted.
  *
  * Source: etcd v0.4.9, error/error.go, toJsonString and Write.
  */
-export function renderError(error: StoreError): string {
+export function renderStoreError(error: StoreError): string {
   const cause = error.cause === '' ? '' : `"cause":${quoteJson(error.cause)},`
   const message = quoteJson(error.message)
   return `{"errorCode":${error.code},"message":${message},${cause}"index":${error.index}}\n`
 }
 
 function kindOf(code: StoreErrorCode): StoreErrorKind {
-  return present(STORE_ERRORS.get(code), `error ${code} stands in the table`)
+  return assertDefined(STORE_ERRORS.get(code), `error code ${code} is in STORE_ERRORS`)
 }

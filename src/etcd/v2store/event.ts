@@ -1,6 +1,6 @@
 import type { StoreError } from './error.ts'
 
-/** What an operation did, in etcd's own words. */
+/** The `action` field of a v2 API response. */
 export type StoreAction =
   | 'get'
   | 'set'
@@ -11,37 +11,38 @@ export type StoreAction =
   | 'compareAndSwap'
   | 'compareAndDelete'
 
-/** What an answer shows of one node. */
+/** A node as it appears in a response (upstream's `NodeExtern`). */
 export interface NodeView {
-  /** Whole path from the root; bytes. */
+  /** Absolute path, as a byte string. */
   readonly key: string
-  /** Bytes; null for directories and for the node of a removal. */
+  /** Byte string; null for a directory or a deleted node. */
   readonly value: string | null
   readonly isDirectory: boolean
-  /** Wall clock, microseconds since 1970; null without lifetime. May be `ZERO_TIME_US`. */
+  /** Unix time in microseconds; null without a TTL. May be `ZERO_TIME_US`. */
   readonly expirationUs: number | null
   /**
-   * Seconds left when the view was made, rounded up, on the clock of the machine that made it.
-   * Zero is not shown; an overdue node has a negative number.
+   * Remaining TTL, rounded up, by the local clock when the view was created. Zero is omitted from
+   * the JSON. Negative if the node is past its expiration but not yet deleted.
    */
   readonly ttlSeconds: number
-  /** Children that a listing shows, in its order; null when this is no listing. */
+  /** The children in listing order; null if the node is not being listed. */
   readonly nodes: readonly NodeView[] | null
   readonly modifiedIndex: number
   readonly createdIndex: number
 }
 
-/** One answer of the key space: a change, or (action `get`) a reading. */
+/** The result of a successful store operation: a write, or a read (action `get`). */
 export interface StoreEvent {
   readonly action: StoreAction
   readonly node: NodeView
-  /** The node before the change; null when there was none. */
+  /** The node before the write; null if it did not exist. */
   readonly prevNode: NodeView | null
-  /** A renewed lifetime of 3.4: takes an index but wakes nobody. Never shown. */
+  /**
+   * True for a TTL refresh (3.4), which consumes an index but notifies no watchers. Not serialized.
+   */
   readonly isRefresh: boolean
 }
 
-/** How an operation ended. */
 export type StoreResult =
   | { readonly kind: 'event'; readonly event: StoreEvent }
   | { readonly kind: 'error'; readonly error: StoreError }
@@ -50,7 +51,7 @@ export type StoreResult =
 export const ZERO_TIME_US = -62_135_596_800_000_000
 
 /**
- * Whether the answer to this event is 201 (a key came into being) instead of 200.
+ * Returns true if the event created a key, so the response status is 201 instead of 200.
  *
  * Source: etcd v0.4.9, store/event.go, IsCreated.
  */

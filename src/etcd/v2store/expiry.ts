@@ -2,48 +2,51 @@ import type { Owner, StoreNode } from './node.ts'
 import { compareBytes } from './path.ts'
 import type { VersionTraits } from './version-profile.ts'
 
-/** One key or directory that will expire. */
+/** The expiration time of a key or directory with a TTL. */
 export interface Expiry {
   readonly expirationUs: number
   readonly modifiedIndex: number
   readonly path: string
 }
 
-/** All lifetimes, the one that ends first in front. */
+/** All nodes with a TTL, ordered by expiration time (upstream's `ttlKeyHeap`). */
 export interface ExpiryList {
   readonly owner: Owner
   readonly entries: readonly Expiry[]
 }
 
-interface OwnExpiryList {
+interface MutableExpiryList {
   readonly owner: Owner
   readonly entries: Expiry[]
 }
 
-/** An empty list. */
-export function createExpiries(owner: Owner): ExpiryList {
+export function createExpiryList(owner: Owner): ExpiryList {
   return { owner, entries: [] }
 }
 
-/** The list itself if it is the owner's, else a copy that is. */
-export function ownExpiries(list: ExpiryList, owner: Owner): OwnExpiryList {
-  // The token proves that nobody else holds this list.
-  if (list.owner === owner) return list as OwnExpiryList
+/** Copy-on-write: returns the list if `owner` owns it, otherwise a copy owned by `owner`. */
+export function toMutableExpiries(list: ExpiryList, owner: Owner): MutableExpiryList {
+  // A matching owner token means that the list is not shared.
+  if (list.owner === owner) return list as MutableExpiryList
   return { owner, entries: [...list.entries] }
 }
 
-/** Adds a node's lifetime; nothing for a node without. */
-export function addExpiry(list: OwnExpiryList, node: StoreNode, traits: VersionTraits): void {
+/** Adds the node to the list if it has a TTL. */
+export function addExpiry(list: MutableExpiryList, node: StoreNode, traits: VersionTraits): void {
   const expiry = expiryOf(node)
-  if (expiry !== null) list.entries.splice(placeOf(list, expiry, traits), 0, expiry)
+  if (expiry !== null) list.entries.splice(lowerBound(list, expiry, traits), 0, expiry)
 }
 
-/** Takes a node's lifetime out; nothing for a node without. */
-export function dropExpiry(list: OwnExpiryList, node: StoreNode, traits: VersionTraits): void {
+/** Removes the node from the list if it has a TTL. */
+export function removeExpiry(
+  list: MutableExpiryList,
+  node: StoreNode,
+  traits: VersionTraits,
+): void {
   const expiry = expiryOf(node)
   if (expiry === null) return
-  const place = placeOf(list, expiry, traits)
-  if (list.entries[place]?.path === expiry.path) list.entries.splice(place, 1)
+  const index = lowerBound(list, expiry, traits)
+  if (list.entries[index]?.path === expiry.path) list.entries.splice(index, 1)
 }
 
 function expiryOf(node: StoreNode): Expiry | null {
@@ -51,8 +54,8 @@ function expiryOf(node: StoreNode): Expiry | null {
   return expirationUs === null ? null : { expirationUs, modifiedIndex, path }
 }
 
-/** Position of the first entry that does not come before the given one. */
-function placeOf(list: ExpiryList, expiry: Expiry, traits: VersionTraits): number {
+/** Binary search for the index of the first entry that does not sort before `expiry`. */
+function lowerBound(list: ExpiryList, expiry: Expiry, traits: VersionTraits): number {
   let low = 0
   let high = list.entries.length
   while (low < high) {

@@ -1,8 +1,8 @@
 /**
- * Quotes bytes as Go's JSON encoder does: `&`, `<`, `>` and the line separators escaped, invalid
- * UTF-8 replaced by the text `\ufffd`, everything else unchanged.
+ * Quotes a byte string like Go's JSON encoder: escapes `&`, `<`, `>`, U+2028 and U+2029, and
+ * replaces invalid UTF-8 with the escape `\ufffd`.
  *
- * @param bytes One char per byte.
+ * @param bytes One character per byte.
  */
 export function quoteJson(bytes: string): string {
   if (PLAIN.test(bytes)) return `"${bytes}"`
@@ -15,7 +15,9 @@ export function quoteJson(bytes: string): string {
   return `${quoted}"`
 }
 
-/** Printable ASCII but quote, ampersand, angle brackets and backslash; DEL stays as it is. */
+/**
+ * Strings that need no escaping: DEL and printable ASCII except `"`, `&`, `<`, `>` and backslash.
+ */
 const PLAIN = /^[ !#-%'-;=?-[\]-\x7f]*$/
 
 const SHORT_ESCAPES: ReadonlyMap<string, string> = new Map([
@@ -38,13 +40,14 @@ function escapeSequence(bytes: string, position: number, width: number): string 
   return SHORT_ESCAPES.get(sequence) ?? `\\u${code}`
 }
 
-/** Length of the UTF-8 sequence at a position; 0 when the byte there begins none. */
+/** Returns the length of the UTF-8 sequence at `position`, or 0 if it is invalid. */
 function sequenceLength(bytes: string, position: number): number {
   const lead = bytes.charCodeAt(position)
   if (lead < 0x80) return 1
   const width = lead < 0xc2 ? 0 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : lead < 0xf5 ? 4 : 0
   const second = bytes.charCodeAt(position + 1)
-  // The second byte's narrower ranges keep out overlong forms, surrogates and too great codes.
+  // The narrower ranges for the second byte exclude overlong encodings, surrogates and code points
+  // above U+10FFFF.
   const low = lead === 0xe0 ? 0xa0 : lead === 0xf0 ? 0x90 : 0x80
   const high = lead === 0xed ? 0x9f : lead === 0xf4 ? 0x8f : 0xbf
   if (width === 0 || !(second >= low && second <= high)) return 0

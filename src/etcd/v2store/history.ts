@@ -1,31 +1,31 @@
 import type { NodeView, StoreEvent } from './event.ts'
 import type { Owner } from './node.ts'
-import { isBelow } from './path.ts'
+import { isDescendant } from './path.ts'
 
-/** How many events a store remembers. */
+/** Maximum number of events in a store's history. */
 export const HISTORY_CAPACITY = 1000
 
 /**
- * The last events of a store, one per index. They stand in columns: as objects, three for each event,
- * they would live just long enough to be a burden to the garbage collector.
+ * The store's most recent events, one per index. Their fields are flattened into one array, because
+ * three objects per event would live just long enough to burden the garbage collector.
  */
 export interface History {
   readonly owner: Owner
-  /** Fields of one event after the other; a ring once it is full. */
+  /** Ring buffer with `EVENT_CELLS` cells per event. */
   readonly cells: readonly unknown[]
   readonly count: number
   /** Position of the oldest event. */
   readonly oldest: number
 }
 
-interface OwnHistory {
+interface MutableHistory {
   readonly owner: Owner
   readonly cells: unknown[]
   count: number
   oldest: number
 }
 
-/** Cells of a node, and of an event: what it did, whether it is a renewal, and two nodes. */
+/** Cells per node. An event takes one cell each for `action` and `isRefresh`, plus two nodes. */
 const NODE_CELLS = 7
 const EVENT_CELLS = 2 + 2 * NODE_CELLS
 
@@ -37,7 +37,9 @@ function writeEvent(cells: unknown[], position: number, event: StoreEvent): void
   writeNode(cells, at + 2 + NODE_CELLS, event.prevNode)
 }
 
-/** No node is one without a key. Changes show no listings. */
+/**
+ * A null node is stored as a null key. `nodes` is not stored, since write events have no listing.
+ */
 function writeNode(cells: unknown[], at: number, node: NodeView | null): void {
   cells[at] = node === null ? null : node.key
   cells[at + 1] = node === null ? null : node.value
@@ -64,37 +66,35 @@ function readNode(cells: readonly unknown[], at: number): NodeView | null {
   return { key, value, isDirectory, expirationUs, ttlSeconds, nodes: null, ...indexes } as NodeView
 }
 
-/** What a search of the history gives. */
 export type HistoryMatch =
   | { readonly kind: 'event'; readonly event: StoreEvent }
   | { readonly kind: 'none' }
   | { readonly kind: 'cleared'; readonly oldestIndex: number }
 
-/** What a search of the history asks for. */
 export interface HistoryQuery {
   readonly path: string
   readonly isRecursive: boolean
   readonly sinceIndex: number
-  /** Whether the removal of a directory above the path counts. */
-  readonly showsRemovalAbove: boolean
+  /** Whether the deletion of an ancestor directory matches. */
+  readonly matchesAncestorDelete: boolean
 }
 
-/** A history of the given events, oldest first. */
+/** Creates a history from `events`, which are ordered oldest first. */
 export function createHistory(owner: Owner, events: readonly StoreEvent[] = []): History {
-  const history: OwnHistory = { owner, cells: [], count: 0, oldest: 0 }
-  for (const event of events) remember(history, event)
+  const history: MutableHistory = { owner, cells: [], count: 0, oldest: 0 }
+  for (const event of events) appendToHistory(history, event)
   return history
 }
 
-/** The history itself if it is the owner's, else a copy that is. */
-export function ownHistory(history: History, owner: Owner): OwnHistory {
-  // The token proves that nobody else holds this history.
-  if (history.owner === owner) return history as OwnHistory
+/** Copy-on-write: returns the history if `owner` owns it, otherwise a copy owned by `owner`. */
+export function toMutableHistory(history: History, owner: Owner): MutableHistory {
+  // A matching owner token means that the history is not shared.
+  if (history.owner === owner) return history as MutableHistory
   return { owner, cells: history.cells.slice(), count: history.count, oldest: history.oldest }
 }
 
-/** Adds an event; the oldest makes room. */
-export function remember(history: OwnHistory, event: StoreEvent): void {
+/** Appends an event, evicting the oldest one if the history is full. */
+export function appendToHistory(history: MutableHistory, event: StoreEvent): void {
   const { cells, count, oldest } = history
   if (count < HISTORY_CAPACITY) {
     writeEvent(cells, count, event)
@@ -105,16 +105,16 @@ export function remember(history: OwnHistory, event: StoreEvent): void {
   history.oldest = (oldest + 1) % HISTORY_CAPACITY
 }
 
-/** All events, oldest first. */
-export function eventsOf(history: History): readonly StoreEvent[] {
+/** Returns all events, oldest first. */
+export function historyEvents(history: History): readonly StoreEvent[] {
   return Array.from({ length: history.count }, (_, position) => eventAt(history, position)).filter(
     (event) => event !== undefined,
   )
 }
 
 /**
- * Finds the first event at or after an index that concerns a path. Hidden keys count here, other
- * than in live watches; renewals never do.
+ * Finds the first matching event at or after `sinceIndex`. Unlike live notifications, this includes
+ * hidden keys. TTL refreshes never match.
  *
  * Source: etcd v0.4.9, store/event_history.go, scan.
  */
@@ -126,18 +126,19 @@ export function searchHistory(history: History, query: HistoryQuery): HistoryMat
   if (query.sinceIndex > last) return NO_MATCH
   for (let position = query.sinceIndex - first; position < count; position += 1) {
     const event = eventAt(history, position)
-    if (event !== undefined && concerns(event, query)) return { kind: 'event', event }
+    if (event !== undefined && matchesQuery(event, query)) return { kind: 'event', event }
   }
   return NO_MATCH
 }
 
 /**
- * Shows a node's new expiration in all remembered events that showed its former one.
+ * Overwrites the node's expiration in every retained event that has one for it.
  *
- * Source: etcd v0.4.9, store/node.go, ExpirationAndTTL: events point at the node's own time.
+ * Source: etcd v0.4.9, store/node.go, ExpirationAndTTL: events hold a pointer to the node's
+ * expiration time.
  */
 export function rewriteExpiration(
-  { cells, count }: OwnHistory,
+  { cells, count }: MutableHistory,
   { key, createdIndex }: NodeView,
   expirationUs: number,
 ): void {
@@ -155,12 +156,13 @@ function eventAt({ cells, count, oldest }: History, position: number): StoreEven
   return readEvent(cells, (oldest + position) % HISTORY_CAPACITY)
 }
 
-function concerns(event: StoreEvent, query: HistoryQuery): boolean {
+function matchesQuery(event: StoreEvent, query: HistoryQuery): boolean {
   if (event.isRefresh) return false
   const { key } = event.node
-  if (key === query.path || (query.isRecursive && isBelow(key, query.path))) return true
-  if (!query.showsRemovalAbove || event.prevNode?.isDirectory !== true) return false
+  if (key === query.path || (query.isRecursive && isDescendant(key, query.path))) return true
+  if (!query.matchesAncestorDelete || event.prevNode?.isDirectory !== true) return false
   const isRemoval = event.action === 'delete' || event.action === 'expire'
-  // Upstream compares texts, not components: the removal of /a answers a watch on /ab, too.
+  // Upstream compares string prefixes, not path components: deleting /a also triggers a watch on
+  // /ab.
   return isRemoval && query.path.startsWith(event.prevNode.key)
 }

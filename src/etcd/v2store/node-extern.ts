@@ -1,8 +1,8 @@
 import type { NodeView } from './event.ts'
 import type { StoreNode } from './node.ts'
 
-/** What an answer at a given time shows of a node; not of what is in a directory. */
-export function viewNode(node: StoreNode, nowUs: number): NodeView {
+/** Returns the response form of a node at `nowUs`, without its children. */
+export function toNodeView(node: StoreNode, nowUs: number): NodeView {
   return {
     key: node.path,
     value: node.kind === 'file' ? node.value : null,
@@ -16,24 +16,25 @@ export function viewNode(node: StoreNode, nowUs: number): NodeView {
 }
 
 /**
- * Seconds left, rounded up; an overdue node's are negative and cut towards zero.
+ * Returns the remaining TTL in seconds, rounded up. Past the expiration it is negative, truncated
+ * towards zero.
  *
  * Source: etcd v0.4.9, store/node.go, ExpirationAndTTL.
  */
 export function ttlSecondsAt(expirationUs: number, nowUs: number): number {
-  // The sum turns a negative zero into zero.
+  // Adding 0 turns -0 into 0.
   return Math.ceil((expirationUs - nowUs) / 1_000_000) + 0
 }
 
-/** What the event of a removal shows: the key and its indexes, nothing of what it held. */
-export function viewRemoved(
+/** Returns the `node` of a delete event, which has the key and indexes but no value or TTL. */
+export function toDeletedNodeView(
   node: StoreNode,
-  { index, namesDirectory }: { readonly index: number; readonly namesDirectory: boolean },
+  { index, setsDirFlag }: { readonly index: number; readonly setsDirFlag: boolean },
 ): NodeView {
   return {
     key: node.path,
     value: null,
-    isDirectory: namesDirectory && node.kind === 'directory',
+    isDirectory: setsDirFlag && node.kind === 'directory',
     expirationUs: null,
     ttlSeconds: 0,
     nodes: null,

@@ -1,50 +1,48 @@
 import { foldNumber, hashText } from '../../base/hash.ts'
 
 /**
- * Says whose a changeable part of a store is: only the store that holds the same token may change
- * it in place, any other copies it first. A fork hands out new tokens to both sides, so everything
- * that existed then is shared and never changes again. Compared by identity.
+ * Copy-on-write ownership token, compared by identity. A store may mutate a structure in place only
+ * if it holds the same token; otherwise it copies the structure first. Cloning a store gives both
+ * stores new tokens, so all existing structures become shared and immutable.
  */
 export interface Owner {
   readonly kind: 'owner'
 }
 
 interface NodeFields {
-  /** Clean path from the root; bytes. */
+  /** Normalized absolute path, as a byte string. */
   readonly path: string
   readonly createdIndex: number
   readonly modifiedIndex: number
-  /** Wall clock, microseconds since 1970; null: lives for ever. */
+  /** Unix time in microseconds; null without a TTL. */
   readonly expirationUs: number | null
   /** 32-bit hash of path, value, indexes and expiration; children not included. */
   readonly digest: number
 }
 
-/** A key with a value. Never changed: a write puts another in its place. */
+/** A key with a value. Immutable: a write replaces the node. */
 export interface FileNode extends NodeFields {
   readonly kind: 'file'
-  /** Bytes. */
+  /** Byte string. */
   readonly value: string
 }
 
-/** A directory. Its owner changes it in place. */
+/** A directory node. Only its owner may mutate it. */
 export interface Directory extends NodeFields {
   readonly kind: 'directory'
   readonly owner: Owner
-  /** By name. */
+  /** Keyed by base name. */
   readonly children: ReadonlyMap<string, StoreNode>
   /**
-   * Names in the slots of the one bucket that Go's map has up to eight children; null once a
-   * ninth came: then the order of a listing is anybody's guess, and stays so.
+   * Models the iteration order of a Go map: the child names in the slots of its single bucket.
+   * Becomes null permanently when a ninth child is added; listing order is then fully random.
    */
   readonly slots: readonly (string | null)[] | null
 }
 
-/** A file or a directory. */
 export type StoreNode = FileNode | Directory
 
-/** A directory that its holder may change. */
-export interface OwnDirectory extends NodeFields {
+export interface MutableDirectory extends NodeFields {
   readonly kind: 'directory'
   readonly owner: Owner
   expirationUs: number | null
@@ -53,11 +51,11 @@ export interface OwnDirectory extends NodeFields {
   slots: (string | null)[] | null
 }
 
-/** How many children a Go map of one bucket holds. */
+/** Number of entries in one bucket of a Go map. */
 export const BUCKET_SLOTS = 8
 
-/** What a new node consists of. */
-export interface NodeSeed {
+/** The fields needed to create a file or directory node. */
+export interface NodeInit {
   readonly path: string
   readonly createdIndex: number
   readonly modifiedIndex: number
@@ -65,44 +63,46 @@ export interface NodeSeed {
 }
 
 /**
- * The files that were made last, by their indexes: the members of a cluster make the same ones soon after each
- * other, and may as well share them.
+ * Cache of recently created files, by modified index. The members of a cluster create identical
+ * nodes at about the same time and can share them.
  */
-const lastFiles = new Array<FileNode | undefined>(64).fill(undefined)
+const fileCache = new Array<FileNode | undefined>(64).fill(undefined)
 
-/** Makes a file, or gives one that is the same in all. */
-export function createFile(seed: NodeSeed, value: string): FileNode {
-  const { path, createdIndex, modifiedIndex, expirationUs } = seed
-  const place = modifiedIndex % lastFiles.length
-  const known = lastFiles[place]
-  if (known !== undefined && isLike(known, seed) && known.value === value) return known
-  const digest = digestNode(seed, hashText(value, 1))
+/** Creates a file node, or returns an identical cached one. */
+export function createFile(init: NodeInit, value: string): FileNode {
+  const { path, createdIndex, modifiedIndex, expirationUs } = init
+  const slot = modifiedIndex % fileCache.length
+  const cached = fileCache[slot]
+  if (cached !== undefined && matchesInit(cached, init) && cached.value === value) return cached
+  const digest = digestNode(init, hashText(value, 1))
   const kind = 'file'
   const file = { kind, path, createdIndex, modifiedIndex, expirationUs, digest, value } as const
-  lastFiles[place] = file
+  fileCache[slot] = file
   return file
 }
 
-function isLike(node: StoreNode, seed: NodeSeed): boolean {
-  const isOfTheTime =
-    node.modifiedIndex === seed.modifiedIndex && node.createdIndex === seed.createdIndex
-  return isOfTheTime && node.expirationUs === seed.expirationUs && node.path === seed.path
+function matchesInit(node: StoreNode, init: NodeInit): boolean {
+  const hasSameIndexes =
+    node.modifiedIndex === init.modifiedIndex && node.createdIndex === init.createdIndex
+  return hasSameIndexes && node.expirationUs === init.expirationUs && node.path === init.path
 }
 
-/** Makes an empty directory. */
-export function createDirectory(seed: NodeSeed, owner: Owner): OwnDirectory {
-  const { path, createdIndex, modifiedIndex, expirationUs } = seed
-  const digest = digestNode(seed, 0)
+export function createDirectory(init: NodeInit, owner: Owner): MutableDirectory {
+  const { path, createdIndex, modifiedIndex, expirationUs } = init
+  const digest = digestNode(init, 0)
   const children = new Map<string, StoreNode>()
   const kind = 'directory'
   const slots: (string | null)[] = []
   return { kind, path, createdIndex, modifiedIndex, expirationUs, digest, owner, children, slots }
 }
 
-/** The directory itself if it is the owner's, else a copy that is; children are shared. */
-export function ownDirectory(directory: Directory, owner: Owner): OwnDirectory {
-  // The token proves that nobody else holds this directory.
-  if (directory.owner === owner) return directory as OwnDirectory
+/**
+ * Copy-on-write: returns the directory if `owner` owns it, otherwise a shallow copy owned by
+ * `owner`.
+ */
+export function toMutableDirectory(directory: Directory, owner: Owner): MutableDirectory {
+  // A matching owner token means that the directory is not shared.
+  if (directory.owner === owner) return directory as MutableDirectory
   const { slots } = directory
   return {
     ...directory,
@@ -112,14 +112,17 @@ export function ownDirectory(directory: Directory, owner: Owner): OwnDirectory {
   }
 }
 
-/** Changes a directory's lifetime and nothing else: its modified index stays as it is. */
-export function setDirectoryExpiration(directory: OwnDirectory, expirationUs: number | null): void {
+/** Sets a directory's expiration without changing its modified index. */
+export function setDirectoryExpiration(
+  directory: MutableDirectory,
+  expirationUs: number | null,
+): void {
   directory.expirationUs = expirationUs
   directory.digest = digestNode(directory, 0)
 }
 
-/** Adds a child under a new name, in the first free slot. */
-export function addChild(directory: OwnDirectory, name: string, child: StoreNode): void {
+/** Adds a new child in the first free slot. */
+export function addChild(directory: MutableDirectory, name: string, child: StoreNode): void {
   directory.children.set(name, child)
   if (directory.slots === null) return
   const free = directory.slots.indexOf(null)
@@ -128,13 +131,13 @@ export function addChild(directory: OwnDirectory, name: string, child: StoreNode
   else directory.slots = null
 }
 
-/** Puts another node in a child's place; its slot stays. */
-export function replaceChild(directory: OwnDirectory, name: string, child: StoreNode): void {
+/** Replaces a child, keeping its slot. */
+export function replaceChild(directory: MutableDirectory, name: string, child: StoreNode): void {
   directory.children.set(name, child)
 }
 
-/** Puts another node in a child's place, as if that had been taken out first: in the first free slot. */
-export function supplantChild(directory: OwnDirectory, name: string, child: StoreNode): void {
+/** Replaces a child as if by delete and insert, which moves it to the first free slot. */
+export function reinsertChild(directory: MutableDirectory, name: string, child: StoreNode): void {
   directory.children.set(name, child)
   const { slots } = directory
   const free = slots === null ? -1 : slots.indexOf(null)
@@ -144,26 +147,26 @@ export function supplantChild(directory: OwnDirectory, name: string, child: Stor
   slots[slot] = null
 }
 
-/** Takes a child out and frees its slot. */
-export function dropChild(directory: OwnDirectory, name: string): void {
+/** Removes a child and frees its slot. */
+export function removeChild(directory: MutableDirectory, name: string): void {
   directory.children.delete(name)
   const slot = directory.slots?.indexOf(name) ?? -1
   if (directory.slots !== null && slot >= 0) directory.slots[slot] = null
 }
 
-/** Visits a node and everything below it, children before their directory. */
-export function visitUpwards(top: StoreNode, visit: (node: StoreNode) => void): void {
-  // The last comes first, and goes on to its last child: backwards that is the wanted order.
-  const downwards: StoreNode[] = []
-  const left = [top]
-  for (let node = left.pop(); node !== undefined; node = left.pop()) {
-    downwards.push(node)
-    if (node.kind === 'directory') for (const child of node.children.values()) left.push(child)
+/** Visits a subtree in post-order: children before their directory. */
+export function visitPostOrder(top: StoreNode, visit: (node: StoreNode) => void): void {
+  // Collects the nodes parent first, last child first. The reverse of that order is post-order.
+  const preOrder: StoreNode[] = []
+  const stack = [top]
+  for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
+    preOrder.push(node)
+    if (node.kind === 'directory') for (const child of node.children.values()) stack.push(child)
   }
-  for (let node = downwards.pop(); node !== undefined; node = downwards.pop()) visit(node)
+  for (let node = preOrder.pop(); node !== undefined; node = preOrder.pop()) visit(node)
 }
 
-function digestNode(seed: NodeSeed, value: number): number {
-  const indexes = foldNumber(foldNumber(value, seed.createdIndex), seed.modifiedIndex)
-  return hashText(seed.path, foldNumber(indexes, seed.expirationUs ?? -1))
+function digestNode(init: NodeInit, value: number): number {
+  const indexes = foldNumber(foldNumber(value, init.createdIndex), init.modifiedIndex)
+  return hashText(init.path, foldNumber(indexes, init.expirationUs ?? -1))
 }

@@ -1,91 +1,85 @@
-/** When an operation is carried out. */
-export interface Timed {
-  /** Wall clock of the machine that carries it out, microseconds since 1970; for `ttl` only. */
+/** Options common to all operations that return a node. */
+export interface ClockOptions {
+  /** Local Unix time in microseconds. Used only to compute `ttl` in the response. */
   readonly nowUs: number
 }
 
-/** What a write puts into a node. */
-export interface Written extends Timed {
-  /** Bytes; ignored when a directory is made. */
+/** Options common to all writes. */
+export interface WriteOptions extends ClockOptions {
+  /** Byte string; ignored when creating a directory. */
   readonly value: string
-  /** Wall clock, microseconds since 1970, as it stands in the log entry; null: lives for ever. */
+  /** Unix time in microseconds, taken from the log entry; null for no TTL. */
   readonly expirationUs: number | null
-  /** 3.4 only: keep the value, change the lifetime, wake nobody. Absent means no. */
+  /** 3.4 only: refresh the TTL, keeping the value and notifying no watchers. Default: false. */
   readonly isRefresh?: boolean
 }
 
-/** Options of `setKey`. */
-export interface SetOptions extends Written {
+export interface SetOptions extends WriteOptions {
   readonly isDirectory: boolean
 }
 
-/** Options of `createKey`. */
-export interface CreateOptions extends Written {
+export interface CreateOptions extends WriteOptions {
   readonly isDirectory: boolean
-  /** Make a key below the path, named after the index of its creation (POST). */
+  /** Create an in-order key (POST): a child of the path, named after its created index. */
   readonly isInOrder: boolean
 }
 
-/** Options of `updateKey`. */
-export type UpdateOptions = Written
+export type UpdateOptions = WriteOptions
 
-/** The conditions of a comparison. */
+/** The conditions of a compare-and-swap or compare-and-delete. */
 export interface Comparison {
-  /** Bytes; empty: not compared. */
+  /** Byte string; empty to skip this comparison. */
   readonly prevValue: string
-  /** Modified index; 0: not compared. */
+  /** Expected modified index; 0 to skip this comparison. */
   readonly prevIndex: ComparedIndex
 }
 
-/** Options of `compareAndSwap`. */
-export interface SwapOptions extends Written, Comparison {}
+export interface SwapOptions extends WriteOptions, Comparison {}
 
-/** Options of `compareAndDelete`. */
-export interface CompareAndDeleteOptions extends Timed, Comparison {}
+export interface CompareAndDeleteOptions extends ClockOptions, Comparison {}
 
-/** Options of `removeKey`. */
-export interface RemoveOptions extends Timed {
-  /** Allows the removal of an empty directory. */
+export interface RemoveOptions extends ClockOptions {
+  /** Allow deleting an empty directory. */
   readonly isDirectory: boolean
-  /** Allows the removal of a directory with everything in it. */
+  /** Allow deleting a directory and its contents. */
   readonly isRecursive: boolean
 }
 
-/** Options of `expireKeys`. */
-export interface ExpireOptions extends Timed {
-  /** Leader's wall clock as the sync entry carries it: what is due then or earlier goes. */
+export interface ExpireOptions extends ClockOptions {
+  /**
+   * The leader's wall-clock time from the SYNC entry. Nodes that expire at or before it are
+   * deleted.
+   */
   readonly cutoffUs: number
 }
 
-/** Chance for unsorted listings: a whole number from `low` to `high`, both included. */
+/** Randomness for unsorted listings: returns an integer from `low` to `high`, inclusive. */
 export type ListingDraw = (low: number, high: number) => number
 
-/** Options of `getKey`. */
-export interface GetOptions extends Timed {
+export interface GetOptions extends ClockOptions {
   readonly isRecursive: boolean
-  /** Sort every level bytewise by key; then nothing is drawn. */
+  /** Sort every level by key, in byte order. `draw` is then never called. */
   readonly isSorted: boolean
   /**
-   * Called for every non-empty directory that is listed unsorted, a directory before its
-   * children: once with (0, 7) while it fits eight slots, hidden children counted; else once per
-   * child but one.
+   * Called for each non-empty directory in an unsorted listing, parents first: once with (0, 7) if
+   * the directory fits in eight slots (hidden children included), otherwise n - 1 times for n
+   * children.
    */
   readonly draw: ListingDraw
 }
 
-/** Options of `watchKey`. */
 export interface WatchOptions {
   readonly path: string
-  /** Also changes below the path. */
+  /** Also watch the descendants of the path. */
   readonly isRecursive: boolean
-  /** Stays registered after an event. */
+  /** Keep the watcher registered after an event. */
   readonly isStream: boolean
-  /** First index of interest; 0: whatever comes next. */
+  /** First index to report (`waitIndex`); 0 for the next change. */
   readonly sinceIndex: number
 }
 
 /**
- * The index that a write expects; 0 for none. What is beyond 2^53 stays the text it was: no index is
- * that great, but the refusal names it.
+ * A request's `prevIndex`; 0 for none. A value above 2^53 stays a string: it never matches, but the
+ * error message quotes it.
  */
 export type ComparedIndex = number | string

@@ -1,45 +1,47 @@
-import { type StoreErrorCode, storeError } from './error.ts'
+import { createStoreError, type StoreErrorCode } from './error.ts'
 import type { StoreEvent, StoreResult } from './event.ts'
-import { ownHistory, remember } from './history.ts'
-import { type CountedOperation, type CounterName, countersOfRefusal } from './statistics.ts'
+import { appendToHistory, toMutableHistory } from './history.ts'
+import { type CountedOperation, type CounterName, countersForFailure } from './statistics.ts'
 import type { Store } from './store.ts'
 import { notifyChange } from './watcher-hub.ts'
 
-/** Writes a change that took place into counters and history, and wakes who waits for it. */
+/**
+ * Records a successful write in the statistics and the history, and queues watcher notifications.
+ */
 export function recordChange(store: Store, event: StoreEvent, counter: CounterName): StoreResult {
   store.counters[counter] += 1
-  const history = ownHistory(store.history, store.owner)
-  remember(history, event)
+  const history = toMutableHistory(store.history, store.owner)
+  appendToHistory(history, event)
   store.history = history
   if (!event.isRefresh) store.notifications.push(...notifyChange(store.watchers, event))
   return { kind: 'event', event }
 }
 
-/** Why an operation is refused. */
-export interface Refusal {
+/** The error code and cause of a failed operation. */
+export interface StoreFailure {
   readonly code: StoreErrorCode
   readonly cause: string
 }
 
-/** Counts a refusal and gives the error; the store index stays. */
-export function refuseOperation(
+/** Counts a failed operation and returns its error. The store index does not change. */
+export function failOperation(
   store: Store,
   operation: CountedOperation,
-  { code, cause }: Refusal,
+  { code, cause }: StoreFailure,
 ): StoreResult {
-  for (const counter of countersOfRefusal(store.edition, operation, code)) {
+  for (const counter of countersForFailure(store.etcdVersion, operation, code)) {
     store.counters[counter] += 1
   }
-  return { kind: 'error', error: storeError(code, cause, store.index) }
+  return { kind: 'error', error: createStoreError(code, cause, store.index) }
 }
 
-/** The refusal of a path at which no node is found. */
-export function refusalOf(finding: {
+/** Maps a failed lookup to "Key not found" (100) or "Not a directory" (104). */
+export function toLookupFailure(lookup: {
   readonly kind: 'missing' | 'blocked'
   readonly path: string
-}): Refusal {
-  return { code: finding.kind === 'missing' ? 100 : 104, cause: finding.path }
+}): StoreFailure {
+  return { code: lookup.kind === 'missing' ? 100 : 104, cause: lookup.path }
 }
 
-/** The refusal of a change of the root or of a namespace. */
-export const READ_ONLY: Refusal = { code: 107, cause: '/' }
+/** The error for a write to the root or to a namespace directory. */
+export const READ_ONLY_FAILURE: StoreFailure = { code: 107, cause: '/' }

@@ -1,53 +1,54 @@
 import { cleanPath } from '../../base/go/path.ts'
 import { memoize } from '../../base/memoize.ts'
 
-/** Paths that are remembered: members come back to those of a small key space all the time. */
-const MAX_PATHS = 1024
+/** Size of the path caches. Workloads tend to reuse a small set of keys. */
+const MAX_CACHED_PATHS = 1024
 
 /**
- * Gives the path from the root without empty, `.` and `..` components or a slash at its end.
+ * Returns the absolute path without empty, `.` or `..` components and without a trailing slash.
  *
- * @param path Bytes; a slash in front may be missing. The empty path gives `/`.
+ * @param path Byte string; the leading slash is optional. An empty path yields `/`.
  *
- * Source: Go, path.Clean(path.Join("/", key)), as etcd v0.4.9 store/store.go applies it.
+ * Source: Go, path.Clean(path.Join("/", key)), as used in etcd v0.4.9 store/store.go.
  */
 export const normalizeKey: (path: string) => string = memoize(
   (path: string) => cleanPath(`/${path}`),
-  { maxEntries: MAX_PATHS },
+  { maxEntries: MAX_CACHED_PATHS },
 )
 
-/** Path of a child. */
 export function joinPath(directory: string, name: string): string {
   return directory === '/' ? `/${name}` : `${directory}/${name}`
 }
 
-/** Last component of a clean path; empty for the root. */
+/** Returns the last component of a normalized path; empty for the root. */
 export function baseName(path: string): string {
-  // Not cut out anew: V8 would have to hash it before it can look for it in a directory.
-  return componentsOf(path).at(-1) ?? ''
+  // Reuses the cached component: V8 would have to hash a new substring for every Map lookup.
+  return splitPath(path).at(-1) ?? ''
 }
 
-/** Whether listings leave a clean path out: its last component begins with an underscore. */
+/**
+ * Returns true if the last component starts with an underscore, which hides the node from listings.
+ */
 export function isHidden(path: string): boolean {
   return path.startsWith('_', path.lastIndexOf('/') + 1)
 }
 
 /**
- * The components of a clean path; none for the root. Each member of a cluster takes a changed path
- * apart four times.
+ * Splits a normalized path into components; the root has none. Memoized because each member splits
+ * a path four times per write.
  */
-export const componentsOf: (path: string) => readonly string[] = memoize(
+export const splitPath: (path: string) => readonly string[] = memoize(
   (path: string) => (path === '/' ? [] : path.slice(1).split('/')),
-  { maxEntries: MAX_PATHS },
+  { maxEntries: MAX_CACHED_PATHS },
 )
 
-/** Whether a path lies below a directory, both clean. */
-export function isBelow(path: string, directory: string): boolean {
+/** Returns true if `path` is a descendant of `directory`. Both must be normalized. */
+export function isDescendant(path: string, directory: string): boolean {
   return directory === '/' ? path !== '/' : path.startsWith(`${directory}/`)
 }
 
 /**
- * Whether what lies between a watched path and a changed key is hidden from the watcher.
+ * Returns true if the part of `key` below the watched path contains a hidden component.
  *
  * Source: etcd v0.4.9, store/watcher_hub.go, isHidden.
  */
@@ -57,7 +58,7 @@ export function isHiddenBelow(key: string, watched: string): boolean {
   return rest.startsWith('_') || rest.includes('/_')
 }
 
-/** Orders bytes as Go does; total. */
+/** Compares byte strings in Go's string order. */
 export function compareBytes(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }

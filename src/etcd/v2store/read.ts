@@ -1,73 +1,77 @@
-import { present } from '../../base/assert.ts'
+import { assertDefined } from '../../base/assert.ts'
 import type { NodeView, StoreResult } from './event.ts'
 import { BUCKET_SLOTS, type Directory, type StoreNode } from './node.ts'
-import { viewNode } from './node-extern.ts'
+import { toNodeView } from './node-extern.ts'
 import type { GetOptions, ListingDraw } from './options.ts'
-import { refusalOf, refuseOperation } from './outcome.ts'
+import { failOperation, toLookupFailure } from './outcome.ts'
 import { compareBytes, isHidden, normalizeKey } from './path.ts'
 import type { Store } from './store.ts'
 import { findNode } from './tree.ts'
 
 /**
- * Reads a key, or lists a directory without its hidden children. Counts in the statistics.
- * Errors: 100 (cause: the first missing component), 104 (cause: the file in the way).
+ * Reads a key, or lists a directory without its hidden children. Updates the statistics.
+ *
+ * Errors: 100 (cause: the first missing component), 104 (cause: the component that is a file).
  *
  * Source: etcd v0.4.9, store/store.go, Get; store/node_extern.go, loadInternalNode.
  */
 export function getKey(store: Store, path: string, options: GetOptions): StoreResult {
-  const finding = findNode(store, normalizeKey(path))
-  if (finding.kind !== 'found') return refuseOperation(store, 'gets', refusalOf(finding))
+  const lookup = findNode(store, normalizeKey(path))
+  if (lookup.kind !== 'found') return failOperation(store, 'gets', toLookupFailure(lookup))
   store.counters.getsSuccess += 1
-  const node = listNode(finding.node, options)
+  const node = listNode(lookup.node, options)
   return { kind: 'event', event: { action: 'get', node, prevNode: null, isRefresh: false } }
 }
 
-/** The node at a path, or undefined; counts nowhere. For what the server itself looks up. */
-export function lookUp(store: Store, path: string): StoreNode | undefined {
-  const finding = findNode(store, normalizeKey(path))
-  return finding.kind === 'found' ? finding.node : undefined
+/** Returns the node at `path` without updating the statistics. For the server's internal reads. */
+export function peekNode(store: Store, path: string): StoreNode | undefined {
+  const lookup = findNode(store, normalizeKey(path))
+  return lookup.kind === 'found' ? lookup.node : undefined
 }
 
-/** A directory's children, hidden ones included, sorted by key; none where no directory is. */
-export function childrenOf(store: Store, path: string): readonly StoreNode[] {
-  const node = lookUp(store, path)
+/**
+ * Returns a directory's children, including hidden ones, sorted by key. Empty if `path` is not a
+ * directory.
+ */
+export function listChildren(store: Store, path: string): readonly StoreNode[] {
+  const node = peekNode(store, path)
   if (node?.kind !== 'directory') return []
   return [...node.children.values()].sort((a, b) => compareBytes(a.path, b.path))
 }
 
-/** How many files listings show below a directory, those of its directories included. */
+/** Counts the non-hidden files under a directory, recursively. */
 export function countFiles(store: Store, path: string): number {
-  const top = lookUp(store, path)
-  const left = top === undefined ? [] : [top]
+  const top = peekNode(store, path)
+  const stack = top === undefined ? [] : [top]
   let count = 0
-  for (let node = left.pop(); node !== undefined; node = left.pop()) {
+  for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
     if (node.kind === 'file') count += 1
-    else for (const child of node.children.values()) if (!isHidden(child.path)) left.push(child)
+    else for (const child of node.children.values()) if (!isHidden(child.path)) stack.push(child)
   }
   return count
 }
 
-/** A directory can be thousands of levels deep: no function may call itself for each. */
+/** Iterative, because a tree thousands of levels deep would overflow the call stack. */
 function listNode(top: StoreNode, options: GetOptions): NodeView {
   const views: NodeView[] = []
-  const left: { readonly node: StoreNode; readonly into: NodeView[] }[] = [
+  const stack: { readonly node: StoreNode; readonly into: NodeView[] }[] = [
     { node: top, into: views },
   ]
-  for (let next = left.pop(); next !== undefined; next = left.pop()) {
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { node, into } = next
-    const view = viewNode(node, options.nowUs)
+    const view = toNodeView(node, options.nowUs)
     if (node.kind === 'file' || !(node === top || options.isRecursive)) {
       into.push(view)
       continue
     }
-    const children = options.isSorted ? sortedChildren(node) : drawOrder(node, options.draw)
+    const children = options.isSorted ? sortedChildren(node) : mapIterationOrder(node, options.draw)
     const nodes: NodeView[] = []
     into.push({ ...view, nodes })
     for (const child of children.reverse()) {
-      if (!isHidden(child.path)) left.push({ node: child, into: nodes })
+      if (!isHidden(child.path)) stack.push({ node: child, into: nodes })
     }
   }
-  return present(views[0], 'a node has a view')
+  return assertDefined(views[0], 'the listing contains its top node')
 }
 
 function sortedChildren(directory: Directory): StoreNode[] {
@@ -75,10 +79,10 @@ function sortedChildren(directory: Directory): StoreNode[] {
 }
 
 /**
- * The order in which Go walks a map: up to eight children in the order of their slots, beginning
- * at a drawn one; more of them in any order.
+ * Returns the children in Go's map iteration order: up to eight in slot order from a random
+ * starting slot, more than eight shuffled.
  */
-function drawOrder(directory: Directory, draw: ListingDraw): StoreNode[] {
+function mapIterationOrder(directory: Directory, draw: ListingDraw): StoreNode[] {
   const { slots, children } = directory
   if (children.size === 0) return []
   if (slots === null) return shuffle([...children.values()], draw)
@@ -93,10 +97,10 @@ function drawOrder(directory: Directory, draw: ListingDraw): StoreNode[] {
 }
 
 function shuffle(nodes: StoreNode[], draw: ListingDraw): StoreNode[] {
-  const left = nodes
+  const remaining = nodes
   const ordered: StoreNode[] = []
-  while (left.length > 1) {
-    ordered.push(...left.splice(draw(0, left.length - 1), 1))
+  while (remaining.length > 1) {
+    ordered.push(...remaining.splice(draw(0, remaining.length - 1), 1))
   }
-  return [...ordered, ...left]
+  return [...ordered, ...remaining]
 }

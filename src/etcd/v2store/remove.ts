@@ -1,38 +1,46 @@
 import { assert } from '../../base/assert.ts'
 import type { StoreEvent, StoreResult } from './event.ts'
 import type { StoreNode } from './node.ts'
-import { viewNode, viewRemoved } from './node-extern.ts'
+import { toDeletedNodeView, toNodeView } from './node-extern.ts'
 import type { CompareAndDeleteOptions, ExpireOptions, RemoveOptions } from './options.ts'
-import { READ_ONLY, type Refusal, recordChange, refusalOf, refuseOperation } from './outcome.ts'
+import {
+  failOperation,
+  READ_ONLY_FAILURE,
+  recordChange,
+  type StoreFailure,
+  toLookupFailure,
+} from './outcome.ts'
 import { normalizeKey } from './path.ts'
 import type { Store } from './store.ts'
 import { findNode, removeNode } from './tree.ts'
-import { traitsOf } from './version-profile.ts'
+import { storeTraits } from './version-profile.ts'
 import { notifyRemoval } from './watcher-hub.ts'
-import { describeDifference } from './write.ts'
+import { formatCompareFailure } from './write.ts'
 
 /**
- * Removes a key, or a directory if the options allow it.
- * Errors: 100, 102 (a directory), 104, 107, 108 (not empty).
+ * Deletes a key, or a directory if the options allow it.
+ *
+ * Errors: 100, 102 (is a directory), 104, 107, 108 (not empty).
  *
  * Source: etcd v0.4.9, store/store.go, Delete.
  */
 export function removeKey(store: Store, path: string, options: RemoveOptions): StoreResult {
   const key = normalizeKey(path)
-  if (traitsOf(store.edition).readOnlyPaths.has(key)) {
-    return refuseOperation(store, 'delete', READ_ONLY)
+  if (storeTraits(store.etcdVersion).readOnlyPaths.has(key)) {
+    return failOperation(store, 'delete', READ_ONLY_FAILURE)
   }
-  const finding = findNode(store, key)
-  if (finding.kind !== 'found') return refuseOperation(store, 'delete', refusalOf(finding))
-  const refusal = refusalOfRemoval(finding.node, options)
-  if (refusal !== null) return refuseOperation(store, 'delete', refusal)
-  const event = takeOut(store, finding.node, { action: 'delete', nowUs: options.nowUs })
+  const lookup = findNode(store, key)
+  if (lookup.kind !== 'found') return failOperation(store, 'delete', toLookupFailure(lookup))
+  const failure = validateRemoval(lookup.node, options)
+  if (failure !== null) return failOperation(store, 'delete', failure)
+  const event = deleteAndNotify(store, lookup.node, { action: 'delete', nowUs: options.nowUs })
   return recordChange(store, event, 'deleteSuccess')
 }
 
 /**
- * Removes a key if all given conditions hold.
- * Errors: 100, 101 (cause: what differs), 102 (a directory, the root too), 104.
+ * Deletes a key if all the given conditions hold.
+ *
+ * Errors: 100, 101 (cause: the failed comparisons), 102 (is a directory, including the root), 104.
  *
  * Source: etcd v0.4.9, store/store.go, CompareAndDelete.
  */
@@ -42,25 +50,26 @@ export function compareAndDelete(
   options: CompareAndDeleteOptions,
 ): StoreResult {
   const key = normalizeKey(path)
-  const finding = findNode(store, key)
-  if (finding.kind !== 'found') {
-    return refuseOperation(store, 'compareAndDelete', refusalOf(finding))
+  const lookup = findNode(store, key)
+  if (lookup.kind !== 'found') {
+    return failOperation(store, 'compareAndDelete', toLookupFailure(lookup))
   }
-  const { node } = finding
+  const { node } = lookup
   if (node.kind === 'directory') {
-    return refuseOperation(store, 'compareAndDelete', { code: 102, cause: key })
+    return failOperation(store, 'compareAndDelete', { code: 102, cause: key })
   }
-  const difference = describeDifference(node, options)
+  const difference = formatCompareFailure(node, options)
   if (difference !== '') {
-    return refuseOperation(store, 'compareAndDelete', { code: 101, cause: difference })
+    return failOperation(store, 'compareAndDelete', { code: 101, cause: difference })
   }
-  const event = takeOut(store, node, { action: 'compareAndDelete', nowUs: options.nowUs })
+  const event = deleteAndNotify(store, node, { action: 'compareAndDelete', nowUs: options.nowUs })
   return recordChange(store, event, 'compareAndDeleteSuccess')
 }
 
 /**
- * Removes every key and directory that is due at the cutoff, soonest first, and gives one event
- * each; what lies in a directory goes with it, unmentioned. Costs nothing when none is due.
+ * Deletes every node that expires at or before the cutoff, earliest first, and returns one event
+ * for each. The contents of an expired directory get no events of their own. O(1) if nothing has
+ * expired.
  *
  * Source: etcd v0.4.9, store/store.go, DeleteExpiredKeys.
  */
@@ -70,9 +79,9 @@ export function expireKeys(store: Store, options: ExpireOptions): readonly Store
   for (;;) {
     const first = store.expiries.entries[0]
     if (first === undefined || first.expirationUs > options.cutoffUs) return events
-    const finding = findNode(store, first.path)
-    assert(finding.kind === 'found', 'every lifetime belongs to a node')
-    const event = takeOut(store, finding.node, { action: 'expire', nowUs: options.nowUs })
+    const lookup = findNode(store, first.path)
+    assert(lookup.kind === 'found', 'every expiry entry refers to an existing node')
+    const event = deleteAndNotify(store, lookup.node, { action: 'expire', nowUs: options.nowUs })
     recordChange(store, event, 'expireCount')
     events.push(event)
   }
@@ -80,7 +89,7 @@ export function expireKeys(store: Store, options: ExpireOptions): readonly Store
 
 const NONE: readonly StoreEvent[] = []
 
-function refusalOfRemoval(node: StoreNode, options: RemoveOptions): Refusal | null {
+function validateRemoval(node: StoreNode, options: RemoveOptions): StoreFailure | null {
   if (node.kind === 'file') return null
   if (!options.isDirectory && !options.isRecursive) return { code: 102, cause: node.path }
   if (node.children.size > 0 && !options.isRecursive) return { code: 108, cause: node.path }
@@ -92,15 +101,15 @@ interface Removal {
   readonly nowUs: number
 }
 
-/** Takes a node out, and tells at once those who watch a path that goes with it. */
-function takeOut(store: Store, node: StoreNode, { action, nowUs }: Removal): StoreEvent {
+/** Deletes a node and notifies the watchers of every path deleted with it. */
+function deleteAndNotify(store: Store, node: StoreNode, { action, nowUs }: Removal): StoreEvent {
   const index = store.index + 1
   store.index = index
-  const namesDirectory = action === 'delete' || traitsOf(store.edition).expireNamesDirectory
+  const setsDirFlag = action === 'delete' || storeTraits(store.etcdVersion).expireSetsDirFlag
   const event: StoreEvent = {
     action,
-    node: viewRemoved(node, { index, namesDirectory }),
-    prevNode: viewNode(node, nowUs),
+    node: toDeletedNodeView(node, { index, setsDirFlag }),
+    prevNode: toNodeView(node, nowUs),
     isRefresh: false,
   }
   removeNode(store, node, (path) => {

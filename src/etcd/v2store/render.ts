@@ -4,14 +4,15 @@ import { quoteJson } from './go-json-quote.ts'
 import { type Store, storeStatistics } from './store.ts'
 
 /**
- * JSON of an event, members in upstream's order, zeros and empty listings left out; no newline.
- * Bytes.
+ * Encodes an event as a JSON byte string without a trailing newline. Fields are in upstream's
+ * order; zero values and empty listings are omitted.
  *
- * @param namespace Taken off the front of every key (3.4: `/1`); what is empty then is left out.
+ * @param namespace Prefix to strip from every key (`/1` in 3.4). A key that becomes empty is
+ *   omitted.
  *
  * Source: etcd v0.4.9, store/event.go and store/node_extern.go.
  */
-export function renderEvent(event: StoreEvent, namespace = ''): string {
+export function renderStoreEvent(event: StoreEvent, namespace = ''): string {
   const node = renderNode(event.node, namespace)
   const before =
     event.prevNode === null ? '' : `,"prevNode":${renderNode(event.prevNode, namespace)}`
@@ -19,35 +20,37 @@ export function renderEvent(event: StoreEvent, namespace = ''): string {
 }
 
 /**
- * JSON of the counters of `/v2/stats/store`; no newline.
+ * Returns the JSON body of `/v2/stats/store`, without a trailing newline.
  *
  * Source: etcd v0.4.9, store/stats.go, toJson.
  */
-export function renderStatistics(store: Store): string {
+export function renderStoreStatistics(store: Store): string {
   return JSON.stringify(storeStatistics(store))
 }
 
-/** Piece by piece: a directory can be thousands of levels deep, and each holds all that is below. */
+/**
+ * Uses an explicit stack and joins the chunks once, because a tree can be thousands of levels deep.
+ */
 function renderNode(top: NodeView, namespace: string): string {
   if (top.nodes === null) return renderLeaf(top, namespace)
-  const pieces: string[] = []
-  const left: (NodeView | string)[] = [top]
-  for (let next = left.pop(); next !== undefined; next = left.pop()) {
-    if (typeof next === 'string') pieces.push(next)
+  const chunks: string[] = []
+  const stack: (NodeView | string)[] = [top]
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
+    if (typeof next === 'string') chunks.push(next)
     else if (next.nodes === null || next.nodes.length === 0)
-      pieces.push(renderLeaf(next, namespace))
+      chunks.push(renderLeaf(next, namespace))
     else {
       const indexes = renderIndexes(next)
-      pieces.push(`{${renderContent(next, namespace)}"nodes":[`)
-      left.push(indexes === '' ? ']}' : `],${indexes}}`)
-      for (let place = next.nodes.length - 1; place >= 0; place -= 1) {
-        const node = next.nodes[place]
-        if (node !== undefined) left.push(node)
-        if (place > 0) left.push(',')
+      chunks.push(`{${renderContent(next, namespace)}"nodes":[`)
+      stack.push(indexes === '' ? ']}' : `],${indexes}}`)
+      for (let index = next.nodes.length - 1; index >= 0; index -= 1) {
+        const node = next.nodes[index]
+        if (node !== undefined) stack.push(node)
+        if (index > 0) stack.push(',')
       }
     }
   }
-  return pieces.join('')
+  return chunks.join('')
 }
 
 function renderLeaf(view: NodeView, namespace: string): string {
@@ -56,20 +59,20 @@ function renderLeaf(view: NodeView, namespace: string): string {
   return indexes === '' ? `{${content.slice(0, -1)}}` : `{${content}${indexes}}`
 }
 
-/** What stands before the nodes; each member ends in a comma. */
+/** Renders the fields that precede `nodes`, each with a trailing comma. */
 function renderContent(view: NodeView, namespace: string): string {
   const key = view.key.slice(namespace.length)
-  let members = key === '' ? '' : `"key":${quoteJson(key)},`
-  if (view.value !== null) members += `"value":${quoteJson(view.value)},`
-  if (view.isDirectory) members += '"dir":true,'
+  let fields = key === '' ? '' : `"key":${quoteJson(key)},`
+  if (view.value !== null) fields += `"value":${quoteJson(view.value)},`
+  if (view.isDirectory) fields += '"dir":true,'
   if (view.expirationUs !== null) {
-    members += `"expiration":"${formatRfc3339(view.expirationUs, 9)}",`
+    fields += `"expiration":"${formatRfc3339(view.expirationUs, 9)}",`
   }
-  if (view.ttlSeconds !== 0) members += `"ttl":${view.ttlSeconds},`
-  return members
+  if (view.ttlSeconds !== 0) fields += `"ttl":${view.ttlSeconds},`
+  return fields
 }
 
-/** What stands behind the nodes. */
+/** Renders the fields that follow `nodes`. */
 function renderIndexes({ modifiedIndex, createdIndex }: NodeView): string {
   const modified = modifiedIndex === 0 ? '' : `"modifiedIndex":${modifiedIndex}`
   if (createdIndex === 0) return modified

@@ -1,24 +1,23 @@
 import type { StoreEvent } from './event.ts'
-import { createExpiries } from './expiry.ts'
-import { createHistory, eventsOf } from './history.ts'
-import { createDirectory, createFile, type NodeSeed, visitUpwards } from './node.ts'
+import { createExpiryList } from './expiry.ts'
+import { createHistory, historyEvents } from './history.ts'
+import { createDirectory, createFile, type NodeInit, visitPostOrder } from './node.ts'
 import { compareBytes } from './path.ts'
 import type { StoreStatistics } from './statistics.ts'
 import { createStore, type Store, storeStatistics } from './store.ts'
 import { insertNode } from './tree.ts'
 import type { StoreProfile } from './version-profile.ts'
 
-/** A node in a snapshot. */
-export interface SavedNode extends NodeSeed {
-  /** Bytes; null: a directory. */
+export interface SavedNode extends NodeInit {
+  /** Byte string; null for a directory. */
   readonly value: string | null
 }
 
-/** A store at one moment, without its watchers; immutable. */
+/** An immutable snapshot of a store. Watchers are not included. */
 export interface SavedStore {
-  readonly edition: StoreProfile
+  readonly etcdVersion: StoreProfile
   readonly index: number
-  /** All but the root, sorted by path: a directory comes before what is in it. */
+  /** All nodes except the root, sorted by path, so a directory precedes its contents. */
   readonly nodes: readonly SavedNode[]
   /** Oldest first. */
   readonly events: readonly StoreEvent[]
@@ -26,40 +25,40 @@ export interface SavedStore {
 }
 
 /**
- * Writes down everything that outlives a restart from a snapshot; the history does.
+ * Takes a snapshot of the store, including its event history.
  *
  * Source: etcd v0.4.9, store/store.go, Save.
  */
 export function saveStore(store: Store): SavedStore {
   const nodes: SavedNode[] = []
-  visitUpwards(store.root, (node) => {
+  visitPostOrder(store.root, (node) => {
     if (node === store.root) return
     const { path, createdIndex, modifiedIndex, expirationUs } = node
     const value = node.kind === 'file' ? node.value : null
     nodes.push({ path, createdIndex, modifiedIndex, expirationUs, value })
   })
   return {
-    edition: store.edition,
+    etcdVersion: store.etcdVersion,
     index: store.index,
     nodes: nodes.sort((a, b) => compareBytes(a.path, b.path)),
-    events: eventsOf(store.history),
+    events: historyEvents(store.history),
     statistics: storeStatistics(store),
   }
 }
 
 /**
- * Builds the store of a snapshot. Children take their slots sorted by name, since upstream reads
- * them back from JSON; so listings may come in another order than before.
+ * Restores a store from a snapshot. Children are inserted in name order, as when upstream decodes
+ * the JSON, so unsorted listings may change order.
  *
  * Source: etcd v0.4.9, store/store.go, Recovery.
  */
 export function recoverStore(saved: SavedStore): Store {
-  const store = createStore(saved.edition)
-  const blank = { path: '/', createdIndex: 0, modifiedIndex: 0, expirationUs: null }
-  store.root = createDirectory(blank, store.owner)
+  const store = createStore(saved.etcdVersion)
+  const rootInit = { path: '/', createdIndex: 0, modifiedIndex: 0, expirationUs: null }
+  store.root = createDirectory(rootInit, store.owner)
   store.contentDigest = 0
   store.index = saved.index
-  store.expiries = createExpiries(store.owner)
+  store.expiries = createExpiryList(store.owner)
   store.history = createHistory(store.owner, saved.events)
   for (const node of saved.nodes) {
     const directory = node.value === null ? createDirectory(node, store.owner) : null

@@ -3,7 +3,7 @@ import type { StoreErrorCode } from './error.ts'
 import type { StoreProfile } from './version-profile.ts'
 
 /**
- * Counters of `/v2/stats/store`, members in the order of the answer.
+ * The counters of `/v2/stats/store`, in response order.
  *
  * Source: etcd v0.4.9, store/stats.go.
  */
@@ -26,13 +26,11 @@ export interface StoreStatistics {
   readonly watchers: number
 }
 
-/** Name of a counter that operations raise. */
 export type CounterName = Exclude<keyof StoreStatistics, 'watchers'>
 
-/** The counters as a store keeps them. */
 export type Counters = { [Name in CounterName]: number }
 
-/** An operation that can be refused, as the counters tell them apart. */
+/** The operations that have a success counter and a failure counter. */
 export type CountedOperation =
   | 'gets'
   | 'sets'
@@ -42,7 +40,6 @@ export type CountedOperation =
   | 'compareAndSwap'
   | 'compareAndDelete'
 
-/** All counters at zero. */
 export function createCounters(): Counters {
   return {
     getsSuccess: 0,
@@ -64,13 +61,13 @@ export function createCounters(): Counters {
 }
 
 /**
- * Counters that a refused operation raises. The editions disagree where a refusal comes before
- * the counting (0.4: nothing is counted) or past it (3.4: counted as a success).
+ * Returns the counters that a failed operation increments. Some failures are not counted in 0.4 and
+ * are counted as successes in 3.4.
  *
  * Source: etcd v0.4.9 and v3.4, store/store.go, the `Stats.Inc` calls of each operation.
  */
-export function countersOfRefusal(
-  edition: StoreProfile,
+export function countersForFailure(
+  etcdVersion: StoreProfile,
   operation: CountedOperation,
   code: StoreErrorCode,
 ): readonly CounterName[] {
@@ -84,29 +81,29 @@ export function countersOfRefusal(
     case 'update':
     case 'delete':
     case 'compareAndSwap':
-      return countersOfChange(edition, operation, code)
+      return countersForFailedWrite(etcdVersion, operation, code)
     case 'compareAndDelete':
-      return countersOfCompareAndDelete(edition, code)
+      return countersForFailedCompareAndDelete(etcdVersion, code)
     default:
       return unreachable(operation)
   }
 }
 
-function countersOfChange(
-  edition: StoreProfile,
+function countersForFailedWrite(
+  etcdVersion: StoreProfile,
   operation: 'update' | 'delete' | 'compareAndSwap',
   code: StoreErrorCode,
 ): readonly CounterName[] {
-  if (code === 107) return edition === '0.4' ? [] : [`${operation}Success`]
-  if (edition === '3.4' && operation === 'update' && code === 102) return ['updateSuccess']
+  if (code === 107) return etcdVersion === '0.4' ? [] : [`${operation}Success`]
+  if (etcdVersion === '3.4' && operation === 'update' && code === 102) return ['updateSuccess']
   return [`${operation}Fail`]
 }
 
-function countersOfCompareAndDelete(
-  edition: StoreProfile,
+function countersForFailedCompareAndDelete(
+  etcdVersion: StoreProfile,
   code: StoreErrorCode,
 ): readonly CounterName[] {
-  if (edition === '3.4') {
+  if (etcdVersion === '3.4') {
     return code === 101 || code === 102 ? ['compareAndDeleteSuccess'] : ['compareAndDeleteFail']
   }
   return code === 102 ? ['compareAndSwapFail'] : ['compareAndDeleteFail']

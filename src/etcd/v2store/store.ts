@@ -1,55 +1,64 @@
+// The v2 store: a tree of directories and keys with TTLs, an event history and watchers.
+//
+// `Store` is plain data. `read.ts`, `write.ts`, `remove.ts` and `watch.ts` implement the
+// operations, on top of `tree.ts` and `node.ts`. Reads and writes return a `StoreResult`, which
+// `render.ts` and `error.ts` encode as JSON. Structures are copy-on-write (see `Owner`), so forking
+// a simulation is cheap. `version-profile.ts` lists the differences between etcd 0.4 and 3.4.
+//
+// Upstream: `store` in etcd v0.4.9, `etcdserver/api/v2store` in v3.4.
+
 import { foldNumber } from '../../base/hash.ts'
-import { createExpiries, type ExpiryList } from './expiry.ts'
+import { createExpiryList, type ExpiryList } from './expiry.ts'
 import { createHistory, type History } from './history.ts'
 import { addChild, createDirectory, type Directory, type Owner } from './node.ts'
 import { baseName } from './path.ts'
 import { type Counters, createCounters, type StoreStatistics } from './statistics.ts'
-import { type StoreProfile, traitsOf } from './version-profile.ts'
+import { type StoreProfile, storeTraits } from './version-profile.ts'
 import {
-  cloneWatchers,
-  createWatchers,
+  cloneWatcherHub,
+  createWatcherHub,
   type Notification,
-  type WatcherTable,
+  type WatcherHub,
 } from './watcher-hub.ts'
 
 /**
- * The v2 key space of one machine: plain data, owned by its machine, changed in place by the
- * operations of this folder. It sees no clock and no chance; both are handed in.
+ * One member's v2 store, mutated in place by the operations in this folder. The caller supplies
+ * time and randomness.
  */
 export interface Store {
-  readonly edition: StoreProfile
-  /** Changes of keys so far. */
+  readonly etcdVersion: StoreProfile
+  /** The store index, incremented by every write. */
   index: number
   root: Directory
   expiries: ExpiryList
   history: History
-  readonly watchers: WatcherTable
-  /** Events that waiting clients have not been told yet. */
+  readonly watchers: WatcherHub
+  /** Watch events that have not been delivered yet. */
   notifications: Notification[]
   readonly counters: Counters
-  /** Sum of all nodes' digests, the root's left out. */
+  /** Sum of the digests of all nodes except the root. */
   contentDigest: number
   owner: Owner
 }
 
-/** An empty key space of an edition, with that edition's namespaces. */
-export function createStore(edition: StoreProfile): Store {
+/** Creates an empty store with the namespace directories of the given etcd version. */
+export function createStore(etcdVersion: StoreProfile): Store {
   const owner: Owner = { kind: 'owner' }
-  const blank = { createdIndex: 0, modifiedIndex: 0, expirationUs: null }
-  const root = createDirectory({ path: '/', ...blank }, owner)
+  const defaults = { createdIndex: 0, modifiedIndex: 0, expirationUs: null }
+  const root = createDirectory({ path: '/', ...defaults }, owner)
   let contentDigest = 0
-  for (const path of traitsOf(edition).namespaces) {
-    const namespace = createDirectory({ path, ...blank }, owner)
+  for (const path of storeTraits(etcdVersion).namespaces) {
+    const namespace = createDirectory({ path, ...defaults }, owner)
     contentDigest = (contentDigest + namespace.digest) | 0
     addChild(root, baseName(path), namespace)
   }
   return {
-    edition,
+    etcdVersion,
     index: 0,
     root,
-    expiries: createExpiries(owner),
+    expiries: createExpiryList(owner),
     history: createHistory(owner),
-    watchers: createWatchers(),
+    watchers: createWatcherHub(),
     notifications: [],
     counters: createCounters(),
     contentDigest,
@@ -58,15 +67,15 @@ export function createStore(edition: StoreProfile): Store {
 }
 
 /**
- * A store that goes its own way from here. Cheap for any number of keys: both sides share what
- * exists, and each copies a directory before it first changes it. Watchers come along.
+ * Returns an independent copy, including watchers. The cost does not depend on the number of keys:
+ * both stores share all nodes and copy a directory on its first write.
  */
 export function cloneStore(store: Store): Store {
-  // The original gives up its ownership, too, or it would change what the copy now sees.
+  // The original needs a new token too, or it would mutate structures shared with the copy.
   store.owner = { kind: 'owner' }
   return {
     ...store,
-    watchers: cloneWatchers(store.watchers),
+    watchers: cloneWatcherHub(store.watchers),
     notifications: [...store.notifications],
     counters: { ...store.counters },
     owner: { kind: 'owner' },
@@ -74,8 +83,8 @@ export function cloneStore(store: Store): Store {
 }
 
 /**
- * 32-bit hash of index and keys, with values, indexes and expirations. Equal on all machines that
- * applied the same entries: history, watchers, counters and the clock do not count.
+ * Returns a 32-bit hash of the store index and all nodes. It is equal on members that applied the
+ * same entries, since it excludes the history, watchers, counters and local time.
  */
 export function digestStore(store: Store): number {
   return foldNumber(store.contentDigest, store.index)
@@ -86,7 +95,7 @@ export function storeIndex(store: Store): number {
   return store.index
 }
 
-/** The counters of `/v2/stats/store`, members in the order of the answer. */
+/** Returns the counters of `/v2/stats/store`, in response order. */
 export function storeStatistics(store: Store): StoreStatistics {
   return { ...store.counters, watchers: store.watchers.count }
 }

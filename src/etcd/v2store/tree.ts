@@ -1,35 +1,34 @@
-import { present } from '../../base/assert.ts'
-import { addExpiry, dropExpiry, ownExpiries } from './expiry.ts'
+import { assertDefined } from '../../base/assert.ts'
+import { addExpiry, removeExpiry, toMutableExpiries } from './expiry.ts'
 import {
   addChild,
   createDirectory,
   type Directory,
-  dropChild,
   type FileNode,
-  type OwnDirectory,
-  ownDirectory,
+  type MutableDirectory,
+  reinsertChild,
+  removeChild,
   replaceChild,
   type StoreNode,
   setDirectoryExpiration,
-  supplantChild,
-  visitUpwards,
+  toMutableDirectory,
+  visitPostOrder,
 } from './node.ts'
-import { baseName, componentsOf, joinPath } from './path.ts'
+import { baseName, joinPath, splitPath } from './path.ts'
 import type { Store } from './store.ts'
-import { traitsOf } from './version-profile.ts'
+import { storeTraits } from './version-profile.ts'
 
-/** What stands at a path. */
-export type Finding =
+export type NodeLookup =
   | { readonly kind: 'found'; readonly node: StoreNode }
   /** `path` is the first component that does not exist. */
   | { readonly kind: 'missing'; readonly path: string }
-  /** `path` is the file that stands where a directory was needed. */
+  /** `path` is a component that is a file instead of a directory. */
   | { readonly kind: 'blocked'; readonly path: string }
 
-/** Looks for the node at a clean path. */
-export function findNode(store: Store, path: string): Finding {
+/** Looks up the node at a normalized path. */
+export function findNode(store: Store, path: string): NodeLookup {
   let node: StoreNode = store.root
-  for (const component of componentsOf(path)) {
+  for (const component of splitPath(path)) {
     if (node.kind === 'file') return { kind: 'blocked', path: node.path }
     const child: StoreNode | undefined = node.children.get(component)
     if (child === undefined) return { kind: 'missing', path: joinPath(node.path, component) }
@@ -39,108 +38,113 @@ export function findNode(store: Store, path: string): Finding {
 }
 
 /**
- * Puts a node where none is. Missing directories above it are made with the node's created index
- * and live for ever. The way must not be blocked.
+ * Inserts a new node. Missing parent directories are created with the node's created index and no
+ * TTL. No ancestor may be a file.
  */
 export function insertNode(store: Store, node: StoreNode): void {
-  addChild(ownParent(store, node.path, node.createdIndex), baseName(node.path), node)
-  count(store, node)
+  addChild(mutableParent(store, node.path, node.createdIndex), baseName(node.path), node)
+  trackNode(store, node)
 }
 
 /**
- * Puts a node where a file is. As upstream takes that out first, the node gets the first free slot of the directory,
- * maybe another.
+ * Replaces a file by deleting and inserting, as upstream does, so the node may move to an earlier
+ * slot of its directory.
  */
-export function supplantFile(store: Store, before: FileNode, after: StoreNode): void {
-  supplantChild(ownParent(store, after.path, 0), baseName(after.path), after)
-  discount(store, before)
-  count(store, after)
+export function reinsertFile(store: Store, before: FileNode, after: StoreNode): void {
+  reinsertChild(mutableParent(store, after.path, 0), baseName(after.path), after)
+  untrackNode(store, before)
+  trackNode(store, after)
 }
 
-/** Puts a file in the place of a file; the slot in the directory stays. */
+/** Replaces a file, keeping its slot in the directory. */
 export function replaceNode(store: Store, before: StoreNode, after: StoreNode): void {
-  replaceChild(ownParent(store, after.path, 0), baseName(after.path), after)
-  discount(store, before)
-  count(store, after)
+  replaceChild(mutableParent(store, after.path, 0), baseName(after.path), after)
+  untrackNode(store, before)
+  trackNode(store, after)
 }
 
-/** Takes a node out with everything below it; tells every path that goes, children first. */
-export function removeNode(store: Store, node: StoreNode, onGone: (path: string) => void): void {
-  dropChild(ownParent(store, node.path, 0), baseName(node.path))
-  visitUpwards(node, (gone) => {
-    discount(store, gone)
-    onGone(gone.path)
+/** Removes a subtree and calls `onRemoved` for each of its paths, children first. */
+export function removeNode(store: Store, node: StoreNode, onRemoved: (path: string) => void): void {
+  removeChild(mutableParent(store, node.path, 0), baseName(node.path))
+  visitPostOrder(node, (removed) => {
+    untrackNode(store, removed)
+    onRemoved(removed.path)
   })
 }
 
-/** Changes a directory's lifetime and gives it; its modified index stays. */
-export function changeLifetime(
+/**
+ * Sets a directory's expiration and returns the updated directory. Its modified index is unchanged.
+ */
+export function updateDirectoryTtl(
   store: Store,
   directory: Directory,
   expirationUs: number | null,
 ): Directory {
-  discount(store, directory)
-  const parent = ownParent(store, directory.path, 0)
-  const own = ownChild(parent, baseName(directory.path), directory, store)
-  setDirectoryExpiration(own, expirationUs)
-  count(store, own)
-  return own
+  untrackNode(store, directory)
+  const parent = mutableParent(store, directory.path, 0)
+  const mutable = mutableChild(parent, baseName(directory.path), directory, store)
+  setDirectoryExpiration(mutable, expirationUs)
+  trackNode(store, mutable)
+  return mutable
 }
 
-/** The directory above a path, made changeable together with all above it. */
-function ownParent(store: Store, path: string, createdIndex: number): OwnDirectory {
-  const root = ownDirectory(store.root, store.owner)
+/**
+ * Returns the parent directory of `path`, after making all ancestors mutable and creating missing
+ * ones.
+ */
+function mutableParent(store: Store, path: string, createdIndex: number): MutableDirectory {
+  const root = toMutableDirectory(store.root, store.owner)
   store.root = root
   let directory = root
-  const components = componentsOf(path)
+  const components = splitPath(path)
   for (let depth = 0; depth < components.length - 1; depth += 1) {
-    const name = present(components[depth], 'a path has its components')
+    const name = assertDefined(components[depth], 'depth is within the path')
     const child = directory.children.get(name)
     directory =
       child?.kind === 'directory'
-        ? ownChild(directory, name, child, store)
-        : makeChild(directory, name, createdIndex, store)
+        ? mutableChild(directory, name, child, store)
+        : createChildDirectory(directory, name, createdIndex, store)
   }
   return directory
 }
 
-function ownChild(
-  parent: OwnDirectory,
+function mutableChild(
+  parent: MutableDirectory,
   name: string,
   child: Directory,
   store: Store,
-): OwnDirectory {
-  const own = ownDirectory(child, store.owner)
-  if (own !== child) replaceChild(parent, name, own)
-  return own
+): MutableDirectory {
+  const mutable = toMutableDirectory(child, store.owner)
+  if (mutable !== child) replaceChild(parent, name, mutable)
+  return mutable
 }
 
-function makeChild(
-  parent: OwnDirectory,
+function createChildDirectory(
+  parent: MutableDirectory,
   name: string,
   createdIndex: number,
   store: Store,
-): OwnDirectory {
+): MutableDirectory {
   const path = joinPath(parent.path, name)
-  const seed = { path, createdIndex, modifiedIndex: createdIndex, expirationUs: null }
-  const child = createDirectory(seed, store.owner)
+  const init = { path, createdIndex, modifiedIndex: createdIndex, expirationUs: null }
+  const child = createDirectory(init, store.owner)
   addChild(parent, name, child)
-  count(store, child)
+  trackNode(store, child)
   return child
 }
 
-function count(store: Store, node: StoreNode): void {
+function trackNode(store: Store, node: StoreNode): void {
   store.contentDigest = (store.contentDigest + node.digest) | 0
   if (node.expirationUs === null) return
-  const expiries = ownExpiries(store.expiries, store.owner)
-  addExpiry(expiries, node, traitsOf(store.edition))
+  const expiries = toMutableExpiries(store.expiries, store.owner)
+  addExpiry(expiries, node, storeTraits(store.etcdVersion))
   store.expiries = expiries
 }
 
-function discount(store: Store, node: StoreNode): void {
+function untrackNode(store: Store, node: StoreNode): void {
   store.contentDigest = (store.contentDigest - node.digest) | 0
   if (node.expirationUs === null) return
-  const expiries = ownExpiries(store.expiries, store.owner)
-  dropExpiry(expiries, node, traitsOf(store.edition))
+  const expiries = toMutableExpiries(store.expiries, store.owner)
+  removeExpiry(expiries, node, storeTraits(store.etcdVersion))
   store.expiries = expiries
 }

@@ -1,24 +1,27 @@
-/** Which etcd's key space this is. */
+/** The etcd version whose v2 store is simulated. */
 export type StoreProfile = '0.4' | '3.4'
 
-/** Everything in which the two key spaces differ: the only place that says so. */
+/**
+ * The differences between the v2 stores of etcd 0.4 and 3.4. See `statistics.ts` for their
+ * counters.
+ */
 export interface VersionTraits {
   /** Directories that exist from the start, with index 0. */
   readonly namespaces: readonly string[]
-  /** Paths that no set, create, update, swap or removal may name: error 107. */
+  /** Paths on which set, create, update, compare-and-swap and delete fail with error 107. */
   readonly readOnlyPaths: ReadonlySet<string>
-  /** Digits of an in-order key's name; shorter numbers get zeros in front. */
+  /** Width to which the names of in-order keys are zero-padded. */
   readonly inOrderDigits: number
   /**
-   * In 0.4 an event points at the living node's expiration: a lifetime changed later shows up in
-   * the `prevNode` of that very change and in older events of the history.
+   * In 0.4, events hold a pointer to the node's expiration time. A TTL update therefore also alters
+   * its own `prevNode` and older events in the history.
    */
   readonly sharesExpiration: boolean
-  /** Whether the `expire` event of a directory says `"dir":true`; that of a removal always does. */
-  readonly expireNamesDirectory: boolean
-  /** Whether a watch with an old index is answered by the removal of a directory above its key. */
-  readonly historyShowsRemovalAbove: boolean
-  /** What comes first among nodes that expire at the same moment. */
+  /** Whether a directory's `expire` event has `"dir":true`. A `delete` event always has it. */
+  readonly expireSetsDirFlag: boolean
+  /** Whether a watch from a past index matches the deletion of an ancestor directory. */
+  readonly historyMatchesAncestorDelete: boolean
+  /** Tie-breaker for nodes with the same expiration time. */
   readonly expiryTie: 'path' | 'modified-index'
 }
 
@@ -27,8 +30,8 @@ const V04: VersionTraits = {
   readOnlyPaths: new Set(['/']),
   inOrderDigits: 1,
   sharesExpiration: true,
-  expireNamesDirectory: false,
-  historyShowsRemovalAbove: false,
+  expireSetsDirFlag: false,
+  historyMatchesAncestorDelete: false,
   expiryTie: 'path',
 }
 
@@ -37,12 +40,11 @@ const V34: VersionTraits = {
   readOnlyPaths: new Set(['/', '/0', '/1']),
   inOrderDigits: 20,
   sharesExpiration: false,
-  expireNamesDirectory: true,
-  historyShowsRemovalAbove: true,
+  expireSetsDirFlag: true,
+  historyMatchesAncestorDelete: true,
   expiryTie: 'modified-index',
 }
 
-/** The traits of an edition. */
-export function traitsOf(edition: StoreProfile): VersionTraits {
-  return edition === '0.4' ? V04 : V34
+export function storeTraits(etcdVersion: StoreProfile): VersionTraits {
+  return etcdVersion === '0.4' ? V04 : V34
 }

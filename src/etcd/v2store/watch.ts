@@ -1,15 +1,21 @@
-import { type StoreError, storeError } from './error.ts'
+import { createStoreError, type StoreError } from './error.ts'
 import { searchHistory } from './history.ts'
 import type { WatchOptions } from './options.ts'
 import { normalizeKey } from './path.ts'
 import type { Store } from './store.ts'
-import { traitsOf } from './version-profile.ts'
-import { addWatcher, dropWatcher, type Notification, type WatchResult } from './watcher-hub.ts'
+import { storeTraits } from './version-profile.ts'
+import {
+  addWatcher,
+  type Notification,
+  unregisterWatcher,
+  type WatchResult,
+} from './watcher-hub.ts'
 
 /**
- * Begins a watch: gives the first matching event of the history, or registers a watcher. A stream
- * that is answered from the history is not registered either: it never hears more.
- * Error: 401, cause `the requested history has been cleared [oldest/asked]`.
+ * Starts a watch: returns the first matching event from the history, or registers a watcher. A
+ * stream served from the history is not registered either, so it receives no more events.
+ *
+ * Error: 401, with the cause `the requested history has been cleared [oldest/requested]`.
  *
  * Source: etcd v0.4.9, store/store.go, Watch; store/watcher_hub.go, watch.
  */
@@ -17,25 +23,25 @@ export function watchKey(store: Store, options: WatchOptions): WatchResult {
   const { isRecursive, isStream } = options
   const path = normalizeKey(options.path)
   const sinceIndex = options.sinceIndex === 0 ? store.index + 1 : options.sinceIndex
-  const showsRemovalAbove = traitsOf(store.edition).historyShowsRemovalAbove
-  const query = { path, isRecursive, sinceIndex, showsRemovalAbove }
+  const matchesAncestorDelete = storeTraits(store.etcdVersion).historyMatchesAncestorDelete
+  const query = { path, isRecursive, sinceIndex, matchesAncestorDelete }
   const match = searchHistory(store.history, query)
   if (match.kind === 'event') return match
   if (match.kind === 'cleared') {
     const bounds = `[${match.oldestIndex}/${sinceIndex}]`
     const cause = `the requested history has been cleared ${bounds}`
-    return { kind: 'error', error: storeError(401, cause, store.index) }
+    return { kind: 'error', error: createStoreError(401, cause, store.index) }
   }
   const watcherId = addWatcher(store.watchers, { path, isRecursive, isStream, sinceIndex })
   return { kind: 'waiting', watcherId }
 }
 
-/** Forgets a watcher whose client went away; nothing when it is gone already. */
+/** Removes the watcher of a disconnected client, if it is still registered. */
 export function removeWatcher(store: Store, watcherId: number): void {
-  dropWatcher(store.watchers, watcherId)
+  unregisterWatcher(store.watchers, watcherId)
 }
 
-/** Hands over what waiting clients must be told since the last call, in order of delivery. */
+/** Drains the pending notifications, in delivery order. */
 export function takeNotifications(store: Store): readonly Notification[] {
   if (store.notifications.length === 0) return NONE
   const taken = store.notifications
@@ -45,17 +51,17 @@ export function takeNotifications(store: Store): readonly Notification[] {
 
 const NONE: readonly Notification[] = []
 
-/** The last word to a waiting client. */
+/** A cancelled watcher and the error to send to its client. */
 export interface ClearedWatcher {
   readonly watcherId: number
   readonly error: StoreError
 }
 
-/** Ends all watches with error 400, in order of their ids: the store is about to be replaced. */
+/** Cancels all watchers with error 400, in ID order. Called before the store is replaced. */
 export function clearWatchers(store: Store): readonly ClearedWatcher[] {
   const ids = [...store.watchers.byPath.values()].flat().map((watcher) => watcher.id)
   store.watchers.byPath.clear()
   store.watchers.count = 0
-  const error = storeError(400, '', store.index)
+  const error = createStoreError(400, '', store.index)
   return ids.sort((a, b) => a - b).map((watcherId) => ({ watcherId, error }))
 }

@@ -1,144 +1,144 @@
 import type { StoreError } from './error.ts'
 import type { StoreEvent } from './event.ts'
-import { componentsOf, isHiddenBelow, joinPath } from './path.ts'
+import { isHiddenBelow, joinPath, splitPath } from './path.ts'
 
-/** A client that waits for changes. Plain data: whoever registered it keeps the connection. */
+/** A registered watch. Plain data: the caller maps its ID to the client connection. */
 export interface Watcher {
-  /** Unique within its store, from 1. */
+  /** Unique within the store, starting at 1. */
   readonly id: number
-  /** Clean path. */
+  /** Normalized path. */
   readonly path: string
-  /** Also changes below the path. */
+  /** Also watches the descendants of the path. */
   readonly isRecursive: boolean
   /** Stays registered after an event. */
   readonly isStream: boolean
-  /** First index of interest. */
+  /** First index to report. */
   readonly sinceIndex: number
 }
 
-/** How a watch begins: answered from the history, registered, or refused with 401. */
+/**
+ * The result of starting a watch: an event from the history, a registered watcher, or error 401.
+ */
 export type WatchResult =
   | { readonly kind: 'event'; readonly event: StoreEvent }
   | { readonly kind: 'waiting'; readonly watcherId: number }
   | { readonly kind: 'error'; readonly error: StoreError }
 
-/** An event for a waiting client, in the order in which they must be delivered. */
+/** An event to deliver to a watcher. */
 export interface Notification {
   readonly watcherId: number
   readonly event: StoreEvent
-  /** Whether the watcher is gone with this event: true for all but streams. */
+  /** Whether this event ends the watch. False only for streams. */
   readonly isLast: boolean
 }
 
-/** All waiting clients. */
-export interface WatcherTable {
-  /** By watched path; in the order of registration. */
+/** The registered watchers (upstream's `watcherHub`). */
+export interface WatcherHub {
+  /** Keyed by watched path; each list is in registration order. */
   readonly byPath: Map<string, readonly Watcher[]>
   count: number
   nextId: number
 }
 
-/** A table without watchers. */
-export function createWatchers(): WatcherTable {
+export function createWatcherHub(): WatcherHub {
   return { byPath: new Map(), count: 0, nextId: 1 }
 }
 
-/** A table of its own with the same watchers. */
-export function cloneWatchers(table: WatcherTable): WatcherTable {
-  return { ...table, byPath: new Map(table.byPath) }
+export function cloneWatcherHub(hub: WatcherHub): WatcherHub {
+  return { ...hub, byPath: new Map(hub.byPath) }
 }
 
-/** Registers a watcher and gives its id. */
-export function addWatcher(table: WatcherTable, watcher: Omit<Watcher, 'id'>): number {
-  const id = table.nextId
-  const others = table.byPath.get(watcher.path) ?? []
-  table.byPath.set(watcher.path, [...others, { ...watcher, id }])
-  table.nextId += 1
-  table.count += 1
+/** Registers a watcher and returns its ID. */
+export function addWatcher(hub: WatcherHub, watcher: Omit<Watcher, 'id'>): number {
+  const id = hub.nextId
+  const others = hub.byPath.get(watcher.path) ?? []
+  hub.byPath.set(watcher.path, [...others, { ...watcher, id }])
+  hub.nextId += 1
+  hub.count += 1
   return id
 }
 
-/** Takes a watcher out; nothing when it is gone already. */
-export function dropWatcher(table: WatcherTable, id: number): void {
-  for (const [path, watchers] of table.byPath) {
+/** Unregisters a watcher, if it is still registered. */
+export function unregisterWatcher(hub: WatcherHub, id: number): void {
+  for (const [path, watchers] of hub.byPath) {
     if (watchers.some((watcher) => watcher.id === id)) {
       const others = watchers.filter((watcher) => watcher.id !== id)
-      keepWatchers(table, path, others, watchers.length)
+      setWatchers(hub, path, others, watchers.length)
       return
     }
   }
 }
 
 /**
- * Tells those who watch the changed key or, recursively, a directory above it; from the root
- * down, per path in the order of registration.
+ * Notifies the watchers of the changed key and the recursive watchers of its ancestors, from the
+ * root down and in registration order within each path.
  *
  * Source: etcd v0.4.9, store/watcher_hub.go, notify.
  */
-export function notifyChange(table: WatcherTable, event: StoreEvent): readonly Notification[] {
-  if (table.count === 0) return NONE
-  const told: Notification[] = []
+export function notifyChange(hub: WatcherHub, event: StoreEvent): readonly Notification[] {
+  if (hub.count === 0) return NONE
+  const notifications: Notification[] = []
   let path = '/'
-  notifyPath(table, event, { path, isRemoval: false }, told)
-  for (const component of componentsOf(event.node.key)) {
+  notifyPath(hub, event, { path, isRemoval: false }, notifications)
+  for (const component of splitPath(event.node.key)) {
     path = joinPath(path, component)
-    notifyPath(table, event, { path, isRemoval: false }, told)
+    notifyPath(hub, event, { path, isRemoval: false }, notifications)
   }
-  return told
+  return notifications
 }
 
 /**
- * Tells those who watch exactly a path that goes away with the event's removal. A stream on the
- * removed key itself hears of it here and again through `notifyChange`, as upstream's does.
+ * Notifies the watchers of a path that the event deletes. As upstream, a stream on the deleted key
+ * itself receives the event twice: here and from `notifyChange`.
  *
  * Source: etcd v0.4.9, store/store.go, the callback of Delete and DeleteExpiredKeys.
  */
 export function notifyRemoval(
-  table: WatcherTable,
+  hub: WatcherHub,
   event: StoreEvent,
   path: string,
 ): readonly Notification[] {
-  if (table.count === 0) return NONE
-  const told: Notification[] = []
-  notifyPath(table, event, { path, isRemoval: true }, told)
-  return told
+  if (hub.count === 0) return NONE
+  const notifications: Notification[] = []
+  notifyPath(hub, event, { path, isRemoval: true }, notifications)
+  return notifications
 }
 
 const NONE: readonly Notification[] = []
 
-interface Place {
+interface NotifyTarget {
   readonly path: string
   readonly isRemoval: boolean
 }
 
 function notifyPath(
-  table: WatcherTable,
+  hub: WatcherHub,
   event: StoreEvent,
-  { path, isRemoval }: Place,
-  told: Notification[],
+  { path, isRemoval }: NotifyTarget,
+  notifications: Notification[],
 ): void {
-  const watchers = table.byPath.get(path)
+  const watchers = hub.byPath.get(path)
   if (watchers === undefined) return
   const isKeyItself = event.node.key === path
   if (!isKeyItself && isHiddenBelow(event.node.key, path)) return
   const remaining: Watcher[] = []
   for (const watcher of watchers) {
-    const isConcerned = watcher.isRecursive || isKeyItself || isRemoval
-    const isTold = isConcerned && event.node.modifiedIndex >= watcher.sinceIndex
+    const isMatch = watcher.isRecursive || isKeyItself || isRemoval
+    const shouldNotify = isMatch && event.node.modifiedIndex >= watcher.sinceIndex
     const isLast = !watcher.isStream
-    if (isTold) told.push({ watcherId: watcher.id, event, isLast })
-    if (!isTold || !isLast) remaining.push(watcher)
+    if (shouldNotify) notifications.push({ watcherId: watcher.id, event, isLast })
+    if (!shouldNotify || !isLast) remaining.push(watcher)
   }
-  if (remaining.length < watchers.length) keepWatchers(table, path, remaining, watchers.length)
+  if (remaining.length < watchers.length) setWatchers(hub, path, remaining, watchers.length)
 }
 
-function keepWatchers(
-  table: WatcherTable,
+function setWatchers(
+  hub: WatcherHub,
   path: string,
   remaining: readonly Watcher[],
-  before: number,
+  previousCount: number,
 ): void {
-  table.count -= before - remaining.length
-  if (remaining.length === 0) table.byPath.delete(path)
-  else table.byPath.set(path, remaining)
+  hub.count -= previousCount - remaining.length
+  if (remaining.length === 0) hub.byPath.delete(path)
+  else hub.byPath.set(path, remaining)
 }

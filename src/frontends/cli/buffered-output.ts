@@ -1,12 +1,12 @@
-/** Characters that are handed on at once. */
-const BLOCK = 65_536
+/** Minimum size of a block, in characters. */
+const BLOCK_SIZE = 65_536
 
-/** Joins lines, each with its end, to blocks that are worth a call of the system. */
-export function* inBlocks(lines: Iterable<string>): Generator<string> {
+/** Joins lines into large newline-terminated blocks, to reduce the number of write calls. */
+export function* joinIntoBlocks(lines: Iterable<string>): Generator<string> {
   let block = ''
   for (const line of lines) {
     block += `${line}\n`
-    if (block.length < BLOCK) continue
+    if (block.length < BLOCK_SIZE) continue
     yield block
     block = ''
   }

@@ -1,23 +1,33 @@
-import { explainFailure } from './error-handler.ts'
+// The `etcdsim` command line.
+//
+// main.ts wraps the process in a `Terminal` (terminal.ts) and calls `runCommandLine`; tests pass a
+// fake `Terminal`. program.ts sets up Commander, and command-definitions.ts declares every command
+// and option. The implementations are in run/ (`run` and `fuzz`), walk/ and commands/, and are
+// imported on demand so that `--help` does not load the simulator. reporters/ formats the results
+// of `run` and `fuzz`.
+//
+// A command returns an `ExitCode` and throws `SimError` for invalid input, which error-handler.ts
+// prints.
+
+import { handleCommandError } from './error-handler.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
 
 /**
- * Does what the words after `etcdsim` say; never throws and never ends the process.
- *
- * Every command loads what it needs when it needs it, so that the first line comes at once.
+ * Runs the command given by `args` (argv without the program name) and returns its exit code. Never
+ * throws and never exits the process. Commands are imported on demand to keep start-up fast.
  */
 export async function runCommandLine(
-  words: readonly string[],
+  args: readonly string[],
   terminal: Terminal,
 ): Promise<ExitCode> {
   try {
-    if (words.length === 0) {
-      const { walk } = await import('./walk/command.ts')
-      return await walk('new-cluster', {}, terminal)
+    if (args.length === 0) {
+      const { walkCommand } = await import('./walk/command.ts')
+      return await walkCommand('new-cluster', {}, terminal)
     }
     const { runProgram } = await import('./program.ts')
-    return await runProgram(words, terminal)
+    return await runProgram(args, terminal)
   } catch (thrown) {
-    return explainFailure(thrown, terminal)
+    return handleCommandError(thrown, terminal)
   }
 }

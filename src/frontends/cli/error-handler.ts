@@ -1,31 +1,33 @@
 import { formatIssue, type Issue, SimError } from '../../base/errors.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
 
-/** Mistakes told at most: a person mends these first. */
+/** Maximum number of issues to print. The rest are only counted. */
 const MAX_ISSUES = 50
 
-/** Says why a command failed, without a stack for what is a person's to mend. */
-export function explainFailure(thrown: unknown, terminal: Terminal): ExitCode {
+/**
+ * Prints an error that a command threw and returns the exit code: 2 for invalid input, 3 (with a
+ * stack trace) for an internal error.
+ */
+export function handleCommandError(thrown: unknown, terminal: Terminal): ExitCode {
   if (thrown instanceof SimError) {
     terminal.err(renderIssues(thrown.issues))
     return 2
   }
-  const told = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown)
+  const stack = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown)
   terminal.err(
-    `${told}\nThis is a defect of etcdsim: please report it with the command you gave.\n`,
+    `${stack}\nThis is a bug in etcdsim. Please report it, including the command that you ran.\n`,
   )
   return 3
 }
 
-/** What is no mistake, and yet hardly meant; empty when there is nothing. */
-export const sayWarnings = (warnings: readonly Issue[]): string =>
+export const formatWarnings = (warnings: readonly Issue[]): string =>
   warnings.map((warning) => `warning: ${renderIssue(warning)}`).join('')
 
-/** Mistakes with the lines they are in, fifty at most. */
+/** Formats up to `MAX_ISSUES` issues, each with its source excerpt. */
 export function renderIssues(issues: readonly Issue[]): string {
-  const told = issues.slice(0, MAX_ISSUES).map(renderIssue).join('')
-  const left = issues.length - MAX_ISSUES
-  return left <= 0 ? told : `${told}... and ${left} more mistakes.\n`
+  const text = issues.slice(0, MAX_ISSUES).map(renderIssue).join('')
+  const omitted = issues.length - MAX_ISSUES
+  return omitted <= 0 ? text : `${text}... and ${omitted} more errors.\n`
 }
 
 function renderIssue(issue: Issue): string {

@@ -1,9 +1,12 @@
 import type { Run } from '../../harness/run/run.ts'
-import { commandHere } from './program-name.ts'
+import { withProgramName } from './program-name.ts'
 
-/** Why a run failed, and the command that repeats it, given as `program` was started. */
-export function failureLines(run: Run, program: string): readonly string[] {
+/**
+ * Formats the failure reasons of a run and the command that reproduces it. Returns no lines if the
+ * run passed.
+ */
+export function formatRunFailure(run: Run, program: string): readonly string[] {
   if (run.verdict.kind === 'passed') return []
-  const repeat = `  Repeat it: ${commandHere(run.command, program)}`
-  return [...run.verdict.reasons.map((reason) => `  ${reason}`), repeat]
+  const reproLine = `  Reproduce: ${withProgramName(run.reproCommand, program)}`
+  return [...run.verdict.reasons.map((reason) => `  ${reason}`), reproLine]
 }

@@ -1,26 +1,26 @@
 #!/usr/bin/env node
 import { availableParallelism } from 'node:os'
 import { runCommandLine } from './command-line.ts'
-import { nameOfProgram } from './program-name.ts'
-import { tuneEngine } from './v8-flags.ts'
-import { terminalKeyboard } from './walk/keyboard.ts'
+import { detectProgramName } from './program-name.ts'
+import { tuneV8 } from './v8-flags.ts'
+import { createTtyKeyboard } from './walk/keyboard.ts'
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  // A reader that has seen enough (`etcdsim | head`) closes the pipe: nothing is wrong then.
+  // EPIPE means that the reader closed the pipe, as in `etcdsim | head`. That is not an error.
   if (error.code === 'EPIPE') process.exit(0)
-  process.stderr.write(`Standard output cannot be written: ${error.message}. [CLI_CANNOT_WRITE]\n`)
+  process.stderr.write(`Cannot write to standard output: ${error.message}. [CLI_CANNOT_WRITE]\n`)
   process.exit(2)
 })
-// Nobody is left to be told anything.
+// If stderr fails, there is nowhere left to report the error.
 process.stderr.on('error', () => process.exit(2))
 
-tuneEngine()
+tuneV8()
 
 const { stdin, stdout } = process
-const hasKeys = stdin.isTTY === true && stdout.isTTY === true && process.env.TERM !== 'dumb'
+const isInteractive = stdin.isTTY === true && stdout.isTTY === true && process.env.TERM !== 'dumb'
 
 process.exitCode = await runCommandLine(process.argv.slice(2), {
-  name: nameOfProgram(process.env, process.argv[1] ?? '', process.cwd()),
+  name: detectProgramName(process.env, process.argv[1] ?? '', process.cwd()),
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
   env: process.env,
@@ -32,12 +32,12 @@ process.exitCode = await runCommandLine(process.argv.slice(2), {
   get rows() {
     return stdout.rows
   },
-  keyboard: hasKeys ? terminalKeyboard(stdin, stdout) : undefined,
+  keyboard: isInteractive ? createTtyKeyboard(stdin, stdout) : undefined,
   interrupted: () =>
     new Promise((resolve) => {
       process.once('SIGINT', () => resolve())
       process.once('SIGTERM', () => resolve())
     }),
   cores: availableParallelism(),
-  again: [process.execPath, ...process.execArgv, process.argv[1] ?? ''],
+  selfCommand: [process.execPath, ...process.execArgv, process.argv[1] ?? ''],
 })

@@ -1,54 +1,68 @@
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import type { BrokenFile } from './reporters/reporter.ts'
-import { type FoundFile, findFile, findFiles, openFile } from './scenario-files.ts'
+import { formatWarnings } from './error-handler.ts'
+import type { InvalidFile } from './reporters/reporter.ts'
+import {
+  loadResolvedFile,
+  type ResolvedFile,
+  resolveScenarioFile,
+  resolveScenarioFiles,
+} from './scenario-files.ts'
+import type { Terminal } from './terminal.ts'
 
 /**
- * Opens one scenario by path or by the name of one that comes with the package.
- *
+ * Loads one scenario by path or built-in name.
+ * @param terminal If given, deprecation warnings are written to its stderr.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
  */
-export const openScenario = async (word: string): Promise<Scenario> =>
-  (await openFile(findFile(word))).scenario
+export async function openScenario(arg: string, terminal?: Terminal): Promise<Scenario> {
+  const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(arg))
+  const deprecations = warnings.filter(({ code }) => code === 'SCENARIO_DEPRECATED_NAMES')
+  if (deprecations.length > 0) terminal?.err(formatWarnings(deprecations))
+  return scenario
+}
 
-/** What became of the words of a command. */
-export interface OpenedFiles {
+/** The result of loading the scenarios named on the command line. */
+export interface LoadedScenarios {
   readonly scenarios: readonly Scenario[]
-  readonly broken: readonly BrokenFile[]
+  readonly invalidFiles: readonly InvalidFile[]
   readonly warnings: readonly Issue[]
 }
 
 /**
- * Opens the scenarios behind the words of a command, in the order given; a folder gives its files
- * by name. What cannot be opened keeps nothing else from being run.
- *
- * @param also Further files.
+ * Loads the scenarios named by `args`, in order. A directory expands to its files, sorted by name.
+ * An invalid file is recorded in the result and does not prevent the others from loading.
+ * @param extraFiles Files to load after those named by `args`.
  */
 export async function openScenarios(
-  words: readonly string[],
-  also: readonly FoundFile[] = [],
-): Promise<OpenedFiles> {
+  args: readonly string[],
+  extraFiles: readonly ResolvedFile[] = [],
+): Promise<LoadedScenarios> {
   const scenarios: Scenario[] = []
-  const broken: BrokenFile[] = []
+  const invalidFiles: InvalidFile[] = []
   const warnings: Issue[] = []
-  const attempt = async <T>(file: string, open: () => T | Promise<T>): Promise<T | undefined> => {
+  const catchIssues = async <T>(
+    file: string,
+    open: () => T | Promise<T>,
+  ): Promise<T | undefined> => {
     try {
       return await open()
     } catch (thrown) {
       if (!(thrown instanceof SimError)) throw thrown
-      broken.push({ file, issues: thrown.issues })
+      invalidFiles.push({ file, issues: thrown.issues })
       return undefined
     }
   }
-  const open = async (found: FoundFile): Promise<void> => {
-    const opened = await attempt(found.shownAs, () => openFile(found))
+  const open = async (found: ResolvedFile): Promise<void> => {
+    const opened = await catchIssues(found.displayName, () => loadResolvedFile(found))
     if (opened === undefined) return
     scenarios.push(opened.scenario)
     warnings.push(...opened.warnings)
   }
-  for (const word of words) {
-    for (const found of (await attempt(word, () => findFiles(word))) ?? []) await open(found)
+  for (const arg of args) {
+    for (const found of (await catchIssues(arg, () => resolveScenarioFiles(arg))) ?? [])
+      await open(found)
   }
-  for (const found of also) await open(found)
-  return { scenarios, broken, warnings }
+  for (const found of extraFiles) await open(found)
+  return { scenarios, invalidFiles, warnings }
 }

@@ -1,139 +1,144 @@
 import { InvalidArgumentError, Option } from 'commander'
-import type { JournalMoment } from '../../analysis/render/journal.ts'
+import type { JournalTime } from '../../analysis/render/journal.ts'
 import { parseRfc3339 } from '../../base/date.ts'
 import { parseDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Pace as ServePace } from '../gateway/pace.ts'
-import type { ReporterWish } from './reporters/open-reporter.ts'
+import type { Speed as ServePace } from '../gateway/speed.ts'
+import type { ReporterSpec } from './reporters/open-reporter.ts'
 import { REPORTERS } from './reporters/reporter.ts'
 import type { Shard } from './run/plan.ts'
-import { countSeeds, type SeedSpan } from './seed-range.ts'
-import { LEAST_WIDTH, type Terminal } from './terminal.ts'
+import { countSeeds, type SeedRange } from './seed-range.ts'
+import { MIN_OUTPUT_WIDTH, type Terminal } from './terminal.ts'
 
-/** What to do about wrong words after a command. */
-export const helpHint = ({ name }: Terminal, command: string, example: string): string =>
-  `Write it as in \`${name} ${command} ${example}\`; \`${name} ${command} --help\` tells all.`
+/** Returns the hint that is printed after a usage error in `command`. */
+export const formatUsageHint = ({ name }: Terminal, command: string, example: string): string =>
+  `Example: \`${name} ${command} ${example}\`. See \`${name} ${command} --help\` for all options.`
 
-/** `--seed`. */
-export const seedOption = (): Option =>
-  new Option('--seed <TEXT>', "use this seed instead of the file's").argParser(parseSeed)
+export const seedOption = (description = 'override the seed in the scenario file'): Option =>
+  new Option('--seed <TEXT>', description).argParser(parseSeed)
 
-/** `--bug`, as often as wanted. */
 export const bugOption = (): Option =>
-  new Option('--bug <NAME>', 'turn a planted bug on (repeatable)').argParser(collect)
+  new Option('--bug <NAME>', 'enable an injected bug (repeatable)').argParser(collectValues)
 
-/** Collects the values of an option that may be given several times. */
-export const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [
-  ...earlier,
-  value,
-]
+/** Collects the values of a repeatable option. */
+export const collectValues = (
+  value: string,
+  previous: readonly string[] = [],
+): readonly string[] => [...previous, value]
 
 function parseSeed(text: string): string {
   if (text !== '') return text
-  throw new InvalidArgumentError('Write any text or number, such as 1.')
+  throw new InvalidArgumentError('Expected a non-empty string or number, such as 1.')
 }
 
-/** Columns. */
+/** Parses an output width in columns. */
 export function parseWidth(text: string): number {
   const width = Number(text)
-  if (/^\d{1,4}$/.test(text) && width >= LEAST_WIDTH) return width
-  throw new InvalidArgumentError(`Write a whole number from ${LEAST_WIDTH} to 9999, such as 80.`)
+  if (/^\d{1,4}$/.test(text) && width >= MIN_OUTPUT_WIDTH) return width
+  throw new InvalidArgumentError(
+    `Expected an integer from ${MIN_OUTPUT_WIDTH} to 9999, such as 80.`,
+  )
 }
 
-/** A time of the run. */
+/** Parses a duration such as `1.5s` into microseconds. */
 export function parseTime(text: string): SimTime {
   const time = parseDuration(text)
   if (time !== undefined) return time
-  throw new InvalidArgumentError('Write a number and its unit (us, ms, s, m, h, d), such as 1.5s.')
+  throw new InvalidArgumentError(
+    'Expected a number with a unit (us, ms, s, m, h, d), such as 1.5s.',
+  )
 }
 
-/** Most processes of one command. */
 const MAX_JOBS = 256
 
-/** How many processes work at once. */
+/** Parses the number of worker processes. */
 export function parseJobs(text: string): number {
   const jobs = Number(text)
   if (/^\d{1,3}$/.test(text) && jobs >= 1 && jobs <= MAX_JOBS) return jobs
-  throw new InvalidArgumentError(`Write a whole number from 1 to ${MAX_JOBS}, such as 4.`)
+  throw new InvalidArgumentError(`Expected an integer from 1 to ${MAX_JOBS}, such as 4.`)
 }
 
-/** A port of TCP. */
 export function parsePort(text: string): number {
   const port = Number(text)
   if (/^\d{1,5}$/.test(text) && port >= 1 && port <= 65_535) return port
-  throw new InvalidArgumentError('Write a whole number from 1 to 65535, such as 7001.')
+  throw new InvalidArgumentError('Expected an integer from 1 to 65535, such as 7001.')
 }
 
-/** A port of TCP, or 0 for any that is free. */
-export const parseControlPort = (text: string): number => (text === '0' ? 0 : parsePort(text))
+/** Parses a TCP port to listen on. 0 selects any free port. */
+export const parseListenPort = (text: string): number => (text === '0' ? 0 : parsePort(text))
 
-/** How virtual time follows real time; see `Pace` of the gateway. */
-export function parsePace(text: string): ServePace {
+/** Parses `--speed`: the ratio of virtual time to real time, or `manual`. */
+export function parseSpeed(text: string): ServePace {
   if (text === 'manual') return { kind: 'manual' }
   const factor = text === 'real' ? 1 : Number(text)
-  if (factor > 0 && factor <= MAX_FACTOR) return { kind: 'scaled', factor }
+  if (factor > 0 && factor <= MAX_SPEED_FACTOR) return { kind: 'scaled', factor }
   throw new InvalidArgumentError(
-    `Write real, manual, or a factor up to ${MAX_FACTOR}, such as 10.`,
+    `Expected real, manual, or a factor up to ${MAX_SPEED_FACTOR}, such as 10.`,
   )
 }
 
-/** Beyond, no world keeps up. */
-const MAX_FACTOR = 10_000
+/** The simulation cannot keep up with higher speeds. */
+const MAX_SPEED_FACTOR = 10_000
 
-/** A time of the run, or a date of a machine's clock: as `journalctl` takes it, in UTC. */
-export function parseMoment(text: string): JournalMoment {
+/**
+ * Parses either a virtual time (`7s`) or a UTC date on the machine's clock, in `journalctl` format.
+ */
+export function parseJournalTime(text: string): JournalTime {
   const at = parseDuration(text)
   if (at !== undefined) return { kind: 'run', at }
-  const isPlain = /^\d{4}-\d\d-\d\d( \d\d:\d\d:\d\d(\.\d{1,9})?)?$/.test(text)
-  const whole = text.includes(' ') ? text.replace(' ', 'T') : `${text}T00:00:00`
-  const us = parseRfc3339(isPlain ? `${whole}Z` : text)
+  const lacksTimeZone = /^\d{4}-\d\d-\d\d( \d\d:\d\d:\d\d(\.\d{1,9})?)?$/.test(text)
+  const dateTime = text.includes(' ') ? text.replace(' ', 'T') : `${text}T00:00:00`
+  const us = parseRfc3339(lacksTimeZone ? `${dateTime}Z` : text)
   if (us !== undefined) return { kind: 'date', us }
   throw new InvalidArgumentError(
-    'Write a time of the run such as 7s, or a date such as "2014-08-10 00:00:07".',
+    'Expected a virtual time such as 7s, or a date such as "2014-08-10 00:00:07".',
   )
 }
 
-/** The most runs that one command makes of a scenario. */
 const MAX_SEEDS = 1_000_000
 
-/** A span of seeds, both ends included: `1..100`, or `1..100/4` for each fourth of them. */
-export function parseSeeds(text: string): SeedSpan {
+/** Parses an inclusive seed range: `1..100`, or `1..100/4` for every fourth seed. */
+export function parseSeedRange(text: string): SeedRange {
   const match = /^(\d+)\.\.(\d+)(?:\/([1-9]\d{0,8}))?$/.exec(text)
   const [from, to, step] = [Number(match?.[1]), Number(match?.[2]), Number(match?.[3] ?? 1)]
   if (match === null) {
-    throw new InvalidArgumentError('Write two whole numbers with two dots between them: 1..100.')
+    throw new InvalidArgumentError('Expected a range of integers, such as 1..100.')
   }
   if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to)) {
-    throw new InvalidArgumentError(`The greatest seed of a span is ${Number.MAX_SAFE_INTEGER}.`)
+    throw new InvalidArgumentError(`Seeds in a range must not exceed ${Number.MAX_SAFE_INTEGER}.`)
   }
-  if (from > to) throw new InvalidArgumentError('Write the smaller number first: 1..100.')
+  if (from > to)
+    throw new InvalidArgumentError(
+      'The range is reversed. Put the smaller number first, as in 1..100.',
+    )
   if (countSeeds({ from, to, step }) <= MAX_SEEDS) return { from, to, step }
-  throw new InvalidArgumentError('Write at most a million seeds, such as 1..1000000.')
-}
-
-/** A report and where it goes: `junit`, `junit=out/junit.xml`; as often as wanted. */
-export function parseReporter(
-  text: string,
-  earlier: readonly ReporterWish[] = [],
-): readonly ReporterWish[] {
-  const [, word = text, file] = /^([^=]*)=(.+)$/s.exec(text) ?? []
-  const name = REPORTERS.find((known) => known === word)
-  if (name !== undefined) return [...earlier, { name, file }]
   throw new InvalidArgumentError(
-    `Write one of ${REPORTERS.join(', ')}, with a file if wanted: junit=out/junit.xml.`,
+    'The range is too large. Use at most a million seeds, such as 1..1000000.',
   )
 }
 
-/** A part of a job: `1/4`. */
-export function parseShard(text: string): Shard {
-  const match = /^([1-9]\d{0,5})\/([1-9]\d{0,5})$/.exec(text)
-  const [part, of] = [Number(match?.[1]), Number(match?.[2])]
-  if (match !== null && part <= of) return { part, of }
-  throw new InvalidArgumentError('Write which part of how many, such as 1/4 for the first of four.')
+/** Parses one value of the repeatable `--reporter` option: `junit` or `junit=out/junit.xml`. */
+export function parseReporter(
+  text: string,
+  previous: readonly ReporterSpec[] = [],
+): readonly ReporterSpec[] {
+  const [, requested = text, file] = /^([^=]*)=(.+)$/s.exec(text) ?? []
+  const name = REPORTERS.find((candidate) => candidate === requested)
+  if (name !== undefined) return [...previous, { name, file }]
+  throw new InvalidArgumentError(
+    `Expected one of ${REPORTERS.join(', ')}, optionally with a file: junit=out/junit.xml.`,
+  )
 }
 
-/** How many failures are enough. */
-export function parseBail(text: string): number {
+/** Parses a shard such as `1/4`. */
+export function parseShard(text: string): Shard {
+  const match = /^([1-9]\d{0,5})\/([1-9]\d{0,5})$/.exec(text)
+  const [index, total] = [Number(match?.[1]), Number(match?.[2])]
+  if (match !== null && index <= total) return { index, total }
+  throw new InvalidArgumentError('Expected INDEX/TOTAL, such as 1/4 for the first of four shards.')
+}
+
+export function parsePositiveInteger(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text)
-  throw new InvalidArgumentError('Write a whole number from 1 on, such as 5.')
+  throw new InvalidArgumentError('Expected a positive integer, such as 5.')
 }

@@ -1,10 +1,13 @@
 import { statSync } from 'node:fs'
 
-/** What a path leads to; nothing also when it cannot be looked at, or is too long to be one. */
-export function pathKind(path: string): 'file' | 'folder' | 'nothing' {
+/**
+ * Returns the type of a path, or `missing` if it does not exist or `stat` fails for any other
+ * reason.
+ */
+export function pathKind(path: string): 'file' | 'directory' | 'missing' {
   try {
-    return statSync(path).isDirectory() ? 'folder' : 'file'
+    return statSync(path).isDirectory() ? 'directory' : 'file'
   } catch {
-    return 'nothing'
+    return 'missing'
   }
 }

@@ -1,94 +1,85 @@
 import { Command, CommanderError } from 'commander'
-import { nearestName } from '../../base/text/suggest.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 import { builtinScenarios, packageVersion } from '../../package.ts'
-import { describeExplore } from './describe-explore.ts'
-import { describeRun } from './describe-run.ts'
-import { describePlay, describeServe } from './describe-serve.ts'
-import { describeValidate } from './describe-validate.ts'
-import { describeNew, describeViews, type Ended } from './describe-views.ts'
-import { type ExitCode, type Terminal, widthOf } from './terminal.ts'
+import { defineCommands } from './command-definitions.ts'
+import { type ExitCode, resolveOutputWidth, type Terminal } from './terminal.ts'
 
 /**
- * Does what the words say, whatever they are.
- *
- * @throws {SimError} what a person has to mend, apart from the words themselves.
+ * Parses the arguments with Commander and runs the selected command. Usage errors are printed and
+ * return 2.
+ * @throws {SimError} for any other invalid input.
  */
-export async function runProgram(words: readonly string[], terminal: Terminal): Promise<ExitCode> {
+export async function runProgram(args: readonly string[], terminal: Terminal): Promise<ExitCode> {
   let code: ExitCode = 0
-  const program = describeProgram(terminal, (ended) => {
-    code = ended
+  const program = createProgram(terminal, (exitCode) => {
+    code = exitCode
   })
   try {
-    await program.parseAsync([...words], { from: 'user' })
+    await program.parseAsync([...args], { from: 'user' })
     return code
   } catch (thrown) {
-    // Commander has told it by now: help that was asked for, or what is wrong with the words.
+    // Commander has already printed the help text or the usage error.
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? 0 : 2
     throw thrown
   }
 }
 
-function describeProgram(terminal: Terminal, ended: Ended): Command {
+function createProgram(terminal: Terminal, setExitCode: (code: ExitCode) => void): Command {
   const program = new Command('etcdsim')
     .description(
-      'A full etcd cluster inside one process. Without a command: three machines boot, find ' +
-        'each other and become a cluster, narrated step by step.',
+      'A deterministic etcd cluster simulator. Without a command, prints a walkthrough in which ' +
+        'three machines boot, discover each other and bootstrap a cluster.',
     )
     .helpCommand('help [command]', 'display help for command')
-    // Terms that are too long leave no room for what they mean.
-    .configureHelp({ subcommandTerm: termOf })
+    // Commander's default usage terms are so long that they leave no room for the descriptions.
+    .configureHelp({ subcommandTerm: formatCommandTerm })
     .exitOverride()
     .configureOutput({
       writeOut: terminal.out,
       writeErr: terminal.err,
       outputError: (text, write) => write(`${text.trimEnd()} [CLI_BAD_COMMAND]\n`),
-      getOutHelpWidth: () => widthOf(terminal, undefined),
-      getErrHelpWidth: () => widthOf(terminal, undefined),
+      getOutHelpWidth: () => resolveOutputWidth(terminal, undefined),
+      getErrHelpWidth: () => resolveOutputWidth(terminal, undefined),
     })
-    .showHelpAfterError(`Say \`${terminal.name} --help\` for what there is.`)
-    .addHelpText('after', AFTER_HELP)
-  program.option('--version', 'print the version and end').allowExcessArguments()
+    .showHelpAfterError(`Run \`${terminal.name} --help\` to list the commands and options.`)
+    .addHelpText('after', HELP_FOOTER)
+  program.option('--version', 'print the version and exit').allowExcessArguments()
   program.action(async (options) => {
-    const [word] = program.args
-    if (word !== undefined) return refuseWord(program, word, terminal)
+    const [arg] = program.args
+    if (arg !== undefined) return failUnknownCommand(program, arg, terminal)
     if (options.version === true) {
       terminal.out(`${packageVersion()}\n`)
       return
     }
-    const { walk } = await import('./walk/command.ts')
-    ended(await walk('new-cluster', {}, terminal))
+    const { walkCommand } = await import('./walk/command.ts')
+    setExitCode(await walkCommand('new-cluster', {}, terminal))
   })
-  describeRun(program, terminal, ended)
-  describeNew(program, terminal, ended)
-  describeViews(program, terminal, ended)
-  describeValidate(program, terminal, ended)
-  describeServe(program, terminal, ended)
-  describePlay(program, terminal, ended)
-  describeExplore(program, terminal, ended)
+  defineCommands({ program, terminal, setExitCode })
   return program
 }
 
-/** A command and what it is about, as the list of commands names it. */
-function termOf(command: Command): string {
-  const words = command.registeredArguments.slice(0, 1).map((argument) => {
-    const word = `${argument.name()}${argument.variadic ? '...' : ''}`
-    return argument.required ? `<${word}>` : `[${word}]`
+/** Formats a command's name and first argument for the command list. */
+function formatCommandTerm(command: Command): string {
+  const usage = command.registeredArguments.slice(0, 1).map((argument) => {
+    const arg = `${argument.name()}${argument.variadic ? '...' : ''}`
+    return argument.required ? `<${arg}>` : `[${arg}]`
   })
-  return [command.name(), ...words].join(' ')
+  return [command.name(), ...usage].join(' ')
 }
 
-/** Ends with a remedy when the first word is no command. */
-function refuseWord(program: Command, word: string, terminal: Terminal): never {
+/** Exits with a usage error, and suggests the closest command if there is one. */
+function failUnknownCommand(program: Command, arg: string, terminal: Terminal): never {
   const commands = program.commands.map((command) => command.name())
-  const close = nearestName(word, commands)
-  const isStory = /[./\\]/.test(word) || builtinScenarios().includes(word)
-  const guess = isStory ? `walk ${word}` : close
-  const remedy = guess === undefined ? '' : `\n(Did you mean \`${terminal.name} ${guess}\`?)`
-  return program.error(`error: unknown command '${word}'${remedy}`)
+  const closest = findClosestName(arg, commands)
+  const isScenario = /[./\\]/.test(arg) || builtinScenarios().includes(arg)
+  const suggestion = isScenario ? `walk ${arg}` : closest
+  const hint =
+    suggestion === undefined ? '' : `\n(Did you mean \`${terminal.name} ${suggestion}\`?)`
+  return program.error(`error: unknown command '${arg}'${hint}`)
 }
 
-const AFTER_HELP = `
-FILE is a path, or the name of a scenario that comes with etcdsim, such as new-cluster;
-walk, journal and trace also take a trace that run --trace has written.
-Exit codes: 0 as expected, 1 something failed or was stopped, 2 the input is wrong,
-3 a defect of etcdsim itself.`
+const HELP_FOOTER = `
+FILE is a path or the name of a built-in scenario, such as new-cluster.
+walk, journal and trace also accept a trace file written by run --trace.
+Exit codes: 0 success, 1 failed or interrupted, 2 invalid input,
+3 internal error.`

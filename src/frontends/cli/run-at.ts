@@ -5,51 +5,55 @@ import { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
 import { openScenario } from './open-scenario.ts'
-import { openTrace } from './saved-trace.ts'
+import { loadTraceFile } from './saved-trace.ts'
+import type { Terminal } from './terminal.ts'
 
-/** Which run is looked at, and when. */
-export interface MomentWish {
-  /** The scenario's end when left out. */
+/** Options that select a run and a point in its virtual time. */
+export interface RunUntilOptions {
+  /** Default: the end of the scenario. */
   readonly at?: SimTime
   readonly seed?: string
   readonly bug?: readonly string[]
 }
 
 /**
- * Runs a scenario up to a moment, all its events included.
- *
- * @throws {SimError} CLI_AFTER_THE_END; CLI_SCENARIO_REQUIRED for a saved trace; the codes of `openScenario`.
+ * Runs a scenario up to and including the time `options.at`.
+ * @throws {SimError} CLI_TIME_OUT_OF_RANGE; CLI_SCENARIO_REQUIRED for a trace file; the codes of
+ *   `openScenario`.
  */
-export async function runAt(file: string, wish: MomentWish): Promise<Simulation> {
-  const { bug: bugs = [] } = wish
+export async function runScenarioUntil(
+  file: string,
+  options: RunUntilOptions,
+  terminal: Terminal,
+): Promise<Simulation> {
+  const { bug: bugs = [] } = options
   findBugs(bugs)
-  refuseTrace(file)
-  const scenario = await openScenario(file)
-  const at = momentIn(scenario, wish.at)
-  const simulation = Simulation.start(scenario, { seed: wish.seed ?? scenario.seed, bugs })
+  rejectTraceFile(file)
+  const scenario = await openScenario(file, terminal)
+  const at = resolveTime(scenario, options.at)
+  const simulation = Simulation.start(scenario, { seed: options.seed ?? scenario.seed, bugs })
   simulation.runUntil(at)
   return simulation
 }
 
-/** What a look into a run is called: scenario, moment and seed. */
-export const titleOf = ({ scenario, now, seed }: Simulation): string =>
+export const formatSimulationTitle = ({ scenario, now, seed }: Simulation): string =>
   `${scenario.name} at ${formatDuration(now)}, seed ${seed}`
 
-function momentIn({ endsAt, name }: Scenario, wish: SimTime | undefined): SimTime {
-  if (wish === undefined || wish <= endsAt) return wish ?? endsAt
+function resolveTime({ endsAt, name }: Scenario, at: SimTime | undefined): SimTime {
+  if (at === undefined || at <= endsAt) return at ?? endsAt
   return throwIssue({
-    code: 'CLI_AFTER_THE_END',
-    message: `The scenario ${name} ends at ${formatDuration(endsAt)}, before ${formatDuration(wish)}.`,
-    hint: `Write an earlier time, such as \`--at ${formatDuration(endsAt)}\`.`,
+    code: 'CLI_TIME_OUT_OF_RANGE',
+    message: `The scenario ${name} ends at ${formatDuration(endsAt)}, before ${formatDuration(at)}.`,
+    hint: `Use an earlier time, such as \`--at ${formatDuration(endsAt)}\`.`,
   })
 }
 
-function refuseTrace(file: string): void {
-  const saved = openTrace(file, {})
+function rejectTraceFile(file: string): void {
+  const saved = loadTraceFile(file, {})
   if (saved === undefined) return
   throwIssue({
     code: 'CLI_SCENARIO_REQUIRED',
-    message: `"${file}" tells what has happened, and not all that each machine knew.`,
-    hint: `Name its scenario, ${saved.scenario.file}, and \`--seed ${saved.seed}\`.`,
+    message: `"${file}" is a trace file, which records events but not the state of each machine.`,
+    hint: `Pass its scenario instead: ${saved.scenario.file} with \`--seed ${saved.seed}\`.`,
   })
 }

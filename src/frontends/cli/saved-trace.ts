@@ -2,29 +2,28 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { throwIssue } from '../../base/errors.ts'
 import type { Run } from '../../harness/run/run.ts'
-import { savedRun } from '../../harness/run/saved-run.ts'
+import { parseSavedRun } from '../../harness/run/saved-run.ts'
 import { pathKind } from './path-kind.ts'
 
-/** What a command was asked about the run that it shows. */
-interface RunWish {
+interface RunOverrides {
   readonly seed?: string
   readonly bug?: readonly string[]
 }
 
 /**
- * The run of a trace that `--trace` has written, packed by gzip or not; undefined for the word of a scenario.
- *
- * @throws {SimError} CLI_TRACE_IS_DONE for a seed or a bug; the codes of `readTrace`.
+ * Loads a run from a trace file written by `--trace`, optionally gzipped. Returns undefined if
+ * `path` is not a trace file.
+ * @throws {SimError} CLI_TRACE_OPTION_CONFLICT if a seed or bug is given; the codes of `readTrace`.
  */
-export function openTrace(word: string, { seed, bug = [] }: RunWish): Run | undefined {
-  if (!/\.ndjson(\.gz)?$/.test(word) || pathKind(word) !== 'file') return undefined
+export function loadTraceFile(path: string, { seed, bug = [] }: RunOverrides): Run | undefined {
+  if (!/\.ndjson(\.gz)?$/.test(path) || pathKind(path) !== 'file') return undefined
   if (seed !== undefined || bug.length > 0) {
     throwIssue({
-      code: 'CLI_TRACE_IS_DONE',
-      message: `"${word}" is a run that has been made: it has its seed and its bugs.`,
-      hint: 'Leave --seed and --bug out, or name the scenario.',
+      code: 'CLI_TRACE_OPTION_CONFLICT',
+      message: `"${path}" is a trace of a finished run, so its seed and injected bugs cannot be changed.`,
+      hint: 'Remove --seed and --bug, or pass the scenario instead.',
     })
   }
-  const bytes = readFileSync(word)
-  return savedRun((word.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString('utf8'), word)
+  const bytes = readFileSync(path)
+  return parseSavedRun((path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString('utf8'), path)
 }

@@ -2,126 +2,129 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Issue } from '../../base/errors.ts'
 import { throwIssue } from '../../base/errors.ts'
-import { likelyNames } from '../../base/text/suggest.ts'
-import { readStormWord } from '../../harness/fuzz/names.ts'
+import { suggestNames } from '../../base/text/suggest.ts'
+import { parseFuzzName } from '../../harness/fuzz/names.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { PACKAGE_FOLDER, builtinScenarios, scenarioFiles } from '../../package.ts'
+import { builtinScenarios, listScenarioFiles, PACKAGE_FOLDER } from '../../package.ts'
 import { pathKind } from './path-kind.ts'
 
-/** A scenario file as it is opened and as it is called. */
-export interface FoundFile {
+/** A resolved scenario argument. */
+export interface ResolvedFile {
   readonly path: string
-  /** As the person named it: it works in a command again. */
-  readonly shownAs: string
+  /** The name as the user typed it. Can be passed to another command. */
+  readonly displayName: string
 }
 
 /**
- * Reads the scenario of a file.
- *
+ * Loads a scenario file, or generates the scenario for a name such as `fuzz:3.4`.
  * @throws {SimError} all codes of `loadScenario`.
  */
-export async function openFile({ path, shownAs }: FoundFile): Promise<OpenedFile> {
-  const storm = readStormWord(path)
-  if (storm !== undefined) {
-    const { stormOf } = await import('../../harness/fuzz/generate.ts')
-    return { scenario: stormOf(storm, '1'), warnings: [] }
+export async function loadResolvedFile({
+  path,
+  displayName,
+}: ResolvedFile): Promise<LoadedScenario> {
+  const fuzzOptions = parseFuzzName(path)
+  if (fuzzOptions !== undefined) {
+    const { generateFuzzScenario } = await import('../../harness/fuzz/generate.ts')
+    return { scenario: generateFuzzScenario(fuzzOptions, '1'), warnings: [] }
   }
-  const { openScenarioFile } = await import('../../load-scenario.ts')
-  return openScenarioFile(path, shownAs)
+  const { loadScenarioWithWarnings } = await import('../../load-scenario.ts')
+  return loadScenarioWithWarnings(path, displayName)
 }
 
-/** A scenario with what its writer should look at again. */
-export interface OpenedFile {
+export interface LoadedScenario {
   readonly scenario: Scenario
   readonly warnings: readonly Issue[]
 }
 
-/** The stories that come with the package, each under its name. */
-export const packagedFiles = (): readonly FoundFile[] =>
-  builtinScenarios().map((name) => ({ path: packagedPath(name), shownAs: name }))
+export const builtinScenarioFiles = (): readonly ResolvedFile[] =>
+  builtinScenarios().map((name) => ({ path: builtinPath(name), displayName: name }))
 
-const packagedPath = (name: string): string => join(PACKAGE_FOLDER, 'scenarios', `${name}.yaml`)
+const builtinPath = (name: string): string => join(PACKAGE_FOLDER, 'scenarios', `${name}.yaml`)
 
 /**
- * Files behind a word of a command: a folder gives its own by name, and those of folders in it.
- *
+ * Resolves a command-line argument to scenario files. A directory is searched recursively.
  * @throws {SimError} CLI_NO_SCENARIO, CLI_NO_FOLDER, CLI_EMPTY_FOLDER, CLI_UNREADABLE_FOLDER.
  */
-export function findFiles(word: string): readonly FoundFile[] {
-  if (pathKind(word) !== 'folder') return [findFile(word)]
-  const names = namesIn(word, word)
+export function resolveScenarioFiles(arg: string): readonly ResolvedFile[] {
+  if (pathKind(arg) !== 'directory') return [resolveScenarioFile(arg)]
+  const names = listOrThrow(arg, arg)
   if (names.length > 0) {
-    return names.map((name) => ({ path: join(word, name), shownAs: join(word, name) }))
+    return names.map((name) => ({ path: join(arg, name), displayName: join(arg, name) }))
   }
   return throwIssue({
     code: 'CLI_EMPTY_FOLDER',
-    file: word,
-    message: 'There is no scenario in this folder.',
-    hint: 'Name a folder with .yaml files, such as scenarios.',
+    file: arg,
+    message: 'This directory contains no scenarios.',
+    hint: 'Pass a directory that contains .yaml files.',
   })
 }
 
-function namesIn(folder: string, word: string): readonly string[] {
+function listOrThrow(folder: string, arg: string): readonly string[] {
   try {
-    return filesIn(folder)
+    return listRecursively(folder)
   } catch (thrown) {
     return throwIssue({
       code: 'CLI_UNREADABLE_FOLDER',
-      file: word,
-      message: `The folder cannot be read: ${thrown instanceof Error ? thrown.message : thrown}.`,
+      file: arg,
+      message: `Cannot read the directory: ${thrown instanceof Error ? thrown.message : thrown}.`,
       hint: 'Check its permissions.',
     })
   }
 }
 
-/** Folders in which there are other files than scenarios. */
-const OTHER = /^(user-data|node_modules|\..*)$/
+const IGNORED_DIRECTORIES = /^(user-data|node_modules|\..*)$/
 
-/** Scenario files by their paths from a folder: its own first, then those of the folders in it. */
-function filesIn(folder: string): readonly string[] {
-  const below = readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && !OTHER.test(entry.name))
+/**
+ * Lists scenario files recursively, relative to `folder`. A directory's files come before its
+ * subdirectories.
+ */
+function listRecursively(folder: string): readonly string[] {
+  const subdirectories = readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && !IGNORED_DIRECTORIES.test(entry.name))
     .map(({ name }) => name)
     .sort()
   return [
-    ...scenarioFiles(folder),
-    ...below.flatMap((name) => filesIn(join(folder, name)).map((file) => join(name, file))),
+    ...listScenarioFiles(folder),
+    ...subdirectories.flatMap((name) =>
+      listRecursively(join(folder, name)).map((file) => join(name, file)),
+    ),
   ]
 }
 
 /**
- * The file that a word means: a path, the name of a scenario that comes with the package, or storms, which have
- * no file (`storm:3.4`).
- *
+ * Resolves a command-line argument: a path, the name of a built-in scenario, or a fuzz scenario
+ * such as `fuzz:3.4`, which is generated and has no file.
  * @throws {SimError} CLI_NO_SCENARIO.
  */
-export function findFile(word: string): FoundFile {
-  const isStorm = readStormWord(word) !== undefined
-  if (isStorm || pathKind(word) !== 'nothing') return { path: word, shownAs: word }
-  const known = builtinScenarios()
-  if (known.includes(word)) return { path: packagedPath(word), shownAs: word }
-  // A planted bug's own story.
-  const isOfBug = /^bugs\/[a-z-]+$/.test(word) && pathKind(packagedPath(word)) === 'file'
-  if (isOfBug) return { path: packagedPath(word), shownAs: word }
-  if (/^scenarios\/?$/.test(word)) refuseFolder(word)
-  const name = word.replace(/^scenarios\//, '').replace(/\.ya?ml$/, '')
-  const likely = likelyNames(name, known).map((one) => `"${one}"`)
-  const question =
-    likely.length === 0 ? 'Name a file or a story' : `Did you mean ${likely.join(' or ')}`
+export function resolveScenarioFile(arg: string): ResolvedFile {
+  const isFuzz = parseFuzzName(arg) !== undefined
+  if (isFuzz || pathKind(arg) !== 'missing') return { path: arg, displayName: arg }
+  const builtins = builtinScenarios()
+  if (builtins.includes(arg)) return { path: builtinPath(arg), displayName: arg }
+  // Each injected bug has a built-in scenario that demonstrates it.
+  const isBugScenario = /^bugs\/[a-z-]+$/.test(arg) && pathKind(builtinPath(arg)) === 'file'
+  if (isBugScenario) return { path: builtinPath(arg), displayName: arg }
+  if (/^scenarios\/?$/.test(arg)) throwMissingDirectory(arg)
+  const name = arg.replace(/^scenarios\//, '').replace(/\.ya?ml$/, '')
+  const likely = suggestNames(name, builtins).map((candidate) => `"${candidate}"`)
+  const suggestion =
+    likely.length === 0
+      ? 'Pass a file or the name of a built-in scenario'
+      : `Did you mean ${likely.join(' or ')}`
   return throwIssue({
     code: 'CLI_NO_SCENARIO',
-    message: `There is no file "${shortened(word)}", and no scenario of that name.`,
-    hint: `${question}${likely.length === 0 ? '.' : '?'} \`walk\` lists all stories.`,
+    message: `No file or built-in scenario is named "${truncate(arg)}".`,
+    hint: `${suggestion}${likely.length === 0 ? '.' : '?'} \`walk\` lists the built-in scenarios.`,
   })
 }
 
-function refuseFolder(word: string): never {
+function throwMissingDirectory(arg: string): never {
   return throwIssue({
     code: 'CLI_NO_FOLDER',
-    message: `There is no folder "${word}" here.`,
-    hint: 'The stories that come with etcdsim are run by --packaged.',
+    message: `The directory "${arg}" does not exist.`,
+    hint: 'Use --builtin to run the built-in scenarios.',
   })
 }
 
-/** Enough of a word to know it again. */
-const shortened = (word: string): string => (word.length > 200 ? `${word.slice(0, 199)}…` : word)
+const truncate = (arg: string): string => (arg.length > 200 ? `${arg.slice(0, 199)}…` : arg)

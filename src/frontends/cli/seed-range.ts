@@ -1,40 +1,40 @@
-/** Whole numbers as seeds: from the first to the last in equal steps. */
-export interface SeedSpan {
+/** An inclusive range of integer seeds. */
+export interface SeedRange {
   readonly from: number
-  /** None is greater. */
+  /** Upper bound. It is itself a seed only if a step lands on it. */
   readonly to: number
-  /** 1 when there is no gap. */
   readonly step: number
 }
 
-/** How many seeds a span has. */
-export const countSeeds = ({ from, to, step }: SeedSpan): number =>
+export const countSeeds = ({ from, to, step }: SeedRange): number =>
   Math.floor((to - from) / step) + 1
 
-/** The seeds of a span as texts. */
-export function* seedsOf({ from, to, step }: SeedSpan): Generator<string> {
+export function* iterateSeeds({ from, to, step }: SeedRange): Generator<string> {
   const count = countSeeds({ from, to, step })
-  // Counted by place: beyond 2^53 a sum would not grow.
-  for (let place = 0; place < count; place += 1) yield String(from + place * step)
+  // Iterate by index: above 2^53, adding `step` to a running value may not change it.
+  for (let index = 0; index < count; index += 1) yield String(from + index * step)
 }
 
-/** A span as `--seeds` takes it. */
-export const formatElapsed = ({ from, to, step }: SeedSpan): string =>
+/** Formats a range in the syntax of `--seeds`. */
+export const formatSeedRange = ({ from, to, step }: SeedRange): string =>
   `${from}..${to}${step === 1 ? '' : `/${step}`}`
 
-/** Seeds as a short list, in their order: `2 3 5 8-11`. At most so many pieces, then dots. */
-export function saySeeds(seeds: readonly string[], most: number): string {
-  const pieces: string[] = []
-  for (let place = 0; place < seeds.length; ) {
-    if (pieces.length === most) return `${pieces.join(' ')} ...`
-    let end = place
-    while (follows(seeds[end], seeds[end + 1])) end += 1
-    const isRow = end - place >= 2
-    pieces.push(isRow ? `${seeds[place]}-${seeds[end]}` : `${seeds[place]}`)
-    place = isRow ? end + 1 : place + 1
+/**
+ * Formats seeds as a compact list such as `2 3 5 8-11`, truncated with `...` after `maxItems`
+ * items.
+ */
+export function formatSeedList(seeds: readonly string[], maxItems: number): string {
+  const items: string[] = []
+  for (let index = 0; index < seeds.length; ) {
+    if (items.length === maxItems) return `${items.join(' ')} ...`
+    let end = index
+    while (areConsecutive(seeds[end], seeds[end + 1])) end += 1
+    const isRange = end - index >= 2
+    items.push(isRange ? `${seeds[index]}-${seeds[end]}` : `${seeds[index]}`)
+    index = isRange ? end + 1 : index + 1
   }
-  return pieces.join(' ')
+  return items.join(' ')
 }
 
-const follows = (seed: string | undefined, next: string | undefined): boolean =>
+const areConsecutive = (seed: string | undefined, next: string | undefined): boolean =>
   next !== undefined && /^\d{1,16}$/.test(`${seed}`) && next === String(Number(seed) + 1)

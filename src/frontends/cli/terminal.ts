@@ -1,53 +1,59 @@
-/** How a command ended: 0 as expected, 1 not as expected, 2 wrong input, 3 a defect of ours. */
+/** 0: success. 1: a run failed or was interrupted. 2: invalid input. 3: internal error. */
 export type ExitCode = 0 | 1 | 2 | 3
 
-/** Where a command writes, and what it knows of the place. */
+/** The I/O and environment of a command. Tests substitute a fake. */
 export interface Terminal {
-  /** How the program was started, e.g. `npm start --`: for commands that are proposed. */
+  /** The command that started the program, such as `npm start --`. Used in suggested commands. */
   readonly name: string
-  /** Data: standard output. */
+  /** Writes to stdout, which is for data. */
   readonly out: (text: string) => unknown
-  /** Progress and diagnostics: standard error. */
+  /** Writes to stderr, which is for progress and diagnostics. */
   readonly err: (text: string) => unknown
   readonly env: Readonly<Record<string, string | undefined>>
-  /** Whether standard output is a terminal. */
+  /** Whether stdout is a TTY. */
   readonly isTerminal: boolean
-  /** Whether standard error is one. */
+  /** Whether stderr is a TTY. */
   readonly isErrTerminal: boolean
-  /** Undefined when it is none. */
+  /** Undefined if stdout is not a TTY. */
   readonly columns: number | undefined
-  /** Undefined when it is none. */
+  /** Undefined if stdout is not a TTY. */
   readonly rows?: number | undefined
-  /** The keys of a person; undefined where there is none to press them. */
+  /** Undefined if the session is not interactive. */
   readonly keyboard?: Keyboard | undefined
-  /** Resolves when somebody wants the command to end (Ctrl-C, SIGTERM); only where one can last. */
+  /**
+   * Resolves on SIGINT or SIGTERM. Only long-running commands call it, because it installs signal
+   * handlers.
+   */
   readonly interrupted?: (() => Promise<void>) | undefined
-  /** Processes that can work at once; 1 when left out. */
+  /** Number of CPU cores available to worker processes. Default: 1. */
   readonly cores?: number
-  /** Starts this very program again: Node, its options, the script. Undefined where none can be. */
-  readonly again?: readonly string[] | undefined
+  /**
+   * The argv that starts another instance of this program: Node, its options and the script.
+   * Undefined if worker processes cannot be started.
+   */
+  readonly selfCommand?: readonly string[] | undefined
 }
 
-/** Keys as they are pressed. */
+/** A source of key presses. */
 export interface Keyboard {
   /**
-   * Hands out the text of each key until the function that it gives is called, and then leaves the
-   * terminal as it was found: so too when the process ends first.
+   * Calls `onKey` for each key press until the returned function is called. The terminal's state is
+   * restored then, or when the process exits.
    */
   readonly open: (onKey: (key: string) => void) => () => void
 }
 
-/** What a person asked for about colour. */
-export type ColorWish = 'always' | 'never' | 'auto'
+/** The value of `--color`. */
+export type ColorMode = 'always' | 'never' | 'auto'
 
 /**
- * Whether to print colours: the wish first, then NO_COLOR, FORCE_COLOR, and last whether it is a
- * terminal that is not dumb.
+ * Decides whether to print colors. In order of precedence: `--color`, NO_COLOR, FORCE_COLOR, and
+ * whether stdout is a TTY with a TERM other than `dumb`. Empty variables count as unset.
  *
- * Empty variables count as unset. Source: no-color.org; FORCE_COLOR as Node reads it.
+ * Source: no-color.org; FORCE_COLOR as Node reads it.
  */
-export function wantsColor(terminal: Terminal, wish: ColorWish): boolean {
-  if (wish !== 'auto') return wish === 'always'
+export function shouldUseColor(terminal: Terminal, mode: ColorMode): boolean {
+  if (mode !== 'auto') return mode === 'always'
   const { NO_COLOR, FORCE_COLOR, TERM } = terminal.env
   if (NO_COLOR !== undefined && NO_COLOR !== '') return false
   if (FORCE_COLOR !== undefined && FORCE_COLOR !== '') {
@@ -56,35 +62,41 @@ export function wantsColor(terminal: Terminal, wish: ColorWish): boolean {
   return terminal.isTerminal && TERM !== 'dumb'
 }
 
-/** What a person asked for about the look of what is printed. */
-export interface LookWish {
+/** The `--width`, `--ascii` and `--color` options. */
+export interface StyleOptions {
   readonly width?: number
   readonly ascii?: boolean
-  readonly color?: ColorWish
+  readonly color?: ColorMode
 }
 
-/** How what is printed looks, by wish and by the place. */
-export function lookOf(terminal: Terminal, { width, ascii = false, color = 'auto' }: LookWish) {
+/** Combines the style options with the terminal's capabilities. */
+export function resolveOutputStyle(
+  terminal: Terminal,
+  { width, ascii = false, color = 'auto' }: StyleOptions,
+) {
   return {
-    width: widthOf(terminal, width),
-    ascii: wantsAscii(terminal, ascii),
-    color: wantsColor(terminal, color),
+    width: resolveOutputWidth(terminal, width),
+    ascii: shouldUseAscii(terminal, ascii),
+    color: shouldUseColor(terminal, color),
   }
 }
 
-/** Columns to fill: the wish, else what COLUMNS says, in a pipe too, else the terminal's, else 80. */
-export function widthOf(terminal: Terminal, wish: number | undefined): number {
+/**
+ * Returns the output width. In order of precedence: `--width`, COLUMNS (even in a pipe), the
+ * terminal's width, 80.
+ */
+export function resolveOutputWidth(terminal: Terminal, requested: number | undefined): number {
   const { COLUMNS = '' } = terminal.env
-  const said = /^[1-9]\d{0,3}$/.test(COLUMNS) ? Number(COLUMNS) : undefined
-  return wish ?? Math.max(LEAST_WIDTH, said ?? terminal.columns ?? 80)
+  const envColumns = /^[1-9]\d{0,3}$/.test(COLUMNS) ? Number(COLUMNS) : undefined
+  return requested ?? Math.max(MIN_OUTPUT_WIDTH, envColumns ?? terminal.columns ?? 80)
 }
 
-/** Narrower than this no picture can be read. */
-export const LEAST_WIDTH = 20
+/** Diagrams are unreadable below this many columns. */
+export const MIN_OUTPUT_WIDTH = 20
 
-/** Whether to keep to ASCII: on wish, or when the locale says that it knows nothing else. */
-export function wantsAscii(terminal: Terminal, wish: boolean): boolean {
+/** Returns true if `--ascii` is set, or if stdout is a TTY whose locale is not UTF-8. */
+export function shouldUseAscii(terminal: Terminal, forced: boolean): boolean {
   const { LC_ALL, LC_CTYPE, LANG } = terminal.env
   const locale = [LC_ALL, LC_CTYPE, LANG].find((value) => value !== undefined && value !== '')
-  return wish || (locale !== undefined && !/utf-?8/i.test(locale) && terminal.isTerminal)
+  return forced || (locale !== undefined && !/utf-?8/i.test(locale) && terminal.isTerminal)
 }

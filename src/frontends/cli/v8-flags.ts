@@ -2,14 +2,15 @@ import * as modules from 'node:module'
 import { setFlagsFromString } from 'node:v8'
 
 /**
- * Sets the JavaScript engine to short runs. To be called before anything large is loaded.
+ * Tunes V8 for short-lived commands. Call it before loading any large module.
  *
- * Node 22 keeps what it has compiled for the next start. Node 20 cannot; its engine optimizes every
- * function that is called a little more often, and most commands are over before that pays: by
- * default it is a quarter of their processor time. Long runs take as long either way.
+ * Node 22 can cache compiled code between starts. Node 20 cannot, and its optimizing compiler
+ * starts so early that it takes a quarter of the CPU time of a typical command, which exits before
+ * the work pays off. A larger interrupt budget delays optimization and does not slow down long
+ * runs.
  */
-export function tuneEngine(): void {
-  // Types of Node 20 know nothing of it.
+export function tuneV8(): void {
+  // Node 20's type definitions lack `enableCompileCache`.
   const { enableCompileCache } = modules as { readonly enableCompileCache?: () => void }
   enableCompileCache?.()
   if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1000000')

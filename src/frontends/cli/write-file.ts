@@ -1,39 +1,37 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { throwIssue } from '../../base/errors.ts'
 
-/** How a file is to be written. */
-export interface Writing {
+export interface OutputFile {
   readonly path: string
-  /** An option that would have worked, for the remedy: `--cast walk.cast`. */
+  /** A valid use of the option, shown in the error hint: `--cast walk.cast`. */
   readonly example: string
 }
 
 /**
- * Writes a file whole.
- *
+ * Creates or overwrites a file.
  * @throws {SimError} CLI_CANNOT_WRITE.
  */
-export function writeWhole({ path, example }: Writing, text: string): void {
-  attempt({ path, example }, () => writeFileSync(path, text))
+export function writeOutputFile({ path, example }: OutputFile, text: string): void {
+  writeOrThrow({ path, example }, () => writeFileSync(path, text))
 }
 
 /**
- * Makes sure that a file can be written later, when it would be too late to hear that it cannot.
- *
+ * Checks up front that a file is writable, so that a long command does not fail at its end. Creates
+ * the file if it is missing.
  * @throws {SimError} CLI_CANNOT_WRITE.
  */
-export function checkWritable({ path, example }: Writing): void {
-  attempt({ path, example }, () => appendFileSync(path, ''))
+export function checkWritable({ path, example }: OutputFile): void {
+  writeOrThrow({ path, example }, () => appendFileSync(path, ''))
 }
 
-function attempt({ path, example }: Writing, write: () => void): void {
+function writeOrThrow({ path, example }: OutputFile, write: () => void): void {
   try {
     write()
   } catch (thrown) {
     throwIssue({
       code: 'CLI_CANNOT_WRITE',
-      message: `"${path}" cannot be written: ${thrown instanceof Error ? thrown.message : thrown}.`,
-      hint: `Name a file in a folder that exists, such as \`${example}\`.`,
+      message: `Cannot write "${path}": ${thrown instanceof Error ? thrown.message : thrown}.`,
+      hint: `Use a path in an existing directory, such as \`${example}\`.`,
     })
   }
 }

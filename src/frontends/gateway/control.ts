@@ -2,207 +2,218 @@ import type { Server } from 'node:http'
 import type { Issue } from '../../base/errors.ts'
 import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
-import { momentOf } from '../../harness/run/view/state.ts'
-import { namesGiven, parseSteps } from '../../harness/scenario/parse-steps.ts'
-import { passInStretches, readAdvance, targetOf } from './control/advance.ts'
-import { readFields } from './control/body.ts'
-import { type Answer, json, refusal } from './control/response.ts'
-import { Line } from './control/serial-queue.ts'
-import { type Asked, localServer, type Route, type ServerLimits } from './control/server.ts'
-import { viewState } from './control/state.ts'
-import { readTraceQuery, tellTrace } from './control/trace.ts'
-import type { Pace } from './pace.ts'
+import { captureTime } from '../../harness/run/view/state.ts'
+import { namesDefinedBy, parseSteps } from '../../harness/scenario/parse-steps.ts'
+import { advanceInSlices, advanceTargetTime, parseAdvanceRequest } from './control/advance.ts'
+import { parseJsonFields } from './control/body.ts'
+import { type ControlResponse, errorResponse, jsonResponse } from './control/response.ts'
+import { SerialQueue } from './control/serial-queue.ts'
+import {
+  type ControlRequest,
+  createLocalServer,
+  type Route,
+  type ServerLimits,
+} from './control/server.ts'
+import { buildStateResponse } from './control/state.ts'
+import { parseTraceQuery, streamTrace } from './control/trace.ts'
 import type { Session } from './session.ts'
+import type { Speed } from './speed.ts'
 
-/** What the control port may do. */
-export interface ControlFace {
+/** The operations of a gateway that the control API uses. */
+export interface ControlTarget {
   readonly session: Session
-  readonly pace: Pace
-  /** Ports that cannot be reached from outside, as `address:port`: another program has them. */
-  readonly taken: ReadonlySet<string>
+  readonly speed: Speed
+  /** Ports (`address:port`) that could not be opened because another process uses them. */
+  readonly portsInUse: ReadonlySet<string>
   /**
-   * Lets virtual time pass; resolves when everything due has been applied and answers have left.
-   * Called only when the pace is manual.
+   * Advances virtual time. Resolves when all due events have run and their responses have been
+   * sent. Called only at manual speed.
    */
   advance(toUs: SimTime): Promise<void>
-  /** Begins anew or goes back to a copy; open outside requests are cut off. False: no such copy. */
-  reset(copy?: number): Promise<boolean>
   /**
-   * After a step was planned by session.act: makes it happen soon (at once when the pace is manual).
+   * Restarts the scenario or restores a fork, and aborts all external requests. Returns false if
+   * the fork does not exist.
    */
+  reset(forkId?: number): Promise<boolean>
+  /** Runs the actions scheduled by `session.apply`: immediately at manual speed, otherwise soon. */
   kick(): void
 }
 
 const LIMITS: ServerLimits = { requestMs: 30_000 }
 
 /**
- * The server that steers a served world: `GET /_sim/` lists what it takes. Let it listen on 127.0.0.1;
- * it answers nobody from elsewhere in any case.
+ * Creates the HTTP server of the control API. `GET /_sim/` lists its routes. It accepts only
+ * loopback connections, and should listen on 127.0.0.1.
  *
- * Whatever changes the world is done in the order in which it was asked for. Only a reset does not wait:
- * it ends the advances before it, which answer 409.
+ * Requests that change the simulation run in arrival order. A reset aborts the advances queued
+ * before it, which respond with 409.
  */
-export function controlServer(gateway: ControlFace, limits: ServerLimits = LIMITS): Server {
-  return localServer(new Control(gateway).routes(), limits)
+export function createControlServer(gateway: ControlTarget, limits: ServerLimits = LIMITS): Server {
+  return createLocalServer(new ControlApi(gateway).routes(), limits)
 }
 
-/** A copy of thirty machines takes half a megabyte. */
-const MAX_COPIES = 1000
+/** A fork of a simulation with 30 machines takes about 0.5 MB. */
+const MAX_FORKS = 1000
 
-/** Names of responses that were given from here: a copy of the world has its own. */
-type Names = ReadonlySet<string>
+/**
+ * The request names used so far in steps sent to the control API. Saved and restored with each
+ * fork.
+ */
+type RequestNames = ReadonlySet<string>
 
-class Control {
-  private readonly gateway: ControlFace
-  private readonly line = new Line()
-  private names: Names = new Set()
-  private readonly copies = new Map<number, Names>()
-  /** How many resets were asked for: whoever began before the last one gives up. */
+class ControlApi {
+  private readonly gateway: ControlTarget
+  private readonly queue = new SerialQueue()
+  private names: RequestNames = new Set()
+  private readonly forks = new Map<number, RequestNames>()
+  /** Number of resets requested. An advance is aborted when this changes. */
   private resets = 0
 
-  constructor(gateway: ControlFace) {
+  constructor(gateway: ControlTarget) {
     this.gateway = gateway
   }
 
   routes(): readonly Route[] {
     const { session } = this.gateway
     return [
-      { method: 'GET', path: '/_sim/', answer: guide },
+      { method: 'GET', path: '/_sim/', handle: handleHelp },
       {
         method: 'GET',
         path: '/_sim/state',
-        answer: () => json(viewState(session.run, this.gateway)),
+        handle: () => jsonResponse(buildStateResponse(session.run, this.gateway)),
       },
-      { method: 'GET', path: '/_sim/trace', answer: ({ query }) => this.trace(query) },
-      { method: 'POST', path: '/_sim/advance', answer: (asked) => this.advance(asked) },
-      { method: 'POST', path: '/_sim/faults', answer: ({ body }) => this.act(body) },
-      { method: 'POST', path: '/_sim/fork', answer: () => this.line.enter(() => this.fork()) },
-      { method: 'POST', path: '/_sim/reset', answer: ({ body }) => this.reset(body) },
+      { method: 'GET', path: '/_sim/trace', handle: ({ query }) => this.trace(query) },
+      { method: 'POST', path: '/_sim/advance', handle: (request) => this.advance(request) },
+      { method: 'POST', path: '/_sim/faults', handle: ({ body }) => this.applySteps(body) },
+      { method: 'POST', path: '/_sim/fork', handle: () => this.queue.enqueue(() => this.fork()) },
+      { method: 'POST', path: '/_sim/reset', handle: ({ body }) => this.reset(body) },
     ]
   }
 
-  private trace(query: URLSearchParams): Answer {
+  private trace(query: URLSearchParams): ControlResponse {
     const { session } = this.gateway
-    const body = tellTrace(() => session.run, readTraceQuery(query))
+    const body = streamTrace(() => session.run, parseTraceQuery(query))
     return { status: 200, type: 'application/x-ndjson', body }
   }
 
-  private async advance({ body, isGone }: Asked): Promise<Answer> {
-    if (this.gateway.pace.kind !== 'manual') return refusal(409, [OWN_PACE])
-    const order = readAdvance(body)
+  private async advance({ body, isDisconnected }: ControlRequest): Promise<ControlResponse> {
+    if (this.gateway.speed.kind !== 'manual') return errorResponse(409, [SPEED_NOT_MANUAL])
+    const advanceRequest = parseAdvanceRequest(body)
     const { resets } = this
-    return this.line.enter(async () => {
+    return this.queue.enqueue(async () => {
       const { session } = this.gateway
       const isReached =
         resets === this.resets &&
-        (await passInStretches(session.run.now, targetOf(order, session.run), {
-          pass: (to) => this.gateway.advance(to),
-          mayGoOn: () => resets === this.resets && !isGone(),
+        (await advanceInSlices(session.run.now, advanceTargetTime(advanceRequest, session.run), {
+          advanceTo: (to) => this.gateway.advance(to),
+          shouldContinue: () => resets === this.resets && !isDisconnected(),
         }))
-      return isReached ? json(momentOf(session.run)) : refusal(409, [CUT_SHORT])
+      return isReached
+        ? jsonResponse(captureTime(session.run))
+        : errorResponse(409, [ADVANCE_ABORTED])
     })
   }
 
-  private act(body: string): Promise<Answer> {
-    return this.line.enter(() => {
+  private applySteps(body: string): Promise<ControlResponse> {
+    return this.queue.enqueue(() => {
       const { session } = this.gateway
-      const options = { file: 'body', taken: this.names, prefix: 'control' }
-      const does = parseSteps(body, session.scenario, options)
-      const given = does.flatMap(namesGiven)
-      for (const name of given) checkName(name)
-      // All or nothing: what the world refuses, a copy of it refuses as well.
-      const trial = does.length > 1 ? session.run.fork() : undefined
-      for (const step of does) trial?.plan(trial.now, step)
-      for (const step of does) session.act(step)
-      if (given.length > 0) this.names = new Set([...this.names, ...given])
+      const options = { file: 'body', usedNames: this.names, prefix: 'control' }
+      const actions = parseSteps(body, session.scenario, options)
+      const newNames = actions.flatMap(namesDefinedBy)
+      for (const name of newNames) validateRequestName(name)
+      // Try the steps on a fork first, so that either all of them are applied or none.
+      const dryRun = actions.length > 1 ? session.run.fork() : undefined
+      for (const step of actions) dryRun?.schedule(dryRun.now, step)
+      for (const step of actions) session.apply(step)
+      if (newNames.length > 0) this.names = new Set([...this.names, ...newNames])
       this.gateway.kick()
-      return json({ ...momentOf(session.run), steps: does })
+      return jsonResponse({ ...captureTime(session.run), steps: actions })
     })
   }
 
-  private fork(): Answer {
-    if (this.copies.size >= MAX_COPIES) {
+  private fork(): ControlResponse {
+    if (this.forks.size >= MAX_FORKS) {
       throwIssue({
-        code: 'CONTROL_TOO_MANY_COPIES',
-        message: `There are ${MAX_COPIES} copies of the world already.`,
-        hint: 'Go back to one of them, such as {"to": 1}: that uses none up.',
+        code: 'CONTROL_TOO_MANY_FORKS',
+        message: `The limit of ${MAX_FORKS} forks has been reached.`,
+        hint: 'Reuse an existing fork: POST /_sim/reset with {"to": 1} can be repeated any number of times.',
       })
     }
-    const copy = this.gateway.session.fork()
-    this.copies.set(copy, this.names)
-    return json({ copy })
+    const forkId = this.gateway.session.fork()
+    this.forks.set(forkId, this.names)
+    return jsonResponse({ fork: forkId })
   }
 
-  private async reset(body: string): Promise<Answer> {
-    const { to } = readFields(body, ['to'], '{"to": 1}')
-    const copy = to === undefined ? undefined : this.copyOf(to)
+  private async reset(body: string): Promise<ControlResponse> {
+    const { to } = parseJsonFields(body, ['to'], '{"to": 1}')
+    const forkId = to === undefined ? undefined : this.parseForkId(to)
     this.resets += 1
-    return this.line.enter(async () => {
-      if (!(await this.gateway.reset(copy))) return this.refuseCopy(to)
-      this.names = (copy === undefined ? undefined : this.copies.get(copy)) ?? new Set()
-      return json(momentOf(this.gateway.session.run))
+    return this.queue.enqueue(async () => {
+      if (!(await this.gateway.reset(forkId))) return this.throwUnknownFork(to)
+      this.names = (forkId === undefined ? undefined : this.forks.get(forkId)) ?? new Set()
+      return jsonResponse(captureTime(this.gateway.session.run))
     })
   }
 
-  private copyOf(to: unknown): number {
-    return typeof to === 'number' && this.copies.has(to) ? to : this.refuseCopy(to)
+  private parseForkId(to: unknown): number {
+    return typeof to === 'number' && this.forks.has(to) ? to : this.throwUnknownFork(to)
   }
 
-  private refuseCopy(to: unknown): never {
-    const { size } = this.copies
-    const known = size > 1 ? `a number from 1 to ${size}` : '1'
+  private throwUnknownFork(to: unknown): never {
+    const { size } = this.forks
+    const validIds = size > 1 ? `a number from 1 to ${size}` : '1'
     return throwIssue({
-      code: 'CONTROL_UNKNOWN_COPY',
-      message: `There is no copy ${JSON.stringify(to).slice(0, 60)} of the world.`,
-      hint: `${size === 0 ? 'Make' : `Use ${known}, or make`} one by POST /_sim/fork.`,
+      code: 'CONTROL_UNKNOWN_FORK',
+      message: `Unknown fork ${JSON.stringify(to).slice(0, 60)}.`,
+      hint: `${size === 0 ? 'Create' : `Use ${validIds}, or create`} a fork with POST /_sim/fork.`,
     })
   }
 }
 
-/** Answers find their way to the clients outside by such names. */
-function checkName(name: string): void {
+/** Rejects names of the form `outside-N`, which route responses to external clients. */
+function validateRequestName(name: string): void {
   if (!/^outside-\d+$/.test(name)) return
   throwIssue({
-    code: 'CONTROL_NAME_TAKEN',
-    message: `"${name}" is a name for requests from outside.`,
-    hint: 'Give the step another name, such as `as: first-read`, or leave "as" out.',
+    code: 'CONTROL_RESERVED_NAME',
+    message: `The name "${name}" is reserved for external requests.`,
+    hint: 'Give the step another name, such as `as: first-read`, or omit "as".',
   })
 }
 
-const OWN_PACE: Issue = {
+const SPEED_NOT_MANUAL: Issue = {
   severity: 'error',
-  code: 'CONTROL_OWN_PACE',
-  message: 'Time passes by itself in this world.',
-  hint: 'Wait, or serve it anew with `--pace manual`.',
+  code: 'CONTROL_SPEED_NOT_MANUAL',
+  message: 'Time can be advanced only at manual speed.',
+  hint: 'Wait for it to pass, or restart the server with `--speed manual`.',
 }
 
-const CUT_SHORT: Issue = {
+const ADVANCE_ABORTED: Issue = {
   severity: 'error',
-  code: 'CONTROL_CUT_SHORT',
-  message: 'The world was reset before this time had passed.',
-  hint: 'Send it again, for the world as it is now.',
+  code: 'CONTROL_ADVANCE_ABORTED',
+  message: 'The simulation was reset before the advance completed.',
+  hint: 'Send the request again.',
 }
 
-/** What can be asked, as commands to copy. */
-function guide({ origin }: Asked): Answer {
-  const body = `This port steers a world that etcdsim simulates.
+/** Handles `GET /_sim/`: lists the routes as curl commands. */
+function handleHelp({ origin }: ControlRequest): ControlResponse {
+  const body = `This is the control API of an etcdsim simulation.
 
-Machines, members, ports, registry, broken invariants and diagnoses:
+Show machines, members, ports, the discovery registry, invariant violations and diagnoses:
   curl ${origin}/_sim/state
 
-Events, one a line; from, only and follow may be left out:
+Stream the trace, one event per line (from, only and follow are optional):
   curl -N '${origin}/_sim/trace?from=1&only=raft.*,client.responded&follow'
 
-Do a step of the scenario language, or a list of them, in JSON or YAML:
+Apply a scenario step or a list of steps, in JSON or YAML:
   curl -d '{"partition": [["m1"], ["m2", "m3"]]}' ${origin}/_sim/faults
   curl -d heal ${origin}/_sim/faults
   curl --data-binary @steps.yaml ${origin}/_sim/faults
 
-Let time pass, where it does not by itself (--pace manual):
+Advance virtual time (requires --speed manual):
   curl -d '{"ms": 1000}' ${origin}/_sim/advance
   curl -d '{"until": "2014-08-10T00:01:00Z"}' ${origin}/_sim/advance
 
-Keep a copy of the world, go back to it, or begin anew:
+Fork the simulation, restore a fork, or restart the scenario:
   curl -X POST ${origin}/_sim/fork
   curl -d '{"to": 1}' ${origin}/_sim/reset
   curl -X POST ${origin}/_sim/reset

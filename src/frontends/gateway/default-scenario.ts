@@ -1,34 +1,34 @@
 import { scenario } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 
-const NUMBERS = [1, 2, 3]
+const MEMBER_NUMBERS = [1, 2, 3]
 const addressOf = (number: number): string => `10.10.10.${number}`
 
 /**
- * Three machines, each with a member of etcd 3.4 that knows the others from a list, and nothing amiss.
- *
- * @param flags Further flags of every member.
+ * Returns the default scenario of `etcdsim serve`: three etcd 3.4 members with static bootstrap and
+ * no faults.
+ * @param flags Additional flags for every member.
  */
-export function threeMembers(flags: readonly string[] = []): Scenario {
-  const peers = NUMBERS.map((number) => `m${number}=http://${addressOf(number)}:2380`).join()
+export function createDefaultScenario(flags: readonly string[] = []): Scenario {
+  const peers = MEMBER_NUMBERS.map((number) => `m${number}=http://${addressOf(number)}:2380`).join()
   return scenario({
     title: 'Three healthy members',
-    edition: '3.4',
+    'etcd-version': '3.4',
     seed: '1',
-    machines: NUMBERS.map((number) => ({
+    machines: MEMBER_NUMBERS.map((number) => ({
       name: `m${number}`,
       'private-ipv4': addressOf(number),
       bare: true,
     })),
-    steps: NUMBERS.map((number) => ({
+    steps: MEMBER_NUMBERS.map((number) => ({
       at: '0s',
-      do: { start: { machine: `m${number}`, args: [...argumentsOf(number, peers), ...flags] } },
+      do: { start: { machine: `m${number}`, args: [...memberFlags(number, peers), ...flags] } },
     })),
-    ends: '10s',
+    duration: '10s',
   })
 }
 
-function argumentsOf(number: number, peers: string): readonly string[] {
+function memberFlags(number: number, peers: string): readonly string[] {
   const peer = `http://${addressOf(number)}:2380`
   const client = `http://${addressOf(number)}:2379`
   return [

@@ -2,48 +2,56 @@ import { type SimTime, seconds } from '../../base/time.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Gateway } from './gateway.ts'
 
-/** Where things are found outside, as the ready line of `etcdsim serve --json` tells it. */
-export interface Served {
+/**
+ * The real addresses of a served simulation. `etcdsim serve --json` prints this once it is ready.
+ */
+export interface ServedEndpoints {
   readonly ready: true
-  /** Base URL of the control port. */
+  /** Base URL of the control API. */
   readonly control: string
-  /** The discovery URL; null without a service. */
+  /** The discovery URL, or null if the scenario has no discovery service. */
   readonly discovery: string | null
-  /** In the scenario's order. */
+  /** In scenario order. */
   readonly machines: readonly ServedMachine[]
 }
 
 export interface ServedMachine {
   readonly name: string
-  /** Its private address. */
+  /** The private IP address. */
   readonly ip: string
-  /** URL for clients; null while no etcd of the machine takes any. */
+  /** The client URL, or null if no client port is open on the machine. */
   readonly client: string | null
-  /** All that are open, ascending. */
+  /** All open ports, in ascending order. */
   readonly ports: readonly number[]
 }
 
-/** Ports for clients, of etcd 3.4 and 0.4, as the documents choose them. */
+/** The client ports of etcd 3.4 and 0.4. */
 const CLIENT_PORTS = [2379, 4001]
-/** After this a machine has found its cluster, or there is a story in why it has not. */
-const FOUNDING_US = seconds(15)
+/** Time allowed after the last boot for the cluster to bootstrap. */
+const BOOTSTRAP_US = seconds(15)
 
-/** When outside requests are let in, unless somebody wishes otherwise: after the last machine's boot. */
-export function readyAt({ machines, endsAt }: Scenario): SimTime {
-  const lastBoot = Math.max(0, ...machines.map(({ bootsAt }) => bootsAt ?? 0))
-  return Math.min(lastBoot + FOUNDING_US, endsAt)
+/**
+ * Returns the default virtual time at which external requests are first accepted: shortly after the
+ * last machine boots.
+ */
+export function defaultReadyTime({ machines, endsAt }: Scenario): SimTime {
+  const lastBoot = Math.max(0, ...machines.map(({ bootAt }) => bootAt ?? 0))
+  return Math.min(lastBoot + BOOTSTRAP_US, endsAt)
 }
 
-/** Looks where the ports of a gateway are now. */
-export function servedBy({ session, places }: Gateway, control: string): Served {
+/** Returns the endpoints that a gateway currently has open. */
+export function listEndpoints(
+  { session, ports: places }: Gateway,
+  control: string,
+): ServedEndpoints {
   return {
     ready: true,
     control,
     discovery: discoveryUrl(session.scenario),
     machines: session.run.machines().map(({ name, ip }) => {
-      const own = places.filter(({ host, address }) => host === name && address === ip)
-      const ports = own.map(({ port }) => port).sort((a, b) => a - b)
-      const port = CLIENT_PORTS.find((known) => ports.includes(known))
+      const machinePorts = places.filter(({ host, address }) => host === name && address === ip)
+      const ports = machinePorts.map(({ port }) => port).sort((a, b) => a - b)
+      const port = CLIENT_PORTS.find((candidate) => ports.includes(candidate))
       return { name, ip, client: port === undefined ? null : `http://${ip}:${port}`, ports }
     }),
   }

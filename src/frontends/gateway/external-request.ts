@@ -1,76 +1,84 @@
 import type { Action } from '../../world/runtime/action.ts'
-import type { TraceEvent } from '../../world/trace/event.ts'
-import type { Door } from './ports.ts'
+import type { TraceEvent } from '../../world/runtime/trace-record.ts'
+import type { ExposedPort } from './ports.ts'
 import type { Session } from './session.ts'
 
-/** One outside request that is in the world. */
-export interface OutsideRequest {
+/** A request from a real client that is in flight in the simulation. */
+export interface ExternalRequest {
   readonly id: string
-  /** It waits for a change: no answer is to be expected. */
-  readonly isWait: boolean
-  /** What has been heard: nothing, the head of an answer, or all there will ever be. */
-  heard: 'nothing' | 'head' | 'all'
-  /** Resets its connection: the world it was in is gone. */
-  readonly cutOff: () => void
+  /** True for a watch or stream, which is not expected to complete. */
+  readonly isWatch: boolean
+  /** How much of the response has arrived. `all` is also set after a failure or disconnect. */
+  received: 'none' | 'head' | 'all'
+  /** Resets the client's connection, for example because the simulation was reset. */
+  readonly abort: () => void
 }
 
-/** Takes part in what becomes of outside requests. */
-export interface Bridging {
+/** The gateway's hooks for the lifecycle of external requests. */
+export interface BridgeContext {
   readonly session: Session
-  /** Virtual time that belongs to this moment has passed before a request enters, or more of one. */
-  readonly catchUp: (what: 'new' | 'more') => void
-  /** The request has been planned, or more of it. */
-  readonly entered: (request: OutsideRequest) => void
-  /** Its answer is over. */
-  readonly left: (request: OutsideRequest) => void
+  /**
+   * Advances virtual time to the present, before a new request or another chunk of one is
+   * submitted.
+   */
+  readonly catchUp: (input: 'new' | 'more') => void
+  /** Called after an action was scheduled for the request: its start, a chunk or a disconnect. */
+  readonly onScheduled: (request: ExternalRequest) => void
+  /** Called when the response is complete or has failed. */
+  readonly onComplete: (request: ExternalRequest) => void
 }
 
-type Relayed = Extract<Action, { readonly kind: 'relay' }>
+type RawRequestAction = Extract<Action, { readonly kind: 'raw-request' }>
 
-/** A request as it enters the world. */
-export interface Entering {
-  readonly isWait: boolean
-  readonly asked: Pick<Relayed, 'method' | 'path' | 'headers' | 'body' | 'isOpen'>
-  /** Hears the events of its answer, and tells how much of it that was. */
-  readonly hear: (event: TraceEvent) => OutsideRequest['heard']
-  /** Resets its connection. */
+/** An external request to submit, with the callbacks for its response. */
+export interface SubmitOptions {
+  readonly isWatch: boolean
+  readonly request: Pick<RawRequestAction, 'method' | 'path' | 'headers' | 'body' | 'isOpen'>
+  /**
+   * Handles a `client.*` event of the request, and returns how much of the response has arrived.
+   */
+  readonly onEvent: (event: TraceEvent) => ExternalRequest['received']
+  /** Resets the client's connection. */
   readonly reset: () => void
 }
 
-/** Brings a request into the world. */
-export function enter(
-  { session, entered, left }: Bridging,
-  { address, port }: Door,
-  { isWait, asked, hear, reset }: Entering,
-): OutsideRequest {
+/** Sends an external request into the simulation, from the host `operator`. */
+export function submitRequest(
+  { session, onScheduled, onComplete }: BridgeContext,
+  { address, port }: ExposedPort,
+  { isWatch, request, onEvent, reset }: SubmitOptions,
+): ExternalRequest {
   const id = session.nextId()
-  const cutOff = (): void => {
-    outside.heard = 'all'
+  const abort = (): void => {
+    external.received = 'all'
     reset()
   }
-  const outside: OutsideRequest = { id, isWait, heard: 'nothing', cutOff }
-  session.hear(id, ({ event }) => {
+  const external: ExternalRequest = { id, isWatch, received: 'none', abort }
+  session.subscribe(id, ({ event }) => {
     try {
-      outside.heard = hear(event)
+      external.received = onEvent(event)
     } catch {
-      // Node does not write every head that a simulated server can answer.
-      outside.cutOff()
+      // Node rejects some headers that a simulated server can send.
+      external.abort()
     }
-    if (outside.heard !== 'all') return
-    session.forget(id)
-    left(outside)
+    if (external.received !== 'all') return
+    session.unsubscribe(id)
+    onComplete(external)
   })
   const to = { host: address, port }
-  session.act({ kind: 'relay', id, via: 'operator', to, ...asked })
-  entered(outside)
-  return outside
+  session.apply({ kind: 'raw-request', id, from: 'operator', to, ...request })
+  onScheduled(external)
+  return external
 }
 
-/** The client of a request went away; nothing happens when it has its answer. */
-export function leave({ session, entered }: Bridging, outside: OutsideRequest): void {
-  if (outside.heard === 'all') return
-  outside.heard = 'all'
-  session.forget(outside.id)
-  session.act({ kind: 'hang-up', id: outside.id })
-  entered(outside)
+/** Handles a client disconnect. Does nothing if the response is already complete. */
+export function cancelRequest(
+  { session, onScheduled }: BridgeContext,
+  external: ExternalRequest,
+): void {
+  if (external.received === 'all') return
+  external.received = 'all'
+  session.unsubscribe(external.id)
+  session.apply({ kind: 'disconnect', id: external.id })
+  onScheduled(external)
 }

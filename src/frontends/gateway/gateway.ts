@@ -1,102 +1,121 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
+// Exposes a simulation on real TCP ports, so that unmodified etcd clients can connect to it
+// (`etcdsim serve`).
+//
+// serve.ts is the entry point. It moves the scenario to loopback addresses, opens a `Gateway` and
+// starts the control API (control.ts). The gateway keeps one real listener for each simulated port
+// (ports.ts) and turns HTTP requests (bridge.ts) and gRPC calls (grpc/) into actions on a
+// `Session`, which owns the simulation. Since all input is actions, a session can be saved as a
+// scenario and replayed (recording.ts). Virtual time follows real time at some speed, or advances
+// only on demand (speed.ts).
+//
+// The wire behaviour follows Go's net/http, cmux and grpc-go as used in etcd's embed/serve.go.
+
+import { setImmediate as nextOneOffAt } from 'node:timers/promises'
 import type { SimTime } from '../../base/time.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { bridge } from './bridge.ts'
-import type { Bridging, OutsideRequest } from './external-request.ts'
-import { takeCall } from './grpc/call.ts'
-import { type Pace, Ticker } from './pace.ts'
-import { type Door, Doors } from './ports.ts'
+import { forwardHttpRequest } from './bridge.ts'
+import type { BridgeContext, ExternalRequest } from './external-request.ts'
+import { handleGrpcCall } from './grpc/call.ts'
+import { type ExposedPort, PortListeners } from './ports.ts'
 import { Session } from './session.ts'
+import { type Speed, Ticker } from './speed.ts'
 
-/** What a gateway is opened with. */
 export interface GatewayOptions {
-  readonly pace: Pace
-  /** Virtual time that has passed before the first request, and again after each new beginning. */
+  readonly speed: Speed
+  /**
+   * Virtual time to run to before accepting requests, at startup and after each restart of the
+   * scenario.
+   */
   readonly from: SimTime
-  /** Whether everything done from outside is kept, for a recording. */
+  /** Whether to retain all external actions, so that the session can be saved as a scenario. */
   readonly isRecording: boolean
-  /** Whether the first machine's etcd 3.4 is also found at 127.0.0.1:2379, while that is free. */
-  readonly isAtUsualPlace?: boolean
-  /** Told of trouble that does not end the gateway: a port that cannot be opened while it runs. */
-  readonly onTrouble: (trouble: Error) => void
+  /** Whether to expose the first machine's etcd 3.4 at 127.0.0.1:2379 too, if that port is free. */
+  readonly usesDefaultEndpoint?: boolean
+  /** Called for non-fatal errors, such as a port that cannot be opened after startup. */
+  readonly onError: (error: Error) => void
 }
 
-/** Where members of etcd 3.4 speak to each other. */
 const PEER_PORT = 2380
 const CLIENT_PORT = 2379
 
-/** Without a clock an outside request lets this much time pass at most. */
-const MAX_TIMEOUT_US = 10_000_000
-/** One that waits for a change: until it is taken in, and what has changed already is on its way. */
-const PARKING_US = 20_000
-/** What a request has set off reaches others who wait. */
-const SETTLING_US = 5_000
-/** Requests that come so soon one after the other enter together: to let time pass costs more than a request. */
-const AT_ONCE_US = 500
-/** Events handled in one go while time is let pass; then others have their turn. */
-const EVENTS_IN_ONE_GO = 50_000
+/** At manual speed, the maximum virtual time that one external request advances. */
+const MAX_REQUEST_US = 10_000_000
+/** At manual speed, the time that a watch advances: enough to register it and send past events. */
+const WATCH_SETUP_US = 20_000
+/**
+ * At manual speed, extra time for the effects of a request to reach other clients, such as
+ * watchers.
+ */
+const PROPAGATION_US = 5_000
+/**
+ * Requests within this interval are submitted at the same virtual time, because advancing time
+ * costs more than a request.
+ */
+const BATCH_WINDOW_US = 500
+/** Events to process before yielding to the event loop. */
+const MAX_EVENTS_PER_TURN = 50_000
 
 /**
- * Real HTTP in front of a simulated world: real listeners at the addresses of its machines, and time
- * that passes with the real one, or on wish.
+ * Connects real listeners at the machines' addresses to a simulation, and advances its virtual
+ * time.
  */
 export class Gateway {
   readonly session: Session
-  readonly pace: Pace
+  readonly speed: Speed
   private readonly from: SimTime
   private readonly ticker: Ticker
-  private readonly doors: Doors
-  private readonly open = new Set<OutsideRequest>()
+  private readonly listeners: PortListeners
+  private readonly open = new Set<ExternalRequest>()
 
   private constructor(scenario: Scenario, options: GatewayOptions) {
-    const { pace, from, isRecording, isAtUsualPlace = false, onTrouble } = options
-    this.pace = pace
+    const { speed, from, isRecording, usesDefaultEndpoint = false, onError } = options
+    this.speed = speed
     this.from = from
-    this.session = new Session(scenario, { isRecording, onTrouble })
+    this.session = new Session(scenario, { isRecording, onError })
     this.session.run.runUntil(from)
-    const bridging: Bridging = {
+    const context: BridgeContext = {
       session: this.session,
-      catchUp: (what) => this.catchUp(what),
-      entered: (request) => this.entered(request),
-      left: (request) => void this.open.delete(request),
+      catchUp: (input) => this.catchUp(input),
+      onScheduled: (request) => this.handleScheduled(request),
+      onComplete: (request) => void this.open.delete(request),
     }
-    this.doors = new Doors({
-      answerAt: (door) => (request, response) => {
-        bridge(bridging, door, request, response).catch((thrown: Error) => {
+    this.listeners = new PortListeners({
+      createHttpHandler: (endpoint) => (request, response) => {
+        forwardHttpRequest(context, endpoint, request, response).catch((thrown: Error) => {
           response.destroy()
-          onTrouble(thrown)
+          onError(thrown)
         })
       },
-      callsAt: (door) => {
-        const { host, port } = door
-        const isShared = scenario.edition === '3.4' && host !== 'discovery' && port !== PEER_PORT
-        if (!isShared) return undefined
-        return (stream, headers) => takeCall(bridging, door, stream, headers)
+      createGrpcHandler: (endpoint) => {
+        const { host, port } = endpoint
+        const servesGrpc =
+          scenario.etcdVersion === '3.4' && host !== 'discovery' && port !== PEER_PORT
+        if (!servesGrpc) return undefined
+        return (stream, headers) => handleGrpcCall(context, endpoint, stream, headers)
       },
-      isUsual: ({ host, port }) =>
-        isAtUsualPlace &&
-        scenario.edition === '3.4' &&
+      isDefaultEndpoint: ({ host, port }) =>
+        usesDefaultEndpoint &&
+        scenario.etcdVersion === '3.4' &&
         host === scenario.machines[0]?.name &&
         port === CLIENT_PORT,
-      onTrouble,
+      onError,
     })
-    this.ticker = new Ticker(this.session, pace, () => void this.matchDoors())
+    this.ticker = new Ticker(this.session, speed, () => void this.syncListeners())
   }
 
   /**
-   * Opens real ports for a scenario whose addresses lie on loopback; see `relocate`.
-   *
-   * @throws {SimError} GATEWAY_PORT_TAKEN, GATEWAY_NO_ADDRESS, GATEWAY_CANNOT_LISTEN.
+   * Opens real ports for a scenario that has loopback addresses (see `relocateToLoopback`).
+   * @throws {SimError} GATEWAY_ADDRESS_IN_USE, GATEWAY_ADDRESS_NOT_AVAILABLE, GATEWAY_CANNOT_LISTEN.
    */
   static async open(scenario: Scenario, options: GatewayOptions): Promise<Gateway> {
     const failures: Error[] = []
     let isOpen = false
-    const onTrouble = (trouble: Error): void => {
-      if (isOpen) options.onTrouble(trouble)
-      else failures.push(trouble)
+    const onError = (error: Error): void => {
+      if (isOpen) options.onError(error)
+      else failures.push(error)
     }
-    const gateway = new Gateway(scenario, { ...options, onTrouble })
-    await gateway.matchDoors()
+    const gateway = new Gateway(scenario, { ...options, onError })
+    await gateway.syncListeners()
     isOpen = true
     const [failure] = failures
     if (failure === undefined) return gateway
@@ -104,88 +123,97 @@ export class Gateway {
     throw failure
   }
 
-  /** Where simulated ports are found outside now, by host in the scenario's order. */
-  get places(): readonly Door[] {
-    return this.doors.places
+  /** The ports that are currently open, by host in scenario order. */
+  get ports(): readonly ExposedPort[] {
+    return this.listeners.ports
   }
 
-  /** Whether clients that are told no address find the first machine. */
-  get isAtUsualPlace(): boolean {
-    return this.doors.isUsualOpen
+  /** True if the first machine is reachable at 127.0.0.1:2379. */
+  get usesDefaultEndpoint(): boolean {
+    return this.listeners.isDefaultEndpointOpen
   }
 
-  /** See `ControlFace`. */
-  get taken(): ReadonlySet<string> {
-    return this.doors.taken
+  /** See `ControlTarget`. */
+  get portsInUse(): ReadonlySet<string> {
+    return this.listeners.portsInUse
   }
 
-  /** Ends all outside requests and closes all ports. */
+  /** Aborts all external requests and closes all ports. */
   close(): void {
     this.ticker.stop()
-    this.doors.closeAll()
+    this.listeners.closeAll()
   }
 
-  /** Lets virtual time pass; ends when everything due has been applied and its answers have left. */
+  /**
+   * Advances virtual time. Resolves when all due events have run and their responses have been
+   * sent.
+   */
   async advance(toUs: SimTime): Promise<void> {
     const { run } = this.session
     while (run.now < toUs && this.session.run === run) {
-      this.session.letPass(() => run.runUntil(toUs, { maxEvents: EVENTS_IN_ONE_GO }))
-      await this.matchDoors()
-      await nextTurn()
+      this.session.runGuarded(() => run.runUntil(toUs, { maxEvents: MAX_EVENTS_PER_TURN }))
+      await this.syncListeners()
+      await nextOneOffAt()
     }
   }
 
-  /** Begins anew, or goes back to a copy; outside requests are cut off. False: no such copy. */
-  async reset(copy?: number): Promise<boolean> {
-    if (!this.session.reset(copy)) return false
-    for (const request of this.open) request.cutOff()
+  /**
+   * Restarts the scenario or restores a fork, and aborts all external requests. Returns false if
+   * the fork does not exist.
+   */
+  async reset(forkId?: number): Promise<boolean> {
+    if (!this.session.reset(forkId)) return false
+    for (const request of this.open) request.abort()
     this.open.clear()
-    if (copy === undefined) this.session.run.runUntil(this.from)
+    if (forkId === undefined) this.session.run.runUntil(this.from)
     this.ticker.anchor()
-    await this.matchDoors()
+    await this.syncListeners()
     return true
   }
 
-  /** Something was planned by `session.act`: it happens now. */
+  /** Runs the actions scheduled by `session.apply`. */
   kick(): void {
-    if (this.pace.kind === 'manual') this.letPass(SETTLING_US)
+    if (this.speed.kind === 'manual') this.advanceBy(PROPAGATION_US)
     else this.ticker.kick()
   }
 
-  private catchUp(what: 'new' | 'more'): void {
-    const { session, pace, ticker } = this
-    if (pace.kind !== 'scaled') return
+  private catchUp(input: 'new' | 'more'): void {
+    const { session, speed, ticker } = this
+    if (speed.kind !== 'scaled') return
     const { now } = session.run
     const present = ticker.presentUs
-    if (what === 'new' && present - now < AT_ONCE_US) return
-    // More of a request comes when it has entered, and that takes a microsecond.
-    session.letPass(() => session.run.runUntil(Math.max(present, now + 1)))
+    if (input === 'new' && present - now < BATCH_WINDOW_US) return
+    // Advance at least 1 µs, so that the request has started before its next chunk is sent.
+    session.runGuarded(() => session.run.runUntil(Math.max(present, now + 1)))
   }
 
-  private entered(request: OutsideRequest): void {
-    if (request.heard === 'all') this.open.delete(request)
+  private handleScheduled(request: ExternalRequest): void {
+    if (request.received === 'all') this.open.delete(request)
     else this.open.add(request)
-    if (this.pace.kind === 'scaled') this.ticker.kick()
-    else this.answer(request)
+    if (this.speed.kind === 'scaled') this.ticker.kick()
+    else this.runUntilComplete(request)
   }
 
-  /** Without a clock: lets the time pass that this request needs. */
-  private answer(request: OutsideRequest): void {
+  /**
+   * At manual speed, advances virtual time until the request completes or its time limit is
+   * reached.
+   */
+  private runUntilComplete(request: ExternalRequest): void {
     const { run } = this.session
-    const by = run.now + (request.isWait ? PARKING_US : MAX_TIMEOUT_US)
-    this.session.letPass(() => run.runUntil(() => request.heard === 'all', { by }))
-    if (this.open.size > 0) this.letPass(SETTLING_US)
-    void this.matchDoors()
+    const by = run.now + (request.isWatch ? WATCH_SETUP_US : MAX_REQUEST_US)
+    this.session.runGuarded(() => run.runUntil(() => request.received === 'all', { by }))
+    if (this.open.size > 0) this.advanceBy(PROPAGATION_US)
+    void this.syncListeners()
   }
 
-  private letPass(us: number): void {
+  private advanceBy(us: number): void {
     const { run } = this.session
     const until = run.now + us
-    this.session.letPass(() => run.runUntil(until))
-    void this.matchDoors()
+    this.session.runGuarded(() => run.runUntil(until))
+    void this.syncListeners()
   }
 
-  private matchDoors(): Promise<void> {
-    return this.doors.match(this.session.run.listening())
+  private syncListeners(): Promise<void> {
+    return this.listeners.sync(this.session.run.openPorts())
   }
 }

@@ -1,118 +1,134 @@
 import { throwIssue } from '../../base/errors.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { furtherStorages } from '../../world/runtime/hosts.ts'
+import { extraDiscoveryHosts } from '../../world/runtime/hosts.ts'
 
-/** Port of the public discovery service: the application's own, without TLS. */
+/** The port of the discovery service's own HTTP server, behind its TLS front end. */
 const SERVICE_PORT = 8087
-/** Last part of the service's address; its further hosts come before it, the machines after. */
-const SERVICE_PLACE = 10
-const FURTHER_PLACES = [8, 9]
-const MAX_MACHINES = 254 - SERVICE_PLACE
-const DEFAULT_BASE = '127.0.0'
+/**
+ * Last octet of the discovery service's address. Its extra hosts use lower octets, and the machines
+ * higher ones.
+ */
+const SERVICE_OCTET = 10
+const EXTRA_OCTETS = [8, 9]
+const MAX_MACHINES = 254 - SERVICE_OCTET
+const DEFAULT_IP_PREFIX = '127.0.0'
 
 /**
- * The same scenario with every address on the loopback, so that what the simulated machines tell each
- * other leads real clients back to them: machine n at `base.(10+n)`, its public address in the block
- * after, the discovery service at `base.10`.
+ * Returns the scenario with every host moved to a loopback address, so that real clients can reach
+ * the URLs that members advertise. Machine n gets `ipPrefix.(10+n)`, with its public address in the
+ * next /24, and the discovery service gets `ipPrefix.10`.
  *
- * All texts change alike, user-data and expectations included. URLs of a public discovery service
- * lead to its own port without TLS. An address that no host has stays as it is.
+ * Addresses are replaced in all strings, including user-data and expectations. URLs of the public
+ * discovery service are redirected to its plain HTTP port. Addresses that belong to no host are
+ * left unchanged.
  *
- * @param base The first three numbers of a loopback address.
- * @throws {SimError} GATEWAY_BAD_BASE, GATEWAY_TOO_MANY_MACHINES.
+ * @param ipPrefix The first three octets of a loopback address.
+ * @throws {SimError} GATEWAY_BAD_IP_PREFIX, GATEWAY_TOO_MANY_MACHINES.
  */
-export function relocate(scenario: Scenario, base: string = DEFAULT_BASE): Scenario {
+export function relocateToLoopback(
+  scenario: Scenario,
+  ipPrefix: string = DEFAULT_IP_PREFIX,
+): Scenario {
   const { name, file, seed } = scenario
-  const places = placesOf(scenario, base)
-  const moved = inTexts(scenario, textMover(scenario, places))
-  return { ...moved, name, file, seed, discovery: discoveryAt(moved.discovery, base) }
+  const addressMap = buildAddressMap(scenario, ipPrefix)
+  const moved = mapStrings(scenario, createAddressReplacer(scenario, addressMap))
+  return { ...moved, name, file, seed, discovery: relocateDiscovery(moved.discovery, ipPrefix) }
 }
 
 type Discovery = Scenario['discovery']
 
-function discoveryAt(discovery: Discovery, base: string): Discovery {
+function relocateDiscovery(discovery: Discovery, ipPrefix: string): Discovery {
   if (discovery === null) return null
   return {
     ...discovery,
-    ...(discovery.members === 3 ? { furtherIps: furtherIps(base) } : {}),
-    ...(isPublic(discovery) ? { publicUrl: serviceUrl(`${base}.${SERVICE_PLACE}`) } : {}),
+    ...(discovery.members === 3 ? { extraIps: extraIps(ipPrefix) } : {}),
+    ...(isPublic(discovery) ? { publicUrl: serviceUrl(`${ipPrefix}.${SERVICE_OCTET}`) } : {}),
   }
 }
 
-const furtherIps = (base: string): readonly string[] =>
-  FURTHER_PLACES.map((place) => `${base}.${place}`)
+const extraIps = (ipPrefix: string): readonly string[] =>
+  EXTRA_OCTETS.map((octet) => `${ipPrefix}.${octet}`)
 
 const serviceUrl = (ip: string): string => `http://${ip}:${SERVICE_PORT}`
 
 const isPublic = (discovery: Discovery): boolean =>
   discovery !== null && discovery.service?.kind !== 'registry'
 
-/** New addresses by what leads to a host today: its addresses, and the names of the service. */
-function placesOf(scenario: Scenario, base: string): ReadonlyMap<string, string> {
-  const publicBase = blockAfter(base)
+/** Maps each host address, and each DNS name of the discovery service, to its new address. */
+function buildAddressMap(scenario: Scenario, ipPrefix: string): ReadonlyMap<string, string> {
+  const publicPrefix = nextPrefix(ipPrefix)
   const { discovery, machines } = scenario
-  if (machines.length > MAX_MACHINES) refuseCrowd(machines.length)
-  const places = new Map<string, string>()
+  if (machines.length > MAX_MACHINES) throwTooManyMachines(machines.length)
+  const addressMap = new Map<string, string>()
   if (discovery !== null) {
-    const at = `${base}.${SERVICE_PLACE}`
-    for (const host of [discovery.ip, ...discovery.names]) places.set(host, at)
+    const at = `${ipPrefix}.${SERVICE_OCTET}`
+    for (const host of [discovery.ip, ...discovery.names]) addressMap.set(host, at)
   }
-  furtherStorages(scenario).forEach(({ ip }, position) => {
-    places.set(ip, furtherIps(base)[position] ?? ip)
+  extraDiscoveryHosts(scenario).forEach(({ ip }, index) => {
+    addressMap.set(ip, extraIps(ipPrefix)[index] ?? ip)
   })
-  machines.forEach(({ privateIpv4, publicIpv4 }, position) => {
-    const place = SERVICE_PLACE + 1 + position
-    if (privateIpv4 !== '') places.set(privateIpv4, `${base}.${place}`)
-    if (publicIpv4 !== null) places.set(publicIpv4, `${publicBase}.${place}`)
+  machines.forEach(({ privateIpv4, publicIpv4 }, index) => {
+    const octet = SERVICE_OCTET + 1 + index
+    if (privateIpv4 !== '') addressMap.set(privateIpv4, `${ipPrefix}.${octet}`)
+    if (publicIpv4 !== null) addressMap.set(publicIpv4, `${publicPrefix}.${octet}`)
   })
-  return places
+  return addressMap
 }
 
-/** The block of public addresses: the one after that of the private ones. */
-function blockAfter(base: string): string {
-  const [, second = '', third = ''] = /^127\.(\d{1,3})\.(\d{1,3})$/.exec(base) ?? []
+/**
+ * Validates the prefix of the private addresses and returns the next /24, which is used for public
+ * addresses.
+ */
+function nextPrefix(ipPrefix: string): string {
+  const [, second = '', third = ''] = /^127\.(\d{1,3})\.(\d{1,3})$/.exec(ipPrefix) ?? []
   const isBlock = /^(0|[1-9]\d*)$/.test(second) && /^(0|[1-9]\d*)$/.test(third)
   if (isBlock && Number(second) <= 255 && Number(third) <= 254) {
     return `127.${second}.${Number(third) + 1}`
   }
   return throwIssue({
-    code: 'GATEWAY_BAD_BASE',
-    message: `"${base}" is not the beginning of a loopback address: 127 and two more numbers, the last one at most 254.`,
-    hint: `Write three numbers, such as ${DEFAULT_BASE} or 127.0.4.`,
+    code: 'GATEWAY_BAD_IP_PREFIX',
+    message: `Invalid IP prefix "${ipPrefix}": expected three octets that start with 127, the last at most 254.`,
+    hint: `Use a prefix such as ${DEFAULT_IP_PREFIX} or 127.0.4.`,
   })
 }
 
-function refuseCrowd(count: number): never {
+function throwTooManyMachines(count: number): never {
   throwIssue({
     code: 'GATEWAY_TOO_MANY_MACHINES',
-    message: `The scenario has ${count} machines; one block of loopback addresses holds ${MAX_MACHINES}.`,
-    hint: `Leave out machines until there are ${MAX_MACHINES} at most.`,
+    message: `The scenario has ${count} machines, but one IP prefix has room for only ${MAX_MACHINES}.`,
+    hint: `Use at most ${MAX_MACHINES} machines.`,
   })
 }
 
-/** Also in regular expressions, where a backslash stands before each dot. */
+/** Matches a dot, which may be escaped if the address is part of a regular expression. */
 const DOT = String.raw`\\?\.`
-/** Not the end of a longer address; "%22" and the like are no digits of it. */
-const BEGINS = String.raw`(?:(?<!\d|\d\\?\.)|(?<=%[\dA-Fa-f]{2}))`
-const ADDRESS = String.raw`${BEGINS}\d{1,3}(?:${DOT}\d{1,3}){3}(?!\d|${DOT}\d)`
+/**
+ * Rejects a match in the middle of a longer address. The digits of a percent escape such as "%22"
+ * do not count.
+ */
+const ADDRESS_START = String.raw`(?:(?<!\d|\d\\?\.)|(?<=%[\dA-Fa-f]{2}))`
+const ADDRESS = String.raw`${ADDRESS_START}\d{1,3}(?:${DOT}\d{1,3}){3}(?!\d|${DOT}\d)`
 
-/** Puts new addresses into a text, all at once: a new one may be another host's old one. */
-function textMover(
+/**
+ * Returns a function that replaces all addresses in a string in one pass, since a new address may
+ * be another host's old one.
+ */
+function createAddressReplacer(
   { discovery }: Scenario,
-  places: ReadonlyMap<string, string>,
+  addressMap: ReadonlyMap<string, string>,
 ): (text: string) => string {
   const names = discovery?.names ?? []
   const hosts = [ADDRESS, ...names.map(namePattern)].join('|')
   const authority = new RegExp(`(https?://)?(${hosts})(:\\d+)?`, 'g')
   const fronts = new Set(isPublic(discovery) ? [discovery?.ip, ...names] : [])
   return (text) =>
-    text.replace(authority, (whole, scheme = '', written: string, port = '') => {
-      const host = written.replaceAll('\\', '')
-      const place = places.get(host)
-      // A mere name stays one: logs and documents speak of it.
+    text.replace(authority, (match, scheme = '', matchedHost: string, port = '') => {
+      const host = matchedHost.replaceAll('\\', '')
+      const newAddress = addressMap.get(host)
+      // Keep a DNS name that has no scheme or port: it is a mention in a log line or in prose.
       const isMention = scheme === '' && port === '' && names.includes(host)
-      if (place === undefined || isMention) return whole
-      const ip = written === host ? place : place.replaceAll('.', '\\.')
+      if (newAddress === undefined || isMention) return match
+      const ip = matchedHost === host ? newAddress : newAddress.replaceAll('.', '\\.')
       const isFront = /^:(80|443)$/.test(port) || (port === '' && scheme !== '')
       if (!fronts.has(host) || !isFront) return `${scheme}${ip}${port}`
       return scheme === '' ? `${ip}:${SERVICE_PORT}` : serviceUrl(ip)
@@ -124,18 +140,18 @@ function namePattern(name: string): string {
   return String.raw`(?<![\w.-])${parts.join(DOT)}(?![\w-]|${DOT}\w)`
 }
 
-/** Names of files on the disk of who wrote the scenario. */
-const KEPT = new Set(['userDataFile', 'place'])
+/** Fields that hold local file paths, which must not be rewritten. */
+const PATH_FIELDS = new Set(['userDataFile', 'location'])
 
-/** Plain data of the same shape with every text in it changed; names of fields stay. */
-function inTexts<T>(data: T, change: (text: string) => string): T {
+/** Returns a deep copy of plain data with `change` applied to every string value. */
+function mapStrings<T>(data: T, change: (text: string) => string): T {
   const changed = (value: unknown): unknown => {
     if (typeof value === 'string') return change(value)
     if (Array.isArray(value)) return value.map(changed)
     if (typeof value !== 'object' || value === null) return value
     const entries = Object.entries(value)
     return Object.fromEntries(
-      entries.map(([key, inner]) => [key, KEPT.has(key) ? inner : changed(inner)]),
+      entries.map(([key, inner]) => [key, PATH_FIELDS.has(key) ? inner : changed(inner)]),
     )
   }
   return changed(data) as T

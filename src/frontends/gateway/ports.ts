@@ -8,187 +8,200 @@ import type { AddressInfo, Server, Socket } from 'node:net'
 import { throwIssue } from '../../base/errors.ts'
 import type { OpenPort } from '../../world/runtime/view.ts'
 import {
-  answerAlone,
-  isHttp,
-  ofOneHost,
-  type ParseError,
-  readUnusual,
-  refuseExpectation,
-  refuseMalformed,
+  type HttpParseError,
+  handleDetachedRequest,
+  looksLikeHttp1,
+  parseLenientRequest,
+  rejectMalformedRequest,
+  sendExpectationFailed,
+  withHostCheck,
 } from './malformed.ts'
-import { type StreamListener, sharedEntrance } from './protocol-mux.ts'
+import { createProtocolMux, type StreamListener } from './protocol-mux.ts'
 
-/** Where a simulated port is found outside. */
-export interface Door {
+/** A simulated port that is exposed as a real one at the same address. */
+export interface ExposedPort {
   /** Name of the machine, or "discovery". */
   readonly host: string
   readonly address: string
   readonly port: number
 }
 
-/** Makes what answers the requests that come in by a door. */
-export type AnswerAt = (door: Door) => RequestListener
+/** Creates the HTTP request handler for a port. */
+export type HttpHandlerFactory = (endpoint: ExposedPort) => RequestListener
 
-/** What doors lead to. */
-export interface DoorOptions {
-  readonly answerAt: AnswerAt
+export interface PortListenersOptions {
+  readonly createHttpHandler: HttpHandlerFactory
   /**
-   * Takes the calls of gRPC at a door that several protocols share: what is none of them gets no answer there.
-   * Undefined where there is HTTP/1.1 alone.
+   * Creates the gRPC handler for a port that multiplexes HTTP/1.1 and gRPC. Such a port closes
+   * connections with any other protocol without a response. Returns undefined for a port that
+   * serves only HTTP/1.1.
    */
-  readonly callsAt: (door: Door) => StreamListener | undefined
-  /** Whether a door is also open where clients look that are told no address. */
-  readonly isUsual?: (door: Door) => boolean
-  /** Called when a port cannot be opened while the world runs; once, until it could be. */
-  readonly onTrouble: (trouble: Error) => void
+  readonly createGrpcHandler: (endpoint: ExposedPort) => StreamListener | undefined
+  /** Selects the port that is also exposed at `DEFAULT_ENDPOINT`. */
+  readonly isDefaultEndpoint?: (endpoint: ExposedPort) => boolean
+  /** Called when a port cannot be opened. Not called again for failed retries. */
+  readonly onError: (error: Error) => void
 }
 
-/** Where clients of etcd look that are told no address. */
-const USUAL_PLACE = '127.0.0.1:2379'
+/** The default endpoint of etcd clients. */
+const DEFAULT_ENDPOINT = '127.0.0.1:2379'
 
-/** A port that another program has is tried again after this time. */
+/** Delay before retrying a port that could not be opened. */
 const RETRY_MS = 1000
 
-/** The most bytes of a request line and its headers. Source: Go 1.19, net/http, DefaultMaxHeaderBytes. */
+/**
+ * Maximum size of the request line and headers.
+ * Source: Go 1.19, net/http, DefaultMaxHeaderBytes.
+ */
 const MAX_HEADER_BYTES = 1_048_576
 
 /**
- * Real listeners for simulated ones: they open and close with them, so that a port nobody listens on
- * refuses, and the connections of a dead process are reset.
+ * Keeps one real listener open for each simulated one. Clients therefore get "connection refused"
+ * on a closed port, and a connection reset when a process exits.
  */
-export class Doors {
-  private readonly options: DoorOptions
-  /** Ports that could not be opened, with the real time of the next try. */
+export class PortListeners {
+  private readonly options: PortListenersOptions
+  /** Ports that could not be opened, with the real time of the next attempt. */
   private readonly retries = new Map<string, number>()
-  private readonly doors = new Map<string, Door>()
+  private readonly endpoints = new Map<string, ExposedPort>()
   private readonly servers = new Map<string, Server>()
   private readonly sockets = new Map<string, Set<Socket>>()
   private opening: Promise<unknown>[] = []
 
-  constructor(options: DoorOptions) {
+  constructor(options: PortListenersOptions) {
     this.options = options
   }
 
-  /** All that are open. */
-  get places(): readonly Door[] {
-    return [...this.doors].filter(([key]) => key !== USUAL_PLACE).map(([, door]) => door)
+  /** The open ports, without the default endpoint. */
+  get ports(): readonly ExposedPort[] {
+    return [...this.endpoints]
+      .filter(([key]) => key !== DEFAULT_ENDPOINT)
+      .map(([, endpoint]) => endpoint)
   }
 
-  /** Whether clients get in that are told no address. */
-  get isUsualOpen(): boolean {
-    return this.doors.has(USUAL_PLACE)
+  get isDefaultEndpointOpen(): boolean {
+    return this.endpoints.has(DEFAULT_ENDPOINT)
   }
 
-  /** Those that another program has, as `address:port`. */
-  get taken(): ReadonlySet<string> {
-    return new Set([...this.retries.keys()].filter((key) => key !== USUAL_PLACE))
+  /**
+   * The ports (`address:port`) that could not be opened, usually because another process uses them.
+   */
+  get portsInUse(): ReadonlySet<string> {
+    return new Set([...this.retries.keys()].filter((key) => key !== DEFAULT_ENDPOINT))
   }
 
-  /** Opens and closes real ports until they match; ends when all that are new take connections. */
-  async match(ports: readonly OpenPort[]): Promise<void> {
-    const wanted = new Map<string, Door>()
+  /**
+   * Opens and closes real listeners to match the simulated ports. Resolves when the new ones accept
+   * connections.
+   */
+  async sync(ports: readonly OpenPort[]): Promise<void> {
+    const wanted = new Map<string, ExposedPort>()
     for (const { host, addresses, port, mode } of ports) {
       if (mode === 'refusing' || mode === 'absent') continue
       for (const address of addresses) {
         if (address.startsWith('127.')) wanted.set(`${address}:${port}`, { host, address, port })
       }
     }
-    const usual = [...wanted.values()].find((door) => this.options.isUsual?.(door) === true)
-    if (usual !== undefined && !wanted.has(USUAL_PLACE)) wanted.set(USUAL_PLACE, usual)
-    for (const key of [...this.servers.keys()]) if (!wanted.has(key)) this.shut(key)
+    const defaultEndpoint = [...wanted.values()].find(
+      (endpoint) => this.options.isDefaultEndpoint?.(endpoint) === true,
+    )
+    if (defaultEndpoint !== undefined && !wanted.has(DEFAULT_ENDPOINT))
+      wanted.set(DEFAULT_ENDPOINT, defaultEndpoint)
+    for (const key of [...this.servers.keys()]) if (!wanted.has(key)) this.close(key)
     for (const key of [...this.retries.keys()]) if (!wanted.has(key)) this.retries.delete(key)
-    for (const [key, door] of wanted) {
+    for (const [key, endpoint] of wanted) {
       const isDue = performance.now() >= (this.retries.get(key) ?? 0)
-      if (!this.servers.has(key) && isDue) this.open(key, door)
+      if (!this.servers.has(key) && isDue) this.open(key, endpoint)
     }
     const opening = this.opening
     this.opening = []
     await Promise.all(opening)
   }
 
-  /** Closes everything and resets all connections. */
+  /** Closes all listeners and resets their connections. */
   closeAll(): void {
-    for (const key of [...this.servers.keys()]) this.shut(key)
+    for (const key of [...this.servers.keys()]) this.close(key)
   }
 
-  private open(key: string, door: Door): void {
-    const onStream = this.options.callsAt(door)
-    const http = this.httpServer(door, onStream !== undefined)
-    const server = onStream === undefined ? http : sharedEntrance(http, onStream)
+  private open(key: string, endpoint: ExposedPort): void {
+    const onStream = this.options.createGrpcHandler(endpoint)
+    const http = this.createHttpServer(endpoint, onStream !== undefined)
+    const server = onStream === undefined ? http : createProtocolMux(http, onStream)
     const sockets = new Set<Socket>()
     server.on('connection', (socket: Socket) => {
-      // A request is answered in many small steps; none of them waits for another.
+      // A response is written in many small chunks, which Nagle's algorithm would delay.
       socket.setNoDelay(true)
       sockets.add(socket)
       socket.on('close', () => sockets.delete(socket))
       socket.on('error', () => socket.destroy())
     })
-    this.doors.set(key, door)
+    this.endpoints.set(key, endpoint)
     this.servers.set(key, server)
     this.sockets.set(key, sockets)
     const [address = '', port] = key.split(':')
     const opened = listen(server, address, Number(port)).then(
       () => void this.retries.delete(key),
-      (trouble: Error) => this.giveUp(key, server, trouble),
+      (error: Error) => this.handleListenError(key, server, error),
     )
     this.opening.push(opened)
   }
 
-  private httpServer(door: Door, isShared: boolean): HttpServer {
+  private createHttpServer(endpoint: ExposedPort, isMultiplexed: boolean): HttpServer {
     const options = { maxHeaderSize: MAX_HEADER_BYTES, requireHostHeader: false }
-    // Go takes a line feed alone, and chunks beside a length.
+    // Go accepts bare LF line endings, and chunked encoding together with Content-Length.
     const lenient = { ...options, insecureHTTPParser: true }
     const server = createServer({ ...lenient, keepAliveTimeout: 0, requestTimeout: 0 })
     server.headersTimeout = 0
-    // A client that has said all may close its half and wait for the answer.
+    // A client may half-close the connection after its request and still read the response.
     Object.assign(server, { httpAllowHalfOpen: true })
-    const answer = inTurn(ofOneHost(this.options.answerAt(door)))
-    server.on('request', answer)
+    const handler = serializePerConnection(withHostCheck(this.options.createHttpHandler(endpoint)))
+    server.on('request', handler)
     server.on('checkContinue', (request, response) => {
       response.writeContinue()
-      answer(request, response)
+      handler(request, response)
     })
-    server.on('checkExpectation', (request) => refuseExpectation(request.socket))
-    server.on('connect', (request, socket) => answerAlone(answer, request, socket as Socket))
-    server.on('clientError', (error: ParseError, socket) => {
-      const request = readUnusual(error, socket as Socket)
-      if (request === undefined && isShared && !isHttp(error)) {
+    server.on('checkExpectation', (request) => sendExpectationFailed(request.socket))
+    server.on('connect', (request, socket) =>
+      handleDetachedRequest(handler, request, socket as Socket),
+    )
+    server.on('clientError', (error: HttpParseError, socket) => {
+      const request = parseLenientRequest(error, socket as Socket)
+      if (request === undefined && isMultiplexed && !looksLikeHttp1(error)) {
         socket.destroy()
-      } else if (request === undefined) refuseMalformed(error, socket)
-      else answerAlone(answer, request, socket as Socket)
+      } else if (request === undefined) rejectMalformedRequest(error, socket)
+      else handleDetachedRequest(handler, request, socket as Socket)
     })
     return server
   }
 
-  private giveUp(key: string, server: Server, trouble: Error): void {
-    if (this.servers.get(key) === server) this.shut(key)
-    const isTold = this.retries.has(key)
+  private handleListenError(key: string, server: Server, error: Error): void {
+    if (this.servers.get(key) === server) this.close(key)
+    const isReported = this.retries.has(key)
     this.retries.set(key, performance.now() + RETRY_MS)
-    if (!isTold && key !== USUAL_PLACE) this.options.onTrouble(trouble)
+    if (!isReported && key !== DEFAULT_ENDPOINT) this.options.onError(error)
   }
 
-  private shut(key: string): void {
+  private close(key: string): void {
     this.servers.get(key)?.close()
     for (const socket of this.sockets.get(key) ?? []) socket.resetAndDestroy()
-    this.doors.delete(key)
+    this.endpoints.delete(key)
     this.servers.delete(key)
     this.sockets.delete(key)
   }
 }
 
 /**
- * Opens a port.
- *
- * @returns The port; another one than asked for when that was 0.
- * @throws {SimError} GATEWAY_PORT_TAKEN, GATEWAY_NO_ADDRESS, GATEWAY_CANNOT_LISTEN.
+ * Starts a server listening.
+ * @returns The port, which the operating system chooses if `port` is 0.
+ * @throws {SimError} GATEWAY_ADDRESS_IN_USE, GATEWAY_ADDRESS_NOT_AVAILABLE, GATEWAY_CANNOT_LISTEN.
  */
 export function listen(server: Server, address: string, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       try {
-        refusePort(address, port, error)
-      } catch (refusal) {
-        reject(refusal)
+        throwListenError(address, port, error)
+      } catch (simError) {
+        reject(simError)
       }
     })
     server.listen(port, address, () => {
@@ -197,43 +210,42 @@ export function listen(server: Server, address: string, port: number): Promise<n
   })
 }
 
-function refusePort(address: string, port: number, error: NodeJS.ErrnoException): never {
-  const place = `${address}:${port}`
+function throwListenError(address: string, port: number, error: NodeJS.ErrnoException): never {
+  const hostPort = `${address}:${port}`
   switch (error.code) {
     case 'EADDRINUSE':
       return throwIssue({
-        code: 'GATEWAY_PORT_TAKEN',
-        message: `Another program listens on ${place}.`,
-        hint: 'End it, or choose another block of addresses, such as `--base 127.0.7`.',
+        code: 'GATEWAY_ADDRESS_IN_USE',
+        message: `Address ${hostPort} is already in use.`,
+        hint: 'Stop the process that listens on it, or choose other addresses, for example with `--ip-prefix 127.0.7`.',
       })
     case 'EADDRNOTAVAIL':
       return throwIssue({
-        code: 'GATEWAY_NO_ADDRESS',
-        message: `This system has no address ${address}: some have 127.0.0.1 only.`,
-        hint: `Add it first, as in \`sudo ifconfig lo0 alias ${address}\`.`,
+        code: 'GATEWAY_ADDRESS_NOT_AVAILABLE',
+        message: `Address ${address} is not available. Some systems configure only 127.0.0.1 on the loopback interface.`,
+        hint: `Add the address, for example with \`sudo ifconfig lo0 alias ${address}\`.`,
       })
     default:
       return throwIssue({
         code: 'GATEWAY_CANNOT_LISTEN',
-        message: `Nothing can listen on ${place}: ${error.message}.`,
-        hint: 'Choose another block of addresses, such as `--base 127.0.7`.',
+        message: `Cannot listen on ${hostPort}: ${error.message}.`,
+        hint: 'Choose other addresses, for example with `--ip-prefix 127.0.7`.',
       })
   }
 }
 
 /**
- * Answers the requests of one connection one after the other: a client may send the next before it has
- * heard of the last, and a read behind a write must find what was written.
- *
+ * Wraps a handler so that the requests on one connection are handled in order. With pipelining, a
+ * read that follows a write must see that write.
  * Source: Go 1.19, net/http/server.go, conn.serve.
  */
-function inTurn(answer: RequestListener): RequestListener {
+function serializePerConnection(handler: RequestListener): RequestListener {
   const last = new WeakMap<Socket, ServerResponse>()
   return (request, response) => {
-    const before = last.get(request.socket)
+    const previous = last.get(request.socket)
     last.set(request.socket, response)
-    const isFree = before === undefined || before.writableFinished || before.destroyed
-    if (isFree) answer(request, response)
-    else before.once('close', () => answer(request, response))
+    const isFree = previous === undefined || previous.writableFinished || previous.destroyed
+    if (isFree) handler(request, response)
+    else previous.once('close', () => handler(request, response))
   }
 }

@@ -1,14 +1,15 @@
-import type { WrittenScenario } from '../../harness/scenario/write.ts'
-import { serializeScenario } from '../../harness/scenario/write.ts'
+import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
+import { serializeScenario } from '../../harness/scenario/serialize.ts'
 import type { Session } from './session.ts'
 
 /**
- * A session as a scenario that repeats it offline. It ends now, with the fingerprint that the session has now,
- * after what was done last.
+ * Serializes a session as a scenario that replays it with the same fingerprint. The scenario ends
+ * at the current time, or after the last scheduled action.
  */
-export function recordingOf({ run }: Session): WrittenScenario {
-  // An outside request stops the world in the middle of a moment; a scenario ends after one.
+export function serializeSession({ run }: Session): SerializedScenario {
+  // Serving a request can stop between two events with the same timestamp, but a scenario ends
+  // after all of them.
   run.runUntil(Math.max(run.now, ...run.actions.slice(-1).map(({ at }) => at)))
-  const scenario = run.recorded()
-  return serializeScenario({ ...scenario, title: `Session with: ${scenario.title}` })
+  const scenario = run.toScenario()
+  return serializeScenario({ ...scenario, title: `Recorded session: ${scenario.title}` })
 }

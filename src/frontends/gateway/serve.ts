@@ -1,52 +1,67 @@
 import type { Server } from 'node:http'
 import type { SimTime } from '../../base/time.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { controlServer } from './control.ts'
-import { readyAt, type Served, servedBy } from './endpoints.ts'
+import { createControlServer } from './control.ts'
+import { defaultReadyTime, listEndpoints, type ServedEndpoints } from './endpoints.ts'
 import { Gateway } from './gateway.ts'
-import { relocate } from './loopback-addresses.ts'
-import type { Pace } from './pace.ts'
+import { relocateToLoopback } from './loopback-addresses.ts'
 import { listen } from './ports.ts'
+import type { Speed } from './speed.ts'
 
-/** How a scenario is served. */
 export interface ServeOptions {
-  readonly pace: Pace
-  /** First three numbers of the addresses, such as 127.0.0. */
-  readonly base: string
-  /** Port of the control server on 127.0.0.1; 0 for any that is free. */
+  readonly speed: Speed
+  /** The first three octets of the loopback addresses, such as 127.0.0. */
+  readonly ipPrefix: string
+  /** Port of the control API on 127.0.0.1, or 0 for any free port. */
   readonly control: number
-  /** Virtual time of the first request; when the machines are up if left out. */
+  /** Virtual time to run to before accepting requests. Default: `defaultReadyTime`. */
   readonly at?: SimTime | undefined
   readonly isRecording: boolean
-  readonly isAtUsualPlace?: boolean
-  /** Told of trouble that does not end the server. */
-  readonly onTrouble: (trouble: Error) => void
+  readonly usesDefaultEndpoint?: boolean
+  /** Called for non-fatal errors. */
+  readonly onError: (error: Error) => void
 }
 
-/** A scenario that is served. */
-export interface Serving {
+export interface RunningServer {
   readonly gateway: Gateway
-  readonly served: Served
+  readonly endpoints: ServedEndpoints
   readonly close: () => void
 }
 
 /**
- * Serves a scenario on the loopback until it is closed.
- *
- * @throws {SimError} GATEWAY_BAD_BASE, GATEWAY_TOO_MANY_MACHINES, GATEWAY_PORT_TAKEN,
- * GATEWAY_NO_ADDRESS, GATEWAY_CANNOT_LISTEN; nothing is left open then.
+ * Serves a scenario on loopback addresses until `close` is called.
+ * @throws {SimError} GATEWAY_BAD_IP_PREFIX, GATEWAY_TOO_MANY_MACHINES, GATEWAY_ADDRESS_IN_USE,
+ *   GATEWAY_ADDRESS_NOT_AVAILABLE, GATEWAY_CANNOT_LISTEN. No port is left open after an error.
  */
-export async function serveScenario(scenario: Scenario, options: ServeOptions): Promise<Serving> {
-  const { pace, base, control: port, isRecording, isAtUsualPlace = false, onTrouble } = options
-  const local = relocate(scenario, base)
-  const from = options.at ?? readyAt(local)
+export async function serveScenario(
+  scenario: Scenario,
+  options: ServeOptions,
+): Promise<RunningServer> {
+  const {
+    speed,
+    ipPrefix,
+    control: port,
+    isRecording,
+    usesDefaultEndpoint = false,
+    onError,
+  } = options
+  const local = relocateToLoopback(scenario, ipPrefix)
+  const from = options.at ?? defaultReadyTime(local)
   const gateway = await Gateway.open(local, {
-    ...{ pace, from, isRecording, isAtUsualPlace, onTrouble },
+    speed,
+    from,
+    isRecording,
+    usesDefaultEndpoint,
+    onError,
   })
-  const control = controlServer(gateway)
+  const control = createControlServer(gateway)
   try {
     const url = `http://127.0.0.1:${await listen(control, '127.0.0.1', port)}`
-    return { gateway, served: servedBy(gateway, url), close: () => closeAll(gateway, control) }
+    return {
+      gateway,
+      endpoints: listEndpoints(gateway, url),
+      close: () => closeAll(gateway, control),
+    }
   } catch (thrown) {
     gateway.close()
     throw thrown

@@ -3,138 +3,136 @@ import { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 
-/** Who wants to hear what becomes of a relayed request: its `client.*` events in order. */
-export type AnswerListener = (recorded: Recorded) => void
+/** Receives the `client.*` events of one external request, in order. */
+export type ResponseListener = (record: TraceRecord) => void
 
-/** What a session is begun with. */
 export interface SessionOptions {
-  /** Whether everything done from outside is remembered, for a scenario that repeats it. */
+  /** Whether to retain all external actions, so that the session can be saved as a scenario. */
   readonly isRecording: boolean
-  /** Told of what breaks in the world; it goes on. */
-  readonly onTrouble: (trouble: Error) => void
+  /** Called when the simulation throws. The session continues. */
+  readonly onError: (error: Error) => void
 }
 
-/** So often the world may break while it is let go on once. */
-const MAX_BREAKS = 100
+/** Maximum number of exceptions tolerated in one call of `runGuarded`. */
+const MAX_ERRORS = 100
 
-/** A world as it was. */
-interface Copy {
+interface SavedFork {
   readonly run: Simulation
-  readonly named: number
+  readonly requestCount: number
 }
 
-/** Events kept of a served world: hours of a small one, in some ten megabytes. */
-const KEPT_EVENTS = 100_000
-/** A served world ends when its server does. */
+/** Trace events to retain: hours of a small cluster, in some tens of megabytes. */
+const RETAINED_EVENTS = 100_000
+/** A served scenario runs until the server stops. */
 const NEVER_ENDS = Number.MAX_SAFE_INTEGER
 
 /**
- * The world behind the real ports. Whatever reaches it from outside goes through `act`, so that a
- * recording of it repeats the history to the last bit.
+ * Owns the simulation behind the real ports. All external input goes through `apply`, so a
+ * recording replays the session exactly.
  */
 export class Session {
   readonly scenario: Scenario
   private readonly options: SessionOptions
   private current: Simulation
-  private named = 0
-  private readonly listeners = new Map<string, AnswerListener>()
-  private readonly copies: Copy[] = []
+  private requestCount = 0
+  private readonly listeners = new Map<string, ResponseListener>()
+  private readonly forks: SavedFork[] = []
 
   constructor(scenario: Scenario, options: SessionOptions) {
     this.scenario = scenario
     this.options = options
-    this.current = this.listenTo(this.begin())
+    this.current = this.attachListeners(this.startSimulation())
   }
 
-  /** The world as it is now. Look at it and let its time pass; act upon it by `act` only. */
+  /**
+   * The current simulation. Callers may inspect and advance it, but must apply actions through
+   * `apply`.
+   */
   get run(): Simulation {
     return this.current
   }
 
   /**
-   * Lets the world go on. What breaks in it is told, and the world goes on behind it: whoever is connected to
-   * the others of its machines stays so.
-   *
-   * @param run Calls `runUntil` of the world.
+   * Advances the simulation. If an event throws, reports the error and continues, so that clients
+   * of other machines stay connected.
+   * @param run Calls `runUntil` on the simulation.
    */
-  letPass(run: () => StopReason): StopReason {
-    for (let breaks = 0; breaks < MAX_BREAKS; breaks += 1) {
+  runGuarded(run: () => StopReason): StopReason {
+    for (let errors = 0; errors < MAX_ERRORS; errors += 1) {
       try {
         return run()
       } catch (thrown) {
-        this.options.onTrouble(thrown instanceof Error ? thrown : new Error(String(thrown)))
+        this.options.onError(thrown instanceof Error ? thrown : new Error(String(thrown)))
       }
     }
-    return { kind: 'budget-spent', at: this.current.now, events: this.current.events }
+    return { kind: 'max-events', at: this.current.now, events: this.current.eventCount }
   }
 
   /**
-   * Does something from outside, as the very next thing to happen.
-   *
-   * @returns When: one microsecond from now, since everything due now has happened.
-   * @throws {SimError} when it names what does not exist; nothing is done then.
+   * Schedules an external action as the next event.
+   * @returns Its time: 1 µs from now, since the events at the current time have already run.
+   * @throws {SimError} If the action names something that does not exist. Nothing is scheduled in
+   *   that case.
    */
-  act(does: Action): SimTime {
+  apply(action: Action): SimTime {
     const at = this.current.now + 1
-    this.current.plan(at, does)
+    this.current.schedule(at, action)
     return at
   }
 
   /**
-   * A name for a request from outside that no other of this world has: the same at the same point of
-   * the same history, since the fingerprint knows it.
+   * Returns a unique ID for an external request. IDs affect the fingerprint, so they are
+   * deterministic and are restored with a fork.
    */
   nextId(): string {
-    this.named += 1
-    return `outside-${this.named}`
+    this.requestCount += 1
+    return `outside-${this.requestCount}`
   }
 
-  /** Hears the events about a relayed request of this id until `forget`. */
-  hear(id: string, listener: AnswerListener): void {
+  /** Subscribes to the events of the request with this ID. */
+  subscribe(id: string, listener: ResponseListener): void {
     this.listeners.set(id, listener)
   }
 
-  /** Ends what `hear` began. */
-  forget(id: string): void {
+  unsubscribe(id: string): void {
     this.listeners.delete(id)
   }
 
-  /** Keeps a copy of the world. @returns Its number, for `reset`. */
+  /** Saves a fork of the simulation and returns its ID, for `reset`. */
   fork(): number {
-    const { current, named } = this
-    return this.copies.push({ run: current.fork(), named })
+    const { current, requestCount } = this
+    return this.forks.push({ run: current.fork(), requestCount })
   }
 
   /**
-   * Begins anew, or goes back to a copy.
-   *
-   * @param copy A number that `fork` gave; undefined for the beginning of the scenario.
-   * @returns False, and nothing happens, when there is no such copy.
+   * Restarts the scenario or restores a fork.
+   * @param forkId An ID returned by `fork`, or undefined to restart.
+   * @returns False, without changing anything, if the fork does not exist.
    */
-  reset(copy?: number): boolean {
-    const kept = copy === undefined ? undefined : this.copies[copy - 1]
-    if (copy !== undefined && kept === undefined) return false
+  reset(forkId?: number): boolean {
+    const saved = forkId === undefined ? undefined : this.forks[forkId - 1]
+    if (forkId !== undefined && saved === undefined) return false
     this.listeners.clear()
-    this.current = this.listenTo(kept?.run.fork() ?? this.begin())
-    this.named = kept?.named ?? 0
+    this.current = this.attachListeners(saved?.run.fork() ?? this.startSimulation())
+    this.requestCount = saved?.requestCount ?? 0
     return true
   }
 
-  private begin(): Simulation {
+  private startSimulation(): Simulation {
     const endless = { ...this.scenario, endsAt: NEVER_ENDS }
     const { isRecording } = this.options
-    return Simulation.start(endless, { keep: KEPT_EVENTS, keepSteps: isRecording })
+    return Simulation.start(endless, { retainEvents: RETAINED_EVENTS, keepSteps: isRecording })
   }
 
-  private listenTo(run: Simulation): Simulation {
-    const tell = (recorded: Recorded): void => {
-      const { event } = recorded
-      if ('id' in event) this.listeners.get(String(event.id))?.(recorded)
+  private attachListeners(run: Simulation): Simulation {
+    const notify = (record: TraceRecord): void => {
+      const { event } = record
+      if ('id' in event) this.listeners.get(String(event.id))?.(record)
     }
     const kinds = ['client.head', 'client.chunk', 'client.responded', 'client.failed'] as const
-    for (const kind of kinds) run.on(kind, tell)
+    for (const kind of kinds) run.on(kind, notify)
     return run
   }
 }

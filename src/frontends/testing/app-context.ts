@@ -1,83 +1,94 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { TraceEvent } from '../../world/trace/event.ts'
+import type { TraceEvent } from '../../world/runtime/trace-record.ts'
 
-/** Header names with their values, in order. */
-export type Headers = readonly (readonly [name: string, value: string])[]
+/** HTTP headers as name-value pairs, in wire order. */
+export type HeaderList = readonly (readonly [name: string, value: string])[]
 
-/** A request of simulated code, as it would go onto the wire. */
-export interface WebRequest {
+/** An HTTP request made by application code. */
+export interface AppRequest {
   readonly method: string
   readonly url: URL
-  /** `Host` included. */
-  readonly headers: Headers
+  /** Includes `Host`. */
+  readonly headers: HeaderList
   readonly body: Buffer | Promise<Buffer>
-  /** Limit of the dial. */
-  readonly connectUs: SimTime
-  /** How long the client waits for the next byte, once it has asked. */
-  readonly silenceUs: SimTime
-  /** More of its body follows; its connection closes when the code is over. */
+  /** Timeout for establishing the connection. */
+  readonly connectTimeoutUs: SimTime
+  /** Maximum wait for the next byte of the response, once the request has been sent. */
+  readonly readTimeoutUs: SimTime
+  /**
+   * True for a streaming request body (see `sendMore`). Its connection closes when the application
+   * exits.
+   */
   readonly isOpen?: boolean
 }
 
-/** A request under way. */
-export interface Sent {
-  /** Sends more of an open request's body; null: its end. */
+/** Controls an in-flight request. */
+export interface RequestHandle {
+  /** Sends the next chunk of a streaming request body, or ends the body if null. */
   sendMore(body: Buffer | null): void
-  /** Closes its connection; nothing happens when all is said. */
-  hangUp(): void
+  /** Closes the connection. Does nothing if the response is complete. */
+  disconnect(): void
 }
 
-/** Why a request got no answer, or no whole one. `silence`: the client has waited long enough. */
-export type WebFailure =
-  | 'silence'
+/**
+ * The reason for a missing or truncated response. `read-timeout` means that `readTimeoutUs`
+ * elapsed.
+ */
+export type RequestFailure =
+  | 'read-timeout'
   | Extract<TraceEvent, { readonly kind: 'client.failed' }>['failure']
 
-/** Who is told of an answer, piece by piece. */
-export interface Caller {
-  /** The answer begins. */
-  head(status: number, headers: Headers): void
-  /** A piece of its body. */
+/**
+ * Receives a response as it arrives: `head`, any number of `data` calls, then `end`. `fail` can
+ * come at any point and is final.
+ */
+export interface ResponseHandler {
+  head(status: number, headers: HeaderList): void
   data(bytes: Buffer): void
-  /** It is whole. */
   end(): void
-  /** There is none, or no whole one. */
-  fail(failure: WebFailure): void
+  fail(failure: RequestFailure): void
 }
 
-/** Code on one machine from its beginning to its end, or to the next power cut: what it finds around itself. */
-export interface Life {
+/**
+ * One run of application code on one machine, like a process: it lasts until the code returns or
+ * the machine loses power. Provides the machine's clocks, timers, PRNG and network to the shims.
+ */
+export interface AppInstance {
   readonly machine: string
-  /** Aborted when the code is over. */
-  readonly over: AbortSignal
-  /** A fraction from 0 up to 1. */
+  /** Aborted when the instance exits. */
+  readonly signal: AbortSignal
+  /** Returns a pseudorandom number in [0, 1). */
   random(): number
   /** Microseconds on the machine's monotonic clock. */
   monotonic(): SimTime
-  /** Microseconds since 1970 on the machine's wall clock. */
+  /** Microseconds since the Unix epoch on the machine's wall clock. */
   wallClock(): SimTime
-  /** Calls back after a span of the machine's clock. What it returns takes that back. */
-  wake(after: SimTime, callback: () => void): () => void
-  /** Sends a request from the machine. */
-  send(request: WebRequest, caller: Caller): Sent
-  /** Ends the test with an error that has escaped from the code. */
+  /**
+   * Calls `callback` after a delay measured on the machine's clock. Returns a function that cancels
+   * the timer.
+   */
+  setTimer(after: SimTime, callback: () => void): () => void
+  send(request: AppRequest, handler: ResponseHandler): RequestHandle
+  /** Fails the test with an error that the application did not catch. */
   fail(value: unknown): void
 }
 
-const lives = new AsyncLocalStorage<Life>()
+const storage = new AsyncLocalStorage<AppInstance>()
 
-/** The life that the running code belongs to; undefined for all code that is not on a simulated machine. */
-export const currentLife = (): Life | undefined => lives.getStore()
+/** Returns the instance that the calling code belongs to, or undefined outside `runApp`. */
+export const currentAppInstance = (): AppInstance | undefined => storage.getStore()
 
-/** @throws {SimError} TESTING_NO_LIVE_CODE. */
-export function refuseOutside(): never {
+/** @throws {SimError} TESTING_OUTSIDE_APP. */
+export function throwOutsideApp(): never {
   return throwIssue({
-    code: 'TESTING_NO_LIVE_CODE',
-    message: 'A client of the simulated cluster is used outside of live().',
-    hint: 'Use it in the code that world.live() runs; between such runs there is world.ask().',
+    code: 'TESTING_OUTSIDE_APP',
+    message: 'A client of the simulated cluster was used outside world.runApp().',
+    hint: 'Use the client inside the function passed to world.runApp(), or call world.request() instead.',
   })
 }
 
-/** Runs code as part of a life. */
-export const runInLife = <T>(life: Life, code: () => T): T => lives.run(life, code)
+/** Runs `code`, and all asynchronous work that it starts, in the context of an instance. */
+export const runInAppInstance = <T>(instance: AppInstance, code: () => T): T =>
+  storage.run(instance, code)

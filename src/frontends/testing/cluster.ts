@@ -1,20 +1,23 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
-import { formatDuration } from '../../base/text/duration.ts'
-import { type SimTime, seconds } from '../../base/time.ts'
+import { seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { scenario } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { PACKAGE_FOLDER } from '../../package.ts'
 
-/** The documents that the package brings along, and where their clusters listen. */
+/**
+ * For each etcd version: the client port, the discovery token, the bundled user-data file and the
+ * delay between boots.
+ */
 const ETCD_VERSIONS = {
   '0.4': {
     port: 4001,
     token: '506f6c1bc729377252232a0121247119',
     file: 'new-cluster.cloud-config.yaml',
-    // Whoever comes to a fresh token while another founds the cluster waits for long.
+    // Boots are staggered: a member that registers while another is still bootstrapping the cluster
+    // waits a long time.
     boots: seconds(4),
   },
   '3.4': {
@@ -25,91 +28,93 @@ const ETCD_VERSIONS = {
   },
 } as const
 
-/** Which etcd runs on the machines. */
+/** The etcd version that the machines run. */
 export type EtcdVersion = keyof typeof ETCD_VERSIONS
 
-/** More machines than a cluster has members. */
-const MOST = 9
-
-/** Clusters that were asked for: a property asks for the same one again and again. */
-const known = new Map<string, Scenario>()
+const MAX_CLUSTER_SIZE = 9
 
 /**
- * Machines m1, m2, ... that find each other by a discovery service.
- *
+ * Memoizes `createClusterScenario`, since a property test requests the same cluster in every run.
+ */
+const cache = new Map<string, Scenario>()
+
+/**
+ * Returns a scenario in which machines m1, m2, ... bootstrap a cluster through a discovery service.
  * @throws {SimError} TESTING_BAD_SIZE.
  */
-export function clusterOf(size: number, edition: EtcdVersion): Scenario {
-  const key = `${size} ${edition}`
-  const cluster = known.get(key) ?? buildCluster(size, edition)
-  known.set(key, cluster)
+export function createClusterScenario(size: number, etcdVersion: EtcdVersion): Scenario {
+  const key = `${size} ${etcdVersion}`
+  const cluster = cache.get(key) ?? buildCluster(size, etcdVersion)
+  cache.set(key, cluster)
   return cluster
 }
 
-function buildCluster(size: number, edition: EtcdVersion): Scenario {
-  if (!Number.isInteger(size) || size < 1 || size > MOST) {
+function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
+  if (!Number.isInteger(size) || size < 1 || size > MAX_CLUSTER_SIZE) {
     throwIssue({
       code: 'TESTING_BAD_SIZE',
       message: `A cluster cannot have ${size} members.`,
-      hint: `Give a whole number from 1 to ${MOST}, such as 3, or a scenario of your own.`,
+      hint: `Use an integer from 1 to ${MAX_CLUSTER_SIZE}, such as 3, or pass a scenario.`,
     })
   }
-  const { token, file, boots } = ETCD_VERSIONS[edition]
+  const { token, file, boots } = ETCD_VERSIONS[etcdVersion]
   const userData = readFileSync(join(PACKAGE_FOLDER, 'scenarios/user-data', file), 'utf8')
   return scenario({
     title: `A cluster of ${size}`,
-    edition,
+    'etcd-version': etcdVersion,
     seed: '0',
     discovery: {
       url: `https://discovery.etcd.io/${token}`,
-      ...(edition === '3.4' ? { size } : {}),
+      ...(etcdVersion === '3.4' ? { size } : {}),
     },
-    machines: Array.from({ length: size }, (_, place) => ({
-      name: `m${place + 1}`,
-      'private-ipv4': `10.10.10.${place + 1}`,
-      boots: `${place * boots}us`,
+    machines: Array.from({ length: size }, (_, index) => ({
+      name: `m${index + 1}`,
+      'private-ipv4': `10.10.10.${index + 1}`,
+      'boot-at': `${index * boots}us`,
       'user-data': userData,
     })),
-    ends: '1h',
+    duration: '1h',
   })
 }
 
-/** Where clients find the etcd of a machine. */
-export function urlOf({ machines, edition }: Scenario, name: string): string {
-  const machine = machines.find((one) => one.name === name)
+/** Returns the client URL of the etcd on a machine. */
+export function clientUrl({ machines, etcdVersion }: Scenario, name: string): string {
+  const machine = machines.find((candidate) => candidate.name === name)
   if (machine !== undefined) {
-    return `http://${machine.privateIpv4 || machine.publicIpv4}:${ETCD_VERSIONS[edition].port}`
+    return `http://${machine.privateIpv4 || machine.publicIpv4}:${ETCD_VERSIONS[etcdVersion].port}`
   }
-  const known = machines.map((one) => one.name).join(', ')
+  const names = machines.map((candidate) => candidate.name).join(', ')
   return throwIssue({
     code: 'TESTING_UNKNOWN_MACHINE',
-    message: `No machine is called "${name}".`,
-    hint: `Use one of ${known}.`,
+    message: `Unknown machine "${name}".`,
+    hint: `Use one of ${names}.`,
   })
 }
 
-const VOTERS: ReadonlySet<string> = new Set([
-  ...['follower', 'candidate', 'pre-candidate', 'leader', 'snapshotting'],
+const VOTER_ROLES: ReadonlySet<string> = new Set([
+  'follower',
+  'candidate',
+  'pre-candidate',
+  'leader',
+  'snapshotting',
 ])
-const BEFORE: ReadonlySet<string> = new Set(['discovering', 'joining', 'initialized'])
+const STARTUP_ROLES: ReadonlySet<string> = new Set(['discovering', 'joining', 'initialized'])
 
 /**
- * Whether all machines have power and there is one cluster: all its members run, and follow one leader. True
- * without any etcd.
- *
- * @param atLeast Members that there must be.
+ * Returns true if all machines are powered on and form one cluster whose members all run and follow
+ * the same leader. With `minMembers` 0, also true if no etcd is running.
  */
-export function isUp(run: Simulation, atLeast: number): boolean {
+export function isClusterUp(run: Simulation, minMembers: number): boolean {
   if (!run.machines().every(({ name, power }) => power === 'on' || isNeverOn(run, name)))
     return false
   const members = run.members()
-  if (members.length < atLeast) return false
+  if (members.length < minMembers) return false
   if (members.length === 0) return true
-  const voters = members.filter(({ view }) => VOTERS.has(view.role))
+  const voters = members.filter(({ view }) => VOTER_ROLES.has(view.role))
   const [leader, second] = voters.filter(({ view }) => view.role === 'leader')
   if (leader === undefined || second !== undefined) return false
   return (
-    members.every(({ view }) => !BEFORE.has(view.role)) &&
+    members.every(({ view }) => !STARTUP_ROLES.has(view.role)) &&
     voters.length === leader.view.members.length &&
     voters.every(({ view }) => view.leader === leader.view.leader && view.leader !== '')
   )
@@ -117,26 +122,27 @@ export function isUp(run: Simulation, atLeast: number): boolean {
 
 const isNeverOn = ({ scenario, now }: Simulation, name: string): boolean =>
   scenario.machines.some(
-    (machine) => machine.name === name && machine.bootsAt === null && !machine.bare && now >= 0,
+    (machine) => machine.name === name && machine.bootAt === null && !machine.bare && now >= 0,
   )
 
-/** Who stands how: `m1 follows m2 in term 3, m2 is candidate in term 4, m3 is off`. */
-export function sayStanding(run: Simulation): string {
+/**
+ * Formats the state of every machine: `m1 follows m2 in term 3, m2 is candidate in term 4, m3 is
+ * off`.
+ */
+export function formatClusterStatus(run: Simulation): string {
   const members = run.members()
   return run
     .machines()
     .map(({ name, power, paused }) => {
       if (power !== 'on') return `${name} is ${power}`
-      if (paused) return `${name} stands still`
+      if (paused) return `${name} is paused`
       const view = members.find(({ machine }) => machine === name)?.view
-      if (view === undefined) return `${name} runs no etcd`
+      if (view === undefined) return `${name} is not running etcd`
       const { role, term, leader } = view
       if (role !== 'follower') return `${name} is ${role} in term ${term}`
-      const followed = leader === '' ? 'nobody' : run.machineOf(leader)
+      if (leader === '') return `${name} has no leader in term ${term}`
+      const followed = run.machineOf(leader)
       return `${name} follows ${followed} in term ${term}`
     })
     .join(', ')
 }
-
-/** How a time that was waited in vain is told. */
-export const sayWaited = (span: SimTime): string => `after ${formatDuration(span)}`

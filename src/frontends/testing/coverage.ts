@@ -1,32 +1,32 @@
-/** How often something happened, over all runs of a property. */
-export interface Tally {
-  /** Counts a run in which it happened, or did not. */
-  mark(label: string, happened?: boolean): void
+/** Counts how often labelled conditions occurred across the runs of a property test. */
+export interface Coverage {
+  /** Records whether the condition occurred in one run. Default for `happened`: true. */
+  record(label: string, happened?: boolean): void
   /**
-   * Fails when something happened more rarely: then the test would not have noticed much.
-   *
-   * @param rates By label: the least share of the runs that were marked, from 0 to 1.
-   * @throws {Error} naming every label that is below its rate.
+   * Asserts that each condition occurred often enough for the test to be meaningful.
+   * @param rates For each label, the minimum fraction (0 to 1) of its recorded runs in which it
+   *   occurred.
+   * @throws {Error} Lists every label that is below its rate or was never recorded.
    */
   atLeast(rates: Readonly<Record<string, number>>): void
 }
 
 /**
- * Counts whether the runs of a property met what they are there for.
+ * Creates a counter for checking that a property test reaches the situations it is meant to cover.
  *
  * @example
  * ```ts
- * import { tally } from 'etcdsim/testing'
+ * import { coverage } from 'etcdsim/testing'
  *
- * const seen = tally()
- * for (const terms of [1, 3, 2, 1]) seen.mark('the leader changed', terms > 1)
- * seen.atLeast({ 'the leader changed': 0.2 })
+ * const covered = coverage()
+ * for (const terms of [1, 3, 2, 1]) covered.record('the leader changed', terms > 1)
+ * covered.atLeast({ 'the leader changed': 0.2 })
  * ```
  */
-export function tally(): Tally {
+export function coverage(): Coverage {
   const counts = new Map<string, { happened: number; runs: number }>()
   return {
-    mark(label, happened = true) {
+    record(label, happened = true) {
       const { happened: before, runs } = counts.get(label) ?? { happened: 0, runs: 0 }
       counts.set(label, { happened: before + Number(happened), runs: runs + 1 })
     },
@@ -34,7 +34,9 @@ export function tally(): Tally {
       const rare = Object.entries(rates).flatMap(([label, rate]) => {
         const { happened, runs } = counts.get(label) ?? { happened: 0, runs: 0 }
         if (runs > 0 && happened >= rate * runs) return []
-        return [`"${label}" happened in ${happened} of ${runs} runs, which is less than ${rate}.`]
+        return [
+          `"${label}" occurred in ${happened} of ${runs} runs; expected a rate of at least ${rate}.`,
+        ]
       })
       if (rare.length > 0) throw new Error(rare.join('\n'))
     },

@@ -3,142 +3,152 @@ import { dirname, join } from 'node:path'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { evaluateRun } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import { lastRows } from '../../harness/run/view/last-rows.ts'
+import { renderLastRows } from '../../harness/run/view/last-rows.ts'
 import { serializeTrace } from '../../harness/run/view/trace.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { serializeScenario } from '../../harness/scenario/write.ts'
+import { serializeScenario } from '../../harness/scenario/serialize.ts'
 import { packageVersion } from '../../package.ts'
 
-/** Where failures leave their stories, from the working directory. */
-const FOLDER = '.etcdsim'
-const ROWS = 12
+/** Directory for the scenario files of failed tests, relative to the working directory. */
+const OUTPUT_DIR = '.etcdsim'
+const MAX_ROWS = 12
 const WIDTH = 100
-const LONGEST_TITLE = 200
+const MAX_TITLE_LENGTH = 200
 
-/** A run that a test has failed with. */
+/** The simulation of a failed test. */
 export interface FailedRun {
   readonly run: Simulation
-  /** Of its story; undefined when the test has given none. */
+  /** Base name of the file to write. Default: derived from the fingerprint. */
   readonly name: string | undefined
-  /** Invariants that may break here. */
-  readonly allow: readonly string[]
+  /** Names of the invariants that the test allows to be violated. */
+  readonly allowViolations: readonly string[]
 }
 
-/** An invariant was broken: the world may have gone on since. */
-export class BrokenInvariant extends Error {
-  /** Number of the event at which it showed. */
+/** Thrown for an invariant violation. The simulation may have run past it by then. */
+export class InvariantViolationError extends Error {
+  /** Sequence number of the event at which the violation was detected. */
   readonly seq: number
 
-  constructor({ invariant, claim, seq }: Violation) {
-    super(`${invariant}: ${claim}`)
+  constructor({ invariant, message, seq }: Violation) {
+    super(`${invariant}: ${message}`)
     this.seq = seq
   }
 }
 
-const told = new WeakSet<Error>()
+const annotated = new WeakSet<Error>()
 
 /**
- * Adds to an error what happened last, and the command that shows all of it. The picture is drawn and the story
- * written when the message is first read: while a counterexample shrinks, hundreds of messages are read by nobody.
+ * Appends the last events of the run, and a command that shows the whole run, to an error's
+ * message. The events are rendered and the file is written only when the message is first read,
+ * because shrinking produces hundreds of errors that are never shown.
  */
-export function tellStory(failed: FailedRun, thrown: unknown): Error {
+export function annotateFailure(failed: FailedRun, thrown: unknown): Error {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown))
-  if (told.has(error)) return error
-  told.add(error)
+  if (annotated.has(error)) return error
+  annotated.add(error)
   const { message, stack = '' } = error
   const frames = stack.slice(Math.max(0, stack.search(/^ {4}at /m)))
-  let whole: string | undefined
+  let fullMessage: string | undefined
   const read = (): string => {
-    const upTo = error instanceof BrokenInvariant ? { upTo: error.seq } : {}
-    whole ??= `${message}\n${storyOf(failed, { message, ...upTo })}`
-    return whole
+    const upTo = error instanceof InvariantViolationError ? { upTo: error.seq } : {}
+    fullMessage ??= `${message}\n${formatFailureReport(failed, { message, ...upTo })}`
+    return fullMessage
   }
-  const replaceable = (key: string, get: () => string) => {
+  const defineLazy = (key: string, get: () => string) => {
     const set = (value: unknown): void => {
       Object.defineProperty(error, key, { value, writable: true, configurable: true })
     }
     Object.defineProperty(error, key, { get, set, configurable: true })
   }
-  replaceable('message', read)
-  replaceable('stack', () => `${error.name}: ${read()}\n${frames}`)
+  defineLazy('message', read)
+  defineLazy('stack', () => `${error.name}: ${read()}\n${frames}`)
   return error
 }
 
-function storyOf(
+function formatFailureReport(
   failed: FailedRun,
   { message, ...upTo }: { readonly message: string; readonly upTo?: number },
 ): string {
-  const rows = lastRows(failed.run, { count: ROWS, width: WIDTH, ...upTo })
-  const isClaim = upTo.upTo === undefined
+  const rows = renderLastRows(failed.run, { count: MAX_ROWS, width: WIDTH, ...upTo })
+  const isTestAssertion = upTo.upTo === undefined
   return [
     ...rows,
-    ...(isClaim
-      ? ['Its story repeats what happened, and does not check what the test claims.']
+    ...(isTestAssertion
+      ? ["The saved scenario replays the run but does not include the test's assertions."]
       : []),
-    writeStory(failed, message, isClaim ? WHY : ''),
+    saveRun(failed, message, isTestAssertion ? REPLAY_DESCRIPTION : ''),
   ].join('\n')
 }
 
-/** Stands below the title of a story that goes well: only the test can tell that something is wrong. */
-const WHY =
-  'A test has failed with the title. This repeats what happened, and does not check what the test claims.'
+/**
+ * Description of a saved scenario that passes when replayed, because only an assertion in the test
+ * failed.
+ */
+const REPLAY_DESCRIPTION =
+  "Saved by a test that failed with the message in the title. It replays the run but does not include the test's assertions."
 
-function writeStory(failed: FailedRun, message: string, why: string): string {
+function saveRun(failed: FailedRun, message: string, description: string): string {
   const { run, name = `failure-${run.fingerprint.slice(0, 8)}` } = failed
-  const title = (message.split('\n', 1)[0] ?? '').trim().slice(0, LONGEST_TITLE) || 'A failure'
-  const place = name.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '-')
+  const title = (message.split('\n', 1)[0] ?? '').trim().slice(0, MAX_TITLE_LENGTH) || 'A failure'
+  const baseName = name.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '-')
   try {
-    const file = isOwnWorld(run)
-      ? writeTrace(run, { title, place, why })
-      : writeSteps(failed, { title, place, why })
-    return `See all of it: npx etcdsim walk ${file}`
+    const file = usesCustomCode(run)
+      ? writeTrace(run, { title, baseName, description })
+      : writeScenario(failed, { title, baseName, description })
+    return `Full run: npx etcdsim walk ${file}`
   } catch (thrown) {
-    return `Its story could not be written: ${thrown instanceof Error ? thrown.message : thrown}`
+    return `Could not save the run: ${thrown instanceof Error ? thrown.message : thrown}`
   }
 }
 
-/** Whether a story would need code that only the test has. */
-function isOwnWorld({ options: { bugs = [], programs = [] } }: Simulation): boolean {
+/**
+ * Returns true if the run uses custom programs or custom bugs, which a scenario file cannot
+ * contain.
+ */
+function usesCustomCode({ options: { bugs = [], programs = [] } }: Simulation): boolean {
   return programs.length > 0 || bugs.some((bug) => typeof bug !== 'string')
 }
 
-interface Written {
+interface SaveOptions {
   readonly title: string
-  /** Its name as a file, without an ending. */
-  readonly place: string
-  /** What a reader must know; empty when an invariant tells it. */
-  readonly why: string
+  /** File name without the extension. */
+  readonly baseName: string
+  /** Empty for an invariant violation, which the replay reports itself. */
+  readonly description: string
 }
 
-/** As a story: `etcdsim run` repeats it. */
-function writeSteps({ run, allow }: FailedRun, { title, place, why }: Written): string {
-  const recorded = run.recorded()
-  const story: Scenario = { ...recorded, title, story: { ...recorded.story, why } }
-  const broken = new Set(run.violations().map(({ invariant }) => invariant))
-  const expect = allow
-    .filter((name) => broken.has(name))
+/** Saves the run as a scenario that `etcdsim run` replays. Returns the path. */
+function writeScenario(
+  { run, allowViolations }: FailedRun,
+  { title, baseName, description }: SaveOptions,
+): string {
+  const recorded = run.toScenario()
+  const saved: Scenario = { ...recorded, title, narration: { ...recorded.narration, description } }
+  const violated = new Set(run.violations().map(({ invariant }) => invariant))
+  const expect = allowViolations
+    .filter((name) => violated.has(name))
     .map((invariant) => ({
-      moment: { kind: 'at', at: story.endsAt } as const,
-      claims: [{ kind: 'violated', invariant } as const],
+      timing: { kind: 'at', at: saved.endsAt } as const,
+      assertions: [{ kind: 'violated', invariant } as const],
       text: `violated: ${invariant}`,
-      place: null,
+      location: null,
     }))
-  const { yaml, files } = serializeScenario({ ...story, expect })
+  const { yaml, files } = serializeScenario({ ...saved, expect })
   for (const [name, bytes] of files) write(name, Buffer.from(bytes, 'latin1'))
-  return write(`${place}.yaml`, yaml)
+  return write(`${baseName}.yaml`, yaml)
 }
 
-/** As a trace: nobody but the test can repeat it. */
-function writeTrace(run: Simulation, { title, place, why }: Written): string {
-  const judged = evaluateRun(run, { kind: 'time-reached', at: run.now, events: run.events })
-  const story = { ...judged.scenario.story, why }
-  const scenario = { ...judged.scenario, title, story }
-  const lines = serializeTrace({ ...judged, scenario }, { version: packageVersion() })
-  return write(`${place}.ndjson`, `${[...lines].join('\n')}\n`)
+/** Saves the run as a trace, which can be viewed but not replayed. Returns the path. */
+function writeTrace(run: Simulation, { title, baseName, description }: SaveOptions): string {
+  const result = evaluateRun(run, { kind: 'time-reached', at: run.now, events: run.eventCount })
+  const narration = { ...result.scenario.narration, description }
+  const scenario = { ...result.scenario, title, narration }
+  const lines = serializeTrace({ ...result, scenario }, { version: packageVersion() })
+  return write(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
 }
 
 function write(name: string, content: string | Buffer): string {
-  const path = join(FOLDER, name)
+  const path = join(OUTPUT_DIR, name)
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, content)
   return path

@@ -1,5 +1,6 @@
 /**
- * Faults, boots and requests for properties of `fast-check`, a peer dependency. They shrink to what matters.
+ * Arbitraries for `fast-check` (a peer dependency): fault schedules, boot times and v2 API
+ * workloads. All of them shrink.
  *
  * @module etcdsim/fast-check
  */
@@ -8,41 +9,54 @@ import fc from 'fast-check'
 import { throwIssue } from '../../base/errors.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { DrawnFaults } from './fault-arbitrary.ts'
-import { type FaultKind, KINDS, type Kind, sayFault } from './fault-kinds.ts'
-import { brokenWith, type Fault } from './fault-plan.ts'
-import { sayRequest, type Workload, type WorkloadRequest } from './workload.ts'
+import { FaultListArbitrary } from './fault-arbitrary.ts'
+import { type Fault, violatedInvariants } from './fault-injector.ts'
+import {
+  FAULT_KIND_SPECS,
+  type FaultKind,
+  type FaultKindSpec,
+  formatTimedFault,
+} from './fault-kinds.ts'
+import { formatWorkloadRequest, type Workload, type WorkloadRequest } from './workload.ts'
 
 export type { FaultKind }
 
-/** Which faults there are. */
+/** Options of `faults`. */
 export interface FaultOptions {
-  /** All but `skew`, `wipe` and `member` when left out. */
+  /** The kinds to generate. Default: all except `clock-skew`, `wipe` and `remove-member`. */
   readonly kinds?: readonly FaultKind[]
-  /** 3 when left out. */
+  /** Maximum number of faults. Default: 3. */
   readonly max?: number
-  /** When the last one begins; 30 s when left out. */
+  /** Latest start time of a fault, in microseconds. Default: 30 s. */
   readonly within?: SimTime
-  /** The longest; 20 s when left out. */
-  readonly lasts?: SimTime
-  /** True: at any time a majority of the machines is untouched. */
+  /** Maximum duration of a fault, in microseconds. Default: 20 s. */
+  readonly maxDuration?: SimTime
+  /** If true, a majority of the machines is free of faults at all times. Default: false. */
   readonly keepQuorum?: boolean
 }
 
-const USUAL: readonly FaultKind[] = ['slow', 'lose', 'cut', 'partition', 'pause', 'crash']
+const DEFAULT_KINDS: readonly FaultKind[] = [
+  'delay',
+  'packet-loss',
+  'partition-oneway',
+  'partition',
+  'pause',
+  'crash',
+]
 const ROLES: readonly string[] = ['leader', 'follower']
-/** Hosts without a power switch. */
-const NO_MACHINES: readonly string[] = ['discovery', 'operator']
+/** Hosts that are not machines, and so get only network faults. */
+const NON_MACHINE_HOSTS: readonly string[] = ['discovery', 'operator']
 
 /**
- * Faults that shrink to fewer, earlier, shorter, milder ones. A counterexample reads
- * `[0.008s for 1.43s: partition m3 | *]`. In a property they stand before the seed: `fast-check` shrinks what comes
- * first at first, and another seed is another history.
+ * Generates fault schedules that shrink towards fewer, earlier, shorter and milder faults. A
+ * counterexample prints as `[0.008s for 1.43s: partition m3 | *]`.
  *
- * @param hosts How many machines, m1, m2, ...; or names. `leader` and `follower` are whoever that is when a fault
- * strikes; `discovery` gets faults of the network only.
- * @throws {SimError} TESTING_NO_FAULT when none of the kinds can strike any of the hosts.
+ * Put this arbitrary before the seed in a property: `fast-check` shrinks arguments in order, and a
+ * different seed gives a different run.
  *
+ * @param hosts The number of machines (m1, m2, ...), or a list of host names. `leader` and
+ *   `follower` are resolved when a fault is injected. `discovery` gets only network faults.
+ * @throws {SimError} TESTING_NO_APPLICABLE_FAULT if none of the kinds applies to any of the hosts.
  * @example
  * ```ts
  * import fc from 'fast-check'
@@ -52,7 +66,7 @@ const NO_MACHINES: readonly string[] = ['discovery', 'operator']
  *
  * await fc.assert(
  *   fc.asyncProperty(faults(3, { keepQuorum: true }), fc.nat(), (faults, seed) =>
- *     simulate(3, { seed, faults }, (world) => world.pass(seconds(60))),
+ *     simulate(3, { seed, faults }, (world) => world.advance(seconds(60))),
  *   ),
  *   { numRuns: 3 },
  * )
@@ -62,43 +76,53 @@ export function faults(
   hosts: number | readonly string[],
   options: FaultOptions = {},
 ): fc.Arbitrary<readonly Fault[]> {
-  const { kinds = USUAL, max = 3, within = seconds(30), lasts = seconds(20) } = options
-  const names = typeof hosts === 'number' ? numbered(hosts) : hosts
-  const strikes = (Object.keys(KINDS) as FaultKind[])
+  const {
+    kinds = DEFAULT_KINDS,
+    max = 3,
+    within = seconds(30),
+    maxDuration = seconds(20),
+  } = options
+  const names = typeof hosts === 'number' ? machineNames(hosts) : hosts
+  const choices = (Object.keys(FAULT_KIND_SPECS) as FaultKind[])
     .filter((kind) => kinds.includes(kind))
     .flatMap((kind) => {
-      const { on, ...how }: Kind = KINDS[kind]
+      const { on, ...spec }: FaultKindSpec = FAULT_KIND_SPECS[kind]
       return names
-        .filter((name) => on === 'network' || !NO_MACHINES.includes(name))
-        .map((name) => ({ name, ...how }))
+        .filter((name) => on === 'network' || !NON_MACHINE_HOSTS.includes(name))
+        .map((name) => ({ name, ...spec }))
     })
-  if (strikes.length === 0) refuseFaults(names, kinds)
+  if (choices.length === 0) throwNoApplicableFault(names, kinds)
   const milder = (than: number): readonly number[] =>
-    strikes.flatMap(({ name }, place) =>
-      place < than && name === strikes[than]?.name ? [place] : [],
+    choices.flatMap(({ name }, index) =>
+      index < than && name === choices[than]?.name ? [index] : [],
     )
-  const span = { within: within / 1000, lasts: lasts / 1000 }
-  const urn = strikes.flatMap(({ shares }, place) => Array<number>(shares).fill(place))
-  const all = new DrawnFaults({ urn, max, ...span, milder }).map((drawn) =>
-    drawn.flatMap(({ at, lasts, strike: place, strength }) => {
-      const { name, strike } = strikes[place] ?? {}
-      if (name === undefined || strike === undefined) return []
-      const fault = { at: ms(at), lasts: ms(lasts), does: strike(name, strength / 1000) }
-      return [readable(fault, sayFault)]
+  const limits = { within: within / 1000, maxDuration: maxDuration / 1000 }
+  const weightedChoices = choices.flatMap(({ weight }, index) => Array<number>(weight).fill(index))
+  const all = new FaultListArbitrary({ weightedChoices, max, ...limits, milder }).map((generated) =>
+    generated.flatMap(({ at, duration, choice, strength }) => {
+      const { name, createAction } = choices[choice] ?? {}
+      if (name === undefined || createAction === undefined) return []
+      const fault = {
+        at: ms(at),
+        duration: ms(duration),
+        action: createAction(name, strength / 1000),
+      }
+      return [withFormatter(fault, formatTimedFault)]
     }),
   )
-  if (options.keepQuorum !== true) return all.map((list) => readable(list, sayFaults))
-  const machines = names.filter((name) => !NO_MACHINES.includes(name) && !ROLES.includes(name))
+  if (options.keepQuorum !== true) return all.map((list) => withFormatter(list, formatFaults))
+  const machines = names.filter(
+    (name) => !NON_MACHINE_HOSTS.includes(name) && !ROLES.includes(name),
+  )
   const minority = Math.floor((Math.max(3, machines.length) - 1) / 2)
-  return all.map((list) => readable(withinMinority(list, minority), sayFaults))
+  return all.map((list) => withFormatter(limitToMinority(list, minority), formatFaults))
 }
 
 /**
- * When each machine is powered on, for the option `boots`.
- *
- * @param options `within`: the latest; 8 s when left out.
+ * Generates a power-on time for each machine, for the `bootTimes` option of `simulate`.
+ * @param options `within` is the latest boot time, in microseconds. Default: 8 s.
  */
-export function boots(
+export function bootTimes(
   machines: number,
   { within = seconds(8) }: { readonly within?: SimTime } = {},
 ): fc.Arbitrary<readonly SimTime[]> {
@@ -106,105 +130,106 @@ export function boots(
   return fc.array(boot, { minLength: machines, maxLength: machines })
 }
 
-/** How much is asked. */
-export interface RequestOptions {
-  /** How many keys there are; 2 when left out. */
+/** Options of `v2Workload`. */
+export interface V2WorkloadOptions {
+  /** Number of distinct keys. Default: 2. */
   readonly keys?: number
-  /** How many clients ask at once, each its own machine; 3 when left out. */
+  /** Number of concurrent clients. Client n sends its requests to machine n. Default: 3. */
   readonly clients?: number
-  /** Requests of all clients together; 20 when left out. */
+  /** Maximum number of requests over all clients. Default: 20. */
   readonly max?: number
 }
 
 /**
- * Requests of clients to the v2 API, for `world.play`.
+ * Generates v2 API requests (get, set, delete and compare-and-swap) for `world.runWorkload`.
  *
  * @example
  * ```ts
  * import fc from 'fast-check'
- * import { faults, requests } from 'etcdsim/fast-check'
+ * import { faults, v2Workload } from 'etcdsim/fast-check'
  * import { simulate } from 'etcdsim/testing'
  *
  * await fc.assert(
- *   fc.asyncProperty(faults(3), requests(), fc.nat(), (faults, requests, seed) =>
+ *   fc.asyncProperty(faults(3), v2Workload(), fc.nat(), (faults, workload, seed) =>
  *     simulate(3, { seed, faults }, async (world) => {
- *       await world.play(requests)
- *       const answer = world.linearizability({ staleReads: true })
- *       if (answer.kind === 'violated') throw new Error(answer.claim)
+ *       await world.runWorkload(workload)
+ *       const result = world.linearizability({ staleReads: true })
+ *       if (result.kind === 'violated') throw new Error(result.message)
  *     }),
  *   ),
  *   { numRuns: 3 },
  * )
  * ```
  */
-export function requests(options: RequestOptions = {}): fc.Arbitrary<Workload> {
+export function v2Workload(options: V2WorkloadOptions = {}): fc.Arbitrary<Workload> {
   const { keys = 2, clients = 3, max = 20 } = options
-  const key = fc.constantFrom(...Array.from({ length: keys }, (_, place) => `/key${place + 1}`))
+  const key = fc.constantFrom(...Array.from({ length: keys }, (_, index) => `/key${index + 1}`))
   const value = fc.nat(9).map((digit) => `value=${digit}`)
-  const asked = fc.oneof(
+  const operation = fc.oneof(
     { withCrossShrink: true },
     fc.record({ method: fc.constant('GET' as const), key, body: fc.constant('') }),
     fc.record({ method: fc.constant('PUT' as const), key, body: value }),
     fc.record({ method: fc.constant('DELETE' as const), key, body: fc.constant('') }),
     fc.record({
       method: fc.constant('PUT' as const),
-      key: fc.tuple(key, fc.nat(9)).map(([at, held]) => `${at}?prevValue=${held}`),
+      key: fc.tuple(key, fc.nat(9)).map(([at, previous]) => `${at}?prevValue=${previous}`),
       body: value,
     }),
   )
   const request = fc
-    .tuple(upTo(clients), fc.nat(3000), asked)
-    .map(([client, after, what]) => readable({ client, after: ms(after), ...what }, sayRequest))
+    .tuple(upTo(clients), fc.nat(3000), operation)
+    .map(([client, after, fields]) =>
+      withFormatter({ client, after: ms(after), ...fields }, formatWorkloadRequest),
+    )
   return fc.array<WorkloadRequest>(request, { maxLength: max, size: 'max' })
 }
 
-const upTo = (most: number): fc.Arbitrary<number> => fc.integer({ min: 1, max: most })
+const upTo = (max: number): fc.Arbitrary<number> => fc.integer({ min: 1, max })
 
-const numbered = (count: number): readonly string[] =>
-  Array.from({ length: count }, (_, place) => `m${place + 1}`)
+const machineNames = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, index) => `m${index + 1}`)
 
-function refuseFaults(hosts: readonly string[], kinds: readonly string[]): never {
+function throwNoApplicableFault(hosts: readonly string[], kinds: readonly string[]): never {
   return throwIssue({
-    code: 'TESTING_NO_FAULT',
-    message: `No fault of ${kinds.join(', ') || 'no kind'} can strike ${hosts.join(', ') || 'no host'}.`,
-    hint: 'Name machines, or a kind such as partition.',
+    code: 'TESTING_NO_APPLICABLE_FAULT',
+    message: `None of the fault kinds [${kinds.join(', ')}] applies to the hosts [${hosts.join(', ')}].`,
+    hint: 'Add a machine to the hosts, or a network fault such as partition to the kinds.',
   })
 }
 
-/** Counterexamples print it in a few words. */
-function readable<T extends object>(value: T, say: (value: T) => string): T {
+/** Returns a copy of `value` that `fast-check` prints with `format` in counterexamples. */
+function withFormatter<T extends object>(value: T, format: (value: T) => string): T {
   const copy: T = Array.isArray(value) ? ([...value] as unknown as T) : { ...value }
-  return Object.defineProperty(copy, fc.toStringMethod, { value: () => say(copy) })
+  return Object.defineProperty(copy, fc.toStringMethod, { value: () => format(copy) })
 }
 
-function sayFaults(faults: readonly Fault[]): string {
-  const broken = brokenWith.get(faults)
-  const list = `[${faults.map(sayFault).join(',')}]`
-  return broken === undefined ? list : `${list} breaks ${broken}`
+function formatFaults(faults: readonly Fault[]): string {
+  const invariant = violatedInvariants.get(faults)
+  const list = `[${faults.map(formatTimedFault).join(',')}]`
+  return invariant === undefined ? list : `${list} violates ${invariant}`
 }
 
-/** A machine takes so long until it is a member again. */
-const RECOVERY = seconds(5)
+/** Time allowed for a member to rejoin the cluster after its fault has healed. */
+const RECOVERY_US = seconds(5)
 
-/** The faults without those that would leave no majority untouched. */
-function withinMinority(list: readonly Fault[], minority: number): readonly Fault[] {
+/** Drops each fault that would make more than `minority` machines faulty at the same time. */
+function limitToMinority(list: readonly Fault[], minority: number): readonly Fault[] {
   const kept: Fault[] = []
   for (const fault of list) {
-    const meanwhile = kept.filter((other) => overlaps(fault, other))
-    const struck = new Set([fault, ...meanwhile].map(({ does }) => struckBy(does)))
-    if (struck.size <= minority) kept.push(fault)
+    const concurrent = kept.filter((other) => overlaps(fault, other))
+    const affected = new Set([fault, ...concurrent].map(({ action }) => faultTarget(action)))
+    if (affected.size <= minority) kept.push(fault)
   }
   return kept
 }
 
-const endOf = ({ at, lasts, does }: Fault): number =>
-  does.kind === 'member' ? Number.POSITIVE_INFINITY : at + lasts + RECOVERY
+const recoveredAt = ({ at, duration, action }: Fault): number =>
+  action.kind === 'member' ? Number.POSITIVE_INFINITY : at + duration + RECOVERY_US
 
-const overlaps = (one: Fault, other: Fault): boolean =>
-  one.at <= endOf(other) && other.at <= endOf(one)
+const overlaps = (a: Fault, b: Fault): boolean => a.at <= recoveredAt(b) && b.at <= recoveredAt(a)
 
-function struckBy(does: Action): string {
-  if (does.kind === 'partition') return does.groups[0]?.[0] ?? ''
-  if (does.kind === 'member') return does.change.member
-  return 'machine' in does ? String(does.machine) : 'from' in does ? does.from : ''
+function faultTarget(action: Action): string {
+  if (action.kind === 'partition') return action.groups[0]?.[0] ?? ''
+  if (action.kind === 'member') return action.change.member
+  return 'machine' in action ? String(action.machine) : 'from' in action ? action.from : ''
 }

@@ -1,136 +1,157 @@
 import fc from 'fast-check'
 
-/** A fault as it is drawn: numbers that shrink. */
-export interface DrawnFault {
-  /** Milliseconds. */
+/** A generated fault, encoded as numbers so that it can shrink. */
+export interface EncodedFault {
+  /** Start time in milliseconds. */
   readonly at: number
-  /** Milliseconds, at least 1. */
-  readonly lasts: number
-  /** Place in the list of what can strike, which begins with the mildest kind. */
-  readonly strike: number
+  /** Duration in milliseconds, at least 1. */
+  readonly duration: number
+  /**
+   * Index into the list of (kind, host) choices, which is ordered from the mildest kind to the most
+   * severe.
+   */
+  readonly choice: number
   /** From 1 to 1000. */
   readonly strength: number
 }
 
-/** How far a list has shrunk: what was tried is not tried again. */
-interface Progress {
-  /** 0 while faults are left out; then one for each number of each fault. */
+/** The state of shrinking, kept so that no candidate is tried twice. */
+interface ShrinkState {
+  /** 0 while faults are being removed, then one step for each field of each fault. */
   readonly step: number
-  /** The highest value that is known to be too low; undefined before the first try. */
+  /** The highest value already ruled out in this step. Undefined before the first attempt. */
   readonly low: number | undefined
 }
 
-type Simpler = readonly [readonly DrawnFault[], Progress]
+type ShrinkCandidate = readonly [readonly EncodedFault[], ShrinkState]
 
-const NUMBERS = ['at', 'lasts', 'strike', 'strength'] as const
-const LEAST = { at: 0, lasts: 1, strength: 1 } as const
-/** Shrunken times are tenths of a second. */
-const UNIT = 100
-/** In this share of the span begins every second fault: it is when most tests ask most. */
-const SOON = 1 / 6
+const FIELDS = ['at', 'duration', 'choice', 'strength'] as const
+const MIN_VALUES = { at: 0, duration: 1, strength: 1 } as const
+/** Shrunk values are rounded down to a multiple of this: 100 ms for times. */
+const SHRINK_GRANULARITY = 100
+/**
+ * Half of the faults start within this first fraction of the time range, when most tests send most
+ * of their requests.
+ */
+const EARLY_FRACTION = 1 / 6
 
-/** What faults are drawn from. */
-export interface Draw {
-  /** Places in the list of what can strike, each as often as its share. */
-  readonly urn: readonly number[]
+export interface FaultArbitraryOptions {
+  /** Indexes into the list of choices, each repeated according to its weight. */
+  readonly weightedChoices: readonly number[]
   readonly max: number
-  /** Milliseconds. */
+  /** Latest start time in milliseconds. */
   readonly within: number
-  /** Milliseconds. */
-  readonly lasts: number
-  /** Places of the same host with milder kinds, the mildest first. */
-  readonly milder: (strike: number) => readonly number[]
+  /** Maximum duration in milliseconds. */
+  readonly maxDuration: number
+  /** Returns the choices with the same host and a milder kind, mildest first. */
+  readonly milder: (choice: number) => readonly number[]
 }
 
 /**
- * Lists of faults that shrink in few worlds, each of which may take a while: first every fault goes that does not
- * matter, and only then those that are left become earlier, shorter and milder.
+ * Generates fault lists that shrink in few attempts, since each attempt is a whole simulation.
+ * Irrelevant faults are removed first; only the remaining ones are then made earlier, shorter and
+ * milder.
  */
-export class DrawnFaults extends fc.Arbitrary<readonly DrawnFault[]> {
-  private readonly lists: fc.Arbitrary<readonly DrawnFault[]>
-  private readonly milder: Draw['milder']
+export class FaultListArbitrary extends fc.Arbitrary<readonly EncodedFault[]> {
+  private readonly lists: fc.Arbitrary<readonly EncodedFault[]>
+  private readonly milder: FaultArbitraryOptions['milder']
 
-  constructor({ urn, max, within, lasts, milder }: Draw) {
+  constructor({ weightedChoices, max, within, maxDuration, milder }: FaultArbitraryOptions) {
     super()
     this.milder = milder
-    const upTo = (most: number) => fc.integer({ min: 1, max: Math.max(1, Math.floor(most)) })
+    const upTo = (limit: number) => fc.integer({ min: 1, max: Math.max(1, Math.floor(limit)) })
     const fault = fc.record({
-      at: fc.oneof(fc.nat(Math.floor(within * SOON)), fc.nat(Math.floor(within))),
-      lasts: upTo(lasts),
-      strike: fc.constantFrom(...urn),
+      at: fc.oneof(fc.nat(Math.floor(within * EARLY_FRACTION)), fc.nat(Math.floor(within))),
+      duration: upTo(maxDuration),
+      choice: fc.constantFrom(...weightedChoices),
       strength: upTo(1000),
     })
-    // Several at once find more, and those that do not matter are the first to go.
+    // Long lists find more bugs, and shrinking removes the irrelevant faults cheaply.
     const some = fc.array(fault, { minLength: Math.ceil(max / 2), maxLength: max, size: 'max' })
     this.lists = fc.oneof({ weight: 1, arbitrary: fc.constant([]) }, { weight: 9, arbitrary: some })
   }
 
-  /** Without a bias to the ends of each range: faults of a millisecond break nothing. */
-  override generate(chance: fc.Random): fc.Value<readonly DrawnFault[]> {
-    return this.lists.generate(chance, undefined)
+  /**
+   * Ignores fast-check's bias towards the ends of each range: a fault of one millisecond finds
+   * nothing.
+   */
+  override generate(random: fc.Random): fc.Value<readonly EncodedFault[]> {
+    return this.lists.generate(random, undefined)
   }
 
-  override canShrinkWithoutContext(_value: unknown): _value is readonly DrawnFault[] {
+  override canShrinkWithoutContext(_value: unknown): _value is readonly EncodedFault[] {
     return false
   }
 
   override shrink(
-    list: readonly DrawnFault[],
+    list: readonly EncodedFault[],
     context: unknown,
-  ): fc.Stream<fc.Value<readonly DrawnFault[]>> {
-    const progress = isProgress(context) ? context : { step: 0, low: undefined }
+  ): fc.Stream<fc.Value<readonly EncodedFault[]>> {
+    const progress = isShrinkState(context) ? context : { step: 0, low: undefined }
     return fc
       .stream(this.simpler(list, progress))
       .map(([simpler, reached]) => new fc.Value(simpler, reached))
   }
 
-  private *simpler(list: readonly DrawnFault[], { step, low }: Progress): Generator<Simpler> {
-    if (step === 0) yield* fewer(list, low)
-    for (const [place, fault] of list.entries()) {
-      for (const [column, number] of NUMBERS.entries()) {
-        const here = 1 + place * NUMBERS.length + column
-        if (here < step) continue
-        const tried = here === step ? low : undefined
+  private *simpler(
+    list: readonly EncodedFault[],
+    { step, low }: ShrinkState,
+  ): Generator<ShrinkCandidate> {
+    if (step === 0) yield* shorterLists(list, low)
+    for (const [index, fault] of list.entries()) {
+      for (const [column, field] of FIELDS.entries()) {
+        const fieldStep = 1 + index * FIELDS.length + column
+        if (fieldStep < step) continue
+        const tried = fieldStep === step ? low : undefined
         const values =
-          number === 'strike'
-            ? this.milderThan(fault.strike, tried)
-            : lower(fault[number], LEAST[number], tried)
+          field === 'choice'
+            ? this.milderThan(fault.choice, tried)
+            : smallerValues(fault[field], MIN_VALUES[field], tried)
         for (const [value, reached] of values) {
-          yield [list.with(place, { ...fault, [number]: value }), { step: here, low: reached }]
+          yield [list.with(index, { ...fault, [field]: value }), { step: fieldStep, low: reached }]
         }
       }
     }
   }
 
-  private *milderThan(strike: number, tried = -1): Generator<readonly [number, number]> {
-    for (const one of this.milder(strike)) if (one > tried) yield [one, one]
+  private *milderThan(choice: number, tried = -1): Generator<readonly [number, number]> {
+    for (const candidate of this.milder(choice)) if (candidate > tried) yield [candidate, candidate]
   }
 }
 
-const isProgress = (context: unknown): context is Progress =>
+const isShrinkState = (context: unknown): context is ShrinkState =>
   typeof context === 'object' && context !== null && 'step' in context && 'low' in context
 
-/** None, each alone, and then all but one. @param needed Faults from the first that cannot be left out. */
-function* fewer(list: readonly DrawnFault[], needed: number | undefined): Generator<Simpler> {
+/**
+ * Yields shorter lists: the empty list, each fault alone, then the list without one fault.
+ * @param needed Number of leading faults already known to be required.
+ */
+function* shorterLists(
+  list: readonly EncodedFault[],
+  needed: number | undefined,
+): Generator<ShrinkCandidate> {
   if (needed === undefined && list.length > 0) yield [[], { step: 1, low: undefined }]
   if (needed === undefined && list.length > 1) {
-    for (const one of list) yield [[one], { step: 1, low: undefined }]
+    for (const fault of list) yield [[fault], { step: 1, low: undefined }]
   }
   if (list.length < 3) return
-  for (let place = needed ?? 0; place < list.length; place += 1) {
-    yield [list.toSpliced(place, 1), { step: 0, low: place }]
+  for (let index = needed ?? 0; index < list.length; index += 1) {
+    yield [list.toSpliced(index, 1), { step: 0, low: index }]
   }
 }
 
-/** The least, and then by halves: each with the highest value that is too low if this one is not. */
-function* lower(
+/**
+ * Yields smaller values by bisection, starting with the minimum. Each comes with the lower bound
+ * from which to continue if the test still fails with that value.
+ */
+function* smallerValues(
   value: number,
-  least: number,
+  min: number,
   tried: number | undefined,
 ): Generator<readonly [number, number]> {
-  if (tried === undefined && value > least) yield [least, least]
-  const round = (some: number) => Math.floor(some / UNIT) * UNIT
-  for (let low = tried ?? least; ; ) {
+  if (tried === undefined && value > min) yield [min, min]
+  const round = (some: number) => Math.floor(some / SHRINK_GRANULARITY) * SHRINK_GRANULARITY
+  for (let low = tried ?? min; ; ) {
     const half = round((low + value) / 2)
     const next = half > low ? half : round(value)
     if (next <= low || next >= value) return

@@ -1,102 +1,125 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, seconds } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type { Fault } from './fault-plan.ts'
+import type { Fault } from './fault-injector.ts'
 
-/** What can go wrong; `wipe` is a power cut that takes the disk, `member` strikes one off the list for good. */
+/**
+ * A kind of generated fault. `wipe` is a crash that also erases the disk. `remove-member` removes
+ * the member from the cluster permanently.
+ */
 export type FaultKind =
-  | 'slow'
-  | 'lose'
-  | 'cut'
+  | 'delay'
+  | 'packet-loss'
+  | 'partition-oneway'
   | 'partition'
   | 'pause'
-  | 'skew'
+  | 'clock-skew'
   | 'crash'
   | 'wipe'
-  | 'member'
+  | 'remove-member'
 
-/** How faults of a kind are made, and what they are called. */
-export interface Kind {
+/** Describes how faults of one kind are created and formatted. */
+export interface FaultKindSpec {
   readonly on: 'network' | 'machine'
-  /** Shares in what is drawn. Who is alone or stood still, and does not know it, finds out most mistakes. */
-  readonly shares: number
-  /** @param strength Above 0, up to 1; most kinds know no degrees. */
-  readonly strike: (host: string, strength: number) => Action
-  /** Empty for faults of other kinds. */
-  readonly say: (does: Action) => string
+  /**
+   * Relative frequency. Partitions and pauses find the most bugs, because the affected process does
+   * not notice them.
+   */
+  readonly weight: number
+  /** @param strength Severity in (0, 1]. Most kinds ignore it. */
+  readonly createAction: (host: string, strength: number) => Action
+  /** Returns an empty string for an action of another kind. */
+  readonly format: (action: Action) => string
 }
 
-const crash = (disk: 'kept' | 'wiped'): Kind => ({
+const crash = (disk: 'kept' | 'wiped'): FaultKindSpec => ({
   on: 'machine',
-  shares: 2,
-  strike: (machine) => ({ kind: 'crash', machine, disk }),
-  say: (does) => (does.kind === 'crash' ? `crash ${does.machine} ${does.disk}` : ''),
+  weight: 2,
+  createAction: (machine) => ({ kind: 'crash', machine, disk }),
+  format: (action) => (action.kind === 'crash' ? `crash ${action.machine} ${action.disk}` : ''),
 })
 
-/** From mild to severe: this is the way back when a counterexample shrinks. */
-export const KINDS: Readonly<Record<FaultKind, Kind>> = {
-  slow: {
+/** Ordered from mild to severe. Shrinking moves a fault towards the first entry. */
+export const FAULT_KIND_SPECS: Readonly<Record<FaultKind, FaultKindSpec>> = {
+  delay: {
     on: 'network',
-    shares: 1,
-    strike: (from, strength) => ({
-      ...{ kind: 'slow', from, to: '*' },
+    weight: 1,
+    createAction: (from, strength) => ({
+      kind: 'delay',
+      from,
+      to: '*',
       byUs: ms(Math.ceil(2000 * strength)),
     }),
-    say: (does) =>
-      does.kind === 'slow' ? `slow ${does.from} by ${formatDuration(does.byUs)}` : '',
+    format: (action) =>
+      action.kind === 'delay' ? `delay ${action.from} by ${formatDuration(action.byUs)}` : '',
   },
-  lose: {
+  'packet-loss': {
     on: 'network',
-    shares: 1,
-    strike: (from, strength) => ({
-      ...{ kind: 'lose', from, to: '*' },
+    weight: 1,
+    createAction: (from, strength) => ({
+      kind: 'packet-loss',
+      from,
+      to: '*',
       perMillion: Math.ceil(9 * strength) * 100_000,
     }),
-    say: (does) =>
-      does.kind === 'lose' ? `lose ${does.perMillion / 10_000} % from ${does.from}` : '',
+    format: (action) =>
+      action.kind === 'packet-loss'
+        ? `packet-loss ${action.perMillion / 10_000}% from ${action.from}`
+        : '',
   },
-  cut: {
+  'partition-oneway': {
     on: 'network',
-    shares: 2,
-    strike: (from) => ({ kind: 'cut', from, to: '*' }),
-    say: (does) => (does.kind === 'cut' ? `cut all from ${does.from}` : ''),
+    weight: 2,
+    createAction: (from) => ({ kind: 'partition-oneway', from, to: '*' }),
+    format: (action) =>
+      action.kind === 'partition-oneway' ? `partition-oneway from ${action.from}` : '',
   },
   partition: {
     on: 'network',
-    shares: 3,
-    strike: (alone) => ({ kind: 'partition', groups: [[alone], ['*']] }),
-    say: (does) => (does.kind === 'partition' ? `partition ${does.groups.join(' | ')}` : ''),
+    weight: 3,
+    createAction: (host) => ({ kind: 'partition', groups: [[host], ['*']] }),
+    format: (action) =>
+      action.kind === 'partition' ? `partition ${action.groups.join(' | ')}` : '',
   },
   pause: {
     on: 'machine',
-    shares: 3,
-    strike: (machine) => ({ kind: 'pause', machine }),
-    say: (does) => (does.kind === 'pause' ? `pause ${does.machine}` : ''),
+    weight: 3,
+    createAction: (machine) => ({ kind: 'pause', machine }),
+    format: (action) => (action.kind === 'pause' ? `pause ${action.machine}` : ''),
   },
-  skew: {
+  'clock-skew': {
     on: 'machine',
-    shares: 2,
-    strike: (machine, strength) => ({
-      ...{ kind: 'skew', machine, driftPpm: 0 },
+    weight: 2,
+    createAction: (machine, strength) => ({
+      kind: 'clock-skew',
+      machine,
+      driftPpm: 0,
       byUs: seconds(Math.ceil(60 * strength)),
     }),
-    say: (does) => (does.kind === 'skew' ? `skew ${does.machine} by ${does.byUs / 1e6}s` : ''),
+    format: (action) =>
+      action.kind === 'clock-skew' ? `clock-skew ${action.machine} by ${action.byUs / 1e6}s` : '',
   },
   crash: crash('kept'),
   wipe: crash('wiped'),
-  member: {
+  'remove-member': {
     on: 'machine',
-    shares: 2,
-    strike: (member) => ({
-      ...{ kind: 'member', id: '', via: 'operator', endpoint: '', timeoutUs: seconds(5) },
+    weight: 2,
+    createAction: (member) => ({
+      kind: 'member',
+      id: '',
+      from: 'operator',
+      endpoint: '',
+      timeoutUs: seconds(5),
       change: { kind: 'remove', member, hosts: [] },
     }),
-    say: (does) => (does.kind === 'member' ? `remove member ${does.change.member}` : ''),
+    format: (action) => (action.kind === 'member' ? `remove-member ${action.change.member}` : ''),
   },
 }
 
-/** A fault in a few words: `0s for 7s: pause m1`. */
-export function sayFault({ at, lasts, does }: Fault): string {
-  const words = Object.values(KINDS).map((kind: Kind) => kind.say(does))
-  return `${at / 1e6}s for ${lasts / 1e6}s: ${words.find((text) => text !== '')}`
+/** Formats a fault for a counterexample: `0s for 7s: pause m1`. */
+export function formatTimedFault({ at, duration, action }: Fault): string {
+  const descriptions = Object.values(FAULT_KIND_SPECS).map((kind: FaultKindSpec) =>
+    kind.format(action),
+  )
+  return `${at / 1e6}s for ${duration / 1e6}s: ${descriptions.find((text) => text !== '')}`
 }

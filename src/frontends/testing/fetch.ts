@@ -1,8 +1,14 @@
 import { STATUS_CODES } from 'node:http'
 import { seconds } from '../../base/time.ts'
-import { currentLife, type Headers, type Life, type Sent, type WebFailure } from './app-context.ts'
+import {
+  type AppInstance,
+  currentAppInstance,
+  type HeaderList,
+  type RequestFailure,
+  type RequestHandle,
+} from './app-context.ts'
 
-/** What Node's `fetch` hands a request to, as far as it matters here. */
+/** The part of undici's `Dispatcher` that Node's `fetch` uses. */
 export interface Dispatcher {
   dispatch(options: DispatchOptions, handler: Handler): boolean
 }
@@ -18,32 +24,35 @@ interface DispatchOptions {
 interface Handler {
   onConnect(abort: (reason?: Error) => void): void
   onHeaders(status: number, headers: Buffer[], resume: () => void, statusText: string): boolean
-  onData(piece: Buffer): boolean
+  onData(chunk: Buffer): boolean
   onComplete(trailers: string[]): void
   onError(error: Error): void
 }
 
-/** Limits as Node's `fetch` has them. */
-const LIMITS = { connectUs: seconds(10), silenceUs: seconds(300) }
+/** The default timeouts of Node's `fetch`. */
+const FETCH_TIMEOUTS = { connectTimeoutUs: seconds(10), readTimeoutUs: seconds(300) }
 
-/** What the HTTP client behind `fetch` says of a request that failed. */
-const ERRORS: Readonly<Record<WebFailure, readonly [code: string, message: string]>> = {
+/** The undici error for each kind of failure. */
+const ERRORS: Readonly<Record<RequestFailure, readonly [code: string, message: string]>> = {
   refused: ['ECONNREFUSED', 'connect ECONNREFUSED'],
   'dial-timeout': ['UND_ERR_CONNECT_TIMEOUT', 'Connect Timeout Error'],
   'no-route': ['EHOSTUNREACH', 'connect EHOSTUNREACH'],
   'unknown-host': ['ENOTFOUND', 'getaddrinfo ENOTFOUND'],
   'header-timeout': ['UND_ERR_HEADERS_TIMEOUT', 'Headers Timeout Error'],
   'total-timeout': ['UND_ERR_BODY_TIMEOUT', 'Body Timeout Error'],
-  silence: ['UND_ERR_HEADERS_TIMEOUT', 'Headers Timeout Error'],
+  'read-timeout': ['UND_ERR_HEADERS_TIMEOUT', 'Headers Timeout Error'],
   reset: ['UND_ERR_SOCKET', 'other side closed'],
 }
 
-/** Answers simulated code from the simulation, and all other code as before. */
-export function simulatedDispatcher(real: Dispatcher): Dispatcher {
+/**
+ * Wraps the global dispatcher so that requests of application code go to the simulation. Other
+ * requests go to `real`.
+ */
+export function createSimulatedDispatcher(real: Dispatcher): Dispatcher {
   const dispatch = (options: DispatchOptions, handler: Handler): boolean => {
-    const life = currentLife()
-    if (life === undefined) return real.dispatch(options, handler)
-    if (!life.over.aborted) send(life, options, handler)
+    const instance = currentAppInstance()
+    if (instance === undefined) return real.dispatch(options, handler)
+    if (!instance.signal.aborted) send(instance, options, handler)
     return true
   }
   return new Proxy(real, {
@@ -51,35 +60,38 @@ export function simulatedDispatcher(real: Dispatcher): Dispatcher {
   })
 }
 
-function send(life: Life, options: DispatchOptions, handler: Handler): void {
+function send(instance: AppInstance, options: DispatchOptions, handler: Handler): void {
   const { origin, path, method, headers } = options
   const url = new URL(path, origin)
   if (url.protocol !== 'http:') {
-    handler.onError(new Error(`The simulation speaks http:// only, not ${url.origin}.`))
+    handler.onError(
+      new Error(`Cannot fetch ${url.origin}: the simulation supports only http:// URLs.`),
+    )
     return
   }
   let isAborted = false
-  let sent: Sent | undefined
+  let sent: RequestHandle | undefined
   const abort = (reason?: Error): void => {
-    // The garbage collector cancels answers that nobody has read: at a time that no seed decides.
-    if (isAborted || life.over.aborted || currentLife() === undefined) return
+    // The garbage collector cancels unread responses at a nondeterministic time, so ignore aborts
+    // from outside the application.
+    if (isAborted || instance.signal.aborted || currentAppInstance() === undefined) return
     isAborted = true
-    sent?.hangUp()
+    sent?.disconnect()
     handler.onError(reason ?? new DOMException('This operation was aborted', 'AbortError'))
   }
   handler.onConnect(abort)
   if (isAborted) return
-  const body = bytesOf(options.body)
+  const body = readBody(options.body)
   if (body instanceof Promise) body.catch((error: Error) => abort(error))
-  const all: Headers = [['Host', url.host], ...pairsOf(headers)]
-  sent = life.send(
-    { method, url, headers: all, body, ...LIMITS },
+  const all: HeaderList = [['Host', url.host], ...toHeaderList(headers)]
+  sent = instance.send(
+    { method, url, headers: all, body, ...FETCH_TIMEOUTS },
     {
-      head(status, given) {
-        const raw = given.flat().map((text) => Buffer.from(text, 'latin1'))
+      head(status, responseHeaders) {
+        const raw = responseHeaders.flat().map((text) => Buffer.from(text, 'latin1'))
         handler.onHeaders(status, raw, () => undefined, STATUS_CODES[status] ?? '')
       },
-      data: (piece) => handler.onData(piece),
+      data: (chunk) => handler.onData(chunk),
       end: () => handler.onComplete([]),
       fail(failure) {
         const [code, message] = ERRORS[failure]
@@ -89,35 +101,35 @@ function send(life: Life, options: DispatchOptions, handler: Handler): void {
   )
 }
 
-/** A body in any form that HTTP clients for Node hand over. */
-function bytesOf(body: unknown): Buffer | Promise<Buffer> {
+/** Reads a request body in any of the forms that Node's HTTP clients pass. */
+function readBody(body: unknown): Buffer | Promise<Buffer> {
   if (body === undefined || body === null) return Buffer.alloc(0)
   if (typeof body === 'string') return Buffer.from(body)
   if (body instanceof Uint8Array) return Buffer.from(body)
   return typeof body === 'object' && Symbol.asyncIterator in body
-    ? gather(body as AsyncIterable<Uint8Array | string>)
+    ? concatChunks(body as AsyncIterable<Uint8Array | string>)
     : new Response(body as ConstructorParameters<typeof Response>[0])
         .arrayBuffer()
         .then((bytes) => Buffer.from(bytes))
 }
 
-async function gather(pieces: AsyncIterable<Uint8Array | string>): Promise<Buffer> {
+async function concatChunks(chunks: AsyncIterable<Uint8Array | string>): Promise<Buffer> {
   const all: Buffer[] = []
-  for await (const piece of pieces) all.push(Buffer.from(piece as Uint8Array))
+  for await (const chunk of chunks) all.push(Buffer.from(chunk as Uint8Array))
   return Buffer.concat(all)
 }
 
-/** Headers in any form: names and values in turn, pairs, or an object. */
-function pairsOf(headers: unknown): Headers {
+/** Normalizes headers given as a flat name-value list, as pairs or as an object. */
+function toHeaderList(headers: unknown): HeaderList {
   if (typeof headers !== 'object' || headers === null) return []
   if (Array.isArray(headers) && !Array.isArray(headers[0])) {
-    return headers.flatMap((name, place) =>
-      place % 2 === 0 ? [[String(name), String(headers[place + 1])] as const] : [],
+    return headers.flatMap((name, index) =>
+      index % 2 === 0 ? [[String(name), String(headers[index + 1])] as const] : [],
     )
   }
   const pairs =
     Symbol.iterator in headers ? [...(headers as Iterable<unknown>)] : Object.entries(headers)
   return (pairs as [string, unknown][]).flatMap(([name, value]) =>
-    [value].flat().map((one) => [name, String(one)] as const),
+    [value].flat().map((item) => [name, String(item)] as const),
   )
 }

@@ -1,42 +1,41 @@
 import type { SimTime } from '../../base/time.ts'
 
-/** A machine's clock as the events of a run tell it. */
+/** Tracks the skew and drift of a machine's clock from `clock.skewed` events. */
 export class MachineClock {
-  /** When its drift was last another one. */
+  /** Time of the last change of the drift rate. */
   private since: SimTime = 0
   private driftPpm = 0
-  /** What it had drifted by then, in microseconds. */
-  private drifted = 0
-  private setAhead = 0
+  /** Drift accumulated before `since`, in microseconds. */
+  private accumulatedDriftUs = 0
+  private offsetUs = 0
 
-  /** Takes a change: the clock jumps, and drifts otherwise from now on. */
+  /** Steps the wall clock by `byUs` and sets a new drift rate. */
   skew(now: SimTime, byUs: number, driftPpm: number): void {
-    this.drifted = this.driftAt(now)
+    this.accumulatedDriftUs = this.driftAt(now)
     this.since = now
     this.driftPpm = driftPpm
-    this.setAhead += byUs
+    this.offsetUs += byUs
   }
 
-  /** What its monotonic clock shows. */
+  /** Returns the reading of the monotonic clock, which drifts but never steps. */
   monotonic(now: SimTime): SimTime {
     return now + Math.round(this.driftAt(now))
   }
 
-  /** How far its wall clock is from the true one. */
-  aheadAt(now: SimTime): number {
-    return this.setAhead + Math.round(this.driftAt(now))
+  /** Returns how far the wall clock is ahead of virtual time, in microseconds. */
+  offsetAt(now: SimTime): number {
+    return this.offsetUs + Math.round(this.driftAt(now))
   }
 
   /**
-   * True microseconds in which the clock goes so far.
-   *
-   * Departure: a timer that is set already does not feel a change of the drift.
+   * Converts a duration on this clock to virtual time.
+   * Departure: a timer that is already set is not affected by a later change of the drift rate.
    */
-  trueSpan(span: SimTime): SimTime {
-    return Math.round((span * 1_000_000) / (1_000_000 + this.driftPpm))
+  toVirtualDuration(duration: SimTime): SimTime {
+    return Math.round((duration * 1_000_000) / (1_000_000 + this.driftPpm))
   }
 
   private driftAt(now: SimTime): number {
-    return this.drifted + ((now - this.since) * this.driftPpm) / 1_000_000
+    return this.accumulatedDriftUs + ((now - this.since) * this.driftPpm) / 1_000_000
   }
 }

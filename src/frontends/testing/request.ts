@@ -3,123 +3,141 @@ import { minutes } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
-import type { Headers } from './app-context.ts'
-import type { FaultPlan } from './fault-plan.ts'
+import type { HeaderList } from './app-context.ts'
+import type { FaultInjector } from './fault-injector.ts'
 
-/** What a step of a story can do, by its word. */
-type Words = Exclude<NonNullable<ScenarioInput['steps']>[number]['do'], string>
-/** Words that ask something of etcd. */
-type Asking = 'put' | 'get' | 'delete' | 'watch' | 'curl' | 'member'
+/** The actions of a scenario step, by key. */
+type StepActions = Exclude<NonNullable<ScenarioInput['steps']>[number]['do'], string>
+/** The step keys that send a request to etcd. */
+type RequestKey = 'put' | 'get' | 'delete' | 'watch' | 'curl' | 'member'
 
-/** A question in the words of stories: `{ get: { key: '/a', via: 'm1' } }`. */
-export type AskStep = {
-  [W in Asking]: { readonly [K in W]: NonNullable<Words[K]> }
-}[Asking]
+/** An HTTP request, written as a scenario step: `{ get: { key: '/a', from: 'm1' } }`. */
+export type RequestStep = {
+  [W in RequestKey]: { readonly [K in W]: NonNullable<StepActions[K]> }
+}[RequestKey]
 
-/** A command on keys of version 3: `{ etcdctl: 'get /a' }`, or `{ etcdctl: { run: 'get /a', via: 'm2' } }`. */
+/**
+ * An etcdctl command (v3 API): `{ etcdctl: 'get /a' }` or `{ etcdctl: { run: 'get /a', from: 'm2' }
+ * }`.
+ */
 export interface EtcdctlStep {
-  readonly etcdctl: NonNullable<Words['etcdctl']>
+  readonly etcdctl: NonNullable<StepActions['etcdctl']>
 }
 
-/** What a client heard. */
-export interface Answer {
-  /** 0 when there was no answer. */
+/** The outcome of an HTTP request. */
+export interface HttpResult {
+  /** HTTP status code, or 0 if there was no response. */
   readonly status: number
-  readonly headers: Headers
+  readonly headers: HeaderList
   readonly body: string
-  /** Why there was none, such as `refused`. */
+  /** The reason why there was no response, such as `refused`. */
   readonly failure?: string
 }
 
-/** What a command of etcdctl came to. */
-export interface Printed {
-  /** Its exit code; null when it still runs after five minutes, as a watch does, or its machine has died. */
+/** The outcome of an etcdctl command. */
+export interface EtcdctlResult {
+  /**
+   * Exit code. Null if the command is still running after five minutes (as `watch` is) or its
+   * machine crashed.
+   */
   readonly code: number | null
-  /** All that it has printed, errors included. */
+  /** Standard output and standard error, combined. */
   readonly output: string
 }
 
-const LONGEST_ANSWER = minutes(5)
+const REQUEST_TIMEOUT_US = minutes(5)
 
-/** Whom a question is put to. */
-interface Asked {
+interface RequestContext {
   readonly run: Simulation
-  readonly faults: FaultPlan
-  /** Names of earlier questions. */
-  readonly asked: Set<string>
+  readonly faults: FaultInjector
+  /** IDs of earlier requests. */
+  readonly usedIds: Set<string>
 }
 
-/** Asks in the words of stories; time passes until there is an answer. */
-export function ask(world: Asked, step: AskStep | EtcdctlStep): Answer | Printed {
-  const { run, faults, asked } = world
-  const options = { file: 'ask', taken: asked, prefix: 'ask' }
-  const does = parseSteps(JSON.stringify(step), run.scenario, options)
-  const question = does.find((one) => 'id' in one)
-  const id = question !== undefined && 'id' in question ? question.id : undefined
-  if (id === undefined) return refuseToAsk(step)
-  asked.add(id)
-  const heard = 'etcdctl' in step ? hearCommand(run, id) : hearRequest(run, id)
-  const missed = run.notFound.length
-  for (const one of does) run.plan(run.now, one)
-  const isLost = () => run.notFound.length > missed
-  faults.advance(run.now + LONGEST_ANSWER, () => heard.isOver() || isLost())
-  return heard.end(isLost() ? 'nobody-to-ask' : 'client-died')
+/** Runs a request step and advances virtual time until it completes. */
+export function runRequestStep(
+  world: RequestContext,
+  step: RequestStep | EtcdctlStep,
+): HttpResult | EtcdctlResult {
+  const { run, faults, usedIds } = world
+  const options = { file: 'request', usedNames: usedIds, prefix: 'ask' }
+  const actions = parseSteps(JSON.stringify(step), run.scenario, options)
+  const request = actions.find((actions) => 'id' in actions)
+  const id = request !== undefined && 'id' in request ? request.id : undefined
+  if (id === undefined) return throwNotARequest(step)
+  usedIds.add(id)
+  const collector = 'etcdctl' in step ? collectEtcdctlOutput(run, id) : collectResponse(run, id)
+  const unresolvedBefore = run.unresolvedRoles.length
+  for (const action of actions) run.schedule(run.now, action)
+  const isUnresolved = () => run.unresolvedRoles.length > unresolvedBefore
+  faults.advance(run.now + REQUEST_TIMEOUT_US, () => collector.isDone() || isUnresolved())
+  return collector.finish(isUnresolved() ? 'unresolved-role' : 'client-died')
 }
 
-/** What is heard of a question so far. */
-interface Hearing {
-  readonly isOver: () => boolean
-  /** Stops listening. @param failure Said when there was no answer. */
-  readonly end: (failure: string) => Answer | Printed
+/** Collects the result of one request from trace events. */
+interface ResultCollector {
+  readonly isDone: () => boolean
+  /**
+   * Unsubscribes and returns the result.
+   * @param failure The reason to report if there was no response.
+   */
+  readonly finish: (failure: string) => HttpResult | EtcdctlResult
 }
 
-interface Named<E> {
+interface EventWithId<E> {
   readonly event: E & { readonly id: string }
 }
 
-function hearRequest(run: Simulation, id: string): Hearing {
-  let answer: Answer | undefined
-  const hear = ({ event }: Named<Answer>): void => {
+function collectResponse(run: Simulation, id: string): ResultCollector {
+  let result: HttpResult | undefined
+  const onResponse = ({ event }: EventWithId<HttpResult>): void => {
     const { status, headers, body } = event
-    if (event.id === id) answer = { status, headers, body }
+    if (event.id === id) result = { status, headers, body }
   }
-  const miss = ({ event }: Named<{ readonly failure: string }>): void => {
-    if (event.id === id) answer = unanswered(event.failure)
+  const onFailure = ({ event }: EventWithId<{ readonly failure: string }>): void => {
+    if (event.id === id) result = failedResult(event.failure)
   }
-  run.on('client.responded', hear).on('client.failed', miss)
+  run.on('client.responded', onResponse).on('client.failed', onFailure)
   return {
-    isOver: () => answer !== undefined,
-    end(failure) {
-      run.off('client.responded', hear).off('client.failed', miss)
-      return answer ?? unanswered(failure)
+    isDone: () => result !== undefined,
+    finish(failure) {
+      run.off('client.responded', onResponse).off('client.failed', onFailure)
+      return result ?? failedResult(failure)
     },
   }
 }
 
-function hearCommand(run: Simulation, id: string): Hearing {
-  let printed: Printed = { code: null, output: '' }
-  const print = ({ event }: Named<{ readonly text: string }>): void => {
-    if (event.id === id) printed = { code: null, output: printed.output + event.text }
+function collectEtcdctlOutput(run: Simulation, id: string): ResultCollector {
+  let result: EtcdctlResult = { code: null, output: '' }
+  const onOutput = ({ event }: EventWithId<{ readonly text: string }>): void => {
+    if (event.id === id) result = { code: null, output: result.output + event.text }
   }
-  const close = ({ event }: Named<{ readonly code: number; readonly output: string }>): void => {
-    if (event.id === id) printed = { code: event.code, output: event.output }
+  const onExit = ({
+    event,
+  }: EventWithId<{ readonly code: number; readonly output: string }>): void => {
+    if (event.id === id) result = { code: event.code, output: event.output }
   }
-  run.on('etcdctl.output', print).on('etcdctl.exited', close)
+  run.on('etcdctl.output', onOutput).on('etcdctl.exited', onExit)
   return {
-    isOver: () => printed.code !== null,
-    end() {
-      run.off('etcdctl.output', print).off('etcdctl.exited', close)
-      return printed
+    isDone: () => result.code !== null,
+    finish() {
+      run.off('etcdctl.output', onOutput).off('etcdctl.exited', onExit)
+      return result
     },
   }
 }
 
-const unanswered = (failure: string): Answer => ({ status: 0, headers: [], body: '', failure })
+const failedResult = (failure: string): HttpResult => ({
+  status: 0,
+  headers: [],
+  body: '',
+  failure,
+})
 
-function refuseToAsk(step: AskStep | EtcdctlStep): never {
+function throwNotARequest(step: RequestStep | EtcdctlStep): never {
   return throwIssue({
-    code: 'TESTING_NO_QUESTION',
-    message: `${JSON.stringify(step)} asks for nothing.`,
-    hint: 'Use world.run.apply() for what is done to the world, such as { kind: "heal" }.',
+    code: 'TESTING_NOT_A_REQUEST',
+    message: `${JSON.stringify(step)} is not a request.`,
+    hint: 'Use world.simulation.apply() for other actions, such as { kind: "heal" }.',
   })
 }

@@ -3,297 +3,316 @@ import { getEventListeners } from 'node:events'
 import seedrandom from 'seedrandom'
 import type { SimTime } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import { type Caller, type Life, runInLife, type Sent, type WebRequest } from './app-context.ts'
-import { Calls } from './calls.ts'
-import type { FaultPlan } from './fault-plan.ts'
+import {
+  type AppInstance,
+  type AppRequest,
+  type RequestHandle,
+  type ResponseHandler,
+  runInAppInstance,
+} from './app-context.ts'
+import type { FaultInjector } from './fault-injector.ts'
 import { MachineClock } from './machine-clock.ts'
-import { beginWatching, endWatching, outsideWork, queueRunsDry } from './real-io.ts'
-import { type Sleeper, Sleepers } from './timer-queue.ts'
+import { drainMicrotasks, startMonitoring, stopMonitoring, waitForRealIo } from './real-io.ts'
+import { RequestDispatcher } from './request-dispatcher.ts'
+import { type PendingTimer, TimerQueue } from './timer-queue.ts'
 
-/** Code that runs on a machine. */
-export type LifeCode = (life: Life) => unknown
+export type AppMain = (instance: AppInstance) => unknown
 
-/** What a machine is to do, over all its restarts. */
-export interface Part {
+/** An application to run on one machine, across restarts. */
+export interface AppSpec {
   readonly machine: string
-  readonly code: LifeCode
-  /** Code that has not ended by then just stops. */
+  readonly code: AppMain
+  /** Virtual time at which the application is stopped if it is still running. */
   readonly until: SimTime
   readonly restarts: boolean
 }
 
-interface Role extends Part {
-  readonly end: (thrown?: Thrown) => void
-  /** Undefined while the machine has no power. */
-  life: StageLife | undefined
+interface ScheduledApp extends AppSpec {
+  readonly end: (thrown?: CaughtError) => void
+  /** Undefined while the machine is powered off. */
+  instance: ScheduledInstance | undefined
 }
 
-/** See `Life`. */
-class StageLife implements Life {
+class ScheduledInstance implements AppInstance {
   readonly machine: string
-  /** Requests under way. */
-  waits = 0
-  readonly sleepers = new Set<Sleeper>()
-  private readonly death = new AbortController()
-  readonly over: AbortSignal = this.death.signal
-  private readonly stage: Stage
-  private readonly chance: string
-  private draw: (() => number) | undefined
+  /** Number of in-flight requests. */
+  pendingRequests = 0
+  readonly timers = new Set<PendingTimer>()
+  private readonly abortController = new AbortController()
+  readonly signal: AbortSignal = this.abortController.signal
+  private readonly scheduler: Scheduler
+  private readonly seed: string
+  private prng: (() => number) | undefined
 
-  constructor(stage: Stage, machine: string, number: number) {
-    this.stage = stage
+  constructor(scheduler: Scheduler, machine: string, instanceNumber: number) {
+    this.scheduler = scheduler
     this.machine = machine
-    this.chance = `${stage.run.seed} ${machine} ${number}`
+    this.seed = `${scheduler.run.seed} ${machine} ${instanceNumber}`
   }
 
-  /** Nothing in the simulation can wake it: not even its own end, unless it listens for that. */
+  /**
+   * True if nothing in the simulation can resume this instance: it has no request, timer or abort
+   * listener.
+   */
   get isStuck(): boolean {
-    const isAwake = this.waits + this.sleepers.size > 0
-    return !isAwake && getEventListeners(this.over, 'abort').length === 0
+    const hasPendingWork = this.pendingRequests + this.timers.size > 0
+    return !hasPendingWork && getEventListeners(this.signal, 'abort').length === 0
   }
 
   end(): void {
-    this.death.abort()
+    this.abortController.abort()
   }
 
   random(): number {
-    this.draw ??= seedrandom(this.chance)
-    return this.draw()
+    this.prng ??= seedrandom(this.seed)
+    return this.prng()
   }
 
   monotonic(): SimTime {
-    const { now } = this.stage.run
-    return this.stage.readClock(this.machine).monotonic(now)
+    const { now } = this.scheduler.run
+    return this.scheduler.readClock(this.machine).monotonic(now)
   }
 
   wallClock(): SimTime {
-    const { now, scenario } = this.stage.run
-    return scenario.startUs + now + this.stage.readClock(this.machine).aheadAt(now)
+    const { now, scenario } = this.scheduler.run
+    return scenario.startUs + now + this.scheduler.readClock(this.machine).offsetAt(now)
   }
 
-  wake(after: SimTime, callback: () => void): () => void {
-    return this.stage.wake(this, after, callback)
+  setTimer(after: SimTime, callback: () => void): () => void {
+    return this.scheduler.setTimer(this, after, callback)
   }
 
-  send(request: WebRequest, caller: Caller): Sent {
-    return this.stage.send(this, request, caller)
+  send(request: AppRequest, handler: ResponseHandler): RequestHandle {
+    return this.scheduler.send(this, request, handler)
   }
 
   fail(value: unknown): void {
-    this.stage.fail(this, value)
+    this.scheduler.fail(this, value)
   }
 }
 
-interface Thrown {
+interface CaughtError {
   readonly value: unknown
 }
 
-/** Reads of a clock between two moments: beyond, code waits for a time that comes only when it rests. */
-const MAX_READS = 1_000_000
+/**
+ * Maximum clock reads without yielding. More means a busy-wait, which never ends in virtual time.
+ */
+const MAX_CLOCK_READS = 1_000_000
 
 /**
- * Lets code of one's own act in virtual time: one thing at a time, always in the same order. Before the next
- * thing happens, all promises have settled that can.
+ * Runs application code deterministically in virtual time. It runs one task at a time (a timer, a
+ * response, a power change), and before each waits for microtasks and real I/O to finish. Time
+ * advances only when no task is ready.
  */
-export class Stage {
+export class Scheduler {
   readonly run: Simulation
-  /** What has failed first. */
-  failure: Thrown | undefined
-  private readonly faults: FaultPlan
-  private readonly calls: Calls
+  /** The first error thrown by application code. */
+  failure: CaughtError | undefined
+  private readonly faults: FaultInjector
+  private readonly requests: RequestDispatcher
   private readonly clocks = new Map<string, MachineClock>()
-  private readonly roles = new Set<Role>()
+  private readonly apps = new Set<ScheduledApp>()
   private readonly paused = new Set<string>()
-  /** What is to be done before time goes on, in order. */
-  private readonly inbox: (() => void)[] = []
-  private readonly sleepers = new Sleepers()
-  /** Tells the test that code has ended; not before everything else has come to rest. */
-  private readonly endings: (() => void)[] = []
-  private begun = 0
-  private reads = 0
-  private isDriven = false
+  /** FIFO queue of tasks to run before virtual time advances. */
+  private readonly tasks: (() => void)[] = []
+  private readonly timers = new TimerQueue()
+  /**
+   * Callbacks that settle the promises returned by `start`. They are deferred until the current
+   * task is done.
+   */
+  private readonly completions: (() => void)[] = []
+  private instanceCount = 0
+  private clockReads = 0
+  private isLoopRunning = false
 
-  constructor(run: Simulation, faults: FaultPlan) {
+  constructor(run: Simulation, faults: FaultInjector) {
     this.run = run
     this.faults = faults
-    this.calls = new Calls(run, (job) => this.inbox.push(job))
-    const lose = ({ machine }: { readonly machine: string | null }) =>
-      this.inbox.push(() => this.lose(machine))
-    const rise = ({ machine }: { readonly machine: string | null }) => {
-      if (this.awaits(machine)) this.inbox.push(() => this.rise(machine))
+    this.requests = new RequestDispatcher(run, (job) => this.tasks.push(job))
+    const onPowerOff = ({ machine }: { readonly machine: string | null }) =>
+      this.tasks.push(() => this.handlePowerOff(machine))
+    const onPowerOn = ({ machine }: { readonly machine: string | null }) => {
+      if (this.hasStoppedApp(machine)) this.tasks.push(() => this.handlePowerOn(machine))
     }
-    run.on('machine.powered-off', lose)
-    run.on('machine.crashed', lose)
-    run.on('machine.powered-on', rise)
-    run.on('unit.started', rise)
+    run.on('machine.powered-off', onPowerOff)
+    run.on('machine.crashed', onPowerOff)
+    run.on('machine.powered-on', onPowerOn)
+    run.on('unit.started', onPowerOn)
     run.on('machine.paused', ({ machine }) => this.paused.add(machine ?? ''))
     run.on('machine.resumed', ({ machine }) =>
-      this.inbox.push(() => this.paused.delete(machine ?? '')),
+      this.tasks.push(() => this.paused.delete(machine ?? '')),
     )
     run.on('clock.skewed', ({ machine, t, event }) =>
       this.clockOf(machine ?? '').skew(t, event.byUs, event.driftPpm),
     )
   }
 
-  /** Whether code runs or waits. */
+  /** True while any application has not finished. */
   get isBusy(): boolean {
-    return this.roles.size > 0
+    return this.apps.size > 0
   }
 
-  /** Runs code on a machine until it ends; rejects with what escapes from it. */
-  play(part: Part): Promise<void> {
+  /**
+   * Runs an application on a machine. Resolves when it finishes, and rejects with an error that it
+   * does not catch.
+   */
+  start(spec: AppSpec): Promise<void> {
     return new Promise((resolve, reject) => {
-      const end: Role['end'] = (thrown) => {
-        this.roles.delete(role)
-        if (role.life !== undefined) this.calls.leave(role.life)
-        role.life?.end()
+      const end: ScheduledApp['end'] = (thrown) => {
+        this.apps.delete(app)
+        if (app.instance !== undefined) this.requests.closeStreams(app.instance)
+        app.instance?.end()
         this.failure ??= thrown
-        this.endings.push(() => (thrown === undefined ? resolve() : reject(thrown.value)))
+        this.completions.push(() => (thrown === undefined ? resolve() : reject(thrown.value)))
       }
-      const role: Role = { ...part, end, life: undefined }
-      this.roles.add(role)
-      this.inbox.push(() => this.begin(role))
-      if (!this.isDriven) void this.drive()
+      const app: ScheduledApp = { ...spec, end, instance: undefined }
+      this.apps.add(app)
+      this.tasks.push(() => this.startInstance(app))
+      if (!this.isLoopRunning) void this.runLoop()
     })
   }
 
-  /** See `Life.wake`. */
-  wake(life: StageLife, after: SimTime, callback: () => void): () => void {
-    const span = this.clockOf(life.machine).trueSpan(Math.max(0, after))
-    // The code goes on within its own asynchronous context.
+  /** Implements `AppInstance.setTimer`. */
+  setTimer(instance: ScheduledInstance, after: SimTime, callback: () => void): () => void {
+    const delay = this.clockOf(instance.machine).toVirtualDuration(Math.max(0, after))
+    // The callback runs in the async context of the code that set the timer.
     const context = new AsyncResource('ETCDSIMTIMER')
-    const wake = () => {
-      drop()
+    const fire = () => {
+      cancel()
       try {
         context.runInAsyncScope(callback)
       } catch (value) {
-        this.fail(life, value)
+        this.fail(instance, value)
       }
     }
-    const sleeper = { at: this.run.now + span, machine: life.machine, wake }
-    const drop = () => {
-      life.sleepers.delete(sleeper)
-      this.sleepers.drop(sleeper)
+    const timer = { at: this.run.now + delay, machine: instance.machine, fire }
+    const cancel = () => {
+      instance.timers.delete(timer)
+      this.timers.remove(timer)
     }
-    this.sleepers.add(sleeper)
-    life.sleepers.add(sleeper)
-    return drop
+    this.timers.add(timer)
+    instance.timers.add(timer)
+    return cancel
   }
 
-  /** See `Life.send`. */
-  send(life: StageLife, request: WebRequest, caller: Caller): Sent {
-    return this.calls.take(life, request, caller)
+  /** Implements `AppInstance.send`. */
+  send(instance: ScheduledInstance, request: AppRequest, handler: ResponseHandler): RequestHandle {
+    return this.requests.add(instance, request, handler)
   }
 
-  /** Ends the test with an error that has escaped from the code of a life. */
-  fail(life: StageLife, value: unknown): void {
-    if (life.over.aborted) return
-    for (const role of this.roles) if (role.life === life) role.end({ value })
+  /** Fails the test with an error that the application did not catch. */
+  fail(instance: ScheduledInstance, value: unknown): void {
+    if (instance.signal.aborted) return
+    for (const app of this.apps) if (app.instance === instance) app.end({ value })
     this.failure ??= { value }
   }
 
-  /** The clock of a machine, for code that reads it. */
+  /** Returns a machine's clock and counts the read, to detect busy-waiting. */
   readClock(machine: string): MachineClock {
-    this.reads += 1
-    if (this.reads > MAX_READS) {
+    this.clockReads += 1
+    if (this.clockReads > MAX_CLOCK_READS) {
       throw new Error(
-        `The code on ${machine} waits by reading the clock, which stands still while code runs. Let it wait by a timer.`,
+        `The application on ${machine} is busy-waiting on the clock, which does not advance while code runs. Use a timer instead.`,
       )
     }
     return this.clockOf(machine)
   }
 
   private clockOf(machine: string): MachineClock {
-    const known = this.clocks.get(machine) ?? new MachineClock()
-    this.clocks.set(machine, known)
-    return known
+    const clock = this.clocks.get(machine) ?? new MachineClock()
+    this.clocks.set(machine, clock)
+    return clock
   }
 
-  private async drive(): Promise<void> {
-    this.isDriven = true
-    beginWatching()
+  private async runLoop(): Promise<void> {
+    this.isLoopRunning = true
+    startMonitoring()
     try {
       for (;;) {
-        for (const tell of this.endings.splice(0)) tell()
-        await queueRunsDry()
-        await outsideWork()
-        if (this.failure !== undefined || this.roles.size === 0) break
-        this.reads = 0
-        this.calls.send()
-        const next = this.inbox.shift() ?? this.dueSleeper()
-        if (next === undefined) this.letTimePass()
+        for (const complete of this.completions.splice(0)) complete()
+        await drainMicrotasks()
+        await waitForRealIo()
+        if (this.failure !== undefined || this.apps.size === 0) break
+        this.clockReads = 0
+        this.requests.flush()
+        const next = this.tasks.shift() ?? this.nextDueTimer()
+        if (next === undefined) this.advanceTime()
         else next()
       }
     } catch (value) {
       this.failure ??= { value }
     }
-    endWatching()
-    this.isDriven = false
-    for (const role of [...this.roles]) role.end(this.failure)
-    for (const tell of this.endings.splice(0)) tell()
+    stopMonitoring()
+    this.isLoopRunning = false
+    for (const app of [...this.apps]) app.end(this.failure)
+    for (const complete of this.completions.splice(0)) complete()
   }
 
-  private letTimePass(): void {
-    const roles = [...this.roles]
-    const late = roles.filter(({ until }) => until <= this.run.now)
-    for (const role of late) role.end()
-    if (late.length > 0) return
-    if (roles.every(({ life }) => life?.isStuck === true)) refuseToWait(roles)
-    const next = this.sleepers.first((machine) => this.paused.has(machine))?.at ?? Infinity
-    const by = Math.min(next, ...roles.map(({ until }) => until))
-    this.faults.advance(by, () => this.inbox.length > 0)
+  private advanceTime(): void {
+    const apps = [...this.apps]
+    const expired = apps.filter(({ until }) => until <= this.run.now)
+    for (const app of expired) app.end()
+    if (expired.length > 0) return
+    if (apps.every(({ instance }) => instance?.isStuck === true)) throwDeadlock(apps)
+    const next = this.timers.first((machine) => this.paused.has(machine))?.at ?? Infinity
+    const by = Math.min(next, ...apps.map(({ until }) => until))
+    this.faults.advance(by, () => this.tasks.length > 0)
   }
 
-  private dueSleeper(): (() => void) | undefined {
-    const sleeper = this.sleepers.first((machine) => this.paused.has(machine))
-    return sleeper === undefined || sleeper.at > this.run.now ? undefined : sleeper.wake
+  private nextDueTimer(): (() => void) | undefined {
+    const timer = this.timers.first((machine) => this.paused.has(machine))
+    return timer === undefined || timer.at > this.run.now ? undefined : timer.fire
   }
 
-  private begin(role: Role): void {
-    if (!this.roles.has(role) || role.life !== undefined || !this.hasPower(role.machine)) return
-    this.begun += 1
-    const life = new StageLife(this, role.machine, this.begun)
-    role.life = life
-    void runInLife(life, async () => {
+  private startInstance(app: ScheduledApp): void {
+    if (!this.apps.has(app) || app.instance !== undefined || !this.hasPower(app.machine)) return
+    this.instanceCount += 1
+    const instance = new ScheduledInstance(this, app.machine, this.instanceCount)
+    app.instance = instance
+    void runInAppInstance(instance, async () => {
       try {
-        await role.code(life)
-        if (!life.over.aborted) role.end()
+        await app.code(instance)
+        if (!instance.signal.aborted) app.end()
       } catch (value) {
-        if (!life.over.aborted) role.end({ value })
+        if (!instance.signal.aborted) app.end({ value })
       }
     })
   }
 
   private hasPower(name: string): boolean {
-    const machine = this.run.machines().find((one) => one.name === name)
-    // A host that is no machine of the scenario always has power.
+    const machine = this.run.machines().find((candidate) => candidate.name === name)
+    // Hosts that are not machines, such as `operator`, are always on.
     return machine === undefined || machine.power === 'on'
   }
 
-  /** Code on a machine without power is not told: nothing it waits for will ever come. */
-  private lose(machine: string | null): void {
+  /**
+   * Stops the applications of a machine that lost power. Their pending timers and requests never
+   * complete.
+   */
+  private handlePowerOff(machine: string | null): void {
     this.paused.delete(machine ?? '')
-    for (const role of [...this.roles]) {
-      if (role.machine !== machine || role.life === undefined) continue
-      for (const sleeper of role.life.sleepers) this.sleepers.drop(sleeper)
-      role.life.end()
-      role.life = undefined
-      if (!role.restarts) role.end()
+    for (const app of [...this.apps]) {
+      if (app.machine !== machine || app.instance === undefined) continue
+      for (const timer of app.instance.timers) this.timers.remove(timer)
+      app.instance.end()
+      app.instance = undefined
+      if (!app.restarts) app.end()
     }
   }
 
-  private awaits(machine: string | null): boolean {
-    return [...this.roles].some((role) => role.machine === machine && role.life === undefined)
+  private hasStoppedApp(machine: string | null): boolean {
+    return [...this.apps].some((app) => app.machine === machine && app.instance === undefined)
   }
 
-  private rise(machine: string | null): void {
-    for (const role of this.roles) if (role.machine === machine) this.begin(role)
+  private handlePowerOn(machine: string | null): void {
+    for (const app of this.apps) if (app.machine === machine) this.startInstance(app)
   }
 }
 
-function refuseToWait(roles: readonly Part[]): never {
-  const who = roles.map(({ machine }) => machine).join(', ')
+function throwDeadlock(apps: readonly AppSpec[]): never {
+  const machines = apps.map(({ machine }) => machine).join(', ')
   throw new Error(
-    `The code on ${who} waits for something outside of the simulation: no timer and no request is left that could wake it.`,
+    `The application on ${machines} is waiting for something outside the simulation: it has no pending timer or request.`,
   )
 }

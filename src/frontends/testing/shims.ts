@@ -4,160 +4,174 @@ import { syncBuiltinESMExports } from 'node:module'
 import timers from 'node:timers'
 import promises from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { currentLife, type Life } from './app-context.ts'
-import { type Dispatcher, simulatedDispatcher } from './fetch.ts'
-import { simulatedSocket } from './socket.ts'
+import { type AppInstance, currentAppInstance } from './app-context.ts'
+import { createSimulatedDispatcher, type Dispatcher } from './fetch.ts'
+import { createSimulatedSocket } from './socket.ts'
 import { sleep, Timer } from './timers.ts'
 
 type Callback = (...args: unknown[]) => unknown
 
-const ours = new WeakSet<object>()
+const installed = new WeakSet<object>()
 
 /**
- * Puts simulated surroundings in front of the real ones: `fetch`, `node:http`, timers, clocks and chance. They
- * look at who asks: code that is not on a simulated machine gets what was there before. Whoever has replaced
- * them since (fake timers) is served behind them.
+ * Installs shims over `fetch`, `node:http`, timers, clocks and random number sources. Each shim
+ * checks the async context and calls the original function outside application code. Functions that
+ * were replaced since the last call, for example by fake timers, are wrapped again.
  */
-export function prepareSurroundings(): void {
-  prepareTimers()
-  prepareClocks()
-  prepareChance()
-  inLife(http.Agent.prototype, 'createConnection', simulatedSocket)
-  // Node loads its fetch, and with it the dispatcher, when it is first looked at.
+export function installShims(): void {
+  shimTimers()
+  shimClocks()
+  shimRandomness()
+  shim(http.Agent.prototype, 'createConnection', createSimulatedSocket)
+  // Node loads fetch, and creates the global dispatcher, on first access.
   void globalThis.Response
   replace(globalThis, Symbol.for('undici.globalDispatcher.1'), (real) =>
-    simulatedDispatcher(real as Dispatcher),
+    createSimulatedDispatcher(real as Dispatcher),
   )
   syncBuiltinESMExports()
 }
 
-function prepareTimers(): void {
+function shimTimers(): void {
   for (const holder of [globalThis, timers]) {
-    inLife(holder, 'setTimeout', (life, callback: Callback, ms?: unknown, ...args: unknown[]) => {
-      return new Timer(life, () => callback(...args), ms)
+    shim(holder, 'setTimeout', (instance, callback: Callback, ms?: unknown, ...args: unknown[]) => {
+      return new Timer(instance, () => callback(...args), ms)
     })
-    inLife(holder, 'setInterval', (life, callback: Callback, ms?: unknown, ...args: unknown[]) => {
-      return new Timer(life, () => callback(...args), ms, true)
-    })
-    inLife(holder, 'setImmediate', (life, callback: Callback, ...args: unknown[]) => {
-      return new Timer(life, () => callback(...args))
+    shim(
+      holder,
+      'setInterval',
+      (instance, callback: Callback, ms?: unknown, ...args: unknown[]) => {
+        return new Timer(instance, () => callback(...args), ms, true)
+      },
+    )
+    shim(holder, 'setImmediate', (instance, callback: Callback, ...args: unknown[]) => {
+      return new Timer(instance, () => callback(...args))
     })
     for (const name of ['clearTimeout', 'clearInterval', 'clearImmediate']) {
-      inLife(holder, name, (_, timer?: unknown) => {
+      shim(holder, name, (_, timer?: unknown) => {
         if (timer instanceof Timer) timer.close()
       })
     }
   }
-  inLife(promises, 'setTimeout', sleep)
-  inLife(promises, 'setImmediate', (life, value?: unknown, options?: object) =>
-    sleep(life, 1, value, options),
+  shim(promises, 'setTimeout', sleep)
+  shim(promises, 'setImmediate', (instance, value?: unknown, options?: object) =>
+    sleep(instance, 1, value, options),
   )
-  inLife(promises, 'setInterval', async function* (life: Life, ms?: unknown, value?: unknown) {
-    for (;;) yield sleep(life, ms, value)
-  })
-  inLife(promises.scheduler, 'wait', (life, ms?: unknown, options?: object) =>
-    sleep(life, ms, undefined, options),
+  shim(
+    promises,
+    'setInterval',
+    async function* (instance: AppInstance, ms?: unknown, value?: unknown) {
+      for (;;) yield sleep(instance, ms, value)
+    },
+  )
+  shim(promises.scheduler, 'wait', (instance, ms?: unknown, options?: object) =>
+    sleep(instance, ms, undefined, options),
   )
   for (const name of ['setTimeout', 'setImmediate'] as const) {
-    const own = { value: promises[name], configurable: true }
-    Object.defineProperty(globalThis[name], promisify.custom, own)
-    Object.defineProperty(timers[name], promisify.custom, own)
+    const descriptor = { value: promises[name], configurable: true }
+    Object.defineProperty(globalThis[name], promisify.custom, descriptor)
+    Object.defineProperty(timers[name], promisify.custom, descriptor)
   }
-  inLife(AbortSignal, 'timeout', (life, ms: number) => {
+  shim(AbortSignal, 'timeout', (instance, ms: number) => {
     const controller = new AbortController()
     const reason = () =>
       new DOMException('The operation was aborted due to timeout', 'TimeoutError')
-    new Timer(life, () => controller.abort(reason()), ms)
+    new Timer(instance, () => controller.abort(reason()), ms)
     return controller.signal
   })
 }
 
-function prepareClocks(): void {
-  replace(globalThis, 'Date', simulatedDate)
-  inLife(performance, 'now', (life) => life.monotonic() / 1000)
-  const bigint = (life: Life): bigint => BigInt(life.monotonic()) * 1000n
+function shimClocks(): void {
+  replace(globalThis, 'Date', createSimulatedDate)
+  shim(performance, 'now', (instance) => instance.monotonic() / 1000)
+  const bigint = (instance: AppInstance): bigint => BigInt(instance.monotonic()) * 1000n
   const real = process.hrtime
-  inLife(process, 'hrtime', (life, [seconds, nanos]: readonly [number, number] = [0, 0]) => {
-    const since = bigint(life) - BigInt(seconds) * 1_000_000_000n - BigInt(nanos)
+  shim(process, 'hrtime', (instance, [seconds, nanos]: readonly [number, number] = [0, 0]) => {
+    const since = bigint(instance) - BigInt(seconds) * 1_000_000_000n - BigInt(nanos)
     return [Number(since / 1_000_000_000n), Number(since % 1_000_000_000n)]
   })
-  if (process.hrtime !== real) inLife(process.hrtime, 'bigint', bigint)
+  if (process.hrtime !== real) shim(process.hrtime, 'bigint', bigint)
 }
 
-function simulatedDate(replaced: object): object {
+function createSimulatedDate(replaced: object): object {
   const real = replaced as DateConstructor
   const now = (): number => {
-    const life = currentLife()
-    return life === undefined ? real.now() : Math.floor(life.wallClock() / 1000)
+    const instance = currentAppInstance()
+    return instance === undefined ? real.now() : Math.floor(instance.wallClock() / 1000)
   }
   return new Proxy(real, {
-    construct: (target, args, made) =>
-      Reflect.construct(target, args.length === 0 ? [now()] : args, made),
+    construct: (target, args, newTarget) =>
+      Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget),
     apply: () => new real(now()).toString(),
     get: (target, key) => (key === 'now' ? now : Reflect.get(target, key)),
   })
 }
 
-function prepareChance(): void {
-  inLife(Math, 'random', (life) => life.random())
+function shimRandomness(): void {
+  shim(Math, 'random', (instance) => instance.random())
   for (const holder of [crypto, nodeCrypto]) {
-    inLife(holder, 'randomUUID', uuidOf)
-    inLife(holder, 'getRandomValues', fill)
+    shim(holder, 'randomUUID', randomUuid)
+    shim(holder, 'getRandomValues', fillRandom)
   }
-  inLife(
+  shim(
     nodeCrypto,
     'randomFillSync',
-    (life, into: ArrayBufferView, from?: number, size?: number) => fill(life, into, from, size),
+    (instance, into: ArrayBufferView, from?: number, size?: number) =>
+      fillRandom(instance, into, from, size),
   )
-  inLife(nodeCrypto, 'randomInt', (life, low: number, high?: unknown, done?: unknown) => {
+  shim(nodeCrypto, 'randomInt', (instance, low: number, high?: unknown, done?: unknown) => {
     const [from, to] = typeof high === 'number' ? [low, high] : [0, low]
-    const drawn = from + Math.floor(life.random() * (to - from))
-    const tell = typeof high === 'function' ? high : done
-    return typeof tell === 'function' ? queueMicrotask(() => tell(null, drawn)) : drawn
+    const drawn = from + Math.floor(instance.random() * (to - from))
+    const callback = typeof high === 'function' ? high : done
+    return typeof callback === 'function' ? queueMicrotask(() => callback(null, drawn)) : drawn
   })
-  inLife(nodeCrypto, 'randomBytes', (life, size: number, done?: unknown) => {
-    const bytes = fill(life, Buffer.alloc(size))
+  shim(nodeCrypto, 'randomBytes', (instance, size: number, done?: unknown) => {
+    const bytes = fillRandom(instance, Buffer.alloc(size))
     return typeof done === 'function' ? queueMicrotask(() => done(null, bytes)) : bytes
   })
 }
 
-function fill<V extends ArrayBufferView>(life: Life, into: V, from = 0, size?: number): V {
+function fillRandom<V extends ArrayBufferView>(
+  instance: AppInstance,
+  into: V,
+  from = 0,
+  size?: number,
+): V {
   const bytes = new Uint8Array(into.buffer, into.byteOffset, into.byteLength)
   const end = size === undefined ? bytes.length : from + size
-  for (let place = from; place < end; place += 1) bytes[place] = life.random() * 256
+  for (let index = from; index < end; index += 1) bytes[index] = instance.random() * 256
   return into
 }
 
-/** Of version 4. */
-function uuidOf(life: Life): string {
-  const digit = (most: number) => Math.floor(life.random() * most).toString(16)
-  return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (place) =>
-    place === 'x' ? digit(16) : '89ab'.charAt(Math.floor(life.random() * 4)),
+/** Returns a version 4 UUID from the instance's PRNG. */
+function randomUuid(instance: AppInstance): string {
+  const digit = (limit: number) => Math.floor(instance.random() * limit).toString(16)
+  return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (placeholder) =>
+    placeholder === 'x' ? digit(16) : '89ab'.charAt(Math.floor(instance.random() * 4)),
   )
 }
 
-/** Replaces a function for simulated code only. */
-function inLife<A extends unknown[]>(
+/** Replaces a function for application code only. Other callers get the original. */
+function shim<A extends unknown[]>(
   holder: object,
   name: string,
-  simulated: (life: Life, ...args: A) => unknown,
+  simulated: (instance: AppInstance, ...args: A) => unknown,
 ): void {
   replace(holder, name, (real) => {
-    const either = function (this: unknown, ...args: A): unknown {
-      const life = currentLife()
-      return life === undefined
+    const wrapper = function (this: unknown, ...args: A): unknown {
+      const instance = currentAppInstance()
+      return instance === undefined
         ? Reflect.apply(real as Callback, this, args)
-        : simulated(life, ...args)
+        : simulated(instance, ...args)
     }
-    return Object.assign(either, real)
+    return Object.assign(wrapper, real)
   })
 }
 
 function replace(holder: object, name: PropertyKey, make: (real: object) => object): void {
   const real: unknown = Reflect.get(holder, name)
   if ((typeof real !== 'function' && typeof real !== 'object') || real === null) return
-  if (ours.has(real)) return
+  if (installed.has(real)) return
   const value = make(real)
-  ours.add(value)
+  installed.add(value)
   Reflect.set(holder, name, value)
 }

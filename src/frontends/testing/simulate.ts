@@ -1,99 +1,110 @@
 import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import { throwIssue } from '../../base/errors.ts'
-import { nearestName } from '../../base/text/suggest.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 import type { SimTime } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { SimulationOptions } from '../../harness/run/simulation-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
-import type { StampedEvent } from '../../world/runtime/trace-record.ts'
-import { clusterOf, type EtcdVersion } from './cluster.ts'
-import { BrokenInvariant, tellStory } from './failure.ts'
-import { brokenWith, type Fault, FaultPlan } from './fault-plan.ts'
-import { Stage } from './scheduler.ts'
-import { prepareSurroundings } from './shims.ts'
-import { awaitCluster, World } from './world.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { createClusterScenario, type EtcdVersion } from './cluster.ts'
+import { annotateFailure, InvariantViolationError } from './failure.ts'
+import { type Fault, FaultInjector, violatedInvariants } from './fault-injector.ts'
+import { Scheduler } from './scheduler.ts'
+import { installShims } from './shims.ts'
+import { World, waitForCluster } from './world.ts'
 
-/** What kind of world it is, and what goes wrong in it. */
+/** Options of `simulate`. */
 export interface WorldOptions {
-  /** Which etcd runs in a cluster that is given by its size; `3.4` when left out. */
-  readonly edition?: EtcdVersion
-  /** Equal seeds, equal worlds. */
+  /** The etcd version of a cluster that is given by its size. Default: `3.4`. */
+  readonly etcdVersion?: EtcdVersion
+  /** PRNG seed. The same seed and options give the same run. Default: the scenario's seed. */
   readonly seed?: number | string
-  /** When each machine is powered on, in their order. */
-  readonly boots?: readonly SimTime[]
+  /** Power-on time of each machine, in machine order, in microseconds. */
+  readonly bootTimes?: readonly SimTime[]
+  /** Faults to inject. Default: none. */
   readonly faults?: readonly Fault[]
-  /** What the times of faults count from, and when the test begins; `up` when left out. */
+  /**
+   * When the test body starts and fault times are measured from: once the cluster is up, or at
+   * power-on. Default: `up`.
+   */
   readonly from?: 'up' | 'power-on'
-  /** Bugs that are planted, by name or of one's own. */
+  /** Bugs to inject: built-in ones by name, or custom ones. */
   readonly bugs?: readonly (string | InjectedBug)[]
-  /** Programs of one's own, which `start` interventions and units of the machines can name. */
+  /** Custom programs, which `start` actions and systemd units can refer to by name. */
   readonly programs?: NonNullable<SimulationOptions['programs']>
-  /** What must stay true besides the invariants of the package. All are checked at the end. */
-  readonly invariants?: readonly Invariant<unknown, StampedEvent>[]
-  /** Names of invariants that may break here. */
-  readonly allow?: readonly string[]
-  /** Of the story that a failure leaves in `.etcdsim/`. */
+  /** Custom invariants, checked in addition to the built-in ones. */
+  readonly invariants?: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
+  /** Names of invariants whose violation does not fail the test. */
+  readonly allowViolations?: readonly string[]
+  /**
+   * Base name of the file that a failure writes to `.etcdsim/`. Default: derived from the run's
+   * fingerprint.
+   */
   readonly name?: string
 }
 
-// Modules that are loaded after this one, and keep `setTimeout` for themselves, keep the simulation's.
-prepareSurroundings()
+// Install on import, so that modules loaded later that save a reference to `setTimeout` get the
+// shim.
+installShims()
 
 /**
- * Boots a cluster, strikes it with faults and hands it over. Gives what the test gives. Works with every test
- * framework, and with none.
+ * Boots a simulated cluster, schedules the faults and calls `body` with the world. Returns the
+ * result of `body`. It needs no particular test framework.
  *
- * @param what Members of a cluster, m1, m2, ..., that is founded by a discovery service; or a scenario of one's own.
- * @throws what the test throws, or that an invariant is broken. The message ends with what happened last, and
- * with the command that shows all of it.
- *
+ * @param cluster The size of a cluster (m1, m2, ...) that bootstraps through a discovery service,
+ *   or a scenario.
+ * @throws The error that `body` throws, or an error for a violated invariant. Its message ends with
+ *   the last events and a command that shows the whole run.
  * @example
  * ```ts
  * import { seconds } from 'etcdsim'
  * import { simulate } from 'etcdsim/testing'
  *
  * const crash = { kind: 'crash', machine: 'leader', disk: 'kept' } as const
- * const faults = [{ at: seconds(1), lasts: seconds(10), does: crash }]
+ * const faults = [{ at: seconds(1), duration: seconds(10), action: crash }]
  *
  * await simulate(3, { seed: 7, faults }, (world) => {
- *   world.pass(seconds(5))
- *   const { status } = world.ask({ put: { key: '/a', value: '1', via: 'leader' } })
- *   if (status !== 201) throw new Error(`A cluster without one of three should write, not say ${status}.`)
+ *   world.advance(seconds(5))
+ *   const { status } = world.request({ put: { key: '/a', value: '1', from: 'leader' } })
+ *   if (status !== 201) throw new Error(`Expected two of three members to accept a write, got ${status}.`)
  * })
  * ```
  */
 export async function simulate<T>(
-  what: number | Scenario,
+  cluster: number | Scenario,
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
 ): Promise<T> {
-  const { allow = [], name } = options
-  checkAllowed(options)
-  const run = start(what, options)
+  const { allowViolations = [], name } = options
+  validateAllowedViolations(options)
+  const run = startSimulation(cluster, options)
   try {
-    const faults = new FaultPlan(run)
-    const stage = new Stage(run, faults)
-    const parts = { run, faults, stage, judge: () => judge(run, options) }
-    if (options.from !== 'power-on') awaitCluster(parts, typeof what === 'number' ? what : 0)
-    faults.begin(options.faults ?? [])
+    const faults = new FaultInjector(run)
+    const scheduler = new Scheduler(run, faults)
+    const parts = { run, faults, scheduler, checkInvariants: () => checkInvariants(run, options) }
+    if (options.from !== 'power-on')
+      waitForCluster(parts, typeof cluster === 'number' ? cluster : 0)
+    faults.schedule(options.faults ?? [])
     const result = await body(new World(parts))
-    // Code may have caught what a claim in it has thrown.
-    if (stage.failure !== undefined) throw stage.failure.value
-    judge(run, options)
+    // The application may have caught the error of a failed `world.check`.
+    if (scheduler.failure !== undefined) throw scheduler.failure.value
+    checkInvariants(run, options)
     return result
   } catch (thrown) {
-    throw tellStory({ run, name, allow }, thrown)
+    throw annotateFailure({ run, name, allowViolations }, thrown)
   }
 }
 
-function start(what: number | Scenario, options: WorldOptions): Simulation {
-  const { edition = '3.4', seed, boots = [], bugs, programs, invariants } = options
-  const scenario = typeof what === 'number' ? clusterOf(what, edition) : what
-  const machines = scenario.machines.map((machine, place) => {
-    const bootsAt = boots[place]
-    return bootsAt === undefined ? machine : { ...machine, bootsAt }
+function startSimulation(cluster: number | Scenario, options: WorldOptions): Simulation {
+  const { etcdVersion = '3.4', seed, bootTimes = [], bugs, programs, invariants } = options
+  const scenario =
+    typeof cluster === 'number' ? createClusterScenario(cluster, etcdVersion) : cluster
+  const machines = scenario.machines.map((machine, index) => {
+    const bootAt = bootTimes[index]
+    return bootAt === undefined ? machine : { ...machine, bootAt }
   })
   return Simulation.start(
     { ...scenario, machines },
@@ -106,21 +117,24 @@ function start(what: number | Scenario, options: WorldOptions): Simulation {
   )
 }
 
-function judge(run: Simulation, { allow = [], faults = [] }: WorldOptions): void {
-  const broken = run.violations().find(({ invariant }) => !allow.includes(invariant))
-  if (broken === undefined) return
-  brokenWith.set(faults, broken.invariant)
-  throw new BrokenInvariant(broken)
+function checkInvariants(
+  run: Simulation,
+  { allowViolations = [], faults = [] }: WorldOptions,
+): void {
+  const violation = run.violations().find(({ invariant }) => !allowViolations.includes(invariant))
+  if (violation === undefined) return
+  violatedInvariants.set(faults, violation.invariant)
+  throw new InvariantViolationError(violation)
 }
 
-function checkAllowed({ allow = [], invariants = [] }: WorldOptions): void {
-  const known = [...INVARIANTS, ...invariants].map(({ name }) => name)
-  const unknown = allow.find((name) => !known.includes(name))
+function validateAllowedViolations({ allowViolations = [], invariants = [] }: WorldOptions): void {
+  const names = [...INVARIANTS, ...invariants].map(({ name }) => name)
+  const unknown = allowViolations.find((name) => !names.includes(name))
   if (unknown === undefined) return
-  const close = nearestName(unknown, known)
+  const suggestion = findClosestName(unknown, names)
   throwIssue({
     code: 'TESTING_UNKNOWN_INVARIANT',
-    message: `No invariant is called "${unknown}".`,
-    hint: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${known.join(', ')}.`,
+    message: `Unknown invariant "${unknown}".`,
+    hint: `${suggestion === undefined ? '' : `Did you mean "${suggestion}"? `}Use one of ${names.join(', ')}.`,
   })
 }

@@ -1,50 +1,54 @@
 import { STATUS_CODES } from 'node:http'
 import { Duplex } from 'node:stream'
 import { seconds } from '../../base/time.ts'
-import type { Headers, Life, Sent, WebFailure } from './app-context.ts'
+import type { AppInstance, HeaderList, RequestFailure, RequestHandle } from './app-context.ts'
 
-/** As Linux has them when nobody says otherwise. */
-export const SOCKET_LIMITS = { connectUs: seconds(127), silenceUs: Number.POSITIVE_INFINITY }
+/** The Linux defaults: `connect` gives up after 127 s, and reads never time out. */
+export const SOCKET_TIMEOUTS = {
+  connectTimeoutUs: seconds(127),
+  readTimeoutUs: Number.POSITIVE_INFINITY,
+}
 
-/** What a socket says of a connection that failed. */
-const ERRORS: Readonly<Record<WebFailure, readonly [code: string, call: string]>> = {
+/** The errno code and system call for each kind of failure. */
+const ERRORS: Readonly<Record<RequestFailure, readonly [code: string, call: string]>> = {
   refused: ['ECONNREFUSED', 'connect'],
   'dial-timeout': ['ETIMEDOUT', 'connect'],
   'no-route': ['EHOSTUNREACH', 'connect'],
   'unknown-host': ['ENOTFOUND', 'getaddrinfo'],
   'header-timeout': ['ETIMEDOUT', 'read'],
   'total-timeout': ['ETIMEDOUT', 'read'],
-  silence: ['ETIMEDOUT', 'read'],
+  'read-timeout': ['ETIMEDOUT', 'read'],
   reset: ['ECONNRESET', 'read'],
 }
 
-/** The error that a socket gives for a connection that failed. */
-export function socketError(failure: WebFailure, host: string, port: number): Error {
+/** Creates the error that a Node socket emits for a failed connection. */
+export function createSocketError(failure: RequestFailure, host: string, port: number): Error {
   const [code, syscall] = ERRORS[failure]
   const error = new Error(`${syscall} ${code} ${host}:${port}`)
   return Object.assign(error, { code, syscall, address: host, port })
 }
 
 /**
- * A connection for `node:http`: reads a request from what the client writes, and writes the answer of the
- * simulation back as text. So everything above it (axios, got, ...) stays as it is.
+ * Creates a socket for `node:http`. It parses the request that the client writes and returns the
+ * simulated response as HTTP/1.1 text, so libraries built on `node:http` (axios, got) work
+ * unchanged.
  */
-export function simulatedSocket(
-  life: Life,
+export function createSimulatedSocket(
+  instance: AppInstance,
   { host = 'localhost', port = 80 }: { readonly host?: string; readonly port?: number | string },
 ): Duplex {
   let written: Buffer = Buffer.alloc(0)
-  let sent: Sent | undefined
-  const ask = (): void => {
-    const request = sent === undefined ? readRequest(written, `http://${host}:${port}`) : undefined
+  let sent: RequestHandle | undefined
+  const sendIfComplete = (): void => {
+    const request = sent === undefined ? parseRequest(written, `http://${host}:${port}`) : undefined
     if (request === undefined) return
-    sent = life.send(
-      { ...request, ...SOCKET_LIMITS },
+    sent = instance.send(
+      { ...request, ...SOCKET_TIMEOUTS },
       {
-        head: (status, headers) => socket.push(headText(status, headers)),
-        data: (piece) => socket.push(piece),
+        head: (status, headers) => socket.push(formatResponseHead(status, headers)),
+        data: (chunk) => socket.push(chunk),
         end: () => socket.push(null),
-        fail: (failure) => socket.destroy(socketError(failure, host, Number(port))),
+        fail: (failure) => socket.destroy(createSocketError(failure, host, Number(port))),
       },
     )
   }
@@ -52,34 +56,37 @@ export function simulatedSocket(
     read: () => undefined,
     write(bytes: Buffer, _, done) {
       written = Buffer.concat([written, bytes])
-      ask()
+      sendIfComplete()
       done()
     },
     destroy(error, done) {
-      sent?.hangUp()
+      sent?.disconnect()
       done(error)
     },
   })
-  const same = () => socket
+  const noop = () => socket
   const settings = {
-    setTimeout: same,
-    setNoDelay: same,
-    setKeepAlive: same,
-    ref: same,
-    unref: same,
+    setTimeout: noop,
+    setNoDelay: noop,
+    setKeepAlive: noop,
+    ref: noop,
+    unref: noop,
   }
   return Object.assign(socket, settings)
 }
 
-/** The answer ends with its connection: its length is not told beforehand. */
-function headText(status: number, headers: Headers): string {
-  const lines = without(headers, /^(content-length|transfer-encoding|connection)$/i)
+/**
+ * Formats the status line and headers. The response has no length: closing the connection ends the
+ * body.
+ */
+function formatResponseHead(status: number, headers: HeaderList): string {
+  const lines = omitHeaders(headers, /^(content-length|transfer-encoding|connection)$/i)
   const text = lines.map(([name, value]) => `${name}: ${value}\r\n`).join('')
   return `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n${text}Connection: close\r\n\r\n`
 }
 
-/** Undefined while a part of it is still to come. */
-function readRequest(bytes: Buffer, origin: string) {
+/** Returns undefined while the request is incomplete. */
+function parseRequest(bytes: Buffer, origin: string) {
   const end = bytes.indexOf('\r\n\r\n')
   if (end < 0) return undefined
   const [first = '', ...lines] = bytes.toString('latin1', 0, end).split('\r\n')
@@ -88,29 +95,29 @@ function readRequest(bytes: Buffer, origin: string) {
     const colon = line.indexOf(':')
     return [line.slice(0, colon), line.slice(colon + 1).trim()]
   })
-  const lookUp = (name: string) => headers.find(([key]) => key.toLowerCase() === name)?.[1]
+  const getHeader = (name: string) => headers.find(([key]) => key.toLowerCase() === name)?.[1]
   const rest = bytes.subarray(end + 4)
-  const body = lookUp('transfer-encoding') === undefined ? rest : unchunked(rest)
-  if (body === undefined || body.length < Number(lookUp('content-length') ?? 0)) return undefined
+  const body = getHeader('transfer-encoding') === undefined ? rest : decodeChunked(rest)
+  if (body === undefined || body.length < Number(getHeader('content-length') ?? 0)) return undefined
   const url = new URL(path, origin)
-  const others = without(headers, /^(host|transfer-encoding|connection)$/i)
+  const others = omitHeaders(headers, /^(host|transfer-encoding|connection)$/i)
   return { method, url, headers: [['Host', url.host] as const, ...others], body }
 }
 
-const without = (headers: Headers, names: RegExp): Headers =>
+const omitHeaders = (headers: HeaderList, names: RegExp): HeaderList =>
   headers.filter(([name]) => !names.test(name))
 
-/** What was sent in pieces, each behind its length; undefined while the last piece is missing. */
-function unchunked(bytes: Buffer): Buffer | undefined {
-  const pieces: Buffer[] = []
+/** Decodes a chunked body. Returns undefined until the last chunk has arrived. */
+function decodeChunked(bytes: Buffer): Buffer | undefined {
+  const chunks: Buffer[] = []
   for (let from = 0; ; ) {
     const line = bytes.indexOf('\r\n', from)
     if (line < 0) return undefined
     const size = Number.parseInt(bytes.toString('latin1', from, line), 16)
     const next = line + 2 + size + 2
     if (next > bytes.length) return undefined
-    if (size === 0) return Buffer.concat(pieces)
-    pieces.push(bytes.subarray(line + 2, next - 2))
+    if (size === 0) return Buffer.concat(chunks)
+    chunks.push(bytes.subarray(line + 2, next - 2))
     from = next
   }
 }

@@ -1,36 +1,34 @@
 import type { SimTime } from '../../base/time.ts'
 
-/** Something that is to be done at a time. */
-export interface Sleeper {
+export interface PendingTimer {
   readonly at: SimTime
   readonly machine: string
-  readonly wake: () => void
+  readonly fire: () => void
 }
 
-/** What waits for its time, by time, then by age. */
-export class Sleepers {
-  private readonly list: Sleeper[] = []
+/** Pending timers, sorted by due time and then by insertion order. */
+export class TimerQueue {
+  private readonly list: PendingTimer[] = []
 
-  /** Adds one behind all others of its time. */
-  add(sleeper: Sleeper): void {
+  add(timer: PendingTimer): void {
     let [low, high] = [0, this.list.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((this.list[middle]?.at ?? 0) <= sleeper.at) low = middle + 1
+      if ((this.list[middle]?.at ?? 0) <= timer.at) low = middle + 1
       else high = middle
     }
-    this.list.splice(low, 0, sleeper)
+    this.list.splice(low, 0, timer)
   }
 
-  /** Takes one out; false when it was not there any more. */
-  drop(sleeper: Sleeper): boolean {
-    const place = this.list.indexOf(sleeper)
-    if (place >= 0) this.list.splice(place, 1)
-    return place >= 0
+  /** Returns false if the timer was not in the queue. */
+  remove(timer: PendingTimer): boolean {
+    const index = this.list.indexOf(timer)
+    if (index >= 0) this.list.splice(index, 1)
+    return index >= 0
   }
 
-  /** The next one on a machine that does not stand still. */
-  first(isStill: (machine: string) => boolean): Sleeper | undefined {
-    return this.list.find(({ machine }) => !isStill(machine))
+  /** Returns the earliest timer on a machine that is not paused. */
+  first(isPaused: (machine: string) => boolean): PendingTimer | undefined {
+    return this.list.find(({ machine }) => !isPaused(machine))
   }
 }

@@ -1,25 +1,30 @@
-import type { Life } from './app-context.ts'
+import type { AppInstance } from './app-context.ts'
 
-/** What `setTimeout` and its like return in Node, on a simulated machine. */
+/**
+ * The simulated counterpart of Node's `Timeout`, returned by `setTimeout`, `setInterval` and
+ * `setImmediate`.
+ */
 export class Timer {
-  private readonly life: Life
+  private readonly instance: AppInstance
   private readonly callback: () => void
-  private readonly afterUs: number
+  private readonly delayUs: number
   private readonly repeats: boolean
   private cancel: (() => void) | undefined
 
-  /** @param ms As Node reads it: at least 1, and whatever is no number is 1. */
-  constructor(life: Life, callback: () => void, ms: unknown = 1, repeats = false) {
-    const given = Number(ms)
-    this.life = life
+  /**
+   * @param ms The delay. As in Node, a value that is below 1, too large or not a number becomes 1.
+   */
+  constructor(instance: AppInstance, callback: () => void, ms: unknown = 1, repeats = false) {
+    const delayMs = Number(ms)
+    this.instance = instance
     this.callback = callback
-    this.afterUs = (given >= 1 && given < 2 ** 31 ? Math.trunc(given) : 1) * 1000
+    this.delayUs = (delayMs >= 1 && delayMs < 2 ** 31 ? Math.trunc(delayMs) : 1) * 1000
     this.repeats = repeats
     this.arm()
   }
 
   private arm(): void {
-    this.cancel = this.life.wake(this.afterUs, () => {
+    this.cancel = this.instance.setTimer(this.delayUs, () => {
       this.cancel = undefined
       if (this.repeats) this.arm()
       this.callback()
@@ -55,9 +60,9 @@ export class Timer {
   }
 }
 
-/** As the function of `node:timers/promises`. */
+/** The simulated counterpart of `setTimeout` from `node:timers/promises`. */
 export function sleep<T>(
-  life: Life,
+  instance: AppInstance,
   ms?: unknown,
   value?: T,
   { signal }: { readonly signal?: AbortSignal } = {},
@@ -65,10 +70,10 @@ export function sleep<T>(
   return new Promise((resolve, reject) => {
     const abort = () => {
       timer.close()
-      reject(abortError(signal?.reason))
+      reject(createAbortError(signal?.reason))
     }
     const timer = new Timer(
-      life,
+      instance,
       () => {
         signal?.removeEventListener('abort', abort)
         resolve(value as T)
@@ -80,7 +85,7 @@ export function sleep<T>(
   })
 }
 
-function abortError(cause: unknown): Error {
+function createAbortError(cause: unknown): Error {
   const error = new Error('The operation was aborted', { cause })
   return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' })
 }

@@ -1,267 +1,285 @@
 import { type SimTime, seconds } from '../../base/time.ts'
-import type { Failure } from '../../etcd/api/errors.ts'
+import type { RpcStatus } from '../../etcd/api/errors.ts'
 import {
   METHODS,
   type MethodName,
   type RequestOf,
   type ResponseOf,
 } from '../../etcd/api/methods.ts'
-import type { Draft, Message } from '../../etcd/api/schema.ts'
-import { readV3Answer, v3Line } from '../../etcd/client/v3-call.ts'
-import { bytesFromText, textFromBytes } from '../../sim/network/http.ts'
-import type { Life } from './app-context.ts'
-import { sayBroken } from './grpc/connection.ts'
+import type { Message, MessageInit } from '../../etcd/api/schema.ts'
+import { encodeV3Request, parseV3Response } from '../../etcd/client/v3-call.ts'
+import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
+import type { AppInstance } from './app-context.ts'
+import { formatConnectionError } from './grpc/connection.ts'
 import { callRpc } from './grpc/rpc.ts'
 
-/** How a client of `world.v3()` asks. */
+/** Options of `world.v3()`. */
 export interface V3Options {
-  /** How long a call may take: 5 s when left out, as for etcdctl. Locks, elections and streams wait for ever. */
+  /**
+   * Timeout of each call, in microseconds. Default: 5 s, as in etcdctl. `lock`, `campaign` and
+   * streams have no timeout.
+   */
   readonly timeout?: SimTime
-  /** Of `authenticate`, where users have passwords. */
+  /** Auth token from the `Authenticate` RPC, for clusters with authentication enabled. */
   readonly token?: string
 }
 
-/** A call that was refused, or that got no answer: then it may have been done. */
-export class CallFailed extends Error {
-  /** gRPC's: 14 says that the member is not there, 4 that time is over. */
+/**
+ * An RPC that was rejected or got no response. Without a response, the request may still have been
+ * applied.
+ */
+export class RpcError extends Error {
+  /** The gRPC status code, such as 14 (UNAVAILABLE) or 4 (DEADLINE_EXCEEDED). */
   readonly code: number
 
-  constructor({ code, text }: Failure) {
+  constructor({ code, text }: RpcStatus) {
     super(text)
-    this.name = 'CallFailed'
+    this.name = 'RpcError'
     this.code = code
   }
 }
 
-/** Which keys: one, or with `prefix` all that begin so. */
-export interface KeyChoice {
+/** Selects one key or, with `prefix`, all keys that start with it. */
+export interface KeyRangeOptions {
   readonly prefix?: boolean
 }
 
-/** A change of a key, as a watch tells it. */
-export interface Change {
+/** A change to a key, delivered by a watch. */
+export interface WatchEvent {
   readonly type: 'put' | 'delete'
   readonly key: string
-  /** Empty when it was deleted. */
+  /** Empty for a delete. */
   readonly value: string
-  /** Of the key space at this change. */
+  /** The revision at which the change happened. */
   readonly revision: number
 }
 
-/** What a condition of a transaction can look at, in the order of their numbers. */
+/** `Compare.CompareTarget`, indexed by enum value. */
 const TARGETS = ['version', 'createRevision', 'modRevision', 'value', 'lease'] as const
-/** The same by their names. */
+/** The field that a comparison tests. */
 type Target = (typeof TARGETS)[number]
-/** How it can compare, in the order of their numbers. */
+/** `Compare.CompareResult`, indexed by enum value. */
 const RESULTS = ['=', '>', '<', '!='] as const
 
-/** A condition of a transaction: `{ key: '/a', version: 0 }` says that there is no such key. */
-export type Condition = {
+/**
+ * A comparison in a transaction. For example, `{ key: '/a', version: 0 }` holds if the key does not
+ * exist.
+ */
+export type Compare = {
   readonly [T in Target]: {
     readonly key: string
-    /** `=` when left out. */
+    /** The comparison operator. Default: `=`. */
     readonly is?: (typeof RESULTS)[number]
   } & { readonly [K in T]: Message<'Compare'>[K] }
 }[Target]
 
-/** A part of a transaction. */
+/** An operation in a transaction. */
 export type Operation =
-  | { readonly put: Draft<'PutRequest'> }
-  | { readonly get: Draft<'RangeRequest'> }
-  | { readonly delete: Draft<'DeleteRangeRequest'> }
+  | { readonly put: MessageInit<'PutRequest'> }
+  | { readonly get: MessageInit<'RangeRequest'> }
+  | { readonly delete: MessageInit<'DeleteRangeRequest'> }
   | { readonly txn: Transaction }
 
-/** What is done when all conditions hold, and otherwise. */
+/** A transaction: applies `success` if all comparisons hold, and `failure` otherwise. */
 export interface Transaction {
-  readonly compare?: readonly Condition[]
+  readonly compare?: readonly Compare[]
   readonly success?: readonly Operation[]
   readonly failure?: readonly Operation[]
 }
 
-/** What can be said of a request besides its key. */
-type More<N extends 'PutRequest' | 'RangeRequest' | 'DeleteRangeRequest' | 'WatchCreateRequest'> =
-  Omit<Draft<N>, 'key' | 'rangeEnd'>
+/** The fields of a request other than its key range. */
+type RequestFields<
+  N extends 'PutRequest' | 'RangeRequest' | 'DeleteRangeRequest' | 'WatchCreateRequest',
+> = Omit<MessageInit<N>, 'key' | 'rangeEnd'>
 
-const NEVER = Number.POSITIVE_INFINITY
+const NO_TIMEOUT = Number.POSITIVE_INFINITY
 
-/** Calls that wait for others, however long they take. */
-const PATIENT: ReadonlySet<MethodName> = new Set([
-  ...(['v3lockpb.Lock/Lock', 'v3electionpb.Election/Campaign'] as const),
+/** Calls that block until another client releases something, and so have no timeout. */
+const BLOCKING_METHODS: ReadonlySet<MethodName> = new Set([
+  'v3lockpb.Lock/Lock',
+  'v3electionpb.Election/Campaign',
 ])
 
 /**
- * Calls of etcd's v3 API from code on a machine. Texts are UTF-8, ids decimal texts; each call rejects with a
- * `CallFailed` that has etcd's own words.
+ * A v3 API client for application code. Keys and values are UTF-8 strings, and IDs are decimal
+ * strings. A failed call rejects with an `RpcError` that carries etcd's error message.
  *
  * @example
  * ```ts
  * import { simulate } from 'etcdsim/testing'
  *
  * await simulate(3, { seed: 7 }, (world) =>
- *   world.live(async (me) => {
- *     const etcd = world.v3(me)
+ *   world.runApp(async (machine) => {
+ *     const etcd = world.v3(machine)
  *     const { succeeded } = await etcd.txn({
  *       compare: [{ key: 'first', version: 0 }],
- *       success: [{ put: { key: 'first', value: me } }],
+ *       success: [{ put: { key: 'first', value: machine } }],
  *     })
- *     if (!succeeded) await etcd.put(`late/${me}`, 'yes')
+ *     if (!succeeded) await etcd.put(`late/${machine}`, 'yes')
  *   }),
  * )
  * ```
  */
 export class V3Client {
-  private readonly life: Life
-  /** `10.10.10.1:2379`. */
+  private readonly instance: AppInstance
+  /** Host and port, such as `10.10.10.1:2379`. */
   private readonly host: string
   private readonly options: V3Options
 
-  constructor(life: Life, host: string, options: V3Options) {
-    this.life = life
+  constructor(instance: AppInstance, host: string, options: V3Options) {
+    this.instance = instance
     this.host = host
     this.options = options
   }
 
-  /** Writes a key, with `{ lease }` for as long as that lives. */
-  put(key: string, value: string, more: More<'PutRequest'> = {}) {
-    return this.call('etcdserverpb.KV/Put', { ...more, key, value })
+  /** Writes a key. Pass `{ lease }` to attach it to a lease. */
+  put(key: string, value: string, fields: RequestFields<'PutRequest'> = {}) {
+    return this.call('etcdserverpb.KV/Put', { ...fields, key, value })
   }
 
-  /** Reads keys; `serializable: true` lets the member answer alone, and perhaps tell what was once true. */
-  get(key: string, more: More<'RangeRequest'> & KeyChoice = {}) {
-    return this.call('etcdserverpb.KV/Range', chosen(key, more))
+  /**
+   * Reads keys. With `serializable: true` the member responds from its local state, which may be
+   * stale.
+   */
+  get(key: string, fields: RequestFields<'RangeRequest'> & KeyRangeOptions = {}) {
+    return this.call('etcdserverpb.KV/Range', withKeyRange(key, fields))
   }
 
-  /** Deletes keys, and says how many. */
-  delete(key: string, more: More<'DeleteRangeRequest'> & KeyChoice = {}) {
-    return this.call('etcdserverpb.KV/DeleteRange', chosen(key, more))
+  /** Deletes keys. The response has the number deleted. */
+  delete(key: string, fields: RequestFields<'DeleteRangeRequest'> & KeyRangeOptions = {}) {
+    return this.call('etcdserverpb.KV/DeleteRange', withKeyRange(key, fields))
   }
 
-  /** Does several things at once, if some others are true. */
+  /** Runs a transaction. */
   txn(transaction: Transaction) {
-    return this.call('etcdserverpb.KV/Txn', messageOf(transaction))
+    return this.call('etcdserverpb.KV/Txn', toTxnRequest(transaction))
   }
 
-  /** Takes a lease of so many seconds. */
+  /** Grants a lease with a TTL in seconds. */
   grant(ttl: number) {
     return this.call('etcdserverpb.Lease/LeaseGrant', { ttl })
   }
 
-  /** Renews a lease once. Its `ttl` is 0 when there is no such lease any more. */
+  /** Renews a lease once. The response's `ttl` is 0 if the lease no longer exists. */
   keepAlive(lease: string) {
     return this.call('etcdserverpb.Lease/LeaseKeepAlive', { id: lease })
   }
 
-  /** Ends a lease, and deletes its keys. */
+  /** Revokes a lease and deletes the keys attached to it. */
   revoke(lease: string) {
     return this.call('etcdserverpb.Lease/LeaseRevoke', { id: lease })
   }
 
-  /** Waits for a lock. The `key` that it gives is there for as long as the lock is held. */
-  lock(request: Draft<'LockRequest'>) {
+  /** Waits to acquire a lock. The returned `key` exists for as long as the lock is held. */
+  lock(request: MessageInit<'LockRequest'>) {
     return this.call('v3lockpb.Lock/Lock', request)
   }
 
-  /** Gives back a lock by the key that `lock` gave. */
+  /** Releases a lock, given the key that `lock` returned. */
   unlock(key: string) {
     return this.call('v3lockpb.Lock/Unlock', { key })
   }
 
-  /** Waits until it is elected. The `leader` that it gives is what `resign` and `proclaim` want. */
-  campaign(request: Draft<'CampaignRequest'>) {
+  /** Waits to win an election. Pass the returned `leader` to `resign` or to the `Proclaim` RPC. */
+  campaign(request: MessageInit<'CampaignRequest'>) {
     return this.call('v3electionpb.Election/Campaign', request)
   }
 
-  /** Lets others lead. */
-  resign(leader: Draft<'LeaderKey'>) {
+  /** Gives up leadership of an election. */
+  resign(leader: MessageInit<'LeaderKey'>) {
     return this.call('v3electionpb.Election/Resign', { leader })
   }
 
   /**
-   * Hears of all changes from now on, or from `startRevision`. Resolves when the member watches; the loop over what
-   * it gives ends with an error when the member is lost, and `break` ends the watch.
+   * Watches for changes from now on, or from `startRevision`. Resolves once the watch has been
+   * created. Iteration throws if the connection is lost, and `break` cancels the watch.
    */
   async watch(
     key: string,
-    more: More<'WatchCreateRequest'> & KeyChoice = {},
-  ): Promise<AsyncIterable<Change>> {
-    const answers = this.stream('etcdserverpb.Watch/Watch', { createRequest: chosen(key, more) })
-    const first = await answers.next()
-    if (first.done !== true) refuseCanceled(first.value)
-    return changesOf(answers)
+    fields: RequestFields<'WatchCreateRequest'> & KeyRangeOptions = {},
+  ): Promise<AsyncIterable<WatchEvent>> {
+    const responses = this.stream('etcdserverpb.Watch/Watch', {
+      createRequest: withKeyRange(key, fields),
+    })
+    const first = await responses.next()
+    if (first.done !== true) throwIfCanceled(first.value)
+    return toWatchEvents(responses)
   }
 
-  /** Any call that has one answer, by its name and message in etcd's API. */
+  /**
+   * Calls any RPC that has a single response, by its full name, such as `etcdserverpb.KV/Compact`.
+   */
   async call<M extends MethodName>(
     method: M,
-    message: Draft<RequestOf<M>>,
+    message: MessageInit<RequestOf<M>>,
   ): Promise<Message<ResponseOf<M>>> {
-    let answer: Message<ResponseOf<M>> | undefined
+    let response: Message<ResponseOf<M>> | undefined
     const { timeout = seconds(5) } = this.options
-    const limit = PATIENT.has(method) ? NEVER : timeout
-    for await (const one of this.listen(method, message, limit)) answer = one
-    if (answer === undefined) throw new CallFailed({ code: 13, text: 'No message received' })
-    return answer
+    const timeoutUs = BLOCKING_METHODS.has(method) ? NO_TIMEOUT : timeout
+    for await (const item of this.invoke(method, message, timeoutUs)) response = item
+    if (response === undefined) throw new RpcError({ code: 13, text: 'No message received' })
+    return response
   }
 
-  /** Any call whose answer goes on. It begins when its first message is asked for. */
-  stream<M extends MethodName>(method: M, message: Draft<RequestOf<M>>) {
-    return this.listen(method, message, NEVER)
+  /** Calls any RPC with a response stream. The request is sent when iteration starts. */
+  stream<M extends MethodName>(method: M, message: MessageInit<RequestOf<M>>) {
+    return this.invoke(method, message, NO_TIMEOUT)
   }
 
-  private async *listen<M extends MethodName>(
+  private async *invoke<M extends MethodName>(
     method: M,
-    message: Draft<RequestOf<M>>,
-    limit: SimTime,
+    message: MessageInit<RequestOf<M>>,
+    timeoutUs: SimTime,
   ): AsyncGenerator<Message<ResponseOf<M>>, void, undefined> {
-    const { life, host, options } = this
-    const answers = new Feed<Message<ResponseOf<M>>>()
-    const fail = (failure: Failure): void => answers.end(new CallFailed(failure))
+    const { instance, host, options } = this
+    const responses = new AsyncQueue<Message<ResponseOf<M>>>()
+    const fail = (failure: RpcStatus): void => responses.end(new RpcError(failure))
     const rpc = {
       host,
       path: `/${method}`,
       metadata: options.token === undefined ? [] : [['token', options.token] as const],
-      body: v3Line(method, mapTexts(message, bytesFromText)),
-      isOpen: METHODS[method][2] === 'stream' && limit === NEVER,
+      body: encodeV3Request(method, mapStrings(message, encodeUtf8)),
+      isOpen: METHODS[method][2] === 'stream' && timeoutUs === NO_TIMEOUT,
     }
-    const sent = callRpc(life, rpc, {
+    const sent = callRpc(instance, rpc, {
       begin: () => undefined,
       line(line) {
-        const { messages, failure } = readV3Answer(method, line)
-        for (const one of messages) answers.add(mapTexts(one, textFromBytes))
+        const { messages, failure } = parseV3Response(method, line)
+        for (const item of messages) responses.add(mapStrings(item, decodeUtf8))
         if (failure !== undefined) fail(failure)
       },
-      end: () => answers.end(),
-      fail: (failure) => fail({ code: 14, text: sayBroken(failure, host) }),
+      end: () => responses.end(),
+      fail: (failure) => fail({ code: 14, text: formatConnectionError(failure, host) }),
     })
-    const stopTimer = Number.isFinite(limit)
-      ? life.wake(limit, () => fail({ code: 4, text: 'context deadline exceeded' }))
+    const stopTimer = Number.isFinite(timeoutUs)
+      ? instance.setTimer(timeoutUs, () => fail({ code: 4, text: 'context deadline exceeded' }))
       : () => undefined
     try {
-      yield* answers.read()
+      yield* responses.read()
     } finally {
       stopTimer()
-      sent.hangUp()
+      sent.disconnect()
     }
   }
 }
 
-/** What comes of a call, for whoever reads it in a loop. */
-class Feed<T> {
+/** An unbounded queue that is read as an async iterator. */
+class AsyncQueue<T> {
   private readonly items: T[] = []
   private hasEnded = false
   private error: Error | undefined
-  private wake: () => void = () => undefined
+  private wakeReader: () => void = () => undefined
 
   add(item: T): void {
     this.items.push(item)
-    this.wake()
+    this.wakeReader()
   }
 
-  /** Nothing more will come; the first end counts. */
+  /** Closes the queue, optionally with an error. Only the first call counts. */
   end(error?: Error): void {
     if (!this.hasEnded) this.error = error
     this.hasEnded = true
-    this.wake()
+    this.wakeReader()
   }
 
   async *read(): AsyncGenerator<T, void, undefined> {
@@ -270,72 +288,85 @@ class Feed<T> {
       if (this.error !== undefined) throw this.error
       if (this.hasEnded) return
       await new Promise<void>((resolve) => {
-        this.wake = resolve
+        this.wakeReader = resolve
       })
     }
   }
 }
 
-function chosen<T extends object>(key: string, { prefix = false, ...more }: T & KeyChoice) {
-  if (!prefix) return { ...more, key }
-  // One zero byte stands for the first key there can be, and as an end for none.
+function withKeyRange<T extends object>(
+  key: string,
+  { prefix = false, ...fields }: T & KeyRangeOptions,
+) {
+  if (!prefix) return { ...fields, key }
+  // In etcd, "\0" is the smallest key, and as a range end it means no upper bound.
   return key === ''
-    ? { ...more, key: '\0', rangeEnd: '\0' }
-    : { ...more, key, rangeEnd: after(key) }
+    ? { ...fields, key: '\0', rangeEnd: '\0' }
+    : { ...fields, key, rangeEnd: prefixRangeEnd(key) }
 }
 
-/** The first text behind all that begin so: UTF-8 has the order of its characters. */
-function after(prefix: string): string {
+/**
+ * Returns the range end for a prefix. Incrementing the last code point works because UTF-8
+ * preserves code point order.
+ */
+function prefixRangeEnd(prefix: string): string {
   const last = [...prefix].at(-1) ?? ''
   return prefix.slice(0, -last.length) + String.fromCodePoint((last.codePointAt(0) ?? 0) + 1)
 }
 
-function messageOf({ compare = [], success = [], failure = [] }: Transaction): Draft<'TxnRequest'> {
+function toTxnRequest({
+  compare = [],
+  success = [],
+  failure = [],
+}: Transaction): MessageInit<'TxnRequest'> {
   return {
     compare: compare.map(({ is = '=', ...condition }) => ({
       ...condition,
       result: RESULTS.indexOf(is),
       target: TARGETS.findIndex((target) => target in condition),
     })),
-    success: success.map(operationOf),
-    failure: failure.map(operationOf),
+    success: success.map(toRequestOp),
+    failure: failure.map(toRequestOp),
   }
 }
 
-function operationOf(operation: Operation): Draft<'RequestOp'> {
+function toRequestOp(operation: Operation): MessageInit<'RequestOp'> {
   if ('put' in operation) return { requestPut: operation.put }
   if ('get' in operation) return { requestRange: operation.get }
   if ('delete' in operation) return { requestDeleteRange: operation.delete }
-  return { requestTxn: messageOf(operation.txn) }
+  return { requestTxn: toTxnRequest(operation.txn) }
 }
 
-async function* changesOf(
-  answers: AsyncIterable<Message<'WatchResponse'>>,
-): AsyncGenerator<Change, void, undefined> {
-  for await (const answer of answers) {
-    refuseCanceled(answer)
-    for (const { type, kv } of answer.events) {
+async function* toWatchEvents(
+  responses: AsyncIterable<Message<'WatchResponse'>>,
+): AsyncGenerator<WatchEvent, void, undefined> {
+  for await (const response of responses) {
+    throwIfCanceled(response)
+    for (const { type, kv } of response.events) {
       const { key = '', value = '', modRevision: revision = 0 } = kv ?? {}
       yield { type: type === 1 ? 'delete' : 'put', key, value, revision }
     }
   }
 }
 
-function refuseCanceled({
+function throwIfCanceled({
   canceled,
   cancelReason,
   compactRevision,
 }: Message<'WatchResponse'>): void {
   if (!canceled) return
   const compacted = 'etcdserver: mvcc: required revision has been compacted'
-  throw new CallFailed({ code: 11, text: compactRevision > 0 ? compacted : cancelReason })
+  throw new RpcError({ code: 11, text: compactRevision > 0 ? compacted : cancelReason })
 }
 
-/** A message with all its texts changed: ids are ASCII and stay as they are. */
-function mapTexts<T>(value: T, change: (text: string) => string): T {
+/**
+ * Applies `change` to every string in a message. IDs are ASCII, so UTF-8 conversion leaves them
+ * unchanged.
+ */
+function mapStrings<T>(value: T, change: (text: string) => string): T {
   if (typeof value === 'string') return change(value) as T
-  if (Array.isArray(value)) return value.map((item) => mapTexts(item, change)) as T
+  if (Array.isArray(value)) return value.map((item) => mapStrings(item, change)) as T
   if (typeof value !== 'object' || value === null) return value
-  const fields = Object.entries(value).map(([name, field]) => [name, mapTexts(field, change)])
+  const fields = Object.entries(value).map(([name, field]) => [name, mapStrings(field, change)])
   return Object.fromEntries(fields) as T
 }

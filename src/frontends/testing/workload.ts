@@ -1,22 +1,31 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 
-/** One request of a client to the key space: plain data. */
+/** One v2 API request of a workload. */
 export interface WorkloadRequest {
-  /** Which client makes it, from 1. Client n asks machine n. */
+  /** Number of the client, starting at 1. Client n sends its requests to machine n. */
   readonly client: number
-  /** How long the client waits after its last answer. */
+  /** Delay after the client's previous response, in microseconds. */
   readonly after: SimTime
   readonly method: 'GET' | 'PUT' | 'DELETE'
-  /** With its query: `/a?quorum=true`. */
+  /** The key with an optional query string: `/a?quorum=true`. */
   readonly key: string
-  /** As a form: `value=1`; empty without one. */
+  /** Form-encoded body, such as `value=1`. Empty for none. */
   readonly body: string
 }
 
-/** What clients ask, each one thing after the other, and all at once. */
+/**
+ * The requests of several clients. Each client sends its own in order, and the clients run
+ * concurrently.
+ */
 export type Workload = readonly WorkloadRequest[]
 
-/** `client 1 after 0.3s: PUT /a value=1`. */
-export const sayRequest = ({ client, after, method, key, body }: WorkloadRequest): string =>
+/** Formats a request for a counterexample: `client 1 after 0.3s: PUT /a value=1`. */
+export const formatWorkloadRequest = ({
+  client,
+  after,
+  method,
+  key,
+  body,
+}: WorkloadRequest): string =>
   `client ${client} after ${formatDuration(after)}: ${method} ${key}${body === '' ? '' : ` ${body}`}`

@@ -5,63 +5,87 @@ import {
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
 import { checkV3Linearizability } from '../../analysis/linearizability/v3-checker.ts'
 import { throwIssue } from '../../base/errors.ts'
+import { formatDuration } from '../../base/text/duration.ts'
 import { minutes, type SimTime, seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import { currentLife, type Life, refuseOutside, runInLife } from './app-context.ts'
-import { isUp, sayStanding, sayWaited, urlOf } from './cluster.ts'
-import type { FaultPlan } from './fault-plan.ts'
-import { etcd3Options, type SimulatedEtcd3 } from './grpc/etcd3.ts'
-import { type Answer, type AskStep, ask, type EtcdctlStep, type Printed } from './request.ts'
-import type { Stage } from './scheduler.ts'
+import {
+  type AppInstance,
+  currentAppInstance,
+  runInAppInstance,
+  throwOutsideApp,
+} from './app-context.ts'
+import { clientUrl, formatClusterStatus, isClusterUp } from './cluster.ts'
+import type { FaultInjector } from './fault-injector.ts'
+import { createEtcd3Options, type SimulatedEtcd3 } from './grpc/etcd3.ts'
+import {
+  type EtcdctlResult,
+  type EtcdctlStep,
+  type HttpResult,
+  type RequestStep,
+  runRequestStep,
+} from './request.ts'
+import type { Scheduler } from './scheduler.ts'
 import { sleep } from './timers.ts'
 import { V3Client, type V3Options } from './v3.ts'
 import type { Workload } from './workload.ts'
 
-/** What code on a machine finds around itself, for code that takes its surroundings as arguments. */
-export interface Client {
-  /** As everywhere, but made from this machine. */
+/**
+ * The network, clock and PRNG of a simulated machine, for code that takes its dependencies as
+ * arguments.
+ */
+export interface AppContext {
+  /** The standard `fetch`, sending from this machine. */
   readonly fetch: typeof fetch
-  /** Resolves after a span, such as `seconds(2)`. */
-  sleep(span: SimTime): Promise<void>
-  /** Milliseconds since 1970 on the machine's clock, as `Date.now()`. */
+  /** Resolves after a duration in microseconds, such as `seconds(2)`. */
+  sleep(duration: SimTime): Promise<void>
+  /** Returns milliseconds since the Unix epoch on the machine's clock, like `Date.now()`. */
   now(): number
-  /** A fraction from 0 up to 1, as `Math.random()`. */
+  /** Returns a pseudorandom number in [0, 1), like `Math.random()`. */
   random(): number
-  /** Aborted when this code is over: by its end, a power cut, or the end of `live`. */
+  /**
+   * Aborted when the application returns, its machine loses power, or the duration of `runApp`
+   * elapses.
+   */
   readonly signal: AbortSignal
 }
 
-/** Code of one's own on a machine. What it gives is awaited. */
-export type App = (machine: string, client: Client) => unknown
+/** Application code to run on a machine. A returned promise is awaited. */
+export type App = (machine: string, client: AppContext) => unknown
 
-/** Where and how long code runs. */
-export interface LiveOptions {
-  /** All machines when left out; `operator` is a host without etcd. */
+/** Options of `World.runApp`. */
+export interface RunAppOptions {
+  /** The hosts to run on. `operator` is a host without etcd. Default: all machines. */
   readonly on?: readonly string[]
-  /** Code that has not ended by then just stops, as most servers never end; a minute when left out. */
-  readonly lasts?: SimTime
-  /** True when left out: after a power cut the code begins anew, and its old promises never settle. */
+  /**
+   * Time in microseconds after which code that is still running is stopped, without an error.
+   * Default: 1 minute.
+   */
+  readonly duration?: SimTime
+  /**
+   * Whether the application starts again when its machine reboots. Promises from before a crash
+   * never settle. Default: true.
+   */
   readonly restarts?: boolean
 }
 
-/** What a world is made of. */
+/** The components that `simulate` assembles into a `World`. */
 export interface WorldParts {
   readonly run: Simulation
-  readonly faults: FaultPlan
-  readonly stage: Stage
-  /** Throws when an invariant is broken that may not. */
-  readonly judge: () => void
+  readonly faults: FaultInjector
+  readonly scheduler: Scheduler
+  /** Throws if an invariant is violated that the test does not allow. */
+  readonly checkInvariants: () => void
 }
 
-/** How long a cluster may take until it is up, or has recovered. */
-const TIMEOUT = minutes(1)
-/** A leader that lasts this long is not about to be deposed by machines that have just come back. */
-const CALM = seconds(5)
-/** How often it is looked whether the cluster is up. */
-const GLANCE = seconds(0.05)
+/** Default time for a cluster to start or recover, and default duration of `runApp`. */
+const DEFAULT_TIMEOUT_US = minutes(1)
+/** A leader that lasts this long will not be deposed by members that have just rejoined. */
+const STABLE_PERIOD_US = seconds(5)
+/** Interval between checks of whether the cluster is up. */
+const POLL_INTERVAL_US = seconds(0.05)
 
 /**
- * A cluster under test, in virtual time.
+ * A simulated cluster under test, running in virtual time.
  *
  * @example
  * ```ts
@@ -69,182 +93,199 @@ const GLANCE = seconds(0.05)
  * import { simulate } from 'etcdsim/testing'
  *
  * await simulate(3, { seed: 7 }, async (world) => {
- *   await world.live(async (me) => {
+ *   await world.runApp(async (machine) => {
  *     const etcd = new Etcd3(world.etcd3())
- *     await etcd.put(`machines/${me}`).value('up')
+ *     await etcd.put(`machines/${machine}`).value('up')
  *   })
- *   const { output } = world.ask({ etcdctl: 'get machines/ --prefix --keys-only' })
+ *   const { output } = world.request({ etcdctl: 'get machines/ --prefix --keys-only' })
  *   if (!output.includes('machines/m3')) throw new Error(`m3 is missing: ${output}`)
  * })
  * ```
  */
 export class World {
-  readonly run: Simulation
+  /** The underlying simulation, for inspecting state and applying actions. */
+  readonly simulation: Simulation
   /** Names of the machines: m1, m2, ... */
   readonly machines: readonly string[]
-  private readonly faults: FaultPlan
-  private readonly stage: Stage
-  private readonly judge: () => void
-  private readonly asked = new Set<string>()
+  private readonly faults: FaultInjector
+  private readonly scheduler: Scheduler
+  private readonly checkInvariants: () => void
+  private readonly requestIds = new Set<string>()
 
-  constructor({ run, faults, stage, judge }: WorldParts) {
-    this.judge = judge
-    this.run = run
+  constructor({ run, faults, scheduler, checkInvariants }: WorldParts) {
+    this.checkInvariants = checkInvariants
+    this.simulation = run
     this.faults = faults
-    this.stage = stage
+    this.scheduler = scheduler
     this.machines = run.scenario.machines.map(({ name }) => name)
   }
 
   /**
-   * Where clients find a machine's etcd: `http://10.10.10.1:2379`.
-   *
+   * Returns the client URL of a machine's etcd, such as `http://10.10.10.1:2379`.
    * @throws {SimError} TESTING_UNKNOWN_MACHINE.
    */
   url(machine: string): string {
-    return urlOf(this.run.scenario, machine)
+    return clientUrl(this.simulation.scenario, machine)
   }
 
   /**
-   * What leads the npm client `etcd3` to this cluster: its hosts, and a way that needs no socket. The client runs
-   * unchanged inside `live`, its deadlines, retries and leases in virtual time. Other programs on `@grpc/grpc-js` can
-   * use `grpcOptions` alone.
-   *
-   * @param own Options that the program has besides; only its hosts are replaced.
-   * @throws {SimError} TESTING_NO_VERSION_3.
+   * Returns options that connect the npm client `etcd3` to this cluster without sockets. The client
+   * runs unchanged inside `runApp`, with its deadlines, retries and lease keep-alives in virtual
+   * time. Other clients built on `@grpc/grpc-js` need only `grpcOptions`.
+   * @param options Additional client options. All are kept except `hosts`.
+   * @throws {SimError} TESTING_NO_V3_API for etcd 0.4.
    */
-  etcd3<O extends object>(own?: O): O & SimulatedEtcd3 {
-    this.refuseOldEdition()
+  etcd3<O extends object>(options?: O): O & SimulatedEtcd3 {
+    this.requireV3Api()
     const hosts = this.machines.map((machine) => this.url(machine))
-    return etcd3Options(hosts, own ?? ({} as O))
+    return createEtcd3Options(hosts, options ?? ({} as O))
   }
 
   /**
-   * A client of one member for keys of version 3, without any package: for code inside `live`.
-   *
-   * @throws {SimError} TESTING_UNKNOWN_MACHINE, TESTING_NO_VERSION_3; TESTING_NO_LIVE_CODE outside of `live`.
+   * Returns a built-in v3 API client for the member on one machine. Call it inside `runApp`.
+   * @throws {SimError} TESTING_UNKNOWN_MACHINE; TESTING_NO_V3_API for etcd 0.4; TESTING_OUTSIDE_APP
+   *   outside `runApp`.
    */
   v3(machine: string, options: V3Options = {}): V3Client {
-    this.refuseOldEdition()
-    return new V3Client(currentLife() ?? refuseOutside(), new URL(this.url(machine)).host, options)
+    this.requireV3Api()
+    return new V3Client(
+      currentAppInstance() ?? throwOutsideApp(),
+      new URL(this.url(machine)).host,
+      options,
+    )
   }
 
   /**
-   * Asks in the words of stories; time passes until the client has its answer.
-   *
-   * @throws {SimError} what `parseSteps` refuses; TESTING_LIVE_CODE while `live` runs.
+   * Sends a request or runs an etcdctl command, written as a scenario step, and advances virtual
+   * time until it completes (at most five minutes).
+   * @throws {SimError} If the step is invalid; TESTING_APP_RUNNING while `runApp` is in progress.
    */
-  ask(step: EtcdctlStep): Printed
-  ask(step: AskStep): Answer
-  ask(step: AskStep | EtcdctlStep): Answer | Printed {
-    this.refuseInLive('ask')
-    return ask({ run: this.run, faults: this.faults, asked: this.asked }, step)
+  request(step: EtcdctlStep): EtcdctlResult
+  request(step: RequestStep): HttpResult
+  request(step: RequestStep | EtcdctlStep): HttpResult | EtcdctlResult {
+    this.requireNoRunningApp('request')
+    return runRequestStep(
+      { run: this.simulation, faults: this.faults, usedIds: this.requestIds },
+      step,
+    )
   }
 
   /**
-   * Lets time pass.
-   *
-   * @throws {Error} soon after an invariant is broken: what comes then would only hide it.
+   * Advances virtual time by a duration in microseconds.
+   * @throws {Error} Soon after an invariant is violated, so that later events do not obscure the
+   *   cause.
    */
-  pass(span: SimTime): void {
-    this.refuseInLive('pass')
-    const by = this.run.now + span
-    // Long times are passed in long steps: quiet ones are leapt over.
-    for (let step = seconds(1); this.run.now < by; step *= 2) {
-      this.faults.advance(Math.min(by, this.run.now + step))
-      this.judge()
+  advance(duration: SimTime): void {
+    this.requireNoRunningApp('advance')
+    const by = this.simulation.now + duration
+    // Double the step each time, so that long idle periods can be fast-forwarded.
+    for (let step = seconds(1); this.simulation.now < by; step *= 2) {
+      this.faults.advance(Math.min(by, this.simulation.now + step))
+      this.checkInvariants()
     }
   }
 
   /**
-   * Ends all faults, also those to come, and powers all machines on. Then time passes until there is one cluster
-   * again that is still one five seconds later.
-   *
-   * @throws {Error} when it takes longer than `within`, a minute when left out; it says who stands how.
+   * Heals all faults, cancels the pending ones and powers on every machine. Then advances virtual
+   * time until the cluster is up and has stayed up for five seconds.
+   * @param within Time allowed for recovery, in microseconds. Default: 1 minute.
+   * @throws {Error} If the cluster does not recover in time. The message gives the state of each
+   *   machine.
    */
-  settle(within: SimTime = TIMEOUT): void {
-    this.refuseInLive('settle')
-    const { run } = this
-    this.faults.endAll()
-    // What is done takes a microsecond.
-    this.faults.advance(run.now + 1)
-    const by = run.now + within
-    for (let calmSince = run.now; run.now < calmSince + CALM; ) {
-      if (!isUp(run, 0)) calmSince = run.now + GLANCE
-      if (calmSince > by) {
-        throw new Error(`The cluster has not recovered ${sayWaited(within)}: ${sayStanding(run)}.`)
+  healAndWait(within: SimTime = DEFAULT_TIMEOUT_US): void {
+    this.requireNoRunningApp('healAndWait')
+    const { simulation } = this
+    this.faults.healAll()
+    // The healing actions take effect 1 µs later.
+    this.faults.advance(simulation.now + 1)
+    const by = simulation.now + within
+    for (let stableSince = simulation.now; simulation.now < stableSince + STABLE_PERIOD_US; ) {
+      if (!isClusterUp(simulation, 0)) stableSince = simulation.now + POLL_INTERVAL_US
+      if (stableSince > by) {
+        throw new Error(
+          `The cluster did not recover within ${formatDuration(within)}: ${formatClusterStatus(simulation)}.`,
+        )
       }
-      this.faults.advance(run.now + GLANCE)
+      this.faults.advance(simulation.now + POLL_INTERVAL_US)
     }
   }
 
   /**
-   * Runs code on machines, all at once, in virtual time. `fetch`, `node:http`, timers, `Date` and chance are the
-   * simulation's inside it. Ends when all of it has ended, or at its time.
-   *
-   * @throws what escapes from the code. An error says so when it waits for something outside of the simulation.
+   * Runs `app` concurrently on each machine, in virtual time. Inside it, `fetch`, `node:http`,
+   * timers, `Date` and random numbers are simulated. Resolves when every instance has returned or
+   * the duration has elapsed.
+   * @throws An error that the application does not catch, or an error if it waits for something
+   *   outside the simulation.
    */
-  live(app: App, options: LiveOptions = {}): Promise<void> {
-    const { on = this.machines, lasts = TIMEOUT, restarts = true } = options
+  runApp(app: App, options: RunAppOptions = {}): Promise<void> {
+    const { on = this.machines, duration = DEFAULT_TIMEOUT_US, restarts = true } = options
     for (const machine of on) if (machine !== 'operator') this.url(machine)
-    const until = this.run.now + lasts
-    const code = (life: Life) => app(life.machine, clientOf(life))
-    const parts = on.map((machine) => this.stage.play({ machine, code, until, restarts }))
-    const all = Promise.all(parts).then(() => undefined)
-    // Who does not await it hears of its failure at the end of the test.
+    const until = this.simulation.now + duration
+    const code = (instance: AppInstance) => app(instance.machine, createAppContext(instance))
+    const instances = on.map((machine) => this.scheduler.start({ machine, code, until, restarts }))
+    const all = Promise.all(instances).then(() => undefined)
+    // If the caller does not await the promise, `simulate` reports the failure at the end of the
+    // test.
     all.catch(() => undefined)
     return all
   }
 
   /**
-   * A claim inside live code. What it throws fails the test, even if the code around it catches all errors, as
-   * loops that try again do.
+   * Runs an assertion inside application code. If it throws, the test fails even if the application
+   * catches the error, as retry loops do.
    */
-  check(claim: () => void): void {
+  check(assertion: () => void): void {
     try {
-      claim()
+      assertion()
     } catch (value) {
-      this.stage.failure ??= { value }
+      this.scheduler.failure ??= { value }
       throw value
     }
   }
 
-  /** Lets clients ask what a workload says, from a host without etcd; whether they are answered is theirs to hear. */
-  play(workload: Workload, options: Pick<LiveOptions, 'lasts'> = {}): Promise<void> {
+  /**
+   * Runs a workload from the host `operator`. Failed requests are ignored; use `linearizability` to
+   * check the responses.
+   */
+  runWorkload(workload: Workload, options: Pick<RunAppOptions, 'duration'> = {}): Promise<void> {
     const clients = new Set(workload.map(({ client }) => client))
-    const playOne = async (client: number, { sleep, fetch }: Client): Promise<void> => {
+    const runClient = async (client: number, { sleep, fetch }: AppContext): Promise<void> => {
       const url = `${this.url(this.machines[client - 1] ?? `m${client}`)}/v2/keys`
-      for (const { after, method, key, body } of workload.filter((one) => one.client === client)) {
+      for (const { after, method, key, body } of workload.filter(
+        (request) => request.client === client,
+      )) {
         await sleep(after)
         const form = body === '' ? {} : { body: new URLSearchParams(body) }
         const signal = AbortSignal.timeout(10_000)
         await fetch(`${url}${key}`, { method, ...form, signal })
-          .then((answer) => answer.text())
+          .then((response) => response.text())
           .catch(() => undefined)
       }
     }
-    const app: App = (_, client) => Promise.all([...clients].map((one) => playOne(one, client)))
-    return this.live(app, { ...options, on: ['operator'] })
+    const app: App = (_, client) => Promise.all([...clients].map((id) => runClient(id, client)))
+    return this.runApp(app, { ...options, on: ['operator'] })
   }
 
   /**
-   * Whether one key space for each API could have given all answers that clients got so far, for edition 3.4.
+   * Checks whether the v2 and v3 client histories so far are linearizable. For etcd 3.4.
    *
-   * @param options With `staleReads` a plain read of the v2 API may show what was once true: a member answers it
-   * alone. Reads of version 3 say by themselves whether they may. An `etcdctl` that asks the member on its own machine
-   * leaves no trace: where one has written, let it ask another's, as `{ etcdctl: { run, via: 'operator', to: 'm1' } }`.
+   * An `etcdctl` command sent to the member on its own machine is not recorded in the history. Send
+   * writes from another host: `{ etcdctl: { run, from: 'operator', to: 'm1' } }`.
+   *
+   * @param options `staleReads` allows v2 reads without `quorum=true` to return old values, since a
+   *   member serves them locally. Default: false. A v3 read may be stale only if it is
+   *   serializable.
    */
   linearizability(options: { readonly staleReads?: boolean } = {}): LinearizabilityResult {
-    const members = this.run.members()
-    const keys = checkV3Linearizability(this.run.trace, { members })
-    if (keys.kind !== 'linearizable') return keys
-    const old = this.oldLinearizability(options)
-    return old.kind === 'linearizable'
-      ? { ...old, operations: old.operations + keys.operations }
-      : old
+    const members = this.simulation.members()
+    const v3 = checkV3Linearizability(this.simulation.trace, { members })
+    if (v3.kind !== 'linearizable') return v3
+    const v2 = this.v2Linearizability(options)
+    return v2.kind === 'linearizable' ? { ...v2, operations: v2.operations + v3.operations } : v2
   }
 
-  private oldLinearizability({ staleReads = false }): LinearizabilityResult {
-    const history = clientHistory(this.run.trace)
+  private v2Linearizability({ staleReads = false }): LinearizabilityResult {
+    const history = clientHistory(this.simulation.trace)
     if (staleReads) return checkV2Linearizability(history)
     const operations = history.operations.map((operation) => {
       const { method, url } = operation
@@ -254,51 +295,55 @@ export class World {
     return checkV2Linearizability({ ...history, operations })
   }
 
-  private refuseOldEdition(): void {
-    if (this.run.scenario.edition !== '0.4') return
+  private requireV3Api(): void {
+    if (this.simulation.scenario.etcdVersion !== '0.4') return
     throwIssue({
-      code: 'TESTING_NO_VERSION_3',
-      message: 'The members of edition 0.4 have no keys of version 3.',
-      hint: "Use fetch with world.url(), or a cluster of edition '3.4'.",
+      code: 'TESTING_NO_V3_API',
+      message: 'etcd 0.4 has no v3 API.',
+      hint: "Use fetch with world.url(), or set etcdVersion to '3.4'.",
     })
   }
 
-  private refuseInLive(word: string): void {
-    if (currentLife() === undefined && !this.stage.isBusy) return
+  private requireNoRunningApp(method: string): void {
+    if (currentAppInstance() === undefined && !this.scheduler.isBusy) return
     throwIssue({
-      code: 'TESTING_LIVE_CODE',
-      message: `world.${word}() lets time pass, while code runs on the machines.`,
-      hint: 'Use fetch and timers in the code, or await live() first.',
+      code: 'TESTING_APP_RUNNING',
+      message: `world.${method}() advances virtual time and cannot be called while an application is running.`,
+      hint: 'Await world.runApp() first, or use fetch and timers inside the application.',
     })
   }
 }
 
-function clientOf(life: Life): Client {
+function createAppContext(instance: AppInstance): AppContext {
   return {
-    fetch: (input, init) => runInLife(life, () => fetch(input, init)),
-    sleep: (span) => sleep(life, span / 1000),
-    now: () => Math.floor(life.wallClock() / 1000),
-    random: () => life.random(),
-    signal: life.over,
+    fetch: (input, init) => runInAppInstance(instance, () => fetch(input, init)),
+    sleep: (duration) => sleep(instance, duration / 1000),
+    now: () => Math.floor(instance.wallClock() / 1000),
+    random: () => instance.random(),
+    signal: instance.signal,
   }
 }
 
 /**
- * Lets time pass until the cluster of a run is up.
- *
- * @param atLeast Members that there must be.
- * @throws {Error} when a minute after the last boot there is none, or an invariant is broken.
+ * Advances virtual time until the cluster is up with at least `minMembers` members.
+ * @throws {Error} If it is not up one minute after the last boot, or an invariant is violated.
  */
-export function awaitCluster({ run, faults, judge }: WorldParts, atLeast: number): void {
+export function waitForCluster(
+  { run, faults, checkInvariants }: WorldParts,
+  minMembers: number,
+): void {
   const { machines } = run.scenario
   if (machines.every(({ bare }) => bare)) return
-  const by = Math.max(...machines.map(({ bootsAt }) => bootsAt ?? 0)) + TIMEOUT
-  const least = Math.max(1, atLeast)
-  for (; !isUp(run, least); faults.advance(run.now + GLANCE)) {
-    judge()
+  const by = Math.max(...machines.map(({ bootAt }) => bootAt ?? 0)) + DEFAULT_TIMEOUT_US
+  const required = Math.max(1, minMembers)
+  for (; !isClusterUp(run, required); faults.advance(run.now + POLL_INTERVAL_US)) {
+    checkInvariants()
     if (run.now >= by) {
-      const hint = run.members().length === 0 ? " Say `from: 'power-on'` where none is wanted." : ''
-      throw new Error(`There is no cluster ${sayWaited(run.now)}: ${sayStanding(run)}.${hint}`)
+      const hint =
+        run.members().length === 0 ? " If the test needs no cluster, set `from: 'power-on'`." : ''
+      throw new Error(
+        `No cluster formed within ${formatDuration(run.now)}: ${formatClusterStatus(run)}.${hint}`,
+      )
     }
   }
 }

@@ -1,71 +1,74 @@
-import { storyAfter } from '../../harness/scenario/lessons.ts'
-import { sayFault } from './fault.ts'
-import { choicesAt } from './fault-menu.ts'
-import { sheet } from './header.tsx'
-import { back, breakNow, load, next } from './player.ts'
-import { type Guess as GuessAsked, guess, isAsked, sayGuess } from './quiz.ts'
+import { findNextScenario } from '../../harness/scenario/lessons.ts'
+import { formatFault } from './fault.ts'
+import { suggestFaults } from './fault-menu.ts'
+import { openDialog } from './header.tsx'
+import { injectFault, load, nextStep, previousStep } from './player.ts'
+import { formatQuizResult, isQuizPending, type Quiz, quiz } from './quiz.ts'
 import {
-  ask,
-  asTold,
+  activeTab,
+  currentFrame,
+  currentRun,
   cursor,
-  playback,
-  focus,
-  here,
+  defaultRunSpec,
+  faultPreview,
+  focusedMachine,
+  formatTime,
   isBusy,
   isDockOpen,
-  picture,
-  preview,
-  reel,
-  formatTime,
-  tab,
+  playback,
+  runSpec,
+  stepIndex,
 } from './state.ts'
 
-/** The subtitle of the film and the way on, or the question what should break. */
-export function Story() {
-  const isBreaking = preview.value !== undefined
+/** Shows the current caption and the playback controls, or the fault menu while it is open. */
+export function CaptionBar() {
+  const isChoosingFault = faultPreview.value !== undefined
   return (
-    <section class={isBreaking ? 'story breaking' : 'story'} aria-label="Story">
-      {isBreaking ? <Break /> : <Say />}
-      <div class="go">
-        {isBreaking ? (
-          <button type="button" class="break" onClick={stopBreaking}>
+    <section
+      class={isChoosingFault ? 'caption-bar choosing-fault' : 'caption-bar'}
+      aria-label="Narration"
+    >
+      {isChoosingFault ? <FaultMenu /> : <Caption />}
+      <div class="controls">
+        {isChoosingFault ? (
+          <button type="button" class="inject" onClick={closeFaultMenu}>
             Cancel
           </button>
         ) : (
-          <Steps />
+          <PlaybackControls />
         )}
       </div>
     </section>
   )
 }
 
-function Steps() {
-  const isOver = cursor.value === playback.value.pictures.length - 1
-  const after = storyAfter(ask.value.story)
-  const goOn = (): void => {
-    if (after === undefined) sheet.value = 'stories'
-    else void load(asTold(after))
+function PlaybackControls() {
+  const isOver = cursor.value === playback.value.frames.length - 1
+  const following = findNextScenario(runSpec.value.scenarioName)
+  const openNextScenario = (): void => {
+    if (following === undefined) openDialog.value = 'scenarios'
+    else void load(defaultRunSpec(following))
   }
   return (
     <>
-      <button type="button" class="break" onClick={askWhatBreaks}>
-        Break something
+      <button type="button" class="inject" onClick={openFaultMenu}>
+        Inject a fault
       </button>
       <button
         type="button"
         class="back"
-        aria-label="Back"
+        aria-label="Previous step"
         disabled={cursor.value === 0}
-        onClick={back}
+        onClick={previousStep}
       >
         ←
       </button>
       {isOver ? (
-        <button type="button" class="next" onClick={goOn}>
-          {after === undefined ? 'All stories' : 'Next story'} <span class="key">→</span>
+        <button type="button" class="next" onClick={openNextScenario}>
+          {following === undefined ? 'All scenarios' : 'Next scenario'} <span class="key">→</span>
         </button>
       ) : (
-        <button type="button" class="next" onClick={next}>
+        <button type="button" class="next" onClick={nextStep}>
           Next step <span class="key">→</span>
         </button>
       )}
@@ -73,81 +76,86 @@ function Steps() {
   )
 }
 
-/** Asks what should break, in the sentence's place. */
-export function askWhatBreaks(): void {
-  preview.value = null
+export function openFaultMenu(): void {
+  faultPreview.value = null
 }
 
-/** Goes back to the story as it was. */
-export function stopBreaking(): void {
-  preview.value = undefined
-  if (tab.value === 'reach') tab.value = 'journal'
+export function closeFaultMenu(): void {
+  faultPreview.value = undefined
+  if (activeTab.value === 'network') activeTab.value = 'journal'
 }
 
-/** Everything that can be broken stands in the dock, which narrow windows keep closed. */
-function showAll(): void {
-  tab.value = 'reach'
+/** Opens the Network tab, which offers every fault. On narrow windows the dock starts closed. */
+function showAllFaults(): void {
+  activeTab.value = 'network'
   isDockOpen.value = true
 }
 
-function Say() {
-  const { title, why, remember, isCut } = reel.value
-  const stop = playback.value.stops[here.value]
-  const isOver = cursor.value === playback.value.pictures.length - 1
-  // Before anything has happened: what it is all about.
-  if (stop === undefined || (cursor.value === 0 && why !== '')) {
-    return <Sentence text={why === '' ? title : why} note="" />
+function Caption() {
+  const { title, description, takeaway, isTruncated } = currentRun.value
+  const stop = playback.value.stops[stepIndex.value]
+  const isOver = cursor.value === playback.value.frames.length - 1
+  // The first frame shows the scenario's description.
+  if (stop === undefined || (cursor.value === 0 && description !== '')) {
+    return <CaptionText text={description === '' ? title : description} note="" />
   }
-  const { say, note, clauses } = stop
-  const clause = clauses.findLast(({ seq }) => seq <= picture.value.seq)?.text
-  const isTold = ask.value.faults.every(({ does }) => does === 'type')
-  const asked = guess.value
-  if (asked !== null && isAsked.value) return <Guess say={say} guess={asked} />
-  const isGuessed = asked !== null && (isOver || asked.step === here.value)
-  const end = isCut
-    ? `So much happens that the film ends here, at ${formatTime(picture.value.t)}.`
-    : isTold && remember
-  const last = (isGuessed && sayGuess(asked, isOver)) || (isOver && end) || ''
-  const more = note && `In reality: ${note}`
-  return <Sentence text={say} clause={clause} note={last || more} isLast={last !== ''} />
+  const { text: caption, note, clauses } = stop
+  const clause = clauses.findLast(({ seq }) => seq <= currentFrame.value.seq)?.text
+  const isUnmodified = runSpec.value.faults.every(({ action }) => action === 'command')
+  const question = quiz.value
+  if (question !== null && isQuizPending.value)
+    return <QuizPrompt caption={caption} quiz={question} />
+  const showsQuizResult = question !== null && (isOver || question.step === stepIndex.value)
+  const end = isTruncated
+    ? `Playback stops at ${formatTime(currentFrame.value.t)} because the run has too many events.`
+    : isUnmodified && takeaway
+  const last = (showsQuizResult && formatQuizResult(question, isOver)) || (isOver && end) || ''
+  const actualNote = note && `Actual behaviour: ${note}`
+  return (
+    <CaptionText text={caption} clause={clause} note={last || actualNote} isLast={last !== ''} />
+  )
 }
 
-/** A question about what will come, in the sentence's place; going on without an answer is fine. */
-function Guess({ say, guess: asked }: { say: string; guess: GuessAsked }) {
+/** Asks the quiz question in place of the caption. The user may continue without answering. */
+function QuizPrompt({ caption, quiz: question }: { caption: string; quiz: Quiz }) {
   return (
     <div>
-      <p class="say" data-testid="say" tabIndex={-1}>
-        {say} Who will lead then?
+      <p class="caption" data-testid="caption" tabIndex={-1}>
+        {caption} Who becomes leader?
       </p>
       <p class="faults">
-        {asked.answers.map((said) => (
-          <button type="button" key={said} onClick={() => (guess.value = { ...asked, said })}>
-            {said}
+        {question.choices.map((prediction) => (
+          <button
+            type="button"
+            key={prediction}
+            onClick={() => (quiz.value = { ...question, prediction })}
+          >
+            {prediction}
           </button>
         ))}
-        <button type="button" class="more" onClick={() => (guess.value = null)}>
-          skip
+        <button type="button" class="more" onClick={() => (quiz.value = null)}>
+          Skip
         </button>
       </p>
     </div>
   )
 }
 
-interface SentenceProps {
+interface CaptionTextProps {
   readonly text: string
-  /** What happens now, as it stands in the text. */
+  /** The part of `text` that describes the current frame. It is highlighted. */
   readonly clause?: string | undefined
   readonly note: string
-  /** True: the note is seen in small windows, too. */
+  /** Whether the note stays visible in small windows. */
   readonly isLast?: boolean
 }
 
-function Sentence({ text, clause, note, isLast }: SentenceProps) {
+function CaptionText({ text, clause, note, isLast }: CaptionTextProps) {
   const [before = '', after = ''] = clause === undefined ? [text] : splitAt(text, clause)
-  const size = text.length > 160 ? 'say longest' : text.length > 90 ? 'say long' : 'say'
+  const size = text.length > 160 ? 'caption longest' : text.length > 90 ? 'caption long' : 'caption'
   return (
     <div aria-live="polite">
-      <p class={size} data-testid="say">
+      <p class={size} data-testid="caption">
         {before}
         {clause !== undefined && <mark key={clause}>{clause}</mark>}
         {after}
@@ -162,29 +170,32 @@ function splitAt(text: string, part: string): readonly [string, string] {
   return begin < 0 ? [text, ''] : [text.slice(0, begin), text.slice(begin + part.length)]
 }
 
-function Break() {
-  const choices = choicesAt(reel.value, { ...picture.value, focus: focus.value })
+function FaultMenu() {
+  const choices = suggestFaults(currentRun.value, {
+    ...currentFrame.value,
+    focus: focusedMachine.value,
+  })
   return (
     <div>
-      <p class="say" tabIndex={-1}>
-        {isBusy.value ? 'One moment …' : 'What should break now?'}
+      <p class="caption" tabIndex={-1}>
+        {isBusy.value ? 'Running …' : 'Choose a fault to inject.'}
       </p>
       <p class="faults">
         {choices.map((choice) => (
           <button
             type="button"
-            key={sayFault(choice)}
+            key={formatFault(choice)}
             disabled={isBusy.value}
-            onPointerEnter={() => (preview.value = choice)}
-            onFocus={() => (preview.value = choice)}
-            onPointerLeave={() => (preview.value = preview.value && null)}
-            onClick={() => void breakNow(choice)}
+            onPointerEnter={() => (faultPreview.value = choice)}
+            onFocus={() => (faultPreview.value = choice)}
+            onPointerLeave={() => (faultPreview.value = faultPreview.value && null)}
+            onClick={() => void injectFault(choice)}
           >
-            {sayFault(choice)}
+            {formatFault(choice)}
           </button>
         ))}
-        <button type="button" class="more" onClick={showAll}>
-          more
+        <button type="button" class="more" onClick={showAllFaults}>
+          More faults
         </button>
       </p>
     </div>

@@ -1,61 +1,69 @@
-import { sayFailure } from '../../analysis/render/format-event.ts'
-import type { Playback, JournalRow } from '../../analysis/render/playback/playback.ts'
+import { formatConnectionFailure } from '../../analysis/render/format-event.ts'
+import type { JournalRow, Playback } from '../../analysis/render/playback/playback.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { Fault } from './fault.ts'
 
-const WORD = 'typed-'
-const KINDS = new Set([
-  ...['client.requested', 'client.responded', 'client.failed'],
-  ...['etcdctl.started', 'etcdctl.output', 'etcdctl.exited'],
+const COMMAND_ID_PREFIX = 'typed-'
+const COMMAND_EVENT_KINDS = new Set([
+  'client.requested',
+  'client.responded',
+  'client.failed',
+  'etcdctl.started',
+  'etcdctl.output',
+  'etcdctl.exited',
 ])
 
-/** What was typed, where, and a name for its answer. */
-export function typedOf({ who }: Fault, position: number) {
-  const [machine = '', ...words] = who.split(' ')
-  return { machine, line: words.join(' '), id: `${WORD}${position}` }
+/** Splits a `command` fault into its machine and command line, and assigns it a request ID. */
+export function parseCommandFault({ target }: Fault, position: number) {
+  const [machine = '', ...words] = target.split(' ')
+  return { machine, line: words.join(' '), id: `${COMMAND_ID_PREFIX}${position}` }
 }
 
-/** Commands of a run as lines of a terminal. */
-export interface Commands {
+/** The commands of a run and their output, as journal rows. */
+export interface CommandLog {
   readonly rows: readonly JournalRow[]
-  /** Numbers of the events that answer what was typed, in its order. */
-  readonly answers: readonly number[]
+  /** For each command that the user entered, the sequence number of its last event. */
+  readonly responseSeqs: readonly number[]
 }
 
-/** What was typed, and each etcdctl of the story itself, with what they printed. */
-export function commandsOf(simulation: Simulation, faults: readonly Fault[]): Commands {
-  const typed = new Map(
+/** Collects the user's commands and the scenario's own etcdctl commands, with their output. */
+export function collectCommands(simulation: Simulation, faults: readonly Fault[]): CommandLog {
+  const commands = new Map(
     faults.map((fault, position) => {
-      const { machine, line, id } = typedOf(fault, position)
+      const { machine, line, id } = parseCommandFault(fault, position)
       return [id, { machine, line }]
     }),
   )
   const printed = new Map<string, string>()
   const rows: JournalRow[] = []
-  const answers = new Map<string, number>()
-  for (const { seq, t, machine, event } of simulation.happened(KINDS)) {
+  const responseSeqs = new Map<string, number>()
+  for (const { seq, t, machine, event } of simulation.eventsOfKind(COMMAND_EVENT_KINDS)) {
     if (!('id' in event) || typeof event.id !== 'string') continue
-    const own = typed.get(event.id)
-    if (own === undefined && !event.kind.startsWith('etcdctl.')) continue
-    const said = sayCommand(event, own?.line, printed.get(event.id) ?? '').trimEnd()
+    const command = commands.get(event.id)
+    if (command === undefined && !event.kind.startsWith('etcdctl.')) continue
+    const output = formatCommandEvent(event, command?.line, printed.get(event.id) ?? '').trimEnd()
     if (event.kind === 'etcdctl.output') {
       printed.set(event.id, (printed.get(event.id) ?? '') + event.text)
     }
-    if (own !== undefined) answers.set(event.id, seq)
-    const at = own?.machine ?? machine
-    if (said !== '' && at !== null) rows.push({ seq, t, machine: at, text: said })
+    if (command !== undefined) responseSeqs.set(event.id, seq)
+    const at = command?.machine ?? machine
+    if (output !== '' && at !== null) rows.push({ seq, t, machine: at, text: output })
   }
-  return { rows, answers: [...answers.values()] }
+  return { rows, responseSeqs: [...responseSeqs.values()] }
 }
 
-/** The command at its beginning, then what it prints. `printed`: what it has printed before. */
-function sayCommand(event: Recorded['event'], line: string | undefined, printed: string): string {
+/** Formats a command event as terminal text. `printed` is the command's output so far. */
+function formatCommandEvent(
+  event: TraceRecord['event'],
+  line: string | undefined,
+  printed: string,
+): string {
   switch (event.kind) {
     case 'client.responded':
       return event.body || `${event.status}`
     case 'client.failed':
-      return `No answer: ${sayFailure(event.failure)}`
+      return `No response: ${formatConnectionFailure(event.failure)}`
     case 'etcdctl.output':
       return event.text
     case 'etcdctl.exited':
@@ -67,8 +75,8 @@ function sayCommand(event: Recorded['event'], line: string | undefined, printed:
   }
 }
 
-/** A film with more lines in the journals of its machines. */
-export function withRows(playback: Playback, rows: readonly JournalRow[]): Playback {
+/** Returns the playback with `rows` merged into its journal, in event order. */
+export function withJournalRows(playback: Playback, rows: readonly JournalRow[]): Playback {
   if (rows.length === 0) return playback
   return { ...playback, journal: [...playback.journal, ...rows].sort((a, b) => a.seq - b.seq) }
 }

@@ -2,50 +2,49 @@ import { type SimTime, seconds } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { FIRST_MACHINE } from '../../world/runtime/hosts.ts'
 
-/** A time in which a machine heard from another one again and again. */
-export interface Hearing {
-  /** The other machine. */
-  readonly who: string
+/** An interval during which a machine kept receiving packets from one peer. */
+export interface ContactInterval {
+  readonly peer: string
   readonly from: SimTime
   readonly to: SimTime
 }
 
-/** By machine, in the order in which they began: what it heard from others. */
-export type Hearings = Readonly<Record<string, readonly Hearing[]>>
+/** Contact intervals by receiving machine, in order of start time. */
+export type ContactIntervals = Readonly<Record<string, readonly ContactInterval[]>>
 
-/** After this long without a word nobody knows any more whether the other one lives. Leaders speak ten times as often. */
-const SILENCE = seconds(1)
+/** A gap longer than this ends a contact interval. It spans at least ten heartbeats. */
+const CONTACT_TIMEOUT_US = seconds(1)
 
-/** When machines heard from each other: all packets that arrived count, also those of which no event tells. */
-export function hearingsOf({ scenario, packets, now }: Simulation): Hearings {
+/** Computes contact intervals from all delivered packets, including those without a trace event. */
+export function computeContactIntervals({ scenario, packets, now }: Simulation): ContactIntervals {
   const names = scenario.machines.map(({ name }) => name)
-  const hearings = new Map<string, { who: string; from: SimTime; to: SimTime }[]>(
+  const contacts = new Map<string, { peer: string; from: SimTime; to: SimTime }[]>(
     names.map((name) => [name, []]),
   )
-  const latest = new Map<number, { who: string; from: SimTime; to: SimTime }>()
+  const latest = new Map<number, { peer: string; from: SimTime; to: SimTime }>()
   let before = 0
-  /** Where nothing changes, the engine leaps over time: then all goes on as it was. */
-  const leapTo = (at: SimTime): void => {
-    if (at - before <= SILENCE) return
-    for (const hearing of latest.values()) {
-      if (before - hearing.to <= SILENCE) hearing.to = at
+  /** Fast-forwarded idle periods record no packets, so open intervals are extended across them. */
+  const extendAcrossIdlePeriod = (at: SimTime): void => {
+    if (at - before <= CONTACT_TIMEOUT_US) return
+    for (const interval of latest.values()) {
+      if (before - interval.to <= CONTACT_TIMEOUT_US) interval.to = at
     }
   }
   for (const { at, from, to, outcome } of packets) {
-    leapTo(at)
+    extendAcrossIdlePeriod(at)
     before = at
-    const who = names[from - FIRST_MACHINE]
-    const heard = hearings.get(names[to - FIRST_MACHINE] ?? '')
-    if (outcome !== 0 || who === undefined || heard === undefined || from === to) continue
+    const peer = names[from - FIRST_MACHINE]
+    const intervals = contacts.get(names[to - FIRST_MACHINE] ?? '')
+    if (outcome !== 0 || peer === undefined || intervals === undefined || from === to) continue
     const pair = (from << 16) | to
     const last = latest.get(pair)
-    if (last !== undefined && at - last.to <= SILENCE) last.to = at
+    if (last !== undefined && at - last.to <= CONTACT_TIMEOUT_US) last.to = at
     else {
-      const hearing = { who, from: at, to: at }
-      latest.set(pair, hearing)
-      heard.push(hearing)
+      const interval = { peer, from: at, to: at }
+      latest.set(pair, interval)
+      intervals.push(interval)
     }
   }
-  leapTo(now)
-  return Object.fromEntries(hearings)
+  extendAcrossIdlePeriod(now)
+  return Object.fromEntries(contacts)
 }

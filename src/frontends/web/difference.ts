@@ -1,26 +1,28 @@
 import { firstDivergence } from '../../analysis/render/divergence.ts'
-import { describe } from '../../analysis/render/format-event.ts'
+import { formatRecord } from '../../analysis/render/format-event.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import type { Recorded } from '../../world/trace/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 
-/** The first event in which two runs differ, in words. */
-export interface Difference {
-  /** Number of the event in both runs. */
+/** The first event at which two runs diverge, formatted for display. */
+export interface RunDifference {
+  /** Sequence number of the event in both runs. */
   readonly seq: number
-  readonly here: string
-  readonly there: string
+  readonly current: string
+  readonly baseline: string
 }
 
-/** Where a run leaves another one; null when both tell the same. */
-export function differenceOf(here: Simulation, there: Simulation): Difference | null {
-  const found = firstDivergence(here.trace, there.trace)
+/** Returns null if the two traces are identical. */
+export function findRunDifference(current: Simulation, baseline: Simulation): RunDifference | null {
+  const found = firstDivergence(current.trace, baseline.trace)
   return found === undefined
     ? null
-    : { seq: found.seq, here: sayEvent(found.left), there: sayEvent(found.right) }
+    : {
+        seq: found.seq,
+        current: formatDivergentEvent(found.left),
+        baseline: formatDivergentEvent(found.right),
+      }
 }
 
-/** With all six digits of its time: chance often moves nothing else. */
-const sayEvent = (recorded: Recorded | null): string =>
-  recorded === null
-    ? 'nothing more happens'
-    : `${(recorded.t / 1e6).toFixed(6)} ${describe(recorded)}`
+/** Prints the time in full, because runs with different seeds often differ only by microseconds. */
+const formatDivergentEvent = (recorded: TraceRecord | null): string =>
+  recorded === null ? 'end of trace' : `${(recorded.t / 1e6).toFixed(6)} ${formatRecord(recorded)}`

@@ -1,2 +1,2 @@
-/** Name of the story's own text among the texts that can be edited. */
-export const STORY = 'story'
+/** The key of the scenario file in `RunSpec.edits`. All other keys are paths of user-data files. */
+export const SCENARIO_FILE = 'scenario'

@@ -1,51 +1,50 @@
-import { stageAsPng, stageAsSvg } from './export-image.ts'
-import { handOut, saveRun } from './player.ts'
+import { renderStagePng, renderStageSvg } from './export-image.ts'
+import { downloadFile, saveRun } from './player.ts'
 
 interface Export {
   readonly name: string
-  readonly what: string
+  readonly description: string
   readonly save: () => unknown
 }
 
 const EXPORTS: readonly Export[] = [
   {
-    name: 'Story',
-    what: 'with all that was done here; etcdsim run plays it',
+    name: 'Scenario',
+    description: 'YAML with your faults and commands, for etcdsim run',
     save: () => saveRun('yaml'),
   },
-  { name: 'Picture', what: 'the machines as they are now, as SVG', save: saveSvg },
-  { name: 'Picture as PNG', what: 'the same, for everything that cannot read SVG', save: savePng },
+  { name: 'SVG image', description: 'of the current frame', save: saveSvg },
+  { name: 'PNG image', description: 'of the current frame', save: savePng },
   {
-    name: 'Events',
-    what: 'one a line, as etcdsim trace prints them',
+    name: 'Trace',
+    description: 'one event per line, as printed by etcdsim trace',
     save: () => saveRun('ndjson'),
   },
   {
     name: 'Recording',
-    what: 'for asciinema, as etcdsim walk tells it',
+    description: 'the output of etcdsim walk, for asciinema',
     save: () => saveRun('cast'),
   },
 ]
 
 function saveSvg(): void {
-  handOut(stageAsSvg(), 'svg')
+  downloadFile(renderStageSvg(), 'svg')
 }
 
 async function savePng(): Promise<void> {
-  const picture = await stageAsPng()
-  if (picture !== null) handOut(picture, 'png')
+  const png = await renderStagePng()
+  if (png !== null) downloadFile(png, 'png')
 }
 
-/** Everything that can be taken along. */
-export function Save() {
+export function ExportDialog() {
   return (
     <>
       <h2>Save</h2>
       <ul class="exports">
-        {EXPORTS.map(({ name, what, save }) => (
+        {EXPORTS.map(({ name, description, save }) => (
           <li key={name}>
             <button type="button" onClick={() => void save()}>
-              {name} <span class="quiet">{what}</span>
+              {name} <span class="quiet">{description}</span>
             </button>
           </li>
         ))}

@@ -1,38 +1,42 @@
-import type { Picture } from '../../analysis/render/playback/frames.ts'
+import type { Frame } from '../../analysis/render/playback/frames.ts'
 import type { Fault } from './fault.ts'
-import type { Reel } from './play.ts'
+import type { PlaygroundRun } from './play.ts'
 
-type Choice = Pick<Fault, 'does' | 'who'>
+type Choice = Pick<Fault, 'action' | 'target'>
 
-/** How many are offered. */
-const MOST = 4
+const MAX_CHOICES = 4
 
-/** The faults that fit a moment, most telling first; the last one always lets a week pass. */
-export function choicesAt({ machines, service }: Reel, picture: Picture): readonly Choice[] {
-  const { actors, islands, cuts, focus } = picture
+/** Suggests faults for a frame, most instructive first. The last choice always skips a week. */
+export function suggestFaults(
+  { machines, service }: PlaygroundRun,
+  frame: Frame,
+): readonly Choice[] {
+  const { actors, isolatedGroups, partitions, focus } = frame
   const names = machines.map(({ name }) => name)
-  const markOf = (name: string): string => actors[name]?.mark ?? 'off'
-  const running = names.filter((name) => markOf(name) !== 'off')
-  const free = running.filter((name) => !islands.flat().includes(name))
-  const leader = free.find((name) => markOf(name) === 'leader')
-  const off = names.find((name) => actors[name]?.word === 'off' && picture.t > 0)
+  const stateOf = (name: string): string => actors[name]?.state ?? 'off'
+  const running = names.filter((name) => stateOf(name) !== 'off')
+  const free = running.filter((name) => !isolatedGroups.flat().includes(name))
+  const leader = free.find((name) => stateOf(name) === 'leader')
+  const off = names.find((name) => actors[name]?.status === 'off' && frame.t > 0)
   const cut = [focus, ...free].find((name) => free.includes(name) && name !== leader)
   const choices: readonly (Choice | undefined)[] = [
-    cuts.length > 0 ? { does: 'heal', who: '' } : undefined,
-    choiceOf('off', leader ?? running[0]),
-    choiceOf('cut', cut ?? leader),
-    service !== null && running.length < names.length ? { does: 'list', who: '' } : undefined,
-    choiceOf('on', off),
-    choiceOf('new', off),
-    choiceOf('cut', leader),
+    partitions.length > 0 ? { action: 'heal', target: '' } : undefined,
+    choiceOf('crash', leader ?? running[0]),
+    choiceOf('isolate', cut ?? leader),
+    service !== null && running.length < names.length
+      ? { action: 'discovery-down', target: '' }
+      : undefined,
+    choiceOf('boot', off),
+    choiceOf('replace', off),
+    choiceOf('isolate', leader),
   ]
   const fitting = choices.filter((choice) => choice !== undefined)
   const distinct = fitting.filter(
-    ({ does, who }, position) =>
-      fitting.findIndex((other) => other.does === does && other.who === who) === position,
+    ({ action, target }, position) =>
+      fitting.findIndex((other) => other.action === action && other.target === target) === position,
   )
-  return [...distinct.slice(0, MOST - 1), { does: 'week', who: '' }]
+  return [...distinct.slice(0, MAX_CHOICES - 1), { action: 'skip-week', target: '' }]
 }
 
-const choiceOf = (does: Choice['does'], who: string | undefined): Choice | undefined =>
-  who === undefined ? undefined : { does, who }
+const choiceOf = (action: Choice['action'], target: string | undefined): Choice | undefined =>
+  target === undefined ? undefined : { action, target }

@@ -2,123 +2,134 @@ import type { SimTime } from '../../base/time.ts'
 import { days } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
 
-/** Something broken, or mended, by whoever watches. Short enough for an address. */
+/** A fault, recovery action or command that the user added to a run. Compact enough for a URL. */
 export interface Fault {
-  /** It happens right after all that happens then. */
+  /** The fault is injected just after all events at this time. */
   readonly at: SimTime
-  readonly does: FaultKind
+  readonly action: FaultKind
   /**
-   * The machine, or two joined by `~` for a link (`way`: for what the first sends to the second); empty where none
-   * is meant. For what is typed: the machine, a blank and the line.
+   * A machine name, or `from~to` for a link. For `command`, the machine name, a space and the
+   * command line. Empty if the action has no target.
    */
-  readonly who: string
+  readonly target: string
 }
 
-/** What can be done. */
 export type FaultKind = (typeof KINDS)[number]
 
 const KINDS = [
-  ...(['off', 'on', 'new', 'cut', 'link', 'way', 'mend', 'heal'] as const),
-  ...(['list', 'list-back', 'week', 'type', 'silence'] as const),
+  'crash',
+  'boot',
+  'replace',
+  'isolate',
+  'partition',
+  'partition-oneway',
+  'heal-link',
+  'heal',
+  'discovery-down',
+  'discovery-up',
+  'skip-week',
+  'command',
+  'inject-bug',
 ] as const
 
-/** The name under which the cuts of a link are healed; `link` as in `Fault.who`, either way round. */
-export const nameOfLink = (link: string): string => link.split('~').sort().join(' and ')
+/** Returns the partition ID for a `from~to` link. Both directions have the same ID. */
+export const linkPartitionId = (link: string): string => link.split('~').sort().join(' and ')
 
-/** How long `week` lasts. */
-export const WEEK = days(7)
+export const WEEK_US = days(7)
 
 /**
- * What a fault does to the world; undefined for a week that passes, which does nothing to it, and for what is typed,
- * which the engine must read.
+ * Returns the simulator action for a fault. Returns undefined for `skip-week`, which only shifts
+ * time, and for `command`, which the worker parses.
  */
-export function actionOf(
-  { does, who }: Fault,
+export function faultToAction(
+  { action, target }: Fault,
   machines: readonly string[],
 ): Action | undefined {
-  const [one = '', other = ''] = who.split('~')
-  const id = nameOfLink(who)
-  switch (does) {
-    case 'off':
-      return { kind: 'crash', machine: who, disk: 'kept' }
-    case 'on':
-    case 'new':
-      return { kind: 'boot', machine: who }
-    case 'cut': {
-      const others = machines.filter((name) => name !== who)
-      return { kind: 'partition', groups: [[who], [...others, 'discovery']] }
+  const [from = '', to = ''] = target.split('~')
+  const id = linkPartitionId(target)
+  switch (action) {
+    case 'crash':
+      return { kind: 'crash', machine: target, disk: 'kept' }
+    case 'boot':
+    case 'replace':
+      return { kind: 'boot', machine: target }
+    case 'isolate': {
+      const others = machines.filter((name) => name !== target)
+      return { kind: 'partition', groups: [[target], [...others, 'discovery']] }
     }
-    case 'link':
-      return { kind: 'partition', groups: [[one], [other]], id }
-    case 'way':
-      return { kind: 'cut', from: one, to: other, id }
-    case 'mend':
+    case 'partition':
+      return { kind: 'partition', groups: [[from], [to]], id }
+    case 'partition-oneway':
+      return { kind: 'partition-oneway', from, to, id }
+    case 'heal-link':
       return { kind: 'heal', id }
     case 'heal':
       return { kind: 'heal' }
-    case 'list':
+    case 'discovery-down':
       return { kind: 'discovery', state: 'silent' }
-    case 'list-back':
+    case 'discovery-up':
       return { kind: 'discovery', state: 'up' }
-    case 'silence':
+    case 'inject-bug':
       return { kind: 'bug', name: 'assume-dead-means-new' }
-    case 'week':
-    case 'type':
+    case 'skip-week':
+    case 'command':
       return undefined
   }
 }
 
-/** A fault in a few words, as on its button: `m1 loses power`. */
-export function sayFault({ does, who }: Pick<Fault, 'does' | 'who'>): string {
-  switch (does) {
-    case 'off':
-      return `${who} loses power`
-    case 'on':
-      return `${who} is switched on`
-    case 'new':
-      return `a new ${who} is switched on`
-    case 'cut':
-      return `${who} is cut off`
-    case 'link':
-      return `${who.replace('~', ' and ')} lose each other`
-    case 'way':
-      return who.replace('~', ' is not heard by ')
-    case 'mend':
-      return `${who.replace('~', ' and ')} find each other again`
+/** Formats a fault as a button label, such as `m1 loses power`. */
+export function formatFault({ action, target }: Pick<Fault, 'action' | 'target'>): string {
+  switch (action) {
+    case 'crash':
+      return `${target} loses power`
+    case 'boot':
+      return `${target} boots`
+    case 'replace':
+      return `${target} boots with an empty disk`
+    case 'isolate':
+      return `${target} is partitioned`
+    case 'partition':
+      return `link ${target.replace('~', '–')} fails`
+    case 'partition-oneway':
+      return target.replace('~', ' cannot send to ')
+    case 'heal-link':
+      return `link ${target.replace('~', '–')} heals`
     case 'heal':
       return 'the network heals'
-    case 'list':
-      return 'the list is unreachable'
-    case 'list-back':
-      return 'the list is back'
-    case 'week':
+    case 'discovery-down':
+      return 'discovery goes down'
+    case 'discovery-up':
+      return 'discovery recovers'
+    case 'skip-week':
       return '7 days pass'
-    case 'type':
-      return who.replace(' ', ' $ ')
-    case 'silence':
-      return 'silence is taken for death'
+    case 'command':
+      return target.replace(' ', ' $ ')
+    case 'inject-bug':
+      return 'bug: unreachable means dead'
   }
 }
 
-/** Faults as an address holds them: `4974123.cut.m2,9000000.heal.`; empty for none. */
-export const writeFaults = (faults: readonly Fault[]): string =>
+/** Serializes faults for the URL, for example `4974123.isolate.m2,9000000.heal.`. */
+export const serializeFaults = (faults: readonly Fault[]): string =>
   faults
-    .map(({ at, does, who }) => `${at}.${does}.${who.replace(/[%,]/g, encodeURIComponent)}`)
+    .map(
+      ({ at, action, target }) => `${at}.${action}.${target.replace(/[%,]/g, encodeURIComponent)}`,
+    )
     .join(',')
 
-/** The way back; what cannot be read is left out. */
-export function readFaults(text: string): readonly Fault[] {
+/** Parses the output of `serializeFaults`, skipping invalid entries. */
+export function parseFaults(text: string): readonly Fault[] {
   return text.split(',').flatMap((part) => {
-    const [at = '', kind, ...who] = part.split('.')
-    const does = KINDS.find((known) => known === kind)
-    return does === undefined || !/^\d+$/.test(at)
+    const [at = '', kind, ...target] = part.split('.')
+    const action = KINDS.find((known) => known === kind)
+    return action === undefined || !/^\d+$/.test(at)
       ? []
-      : [{ at: Number(at), does, who: decoded(who.join('.')) }]
+      : [{ at: Number(at), action, target: tryDecode(target.join('.')) }]
   })
 }
 
-/** An address that somebody has cut off may end within a sign. */
-function decoded(text: string): string {
+/** Returns the text unchanged if it cannot be decoded: a truncated URL may end inside an escape. */
+function tryDecode(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {

@@ -1,65 +1,77 @@
 import { signal, useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import type { Issue } from '../../base/errors.ts'
-import { twinOf } from '../../harness/scenario/lessons.ts'
-import { Save } from './export-dialog.tsx'
-import { sayFault } from './fault.ts'
-import { lens } from './machine-view.ts'
-import { load, openFile, playSeed, switchTo, takeBack, takeBackCommands } from './player.ts'
-import { ask, asTold, isEdited, lessons, reel, formatTime } from './state.ts'
-import { addressNow } from './url-state.ts'
+import { findVersionCounterpart } from '../../harness/scenario/lessons.ts'
+import { ExportDialog } from './export-dialog.tsx'
+import { formatFault } from './fault.ts'
+import { viewpoint } from './machine-view.ts'
+import {
+  load,
+  openScenarioFile,
+  rerunWithSeed,
+  switchScenario,
+  undoCommands,
+  undoFault,
+} from './player.ts'
+import { currentRun, defaultRunSpec, formatTime, isEdited, lessons, runSpec } from './state.ts'
+import { currentUrl } from './url-state.ts'
 
-/** What can lie over the page. */
-type Sheet = 'stories' | 'save' | 'help' | 'more'
+type DialogName = 'scenarios' | 'save' | 'help' | 'more'
 
-/** What lies over the page; null for nothing. */
-export const sheet = signal<Sheet | null>(null)
+/** The open modal dialog, or null. */
+export const openDialog = signal<DialogName | null>(null)
 const isCopied = signal(false)
 
-/** Copies the address of what is shown. */
+/** Copies a link to the current view to the clipboard. */
 export async function copyLink(): Promise<void> {
-  await navigator.clipboard.writeText(addressNow())
+  await navigator.clipboard.writeText(currentUrl())
   isCopied.value = true
   setTimeout(() => (isCopied.value = false), 1600)
 }
 
-/** Title, what was broken, and the quiet buttons. */
-export function Head() {
-  const { seed, faults } = ask.value
-  const typed = faults.filter(({ does }) => does === 'type').length
+/** Shows the scenario title, a chip for each change that the user made, and the run's actions. */
+export function Header() {
+  const { seed, faults } = runSpec.value
+  const typed = faults.filter(({ action }) => action === 'command').length
   return (
-    <header class="head">
+    <header class="header">
       <h1 class="title">
-        <button type="button" aria-haspopup="dialog" onClick={() => (sheet.value = 'stories')}>
-          {reel.value.title}
+        <button
+          type="button"
+          aria-haspopup="dialog"
+          onClick={() => (openDialog.value = 'scenarios')}
+        >
+          {currentRun.value.title}
         </button>
       </h1>
-      {/* Where there is no room for all, the last ones are seen first. */}
+      {/* If the chips overflow, scroll to the most recent one. */}
       <div class="chips" ref={(chips) => chips?.scrollTo(9999, 0)}>
-        {seed !== undefined && <Chip say={`seed ${seed}`} isShort takeBack={() => playSeed()} />}
+        {seed !== undefined && (
+          <Chip label={`seed ${seed}`} isShort onUndo={() => rerunWithSeed()} />
+        )}
         {faults.map(
           (fault, position) =>
-            fault.does !== 'type' && (
+            fault.action !== 'command' && (
               <Chip
-                key={`${fault.at} ${fault.does}`}
-                say={sayFault(fault)}
+                key={`${fault.at} ${fault.action}`}
+                label={formatFault(fault)}
                 at={fault.at}
-                takeBack={() => takeBack(position)}
+                onUndo={() => undoFault(position)}
               />
             ),
         )}
         {typed > 0 && (
           <Chip
-            say={typed === 1 ? '1 command' : `${typed} commands`}
+            label={typed === 1 ? '1 command' : `${typed} commands`}
             isShort
-            takeBack={takeBackCommands}
+            onUndo={undoCommands}
           />
         )}
-        {lens.value !== null && (
+        {viewpoint.value !== null && (
           <Chip
-            say={`as ${lens.value.name} sees it`}
+            label={`viewing as ${viewpoint.value.name}`}
             isShort
-            takeBack={() => (lens.value = null)}
+            onUndo={() => (viewpoint.value = null)}
           />
         )}
       </div>
@@ -71,7 +83,7 @@ export function Head() {
         class="menu"
         aria-label="More"
         aria-haspopup="dialog"
-        onClick={() => (sheet.value = 'more')}
+        onClick={() => (openDialog.value = 'more')}
       >
         ⋯
       </button>
@@ -80,49 +92,49 @@ export function Head() {
 }
 
 interface ChipProps {
-  readonly say: string
-  /** When it was done. */
+  readonly label: string
+  /** Time at which the fault was injected. */
   readonly at?: number
-  /** True: it is never cut. */
+  /** Whether the label is short enough never to need truncation. */
   readonly isShort?: boolean
-  readonly takeBack: () => void
+  readonly onUndo: () => void
 }
 
-/** Something that makes the run, or the look at it, another one than the story's. */
-function Chip({ say, at, isShort, takeBack }: ChipProps) {
+/** Shows one change to the run or the view. Clicking the chip undoes the change. */
+function Chip({ label, at, isShort, onUndo }: ChipProps) {
   return (
     <button
       type="button"
       class={isShort ? 'chip short' : 'chip'}
-      title={say}
-      aria-label={`Take back: ${say}`}
-      onClick={takeBack}
+      title={label}
+      aria-label={`Undo: ${label}`}
+      onClick={onUndo}
     >
-      <span>{at === undefined ? say : `${say} at ${formatTime(at)}`}</span>
+      <span>{at === undefined ? label : `${label} at ${formatTime(at)}`}</span>
       <span aria-hidden="true">×</span>
     </button>
   )
 }
 
-/** What is done with the run as a whole: beside its title, or on a sheet where there is no room. */
+/** Actions on the whole run. They appear in the header, or in the More dialog on phones. */
 function Actions({ help }: { help: string }) {
-  const { edition } = reel.value
-  const twin = twinOf(ask.value.story)
-  const switchEdition = (name: string): void => {
-    sheet.value = null
-    void switchTo(name)
+  const { etcdVersion } = currentRun.value
+  const counterpart = findVersionCounterpart(runSpec.value.scenarioName)
+  const switchVersion = (name: string): void => {
+    openDialog.value = null
+    void switchScenario(name)
   }
   return (
     <>
-      {twin === undefined ? (
-        <span>etcd {edition}</span>
+      {counterpart === undefined ? (
+        <span>etcd {etcdVersion}</span>
       ) : (
         <button
           type="button"
-          title="The same in the other edition"
-          onClick={() => switchEdition(twin)}
+          title="Open this scenario in the other etcd version"
+          onClick={() => switchVersion(counterpart)}
         >
-          etcd {edition} ▾
+          etcd {etcdVersion} ▾
         </button>
       )}
       {!isEdited.value && (
@@ -130,22 +142,21 @@ function Actions({ help }: { help: string }) {
           {isCopied.value ? 'Copied' : 'Copy link'}
         </button>
       )}
-      <button type="button" aria-haspopup="dialog" onClick={() => (sheet.value = 'save')}>
+      <button type="button" aria-haspopup="dialog" onClick={() => (openDialog.value = 'save')}>
         Save
       </button>
-      <button type="button" aria-label="Keys and marks" onClick={() => (sheet.value = 'help')}>
+      <button type="button" aria-label="Help" onClick={() => (openDialog.value = 'help')}>
         {help}
       </button>
     </>
   )
 }
 
-const NAMES = { stories: 'Stories', save: 'Save', help: 'Keys and marks', more: 'More' } as const
+const NAMES = { scenarios: 'Scenarios', save: 'Save', help: 'Help', more: 'More' } as const
 
-/** What lies over the page: all stories, what can be saved, or the keys and marks. */
-export function Sheets() {
+export function Dialogs() {
   const element = useRef<HTMLDialogElement>(null)
-  const shown = sheet.value
+  const shown = openDialog.value
   useEffect(() => {
     if (shown === null) element.current?.close()
     else if (element.current?.open === false) element.current.showModal()
@@ -154,44 +165,44 @@ export function Sheets() {
     <dialog
       ref={element}
       aria-label={shown === null ? '' : NAMES[shown]}
-      onClose={() => (sheet.value = null)}
+      onClose={() => (openDialog.value = null)}
     >
-      <button type="button" class="close" onClick={() => (sheet.value = null)}>
+      <button type="button" class="close" onClick={() => (openDialog.value = null)}>
         Close
       </button>
-      {shown === 'stories' && <Stories />}
-      {shown === 'save' && <Save />}
+      {shown === 'scenarios' && <ScenarioMenu />}
+      {shown === 'save' && <ExportDialog />}
       {shown === 'help' && <Help />}
       {shown === 'more' && (
         <div class="actions">
-          <Actions help="Keys and marks" />
+          <Actions help="Help" />
         </div>
       )}
     </dialog>
   )
 }
 
-function Stories() {
+function ScenarioMenu() {
   const open = (name: string): void => {
-    sheet.value = null
-    void load(asTold(name))
+    openDialog.value = null
+    void load(defaultRunSpec(name))
   }
   return (
     <>
-      <Open />
-      {lessons.map(({ title, stories }) => (
+      <OpenFile />
+      {lessons.map(({ title, scenarios }) => (
         <section key={title}>
           <h2>{title}</h2>
           <ul>
-            {stories.map((story) => (
-              <li key={story.name}>
+            {scenarios.map((scenario) => (
+              <li key={scenario.name}>
                 <button
                   type="button"
-                  data-story={story.name}
-                  aria-current={story.name === ask.value.story ? 'true' : undefined}
-                  onClick={() => open(story.name)}
+                  data-scenario={scenario.name}
+                  aria-current={scenario.name === runSpec.value.scenarioName ? 'true' : undefined}
+                  onClick={() => open(scenario.name)}
                 >
-                  {story.title}
+                  {scenario.title}
                 </button>
               </li>
             ))}
@@ -202,8 +213,8 @@ function Stories() {
   )
 }
 
-/** Plays a story that was saved, or written by hand. */
-function Open() {
+/** Loads a scenario from a local YAML file and shows its errors, if any. */
+function OpenFile() {
   const issues = useSignal<readonly Issue[]>([])
   const pick = (): void => {
     const input = document.createElement('input')
@@ -212,15 +223,15 @@ function Open() {
     input.onchange = async () => {
       const [file] = input.files ?? []
       if (file === undefined) return
-      issues.value = await openFile(file)
-      if (issues.value.length === 0) sheet.value = null
+      issues.value = await openScenarioFile(file)
+      if (issues.value.length === 0) openDialog.value = null
     }
     input.click()
   }
   return (
     <section>
       <button type="button" class="quiet" onClick={pick}>
-        Open a story from a file
+        Open a scenario file
       </button>
       {issues.value.map(({ line = 1, column = 1, message, hint }) => (
         <p key={`${line} ${column} ${message}`} role="alert">
@@ -232,45 +243,45 @@ function Open() {
 }
 
 const KEYS: readonly (readonly [string, string])[] = [
-  ['→  ←', 'next step, step before'],
-  ['.  ,', 'next moment, moment before'],
-  ['Space', 'play, stop'],
-  ['Home  End', 'to the beginning, to the end'],
-  ['1 to 9', 'journal of a machine'],
-  ['B  Esc', 'break something, or not'],
-  ['L', 'see it as this machine does'],
-  ['Y', 'copy the link'],
-  ['?', 'this help'],
+  ['→  ←', 'next step, previous step'],
+  ['.  ,', 'next frame, previous frame'],
+  ['Space', 'play, pause'],
+  ['Home  End', 'first frame, last frame'],
+  ['1 to 9', "show a machine's journal"],
+  ['B  Esc', 'open, close the fault menu'],
+  ['L', 'view as the selected machine'],
+  ['Y', 'copy a link to this view'],
+  ['?', 'show this help'],
 ]
 
-const MARKS: readonly (readonly [string, string])[] = [
-  ['off', 'off or booting'],
-  ['runs', 'runs, but is no member'],
-  ['asks', 'asks for votes'],
-  ['follower', 'follows'],
-  ['leader', 'leads'],
+const LEGEND: readonly (readonly [string, string])[] = [
+  ['off', 'powered off or booting'],
+  ['running', 'running, but not a cluster member'],
+  ['candidate', 'candidate (requesting votes)'],
+  ['follower', 'follower'],
+  ['leader', 'leader'],
 ]
 
 function Help() {
   return (
     <>
-      <h2>Marks</h2>
-      <ul class="marks">
-        {MARKS.map(([mark, words]) => (
-          <li key={mark}>
-            <svg width="40" height="40" class={`machine ${mark}`} aria-hidden="true">
+      <h2>Legend</h2>
+      <ul class="legend">
+        {LEGEND.map(([state, description]) => (
+          <li key={state}>
+            <svg width="40" height="40" class={`machine ${state}`} aria-hidden="true">
               <rect class="box" x="4" y="4" width="32" height="32" rx="8" />
             </svg>
-            {words}
+            {description}
           </li>
         ))}
       </ul>
-      <h2>Keys</h2>
+      <h2>Keyboard shortcuts</h2>
       <dl>
-        {KEYS.map(([key, words]) => (
+        {KEYS.map(([key, description]) => (
           <div key={key}>
             <dt>{key}</dt>
-            <dd>{words}</dd>
+            <dd>{description}</dd>
           </div>
         ))}
       </dl>

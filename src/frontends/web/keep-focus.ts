@@ -1,28 +1,30 @@
 import { isDockOpen } from './state.ts'
 
-const AFTER = ['dialog[open] .close', '.story [tabindex]', '.go button']
+const FOCUS_FALLBACKS = ['dialog[open] .close', '.caption-bar [tabindex]', '.controls button']
 
 /**
- * Never loses the keyboard's place: when what has the focus is gone or out of use, it goes on at the question that is
- * asked now, or at the film's own buttons.
+ * Restores keyboard focus when the focused element is removed or disabled. Focus moves to the open
+ * dialog, the current prompt or the playback controls, in that order.
  */
-export function keepFocus(): void {
+export function installFocusRecovery(): void {
   let last: Element | null = null
   addEventListener('focusin', ({ target }) => {
     last = target instanceof Element ? target : null
   })
-  const look = (): void => {
+  const restoreFocus = (): void => {
     if (last === null || (last.isConnected && !last.matches(':disabled'))) return
     last = null
-    const [next] = AFTER.flatMap((where) => document.querySelector<HTMLElement>(where) ?? [])
+    const [next] = FOCUS_FALLBACKS.flatMap(
+      (selector) => document.querySelector<HTMLElement>(selector) ?? [],
+    )
     next?.focus({ preventScroll: true })
   }
   const changes = { subtree: true, childList: true, attributeFilter: ['disabled'] }
-  new MutationObserver(look).observe(document.body, changes)
-  // In narrow windows the dock lies over the line that opens it.
+  new MutationObserver(restoreFocus).observe(document.body, changes)
+  // On narrow windows the open dock covers the button that opened it.
   isDockOpen.subscribe((isOpen) => {
-    const place = isOpen ? '[role=tab][aria-selected=true]' : '.now-line'
+    const selector = isOpen ? '[role=tab][aria-selected=true]' : '.current-line'
     if (last === null) return
-    requestAnimationFrame(() => document.querySelector<HTMLElement>(place)?.focus())
+    requestAnimationFrame(() => document.querySelector<HTMLElement>(selector)?.focus())
   })
 }

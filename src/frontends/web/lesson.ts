@@ -1,5 +1,5 @@
-/** Stories that belong together. */
+/** A group of related scenarios in the scenario menu. */
 export interface Lesson {
   readonly title: string
-  readonly stories: readonly { readonly name: string; readonly title: string }[]
+  readonly scenarios: readonly { readonly name: string; readonly title: string }[]
 }

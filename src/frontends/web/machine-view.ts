@@ -1,49 +1,59 @@
 import { computed, signal } from '@preact/signals'
-import type { Picture } from '../../analysis/render/playback/frames.ts'
-import type { Actor } from '../../analysis/render/playback/scene.ts'
-import type { Hearings } from './contact-intervals.ts'
-import { cursor, playback, picture } from './state.ts'
+import type { Frame } from '../../analysis/render/playback/frames.ts'
+import type { Participant } from '../../analysis/render/playback/scene.ts'
+import type { ContactIntervals } from './contact-intervals.ts'
+import { currentFrame, cursor, playback } from './state.ts'
 
-/** The machine through whose eyes the stage is seen, with all that it heard; null for nobody's. */
-export const lens = signal<{ readonly name: string; readonly hearings: Hearings } | null>(null)
+/** The machine from whose point of view the stage is drawn, or null for the global view. */
+export const viewpoint = signal<{
+  readonly name: string
+  readonly contacts: ContactIntervals
+} | null>(null)
 
-/** After this long without a word nobody knows whether the other one lives; as in `contact-intervals.ts`. */
-const SILENCE = 1_000_000
+/**
+ * A peer is shown as unreachable after this long without a packet. Matches `contact-intervals.ts`.
+ */
+const CONTACT_TIMEOUT_US = 1_000_000
 
-/** The moment as the stage shows it: everything, or what one machine knows of it. */
-export const seen = computed((): Picture => {
-  const eyes = lens.value
-  if (eyes === null) return picture.value
-  const { name, hearings } = eyes
-  const { actors, t } = picture.value
-  const before = playback.value.pictures.slice(0, cursor.value + 1)
-  const heard = hearings[name] ?? []
-  const actorOf = (other: string, actor: Actor): Actor => {
+/**
+ * The frame to draw: the current frame, limited to what the viewpoint machine knows if one is set.
+ */
+export const visibleFrame = computed((): Frame => {
+  const viewpointMachine = viewpoint.value
+  if (viewpointMachine === null) return currentFrame.value
+  const { name, contacts } = viewpointMachine
+  const { actors, t } = currentFrame.value
+  const before = playback.value.frames.slice(0, cursor.value + 1)
+  const intervals = contacts[name] ?? []
+  const observedState = (other: string, actor: Participant): Participant => {
     if (other === name) return actor
-    const last = heard.findLast(({ who, from }) => who === other && from <= t)
-    // What has become of it since its last word, nobody else knows.
-    const known = last && before.findLast((one) => one.t <= last.to)?.actors[other]
-    if (last !== undefined && t - last.to <= SILENCE) return known ?? actor
-    return { mark: 'off', word: last === undefined ? 'never heard' : 'silent', term: null }
+    const last = intervals.findLast(({ peer, from }) => peer === other && from <= t)
+    // The machine only knows the state that the peer had at their last contact.
+    const known = last && before.findLast((frame) => frame.t <= last.to)?.actors[other]
+    if (last !== undefined && t - last.to <= CONTACT_TIMEOUT_US) return known ?? actor
+    return { state: 'off', status: last === undefined ? 'no contact' : 'silent', term: null }
   }
   return {
-    ...picture.value,
+    ...currentFrame.value,
     actors: Object.fromEntries(
-      Object.entries(actors).map(([other, actor]) => [other, actorOf(other, actor)]),
+      Object.entries(actors).map(([other, actor]) => [other, observedState(other, actor)]),
     ),
-    // Its own last message is news to it until the next one, whatever others say meanwhile.
-    talk: before.findLast(({ talk }) => talk?.from === name || talk?.to === name)?.talk ?? null,
-    list: listKnownTo(name, before),
-    // Nobody can see a cut: only that no answer comes.
-    islands: [],
-    cuts: [],
+    // Keep showing this machine's latest message, and ignore traffic between other machines.
+    message:
+      before.findLast(({ message }) => message?.from === name || message?.to === name)?.message ??
+      null,
+    registry: registryKnownTo(name, before),
+    // A machine cannot observe a partition, only missing responses.
+    isolatedGroups: [],
+    partitions: [],
   }
 })
 
-/** The list as a machine has read it last. */
-function listKnownTo(name: string, before: readonly Picture[]): Picture['list'] {
+/** Returns the discovery registry as of the machine's last response from the discovery service. */
+function registryKnownTo(name: string, before: readonly Frame[]): Frame['registry'] {
   const read = before.findLast(
-    ({ talk }) => talk?.to === name && talk.from.startsWith('discovery') && !talk.isLost,
+    ({ message }) =>
+      message?.to === name && message.from.startsWith('discovery') && !message.isLost,
   )
-  return read?.list ?? {}
+  return read?.registry ?? {}
 }

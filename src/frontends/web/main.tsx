@@ -1,117 +1,139 @@
+// Entry point of the playground, a Preact app that is built into one HTML file by
+// `scripts/build/page.ts`.
+//
+// The simulator runs in a web worker (`worker.ts`, `play.ts`). It turns a `RunSpec` (scenario,
+// seed, faults and edited files) into a `PlaygroundRun`, which holds every frame of the playback.
+// Injecting a fault reruns the scenario from the start, which determinism makes equivalent to
+// forking it.
+//
+// `state.ts` holds the UI state as signals, `player.ts` has the operations on it, and
+// `url-state.ts` mirrors it in the URL. The page consists of `header.tsx`, `stage.tsx` (the cluster
+// diagram), `captions.tsx`, `timeline.tsx` and the side panel in `dock/`.
+
 import { effect } from '@preact/signals'
 import { render } from 'preact'
-import { Story } from './captions.tsx'
-import { Dock, tabs } from './dock/dock.tsx'
+import { CaptionBar } from './captions.tsx'
+import { Dock, visibleTabs } from './dock/dock.tsx'
 import { JournalText } from './dock/journal-text.tsx'
-import { Head, Sheets } from './header.tsx'
-import { keepFocus } from './keep-focus.ts'
-import { lens } from './machine-view.ts'
-import type { Reel } from './play.ts'
-import { load, seeAs, seek, warmUp } from './player.ts'
-import { listenToKeys } from './shortcuts.ts'
+import { Dialogs, Header } from './header.tsx'
+import { installFocusRecovery } from './keep-focus.ts'
+import { viewpoint } from './machine-view.ts'
+import type { PlaygroundRun } from './play.ts'
+import { load, seek, toggleViewpoint, warmUpWorker } from './player.ts'
+import { installShortcuts } from './shortcuts.ts'
 import { Stage } from './stage.tsx'
 import {
-  ask,
-  violations,
-  chosen,
+  activeTab,
+  baselineRun,
+  currentFrame,
+  currentRun,
   cursor,
-  playback,
-  focus,
+  focusedMachine,
+  formatTimestamp,
+  frameIndexOf,
   isBusy,
   isDockOpen,
   isPlaying,
   lessons,
-  original,
-  picture,
-  positionOf,
-  reel,
-  sayTime,
-  tab,
+  playback,
+  runSpec,
+  selectedMachine,
+  violations,
 } from './state.ts'
-import { Time } from './timeline.tsx'
-import { type Asked, readAddress, writeAddress } from './url-state.ts'
+import { Timeline } from './timeline.tsx'
+import { parseUrlState, type UrlState, updateAddressBar } from './url-state.ts'
 
 function Page() {
   return (
     <main class={isPlaying.value ? 'page playing' : 'page'} aria-busy={isBusy.value}>
-      <Head />
+      <Header />
       <Stage />
-      <Story />
-      <Time />
-      <NowLine />
+      <CaptionBar />
+      <Timeline />
+      <CurrentJournalLine />
       <Dock />
-      <Sheets />
+      <Dialogs />
     </main>
   )
 }
 
-/** On narrow windows: the dock's current line, which opens it. */
-function NowLine() {
-  const { seq } = picture.value
-  const line = playback.value.journal.findLast((one) => one.machine === focus.value && one.seq <= seq)
+/** Shows the current journal line on narrow windows. Clicking it opens the dock. */
+function CurrentJournalLine() {
+  const { seq } = currentFrame.value
+  const line = playback.value.journal.findLast(
+    (row) => row.machine === focusedMachine.value && row.seq <= seq,
+  )
   return (
-    <button type="button" class="now-line" onClick={() => (isDockOpen.value = true)}>
-      <time>{sayTime(line?.t ?? 0)}</time>
+    <button type="button" class="current-line" onClick={() => (isDockOpen.value = true)}>
+      <time>{formatTimestamp(line?.t ?? 0)}</time>
       <span>
-        <JournalText text={line?.text ?? `${focus.value} $ journalctl -u ${playback.value.unit}`} />
+        <JournalText
+          text={line?.text ?? `${focusedMachine.value} $ journalctl -u ${playback.value.unit}`}
+        />
       </span>
     </button>
   )
 }
 
-/** Shows what an address asks for; false when it names no story that is there. */
+/** Applies a URL fragment. Returns true if that started loading a run. */
 function open(hash: string): boolean {
-  const asked = readAddress(hash)
-  const stories = lessons.flatMap((lesson) => lesson.stories)
-  if (asked === undefined || !stories.some(({ name }) => name === asked.ask.story)) return false
-  const shown = tabs().find((name) => name === asked.tab)
-  if (shown !== undefined) tab.value = shown
-  const { story, seed, faults } = asked.ask
-  const { value: now } = ask
+  const urlState = parseUrlState(hash)
+  const scenarios = lessons.flatMap((lesson) => lesson.scenarios)
+  if (
+    urlState === undefined ||
+    !scenarios.some(({ name }) => name === urlState.runSpec.scenarioName)
+  )
+    return false
+  const shown = visibleTabs().find((name) => name === urlState.tab)
+  if (shown !== undefined) activeTab.value = shown
+  const { scenarioName, seed, faults } = urlState.runSpec
+  const { value: now } = runSpec
   const isShown =
-    story === now.story && seed === now.seed && faults.length + now.faults.length === 0
-  const at = (loaded: Reel): number => positionOf(loaded.playback.pictures, asked.seq)
+    scenarioName === now.scenarioName &&
+    seed === now.seed &&
+    faults.length + now.faults.length === 0
+  const at = (loaded: PlaygroundRun): number => frameIndexOf(loaded.playback.frames, urlState.seq)
   if (isShown) {
-    seek(at(reel.value))
-    void lookAs(asked)
-  } else void load(asked.ask, at).then(() => lookAs(asked))
+    seek(at(currentRun.value))
+    void restoreSelection(urlState)
+  } else void load(urlState.runSpec, at).then(() => restoreSelection(urlState))
   return !isShown
 }
 
-/** Chooses the machine of an address, and the eyes through which it looks, where there are such machines. */
-async function lookAs(asked: Asked): Promise<void> {
+/** Restores the selected machine and the viewpoint from the URL, ignoring unknown machine names. */
+async function restoreSelection(urlState: UrlState): Promise<void> {
   const known = (name: string | null): string | null =>
-    reel.value.machines.find((machine) => machine.name === name)?.name ?? null
-  const eyes = known(asked.eyes)
-  if (eyes === null) lens.value = null
-  else if (lens.value?.name !== eyes) await seeAs(eyes)
-  chosen.value = known(asked.chosen) ?? eyes
+    currentRun.value.machines.find((machine) => machine.name === name)?.name ?? null
+  const viewpointMachine = known(urlState.viewpointMachine)
+  if (viewpointMachine === null) viewpoint.value = null
+  else if (viewpoint.value?.name !== viewpointMachine) await toggleViewpoint(viewpointMachine)
+  selectedMachine.value = known(urlState.selectedMachine) ?? viewpointMachine
 }
 
 const app = document.getElementById('app')
 if (app !== null) render(<Page />, app)
 performance.mark('shown')
-// A broken rule is told where it is explained.
+// Switch to the Checks tab when playback reaches a new violation.
 let known = 0
 effect(() => {
   const count = violations.value.length
-  if (count > known) tab.value = 'checks'
+  if (count > known) activeTab.value = 'checks'
   known = count
 })
-listenToKeys()
-keepFocus()
-// The engine's text stands behind this script: it is not there yet.
+installShortcuts()
+installFocusRecovery()
+// The engine's source follows this script in the HTML, so wait until it has been parsed.
 addEventListener('DOMContentLoaded', () => {
-  if (!open(location.hash)) setTimeout(warmUp, 300)
+  if (!open(location.hash)) setTimeout(warmUpWorker, 300)
   addEventListener('hashchange', () => open(location.hash))
   let timer = 0
   effect(() => {
-    void [cursor.value, ask.value, tab.value, chosen.value, lens.value]
+    void [cursor.value, runSpec.value, activeTab.value, selectedMachine.value, viewpoint.value]
     clearTimeout(timer)
-    timer = window.setTimeout(writeAddress, 200)
+    timer = window.setTimeout(updateAddressBar, 200)
   })
 })
-// For tests, and for whoever looks under the bonnet.
+// Exposed for the browser tests and for debugging in the console.
 Object.defineProperty(window, 'etcdsim', {
-  value: { ask, reel, original, cursor, isBusy, seek, load },
+  value: { runSpec, currentRun, baselineRun, cursor, isBusy, seek, load },
 })

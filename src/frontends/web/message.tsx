@@ -1,96 +1,108 @@
-import type { Talk } from '../../analysis/render/playback/messages.ts'
-import { roundPath, type StagePlan, tipPath, type Way, wayOf } from './layout.ts'
+import type { PlaybackMessage } from '../../analysis/render/playback/messages.ts'
+import {
+  arrowheadPath,
+  type MessageRoute,
+  roundedPath,
+  routeMessage,
+  type StageLayout,
+} from './layout.ts'
 import { isPlaying } from './state.ts'
 
 interface MessageProps {
-  readonly plan: StagePlan
-  readonly talk: Talk
+  readonly layout: StageLayout
+  readonly message: PlaybackMessage
 }
 
-/** The message of now, half-way; what it answers stays beside it, pale. */
-export function Message({ plan, talk }: MessageProps) {
-  const way = wayOf(plan, talk, talk.question === null)
-  if (way === undefined) return null
-  const hasRoom = plan.width >= 700
-  const back = { from: talk.to, to: talk.from }
-  const asked = talk.question === null || !hasRoom ? undefined : wayOf(plan, back, true)
-  const label = sayTalk(plan, talk)
-  const wide = label.length * 7.6 + 32
-  const x = Math.max(wide / 2 + 8, Math.min(plan.width - wide / 2 - 8, way.label.x))
-  const { y } = way.label
+/** Draws the current message. A response is drawn with its request beside it, dimmed. */
+export function Message({ layout, message }: MessageProps) {
+  const route = routeMessage(layout, message, message.request === null)
+  if (route === undefined) return null
+  const hasRoom = layout.width >= 700
+  const back = { from: message.to, to: message.from }
+  const requestRoute =
+    message.request === null || !hasRoom ? undefined : routeMessage(layout, back, true)
+  const label = pickMessageLabel(layout, message)
+  const width = label.length * 7.6 + 32
+  const x = Math.max(width / 2 + 8, Math.min(layout.width - width / 2 - 8, route.label.x))
+  const { y } = route.label
   return (
     <g class={isPlaying.value ? 'message plays' : 'message'} data-testid="message">
-      {asked !== undefined && hasTwoWays(plan, talk) && (
-        <Arrow way={asked} isNow={false} isLost={false} />
+      {requestRoute !== undefined && hasSeparateRoutes(layout, message) && (
+        <Arrow route={requestRoute} isNow={false} isLost={false} />
       )}
-      <Arrow way={way} isNow isLost={talk.isLost} />
-      {asked !== undefined && talk.question !== null && (
-        <Question way={asked} label={talk.question} reach={{ x, wide }} />
+      <Arrow route={route} isNow isLost={message.isLost} />
+      {requestRoute !== undefined && message.request !== null && (
+        <RequestLabel route={requestRoute} label={message.request} responseLabel={{ x, width }} />
       )}
-      <rect class="pill" x={x - wide / 2} y={y - 16} width={wide} height="32" rx="16" />
+      <rect class="pill" x={x - width / 2} y={y - 16} width={width} height="32" rx="16" />
       <text class="on-now" x={x} y={y + 5}>
         {label}
       </text>
-      {talk.isLost && (
-        <path class="lost" d={`M${beyond(way, { x, wide })} ${y - 5}l10 10m0 -10l-10 10`} />
+      {message.isLost && (
+        <path class="lost" d={`M${lostMarkerX(route, { x, width })} ${y - 5}l10 10m0 -10l-10 10`} />
       )}
     </g>
   )
 }
 
-/** Where a lost message ends: on the far side of its label. */
-function beyond({ points }: Way, { x, wide }: { x: number; wide: number }): number {
+/** Returns the x coordinate of the cross that marks a lost message, just past its label. */
+function lostMarkerX({ points }: MessageRoute, { x, width }: { x: number; width: number }): number {
   const isLeftwards = (points.at(-1)?.x ?? 0) < (points[0]?.x ?? 0)
-  return isLeftwards ? x - wide / 2 - 16 : x + wide / 2 + 6
+  return isLeftwards ? x - width / 2 - 16 : x + width / 2 + 6
 }
 
-/** Whether there is a way there and another one back: not from a client. */
-const hasTwoWays = (plan: StagePlan, { from, to }: Talk): boolean =>
-  [from, to].every((host) => plan.at.has(host) || host.startsWith('discovery'))
+/** Whether request and response have separate routes. Client messages share one. */
+const hasSeparateRoutes = (layout: StageLayout, { from, to }: PlaybackMessage): boolean =>
+  [from, to].every((host) => layout.at.has(host) || host.startsWith('discovery'))
 
-/** The longest wording that has room; a host that is nowhere to be seen is named. */
-function sayTalk(plan: StagePlan, { from, to, label }: Talk): string {
-  const [a, b] = [plan.at.get(from), plan.at.get(to)]
-  // Between neighbours the arrow must still be seen beside the label.
-  const room = a === undefined || b === undefined ? plan.width : Math.abs(a.x - b.x) - 72
-  const most = Math.min(plan.width < 700 ? 20 : 24, room / 7.6)
-  const text = label.find((words) => words.length <= most) ?? label.at(-1) ?? ''
-  const stranger = [from, to].find(
-    (host) => !plan.at.has(host) && !/^(discovery|client)/.test(host),
+/**
+ * Picks the longest label that fits, prefixed with the host's name if that host is not on the
+ * stage.
+ */
+function pickMessageLabel(layout: StageLayout, { from, to, label }: PlaybackMessage): string {
+  const [a, b] = [layout.at.get(from), layout.at.get(to)]
+  // Between adjacent machines, leave part of the arrow visible beside the label.
+  const room = a === undefined || b === undefined ? layout.width : Math.abs(a.x - b.x) - 72
+  const maxLength = Math.min(layout.width < 700 ? 20 : 24, room / 7.6)
+  const text = label.find((candidate) => candidate.length <= maxLength) ?? label.at(-1) ?? ''
+  const offStageHost = [from, to].find(
+    (host) => !layout.at.has(host) && !/^(discovery|client)/.test(host),
   )
-  return stranger === undefined || stranger === 'operator' ? text : `${stranger}: ${text}`
+  return offStageHost === undefined || offStageHost === 'operator'
+    ? text
+    : `${offStageHost}: ${text}`
 }
 
-function Arrow({ way, isNow, isLost }: { way: Way; isNow: boolean; isLost: boolean }) {
+function Arrow({ route, isNow, isLost }: { route: MessageRoute; isNow: boolean; isLost: boolean }) {
   const now = isNow ? ' now' : ''
   return (
     <g>
       <path
         class={`path${now}${isLost ? ' half' : ''}`}
-        d={roundPath(way.points, 20, 10)}
+        d={roundedPath(route.points, 20, 10)}
         pathLength="1"
       />
-      {!isLost && <path class={`tip${now}`} d={tipPath(way.points)} />}
+      {!isLost && <path class={`tip${now}`} d={arrowheadPath(route.points)} />}
     </g>
   )
 }
 
-interface QuestionProps {
-  readonly way: Way
+interface RequestLabelProps {
+  readonly route: MessageRoute
   readonly label: readonly string[]
-  /** The pill of the answer, which it must not touch. */
-  readonly reach: { readonly x: number; readonly wide: number }
+  /** Bounds of the response's label, which the request's label must not overlap. */
+  readonly responseLabel: { readonly x: number; readonly width: number }
 }
 
-function Question({ way, label, reach }: QuestionProps) {
-  const text = label.find((words) => words.length <= 14) ?? label.at(-1) ?? ''
-  const edge = reach.wide / 2 + 10
-  const beside = Math.max(edge, (way.label.x - reach.x) * way.side + 14)
+function RequestLabel({ route, label, responseLabel }: RequestLabelProps) {
+  const text = label.find((candidate) => candidate.length <= 14) ?? label.at(-1) ?? ''
+  const edge = responseLabel.width / 2 + 10
+  const beside = Math.max(edge, (route.label.x - responseLabel.x) * route.side + 14)
   return (
     <text
-      class={`quiet small aside ${way.side < 0 ? 'end' : 'start'}`}
-      x={reach.x + way.side * beside}
-      y={way.label.y + 5}
+      class={`quiet small aside ${route.side < 0 ? 'end' : 'start'}`}
+      x={responseLabel.x + route.side * beside}
+      y={route.label.y + 5}
     >
       {text}
     </text>

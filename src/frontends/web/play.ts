@@ -3,222 +3,241 @@ import type { Playback } from '../../analysis/render/playback/playback.ts'
 import { type Issue, SimError } from '../../base/errors.ts'
 import { hours, seconds } from '../../base/time.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
-import { playbackRun } from '../../harness/run/view/film.ts'
+import { createRunPlayback } from '../../harness/run/view/playback.ts'
+import { lintDocument } from '../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { readTyped, TYPED } from '../../harness/scenario/shell-command.ts'
-import { documentIssues } from '../../harness/scenario/user-data-issues.ts'
+import { parseShellCommand, SHELL_COMMAND_LABEL } from '../../harness/scenario/shell-command.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { commandsOf, typedOf, withRows } from './commands.ts'
-import { STORY } from './documents.ts'
-import { type Fault, actionOf, WEEK } from './fault.ts'
+import { collectCommands, parseCommandFault, withJournalRows } from './commands.ts'
+import { SCENARIO_FILE } from './documents.ts'
+import { type Fault, faultToAction, WEEK_US } from './fault.ts'
 
-/** Texts of stories by name, and of the files beside them by path. */
-export interface Library {
-  readonly stories: Readonly<Record<string, string>>
+/** The built-in scenarios by name, and the files that they reference by path. */
+export interface ScenarioLibrary {
+  readonly scenarios: Readonly<Record<string, string>>
   readonly files: Readonly<Record<string, string>>
-  /** Of the package. */
+  /** The etcdsim package version. */
   readonly version: string
 }
 
-/** What is to be played. */
-export interface Ask {
-  /** Name of a story of the library. */
-  readonly story: string
-  /** The story's own when left out. */
+/** The inputs that determine a run. */
+export interface RunSpec {
+  /** Name of a built-in scenario, or of a custom one whose text is in `edits`. */
+  readonly scenarioName: string
+  /** Default: the scenario's seed. */
   readonly seed?: string
-  /** By time. */
+  /** Sorted by time. */
   readonly faults: readonly Fault[]
-  /** What was written anew: `story` or a path of a file beside it. */
+  /** Contents of edited files, keyed by `SCENARIO_FILE` or by the path of a referenced file. */
   readonly edits: Readonly<Record<string, string>>
 }
 
-/** A run ready to be shown, or what keeps it from being run. */
-export type Played =
-  | { readonly kind: 'reel'; readonly reel: Reel }
+/** A completed run, or the errors that prevented it from starting. */
+export type PlayResult =
+  | { readonly kind: 'run'; readonly run: PlaygroundRun }
   | { readonly kind: 'invalid'; readonly issues: readonly Issue[] }
 
-/** A film with what stands around it. */
-export interface Reel {
+/** A run's playback and the metadata that the UI shows with it. */
+export interface PlaygroundRun {
   readonly title: string
-  /** What is at stake, and what should stay; empty for none. */
-  readonly why: string
-  readonly remember: string
-  readonly edition: string
+  /** The narration's description and takeaway. Each is empty if absent. */
+  readonly description: string
+  readonly takeaway: string
+  readonly etcdVersion: string
   readonly seed: string
   readonly fingerprint: string
-  /** Where the list is, without `https://`; null without one. */
+  /** Abbreviated discovery URL without `https://`, or null if the scenario has none. */
   readonly service: string | null
-  /** Key of the list and the index of its first write; null when nobody has written it. */
+  /**
+   * Directory key of the discovery registry and the index of its first write. Null if it is never
+   * written.
+   */
   readonly directory: { readonly key: string; readonly index: number } | null
-  /** Date of the beginning, in microseconds since 1970. */
+  /** Wall-clock time at the start of the run, in microseconds since the Unix epoch. */
   readonly startUs: number
   readonly machines: readonly { readonly name: string; readonly ip: string }[]
   readonly playback: Playback
-  /** True when the film ends before the story does: more happens than can be shown. */
-  readonly isCut: boolean
-  /** Number of the event that answers what was typed last; null when nothing was. */
-  readonly answered: number | null
-  readonly checks: readonly { readonly name: string; readonly claim: string }[]
-  /** The story first, then user-data, each with the machines that get it. */
-  readonly documents: readonly Document[]
+  /** Whether the run hit the event limit before the end of the scenario. */
+  readonly isTruncated: boolean
+  /** Sequence number of the response to the user's last command, or null if there is none. */
+  readonly lastResponseSeq: number | null
+  readonly checks: readonly { readonly name: string; readonly description: string }[]
+  /** The scenario file, followed by the user-data files. */
+  readonly documents: readonly EditableFile[]
 }
 
-/** A text that can be edited. */
-export interface Document {
+/** A file that can be edited in the Config tab, and the machines that boot with it. */
+export interface EditableFile {
   readonly file: string
   readonly text: string
   readonly machines: readonly string[]
 }
 
-/** A run goes on at least this long after something was broken: what comes of it takes time. */
-const AFTERMATH = seconds(30)
+/** A run continues for at least this long after a fault, so that its effects are visible. */
+const MIN_RUN_AFTER_FAULT_US = seconds(30)
 
-const textOf = ({ story, edits }: Ask, { stories }: Library): string =>
-  edits[STORY] ?? stories[story] ?? ''
+const textOf = ({ scenarioName, edits }: RunSpec, { scenarios }: ScenarioLibrary): string =>
+  edits[SCENARIO_FILE] ?? scenarios[scenarioName] ?? ''
 
 /**
- * The story that is played, with what was broken as steps of its own.
+ * Parses the scenario and adds the user's faults as steps.
  *
- * @throws {SimError} all codes of `parseScenario` and `readTyped`.
+ * @throws {SimError} all codes of `parseScenario` and `parseShellCommand`.
  */
-export function scenarioOf(ask: Ask, library: Library): Scenario {
-  const read = (path: string): string | undefined => ask.edits[path] ?? library.files[path]
-  const told = parseScenario(textOf(ask, library), { file: ask.story, read })
-  // Expectations judge a story as it is told, not one that somebody breaks.
-  return withFaults({ ...told, seed: ask.seed ?? told.seed, expect: [] }, ask.faults)
+export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario {
+  const read = (path: string): string | undefined => spec.edits[path] ?? library.files[path]
+  const parsed = parseScenario(textOf(spec, library), { file: spec.scenarioName, read })
+  // Drop the expectations, which only hold for the unmodified scenario.
+  return withFaults({ ...parsed, seed: spec.seed ?? parsed.seed, expect: [] }, spec.faults)
 }
 
-/** Runs a story with all that was broken in it. */
-export function play(ask: Ask, library: Library): Played {
+/** Runs a scenario with the user's faults. Invalid input is returned as issues, not thrown. */
+export function play(spec: RunSpec, library: ScenarioLibrary): PlayResult {
   try {
-    return { kind: 'reel', reel: reelOf(runOf(ask, library), ask, library) }
+    return { kind: 'run', run: toPlaygroundRun(simulate(spec, library), spec, library) }
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
-    const fileOf = ({ file }: Issue): string => (file === TYPED ? TYPED : STORY)
+    const fileOf = ({ file }: Issue): string =>
+      file === SHELL_COMMAND_LABEL ? SHELL_COMMAND_LABEL : SCENARIO_FILE
     const issues = thrown.issues.map((issue) => ({ ...issue, file: fileOf(issue) }))
     return { kind: 'invalid', issues }
   }
 }
 
 /**
- * The run that is shown, at its end.
+ * Runs the scenario and returns the finished simulation.
  *
- * @throws {SimError} the codes of `scenarioOf`.
+ * @throws {SimError} all codes of `buildScenario`.
  */
-export function runOf(ask: Ask, library: Library): Simulation {
-  const simulation = Simulation.start(scenarioOf(ask, library))
-  runToEnd(simulation, ask)
+export function simulate(spec: RunSpec, library: ScenarioLibrary): Simulation {
+  const simulation = Simulation.start(buildScenario(spec, library))
+  runToEnd(simulation, spec)
   return simulation
 }
 
-/** Quiet times pass at once; where somebody asks for votes a week long, nobody wants to wait for all of it. */
-const [SLICE, MAX_EVENTS] = [hours(1), 30_000]
+/**
+ * Idle periods are fast-forwarded, but a week of failed elections is not, so runs have an event
+ * limit.
+ */
+const [SLICE_US, MAX_EVENTS] = [hours(1), 30_000]
 
-/** Runs to the end, or until too much has happened to be shown. What is done after a week gets as much room again. */
-export function runToEnd(simulation: Simulation, { faults }: Ask): StopReason {
+/**
+ * Runs until the scenario ends or the event limit is reached. Each fault after the last `skip-week`
+ * raises the limit by `MAX_EVENTS`.
+ */
+export function runToEnd(simulation: Simulation, { faults }: RunSpec): StopReason {
   const { endsAt } = simulation.scenario
-  const most = MAX_EVENTS * (faults.length - faults.findLastIndex(({ does }) => does === 'week'))
-  let end = simulation.runUntil(Math.min(endsAt, SLICE))
-  while (simulation.now < endsAt && simulation.trace.length < most) {
-    end = simulation.runUntil(Math.min(endsAt, simulation.now + SLICE))
+  const maxEvents =
+    MAX_EVENTS * (faults.length - faults.findLastIndex(({ action }) => action === 'skip-week'))
+  let end = simulation.runUntil(Math.min(endsAt, SLICE_US))
+  while (simulation.now < endsAt && simulation.trace.length < maxEvents) {
+    end = simulation.runUntil(Math.min(endsAt, simulation.now + SLICE_US))
   }
   return end
 }
 
 /**
- * The same story with a step more for each fault: a terminal can run it, too, and gets the same fingerprint. When
- * a week passes, all that was to come comes a week later.
+ * Adds one step per fault, so that the CLI can run the result and get the same fingerprint.
+ * `skip-week` instead delays all later steps and boots by a week.
  */
 function withFaults(scenario: Scenario, faults: readonly Fault[]): Scenario {
   const names = scenario.machines.map(({ name }) => name)
-  let story = scenario
+  let result = scenario
   for (const [position, fault] of faults.entries()) {
     const at = fault.at + 1
-    const found = actionOf(fault, names)
-    const does =
-      fault.does === 'type'
-        ? readTyped(typedOf(fault, position), scenario)
-        : found && [...diskOf(fault), found]
-    if (does === undefined) story = delayed(story, fault.at)
+    const found = faultToAction(fault, names)
+    const action =
+      fault.action === 'command'
+        ? parseShellCommand(parseCommandFault(fault, position), scenario)
+        : found && [...wipeActions(fault), found]
+    if (action === undefined) result = delayByWeek(result, fault.at)
     else {
-      const steps = [...story.steps, { at, does }].sort((a, b) => a.at - b.at)
-      story = { ...story, steps, endsAt: Math.max(story.endsAt, at + AFTERMATH) }
+      const steps = [...result.steps, { at, actions: action }].sort((a, b) => a.at - b.at)
+      result = { ...result, steps, endsAt: Math.max(result.endsAt, at + MIN_RUN_AFTER_FAULT_US) }
     }
   }
-  return story
+  return result
 }
 
-/** A new machine in an old one's place has an empty disk. */
-const diskOf = ({ does, who }: Fault): readonly Action[] =>
-  does === 'new' ? [{ kind: 'wipe', machine: who }] : []
+/** A replacement machine starts with an empty disk. */
+const wipeActions = ({ action, target }: Fault): readonly Action[] =>
+  action === 'replace' ? [{ kind: 'wipe', machine: target }] : []
 
-function delayed(story: Scenario, from: number): Scenario {
-  const later = (at: number): number => (at > from ? at + WEEK : at)
+function delayByWeek(scenario: Scenario, from: number): Scenario {
+  const later = (at: number): number => (at > from ? at + WEEK_US : at)
   return {
-    ...story,
-    steps: story.steps.map((step) => ({ ...step, at: later(step.at) })),
-    machines: story.machines.map((machine) => ({
+    ...scenario,
+    steps: scenario.steps.map((step) => ({ ...step, at: later(step.at) })),
+    machines: scenario.machines.map((machine) => ({
       ...machine,
-      bootsAt: machine.bootsAt === null ? null : later(machine.bootsAt),
+      bootAt: machine.bootAt === null ? null : later(machine.bootAt),
     })),
-    endsAt: Math.max(story.endsAt, from + AFTERMATH) + WEEK,
+    endsAt: Math.max(scenario.endsAt, from + MIN_RUN_AFTER_FAULT_US) + WEEK_US,
   }
 }
 
-function reelOf(simulation: Simulation, ask: Ask, library: Library): Reel {
-  const { faults, edits } = ask
-  // Whoever only types something leaves the story as it is told.
-  const change = faults.find(({ does }) => does !== 'type')
-  // With other user-data a machine may do anything: the story's sentences are not about it.
-  const isOther =
-    !(STORY in edits) && Object.entries(edits).some(([file, text]) => text !== library.files[file])
-  const { rows, answers } = commandsOf(simulation, faults)
-  const told = playbackRun(simulation, {
-    answers,
-    changedAt: isOther ? 0 : change === undefined ? null : change.at + 1,
-    pauses: faults.filter(({ does }) => does === 'week').map(({ at }) => at),
+function toPlaygroundRun(
+  simulation: Simulation,
+  spec: RunSpec,
+  library: ScenarioLibrary,
+): PlaygroundRun {
+  const { faults, edits } = spec
+  // Commands do not invalidate the narration, but all other faults do.
+  const change = faults.find(({ action }) => action !== 'command')
+  // The narration does not apply if the user-data was edited and the scenario was not.
+  const hasEditedUserData =
+    !(SCENARIO_FILE in edits) &&
+    Object.entries(edits).some(([file, text]) => text !== library.files[file])
+  const { rows, responseSeqs } = collectCommands(simulation, faults)
+  const playback = createRunPlayback(simulation, {
+    responses: responseSeqs,
+    changedAt: hasEditedUserData ? 0 : change === undefined ? null : change.at + 1,
+    pauses: faults.filter(({ action }) => action === 'skip-week').map(({ at }) => at),
   })
   const { scenario, fingerprint, seed } = simulation
-  const { title, edition, machines, token, discovery, story } = scenario
+  const { title, etcdVersion, machines, token, discovery, narration } = scenario
   return {
     title,
-    why: story.why,
-    remember: isOther ? '' : story.remember,
-    edition,
+    description: narration.description,
+    takeaway: hasEditedUserData ? '' : narration.takeaway,
+    etcdVersion,
     seed,
     fingerprint,
     service:
       token === null
         ? null
         : `${discovery?.names[0] ?? discovery?.ip ?? 'token'}/${token.slice(0, 8)}…`,
-    directory: directoryOf(simulation),
+    directory: findRegistryDirectory(simulation),
     startUs: scenario.startUs,
     machines: machines.map(({ name, privateIpv4, publicIpv4 }) => ({
       name,
       ip: privateIpv4 ?? publicIpv4 ?? '',
     })),
-    playback: withRows(told, rows),
-    isCut: simulation.now < scenario.endsAt,
-    answered: answers.at(-1) ?? null,
-    checks: INVARIANTS.map(({ name, claim }) => ({ name, claim })),
-    documents: [{ file: STORY, text: textOf(ask, library), machines: [] }, ...userDataOf(scenario)],
+    playback: withJournalRows(playback, rows),
+    isTruncated: simulation.now < scenario.endsAt,
+    lastResponseSeq: responseSeqs.at(-1) ?? null,
+    checks: INVARIANTS.map(({ name, description }) => ({ name, description })),
+    documents: [
+      { file: SCENARIO_FILE, text: textOf(spec, library), machines: [] },
+      ...collectUserData(scenario),
+    ],
   }
 }
 
-function directoryOf(simulation: Simulation): Reel['directory'] {
+function findRegistryDirectory(simulation: Simulation): PlaygroundRun['directory'] {
   const key = simulation.registry()?.directory
   if (key === undefined) return null
-  for (const { event } of simulation.happened(new Set(['store.changed']))) {
+  for (const { event } of simulation.eventsOfKind(new Set(['store.changed']))) {
     if (event.kind === 'store.changed' && event.key.startsWith(key))
       return { key, index: event.index }
   }
   return null
 }
 
-function userDataOf({ machines }: Scenario): readonly Document[] {
-  const documents = new Map<string, Document>()
+function collectUserData({ machines }: Scenario): readonly EditableFile[] {
+  const documents = new Map<string, EditableFile>()
   for (const { name, userData, userDataFile } of machines) {
     if (userData === null || userDataFile === null) continue
     const known = documents.get(userDataFile)
@@ -231,8 +250,8 @@ function userDataOf({ machines }: Scenario): readonly Document[] {
   return [...documents.values()]
 }
 
-/** What `etcdsim validate` says of a text, in the order of its lines. */
-export function look(file: string, text: string, library: Library): readonly Issue[] {
+/** Returns the issues that `etcdsim validate` reports for a file, in line order. */
+export function lintFile(file: string, text: string, library: ScenarioLibrary): readonly Issue[] {
   const read = (path: string): string | undefined => library.files[path]
-  return documentIssues(file, text, { read })
+  return lintDocument(file, text, { read })
 }

@@ -1,81 +1,84 @@
 import type { Issue } from '../../base/errors.ts'
-import type { Difference } from './difference.ts'
-import { STORY } from './documents.ts'
-import { type Fault, WEEK } from './fault.ts'
-import { lens } from './machine-view.ts'
-import type { Ask, Reel } from './play.ts'
-import { askAgain, guess, guessOn, isAsked } from './quiz.ts'
-import type { SavedAs } from './save.ts'
+import type { RunDifference } from './difference.ts'
+import { SCENARIO_FILE } from './documents.ts'
+import { type Fault, WEEK_US } from './fault.ts'
+import { viewpoint } from './machine-view.ts'
+import type { PlaygroundRun, RunSpec } from './play.ts'
+import { createQuiz, isQuizPending, quiz, resetQuizOnRewind } from './quiz.ts'
+import type { ExportFormat } from './save.ts'
 import {
-  ask,
-  asTold,
-  chosen,
+  activeTab,
+  baselineRun,
+  currentFrame,
+  currentRun,
   cursor,
-  playback,
-  here,
+  defaultRunSpec,
+  faultPreview,
+  frameIndexOf,
   isBusy,
   isDockOpen,
   isPlaying,
   issues,
-  original,
-  picture,
-  pointed,
-  positionOf,
-  preview,
-  reel,
-  tab,
+  playback,
+  runSpec,
+  selectedMachine,
+  selectedSeq,
+  stepIndex,
 } from './state.ts'
-import type { Granted, Wish } from './worker.ts'
+import type { WorkerRequest, WorkerResponse } from './worker.ts'
 
-/** What a message takes, and the longest that a step may take; milliseconds. */
-const [MESSAGE_MS, STEP_MS] = [400, 6000]
+/** Animation time per frame, and the maximum per step. */
+const [FRAME_MS, MAX_STEP_MS] = [400, 6000]
 
 let timer = 0
 
-/** Shows the picture at a position, or the nearest there is. */
+/** Stops playback and shows the frame at an index, clamped to the valid range. */
 export function seek(to: number): void {
   clearInterval(timer)
   isPlaying.value = false
-  pointed.value = null
-  // Through its eyes nobody reads what others write.
-  chosen.value = lens.value?.name ?? null
+  selectedSeq.value = null
+  // Keep the viewpoint machine selected, since it cannot see other machines' journals.
+  selectedMachine.value = viewpoint.value?.name ?? null
   const from = cursor.value
-  cursor.value = Math.max(0, Math.min(playback.value.pictures.length - 1, to))
-  askAgain(from)
+  cursor.value = Math.max(0, Math.min(playback.value.frames.length - 1, to))
+  resetQuizOnRewind(from)
 }
 
-/** Plays to the end of the step, or the next one when it has been told. While it plays: jumps there. */
-export function next(): void {
-  // Whoever goes on does not want to guess.
-  if (isAsked.value) guess.value = null
+/**
+ * Plays to the end of the current step, or of the next step if already there. If playback is
+ * running, jumps to the end of the step.
+ */
+export function nextStep(): void {
+  // Continuing skips an unanswered quiz question.
+  if (isQuizPending.value) quiz.value = null
   const { stops } = playback.value
-  const isTold = cursor.value >= (stops[here.value]?.last ?? 0)
-  const end = stops[isTold && !isPlaying.value ? here.value + 1 : here.value]?.last
+  const isAtStepEnd = cursor.value >= (stops[stepIndex.value]?.last ?? 0)
+  const end = stops[isAtStepEnd && !isPlaying.value ? stepIndex.value + 1 : stepIndex.value]?.last
   if (end === undefined) return
-  const stop = violationBefore(end) ?? end
-  const isKnown = stops.find(({ last }) => last === end)?.isKnown === true
-  if (isPlaying.value || isKnown || matchMedia('(prefers-reduced-motion: reduce)').matches) {
+  const stop = nextViolationIndex(end) ?? end
+  const isCollapsed = stops.find(({ last }) => last === end)?.isCollapsed === true
+  if (isPlaying.value || isCollapsed || matchMedia('(prefers-reduced-motion: reduce)').matches) {
     seek(stop)
     return
   }
-  play(stop)
+  animateTo(stop)
 }
 
-/** Position of the next broken rule up to a position: it stops the film. */
-function violationBefore(end: number): number | undefined {
-  const { pictures, violations } = playback.value
-  const next = violations.find(({ seq }) => seq > picture.value.seq)
+/** Returns the frame index of the next violation up to `end`. Playback pauses there. */
+function nextViolationIndex(end: number): number | undefined {
+  const { frames, violations } = playback.value
+  const next = violations.find(({ seq }) => seq > currentFrame.value.seq)
   if (next === undefined) return undefined
-  const at = positionOf(pictures, next.seq)
+  const at = frameIndexOf(frames, next.seq)
   return at <= end ? at : undefined
 }
 
-function play(end: number): void {
+function animateTo(end: number): void {
   seek(cursor.value)
   isPlaying.value = true
   const count = end - cursor.value
-  const each = Math.max(40, Math.min(MESSAGE_MS, STEP_MS / count))
-  const stride = Math.max(1, Math.ceil((count * each) / STEP_MS))
+  const each = Math.max(40, Math.min(FRAME_MS, MAX_STEP_MS / count))
+  const stride = Math.max(1, Math.ceil((count * each) / MAX_STEP_MS))
   const forward = (): void => {
     cursor.value = Math.min(end, cursor.value + stride)
     if (cursor.value >= end) seek(end)
@@ -84,212 +87,228 @@ function play(end: number): void {
   forward()
 }
 
-/** Goes to the end of the step before; from the first one to the very beginning. */
-export const back = (): void => seek(playback.value.stops[here.value - 1]?.last ?? 0)
+/** Seeks to the end of the previous step, or to the first frame. */
+export const previousStep = (): void => seek(playback.value.stops[stepIndex.value - 1]?.last ?? 0)
 
 let worker: Worker | undefined
 let count = 0
-const waiting = new Map<number, (granted: Granted) => void>()
+const pendingRequests = new Map<number, (response: WorkerResponse) => void>()
 
 /** Starts the worker on first use, from the engine source that the page embeds as text. */
-function engine(): Worker {
+function getWorker(): Worker {
   if (worker !== undefined) return worker
   const source = document.getElementById('engine')?.textContent ?? ''
   const started = new Worker(URL.createObjectURL(new Blob([source])))
-  started.onmessage = ({ data }: MessageEvent<Granted>) => {
-    waiting.get(data.id)?.(data)
-    waiting.delete(data.id)
+  started.onmessage = ({ data }: MessageEvent<WorkerResponse>) => {
+    pendingRequests.get(data.id)?.(data)
+    pendingRequests.delete(data.id)
   }
-  // A defect of ours: what was shown stays, and the browser's console tells more.
+  // An uncaught error is a bug in etcdsim. Keep the current run; the browser console has the
+  // details.
   started.onerror = () => {
     isBusy.value = false
-    preview.value = undefined
+    faultPreview.value = undefined
   }
   worker = started
   return started
 }
 
-type WishOf<W> = W extends Wish ? Omit<W, 'id'> : never
+type WithoutId<W> = W extends WorkerRequest ? Omit<W, 'id'> : never
 
-function grant(wish: WishOf<Wish>): Promise<Granted> {
+function callWorker(request: WithoutId<WorkerRequest>): Promise<WorkerResponse> {
   count += 1
   const id = count
   return new Promise((resolve) => {
-    waiting.set(id, resolve)
-    engine().postMessage({ ...wish, id })
+    pendingRequests.set(id, resolve)
+    getWorker().postMessage({ ...request, id })
   })
 }
 
-/** Starts the engine, so that it is warm when somebody breaks something. */
-export const warmUp = (): void => void grant({ kind: 'look', file: STORY, text: 'title: none' })
+/** Starts the worker in advance, so that the first fault is injected without delay. */
+export const warmUpWorker = (): void =>
+  void callWorker({ kind: 'lint', file: SCENARIO_FILE, text: 'title: none' })
 
-/** What is wrong with a text. */
 export async function lintText(file: string, text: string): Promise<readonly Issue[]> {
-  const granted = await grant({ kind: 'look', file, text })
-  return granted.kind === 'issues' ? granted.issues : []
+  const response = await callWorker({ kind: 'lint', file, text })
+  return response.kind === 'issues' ? response.issues : []
 }
 
-/** Hands a file to whoever watches. */
-export function handOut(content: BlobPart, ending: string): void {
+/** Downloads `content` as a file named after the scenario. */
+export function downloadFile(content: BlobPart, extension: string): void {
   const link = document.createElement('a')
   link.href = URL.createObjectURL(new Blob([content]))
-  link.download = `${ask.value.story}.${ending}`
+  link.download = `${runSpec.value.scenarioName}.${extension}`
   link.click()
   URL.revokeObjectURL(link.href)
 }
 
-/** Saves the run: as a story that a terminal can run, its events, or a recording. */
-export async function saveRun(as: SavedAs): Promise<void> {
-  const granted = await grant({ kind: 'save', ask: ask.value, as })
-  if (granted.kind === 'text') handOut(granted.text, as)
+/** Downloads the run as a scenario file, a trace or an asciinema recording. */
+export async function saveRun(as: ExportFormat): Promise<void> {
+  const response = await callWorker({ kind: 'save', runSpec: runSpec.value, as })
+  if (response.kind === 'text') downloadFile(response.text, as)
 }
 
-/** Shows the stage as one machine sees it, or as it is again. */
-export async function seeAs(name: string): Promise<void> {
-  const wanted = ask.value
-  if (lens.value?.name === name) lens.value = null
+/** Switches the stage to a machine's point of view, or back to the global view. */
+export async function toggleViewpoint(name: string): Promise<void> {
+  const spec = runSpec.value
+  if (viewpoint.value?.name === name) viewpoint.value = null
   else {
     isBusy.value = true
-    const granted = await grant({ kind: 'hear', ask: wanted })
+    const response = await callWorker({ kind: 'contacts', runSpec: spec })
     isBusy.value = false
-    const isStillShown = ask.value === wanted
-    if (granted.kind !== 'hearings' || !isStillShown) return
-    lens.value = { name, hearings: granted.hearings }
-    chosen.value = name
+    const isStillShown = runSpec.value === spec
+    if (response.kind !== 'contacts' || !isStillShown) return
+    viewpoint.value = { name, contacts: response.contacts }
+    selectedMachine.value = name
   }
 }
 
-let latest = 0
+let latestLoadId = 0
 
 /**
- * Has something played; what was shown stays until it is there.
+ * Runs a scenario in the worker. The current run stays on screen until the result arrives.
  *
- * @param where Chooses the first position in the new reel; its beginning when left out.
+ * @param selectFrame - Selects the initial frame of the new run. Default: the first frame.
  */
-export async function load(wanted: Ask, where: (reel: Reel) => number = () => 0): Promise<void> {
+export async function load(
+  spec: RunSpec,
+  selectFrame: (currentRun: PlaygroundRun) => number = () => 0,
+): Promise<void> {
   seek(cursor.value)
-  latest += 1
-  const turn = latest
+  latestLoadId += 1
+  const loadId = latestLoadId
   isBusy.value = true
-  const granted = await grant({ kind: 'play', ask: wanted })
-  if (turn !== latest) return
+  const response = await callWorker({ kind: 'play', runSpec: spec })
+  if (loadId !== latestLoadId) return
   isBusy.value = false
-  if (granted.kind === 'invalid') issues.value = granted.issues
-  if (granted.kind !== 'reel') return
-  const before = ask.value
-  const root = rootOf(wanted)
-  if (!isSame(root, rootOf(before))) original.value = isSame(root, before) ? reel.value : null
+  if (response.kind === 'invalid') issues.value = response.issues
+  if (response.kind !== 'run') return
+  const before = runSpec.value
+  const baselineSpec = baselineSpecOf(spec)
+  if (!isSame(baselineSpec, baselineSpecOf(before)))
+    baselineRun.value = isSame(baselineSpec, before) ? currentRun.value : null
   issues.value = []
-  preview.value = undefined
-  guess.value = null
-  lens.value = null
-  ask.value = wanted
-  reel.value = granted.reel
-  seek(where(granted.reel))
-  if (root !== undefined && original.value === null) void loadOriginal(root, turn)
+  faultPreview.value = undefined
+  quiz.value = null
+  viewpoint.value = null
+  runSpec.value = spec
+  currentRun.value = response.run
+  seek(selectFrame(response.run))
+  if (baselineSpec !== undefined && baselineRun.value === null)
+    void loadBaseline(baselineSpec, loadId)
 }
 
 /**
- * What a fork is compared with: the run without its faults, or the story's own seed, or its own user-data; undefined
- * for the story itself.
+ * Returns the run to compare with. That is the same run without its faults or, if it has none,
+ * without its custom seed or else its edited user-data. Returns undefined for an unmodified
+ * scenario.
  */
-function rootOf({ seed, ...told }: Ask): Ask | undefined {
-  if (told.faults.length === 0 && seed === undefined) {
-    const own = asTold(told.story)
-    return STORY in told.edits || isSame(own, told) ? undefined : own
+function baselineSpecOf({ seed, ...spec }: RunSpec): RunSpec | undefined {
+  if (spec.faults.length === 0 && seed === undefined) {
+    const unmodified = defaultRunSpec(spec.scenarioName)
+    return SCENARIO_FILE in spec.edits || isSame(unmodified, spec) ? undefined : unmodified
   }
-  if (told.faults.length === 0) return told
-  return { ...told, faults: [], ...(seed === undefined ? {} : { seed }) }
+  if (spec.faults.length === 0) return spec
+  return { ...spec, faults: [], ...(seed === undefined ? {} : { seed }) }
 }
 
-const isSame = (one: Ask | undefined, other: Ask | undefined): boolean =>
-  JSON.stringify(one) === JSON.stringify(other)
+const isSame = (frame: RunSpec | undefined, other: RunSpec | undefined): boolean =>
+  JSON.stringify(frame) === JSON.stringify(other)
 
-async function loadOriginal(root: Ask, turn: number): Promise<void> {
-  const granted = await grant({ kind: 'play', ask: root })
-  if (turn === latest && granted.kind === 'reel') original.value = granted.reel
+async function loadBaseline(baselineSpec: RunSpec, loadId: number): Promise<void> {
+  const response = await callWorker({ kind: 'play', runSpec: baselineSpec })
+  if (loadId === latestLoadId && response.kind === 'run') baselineRun.value = response.run
 }
 
-/** Where the fork that is shown leaves its story; null when it does not. */
-export async function firstDifference(): Promise<Difference | null> {
-  const from = rootOf(ask.value)
+/** Finds the first event at which the current run diverges from its baseline, or null. */
+export async function findFirstDifference(): Promise<RunDifference | null> {
+  const from = baselineSpecOf(runSpec.value)
   if (from === undefined) return null
-  const granted = await grant({ kind: 'differ', ask: ask.value, from })
-  return granted.kind === 'difference' ? granted.difference : null
+  const response = await callWorker({ kind: 'compare', runSpec: runSpec.value, baselineSpec: from })
+  return response.kind === 'difference' ? response.difference : null
 }
 
-/** Plays a story from a file, as *Save* gives it. Gives its mistakes; then what was shown stays. */
-export async function openFile(file: File): Promise<readonly Issue[]> {
-  const story = file.name.replace(/\.ya?ml$/, '')
-  const wanted = { story, faults: [], edits: { [STORY]: await file.text() } }
-  await load(wanted)
-  const found = ask.value === wanted ? [] : issues.value
+/** Loads a scenario file. If it is invalid, returns its issues and keeps the current run. */
+export async function openScenarioFile(file: File): Promise<readonly Issue[]> {
+  const scenarioName = file.name.replace(/\.ya?ml$/, '')
+  const spec = { scenarioName, faults: [], edits: { [SCENARIO_FILE]: await file.text() } }
+  await load(spec)
+  const found = runSpec.value === spec ? [] : issues.value
   issues.value = []
-  // An editor would still have the text of before.
-  if (found.length === 0) tab.value = 'journal'
+  // Leave the Config tab, whose editor would still show the previous text.
+  if (found.length === 0) activeTab.value = 'journal'
   return found
 }
 
-/** Position of the last picture at a time. */
+/** Returns a selector for the last frame at or before time `t`. */
 const positionAt =
   (t: number) =>
-  ({ playback: { pictures } }: Reel): number =>
-    pictures.findLastIndex((one) => one.t <= t)
+  ({ playback: { frames } }: PlaygroundRun): number =>
+    frames.findLastIndex((frame) => frame.t <= t)
 
-/** Lets chance decide in another way, or as the story does when no seed is given. */
-export function playSeed(seed?: string): void {
+/** Reruns with another seed. Default: the scenario's seed. */
+export function rerunWithSeed(seed?: string): void {
   isDockOpen.value = false
-  const { seed: _, ...told } = ask.value
-  void load(seed === undefined ? told : { ...told, seed }, positionAt(picture.value.t))
+  const { seed: _, ...spec } = runSpec.value
+  void load(seed === undefined ? spec : { ...spec, seed }, positionAt(currentFrame.value.t))
 }
 
-/** Breaks something right now: the story goes on from here in another way. */
-export async function breakNow({ does, who }: Pick<Fault, 'does' | 'who'>): Promise<void> {
+/** Injects a fault at the current frame, discards any later faults and reruns the scenario. */
+export async function injectFault({
+  action,
+  target,
+}: Pick<Fault, 'action' | 'target'>): Promise<void> {
   isDockOpen.value = false
-  const before = picture.value
+  const before = currentFrame.value
   const { t } = before
-  const { faults } = ask.value
-  const fault = { at: t, does, who }
-  const wanted = { ...ask.value, faults: [...faults.filter(({ at }) => at <= t), fault] }
-  await load(wanted, ({ playback: { pictures } }) =>
-    does === 'week'
-      ? pictures.findLastIndex((one) => one.t <= t + WEEK)
-      : pictures.findIndex((one) => one.t > t),
+  const { faults } = runSpec.value
+  const fault = { at: t, action, target }
+  const spec = { ...runSpec.value, faults: [...faults.filter(({ at }) => at <= t), fault] }
+  await load(spec, ({ playback: { frames } }) =>
+    action === 'skip-week'
+      ? frames.findLastIndex((frame) => frame.t <= t + WEEK_US)
+      : frames.findIndex((frame) => frame.t > t),
   )
-  if (ask.value === wanted) guess.value = guessOn(reel.value, before, { does, who })
+  if (runSpec.value === spec) quiz.value = createQuiz(currentRun.value, before, { action, target })
 }
 
-/** Goes over to another story; the step stays, and the machine that was chosen. */
-export async function switchTo(story: string): Promise<void> {
-  const [step, name] = [cursor.value === 0 ? -1 : here.value, chosen.value]
+/** Loads another scenario, keeping the current step number and the selected machine. */
+export async function switchScenario(scenarioName: string): Promise<void> {
+  const [step, name] = [cursor.value === 0 ? -1 : stepIndex.value, selectedMachine.value]
   await load(
-    asTold(story),
+    defaultRunSpec(scenarioName),
     ({ playback: { stops } }) => stops[Math.min(step, stops.length - 1)]?.last ?? 0,
   )
-  if (reel.value.machines.some((machine) => machine.name === name)) chosen.value = name
+  if (currentRun.value.machines.some((machine) => machine.name === name))
+    selectedMachine.value = name
 }
 
-/** Types a command on a machine right now, and shows the moment of its answer; false when it cannot be read. */
-export async function typeOn(machine: string, line: string): Promise<boolean> {
-  const { t } = picture.value
-  const faults = ask.value.faults.filter(({ at }) => at <= t)
-  const fault = { at: t, does: 'type', who: `${machine} ${line}` } as const
-  const wanted = { ...ask.value, faults: [...faults, fault] }
-  await load(wanted, ({ playback: { pictures }, answered }) => positionOf(pictures, answered ?? 0))
-  if (ask.value !== wanted) return false
-  chosen.value = machine
+/**
+ * Runs a command on a machine at the current frame and seeks to its response. Returns false if the
+ * command is invalid.
+ */
+export async function runCommand(machine: string, line: string): Promise<boolean> {
+  const { t } = currentFrame.value
+  const faults = runSpec.value.faults.filter(({ at }) => at <= t)
+  const fault = { at: t, action: 'command', target: `${machine} ${line}` } as const
+  const spec = { ...runSpec.value, faults: [...faults, fault] }
+  await load(spec, ({ playback: { frames }, lastResponseSeq }) =>
+    frameIndexOf(frames, lastResponseSeq ?? 0),
+  )
+  if (runSpec.value !== spec) return false
+  selectedMachine.value = machine
   return true
 }
 
-/** Takes back all that was typed; what was broken stays. */
-export function takeBackCommands(): void {
-  const faults = ask.value.faults.filter(({ does }) => does !== 'type')
-  void load({ ...ask.value, faults }, positionAt(picture.value.t))
+/** Removes all commands and keeps the other faults. */
+export function undoCommands(): void {
+  const faults = runSpec.value.faults.filter(({ action }) => action !== 'command')
+  void load({ ...runSpec.value, faults }, positionAt(currentFrame.value.t))
 }
 
-/** Takes a fault back, and all that came after it. */
-export function takeBack(position: number): void {
-  const { faults } = ask.value
+/** Removes a fault and all later ones. */
+export function undoFault(position: number): void {
+  const { faults } = runSpec.value
   const at = faults[position]?.at ?? 0
-  void load({ ...ask.value, faults: faults.slice(0, position) }, positionAt(at))
+  void load({ ...runSpec.value, faults: faults.slice(0, position) }, positionAt(at))
 }

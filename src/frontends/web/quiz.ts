@@ -1,64 +1,69 @@
 import { computed, signal } from '@preact/signals'
-import type { Picture } from '../../analysis/render/playback/frames.ts'
+import type { Frame } from '../../analysis/render/playback/frames.ts'
 import type { Fault } from './fault.ts'
-import type { Reel } from './play.ts'
-import { cursor, here } from './state.ts'
+import type { PlaygroundRun } from './play.ts'
+import { cursor, stepIndex, VOTER_STATES } from './state.ts'
 
-/** A question about what will come of a fault; the run itself has the answer. */
-export interface Guess {
-  readonly answers: readonly string[]
-  /** Usually one; more after a split brain. */
-  readonly right: readonly string[]
-  /** What was answered; null before. */
-  readonly said: string | null
-  /** Position of the step at which it is asked. */
+/** A question that asks which member will be leader after a fault. The run provides the answer. */
+export interface Quiz {
+  readonly choices: readonly string[]
+  /** Usually one member, or several after a split-brain. */
+  readonly correct: readonly string[]
+  /** The user's answer, or null if unanswered. */
+  readonly prediction: string | null
+  /** Index of the step at which the question is asked. */
   readonly step: number
 }
 
-/** Null when nothing is asked. */
-export const guess = signal<Guess | null>(null)
+export const quiz = signal<Quiz | null>(null)
 
-/** Whether an answer is awaited now. */
-export const isAsked = computed(() => guess.value?.said === null && guess.value.step === here.value)
+/** Whether the current step has an unanswered question. */
+export const isQuizPending = computed(
+  () => quiz.value?.prediction === null && quiz.value.step === stepIndex.value,
+)
 
-/** Who went on and comes back to the question may answer anew. */
-export function askAgain(from: number): void {
-  const asked = guess.value
-  if (asked !== null && cursor.value < from && here.value <= asked.step) {
-    guess.value = { ...asked, said: null }
+/** Clears the answer when the user seeks back to the question. */
+export function resetQuizOnRewind(from: number): void {
+  const question = quiz.value
+  if (question !== null && cursor.value < from && stepIndex.value <= question.step) {
+    quiz.value = { ...question, prediction: null }
   }
 }
 
-const NOBODY = 'nobody else'
-/** With more machines it would be a lottery. */
+const NO_OTHER_LEADER = 'no other member'
+/** With more choices, the answer would be pure luck. */
 const MAX_ANSWERS = 6
 
-/** Asks who will lead when the leader is lost; null for faults that leave it in its place, or another one. */
-export function guessOn(
-  { playback: { pictures, lanes } }: Reel,
-  before: Picture,
-  { does, who }: Pick<Fault, 'does' | 'who'>,
-): Guess | null {
-  const leads = (picture: Picture | undefined, name: string): boolean =>
-    picture?.actors[name]?.mark === 'leader'
+/** Creates a quiz if the fault crashes or partitions the only leader. Otherwise returns null. */
+export function createQuiz(
+  { playback: { frames, lanes } }: PlaygroundRun,
+  before: Frame,
+  { action, target }: Pick<Fault, 'action' | 'target'>,
+): Quiz | null {
+  const isLeader = (frame: Frame | undefined, name: string): boolean =>
+    frame?.actors[name]?.state === 'leader'
   const others = Object.keys(lanes).filter(
-    (name) =>
-      name !== who && lanes[name]?.some(({ mark }) => /^(asks|follower|leader)$/.test(mark)),
+    (name) => name !== target && lanes[name]?.some(({ state }) => VOTER_STATES.has(state)),
   )
-  const isLost = (does === 'off' || does === 'cut') && leads(before, who)
-  const isOver = cursor.value === pictures.length - 1
-  const answers = [...others, NOBODY]
-  if (!isLost || isOver || others.some((name) => leads(before, name))) return null
-  if (others.length < 2 || answers.length > MAX_ANSWERS) return null
-  const right = others.filter((name) => leads(pictures.at(-1), name))
-  return { answers, right: right.length > 0 ? right : [NOBODY], said: null, step: here.value }
+  const isLost = (action === 'crash' || action === 'isolate') && isLeader(before, target)
+  const isOver = cursor.value === frames.length - 1
+  const choices = [...others, NO_OTHER_LEADER]
+  if (!isLost || isOver || others.some((name) => isLeader(before, name))) return null
+  if (others.length < 2 || choices.length > MAX_ANSWERS) return null
+  const correct = others.filter((name) => isLeader(frames.at(-1), name))
+  return {
+    choices,
+    correct: correct.length > 0 ? correct : [NO_OTHER_LEADER],
+    prediction: null,
+    step: stepIndex.value,
+  }
 }
 
-/** What a guess has come to; empty before the end. */
-export function sayGuess({ said, right }: Guess, isOver: boolean): string {
-  if (said === null) return ''
-  if (!isOver) return `You expect that ${said} will lead.`
-  return right.includes(said)
-    ? `You were right: ${said} leads.`
-    : `You expected ${said}, but ${right.join(' and ')} ${right.length > 1 ? 'lead' : 'leads'}.`
+/** Formats the user's prediction or, at the end of the run, its result. Empty if unanswered. */
+export function formatQuizResult({ prediction, correct }: Quiz, isOver: boolean): string {
+  if (prediction === null) return ''
+  if (!isOver) return `You predicted that ${prediction} becomes leader.`
+  return correct.includes(prediction)
+    ? `Correct: ${prediction} is leader.`
+    : `You predicted ${prediction}, but ${correct.join(' and ')} ${correct.length > 1 ? 'are leaders' : 'is leader'}.`
 }

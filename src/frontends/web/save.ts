@@ -1,33 +1,35 @@
-import { castLines } from '../../analysis/render/walk/asciicast.ts'
+import { renderAsciicast } from '../../analysis/render/walk/asciicast.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { serializeTrace } from '../../harness/run/view/trace.ts'
-import { walkRunPieces } from '../../harness/run/view/walk.ts'
-import { serializeScenario } from '../../harness/scenario/write.ts'
-import { type Ask, type Library, runToEnd, scenarioOf } from './play.ts'
+import { renderWalkthroughSections } from '../../harness/run/view/walk.ts'
+import { serializeScenario } from '../../harness/scenario/serialize.ts'
+import { buildScenario, type RunSpec, runToEnd, type ScenarioLibrary } from './play.ts'
 
-/** Files that tell a run: the story, its events as `etcdsim trace` prints them, and a recording for terminals. */
-export type SavedAs = 'yaml' | 'ndjson' | 'cast'
+/** A scenario file, a trace as printed by `etcdsim trace`, or an asciinema recording. */
+export type ExportFormat = 'yaml' | 'ndjson' | 'cast'
 
-/** Columns of a recording. */
+/** Terminal width of a recording, in columns. */
 const WIDTH = 80
 
 /**
- * The run as one file. A story has what was broken as steps of its own: `etcdsim run` gives it the same fingerprint.
+ * Serializes a run. A scenario file includes the user's faults as steps, so `etcdsim run`
+ * reproduces the fingerprint.
  *
- * @throws {SimError} all codes of `parseScenario` and `readTyped`.
+ * @throws {SimError} all codes of `parseScenario` and `parseShellCommand`.
  */
-export function writeRun(ask: Ask, library: Library, as: SavedAs): string {
-  const scenario = scenarioOf(ask, library)
-  if (as === 'yaml') return serializeScenario(scenario).yaml
+export function exportRun(spec: RunSpec, library: ScenarioLibrary, format: ExportFormat): string {
+  const scenario = buildScenario(spec, library)
+  if (format === 'yaml') return serializeScenario(scenario).yaml
   const simulation = Simulation.start(scenario)
-  const run = evaluateRun(simulation, runToEnd(simulation, ask))
-  const lines = as === 'cast' ? castOf(run) : serializeTrace(run, { version: library.version })
+  const run = evaluateRun(simulation, runToEnd(simulation, spec))
+  const lines =
+    format === 'cast' ? renderRecording(run) : serializeTrace(run, { version: library.version })
   return `${[...lines].join('\n')}\n`
 }
 
-function castOf(run: Run): Iterable<string> {
+function renderRecording(run: Run): Iterable<string> {
   const { name, title } = run.scenario
-  const pieces = walkRunPieces(run, { width: WIDTH, color: true })
-  return castLines(pieces, { title, command: `etcdsim walk ${name}.yaml`, width: WIDTH })
+  const sections = renderWalkthroughSections(run, { width: WIDTH, color: true })
+  return renderAsciicast(sections, { title, command: `etcdsim walk ${name}.yaml`, width: WIDTH })
 }

@@ -1,40 +1,50 @@
-import { askWhatBreaks, stopBreaking } from './captions.tsx'
-import { copyLink, sheet } from './header.tsx'
-import { back, next, seeAs, seek } from './player.ts'
-import { chosen, cursor, playback, focus, isDockOpen, isPlaying, preview, reel, tab } from './state.ts'
+import { closeFaultMenu, openFaultMenu } from './captions.tsx'
+import { copyLink, openDialog } from './header.tsx'
+import { nextStep, previousStep, seek, toggleViewpoint } from './player.ts'
+import {
+  activeTab,
+  currentRun,
+  cursor,
+  faultPreview,
+  focusedMachine,
+  isDockOpen,
+  isPlaying,
+  playback,
+  selectedMachine,
+} from './state.ts'
 
 const KEYS: Readonly<Record<string, () => void>> = {
-  ArrowRight: next,
-  ArrowLeft: back,
-  ' ': () => (isPlaying.value ? seek(cursor.value) : next()),
+  ArrowRight: nextStep,
+  ArrowLeft: previousStep,
+  ' ': () => (isPlaying.value ? seek(cursor.value) : nextStep()),
   '.': () => seek(cursor.value + 1),
   ',': () => seek(cursor.value - 1),
   Home: () => seek(0),
-  End: () => seek(playback.value.pictures.length - 1),
-  b: () => (preview.value === undefined ? askWhatBreaks() : stopBreaking()),
-  l: () => void seeAs(focus.value),
+  End: () => seek(playback.value.frames.length - 1),
+  b: () => (faultPreview.value === undefined ? openFaultMenu() : closeFaultMenu()),
+  l: () => void toggleViewpoint(focusedMachine.value),
   y: () => void copyLink(),
   Escape: () => {
-    stopBreaking()
+    closeFaultMenu()
     isDockOpen.value = false
   },
-  '?': () => (sheet.value = 'help'),
+  '?': () => (openDialog.value = 'help'),
 }
 
 function choose(name: string): void {
-  chosen.value = name
-  tab.value = 'journal'
+  selectedMachine.value = name
+  activeTab.value = 'journal'
 }
 
-/** Keys act on the page unless somebody writes, or a dialog lies over it. */
-export function listenToKeys(): void {
+/** Installs the keyboard shortcuts. They are inactive in text fields and while a dialog is open. */
+export function installShortcuts(): void {
   addEventListener('keydown', (event) => {
     const { key, target, ctrlKey, altKey, metaKey } = event
-    if (ctrlKey || altKey || metaKey || sheet.value !== null) return
+    if (ctrlKey || altKey || metaKey || openDialog.value !== null) return
     const isField = target instanceof Element && target.matches('textarea, select, input')
     if (isField && key !== 'Escape') return
     if (key === ' ' && target instanceof Element && target.matches('button, [role=button]')) return
-    const machine = /^[1-9]$/.test(key) ? reel.value.machines[Number(key) - 1] : undefined
+    const machine = /^[1-9]$/.test(key) ? currentRun.value.machines[Number(key) - 1] : undefined
     const act = machine === undefined ? KEYS[key] : () => choose(machine.name)
     if (act === undefined) return
     event.preventDefault()

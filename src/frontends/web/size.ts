@@ -8,7 +8,7 @@ export interface Size {
   readonly height: number
 }
 
-/** The size of an element, kept up to date; null before it is drawn first. */
+/** Tracks the size of an element. The size is null until the first layout. */
 export function useSize<E extends Element>(): [RefObject<E | null>, Signal<Size | null>] {
   const element = useRef<E | null>(null)
   const size = useSignal<Size | null>(null)

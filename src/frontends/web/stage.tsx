@@ -1,17 +1,38 @@
 import { computed } from '@preact/signals'
-import type { Picture } from '../../analysis/render/playback/frames.ts'
-import { cutBetween } from '../../analysis/render/playback/partitions.ts'
-import type { Actor } from '../../analysis/render/playback/scene.ts'
+import type { Frame } from '../../analysis/render/playback/frames.ts'
+import { findPartitionBetween } from '../../analysis/render/playback/partitions.ts'
+import type { Participant } from '../../analysis/render/playback/scene.ts'
 import type { PlaybackViolation } from '../../analysis/render/playback/violations.ts'
-import { ListSheet } from './dock/registry-card.tsx'
-import { actionOf } from './fault.ts'
-import { NOTE_CELL, PHONE, planStage, roundPath, type StagePlan, tipPath, wayOf } from './layout.ts'
-import { lens, seen } from './machine-view.ts'
+import { RegistryCard } from './dock/registry-card.tsx'
+import { faultToAction } from './fault.ts'
+import {
+  arrowheadPath,
+  layoutStage,
+  MIN_CELL_FOR_NOTE,
+  PHONE_WIDTH,
+  roundedPath,
+  routeMessage,
+  type StageLayout,
+} from './layout.ts'
+import { viewpoint, visibleFrame } from './machine-view.ts'
 import { Message } from './message.tsx'
 import { type Size, useSize } from './size.ts'
-import { violations, chosen, playback, focus, picture, preview, reel, sayVotes, tab } from './state.ts'
+import {
+  activeTab,
+  currentFrame,
+  currentRun,
+  faultPreview,
+  focusedMachine,
+  formatQuorum,
+  playback,
+  selectedMachine,
+  violations,
+} from './state.ts'
 
-/** The picture: the list, the machines, and who speaks to whom. */
+/**
+ * Draws the cluster diagram: the discovery registry, the machines, partitions and the current
+ * message.
+ */
 export function Stage() {
   const [element, size] = useSize<HTMLDivElement>()
   return (
@@ -21,20 +42,20 @@ export function Stage() {
   )
 }
 
-/** The most rows that the list ever has. */
+/** Number of distinct registry entries over the whole run. */
 const rows = computed(
-  () => new Set(playback.value.pictures.flatMap(({ list }) => Object.keys(list))).size,
+  () => new Set(playback.value.frames.flatMap(({ registry }) => Object.keys(registry))).size,
 )
 
 function Scene({ width, height }: Size) {
-  const { machines, service } = reel.value
+  const { machines, service } = currentRun.value
   const names = machines.map(({ name }) => name)
-  const plan = planStage({ width, height, machines: names, rows: rows.value || null })
-  const shown = seen.value
-  // A machine cannot see that a rule is broken.
-  const violation = lens.value === null ? violations.value.at(-1) : undefined
+  const layout = layoutStage({ width, height, machines: names, rows: rows.value || null })
+  const shown = visibleFrame.value
+  // A single machine cannot observe an invariant violation.
+  const violation = viewpoint.value === null ? violations.value.at(-1) : undefined
   return (
-    <svg width={width} height={height} role="group" aria-label={sayScene(shown)}>
+    <svg width={width} height={height} role="group" aria-label={describeFrame(shown)}>
       <defs>
         <pattern
           id="hatch"
@@ -46,118 +67,138 @@ function Scene({ width, height }: Size) {
           <path class="hatch" d="M0 0V8" />
         </pattern>
       </defs>
-      {plan.sheet !== null && (
-        <ListSheet sheet={plan.sheet} list={shown.list} t={shown.t} service={service ?? ''} />
+      {layout.card !== null && (
+        <RegistryCard
+          card={layout.card}
+          registry={shown.registry}
+          t={shown.t}
+          service={service ?? ''}
+        />
       )}
-      {islandsShown(shown, names).map((group) => (
-        <Island key={group.join()} plan={plan} group={group} />
+      {isolatedGroupsWithPreview(shown, names).map((group) => (
+        <PartitionOutline key={group.join()} layout={layout} group={group} />
       ))}
-      {severedLinks(shown, names).map((link) => (
-        <Severed key={`${link.from} ${link.to}`} plan={plan} link={link} />
+      {findBlockedLinks(shown, names).map((link) => (
+        <BlockedLinkLine key={`${link.from} ${link.to}`} layout={layout} link={link} />
       ))}
-      {violation !== undefined && <Bracket plan={plan} violation={violation} />}
+      {violation !== undefined && <ViolationBracket layout={layout} violation={violation} />}
       {machines.map(({ name, ip }) => (
-        <Machine key={name} plan={plan} name={name} ip={ip} violation={violation} />
+        <Machine key={name} layout={layout} name={name} ip={ip} violation={violation} />
       ))}
-      {shown.talk !== null && <Message key={shown.seq} plan={plan} talk={shown.talk} />}
+      {shown.message !== null && (
+        <Message key={shown.seq} layout={layout} message={shown.message} />
+      )}
     </svg>
   )
 }
 
-const sayScene = ({ actors }: Picture): string =>
+const describeFrame = ({ actors }: Frame): string =>
   Object.entries(actors)
-    .map(([name, { word }]) => `${name}: ${word}`)
+    .map(([name, { status }]) => `${name}: ${status}`)
     .join(', ')
 
-/** What is cut off, and what would be if the fault were chosen that is pointed at. */
-function islandsShown({ islands }: Picture, names: readonly string[]): Picture['islands'] {
-  const fault = preview.value
-  if (fault === null || fault === undefined) return islands
-  const does = actionOf({ ...fault, at: 0 }, names)
-  if (fault.does === 'heal') return []
-  return does?.kind === 'partition' && does.groups[0] ? [...islands, does.groups[0]] : islands
+/** Returns the isolated groups, including the effect of the fault being previewed. */
+function isolatedGroupsWithPreview(
+  { isolatedGroups }: Frame,
+  names: readonly string[],
+): Frame['isolatedGroups'] {
+  const fault = faultPreview.value
+  if (fault === null || fault === undefined) return isolatedGroups
+  const action = faultToAction({ ...fault, at: 0 }, names)
+  if (fault.action === 'heal') return []
+  return action?.kind === 'partition' && action.groups[0]
+    ? [...isolatedGroups, action.groups[0]]
+    : isolatedGroups
 }
 
-/** A link that is cut; with an arrow when only this way. */
-interface SeveredLink {
+/** A blocked link between two machines. One-way blocks are drawn with an arrow. */
+interface BlockedLink {
   readonly from: string
   readonly to: string
   readonly isOneWay: boolean
 }
 
-/** Cut links within a group: on both sides of a shore everybody expects them. */
-function severedLinks({ cuts, islands }: Picture, names: readonly string[]) {
-  const links: SeveredLink[] = []
-  if (cuts.length === 0) return links
-  const islandOf = (name: string): number => islands.findIndex((group) => group.includes(name))
+/** Finds blocked links within a group. Links between isolated groups are implied and not drawn. */
+function findBlockedLinks({ partitions, isolatedGroups }: Frame, names: readonly string[]) {
+  const links: BlockedLink[] = []
+  if (partitions.length === 0) return links
+  const groupIndexOf = (name: string): number =>
+    isolatedGroups.findIndex((group) => group.includes(name))
   for (const from of names) {
     for (const to of names) {
-      if (islandOf(from) !== islandOf(to) || !cutBetween(cuts, from, to)) continue
-      const isOneWay = !cutBetween(cuts, to, from)
+      if (groupIndexOf(from) !== groupIndexOf(to) || !findPartitionBetween(partitions, from, to))
+        continue
+      const isOneWay = !findPartitionBetween(partitions, to, from)
       if (isOneWay || from < to) links.push({ from, to, isOneWay })
     }
   }
   return links
 }
 
-function Severed({ plan, link }: { plan: StagePlan; link: SeveredLink }) {
-  const way = wayOf(plan, link, false)
-  if (way === undefined) return null
-  const { x, y } = way.label
+function BlockedLinkLine({ layout, link }: { layout: StageLayout; link: BlockedLink }) {
+  const route = routeMessage(layout, link, false)
+  if (route === undefined) return null
+  const { x, y } = route.label
   return (
     <g>
-      <path class="severed" d={roundPath(way.points, 20)} />
-      {link.isOneWay && <path class="tip" d={tipPath(way.points)} />}
+      <path class="blocked-link" d={roundedPath(route.points, 20)} />
+      {link.isOneWay && <path class="tip" d={arrowheadPath(route.points)} />}
       <path class="lost" d={`M${x - 5} ${y - 5}l10 10m0 -10l-10 10`} />
     </g>
   )
 }
 
-function Island({ plan, group }: { plan: StagePlan; group: readonly string[] }) {
-  const places = group.flatMap((name) => plan.at.get(name) ?? [])
-  const { box, hasWords, foot, sheet } = plan
-  const around = hasWords ? Math.min(40, (plan.cell - box) / 2 - 2) : 8
-  const isOneLine = hasWords && places.length > 0
-  const xs = places.map(({ x }) => x)
+function PartitionOutline({ layout, group }: { layout: StageLayout; group: readonly string[] }) {
+  const centres = group.flatMap((name) => layout.at.get(name) ?? [])
+  const { box, hasLabels, foot, card } = layout
+  const around = hasLabels ? Math.min(40, (layout.cell - box) / 2 - 2) : 8
+  const isOneLine = hasLabels && centres.length > 0
+  const xs = centres.map(({ x }) => x)
   const [left, right] = [Math.min(...xs) - box / 2 - around, Math.max(...xs) + box / 2 + around]
-  const y = places[0]?.y ?? 0
+  const y = centres[0]?.y ?? 0
   const boxes = isOneLine
     ? [{ x: left, y: y - box / 2 - 24, width: right - left, height: box / 2 + foot + 36 }]
-    : places.map((at) => {
+    : centres.map((at) => {
         const side = box + around * 2
         return { x: at.x - side / 2, y: at.y - side / 2, width: side, height: side }
       })
-  const votes = sayVotes(group)
+  const votes = formatQuorum(group)
   return (
     <g>
       {boxes.map((rect) => (
-        <rect key={`${rect.x} ${rect.y}`} class="island" rx={isOneLine ? 24 : 16} {...rect} />
+        <rect key={`${rect.x} ${rect.y}`} class="partition" rx={isOneLine ? 24 : 16} {...rect} />
       ))}
-      {isOneLine && sheet === null && (
+      {isOneLine && card === null && (
         <text class="quiet small" x={(left + right) / 2} y={y + foot + 38}>
-          {votes === '' ? 'cut off' : `cut off: ${votes}`}
+          {votes === '' ? 'partitioned' : `partitioned: ${votes}`}
         </text>
       )}
     </g>
   )
 }
 
-function Bracket({ plan, violation }: { plan: StagePlan; violation: PlaybackViolation }) {
-  const places = violation.machines.flatMap((name) => plan.at.get(name) ?? [])
-  const xs = places.map(({ x }) => x)
+function ViolationBracket({
+  layout,
+  violation,
+}: {
+  layout: StageLayout
+  violation: PlaybackViolation
+}) {
+  const centres = violation.machines.flatMap((name) => layout.at.get(name) ?? [])
+  const xs = centres.map(({ x }) => x)
   const [left, right] = [Math.min(...xs), Math.max(...xs)]
-  const [first] = places
+  const [first] = centres
   if (first === undefined) return null
-  const y = Math.min(...places.map((place) => place.y)) - plan.box / 2 - 10
-  const high = plan.sheet === null ? 62 : 24
+  const y = Math.min(...centres.map((centre) => centre.y)) - layout.box / 2 - 10
+  const high = layout.card === null ? 62 : 24
   const r = Math.min(12, (right - left) / 2)
-  const letter = plan.width < 700 ? 9 : 12
-  const reach = (violation.short.length * letter) / 2 + 8
-  const middle = Math.max(reach, Math.min(plan.width - reach, (left + right) / 2))
+  const charWidth = layout.width < 700 ? 9 : 12
+  const reach = (violation.short.length * charWidth) / 2 + 8
+  const middle = Math.max(reach, Math.min(layout.width - reach, (left + right) / 2))
   const path = `M${left} ${y}V${y - high + r}a${r} ${r} 0 0 1 ${r} ${-r}H${right - r}a${r} ${r} 0 0 1 ${r} ${r}V${y}`
   return (
-    <g class="breach">
-      {right > left && <path class="claim" d={path} pathLength="1" />}
+    <g class="violation">
+      {right > left && <path class="bracket" d={path} pathLength="1" />}
       <text class="fault big aside" x={middle} y={y - high - 16}>
         {violation.short}
       </text>
@@ -165,52 +206,54 @@ function Bracket({ plan, violation }: { plan: StagePlan; violation: PlaybackViol
   )
 }
 
-/** The least that a finger can hit, in pixels. */
-const TOUCH = 44
+/** Minimum touch target size, in pixels. */
+const MIN_TOUCH_SIZE = 44
 
 interface MachineProps {
-  readonly plan: StagePlan
+  readonly layout: StageLayout
   readonly name: string
   readonly ip: string
   readonly violation: PlaybackViolation | undefined
 }
 
-function Machine({ plan, name, ip, violation }: MachineProps) {
-  const actor = shownActor(name)
-  const place = plan.at.get(name)
-  if (actor === undefined || place === undefined) return null
-  const { box, hasWords } = plan
+function Machine({ layout, name, ip, violation }: MachineProps) {
+  const actor = participantWithPreview(name)
+  const centre = layout.at.get(name)
+  if (actor === undefined || centre === undefined) return null
+  const { box, hasLabels } = layout
   const half = box / 2
-  const isGuilty =
-    playback.value.hasTerms && actor.mark === 'leader' && violation?.machines.includes(name) === true
-  const note = noteOf(name, ip, actor)
+  const isViolating =
+    playback.value.hasTerms &&
+    actor.state === 'leader' &&
+    violation?.machines.includes(name) === true
+  const note = formatMachineNote(name, ip, actor)
   const choose = (): void => {
-    chosen.value = name
-    tab.value = 'journal'
+    selectedMachine.value = name
+    activeTab.value = 'journal'
   }
   return (
     <g
-      class={`machine ${actor.mark}`}
-      transform={`translate(${place.x} ${place.y})`}
+      class={`machine ${actor.state}`}
+      transform={`translate(${centre.x} ${centre.y})`}
       data-testid={name}
       role="button"
-      tabindex={hasWords || focus.value === name ? 0 : -1}
-      aria-label={`${name}, ${actor.word}, ${note}`}
-      aria-pressed={focus.value === name}
+      tabindex={hasLabels || focusedMachine.value === name ? 0 : -1}
+      aria-label={`${name}, ${actor.status}, ${note}`}
+      aria-pressed={focusedMachine.value === name}
       onClick={choose}
       onKeyDown={(event) => {
         if (event.key === 'Enter') choose()
-        else if (!hasWords) goAmong(event)
+        else if (!hasLabels) moveFocusBetweenMachines(event)
       }}
     >
-      <Mark plan={plan} name={name} />
-      {hasWords && (
-        <text class={plan.cell < NOTE_CELL ? 'role tiny' : 'role'} y={half + 28}>
-          {shortened(actor.word, plan.cell, plan.cell < NOTE_CELL ? 6.8 : 8)}
+      <MachineBox layout={layout} name={name} />
+      {hasLabels && (
+        <text class={layout.cell < MIN_CELL_FOR_NOTE ? 'role tiny' : 'role'} y={half + 28}>
+          {truncateWords(actor.status, layout.cell, layout.cell < MIN_CELL_FOR_NOTE ? 6.8 : 8)}
         </text>
       )}
-      {hasWords && plan.cell >= NOTE_CELL && (
-        <text class={`${isGuilty ? 'fault' : 'quiet'} small`} y={half + 50}>
+      {hasLabels && layout.cell >= MIN_CELL_FOR_NOTE && (
+        <text class={`${isViolating ? 'fault' : 'quiet'} small`} y={half + 50}>
           {note}
         </text>
       )}
@@ -218,8 +261,8 @@ function Machine({ plan, name, ip, violation }: MachineProps) {
   )
 }
 
-/** Among many machines the arrows lead from one to the next: nobody wants to press Tab a hundred times. */
-function goAmong(event: KeyboardEvent): void {
+/** Moves focus between machines with the arrow keys. A large cluster has only one tab stop. */
+function moveFocusBetweenMachines(event: KeyboardEvent): void {
   const { key, currentTarget } = event
   const isArrow = key === 'ArrowRight' || key === 'ArrowLeft'
   if (!isArrow || !(currentTarget instanceof Element)) return
@@ -229,13 +272,19 @@ function goAmong(event: KeyboardEvent): void {
   if (next instanceof SVGElement) next.focus()
 }
 
-function Mark({ plan: { box, cell, width }, name }: Pick<MachineProps, 'plan' | 'name'>) {
-  const [half, reach] = [box / 2, TOUCH / 2]
+function MachineBox({ layout: { box, cell, width }, name }: Pick<MachineProps, 'layout' | 'name'>) {
+  const [half, reach] = [box / 2, MIN_TOUCH_SIZE / 2]
   const size = box > 60 ? '' : box > 40 ? ' little' : ' little tiny'
   return (
     <>
-      {box < TOUCH && cell >= TOUCH && width < PHONE && (
-        <rect x={-reach} y={-reach} width={TOUCH} height={TOUCH} fill="transparent" />
+      {box < MIN_TOUCH_SIZE && cell >= MIN_TOUCH_SIZE && width < PHONE_WIDTH && (
+        <rect
+          x={-reach}
+          y={-reach}
+          width={MIN_TOUCH_SIZE}
+          height={MIN_TOUCH_SIZE}
+          fill="transparent"
+        />
       )}
       <rect class="box" x={-half} y={-half} width={box} height={box} rx={box > 60 ? 20 : box / 4} />
       <text class={`name${size}`} y={box > 60 ? 9 : 5}>
@@ -245,31 +294,31 @@ function Mark({ plan: { box, cell, width }, name }: Pick<MachineProps, 'plan' | 
   )
 }
 
-/** A machine as it is, or as it would be after the fault that is pointed at. */
-function shownActor(name: string): Actor | undefined {
-  const actor = seen.value.actors[name]
-  const fault = preview.value
-  if (fault?.who !== name || fault.does !== 'off') return actor
-  return { mark: 'off', word: 'no power', term: null }
+/** Returns a machine's state, including the effect of the fault being previewed. */
+function participantWithPreview(name: string): Participant | undefined {
+  const actor = visibleFrame.value.actors[name]
+  const fault = faultPreview.value
+  if (fault?.target !== name || fault.action !== 'crash') return actor
+  return { state: 'off', status: 'no power', term: null }
 }
 
-/** As many words as there is room for. */
-function shortened(text: string, room: number, letter: number): string {
+/** Drops trailing words until the text fits in `room` pixels. */
+function truncateWords(text: string, room: number, charWidth: number): string {
   const words = text.split(' ')
-  while (words.length > 1 && words.join(' ').length * letter > room) words.pop()
+  while (words.length > 1 && words.join(' ').length * charWidth > room) words.pop()
   return words.join(' ')
 }
 
-function noteOf(name: string, ip: string, { word, term }: Actor): string {
-  const { t } = picture.value
+function formatMachineNote(name: string, ip: string, { status, term }: Participant): string {
+  const { t } = currentFrame.value
   const boot = playback.value.boots[name]?.find((at) => at >= t)
-  if (word === 'off' && boot !== undefined) return `boots at ${sayAbout(boot)}`
-  // Whether others have another term, a machine cannot see.
-  const hasTerms = playback.value.hasTerms || lens.value !== null
+  if (status === 'off' && boot !== undefined) return `boots at ${formatRoundedTime(boot)}`
+  // A single machine cannot know whether other terms exist, so its view always shows terms.
+  const hasTerms = playback.value.hasTerms || viewpoint.value !== null
   return hasTerms && term !== null ? `term ${term}` : ip
 }
 
-function sayAbout(t: number): string {
+function formatRoundedTime(t: number): string {
   const seconds = Math.round(t / 1e6)
   if (seconds < 600) return `${seconds} s`
   return seconds < 86_400

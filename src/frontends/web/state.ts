@@ -1,142 +1,147 @@
 import { computed, signal } from '@preact/signals'
-import type { Picture } from '../../analysis/render/playback/frames.ts'
-import type { Stop } from '../../analysis/render/playback/playback.ts'
+import type { Frame } from '../../analysis/render/playback/frames.ts'
+import type { PlaybackStep } from '../../analysis/render/playback/playback.ts'
 import type { Issue } from '../../base/errors.ts'
 import type { Fault } from './fault.ts'
 import type { Lesson } from './lesson.ts'
-import type { Ask, Reel } from './play.ts'
+import type { PlaygroundRun, RunSpec } from './play.ts'
 
-/** What the build has put into the page. */
-export interface Given {
-  readonly ask: Ask
-  readonly reel: Reel
-  /** Lessons, each with its stories in the order in which they are told. */
+/** Data that the build embeds in the page. */
+export interface PageData {
+  readonly runSpec: RunSpec
+  readonly currentRun: PlaygroundRun
   readonly lessons: readonly Lesson[]
 }
 
-/** A tab of the dock. */
-export type Tab = 'journal' | 'messages' | 'list' | 'checks' | 'config' | 'compare' | 'reach'
+export type Tab = 'journal' | 'messages' | 'registry' | 'checks' | 'config' | 'compare' | 'network'
 
-declare const GIVEN: Given
+declare const PAGE_DATA: PageData
 
-/** A story of one's own that `etcdsim play` has put into the page. */
-interface Own {
+/** A user's scenario, embedded in the page by `etcdsim playground`. */
+interface CustomScenario {
   readonly name: string
   readonly title: string
-  readonly edits: Ask['edits']
+  readonly edits: RunSpec['edits']
 }
 
-function readOwn(): Own | null {
-  const text = document.getElementById('own')?.textContent
+function readCustomScenario(): CustomScenario | null {
+  const text = document.getElementById('custom-scenario')?.textContent
   return text ? JSON.parse(text) : null
 }
 
-const own = readOwn()
+const custom = readCustomScenario()
 
-/** All stories, one's own first. */
+/** Contents of the scenario menu. A custom scenario comes first. */
 export const lessons: readonly Lesson[] = [
-  ...(own === null ? [] : [{ title: 'Your own', stories: [own] }]),
-  ...GIVEN.lessons,
+  ...(custom === null ? [] : [{ title: 'Your scenario', scenarios: [custom] }]),
+  ...PAGE_DATA.lessons,
 ]
 
-/** A story as it is told, with nothing broken. */
-export const asTold = (story: string): Ask => ({
-  story,
+/** Returns the spec of an unmodified scenario. */
+export const defaultRunSpec = (scenarioName: string): RunSpec => ({
+  scenarioName,
   faults: [],
-  edits: story === own?.name ? own.edits : {},
+  edits: scenarioName === custom?.name ? custom.edits : {},
 })
 
-/** What is played. The reel follows from it, and all that is shown from reel and cursor. */
-export const ask = signal<Ask>(GIVEN.ask)
-/** The run that is shown. */
-export const reel = signal<Reel>(GIVEN.reel)
-/** The story as it goes without the faults; null while nothing is broken. */
-export const original = signal<Reel | null>(null)
-/** Position of the picture that is shown. */
+/** Inputs of the current run. The whole UI is derived from the run and the cursor. */
+export const runSpec = signal<RunSpec>(PAGE_DATA.runSpec)
+export const currentRun = signal<PlaygroundRun>(PAGE_DATA.currentRun)
+/** The run that the Compare tab compares with, or null if the current run is unmodified. */
+export const baselineRun = signal<PlaygroundRun | null>(null)
+/** Index of the current frame. */
 export const cursor = signal(0)
-/** Why the last wish could not be played; empty when it was. */
+/** Errors from the last attempt to load a run. Empty if it succeeded. */
 export const issues = signal<readonly Issue[]>([])
-/** Number of the event whose line was pressed; null: the last one of the picture. */
-export const pointed = signal<number | null>(null)
-/** True while the engine runs something that was wished for. */
+/** Sequence number of the clicked journal line. Null selects the current frame's last line. */
+export const selectedSeq = signal<number | null>(null)
+/** True while waiting for the worker. */
 export const isBusy = signal(false)
-/** True while a step is played. */
+/** True while a step is being animated. */
 export const isPlaying = signal(false)
-/** What would be broken: its button is pointed at. Undefined: nobody asks what should break. */
-export const preview = signal<Pick<Fault, 'does' | 'who'> | null | undefined>(undefined)
-/** The tab that was chosen last; it may have nothing to say just now. */
-export const tab = signal<Tab>('journal')
-/** On narrow windows the dock is one line until it is opened. */
+/**
+ * The fault under the pointer in the fault menu. Null if there is none, undefined if the menu is
+ * closed.
+ */
+export const faultPreview = signal<Pick<Fault, 'action' | 'target'> | null | undefined>(undefined)
+/** The last selected tab. It may not be available for the current run. */
+export const activeTab = signal<Tab>('journal')
+/** On narrow windows the dock is collapsed to one line until opened. */
 export const isDockOpen = signal(false)
-/** The machine whose journal somebody has asked for; null: that of the picture. */
-export const chosen = signal<string | null>(null)
+/** The machine that the user selected. Null follows the current frame's focus. */
+export const selectedMachine = signal<string | null>(null)
 
-const NOTHING: Picture = {
+const EMPTY_FRAME: Frame = {
   t: 0,
   seq: 0,
   actors: {},
-  talk: null,
-  list: {},
-  islands: [],
-  cuts: [],
+  message: null,
+  registry: {},
+  isolatedGroups: [],
+  partitions: [],
   focus: '',
 }
 
-/** The film of the run that is shown. */
-export const playback = computed(() => reel.value.playback)
-/** The moment that is shown. */
-export const picture = computed(() => playback.value.pictures[cursor.value] ?? NOTHING)
-/** Position of the step that is told; -1 for a film without any. */
-export const here = computed(() => stopAt(playback.value.stops, cursor.value))
-/** Broken rules up to now. */
+export const playback = computed(() => currentRun.value.playback)
+export const currentFrame = computed(() => playback.value.frames[cursor.value] ?? EMPTY_FRAME)
+/** Index of the current step, or -1 if the playback has no steps. */
+export const stepIndex = computed(() => stepIndexAt(playback.value.stops, cursor.value))
+/** Invariant violations up to the current frame. */
 export const violations = computed(() =>
-  playback.value.violations.filter(({ seq }) => seq <= picture.value.seq),
+  playback.value.violations.filter(({ seq }) => seq <= currentFrame.value.seq),
 )
 /** The machine whose journal is shown. */
-export const focus = computed(() => chosen.value ?? picture.value.focus)
+export const focusedMachine = computed(() => selectedMachine.value ?? currentFrame.value.focus)
 
-/** Whether a machine has had a vote up to now: clients and standbys never have one. */
-export const hasVote = (name: string): boolean =>
+/** States in which a machine is a voting member. Clients, standbys and proxies never enter them. */
+export const VOTER_STATES: ReadonlySet<string> = new Set(['candidate', 'follower', 'leader'])
+
+/** Whether a machine has been a voting member at any time up to the current frame. */
+export const isVoter = (name: string): boolean =>
   playback.value.lanes[name]?.some(
-    ({ mark, from }) => from <= cursor.value && /^(asks|follower|leader)$/.test(mark),
+    ({ state, from }) => from <= cursor.value && VOTER_STATES.has(state),
   ) === true
 
-/** Whether machines that reach each other are a majority: `2 of 3 can commit`; empty when none has a vote. */
-export function sayVotes(group: readonly string[]): string {
-  if (!group.some(hasVote)) return ''
-  const count = Object.keys(playback.value.lanes).filter(hasVote).length
-  const { actors } = picture.value
-  const running = group.filter((name) => hasVote(name) && actors[name]?.term !== null).length
-  return `${running} of ${count} ${running * 2 > count ? 'can' : 'cannot'} commit`
+/**
+ * Describes whether a connected group has a quorum, as in `quorum (2 of 3)`. Empty if it has no
+ * voters.
+ */
+export function formatQuorum(group: readonly string[]): string {
+  if (!group.some(isVoter)) return ''
+  const count = Object.keys(playback.value.lanes).filter(isVoter).length
+  const { actors } = currentFrame.value
+  const running = group.filter((name) => isVoter(name) && actors[name]?.term !== null).length
+  return `${running * 2 > count ? 'quorum' : 'no quorum'} (${running} of ${count})`
 }
 
-/** True when texts were changed: an address does not hold them. */
+/** Whether any file has been edited. Links cannot carry edits. */
 export const isEdited = computed(() => {
-  const { story, edits } = ask.value
-  const told = asTold(story).edits
-  return Object.entries(edits).some(([file, text]) => told[file] !== text)
+  const { scenarioName, edits } = runSpec.value
+  const unedited = defaultRunSpec(scenarioName).edits
+  return Object.entries(edits).some(([file, text]) => unedited[file] !== text)
 })
 
-/** Position of the last step that has begun; -1 for none. */
-const stopAt = (stops: readonly Stop[], at: number): number =>
+/** Returns the index of the step that contains a frame, or -1. */
+const stepIndexAt = (stops: readonly PlaybackStep[], at: number): number =>
   stops.findLastIndex(({ first }) => first <= at)
 
-/** Position of the picture that shows an event. */
-export function positionOf(pictures: readonly Picture[], seq: number): number {
-  let [low, high] = [0, pictures.length - 1]
+/** Returns the index of the frame that shows the event with sequence number `seq`. */
+export function frameIndexOf(frames: readonly Frame[], seq: number): number {
+  let [low, high] = [0, frames.length - 1]
   while (low < high) {
     const middle = (low + high) >> 1
-    if ((pictures[middle]?.seq ?? 0) < seq) low = middle + 1
+    if ((frames[middle]?.seq ?? 0) < seq) low = middle + 1
     else high = middle
   }
   return low
 }
 
-/** The same within a sentence: `4.974 s`. */
-export const formatTime = (t: number): string => `${sayTime(t)}${t < 3_600_000_000 ? ' s' : ''}`
+/** Formats a time with its unit, for use in a sentence: `4.974 s`. */
+export const formatTime = (t: number): string =>
+  `${formatTimestamp(t)}${t < 3_600_000_000 ? ' s' : ''}`
 
-/** Seconds with three digits: `4.974`; in long runs days and hours stand before them. */
-export function sayTime(t: number): string {
+/** Formats a time as seconds (`4.974`) or, from one hour on, as a clock time (`7 d 00:00:12`). */
+export function formatTimestamp(t: number): string {
   const seconds = (Math.floor(t / 1000) / 1000).toFixed(3)
   if (t < 3_600_000_000) return seconds
   const hours = Math.floor(t / 3_600_000_000)

@@ -1,55 +1,61 @@
-import { readFaults, writeFaults } from './fault.ts'
-import { lens } from './machine-view.ts'
-import type { Ask } from './play.ts'
-import { ask, asTold, chosen, cursor, picture, tab } from './state.ts'
+import { parseFaults, serializeFaults } from './fault.ts'
+import { viewpoint } from './machine-view.ts'
+import type { RunSpec } from './play.ts'
+import {
+  activeTab,
+  currentFrame,
+  cursor,
+  defaultRunSpec,
+  runSpec,
+  selectedMachine,
+} from './state.ts'
 
-/** What an address asks for. */
-export interface Asked {
-  readonly ask: Ask
-  /** Number of the event up to which it is shown. */
+/** The view state stored in the URL fragment. */
+export interface UrlState {
+  readonly runSpec: RunSpec
+  /** Sequence number of the event to seek to. */
   readonly seq: number
   readonly tab: string
-  /** The machine that was chosen, and the one through whose eyes the stage is seen; null for none. */
-  readonly chosen: string | null
-  readonly eyes: string | null
+  /** The selected machine and the viewpoint machine. Each is null if unset. */
+  readonly selectedMachine: string | null
+  readonly viewpointMachine: string | null
 }
 
-/** Version of the address. */
+/** Version of the fragment format. */
 const VERSION = '1'
 
-/** The part behind `#` for what is shown: story, seed, faults, moment and view. What was edited is not in it. */
-function hashNow(): string {
-  const { story, seed, faults } = ask.value
-  const parts = new URLSearchParams({ p: VERSION, s: story })
+/** Serializes the scenario name, seed, faults, cursor and view. Edited files are not included. */
+function currentHash(): string {
+  const { scenarioName, seed, faults } = runSpec.value
+  const parts = new URLSearchParams({ p: VERSION, s: scenarioName })
   if (seed !== undefined) parts.set('seed', seed)
-  if (faults.length > 0) parts.set('x', writeFaults(faults))
-  if (cursor.value > 0) parts.set('c', String(picture.value.seq))
-  if (tab.value !== 'journal') parts.set('v', tab.value)
-  if (chosen.value !== null) parts.set('m', chosen.value)
-  if (lens.value !== null) parts.set('l', lens.value.name)
+  if (faults.length > 0) parts.set('x', serializeFaults(faults))
+  if (cursor.value > 0) parts.set('c', String(currentFrame.value.seq))
+  if (activeTab.value !== 'journal') parts.set('v', activeTab.value)
+  if (selectedMachine.value !== null) parts.set('m', selectedMachine.value)
+  if (viewpoint.value !== null) parts.set('l', viewpoint.value.name)
   return parts.toString()
 }
 
-/** The whole address of what is shown. */
-export const addressNow = (): string => `${location.href.replace(/#.*$/, '')}#${hashNow()}`
+export const currentUrl = (): string => `${location.href.replace(/#.*$/, '')}#${currentHash()}`
 
-/** Writes the address into the window, without a step in its history. */
-export function writeAddress(): void {
-  history.replaceState(null, '', `#${hashNow()}`)
+/** Updates the address bar without adding a history entry. */
+export function updateAddressBar(): void {
+  history.replaceState(null, '', `#${currentHash()}`)
 }
 
-/** Reads the part behind `#`; undefined when it names no story. */
-export function readAddress(hash: string): Asked | undefined {
+/** Parses a URL fragment. Returns undefined if it names no scenario. */
+export function parseUrlState(hash: string): UrlState | undefined {
   const parts = new URLSearchParams(hash.replace(/^#/, ''))
-  const story = parts.get('s')
-  if (story === null) return undefined
+  const scenarioName = parts.get('s')
+  if (scenarioName === null) return undefined
   const seed = parts.get('seed')
-  const faults = readFaults(parts.get('x') ?? '')
+  const faults = parseFaults(parts.get('x') ?? '')
   return {
-    ask: { ...asTold(story), faults, ...(seed === null ? {} : { seed }) },
+    runSpec: { ...defaultRunSpec(scenarioName), faults, ...(seed === null ? {} : { seed }) },
     seq: Number(parts.get('c') ?? 0) || 0,
     tab: parts.get('v') ?? '',
-    chosen: parts.get('m'),
-    eyes: parts.get('l'),
+    selectedMachine: parts.get('m'),
+    viewpointMachine: parts.get('l'),
   }
 }

@@ -1,50 +1,71 @@
 import type { Issue } from '../../base/errors.ts'
-// All that the page needs of the engine, beside the page: it never has to wait for a run.
+// The web worker that runs the simulator, so that long runs never block the UI thread.
 
-import { type Hearings, hearingsOf } from './contact-intervals.ts'
-import { type Difference, differenceOf } from './difference.ts'
-import { type Ask, type Library, look, type Played, play, runOf } from './play.ts'
-import { type SavedAs, writeRun } from './save.ts'
+import { type ContactIntervals, computeContactIntervals } from './contact-intervals.ts'
+import { findRunDifference, type RunDifference } from './difference.ts'
+import {
+  lintFile,
+  type PlayResult,
+  play,
+  type RunSpec,
+  type ScenarioLibrary,
+  simulate,
+} from './play.ts'
+import { type ExportFormat, exportRun } from './save.ts'
 
-/** What the page wants of the worker. */
-export type Wish =
-  | { readonly id: number; readonly kind: 'play'; readonly ask: Ask }
-  | { readonly id: number; readonly kind: 'save'; readonly ask: Ask; readonly as: SavedAs }
-  | { readonly id: number; readonly kind: 'hear'; readonly ask: Ask }
-  | { readonly id: number; readonly kind: 'differ'; readonly ask: Ask; readonly from: Ask }
-  | { readonly id: number; readonly kind: 'look'; readonly file: string; readonly text: string }
+export type WorkerRequest =
+  | { readonly id: number; readonly kind: 'play'; readonly runSpec: RunSpec }
+  | {
+      readonly id: number
+      readonly kind: 'save'
+      readonly runSpec: RunSpec
+      readonly as: ExportFormat
+    }
+  | { readonly id: number; readonly kind: 'contacts'; readonly runSpec: RunSpec }
+  | {
+      readonly id: number
+      readonly kind: 'compare'
+      readonly runSpec: RunSpec
+      readonly baselineSpec: RunSpec
+    }
+  | { readonly id: number; readonly kind: 'lint'; readonly file: string; readonly text: string }
 
-/** What it gets. */
-export type Granted = { readonly id: number } & Answer
+export type WorkerResponse = { readonly id: number } & WorkerResult
 
-type Answer =
-  | Played
+type WorkerResult =
+  | PlayResult
   | { readonly kind: 'issues'; readonly issues: readonly Issue[] }
-  | { readonly kind: 'hearings'; readonly hearings: Hearings }
-  | { readonly kind: 'difference'; readonly difference: Difference | null }
+  | { readonly kind: 'contacts'; readonly contacts: ContactIntervals }
+  | { readonly kind: 'difference'; readonly difference: RunDifference | null }
   | { readonly kind: 'text'; readonly text: string }
 
-/** Put here by the build. */
-declare const LIBRARY: Library
+/** Defined by the build. */
+declare const LIBRARY: ScenarioLibrary
 
-function grant(wish: Wish): Answer {
-  switch (wish.kind) {
+function handleRequest(request: WorkerRequest): WorkerResult {
+  switch (request.kind) {
     case 'play':
-      return play(wish.ask, LIBRARY)
+      return play(request.runSpec, LIBRARY)
     case 'save':
-      return { kind: 'text', text: writeRun(wish.ask, LIBRARY, wish.as) }
-    case 'hear':
-      return { kind: 'hearings', hearings: hearingsOf(runOf(wish.ask, LIBRARY)) }
-    case 'differ': {
-      const [here, there] = [runOf(wish.ask, LIBRARY), runOf(wish.from, LIBRARY)]
-      return { kind: 'difference', difference: differenceOf(here, there) }
+      return { kind: 'text', text: exportRun(request.runSpec, LIBRARY, request.as) }
+    case 'contacts':
+      return {
+        kind: 'contacts',
+        contacts: computeContactIntervals(simulate(request.runSpec, LIBRARY)),
+      }
+    case 'compare': {
+      const [current, baseline] = [
+        simulate(request.runSpec, LIBRARY),
+        simulate(request.baselineSpec, LIBRARY),
+      ]
+      return { kind: 'difference', difference: findRunDifference(current, baseline) }
     }
-    case 'look':
-      return { kind: 'issues', issues: look(wish.file, wish.text, LIBRARY) }
+    case 'lint':
+      return { kind: 'issues', issues: lintFile(request.file, request.text, LIBRARY) }
   }
 }
 
-addEventListener('message', ({ data }: MessageEvent<Wish>) => {
-  const granted: Granted = { id: data.id, ...grant(data) }
-  postMessage(granted)
+addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
+  const response: WorkerResponse = { id: data.id, ...handleRequest(data) }
+  postMessage(response)
 })

@@ -1,62 +1,83 @@
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
-import { stormOf } from '../fuzz/generate.ts'
-import { type PlaybackViolation, violationsOf, runOut } from './failure.ts'
-import { type Shrunk, shrink } from './shrink.ts'
-import type { SearchWish } from './shrinker.ts'
+import { generateFuzzScenario } from '../fuzz/generate.ts'
+import { type CheckFailure, listFailures, runToEnd } from './failure.ts'
+import { type ShrinkResult, shrink } from './shrink.ts'
+import type { ShrinkerOptions } from './shrinker.ts'
 
-/** Whether random search finds a planted bug. */
-export interface BugScore {
+/** The result of fuzzing for one injected bug. */
+export interface BugDetection {
   readonly bug: InjectedBug
-  /** The storm that found it; null when none did. */
-  readonly found: { readonly word: string; readonly seed: string; readonly violation: PlaybackViolation } | null
-  /** Storms that were run. */
-  readonly storms: number
+  /** The fuzz run that detected the bug, or null if none did. */
+  readonly found: {
+    readonly target: string
+    readonly seed: string
+    readonly violation: CheckFailure
+  } | null
+  /** The number of fuzz runs executed for this bug. */
+  readonly runs: number
 }
 
-/** How long is searched. */
-export interface ScoreWish {
-  /** Storms for each bug, at most. */
-  readonly most: number
-  /** Asked before each storm: true ends the search. */
-  readonly isOver?: () => boolean
+export interface DetectionOptions {
+  /** Maximum number of fuzz runs per bug. */
+  readonly maxRuns: number
+  /** Called before each run. Returning true stops the search. */
+  readonly shouldStop?: () => boolean
 }
 
 /**
- * Looks for planted bugs by storms, one seed after the other from 1 on: all bugs by turns, until each is found or
- * the search is over.
+ * Fuzzes for each injected bug with seeds 1, 2, 3 and so on, round-robin, until every bug is
+ * detected or the search is stopped.
  */
-export function* scoreBugs(bugs: readonly InjectedBug[], wish: ScoreWish): Generator<BugScore> {
-  let left = bugs
-  for (let seed = 1; left.length > 0 && seed <= wish.most; seed += 1) {
+export function* detectBugs(
+  bugs: readonly InjectedBug[],
+  options: DetectionOptions,
+): Generator<BugDetection> {
+  let remaining = bugs
+  for (let seed = 1; remaining.length > 0 && seed <= options.maxRuns; seed += 1) {
     const missed: InjectedBug[] = []
-    for (const bug of left) {
-      if (wish.isOver?.() === true) {
-        for (const one of [...missed, ...left.slice(left.indexOf(bug))]) {
-          yield { bug: one, found: null, storms: missed.includes(one) ? seed : seed - 1 }
+    for (const bug of remaining) {
+      if (options.shouldStop?.() === true) {
+        for (const undetected of [...missed, ...remaining.slice(remaining.indexOf(bug))]) {
+          yield {
+            bug: undetected,
+            found: null,
+            runs: missed.includes(undetected) ? seed : seed - 1,
+          }
         }
         return
       }
-      const violation = violationBy(bug, `${seed}`)
+      const violation = fuzzWithBug(bug, `${seed}`)
       if (violation === undefined) missed.push(bug)
-      else yield { bug, found: { word: wordFor(bug), seed: `${seed}`, violation }, storms: seed }
+      else
+        yield { bug, found: { target: fuzzTargetFor(bug), seed: `${seed}`, violation }, runs: seed }
     }
-    left = missed
+    remaining = missed
   }
-  for (const bug of left) yield { bug, found: null, storms: wish.most }
+  for (const bug of remaining) yield { bug, found: null, runs: options.maxRuns }
 }
 
-/** The smallest story that shows a bug, from the storm that found it. */
-export function shrinkScored(bug: InjectedBug, seed: string, wish: SearchWish): Shrunk {
-  const story = stormOf({ edition: editionOf(bug), isBeyond: false }, seed)
-  return shrink(story, { ...wish, bugs: [bug.name] })
+/** Shrinks the fuzz run that detected a bug to a minimal scenario. */
+export function shrinkDetectedBug(
+  bug: InjectedBug,
+  seed: string,
+  options: ShrinkerOptions,
+): ShrinkResult {
+  const scenario = generateFuzzScenario(
+    { etcdVersion: etcdVersionFor(bug), allowQuorumLoss: false },
+    seed,
+  )
+  return shrink(scenario, { ...options, bugs: [bug.name] })
 }
 
-/** Only machines of etcd 0.4 ask whether they may found a cluster. */
-const editionOf = ({ name }: InjectedBug) => (name === 'assume-dead-means-new' ? '0.4' : '3.4')
+/** Only etcd 0.4 uses the hook that `assume-dead-means-new` replaces. */
+const etcdVersionFor = ({ name }: InjectedBug) => (name === 'assume-dead-means-new' ? '0.4' : '3.4')
 
-const wordFor = (bug: InjectedBug): string => `storm:${editionOf(bug)}`
+const fuzzTargetFor = (bug: InjectedBug): string => `fuzz:${etcdVersionFor(bug)}`
 
-function violationBy(bug: InjectedBug, seed: string): PlaybackViolation | undefined {
-  const story = stormOf({ edition: editionOf(bug), isBeyond: false }, seed)
-  return violationsOf(runOut(story, [bug.name]))[0]
+function fuzzWithBug(bug: InjectedBug, seed: string): CheckFailure | undefined {
+  const scenario = generateFuzzScenario(
+    { etcdVersion: etcdVersionFor(bug), allowQuorumLoss: false },
+    seed,
+  )
+  return listFailures(runToEnd(scenario, [bug.name]))[0]
 }

@@ -1,31 +1,44 @@
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import type { Run } from '../run/run.ts'
 
-/** What storms are to come to, besides kinds of events: faults by their kinds, and answers of note. */
-const FURTHER = [
-  ...['partition', 'cut', 'block', 'slow', 'lose', 'duplicate', 'reorder', 'host'],
-  ...['stop', 'crash', 'kill', 'pause', 'slow-disk', 'skew', 'full-disk'],
+/** Fault kinds that fuzzing is expected to cover. */
+const FAULTS = [
+  'partition',
+  'partition-oneway',
+  'block',
+  'delay',
+  'packet-loss',
+  'duplicate',
+  'reorder',
+  'host',
+  'stop',
+  'crash',
+  'kill',
+  'pause',
+  'slow-disk',
+  'clock-skew',
+  'full-disk',
   'discovery',
 ].map((kind) => `fault ${kind}`)
-const ANSWERS = ['answer 201', 'answer 404', 'answer 412', 'answer 500', 'no answer']
+const RESPONSES = ['response 201', 'response 404', 'response 412', 'response 500', 'no response']
 const PROTOCOL = /^(raft|store|cluster|membership|link)\./
 
-/** All that a sweep of storms can reach, in the order in which a report tells it. */
-export const REACHABLE: readonly string[] = [
-  ...FURTHER,
-  ...ANSWERS,
+/** All coverage points of fuzzing, in report order. */
+export const COVERAGE_POINTS: readonly string[] = [
+  ...FAULTS,
+  ...RESPONSES,
   ...EVENT_KINDS.filter((kind) => PROTOCOL.test(kind)),
 ]
 
-/** What a storm has come to, sorted; empty for a story, which says itself what it is about. */
-export function reachedIn({ scenario, trace }: Run): readonly string[] {
-  if (scenario.storm === undefined) return []
+/** Returns the coverage points that a fuzz run reached, sorted. Empty for other scenarios. */
+export function collectCoverage({ scenario, trace }: Run): readonly string[] {
+  if (scenario.fuzz === undefined) return []
   const reached = new Set<string>()
   for (const { event } of trace) {
-    if (event.kind === 'action.applied') reached.add(`fault ${event.does.kind}`)
-    else if (event.kind === 'client.responded') reached.add(`answer ${event.status}`)
-    else if (event.kind === 'client.failed') reached.add('no answer')
+    if (event.kind === 'action.applied') reached.add(`fault ${event.action.kind}`)
+    else if (event.kind === 'client.responded') reached.add(`response ${event.status}`)
+    else if (event.kind === 'client.failed') reached.add('no response')
     else reached.add(event.kind)
   }
-  return REACHABLE.filter((name) => reached.has(name)).sort()
+  return COVERAGE_POINTS.filter((name) => reached.has(name)).sort()
 }

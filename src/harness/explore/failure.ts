@@ -1,86 +1,93 @@
 import { Simulation } from '../run/simulation.ts'
-import type { Claim, Expectation, Scenario } from '../scenario/scenario.ts'
+import type { Assertion, Expectation, Scenario } from '../scenario/scenario.ts'
 
-/** What a run has broken: an invariant, or one kind of what its scenario expects. */
-export type BrokenRule =
+/** Identifies a failed check: an invariant, or a kind of assertion. */
+export type CheckId =
   | { readonly kind: 'invariant'; readonly name: string }
-  | { readonly kind: 'expectation'; readonly claim: Claim['kind'] }
+  | { readonly kind: 'expectation'; readonly assertion: Assertion['kind'] }
 
-/** A rule that was broken, with when it showed and a sentence about it. */
-export interface PlaybackViolation {
-  readonly rule: BrokenRule
-  /** Whole microseconds of the run. */
+/** A failed check, with its time and message. */
+export interface CheckFailure {
+  readonly check: CheckId
+  /** Virtual time in microseconds. */
   readonly at: number
-  readonly claim: string
+  readonly message: string
 }
 
-/** Most events of one try: a healthy minute has some ten thousand. */
+/** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */
 const MAX_EVENTS = 400_000
 
-/** Runs a scenario to its end, without judging more than is asked. */
-export function runOut(story: Scenario, bugs: readonly string[]): Simulation {
-  const run = Simulation.start(story, { bugs, keepSteps: false })
-  run.runUntil(story.endsAt, { maxEvents: MAX_EVENTS })
+/** Runs a scenario to its end, without evaluating expectations or diagnoses. */
+export function runToEnd(scenario: Scenario, bugs: readonly string[]): Simulation {
+  const run = Simulation.start(scenario, { bugs, keepSteps: false })
+  run.runUntil(scenario.endsAt, { maxEvents: MAX_EVENTS })
   return run
 }
 
-/** How long after the end of a story a rule may be broken instead: chance has gone another way. */
-const LATER_US = 2_000_000
+/**
+ * How long after a scenario's end a violation still counts, since shrinking shifts random timing.
+ */
+const GRACE_PERIOD_US = 2_000_000
 const STRIDE_US = 1_000_000
 
 /**
- * The breach of a rule in a story. An invariant may also be broken a little after the end, and the run goes no
- * further than that; an expectation has its own time.
+ * Runs a scenario and returns the failure of the given check, if any. For an invariant, the run
+ * continues for a short grace period. Expectations get no grace period.
  */
-export function violationIn(story: Scenario, rule: BrokenRule): PlaybackViolation | undefined {
-  if (rule.kind === 'expectation') return violationOf(runOut(story, []), rule)
-  const run = Simulation.start(story, { keepSteps: false })
-  for (let until = story.endsAt; until <= story.endsAt + LATER_US; until += STRIDE_US) {
+export function reproduceFailure(scenario: Scenario, check: CheckId): CheckFailure | undefined {
+  if (check.kind === 'expectation') return findFailure(runToEnd(scenario, []), check)
+  const run = Simulation.start(scenario, { keepSteps: false })
+  for (
+    let until = scenario.endsAt;
+    until <= scenario.endsAt + GRACE_PERIOD_US;
+    until += STRIDE_US
+  ) {
     const { kind } = run.runUntil(until, { maxEvents: MAX_EVENTS })
-    const broken = run.violations().find(({ invariant }) => invariant === rule.name)
-    if (broken !== undefined) return { rule, at: broken.at, claim: broken.claim }
-    if (kind === 'budget-spent') return undefined
+    const violated = run.violations().find(({ invariant }) => invariant === check.name)
+    if (violated !== undefined) return { check, at: violated.at, message: violated.message }
+    if (kind === 'max-events') return undefined
   }
   return undefined
 }
 
-/** What a run has broken, invariants first; each rule once. */
-export function violationsOf(run: Simulation): readonly PlaybackViolation[] {
-  const meant = new Set(
-    run.scenario.expect.flatMap(({ claims }) =>
-      claims.flatMap((claim) => (claim.kind === 'violated' ? [claim.invariant] : [])),
+/** Returns a run's unexpected failures, invariants first, with at most one per check. */
+export function listFailures(run: Simulation): readonly CheckFailure[] {
+  const expected = new Set(
+    run.scenario.expect.flatMap(({ assertions }) =>
+      assertions.flatMap((assertion) =>
+        assertion.kind === 'violated' ? [assertion.invariant] : [],
+      ),
     ),
   )
-  const broken = run
+  const violated = run
     .violations()
-    .filter(({ invariant }) => !meant.has(invariant))
-    .map(({ invariant: name, at, claim }): PlaybackViolation => {
-      return { rule: { kind: 'invariant', name }, at, claim }
+    .filter(({ invariant }) => !expected.has(invariant))
+    .map(({ invariant: name, at, message }): CheckFailure => {
+      return { check: { kind: 'invariant', name }, at, message }
     })
-  const missed = run
+  const unmet = run
     .expectations()
     .filter(({ holds }) => !holds)
-    .map(({ expectation, found }): PlaybackViolation => {
-      const claim = `Expected { ${expectation.text} }, but ${found}.`
-      return { rule: ruleOf(expectation), at: run.now, claim }
+    .map(({ expectation, actual }): CheckFailure => {
+      const message = `Expected { ${expectation.text} }, but ${actual}.`
+      return { check: checkIdOf(expectation), at: run.now, message }
     })
   const names = new Set<string>()
-  return [...broken, ...missed].filter(({ rule }) => {
-    const isNew = !names.has(sayRule(rule))
-    names.add(sayRule(rule))
+  return [...violated, ...unmet].filter(({ check }) => {
+    const isNew = !names.has(formatCheckId(check))
+    names.add(formatCheckId(check))
     return isNew
   })
 }
 
-/** A rule's name: that of an invariant, or the word of the expectation. */
-export const sayRule = (rule: BrokenRule): string =>
-  rule.kind === 'invariant' ? rule.name : rule.claim
+/** Returns the invariant name or the assertion kind. */
+export const formatCheckId = (check: CheckId): string =>
+  check.kind === 'invariant' ? check.name : check.assertion
 
-const ruleOf = ({ claims: [claim] }: Expectation): BrokenRule => ({
+const checkIdOf = ({ assertions: [assertion] }: Expectation): CheckId => ({
   kind: 'expectation',
-  claim: claim?.kind ?? 'event',
+  assertion: assertion?.kind ?? 'event',
 })
 
-/** The breach of this rule in a run; undefined when it was kept. */
-const violationOf = (run: Simulation, rule: BrokenRule): PlaybackViolation | undefined =>
-  violationsOf(run).find((violation) => sayRule(violation.rule) === sayRule(rule))
+const findFailure = (run: Simulation, check: CheckId): CheckFailure | undefined =>
+  listFailures(run).find((violation) => formatCheckId(violation.check) === formatCheckId(check))

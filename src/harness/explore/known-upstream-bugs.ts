@@ -4,15 +4,16 @@ import type { Run } from '../run/run.ts'
 const TERMS: ReadonlySet<string> = new Set(['raft.term-started'])
 
 /**
- * A flaw of the real program that a storm has met, in a few words; null for none. No cluster of etcd 0.4 survives it.
+ * Describes the known upstream bug that a fuzz run triggered, or returns null. An etcd 0.4 cluster
+ * does not recover from this bug.
  *
  * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
  */
-export function flawIn({ scenario, trace }: Run): string | null {
-  if (scenario.storm?.edition !== '0.4') return null
+export function findKnownUpstreamBug({ scenario, trace }: Run): string | null {
+  if (scenario.fuzz?.etcdVersion !== '0.4') return null
   for (const { event } of trace.of(TERMS)) {
     if (event.kind === 'raft.term-started' && event.term === REMOVED_TERM) {
-      return 'in etcd 0.4 a member that knows nobody yet tells candidates that they were removed'
+      return 'an etcd 0.4 member with no peers yet replies to candidates that they have been removed'
     }
   }
   return null

@@ -2,157 +2,166 @@ import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { addressOf } from '../../world/runtime/config.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
-import type { Expectation, Moment, Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import type { Expectation, Scenario, ScenarioStep, Timing } from '../scenario/scenario.ts'
 
-/** The same story with names in place of roles: whoever was the leader then is struck. */
-export function settled(story: Scenario, trace: Trace): Scenario {
-  if (!story.steps.some(({ does }) => does.some(({ kind }) => kind === 'find'))) return story
+/** Replaces role aliases with the machines that they resolved to in a trace. */
+export function resolveAliases(scenario: Scenario, trace: Trace): Scenario {
+  if (!scenario.steps.some(({ actions }) => actions.some(({ kind }) => kind === 'select')))
+    return scenario
   const steps: ScenarioStep[] = []
   for (const { t, event } of trace) {
-    if (event.kind !== 'action.applied' || event.does.kind === 'find') continue
-    steps.push({ at: t, does: [event.does] })
+    if (event.kind !== 'action.applied' || event.action.kind === 'select') continue
+    steps.push({ at: t, actions: [event.action] })
   }
-  return { ...story, steps }
+  return { ...scenario, steps }
 }
 
 /**
- * A story without one of its machines, as if there had never been one of that name.
+ * Removes a machine and all references to it.
  *
- * @param heir The machine that is asked in its place.
+ * @param substitute The machine that receives its requests instead.
  */
-export function withoutMachine(story: Scenario, name: string, heir: string): Scenario {
-  const { discovery, machines } = story
+export function withoutMachine(scenario: Scenario, name: string, substitute: string): Scenario {
+  const { discovery, machines } = scenario
   const size = discovery?.size
-  const hostOf = (wanted: string): string => {
-    const machine = machines.find((one) => one.name === wanted)
+  const hostOf = (machineName: string): string => {
+    const machine = machines.find((candidate) => candidate.name === machineName)
     return machine === undefined ? '' : `//${addressOf(machine)}:`
   }
-  const ask = (url: string): string => url.replace(hostOf(name), hostOf(heir))
+  const rewriteUrl = (url: string): string => url.replace(hostOf(name), hostOf(substitute))
   return {
-    ...story,
+    ...scenario,
     ...(discovery === null || size === undefined
       ? {}
       : { discovery: { ...discovery, size: Math.min(size, machines.length - 1) } }),
     machines: machines.filter((machine) => machine.name !== name),
-    steps: story.steps.flatMap(({ at, does }) => {
-      const left = does
-        .flatMap((done) => withoutName(done, name))
-        .map((done) => redirected(done, ask))
-      return left.length === 0 ? [] : [{ at, does: left }]
+    steps: scenario.steps.flatMap(({ at, actions }) => {
+      const remaining = actions
+        .flatMap((action) => withoutName(action, name))
+        .map((action) => redirect(action, rewriteUrl))
+      return remaining.length === 0 ? [] : [{ at, actions: remaining }]
     }),
-    expect: story.expect.filter(({ claims }) => {
-      return !claims.some((claim) => 'on' in claim && claim.on === name)
+    expect: scenario.expect.filter(({ assertions }) => {
+      return !assertions.some((assertion) => 'on' in assertion && assertion.on === name)
     }),
   }
 }
 
-function redirected(does: Action, ask: (url: string) => string): Action {
-  if (does.kind === 'request') return { ...does, url: ask(does.url) }
-  return does.kind === 'member' ? { ...does, endpoint: ask(does.endpoint) } : does
+function redirect(action: Action, rewriteUrl: (url: string) => string): Action {
+  if (action.kind === 'request') return { ...action, url: rewriteUrl(action.url) }
+  return action.kind === 'member' ? { ...action, endpoint: rewriteUrl(action.endpoint) } : action
 }
 
-/** What is left of an intervention; nothing when it was about this machine. */
-function withoutName(does: Action, name: string): readonly Action[] {
-  if (does.kind === 'partition') {
-    const groups = does.groups
-      .map((group) => group.filter((one) => one !== name))
+/** Removes a machine from an action. Returns an empty list if the action needs that machine. */
+function withoutName(action: Action, name: string): readonly Action[] {
+  if (action.kind === 'partition') {
+    const groups = action.groups
+      .map((group) => group.filter((candidate) => candidate !== name))
       .filter((group) => group.length > 0)
-    return groups.length < 2 ? [] : [{ ...does, groups }]
+    return groups.length < 2 ? [] : [{ ...action, groups }]
   }
-  if (does.kind === 'start' && does.machine !== name) {
-    return [{ ...does, args: does.args.map((word) => withoutFounder(word, name)) }]
+  if (action.kind === 'start' && action.machine !== name) {
+    return [{ ...action, args: action.args.map((arg) => withoutInitialMember(arg, name)) }]
   }
-  const isAbout = Object.values(does).includes(name)
-  return isAbout ? [] : [does]
+  const usesMachine = Object.values(action).includes(name)
+  return usesMachine ? [] : [action]
 }
 
-/** `--initial-cluster=m1=...,m2=...` without one of them. */
-function withoutFounder(word: string, name: string): string {
+/** Removes a member from an `--initial-cluster` flag. */
+function withoutInitialMember(arg: string, name: string): string {
   const prefix = '--initial-cluster='
-  if (!word.startsWith(prefix)) return word
-  const founders = word.slice(prefix.length).split(',')
-  return `${prefix}${founders.filter((founder) => !founder.startsWith(`${name}=`)).join(',')}`
+  if (!arg.startsWith(prefix)) return arg
+  const members = arg.slice(prefix.length).split(',')
+  return `${prefix}${members.filter((member) => !member.startsWith(`${name}=`)).join(',')}`
 }
 
-/** A story in which everything from one time on happens earlier, also what is expected. */
-export function drawnTogether(story: Scenario, from: number, byUs: number): Scenario {
+/** Moves all steps and expectations from `from` on earlier by `byUs`. */
+export function shiftEarlier(scenario: Scenario, from: number, byUs: number): Scenario {
   const earlier = (at: number): number => (at < from ? at : at - byUs)
   return {
-    ...story,
-    steps: story.steps.map((step) => ({ ...step, at: earlier(step.at) })),
-    expect: story.expect.map((expectation) => atTime(expectation, earlier)),
-    endsAt: earlier(story.endsAt),
+    ...scenario,
+    steps: scenario.steps.map((step) => ({ ...step, at: earlier(step.at) })),
+    expect: scenario.expect.map((expectation) => mapExpectationTime(expectation, earlier)),
+    endsAt: earlier(scenario.endsAt),
   }
 }
 
-/** A story that ends, and is judged, at an earlier time. */
-export function endedAt(story: Scenario, at: number): Scenario {
+/** Ends a scenario at an earlier time, and evaluates later expectations at that time. */
+export function truncateAt(scenario: Scenario, at: number): Scenario {
   return {
-    ...story,
-    steps: story.steps.filter((step) => step.at <= at),
-    expect: story.expect.map((expectation) => atTime(expectation, (time) => Math.min(time, at))),
+    ...scenario,
+    steps: scenario.steps.filter((step) => step.at <= at),
+    expect: scenario.expect.map((expectation) =>
+      mapExpectationTime(expectation, (time) => Math.min(time, at)),
+    ),
     endsAt: at + 1000,
   }
 }
 
-/** A story in which everything takes so many times as long. */
-export function slowed(story: Scenario, factor: number): Scenario {
+/** Multiplies all times and durations by a factor. */
+export function scaleTime(scenario: Scenario, factor: number): Scenario {
   const longer = (at: number): number => at * factor
   return {
-    ...story,
-    steps: story.steps.map(({ at, does }) => ({
+    ...scenario,
+    steps: scenario.steps.map(({ at, actions }) => ({
       at: longer(at),
-      does: does.map((done) => ({
-        ...done,
-        ...('lastsUs' in done && done.lastsUs !== undefined
-          ? { lastsUs: longer(done.lastsUs) }
+      actions: actions.map((action) => ({
+        ...action,
+        ...('durationUs' in action && action.durationUs !== undefined
+          ? { durationUs: longer(action.durationUs) }
           : {}),
-        ...('byUs' in done ? { byUs: longer(done.byUs) } : {}),
+        ...('byUs' in action ? { byUs: longer(action.byUs) } : {}),
       })),
     })),
-    expect: story.expect.map((expectation) => atTime(expectation, longer)),
-    endsAt: longer(story.endsAt),
+    expect: scenario.expect.map((expectation) => mapExpectationTime(expectation, longer)),
+    endsAt: longer(scenario.endsAt),
   }
 }
 
-/** When an expectation is decided at the latest. */
-export const decidedAt = ({ moment }: Expectation): number =>
-  moment.kind === 'at' ? moment.at : moment.until
+/** Returns the latest time at which an expectation is evaluated. */
+export const deadlineOf = ({ timing }: Expectation): number =>
+  timing.kind === 'at' ? timing.at : timing.until
 
-function atTime(expectation: Expectation, change: (at: number) => number): Expectation {
+function mapExpectationTime(expectation: Expectation, change: (at: number) => number): Expectation {
   const { text } = expectation
-  const before = decidedAt(expectation)
-  const moment = movedTo(expectation.moment, change)
-  const said = text.replace(formatDuration(before), formatDuration(change(before)))
-  return { ...expectation, moment, text: said }
+  const before = deadlineOf(expectation)
+  const timing = mapTimes(expectation.timing, change)
+  const updatedText = text.replace(formatDuration(before), formatDuration(change(before)))
+  return { ...expectation, timing, text: updatedText }
 }
 
-function movedTo(moment: Moment, change: (at: number) => number): Moment {
-  switch (moment.kind) {
+function mapTimes(timing: Timing, change: (at: number) => number): Timing {
+  switch (timing.kind) {
     case 'at':
-      return { ...moment, at: change(moment.at) }
+      return { ...timing, at: change(timing.at) }
     case 'by':
-      return { ...moment, until: change(moment.until) }
+      return { ...timing, until: change(timing.until) }
     case 'always':
     case 'never':
-      return { ...moment, from: change(moment.from), until: change(moment.until) }
+      return { ...timing, from: change(timing.from), until: change(timing.until) }
   }
 }
 
-const ROUND = [1_000_000, 500_000, 100_000, 50_000, 10_000, 1000]
+const ROUNDING_UNITS_US = [1_000_000, 500_000, 100_000, 50_000, 10_000, 1000]
 
-/** A whole number of microseconds, and rounder ones near it; the roundest first. */
-export const rounder = (timeUs: number): readonly number[] =>
-  ROUND.filter((unit) => timeUs % unit !== 0).map((unit) => Math.round(timeUs / unit) * unit)
+/** Returns rounded alternatives to a time in microseconds, coarsest first. */
+export const roundedTimes = (timeUs: number): readonly number[] =>
+  ROUNDING_UNITS_US.filter((unit) => timeUs % unit !== 0).map(
+    (unit) => Math.round(timeUs / unit) * unit,
+  )
 
-/** Ways to say less about a deed, the plainest first: no end, nothing about a disk, a round time. */
-export function plainer(does: Action): readonly Action[] {
+/**
+ * Returns simpler variants of an action, simplest first: no duration, a rounded duration, or no
+ * data loss.
+ */
+export function simplerVariants(action: Action): readonly Action[] {
   const variants: Action[] = []
-  if ('lastsUs' in does && does.lastsUs !== undefined) {
-    const { lastsUs, ...endless } = does
+  if ('durationUs' in action && action.durationUs !== undefined) {
+    const { durationUs, ...endless } = action
     variants.push(endless)
-    for (const round of rounder(lastsUs)) if (round > 0) variants.push({ ...does, lastsUs: round })
+    for (const round of roundedTimes(durationUs))
+      if (round > 0) variants.push({ ...action, durationUs: round })
   }
-  if (does.kind === 'crash' && does.disk !== 'kept') variants.push({ ...does, disk: 'kept' })
+  if (action.kind === 'crash' && action.disk !== 'kept') variants.push({ ...action, disk: 'kept' })
   return variants
 }

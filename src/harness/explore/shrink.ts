@@ -1,67 +1,82 @@
+// Analysis of fuzz runs. `shrink` reduces a failing scenario to a minimal one that fails the same
+// check, by delta debugging. shrinker.ts drives the search, shrink-steps.ts has the
+// transformations, scenario-size.ts defines the size to minimize, and failure.ts decides whether
+// two runs fail in the same way.
+//
+// bug-detection.ts and coverage.ts measure the fuzzer itself: which injected bugs it detects, and
+// which faults and events it reaches.
+
 import { throwIssue } from '../../base/errors.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { type PlaybackViolation, violationsOf, runOut, sayRule } from './failure.ts'
-import { decisionsIn } from './scenario-size.ts'
-import { settled } from './shrink-steps.ts'
-import { Search, type SearchWish } from './shrinker.ts'
+import { type CheckFailure, formatCheckId, listFailures, runToEnd } from './failure.ts'
+import { scenarioSize } from './scenario-size.ts'
+import { resolveAliases } from './shrink-steps.ts'
+import { Shrinker, type ShrinkerOptions } from './shrinker.ts'
 
-/** How a story is made smaller. */
-export interface ShrinkWish extends SearchWish {
-  /** The seed that breaks something; the story's own when left out. */
+export interface ShrinkOptions extends ShrinkerOptions {
+  /** The failing seed. Default: the scenario's seed. */
   readonly seed?: string
-  /** Planted bugs besides the story's own. */
+  /** Bugs to inject in addition to those of the scenario. */
   readonly bugs?: readonly string[]
 }
 
-/** The smallest story found. */
-export interface Shrunk {
-  readonly story: Scenario
-  readonly violation: PlaybackViolation
-  /** See `decisionsIn`. */
-  readonly decisions: number
+/** The smallest failing scenario that was found. */
+export interface ShrinkResult {
+  readonly scenario: Scenario
+  readonly failure: CheckFailure
+  /** See `scenarioSize`. */
+  readonly size: number
   readonly tries: number
-  /** True when nothing can be left out: no machine, no step, no setting. */
+  /** Whether removing any single machine, step or flag makes the failure disappear. */
   readonly isMinimal: boolean
 }
 
 /**
- * Takes away from a failing story whatever it does not need to break the same rule: time after the breach,
- * machines, faults, requests, options of etcd; then it shortens waiting and rounds times. Where planted bugs are
- * on, the story must also pass without them, so that it is the bug which it shows. Its seed may be another.
+ * Removes everything that a failing scenario does not need to fail the same check: time after the
+ * failure, machines, faults, requests and etcd flags. Then it shortens waits and rounds times. The
+ * result may have a different seed.
+ *
+ * If bugs are injected, the result must also pass without them, so that it demonstrates the bug.
  *
  * Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input".
  *
- * @throws {SimError} SHRINK_NOTHING_BROKEN when the story passes.
+ * @throws {SimError} SHRINK_NO_FAILURE if the scenario passes.
  */
-export function shrink(story: Scenario, wish: ShrinkWish = {}): Shrunk {
-  const { bugs: own = [], seed = story.seed } = wish
-  const bugs = [...new Set([...story.bugs, ...own])]
-  const { storm: _, ...begun } = { ...withSeed(story, seed), seed, bugs, file: null, fails: null }
-  const run = runOut(begun, [])
-  const [first] = violationsOf(run)
+export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkResult {
+  const { bugs: extraBugs = [], seed = scenario.seed } = options
+  const bugs = [...new Set([...scenario.bugs, ...extraBugs])]
+  const { fuzz: _, ...initial } = {
+    ...withSeed(scenario, seed),
+    seed,
+    bugs,
+    file: null,
+    expectedFailure: null,
+  }
+  const run = runToEnd(initial, [])
+  const [first] = listFailures(run)
   if (first === undefined) {
     return throwIssue({
-      code: 'SHRINK_NOTHING_BROKEN',
-      message: `With the seed ${seed} this story breaks nothing.`,
-      hint: 'Name a seed with which it fails, as `run` has told it: `--seed 17`.',
+      code: 'SHRINK_NO_FAILURE',
+      message: `The scenario passes with seed ${seed}, so there is nothing to shrink.`,
+      hint: 'Pass a failing seed, as reported by `run` or `fuzz`: `--seed 17`.',
     })
   }
-  const search = new Search(begun, first, wish)
-  search.try(settled(begun, run.trace))
-  search.work()
-  const { best, violation, tries, isMinimal } = search
-  return { story: best, violation, decisions: decisionsIn(best), tries, isMinimal }
+  const shrinker = new Shrinker(initial, first, options)
+  shrinker.try(resolveAliases(initial, run.trace))
+  shrinker.run()
+  const { best, failure, tries, isMinimal } = shrinker
+  return { scenario: best, failure, size: scenarioSize(best), tries, isMinimal }
 }
 
-/** What a shrunk story says of itself. */
-export function nameShrunk({ story, violation }: Shrunk, from: string): Scenario {
-  const rule = sayRule(violation.rule)
+/** Gives a shrunk scenario its name, title, source and expected failure. */
+export function labelShrunkScenario({ scenario, failure }: ShrinkResult, from: string): Scenario {
+  const check = formatCheckId(failure.check)
   return {
-    ...story,
+    ...scenario,
     name: 'shrunk',
-    title: `How ${rule} is broken`,
+    title: `Minimal scenario that fails ${check}`,
     source: from,
-    fails: rule,
+    expectedFailure: check,
   }
 }

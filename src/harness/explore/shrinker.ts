@@ -2,121 +2,128 @@ import { SimError } from '../../base/errors.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
-import { type PlaybackViolation, violationsOf, violationIn, runOut } from './failure.ts'
+import { type CheckFailure, listFailures, reproduceFailure, runToEnd } from './failure.ts'
 import {
-  decisionsIn,
-  hasPlainNetwork,
-  isFounding,
-  settingsOf,
-  withSetting,
+  hasDefaultNetwork,
+  isBootstrapStep,
+  listOptionalFlags,
+  replaceFlag,
+  scenarioSize,
 } from './scenario-size.ts'
 import {
-  decidedAt,
-  drawnTogether,
-  endedAt,
-  plainer,
-  rounder,
-  slowed,
+  deadlineOf,
+  roundedTimes,
+  scaleTime,
+  shiftEarlier,
+  simplerVariants,
+  truncateAt,
   withoutMachine,
 } from './shrink-steps.ts'
 
-/** What a search is told, and whom it tells. */
-export interface SearchWish {
-  /** Asked before each try: true ends the search, and the smallest story so far is the result. */
-  readonly isOver?: () => boolean
-  /** Told of every story that is taken in place of the last. */
-  readonly onProgress?: (decisions: number, tries: number) => void
+export interface ShrinkerOptions {
+  /** Called before each attempt. Returning true stops the search with the best scenario so far. */
+  readonly shouldStop?: () => boolean
+  /** Called whenever a smaller failing scenario is found. */
+  readonly onProgress?: (size: number, tries: number) => void
 }
 
 /**
- * Chance that is tried besides the story's own: often a deed matters only because it changed when the next
- * election began, and another seed does that without it.
+ * Seeds to try besides the scenario's own. An action often matters only because it shifted the
+ * timing of an election, and another seed can give that timing without it.
  */
 const OTHER_SEEDS: readonly string[] = ['1', '2', '3']
 
-/** For what saves several decisions at once. */
-const MANY_SEEDS = Array.from({ length: 20 }, (_, place) => `${place + 1}`)
+/** Seeds for transformations that remove several parts at once, which justify more attempts. */
+const MANY_SEEDS = Array.from({ length: 20 }, (_, index) => `${index + 1}`)
 
-/** Quick members miss their leader after a tenth of the usual time: without that setting all takes longer. */
-const SLOWER = 10
+/**
+ * The default election timeout is ten times the fast one, so removing that flag needs a slower
+ * scenario.
+ */
+const SLOWDOWN_FACTOR = 10
 
-/** Sizes of a log between two snapshots: the smaller, the fewer requests are needed. */
+/**
+ * Values of `--snapshot-count` to try. A smaller count needs fewer requests to trigger a snapshot.
+ */
 const SNAPSHOT_COUNTS = [1, 2, 5, 10, 20]
 
-/** So many steps are few enough to leave out any neighbours. */
+/** Up to this many steps, every window of adjacent steps is tried for removal. */
 const FEW_STEPS = 20
 const MAX_NEIGHBOURS = 4
 
-/** A search for the smallest story that breaks a rule: it holds the best one so far. */
-export class Search {
+/** Searches greedily for the smallest scenario that fails a given check. */
+export class Shrinker {
   best: Scenario
-  violation: PlaybackViolation
+  failure: CheckFailure
   tries = 0
-  private readonly wish: SearchWish
+  private readonly options: ShrinkerOptions
   private readonly tried = new Set<string>()
   private seeds: readonly string[] = []
-  private isEnded = false
-  private mayLackFounders = false
+  private isStopped = false
+  private canRemoveBootstrap = false
   private smallest: Scenario | undefined
 
-  constructor(best: Scenario, violation: PlaybackViolation, wish: SearchWish) {
+  constructor(best: Scenario, failure: CheckFailure, options: ShrinkerOptions) {
     this.best = best
-    this.violation = violation
-    this.wish = wish
+    this.failure = failure
+    this.options = options
   }
 
-  /** Whether each part of the best story was left out once, and the rule was kept then. */
+  /** Whether removing each part of the best scenario was tried and made the failure disappear. */
   get isMinimal(): boolean {
     return this.smallest === this.best
   }
 
-  /** Takes away all that can be taken away, then chooses plainer words and times for the rest. */
-  work(): void {
-    this.onlyWhatMatters()
+  /** Removes as much as possible, then simplifies the remaining actions and times. */
+  run(): void {
+    this.trimToFailure()
     this.seeds = OTHER_SEEDS
-    this.fewerKinds()
+    this.removeStepKinds()
     this.seeds = []
     this.reduce()
     this.seeds = OTHER_SEEDS
     this.reduce()
-    this.mayLackFounders = this.isTelling
+    this.canRemoveBootstrap = this.isFailureMeaningful
     this.reduce()
     this.seeds = []
-    while (!this.isEnded) {
-      this.plainerTimes()
+    while (!this.isStopped) {
+      this.simplifySteps()
       const plain = this.best
       this.reduce()
       if (this.best === plain) return
     }
   }
 
-  /** Takes a story in place of the best one if it breaks the same rule, by its own chance or by another. */
-  try(story: Scenario, seeds = this.seeds): boolean {
-    return [story.seed, ...seeds].some((seed) => this.tryOnce({ ...story, seed }))
+  /** Accepts a candidate if it fails the same check with its own seed or one of `seeds`. */
+  try(scenario: Scenario, seeds = this.seeds): boolean {
+    return [scenario.seed, ...seeds].some((seed) => this.tryOnce({ ...scenario, seed }))
   }
 
-  private tryOnce(story: Scenario): boolean {
-    this.isEnded ||= this.wish.isOver?.() ?? false
-    const text = JSON.stringify(story)
-    if (this.isEnded || this.tried.has(text)) return false
+  private tryOnce(scenario: Scenario): boolean {
+    this.isStopped ||= this.options.shouldStop?.() ?? false
+    const text = JSON.stringify(scenario)
+    if (this.isStopped || this.tried.has(text)) return false
     this.tried.add(text)
     this.tries += 1
-    const violation = this.violationIn(story)
-    if (violation === undefined) return false
-    const isInvariant = violation.rule.kind === 'invariant'
-    const ended = isInvariant ? { ...endedAt(story, violation.at), expect: [] } : story
-    const twin = { ...ended, bugs: [] }
-    if (story.bugs.length > 0 && violationsOf(runOut(twin, [])).length > 0) return false
-    this.best = ended
-    this.violation = violation
-    this.wish.onProgress?.(decisionsIn(ended), this.tries)
+    const failure = this.reproduce(scenario)
+    if (failure === undefined) return false
+    const isInvariant = failure.check.kind === 'invariant'
+    const trimmed = isInvariant ? { ...truncateAt(scenario, failure.at), expect: [] } : scenario
+    const control = { ...trimmed, bugs: [] }
+    if (scenario.bugs.length > 0 && listFailures(runToEnd(control, [])).length > 0) return false
+    this.best = trimmed
+    this.failure = failure
+    this.options.onProgress?.(scenarioSize(trimmed), this.tries)
     return true
   }
 
-  /** Undefined also for a story that cannot be told any more, as it names what is gone. */
-  private violationIn(story: Scenario): PlaybackViolation | undefined {
+  /**
+   * Also returns undefined if the candidate is invalid, e.g. because it refers to a removed
+   * machine.
+   */
+  private reproduce(scenario: Scenario): CheckFailure | undefined {
     try {
-      return violationIn(story, this.violation.rule)
+      return reproduceFailure(scenario, this.failure.check)
     } catch (error) {
       if (error instanceof SimError) return undefined
       throw error
@@ -124,84 +131,94 @@ export class Search {
   }
 
   /**
-   * False where a story fails as well when nothing happens in it: no twin without a bug tells the difference, and
-   * the rule is an expectation.
+   * Whether a failure is meaningful regardless of which steps remain. An expectation can also fail
+   * trivially in an empty scenario, and only a control run without the injected bugs rules that
+   * out.
    */
-  private get isTelling(): boolean {
-    return this.violation.rule.kind === 'invariant' || this.best.bugs.length > 0
+  private get isFailureMeaningful(): boolean {
+    return this.failure.check.kind === 'invariant' || this.best.bugs.length > 0
   }
 
-  /** Drops other expectations, and the time after the breach. */
-  private onlyWhatMatters(): void {
-    const { rule, at } = this.violation
-    if (rule.kind === 'invariant') {
-      this.try({ ...endedAt(this.best, at), expect: [] })
+  /** Removes the other expectations and the time after the failure. */
+  private trimToFailure(): void {
+    const { check, at } = this.failure
+    if (check.kind === 'invariant') {
+      this.try({ ...truncateAt(this.best, at), expect: [] })
       return
     }
-    const same = this.best.expect.filter(({ claims }) => claims[0]?.kind === rule.claim)
-    // One of them is enough, but not any.
-    for (const one of same) {
-      if (this.try(endedAt({ ...this.best, expect: [one] }, decidedAt(one)))) break
+    const same = this.best.expect.filter(
+      ({ assertions }) => assertions[0]?.kind === check.assertion,
+    )
+    // One expectation is enough, but it must be one that fails.
+    for (const expectation of same) {
+      if (this.try(truncateAt({ ...this.best, expect: [expectation] }, deadlineOf(expectation))))
+        break
     }
-    this.judgeSooner()
+    this.bisectEndTime()
   }
 
-  /** Answers that no one key space can give do not become right later: they are judged as soon as they are there. */
-  private judgeSooner(): void {
+  /**
+   * A history that is not linearizable stays that way, so bisect for the earliest time that fails.
+   */
+  private bisectEndTime(): void {
     const [expectation] = this.best.expect
-    const [claim] = expectation?.claims ?? []
-    if (expectation === undefined || claim?.kind !== 'linearizable' || !claim.isSo) return
-    let [low, high] = [0, decidedAt(expectation)]
+    const [assertion] = expectation?.assertions ?? []
+    if (expectation === undefined || assertion?.kind !== 'linearizable' || !assertion.expected)
+      return
+    let [low, high] = [0, deadlineOf(expectation)]
     while (high - low > ms(10)) {
       const middle = Math.round((low + high) / 2000) * 1000
-      if (this.try(endedAt(this.best, middle))) high = middle
+      if (this.try(truncateAt(this.best, middle))) high = middle
       else low = middle
     }
   }
 
-  /** Machines, steps and settings, until none of them can be left out. */
+  /** Removes steps, machines and flags until none of them can be removed. */
   private reduce(): void {
-    for (let before: Scenario | undefined; before !== this.best && !this.isEnded; ) {
+    for (let before: Scenario | undefined; before !== this.best && !this.isStopped; ) {
       before = this.best
-      this.fewerSteps()
-      this.fewerMachines()
-      this.fewerLateStarts()
-      this.lessWaiting()
-      this.fewerSettings()
+      this.removeSteps()
+      this.removeMachines()
+      this.moveLateStarts()
+      this.shortenGaps()
+      this.removeFlags()
     }
-    if (!this.isEnded) this.smallest = this.best
+    if (!this.isStopped) this.smallest = this.best
   }
 
-  private fewerMachines(): void {
+  private removeMachines(): void {
     for (const { name } of [...this.best.machines].reverse()) {
       const others = this.best.machines.filter((machine) => machine.name !== name)
-      // Runs of many steps take their time.
-      const heirs = this.best.steps.length > FEW_STEPS ? others.slice(0, 1) : others
-      heirs.some((heir) => this.try(withoutMachine(this.best, name, heir.name)))
+      // Long scenarios are slow to run, so try only one substitute.
+      const substitutes = this.best.steps.length > FEW_STEPS ? others.slice(0, 1) : others
+      substitutes.some((substitute) => this.try(withoutMachine(this.best, name, substitute.name)))
     }
   }
 
-  /** Leaves out all steps of one kind, the most frequent first: most rules have nothing to do with most of them. */
-  private fewerKinds(): void {
-    const kindOf = ({ does }: ScenarioStep) => does[0]?.kind ?? ''
+  /**
+   * Tries removing all steps of one kind, most frequent first. Most kinds are irrelevant to a
+   * failure.
+   */
+  private removeStepKinds(): void {
+    const kindOf = ({ actions }: ScenarioStep) => actions[0]?.kind ?? ''
     const counts = new Map<string, number>()
     for (const step of this.best.steps) {
       if (!this.isNeeded(step)) counts.set(kindOf(step), (counts.get(kindOf(step)) ?? 0) + 1)
     }
-    for (const [kind] of [...counts].sort(([, one], [, other]) => other - one)) {
+    for (const [kind] of [...counts].sort(([, a], [, b]) => b - a)) {
       const steps = this.best.steps.filter((step) => this.isNeeded(step) || kindOf(step) !== kind)
       if (steps.length < this.best.steps.length) this.try({ ...this.best, steps })
     }
   }
 
-  /** Leaves out half of the steps, then quarters, and at last each by itself; of a few steps, any that are neighbours. */
-  private fewerSteps(): void {
+  /** Tries removing halves of the steps, then quarters, down to single steps. */
+  private removeSteps(): void {
     let size = Math.ceil(this.best.steps.length / 2)
     for (;;) {
       const stride = this.best.steps.length <= FEW_STEPS && size <= MAX_NEIGHBOURS ? 1 : size
       for (let from = this.best.steps.length - size; from > -size; from -= stride) {
-        const steps = this.best.steps.filter((step, position) => {
-          return position < from || position >= from + size || this.isNeeded(step)
+        const steps = this.best.steps.filter((step, index) => {
+          return index < from || index >= from + size || this.isNeeded(step)
         })
         if (steps.length < this.best.steps.length) this.try({ ...this.best, steps })
       }
@@ -211,76 +228,86 @@ export class Search {
   }
 
   private isNeeded(step: ScenarioStep): boolean {
-    if (isFounding(step)) return !this.mayLackFounders
-    if (this.isTelling) return false
-    const claims = this.best.expect.flatMap((expectation) => expectation.claims)
-    return claims.some((claim) => {
-      return 'id' in claim && step.does.some((done) => 'id' in done && done.id === claim.id)
+    if (isBootstrapStep(step)) return !this.canRemoveBootstrap
+    if (this.isFailureMeaningful) return false
+    const assertions = this.best.expect.flatMap((expectation) => expectation.assertions)
+    return assertions.some((assertion) => {
+      return (
+        'id' in assertion &&
+        step.actions.some((action) => 'id' in action && action.id === assertion.id)
+      )
     })
   }
 
-  /** Who starts late may as well start with the others. */
-  private fewerLateStarts(): void {
+  /** Tries moving late `start` steps to time 0. */
+  private moveLateStarts(): void {
     for (const step of this.best.steps) {
-      if (isFounding(step) || step.does.some(({ kind }) => kind !== 'start')) continue
+      if (isBootstrapStep(step) || step.actions.some(({ kind }) => kind !== 'start')) continue
       const others = this.best.steps.filter((other) => other !== step)
       this.try({ ...this.best, steps: [{ ...step, at: 0 }, ...others] })
     }
   }
 
-  private fewerSettings(): void {
-    const all = settingsOf(this.best)
-    const plain = all.reduce((story, setting) => withSetting(story, setting, null), this.best)
+  private removeFlags(): void {
+    const all = listOptionalFlags(this.best)
+    const plain = all.reduce((scenario, setting) => replaceFlag(scenario, setting, null), this.best)
     if (all.length > 1 && this.try(plain)) return
-    const isQuick = all.some((setting) => setting.startsWith('--election-timeout='))
-    const isBold = this.seeds.length > 0 && this.isTelling
-    if (isQuick && isBold && this.try(slowed(plain, SLOWER), MANY_SEEDS)) return
-    if (!hasPlainNetwork(this.best)) this.try({ ...this.best, network: DEFAULT_NETWORK })
+    const hasFastElections = all.some((setting) => setting.startsWith('--election-timeout='))
+    const canTryManySeeds = this.seeds.length > 0 && this.isFailureMeaningful
+    if (
+      hasFastElections &&
+      canTryManySeeds &&
+      this.try(scaleTime(plain, SLOWDOWN_FACTOR), MANY_SEEDS)
+    )
+      return
+    if (!hasDefaultNetwork(this.best)) this.try({ ...this.best, network: DEFAULT_NETWORK })
     for (const setting of all) {
-      if (this.try(withSetting(this.best, setting, null))) continue
+      if (this.try(replaceFlag(this.best, setting, null))) continue
       const [name, value] = setting.split('=')
       if (name !== '--snapshot-count') continue
       SNAPSHOT_COUNTS.filter((count) => count < Number(value)).some((count) =>
-        this.try(withSetting(this.best, setting, `${name}=${count}`)),
+        this.try(replaceFlag(this.best, setting, `${name}=${count}`)),
       )
     }
   }
 
-  /** Less waiting, and ends and times that a person would choose. */
-  private plainerTimes(): void {
-    for (let position = 0; position < this.best.steps.length; position += 1) {
-      this.plainerStep(position)
+  /** Rounds times and simplifies actions. */
+  private simplifySteps(): void {
+    for (let index = 0; index < this.best.steps.length; index += 1) {
+      this.simplifyStep(index)
     }
-    this.judgeSooner()
+    this.bisectEndTime()
   }
 
-  /** The later steps come sooner, and so does the end. */
-  private lessWaiting(): void {
-    if (!this.isTelling) return
-    for (let position = 0; position < this.best.steps.length; position += 1) {
-      this.waitLess(position)
-    }
-  }
-
-  private waitLess(position: number): void {
-    const at = this.best.steps[position]?.at ?? 0
-    const gap = at - (this.best.steps[position - 1]?.at ?? 0)
-    for (const left of position === 0 ? [0] : [seconds(1), seconds(2), seconds(5)]) {
-      if (gap > left && this.try(drawnTogether(this.best, at, gap - left))) return
+  /** Shortens the gaps between steps. */
+  private shortenGaps(): void {
+    if (!this.isFailureMeaningful) return
+    for (let index = 0; index < this.best.steps.length; index += 1) {
+      this.shortenGap(index)
     }
   }
 
-  private plainerStep(position: number): void {
+  private shortenGap(index: number): void {
+    const at = this.best.steps[index]?.at ?? 0
+    const gap = at - (this.best.steps[index - 1]?.at ?? 0)
+    for (const left of index === 0 ? [0] : [seconds(1), seconds(2), seconds(5)]) {
+      if (gap > left && this.try(shiftEarlier(this.best, at, gap - left))) return
+    }
+  }
+
+  private simplifyStep(index: number): void {
     const put = (step: ScenarioStep): boolean =>
-      this.try({ ...this.best, steps: this.best.steps.with(position, step) })
+      this.try({ ...this.best, steps: this.best.steps.with(index, step) })
     const { steps, endsAt } = this.best
-    const [before, step, after] = [steps[position - 1], steps[position], steps[position + 1]]
+    const [before, step, after] = [steps[index - 1], steps[index], steps[index + 1]]
     if (step === undefined) return
     const [from, until] = [before?.at ?? 0, after?.at ?? endsAt]
-    const times = rounder(step.at).filter((at) => at >= from && at <= until)
+    const times = roundedTimes(step.at).filter((at) => at >= from && at <= until)
     times.some((at) => put({ ...step, at }))
-    const [does, ...more] = this.best.steps[position]?.does ?? []
-    if (does === undefined || more.length > 0) return
-    plainer(does).some((other) => put({ at: this.best.steps[position]?.at ?? 0, does: [other] }))
+    const [action, ...more] = this.best.steps[index]?.actions ?? []
+    if (action === undefined || more.length > 0) return
+    simplerVariants(action).some((other) =>
+      put({ at: this.best.steps[index]?.at ?? 0, actions: [other] }),
+    )
   }
 }

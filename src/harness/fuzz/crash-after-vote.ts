@@ -1,52 +1,62 @@
 import { ms, seconds } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type { Aftermath, Strike, Target } from './fault-generator.ts'
+import type { FaultContext, FollowUp, GeneratedFault } from './fault-generator.ts'
 import type { FuzzRandom } from './prng-streams.ts'
 
-const STARTED = ms(3)
-/** Members that have just started find each other first. */
-const CONNECTED = ms(60)
-const CAUGHT_UP = seconds(3)
+const START_US = ms(3)
+/** Time for newly started members to connect to each other. */
+const CONNECT_US = ms(60)
+const CATCH_UP_US = seconds(3)
 
 /**
- * Strikes at the moment of an election. Of three members one is off, and the disk of another, the voter, is slow: so
- * the third one wins by its vote alone, and leads before the voter's disk has a single entry of that term. Just then the
- * voter loses its power, the winner its connections; the voter is asked by the one who slept through it all.
+ * Crashes a voter right after it has voted, to check that its term and vote were persisted.
  *
- * All processes end at the beginning, so that nobody leads; for a moment none runs.
+ * All three members are killed so that there is no leader, and two are restarted. The voter has a
+ * slow disk, so the winner becomes leader before the voter has synced any entry of the new term. At
+ * that point the voter loses power and the winner is partitioned. The third member then starts and
+ * requests the voter's vote.
  *
- * Source: Raft paper, figure 2: term and vote are persistent.
+ * Source: Raft paper, figure 2: term and vote are persistent state.
  */
-export function secondVote(random: FuzzRandom, target: Target): Strike | undefined {
-  const { machines, room, electionUs, leftUs, starting } = target
-  const span = 8 * electionUs
-  if (machines.length !== 3 || room < 1 || starting === undefined || leftUs < span) {
+export function crashAfterVote(
+  random: FuzzRandom,
+  target: FaultContext,
+): GeneratedFault | undefined {
+  const { machines, budget, electionUs, remainingUs, startAction } = target
+  const totalUs = 8 * electionUs
+  if (machines.length !== 3 || budget < 1 || startAction === undefined || remainingUs < totalUs) {
     return undefined
   }
-  const [winner = '', voter = '', sleeper = ''] = random.shuffle('election', machines)
+  const [winner = '', voter = '', lateCandidate = ''] = random.shuffle('election', machines)
   const kill = (machine: string): Action => {
     return { kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' }
   }
-  // The votes are asked for when a timeout has passed, or up to two; the voter's disk takes most of a further one.
+  // An election starts after one to two election timeouts. The voter's fsync takes most of another.
   const syncUs = Math.floor((electionUs * 4) / 5)
-  const slowUs = STARTED + CONNECTED + Math.floor((electionUs * 3) / 5)
-  // Who starts later asks for votes later.
+  const slowUs = START_US + CONNECT_US + Math.floor((electionUs * 3) / 5)
+  // The voter starts later, so that the winner campaigns first.
   const headStartUs = Math.floor((electionUs * 2) / 5)
-  const share = random.between('election struck', 24, 31)
-  const struckUs = STARTED + CONNECTED + Math.floor((electionUs * share) / 10)
+  const tenths = random.between('election struck', 24, 31)
+  const crashUs = START_US + CONNECT_US + Math.floor((electionUs * tenths) / 10)
   const slow = { kind: 'slow-disk', machine: voter, byUs: syncUs } as const
-  const apart = { kind: 'partition', groups: [[winner], [voter, sleeper]] } as const
+  const partition = { kind: 'partition', groups: [[winner], [voter, lateCandidate]] } as const
   const crash = { kind: 'crash', machine: voter, disk: 'unsynced-lost' } as const
-  const later: readonly Aftermath[] = [
-    { afterUs: 0, does: kill(winner) },
-    { afterUs: 0, does: kill(voter) },
-    { afterUs: STARTED, does: starting(winner) },
-    { afterUs: STARTED + headStartUs, does: starting(voter) },
-    { afterUs: slowUs, does: { ...slow, lastsUs: struckUs - slowUs } },
-    { afterUs: struckUs, does: { ...apart, lastsUs: 4 * electionUs } },
-    { afterUs: struckUs, does: { ...crash, lastsUs: ms(1) } },
-    { afterUs: struckUs + STARTED, does: starting(sleeper) },
-    { afterUs: struckUs + STARTED + headStartUs, does: starting(voter) },
+  const followUps: readonly FollowUp[] = [
+    { afterUs: 0, action: kill(winner) },
+    { afterUs: 0, action: kill(voter) },
+    { afterUs: START_US, action: startAction(winner) },
+    { afterUs: START_US + headStartUs, action: startAction(voter) },
+    { afterUs: slowUs, action: { ...slow, durationUs: crashUs - slowUs } },
+    { afterUs: crashUs, action: { ...partition, durationUs: 4 * electionUs } },
+    { afterUs: crashUs, action: { ...crash, durationUs: ms(1) } },
+    { afterUs: crashUs + START_US, action: startAction(lateCandidate) },
+    { afterUs: crashUs + START_US + headStartUs, action: startAction(voter) },
   ]
-  return { does: kill(sleeper), later, lastsUs: span, hits: room, afterUs: CAUGHT_UP }
+  return {
+    action: kill(lateCandidate),
+    followUps,
+    durationUs: totalUs,
+    affected: budget,
+    recoveryUs: CATCH_UP_US,
+  }
 }

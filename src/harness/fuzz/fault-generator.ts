@@ -3,48 +3,57 @@ import type { EtcdVersion } from '../../base/version.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { FuzzRandom } from './prng-streams.ts'
 
-/** Where and when a fault strikes. */
-export interface Target {
-  /** The machine: a name, or one that a `find` gives when it happens. */
+/** The inputs of a fault generator. */
+export interface FaultContext {
+  /** The target: a machine name, or an alias that a `select` action binds at run time. */
   readonly machine: string
-  /** The machine for what ends a process: the same, or a name where the process must be started again by name. */
-  readonly toEnd: string
-  /** All machines that can be struck. */
+  /**
+   * The target for faults that kill etcd. Equal to `machine`, except that it is never an alias when
+   * etcd has to be restarted explicitly.
+   */
+  readonly killTarget: string
+  /** All machines that faults may target. */
   readonly machines: readonly string[]
-  /** How many may be kept from the others now. */
-  readonly room: number
-  readonly lastsUs: Micros
-  /** Until the end of the storm. */
-  readonly leftUs: Micros
-  readonly edition: EtcdVersion
-  /** Without a leader for so long a follower asks for votes, or after up to twice the time. */
+  /** How many more machines may be made unavailable at this time. */
+  readonly budget: number
+  readonly durationUs: Micros
+  /** Time remaining until the end of the fault phase. */
+  readonly remainingUs: Micros
+  readonly etcdVersion: EtcdVersion
+  /** The election timeout. A follower campaigns after one to two times this duration. */
   readonly electionUs: Micros
-  /** What starts a machine's etcd again; undefined where its machine does that by itself. */
-  readonly starting: ((machine: string) => Action) | undefined
+  /** Returns the action that restarts etcd on a machine. Undefined if systemd restarts it. */
+  readonly startAction: ((machine: string) => Action) | undefined
 }
 
-/** What follows a fault as a part of it. */
-export interface Aftermath {
+/** An additional action of a fault, at an offset from its start. */
+export interface FollowUp {
   readonly afterUs: Micros
-  readonly does: Action
+  readonly action: Action
 }
 
-/** One fault of a storm. */
-export interface Strike {
-  readonly does: Action
-  /** In the order of time. */
-  readonly later?: readonly Aftermath[]
-  /** How long it lasts, if not as long as was drawn. */
-  readonly lastsUs?: Micros
-  /** Machines that it keeps from the others. */
-  readonly hits: number
-  /** How long after its end they need until they serve again. */
-  readonly afterUs: Micros
-  /** The machine whose processes it ends; undefined when it ends none. */
-  readonly ended?: string
-  /** True: the machine never serves again. */
+/** One fault of a fault schedule. */
+export interface GeneratedFault {
+  readonly action: Action
+  /** In chronological order. */
+  readonly followUps?: readonly FollowUp[]
+  /** Overrides the duration that was passed to the generator. */
+  readonly durationUs?: Micros
+  /** The number of machines that the fault makes unavailable. */
+  readonly affected: number
+  /** Time from healing until those machines serve requests again. */
+  readonly recoveryUs: Micros
+  /** The machine whose etcd process the fault kills, if any. */
+  readonly killed?: string
+  /** Whether the machine fails permanently. */
   readonly isLost?: boolean
 }
 
-/** One kind of fault; undefined where too many machines would be hit, or where there is none of the kind. */
-export type Strikes = (random: FuzzRandom, target: Target) => Strike | undefined
+/**
+ * Generates one kind of fault. Returns undefined if the fault would make too many machines
+ * unavailable or does not apply to this cluster.
+ */
+export type FaultGenerator = (
+  random: FuzzRandom,
+  target: FaultContext,
+) => GeneratedFault | undefined

@@ -1,132 +1,194 @@
+// Generates a random scenario from a seed, in the style of TigerBeetle's VOPR and etcd's robustness
+// tests. A fuzz run bootstraps a cluster (topology.ts), runs client workloads (workload.ts,
+// v3-workload.ts, membership-workload.ts) while injecting faults (schedule.ts, generators.ts), then
+// heals all faults and checks that the cluster recovers.
+//
+// The result is an ordinary `Scenario`, so it can be replayed, saved and shrunk. Every random
+// choice comes from a named PRNG stream (prng-streams.ts). Renaming a stream changes the run that a
+// seed produces.
+
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import type { PlannedStep } from '../../world/runtime/config.ts'
-import type { Claim, Expectation, Scenario, FuzzOptions } from '../scenario/scenario.ts'
-import { planVisit } from './membership-workload.ts'
-import { stormWord } from './names.ts'
+import type { ScheduledStep } from '../../world/runtime/config.ts'
+import type { Assertion, Expectation, FuzzOptions, Scenario } from '../scenario/scenario.ts'
+import { generateMembershipChanges } from './membership-workload.ts'
+import { formatFuzzName } from './names.ts'
 import { FuzzRandom } from './prng-streams.ts'
-import { healingTime, planStorm, type StormPlan } from './schedule.ts'
-import { type Ground, groundOf04, groundOf34 } from './topology.ts'
-import { lastWrite, planWork, requestOf } from './workload.ts'
+import { convergenceTimeUs, type FaultSchedule, generateFaultSchedule } from './schedule.ts'
+import { generateTopology04, generateTopology34, type Topology } from './topology.ts'
+import { finalWrite, generateWorkload, toRequestAction } from './workload.ts'
 
-/** Within this time after healing a write is answered and has reached everybody. */
-const AGREED = seconds(11)
+/** Time allowed for a write to be acknowledged and replicated to all members after recovery. */
+const CONVERGENCE_US = seconds(11)
 /**
- * The network of every thousandth storm never heals, so it has to fail: a sweep in which it passes does not notice
- * failures.
+ * Every seed divisible by this is a canary: its network never heals, so it must fail. A canary that
+ * passes shows that failures are not being detected.
  */
-const CANARY = 1000
+const CANARY_INTERVAL = 1000
 
 /**
- * A storm: machines found a cluster, clients work, and faults strike; then all of them are over, and within a
- * computed time there must be a leader, every member must take a write, and all must hold all of these.
+ * Generates the scenario of one fuzz run. After all faults are healed, the cluster must elect a
+ * leader within a computed time, every member must accept a write, and every member must have all
+ * of those writes.
  *
- * @param seed Decides everything: machines, settings, the mix of faults, what clients ask, and chance itself.
+ * @param seed Determines the topology, etcd flags, faults and workload, and seeds the simulation.
  * @throws {SimError} PRNG_MISSING_SEED.
  */
-export function stormOf(wish: FuzzOptions, seed: string): Scenario {
+export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenario {
+  // The seed prefix and the stream names determine the run, so they must never change.
   const random = new FuzzRandom(`storm ${seed}`)
-  const { edition, isBeyond } = wish
-  const isCanary = /^\d+$/.test(seed) && Number(seed) % CANARY === 0
+  const { etcdVersion, allowQuorumLoss } = options
+  const isCanary = /^\d+$/.test(seed) && Number(seed) % CANARY_INTERVAL === 0
   const count = isCanary ? 3 : random.pick('machines', [1, 3, 3, 3, 3, 3, 5])
-  const names = Array.from({ length: count }, (_, place) => `m${place + 1}`)
-  const ground = edition === '3.4' ? groundOf34(random, names, seed) : groundOf04(names, seed)
-  const port = edition === '3.4' ? 2379 : 4001
+  const names = Array.from({ length: count }, (_, index) => `m${index + 1}`)
+  const topology =
+    etcdVersion === '3.4'
+      ? generateTopology34(random, names, seed)
+      : generateTopology04(names, seed)
+  const port = etcdVersion === '3.4' ? 2379 : 4001
   const endpointOf = (name: string) => `http://10.10.10.${names.indexOf(name) + 1}:${port}`
-  const { starting, isQuick } = ground
-  // While a cluster of etcd 0.4 is founded, its own flaws can keep it from ever being one.
-  const isEarly = edition === '0.4' && !isCanary && random.happens('early', 30)
-  const from = isEarly ? seconds(1) : ground.founded
-  const span = isQuick
-    ? random.span('storm', seconds(2), seconds(10))
-    : random.span('storm', seconds(5), seconds(25))
-  const until = from + span
-  const kinds = drawKinds(random, ground, isEarly)
-  const place = { edition, machines: names, from, until, isBeyond, isQuick, kinds }
-  const storm = planStorm(random, starting === undefined ? place : { ...place, starting })
-  const healedAt = storm.calmAt + healingTime({ edition })
+  const { startAction, hasFastElections } = topology
+  // Faults during the bootstrap of etcd 0.4 can trigger upstream bugs that prevent the cluster from
+  // ever forming, so such runs have no expectations.
+  const isEarly = etcdVersion === '0.4' && !isCanary && random.happens('early', 30)
+  const from = isEarly ? seconds(1) : topology.bootstrappedAt
+  const durationUs = hasFastElections
+    ? random.duration('storm', seconds(2), seconds(10))
+    : random.duration('storm', seconds(5), seconds(25))
+  const until = from + durationUs
+  const kinds = drawRequiredKinds(random, topology, isEarly)
+  const config = {
+    etcdVersion,
+    machines: names,
+    from,
+    until,
+    allowQuorumLoss,
+    hasFastElections,
+    kinds,
+  }
+  const schedule = generateFaultSchedule(
+    random,
+    startAction === undefined ? config : { ...config, startAction },
+  )
+  const healedAt = schedule.recoveredAt + convergenceTimeUs({ etcdVersion })
   const endpoints = names.map(endpointOf)
-  const { guest } = ground
-  const visit =
-    guest === undefined ? [] : planVisit(random, { guest, from: from - seconds(1), until, endpoints })
-  const workTime = { from: ground.founded - seconds(2), until: until + seconds(isQuick ? 1 : 3) }
-  const work = planWork(random, { ...workTime, endpoints, edition })
-  const left = names.filter((name) => !storm.lost.includes(name))
-  const last = left.map((name): PlannedStep => {
-    return { at: healedAt, does: requestOf(`last-${name}`, endpointOf(name), lastWrite(name)) }
+  const { joiner } = topology
+  const membershipSteps =
+    joiner === undefined
+      ? []
+      : generateMembershipChanges(random, { joiner, from: from - seconds(1), until, endpoints })
+  const workloadWindow = {
+    from: topology.bootstrappedAt - seconds(2),
+    until: until + seconds(hasFastElections ? 1 : 3),
+  }
+  const workloadSteps = generateWorkload(random, { ...workloadWindow, endpoints, etcdVersion })
+  const survivors = names.filter((name) => !schedule.lost.includes(name))
+  const finalWrites = survivors.map((name): ScheduledStep => {
+    return {
+      at: healedAt,
+      action: toRequestAction(`last-${name}`, endpointOf(name), finalWrite(name)),
+    }
   })
-  const endsAt = healedAt + AGREED
-  const hosts = guest === undefined ? names : [...names, guest.name]
-  const apart = { kind: 'partition', groups: hosts.map((name) => [name]) } as const
-  const trap = isCanary ? [{ at: healedAt - seconds(5), does: apart }] : []
+  const endsAt = healedAt + CONVERGENCE_US
+  const hosts = joiner === undefined ? names : [...names, joiner.name]
+  const partition = { kind: 'partition', groups: hosts.map((name) => [name]) } as const
+  const canarySteps = isCanary ? [{ at: healedAt - seconds(5), action: partition }] : []
   return {
-    ...ground.base,
-    name: stormWord(wish).replaceAll(':', '-'),
-    file: stormWord(wish),
-    steps: [...ground.steps, ...storm.steps, ...visit, ...work, ...trap, ...last]
-      .sort((one, other) => one.at - other.at)
-      .map(({ at, does }) => ({ at, does: [does] })),
-    expect: isEarly ? [] : expectationsOf(left, { healedAt, endsAt, edition, lost: storm.lost }),
+    ...topology.base,
+    name: formatFuzzName(options).replaceAll(':', '-'),
+    file: formatFuzzName(options),
+    steps: [
+      ...topology.steps,
+      ...schedule.steps,
+      ...membershipSteps,
+      ...workloadSteps,
+      ...canarySteps,
+      ...finalWrites,
+    ]
+      .sort((a, b) => a.at - b.at)
+      .map(({ at, action }) => ({ at, actions: [action] })),
+    expect: isEarly
+      ? []
+      : createExpectations(survivors, { healedAt, endsAt, etcdVersion, lost: schedule.lost }),
     endsAt,
-    fails: isCanary ? 'it is a canary' : null,
-    storm: wish,
+    expectedFailure: isCanary ? 'this seed is a canary' : null,
+    fuzz: options,
   }
 }
 
-/** Kinds of faults that a storm has besides those of its mix: what is rare by chance alone. */
-function drawKinds(random: FuzzRandom, { guest, base }: Ground, isEarly: boolean): readonly string[] {
-  // Faults of links say nothing to a member that is alone.
+/** Returns fault kinds to add to the random mix, for combinations that would otherwise be rare. */
+function drawRequiredKinds(
+  random: FuzzRandom,
+  { joiner, base }: Topology,
+  isEarly: boolean,
+): readonly string[] {
+  // Network faults do not affect a single-member cluster.
   if (base.machines.length === 1) return ['power-loss', 'slow-disk']
   if (isEarly) return ['isolated']
-  // Guests and losses together show who counts for the quorum.
-  if (guest !== undefined && random.happens('guest and loss', 60)) return ['disk-loss']
-  return random.happens('many elections', 25) ? ['second-vote'] : []
+  // A membership change combined with a lost member exposes errors in counting the quorum.
+  if (joiner !== undefined && random.happens('guest and loss', 60)) return ['disk-loss']
+  return random.happens('many elections', 25) ? ['crash-after-vote'] : []
 }
 
-/** A scenario as another seed has it: only storms are not the same. */
-export function withSeed(story: Scenario, seed: string | undefined): Scenario {
-  if (story.storm === undefined || seed === undefined || seed === story.seed) return story
-  return stormOf(story.storm, seed)
+/** Regenerates a fuzz scenario for another seed. Other scenarios are returned unchanged. */
+export function withSeed(scenario: Scenario, seed: string | undefined): Scenario {
+  if (scenario.fuzz === undefined || seed === undefined || seed === scenario.seed) return scenario
+  return generateFuzzScenario(scenario.fuzz, seed)
 }
 
-/** How a storm is to end. */
-interface Outcome extends Pick<StormPlan, 'lost'> {
+interface RecoveryTimes extends Pick<FaultSchedule, 'lost'> {
   readonly healedAt: Micros
   readonly endsAt: Micros
-  readonly edition: EtcdVersion
+  readonly etcdVersion: EtcdVersion
 }
 
-/** What must hold when all faults are over. */
-function expectationsOf(
+/** Builds the expectations that must hold once all faults are healed. */
+function createExpectations(
   names: readonly string[],
-  { healedAt, endsAt, edition, lost }: Outcome,
+  { healedAt, endsAt, etcdVersion, lost }: RecoveryTimes,
 ): readonly Expectation[] {
   const end = endsAt - ms(1)
-  const answered = names.map((name): Expectation => {
+  const writesSucceed = names.map((name): Expectation => {
     const id = `last-${name}`
-    const claim: Claim = { kind: 'response', id, status: 201, bodyContains: null, failure: null }
-    return claimed(end, [claim], `response: ${id}, status: 201`)
+    const assertion: Assertion = {
+      kind: 'response',
+      id,
+      status: 201,
+      bodyContains: null,
+      failure: null,
+    }
+    return expectAt(end, [assertion], `response: ${id}, status: 201`)
   })
-  const held = names.map((on): Expectation => {
-    const claims = names.map((name): Claim => {
+  const writesReplicated = names.map((on): Expectation => {
+    const assertions = names.map((name): Assertion => {
       return { kind: 'store', on, key: `/last/${name}`, value: 'after' }
     })
-    return claimed(end, claims, `store: the last writes, on: ${on}`)
+    return expectAt(end, assertions, `store: the last writes, on: ${on}`)
   })
-  const isLed = claimed(healedAt, [{ kind: 'leader', machine: 'any' }], 'leader: any')
-  const isOne = claimed(end, [{ kind: 'linearizable', isSo: true }], 'linearizable: true')
+  const hasLeader = expectAt(healedAt, [{ kind: 'leader', machine: 'any' }], 'leader: any')
+  const isLinearizable = expectAt(
+    end,
+    [{ kind: 'linearizable', expected: true }],
+    'linearizable: true',
+  )
   const panic = { kind: 'process.exited', program: 'etcd', code: 2 }
-  // Who has lost its disk, and meets nobody who says so at its start, is told of entries that it should have.
+  // A member that lost its disk may legitimately panic: if no peer rejects it at start-up, it
+  // receives a commit index beyond its log.
   const others = { machine: { matches: `^(?!(${lost.join('|')})$)` } }
   const pattern = lost.length === 0 ? panic : { ...panic, ...others }
-  const fuzzExemption = claimed(end, [{ kind: 'event', pattern, count: 0 }], 'panics: none')
-  return [isLed, ...answered, ...held, ...(edition === '3.4' ? [isOne, fuzzExemption] : [])]
+  const noPanics = expectAt(end, [{ kind: 'event', pattern, count: 0 }], 'panics: none')
+  return [
+    hasLeader,
+    ...writesSucceed,
+    ...writesReplicated,
+    ...(etcdVersion === '3.4' ? [isLinearizable, noPanics] : []),
+  ]
 }
 
-const claimed = (at: Micros, claims: readonly Claim[], text: string): Expectation => ({
-  moment: { kind: 'at', at },
-  claims,
+const expectAt = (at: Micros, assertions: readonly Assertion[], text: string): Expectation => ({
+  timing: { kind: 'at', at },
+  assertions,
   text: `at: ${formatDuration(at)}, ${text}`,
-  place: null,
+  location: null,
 })

@@ -1,171 +1,242 @@
 import { type Micros, ms, NEVER, seconds } from '../../base/time.ts'
-import type { Fault, Action } from '../../world/runtime/action.ts'
-import { secondVote } from './crash-after-vote.ts'
-import type { Strike, Strikes, Target } from './fault-generator.ts'
+import type { Action, Fault } from '../../world/runtime/action.ts'
+import { crashAfterVote } from './crash-after-vote.ts'
+import type { FaultContext, FaultGenerator, GeneratedFault } from './fault-generator.ts'
 import type { FuzzRandom } from './prng-streams.ts'
 
-/** A unit that has ended is started again after ten seconds; then it has to catch up. */
-const RESTARTED = seconds(13)
-const BOOTED = seconds(5)
-/** Connections that were silent for long take their time to notice. */
-const CONNECTED = seconds(3)
+/** systemd restarts a unit after 10 s, and the member then needs time to catch up. */
+const RESTART_US = seconds(13)
+const BOOT_US = seconds(5)
+/** Time for connections to recover after a long period of packet loss. */
+const RECONNECT_US = seconds(3)
 
-/** Ends the processes of the one machine. */
-const ending =
-  (afterUs: Micros, make: (random: FuzzRandom, target: Target) => Action): Strikes =>
-  (random, target) => {
-    const machine = target.toEnd
-    if (target.room < 1) return undefined
-    return { does: make(random, { ...target, machine }), hits: 1, afterUs, ended: machine }
+/** Creates a generator for a fault that kills etcd on the target machine. */
+const killing =
+  (
+    recoveryUs: Micros,
+    make: (random: FuzzRandom, context: FaultContext) => Action,
+  ): FaultGenerator =>
+  (random, context) => {
+    const machine = context.killTarget
+    if (context.budget < 1) return undefined
+    return {
+      action: make(random, { ...context, machine }),
+      affected: 1,
+      recoveryUs,
+      killed: machine,
+    }
   }
 
-const harmless = (does: Fault): Strike => ({ does, hits: 0, afterUs: 0 })
+const harmless = (action: Fault): GeneratedFault => ({ action, affected: 0, recoveryUs: 0 })
 
-/** Hits the one machine. */
-const one =
-  (afterUs: Micros, make: (random: FuzzRandom, target: Target) => Action): Strikes =>
-  (random, target) =>
-    target.room < 1 ? undefined : { does: make(random, target), hits: 1, afterUs }
+/** Creates a generator for a fault that makes the target machine unavailable. */
+const disabling =
+  (
+    recoveryUs: Micros,
+    make: (random: FuzzRandom, context: FaultContext) => Action,
+  ): FaultGenerator =>
+  (random, context) =>
+    context.budget < 1 ? undefined : { action: make(random, context), affected: 1, recoveryUs }
 
-/** Disturbs a link from the machine, or all of them, or one back to it. */
-function linkOf(random: FuzzRandom, { machine, machines }: Target): { from: string; to: string } {
+/** Picks a link to or from the target machine. The other end may be `*`. */
+function pickLink(
+  random: FuzzRandom,
+  { machine, machines }: FaultContext,
+): { from: string; to: string } {
   const other = random.pick('other end', ['*', '*', ...machines.filter((name) => name !== machine)])
-  return random.happens('direction', 50) ? { from: machine, to: other } : { from: other, to: machine }
+  return random.happens('direction', 50)
+    ? { from: machine, to: other }
+    : { from: other, to: machine }
 }
 
-const rate = (random: FuzzRandom): number => random.between('rate', 1, 40) * 10_000
+const drawRate = (random: FuzzRandom): number => random.between('rate', 1, 40) * 10_000
 
-/** Every kind of fault that storms are made of, by name. A new one is one more line. */
-export const STRIKES: ReadonlyMap<string, Strikes> = new Map<string, Strikes>([
+/** All fault generators, by name. Their order affects the schedule that a seed produces. */
+export const FAULT_GENERATORS: ReadonlyMap<string, FaultGenerator> = new Map<
+  string,
+  FaultGenerator
+>([
   ['partition', partition],
   ['bridge', bridge],
   [
     'isolated',
-    one(CONNECTED, (_, { machine, machines, lastsUs }) => {
+    disabling(RECONNECT_US, (_, { machine, machines, durationUs }) => {
       const others = machines.filter((name) => name !== machine)
-      return { kind: 'partition', groups: [[machine], others], lastsUs }
+      return { kind: 'partition', groups: [[machine], others], durationUs }
     }),
   ],
   [
-    'deaf',
-    one(CONNECTED, (_, { machine, lastsUs }) => ({ kind: 'cut', from: '*', to: machine, lastsUs })),
+    'inbound-partition',
+    disabling(RECONNECT_US, (_, { machine, durationUs }) => ({
+      kind: 'partition-oneway',
+      from: '*',
+      to: machine,
+      durationUs,
+    })),
   ],
   [
-    'mute',
-    one(CONNECTED, (_, { machine, lastsUs }) => ({ kind: 'cut', from: machine, to: '*', lastsUs })),
+    'outbound-partition',
+    disabling(RECONNECT_US, (_, { machine, durationUs }) => ({
+      kind: 'partition-oneway',
+      from: machine,
+      to: '*',
+      durationUs,
+    })),
   ],
   [
     'host',
-    one(CONNECTED, (random, { machine: host, lastsUs }) => {
+    disabling(RECONNECT_US, (random, { machine: host, durationUs }) => {
       const state = random.pick('host state', ['silent', 'refusing', 'hanging'] as const)
-      return { kind: 'host', host, state, lastsUs }
+      return { kind: 'host', host, state, durationUs }
     }),
   ],
-  ['pause', one(CONNECTED, (_, { machine, lastsUs }) => ({ kind: 'pause', machine, lastsUs }))],
-  ['stop', ending(BOOTED, (_, { machine, lastsUs }) => ({ kind: 'stop', machine, lastsUs }))],
+  [
+    'pause',
+    disabling(RECONNECT_US, (_, { machine, durationUs }) => ({
+      kind: 'pause',
+      machine,
+      durationUs,
+    })),
+  ],
+  [
+    'stop',
+    killing(BOOT_US, (_, { machine, durationUs }) => ({ kind: 'stop', machine, durationUs })),
+  ],
   [
     'power-loss',
-    ending(BOOTED, (random, { machine, lastsUs }) => {
+    killing(BOOT_US, (random, { machine, durationUs }) => {
       const disk = random.pick('disk', ['kept', 'unsynced-lost', 'unsynced-lost', 'torn'] as const)
-      return { kind: 'crash', machine, disk, lastsUs }
+      return { kind: 'crash', machine, disk, durationUs }
     }),
   ],
   ['disk-loss', loseDisk],
   [
     'kill',
-    ending(RESTARTED, (random, { machine }) => {
+    killing(RESTART_US, (random, { machine }) => {
       const signal = random.pick('signal', ['SIGKILL', 'SIGKILL', 'SIGTERM'] as const)
       return { kind: 'kill', machine, program: 'etcd', signal }
     }),
   ],
-  ['lose', (random, on) => disturbed(random, on, { kind: 'lose', perMillion: rate(random) })],
-  ['duplicate', (random, on) => disturbed(random, on, { kind: 'duplicate', perMillion: rate(random) })],
+  [
+    'packet-loss',
+    (random, context) =>
+      linkFault(random, context, { kind: 'packet-loss', perMillion: drawRate(random) }),
+  ],
+  [
+    'duplicate',
+    (random, context) =>
+      linkFault(random, context, { kind: 'duplicate', perMillion: drawRate(random) }),
+  ],
   [
     'reorder',
-    (random, on) => {
-      const byUs = random.span('detour', ms(2), ms(400))
-      return disturbed(random, on, { kind: 'reorder', perMillion: rate(random), byUs })
+    (random, context) => {
+      const byUs = random.duration('detour', ms(2), ms(400))
+      return linkFault(random, context, { kind: 'reorder', perMillion: drawRate(random), byUs })
     },
   ],
   [
     'slow-link',
-    (random, on) => disturbed(random, on, { kind: 'slow', byUs: random.span('delay', ms(2), ms(600)) }),
+    (random, context) =>
+      linkFault(random, context, { kind: 'delay', byUs: random.duration('delay', ms(2), ms(600)) }),
   ],
-  ['block', (random, on) => disturbed(random, on, { kind: 'block' })],
+  ['block', (random, context) => linkFault(random, context, { kind: 'block' })],
   [
     'slow-disk',
-    (random, { machine, lastsUs }) => {
-      const byUs = random.span('sync', ms(5), ms(800))
-      return harmless({ kind: 'slow-disk', machine, byUs, lastsUs })
+    (random, { machine, durationUs }) => {
+      const byUs = random.duration('sync', ms(5), ms(800))
+      return harmless({ kind: 'slow-disk', machine, byUs, durationUs })
     },
   ],
   ['full-disk', fillDisk],
-  ['second-vote', secondVote],
-  ['clock-step', skewed(0)],
-  ['clock-drift', skewed(50_000)],
+  ['crash-after-vote', crashAfterVote],
+  ['clock-step', clockSkew(0)],
+  ['clock-drift', clockSkew(50_000)],
 ])
 
-function disturbed(
+function linkFault(
   random: FuzzRandom,
-  target: Target,
+  context: FaultContext,
   fault: Extract<
     Fault,
-    { kind: 'lose' | 'duplicate' | 'reorder' | 'slow' | 'block' }
+    { kind: 'packet-loss' | 'duplicate' | 'reorder' | 'delay' | 'block' }
   > extends infer F
     ? F extends Fault
       ? Omit<F, 'from' | 'to'>
       : never
     : never,
-): Strike {
+): GeneratedFault {
   const { kind, ...rest } = fault
-  // A fault of a link with its ends is a fault.
-  return harmless({ kind, ...linkOf(random, target), ...rest, lastsUs: target.lastsUs } as Fault)
+  // The cast is safe: adding `from` and `to` completes a link fault.
+  return harmless({
+    kind,
+    ...pickLink(random, context),
+    ...rest,
+    durationUs: context.durationUs,
+  } as Fault)
 }
 
-function skewed(mostPpm: number): Strikes {
-  return (random, { machine, lastsUs }) => {
-    const driftPpm = random.between('drift', -mostPpm, mostPpm)
-    const byUs = mostPpm === 0 ? random.between('clock', -8000, 8000) * 1000 : 0
-    return harmless({ kind: 'skew', machine, byUs, driftPpm, lastsUs })
+function clockSkew(maxPpm: number): FaultGenerator {
+  return (random, { machine, durationUs }) => {
+    const driftPpm = random.between('drift', -maxPpm, maxPpm)
+    const byUs = maxPpm === 0 ? random.between('clock', -8000, 8000) * 1000 : 0
+    return harmless({ kind: 'clock-skew', machine, byUs, driftPpm, durationUs })
   }
 }
 
-/** A disk has no room for some time; then etcd, which may have ended by that, is started anew. */
-function fillDisk(_: FuzzRandom, target: Target): Strike | undefined {
-  const { edition, toEnd: machine, room, lastsUs, starting } = target
-  if (edition === '0.4' || room < 1) return undefined
-  const does = { kind: 'full-disk', machine, lastsUs } as const
-  const anew = { kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' } as const
-  // Where it is started by name, its last process is ended first.
-  const later = starting === undefined ? [{ afterUs: lastsUs, does: anew }] : []
-  return { does, later, hits: 1, afterUs: RESTARTED, ended: machine }
+/** Fills a disk temporarily, then restarts etcd, which may have exited because of it. */
+function fillDisk(_: FuzzRandom, context: FaultContext): GeneratedFault | undefined {
+  const { etcdVersion, killTarget: machine, budget, durationUs, startAction } = context
+  if (etcdVersion === '0.4' || budget < 1) return undefined
+  const action = { kind: 'full-disk', machine, durationUs } as const
+  const kill = { kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' } as const
+  // Where etcd is restarted explicitly, the schedule already kills it first.
+  const followUps = startAction === undefined ? [{ afterUs: durationUs, action: kill }] : []
+  return { action, followUps, affected: 1, recoveryUs: RESTART_US, killed: machine }
 }
 
-/** A machine comes back with an empty disk: etcd refuses to go on there, for it cannot keep its promises. */
-function loseDisk(random: FuzzRandom, { machines, room, lastsUs }: Target): Strike | undefined {
-  if (room < 1 || machines.length < 3) return undefined
+/**
+ * Reboots a machine with an empty disk. Its member cannot rejoin, having lost its HardState and
+ * log.
+ */
+function loseDisk(
+  random: FuzzRandom,
+  { machines, budget, durationUs }: FaultContext,
+): GeneratedFault | undefined {
+  if (budget < 1 || machines.length < 3) return undefined
   const lost = random.pick('loser', machines)
-  const does = { kind: 'crash', machine: lost, disk: 'wiped', lastsUs } as const
-  return { does, hits: 1, afterUs: NEVER, ended: lost, isLost: true }
+  const action = { kind: 'crash', machine: lost, disk: 'wiped', durationUs } as const
+  return { action, affected: 1, recoveryUs: NEVER, killed: lost, isLost: true }
 }
 
-/** Two or three groups; the largest is the rest. */
-function partition(random: FuzzRandom, { machines, room, lastsUs }: Target): Strike | undefined {
-  const most = Math.min(room, machines.length - 1)
-  if (most < 1) return undefined
+/** Splits the cluster into two or three groups. */
+function partition(
+  random: FuzzRandom,
+  { machines, budget, durationUs }: FaultContext,
+): GeneratedFault | undefined {
+  const max = Math.min(budget, machines.length - 1)
+  if (max < 1) return undefined
   const order = random.shuffle('sides', machines)
-  const hits = random.between('minority', 1, most)
-  const [few, many] = [order.slice(0, hits), order.slice(hits)]
-  const isThree = hits > 1 && random.happens('three sides', 30)
-  const groups = isThree ? [few.slice(0, 1), few.slice(1), many] : [few, many]
-  return { does: { kind: 'partition', groups, lastsUs }, hits, afterUs: CONNECTED }
+  const affected = random.between('minority', 1, max)
+  const [minority, majority] = [order.slice(0, affected), order.slice(affected)]
+  const isThree = affected > 1 && random.happens('three sides', 30)
+  const groups = isThree
+    ? [minority.slice(0, 1), minority.slice(1), majority]
+    : [minority, majority]
+  return { action: { kind: 'partition', groups, durationUs }, affected, recoveryUs: RECONNECT_US }
 }
 
-/** One machine sees both sides, and these do not see each other. */
-function bridge(random: FuzzRandom, { machines, room, lastsUs }: Target): Strike | undefined {
-  if (room < 1 || machines.length < 3) return undefined
+/** Partitions the cluster into two sides, with one machine that can reach both. */
+function bridge(
+  random: FuzzRandom,
+  { machines, budget, durationUs }: FaultContext,
+): GeneratedFault | undefined {
+  if (budget < 1 || machines.length < 3) return undefined
   const [, ...rest] = random.shuffle('sides', machines)
   const middle = Math.ceil(rest.length / 2)
   const groups = [rest.slice(0, middle), rest.slice(middle)]
-  return { does: { kind: 'partition', groups, lastsUs }, hits: 1, afterUs: CONNECTED }
+  return {
+    action: { kind: 'partition', groups, durationUs },
+    affected: 1,
+    recoveryUs: RECONNECT_US,
+  }
 }

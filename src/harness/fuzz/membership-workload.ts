@@ -1,59 +1,75 @@
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type { PlannedStep } from '../../world/runtime/config.ts'
+import type { ScheduledStep } from '../../world/runtime/config.ts'
 import type { FuzzRandom } from './prng-streams.ts'
-import { call } from './v3-workload.ts'
-import { requestOf } from './workload.ts'
+import { v3Request } from './v3-workload.ts'
+import { toRequestAction } from './workload.ts'
 
-/** A machine beside the founders of a cluster, which no fault strikes. */
-export interface Guest {
+/** A machine that joins the cluster at run time. Faults never target it. */
+export interface JoiningMember {
   readonly name: string
   readonly ip: string
-  /** Starts its etcd, which joins those that are there. */
-  readonly starting: Action
+  /** Starts its etcd with `--initial-cluster-state=existing`. */
+  readonly startAction: Action
 }
 
-/** When a guest comes, and whom it asks. */
-export interface Visit {
-  readonly guest: Guest
+export interface MembershipWorkloadOptions {
+  readonly joiner: JoiningMember
   readonly from: Micros
   readonly until: Micros
-  /** Client URLs of the founders. */
+  /** Client URLs of the initial members. */
   readonly endpoints: readonly string[]
 }
 
-const TIMEOUT = seconds(5)
+const REQUEST_TIMEOUT_US = seconds(5)
 
 /**
- * A cluster that grows and shrinks during a storm: a learner is added, and never comes; or it comes, is made a voter
- * when it has caught up, and most often leaves again. Each change is asked for twice, for faults strike whoever is
- * asked. None of it may cost the founders a member that they can do without.
+ * Generates membership changes for a fuzz run. A learner is added and either never starts, or
+ * starts, is promoted and is usually removed again. Each change is requested twice, because a fault
+ * may hit the member that receives it. None of this may reduce the number of failures that the
+ * initial members tolerate.
  */
-export function planVisit(random: FuzzRandom, visit: Visit): readonly PlannedStep[] {
-  const { guest, from, until } = visit
-  const { name: member, ip, starting } = guest
+export function generateMembershipChanges(
+  random: FuzzRandom,
+  options: MembershipWorkloadOptions,
+): readonly ScheduledStep[] {
+  const { joiner, from, until } = options
+  const { name: member, ip, startAction } = joiner
   const pause = (purpose: string): Micros => {
-    return random.span(purpose, ms(100), Math.max(ms(200), Math.floor((until - from) / 6)))
+    return random.duration(purpose, ms(100), Math.max(ms(200), Math.floor((until - from) / 6)))
   }
   let at = from
   const addition = { peerUrls: [`http://${ip}:2380`], isLearner: true }
-  const asked = call('etcdserverpb.Cluster/MemberAdd', addition)
-  const steps: PlannedStep[] = []
-  const askTwice = (id: string, ask: (id: string, endpoint: string) => Action): void => {
+  const addRequest = v3Request('etcdserverpb.Cluster/MemberAdd', addition)
+  const steps: ScheduledStep[] = []
+  const requestTwice = (
+    id: string,
+    createAction: (id: string, endpoint: string) => Action,
+  ): void => {
     for (const number of [1, 2]) {
-      steps.push({ at, does: ask(`${id}-${number}`, random.pick('asked member', visit.endpoints)) })
+      steps.push({
+        at,
+        action: createAction(`${id}-${number}`, random.pick('asked member', options.endpoints)),
+      })
       at += pause('between changes')
     }
   }
-  askTwice('add', (id, endpoint) => requestOf(id, endpoint, asked))
+  requestTwice('add', (id, endpoint) => toRequestAction(id, endpoint, addRequest))
   if (random.happens('guest stays away', 40)) return steps
-  steps.push({ at, does: starting })
+  steps.push({ at, action: startAction })
   const changes = random.happens('guest leaves', 75) ? ['promote', 'remove'] : ['promote']
   for (const kind of changes as readonly ('promote' | 'remove')[]) {
     at += ms(500) + pause('before change')
     const change = { kind, member, hosts: [ip] }
-    askTwice(kind, (id, endpoint) => {
-      return { kind: 'member', id, via: 'operator', endpoint, change, timeoutUs: TIMEOUT }
+    requestTwice(kind, (id, endpoint) => {
+      return {
+        kind: 'member',
+        id,
+        from: 'operator',
+        endpoint,
+        change,
+        timeoutUs: REQUEST_TIMEOUT_US,
+      }
     })
   }
   return steps

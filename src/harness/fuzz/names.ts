@@ -1,15 +1,12 @@
 import type { FuzzOptions } from '../scenario/scenario.ts'
 
-/** What can stand behind `--storms`. */
-export const STORM_KINDS = ['3.4', '0.4', '3.4:beyond', '0.4:beyond'] as const
+/** Returns the name of a fuzz scenario, such as `fuzz:3.4`. Commands accept it in place of a file. */
+export const formatFuzzName = ({ etcdVersion, allowQuorumLoss }: FuzzOptions): string =>
+  `fuzz:${etcdVersion}${allowQuorumLoss ? ':allow-quorum-loss' : ''}`
 
-/** What commands and reports call a kind of storm: `storm:3.4`. */
-export const stormWord = ({ edition, isBeyond }: FuzzOptions): string =>
-  `storm:${edition}${isBeyond ? ':beyond' : ''}`
-
-/** The storms that a word means; undefined for any other word. */
-export function readStormWord(word: string): FuzzOptions | undefined {
-  const [, edition, beyond] = /^storm:(0\.4|3\.4)(:beyond)?$/.exec(word) ?? []
-  if (edition !== '0.4' && edition !== '3.4') return undefined
-  return { edition, isBeyond: beyond !== undefined }
+/** Parses the name of a fuzz scenario. Returns undefined for any other string. */
+export function parseFuzzName(name: string): FuzzOptions | undefined {
+  const [, etcdVersion, suffix] = /^fuzz:(0\.4|3\.4)(:allow-quorum-loss)?$/.exec(name) ?? []
+  if (etcdVersion !== '0.4' && etcdVersion !== '3.4') return undefined
+  return { etcdVersion, allowQuorumLoss: suffix !== undefined }
 }

@@ -2,45 +2,48 @@ import type { Micros } from '../../base/time.ts'
 import { Prng } from '../../sim/kernel/prng.ts'
 
 /**
- * Chance for what is planned before a run. Each purpose has a stream of its own: one more fault leaves all other
- * choices as they were.
+ * Random values for generating a scenario. Each purpose has its own PRNG stream, so drawing more
+ * values for one purpose does not affect the others.
  */
 export class FuzzRandom {
-  private readonly chance: Prng
+  private readonly prng: Prng
 
   /** @throws {SimError} PRNG_MISSING_SEED. */
   constructor(seed: string) {
-    this.chance = new Prng(seed)
+    this.prng = new Prng(seed)
   }
 
-  /** A whole number from `low` to `high`, both included. */
+  /** Returns an integer from `low` to `high`, inclusive. */
   between(purpose: string, low: number, high: number): number {
-    return this.chance.between(this.chance.stream(purpose), low, high)
+    return this.prng.between(this.prng.stream(purpose), low, high)
   }
 
-  /** True so many times of a hundred. */
+  /** Returns true with the given probability in percent. */
   happens(purpose: string, percent: number): boolean {
     return this.between(purpose, 1, 100) <= percent
   }
 
-  /** One of a list that is not empty. */
+  /** Returns a random element of a non-empty list. */
   pick<T>(purpose: string, list: readonly T[]): T {
-    // The place is one of the list's.
+    // The index is within bounds.
     return list[this.between(purpose, 0, list.length - 1)] as T
   }
 
-  /** The same list in any order. */
+  /** Returns a random permutation of a list. */
   shuffle<T>(purpose: string, list: readonly T[]): readonly T[] {
-    const left = [...list]
-    return list.flatMap(() => left.splice(this.between(purpose, 0, left.length - 1), 1))
+    const remaining = [...list]
+    return list.flatMap(() => remaining.splice(this.between(purpose, 0, remaining.length - 1), 1))
   }
 
-  /** A span in whole milliseconds, short ones as likely as long ones: each doubling has the same chance. */
-  span(purpose: string, least: Micros, most: Micros): Micros {
-    let [low, high] = [least, Math.min(most, least * 2)]
-    while (high < most && this.happens(purpose, 60)) {
+  /**
+   * Returns a duration in microseconds, rounded down to milliseconds. The scale is roughly
+   * logarithmic: starting at the minimum, the range doubles with a probability of 60% each time.
+   */
+  duration(purpose: string, min: Micros, max: Micros): Micros {
+    let [low, high] = [min, Math.min(max, min * 2)]
+    while (high < max && this.happens(purpose, 60)) {
       low = high
-      high = Math.min(most, high * 2)
+      high = Math.min(max, high * 2)
     }
     return Math.floor(this.between(purpose, low, high) / 1000) * 1000
   }

@@ -1,150 +1,168 @@
 import { type Micros, ms, NEVER, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type { PlannedStep } from '../../world/runtime/config.ts'
-import type { Strike, Target } from './fault-generator.ts'
-import { STRIKES } from './generators.ts'
+import type { ScheduledStep } from '../../world/runtime/config.ts'
+import type { FaultContext, GeneratedFault } from './fault-generator.ts'
+import { FAULT_GENERATORS } from './generators.ts'
 import type { FuzzRandom } from './prng-streams.ts'
 
-/** What a storm strikes. */
-export interface StormPlace {
-  readonly edition: EtcdVersion
-  /** Names of the machines that can be struck. */
+export interface FaultScheduleOptions {
+  readonly etcdVersion: EtcdVersion
+  /** Names of the machines that faults may target. */
   readonly machines: readonly string[]
-  /** From when to when faults happen; all are over at the end. */
+  /** Start and end of the fault phase. All faults are healed by `until`. */
   readonly from: Micros
   readonly until: Micros
-  /** True: more than a minority of machines may be struck at once. */
-  readonly isBeyond: boolean
-  /** True: a leader is missed after a tenth of a second, and not after one. */
-  readonly isQuick: boolean
-  /** What starts a machine's etcd again; undefined where its machine does that by itself. */
-  readonly starting?: (machine: string) => Action
-  /** Kinds of faults that this storm has in any case. */
+  /** Whether faults may make a majority of the machines unavailable at once. */
+  readonly allowQuorumLoss: boolean
+  /** Whether the election timeout is 100 ms instead of 1 s. */
+  readonly hasFastElections: boolean
+  /** Returns the action that restarts etcd on a machine. Undefined if systemd restarts it. */
+  readonly startAction?: (machine: string) => Action
+  /** Fault kinds that are always included in the mix. */
   readonly kinds?: readonly string[]
 }
 
-/** How long faults last: from less than a leader is missed to several elections. */
-const LASTS = { least: ms(300), most: seconds(10) }
-const QUICK_LASTS = { least: ms(30), most: seconds(3) }
+/** Fault durations range from less than an election timeout to several elections. */
+const DURATIONS = { min: ms(300), max: seconds(10) }
+const FAST_DURATIONS = { min: ms(30), max: seconds(3) }
 
-/** The faults of a storm, and what they leave behind. */
-export interface StormPlan {
-  readonly steps: readonly PlannedStep[]
-  /** Machines that never serve again. */
+/** The faults of a fuzz run and their lasting effects. */
+export interface FaultSchedule {
+  readonly steps: readonly ScheduledStep[]
+  /** Machines that fail permanently. */
   readonly lost: readonly string[]
-  /** From when on all others are on and connected. */
-  readonly calmAt: Micros
+  /** The time by which all other machines are running and connected again. */
+  readonly recoveredAt: Micros
 }
 
-/** Machines that are kept from the others, and until when. */
-interface Absence {
+/** A period during which a fault makes machines unavailable. */
+interface Outage {
   readonly until: Micros
-  /** When the machine has noticed, and has caught up. */
-  readonly calmAt: Micros
-  readonly hits: number
-  /** Whose processes have ended. */
-  readonly ended: string | undefined
+  /** The time by which the machines have reconnected and caught up. */
+  readonly recoveredAt: Micros
+  readonly affected: number
+  /** The machine whose etcd was killed, if any. */
+  readonly killed: string | undefined
 }
 
 /**
- * Draws the faults of a storm: first which kinds it is made of, then each with its target, its beginning and its
- * own end. The target may be whoever leads or follows when it happens.
+ * Generates a fault schedule: first a random subset of fault kinds, then each fault's target, start
+ * and duration. A target can be a role, such as the leader at that time.
  *
- * Source: Groce et al., "Swarm Testing": a mix that leaves kinds out finds more than one that has them all.
+ * Source: Groce et al., "Swarm Testing": runs that omit some features find more bugs than runs that
+ * use all of them.
  */
-export function planStorm(random: FuzzRandom, place: StormPlace): StormPlan {
-  const { machines, from, until, isBeyond } = place
-  const kinds = random.shuffle('kinds', [...STRIKES.keys()])
-  const mix = [...(place.kinds ?? []), ...kinds.slice(0, random.between('mix', 2, 8))]
-  // A single member is struck as a whole.
+export function generateFaultSchedule(
+  random: FuzzRandom,
+  options: FaultScheduleOptions,
+): FaultSchedule {
+  const { machines, from, until, allowQuorumLoss } = options
+  const kinds = random.shuffle('kinds', [...FAULT_GENERATORS.keys()])
+  const mix = [...(options.kinds ?? []), ...kinds.slice(0, random.between('mix', 2, 8))]
+  // In a single-member cluster, faults may hit the only member.
   const minority = Math.max(1, Math.floor((machines.length - 1) / 2))
-  const budget = isBeyond ? machines.length : minority
-  const pause = place.isQuick
-    ? random.span('calm', ms(10), seconds(1))
-    : random.span('calm', ms(60), seconds(3))
-  const steps: PlannedStep[] = []
+  const maxUnavailable = allowQuorumLoss ? machines.length : minority
+  const pause = options.hasFastElections
+    ? random.duration('calm', ms(10), seconds(1))
+    : random.duration('calm', ms(60), seconds(3))
+  const steps: ScheduledStep[] = []
   const lost: string[] = []
-  const absences: Absence[] = []
+  const outages: Outage[] = []
   let at = from
   for (let number = 1; at < until; number += 1) {
-    const now = absences.filter((one) => one.until > at)
-    const room = budget - now.reduce((sum, { hits }) => sum + hits, 0)
-    const { least, most } = place.isQuick ? QUICK_LASTS : LASTS
-    const lastsUs = Math.min(random.span('lasts', least, most), until - at)
-    const { target, finding } = drawTarget(random, place, number)
-    const times = { lastsUs, leftUs: until - at }
-    const struck = STRIKES.get(random.pick('kind', mix))?.(random, { ...target, ...times, room })
-    const isOff = now.some(({ ended }) => ended !== undefined && ended === struck?.ended)
-    // What a majority has forgotten never comes back, however long one waits.
-    const isFatal = struck?.isLost === true && lost.length >= minority
-    if (struck !== undefined && !isOff && !isFatal) {
-      const violationExpected = finding !== undefined && JSON.stringify(struck.does).includes(finding.name)
-      steps.push(...(violationExpected ? [{ at, does: finding }] : []), { at, does: struck.does })
-      for (const { afterUs, does } of struck.later ?? []) steps.push({ at: at + afterUs, does })
-      const { starting } = place
-      const back = backOf(random, struck, { at, lastsUs: struck.lastsUs ?? lastsUs, starting })
-      steps.push(...back.steps)
-      const { at: until, calmAt } = back
-      absences.push({ until, calmAt, hits: struck.hits, ended: struck.ended })
-      if (struck.isLost === true && struck.ended !== undefined) lost.push(struck.ended)
+    const active = outages.filter((outage) => outage.until > at)
+    const budget = maxUnavailable - active.reduce((sum, { affected }) => sum + affected, 0)
+    const { min, max } = options.hasFastElections ? FAST_DURATIONS : DURATIONS
+    const durationUs = Math.min(random.duration('lasts', min, max), until - at)
+    const { target, select } = drawTarget(random, options, number)
+    const times = { durationUs, remainingUs: until - at }
+    const fault = FAULT_GENERATORS.get(random.pick('kind', mix))?.(random, {
+      ...target,
+      ...times,
+      budget,
+    })
+    const isOff = active.some(({ killed }) => killed !== undefined && killed === fault?.killed)
+    // A cluster cannot recover if a majority loses its data.
+    const isFatal = fault?.isLost === true && lost.length >= minority
+    if (fault !== undefined && !isOff && !isFatal) {
+      const usesAlias = select !== undefined && JSON.stringify(fault.action).includes(select.name)
+      steps.push(...(usesAlias ? [{ at, action: select }] : []), { at, action: fault.action })
+      for (const { afterUs, action } of fault.followUps ?? [])
+        steps.push({ at: at + afterUs, action })
+      const { startAction } = options
+      const recovery = planRecovery(random, fault, {
+        at,
+        durationUs: fault.durationUs ?? durationUs,
+        startAction,
+      })
+      steps.push(...recovery.steps)
+      const { at: until, recoveredAt } = recovery
+      outages.push({ until, recoveredAt, affected: fault.affected, killed: fault.killed })
+      if (fault.isLost === true && fault.killed !== undefined) lost.push(fault.killed)
     }
     at += random.between('next', 1, 2 * Math.floor(pause / 1000)) * 1000
   }
-  const ends = absences.map((one) => one.calmAt).filter((end) => end !== NEVER)
-  return { steps, lost, calmAt: Math.max(until, ...ends) }
+  const ends = outages.map((outage) => outage.recoveredAt).filter((end) => end !== NEVER)
+  return { steps, lost, recoveredAt: Math.max(until, ...ends) }
 }
 
-const KILLED = ms(1)
-/** How long a process that was started again needs to catch up. */
-const STARTED = seconds(2)
+const KILL_US = ms(1)
+/** Time for a restarted process to catch up. */
+const CATCH_UP_US = seconds(2)
 
-/** When a machine is back, when it has caught up, and what has to be done for it. */
-function backOf(
+/** Returns when a fault's machines are back and caught up, and the steps that restart them. */
+function planRecovery(
   random: FuzzRandom,
-  { ended, afterUs }: Strike,
-  when: { at: Micros; lastsUs: Micros; starting: StormPlace['starting'] },
-): { readonly at: Micros; readonly calmAt: Micros; readonly steps: readonly PlannedStep[] } {
-  const over = when.at + when.lastsUs
-  if (ended === undefined || when.starting === undefined) {
-    const isBack = ended === undefined
-    return { at: isBack ? over : over + afterUs, calmAt: over + afterUs, steps: [] }
+  { killed, recoveryUs }: GeneratedFault,
+  when: { at: Micros; durationUs: Micros; startAction: FaultScheduleOptions['startAction'] },
+): { readonly at: Micros; readonly recoveredAt: Micros; readonly steps: readonly ScheduledStep[] } {
+  const healedAt = when.at + when.durationUs
+  if (killed === undefined || when.startAction === undefined) {
+    const isBack = killed === undefined
+    return {
+      at: isBack ? healedAt : healedAt + recoveryUs,
+      recoveredAt: healedAt + recoveryUs,
+      steps: [],
+    }
   }
-  const at = over + KILLED + random.span('start again', ms(1), seconds(1))
-  // A process that was asked to end may still be about it.
-  const end = { kind: 'kill', machine: ended, program: 'etcd', signal: 'SIGKILL' } as const
+  const at = healedAt + KILL_US + random.duration('start again', ms(1), seconds(1))
+  // A process that received SIGTERM may still be shutting down.
+  const end = { kind: 'kill', machine: killed, program: 'etcd', signal: 'SIGKILL' } as const
   const steps = [
-    { at: at - KILLED, does: end },
-    { at, does: when.starting(ended) },
+    { at: at - KILL_US, action: end },
+    { at, action: when.startAction(killed) },
   ]
-  if (afterUs === NEVER) return { at: NEVER, calmAt: NEVER, steps }
-  return { at, calmAt: at + STARTED, steps }
+  if (recoveryUs === NEVER) return { at: NEVER, recoveredAt: NEVER, steps }
+  return { at, recoveredAt: at + CATCH_UP_US, steps }
 }
 
-/** A machine, or a name for whoever leads or follows then. */
+/** Picks a machine, or an alias for the leader or a follower at the time of the fault. */
 function drawTarget(
   random: FuzzRandom,
-  { machines, edition, starting, isQuick }: StormPlace,
+  { machines, etcdVersion, startAction, hasFastElections }: FaultScheduleOptions,
   number: number,
 ): {
-  readonly target: Omit<Target, 'room' | 'lastsUs' | 'leftUs'>
-  readonly finding?: Extract<Action, { readonly kind: 'find' }>
+  readonly target: Omit<FaultContext, 'budget' | 'durationUs' | 'remainingUs'>
+  readonly select?: Extract<Action, { readonly kind: 'select' }>
 } {
   const machine = random.pick('target', machines)
-  const electionUs = isQuick ? ms(100) : seconds(1)
-  const all = { machines, edition, electionUs, starting }
-  if (!random.happens('by role', 50)) return { target: { machine, toEnd: machine, ...all } }
+  const electionUs = hasFastElections ? ms(100) : seconds(1)
+  const all = { machines, etcdVersion, electionUs, startAction }
+  if (!random.happens('by role', 50)) return { target: { machine, killTarget: machine, ...all } }
   const role = random.happens('leads', 80) ? 'leader' : 'follower'
   const name = `${role}-${number}`
-  const toEnd = starting === undefined ? name : machine
-  const target = { machine: name, toEnd, ...all }
-  return { target, finding: { kind: 'find', role, name } }
+  const killTarget = startAction === undefined ? name : machine
+  const target = { machine: name, killTarget, ...all }
+  return { target, select: { kind: 'select', role, name } }
 }
 
 /**
- * What a cluster needs from the time when all machines are on until all members agree; whole microseconds. Silent
- * connections are noticed, and votes may be split several times.
+ * Returns the microseconds that a cluster may take to converge once all machines are up. Allows for
+ * detecting dead connections and for several split votes.
  */
-export function healingTime({ edition }: Pick<StormPlace, 'edition'>): Micros {
-  return edition === '3.4' ? seconds(5) + 6 * seconds(2) : seconds(15) + 6 * ms(400)
+export function convergenceTimeUs({
+  etcdVersion,
+}: Pick<FaultScheduleOptions, 'etcdVersion'>): Micros {
+  return etcdVersion === '3.4' ? seconds(5) + 6 * seconds(2) : seconds(15) + 6 * ms(400)
 }

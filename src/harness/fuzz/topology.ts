@@ -3,105 +3,121 @@ import type { Action } from '../../world/runtime/action.ts'
 import {
   DEFAULT_NETWORK,
   type MachineConfig,
-  type PlannedStep,
+  type ScheduledStep,
 } from '../../world/runtime/config.ts'
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import type { Guest } from './membership-workload.ts'
+import type { JoiningMember } from './membership-workload.ts'
 import type { FuzzRandom } from './prng-streams.ts'
-import { COREOS_DOCUMENT, drawFlags, flatcarDocument, TOKEN } from './user-data.ts'
+import { COREOS_USER_DATA, drawEtcdFlags, FUZZ_TOKEN, flatcarUserData } from './user-data.ts'
 
-/** A cluster before its storm. */
-export interface Ground {
-  /** Its machines, without anything that happens. */
+/** The cluster of a fuzz run, before faults and workloads are added. */
+export interface Topology {
+  /** A scenario with the machines but no steps. */
   readonly base: Scenario
-  /** What founds it, where the machines do not do that by themselves. */
-  readonly steps: readonly PlannedStep[]
-  /** By when it has found itself. */
-  readonly founded: Micros
-  readonly starting?: (machine: string) => Action
-  /** Who comes when the cluster is founded. */
-  readonly guest?: Guest
-  /** True: elections take a tenth of the usual time. */
-  readonly isQuick: boolean
+  /** Steps of the bootstrap phase: starting etcd on bare machines, or discovery faults. */
+  readonly steps: readonly ScheduledStep[]
+  /** The time by which the cluster has bootstrapped. */
+  readonly bootstrappedAt: Micros
+  readonly startAction?: (machine: string) => Action
+  /** A machine that joins after bootstrap. */
+  readonly joiner?: JoiningMember
+  /** Whether the election timeout is 100 ms instead of 1 s. */
+  readonly hasFastElections: boolean
 }
 
-/** 10 August 2014, as stories begin that say nothing else. */
+/** 10 August 2014, the default start date of scenarios. */
 const START_US = 1_407_628_800_000_000
-const TITLE = 'A storm'
+const TITLE = 'Fuzz run'
 
-/** A machine that is on from the start, and bare. */
-const machineOf = (name: string, place: number): MachineConfig => ({
+/** Creates a bare machine, which is on from the start. */
+const createBareMachine = (name: string, index: number): MachineConfig => ({
   name,
   machineId: machineIdOf(name),
-  privateIpv4: `10.10.10.${place + 1}`,
+  privateIpv4: `10.10.10.${index + 1}`,
   publicIpv4: null,
-  bootsAt: null,
+  bootAt: null,
   bare: true,
   userData: null,
   userDataFile: null,
 })
 
-type Named = Pick<Scenario, 'edition' | 'seed' | 'machines'>
+type ScenarioBasics = Pick<Scenario, 'etcdVersion' | 'seed' | 'machines'>
 
-/** A scenario in which nothing happens. @param size Of the token; null without a discovery service. */
-function baseOf(named: Named, size: number | undefined | null): Scenario {
-  const discovery = { ip: '10.10.10.200', names: ['discovery.etcd.io'], tokens: [TOKEN] }
+/**
+ * Creates a scenario without steps.
+ *
+ * @param size The cluster size of the discovery token. Null means no discovery service.
+ */
+function createBaseScenario(basics: ScenarioBasics, size: number | undefined | null): Scenario {
+  const discovery = { ip: '10.10.10.200', names: ['discovery.etcd.io'], tokens: [FUZZ_TOKEN] }
   return {
-    ...{ name: '', file: null, title: TITLE, source: null, anySeed: true, fails: null },
-    ...named,
+    name: '',
+    file: null,
+    title: TITLE,
+    source: null,
+    fixedSeed: false,
+    expectedFailure: null,
+    ...basics,
     startUs: START_US,
     network: DEFAULT_NETWORK,
     discovery: size === null ? null : { ...discovery, ...(size === undefined ? {} : { size }) },
-    token: size === null ? null : TOKEN,
-    ...{ steps: [], bugs: [], expect: [], endsAt: 0 },
-    story: { title: TITLE, source: '', why: '', remember: '', steps: [] },
+    token: size === null ? null : FUZZ_TOKEN,
+    steps: [],
+    bugs: [],
+    expect: [],
+    endsAt: 0,
+    narration: { title: TITLE, source: '', description: '', takeaway: '', steps: [] },
   }
 }
 
-/** Machines of CoreOS that find each other by a token. */
-export function groundOf04(names: readonly string[], seed: string): Ground {
-  const machines = names.map((name, place) => {
-    const bootsAt = seconds(place * 2)
-    return { ...machineOf(name, place), bootsAt, bare: false, userData: COREOS_DOCUMENT }
+/** Creates a cluster of CoreOS machines that bootstrap with 0.4 discovery. */
+export function generateTopology04(names: readonly string[], seed: string): Topology {
+  const machines = names.map((name, index) => {
+    const bootAt = seconds(index * 2)
+    return { ...createBareMachine(name, index), bootAt, bare: false, userData: COREOS_USER_DATA }
   })
-  const base = baseOf({ edition: '0.4', seed, machines }, undefined)
-  return { base, steps: [], founded: seconds(2 * names.length + 4), isQuick: true }
+  const base = createBaseScenario({ etcdVersion: '0.4', seed, machines }, undefined)
+  return { base, steps: [], bootstrappedAt: seconds(2 * names.length + 4), hasFastElections: true }
 }
 
 /**
- * Members of etcd 3.4: most often on bare machines that are told of each other, where a process can be back at once;
- * otherwise on Flatcar, found by a token, where systemd starts it again.
+ * Creates an etcd 3.4 cluster. Usually it is statically configured on bare machines, where etcd can
+ * be restarted immediately. Otherwise it uses v2 discovery on Flatcar, where systemd restarts etcd.
  */
-export function groundOf34(random: FuzzRandom, names: readonly string[], seed: string): Ground {
-  const isQuick = random.happens('quick', 50)
-  const flags = drawFlags(random, isQuick)
+export function generateTopology34(
+  random: FuzzRandom,
+  names: readonly string[],
+  seed: string,
+): Topology {
+  const hasFastElections = random.happens('quick', 50)
+  const flags = drawEtcdFlags(random, hasFastElections)
   return random.happens('bare', 75)
-    ? bareGround(random, names, { seed, flags, isQuick })
-    : flatcarGround(random, names, { seed, flags, isQuick })
+    ? generateBareTopology(random, names, { seed, flags, hasFastElections })
+    : generateFlatcarTopology(random, names, { seed, flags, hasFastElections })
 }
 
 interface Settings {
   readonly seed: string
   readonly flags: readonly string[]
-  readonly isQuick: boolean
+  readonly hasFastElections: boolean
 }
 
-const GUEST = 'guest'
+const JOINER = 'guest'
 
-function bareGround(
+function generateBareTopology(
   random: FuzzRandom,
   names: readonly string[],
-  { seed, flags, isQuick }: Settings,
-): Ground {
-  const hasGuest = names.length > 1 && random.happens('guest', 30)
-  const hosts = hasGuest ? [...names, GUEST] : names
+  { seed, flags, hasFastElections }: Settings,
+): Topology {
+  const hasJoiner = names.length > 1 && random.happens('guest', 30)
+  const hosts = hasJoiner ? [...names, JOINER] : names
   const ipOf = (name: string): string => `10.10.10.${hosts.indexOf(name) + 1}`
-  const listed = (members: readonly string[]): string =>
+  const initialCluster = (members: readonly string[]): string =>
     members.map((name) => `${name}=http://${ipOf(name)}:2380`).join(',')
-  // Checks of the members' health refuse most changes in a storm.
-  const more = hasGuest ? [...flags, '--strict-reconfig-check=false'] : flags
-  const startOf = (machine: string, cluster: readonly string[]): Action => {
+  // With faults active, the strict reconfiguration check would reject most membership changes.
+  const extraFlags = hasJoiner ? [...flags, '--strict-reconfig-check=false'] : flags
+  const startEtcd = (machine: string, cluster: readonly string[]): Action => {
     const [peers, clients] = [2380, 2379].map((port) => `http://${ipOf(machine)}:${port}`)
     const args = [
       `--name=${machine}`,
@@ -109,57 +125,72 @@ function bareGround(
       `--initial-advertise-peer-urls=${peers}`,
       `--listen-client-urls=${clients}`,
       `--advertise-client-urls=${clients}`,
-      ...[...cluster, '--enable-v2=true', ...more],
+      ...cluster,
+      '--enable-v2=true',
+      ...extraFlags,
     ]
     return { kind: 'start', machine, program: 'etcd', env: {}, args }
   }
-  const starting = (machine: string): Action =>
-    startOf(machine, [`--initial-cluster=${listed(names)}`])
-  const joining = [`--initial-cluster=${listed(hosts)}`, '--initial-cluster-state=existing']
-  const guest = { name: GUEST, ip: ipOf(GUEST), starting: startOf(GUEST, joining) }
-  const base = baseOf({ edition: '3.4', seed, machines: hosts.map(machineOf) }, null)
-  const steps = names.map((name): PlannedStep => {
-    return { at: ms(random.between('starts', 0, 300)), does: starting(name) }
+  const startAction = (machine: string): Action =>
+    startEtcd(machine, [`--initial-cluster=${initialCluster(names)}`])
+  const joining = [`--initial-cluster=${initialCluster(hosts)}`, '--initial-cluster-state=existing']
+  const joiner = { name: JOINER, ip: ipOf(JOINER), startAction: startEtcd(JOINER, joining) }
+  const base = createBaseScenario(
+    { etcdVersion: '3.4', seed, machines: hosts.map(createBareMachine) },
+    null,
+  )
+  const steps = names.map((name): ScheduledStep => {
+    return { at: ms(random.between('starts', 0, 300)), action: startAction(name) }
   })
-  const ground = { base, steps, founded: seconds(5), starting, isQuick }
-  return hasGuest ? { ...ground, guest } : ground
+  const topology = { base, steps, bootstrappedAt: seconds(5), startAction, hasFastElections }
+  return hasJoiner ? { ...topology, joiner } : topology
 }
 
-function flatcarGround(
+function generateFlatcarTopology(
   random: FuzzRandom,
   names: readonly string[],
-  { seed, flags, isQuick }: Settings,
-): Ground {
-  const trouble = random.happens('discovery trouble', 40) ? troubleOf(random, names) : undefined
-  const founded = seconds(8) + (trouble?.costs ?? 0)
-  // One who comes too late must not become a member.
+  { seed, flags, hasFastElections }: Settings,
+): Topology {
+  const discoveryFault = random.happens('discovery trouble', 40)
+    ? generateDiscoveryFault(random, names)
+    : undefined
+  const bootstrappedAt = seconds(8) + (discoveryFault?.delayUs ?? 0)
+  // A machine that registers after the token is full must not become a member.
   const late = random.happens('late', 40) ? ['late'] : []
-  const userData = flatcarDocument(flags)
-  const machines = [...names, ...late].map((name, place) => {
-    const bootsAt = name === 'late' ? founded : ms(random.between('boots', 0, 1500))
-    return { ...machineOf(name, place), bootsAt, bare: false, userData }
+  const userData = flatcarUserData(flags)
+  const machines = [...names, ...late].map((name, index) => {
+    const bootAt = name === 'late' ? bootstrappedAt : ms(random.between('boots', 0, 1500))
+    return { ...createBareMachine(name, index), bootAt, bare: false, userData }
   })
-  const base = baseOf({ edition: '3.4', seed, machines }, names.length)
-  return { base, steps: trouble?.steps ?? [], founded, isQuick }
+  const base = createBaseScenario({ etcdVersion: '3.4', seed, machines }, names.length)
+  return { base, steps: discoveryFault?.steps ?? [], bootstrappedAt, hasFastElections }
 }
 
-/** What keeps machines from the discovery service while they look for each other, and how much longer that takes. */
-function troubleOf(
+/** Generates a fault that disrupts discovery, and the time by which it can delay the bootstrap. */
+function generateDiscoveryFault(
   random: FuzzRandom,
   names: readonly string[],
-): { readonly steps: readonly PlannedStep[]; readonly costs: Micros } {
+): { readonly steps: readonly ScheduledStep[]; readonly delayUs: Micros } {
   const at = ms(random.between('trouble begins', 0, 3000))
-  const lastsUs = random.span('trouble lasts', ms(300), seconds(8))
+  const durationUs = random.duration('trouble lasts', ms(300), seconds(8))
   const from = random.pick('troubled', [...names, '*'])
-  const link = { from, to: 'discovery', lastsUs } as const
-  // Not its storage: an etcd 0.4 that starts again says for a moment that it has no tokens. Who asks then gives up for
-  // ever, as with the real one.
+  const link = { from, to: 'discovery', durationUs } as const
+  // `storage-down` is excluded: a restarting etcd 0.4 briefly reports that it has no tokens, and a
+  // client that sees this gives up permanently, as the real one does.
   const states = ['refusing', 'silent', 'hanging', 'unknown-host'] as const
-  const does: Action = random.pick('trouble', [
-    ...states.map((state) => ({ kind: 'discovery', state, lastsUs }) as const),
-    { kind: 'slow', byUs: random.span('discovery delay', ms(50), seconds(2)), ...link } as const,
-    { kind: 'lose', perMillion: random.between('discovery loss', 5, 50) * 10_000, ...link } as const,
+  const action: Action = random.pick('trouble', [
+    ...states.map((state) => ({ kind: 'discovery', state, durationUs }) as const),
+    {
+      kind: 'delay',
+      byUs: random.duration('discovery delay', ms(50), seconds(2)),
+      ...link,
+    } as const,
+    {
+      kind: 'packet-loss',
+      perMillion: random.between('discovery loss', 5, 50) * 10_000,
+      ...link,
+    } as const,
   ])
-  // Each further try waits twice as long as the last.
-  return { steps: [{ at, does }], costs: 3 * lastsUs + seconds(10) }
+  // Discovery retries use exponential backoff.
+  return { steps: [{ at, action }], delayUs: 3 * durationUs + seconds(10) }
 }

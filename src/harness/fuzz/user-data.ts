@@ -1,13 +1,12 @@
 import type { FuzzRandom } from './prng-streams.ts'
 
-/** What stands for the cluster of a storm at the discovery service. */
-export const TOKEN = '506f6c1bc729377252232a0121247119'
+/** The discovery token of fuzz runs. */
+export const FUZZ_TOKEN = '506f6c1bc729377252232a0121247119'
 
-/** Where the machines of a storm find each other. */
-const DISCOVERY_URL = `https://discovery.etcd.io/${TOKEN}`
+const DISCOVERY_URL = `https://discovery.etcd.io/${FUZZ_TOKEN}`
 
-/** The cloud-config of a machine with etcd 0.4. */
-export const COREOS_DOCUMENT = `#cloud-config
+/** The cloud-config of a machine that runs etcd 0.4. */
+export const COREOS_USER_DATA = `#cloud-config
 coreos:
   etcd:
     discovery: ${DISCOVERY_URL}
@@ -18,20 +17,20 @@ coreos:
       command: start
 `
 
-/** Settings of etcd 3.4 that all members of a storm have. @param isQuick Elections take a tenth of the time. */
-export function drawFlags(random: FuzzRandom, isQuick: boolean): readonly string[] {
+/** Draws the etcd 3.4 flags that all members of a fuzz run share. */
+export function drawEtcdFlags(random: FuzzRandom, hasFastElections: boolean): readonly string[] {
   return [
-    ...(isQuick ? ['--heartbeat-interval=20', '--election-timeout=100'] : []),
+    ...(hasFastElections ? ['--heartbeat-interval=20', '--election-timeout=100'] : []),
     ...(random.happens('pre-vote', 40) ? ['--pre-vote=true'] : []),
-    // Snapshots are taken after a hundred thousand entries otherwise, so never.
+    // With the default of 100,000 entries, a fuzz run would never take a snapshot.
     ...(random.happens('snapshots', 60)
       ? [`--snapshot-count=${random.between('snapshot', 5, 60)}`]
       : []),
   ]
 }
 
-/** The Butane document of a machine with etcd 3.4. */
-export function flatcarDocument(flags: readonly string[]): string {
+/** Returns the Butane config of a machine that runs etcd 3.4. */
+export function flatcarUserData(flags: readonly string[]): string {
   const address = 'http://$' + '{COREOS_EC2_IPV4_LOCAL}'
   const options = [
     '--enable-v2=true',

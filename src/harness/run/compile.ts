@@ -3,59 +3,64 @@ import { BUG_NAMES, BUGS, findBugs } from '../../world/bugs/registry.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import type { WorldConfig } from '../../world/runtime/config.ts'
 import type { AnyProgram } from '../../world/runtime/processes.ts'
-import type { WorldParts } from '../../world/runtime/world.ts'
+import type { WorldExtensions } from '../../world/runtime/world.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
-/** What a run may change about its scenario, and what of one's own it brings along. */
+/** Overrides and extensions applied to a scenario for one run. */
 export interface CompileOptions {
-  /** Replaces the scenario's own seed. */
+  /** Overrides the scenario's seed. */
   readonly seed?: string
-  /** Bug switches that are on besides the scenario's own: by name, or switches of one's own. */
+  /**
+   * Bugs to inject in addition to the scenario's: names of built-in bugs, or custom bugs. Default:
+   * none.
+   */
   readonly bugs?: readonly (string | InjectedBug)[]
-  /** Programs of one's own, which `start` interventions can name. */
+  /** Custom programs that `start` actions can refer to by name. Default: none. */
   readonly programs?: readonly AnyProgram[]
 }
 
-/** The world of a scenario before its first event. */
+/** Converts a scenario into the configuration of its world. */
 export function compile(scenario: Scenario, options: CompileOptions = {}): WorldConfig {
-  const { edition, startUs, network, discovery, machines } = scenario
+  const { etcdVersion, startUs, network, discovery, machines } = scenario
   return {
-    edition,
+    etcdVersion,
     seed: options.seed ?? scenario.seed,
     startUs,
     network,
     discovery,
     machines,
-    steps: scenario.steps.flatMap(({ at, does }) => does.map((done) => ({ at, does: done }))),
+    steps: scenario.steps.flatMap(({ at, actions }) => actions.map((action) => ({ at, action }))),
     bugs: [...new Set([...scenario.bugs, ...bugNames(options)])],
   }
 }
 
 /**
- * What its world is created with.
- *
+ * Collects the built-in and custom bugs and the custom programs that a world can use.
  * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN.
  */
-export function partsOf({ bugs = [], programs = [] }: CompileOptions): WorldParts {
+export function createWorldExtensions({
+  bugs = [],
+  programs = [],
+}: CompileOptions): WorldExtensions {
   findBugs(bugs.filter((bug) => typeof bug === 'string'))
-  const own = bugs.filter((bug) => typeof bug !== 'string')
-  for (const [position, { name }] of own.entries()) {
-    const isTaken = own.slice(0, position).some((other) => other.name === name)
-    if (isTaken || BUG_NAMES.includes(name)) refuseTaken(name)
+  const custom = bugs.filter((bug) => typeof bug !== 'string')
+  for (const [position, { name }] of custom.entries()) {
+    const isTaken = custom.slice(0, position).some((other) => other.name === name)
+    if (isTaken || BUG_NAMES.includes(name)) throwDuplicateBug(name)
   }
-  return { bugs: [...BUGS, ...own], programs }
+  return { bugs: [...BUGS, ...custom], programs }
 }
 
-/** Names of the bugs that a run adds, those of the package first: a story of the run can name these. */
+/** Returns the names of the bugs in `options`: those given by name first, then the custom ones. */
 export function bugNames({ bugs = [] }: CompileOptions): readonly string[] {
-  const own = bugs.flatMap((bug) => (typeof bug === 'string' ? [] : [bug.name]))
-  return [...bugs.filter((bug) => typeof bug === 'string'), ...own]
+  const custom = bugs.flatMap((bug) => (typeof bug === 'string' ? [] : [bug.name]))
+  return [...bugs.filter((bug) => typeof bug === 'string'), ...custom]
 }
 
-function refuseTaken(name: string): never {
+function throwDuplicateBug(name: string): never {
   return throwIssue({
     code: 'BUG_NAME_TAKEN',
-    message: `Two bugs are called "${name}".`,
-    hint: `Call yours otherwise, such as "my-${name}".`,
+    message: `Duplicate bug name "${name}".`,
+    hint: `Rename the custom bug, for example to "my-${name}".`,
   })
 }

@@ -2,38 +2,39 @@ import { type Divergence, firstDivergence } from '../../analysis/render/divergen
 import type { Scenario } from '../scenario/scenario.ts'
 import { type Run, type RunOptions, runScenario } from './run.ts'
 
-/** How a second run of the same compares. */
-export type Repetition =
+/** The result of comparing two runs of the same scenario and seed. */
+export type DeterminismResult =
   | { readonly kind: 'same' }
-  /** The chronicles differ. */
+  /** The traces differ. */
   | { readonly kind: 'diverged'; readonly divergence: Divergence }
-  /** The chronicles are the same: packets, timers or draws that nobody tells of differ. */
-  | { readonly kind: 'unseen'; readonly first: string; readonly second: string }
+  /**
+   * The traces are equal but the fingerprints differ, because of unrecorded packets, timers or
+   * random draws.
+   */
+  | { readonly kind: 'fingerprint-mismatch'; readonly first: string; readonly second: string }
 
 /**
- * Runs a scenario a second time and compares every event with those of the first run: they differ when a program
- * or an invariant of one's own looks at anything but its state and its input.
- *
- * @param options Those of the first run.
- * @param runOnce What makes the second run; `runScenario` when left out.
- *
+ * Runs a scenario again and compares every event with the first run. The runs diverge if a custom
+ * program or invariant depends on anything other than its state and input.
+ * @param options The options of the first run.
+ * @param runOnce Performs the second run. Default: `runScenario`.
  * @example
  * ```ts
- * import { repeatRun, runScenario } from 'etcdsim'
+ * import { checkDeterminism, runScenario } from 'etcdsim'
  * import { loadScenario } from 'etcdsim/node'
  *
  * const first = runScenario(loadScenario('scenarios/new-cluster.yaml'))
- * if (repeatRun(first, {}).kind !== 'same') throw new Error('Something is no function of the seed.')
+ * if (checkDeterminism(first, {}).kind !== 'same') throw new Error('The run is not deterministic.')
  * ```
  */
 export function checkDeterminism(
   first: Run,
   options: RunOptions,
   runOnce: (scenario: Scenario, options: RunOptions) => Run = runScenario,
-): Repetition {
+): DeterminismResult {
   const second = runOnce(first.scenario, options)
   const divergence = firstDivergence(first.trace, second.trace)
   if (divergence !== undefined) return { kind: 'diverged', divergence }
   if (first.fingerprint === second.fingerprint) return { kind: 'same' }
-  return { kind: 'unseen', first: first.fingerprint, second: second.fingerprint }
+  return { kind: 'fingerprint-mismatch', first: first.fingerprint, second: second.fingerprint }
 }

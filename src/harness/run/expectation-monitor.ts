@@ -1,317 +1,358 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { ViolationData } from '../../analysis/invariants/invariant.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Repetition } from '../../sim/kernel/sink.ts'
-import type { StampedEvent, WorldSink } from '../../world/runtime/trace-record.ts'
-import type { Recorded } from '../../world/trace/event.ts'
-import type { Claim, Expectation } from '../scenario/scenario.ts'
-import { foundAfter, foundTrue, missingSource, sayTime } from './assertions/actual.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { EventBatch } from '../../sim/kernel/sink.ts'
+import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
+import type { Assertion, Expectation } from '../scenario/scenario.ts'
 import {
-  countsFor,
-  type HistoryClaim,
-  holdsAfter,
-  isHistory,
-  mayCount,
-} from './assertions/claim-history.ts'
-import { foundNow, holdsNow } from './assertions/claim-state.ts'
-import { failureData } from './assertions/failure-data.ts'
-import { answersOf, sayAnswers } from './assertions/linearizable.ts'
-import { type Instead, insteadOf } from './assertions/update.ts'
+  describeHistoryMatch,
+  describeHistoryMismatch,
+  describeMissingSource,
+  formatTimeMs,
+} from './assertions/actual.ts'
+import { collectFailureData } from './assertions/failure-data.ts'
+import {
+  canMatchKind,
+  type HistoryAssertion,
+  holdsWithCount,
+  isHistoryAssertion,
+  matchesAssertion,
+} from './assertions/history.ts'
+import { checkRunLinearizability, formatLinearizability } from './assertions/linearizable.ts'
+import { describeActualState, evaluateStateAssertion } from './assertions/state.ts'
+import { type ExpectationUpdate, suggestUpdate } from './assertions/update.ts'
 import type { RunView } from './run-view.ts'
 
-/** What became of one expectation. */
+/** The outcome of one expectation. */
 export interface ExpectationResult {
   readonly expectation: Expectation
   readonly holds: boolean
-  /** When it was decided; null when the run ended before. */
+  /** Time at which it was decided, or null if the run ended first. */
   readonly at: SimTime | null
-  /** What was found instead, in a few words; empty when it holds. */
-  readonly found: string
+  /** Short description of the actual state. Empty if the expectation holds. */
+  readonly actual: string
   /** The machines, keys and requests that a failure is about. Absent if it holds. */
   readonly data?: ViolationData
-  /** What would have held in its place; null when it holds, and for spans of time. */
-  readonly instead: Instead | null
+  /**
+   * Values that would make the expectation hold. Null if it holds, and for `always` and `never`.
+   */
+  readonly suggestedUpdate: ExpectationUpdate | null
 }
 
-interface Watched {
+interface TrackedExpectation {
   readonly expectation: Expectation
-  /** How many events counted for each claim; 0 for claims about the present. */
+  /** Number of matching events per assertion; 0 for state assertions. */
   readonly counts: number[]
   result: ExpectationResult | null
 }
 
-/** Kinds that change nothing any claim about the present looks at. */
-const QUIET = new Set<string>(['journal.line', 'http.requested', 'http.failed', 'link.dropping'])
+/** Event kinds that cannot change the result of a state assertion. */
+const STATELESS_KINDS = new Set<string>([
+  'journal.line',
+  'http.requested',
+  'http.failed',
+  'link.dropping',
+])
 
 /**
- * The expectations of a scenario, watched while it runs.
+ * Evaluates a scenario's expectations during a run.
  *
- * It is a sink that counts; `look` judges, and is called between two events of the world, so that
- * no claim is judged by a state that is half changed.
+ * As a sink it only counts matching events. `evaluate` is called between two world events, so an
+ * assertion never sees a partly updated state.
  */
-export class Watch implements WorldSink {
-  private readonly watched: readonly Watched[]
-  /** True when something happened that an open expectation may depend on. */
+export class ExpectationMonitor implements WorldSink {
+  private readonly tracked: readonly TrackedExpectation[]
+  /** True if an event since the last evaluation may affect a pending expectation. */
   isDue = false
-  private open: number
-  /** What has written to any journal. */
+  private pendingCount: number
+  /** Sources that have written to any journal. */
   private readonly sources = new Set<string>()
 
   constructor(expectations: readonly Expectation[]) {
-    this.watched = expectations.map((expectation) => ({
+    this.tracked = expectations.map((expectation) => ({
       expectation,
-      counts: expectation.claims.map(() => 0),
+      counts: expectation.assertions.map(() => 0),
       result: null,
     }))
-    this.open = expectations.length
+    this.pendingCount = expectations.length
   }
 
-  /** Counts a chronicled event. */
-  emit(event: StampedEvent): void {
-    // The world's sink is typed by the events' common shape; what a world emits is a TraceEvent.
-    const recorded = event as Recorded
+  /** Counts a recorded event towards the assertions that it matches. */
+  emit(event: TraceRecord<DomainEvent>): void {
+    // Sinks are typed with the base event type, but the world only emits TraceEvents.
+    const recorded = event as TraceRecord
     if (recorded.event.kind === 'journal.line') this.sources.add(recorded.event.source)
-    if (this.open === 0) return
-    for (const watched of this.watched) {
-      if (watched.result === null && count(watched, recorded)) this.isDue = true
+    if (this.pendingCount === 0) return
+    for (const tracked of this.tracked) {
+      if (tracked.result === null && countMatches(tracked, recorded)) this.isDue = true
     }
-    if (!QUIET.has(recorded.event.kind)) this.isDue = true
+    if (!STATELESS_KINDS.has(recorded.event.kind)) this.isDue = true
   }
 
-  /** Counts repeated events. Only history may decide by them: the state that they tell of has not changed. */
-  repeat(events: Repetition<StampedEvent>): void {
-    if (![...events.kinds].some((kind) => this.isAbout(kind))) return
-    for (let place = 0; place < events.length; place += 1) this.emit(events.at(place))
+  /**
+   * Counts events repeated during a fast-forward. They do not change state, so only history
+   * assertions need them.
+   */
+  repeat(events: EventBatch<TraceRecord<DomainEvent>>): void {
+    if (![...events.kinds].some((kind) => this.countsKind(kind))) return
+    for (let index = 0; index < events.length; index += 1) this.emit(events.at(index))
   }
 
-  /** Whether an open expectation counts events of a kind. */
-  isAbout(kind: string): boolean {
-    return this.watched.some(
+  /** Returns true if a pending expectation counts events of this kind. */
+  countsKind(kind: string): boolean {
+    return this.tracked.some(
       ({ expectation, result }) =>
-        result === null && expectation.claims.some((claim) => mayCount(claim, kind)),
+        result === null &&
+        expectation.assertions.some((assertion) => canMatchKind(assertion, kind)),
     )
   }
 
-  /** Drops the event: no claim is about routine. */
-  routine(_event: StampedEvent): void {}
+  /** Assertions ignore transient events. */
+  emitTransient(_event: TraceRecord<DomainEvent>): void {}
 
-  /** Drops the packet: no claim is about packets. */
+  /** Assertions ignore packets. */
   packet(): void {}
 
   /**
-   * The next moment at which an open expectation begins to hold or is decided; undefined when none is
-   * open. It may be `now`, as long as events of this time are left.
+   * Returns the next time at which a pending expectation starts or is decided, or undefined if none
+   * is pending. It can be `now` while events at that time remain.
    */
-  nextMoment(now: SimTime): SimTime | undefined {
+  nextCheckAt(now: SimTime): SimTime | undefined {
     let next: SimTime | undefined
-    for (const { expectation, result } of this.watched) {
-      const moment = beginsAt(expectation) > now ? beginsAt(expectation) : decidedAt(expectation)
+    for (const { expectation, result } of this.tracked) {
+      const time = startsAt(expectation) > now ? startsAt(expectation) : decidedAt(expectation)
       if (result !== null) continue
-      if (next === undefined || moment < next) next = Math.max(moment, now)
+      if (next === undefined || time < next) next = Math.max(time, now)
     }
     return next
   }
 
-  /** Whether an expectation is open that may be decided by any event. */
-  get isWatching(): boolean {
-    return this.watched.some(
-      ({ expectation, result }) => result === null && expectation.moment.kind !== 'at',
+  /** True if a pending expectation must be evaluated after every relevant event. */
+  get needsEveryEvent(): boolean {
+    return this.tracked.some(
+      ({ expectation, result }) => result === null && expectation.timing.kind !== 'at',
     )
   }
 
   /**
-   * Judges the open expectations by what holds now.
-   *
-   * @param isOver True when all events of this time are handled: moments that end now are decided.
+   * Evaluates the pending expectations against the current state.
+   * @param isTimeComplete True once all events at `now` are handled, so deadlines at `now` have
+   *   passed.
    */
-  look(now: SimTime, view: RunView, isOver: boolean): void {
+  evaluate(now: SimTime, view: RunView, isTimeComplete: boolean): void {
     this.isDue = false
-    for (const watched of this.watched) {
-      if (watched.result !== null) continue
-      watched.result = judge(watched, { now, view, isOver })
-      if (watched.result !== null) this.open -= 1
+    for (const tracked of this.tracked) {
+      if (tracked.result !== null) continue
+      tracked.result = evaluateExpectation(tracked, { now, view, isTimeComplete })
+      if (tracked.result !== null) this.pendingCount -= 1
     }
   }
 
-  /** Results in the order of the file; what is still open when a run ends did not hold. */
+  /** Returns the results in file order. Expectations that are still pending count as failed. */
   results(view: RunView): readonly ExpectationResult[] {
-    return this.watched.map((watched) => {
-      const { expectation, result } = watched
-      const open = { expectation, holds: false, at: null, instead: null }
+    return this.tracked.map((tracked) => {
+      const { expectation, result } = tracked
+      const open = { expectation, holds: false, at: null, suggestedUpdate: null }
       if (result === null)
-        return { ...open, found: `the run ended before; ${found(watched, view)}` }
-      return this.withoutMissing(result)
+        return { ...open, actual: `the run ended first; ${describeFailure(tracked, view)}` }
+      return this.failIfVacuous(result)
     })
   }
 
-  /** What never happened holds for no reason when nothing of that name has ever written a line. */
-  private withoutMissing(result: ExpectationResult): ExpectationResult {
-    const { moment, claims } = result.expectation
-    if (moment.kind !== 'never' || !result.holds) return result
-    const missing = missingSource(claims, this.sources)
-    return missing === undefined ? result : { ...result, holds: false, found: missing }
+  /** Fails a `never` expectation that holds vacuously because its journal source wrote nothing. */
+  private failIfVacuous(result: ExpectationResult): ExpectationResult {
+    const { timing, assertions } = result.expectation
+    if (timing.kind !== 'never' || !result.holds) return result
+    const missing = describeMissingSource(assertions, this.sources)
+    return missing === undefined ? result : { ...result, holds: false, actual: missing }
   }
 
-  /** A watch that goes on by itself from here. */
-  fork(): Watch {
-    const copy = new Watch(this.watched.map(({ expectation }) => expectation))
+  fork(): ExpectationMonitor {
+    const copy = new ExpectationMonitor(this.tracked.map(({ expectation }) => expectation))
     copy.isDue = this.isDue
-    copy.open = this.open
+    copy.pendingCount = this.pendingCount
     for (const source of this.sources) copy.sources.add(source)
-    for (const [position, watched] of this.watched.entries()) {
-      const twin = copy.watched[position]
-      if (twin === undefined) continue
-      twin.result = watched.result
-      twin.counts.splice(0, twin.counts.length, ...watched.counts)
+    for (const [position, tracked] of this.tracked.entries()) {
+      const target = copy.tracked[position]
+      if (target === undefined) continue
+      target.result = tracked.result
+      target.counts.splice(0, target.counts.length, ...tracked.counts)
     }
     return copy
   }
 }
 
-/** True when the event counted for a claim. */
-function count(watched: Watched, recorded: Recorded): boolean {
+/** Increments the count of each assertion that the event matches. Returns true if any matched. */
+function countMatches(tracked: TrackedExpectation, recorded: TraceRecord): boolean {
   let counted = false
-  for (const [position, claim] of watched.expectation.claims.entries()) {
-    if (!isHistory(claim) || !countsFor(claim, recorded)) continue
-    if (!isWithin(watched.expectation, recorded.t)) continue
-    watched.counts[position] = (watched.counts[position] ?? 0) + 1
+  for (const [position, assertion] of tracked.expectation.assertions.entries()) {
+    if (!isHistoryAssertion(assertion) || !matchesAssertion(assertion, recorded)) continue
+    if (!isWithin(tracked.expectation, recorded.t)) continue
+    tracked.counts[position] = (tracked.counts[position] ?? 0) + 1
     counted = true
   }
   return counted
 }
 
-/** Events outside the span of `always` and `never` do not count. */
-function isWithin({ moment }: Expectation, time: SimTime): boolean {
-  if (moment.kind === 'by' || moment.kind === 'at') return true
-  return time >= moment.from && time <= moment.until
+/** Events outside the interval of `always` and `never` do not count. */
+function isWithin({ timing }: Expectation, time: SimTime): boolean {
+  if (timing.kind === 'by' || timing.kind === 'at') return true
+  return time >= timing.from && time <= timing.until
 }
 
-function beginsAt({ moment }: Expectation): SimTime {
-  return moment.kind === 'always' || moment.kind === 'never' ? moment.from : 0
+function startsAt({ timing }: Expectation): SimTime {
+  return timing.kind === 'always' || timing.kind === 'never' ? timing.from : 0
 }
 
-function decidedAt({ moment }: Expectation): SimTime {
-  return moment.kind === 'at' ? moment.at : moment.until
+function decidedAt({ timing }: Expectation): SimTime {
+  return timing.kind === 'at' ? timing.at : timing.until
 }
 
-/** What is found in place of a diagnosis when `keep` has let go of the beginning. */
-const NOT_KEPT = 'nothing can be told, for the first events of the run are not kept'
+/** Reported as the actual value when `retainEvents` has discarded the start of the trace. */
+const NOT_RETAINED = 'it cannot be checked, because the start of the trace was not retained'
 
-interface Moment {
+interface EvaluationContext {
   readonly now: SimTime
   readonly view: RunView
-  readonly isOver: boolean
+  readonly isTimeComplete: boolean
 }
 
-/** Null while it is open. */
-function judge(watched: Watched, moment: Moment): ExpectationResult | null {
-  const { expectation } = watched
-  const { now, view, isOver } = moment
-  const isLast = now > decidedAt(expectation) || (isOver && now === decidedAt(expectation))
-  const decide = (holds: boolean, say: () => string): ExpectationResult => ({
+/** Returns the result of an expectation, or null while it is pending. */
+function evaluateExpectation(
+  tracked: TrackedExpectation,
+  time: EvaluationContext,
+): ExpectationResult | null {
+  const { expectation } = tracked
+  const { now, view, isTimeComplete } = time
+  const isDeadline =
+    now > decidedAt(expectation) || (isTimeComplete && now === decidedAt(expectation))
+  const decide = (holds: boolean, describe: () => string): ExpectationResult => ({
     expectation,
     holds,
     at: now,
-    found: holds ? '' : say(),
-    ...(holds ? {} : { data: failureData(expectation.claims, view) }),
-    instead: holds || 'from' in expectation.moment ? null : insteadOf(expectation.claims, view),
+    actual: holds ? '' : describe(),
+    ...(holds ? {} : { data: collectFailureData(expectation.assertions, view) }),
+    suggestedUpdate:
+      holds || 'from' in expectation.timing ? null : suggestUpdate(expectation.assertions, view),
   })
-  const needsAll = expectation.claims.some(isCostly)
-  if (isLast && needsAll && !view.isWhole) return decide(false, () => NOT_KEPT)
-  const from = 'from' in expectation.moment ? expectation.moment.from : now
-  const since = now > from ? `from ${sayTime(now)} on` : `at ${sayTime(now)}`
-  switch (expectation.moment.kind) {
+  const needsAll = expectation.assertions.some(isExpensive)
+  if (isDeadline && needsAll && !view.isTraceComplete) return decide(false, () => NOT_RETAINED)
+  const from = 'from' in expectation.timing ? expectation.timing.from : now
+  const since = now > from ? `since ${formatTimeMs(now)}` : `at ${formatTimeMs(now)}`
+  switch (expectation.timing.kind) {
     case 'at':
-      if (!isLast) return null
-      return decide(holdsAll(watched, view, true), () => found(watched, view))
+      if (!isDeadline) return null
+      return decide(holdsAll(tracked, view, true), () => describeFailure(tracked, view))
     case 'by':
-      if (holdsAll(watched, view, isLast)) return decide(true, () => '')
-      return isLast ? decide(false, () => found(watched, view)) : null
+      if (holdsAll(tracked, view, isDeadline)) return decide(true, () => '')
+      return isDeadline ? decide(false, () => describeFailure(tracked, view)) : null
     case 'always':
-      if (now < expectation.moment.from) return null
-      if (!holdsAll(watched, view, isLast, true))
-        return decide(false, () => found(watched, view, since))
-      return isLast ? decide(true, () => '') : null
+      if (now < expectation.timing.from) return null
+      if (!holdsAll(tracked, view, isDeadline, true))
+        return decide(false, () => describeFailure(tracked, view, since))
+      return isDeadline ? decide(true, () => '') : null
     case 'never':
-      if (now < expectation.moment.from) return null
-      if (holdsAll(watched, view, isLast))
-        return decide(false, () => cameTrue(watched, view, since, now))
-      return isLast ? decide(true, () => '') : null
+      if (now < expectation.timing.from) return null
+      if (holdsAll(tracked, view, isDeadline))
+        return decide(false, () => describeNeverFailure(tracked, view, since, now))
+      return isDeadline ? decide(true, () => '') : null
   }
 }
 
 /**
- * Whether all claims hold at once. A claim that is costly to judge is looked at last only; until
- * then it counts as `early`.
+ * Returns true if all assertions hold. Expensive assertions are evaluated only at the deadline;
+ * until then they count as `assumed`.
  */
-function holdsAll(watched: Watched, view: RunView, isLast: boolean, early = false): boolean {
-  return watched.expectation.claims.every((claim, position) => {
-    if (isCostly(claim) && !isLast) return early
-    return holds(claim, watched.counts[position] ?? 0, view)
+function holdsAll(
+  tracked: TrackedExpectation,
+  view: RunView,
+  isDeadline: boolean,
+  assumed = false,
+): boolean {
+  return tracked.expectation.assertions.every((assertion, position) => {
+    if (isExpensive(assertion) && !isDeadline) return assumed
+    return holds(assertion, tracked.counts[position] ?? 0, view)
   })
 }
 
-function holds(claim: Claim, counted: number, view: RunView): boolean {
-  if (isHistory(claim)) return holdsAfter(claim, counted)
-  switch (claim.kind) {
+function holds(assertion: Assertion, counted: number, view: RunView): boolean {
+  if (isHistoryAssertion(assertion)) return holdsWithCount(assertion, counted)
+  switch (assertion.kind) {
     case 'violated':
-      return view.violations().some(({ invariant }) => invariant === claim.invariant)
-    case 'kept':
-      return !view.violations().some(({ invariant }) => invariant === claim.invariant)
+      return view.violations().some(({ invariant }) => invariant === assertion.invariant)
+    case 'holds':
+      return !view.violations().some(({ invariant }) => invariant === assertion.invariant)
     case 'diagnosed': {
       const isFound = ({ name, machines }: Diagnosis): boolean =>
-        name === claim.name && (claim.on === null || machines.includes(claim.on))
+        name === assertion.name && (assertion.on === null || machines.includes(assertion.on))
       return (view.diagnoses() ?? []).some(isFound)
     }
     case 'linearizable':
-      return (answersOf(view).kind === 'linearizable') === claim.isSo
+      return (checkRunLinearizability(view).kind === 'linearizable') === assertion.expected
     default:
-      return holdsNow(claim, view)
+      return evaluateStateAssertion(assertion, view)
   }
 }
 
-/** Whether a claim looks through all events. */
-const isCostly = ({ kind }: Claim): boolean => kind === 'diagnosed' || kind === 'linearizable'
+/** Returns true if evaluating the assertion scans the whole trace. */
+const isExpensive = ({ kind }: Assertion): boolean =>
+  kind === 'diagnosed' || kind === 'linearizable'
 
-/** What a claim found that should never have come true. */
-function cameTrue({ expectation }: Watched, view: RunView, since: string, now: SimTime): string {
-  const [claim] = expectation.claims
-  if (claim === undefined) return 'it came true'
-  if (!isHistory(claim)) return foundPresent(claim, view, since)
-  return claim.kind === 'journal' || claim.kind === 'event'
-    ? `${foundTrue(claim, view)} at ${sayTime(now)}`
-    : foundTrue(claim, view)
+/** Describes how a `never` expectation failed. */
+function describeNeverFailure(
+  { expectation }: TrackedExpectation,
+  view: RunView,
+  since: string,
+  now: SimTime,
+): string {
+  const [assertion] = expectation.assertions
+  if (assertion === undefined) return 'it happened'
+  if (!isHistoryAssertion(assertion)) return describeCurrent(assertion, view, since)
+  return assertion.kind === 'journal' || assertion.kind === 'event'
+    ? `${describeHistoryMatch(assertion, view)} at ${formatTimeMs(now)}`
+    : describeHistoryMatch(assertion, view)
 }
 
-/** What was found where the first claim fails, and since when, where that matters. */
-function found(watched: Watched, view: RunView, since?: string): string {
-  const { claims } = watched.expectation
-  const position = claims.findIndex(
-    (claim, place) => !holds(claim, watched.counts[place] ?? 0, view),
+/**
+ * Describes the actual state for the first failing assertion, with its start time where relevant.
+ */
+function describeFailure(tracked: TrackedExpectation, view: RunView, since?: string): string {
+  const { assertions } = tracked.expectation
+  const position = assertions.findIndex(
+    (assertion, index) => !holds(assertion, tracked.counts[index] ?? 0, view),
   )
-  const claim = claims[position]
-  if (claim === undefined) return 'it held at other moments only'
-  const counted = watched.counts[position] ?? 0
-  return isHistory(claim) ? foundAfter(claim, counted, view) : foundPresent(claim, view, since)
+  const assertion = assertions[position]
+  if (assertion === undefined) return 'it held only at other times'
+  const counted = tracked.counts[position] ?? 0
+  return isHistoryAssertion(assertion)
+    ? describeHistoryMismatch(assertion, counted, view)
+    : describeCurrent(assertion, view, since)
 }
 
-function foundPresent(claim: Exclude<Claim, HistoryClaim>, view: RunView, since?: string): string {
-  switch (claim.kind) {
+function describeCurrent(
+  assertion: Exclude<Assertion, HistoryAssertion>,
+  view: RunView,
+  since?: string,
+): string {
+  switch (assertion.kind) {
     case 'violated': {
-      const broken = view.violations().find(({ invariant }) => invariant === claim.invariant)
-      return broken?.claim ?? `${claim.invariant} was kept`
+      const violation = view.violations().find(({ invariant }) => invariant === assertion.invariant)
+      return violation?.message ?? `${assertion.invariant} was not violated`
     }
-    case 'kept':
-      return view.violations().find(({ invariant }) => invariant === claim.invariant)?.claim ?? ''
+    case 'holds':
+      return (
+        view.violations().find(({ invariant }) => invariant === assertion.invariant)?.message ?? ''
+      )
     case 'diagnosed': {
       const diagnoses = view.diagnoses()
-      if (diagnoses === null) return NOT_KEPT
+      if (diagnoses === null) return NOT_RETAINED
       const names = diagnoses.map(({ name, machines }) => `${name} on ${machines.join(', ')}`)
-      return names.length === 0 ? 'no diagnosis' : names.join(', ')
+      return names.length === 0 ? 'there was no diagnosis' : names.join(', ')
     }
     case 'linearizable':
-      return sayAnswers(answersOf(view))
+      return formatLinearizability(checkRunLinearizability(view))
     default:
-      return foundNow(claim, view, since)
+      return describeActualState(assertion, view, since)
   }
 }

@@ -1,44 +1,46 @@
 import type { SimTime } from '../../base/time.ts'
-import type { StampedEvent, WorldSink } from '../../world/runtime/trace-record.ts'
-import type { Recorded, TraceEvent } from '../../world/trace/event.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
 
-/** Where an etcd says that it serves. */
-export type Serving = Pick<
+/** The URLs that a member serves on. */
+export type MemberUrls = Pick<
   Extract<TraceEvent, { kind: 'server.listening' }>,
   'clientUrl' | 'peerUrl'
 >
 
-/** What is known of each name that an etcd gives itself, from what etcd tells: its last word counts. */
-export class NameBook implements WorldSink {
+/**
+ * Tracks the machine, URLs and discovery registrations of each etcd member name. The latest event
+ * wins.
+ */
+export class MemberNames implements WorldSink {
   private readonly machines = new Map<string, string>()
-  private readonly serving = new Map<string, Serving>()
-  /** By token, then by name. */
-  private readonly signs = new Map<string, Map<string, SimTime>>()
+  private readonly urls = new Map<string, MemberUrls>()
+  /** Registration times by token, then by member name. */
+  private readonly registrations = new Map<string, Map<string, SimTime>>()
 
-  /** Name of the machine; undefined when no etcd has shown itself under the name. */
+  /** Returns the machine of the member with this name, or undefined if no event has named it. */
   machineOf(member: string): string | undefined {
     return this.machines.get(member)
   }
 
-  /** By name: where each one served last, those of the discovery service left out. */
-  get servers(): ReadonlyMap<string, Serving> {
-    return this.serving
+  /** The latest URLs by member name, excluding the discovery service's own members. */
+  get servers(): ReadonlyMap<string, MemberUrls> {
+    return this.urls
   }
 
-  /** By name: when each last put its address under a token. */
-  signsUnder(token: string): ReadonlyMap<string, SimTime> {
-    return this.signs.get(token) ?? new Map()
+  /** Returns the time of each member's latest registration under a token, by member name. */
+  registrationTimes(token: string): ReadonlyMap<string, SimTime> {
+    return this.registrations.get(token) ?? new Map()
   }
 
-  /** Takes a chronicled event into account. */
-  emit({ event: told, machine, t }: StampedEvent): void {
-    const event = told as Recorded['event']
+  emit({ event: emitted, machine, t }: TraceRecord<DomainEvent>): void {
+    const event = emitted as TraceRecord['event']
     switch (event.kind) {
       case 'discovery.registered':
-        this.sign(event.token, event.name, t)
+        this.recordRegistration(event.token, event.name, t)
         break
       case 'server.listening':
-        if (machine !== 'discovery') this.serving.set(event.name, event)
+        if (machine !== 'discovery') this.urls.set(event.name, event)
         break
       case 'cluster.created':
       case 'cluster.bootstrapped':
@@ -50,27 +52,26 @@ export class NameBook implements WorldSink {
     if (machine !== null) this.machines.set(event.name, machine)
   }
 
-  /** Drops the events: a quiet time ends when a name shows itself. */
+  /** Ignored: a new member name always ends an idle period. */
   repeat(): void {}
 
-  /** Drops the event: nobody shows a name for the first time in what happens for ever. */
-  routine(_event: StampedEvent): void {}
+  /** Ignored: a member name never appears first in a transient event. */
+  emitTransient(_event: TraceRecord<DomainEvent>): void {}
 
-  /** Drops the packet: names are in events. */
+  /** Ignored: names come from events. */
   packet(): void {}
 
-  /** A copy that goes on by itself. */
-  fork(): NameBook {
-    const copy = new NameBook()
+  fork(): MemberNames {
+    const copy = new MemberNames()
     for (const [name, machine] of this.machines) copy.machines.set(name, machine)
-    for (const [name, urls] of this.serving) copy.serving.set(name, urls)
-    for (const [token, signs] of this.signs) copy.signs.set(token, new Map(signs))
+    for (const [name, urls] of this.urls) copy.urls.set(name, urls)
+    for (const [token, times] of this.registrations) copy.registrations.set(token, new Map(times))
     return copy
   }
 
-  private sign(token: string, name: string, at: SimTime): void {
-    const signs = this.signs.get(token)
-    if (signs === undefined) this.signs.set(token, new Map([[name, at]]))
-    else signs.set(name, at)
+  private recordRegistration(token: string, name: string, at: SimTime): void {
+    const times = this.registrations.get(token)
+    if (times === undefined) this.registrations.set(token, new Map([[name, at]]))
+    else times.set(name, at)
   }
 }

@@ -1,4 +1,7 @@
-/** A person's predicate: what it throws must not leave the run loop halfway through an event. */
+/**
+ * Wraps a user's predicate and defers its exception, so that the run loop never stops in the middle
+ * of an event.
+ */
 export class Predicate {
   private readonly predicate: () => boolean
   private thrown: { readonly value: unknown } | undefined
@@ -7,12 +10,12 @@ export class Predicate {
     this.predicate = predicate
   }
 
-  /** Whether it has thrown something. */
+  /** True if the predicate has thrown. */
   get failed(): boolean {
     return this.thrown !== undefined
   }
 
-  /** Asks it; false when it throws. */
+  /** Calls the predicate. Returns false if it throws. */
   holds(): boolean {
     try {
       return this.predicate()
@@ -22,7 +25,7 @@ export class Predicate {
     }
   }
 
-  /** Throws what it threw; returns when it did not. */
+  /** Throws the deferred exception, if any. */
   rethrow(): void {
     if (this.thrown !== undefined) throw this.thrown.value
   }

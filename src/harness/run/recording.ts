@@ -1,104 +1,106 @@
 import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import { BUG_NAMES } from '../../world/bugs/registry.ts'
-import type { PlannedStep } from '../../world/runtime/config.ts'
+import type { ScheduledStep } from '../../world/runtime/config.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames, type CompileOptions } from './compile.ts'
 
-/** What was done to a run from outside, and whether a story can tell it. */
+/** Records the external actions of a run, so that the run can be converted to a scenario. */
 export class Recording {
-  /** Besides the scenario's own steps, in the order in which they were planned. */
-  readonly steps: PlannedStep[]
-  private readonly isKept: boolean
-  private obstacle: string | undefined
+  /** External actions in scheduling order, excluding the scenario's own steps. */
+  readonly steps: ScheduledStep[]
+  private readonly retainSteps: boolean
+  private unserializableReason: string | undefined
 
-  /** @param isKept False: nothing is remembered but that something was done. */
-  constructor(isKept: boolean, from?: Recording) {
-    this.isKept = isKept
+  /** @param retainSteps If false, records only that an action occurred. */
+  constructor(retainSteps: boolean, from?: Recording) {
+    this.retainSteps = retainSteps
     this.steps = [...(from?.steps ?? [])]
-    this.obstacle = from?.obstacle
+    this.unserializableReason = from?.unserializableReason
   }
 
-  /** True when the run is more than its scenario, seed and options. */
+  /** True if the scenario, seed and options are not enough to reproduce the run. */
   get hasExternalActions(): boolean {
-    return this.steps.length > 0 || this.obstacle !== undefined
+    return this.steps.length > 0 || this.unserializableReason !== undefined
   }
 
-  /** Takes a step that was planned. */
-  add(step: PlannedStep): void {
-    if (this.isKept) this.steps.push(step)
-    else this.hinder('its steps are not kept (`keepSteps`)')
-  }
-
-  /** Takes something for which stories have no word: a half sentence about the run. */
-  hinder(why: string): void {
-    this.obstacle ??= why
-  }
-
-  /** A copy that goes on by itself. */
-  fork(): Recording {
-    return new Recording(this.isKept, this)
+  add(step: ScheduledStep): void {
+    if (this.retainSteps) this.steps.push(step)
+    else this.markUnserializable('its steps were not retained (`keepSteps` is false)')
   }
 
   /**
-   * The story of a run up to now.
-   *
-   * @throws {SimError} RUN_NOT_SERIALIZABLE when something was done for which stories have no word.
+   * Records that the run cannot be expressed as a scenario. `reason` is a clause for the error
+   * message.
    */
-  scenarioOf(run: {
+  markUnserializable(reason: string): void {
+    this.unserializableReason ??= reason
+  }
+
+  fork(): Recording {
+    return new Recording(this.retainSteps, this)
+  }
+
+  /**
+   * Returns a scenario that reproduces the run up to now.
+   * @throws {SimError} RUN_NOT_SERIALIZABLE if the run did something that a scenario cannot
+   *   express.
+   */
+  toScenario(run: {
     readonly scenario: Scenario
     readonly options: CompileOptions
     readonly seed: string
     readonly now: SimTime
   }): Scenario {
-    if (this.obstacle !== undefined) refuseStory(this.obstacle)
+    if (this.unserializableReason !== undefined) throwNotSerializable(this.unserializableReason)
     const { options, seed } = run
-    // What a storm has planned is told step by step.
-    const { storm: _, ...scenario } = run.scenario
-    // A story takes some time.
+    // The generated faults are already listed as explicit steps.
+    const { fuzz: _, ...scenario } = run.scenario
+    // A scenario's duration must be positive.
     const endsAt = Math.max(run.now, 1)
-    const done = this.steps.map(({ at, does }) => ({ at, does: [does] }))
+    const external = this.steps.map(({ at, action }) => ({ at, actions: [action] }))
     const named = bugNames(options).filter((name) => BUG_NAMES.includes(name))
     return {
       ...scenario,
       file: null,
       seed,
       bugs: [...new Set([...scenario.bugs, ...named])],
-      // Of one moment, what the scenario does comes first: it was planned first.
-      steps: [...scenario.steps, ...done]
+      // The sort is stable: at equal times the scenario's steps come first, as they were scheduled
+      // first.
+      steps: [...scenario.steps, ...external]
         .filter(({ at }) => at <= endsAt)
-        .sort((one, other) => one.at - other.at),
-      machines: scenario.machines.map((machine) => untilEnd(machine, endsAt)),
+        .sort((a, b) => a.at - b.at),
+      machines: scenario.machines.map((machine) => truncateMachine(machine, endsAt)),
       expect: [],
-      story: { ...scenario.story, why: '', remember: '', steps: [] },
+      narration: { ...scenario.narration, description: '', takeaway: '', steps: [] },
       endsAt,
     }
   }
 }
 
-function refuseStory(why: string): never {
+function throwNotSerializable(reason: string): never {
   return throwIssue({
     code: 'RUN_NOT_SERIALIZABLE',
-    message: `This run cannot be told as a story: ${why}.`,
-    hint: 'Repeat it by the same calls, or leave this out.',
+    message: `This run cannot be converted to a scenario: ${reason}.`,
+    hint: 'Reproduce it with the same API calls, or avoid the feature named here.',
   })
 }
 
 type Machine = Scenario['machines'][number]
 
-/** Without what would have come after the end: a scenario may not speak of it. */
-function untilEnd(machine: Machine, endsAt: SimTime): Machine {
-  const { bootsAt, datasources } = machine
+/** Removes boot and datasource times after `endsAt`, which are invalid in a scenario. */
+function truncateMachine(machine: Machine, endsAt: SimTime): Machine {
+  const { bootAt, datasources } = machine
   return {
     ...machine,
-    bootsAt: bootsAt !== null && bootsAt > endsAt ? null : bootsAt,
+    bootAt: bootAt !== null && bootAt > endsAt ? null : bootAt,
     ...(datasources === undefined
       ? {}
-      : { datasources: datasources.map((source) => sourceUntilEnd(source, endsAt)) }),
+      : { datasources: datasources.map((source) => truncateDatasource(source, endsAt)) }),
   }
 }
 
-function sourceUntilEnd(source: NonNullable<Machine['datasources']>[number], endsAt: SimTime) {
+function truncateDatasource(source: NonNullable<Machine['datasources']>[number], endsAt: SimTime) {
   const { recoversAt, ...rest } = source
   const isLate = (source.availableAt ?? 0) > endsAt
   return {

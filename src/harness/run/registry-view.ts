@@ -2,44 +2,46 @@ import { days, type SimTime, seconds } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 
-/** Where and when a token is looked at. */
-export interface TokenLook {
-  /** Key above all tokens: `/_etcd/registry`. */
-  readonly above: string
+/** Identifies a discovery token and the time at which it is read. */
+export interface TokenQuery {
+  /** Parent directory of all tokens: `/_etcd/registry`. */
+  readonly root: string
   readonly token: string
   readonly now: SimTime
-  /** By etcd's name: when each machine last put its address under the token. */
-  readonly signs: ReadonlyMap<string, SimTime>
+  /** Time of each member's latest registration under the token, by member name. */
+  readonly registrationTimes: ReadonlyMap<string, SimTime>
 }
 
-/** Time to live of an address. Source: etcd v0.4.9, discovery/discovery.go, defaultTTL. */
+/** TTL of a registered peer address. Source: etcd v0.4.9, discovery/discovery.go, defaultTTL. */
 const TTL_US = days(7)
 
-/** Reads a token out of the discovery service's storage; a token nobody used is empty. */
-export function viewToken(storage: MemberView, look: TokenLook): TokenView {
-  const { token, above, signs } = look
-  const directory = `${above}/${token}`
+/** Reads a token from the discovery service's store. An unused token has no entries. */
+export function readDiscoveryToken(storage: MemberView, query: TokenQuery): TokenView {
+  const { token, root, registrationTimes } = query
+  const directory = `${root}/${token}`
   const entries = storage.childrenOf(directory).flatMap((key) => {
-    const value = storage.valueOf(key)
+    const value = storage.getV2(key)
     if (value === undefined) return []
-    // 3.4 writes `name=url` under the member's id, for ever.
-    const [, member, sizedUrl] = /^([^=,]+)=([^,]*)/.exec(value) ?? []
-    if (member !== undefined && sizedUrl !== undefined) {
-      return [{ key, name: member, url: sizedUrl, ttlSeconds: null }]
+    // v2 discovery stores `name=url` under the member ID, without a TTL.
+    const [, member, peerUrl] = /^([^=,]+)=([^,]*)/.exec(value) ?? []
+    if (member !== undefined && peerUrl !== undefined) {
+      return [{ key, name: member, url: peerUrl, ttlSeconds: null }]
     }
     const name = key.slice(directory.length + 1)
-    return [{ key, name, url: value, ttlSeconds: ttlOf(signs.get(name), look.now) }]
+    return [
+      { key, name, url: value, ttlSeconds: remainingTtl(registrationTimes.get(name), query.now) },
+    ]
   })
   return {
     token,
     directory,
-    size: storage.valueOf(`${directory}/_config/size`) ?? null,
-    isFounded: storage.valueOf(`${directory}/_state`) !== undefined,
+    size: storage.getV2(`${directory}/_config/size`) ?? null,
+    hasState: storage.getV2(`${directory}/_state`) !== undefined,
     entries,
   }
 }
 
-function ttlOf(sign: SimTime | undefined, now: SimTime): number | null {
-  if (sign === undefined) return null
-  return Math.max(0, Math.ceil((sign + TTL_US - now) / seconds(1)))
+function remainingTtl(registeredAt: SimTime | undefined, now: SimTime): number | null {
+  if (registeredAt === undefined) return null
+  return Math.max(0, Math.ceil((registeredAt + TTL_US - now) / seconds(1)))
 }

@@ -4,47 +4,50 @@ import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { type CompileOptions, compile, partsOf } from './compile.ts'
+import { type CompileOptions, compile, createWorldExtensions } from './compile.ts'
 
-/** Nobody listens to a world that is only looked at. */
-const DEAF: ForkableSink = {
+/** A replay only inspects state, so it discards all events. */
+const NULL_SINK: ForkableSink = {
   emit: () => undefined,
-  routine: () => undefined,
+  emitTransient: () => undefined,
   packet: () => undefined,
-  fork: () => DEAF,
+  fork: () => NULL_SINK,
 }
 
-/** A scenario that can be looked at as it is at any time, forwards and backwards. */
+/** Replays a scenario and seeks forwards or backwards to inspect its state at any time. */
 export class Replay {
   private readonly stepper: Stepper<ForkableSink>
 
   /** @throws {SimError} BUG_UNKNOWN, PRNG_MISSING_SEED. */
   constructor(scenario: Scenario, options: CompileOptions = {}) {
-    const story = withSeed(scenario, options.seed)
-    const world = World.create(compile(story, options), DEAF, partsOf(options))
-    this.stepper = new Stepper(world, DEAF)
+    const seeded = withSeed(scenario, options.seed)
+    const world = World.create(compile(seeded, options), NULL_SINK, createWorldExtensions(options))
+    this.stepper = new Stepper(world, NULL_SINK)
   }
 
   get now(): SimTime {
     return this.stepper.world.now
   }
 
-  /** Events handled so far. */
+  /** Number of events handled so far. */
   get events(): number {
     return this.stepper.position
   }
 
-  /** Goes to a time, all its events included; at least 0. A way back begins at a checkpoint. */
+  /**
+   * Moves to `time` (at least 0), after all events at that time. Seeking backwards restarts from a
+   * checkpoint.
+   */
   seek(time: SimTime): void {
     this.stepper.seekTime(time)
   }
 
-  /** Every machine as it is then, in the scenario's order. */
+  /** Returns the machines at the current time, in scenario order. */
   machines(): readonly MachineView[] {
     return this.stepper.world.machines()
   }
 
-  /** Every etcd that runs then, by machine. */
+  /** Returns the running etcd members at the current time, ordered by machine. */
   members(): readonly RunningMember[] {
     return this.stepper.world.members()
   }

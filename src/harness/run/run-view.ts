@@ -1,25 +1,28 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
-import type { Recorded } from '../../world/trace/event.ts'
 
-/** What claims are judged by: a look at a run at one moment. Reading changes nothing. */
+/** A read-only view of a run at the current time. Assertions are evaluated against it. */
 export interface RunView {
-  /** Every machine, in the scenario's order. */
+  /** Returns the machines in scenario order. */
   machines(): readonly MachineView[]
-  /** Every etcd that runs, by machine. */
+  /** Returns the running etcd members, ordered by machine. */
   members(): readonly RunningMember[]
-  /** What stands under the scenario's own token; undefined without one, or with no storage. */
+  /**
+   * Returns the discovery registry of the scenario's token, or undefined without a token or a
+   * discovery store.
+   */
   registry(): TokenView | undefined
-  /** Name of the machine whose etcd has or had this name; the name itself when it is nobody's. */
+  /** Returns the machine that runs or ran the named member, or the name itself if it is unknown. */
   machineOf(member: string): string
-  /** What broke an invariant so far, first things first. */
+  /** Returns the invariant violations so far, oldest first. */
   violations(): readonly Violation[]
-  /** Events of these kinds so far, in order; those that are not kept any more are left out. */
-  happened(kinds: ReadonlySet<string>): Iterable<Recorded>
-  /** False when the first events are not kept any more: then there are no diagnoses. */
-  readonly isWhole: boolean
-  /** Looks through all events: costly. */
+  /** Returns the retained events of the given kinds, in order. */
+  eventsOfKind(kinds: ReadonlySet<string>): Iterable<TraceRecord>
+  /** False if the start of the trace was discarded, which rules out diagnoses. */
+  readonly isTraceComplete: boolean
+  /** Diagnoses the run. Expensive: it scans the whole trace. */
   diagnoses(): readonly Diagnosis[] | null
 }

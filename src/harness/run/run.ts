@@ -1,82 +1,97 @@
+// Runs a scenario and evaluates the result.
+//
+// `runScenario` returns a `Run`: the trace, invariant violations, expectation results, diagnoses
+// and a `Verdict`. It is built on `Simulation` (simulation.ts), the interactive API, which connects
+// a `World` to the trace, the invariant checker and the `ExpectationMonitor`. time-control.ts
+// advances virtual time, and recording.ts turns external actions back into a scenario.
+//
+// assertions/ evaluates single assertions, fixes/ verifies suggested fixes on forks of a run, and
+// view/ renders and exports runs. saved-run.ts rebuilds a `Run` from a trace file.
+
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
-import { type Bindings, bindStory, kindsIn } from '../../analysis/render/narration.ts'
+import {
+  bindNarration,
+  type NarrationBindings,
+  narratedEventKinds,
+} from '../../analysis/render/narration.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
-import type { NotFound } from '../../world/runtime/role-aliases.ts'
+import type { UnresolvedRole } from '../../world/runtime/role-aliases.ts'
 import type { RunListener } from '../../world/trace/emitter.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames } from './compile.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import { type VerifiedDiagnosis, verifiedDiagnoses } from './fixes/verified-diagnoses.ts'
+import { diagnoseAndVerify, type VerifiedDiagnosis } from './fixes/verified-diagnoses.ts'
 import { Simulation } from './simulation.ts'
 import type { SimulationLimits, SimulationOptions } from './simulation-options.ts'
 
-/** How one run is made. */
+/** Options for `runScenario`. */
 export interface RunOptions extends SimulationOptions, SimulationLimits {
-  /** Hears every chronicled event; it cannot steer the run. What it throws ends it. */
+  /** Called for every recorded event. It cannot influence the run; if it throws, the run stops. */
   readonly listener?: RunListener
 }
 
-/** A finished run and everything that was found out about it. */
+/** A finished run and its results. */
 export interface Run {
   readonly scenario: Scenario
   readonly seed: string
-  /** Bug switches besides the scenario's own. */
+  /** Bugs injected in addition to the scenario's. */
   readonly bugs: readonly string[]
   readonly end: StopReason
   readonly fingerprint: string
   readonly trace: Trace
-  /** Every check there is and how it fared, in the order of the list. */
+  /** The result of every invariant, in the order of `INVARIANTS`, followed by custom ones. */
   readonly checks: readonly RunCheck[]
   readonly violations: readonly Violation[]
   readonly expectations: readonly ExpectationResult[]
   /**
-   * Looked for when they are asked for, which takes as long as the run itself. Null when the first events are not
-   * kept (`keep`).
+   * Computed on first access, which takes about as long as the run. Null if the start of the trace
+   * was discarded (`retainEvents`).
    */
   readonly diagnoses: readonly Diagnosis[] | null
   /**
-   * The diagnoses with what comes of their cures: each is tried on a copy of the run as it ended. Empty when all is
-   * well. It takes some milliseconds, at worst a second.
+   * Returns the diagnoses after verifying each suggested fix on a fork of the finished run. Empty
+   * if nothing is wrong. Takes from milliseconds up to a second.
    */
   readonly verifyFixes: () => readonly VerifiedDiagnosis[]
-  /** Null for a story with steps when the first events are not kept. */
-  readonly story: Bindings | null
-  /** What stands under the scenario's token at the end; null without one. */
+  /**
+   * The narration steps matched to trace events. Null if there are steps but the start of the trace
+   * was discarded.
+   */
+  readonly narration: NarrationBindings | null
+  /** The discovery registry of the scenario's token at the end of the run. Null without a token. */
   readonly registry: TokenView | null
   readonly verdict: Verdict
   /**
-   * The command that repeats this very run; for one that only TypeScript knows in full, the call.
+   * The CLI command that reproduces this run, or a TypeScript call if the CLI cannot express it.
    */
-  readonly command: string
+  readonly reproCommand: string
 }
 
-/** One invariant over a whole run. */
+/** The result of one invariant over a whole run. */
 export interface RunCheck {
   readonly name: string
   readonly holds: boolean
-  /** True when the scenario says that it breaks. */
+  /** True if the scenario expects this invariant to be violated. */
   readonly violationExpected: boolean
 }
 
-/** What a verdict is found by. */
-type Judged = Omit<Run, 'verdict' | 'diagnoses' | 'verifyFixes'>
+/** The parts of a run that determine its verdict. */
+type VerdictInput = Omit<Run, 'verdict' | 'diagnoses' | 'verifyFixes'>
 
-/** Whether a run went as its scenario says; each reason is a whole sentence. */
+/** Whether a run met its scenario's expectations and invariants. Each reason is a full sentence. */
 export type Verdict =
   | { readonly kind: 'passed' }
   | { readonly kind: 'failed'; readonly reasons: readonly string[] }
 
 /**
- * Runs a scenario from its start to its end and judges it. The same scenario and options always give the same
- * run, to the last event.
- *
- * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, INVARIANT_NAME_TAKEN, PRNG_MISSING_SEED. What goes wrong in
- * the simulated world is no error: `verdict` tells it.
- *
+ * Runs a scenario to its end and evaluates it. The same scenario and options always produce the
+ * same events.
+ * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, INVARIANT_NAME_TAKEN, PRNG_MISSING_SEED. Failures
+ *   inside the simulation are not thrown; see `verdict`.
  * @example
  * ```ts
  * import { runScenario } from 'etcdsim'
@@ -93,14 +108,14 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   return evaluateRun(simulation, end)
 }
 
-/** Judges a simulation that has run as far as it should; it can run on afterwards. */
+/** Evaluates a simulation that has stopped. The simulation can be resumed afterwards. */
 export function evaluateRun(simulation: Simulation, end: StopReason): Run {
   const { scenario, seed, options } = simulation
   const bugs = bugNames(options)
-  // It can run on afterwards; causes are looked for, and cures tried, in what it was.
-  const ended = simulation.fork()
+  // The caller may resume the simulation, so the lazy diagnoses and fix verification use a fork.
+  const snapshot = simulation.fork()
   let diagnoses: readonly Diagnosis[] | null | undefined
-  let troubles: readonly VerifiedDiagnosis[] | undefined
+  let verified: readonly VerifiedDiagnosis[] | undefined
   const parts = {
     scenario,
     seed,
@@ -108,112 +123,132 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
     end,
     fingerprint: simulation.fingerprint,
     trace: simulation.trace,
-    checks: checksOf(simulation),
+    checks: summarizeChecks(simulation),
     violations: simulation.violations(),
     expectations: simulation.expectations(),
-    story: storyOf(simulation),
+    narration: matchNarration(simulation),
     registry: simulation.registry() ?? null,
-    command: callOf(simulation) ?? commandOf(scenario, seed, bugs),
+    reproCommand: formatReproCall(simulation) ?? formatReproCommand(scenario, seed, bugs),
   }
   return {
     ...parts,
     get diagnoses() {
-      if (diagnoses === undefined) diagnoses = ended.diagnoses()
+      if (diagnoses === undefined) diagnoses = snapshot.diagnoses()
       return diagnoses
     },
     verifyFixes() {
-      troubles ??= ended.isWhole ? verifiedDiagnoses(ended) : []
-      return troubles
+      verified ??= snapshot.isTraceComplete ? diagnoseAndVerify(snapshot) : []
+      return verified
     },
-    verdict: verdictOf(parts, simulation.notFound),
+    verdict: computeVerdict(parts, simulation.unresolvedRoles),
   }
 }
 
-function storyOf({ scenario: { story }, trace, isWhole }: Simulation): Bindings | null {
-  if (!isWhole) return story.steps.length === 0 ? { bound: [], unbound: [] } : null
-  return bindStory(story, trace.of(kindsIn(story)))
+function matchNarration({
+  scenario: { narration },
+  trace,
+  isTraceComplete,
+}: Simulation): NarrationBindings | null {
+  if (!isTraceComplete) return narration.steps.length === 0 ? { bound: [], unbound: [] } : null
+  return bindNarration(narration, trace.of(narratedEventKinds(narration)))
 }
 
-function checksOf(simulation: Simulation): readonly RunCheck[] {
-  const meant = new Set(
-    simulation.scenario.expect.flatMap(({ claims }) =>
-      claims.flatMap((claim) => (claim.kind === 'violated' ? [claim.invariant] : [])),
+function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
+  const expected = new Set(
+    simulation.scenario.expect.flatMap(({ assertions }) =>
+      assertions.flatMap((assertion) =>
+        assertion.kind === 'violated' ? [assertion.invariant] : [],
+      ),
     ),
   )
   return simulation.checks.results.map(({ name, violations }) => ({
     name,
     holds: violations.length === 0,
-    violationExpected: meant.has(name),
+    violationExpected: expected.has(name),
   }))
 }
 
-function verdictOf(run: Judged, notFound: readonly NotFound[]): Verdict {
-  // A storm strikes whoever leads then; nobody may.
-  const missed = (run.scenario.storm === undefined ? notFound : []).map(
-    ({ at, role }) =>
-      `At ${formatDuration(at)} there was no ${role}: what a step wants of it was not done.`,
+function computeVerdict(run: VerdictInput, unresolvedRoles: readonly UnresolvedRole[]): Verdict {
+  // Fuzz runs target the current leader, and it is normal for there to be none.
+  const missed = (run.scenario.fuzz === undefined ? unresolvedRoles : []).map(
+    ({ at, role }) => `A step at ${formatDuration(at)} was skipped because there was no ${role}.`,
   )
   const reasons = [...endReasons(run), ...missed, ...expectationReasons(run), ...checkReasons(run)]
-  if (run.story === null) {
-    reasons.push('Its story cannot be told: the first events are not kept. Run it without `keep`.')
+  if (run.narration === null) {
+    reasons.push(
+      'The narration needs the start of the trace, which was not retained. Run without `retainEvents`.',
+    )
   }
-  for (const { step, say, when } of run.story?.unbound ?? []) {
-    reasons.push(`Story step ${step} ("${say}") never happened: no event ${when.kind} fits it.`)
+  for (const { step, text, when } of run.narration?.unbound ?? []) {
+    reasons.push(
+      `Narration step ${step} ("${text}") never happened: no ${when.kind} event matches it.`,
+    )
   }
   return reasons.length === 0 ? { kind: 'passed' } : { kind: 'failed', reasons }
 }
 
-function endReasons({ end }: Judged): string[] {
-  if (end.kind !== 'budget-spent') return []
-  return [`The run used up its ${end.events} events before it ended.`]
+function endReasons({ end }: VerdictInput): string[] {
+  if (end.kind !== 'max-events') return []
+  return [`The run reached its limit of ${end.events} events before the scenario ended.`]
 }
 
-function expectationReasons({ expectations }: Judged): readonly string[] {
+function expectationReasons({ expectations }: VerdictInput): readonly string[] {
   return expectations
     .filter(({ holds }) => !holds)
-    .map(({ expectation: { text, place }, found }) => {
-      const where = place === null ? '' : `${place.file}:${place.line}:${place.column}: `
-      return `${where}Expected { ${text} }, but ${found}${found.endsWith('...') ? '' : '.'}`
+    .map(({ expectation: { text, location }, actual }) => {
+      const where =
+        location === null ? '' : `${location.file}:${location.line}:${location.column}: `
+      return `${where}Expected { ${text} }, but ${actual}${actual.endsWith('...') ? '' : '.'}`
     })
 }
 
-function checkReasons({ checks, violations }: Judged): readonly string[] {
+function checkReasons({ checks, violations }: VerdictInput): readonly string[] {
   return checks
     .filter(({ holds, violationExpected }) => !holds && !violationExpected)
     .map(({ name }) => {
       const first = violations.find(({ invariant }) => invariant === name)
       const causes = (first?.causes ?? []).join(', ')
-      return `The invariant ${name} is broken: ${first?.claim ?? ''} (events ${causes})`
+      return `Invariant ${name} was violated: ${first?.message ?? ''} (events ${causes})`
     })
 }
 
-/** The call that repeats a run of which no command knows everything; undefined for others. */
-function callOf({ options, seed, hasExternalActions }: Simulation): string | undefined {
+/**
+ * Returns the TypeScript call that reproduces a run with custom extensions or external actions.
+ * Undefined for other runs.
+ */
+function formatReproCall({ options, seed, hasExternalActions }: Simulation): string | undefined {
   const { bugs = [], programs = [], invariants = [] } = options
-  const isOwn =
+  const hasCustom =
     programs.length + invariants.length > 0 || bugs.some((bug) => typeof bug !== 'string')
-  if (!hasExternalActions && !isOwn) return undefined
-  // Values have no text: they are called by the names of their options.
+  if (!hasExternalActions && !hasCustom) return undefined
+  // Custom extensions cannot be printed, so the call refers to them by option name.
   const given = Object.entries({ bugs, programs, invariants }).filter(([, list]) => list.length > 0)
-  const names = isOwn ? given.map(([name]) => name) : []
+  const names = hasCustom ? given.map(([name]) => name) : []
   if (!hasExternalActions)
     return `runScenario(scenario, { seed: ${JSON.stringify(seed)}, ${names.join(', ')} })`
-  const more = isOwn ? `, { ${names.join(', ')} }` : ''
-  return `runScenario(simulation.recorded()${more})`
+  const more = hasCustom ? `, { ${names.join(', ')} }` : ''
+  return `runScenario(simulation.toScenario()${more})`
 }
 
-/** The command that repeats a run; for a scenario built in TypeScript, the call. */
-export function commandOf(scenario: Scenario, seed: string, bugs: readonly string[]): string {
+/**
+ * Returns the CLI command that reproduces a run, or a `runScenario` call if the scenario has no
+ * file.
+ */
+export function formatReproCommand(
+  scenario: Scenario,
+  seed: string,
+  bugs: readonly string[],
+): string {
   if (scenario.file === null) {
     const options = { seed, ...(bugs.length === 0 ? {} : { bugs }) }
     return `runScenario(scenario, ${JSON.stringify(options)})`
   }
-  const words = ['etcdsim', 'run', scenario.file, '--seed', seed]
-  for (const bug of bugs) words.push('--bug', bug)
-  return words.map(quoted).join(' ')
+  const args = ['etcdsim', 'run', scenario.file, '--seed', seed]
+  for (const bug of bugs) args.push('--bug', bug)
+  return args.map(shellQuote).join(' ')
 }
 
-/** A word as a shell takes it. */
-function quoted(word: string): string {
-  return /^[A-Za-z0-9_./:@+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`
+/** Quotes an argument for a POSIX shell if necessary. */
+function shellQuote(arg: string): string {
+  return /^[A-Za-z0-9_./:@+-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", `'\\''`)}'`
 }

@@ -1,7 +1,7 @@
 import { diagnose } from '../../analysis/diagnosis/diagnosis.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import { INVARIANT_NAMES, startChecks } from '../../analysis/invariants/registry.ts'
-import { bindStory, type StoryStep } from '../../analysis/render/narration.ts'
+import { bindNarration, type NarrationStep } from '../../analysis/render/narration.ts'
 import type { WorldConfig } from '../../world/runtime/config.ts'
 import type { TraceFile } from '../../world/trace/ndjson.ts'
 import { readTrace } from '../../world/trace/ndjson-reader.ts'
@@ -9,34 +9,33 @@ import { TraceStore } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { createDiagnosisContext } from './diagnosis-context.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import { commandOf, type Run, type Verdict } from './run.ts'
+import { formatReproCommand, type Run, type Verdict } from './run.ts'
 
-/** What a trace says about its scenario; `serializeTrace` writes it. */
+/** The scenario as `serializeTrace` stores it in the trace header. */
 interface SavedScenario {
   readonly name: string
-  /** Absent in traces of versions before 0.2. */
+  /** Absent in traces written before etcdsim 0.2. */
   readonly file?: string | null
   readonly title: string
   readonly source: string | null
   readonly worldConfig: WorldConfig
-  /** Absent like `file`. */
-  readonly why?: string
-  readonly remember?: string
-  readonly story: readonly StoryStep[]
+  /** Absent in traces written before etcdsim 0.2. */
+  readonly description?: string
+  readonly takeaway?: string
+  readonly narration: readonly NarrationStep[]
 }
 
 /**
- * A run as its trace tells it, without simulating anything. It has no `registry`, and of its expectations only
- * their text and whether they held.
- *
- * @param text The whole file.
- * @param file Its name for messages.
- * @throws {SimError} `TRACE_...`, as for `readTrace`.
+ * Rebuilds a run from a trace file without simulating it. The run has no `registry`, and its
+ * expectations have only their text and outcome.
+ * @param text The file's contents.
+ * @param file The file name, for error messages.
+ * @throws {SimError} The `TRACE_*` codes of `readTrace`.
  */
-export function savedRun(text: string, file: string): Run {
+export function parseSavedRun(text: string, file: string): Run {
   const saved = readTrace(text, file)
   const { header, footer } = saved
-  const scenario = scenarioOf(saved)
+  const scenario = restoreScenario(saved)
   const trace = new TraceStore()
   const checker = new Checker(startChecks())
   for (const recorded of saved.events) {
@@ -44,76 +43,92 @@ export function savedRun(text: string, file: string): Run {
     checker.emit(recorded)
   }
   const checks = footer.verdicts.filter(({ name }) => INVARIANT_NAMES.includes(name))
-  const broken = new Set(checks.filter(({ holds }) => !holds).map(({ name }) => name))
+  const violated = new Set(checks.filter(({ holds }) => !holds).map(({ name }) => name))
   const { kind, at } = footer.end
-  // Checks also hear what no trace has: only what was broken then is.
-  const violations = checker.violations.filter(({ invariant }) => broken.has(invariant))
+  // Transient events are not in the trace, so rechecking can report false violations. Keep those of
+  // invariants that failed in the original run.
+  const violations = checker.violations.filter(({ invariant }) => violated.has(invariant))
   const context = createDiagnosisContext({ scenario, now: at, violations: () => violations })
   const diagnoses = diagnose([...trace.unrepeated()], context)
   return {
     scenario,
     seed: header.seed,
     bugs: [],
-    // As `serializeTrace` has written it.
+    // `serializeTrace` wrote a valid stop reason.
     end: { kind: kind as Run['end']['kind'], at, events: footer.events },
     fingerprint: footer.fingerprint,
     trace,
-    checks: checks.map((check) => ({ ...check, violationExpected: violationExpected(saved, check.name) })),
+    checks: checks.map((check) => ({
+      ...check,
+      violationExpected: violationExpected(saved, check.name),
+    })),
     violations,
-    expectations: footer.verdicts.flatMap(resultOf),
+    expectations: footer.verdicts.flatMap(toExpectationResults),
     diagnoses,
-    // Nothing runs on which a cure could be tried.
-    verifyFixes: () => diagnoses.map((diagnosis) => ({ ...diagnosis, tried: null })),
-    story: bindStory(scenario.story, trace),
+    // There is no simulation on which to verify fixes.
+    verifyFixes: () => diagnoses.map((diagnosis) => ({ ...diagnosis, verification: null })),
+    narration: bindNarration(scenario.narration, trace),
     registry: null,
-    verdict: verdictOf(saved),
-    command: commandOf(scenario, header.seed, []),
+    verdict: computeVerdict(saved),
+    reproCommand: formatReproCommand(scenario, header.seed, []),
   }
 }
 
-/** Nothing for a check. */
-function resultOf({
+/**
+ * Converts a footer verdict into an expectation result. Returns nothing for an invariant's verdict.
+ */
+function toExpectationResults({
   name,
   holds,
 }: TraceFile['footer']['verdicts'][number]): readonly ExpectationResult[] {
   if (INVARIANT_NAMES.includes(name)) return []
   const expectation = {
-    moment: { kind: 'at', at: 0 },
-    claims: [],
+    timing: { kind: 'at', at: 0 },
+    assertions: [],
     text: name,
-    place: null,
+    location: null,
   } as const
-  return [{ expectation, holds, at: null, found: holds ? '' : 'it did not hold', instead: null }]
+  return [
+    { expectation, holds, at: null, actual: holds ? '' : 'it did not hold', suggestedUpdate: null },
+  ]
 }
 
-function scenarioOf({ header, footer }: TraceFile): Scenario {
-  // Written by `serializeTrace` as plain data.
+function restoreScenario({ header, footer }: TraceFile): Scenario {
+  // `serializeTrace` wrote this as plain data.
   const saved = header.scenario as unknown as SavedScenario
-  const { name, title, source, worldConfig, why = '', remember = '', story } = saved
-  const { edition, startUs, network, discovery, machines, bugs } = worldConfig
+  const { name, title, source, worldConfig, description = '', takeaway = '', narration } = saved
+  const { etcdVersion, startUs, network, discovery, machines, bugs } = worldConfig
   return {
-    ...{ name, title, source, edition, startUs, network, discovery, machines, bugs },
+    name,
+    title,
+    source,
+    etcdVersion,
+    startUs,
+    network,
+    discovery,
+    machines,
+    bugs,
     file: saved.file ?? name,
     seed: header.seed,
-    anySeed: true,
-    fails: null,
+    fixedSeed: false,
+    expectedFailure: null,
     token: discovery?.tokens[0] ?? null,
-    steps: worldConfig.steps.map(({ at, does }) => ({ at, does: [does] })),
+    steps: worldConfig.steps.map(({ at, action }) => ({ at, actions: [action] })),
     expect: [],
-    story: { title, source: source ?? '', why, remember, steps: story },
+    narration: { title, source: source ?? '', description, takeaway, steps: narration },
     endsAt: footer.end.at,
   }
 }
 
-/** Whether an expectation says that the invariant breaks. */
+/** Returns true if an expectation says that the invariant is violated. */
 const violationExpected = ({ footer }: TraceFile, invariant: string): boolean =>
   footer.verdicts.some(({ name }) => name.includes(`violated: ${invariant}`))
 
-function verdictOf(saved: TraceFile): Verdict {
+function computeVerdict(saved: TraceFile): Verdict {
   const reasons = saved.footer.verdicts.flatMap(({ name, holds }) => {
     if (holds) return []
     if (!INVARIANT_NAMES.includes(name)) return [`Expected { ${name} }, which did not hold.`]
-    return violationExpected(saved, name) ? [] : [`The invariant ${name} is broken.`]
+    return violationExpected(saved, name) ? [] : [`Invariant ${name} was violated.`]
   })
   return reasons.length === 0 ? { kind: 'passed' } : { kind: 'failed', reasons }
 }

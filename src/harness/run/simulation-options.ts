@@ -1,47 +1,60 @@
 import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { StampedEvent } from '../../world/runtime/trace-record.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { PacketLevel } from '../../world/trace/packets.ts'
 import type { CompileOptions } from './compile.ts'
 
-/** Bounds of one call; reaching one is a named ending. */
+/** Limits for one `runUntil` call. Reaching one is reported as the stop reason. */
 export interface SimulationLimits {
-  /** Most events to live through: those of quiet times that are leapt over do not count. 10^9 when left out. */
+  /**
+   * Maximum number of events to execute, not counting fast-forwarded idle periods. Default: 10^9.
+   */
   readonly maxEvents?: number
-  /** Latest time when running until a predicate holds; the scenario's end when left out. */
+  /**
+   * Deadline, in microseconds, when running until a predicate holds. Default: the end of the
+   * scenario.
+   */
   readonly by?: SimTime
 }
 
-/** What a run is begun with besides its scenario. */
+/** Options for `Simulation.start`. */
 export interface SimulationOptions extends CompileOptions {
-  /** `all` keeps every packet, not only the last: for a run that is repeated to look into it. */
+  /**
+   * `all` retains every packet instead of only the most recent ones. Useful when rerunning to
+   * debug.
+   */
   readonly packets?: PacketLevel
   /**
-   * How many of its events the run keeps at least, the last ones; all when left out. It keeps fewer where they
-   * hold more than 64 million characters of text. However long it lasts, its memory is bounded then. Invariants and expectations hold it to account as always; what
-   * needs the beginning of the chronicle says that it is not kept.
+   * Minimum number of recent events to retain, which bounds the memory of a long run. Fewer are
+   * retained if they contain more than 64 million characters of text. Invariants and expectations
+   * are still checked; features that need the whole trace report that it was not retained. Default:
+   * all events.
    */
-  readonly keep?: number
+  readonly retainEvents?: number
   /**
-   * False: what is applied and planned is not remembered, and `recorded` refuses. For a run without an end
-   * that is acted upon again and again.
+   * If false, applied and scheduled actions are not retained and `toScenario` throws. Use it for
+   * unbounded runs with many actions. Default: true.
    */
   readonly keepSteps?: boolean
-  /** Invariants of one's own, checked besides those of the package. */
-  readonly invariants?: readonly Invariant<unknown, StampedEvent>[]
+  /** Custom invariants, checked in addition to the built-in ones. Default: none. */
+  readonly invariants?: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
 }
 
 /**
- * Refuses what cannot be a number of events to keep.
- *
- * @throws {SimError} SIMULATION_BAD_KEEP.
+ * @throws {SimError} SIMULATION_BAD_RETAIN_EVENTS unless the value is a non-negative integer or
+ *   infinity.
  */
-export function checkKeep(keep: number): void {
-  if (keep >= 0 && (Number.isSafeInteger(keep) || keep === Number.POSITIVE_INFINITY)) return
+export function validateRetainEvents(retainEvents: number): void {
+  if (
+    retainEvents >= 0 &&
+    (Number.isSafeInteger(retainEvents) || retainEvents === Number.POSITIVE_INFINITY)
+  )
+    return
   throwIssue({
-    code: 'SIMULATION_BAD_KEEP',
-    message: `A run cannot keep its last ${keep} events.`,
-    hint: 'Give a whole number, such as 100000, or leave `keep` out.',
+    code: 'SIMULATION_BAD_RETAIN_EVENTS',
+    message: `Invalid value for retainEvents: ${retainEvents}.`,
+    hint: 'Use a non-negative integer such as 100000, or omit the option.',
   })
 }

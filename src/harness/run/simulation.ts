@@ -7,29 +7,33 @@ import type { SimTime } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
-import type { DialOutlook } from '../../sim/network/reachability.ts'
+import type { Reachability } from '../../sim/network/reachability.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type { PlannedStep } from '../../world/runtime/config.ts'
-import { serviceOf, tokenPlaceOf } from '../../world/runtime/discovery-storage.ts'
-import type { NotFound } from '../../world/runtime/role-aliases.ts'
+import type { ScheduledStep } from '../../world/runtime/config.ts'
+import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discovery-storage.ts'
+import type { UnresolvedRole } from '../../world/runtime/role-aliases.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { MachineView, OpenPort, RunningMember } from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
 import { type EventKind, RunEvents, type RunListener } from '../../world/trace/emitter.ts'
-import type { Recorded } from '../../world/trace/event.ts'
 import { FanOut } from '../../world/trace/fan-out.ts'
-import { Packets } from '../../world/trace/packets.ts'
-import { TraceStore, type Trace } from '../../world/trace/trace-store.ts'
+import { PacketLog } from '../../world/trace/packets.ts'
+import { type Trace, TraceStore } from '../../world/trace/trace-store.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { compile, partsOf } from './compile.ts'
+import { compile, createWorldExtensions } from './compile.ts'
 import { createDiagnosisContext } from './diagnosis-context.ts'
-import { type ExpectationResult, Watch } from './expectation-monitor.ts'
-import { NameBook, type Serving } from './member-names.ts'
+import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
+import { MemberNames, type MemberUrls } from './member-names.ts'
 import { Recording } from './recording.ts'
-import { viewToken } from './registry-view.ts'
+import { readDiscoveryToken } from './registry-view.ts'
 import type { RunView } from './run-view.ts'
-import { checkKeep, type SimulationLimits, type SimulationOptions } from './simulation-options.ts'
-import { Course } from './time-control.ts'
+import {
+  type SimulationLimits,
+  type SimulationOptions,
+  validateRetainEvents,
+} from './simulation-options.ts'
+import { TimeControl } from './time-control.ts'
 
 const MAX_EVENTS = 1_000_000_000
 
@@ -37,19 +41,18 @@ interface Parts {
   readonly scenario: Scenario
   readonly options: SimulationOptions
   readonly trace: TraceStore
-  readonly packets: Packets
+  readonly packets: PacketLog
   readonly checker: Checker
-  readonly watch: Watch
-  readonly names: NameBook
+  readonly monitor: ExpectationMonitor
+  readonly names: MemberNames
   readonly recording: Recording
 }
 
 /**
- * A scenario at work: a world with its chronicle, its checks and its expectations.
+ * A running scenario: a simulated world with its trace, invariant checks and expectations.
  *
- * It can be run to a time or until a predicate holds, looked into, acted upon and forked. All times are whole
- * microseconds since its start: `seconds(30)`.
- *
+ * Run it to a time or until a predicate holds, inspect it, apply actions to it and fork it. Times
+ * are integer microseconds since the start, such as `seconds(30)`.
  * @example
  * ```ts
  * import { seconds, Simulation } from 'etcdsim'
@@ -59,11 +62,10 @@ interface Parts {
  * const leaders: (string | null)[] = []
  * run.on('raft.became-leader', ({ machine }) => leaders.push(machine))
  * run.runUntil(seconds(15))
- * run.apply({ kind: 'crash', machine: 'm1', disk: 'kept', lastsUs: seconds(2) })
+ * run.apply({ kind: 'crash', machine: 'm1', disk: 'kept', durationUs: seconds(2) })
  * run.runUntil(() => leaders.length === 2)
- *
- * const other = run.fork({ seed: 'other' }) // The same past, another future.
- * const story = run.recorded() // Runs again to this very moment.
+ * const other = run.fork({ seed: 'other' }) // Same history, different randomness from here on.
+ * const scenario = run.toScenario() // Reproduces the run up to now.
  * ```
  */
 export class Simulation implements RunView {
@@ -72,41 +74,40 @@ export class Simulation implements RunView {
   private readonly parts: Parts
   private readonly world: World
   private readonly listeners = new RunEvents()
-  private readonly course: Course
+  private readonly timeControl: TimeControl
 
   private constructor(parts: Parts, from?: Simulation) {
-    const { scenario, options, trace, packets, checker, watch, names, recording } = parts
+    const { scenario, options, trace, packets, checker, monitor, names, recording } = parts
     this.parts = parts
     this.scenario = scenario
     this.options = options
-    const sink = new FanOut([trace, checker, names, watch, this.listeners], packets)
+    const sink = new FanOut([trace, checker, names, monitor, this.listeners], packets)
     const world =
       from?.world.fork(sink, options.seed) ??
-      World.create(compile(scenario, options), sink, partsOf(options))
+      World.create(compile(scenario, options), sink, createWorldExtensions(options))
     this.world = world
     const { listeners } = this
     const isComplete = options.packets === 'all'
-    const courseParts = { world, watch, listeners, recording, view: this, isComplete }
-    this.course = new Course(courseParts, from?.course)
+    const controlParts = { world, monitor, listeners, recording, view: this, isComplete }
+    this.timeControl = new TimeControl(controlParts, from?.timeControl)
   }
 
   /**
-   * Begins a scenario: time is 0, and nothing has happened.
-   *
+   * Creates a simulation at time 0, before its first event.
    * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, INVARIANT_NAME_TAKEN, PRNG_MISSING_SEED,
-   * SIMULATION_BAD_KEEP.
+   *   SIMULATION_BAD_RETAIN_EVENTS.
    */
   static start(scenario: Scenario, options: SimulationOptions = {}): Simulation {
-    checkKeep(options.keep ?? 0)
-    const story = withSeed(scenario, options.seed)
+    validateRetainEvents(options.retainEvents ?? 0)
+    const seeded = withSeed(scenario, options.seed)
     return new Simulation({
-      scenario: story,
+      scenario: seeded,
       options,
-      trace: new TraceStore(options.keep),
-      packets: new Packets(options.packets),
+      trace: new TraceStore(options.retainEvents),
+      packets: new PacketLog(options.packets),
       checker: new Checker(startChecks(options.invariants)),
-      watch: new Watch(story.expect),
-      names: new NameBook(),
+      monitor: new ExpectationMonitor(seeded.expect),
+      names: new MemberNames(),
       recording: new Recording(options.keepSteps ?? true),
     })
   }
@@ -116,66 +117,70 @@ export class Simulation implements RunView {
     return this.world.now
   }
 
-  /** Events handled so far. */
-  get events(): number {
-    return this.world.events
+  /** Number of events handled so far. */
+  get eventCount(): number {
+    return this.world.eventCount
   }
 
-  /** What its chance is drawn from: the scenario's seed, or the one in the options. */
+  /** The PRNG seed: the one in the options, or else the scenario's. */
   get seed(): string {
     return this.world.worldConfig.seed
   }
 
-  /** Hash of the whole history so far: equal histories, equal texts. */
+  /** Hash of the whole history so far. Equal histories have equal fingerprints. */
   get fingerprint(): string {
     return this.world.fingerprint
   }
 
-  /** When the next event is due; an infinite time when nothing is pending. */
+  /** Time of the next event, or infinity if none is pending. */
   get nextEventAt(): SimTime {
     return this.world.nextEventAt
   }
 
-  /** Ports on which somebody listens now. */
-  listening(): readonly OpenPort[] {
-    return this.world.listening()
+  /** Returns the ports that currently have a listener. */
+  openPorts(): readonly OpenPort[] {
+    return this.world.openPorts()
   }
 
-  /** Everything worth telling that has happened, or the last of it (`keep`), in order. */
+  /** The recorded events in order; only the most recent ones if `retainEvents` is set. */
   get trace(): Trace {
     return this.parts.trace
   }
 
-  /** Events of these kinds so far, in order; those that are not kept any more are left out. */
-  *happened(kinds: ReadonlySet<string>): Generator<Recorded> {
+  /** Yields the retained events of the given kinds, in order. */
+  *eventsOfKind(kinds: ReadonlySet<string>): Generator<TraceRecord> {
     const { trace } = this
-    if (this.isWhole) yield* trace.of(kinds)
-    else for (const one of trace.from(trace.first)) if (kinds.has(one.event.kind)) yield one
+    if (this.isTraceComplete) yield* trace.of(kinds)
+    else
+      for (const record of trace.from(trace.first)) if (kinds.has(record.event.kind)) yield record
   }
 
-  /** Steps that looked for a leader or a follower when there was none, and what depended on them was not done. */
-  get notFound(): readonly NotFound[] {
-    return this.world.notFound
+  /** Steps that were skipped because they selected a leader or follower when there was none. */
+  get unresolvedRoles(): readonly UnresolvedRole[] {
+    return this.world.unresolvedRoles
   }
 
-  /** Whether the chronicle holds all events since the beginning. */
-  get isWhole(): boolean {
+  /** True if the trace still holds every event since the start. */
+  get isTraceComplete(): boolean {
     return this.trace.first === 1
   }
 
-  /** The last packets, 2^20 at least, or all: when, from where, where to, and what became of each. */
-  get packets(): Packets {
+  /**
+   * The most recent packets (at least 2^20, or all with `packets: 'all'`), each with its time,
+   * source, destination and outcome.
+   */
+  get packets(): PacketLog {
     return this.parts.packets
   }
 
-  /** The checks at work. */
+  /** The invariant checker. */
   get checks(): Checker {
     return this.parts.checker
   }
 
   /**
-   * Calls the listener for each event of a kind (`*`: of all kinds) from now on. What it throws is thrown by
-   * `runUntil` or `apply`, after the event is handled in full: the run can go on.
+   * Calls `listener` for every future event of a kind (`*` for all kinds). If it throws, `runUntil`
+   * or `apply` rethrows after the event is fully handled, so the run can be resumed.
    */
   on<K extends EventKind>(kind: K, listener: RunListener<K>): this {
     this.listeners.on(kind, listener)
@@ -188,43 +193,45 @@ export class Simulation implements RunView {
     return this
   }
 
-  /** Ends what `on` began. */
+  /** Removes a listener added with `on`. */
   off<K extends EventKind>(kind: K, listener: RunListener<K>): this {
     this.listeners.off(kind, listener)
     return this
   }
 
-  /** Every machine as it is now: power, processes, how they ended; in the scenario's order. */
+  /** Returns the current power state, processes and exits of each machine, in scenario order. */
   machines(): readonly MachineView[] {
     return this.world.machines()
   }
 
-  /** Every etcd that runs, by machine: role, term, log, members and keys as it knows them. */
+  /**
+   * Returns the running etcd members, ordered by machine, each with its role, term, log, member
+   * list and keys.
+   */
   members(): readonly RunningMember[] {
     return this.world.members()
   }
 
   /**
-   * What stands under a token at the discovery service; undefined without a service.
-   *
-   * @param token The scenario's own when left out.
+   * Returns the discovery registry of a token, or undefined if there is no discovery service.
+   * @param token Default: the scenario's token.
    */
   registry(token: string | null = this.scenario.token): TokenView | undefined {
     const storage = this.world.discoveryStorage()
     if (token === null || storage === undefined) return undefined
-    const { directory: above } = tokenPlaceOf(serviceOf(this.scenario.discovery))
-    const signs = this.parts.names.signsUnder(token)
-    return viewToken(storage, { token, above, now: this.now, signs })
+    const { directory: root } = getTokenLocation(discoveryServiceOf(this.scenario.discovery))
+    const registrationTimes = this.parts.names.registrationTimes(token)
+    return readDiscoveryToken(storage, { token, root, now: this.now, registrationTimes })
   }
 
-  /** Where each etcd of the machines served last, by its name. */
-  servers(): ReadonlyMap<string, Serving> {
+  /** Returns the latest client and peer URL of each member, by member name. */
+  servers(): ReadonlyMap<string, MemberUrls> {
     return this.parts.names.servers
   }
 
   /**
-   * The scenario's name of the machine on which an etcd of this name ran last; of the machine with
-   * this id when none has; the name itself when it is nobody's.
+   * Returns the machine that last ran the named member. Falls back to the machine with that machine
+   * ID, then to the name itself.
    */
   machineOf(member: string): string {
     const seen = this.parts.names.machineOf(member)
@@ -233,118 +240,120 @@ export class Simulation implements RunView {
     return machine?.name ?? member
   }
 
-  /** What a dial from a host would meet right now, seen from above: nothing is sent. */
-  reachability(from: string, target: Endpoint): DialOutlook {
+  /** Returns the outcome that a dial from host `from` would have now, without sending anything. */
+  reachability(from: string, target: Endpoint): Reachability {
     return this.world.reachability(from, target)
   }
 
-  /** What broke an invariant so far, first things first, each with its chain of causes. */
+  /** Returns the invariant violations so far, oldest first, each with the events that caused it. */
   violations(): readonly Violation[] {
     return this.parts.checker.violations
   }
 
   /**
-   * What went wrong so far: each trouble with its one cause, what follows from it, and a cure. Empty when all is
-   * well; null when the first events are not kept, without which nothing can be told.
+   * Diagnoses the problems so far, each with its cause, effects and a suggested fix. Empty if
+   * nothing is wrong; null if the start of the trace was discarded.
    */
   diagnoses(): readonly Diagnosis[] | null {
-    return this.isWhole
+    return this.isTraceComplete
       ? diagnose([...this.trace.unrepeated()], createDiagnosisContext(this))
       : null
   }
 
-  /** What became of the expectations; those still open did not hold. */
+  /** Returns the results of the expectations. Those still pending count as failed. */
   expectations(): readonly ExpectationResult[] {
-    return this.parts.watch.results(this)
+    return this.parts.monitor.results(this)
   }
 
   /**
-   * Does something from outside, as the first thing in the next microsecond: the clock goes on to it. Steps of
-   * a story stand there, too, so that `recorded` tells the same history. Several in a row share a moment.
+   * Applies an action at the start of the next microsecond and advances the clock to it. Scenario
+   * steps run at the same point, so `toScenario` reproduces the same history. Consecutive calls
+   * share one timestamp.
    *
-   * In a listener or a predicate it is only planned, and done when the event and its microsecond are over.
-   *
-   * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_BUG, WORLD_BAD_NUMBER and others about what
-   * is wrong with the intervention; nothing is done then.
+   * Inside a listener or predicate the action is only scheduled, and runs once the current
+   * microsecond is over.
+   * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_BUG, WORLD_BAD_NUMBER or another
+   *   validation error. The action is then not applied.
    */
   apply(action: Action): void {
-    this.course.apply(action)
+    this.timeControl.apply(action)
   }
 
   /**
-   * Does something from outside at a time, before everything else that happens then. What is planned for now is
-   * done as by `apply`, when time goes on.
-   *
-   * @throws {SimError} SIMULATION_BAD_TIME, and the codes of `apply`; nothing is planned then.
+   * Schedules an action at time `at`, before all other events at that time. An action scheduled for
+   * now runs as with `apply`, once time advances.
+   * @throws {SimError} SIMULATION_BAD_TIME, or the codes of `apply`. The action is then not
+   *   scheduled.
    */
-  plan(at: SimTime, action: Action): void {
-    this.course.plan(at, action)
+  schedule(at: SimTime, action: Action): void {
+    this.timeControl.schedule(at, action)
   }
 
-  /** What was applied and planned so far, besides the scenario's own steps, in this order. */
-  get actions(): readonly PlannedStep[] {
+  /** The actions applied or scheduled so far, in call order, excluding the scenario's own steps. */
+  get actions(): readonly ScheduledStep[] {
     return this.parts.recording.steps
   }
 
-  /** Whether anything was done to the run that its scenario, seed and options do not say. */
+  /** True if the scenario, seed and options are not enough to reproduce the run. */
   get hasExternalActions(): boolean {
     return this.parts.recording.hasExternalActions
   }
 
   /**
-   * This run as a story, which ends now: run again, also from a file that `serializeScenario` made, it has the same
-   * events and, when all events of this microsecond are handled (`runUntil(now)`), the same fingerprint.
+   * Returns a scenario that reproduces this run and ends now. Running it, directly or from a file
+   * written by `serializeScenario`, yields the same events. The fingerprint is also equal if all
+   * events of the current microsecond were handled (`runUntil(now)`).
    *
-   * Expectations and narration are left out: they told of a world that nobody disturbed. Bugs, programs and
-   * invariants of one's own are handed to the new run as to this one.
-   *
-   * @throws {SimError} RUN_NOT_SERIALIZABLE after `stubRandom`, after `fork` with another seed, and without `keepSteps`.
+   * Expectations and narration are omitted because they describe the run without external actions.
+   * Pass custom bugs, programs and invariants to the new run again.
+   * @throws {SimError} RUN_NOT_SERIALIZABLE after `stubRandom`, after `fork` with a different seed,
+   *   or if `keepSteps` is false.
    */
-  recorded(): Scenario {
-    return this.parts.recording.scenarioOf(this)
+  toScenario(): Scenario {
+    return this.parts.recording.toScenario(this)
   }
 
-  /** Hands out values in place of draws of a stream. */
+  /** Makes the next draws from a PRNG stream return `values`. */
   stubRandom(stream: string, values: readonly number[]): void {
     this.world.stubRandom(stream, values)
-    this.parts.recording.hinder(`its chance "${stream}" was pinned`)
+    this.parts.recording.markUnserializable(`its PRNG stream "${stream}" was stubbed`)
   }
 
   /**
-   * Runs to a time (all its events included), or until a predicate holds after an event.
-   *
-   * @param until A predicate is tried until the scenario ends. What it or a listener throws is thrown here,
-   * after the event is handled in full: the simulation can go on.
-   * @throws {SimError} SIMULATION_BAD_TIME when the time has passed or is no whole microsecond;
-   * SIMULATION_IS_RUNNING in a listener or a predicate.
+   * Runs up to and including a time, or until a predicate holds after an event.
+   * @param until A time in microseconds, or a predicate that is checked until the scenario ends.
+   *   Exceptions from the predicate or a listener are rethrown after the event is fully handled, so
+   *   the run can be resumed.
+   * @throws {SimError} SIMULATION_BAD_TIME if the time is in the past or not an integer;
+   *   SIMULATION_IS_RUNNING if called from a listener or predicate.
    */
   runUntil(
     until: SimTime | ((simulation: Simulation) => boolean),
     limits: SimulationLimits = {},
   ): StopReason {
     const { maxEvents = MAX_EVENTS, by = this.scenario.endsAt } = limits
-    const wanted = typeof until === 'number' ? until : () => until(this)
-    return this.course.runUntil(wanted, { maxEvents, by })
+    const target = typeof until === 'number' ? until : () => until(this)
+    return this.timeControl.runUntil(target, { maxEvents, by })
   }
 
   /**
-   * A copy that goes on by itself; listeners are not copied.
-   *
-   * @param options With a `seed`, chance is another one from now on: the same past, another future.
+   * Returns an independent copy of the simulation, without its listeners.
+   * @param options With a `seed`, the copy keeps the history so far and draws different random
+   *   values from now on.
    * @throws {SimError} PRNG_MISSING_SEED.
    */
   fork({ seed = this.seed }: { readonly seed?: string } = {}): Simulation {
-    const { scenario, options, trace, packets, checker, watch, names, recording } = this.parts
+    const { scenario, options, trace, packets, checker, monitor, names, recording } = this.parts
     const copies = {
       trace: trace.fork(),
       packets: packets.fork(),
       checker: checker.fork(),
-      watch: watch.fork(),
+      monitor: monitor.fork(),
       names: names.fork(),
       recording: recording.fork(),
     }
     if (seed !== this.seed) {
-      copies.recording.hinder(`it has another seed since ${formatDuration(this.now)}`)
+      copies.recording.markUnserializable(`its seed was changed at ${formatDuration(this.now)}`)
     }
     return new Simulation({ scenario, options: { ...options, seed }, ...copies }, this)
   }

@@ -4,147 +4,160 @@ import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { World } from '../../world/runtime/world.ts'
 import type { RunEvents } from '../../world/trace/emitter.ts'
-import type { Watch } from './expectation-monitor.ts'
+import type { ExpectationMonitor } from './expectation-monitor.ts'
 import { Predicate } from './predicate.ts'
 import type { Recording } from './recording.ts'
 import type { RunView } from './run-view.ts'
 
-/** What takes part while time passes. */
-export interface CourseParts {
+export interface TimeControlParts {
   readonly world: World
-  readonly watch: Watch
+  readonly monitor: ExpectationMonitor
   readonly listeners: RunEvents
   readonly recording: Recording
-  /** What expectations are judged by. */
+  /** The view against which expectations are evaluated. */
   readonly view: RunView
-  /** Whether quiet times are lived through, too: somebody wants each packet. */
+  /**
+   * If true, idle periods are simulated instead of fast-forwarded, because every packet is
+   * retained.
+   */
   readonly isComplete: boolean
 }
 
-/** Where a call of `runUntil` ends at the latest. */
-export interface CourseLimits {
+/** Limits for one `runUntil` call. */
+export interface RunUntilLimits {
   readonly maxEvents: number
-  /** For a predicate. */
+  /** Deadline when running until a predicate holds. */
   readonly by: SimTime
 }
 
 /**
- * How time passes in a run, and when something can be done to it from outside.
+ * Advances virtual time and decides when external actions run.
  *
- * A step of a story comes before everything else of its microsecond. So whatever is done while one is under
- * way waits for the next: a story can tell it then, and leads to the same history.
+ * A scenario step runs before all other events of its microsecond. An action requested partway
+ * through a microsecond therefore waits for the next one, so that it can be replayed as a step with
+ * the same history.
  */
-export class Course {
-  private readonly parts: CourseParts
-  /** Up to when it was asked to run. What is done takes a microsecond: the clock may be ahead. */
-  private asked: SimTime
-  /** As long as nothing has happened since, steps can still stand at this time. */
-  private turn: { readonly at: SimTime; readonly events: number }
+export class TimeControl {
+  private readonly parts: TimeControlParts
+  /**
+   * The time that the caller last ran to. The clock can be ahead of it, since `apply` advances by a
+   * microsecond.
+   */
+  private requestedTime: SimTime
+  /**
+   * The time and event count after the last action. More actions can share that time until another
+   * event runs.
+   */
+  private lastAction: { readonly at: SimTime; readonly events: number }
   private isRunning = false
 
-  constructor(parts: CourseParts, from?: Course) {
+  constructor(parts: TimeControlParts, from?: TimeControl) {
     this.parts = parts
-    this.asked = from?.asked ?? 0
-    this.turn = from?.turn ?? { at: 0, events: 0 }
+    this.requestedTime = from?.requestedTime ?? 0
+    this.lastAction = from?.lastAction ?? { at: 0, events: 0 }
   }
 
-  /** Runs to a time, or until a predicate holds; see `Simulation.runUntil`. */
-  runUntil(until: SimTime | (() => boolean), limits: CourseLimits): StopReason {
-    if (typeof until === 'number') checkTime(until, this.asked)
-    if (this.isRunning) refuseNested()
+  /** See `Simulation.runUntil`. */
+  runUntil(until: SimTime | (() => boolean), limits: RunUntilLimits): StopReason {
+    if (typeof until === 'number') validateTime(until, this.requestedTime)
+    if (this.isRunning) throwReentrantRun()
     const { world } = this.parts
     try {
       return this.run(typeof until === 'number' ? Math.max(until, world.now) : until, limits)
     } finally {
-      this.asked = typeof until === 'number' ? Math.min(until, world.now) : world.now
+      this.requestedTime = typeof until === 'number' ? Math.min(until, world.now) : world.now
     }
   }
 
-  /** Does something as soon as a step can stand; see `Simulation.apply`. */
-  apply(does: Action): void {
+  /** See `Simulation.apply`. */
+  apply(action: Action): void {
     const { world } = this.parts
-    const at = this.nextTurn
-    const place = this.add(at, does)
+    const at = this.nextActionAt
+    const stepIndex = this.add(at, action)
     if (this.isRunning) return
-    this.run(() => !world.isPlanned(place), { by: at, maxEvents: Number.MAX_SAFE_INTEGER })
-    this.turn = { at: world.now, events: world.events }
+    this.run(() => !world.isScheduled(stepIndex), { by: at, maxEvents: Number.MAX_SAFE_INTEGER })
+    this.lastAction = { at: world.now, events: world.eventCount }
   }
 
-  /** Does something at a time, or as soon after it as a step can stand; see `Simulation.plan`. */
-  plan(at: SimTime, does: Action): void {
-    checkTime(at, this.asked)
-    this.add(Math.max(at, this.nextTurn), does)
+  /** See `Simulation.schedule`. */
+  schedule(at: SimTime, action: Action): void {
+    validateTime(at, this.requestedTime)
+    this.add(Math.max(at, this.nextActionAt), action)
   }
 
-  private get nextTurn(): SimTime {
-    const { now, events } = this.parts.world
-    return this.turn.at === now && this.turn.events === events ? now : now + 1
+  private get nextActionAt(): SimTime {
+    const { now, eventCount } = this.parts.world
+    return this.lastAction.at === now && this.lastAction.events === eventCount ? now : now + 1
   }
 
-  private add(at: SimTime, does: Action): number {
-    const place = this.parts.world.plan(at, does)
-    this.parts.recording.add({ at, does })
-    return place
+  private add(at: SimTime, action: Action): number {
+    const stepIndex = this.parts.world.schedule(at, action)
+    this.parts.recording.add({ at, action })
+    return stepIndex
   }
 
-  private run(until: SimTime | (() => boolean), { maxEvents, by }: CourseLimits): StopReason {
-    const { world, watch, listeners, view } = this.parts
+  private run(until: SimTime | (() => boolean), { maxEvents, by }: RunUntilLimits): StopReason {
+    const { world, monitor, listeners, view } = this.parts
     const last = typeof until === 'number' ? until : Math.max(world.now, by)
-    const wanted = typeof until === 'number' ? undefined : new Predicate(until)
-    const { events: before, eventsLived } = world
-    const mostLived = eventsLived + maxEvents
+    const predicate = typeof until === 'number' ? undefined : new Predicate(until)
+    const { eventCount: before, executedEventCount: executed } = world
+    const maxExecuted = executed + maxEvents
     this.isRunning = true
     try {
       for (;;) {
-        const moment = watch.nextMoment(world.now)
-        const next = moment === undefined ? last : Math.min(moment, last)
-        const end = this.stretch(next, mostLived - world.eventsLived, wanted)
+        const checkAt = monitor.nextCheckAt(world.now)
+        const next = checkAt === undefined ? last : Math.min(checkAt, last)
+        const end = this.runSegment(next, maxExecuted - world.executedEventCount, predicate)
         listeners.rethrow()
-        wanted?.rethrow()
-        const events = world.events - before
+        predicate?.rethrow()
+        const events = world.eventCount - before
         const isOver = end.kind === 'time-reached' || end.kind === 'idle'
-        watch.look(end.at, view, isOver)
-        if (end.kind === 'budget-spent' || (isOver && end.at >= last)) {
+        monitor.evaluate(end.at, view, isOver)
+        if (end.kind === 'max-events' || (isOver && end.at >= last)) {
           return { kind: end.kind, at: end.at, events }
         }
-        if (wanted?.holds() === true) return { kind: 'condition-met', at: end.at, events }
-        wanted?.rethrow()
+        if (predicate?.holds() === true) return { kind: 'condition-met', at: end.at, events }
+        predicate?.rethrow()
       }
     } finally {
       this.isRunning = false
     }
   }
 
-  /** Runs until a time, or until an expectation, the predicate or a listener's error ends it. */
-  private stretch(by: SimTime, maxEvents: number, wanted: Predicate | undefined): StopReason {
-    const { world, watch, listeners, isComplete } = this.parts
-    if (!watch.isWatching && wanted === undefined && !listeners.isUsed) {
+  /**
+   * Runs until `by`, or until an expectation needs evaluating, the predicate holds or a listener
+   * throws.
+   */
+  private runSegment(by: SimTime, maxEvents: number, predicate: Predicate | undefined): StopReason {
+    const { world, monitor, listeners, isComplete } = this.parts
+    if (!monitor.needsEveryEvent && predicate === undefined && !listeners.isUsed) {
       return world.runUntil(by, { maxEvents, isComplete })
     }
     const stops = () =>
-      watch.isDue ||
+      monitor.isDue ||
       listeners.hasThrown ||
-      (wanted !== undefined && (wanted.holds() || wanted.failed))
-    if (wanted !== undefined) return world.runUntil(stops, { maxEvents, isComplete, by })
-    // Quiet times are leapt over, but for what an expectation counts or a listener wants to see happen.
-    const mayEnd = (kind: string) => watch.isAbout(kind) || listeners.wants(kind)
+      (predicate !== undefined && (predicate.holds() || predicate.failed))
+    if (predicate !== undefined) return world.runUntil(stops, { maxEvents, isComplete, by })
+    // Idle periods are fast-forwarded unless they contain events that an expectation or a listener
+    // needs.
+    const mayEnd = (kind: string) => monitor.countsKind(kind) || listeners.hasListener(kind)
     return world.runUntil(stops, { maxEvents, isComplete, by, mayEnd })
   }
 }
 
-function checkTime(time: SimTime, now: SimTime): void {
+function validateTime(time: SimTime, now: SimTime): void {
   if (Number.isSafeInteger(time) && time >= now) return
   throwIssue({
     code: 'SIMULATION_BAD_TIME',
-    message: `The time ${time} is no whole microsecond from now (${now}) on.`,
-    hint: 'Give a time to come, such as seconds(40).',
+    message: `Invalid time ${time}: expected integer microseconds, no earlier than now (${now}).`,
+    hint: 'Use a future time, such as seconds(40).',
   })
 }
 
-function refuseNested(): never {
+function throwReentrantRun(): never {
   return throwIssue({
     code: 'SIMULATION_IS_RUNNING',
-    message: 'A listener or a predicate is called while time passes, and cannot let it pass.',
-    hint: 'Use `plan` there, or run a `fork()`.',
+    message: 'Cannot advance time from inside a listener or predicate.',
+    hint: 'Use `schedule` instead, or run a `fork()`.',
   })
 }

@@ -2,35 +2,35 @@ import type { SimTime } from '../../base/time.ts'
 import type { MachineConfig } from '../../world/runtime/config.ts'
 import type { ScenarioStep } from './scenario.ts'
 
-/** A machine comes back with other addresses. */
-export interface Move {
+/** A boot or reboot after which a machine has different addresses. */
+export interface AddressChange {
   readonly at: SimTime
   readonly machine: string
   readonly change: Partial<MachineConfig>
 }
 
-/** Every move of these steps, by time; of one time, in the order of the steps. */
-export function movesIn(steps: readonly ScenarioStep[]): readonly Move[] {
-  const moves = steps.flatMap(({ at, does }) =>
-    does.flatMap((done): readonly Move[] => {
-      if (done.kind !== 'boot' && done.kind !== 'reboot') return []
-      const { userData: _, ...change } = done.change ?? {}
-      return Object.keys(change).length === 0 ? [] : [{ at, machine: done.machine, change }]
+/** Returns the address changes in `steps`, ordered by time and then by step order. */
+export function findAddressChanges(steps: readonly ScenarioStep[]): readonly AddressChange[] {
+  const changes = steps.flatMap(({ at, actions }) =>
+    actions.flatMap((action): readonly AddressChange[] => {
+      if (action.kind !== 'boot' && action.kind !== 'reboot') return []
+      const { userData: _, ...change } = action.change ?? {}
+      return Object.keys(change).length === 0 ? [] : [{ at, machine: action.machine, change }]
     }),
   )
-  return moves.sort((a, b) => a.at - b.at)
+  return changes.sort((a, b) => a.at - b.at)
 }
 
-/** Machines by name as they are after the moves up to a time: what steps call by name is there. */
-export function machinesAt(
+/** Returns the machines by name, with all address changes up to and including `at` applied. */
+export function applyAddressChanges(
   machines: ReadonlyMap<string, MachineConfig>,
-  moves: readonly Move[],
+  changes: readonly AddressChange[],
   at: SimTime,
 ): ReadonlyMap<string, MachineConfig> {
-  const placed = new Map(machines)
-  for (const { machine: name, change } of moves.filter((move) => move.at <= at)) {
-    const machine = placed.get(name)
-    if (machine !== undefined) placed.set(name, { ...machine, ...change })
+  const updated = new Map(machines)
+  for (const { machine: name, change } of changes.filter((candidate) => candidate.at <= at)) {
+    const machine = updated.get(name)
+    if (machine !== undefined) updated.set(name, { ...machine, ...change })
   }
-  return placed
+  return updated
 }

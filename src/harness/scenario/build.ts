@@ -1,66 +1,69 @@
 import { SimError } from '../../base/errors.ts'
-import type { Path, ScenarioIssue } from './issues.ts'
-import { knownNames } from './known-names.ts'
-import { readValue } from './read-value.ts'
+import type { DocumentPath, ScenarioIssue } from './issues.ts'
+import { getRegistryNames } from './registry-names.ts'
 import type { Scenario } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
+import { validateScenario } from './validate.ts'
 
-/** What a scenario built in TypeScript may lean on. */
+/** Options for {@link scenario}. */
 export interface BuildOptions {
-  /** Text of a user-data file; without it, user-data must be given as text. */
+  /**
+   * Returns the text of a user-data file, or undefined if it is missing. Without it, user-data must
+   * be inline.
+   */
   readonly read?: (path: string) => string | undefined
 }
 
 /**
- * Builds a scenario from the value that a scenario file holds, with the same checks.
+ * Builds and validates a scenario from an object with the same structure as a scenario file.
  *
- * @throws {SimError} codes `SCENARIO_*`, all mistakes at once; places are written as
+ * @throws {SimError} with all `SCENARIO_*` issues found. Each message starts with a path such as
  * `steps[2].do.put.key`.
  *
  * @example
  * ```ts
  * import { scenario } from 'etcdsim'
  *
- * const story = scenario({
- *   title: 'One member, and a power cut',
- *   edition: '3.4',
+ * const powerLoss = scenario({
+ *   title: 'One member loses power',
+ *   'etcd-version': '3.4',
  *   seed: '1',
  *   machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', bare: true }],
  *   steps: [
  *     { at: '0s', do: { start: { machine: 'm1' } } },
  *     { at: '10s', do: { crash: 'm1' } },
  *   ],
- *   ends: '20s',
+ *   duration: '20s',
  * })
  * ```
  */
 export function scenario(input: ScenarioInput, options: BuildOptions = {}): Scenario {
-  const read = readValue(input, {
+  const result = validateScenario(input, {
     file: null,
     read: options.read ?? (() => undefined),
-    placeOf: () => null,
-    known: knownNames(),
+    locate: () => null,
+    known: getRegistryNames(),
   })
-  if (read.kind === 'problems') throw refusal(read.problems)
-  return read.scenario
+  if (result.kind === 'invalid') throw toSimError(result.errors)
+  return result.scenario
 }
 
-function refusal(problems: readonly ScenarioIssue[]): SimError {
+function toSimError(errors: readonly ScenarioIssue[]): SimError {
   return new SimError(
-    problems.map(({ path, target: _, ...issue }) => ({
+    errors.map(({ path, target: _, ...issue }) => ({
       ...issue,
-      message: `${placeOf(path)}: ${issue.message}`,
+      message: `${formatPath(path)}: ${issue.message}`,
     })),
   )
 }
 
-function accessOf(key: string | number): string {
+function formatAccessor(key: string | number): string {
   if (typeof key === 'number') return `[${key}]`
   return /^[A-Za-z_$][\w$]*$/.test(key) ? `.${key}` : `['${key}']`
 }
 
-/** A path as TypeScript writes it: `steps[2].do.put`. */
-function placeOf(path: Path): string {
-  const text = path.map(accessOf).join('')
+/** Formats a path as a TypeScript expression: `steps[2].do.put`. */
+function formatPath(path: DocumentPath): string {
+  const text = path.map(formatAccessor).join('')
   return text === '' ? 'scenario' : text.replace(/^\./, '')
 }

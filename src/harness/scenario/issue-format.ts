@@ -1,26 +1,25 @@
-import { nearestName } from '../../base/text/suggest.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 
-/** A name that is none, and those that are. */
-export interface Named {
+/** An unrecognized name and the valid alternatives. */
+export interface UnknownName {
   readonly name: string
   readonly known: readonly string[]
 }
 
-/** Names in a sentence. */
-export const listed = (names: readonly string[]): string =>
+export const formatList = (names: readonly string[]): string =>
   names.length === 0 ? 'none' : names.join(', ')
 
-/** The nearest name, then what else can be done. */
-export const suggest = (named: Named, otherwise: string): string => {
-  const close = nearestName(named.name, named.known)
-  return close === undefined ? otherwise : `Did you mean "${close}"? ${otherwise}`
+/** Prefixes `hint` with the closest valid name, if one is similar enough. */
+export const withSuggestion = (unknown: UnknownName, hint: string): string => {
+  const closest = findClosestName(unknown.name, unknown.known)
+  return closest === undefined ? hint : `Did you mean "${closest}"? ${hint}`
 }
 
-/** What is said about a mistake, by what is known of it. */
-export interface Words<D> {
+/** Builds the message and hint of one issue code from its data. */
+export interface IssueTemplate<D> {
   readonly message: (data: D) => string
   readonly hint: (data: D) => string
 }
 
-/** Gives the words of one mistake their type. */
-export const words = <D>(entry: Words<D>): Words<D> => entry
+/** Identity function that fixes the data type of an issue template. */
+export const defineIssue = <D>(entry: IssueTemplate<D>): IssueTemplate<D> => entry

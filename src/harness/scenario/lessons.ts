@@ -1,15 +1,18 @@
-/** Some stories that belong together, in the order in which they are best read. */
+/** A group of related scenarios, in the recommended reading order. */
 export interface Lesson {
   readonly title: string
-  /** Names of packaged stories. */
-  readonly stories: readonly string[]
+  /** Names of built-in scenarios. */
+  readonly scenarios: readonly string[]
 }
 
-/** The way through the packaged stories. Lessons 1 to 5 play with etcd 0.4, all but one story; 6 to 8 with 3.4. */
+/**
+ * The curriculum of built-in scenarios. Lessons 1 to 5 use etcd 0.4 (except for one scenario), and
+ * lessons 6 to 8 use etcd 3.4.
+ */
 export const LESSONS: readonly Lesson[] = [
   {
-    title: 'Machines find each other',
-    stories: [
+    title: 'Bootstrapping with discovery',
+    scenarios: [
       'new-cluster',
       'racing-for-a-token',
       'late-joiner',
@@ -18,8 +21,8 @@ export const LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'One leader, one order of writes',
-    stories: [
+    title: 'Leader election, replication and quorum',
+    scenarios: [
       'one-write',
       'reboot-follower',
       'reboot-leader',
@@ -31,8 +34,8 @@ export const LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'A token is for one cluster, once',
-    stories: [
+    title: 'Stale tokens and split-brain',
+    scenarios: [
       'ttl-expiry',
       'dead-cluster',
       'stale-token',
@@ -43,10 +46,10 @@ export const LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'Why etcd does not even start',
-    stories: [
+    title: 'Why etcd fails to start',
+    scenarios: [
       'invalid-cloud-config',
-      'cloud-config-mistakes',
+      'cloud-config-errors',
       'token-placeholder',
       'no-private-address',
       'datasource-order',
@@ -56,8 +59,8 @@ export const LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'Addresses and firewalls',
-    stories: [
+    title: 'Peer addresses and firewalls',
+    scenarios: [
       'firewall',
       'wrong-peer-address-first',
       'wrong-peer-address-second',
@@ -68,8 +71,8 @@ export const LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'The same with etcd 3.4',
-    stories: [
+    title: 'Discovery and Raft in etcd 3.4',
+    scenarios: [
       'new-cluster-v2-discovery',
       'half-bootstrap',
       'fourth-machine-becomes-proxy',
@@ -81,8 +84,8 @@ export const LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'Change the members, survive the worst',
-    stories: [
+    title: 'Membership changes and disaster recovery',
+    scenarios: [
       'replace-a-dead-member',
       'reconfigure-by-discovery',
       'promote-a-proxy',
@@ -94,8 +97,8 @@ export const LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'Write programs that use etcd',
-    stories: [
+    title: 'Writing applications on etcd',
+    scenarios: [
       'two-counters',
       'timed-out-and-stored',
       'stale-read',
@@ -108,8 +111,8 @@ export const LESSONS: readonly Lesson[] = [
   },
 ]
 
-/** For half an hour. */
-export const SHORT_WAY: readonly string[] = [
+/** A selection of scenarios that takes about half an hour to read. */
+export const QUICK_TOUR: readonly string[] = [
   'new-cluster',
   'one-write',
   'leader-partition',
@@ -120,8 +123,8 @@ export const SHORT_WAY: readonly string[] = [
   'paused-lock-holder',
 ]
 
-/** Stories that are tests rather than lessons, with the lesson's story that tells the same. */
-const DOUBLES: ReadonlyMap<string, string> = new Map([
+/** Maps scenarios that are mainly tests to the lesson scenario on the same topic. */
+const RELATED_LESSON_SCENARIOS: ReadonlyMap<string, string> = new Map([
   ['stale-token-refused', 'stale-token'],
   ['stale-peers-are-harmless', 'late-joiner'],
   ['late-joiner-v2-discovery', 'fourth-machine-becomes-proxy'],
@@ -134,21 +137,26 @@ const DOUBLES: ReadonlyMap<string, string> = new Map([
   ['ttl-without-quorum', 'quorum-lost'],
 ])
 
-/** Stories that tell the same of etcd 0.4 and 3.4. */
-const TWINS: readonly (readonly string[])[] = [
+/** Pairs of scenarios that show the same situation in etcd 0.4 and 3.4. */
+const VERSION_PAIRS: readonly (readonly string[])[] = [
   ['new-cluster', 'new-cluster-v2-discovery'],
   ['late-joiner', 'fourth-machine-becomes-proxy'],
   ['leader-partition', 'leader-partition-3'],
   ['stale-token', 'stale-token-v2-discovery'],
 ]
 
-/** The story that tells the same in the other edition; undefined where there is none. */
-export const twinOf = (name: string): string | undefined =>
-  TWINS.find((twins) => twins.includes(name))?.find((twin) => twin !== name)
+/**
+ * Returns the scenario that shows the same situation in the other etcd version, if there is one.
+ */
+export const findVersionCounterpart = (name: string): string | undefined =>
+  VERSION_PAIRS.find((pair) => pair.includes(name))?.find((candidate) => candidate !== name)
 
-/** The story to read after one; undefined after the last and for a story that is not on the way. */
-export function storyAfter(name: string): string | undefined {
-  const way = LESSONS.flatMap(({ stories }) => stories)
-  const position = way.indexOf(name)
-  return position < 0 ? DOUBLES.get(name) : way[position + 1]
+/**
+ * Returns the scenario to read next. Returns undefined for the last scenario of the lessons and for
+ * scenarios unrelated to them.
+ */
+export function findNextScenario(name: string): string | undefined {
+  const order = LESSONS.flatMap(({ scenarios }) => scenarios)
+  const index = order.indexOf(name)
+  return index < 0 ? RELATED_LESSON_SCENARIOS.get(name) : order[index + 1]
 }

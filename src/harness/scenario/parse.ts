@@ -1,76 +1,101 @@
 import { type Issue, SimError } from '../../base/errors.ts'
-import { issueAt, type SourceText, sourceText } from '../../base/text/source.ts'
-import { parseYaml, plainValue, spanAt, type YamlNode } from '../../base/text/yaml.ts'
-import type { Path, ScenarioIssue } from './issues.ts'
-import { knownNames } from './known-names.ts'
-import { readValue } from './read-value.ts'
-import type { Place, Scenario } from './scenario.ts'
-import { adviceFor } from './warnings.ts'
+import { createSourceText, issueAt, type SourceText } from '../../base/text/source.ts'
+import { parseYaml, spanAt, toPlainValue, type YamlNode } from '../../base/text/yaml.ts'
+import type { DocumentPath, ScenarioIssue } from './issues.ts'
+import { getRegistryNames } from './registry-names.ts'
+import type { Scenario, SourceLocation } from './scenario.ts'
+import {
+  createConflictErrors,
+  createDeprecationWarnings,
+  upgradeScenario,
+} from './upgrade-legacy.ts'
+import { validateScenario } from './validate.ts'
+import { findScenarioWarnings } from './warnings.ts'
 
-/** Where the text of a scenario comes from. */
+/** Options for {@link parseScenario}. */
 export interface ParseOptions {
-  /** As the person named it; for messages and for the scenario's name. */
+  /** File name used in error messages. Its base name becomes the scenario's name. */
   readonly file: string
-  /** Text of a file by its path from the scenario's folder; undefined when it cannot be read. */
+  /**
+   * Returns the text of a file, given its path relative to the scenario file, or undefined if it
+   * cannot be read.
+   */
   readonly read: (path: string) => string | undefined
   /**
-   * Bytes of a file by its path from the scenario's folder, one character each; undefined when it
-   * cannot be read. The text in UTF-8 when left out.
+   * Like `read`, but returns the raw bytes, one character per byte. Default: the result of `read`,
+   * encoded as UTF-8.
    */
   readonly readBytes?: (path: string) => string | undefined
 }
 
 /**
- * Reads the text of a scenario file; `loadScenario` of `etcdsim/node` reads the file itself. All mistakes come at
- * once, in the order of the file.
+ * Parses and validates the text of a scenario file. To load a file from disk, use `loadScenario`
+ * from `etcdsim/node`. Deprecated key names are accepted.
  *
- * @throws {SimError} codes `TEXT_*`, `YAML_*` and `SCENARIO_*`.
+ * @throws {SimError} with all `TEXT_*`, `YAML_*` or `SCENARIO_*` issues found, in file order.
  */
 export function parseScenario(text: string, options: ParseOptions): Scenario {
-  return readScenario(text, options).scenario
+  return parseScenarioWithWarnings(text, options).scenario
 }
 
-/** A scenario, and what its writer should look at again. */
-export interface ReadScenario {
+export interface ParsedScenario {
   readonly scenario: Scenario
-  /** In the order of the file. */
+  /** In file order. */
   readonly warnings: readonly Issue[]
 }
 
 /**
- * The same with warnings.
+ * Like {@link parseScenario}, but also returns warnings.
  *
- * @throws {SimError} as `parseScenario`.
+ * @throws {SimError} as `parseScenario` does.
  */
-export function readScenario(text: string, options: ParseOptions): ReadScenario {
-  const source = sourceText(options.file, withoutByteOrderMark(text))
-  const { document, issues } = parseYaml(source)
+export function parseScenarioWithWarnings(text: string, options: ParseOptions): ParsedScenario {
+  const source = createSourceText(options.file, stripByteOrderMark(text))
+  const { document: original, issues } = parseYaml(source)
   if (issues.length > 0) throw new SimError(issues)
-  const placeOf = (path: Path): Place => ({ file: options.file, ...placeIn(document, path) })
-  const read = readValue(plainValue(document), { ...options, placeOf, known: knownNames() })
-  if (read.kind === 'problems') throw new SimError(locate(source, document, read.problems))
-  const { scenario } = read
-  const warnings = locate(source, document, read.warnings)
-  return { scenario, warnings: [...warnings, ...adviceFor(options.file, scenario)] }
+  const { upgraded, renamed, conflicts } = upgradeScenario(original)
+  const locate = (path: DocumentPath): SourceLocation => ({
+    file: options.file,
+    ...findLineAndColumn(upgraded, path),
+  })
+  const result = validateScenario(toPlainValue(upgraded), {
+    ...options,
+    locate,
+    known: getRegistryNames(),
+  })
+  if (result.kind === 'invalid' || conflicts.length > 0) {
+    const others = result.kind === 'invalid' ? result.errors : []
+    const errors = [...createConflictErrors(conflicts, null), ...others]
+    throw new SimError(locateIssues(source, upgraded, errors))
+  }
+  const { scenario } = result
+  const warnings = locateIssues(source, upgraded, [
+    ...createDeprecationWarnings(renamed, null),
+    ...result.warnings,
+  ])
+  return { scenario, warnings: [...warnings, ...findScenarioWarnings(options.file, scenario)] }
 }
 
-/** Some editors begin a file with a mark; nobody sees it, and it has no column. */
-export const withoutByteOrderMark = (text: string): string => text.replace(/^\ufeff/, '')
+/** Some editors write a BOM. It is invisible, so it must not count as a column. */
+export const stripByteOrderMark = (text: string): string => text.replace(/^\ufeff/, '')
 
-function placeIn(document: YamlNode, path: Path): { line: number; column: number } {
+function findLineAndColumn(
+  document: YamlNode,
+  path: DocumentPath,
+): { line: number; column: number } {
   const { line, column } = spanAt(document, path)
   return { line, column }
 }
 
-/** Mistakes at their places, from the top of the file to its end, each once. */
-export function locate(
+/** Adds a line and column to each issue, and sorts the issues in file order. */
+export function locateIssues(
   source: SourceText,
   document: YamlNode,
-  problems: readonly ScenarioIssue[],
+  issues: readonly ScenarioIssue[],
 ): readonly Issue[] {
-  const placed = problems.map(({ path, target, ...issue }) => {
+  const located = issues.map(({ path, target, ...issue }) => {
     const { line, column } = spanAt(document, path, target)
     return issueAt(source, { line, column }, issue)
   })
-  return placed.sort((a, b) => (a.line ?? 0) - (b.line ?? 0) || (a.column ?? 0) - (b.column ?? 0))
+  return located.sort((a, b) => (a.line ?? 0) - (b.line ?? 0) || (a.column ?? 0) - (b.column ?? 0))
 }

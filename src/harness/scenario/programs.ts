@@ -1,27 +1,34 @@
 import type { Action } from '../../world/runtime/action.ts'
 import type { MachineConfig } from '../../world/runtime/config.ts'
 
-/** Which programs a scenario can start. */
-export interface StartedPrograms {
-  /** Names for a message, sorted. */
+/** The programs that a scenario may start, used to validate `exit-code` assertions. */
+export interface StartablePrograms {
+  /** Sorted names to suggest in error messages. */
   readonly known: readonly string[]
-  /** Whether a step or a unit can start a program of this name. */
   readonly mayRun: (name: string) => boolean
 }
 
-/** Run for steps, on every machine. */
-const OF_STEPS = ['curl', 'etcd', 'etcdctl', 'member', 'relay']
-/** Run by units that come with CoreOS or Flatcar, and are of interest: `systemd/shipped-units.ts`. */
-const OF_UNITS = ['coreos-cloudinit', 'coreos-metadata', 'etcd2', 'fleetd', 'locksmithd']
+/** Programs that steps run. They are available on every machine. */
+const STEP_PROGRAMS = ['curl', 'etcd', 'etcdctl', 'member', 'relay']
+/**
+ * Programs run by the CoreOS and Flatcar units in `systemd/shipped-units.ts` that are worth
+ * asserting on.
+ */
+const UNIT_PROGRAMS = ['coreos-cloudinit', 'coreos-metadata', 'etcd2', 'fleetd', 'locksmithd']
 
-/** The programs of steps and of the machines' units; a unit can name any program in its user-data. */
-export function programsOf(
+/**
+ * Collects the programs of steps and units. Any name that occurs in user-data may be started by a
+ * unit.
+ */
+export function findStartablePrograms(
   machines: readonly MachineConfig[],
-  does: readonly Action[],
-): StartedPrograms {
-  const started = does.flatMap((done) => (done.kind === 'start' ? [done.program] : []))
+  actions: readonly Action[],
+): StartablePrograms {
+  const started = actions.flatMap((action) => (action.kind === 'start' ? [action.program] : []))
   const hasUnits = machines.some(({ bare }) => !bare)
-  const known = [...new Set([...OF_STEPS, ...(hasUnits ? OF_UNITS : []), ...started])].sort()
+  const known = [
+    ...new Set([...STEP_PROGRAMS, ...(hasUnits ? UNIT_PROGRAMS : []), ...started]),
+  ].sort()
   const documents = machines.flatMap(({ userData, datasources = [] }) => [
     userData ?? '',
     ...datasources.map((source) => source.userData ?? ''),

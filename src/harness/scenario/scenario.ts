@@ -1,140 +1,164 @@
-import type { Story } from '../../analysis/render/narration.ts'
+// Scenarios: the machines, timed steps, expectations and narration of one simulation.
+//
+// `schema.ts` defines the file format with zod, and `steps/` defines each step type. `parse.ts`
+// reads YAML, upgrades deprecated names (`legacy-names.ts`) and calls `validate.ts`, which checks
+// the schema and then runs `resolve/` to check references and convert durations. `build.ts` does
+// the same for a TypeScript object. The result is the `Scenario` declared here. `serialize.ts`
+// converts it back to YAML, and `issues.ts` holds the error messages.
+
+import type { Narration } from '../../analysis/render/narration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type {
-  DiscoveryConfig,
-  MachineConfig,
-  NetworkConfig,
-} from '../../world/runtime/config.ts'
+import type { DiscoveryConfig, MachineConfig, NetworkConfig } from '../../world/runtime/config.ts'
 import type { EventPattern } from '../../world/trace/pattern.ts'
 
-/** A scenario with every name checked and every time in whole microseconds: plain data. */
+/** A validated scenario. It is plain data, and all times are in whole microseconds. */
 export interface Scenario {
-  /** Short name, as a command takes it: the file's name without folder and ending. */
+  /** The file name without directory and extension, or the title if there is no file. */
   readonly name: string
-  /** File as the person named it; null when the scenario was built in TypeScript. */
+  /** The file path as the user gave it. Null if the scenario was built in TypeScript. */
   readonly file: string | null
+  /** A one-line title. */
   readonly title: string
-  /** Where the story is told, e.g. a document and its section; null when nowhere. */
+  /** The document and section that the scenario is based on, or null. */
   readonly source: string | null
-  readonly edition: EtcdVersion
-  /** Any text; never empty. */
+  /** The etcd version that the machines run. */
+  readonly etcdVersion: EtcdVersion
+  /** Any non-empty string. */
   readonly seed: string
-  /** False: chance decides whether it goes as expected, and only its own seed is known to do so. */
-  readonly anySeed: boolean
-  /** Why it is known to fail, such as "issue 123"; null when it should pass. */
-  readonly fails: string | null
-  /** Wall-clock time of the start of the run, in microseconds since 1970. */
+  /**
+   * True if the outcome depends on randomness, so the scenario is only known to pass with its own
+   * seed.
+   */
+  readonly fixedSeed: boolean
+  /** The reason it is expected to fail, such as "issue 123". Null if it should pass. */
+  readonly expectedFailure: string | null
+  /** Simulated wall-clock time at the start of the run, in microseconds since the Unix epoch. */
   readonly startUs: number
+  /** Latencies, timings and initial firewall rules. */
   readonly network: NetworkConfig
-  /** Null when the world has no discovery service. */
+  /** Null if there is no discovery service. */
   readonly discovery: DiscoveryConfig | null
-  /** Token of `discovery.url`: what expectations about the registry mean; null without one. */
+  /**
+   * The token of `discovery.url`, which `registry` assertions refer to. Null without a discovery
+   * service.
+   */
   readonly token: string | null
+  /** In declaration order. */
   readonly machines: readonly MachineConfig[]
-  /** By time, then by place in the file. */
+  /** Ordered by time, then by file order. */
   readonly steps: readonly ScenarioStep[]
-  /** Bug switches that are on from the start. */
+  /** Names of the bugs that are injected from the start. */
   readonly bugs: readonly string[]
+  /** The expectations, in file order. */
   readonly expect: readonly Expectation[]
-  readonly story: Story
+  /** The text shown in walkthroughs. */
+  readonly narration: Narration
+  /** Virtual time at which the run ends, in microseconds. */
   readonly endsAt: SimTime
-  /** Present where the seed decides what happens, too: another seed has other steps. */
-  readonly storm?: FuzzOptions
+  /** Set if the steps were generated from the seed, so that another seed produces other steps. */
+  readonly fuzz?: FuzzOptions
 }
 
-/** What is done at one moment: a line of `steps`; several interventions when it lists machines. */
+/** One item of `steps`. It has several actions if it lists several machines. */
 export interface ScenarioStep {
   readonly at: SimTime
-  readonly does: readonly Action[]
+  readonly actions: readonly Action[]
 }
 
-/** A place in a scenario file, counted from 1. */
-export interface Place {
+/** A location in a scenario file. Lines and columns start at 1. */
+export interface SourceLocation {
   readonly file: string
   readonly line: number
   readonly column: number
 }
 
-/** When a claim must hold. Bounds are included. */
-export type Moment =
-  /** At some moment not later than `until`. */
+/** When the assertions of an expectation must hold. Bounds are inclusive. */
+export type Timing =
+  /** At some time up to `until`. */
   | { readonly kind: 'by'; readonly until: SimTime }
-  /** After all events of that time. */
+  /** After all events at that time have been processed. */
   | { readonly kind: 'at'; readonly at: SimTime }
   | { readonly kind: 'always'; readonly from: SimTime; readonly until: SimTime }
   | { readonly kind: 'never'; readonly from: SimTime; readonly until: SimTime }
 
-/** One line of `expect`: all claims must hold at the same moment. */
+/** One item of `expect`. All its assertions must hold at the same time. */
 export interface Expectation {
-  readonly moment: Moment
-  readonly claims: readonly Claim[]
-  /** The line as a person would say it, for reports. */
+  readonly timing: Timing
+  readonly assertions: readonly Assertion[]
+  /** The expectation as one line of YAML, for reports. */
   readonly text: string
-  /** Null when the scenario was built in TypeScript. */
-  readonly place: Place | null
+  /** Null if the scenario was built in TypeScript. */
+  readonly location: SourceLocation | null
 }
 
-/** Something that is true or false of a run at a moment. Machines are named as in the scenario. */
-export type Claim =
-  /** This machine ("any": some machine) leads and nobody leads a later term; null: nobody leads. */
+/**
+ * A condition on the state or history of a run. Machines are identified by their scenario names.
+ */
+export type Assertion =
+  /**
+   * The machine is the leader of the highest term. "any" accepts any machine; null asserts that
+   * there is no leader.
+   */
   | { readonly kind: 'leader'; readonly machine: string | null }
-  /** Exactly these machines call themselves leader, in any order. */
+  /** Exactly these machines consider themselves leader, in any order. */
   | { readonly kind: 'leaders'; readonly machines: readonly string[] }
-  /** Each of these follows a leader. */
+  /** Each of these machines is a follower with a known leader. */
   | { readonly kind: 'followers'; readonly machines: readonly string[] }
-  /** Exactly these are members as `on` knows it; null: as the leader knows it. */
+  /** The member list on machine `on` (null: on the leader) has exactly these machines. */
   | { readonly kind: 'members'; readonly machines: readonly string[]; readonly on: string | null }
-  /** Exactly these machines are listed under the token. */
+  /** Exactly these machines are registered under the discovery token. */
   | { readonly kind: 'registry'; readonly machines: readonly string[] }
-  /** Whether the token's `_state` is recorded. */
-  | { readonly kind: 'state'; readonly isRecorded: boolean }
-  /** A line of a journal contains the text, or has a part that the regular expression matches. */
+  /** Whether the discovery token's `_state` key exists. */
+  | { readonly kind: 'state'; readonly exists: boolean }
+  /** A journal line contains the string or matches the regular expression. */
   | {
       readonly kind: 'journal'
       readonly on: string | null
       readonly source: string | null
-      readonly wanted: { readonly contains: string } | { readonly matches: string }
+      readonly matcher: { readonly contains: string } | { readonly matches: string }
     }
-  /** A process of this program ended by itself with the code. */
+  /** A process of the program exited with this code. */
   | {
       readonly kind: 'exit'
       readonly on: string | null
       readonly program: string
       readonly code: number
     }
-  | ResponseClaim
-  | CommandClaim
-  /** A key's value in one machine's own store; null: there is no such key. */
+  | ResponseAssertion
+  | CommandAssertion
+  /**
+   * The key has this value in one machine's local store. Null asserts that the key does not exist.
+   */
   | {
       readonly kind: 'store'
       readonly on: string
       readonly key: string
       readonly value: string | null
     }
-  /** The invariant was broken; such a violation does not fail the run. */
+  /** The invariant was violated. An expected violation does not fail the run. */
   | { readonly kind: 'violated'; readonly invariant: string }
-  /** The invariant was not broken. */
-  | { readonly kind: 'kept'; readonly invariant: string }
+  /** The invariant was not violated. */
+  | { readonly kind: 'holds'; readonly invariant: string }
   | { readonly kind: 'diagnosed'; readonly name: string; readonly on: string | null }
-  /** All answers that clients had so far could come from one key space, or not. Edition 3.4 only. */
-  | { readonly kind: 'linearizable'; readonly isSo: boolean }
-  /** An event of this shape happened: exactly `count` times, or at least once when that is null. */
+  /** Whether the client history so far is linearizable. etcd 3.4 only. */
+  | { readonly kind: 'linearizable'; readonly expected: boolean }
+  /** A matching event occurred exactly `count` times, or at least once if `count` is null. */
   | { readonly kind: 'event'; readonly pattern: EventPattern; readonly count: number | null }
 
-/** What a command of etcdctl came to; absent parts (null) do not matter. */
-export interface CommandClaim {
+/** An assertion on the result of an etcdctl step. Null fields are not checked. */
+export interface CommandAssertion {
   readonly kind: 'command'
   /** The step's `as`. */
   readonly id: string
   readonly exit: number | null
-  /** Part of what it printed; empty: it printed nothing. */
+  /** A substring of the output. The empty string asserts that there was no output. */
   readonly output: string | null
 }
 
-/** What a client's request came to; absent parts (null) do not matter. */
-export interface ResponseClaim {
+/** An assertion on the response to a client request. Null fields are not checked. */
+export interface ResponseAssertion {
   readonly kind: 'response'
   /** The step's `as`. */
   readonly id: string
@@ -143,9 +167,9 @@ export interface ResponseClaim {
   readonly failure: string | null
 }
 
-/** Which storms are wanted; the seed says the rest. */
+/** Options for generating a fuzz run. The seed determines everything else. */
 export interface FuzzOptions {
-  readonly edition: EtcdVersion
-  /** True: more than a minority of machines may be struck at once. */
-  readonly isBeyond: boolean
+  readonly etcdVersion: EtcdVersion
+  /** If true, faults may affect more than a minority of the machines at once. */
+  readonly allowQuorumLoss: boolean
 }

@@ -1,43 +1,51 @@
 import * as z from 'zod'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 
-/** A text; whole numbers are taken as written, so that `seed: 1` needs no quotes. */
-export const text = z.union([z.string(), z.int()]).transform(String)
+/** A string. Integers are converted, so that `seed: 1` needs no quotes. */
+export const stringSchema = z.union([z.string(), z.int()]).transform(String)
 
-/** The name of a machine. */
-export const machineName = z.string()
+export const machineNameSchema = z.string()
 
-const SPAN = '(\\d+(\\.\\d+)?(us|µs|ms|s|m|h|d))+'
+const DURATION_PATTERN = '(\\d+(\\.\\d+)?(us|µs|ms|s|m|h|d))+'
 
 /**
- * A text of which editors know more than its type: `parse` gives its mistakes words of their own.
+ * A string whose format appears only in the JSON Schema. The resolver validates it, with a more
+ * specific message than zod would give.
  *
- * @param hints Words of JSON Schema.
+ * @param hints - JSON Schema keywords.
  */
-const hinted = (hints: { readonly enum?: (string | number)[]; readonly pattern?: string }) =>
+const stringWithHints = (hints: {
+  readonly enum?: (string | number)[]
+  readonly pattern?: string
+}) =>
   z
     .union([z.string(), z.number()])
     .transform(String)
     .meta({ type: 'string', ...hints })
-/** The name of a program. What stories of former times call "etcd-3.4" is etcd in the story's edition. */
-export const program = text.transform((name) => name.replace(/^etcd-(0\.4|3\.4)$/, 'etcd'))
+/** A program name. The former names "etcd-0.4" and "etcd-3.4" both mean "etcd". */
+export const programSchema = stringSchema.transform((name) =>
+  name.replace(/^etcd-(0\.4|3\.4)$/, 'etcd'),
+)
 
-/** A span of time with its unit: `50ms`, `4s`, `7d`. */
-export const duration = hinted({ pattern: `^(never|-?${SPAN})$` })
+/** A duration with a unit: `50ms`, `4s`, `7d`. */
+export const durationSchema = stringWithHints({ pattern: `^(never|-?${DURATION_PATTERN})$` })
 
-/** A range of spans, `0.2ms..1.5ms`, or a single one. */
-export const range = hinted({ pattern: `^${SPAN}(\\.\\.${SPAN})?$` })
+/** A range of durations such as `0.2ms..1.5ms`, or a single duration. */
+export const durationRangeSchema = stringWithHints({
+  pattern: `^${DURATION_PATTERN}(\\.\\.${DURATION_PATTERN})?$`,
+})
 
-/** One of the names of a list. */
-export const named = (names: readonly string[]) => text.meta({ enum: [...names] })
+/** A string with an `enum` in the JSON Schema. The resolver validates it. */
+export const enumHintSchema = (names: readonly string[]) => stringSchema.meta({ enum: [...names] })
 
-const NUMBER = '(25[0-5]|2[0-4]\\d|1?\\d?\\d)'
+const OCTET_PATTERN = '(25[0-5]|2[0-4]\\d|1?\\d?\\d)'
 
-/** An IPv4 address. */
-export const address = text.meta({ pattern: `^(${NUMBER}\\.){3}${NUMBER}$` })
+export const ipv4Schema = stringSchema.meta({
+  pattern: `^(${OCTET_PATTERN}\\.){3}${OCTET_PATTERN}$`,
+})
 
-/** Why a request has no answer. */
-export const FAILURES: readonly ConnectionFailure[] = [
+/** The reasons why a request can fail without a response. */
+export const CONNECTION_FAILURES: readonly ConnectionFailure[] = [
   'refused',
   'dial-timeout',
   'no-route',
@@ -47,26 +55,24 @@ export const FAILURES: readonly ConnectionFailure[] = [
   'reset',
 ]
 
-/** A part of all packets: `5%`. */
-export const rate = z.string()
+/** A percentage of packets: `5%`. */
+export const rateSchema = z.string()
 
-/** The methods of requests whose parts are known; a relayed one can have any. */
-export const method = z.enum(['GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH'])
+/** HTTP methods of structured requests. A `raw-request` step may use any method. */
+export const methodSchema = z.enum(['GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH'])
 
-/** A method as it is written; what a step cannot say is read as GET. */
-export const writeMethod = (name: string): z.input<typeof method> =>
-  method.options.find((known) => known === name) ?? 'GET'
+/** Converts a method name for serialization. Unsupported methods become GET. */
+export const serializeMethod = (name: string): z.input<typeof methodSchema> =>
+  methodSchema.options.find((known) => known === name) ?? 'GET'
 
-/** A rule of a firewall. */
-export const firewallRule = {
-  from: machineName.optional().describe('Who dials; all hosts when left out.'),
-  to: machineName.optional().describe('Who is dialled; all hosts when left out.'),
-  port: z.int().min(1).max(65535).optional().describe('Every port when left out.'),
+export const firewallRuleFields = {
+  from: machineNameSchema.optional().describe('The host that dials. Default: all hosts.'),
+  to: machineNameSchema.optional().describe('The host being dialed. Default: all hosts.'),
+  port: z.int().min(1).max(65535).optional().describe('The destination port. Default: all ports.'),
   action: z
-    .enum(['silent', 'refused', 'open'])
+    .enum(['drop', 'reject', 'accept'])
     .optional()
-    .describe('Drops dials, refuses them, or lets them pass; silent when left out.'),
+    .describe('What happens to matching connection attempts, as in iptables. Default: drop.'),
 }
 
-/** One machine, or several. */
-export const machines = z.union([z.string(), z.array(z.string())])
+export const machineNamesSchema = z.union([z.string(), z.array(z.string())])

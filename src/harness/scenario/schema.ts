@@ -1,247 +1,336 @@
 import * as z from 'zod'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
-import { knownNames } from './known-names.ts'
+import { getRegistryNames } from './registry-names.ts'
 import {
-  address,
-  duration,
-  FAILURES,
-  firewallRule,
-  machineName,
-  named,
-  program,
-  range,
-  text,
+  CONNECTION_FAILURES,
+  durationRangeSchema,
+  durationSchema,
+  enumHintSchema,
+  firewallRuleFields,
+  ipv4Schema,
+  machineNameSchema,
+  programSchema,
+  stringSchema,
 } from './schema-primitives.ts'
 import { STEP_FIELDS } from './steps/registry.ts'
 
 const network = z.strictObject({
-  latency: range.optional().describe('One way between two hosts.'),
-  'between-regions': range.optional().describe('One way between hosts of two regions.'),
-  loopback: range.optional().describe('Within one host.'),
-  'service-time': range.optional().describe('Time a server takes for an answer.'),
-  'start-time': range.optional().describe('From the start of a process until it runs.'),
-  'boot-time': range.optional().describe('From power-on until user-data is read.'),
-  'sync-time': range.optional().describe('Time a disk takes to make writes durable.'),
+  latency: durationRangeSchema.optional().describe('One-way latency between two hosts.'),
+  'inter-region-latency': durationRangeSchema
+    .optional()
+    .describe('One-way latency between hosts in different regions.'),
+  loopback: durationRangeSchema.optional().describe('Latency within one host.'),
+  'service-time': durationRangeSchema
+    .optional()
+    .describe('Time a server takes to process a request.'),
+  'start-time': durationRangeSchema
+    .optional()
+    .describe('Time from spawning a process until it runs.'),
+  'boot-time': durationRangeSchema
+    .optional()
+    .describe('Time from power-on until user-data is read.'),
+  'fsync-latency': durationRangeSchema.optional().describe('Time an fsync takes.'),
   links: z
-    .array(z.strictObject({ from: machineName, to: machineName, latency: range }))
+    .array(
+      z.strictObject({
+        from: machineNameSchema,
+        to: machineNameSchema,
+        latency: durationRangeSchema,
+      }),
+    )
     .optional()
-    .describe('Links, one way each, that differ from the rest.'),
+    .describe('Latency overrides for individual one-way links.'),
   firewall: z
-    .array(z.strictObject(firewallRule))
+    .array(z.strictObject(firewallRuleFields))
     .optional()
-    .describe('Rules from the start; the last one that is about a dial decides.'),
+    .describe('Initial firewall rules. The last matching rule wins.'),
 })
 
 const discovery = z.strictObject({
-  url: text.describe('The discovery URL with its token.'),
+  url: stringSchema.describe('The discovery URL, including its token.'),
   service: z
     .enum(['public-2014', 'public-2019', 'registry'])
     .optional()
     .describe(
-      'The public service of a year, or an etcd 3.4 asked directly; public-2014 when left out. The last two can be asked after some three seconds.',
+      'The public discovery service as of 2014 or 2019, or an etcd 3.4 used directly as the registry. The last two take about three seconds to become available. Default: public-2014.',
     ),
-  ip: address.optional().describe('Address of the service; 10.10.10.200 when left out.'),
-  names: z.array(text).optional().describe('Further names of the service.'),
-  tokens: z.array(text).optional().describe('Further tokens that exist from the start.'),
+  ip: ipv4Schema.optional().describe('Address of the service. Default: 10.10.10.200.'),
+  names: z.array(stringSchema).optional().describe('Additional hostnames of the service.'),
+  tokens: z.array(stringSchema).optional().describe('Additional tokens that exist from the start.'),
   size: z
     .int()
     .min(1)
     .optional()
-    .describe('Cluster size of the tokens, 3 when left out; edition 3.4 only.'),
-  members: z.int().min(1).optional().describe("Machines of the service's own cluster."),
-  'further-ips': z
-    .array(text)
+    .describe('Expected cluster size of the tokens. etcd 3.4 only. Default: 3.'),
+  members: z
+    .int()
+    .min(1)
+    .optional()
+    .describe("Number of members in the service's own etcd cluster: 1 or 3. Default: 1."),
+  'extra-ips': z
+    .array(stringSchema)
     .length(2)
     .optional()
-    .describe('Addresses of those machines besides the first; the two after `ip` when left out.'),
-  'public-url': text
+    .describe('Addresses of the second and third member. Default: the two addresses after `ip`.'),
+  'public-url': stringSchema
     .optional()
-    .describe('What /new puts before a token; https://discovery.etcd.io when left out.'),
+    .describe('Base URL that /new returns with a token. Default: https://discovery.etcd.io.'),
 })
 
-const answer = z.union([z.int().min(200).max(599), z.literal('unreachable')])
+const fetchStatus = z.union([z.int().min(200).max(599), z.literal('unreachable')])
 
 const datasource = z.strictObject({
   provider: z
     .enum(PROVIDER_NAMES)
-    .describe('Whose datasource it is, and so the unit that asks it.'),
-  'user-data': text.optional().describe('A file beside the scenario, or the text itself.'),
-  path: text.optional().describe('Of a file on the machine; that of coreos-install when left out.'),
-  url: text.optional().describe('Where the user-data of url and proc-cmdline lie.'),
-  available: duration
+    .describe('The provider, which also determines the unit that fetches from this datasource.'),
+  'user-data': stringSchema
     .optional()
-    .describe('When it is there; from the start when left out. "never": not at all.'),
-  answers: answer
+    .describe('A path relative to the scenario file, or inline multi-line user-data.'),
+  path: stringSchema
     .optional()
-    .describe('HTTP status for who fetches the user-data, or "unreachable"; 200 when left out.'),
-  'meta-data-answers': answer.optional().describe('The same for the addresses.'),
-  recovers: duration.optional().describe('From then on it answers 200.'),
+    .describe(
+      'For the "file" provider, the path on the machine. Default: the path that coreos-install uses.',
+    ),
+  url: stringSchema
+    .optional()
+    .describe('For the "url" and "proc-cmdline" providers, the URL of the user-data.'),
+  available: durationSchema
+    .optional()
+    .describe('Time at which the datasource becomes available, or "never". Default: 0s.'),
+  status: fetchStatus
+    .optional()
+    .describe('HTTP status of user-data requests, or "unreachable". Default: 200.'),
+  'metadata-status': fetchStatus
+    .optional()
+    .describe('HTTP status of metadata (address) requests, or "unreachable". Default: 200.'),
+  'recovers-at': durationSchema
+    .optional()
+    .describe('Time from which the datasource responds with 200.'),
 })
 
 const machine = z.strictObject({
-  name: machineName,
-  'private-ipv4': address
+  name: machineNameSchema,
+  'private-ipv4': ipv4Schema
     .optional()
     .describe(
-      'Left out where there is a public one only; the same on several where it is not the way.',
+      'Optional if the machine has a public address. Machines behind NAT may share a private address.',
     ),
-  'public-ipv4': address.optional(),
-  names: z.array(text).optional().describe('Names that lead to it, such as etcd-1.example.com.'),
-  region: text.optional().describe('Its private address leads nowhere from another region.'),
+  'public-ipv4': ipv4Schema.optional(),
+  names: z
+    .array(stringSchema)
+    .optional()
+    .describe('Hostnames that resolve to this machine, such as etcd-1.example.com.'),
+  region: stringSchema
+    .optional()
+    .describe('Private addresses are only reachable within the same region.'),
   provider: z
     .enum(PROVIDER_NAMES)
     .optional()
-    .describe('Whose datasource hands out user-data and addresses; ec2 when left out.'),
-  'machine-id': text.optional().describe('32 lowercase hexadecimal digits.'),
-  boots: duration.optional().describe('Power-on; a machine without it waits for a boot step.'),
-  'user-data': text.optional().describe('A file beside the scenario, or the text itself.'),
+    .describe('The provider whose datasource supplies user-data and addresses. Default: ec2.'),
+  'machine-id': stringSchema.optional().describe('32 lowercase hexadecimal digits.'),
+  'boot-at': durationSchema
+    .optional()
+    .describe('Power-on time. Without it, the machine stays off until a boot step.'),
+  'user-data': stringSchema
+    .optional()
+    .describe('A path relative to the scenario file, or inline multi-line user-data.'),
   datasources: z
     .array(datasource)
     .min(1)
     .optional()
-    .describe('Further datasources; the only ones without provider and user-data.'),
-  bare: z.boolean().optional().describe('True: no provisioning; programs come from start steps.'),
+    .describe(
+      'Additional datasources. They are the only ones if "provider" and "user-data" are omitted.',
+    ),
+  bare: z
+    .boolean()
+    .optional()
+    .describe('If true, the machine is not provisioned and only runs programs from start steps.'),
 })
 
 const pattern = z
-  .looseObject({ kind: named(EVENT_KINDS) })
+  .looseObject({ kind: enumHintSchema(EVENT_KINDS) })
   .describe(
-    'Fields of the event with their values, { contains: part }, or { matches: regular expression } for a text or the decimal digits of a number.',
+    'Event fields to match. Each is an exact value, { contains: substring }, or { matches: regular expression }. Numbers are matched in decimal.',
   )
 
-const { invariants, diagnoses, bugs } = knownNames()
+const { invariants, diagnoses, bugs } = getRegistryNames()
 
-const claims = {
-  leader: machineName
+const assertionFields = {
+  leader: machineNameSchema
     .optional()
-    .describe('This machine leads; "any": some machine does; "none": nobody does.'),
-  leaders: z.array(machineName).optional().describe('Exactly these call themselves leader.'),
-  followers: z.array(machineName).optional(),
+    .describe('The machine that is the leader, "any" for any machine, or "none" for no leader.'),
+  leaders: z
+    .array(machineNameSchema)
+    .optional()
+    .describe('Exactly these machines consider themselves leader.'),
+  followers: z.array(machineNameSchema).optional(),
   members: z
-    .array(machineName)
+    .array(machineNameSchema)
     .optional()
-    .describe('Exactly these have etcds that are members, as `on` or the leader knows it.'),
-  registry: z.array(machineName).optional().describe('Exactly these are listed at the token.'),
-  state: z.enum(['started', 'none']).optional().describe('Whether _state is recorded.'),
-  on: machineName
+    .describe('Exactly these machines are in the member list of `on`, or of the leader.'),
+  registry: z
+    .array(machineNameSchema)
+    .optional()
+    .describe('Exactly these machines are registered under the discovery token.'),
+  'discovery-state': z
+    .enum(['started', 'none'])
+    .optional()
+    .describe('Whether the _state key of the discovery token exists.'),
+  on: machineNameSchema
     .optional()
     .describe(
-      'The machine that journal, exit, store and members mean; with several etcds, the leader or the oldest follower there.',
+      'The machine that journal, exit-code, store and members refer to. If it runs several etcd processes, the leader or else the oldest follower is used.',
     ),
-  source: text
+  source: stringSchema
     .optional()
-    .describe('Who wrote the line: etcd, or etcd-wrapper where a unit of Flatcar runs it.'),
+    .describe('The journal source: etcd, or etcd-wrapper if a Flatcar unit runs it.'),
   journal: z
-    .union([text, z.strictObject({ matches: text })])
+    .union([stringSchema, z.strictObject({ matches: stringSchema })])
     .optional()
-    .describe('Text within a line of the journal, or { matches: regular expression }.'),
-  exit: z
+    .describe('A substring of a journal line, or { matches: regular expression }.'),
+  'exit-code': z
     .int()
     .min(0)
     .max(255)
     .optional()
-    .describe('Code with which the program ended, or the etcdctl of `response`.'),
-  program: program.optional().describe('The program that exit means; etcd when left out.'),
-  response: text.optional().describe("A step's name, given by its `as`."),
+    .describe('Exit code of the program, or of the etcdctl step named by `response`.'),
+  program: programSchema
+    .optional()
+    .describe('The program that exit-code refers to. Default: etcd.'),
+  response: stringSchema.optional().describe('The name of a step, as set by its `as`.'),
   status: z.int().min(100).max(599).optional(),
-  body: text.optional().describe('Text within the body of the response.'),
-  output: text
+  body: stringSchema.optional().describe('A substring of the response body.'),
+  output: stringSchema
     .optional()
-    .describe('Text within what etcdctl printed, errors included; empty: it printed nothing.'),
-  failure: named(FAILURES).optional().describe('Why there was no answer, e.g. total-timeout.'),
-  store: z.record(z.string(), text.nullable()).optional().describe('Key to value; null: no key.'),
-  violated: named(invariants)
+    .describe(
+      'A substring of the etcdctl output, including errors. An empty string asserts that there is no output.',
+    ),
+  failure: enumHintSchema(CONNECTION_FAILURES)
     .optional()
-    .describe('An invariant that is broken, as the scenario means it.'),
-  kept: named(invariants).optional().describe('An invariant that is not broken.'),
-  diagnosis: named(diagnoses).optional(),
+    .describe('The reason the request got no response, such as total-timeout.'),
+  store: z
+    .record(z.string(), stringSchema.nullable())
+    .optional()
+    .describe('Expected values by key. null asserts that the key does not exist.'),
+  violated: enumHintSchema(invariants)
+    .optional()
+    .describe('An invariant that is expected to be violated.'),
+  holds: enumHintSchema(invariants).optional().describe('An invariant that must not be violated.'),
+  diagnosis: enumHintSchema(diagnoses).optional(),
   linearizable: z
     .boolean()
     .optional()
-    .describe('Whether one key space could have given all answers; edition 3.4 only.'),
+    .describe('Whether the client history is linearizable. etcd 3.4 only.'),
   event: pattern.optional(),
-  count: z.int().min(0).optional().describe('How often the event happens; else at least once.'),
+  count: z
+    .int()
+    .min(0)
+    .optional()
+    .describe('Exact number of matching events. Default: at least one.'),
 }
 
 const expectation = z.strictObject({
-  by: duration.optional().describe('True at some moment not later than this.'),
-  at: duration.optional().describe('True exactly then.'),
-  always: z.union([named(invariants), z.strictObject(claims)]).optional(),
-  never: z.union([named(invariants), z.strictObject(claims)]).optional(),
-  from: duration.optional().describe('Where always and never begin; 0s when left out.'),
-  until: duration.optional().describe('Where always and never end; the end when left out.'),
-  ...claims,
+  by: durationSchema.optional().describe('The assertions must hold at some time up to this one.'),
+  at: durationSchema.optional().describe('The assertions must hold at exactly this time.'),
+  always: z.union([enumHintSchema(invariants), z.strictObject(assertionFields)]).optional(),
+  never: z.union([enumHintSchema(invariants), z.strictObject(assertionFields)]).optional(),
+  from: durationSchema
+    .optional()
+    .describe('Start of the interval for always and never. Default: 0s.'),
+  until: durationSchema
+    .optional()
+    .describe('End of the interval for always and never. Default: the end of the scenario.'),
+  ...assertionFields,
 })
 
-/** One line of `steps`. */
+/** One item of `steps`. */
 export const stepSchema = z.strictObject({
-  at: duration,
+  at: durationSchema,
   do: z.union([z.literal('heal'), z.strictObject(STEP_FIELDS)]),
-  lasts: duration.optional().describe('How long a fault lasts; until it is healed when left out.'),
-  as: text.optional().describe('Names the response for expectations, or the fault for heal.'),
+  duration: durationSchema
+    .optional()
+    .describe('How long a fault lasts. Default: until it is healed.'),
+  as: stringSchema
+    .optional()
+    .describe('A name for the response (used in expectations) or the fault (used in heal).'),
 })
 
-const clause = z.strictObject({ text: text.describe('As it stands in `say`.'), when: pattern })
+const clause = z.strictObject({
+  text: stringSchema.describe('An exact substring of the narration text.'),
+  when: pattern,
+})
 
-const storyStep = z.strictObject({
-  step: z.int().min(1).describe("The document's number."),
-  say: text,
-  when: pattern.describe('The event with which it begins; the step stands before it.'),
+const narrationStep = z.strictObject({
+  step: z.int().min(1).describe('The step number in the source document.'),
+  text: stringSchema,
+  when: pattern.describe('The event that starts this step. The text is shown before it.'),
   clauses: z
     .array(clause)
     .min(1)
     .optional()
-    .describe('Parts of the sentence with the events that make them true, in order.'),
-  known: z
+    .describe('Parts of the text, in order, each with the event that it describes.'),
+  collapse: z
     .literal(true)
     .optional()
-    .describe('How a cluster comes to be is known: what happens below is folded to one line.'),
+    .describe('Collapses the cluster bootstrap events of this step into one line.'),
 })
 
-/** The shape of a scenario file; what names and times mean is checked afterwards. */
+/**
+ * The structure of a scenario file. References and durations are validated later, in `resolve/`.
+ */
 export const scenarioSchema = z.strictObject({
-  title: text,
-  why: text.optional().describe('What is at stake, in a sentence or two.'),
-  source: text.optional(),
-  edition: z
-    .union([text, z.number()])
+  title: stringSchema,
+  description: stringSchema.optional().describe('A sentence or two on what the scenario is about.'),
+  source: stringSchema.optional(),
+  'etcd-version': z
+    .union([stringSchema, z.number()])
     .meta({ enum: ['0.4', '3.4', 0.4, 3.4] })
     .describe('"0.4" or "3.4".'),
-  seed: text,
-  'any-seed': z
+  seed: stringSchema,
+  'fixed-seed': z
     .boolean()
     .optional()
-    .describe('false: it is true of its own seed only; --seeds runs it once, with that.'),
-  fails: text
+    .describe(
+      'If true, the scenario only passes with its own seed, so --seeds runs it once with that seed.',
+    ),
+  'expected-failure': stringSchema
     .optional()
-    .describe('Why it is known to fail, e.g. "issue 123"; the run is red when it passes.'),
-  start: text.optional().describe('RFC 3339; 2014-08-10T00:00:00Z when left out.'),
+    .describe(
+      'The reason the scenario is known to fail, such as "issue 123". The run fails if the scenario passes.',
+    ),
+  start: stringSchema
+    .optional()
+    .describe('Wall-clock start time in RFC 3339 format. Default: 2014-08-10T00:00:00Z.'),
   network: network.optional(),
   discovery: discovery.optional(),
   machines: z.array(machine).min(1),
   steps: z.array(stepSchema).optional(),
-  'more-steps': text
+  'steps-file': stringSchema
     .optional()
-    .describe('A file beside the scenario with further steps, one in JSON on each line.'),
-  bugs: z.array(named(bugs)).optional().describe('Bug switches that are on from the start.'),
+    .describe(
+      'A file with additional steps, one JSON object per line, relative to the scenario file.',
+    ),
+  bugs: z.array(enumHintSchema(bugs)).optional().describe('Bugs that are injected from the start.'),
   expect: z.array(expectation).optional(),
-  story: z.array(storyStep).optional(),
-  remember: text.optional().describe('The one sentence that should stay.'),
-  ends: duration,
+  narration: z.array(narrationStep).optional(),
+  takeaway: stringSchema
+    .optional()
+    .describe('A one-sentence summary, shown at the end of the walkthrough.'),
+  duration: durationSchema,
 })
 
 /**
- * What a person writes: the value of a scenario file, or of `scenario({...})`. Spans and times are texts with a
- * unit, such as `'1.5s'`. `etcdsim schema` prints all of it as a JSON Schema.
+ * The contents of a scenario file, and the argument of `scenario({...})`. Durations and times are
+ * strings with a unit, such as `'1.5s'`. `etcdsim schema` prints the full JSON Schema.
  */
 export type ScenarioInput = z.input<typeof scenarioSchema>
 
-/** A scenario whose shape is right. */
+/** A scenario that passed schema validation but has not been resolved yet. */
 export type ScenarioShape = z.output<typeof scenarioSchema>
 
 export type ExpectationShape = z.output<typeof expectation>
-export type ClaimsShape = Omit<
+export type AssertionsShape = Omit<
   ExpectationShape,
   'by' | 'at' | 'always' | 'never' | 'from' | 'until'
 >
@@ -249,11 +338,11 @@ export type StepShape = z.output<typeof stepSchema>
 export type ClauseShape = z.output<typeof clause>
 export type PatternShape = z.output<typeof pattern>
 
-/** The JSON Schema of scenario files, for editors. */
+/** Returns the JSON Schema of scenario files, for editor support. */
 export function scenarioJsonSchema(): object {
   return z.toJSONSchema(scenarioSchema, {
     io: 'input',
-    // `<<: *name` adds the keys of another map.
+    // Allow YAML merge keys (`<<: *name`).
     override({ jsonSchema }) {
       if (jsonSchema.additionalProperties !== false) return
       jsonSchema.properties = { ...jsonSchema.properties, '<<': {} }

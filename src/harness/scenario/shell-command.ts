@@ -1,64 +1,69 @@
 import { throwIssue } from '../../base/errors.ts'
-import { readCommandLine } from '../../etcd/etcdctl/command-line.ts'
-import { splitWords } from '../../etcd/etcdctl/shell-split.ts'
+import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import { shellSplit } from '../../etcd/etcdctl/shell-split.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { parseSteps } from './parse-steps.ts'
 import type { Scenario } from './scenario.ts'
 
-/** A command as somebody types it on a machine. */
-export interface Typed {
-  /** Begins with `etcdctl` (edition 3.4 only) or `curl`. */
+/** A shell command entered on a machine. */
+export interface ShellCommand {
+  /** Starts with `etcdctl` (etcd 3.4 only) or `curl`. */
   readonly line: string
   readonly machine: string
-  /** Names the answer. */
+  /** The name of the response. */
   readonly id: string
 }
 
-/** What messages call the line, in place of a file. */
-export const TYPED = 'command'
+/** Label for the command line in error messages, in place of a file name. */
+export const SHELL_COMMAND_LABEL = 'command'
 
 /**
- * Reads a command that is typed on a machine: what it does to the world.
+ * Parses an etcdctl or curl command line into actions.
  *
- * @throws {SimError} COMMAND_UNKNOWN, COMMAND_UNKNOWN_FLAG, COMMAND_WITHOUT_URL, and the codes of `parseSteps`.
+ * @throws {SimError} COMMAND_UNKNOWN, COMMAND_UNKNOWN_FLAG, COMMAND_WITHOUT_URL, or the codes of
+ *   `parseSteps`.
  */
-export function readTyped(
-  { line, machine, id }: Typed,
+export function parseShellCommand(
+  { line, machine, id }: ShellCommand,
   scenario: Scenario,
 ): readonly Action[] {
-  const words = splitWords(line)
-  const [program, ...rest] = words ?? line.split(/\s+/)
-  const via = machine
-  const does =
-    program === 'etcdctl' && rest.length > 0 && scenario.edition !== '0.4'
-      ? { etcdctl: { run: words === undefined ? line.replace(/^\s*etcdctl/, '') : rest, via } }
+  const args = shellSplit(line)
+  const [program, ...rest] = args ?? line.split(/\s+/)
+  const from = machine
+  const action =
+    program === 'etcdctl' && rest.length > 0 && scenario.etcdVersion !== '0.4'
+      ? { etcdctl: { run: args === undefined ? line.replace(/^\s*etcdctl/, '') : rest, from } }
       : program === 'curl'
-        ? { curl: { ...readCurl(rest), via } }
-        : refuseCommand(words ?? [], scenario)
-  const step = JSON.stringify({ do: does, as: id })
-  return parseSteps(step, scenario, { file: TYPED, taken: new Set(), prefix: TYPED })
+        ? { curl: { ...parseCurlArgs(rest), from } }
+        : throwUnknownCommand(args ?? [], scenario)
+  const step = JSON.stringify({ do: action, as: id })
+  return parseSteps(step, scenario, {
+    file: SHELL_COMMAND_LABEL,
+    usedNames: new Set(),
+    prefix: SHELL_COMMAND_LABEL,
+  })
 }
 
-function refuseCommand(words: readonly string[], { edition }: Scenario): never {
-  const [program = ''] = words
-  const isOld = edition === '0.4'
-  // Who types `put color blue` has only left out the program.
-  const isPart = !isOld && !('kind' in readCommandLine(words))
-  const example = isOld
+function throwUnknownCommand(args: readonly string[], { etcdVersion }: Scenario): never {
+  const [program = ''] = args
+  const isEtcd04 = etcdVersion === '0.4'
+  // A line such as `put color blue` is a valid etcdctl command without the program name.
+  const isSubcommand = !isEtcd04 && !('kind' in parseEtcdctlArgs(args))
+  const example = isEtcd04
     ? 'curl -L 127.0.0.1:4001/v2/keys/color -XPUT -d value=blue'
-    : `etcdctl ${isPart ? words.join(' ') : 'put color blue'}`
+    : `etcdctl ${isSubcommand ? args.join(' ') : 'put color blue'}`
   const message =
     program !== 'etcdctl'
-      ? `There is no program "${program}" here.`
-      : isOld
-        ? 'This etcdctl speaks version 3 of the API, and etcd 0.4 does not.'
-        : 'This etcdctl has no command.'
-  const hint = `Type ${isPart ? '' : 'a command such as '}\`${example}\`.`
-  return throwIssue({ file: TYPED, code: 'COMMAND_UNKNOWN', message, hint })
+      ? `Unknown command "${program}".`
+      : isEtcd04
+        ? 'etcdctl uses the v3 API, which etcd 0.4 does not have.'
+        : 'etcdctl requires a subcommand.'
+  const hint = `Type ${isSubcommand ? '' : 'a command such as '}\`${example}\`.`
+  return throwIssue({ file: SHELL_COMMAND_LABEL, code: 'COMMAND_UNKNOWN', message, hint })
 }
 
-/** Flags of curl that have a value, by what it is. */
-const VALUES: ReadonlyMap<string, string> = new Map([
+/** The curl flags that take a value, mapped to the option they set. */
+const VALUE_FLAGS: ReadonlyMap<string, string> = new Map([
   ['-X', 'method'],
   ['--request', 'method'],
   ['-d', 'data'],
@@ -67,49 +72,52 @@ const VALUES: ReadonlyMap<string, string> = new Map([
   ['-m', 'timeout'],
   ['--max-time', 'timeout'],
 ])
-const FOLLOWS = /^-[sSv]*L[sSv]*$|^--location$/
-/** They change nothing here: how much is printed, and whose certificate is taken. */
-const QUIET = /^-[sSvifgk]+$/
+const FOLLOW_REDIRECTS_FLAG = /^-[sSv]*L[sSv]*$|^--location$/
+/** Flags for verbosity and certificate checks, which have no effect in the simulation. */
+const IGNORED_FLAGS = /^-[sSvifgk]+$/
 const MAX_REDIRECTS = 20
 
-/** A curl step without its machine, from what people give curl when they talk to etcd. */
-function readCurl(words: readonly string[]): object {
-  const given = new Map<string, string[]>()
-  const give = (name: string, value: string): void =>
-    void given.set(name, [...(given.get(name) ?? []), value])
-  const rest = [...words]
-  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    const [, flag = word, value] = /^(-[Xdm])(.+)$/s.exec(word) ?? []
-    const name = VALUES.get(flag)
-    if (name !== undefined) give(name, value ?? rest.shift() ?? '')
-    else if (!word.startsWith('-')) give('url', word)
-    else if (FOLLOWS.test(word)) give('follows', word)
-    else if (!QUIET.test(word)) refuseFlag(word)
+/**
+ * Converts curl arguments to a `curl` step without `from`. Supports the flags commonly used with
+ * etcd.
+ */
+function parseCurlArgs(args: readonly string[]): object {
+  const options = new Map<string, string[]>()
+  const addOption = (name: string, value: string): void =>
+    void options.set(name, [...(options.get(name) ?? []), value])
+  const rest = [...args]
+  for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
+    const [, flag = arg, value] = /^(-[Xdm])(.+)$/s.exec(arg) ?? []
+    const name = VALUE_FLAGS.get(flag)
+    if (name !== undefined) addOption(name, value ?? rest.shift() ?? '')
+    else if (!arg.startsWith('-')) addOption('url', arg)
+    else if (FOLLOW_REDIRECTS_FLAG.test(arg)) addOption('follows', arg)
+    else if (!IGNORED_FLAGS.test(arg)) throwUnknownFlag(arg)
   }
-  const [url] = given.get('url') ?? []
+  const [url] = options.get('url') ?? []
   if (url === undefined) return throwIssue(NO_URL)
-  const data = given.get('data')
-  const timeout = given.get('timeout')?.at(-1)
+  const data = options.get('data')
+  const timeout = options.get('timeout')?.at(-1)
   return {
     url: /^\w+:\/\//.test(url) ? url : `http://${url}`,
-    method: given.get('method')?.at(-1) ?? (data === undefined ? 'GET' : 'POST'),
+    method: options.get('method')?.at(-1) ?? (data === undefined ? 'GET' : 'POST'),
     ...(data === undefined ? {} : { body: data.join('&') }),
     ...(timeout === undefined ? {} : { timeout: `${timeout}s` }),
-    redirects: given.has('follows') ? MAX_REDIRECTS : 0,
+    redirects: options.has('follows') ? MAX_REDIRECTS : 0,
   }
 }
 
 const NO_URL = {
-  file: TYPED,
+  file: SHELL_COMMAND_LABEL,
   code: 'COMMAND_WITHOUT_URL',
-  message: 'This curl has no URL.',
-  hint: 'Write whom to ask, such as `curl http://127.0.0.1:4001/v2/keys/`.',
+  message: 'curl requires a URL.',
+  hint: 'Add a URL, such as `curl http://127.0.0.1:4001/v2/keys/`.',
 }
 
-const refuseFlag = (flag: string): never =>
+const throwUnknownFlag = (flag: string): never =>
   throwIssue({
-    file: TYPED,
+    file: SHELL_COMMAND_LABEL,
     code: 'COMMAND_UNKNOWN_FLAG',
-    message: `This curl does not know "${flag}".`,
-    hint: 'Use `-X`, `-d`, `-L` and `-m`, such as `-XPUT -d value=blue`.',
+    message: `Unsupported curl flag "${flag}".`,
+    hint: 'Use `-X`, `-d`, `-L` or `-m`, such as `-XPUT -d value=blue`.',
   })

@@ -1,30 +1,37 @@
-import { type Path, problem } from './issues.ts'
-import type { Resolving } from './resolve/context.ts'
+import { createIssue, type DocumentPath } from './issues.ts'
+import type { ResolveContext } from './resolve/context.ts'
 
-/** A document and the file that it stands in, if it stands in one. */
-export interface UserDataText {
+/** The text of user-data and its file name. The file name is null for inline user-data. */
+export interface ResolvedUserData {
   readonly userData: string | null
   readonly userDataFile: string | null
 }
 
-const MAX_USER_DATA = 1_048_576
+const MAX_USER_DATA_LENGTH = 1_048_576
 
-/** What `user-data` says: a text of several lines is the document itself, one line names a file. */
-export function userDataAt(into: Resolving, path: Path, text: string | undefined): UserDataText {
+/**
+ * Resolves a `user-data` value. A multi-line string is the document itself; a single line is a file
+ * name.
+ */
+export function resolveUserData(
+  context: ResolveContext,
+  path: DocumentPath,
+  text: string | undefined,
+): ResolvedUserData {
   if (text === undefined || text.includes('\n')) {
     return { userData: text ?? null, userDataFile: null }
   }
-  return { userData: readUserData(into, path, text), userDataFile: text }
+  return { userData: readUserData(context, path, text), userDataFile: text }
 }
 
-function readUserData(into: Resolving, path: Path, file: string): string {
-  const text = into.read(file)
+function readUserData(context: ResolveContext, path: DocumentPath, file: string): string {
+  const text = context.read(file)
   if (text === undefined) {
-    into.problems.push(problem('SCENARIO_MISSING_FILE', path, { path: file }))
+    context.errors.push(createIssue('SCENARIO_MISSING_FILE', path, { path: file }))
     return ''
   }
-  if (text.length > MAX_USER_DATA) {
-    into.problems.push(problem('SCENARIO_FILE_TOO_LARGE', path, { path: file }))
+  if (text.length > MAX_USER_DATA_LENGTH) {
+    context.errors.push(createIssue('SCENARIO_FILE_TOO_LARGE', path, { path: file }))
     return ''
   }
   return text

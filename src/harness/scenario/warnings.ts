@@ -3,82 +3,86 @@ import { formatNameList } from '../../base/text/name-list.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { Scenario } from './scenario.ts'
 
-type Start = Extract<Action, { readonly kind: 'start' }>
+type StartAction = Extract<Action, { readonly kind: 'start' }>
 
 /**
- * What a scenario is likely not to mean: user-data that name a discovery service which it does not have, and steps
- * that use the API of version 2 where etcd 3.4 has it off.
+ * Warns about user-data that refers to a discovery service the scenario does not have, and about
+ * steps that use the v2 API on an etcd 3.4 where it is disabled.
  */
-export const adviceFor = (file: string, scenario: Scenario): readonly Issue[] => [
-  ...unknownServices(file, scenario),
-  ...closedApis(file, scenario),
+export const findScenarioWarnings = (file: string, scenario: Scenario): readonly Issue[] => [
+  ...findUnknownDiscoveryHosts(file, scenario),
+  ...findDisabledV2Requests(file, scenario),
 ]
 
-/** A discovery URL in user-data, as an option, a flag or a variable. */
-const DISCOVERY = /^[^#\n]*?\bdiscovery(?:: *|=)["']?(https?:\/\/([^\s"'/:<]+)[^\s"'\\]*)/gim
+/** Matches a discovery URL in user-data, given as an option, a flag or an environment variable. */
+const DISCOVERY_URL = /^[^#\n]*?\bdiscovery(?:: *|=)["']?(https?:\/\/([^\s"'/:<]+)[^\s"'\\]*)/gim
 
-function unknownServices(file: string, scenario: Scenario): readonly Issue[] {
+function findUnknownDiscoveryHosts(file: string, scenario: Scenario): readonly Issue[] {
   const { machines, discovery } = scenario
   const known = new Set([
     ...(discovery === null ? [] : [discovery.ip, ...discovery.names]),
     ...machines.flatMap(({ privateIpv4, publicIpv4, names = [] }) => [
-      ...[privateIpv4, publicIpv4],
+      privateIpv4,
+      publicIpv4,
       ...names,
     ]),
   ])
-  const asked = new Map<string, { readonly url: string; readonly machines: string[] }>()
+  const unknownHosts = new Map<string, { readonly url: string; readonly machines: string[] }>()
   for (const { name, userData } of machines) {
-    for (const [, url = '', host = ''] of (userData ?? '').matchAll(DISCOVERY)) {
+    for (const [, url = '', host = ''] of (userData ?? '').matchAll(DISCOVERY_URL)) {
       if (known.has(host)) continue
-      const one = asked.get(host) ?? { url, machines: [] }
-      if (!one.machines.includes(name)) one.machines.push(name)
-      asked.set(host, one)
+      const usage = unknownHosts.get(host) ?? { url, machines: [] }
+      if (!usage.machines.includes(name)) usage.machines.push(name)
+      unknownHosts.set(host, usage)
     }
   }
-  return [...asked].map(([host, { url, machines: who }]) => ({
+  return [...unknownHosts].map(([host, { url, machines: names }]) => ({
     severity: 'warning',
     code: 'SCENARIO_NO_SERVICE',
     file,
-    message: `The user-data of ${formatNameList(who)} name the discovery service ${host}, which this story does not have: nobody will answer.`,
+    message: `The user-data of ${formatNameList(names)} refers to the discovery service ${host}, which this scenario does not define, so discovery will fail.`,
     hint:
       discovery === null
         ? `Add \`discovery: { url: ${url} }\`.`
-        : `Write the host of \`discovery: url:\` into the user-data, or the other way round.`,
+        : 'Use the same host in the user-data and in `discovery.url`.',
   }))
 }
 
-/** Of machines with user-data nothing is said. */
-function closedApis(file: string, scenario: Scenario): readonly Issue[] {
-  const { edition, steps, machines } = scenario
-  if (edition !== '3.4') return []
-  const all = steps.flatMap(({ does }) => does)
-  const starts = all.filter((does): does is Start => does.kind === 'start')
-  const closed = machines.filter(({ name }) => {
-    const own = starts.filter(({ machine, program }) => machine === name && program === 'etcd')
-    return own.length > 0 && !own.some(hasV2)
+/** Only checks etcd processes from `start` steps, not those configured by user-data. */
+function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issue[] {
+  const { etcdVersion, steps, machines } = scenario
+  if (etcdVersion !== '3.4') return []
+  const all = steps.flatMap(({ actions }) => actions)
+  const starts = all.filter((action): action is StartAction => action.kind === 'start')
+  const withoutV2 = machines.filter(({ name }) => {
+    const etcdStarts = starts.filter(
+      ({ machine, program }) => machine === name && program === 'etcd',
+    )
+    return etcdStarts.length > 0 && !etcdStarts.some(enablesV2)
   })
-  const asked = closed.filter(({ name, privateIpv4, publicIpv4 }) =>
-    all.some((does) => {
-      const url = urlOf(does)
-      const isLocal = 'via' in does && does.via === name && /^http:\/\/(127\.|localhost)/.test(url)
-      const isItsOwn = [privateIpv4, publicIpv4].some((ip) => url.startsWith(`http://${ip}:`))
-      return isLocal || isItsOwn
+  const targets = withoutV2.filter(({ name, privateIpv4, publicIpv4 }) =>
+    all.some((action) => {
+      const url = getV2Url(action)
+      const isLocal =
+        'from' in action && action.from === name && /^http:\/\/(127\.|localhost)/.test(url)
+      const isOwnAddress = [privateIpv4, publicIpv4].some((ip) => url.startsWith(`http://${ip}:`))
+      return isLocal || isOwnAddress
     }),
   )
-  return asked.map(({ name }) => ({
+  return targets.map(({ name }) => ({
     severity: 'warning',
     code: 'SCENARIO_V2_OFF',
     file,
-    message: `Steps use the v2 API of ${name}, which is off in etcd 3.4: every path answers 404.`,
-    hint: `Start it with ETCD_ENABLE_V2: "true" in its env.`,
+    message: `Steps use the v2 API of ${name}, which etcd 3.4 disables by default, so every request returns 404.`,
+    hint: 'Add ETCD_ENABLE_V2: "true" to the env of its start step.',
   }))
 }
 
-/** What a step asks by the API of version 2; empty for anything else. */
-function urlOf(does: Action): string {
-  if (does.kind === 'member') return does.endpoint
-  return does.kind === 'request' && /:\d+\/v2\//.test(does.url) ? does.url : ''
+/** Returns the URL of a v2 API request, or '' for any other action. */
+function getV2Url(action: Action): string {
+  if (action.kind === 'member') return action.endpoint
+  return action.kind === 'request' && /:\d+\/v2\//.test(action.url) ? action.url : ''
 }
 
-const hasV2 = ({ env, args }: Start): boolean =>
+const enablesV2 = ({ env, args }: StartAction): boolean =>
   env.ETCD_ENABLE_V2 === 'true' || args.some((arg) => /^--?enable-v2(=true)?$/.test(arg))

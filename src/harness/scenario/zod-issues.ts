@@ -1,135 +1,151 @@
 import * as z from 'zod'
-import { type Path, problem, type ScenarioIssue } from './issues.ts'
+import { createIssue, type DocumentPath, type ScenarioIssue } from './issues.ts'
 import { scenarioSchema } from './schema.ts'
 
 type ZodIssue = z.core.$ZodIssue
 
 /**
- * What is wrong with the shape of a scenario's value, in words; empty when the shape is right.
+ * Converts zod issues to scenario issues with hints and examples.
  *
- * @param value What the file says, as plain data.
+ * @param value - The input that failed validation.
  */
-export function shapeProblems(
+export function convertZodIssues(
   value: unknown,
   issues: readonly ZodIssue[],
 ): readonly ScenarioIssue[] {
-  return issues.flatMap((issue) => fromIssue(issue, [], value))
+  return issues.flatMap((issue) => convertIssue(issue, [], value))
 }
 
-function fromIssue(issue: ZodIssue, parent: Path, value: unknown): readonly ScenarioIssue[] {
-  const path = [...parent, ...issue.path.map(keyOf)]
+function convertIssue(
+  issue: ZodIssue,
+  parent: DocumentPath,
+  value: unknown,
+): readonly ScenarioIssue[] {
+  const path = [...parent, ...issue.path.map(toPathKey)]
   switch (issue.code) {
     case 'unrecognized_keys':
       return issue.keys.map((name) =>
-        problem('SCENARIO_UNKNOWN_KEY', [...path, name], { name, known: keysAt(path) }, 'key'),
+        createIssue(
+          'SCENARIO_UNKNOWN_KEY',
+          [...path, name],
+          { name, known: allowedKeysAt(path) },
+          'key',
+        ),
       )
     case 'invalid_union':
-      return fromUnion(issue.errors, path, value)
+      return convertUnionIssue(issue.errors, path, value)
     case 'invalid_value':
-      return [wrongValue(path, value, issue.values.map(String))]
+      return [invalidValueIssue(path, value, issue.values.map(String))]
     case 'invalid_type':
-      return [wrongType(path, value, NAMES.get(issue.expected) ?? issue.expected)]
+      return [invalidTypeIssue(path, value, TYPE_NAMES.get(issue.expected) ?? issue.expected)]
     case 'too_small':
-      return [wrongType(path, value, `at least ${boundOf(issue.origin, issue.minimum)}`)]
+      return [invalidTypeIssue(path, value, `at least ${formatBound(issue.origin, issue.minimum)}`)]
     case 'too_big':
-      return [wrongType(path, value, `at most ${boundOf(issue.origin, issue.maximum)}`)]
+      return [invalidTypeIssue(path, value, `at most ${formatBound(issue.origin, issue.maximum)}`)]
     default:
-      return [wrongType(path, value, 'something else')]
+      return [invalidTypeIssue(path, value, 'a different value')]
   }
 }
 
-const keyOf = (key: PropertyKey): string | number => (typeof key === 'number' ? key : String(key))
+const toPathKey = (key: PropertyKey): string | number =>
+  typeof key === 'number' ? key : String(key)
 
-/** The alternative that fits best is the one that got past the outermost check. */
-function fromUnion(
+/** Reports the errors of the first union branch whose top-level type matched. */
+function convertUnionIssue(
   branches: readonly (readonly ZodIssue[])[],
-  path: Path,
+  path: DocumentPath,
   value: unknown,
 ): readonly ScenarioIssue[] {
-  const closest = branches.find((branch) => !branch.some(isOutermost))
-  if (closest !== undefined) return closest.flatMap((issue) => fromIssue(issue, path, value))
-  const choices = branches.flatMap(choicesOf)
+  const closest = branches.find((branch) => !branch.some(isTopLevelMismatch))
+  if (closest !== undefined) return closest.flatMap((issue) => convertIssue(issue, path, value))
+  const choices = branches.flatMap(allowedValues)
   if (choices.length > 0 && typeof valueAt(value, path) === 'string') {
-    return [wrongValue(path, value, choices)]
+    return [invalidValueIssue(path, value, choices)]
   }
-  return [wrongType(path, value, [...new Set(branches.flatMap(expectedBy))].join(' or '))]
+  return [invalidTypeIssue(path, value, [...new Set(branches.flatMap(expectedTypes))].join(' or '))]
 }
 
-const isOutermost = (issue: ZodIssue): boolean =>
+const isTopLevelMismatch = (issue: ZodIssue): boolean =>
   issue.path.length === 0 && issue.code !== 'unrecognized_keys'
 
-function expectedBy(branch: readonly ZodIssue[]): readonly string[] {
+function expectedTypes(branch: readonly ZodIssue[]): readonly string[] {
   return branch.flatMap((issue) => {
-    if (issue.code === 'invalid_type') return [NAMES.get(issue.expected) ?? issue.expected]
-    return issue.code === 'invalid_union' ? issue.errors.flatMap(expectedBy) : []
+    if (issue.code === 'invalid_type') return [TYPE_NAMES.get(issue.expected) ?? issue.expected]
+    return issue.code === 'invalid_union' ? issue.errors.flatMap(expectedTypes) : []
   })
 }
 
-function choicesOf(branch: readonly ZodIssue[]): readonly string[] {
+function allowedValues(branch: readonly ZodIssue[]): readonly string[] {
   return branch.flatMap((issue) => (issue.code === 'invalid_value' ? issue.values.map(String) : []))
 }
 
-const NAMES: ReadonlyMap<string, string> = new Map([
-  ['string', 'a text'],
+const TYPE_NAMES: ReadonlyMap<string, string> = new Map([
+  ['string', 'a string'],
   ['number', 'a number'],
-  ['int', 'a whole number'],
+  ['int', 'an integer'],
   ['boolean', 'true or false'],
   ['array', 'a list'],
-  ['object', 'a mapping of keys'],
-  ['record', 'a mapping of keys'],
-  ['null', 'nothing'],
+  ['object', 'a mapping'],
+  ['record', 'a mapping'],
+  ['null', 'null'],
 ])
 
-function boundOf(origin: string, bound: number | bigint): string {
+function formatBound(origin: string, bound: number | bigint): string {
   if (origin !== 'array') return String(bound)
   return `${bound} ${bound === 1 ? 'entry' : 'entries'}`
 }
 
-/** The value at a path of plain data; undefined when there is none. */
-function valueAt(value: unknown, path: Path): unknown {
-  let here = value
+function valueAt(value: unknown, path: DocumentPath): unknown {
+  let current = value
   for (const key of path) {
-    if (typeof here !== 'object' || here === null) return undefined
-    here = (here as Readonly<Record<string | number, unknown>>)[key]
+    if (typeof current !== 'object' || current === null) return undefined
+    current = (current as Readonly<Record<string | number, unknown>>)[key]
   }
-  return here
+  return current
 }
 
-function wrongValue(path: Path, value: unknown, known: readonly string[]): ScenarioIssue {
+function invalidValueIssue(
+  path: DocumentPath,
+  value: unknown,
+  known: readonly string[],
+): ScenarioIssue {
   const found = valueAt(value, path)
-  if (found === undefined) return missing(path)
-  return problem('SCENARIO_WRONG_CHOICE', path, { name: shown(found), known })
+  if (found === undefined) return missingKeyIssue(path)
+  return createIssue('SCENARIO_WRONG_CHOICE', path, { name: truncate(found), known })
 }
 
-function wrongType(path: Path, value: unknown, expected: string): ScenarioIssue {
+function invalidTypeIssue(path: DocumentPath, value: unknown, expected: string): ScenarioIssue {
   const found = valueAt(value, path)
-  if (found === undefined) return missing(path)
+  if (found === undefined) return missingKeyIssue(path)
   const key = String(path.at(-1) ?? 'title')
-  const example = exampleAt(path)
-  return problem('SCENARIO_WRONG_TYPE', path, {
-    found: describe(found),
+  const example = findExample(path)
+  return createIssue('SCENARIO_WRONG_TYPE', path, {
+    found: describeValue(found),
     expected,
     example: example === undefined ? expected : `\`${key}: ${example}\``,
   })
 }
 
-function missing(path: Path): ScenarioIssue {
+function missingKeyIssue(path: DocumentPath): ScenarioIssue {
   const key = String(path.at(-1) ?? 'title')
-  return problem('SCENARIO_MISSING_KEY', path.slice(0, -1), {
+  return createIssue('SCENARIO_MISSING_KEY', path.slice(0, -1), {
     key,
-    example: exampleAt(path) ?? '...',
+    example: findExample(path) ?? '...',
   })
 }
 
-/** One word can mean two things: `start` is a date, and a step that starts a program. */
-function exampleAt(path: Path): string | undefined {
+/**
+ * Looks up `parent.key` first, because a key can have two meanings: `start` is a date and a step
+ * type.
+ */
+function findExample(path: DocumentPath): string | undefined {
   const key = String(path.at(-1) ?? 'title')
   return EXAMPLES.get(`${path.at(-2)}.${key}`) ?? EXAMPLES.get(key)
 }
 
 const EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['title', 'Three machines discover each other'],
-  ['edition', '"0.4"'],
+  ['etcd-version', '"0.4"'],
   ['seed', '"1"'],
   ['start', '2014-08-10T14:00:00Z'],
   ['do.start', '{ machine: m1 }'],
@@ -137,69 +153,68 @@ const EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['latency', '0.2ms..1.5ms'],
   ['discovery', '{ url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }'],
   ['url', 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'],
-  ['machines', '[{ name: m1, private-ipv4: 10.10.10.1, boots: 0s }]'],
+  ['machines', '[{ name: m1, private-ipv4: 10.10.10.1, boot-at: 0s }]'],
   ['machine', 'm1'],
   ['name', 'm1'],
   ['private-ipv4', '10.10.10.1'],
-  ['boots', '4s'],
+  ['boot-at', '4s'],
   ['user-data', 'user-data/new-cluster.cloud-config.yaml'],
   ['datasources', '[{ provider: ec2, available: 20s }]'],
   ['provider', 'ec2'],
   ['available', '20s'],
-  ['answers', '404'],
-  ['meta-data-answers', '404'],
-  ['recovers', '20s'],
+  ['status', '404'],
+  ['metadata-status', '404'],
+  ['recovers-at', '20s'],
   ['steps', '[{ at: 30s, do: { stop: m1 } }]'],
   ['at', '30s'],
   ['by', '10s'],
   ['do', '{ stop: m1 }'],
-  ['lasts', '5s'],
   ['expect', '[{ by: 10s, leader: m1 }]'],
   ['leader', 'm1'],
   ['followers', '[m2, m3]'],
-  ['story', '[{ step: 1, say: The machines boot., when: { kind: machine.powered-on } }]'],
+  ['narration', '[{ step: 1, text: The machines boot., when: { kind: machine.powered-on } }]'],
   ['step', '1'],
-  ['say', 'The machines boot.'],
+  ['text', 'The machines boot.'],
   ['when', '{ kind: discovery.registered, machine: m1 }'],
   ['kind', 'discovery.registered'],
   ['event', '{ kind: discovery.registered, machine: m1 }'],
   ['partition', '[[m1, discovery], [m2, m3]]'],
-  ['cut', '{ from: m1, to: m2 }'],
-  ['put', '{ key: /message, value: hello, via: m1 }'],
-  ['get', '{ key: /message, via: m1 }'],
+  ['partition-oneway', '{ from: m1, to: m2 }'],
+  ['put', '{ key: /message, value: hello, from: m1 }'],
+  ['get', '{ key: /message, from: m1 }'],
   ['key', '/message'],
   ['from', 'm1'],
   ['to', 'm2'],
   ['rate', '5%'],
   ['method', 'PUT'],
   ['path', '"*/_state"'],
-  ['ends', '70s'],
+  ['duration', '70s'],
 ])
 
-/** What a value is, in words, with the value itself when it is short. */
-function describe(value: unknown): string {
-  if (value === null) return 'nothing'
+/** Describes the type of a value, followed by the value itself if it is a scalar. */
+function describeValue(value: unknown): string {
+  if (value === null) return 'no value'
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list'
-  if (typeof value === 'object') return 'a mapping of keys'
-  const kind = typeof value === 'string' ? 'the text' : `the ${typeof value}`
-  return `${kind} ${shown(value)}`
+  if (typeof value === 'object') return 'a mapping'
+  const kind = typeof value === 'string' ? 'the string' : `the ${typeof value}`
+  return `${kind} ${truncate(value)}`
 }
 
-function shown(value: unknown): string {
+function truncate(value: unknown): string {
   const text = String(value)
   return text.length > 60 ? `${text.slice(0, 59)}…` : text
 }
 
-/** Keys that a mapping at this place may have, in the schema's order. */
-function keysAt(path: Path): readonly string[] {
+/** Returns the keys allowed in the mapping at `path`, in schema order. */
+function allowedKeysAt(path: DocumentPath): readonly string[] {
   let schemas: readonly z.core.$ZodType[] = [scenarioSchema]
-  for (const key of path) schemas = schemas.flatMap((schema) => inside(schema, key))
-  return [...new Set(schemas.flatMap(shapesOf).flatMap((shape) => Object.keys(shape)))]
+  for (const key of path) schemas = schemas.flatMap((schema) => childSchemas(schema, key))
+  return [...new Set(schemas.flatMap(objectShapes).flatMap((shape) => Object.keys(shape)))]
 }
 
-function inside(schema: z.core.$ZodType, key: string | number): readonly z.core.$ZodType[] {
-  const plain = alternatives(schema)
-  return plain.flatMap((option) => {
+function childSchemas(schema: z.core.$ZodType, key: string | number): readonly z.core.$ZodType[] {
+  const options = unwrapAlternatives(schema)
+  return options.flatMap((option) => {
     if (option instanceof z.ZodArray) return [option.element]
     if (option instanceof z.ZodRecord) return [option.valueType]
     if (!(option instanceof z.ZodObject)) return []
@@ -208,16 +223,16 @@ function inside(schema: z.core.$ZodType, key: string | number): readonly z.core.
   })
 }
 
-function shapesOf(schema: z.core.$ZodType): readonly object[] {
-  return alternatives(schema).flatMap((option) =>
+function objectShapes(schema: z.core.$ZodType): readonly object[] {
+  return unwrapAlternatives(schema).flatMap((option) =>
     option instanceof z.ZodObject ? [option.shape] : [],
   )
 }
 
-function alternatives(schema: z.core.$ZodType): readonly z.core.$ZodType[] {
+function unwrapAlternatives(schema: z.core.$ZodType): readonly z.core.$ZodType[] {
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable) {
-    return alternatives(schema.unwrap())
+    return unwrapAlternatives(schema.unwrap())
   }
-  if (schema instanceof z.ZodUnion) return schema.options.flatMap(alternatives)
+  if (schema instanceof z.ZodUnion) return schema.options.flatMap(unwrapAlternatives)
   return [schema]
 }

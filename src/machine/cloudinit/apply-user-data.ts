@@ -1,154 +1,161 @@
 import { goQuote } from '../../base/go/quote.ts'
 import { type ApplyPlan, planApply } from './apply-plan.ts'
 import { EMPTY_CLOUD_CONFIG, parseCloudConfig } from './cloud-config.ts'
-import { type Addresses, findAddresses, substitute } from './substitution.ts'
-import { COMMAND_WORDS, type PlannedCommand, type UnitCommandWord } from './unit-plan.ts'
-import { classifyUserData, type OpenedUserData, openUserData } from './user-data.ts'
+import { type Addresses, resolveAddresses, substituteAddresses } from './substitution.ts'
+import { type PlannedCommand, UNIT_COMMAND_NAMES, type UnitCommandName } from './unit-plan.ts'
+import { classifyUserData, type DecompressedUserData, decompressUserData } from './user-data.ts'
 import { formatReportLine, validateUserData } from './validate.ts'
 import type { ProvisionedFile } from './write-files.ts'
 
-export type { PlannedCommand, UnitCommandWord } from './unit-plan.ts'
+export type { PlannedCommand, UnitCommandName } from './unit-plan.ts'
 
-/** Everything that decides what user-data makes of a machine. */
+/** The inputs of one coreos-cloudinit run. */
 export interface ProvisionInput {
-  /** Null when the datasource has none. */
+  /** Null if the datasource has no user-data. */
   readonly userData: string | null
-  /** As the log names it: "ec2-metadata-service", "local-file". */
+  /** The datasource type as logged, e.g. "ec2-metadata-service" or "local-file". */
   readonly datasource: string
-  /** Null when the datasource supplies none: the environment decides. */
+  /** Null if the datasource supplies no address. The environment is then used instead. */
   readonly privateIpv4: string | null
   readonly publicIpv4: string | null
-  /** Of the process: `/etc/environment` as it was when its unit started. */
+  /** The process environment: /etc/environment at the time the unit started. */
   readonly environment: ReadonlyMap<string, string>
-  /** Path to content, of what is on the machine and was not shipped with it. */
+  /** Existing files by path, excluding those shipped with the image. */
   readonly files: ReadonlyMap<string, string>
-  /** The prefix of log lines: "2014/08/10 14:00:01". Empty for lines without a prefix. */
+  /** Timestamp that prefixes log lines, e.g. "2014/08/10 14:00:01". Empty for no prefix. */
   readonly logTime: string
-  readonly validator: ValidatorEra
+  readonly validator: ValidatorVersion
 }
 
 /**
- * Which validator reports at boot: none (coreos-cloudinit 0.9 and 0.10, the machines of 2014), or that of
- * the last release.
+ * The validator that runs at boot: `none` for coreos-cloudinit 0.9 and 0.10 (2014), `last` for the
+ * final release.
  */
-export type ValidatorEra = 'none' | 'last'
+export type ValidatorVersion = 'none' | 'last'
 
-/** What is left of a document after provisioning: data for init, which writes the files and runs the commands. */
-export interface Provisioned extends Pick<ApplyPlan, 'unmasked' | 'enabled' | 'createdUsers'> {
+/** The result of applying user-data. The caller writes the files and runs the unit commands. */
+export interface ProvisionResult extends Pick<ApplyPlan, 'unmasked' | 'enabled' | 'createdUsers'> {
   readonly outcome: ProvisionOutcome
-  /** What coreos-cloudinit prints until the first unit command, one line each, in order. */
-  readonly journal: readonly JournalText[]
-  /** Exit code of coreos-cloudinit if every command is accepted; 0 or 1. */
+  /** The output of coreos-cloudinit up to the first unit command. */
+  readonly journal: readonly OutputLine[]
+  /** Exit code of coreos-cloudinit (0 or 1), provided that systemd accepts every command. */
   readonly exitCode: number
-  /** Why the document was rejected; absent otherwise. */
-  readonly mistake?: RejectedReason
-  /** Null when the document names none. */
+  /** Set if the user-data was rejected. */
+  readonly rejection?: UserDataRejection
+  /** Null if the user-data sets no hostname. */
   readonly hostname: string | null
-  /** In writing order. `/etc/environment` is among them when addresses are known. */
+  /** Files in the order written. Includes /etc/environment if any address is known. */
   readonly files: readonly ProvisionedFile[]
-  /** In order; each waits for the job of the one before. */
+  /** Unit commands in order. Each waits for the job of the previous one. */
   readonly commands: readonly UnitCommand[]
-  /** What ended the run after the commands, without the log time; absent when nothing did. */
+  /** The fatal error, if any, to log after the commands have run. It has no timestamp. */
   readonly failure?: string
-  /** The command that ended it: no word that systemd knows. Print `callingUnitCommand` of it before `failure`. */
-  readonly refusedCommand?: PlannedCommand
+  /**
+   * The unsupported command that caused `failure`. Log it with `formatUnitCommandCall` before
+   * `failure`.
+   */
+  readonly unsupportedCommand?: PlannedCommand
 }
 
-/** `applied`: a cloud-config; `rejected`: nothing of it applies; `nothing`: empty; `script`: handed to bash. */
+/**
+ * `applied`: a valid cloud-config. `rejected`: a parse error, so nothing is applied. `nothing`:
+ * empty user-data. `script`: a script for bash.
+ */
 export type ProvisionOutcome = 'applied' | 'rejected' | 'nothing' | 'script'
 
-export interface JournalText {
+export interface OutputLine {
   readonly stream: 'stdout' | 'stderr'
-  /** Without line end; a line of stderr begins with the log time. */
+  /** The line without its newline. Lines on stderr start with a timestamp. */
   readonly text: string
 }
 
-export interface RejectedReason {
-  /** As an editor counts it, from 1; 0 when unknown. */
+export interface UserDataRejection {
+  /** 1-based line number; 0 if unknown. */
   readonly line: number
-  /** As the program words it: "YAML error: line 4: did not find expected key". */
+  /** The error from coreos-cloudinit, e.g. "YAML error: line 4: did not find expected key". */
   readonly message: string
 }
 
 export interface UnitCommand {
   readonly unit: string
-  readonly command: UnitCommandWord
+  readonly command: UnitCommandName
 }
 
 /**
- * Decides what coreos-cloudinit does with the user-data of a datasource that is there and answers at
- * once; never throws.
+ * Simulates coreos-cloudinit with a datasource that is available and responds immediately. Never
+ * throws.
  *
  * Source: coreos-cloudinit 1.14, coreos-cloudinit.go, main.
  */
-export function provision(input: ProvisionInput): Provisioned {
-  const before = stamped(input, [
-    checkingAvailability(input.datasource),
-    fetchingFrom('user-data', input.datasource),
+export function provision(input: ProvisionInput): ProvisionResult {
+  const before = toLogLines(input, [
+    formatAvailabilityCheck(input.datasource),
+    formatFetchStart('user-data', input.datasource),
     ...userDataReport(input.userData, input.validator),
-    fetchingFrom('meta-data', input.datasource),
+    formatFetchStart('meta-data', input.datasource),
   ])
   const applied = applyUserData(input)
   return { ...applied, journal: [...before, ...applied.journal] }
 }
 
 /**
- * The part of `provision` that follows when user-data and meta-data are there: its journal begins with
- * the parsing. Never throws.
+ * Parses and applies user-data that has already been fetched: the second half of `provision`. Never
+ * throws.
  *
  * Source: coreos-cloudinit 1.14, coreos-cloudinit.go, main.
  */
-export function applyUserData(input: ProvisionInput): Provisioned {
-  const addresses = findAddresses(input)
-  const reading = readUserData(openUserData(input.userData ?? ''), addresses)
-  const { outcome, mistake } = reading
-  if (reading.isIgnition) {
-    const printed: JournalText = {
+export function applyUserData(input: ProvisionInput): ProvisionResult {
+  const addresses = resolveAddresses(input)
+  const parsedData = parseUserData(decompressUserData(input.userData ?? ''), addresses)
+  const { outcome, rejection } = parsedData
+  if (parsedData.isIgnition) {
+    const printed: OutputLine = {
       stream: 'stdout',
       text: 'Detected an Ignition config. Exiting...',
     }
     return { ...NO_UNITS, outcome, journal: [printed], exitCode: 0, hostname: null, files: [] }
   }
-  const parsed = stamped(input, reading.log)
-  const plan = planApply(reading.config, addresses, input.files)
-  const after = stamped(input, ['Merging cloud-config from meta-data and user-data', ...plan.log])
-  const failures: JournalText[] =
-    mistake === undefined
+  const parsed = toLogLines(input, parsedData.log)
+  const plan = planApply(parsedData.config, addresses, input.files)
+  const after = toLogLines(input, [
+    'Merging cloud-config from meta-data and user-data',
+    ...plan.log,
+  ])
+  const failures: OutputLine[] =
+    rejection === undefined
       ? []
-      : [`Failed to parse user-data: ${mistake.message}`, 'Continuing...'].map((text) => ({
+      : [`Failed to parse user-data: ${rejection.message}`, 'Continuing...'].map((text) => ({
           stream: 'stdout',
           text,
         }))
   return {
     outcome,
     journal: [...parsed, ...failures, ...after],
-    exitCode: reading.exitCode,
-    ...(mistake === undefined ? {} : { mistake }),
-    hostname: reading.config.hostname || null,
+    exitCode: parsedData.exitCode,
+    ...(rejection === undefined ? {} : { rejection }),
+    hostname: parsedData.config.hostname || null,
     files: plan.files,
     createdUsers: plan.createdUsers,
     unmasked: plan.unmasked,
     enabled: plan.enabled,
-    ...endOf(plan),
+    ...resolveCommands(plan),
   }
 }
 
 const NO_UNITS = { createdUsers: [], unmasked: [], enabled: [], commands: [] }
 
-/** What is logged before a datasource is looked for, without the log time. */
-export const checkingAvailability = (type: string): string =>
+export const formatAvailabilityCheck = (type: string): string =>
   `Checking availability of ${goQuote(type)}`
 
-/** What is logged before a document is fetched, without the log time. */
-export const fetchingFrom = (document: 'user-data' | 'meta-data', type: string): string =>
+export const formatFetchStart = (document: 'user-data' | 'meta-data', type: string): string =>
   `Fetching ${document} from datasource of type ${goQuote(type)}`
 
 /**
- * What is logged of user-data when they have been fetched, without the log time: that they cannot be
- * unpacked, and the validator's report. Neither stops anything.
+ * Returns the lines logged after user-data is fetched, without timestamps: a decompression error
+ * and the validator's report. Neither is fatal.
  */
-export function userDataReport(userData: string | null, validator: ValidatorEra): string[] {
-  const { text, problem } = openUserData(userData ?? '')
+export function userDataReport(userData: string | null, validator: ValidatorVersion): string[] {
+  const { text, problem } = decompressUserData(userData ?? '')
   const log =
     problem === undefined
       ? []
@@ -159,26 +166,27 @@ export function userDataReport(userData: string | null, validator: ValidatorEra)
   return [...log, ...result.lines.map(formatReportLine)]
 }
 
-/** What init prints before a unit command, without the log time. */
-export function callingUnitCommand(command: PlannedCommand): string {
+export function formatUnitCommandCall(command: PlannedCommand): string {
   return `Calling unit command ${goQuote(command.command)} on ${goQuote(command.unit)}`
 }
 
-/** What init prints after it; `result` is systemd's word: done, failed, dependency, timeout, canceled, skipped. */
-export function resultOfUnitCommand(command: PlannedCommand, result: string): string {
+/**
+ * @param result - The systemd job result: done, failed, dependency, timeout, canceled or skipped.
+ */
+export function formatUnitCommandResult(command: PlannedCommand, result: string): string {
   return `Result of ${goQuote(command.command)} on ${goQuote(command.unit)}: ${result}`
 }
 
-interface Reading {
+interface ParsedUserData {
   readonly outcome: ProvisionOutcome
   readonly isIgnition: boolean
   readonly config: typeof EMPTY_CLOUD_CONFIG
   readonly log: readonly string[]
   readonly exitCode: number
-  readonly mistake?: RejectedReason
+  readonly rejection?: UserDataRejection
 }
 
-const NOTHING: Reading = {
+const NOTHING: ParsedUserData = {
   outcome: 'nothing',
   isIgnition: false,
   config: EMPTY_CLOUD_CONFIG,
@@ -186,7 +194,10 @@ const NOTHING: Reading = {
   exitCode: 0,
 }
 
-function readUserData({ text, problem }: OpenedUserData, addresses: Addresses): Reading {
+function parseUserData(
+  { text, problem }: DecompressedUserData,
+  addresses: Addresses,
+): ParsedUserData {
   switch (classifyUserData(text)) {
     case 'empty':
       return problem === undefined ? NOTHING : { ...NOTHING, exitCode: 1 }
@@ -197,48 +208,53 @@ function readUserData({ text, problem }: OpenedUserData, addresses: Addresses): 
     case 'unknown':
       return rejected([], { line: 1, message: 'Unrecognized user-data format' })
     case 'cloud-config':
-      return readCloudConfig(substitute(text, addresses))
+      return readCloudConfig(substituteAddresses(text, addresses))
   }
 }
 
-function readCloudConfig(text: string): Reading {
+function readCloudConfig(text: string): ParsedUserData {
   const log = ['Parsing user-data as cloud-config']
   const result = parseCloudConfig(text)
   if (result.kind === 'failed') return rejected(log, result)
   return { ...NOTHING, outcome: 'applied', config: result.config, log }
 }
 
-function rejected(log: readonly string[], reason: RejectedReason): Reading {
-  const mistake = { line: reason.line, message: reason.message }
-  return { ...NOTHING, outcome: 'rejected', log, exitCode: 1, mistake }
+function rejected(log: readonly string[], reason: UserDataRejection): ParsedUserData {
+  const rejection = { line: reason.line, message: reason.message }
+  return { ...NOTHING, outcome: 'rejected', log, exitCode: 1, rejection }
 }
 
-function stamped(input: ProvisionInput, texts: readonly string[]): JournalText[] {
+function toLogLines(input: ProvisionInput, lines: readonly string[]): OutputLine[] {
   const prefix = input.logTime === '' ? '' : `${input.logTime} `
-  return texts.map((text) => ({ stream: 'stderr', text: prefix + text }))
+  return lines.map((text) => ({ stream: 'stderr', text: prefix + text }))
 }
 
-const isKnown = (command: PlannedCommand): command is UnitCommand =>
-  COMMAND_WORDS.has(command.command)
+const isSupported = (command: PlannedCommand): command is UnitCommand =>
+  UNIT_COMMAND_NAMES.has(command.command)
 
-/** The commands up to the first that systemd does not know; that one ends the run. */
-function endOf(
+/** Returns the commands up to the first unsupported one, which is a fatal error. */
+function resolveCommands(
   plan: ApplyPlan,
 ):
-  | Pick<Provisioned, 'commands' | 'failure' | 'refusedCommand' | 'exitCode'>
+  | Pick<ProvisionResult, 'commands' | 'failure' | 'unsupportedCommand' | 'exitCode'>
   | { commands: UnitCommand[] } {
   const commands: UnitCommand[] = []
   let problem = plan.failure
-  let refusedCommand: PlannedCommand | undefined
+  let unsupportedCommand: PlannedCommand | undefined
   for (const command of plan.commands) {
-    if (isKnown(command)) commands.push(command)
+    if (isSupported(command)) commands.push(command)
     else {
-      refusedCommand = command
+      unsupportedCommand = command
       problem = `Unsupported systemd command ${goQuote(command.command)}`
       break
     }
   }
   if (problem === undefined) return { commands }
-  const refused = refusedCommand === undefined ? {} : { refusedCommand }
-  return { commands, exitCode: 1, failure: `Failed to apply cloud-config: ${problem}`, ...refused }
+  const unsupported = unsupportedCommand === undefined ? {} : { unsupportedCommand }
+  return {
+    commands,
+    exitCode: 1,
+    failure: `Failed to apply cloud-config: ${problem}`,
+    ...unsupported,
+  }
 }

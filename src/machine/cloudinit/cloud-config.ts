@@ -1,20 +1,20 @@
 import { decodeContent } from '../../base/go/decode-content.ts'
-import { type LibyamlFailure, libyamlMessage } from '../../base/go/yaml-error.ts'
-import type { LibyamlDocument } from '../../base/go/yaml-node.ts'
-import { readLibyaml } from '../../base/go/yaml-parse.ts'
-import { lineCount, placeAt, sourceText } from '../../base/text/source.ts'
+import { formatGoYamlV1Error, type GoYamlError } from '../../base/go/yaml-error.ts'
+import type { GoYamlDocument } from '../../base/go/yaml-node.ts'
+import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import { createSourceText, lineCount, locationAt } from '../../base/text/source.ts'
 import {
-  fitDocument,
-  flagOf,
-  structOf,
-  structsOf,
+  boolField,
+  decodeWithSchema,
+  stringField,
+  stringListField,
+  structField,
+  structListField,
   type TypedStruct,
-  textOf,
-  textsOf,
 } from './decode.ts'
-import { CLOUD_CONFIG } from './schema.ts'
+import { CLOUD_CONFIG_SCHEMA } from './schema.ts'
 
-/** A cloud-config after parsing; everything the document does not say is empty. */
+/** A parsed cloud-config. Omitted keys have their zero values. */
 export interface CloudConfig {
   readonly hostname: string
   readonly sshAuthorizedKeys: readonly string[]
@@ -26,7 +26,7 @@ export interface CloudConfig {
   readonly writeFiles: readonly FileConfig[]
   readonly manageEtcHosts: string
   readonly units: readonly UnitConfig[]
-  /** Options as they were given; `drop-in.ts` makes variables of them. */
+  /** Raw options. `drop-in.ts` converts them to environment variables. */
   readonly etcd: TypedStruct
   readonly etcd2: TypedStruct
   readonly fleet: TypedStruct
@@ -42,17 +42,17 @@ export interface UnitConfig {
   readonly enable: boolean
   readonly runtime: boolean
   readonly content: string
-  /** Any text; `units.ts` knows the words of systemd. */
+  /** Not validated here; see `UNIT_COMMAND_NAMES`. */
   readonly command: string
   readonly dropIns: readonly { readonly name: string; readonly content: string }[]
 }
 
 export interface FileConfig {
   readonly path: string
-  /** Decoded. */
+  /** The content after decoding according to `encoding`. */
   readonly content: string
   readonly owner: string
-  /** As written: "0644"; empty when missing. */
+  /** Unparsed, e.g. "0644". Empty if omitted. */
   readonly permissions: string
 }
 
@@ -63,93 +63,98 @@ export interface UpdateConfig {
 }
 
 export type CloudConfigResult =
-  | { readonly kind: 'parsed'; readonly config: CloudConfig; readonly document: LibyamlDocument }
+  | { readonly kind: 'parsed'; readonly config: CloudConfig; readonly document: GoYamlDocument }
   | {
       readonly kind: 'failed'
-      /** As the program prints it: "YAML error: line 4: did not find expected key". */
+      /** The error from coreos-cloudinit, e.g. "YAML error: line 4: did not find expected key". */
       readonly message: string
-      /** As an editor counts it, from 1; 0 when unknown. */
+      /** 1-based line number; 0 if unknown. */
       readonly line: number
     }
 
-/** A document that says nothing: what is merged when the user-data is rejected or empty. */
+/** Applied in place of user-data that is empty or rejected. */
 export const EMPTY_CLOUD_CONFIG: CloudConfig = toCloudConfig(
   { kind: 'struct', fields: new Map() },
   [],
 )
 
 /**
- * Parses a cloud-config; the text begins with the header, which is a YAML comment.
+ * Parses a cloud-config. The `#cloud-config` header needs no special handling because it is a YAML
+ * comment.
  *
  * Source: coreos-cloudinit 1.14, config/config.go, NewCloudConfig.
  */
 export function parseCloudConfig(text: string): CloudConfigResult {
-  const document = readLibyaml(text)
+  const document = parseGoYaml(text)
   if (document.kind === 'failed') {
-    return { kind: 'failed', message: libyamlMessage(document), line: editorLine(text, document) }
+    return {
+      kind: 'failed',
+      message: formatGoYamlV1Error(document),
+      line: editorLine(text, document),
+    }
   }
-  const { value: typed, problem } = fitDocument(document, CLOUD_CONFIG)
+  const { value: typed, problem } = decodeWithSchema(document, CLOUD_CONFIG_SCHEMA)
   if (problem !== undefined) return { kind: 'failed', message: `YAML error: ${problem}`, line: 0 }
   const files: FileConfig[] = []
-  for (const file of structsOf(typed, 'write_files')) {
-    const decoded = decodeContent(textOf(file, 'content'), textOf(file, 'encoding'))
+  for (const file of structListField(typed, 'write_files')) {
+    const decoded = decodeContent(stringField(file, 'content'), stringField(file, 'encoding'))
     if (decoded.kind === 'failed') return { kind: 'failed', message: decoded.problem, line: 0 }
     files.push({
-      path: textOf(file, 'path'),
+      path: stringField(file, 'path'),
       content: decoded.content,
-      owner: textOf(file, 'owner'),
-      permissions: textOf(file, 'permissions'),
+      owner: stringField(file, 'owner'),
+      permissions: stringField(file, 'permissions'),
     })
   }
   return { kind: 'parsed', config: toCloudConfig(typed, files), document }
 }
 
-/** The line of a failure as an editor counts it; 0 when unknown. */
-function editorLine(text: string, failure: LibyamlFailure): number {
+/** Returns the 1-based line of a YAML error, or 0 if it is unknown. */
+function editorLine(text: string, failure: GoYamlError): number {
   if (failure.at === undefined) return 0
-  const source = sourceText('', text)
-  return Math.min(placeAt(source, failure.at.index).line, lineCount(source))
+  const source = createSourceText('', text)
+  return Math.min(locationAt(source, failure.at.index).line, lineCount(source))
 }
 
 function toCloudConfig(typed: TypedStruct, writeFiles: readonly FileConfig[]): CloudConfig {
-  const coreos = structOf(typed, 'coreos')
-  const update = structOf(coreos, 'update')
+  const coreos = structField(typed, 'coreos')
+  const update = structField(coreos, 'update')
   return {
-    hostname: textOf(typed, 'hostname'),
-    sshAuthorizedKeys: textsOf(typed, 'ssh_authorized_keys'),
-    users: structsOf(typed, 'users').map((user) => ({
-      name: textOf(user, 'name'),
-      hasPassword: textOf(user, 'passwd') !== '',
-      sshAuthorizedKeys: textsOf(user, 'ssh_authorized_keys'),
+    hostname: stringField(typed, 'hostname'),
+    sshAuthorizedKeys: stringListField(typed, 'ssh_authorized_keys'),
+    users: structListField(typed, 'users').map((user) => ({
+      name: stringField(user, 'name'),
+      hasPassword: stringField(user, 'passwd') !== '',
+      sshAuthorizedKeys: stringListField(user, 'ssh_authorized_keys'),
     })),
     writeFiles,
-    manageEtcHosts: textOf(typed, 'manage_etc_hosts'),
-    units: structsOf(coreos, 'units').map(toUnit),
-    etcd: structOf(coreos, 'etcd'),
-    etcd2: structOf(coreos, 'etcd2'),
-    fleet: structOf(coreos, 'fleet'),
-    flannel: structOf(coreos, 'flannel'),
-    locksmith: structOf(coreos, 'locksmith'),
-    oem: structOf(coreos, 'oem'),
+    manageEtcHosts: stringField(typed, 'manage_etc_hosts'),
+    units: structListField(coreos, 'units').map(toUnit),
+    etcd: structField(coreos, 'etcd'),
+    etcd2: structField(coreos, 'etcd2'),
+    fleet: structField(coreos, 'fleet'),
+    flannel: structField(coreos, 'flannel'),
+    locksmith: structField(coreos, 'locksmith'),
+    oem: structField(coreos, 'oem'),
     update: {
-      rebootStrategy: textOf(update, 'reboot_strategy'),
-      group: textOf(update, 'group'),
-      server: textOf(update, 'server'),
+      rebootStrategy: stringField(update, 'reboot_strategy'),
+      group: stringField(update, 'group'),
+      server: stringField(update, 'server'),
     },
   }
 }
 
 function toUnit(unit: TypedStruct): UnitConfig {
   return {
-    name: textOf(unit, 'name'),
-    mask: flagOf(unit, 'mask'),
-    enable: flagOf(unit, 'enable'),
-    runtime: flagOf(unit, 'runtime'),
-    content: textOf(unit, 'content'),
-    command: textOf(unit, 'command'),
-    dropIns: structsOf(unit, 'drop_ins').map((dropIn) => ({
-      name: textOf(dropIn, 'name'),
-      content: textOf(dropIn, 'content'),
+    name: stringField(unit, 'name'),
+    mask: boolField(unit, 'mask'),
+    enable: boolField(unit, 'enable'),
+    runtime: boolField(unit, 'runtime'),
+    content: stringField(unit, 'content'),
+    command: stringField(unit, 'command'),
+    dropIns: structListField(unit, 'drop_ins').map((dropIn) => ({
+      name: stringField(dropIn, 'name'),
+      content: stringField(dropIn, 'content'),
     })),
   }
 }

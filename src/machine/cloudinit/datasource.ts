@@ -1,61 +1,61 @@
 import { escapePath } from '../systemd/specifiers.ts'
 
-/** Which addresses a provider's datasource supplies for substitution. */
+/** A datasource type and the addresses that it supplies for `$private_ipv4` and `$public_ipv4`. */
 export interface Datasource {
-  /** As coreos-cloudinit names it in its log: "ec2-metadata-service". */
+  /** The name that coreos-cloudinit logs, e.g. "ec2-metadata-service". */
   readonly type: string
   readonly suppliesPrivate: boolean
   readonly suppliesPublic: boolean
 }
 
 /**
- * Datasources by provider.
+ * Datasources by provider name.
  *
- * Config drives, files, URLs and the kernel command line know no addresses at all: variables then come
- * from the environment, and are empty where that has none. Vagrant's setup writes 127.0.0.1 for both.
+ * Config drives, files, URLs and the kernel command line supply no addresses. The variables then
+ * come from the environment, or expand to an empty string. Vagrant's setup writes 127.0.0.1 for
+ * both.
  *
  * Source: coreos-cloudinit 1.14, datasource/.
  */
 export const DATASOURCES: ReadonlyMap<string, Datasource> = new Map([
-  ['ec2', known('ec2-metadata-service')],
-  ['gce', known('gce-metadata-service')],
-  ['digitalocean', known('digitalocean-metadata-service')],
-  ['packet', known('packet-metadata-service')],
-  ['azure', known('waagent')],
-  ['cloudsigma', known('server-context')],
-  ['vmware', known('vmware')],
-  ['config-drive', unknown('cloud-drive')],
-  ['file', unknown('local-file')],
-  ['url', unknown('url')],
-  ['proc-cmdline', unknown('proc-cmdline')],
+  ['ec2', withAddresses('ec2-metadata-service')],
+  ['gce', withAddresses('gce-metadata-service')],
+  ['digitalocean', withAddresses('digitalocean-metadata-service')],
+  ['packet', withAddresses('packet-metadata-service')],
+  ['azure', withAddresses('waagent')],
+  ['cloudsigma', withAddresses('server-context')],
+  ['vmware', withAddresses('vmware')],
+  ['config-drive', withoutAddresses('cloud-drive')],
+  ['file', withoutAddresses('local-file')],
+  ['url', withoutAddresses('url')],
+  ['proc-cmdline', withoutAddresses('proc-cmdline')],
 ])
 
-/** Whom a machine belongs to when nothing is said. */
 export const DEFAULT_PROVIDER = 'ec2'
 
 export const PROVIDER_NAMES: readonly string[] = [...DATASOURCES.keys()]
 
-function known(type: string): Datasource {
+function withAddresses(type: string): Datasource {
   return { type, suppliesPrivate: true, suppliesPublic: true }
 }
 
-function unknown(type: string): Datasource {
+function withoutAddresses(type: string): Datasource {
   return { type, suppliesPrivate: false, suppliesPublic: false }
 }
 
-/** Where coreos-install puts the user-data that it is given. */
+/** The path at which coreos-install stores the user-data. */
 export const INSTALLED_USER_DATA = '/var/lib/coreos-install/user_data'
 
 /**
- * The unit in which a provider's datasource is asked. Metadata services and a plain URL share the one
- * of the OEM image, which is not part of coreos-cloudinit.
+ * Returns the systemd unit that runs coreos-cloudinit for a provider. Metadata services and plain
+ * URLs use the unit of the OEM image, which is not part of coreos-cloudinit.
  *
- * @param provider A name of `DATASOURCES`.
- * @param path Of the file, for the provider "file".
+ * @param provider - A key of `DATASOURCES`.
+ * @param path - The user-data file, if the provider is "file".
  *
  * Source: coreos-cloudinit 1.14, units/.
  */
-export function unitOfProvider(provider: string, path: string): string {
+export function cloudinitUnitName(provider: string, path: string): string {
   switch (provider) {
     case 'file':
       return `user-cloudinit@${escapePath(path)}.service`

@@ -1,21 +1,21 @@
 import type {
-  LibyamlDocument,
-  LibyamlEntry,
-  LibyamlNode,
-  LibyamlScalar,
+  GoYamlDocument,
+  GoYamlEntry,
+  GoYamlNode,
+  GoYamlScalarNode,
 } from '../../base/go/yaml-node.ts'
-import { MAX_DEPTH } from '../../base/go/yaml-node.ts'
+import { MAX_YAML_DEPTH } from '../../base/go/yaml-node.ts'
 import {
-  brokenPromise,
-  isBinary,
-  resolveScalar,
+  hasBinaryTag,
+  resolveScalarV1,
+  validateScalarTag,
   type YamlValue,
 } from '../../base/go/yaml-scalar.ts'
-import { isMerge, mergedMaps } from '../../base/go/yaml-value.ts'
-import type { ListSchema, Schema, StructSchema } from './schema.ts'
+import { findMergedMaps, isMergeKey } from '../../base/go/yaml-value.ts'
+import type { CloudConfigSchema, ListSchema, StructSchema } from './schema.ts'
 
-/** A value that fits its schema; what did not fit is left out. */
-export type Typed =
+/** A value decoded against a schema. Parts that did not match the schema are omitted. */
+export type TypedValue =
   | { readonly kind: 'string'; readonly value: string }
   | { readonly kind: 'int'; readonly value: number }
   | { readonly kind: 'float64'; readonly value: number }
@@ -25,19 +25,18 @@ export type Typed =
 
 export interface TypedList {
   readonly kind: 'list'
-  readonly items: readonly Typed[]
+  readonly items: readonly TypedValue[]
 }
 
-/** Only the fields that were given, by name, in no particular order. */
+/** Holds only the fields present in the document, in no particular order. */
 export interface TypedStruct {
   readonly kind: 'struct'
-  readonly fields: ReadonlyMap<string, Typed>
+  readonly fields: ReadonlyMap<string, TypedValue>
 }
 
-/** A document fitted into a schema. */
-export interface Fitted {
+export interface DecodedDocument {
   readonly value: TypedStruct
-  /** Why the library refuses the document on the way, in its words; undefined when it does not. */
+  /** The go-yaml error, if decoding failed. */
   readonly problem: string | undefined
 }
 
@@ -45,93 +44,99 @@ const EMPTY: TypedStruct = { kind: 'struct', fields: new Map() }
 const MAX_NODES = 100_000
 
 /**
- * Fits a document into a schema as Go's YAML library fills a struct: what does not fit is dropped
- * silently, a later key replaces an earlier one, and of two maps or two lists under one key both are taken.
- * What the schema has no place for is never looked at, so that nothing can be wrong with it.
+ * Decodes a document against a schema, as go-yaml v1 unmarshals into a struct.
  *
- * Keys have `-` turned into `_` first. A root that is no map gives an empty struct.
+ * Values of the wrong type are silently dropped. A repeated key replaces the earlier value, except
+ * that two maps or two lists are merged. Values of unknown keys are never visited, so they cannot
+ * cause errors. `-` in keys is read as `_`. A root that is not a map yields an empty struct.
  *
  * Source: coreos/yaml (go-yaml v1), decode.go, unmarshal.
  */
-export function fitDocument(document: LibyamlDocument, schema: StructSchema): Fitted {
+export function decodeWithSchema(document: GoYamlDocument, schema: StructSchema): DecodedDocument {
   if (document.root === null) return { value: EMPTY, problem: undefined }
-  const fitting: Fitting = { document, open: new Set(), count: 0, depth: 0, problem: undefined }
-  const typed = fitNode(fitting, document.root, schema, undefined)
-  const value = typed?.kind === 'struct' && fitting.problem === undefined ? typed : EMPTY
-  return { value, problem: fitting.problem }
+  const decoder: Decoder = { document, open: new Set(), count: 0, depth: 0, problem: undefined }
+  const typed = decodeNode(decoder, document.root, schema, undefined)
+  const value = typed?.kind === 'struct' && decoder.problem === undefined ? typed : EMPTY
+  return { value, problem: decoder.problem }
 }
 
-interface Fitting {
-  readonly document: LibyamlDocument
-  /** Names of the aliases that are being followed. */
+interface Decoder {
+  readonly document: GoYamlDocument
+  /** Aliases currently being expanded, for cycle detection. */
   readonly open: Set<string>
   count: number
   depth: number
   problem: string | undefined
 }
 
-/** Undefined when the value does not fit: it is as if it were not there. */
-function fitNode(
-  fitting: Fitting,
-  node: LibyamlNode,
-  schema: Schema,
-  earlier: Typed | undefined,
-): Typed | undefined {
-  fitting.count += 1
-  if (fitting.count > MAX_NODES || fitting.depth > MAX_DEPTH)
-    fitting.problem ??= 'document contains excessive aliasing'
-  if (fitting.problem !== undefined) return undefined
-  fitting.depth += 1
-  const typed = fitContent(fitting, node, schema, earlier)
-  fitting.depth -= 1
+/** Returns undefined on a type mismatch; the value is then treated as absent. */
+function decodeNode(
+  decoder: Decoder,
+  node: GoYamlNode,
+  schema: CloudConfigSchema,
+  earlier: TypedValue | undefined,
+): TypedValue | undefined {
+  decoder.count += 1
+  if (decoder.count > MAX_NODES || decoder.depth > MAX_YAML_DEPTH)
+    decoder.problem ??= 'document contains excessive aliasing'
+  if (decoder.problem !== undefined) return undefined
+  decoder.depth += 1
+  const typed = decodeByKind(decoder, node, schema, earlier)
+  decoder.depth -= 1
   return typed
 }
 
-function fitContent(
-  fitting: Fitting,
-  node: LibyamlNode,
-  schema: Schema,
-  earlier: Typed | undefined,
-): Typed | undefined {
+function decodeByKind(
+  decoder: Decoder,
+  node: GoYamlNode,
+  schema: CloudConfigSchema,
+  earlier: TypedValue | undefined,
+): TypedValue | undefined {
   switch (node.kind) {
     case 'alias':
-      return followed(fitting, node.name, (target) => fitNode(fitting, target, schema, earlier))
+      return resolveAlias(decoder, node.name, (target) =>
+        decodeNode(decoder, target, schema, earlier),
+      )
     case 'scalar':
-      return fitScalar(fitting, node, schema)
+      return decodeScalar(decoder, node, schema)
     case 'list':
-      return schema.kind === 'list' ? fitList(fitting, node.items, schema, earlier) : undefined
+      return schema.kind === 'list' ? decodeList(decoder, node.items, schema, earlier) : undefined
     case 'map':
       return schema.kind === 'struct'
-        ? fitStruct(fitting, node.entries, schema, earlier)
+        ? decodeStruct(decoder, node.entries, schema, earlier)
         : undefined
   }
 }
 
-function followed(
-  fitting: Fitting,
+function resolveAlias(
+  decoder: Decoder,
   name: string,
-  use: (target: LibyamlNode) => Typed | undefined,
-): Typed | undefined {
-  const target = fitting.document.anchors.get(name)
-  if (target === undefined) fitting.problem = `Unknown anchor '${name}' referenced`
-  else if (fitting.open.has(name)) fitting.problem = `Anchor '${name}' value contains itself`
-  if (target === undefined || fitting.problem !== undefined) return undefined
-  fitting.open.add(name)
+  use: (target: GoYamlNode) => TypedValue | undefined,
+): TypedValue | undefined {
+  const target = decoder.document.anchors.get(name)
+  if (target === undefined) decoder.problem = `Unknown anchor '${name}' referenced`
+  else if (decoder.open.has(name)) decoder.problem = `Anchor '${name}' value contains itself`
+  if (target === undefined || decoder.problem !== undefined) return undefined
+  decoder.open.add(name)
   const typed = use(target)
-  fitting.open.delete(name)
+  decoder.open.delete(name)
   return typed
 }
 
-function fitScalar(fitting: Fitting, scalar: LibyamlScalar, schema: Schema): Typed | undefined {
-  const value = resolveScalar(scalar)
-  fitting.problem = brokenPromise(scalar, value)
-  if (value.kind === 'null') return zero(schema)
+function decodeScalar(
+  decoder: Decoder,
+  scalar: GoYamlScalarNode,
+  schema: CloudConfigSchema,
+): TypedValue | undefined {
+  const value = resolveScalarV1(scalar)
+  decoder.problem = validateScalarTag(scalar, value)
+  if (value.kind === 'null') return zeroValue(schema)
   return schema.kind === 'struct' || schema.kind === 'list'
     ? undefined
-    : fitLeaf(scalar, value, schema.kind)
+    : decodeLeaf(scalar, value, schema.kind)
 }
 
-function zero(schema: Schema): Typed {
+function zeroValue(schema: CloudConfigSchema): TypedValue {
   switch (schema.kind) {
     case 'string':
       return { kind: 'string', value: '' }
@@ -146,54 +151,57 @@ function zero(schema: Schema): Typed {
   }
 }
 
-function fitStruct(
-  fitting: Fitting,
-  entries: readonly LibyamlEntry[],
+function decodeStruct(
+  decoder: Decoder,
+  entries: readonly GoYamlEntry[],
   schema: StructSchema,
-  earlier: Typed | undefined,
+  earlier: TypedValue | undefined,
 ): TypedStruct {
   let fields = new Map(earlier?.kind === 'struct' ? earlier.fields : [])
   for (const { key, value } of entries) {
-    if (isMerge(key)) {
-      for (const map of mergedMaps(fitting, value)) {
-        const merged = fitNode(fitting, map, schema, { kind: 'struct', fields })
+    if (isMergeKey(key)) {
+      for (const map of findMergedMaps(decoder, value)) {
+        const merged = decodeNode(decoder, map, schema, { kind: 'struct', fields })
         if (merged?.kind === 'struct') fields = new Map(merged.fields)
       }
       continue
     }
-    const keyText = fitNode(fitting, key, { kind: 'string' }, undefined)
+    const keyText = decodeNode(decoder, key, { kind: 'string' }, undefined)
     if (keyText?.kind !== 'string') continue
     const name = keyText.value.replaceAll('-', '_')
     const field = schema.fields.get(name)
     if (field === undefined) continue
-    const typed = fitNode(fitting, value, field, fields.get(name))
+    const typed = decodeNode(decoder, value, field, fields.get(name))
     if (typed !== undefined) fields.set(name, typed)
   }
   return { kind: 'struct', fields }
 }
 
-function fitList(
-  fitting: Fitting,
-  nodes: readonly LibyamlNode[],
+function decodeList(
+  decoder: Decoder,
+  nodes: readonly GoYamlNode[],
   schema: ListSchema,
-  earlier: Typed | undefined,
+  earlier: TypedValue | undefined,
 ): TypedList {
   const items = earlier?.kind === 'list' ? [...earlier.items] : []
   for (const node of nodes) {
-    const typed = fitNode(fitting, node, schema.of, undefined)
+    const typed = decodeNode(decoder, node, schema.of, undefined)
     if (typed !== undefined) items.push(typed)
   }
   return { kind: 'list', items }
 }
 
-function fitLeaf(
-  scalar: LibyamlScalar,
+function decodeLeaf(
+  scalar: GoYamlScalarNode,
   value: YamlValue,
   kind: 'string' | 'int' | 'bool' | 'float64',
-): Typed | undefined {
+): TypedValue | undefined {
   if (kind === 'string') {
-    // A text option takes the source text of whatever is written: `010` stays "010".
-    return { kind, value: isBinary(scalar) && value.kind === 'string' ? value.value : scalar.text }
+    // A string option keeps the source text of any scalar: `010` stays "010".
+    return {
+      kind,
+      value: hasBinaryTag(scalar) && value.kind === 'string' ? value.value : scalar.text,
+    }
   }
   if (kind === 'bool') return value.kind === 'bool' ? { kind, value: value.value } : undefined
   if (value.kind !== 'int' && value.kind !== 'float') return undefined
@@ -201,33 +209,33 @@ function fitLeaf(
   return Math.abs(value.value) <= 2 ** 63 ? { kind, value: Math.trunc(value.value) } : undefined
 }
 
-/** A text field; empty when it is missing. */
-export function textOf(struct: TypedStruct, name: string): string {
+/** Returns a string field, or an empty string if it is missing. */
+export function stringField(struct: TypedStruct, name: string): string {
   const value = struct.fields.get(name)
   return value?.kind === 'string' ? value.value : ''
 }
 
-/** A yes-or-no field; false when it is missing. */
-export function flagOf(struct: TypedStruct, name: string): boolean {
+/** Returns a boolean field, or false if it is missing. */
+export function boolField(struct: TypedStruct, name: string): boolean {
   const value = struct.fields.get(name)
   return value?.kind === 'bool' && value.value
 }
 
-/** A struct field; empty when it is missing. */
-export function structOf(struct: TypedStruct, name: string): TypedStruct {
+/** Returns a struct field, or an empty struct if it is missing. */
+export function structField(struct: TypedStruct, name: string): TypedStruct {
   const value = struct.fields.get(name)
   return value?.kind === 'struct' ? value : EMPTY
 }
 
-/** The structs of a list field; empty when it is missing. */
-export function structsOf(struct: TypedStruct, name: string): readonly TypedStruct[] {
+/** Returns a list-of-structs field, or an empty list if it is missing. */
+export function structListField(struct: TypedStruct, name: string): readonly TypedStruct[] {
   const value = struct.fields.get(name)
   if (value?.kind !== 'list') return []
   return value.items.map((item) => (item.kind === 'struct' ? item : EMPTY))
 }
 
-/** The texts of a list field; empty when it is missing. */
-export function textsOf(struct: TypedStruct, name: string): readonly string[] {
+/** Returns a list-of-strings field, or an empty list if it is missing. */
+export function stringListField(struct: TypedStruct, name: string): readonly string[] {
   const value = struct.fields.get(name)
   if (value?.kind !== 'list') return []
   return value.items.map((item) => (item.kind === 'string' ? item.value : ''))

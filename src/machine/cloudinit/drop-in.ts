@@ -1,38 +1,44 @@
-import type { Typed, TypedStruct } from './decode.ts'
+import type { TypedStruct, TypedValue } from './decode.ts'
 import type { StructSchema } from './schema.ts'
 
-/** Name of the generated drop-in, in the unit's own folder. */
+/** File name of the drop-in that coreos-cloudinit generates. */
 export const DROP_IN_NAME = '20-cloudinit.conf'
 
 /**
- * Variables of the given options, in the order of the schema. Zero values (`false`, 0, empty text) vanish:
- * they cannot be expressed.
+ * Converts options to environment variables, in schema order. Zero values (false, 0, "") are
+ * omitted, so a cloud-config cannot set them.
  *
  * Source: coreos-cloudinit 1.14, system/env.go, serviceContents.
  */
-export function optionVariables(schema: StructSchema, options: TypedStruct): [string, string][] {
+export function optionsToEnvironment(
+  schema: StructSchema,
+  options: TypedStruct,
+): [string, string][] {
   const variables: [string, string][] = []
   for (const [name, field] of schema.fields) {
     const value = options.fields.get(name)
     if (value === undefined || !('variable' in field) || field.variable === undefined) continue
-    const text = printed(value)
+    const text = formatOption(value)
     if (text !== '') variables.push([field.variable, text])
   }
   return variables
 }
 
 /**
- * Text of the drop-in; undefined when no option is set, for then no file is written.
+ * Returns the drop-in's content, or undefined if there are no variables and so no file.
  *
- * Nothing is escaped: a quote in a value makes a line that systemd ignores, a percent sign a specifier.
+ * As upstream, nothing is escaped: a quote in a value makes systemd ignore the line, and a percent
+ * sign starts a specifier.
  */
-export function dropInText(variables: readonly (readonly [string, string])[]): string | undefined {
+export function formatDropIn(
+  variables: readonly (readonly [string, string])[],
+): string | undefined {
   if (variables.length === 0) return undefined
   const lines = variables.map(([name, value]) => `Environment="${name}=${value}"\n`)
   return `[Service]\n${lines.join('')}`
 }
 
-function printed(value: Typed): string {
+function formatOption(value: TypedValue): string {
   switch (value.kind) {
     case 'string':
       return value.value

@@ -1,54 +1,60 @@
 import type { IssueData } from '../../base/errors.ts'
 
-/** What the readers of user-data tell. */
+/** Events emitted by coreos-cloudinit and Ignition. */
 export type ProvisioningEvent =
   | ConfigApplied
   | ConfigRejected
-  | ConfigFlawed
+  | ConfigWarning
   | DatasourceAwaited
   | DatasourceFailed
 
-/** The user-data was applied; unit commands follow. */
+/** The user-data was applied. Its unit commands run next. */
 export interface ConfigApplied {
   readonly kind: 'config.applied'
-  /** "cloud-config", "script", "none". */
+  /** "cloud-config", "ignition", "script" or "none". */
   readonly format: string
-  /** Units started by command, in order. */
+  /** The units named by unit commands (cloud-config) or enabled by presets (Ignition), in order. */
   readonly units: readonly string[]
 }
 
-/** The user-data could not be parsed: nothing of it was applied. */
+/** The user-data could not be parsed, so none of it was applied. */
 export interface ConfigRejected {
   readonly kind: 'config.rejected'
-  /** Line as an editor counts it, from 1; 0 when unknown. */
+  /** 1-based line number; 0 if unknown. */
   readonly line: number
   readonly message: string
 }
 
-/** The user-data was applied, but hardly as its writer meant it. The machine does not know this. */
-export interface ConfigFlawed {
+/**
+ * The user-data was applied but has a lint issue. This appears only in the trace, not in the
+ * machine's journal.
+ */
+export interface ConfigWarning {
   readonly kind: 'config.warning'
-  /** A code of `lintUserData`: "CLOUD_CONFIG_UNKNOWN_KEY". */
+  /** A code from `lintUserData`, e.g. "CLOUD_CONFIG_UNKNOWN_KEY". */
   readonly code: string
-  /** Line as an editor counts it, from 1; 0 when unknown. */
+  /** 1-based line number; 0 if unknown. */
   readonly line: number
   /** The `data` of the lint issue. The event has no text; `describeWarning` produces it. */
   readonly data: IssueData
 }
 
-/** No datasource of a unit is there yet: it is looked for again. Told once per boot and unit. */
+/**
+ * None of a unit's datasources is available yet, so coreos-cloudinit keeps polling. Emitted once
+ * per boot and unit.
+ */
 export interface DatasourceAwaited {
   readonly kind: 'datasource.awaited'
-  /** "oem-cloudinit.service". */
+  /** The unit that runs coreos-cloudinit, e.g. "oem-cloudinit.service". */
   readonly unit: string
-  /** As coreos-cloudinit names them: "ec2-metadata-service". */
+  /** Datasource types, e.g. "ec2-metadata-service". */
   readonly sources: readonly string[]
 }
 
-/** A datasource was not there in time, or did not give what was asked of it. */
+/** No datasource became available in time, or a fetch from it failed. */
 export interface DatasourceFailed {
   readonly kind: 'datasource.failed'
   readonly unit: string
-  /** As coreos-cloudinit words it: "No datasources available in time". */
-  readonly why: string
+  /** The error from coreos-cloudinit, e.g. "No datasources available in time". */
+  readonly reason: string
 }

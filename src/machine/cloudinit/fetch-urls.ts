@@ -1,7 +1,7 @@
-/** Where a metadata service keeps what coreos-cloudinit fetches of it. */
-export interface FetchUrls {
+/** The URLs of a metadata service. */
+export interface MetadataUrls {
   readonly userData: string
-  /** What is fetched first of the meta-data. */
+  /** The first meta-data URL that coreos-cloudinit requests. */
   readonly metaData: string
 }
 
@@ -10,12 +10,12 @@ const GCE = 'http://metadata.google.internal/computeMetadata/v1/instance'
 const DIGITALOCEAN = 'http://169.254.169.254/metadata/v1'
 
 /**
- * Metadata services by provider; all other datasources are files or shared memory, but for those whose
- * URL a person gives (`TAKES_URL`).
+ * Metadata services by provider. The other providers read a file or shared memory, or use a custom
+ * URL (`CUSTOM_URL_PROVIDERS`).
  *
  * Source: coreos-cloudinit 1.14, datasource/metadata/.
  */
-export const METADATA_SERVICES: ReadonlyMap<string, FetchUrls> = new Map([
+export const METADATA_SERVICES: ReadonlyMap<string, MetadataUrls> = new Map([
   ['ec2', { userData: `${EC2}/user-data`, metaData: `${EC2}/meta-data/public-keys` }],
   ['gce', { userData: `${GCE}/attributes/user-data`, metaData: `${GCE}/network-interfaces/0/ip` }],
   ['digitalocean', { userData: `${DIGITALOCEAN}/user-data`, metaData: `${DIGITALOCEAN}.json` }],
@@ -28,16 +28,16 @@ export const METADATA_SERVICES: ReadonlyMap<string, FetchUrls> = new Map([
   ],
 ])
 
-/** Providers whose user-data lie behind a URL of one's own. */
-export const TAKES_URL: ReadonlySet<string> = new Set(['url', 'proc-cmdline'])
+/** Providers that fetch the user-data from a user-supplied URL. */
+export const CUSTOM_URL_PROVIDERS: ReadonlySet<string> = new Set(['url', 'proc-cmdline'])
 
-/** The URL of one's own that a scenario does not name. */
-export const DEFAULT_URL = 'http://config.example.com/user-data'
+/** Used by `CUSTOM_URL_PROVIDERS` if the scenario sets no URL. */
+export const DEFAULT_USER_DATA_URL = 'http://config.example.com/user-data'
 
 /**
- * Datasources that are there from the start or never: it is not waited for them.
+ * Providers whose availability never changes, so coreos-cloudinit does not wait for them.
  *
  * Source: coreos-cloudinit 1.14, datasource/vmware/vmware.go and
  * datasource/proc_cmdline/proc_cmdline.go, AvailabilityChanges.
  */
-export const NEVER_LATE: ReadonlySet<string> = new Set(['vmware', 'proc-cmdline'])
+export const FIXED_AVAILABILITY_PROVIDERS: ReadonlySet<string> = new Set(['vmware', 'proc-cmdline'])

@@ -1,4 +1,6 @@
-/** Finds the lines of keys and list elements by their text alone, as the validator does. */
+/**
+ * Line numbers of keys and list elements, found by plain text search as in the upstream validator.
+ */
 export interface LineIndex {
   readonly keyLines: ReadonlyMap<string, readonly number[]>
   readonly elementLines: readonly number[]
@@ -8,8 +10,8 @@ const KEY = /^ *(?! )-? ?(.*?):/
 const ELEMENT = /^ *-/
 
 /**
- * Prepares the search: carriage returns are removed first, and nothing else is understood: neither
- * indentation nor quotes nor block scalars.
+ * Builds the index. Like upstream, it strips carriage returns and ignores indentation, quotes and
+ * block scalars.
  *
  * Source: coreos-cloudinit 1.14, config/validate/node.go, find.
  */
@@ -29,14 +31,14 @@ export function indexLines(text: string): LineIndex {
   return { keyLines, elementLines }
 }
 
-/** First line of a key, from a line on; undefined when there is none. */
+/** Returns the first line at or after `from` that has the key, or undefined. */
 export function findKey(index: LineIndex, key: string, from: number): number | undefined {
-  // The empty name matches any key: so it is in the program.
+  // As upstream, an empty name matches any key.
   if (key === '') return firstFrom([...index.keyLines.values()].flat().sort(byNumber), from)
   return firstFrom(index.keyLines.get(key) ?? [], from)
 }
 
-/** The next `count` lines that look like list items, from line `from` on; fewer if they run out. */
+/** Returns up to `count` lines at or after `from` that look like list items. */
 export function findElements(index: LineIndex, from: number, count: number): readonly number[] {
   const first = lowerBound(index.elementLines, from)
   return index.elementLines.slice(first, first + count)

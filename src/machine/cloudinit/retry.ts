@@ -1,42 +1,42 @@
 import { type Micros, minutes, ms, seconds } from '../../base/time.ts'
 
-/** How long coreos-cloudinit asks for a datasource before it gives up. */
-export const AVAILABILITY_LIMIT: Micros = minutes(5)
-/** How often coreos-cloudinit tries to fetch one document. */
+/** How long coreos-cloudinit waits for a datasource to become available. */
+export const AVAILABILITY_TIMEOUT_US: Micros = minutes(5)
+/** Maximum number of fetch attempts per document. */
 export const MAX_ATTEMPTS = 15
 
-const FIRST_CHECK_DELAY = ms(100)
-const LONGEST_CHECK_DELAY = seconds(30)
-const FIRST_PAUSE = ms(100)
-const LONGEST_PAUSE = seconds(5)
+const INITIAL_CHECK_DELAY_US = ms(100)
+const MAX_CHECK_DELAY_US = seconds(30)
+const INITIAL_BACKOFF_US = ms(100)
+const MAX_BACKOFF_US = seconds(5)
 
 /**
- * Microseconds from one look for a datasource to the next, or to the end of the search if that is
- * sooner: at least 1.
+ * Returns the delay until the next availability check, capped at the time left until the timeout.
+ * At least 1 µs.
  *
- * @param checks How often it has been looked for; at least 1.
- * @param waitedUs Time since the first look; less than `AVAILABILITY_LIMIT`.
+ * @param checks - Number of checks so far; at least 1.
+ * @param waitedUs - Time since the first check; less than `AVAILABILITY_TIMEOUT_US`.
  *
  * Source: coreos-cloudinit 1.14, coreos-cloudinit.go, selectDatasource.
  */
 export function delayAfterCheck(checks: number, waitedUs: Micros): Micros {
-  const delay = doubled(FIRST_CHECK_DELAY, checks - 1, LONGEST_CHECK_DELAY)
-  return Math.min(delay, AVAILABILITY_LIMIT - waitedUs)
+  const delay = exponentialBackoff(INITIAL_CHECK_DELAY_US, checks - 1, MAX_CHECK_DELAY_US)
+  return Math.min(delay, AVAILABILITY_TIMEOUT_US - waitedUs)
 }
 
 /**
- * Microseconds that are slept after a failed attempt; the last one, too, is slept after.
+ * Returns the backoff after a failed fetch attempt. Upstream also sleeps after the last attempt.
  *
- * @param attempt 1..15.
+ * @param attempt - 1 to 15.
  *
  * Source: coreos-cloudinit 1.14, pkg/http_client.go, GetRetry.
  */
-export function pauseAfterAttempt(attempt: number): Micros {
-  return doubled(FIRST_PAUSE, attempt - 1, LONGEST_PAUSE)
+export function backoffAfterAttempt(attempt: number): Micros {
+  return exponentialBackoff(INITIAL_BACKOFF_US, attempt - 1, MAX_BACKOFF_US)
 }
 
-function doubled(first: Micros, times: number, longest: Micros): Micros {
+function exponentialBackoff(first: Micros, times: number, max: Micros): Micros {
   let delay = first
-  for (let count = 0; count < times && delay < longest; count += 1) delay *= 2
-  return Math.min(delay, longest)
+  for (let count = 0; count < times && delay < max; count += 1) delay *= 2
+  return Math.min(delay, max)
 }

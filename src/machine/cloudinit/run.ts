@@ -1,3 +1,14 @@
+// Simulates coreos-cloudinit 1.14, which applies a machine's user-data on every boot.
+//
+// A `CloudinitRun` has three phases. It waits for a datasource and fetches the user-data
+// (fetch-run.ts). It parses the cloud-config and plans its effects (apply-user-data.ts,
+// apply-plan.ts, unit-plan.ts). It then writes the files and runs the unit commands through
+// systemd, one job at a time (this file). Only this file has side effects.
+//
+// schema.ts and decode.ts mirror upstream's config structs, and validate.ts mirrors
+// `coreos-cloudinit -validate`. Log lines and errors are upstream's, verbatim. Our own, more
+// helpful checks are in ../lint.
+
 import { formatRfc3339 } from '../../base/date.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
@@ -8,43 +19,44 @@ import { enableUnit } from '../systemd/unit.ts'
 import { USERS_FILE } from './apply-plan.ts'
 import {
   applyUserData,
-  callingUnitCommand,
-  type Provisioned,
-  resultOfUnitCommand,
+  formatUnitCommandCall,
+  formatUnitCommandResult,
+  type ProvisionResult,
   type UnitCommand,
 } from './apply-user-data.ts'
 import type { ProvisioningEvent } from './event.ts'
-import { CHECKING, type Fetched, type FetchStage, stepFetch } from './fetch-run.ts'
-import { findAddresses } from './substitution.ts'
+import { type FetchedStage, type FetchStage, INITIAL_FETCH_STAGE, stepFetch } from './fetch-run.ts'
+import { resolveAddresses } from './substitution.ts'
 import type { UserDataSource } from './user-data-source.ts'
 
-/** One run of coreos-cloudinit. Owned by init. */
+/** The state of one coreos-cloudinit process. Owned by init. */
 export interface CloudinitRun {
   readonly kind: 'cloudinit'
-  /** "oem-cloudinit.service". */
+  /** The unit that runs it, e.g. "oem-cloudinit.service". */
   readonly unit: string
-  /** Its place among the runs of this boot, from 0, by which their processes are numbered. */
+  /** 0-based index among the runs of this boot. It determines the process ID. */
   readonly position: number
-  /** At least one. */
+  /** Never empty. */
   readonly sources: readonly UserDataSource[]
-  /** `/etc/environment` as it was when the unit was started. */
+  /** The contents of /etc/environment when the unit started. */
   readonly environment: ReadonlyMap<string, string>
-  stage: FetchStage | Commanding
+  stage: FetchStage | CommandStage
 }
 
-/** The document is applied; its unit commands follow, each after the job of the one before. */
-interface Commanding {
+/**
+ * The files are written and the unit commands are running, each after the job of the previous one.
+ */
+interface CommandStage {
   readonly kind: 'commanding'
-  readonly provisioned: Provisioned
-  /** Those that are not done. */
+  readonly provisioned: ProvisionResult
+  /** The remaining commands. */
   readonly commands: readonly UnitCommand[]
-  /** True when systemd has been asked for the first of `commands`. */
+  /** True once the first of `commands` has been sent to systemd. */
   readonly isCalled: boolean
   readonly code: number
 }
 
-/** A run whose unit starts. */
-export function beginRun(
+export function createCloudinitRun(
   unit: string,
   position: number,
   sources: readonly UserDataSource[],
@@ -53,12 +65,12 @@ export function beginRun(
   const text = files.get('/etc/environment') ?? ''
   const lines = [...text.matchAll(/^([^=\n]+)=(.*)$/gm)]
   const environment = new Map(lines.map(([, name = '', value = '']) => [name, value]))
-  return { kind: 'cloudinit', unit, position, sources, environment, stage: CHECKING }
+  return { kind: 'cloudinit', unit, position, sources, environment, stage: INITIAL_FETCH_STAGE }
 }
 
-/** Goes on with a run: it fetches the user-data, applies them, and has systemd start what they name. */
-export function continueRun(run: CloudinitRun, systemd: Supervisor): AgentStep {
-  // A stage leads to later ones only.
+/** Advances a run until it exits or has to wait for a timer or a systemd job. */
+export function stepCloudinit(run: CloudinitRun, systemd: Supervisor): AgentStep {
+  // Terminates because stages only move forward.
   for (;;) {
     const { stage } = run
     switch (stage.kind) {
@@ -82,37 +94,40 @@ export function continueRun(run: CloudinitRun, systemd: Supervisor): AgentStep {
   }
 }
 
-/** One step of fetching; gives the pause that follows. */
+/** Runs one fetch step and returns the delay until the next, in microseconds. */
 function fetch(
   run: CloudinitRun,
-  stage: Exclude<FetchStage, Fetched | { kind: 'ended' }>,
+  stage: Exclude<FetchStage, FetchedStage | { kind: 'ended' }>,
   system: InitSystem,
 ): number {
   const { unit, sources } = run
   const step = stepFetch(sources, stage, system.monotonic())
-  for (const line of step.log) say(run, line, system)
+  for (const line of step.log) log(run, line, system)
   run.stage = step.stage
-  if (step.trouble !== undefined) {
-    tell(system, { kind: 'datasource.failed', unit, why: step.trouble })
+  if (step.error !== undefined) {
+    emit(system, { kind: 'datasource.failed', unit, reason: step.error })
   }
   if (step.inUs > 0 && stage.kind === 'checking' && stage.checks === 0) {
-    tell(system, { kind: 'datasource.awaited', unit, sources: sources.map(({ type }) => type) })
+    emit(system, { kind: 'datasource.awaited', unit, sources: sources.map(({ type }) => type) })
   }
   return step.inUs
 }
 
-const tell = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)
+const emit = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)
 
-/** Writes a line into the journal with the prefix that Go's log has: "2014/08/10 14:00:01 ". */
-function say({ position }: CloudinitRun, line: string, system: InitSystem): void {
+/** Writes a journal line with Go's log prefix, e.g. "2014/08/10 14:00:01 ". */
+function log({ position }: CloudinitRun, line: string, system: InitSystem): void {
   system.logAs('coreos-cloudinit', `${logTime(system)} ${line}`, position)
 }
 
 const logTime = (system: InitSystem): string =>
   formatRfc3339(system.wallClock(), 0).slice(0, 19).replaceAll('-', '/').replace('T', ' ')
 
-/** Writes what a document is made into, and has systemd read its units again. */
-function apply(run: CloudinitRun, fetched: Fetched, systemd: Supervisor): Commanding {
+/**
+ * Applies the fetched user-data: writes its files, reloads the units and emits the `config.*`
+ * events.
+ */
+function apply(run: CloudinitRun, fetched: FetchedStage, systemd: Supervisor): CommandStage {
   const { source, userData, hasAddresses, code } = fetched
   const { system } = systemd
   const input = {
@@ -128,13 +143,13 @@ function apply(run: CloudinitRun, fetched: Fetched, systemd: Supervisor): Comman
   const provisioned = applyUserData(input)
   for (const line of provisioned.journal) system.logAs('coreos-cloudinit', line.text, run.position)
   writeFiles(provisioned, systemd)
-  if (provisioned.mistake === undefined) {
+  if (provisioned.rejection === undefined) {
     const units = provisioned.commands.map((command) => command.unit)
-    tell(system, { kind: 'config.applied', format: FORMATS[provisioned.outcome], units })
-  } else tell(system, { kind: 'config.rejected', ...provisioned.mistake })
-  const addresses = findAddresses(input)
-  for (const { variable, ...flaw } of provisioned.outcome === 'applied' ? source.flaws : []) {
-    if (variable === null || addresses[variable] === '') tell(system, flaw)
+    emit(system, { kind: 'config.applied', format: FORMATS[provisioned.outcome], units })
+  } else emit(system, { kind: 'config.rejected', ...provisioned.rejection })
+  const addresses = resolveAddresses(input)
+  for (const { variable, ...warning } of provisioned.outcome === 'applied' ? source.warnings : []) {
+    if (variable === null || addresses[variable] === '') emit(system, warning)
   }
   const { commands, exitCode } = provisioned
   const next = { provisioned, commands, isCalled: false, code: Math.max(exitCode, code) }
@@ -148,7 +163,7 @@ const FORMATS = {
   script: 'script',
 } as const
 
-function writeFiles(provisioned: Provisioned, systemd: Supervisor): void {
+function writeFiles(provisioned: ProvisionResult, systemd: Supervisor): void {
   const { files, system, specifiers } = systemd
   const { hostname, createdUsers, unmasked, enabled } = provisioned
   if (hostname !== null) files.set('/etc/hostname', `${hostname}\n`)
@@ -165,34 +180,35 @@ function writeFiles(provisioned: Provisioned, systemd: Supervisor): void {
   if (provisioned.files.some(({ path }) => path.includes('/systemd/system/'))) reloadUnits(systemd)
 }
 
-/** Asks for the next command's job, or tells its result and goes on to the one behind it. */
+/** Sends the next unit command to systemd, or logs the result of the current one and advances. */
 function runCommand(
   run: CloudinitRun,
-  stage: Commanding,
+  stage: CommandStage,
   systemd: Supervisor,
 ): CloudinitRun['stage'] {
   const { system } = systemd
   const { commands, isCalled, code } = stage
-  const { refusedCommand, failure } = stage.provisioned
-  const [command, ...others] = commands
+  const { unsupportedCommand, failure } = stage.provisioned
+  const [command, ...remaining] = commands
   if (command === undefined) {
-    if (refusedCommand !== undefined) say(run, callingUnitCommand(refusedCommand), system)
-    if (failure !== undefined) say(run, failure, system)
+    if (unsupportedCommand !== undefined)
+      log(run, formatUnitCommandCall(unsupportedCommand), system)
+    if (failure !== undefined) log(run, failure, system)
     return { kind: 'ended', code }
   }
   if (!isCalled) {
-    say(run, callingUnitCommand(command), system)
+    log(run, formatUnitCommandCall(command), system)
     const problem = requestCommand(command, systemd)
     if (problem === undefined) return { ...stage, isCalled: true }
-    say(run, `Failed to apply cloud-config: ${problem}`, system)
+    log(run, `Failed to apply cloud-config: ${problem}`, system)
     return { kind: 'ended', code: 1 }
   }
   const { result = 'done' } = findUnit(systemd, command.unit) ?? {}
-  say(run, resultOfUnitCommand(command, result), system)
-  return { ...stage, commands: others, isCalled: false }
+  log(run, formatUnitCommandResult(command, result), system)
+  return { ...stage, commands: remaining, isCalled: false }
 }
 
-/** Gives why systemd refuses a command; undefined when it does not. */
+/** Requests the job for a unit command. Returns systemd's error if it rejects the request. */
 function requestCommand({ command, unit: name }: UnitCommand, systemd: Supervisor) {
   const unit = findUnit(systemd, name)
   switch (command) {

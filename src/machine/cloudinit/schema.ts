@@ -1,65 +1,74 @@
-/** What a value of a cloud-config must be. */
-export type Schema = LeafSchema | StructSchema | ListSchema
+/** The expected type of a cloud-config value. */
+export type CloudConfigSchema = LeafSchema | StructSchema | ListSchema
 
-export interface LeafSchema extends Marks {
+export interface LeafSchema extends Annotations {
   readonly kind: 'string' | 'int' | 'bool' | 'float64'
-  /** Environment variable that the generated drop-in sets; absent when there is none. */
+  /** The environment variable that this option sets in the generated drop-in, if any. */
   readonly variable?: string
-  /** What a value must match unless it is zero. */
+  /** Pattern that every non-zero value must match. */
   readonly valid?: RegExp
 }
 
-export interface StructSchema extends Marks {
+export interface StructSchema extends Annotations {
   readonly kind: 'struct'
-  /** In the order in which the program prints them. */
-  readonly fields: ReadonlyMap<string, Schema>
+  /** Fields in the order in which coreos-cloudinit writes them. */
+  readonly fields: ReadonlyMap<string, CloudConfigSchema>
 }
 
-export interface ListSchema extends Marks {
+export interface ListSchema extends Annotations {
   readonly kind: 'list'
-  readonly of: Schema
+  readonly of: CloudConfigSchema
 }
 
-interface Marks {
-  /** Why the key is deprecated; absent when it is not. */
+interface Annotations {
+  /** The deprecation notice, if the key is deprecated. */
   readonly deprecated?: string
 }
 
-/** The type as the validator prints it: "[]struct". */
-export function typeName(schema: Schema): string {
-  return schema.kind === 'list' ? `[]${typeName(schema.of)}` : schema.kind
+/** Formats a type as the validator prints it, e.g. "[]struct". */
+export function formatSchemaType(schema: CloudConfigSchema): string {
+  return schema.kind === 'list' ? `[]${formatSchemaType(schema.of)}` : schema.kind
 }
 
 const string = { kind: 'string' } as const
 const bool = { kind: 'bool' } as const
 const strings: ListSchema = { kind: 'list', of: string }
 
-const struct = (fields: Readonly<Record<string, Schema>>, marks: Marks = {}): StructSchema => ({
+const struct = (
+  fields: Readonly<Record<string, CloudConfigSchema>>,
+  annotations: Annotations = {},
+): StructSchema => ({
   kind: 'struct',
   fields: new Map(Object.entries(fields)),
-  ...marks,
+  ...annotations,
 })
 
 type LeafKind = LeafSchema['kind']
 
-/** A table of options: "name", "name:int"; each sets `PREFIX_NAME` in the drop-in. */
-function options(prefix: string, names: string, marks: Marks = {}): StructSchema {
+/**
+ * Builds a struct from whitespace-separated "name" or "name:type" entries. Each option sets
+ * `PREFIX_NAME` in the drop-in.
+ */
+function options(prefix: string, names: string, annotations: Annotations = {}): StructSchema {
   const fields = names
     .split(/\s+/)
     .filter((name) => name !== '')
-    .map((entry): [string, Schema] => {
+    .map((entry): [string, CloudConfigSchema] => {
       const [name = '', kind = 'string'] = entry.split(':')
       const variable = `${prefix}_${name.toUpperCase()}`
       return [name, { kind: kind as LeafKind, variable }]
     })
-  return { kind: 'struct', fields: new Map(fields), ...marks }
+  return { kind: 'struct', fields: new Map(fields), ...annotations }
 }
 
-/** The same table with some fields marked or renamed. */
-function marked(table: StructSchema, changes: Readonly<Record<string, Partial<LeafSchema>>>) {
-  const fields = [...table.fields].map(([name, field]): [string, Schema] => {
+/** Returns a copy of `table` with some field properties overridden. */
+function withOverrides(
+  table: StructSchema,
+  changes: Readonly<Record<string, Partial<LeafSchema>>>,
+) {
+  const fields = [...table.fields].map(([name, field]): [string, CloudConfigSchema] => {
     const change = changes[name]
-    return [name, change === undefined ? field : ({ ...field, ...change } as Schema)]
+    return [name, change === undefined ? field : ({ ...field, ...change } as CloudConfigSchema)]
   })
   return { ...table, fields: new Map(fields) }
 }
@@ -120,17 +129,17 @@ const LOCKSMITH_OPTIONS = `
   endpoint etcd_cafile etcd_certfile etcd_keyfile etcd_username etcd_password group window_start
   window_length`
 
-const gone = (name: string): Marks => ({
+const noLongerShipped = (name: string): Annotations => ({
   deprecated: `${name} is no longer shipped in Container Linux`,
 })
 
-const ETCD = marked(options('ETCD', ETCD_OPTIONS, gone('etcd')), {
+const ETCD = withOverrides(options('ETCD', ETCD_OPTIONS, noLongerShipped('etcd')), {
   ...Object.fromEntries(ETCD2_ONLY_NAMES.map((name) => [name, ETCD2_ONLY])),
-  // etcd 0.4 calls it so itself.
+  // etcd 0.4 spells this variable without the underscore.
   snapshot_count: { variable: 'ETCD_SNAPSHOTCOUNT' },
 })
 
-const ETCD2 = marked(options('ETCD', ETCD2_OPTIONS, gone('etcd2')), {
+const ETCD2 = withOverrides(options('ETCD', ETCD2_OPTIONS, noLongerShipped('etcd2')), {
   ca_file: { deprecated: 'ca_file obsoleted by trusted_ca_file and client_cert_auth' },
   peer_ca_file: {
     deprecated: 'peer_ca_file obsoleted peer_trusted_ca_file and peer_client_cert_auth',
@@ -138,7 +147,7 @@ const ETCD2 = marked(options('ETCD', ETCD2_OPTIONS, gone('etcd2')), {
   proxy: { valid: /^(on|off|readonly)$/ },
 })
 
-const LOCKSMITH = marked(options('LOCKSMITHD', LOCKSMITH_OPTIONS), {
+const LOCKSMITH = withOverrides(options('LOCKSMITHD', LOCKSMITH_OPTIONS), {
   window_start: {
     variable: 'LOCKSMITHD_REBOOT_WINDOW_START',
     valid: /^((sun|mon|tue|wed|thu|fri|sat) )?0*([0-9]|1[0-9]|2[0-3]):0*([0-9]|[1-5][0-9])$/i,
@@ -149,7 +158,7 @@ const LOCKSMITH = marked(options('LOCKSMITHD', LOCKSMITH_OPTIONS), {
   },
 })
 
-const FLANNEL = marked(options('FLANNELD', FLANNEL_OPTIONS), {
+const FLANNEL = withOverrides(options('FLANNELD', FLANNEL_OPTIONS), {
   interface: { variable: 'FLANNELD_IFACE' },
 })
 
@@ -200,17 +209,17 @@ const USER = struct({
 })
 
 /**
- * Everything the last coreos-cloudinit knows.
+ * The cloud-config schema of the final coreos-cloudinit release.
  *
- * Source: coreos-cloudinit 1.14, config/config.go and the files beside it.
+ * Source: coreos-cloudinit 1.14, config/config.go and the other files in config/.
  */
-export const CLOUD_CONFIG: StructSchema = struct({
+export const CLOUD_CONFIG_SCHEMA: StructSchema = struct({
   ssh_authorized_keys: strings,
   coreos: struct({
     etcd: ETCD,
     etcd2: ETCD2,
     flannel: FLANNEL,
-    fleet: { ...options('FLEET', FLEET_OPTIONS), ...gone('fleet') },
+    fleet: { ...options('FLEET', FLEET_OPTIONS), ...noLongerShipped('fleet') },
     locksmith: LOCKSMITH,
     oem: struct({
       id: string,
@@ -232,9 +241,9 @@ export const CLOUD_CONFIG: StructSchema = struct({
   manage_etc_hosts: string,
 })
 
-/** Schema below a path of keys; lists are entered with `[]`. Undefined when there is none. */
-export function schemaAt(path: readonly string[]): Schema | undefined {
-  let schema: Schema | undefined = CLOUD_CONFIG
+/** Returns the schema at a key path, or undefined. The step `[]` selects a list's element type. */
+export function schemaAt(path: readonly string[]): CloudConfigSchema | undefined {
+  let schema: CloudConfigSchema | undefined = CLOUD_CONFIG_SCHEMA
   for (const step of path) {
     if (schema?.kind === 'list' && step === '[]') schema = schema.of
     else schema = schema?.kind === 'struct' ? schema.fields.get(step) : undefined

@@ -1,7 +1,7 @@
 import type { YamlValue } from '../../base/go/yaml-scalar.ts'
-import type { Typed } from './decode.ts'
+import type { TypedValue } from './decode.ts'
 import { findElements, findKey, indexLines, type LineIndex } from './line-locator.ts'
-import { CLOUD_CONFIG, type Schema } from './schema.ts'
+import { CLOUD_CONFIG_SCHEMA, type CloudConfigSchema } from './schema.ts'
 
 export type ValueType = 'null' | 'string' | 'int' | 'bool' | 'float64' | 'list' | 'map'
 
@@ -17,7 +17,7 @@ export interface Setting {
   /** The value of a scalar; empty for other types. */
   readonly text: string
   /** Undefined for an unknown key. */
-  readonly schema: Schema | undefined
+  readonly schema: CloudConfigSchema | undefined
   /** An enclosing value has the wrong type. */
   readonly isInsideMismatch: boolean
   /** This key or an enclosing one repeats an earlier key in another spelling (`-` for `_`). */
@@ -26,7 +26,7 @@ export interface Setting {
   readonly siblings: readonly Setting[]
 }
 
-const ACCEPTED_TYPES: Readonly<Record<Schema['kind'], readonly ValueType[]>> = {
+const ACCEPTED_TYPES: Readonly<Record<CloudConfigSchema['kind'], readonly ValueType[]>> = {
   string: ['string', 'int', 'float64', 'bool'],
   float64: ['float64', 'int'],
   int: ['int'],
@@ -44,7 +44,7 @@ interface Slot {
   readonly name: string
   readonly line: number | undefined
   readonly written: YamlValue
-  readonly decoded: Typed | undefined
+  readonly decoded: TypedValue | undefined
 }
 
 /**
@@ -57,7 +57,7 @@ interface Slot {
 export function listSettings(
   text: string,
   written: YamlValue,
-  decoded: Typed | undefined,
+  decoded: TypedValue | undefined,
 ): readonly Setting[] {
   const index = indexLines(text)
   const settings: Setting[] = []
@@ -85,7 +85,7 @@ export function listSettings(
   }
   const root: Slot = { name: '', line: undefined, written, decoded }
   const flags = { isInsideMismatch: false, isShadowed: false }
-  add({ ...describe(root), ...flags, path: '', schema: CLOUD_CONFIG, siblings: [] }, root, 1)
+  add({ ...describe(root), ...flags, path: '', schema: CLOUD_CONFIG_SCHEMA, siblings: [] }, root, 1)
   return settings
 }
 

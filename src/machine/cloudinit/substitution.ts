@@ -1,4 +1,4 @@
-/** The addresses that a document may ask for, by the name without the dollar sign. */
+/** Values of the substitution variables, keyed by name without the `$`. */
 export interface Addresses {
   readonly public_ipv4: string
   readonly private_ipv4: string
@@ -6,20 +6,20 @@ export interface Addresses {
   readonly private_ipv6: string
 }
 
-/** What decides the addresses: the datasource first, then the process environment. */
+/** The sources of the addresses. The datasource takes precedence over the environment. */
 export interface AddressSources {
-  /** Null when the datasource supplies none. */
+  /** Null if the datasource supplies no address. */
   readonly publicIpv4: string | null
   readonly privateIpv4: string | null
   readonly environment: ReadonlyMap<string, string>
 }
 
 /**
- * The four addresses; one that nobody supplies is empty, without a warning.
+ * Resolves the four address variables. An unknown address silently becomes an empty string.
  *
  * Source: coreos-cloudinit 1.14, initialize/env.go, NewEnvironment.
  */
-export function findAddresses(sources: AddressSources): Addresses {
+export function resolveAddresses(sources: AddressSources): Addresses {
   const { publicIpv4, privateIpv4, environment } = sources
   return {
     public_ipv4: publicIpv4 || environment.get('COREOS_PUBLIC_IPV4') || '',
@@ -30,15 +30,15 @@ export function findAddresses(sources: AddressSources): Addresses {
 }
 
 /**
- * Puts the addresses into the whole text, comments and scripts included.
+ * Substitutes the address variables in the whole text, including comments and scripts.
  *
- * A backslash before the dollar sign protects the variable and is removed. The character before a
- * variable belongs to the match, so that of two variables in a row only the first is replaced. There is
- * no right boundary: `$private_ipv4_x` becomes `10.0.0.1_x`.
+ * A backslash before the `$` escapes the variable and is removed. Upstream's pattern consumes the
+ * character before a variable, so only the first of two adjacent variables is replaced. There is no
+ * word boundary: `$private_ipv4_x` becomes `10.0.0.1_x`.
  *
  * Source: coreos-cloudinit 1.14, initialize/env.go, Apply.
  */
-export function substitute(text: string, addresses: Addresses): string {
+export function substituteAddresses(text: string, addresses: Addresses): string {
   let result = text
   for (const [name, value] of VARIABLES.map((name) => [name, addresses[name]] as const)) {
     result = replaceVariable(result, `$${name}`, value).replaceAll(`\\$${name}`, `$${name}`)
@@ -51,18 +51,18 @@ const VARIABLES = ['public_ipv4', 'private_ipv4', 'public_ipv6', 'private_ipv6']
 function replaceVariable(text: string, variable: string, value: string): string {
   let result = ''
   let copied = 0
-  // First position that may be the character before the next match.
-  let free = 0
+  // The first offset not consumed by a previous match.
+  let searchFrom = 0
   for (;;) {
-    const at = text.indexOf(variable, free)
+    const at = text.indexOf(variable, searchFrom)
     if (at === -1) return result + text.slice(copied)
-    const hasBefore = at === 0 || (at > free && text.charAt(at - 1) !== '\\')
+    const hasBefore = at === 0 || (at > searchFrom && text.charAt(at - 1) !== '\\')
     if (!hasBefore) {
-      free = at + 1
+      searchFrom = at + 1
       continue
     }
     result += text.slice(copied, at) + value
     copied = at + variable.length
-    free = copied
+    searchFrom = copied
   }
 }

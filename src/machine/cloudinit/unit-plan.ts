@@ -2,18 +2,18 @@ import { cleanPath } from '../../base/go/path.ts'
 import { goQuote } from '../../base/go/quote.ts'
 import type { CloudConfig, UnitConfig } from './cloud-config.ts'
 import type { TypedStruct } from './decode.ts'
-import { DROP_IN_NAME, dropInText, optionVariables } from './drop-in.ts'
+import { DROP_IN_NAME, formatDropIn, optionsToEnvironment } from './drop-in.ts'
 import { type StructSchema, schemaAt } from './schema.ts'
-import { contentAt, DEFAULT_MODE, type Writing, writeFile } from './write-files.ts'
+import { type ApplyOutput, currentFileContent, DEFAULT_MODE, writeFile } from './write-files.ts'
 
-/** What is asked of the service manager, in order. */
+/** The requests that coreos-cloudinit makes to systemd, in order. */
 export interface UnitPlan {
-  /** Files that unmasking removes if they mask. */
+  /** Paths of unit files to remove if they are masks. */
   readonly unmasked: readonly string[]
   readonly enabled: readonly EnabledUnit[]
   /**
-   * "unmask /run/...", "daemon-reload", "start etcd.service": everything that is asked of systemd, up to
-   * the first command that it does not know.
+   * Every systemd request up to the first unsupported command, e.g. "unmask /run/...",
+   * "daemon-reload", "start etcd.service".
    */
   readonly actions: readonly string[]
   readonly commands: readonly PlannedCommand[]
@@ -21,18 +21,17 @@ export interface UnitPlan {
 
 export interface EnabledUnit {
   readonly name: string
-  /** "/run": until the next power-off. */
+  /** "/run" enables the unit only until the next power-off. */
   readonly folder: '/etc' | '/run'
 }
 
 export interface PlannedCommand {
   readonly unit: string
-  /** As written: it may be no word that systemd knows. */
+  /** Not validated: it may be an unsupported command. */
   readonly command: string
 }
 
-/** A command that systemd knows. */
-export type UnitCommandWord =
+export type UnitCommandName =
   | 'start'
   | 'stop'
   | 'restart'
@@ -41,8 +40,8 @@ export type UnitCommandWord =
   | 'reload-or-restart'
   | 'reload-or-try-restart'
 
-/** The commands that systemd knows; any other one ends the run when it is reached. */
-export const COMMAND_WORDS: ReadonlySet<string> = new Set<UnitCommandWord>([
+/** The supported unit commands. Any other command is a fatal error when the run reaches it. */
+export const UNIT_COMMAND_NAMES: ReadonlySet<string> = new Set<UnitCommandName>([
   'start',
   'stop',
   'restart',
@@ -52,7 +51,7 @@ export const COMMAND_WORDS: ReadonlySet<string> = new Set<UnitCommandWord>([
   'reload-or-try-restart',
 ])
 
-interface Planning extends Writing {
+interface Planner extends ApplyOutput {
   readonly unmasked: string[]
   readonly enabled: EnabledUnit[]
   readonly actions: string[]
@@ -62,14 +61,14 @@ interface Planning extends Writing {
 }
 
 /**
- * Plans the units of a document, then the generated ones. Log lines, those until the first command, and
- * files are added to `writing`.
+ * Plans the units of the cloud-config, then the generated units. Appends the files, and the log
+ * lines up to the first command, to `output`.
  *
  * Source: coreos-cloudinit 1.14, initialize/config.go, processUnits.
  */
-export function planUnits(config: CloudConfig, writing: Writing): UnitPlan {
-  const planning: Planning = {
-    ...writing,
+export function planUnits(config: CloudConfig, output: ApplyOutput): UnitPlan {
+  const planner: Planner = {
+    ...output,
     unmasked: [],
     enabled: [],
     actions: [],
@@ -77,21 +76,24 @@ export function planUnits(config: CloudConfig, writing: Writing): UnitPlan {
     mustReload: false,
     mustRestartNetwork: false,
   }
-  for (const unit of [...config.units, ...generatedUnits(config)]) planUnit(planning, unit)
-  if (planning.mustReload) planning.actions.push('daemon-reload')
-  if (planning.mustRestartNetwork) {
-    planning.log.push('Restarting systemd-networkd', 'Restarted systemd-networkd (done)')
-    planning.actions.push('restart systemd-networkd.service')
+  for (const unit of [...config.units, ...generatedUnits(config)]) planUnit(planner, unit)
+  if (planner.mustReload) planner.actions.push('daemon-reload')
+  if (planner.mustRestartNetwork) {
+    planner.log.push('Restarting systemd-networkd', 'Restarted systemd-networkd (done)')
+    planner.actions.push('restart systemd-networkd.service')
   }
-  for (const { unit, command } of planning.commands) {
-    planning.actions.push(`${command} ${unit}`)
-    if (!COMMAND_WORDS.has(command)) break
+  for (const { unit, command } of planner.commands) {
+    planner.actions.push(`${command} ${unit}`)
+    if (!UNIT_COMMAND_NAMES.has(command)) break
   }
-  const { unmasked, enabled, actions, commands } = planning
+  const { unmasked, enabled, actions, commands } = planner
   return { unmasked, enabled, actions, commands }
 }
 
-/** Units that the program adds itself: all but the last exist at runtime only, and are always unmasked. */
+/**
+ * Returns the units that coreos-cloudinit generates. All except update-engine.service are runtime
+ * units.
+ */
 function generatedUnits(config: CloudConfig): UnitConfig[] {
   const units = [
     optionUnit('etcd.service', 'etcd', config.etcd),
@@ -103,63 +105,63 @@ function generatedUnits(config: CloudConfig): UnitConfig[] {
   if (rebootStrategy !== '') {
     const isOff = rebootStrategy === 'off'
     const command = isOff ? 'stop' : 'restart'
-    units.push(generated('locksmithd.service', { mask: isOff, command }))
+    units.push(generatedUnit('locksmithd.service', { mask: isOff, command }))
   }
   if (group !== '' || server !== '') {
-    units.push(generated('update-engine.service', { runtime: false, command: 'restart' }))
+    units.push(generatedUnit('update-engine.service', { runtime: false, command: 'restart' }))
   }
   return units
 }
 
 function optionUnit(name: string, section: string, options: TypedStruct): UnitConfig {
   const schema = schemaAt(['coreos', section]) as StructSchema
-  const content = dropInText(optionVariables(schema, options))
-  return generated(name, {
+  const content = formatDropIn(optionsToEnvironment(schema, options))
+  return generatedUnit(name, {
     dropIns: content === undefined ? [] : [{ name: DROP_IN_NAME, content }],
   })
 }
 
-function generated(name: string, parts: Partial<UnitConfig>): UnitConfig {
-  const nothing = { mask: false, enable: false, content: '', command: '', dropIns: [] }
-  return { ...nothing, name, runtime: true, ...parts }
+function generatedUnit(name: string, parts: Partial<UnitConfig>): UnitConfig {
+  const defaults = { mask: false, enable: false, content: '', command: '', dropIns: [] }
+  return { ...defaults, name, runtime: true, ...parts }
 }
 
-function planUnit(planning: Planning, unit: UnitConfig): void {
+function planUnit(planner: Planner, unit: UnitConfig): void {
   const { name } = unit
   if (name === '') {
-    planning.log.push('Skipping unit without name')
+    planner.log.push('Skipping unit without name')
     return
   }
   const isNetwork = /\.(network|netdev|link)$/.test(name)
   const folder = `${unit.runtime ? '/run' : '/etc'}/systemd/${isNetwork ? 'network' : 'system'}`
   const path = cleanPath(`${folder}/${name}`)
-  planFiles(planning, unit, path)
-  planMask(planning, unit, path)
-  if (unit.enable) planEnable(planning, unit, isNetwork)
-  if (isNetwork) planning.mustRestartNetwork = true
-  else if (unit.command !== '') planning.commands.push({ unit: name, command: unit.command })
+  planFiles(planner, unit, path)
+  planMask(planner, unit, path)
+  if (unit.enable) planEnable(planner, unit, isNetwork)
+  if (isNetwork) planner.mustRestartNetwork = true
+  else if (unit.command !== '') planner.commands.push({ unit: name, command: unit.command })
 }
 
-function planFiles(planning: Planning, unit: UnitConfig, path: string): void {
+function planFiles(planner: Planner, unit: UnitConfig, path: string): void {
   if (unit.content !== '') {
-    planning.log.push(`Writing unit ${goQuote(unit.name)} to filesystem`)
-    writeFile(planning, { path, content: unit.content, mode: DEFAULT_MODE })
-    planning.log.push(`Wrote unit ${goQuote(unit.name)}`)
-    planning.mustReload = true
+    planner.log.push(`Writing unit ${goQuote(unit.name)} to filesystem`)
+    writeFile(planner, { path, content: unit.content, mode: DEFAULT_MODE })
+    planner.log.push(`Wrote unit ${goQuote(unit.name)}`)
+    planner.mustReload = true
   }
   for (const dropIn of unit.dropIns) {
     if (dropIn.name === '' || dropIn.content === '') continue
-    planning.log.push(`Writing drop-in unit ${goQuote(dropIn.name)} to filesystem`)
+    planner.log.push(`Writing drop-in unit ${goQuote(dropIn.name)} to filesystem`)
     const file = cleanPath(`${path}.d/${dropIn.name}`)
-    writeFile(planning, { path: file, content: dropIn.content, mode: DEFAULT_MODE })
-    planning.log.push(`Wrote drop-in unit ${goQuote(dropIn.name)}`)
-    planning.mustReload = true
+    writeFile(planner, { path: file, content: dropIn.content, mode: DEFAULT_MODE })
+    planner.log.push(`Wrote drop-in unit ${goQuote(dropIn.name)}`)
+    planner.mustReload = true
   }
 }
 
 /** Source: coreos-cloudinit 1.14, system/systemd.go, MaskUnit and UnmaskUnit. */
-function planMask(planning: Planning, unit: UnitConfig, path: string): void {
-  const { log, files, actions, unmasked } = planning
+function planMask(planner: Planner, unit: UnitConfig, path: string): void {
+  const { log, files, actions, unmasked } = planner
   if (unit.mask) {
     log.push(`Masking unit file ${goQuote(unit.name)}`)
     actions.push(`mask ${path}`)
@@ -168,19 +170,20 @@ function planMask(planning: Planning, unit: UnitConfig, path: string): void {
     log.push(`Ensuring runtime unit file ${goQuote(unit.name)} is unmasked`)
     actions.push(`unmask ${path}`)
     unmasked.push(path)
-    if (contentAt(planning, path)) log.push(`${path} is not null or empty, refusing to unmask`)
+    if (currentFileContent(planner, path))
+      log.push(`${path} is not null or empty, refusing to unmask`)
     const last = files.findLast((file) => file.path === path)
     if (last?.content === '') files.splice(files.indexOf(last), 1)
   }
 }
 
-function planEnable(planning: Planning, unit: UnitConfig, isNetwork: boolean): void {
+function planEnable(planner: Planner, unit: UnitConfig, isNetwork: boolean): void {
   if (isNetwork) {
-    planning.log.push(`Skipping enable for network-like unit ${goQuote(unit.name)}`)
+    planner.log.push(`Skipping enable for network-like unit ${goQuote(unit.name)}`)
     return
   }
-  planning.log.push(`Enabling unit file ${goQuote(unit.name)}`)
-  planning.actions.push(`enable ${unit.name} runtime=${unit.runtime}`)
-  planning.enabled.push({ name: unit.name, folder: unit.runtime ? '/run' : '/etc' })
-  planning.log.push(`Enabled unit ${goQuote(unit.name)}`)
+  planner.log.push(`Enabling unit file ${goQuote(unit.name)}`)
+  planner.actions.push(`enable ${unit.name} runtime=${unit.runtime}`)
+  planner.enabled.push({ name: unit.name, folder: unit.runtime ? '/run' : '/etc' })
+  planner.log.push(`Enabled unit ${goQuote(unit.name)}`)
 }

@@ -1,44 +1,44 @@
 import type { Micros } from '../../base/time.ts'
-import type { ConfigFlawed } from './event.ts'
+import type { ConfigWarning } from './event.ts'
 
-/** One datasource of a machine, and what it will say. */
+/** A datasource of a machine, with its contents and its simulated behaviour. */
 export interface UserDataSource {
-  /** The unit whose coreos-cloudinit asks it: "user-configdrive.service". */
+  /** The unit whose coreos-cloudinit reads this datasource, e.g. "user-configdrive.service". */
   readonly unit: string
-  /** As coreos-cloudinit names it in its log: "ec2-metadata-service". */
+  /** The name that coreos-cloudinit logs, e.g. "ec2-metadata-service". */
   readonly type: string
-  /** Null when it has none. */
+  /** Null if the datasource has no user-data. */
   readonly userData: string | null
-  /** What its writer should know of the user-data. Neither the machine nor its journal know of it. */
-  readonly flaws: readonly DocumentFlaw[]
-  /** Null: it supplies none. */
+  /** Lint warnings about the user-data. They go to the trace, not to the machine's journal. */
+  readonly warnings: readonly UserDataWarning[]
+  /** Null if the datasource supplies no address. */
   readonly privateIpv4: string | null
   readonly publicIpv4: string | null
-  /** When it is there, on the machine's monotonic clock; `NEVER`: not at all. */
+  /** The machine's monotonic time at which the datasource becomes available, or `NEVER`. */
   readonly availableFromUs: Micros
-  /** False: it is asked once, as it is there from the start or never. */
+  /** If false, availability is checked only once. */
   readonly availabilityChanges: boolean
-  /** How the user-data are fetched; null when they are read and no server is asked. */
-  readonly userDataFetch: Fetch | null
-  /** The same for the addresses. */
-  readonly metaDataFetch: Fetch | null
+  /** The HTTP endpoint of the user-data; null if it is read locally. */
+  readonly userDataFetch: FetchEndpoint | null
+  /** The HTTP endpoint of the meta-data (the addresses); null if it is read locally. */
+  readonly metaDataFetch: FetchEndpoint | null
 }
 
-/** Something that is applied, but hardly as its writer meant it. */
-export interface DocumentFlaw extends ConfigFlawed {
-  /** It is one as long as the machine has no such address; null: always. */
+/** A lint warning that is emitted when the user-data is applied. */
+export interface UserDataWarning extends ConfigWarning {
+  /** If set, the warning is emitted only when this variable expands to an empty string. */
   readonly variable: 'private_ipv4' | 'public_ipv4' | null
 }
 
-/** A document behind a URL. */
-export interface Fetch {
+/** A simulated HTTP endpoint that serves user-data or meta-data. */
+export interface FetchEndpoint {
   readonly url: string
-  readonly answer: FetchAnswer
-  /** From then on it is answered by 200, on the machine's monotonic clock; `NEVER`: not at all. */
+  readonly status: FetchStatus
+  /** The machine's monotonic time from which the endpoint responds with 200, or `NEVER`. */
   readonly recoversAtUs: Micros
-  /** Whether a document that is not found counts as an empty one, as metadata services have it. */
+  /** Whether "not found" means an empty document, as it does for metadata services. */
   readonly mayBeMissing: boolean
 }
 
-/** An HTTP status, 200..599; `unreachable`: there is no connection. */
-export type FetchAnswer = number | 'unreachable'
+/** An HTTP status (200 to 599), or `unreachable` if the connection fails. */
+export type FetchStatus = number | 'unreachable'

@@ -1,46 +1,46 @@
-import { gunzip, isPacked } from '../../base/go/gunzip.ts'
-import { textOfBytes } from '../../base/text/utf8.ts'
+import { gunzip, isGzip } from '../../base/go/gunzip.ts'
+import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 
-/** What user-data is taken for. */
-export type UserDataClass = 'empty' | 'script' | 'ignition' | 'cloud-config' | 'unknown'
+export type UserDataFormat = 'empty' | 'script' | 'ignition' | 'cloud-config' | 'unknown'
 
-/** User-data as coreos-cloudinit goes on with it. */
-export interface OpenedUserData {
-  /** Unpacked, if it was packed; empty if that failed. */
+export interface DecompressedUserData {
+  /** The decompressed text; empty if decompression failed. */
   readonly text: string
-  /** Why it could not be unpacked, in Go's words; absent otherwise. */
+  /** Go's gzip error, if decompression failed. */
   readonly problem?: string
 }
 
 /**
- * Unpacks user-data that gzip has packed.
+ * Decompresses user-data if it is gzipped.
  *
- * @param raw Text, or packed bytes with one character each.
+ * @param raw - Plain text, or gzip data with one character per byte.
  *
  * Source: coreos-cloudinit 1.14, config/decode.go, DecompressIfGzip.
  */
-export function openUserData(raw: string): OpenedUserData {
-  if (!isPacked(raw)) return { text: raw }
-  const unpacked = gunzip(raw)
-  if (unpacked.kind === 'corrupt') return { text: '', problem: unpacked.problem }
-  return { text: textOfBytes(unpacked.bytes) }
+export function decompressUserData(raw: string): DecompressedUserData {
+  if (!isGzip(raw)) return { text: raw }
+  const decompressed = gunzip(raw)
+  if (decompressed.kind === 'corrupt') return { text: '', problem: decompressed.problem }
+  return { text: decodeUtf8Lossless(decompressed.bytes) }
 }
 
 /**
- * Classifies user-data, unpacked, as the validator does, by its first line.
+ * Classifies decompressed user-data by its first line, as the validator does.
  *
- * Source: coreos-cloudinit 1.14, config/validate/validate.go, Validate; config/config.go, IsCloudConfig.
+ * Source: coreos-cloudinit 1.14, config/validate/validate.go, Validate; config/config.go,
+ * IsCloudConfig.
  */
-export function classifyUserData(text: string): UserDataClass {
+export function classifyUserData(text: string): UserDataFormat {
   if (text === '') return 'empty'
   const header = text.slice(0, lineEnd(text))
   if (header.startsWith('#!')) return 'script'
-  // JSON never has the header of a cloud-config, so that the order of these two does not matter.
+  // JSON cannot start with the cloud-config header, so the order of these two checks does not
+  // matter.
   if (trimRight(header) === '#cloud-config') return 'cloud-config'
   return isIgnition(text) ? 'ignition' : 'unknown'
 }
 
-/** True for a text with a key at its left margin that only Butane documents have. */
+/** Returns true if the text has a top-level key that only Butane configs use. */
 export function isButane(text: string): boolean {
   return /^\ufeff?(- )?(variant|systemd|storage|passwd|kernel_arguments)\s*:/m.test(text)
 }
@@ -50,7 +50,7 @@ function lineEnd(text: string): number {
   return end === -1 ? text.length : end
 }
 
-/** Go's idea of white space, which has no byte order mark. */
+/** Trims trailing whitespace as Go defines it, which excludes the byte order mark. */
 function trimRight(text: string): string {
   return text.replace(
     /[\t\n\v\f\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+$/,
@@ -58,8 +58,8 @@ function trimRight(text: string): string {
   )
 }
 
-/** True for JSON that is meant for Ignition, be it broken. */
-export function isIgnitionText(text: string): boolean {
+/** Returns true if the text looks like an Ignition config, even if it is not valid JSON. */
+export function looksLikeIgnition(text: string): boolean {
   return /^\s*\{/.test(text) && /"ignition"\s*:/.test(text)
 }
 

@@ -2,17 +2,17 @@ import { decodeContent } from '../../base/go/decode-content.ts'
 import { cleanPath } from '../../base/go/path.ts'
 import { goQuote } from '../../base/go/quote.ts'
 import { parseRequestUri } from '../../base/go/url.ts'
-import { libyamlMessage } from '../../base/go/yaml-error.ts'
-import { readLibyaml } from '../../base/go/yaml-parse.ts'
-import { documentValue } from '../../base/go/yaml-value.ts'
-import { fitDocument } from './decode.ts'
-import { CLOUD_CONFIG, typeName } from './schema.ts'
+import { formatGoYamlV1Error } from '../../base/go/yaml-error.ts'
+import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import { decodeYamlDocument } from '../../base/go/yaml-value.ts'
+import { decodeWithSchema } from './decode.ts'
+import { CLOUD_CONFIG_SCHEMA, formatSchemaType } from './schema.ts'
 import { hasExpectedType, listSettings, type Setting, type ValueType } from './settings.ts'
-import { classifyUserData, openUserData } from './user-data.ts'
+import { classifyUserData, decompressUserData } from './user-data.ts'
 
 /** One line of the validator's report. */
 export interface ReportLine {
-  /** Counted from 1, but for YAML errors one less than an editor shows; 0 when unknown. */
+  /** 1-based, or 0 if unknown. For YAML errors upstream reports one less than the actual line. */
   readonly line: number
   readonly kind: 'error' | 'warning' | 'info'
   readonly message: string
@@ -20,19 +20,19 @@ export interface ReportLine {
 
 export type ValidationResult =
   | { readonly kind: 'report'; readonly lines: readonly ReportLine[] }
-  /** The validator itself failed: this line stands instead of a report. */
+  /** The validator panicked. It prints this message instead of a report. */
   | { readonly kind: 'crashed'; readonly message: string }
 
-/** A report line as the log has it: `line 4: warning: deprecated key "etcd" (...)`. */
+/** Formats a report line, e.g. `line 4: warning: deprecated key "etcd" (...)`. */
 export function formatReportLine(report: ReportLine): string {
   return `line ${report.line}: ${report.kind}: ${report.message}`
 }
 
 /**
- * What the validator of the last coreos-cloudinit says about user-data, before substitution.
+ * Runs the validator of the final coreos-cloudinit release on user-data, before substitution.
+ * Scripts, Ignition configs and empty user-data produce an empty report.
  *
- * Siblings come sorted by line: the program's own order is random. Scripts, Ignition and empty data
- * give no lines.
+ * Sibling keys are reported in line order; upstream's order is random.
  *
  * Source: coreos-cloudinit 1.14, config/validate/validate.go and rules.go.
  */
@@ -47,22 +47,22 @@ export function validateUserData(text: string): ValidationResult {
   }
 }
 
-/** What the validator prints after it has fetched the document, and how it ends. */
+/** The validator's output after the fetch, and its exit code. */
 export interface ValidatorRun {
   readonly stderr: readonly string[]
-  /** 1 as soon as there is any line of a report. */
+  /** 1 if the report is not empty. */
   readonly exitCode: 0 | 1
 }
 
 /**
- * `coreos-cloudinit -validate` on a document.
+ * Simulates `coreos-cloudinit -validate`.
  *
- * @param raw Text, or packed bytes with one character each.
+ * @param raw - Plain text, or gzip data with one character per byte.
  *
  * Source: coreos-cloudinit 1.14, coreos-cloudinit.go, main.
  */
-export function validateAsUpstream(raw: string): ValidatorRun {
-  const { text, problem } = openUserData(raw)
+export function runCloudinitValidator(raw: string): ValidatorRun {
+  const { text, problem } = decompressUserData(raw)
   if (problem !== undefined) {
     const line = `Failed decompressing user-data from datasource: ${problem}. Continuing...`
     return { stderr: [line], exitCode: 0 }
@@ -86,20 +86,20 @@ function validateCloudConfig(text: string): ValidationResult {
 
 /** A YAML error is added to `lines`, and the document is then validated as if it were null. */
 function parseSettings(text: string, lines: ReportLine[]): readonly Setting[] {
-  const document = readLibyaml(text)
+  const document = parseGoYaml(text)
   if (document.kind === 'failed') {
-    lines.push(yamlErrorLine(libyamlMessage(document)))
+    lines.push(yamlErrorLine(formatGoYamlV1Error(document)))
     return listSettings(text, { kind: 'null' }, undefined)
   }
-  const value = documentValue(document)
+  const value = decodeYamlDocument(document)
   if (value.kind === 'failed') {
     lines.push(yamlErrorLine(`YAML error: ${value.problem}`))
     return listSettings(text, { kind: 'null' }, undefined)
   }
-  // A root that is no map fills nothing: it looks like an empty document.
+  // A root that is not a map decodes like an empty document.
   const root =
     value.value.kind === 'map' ? value.value : { kind: 'map' as const, entries: new Map() }
-  return listSettings(text, root, fitDocument(document, CLOUD_CONFIG).value)
+  return listSettings(text, root, decodeWithSchema(document, CLOUD_CONFIG_SCHEMA).value)
 }
 
 function yamlErrorLine(message: string): ReportLine {
@@ -167,7 +167,7 @@ function schemaWarnings(setting: Setting): readonly ReportLine[] {
     ...(deprecated === undefined ? [] : warning(`deprecated key ${name} (${deprecated})`)),
     ...(hasExpectedType(setting)
       ? []
-      : warning(`incorrect type for ${name} (want ${typeName(schema)})`)),
+      : warning(`incorrect type for ${name} (want ${formatSchemaType(schema)})`)),
   ]
 }
 

@@ -1,6 +1,6 @@
 import { goQuote } from '../../base/go/quote.ts'
 
-/** A file that the configuration writes. */
+/** A file written by coreos-cloudinit. */
 export interface ProvisionedFile {
   readonly path: string
   /** Empty for a masked unit. */
@@ -9,27 +9,27 @@ export interface ProvisionedFile {
   readonly mode: number
 }
 
-/** What a run of coreos-cloudinit has printed and written so far. */
-export interface Writing {
-  /** Without the log time. */
+/** The log lines and files that a coreos-cloudinit run has produced so far. */
+export interface ApplyOutput {
+  /** Log lines without timestamps. */
   readonly log: string[]
   readonly files: ProvisionedFile[]
-  /** Path to content, of what was on the machine before. */
-  readonly present: ReadonlyMap<string, string>
+  /** The files that existed before the run, by path. */
+  readonly existingFiles: ReadonlyMap<string, string>
 }
 
 export const DEFAULT_MODE = 0o644
 
 /**
- * Writes a file, and says so twice.
+ * Records a file write and logs it before and after.
  *
- * @param path Clean and absolute.
- * @param mode Undefined when the permissions are no number: then nothing is written.
+ * @param path - A clean, absolute path.
+ * @param mode - Undefined if the permissions are invalid, in which case nothing is written.
  *
  * Source: coreos-cloudinit 1.14, system/file.go, WriteFile.
  */
 export function writeFile(
-  { log, files }: Writing,
+  { log, files }: ApplyOutput,
   { path, content, mode }: Omit<ProvisionedFile, 'mode'> & { readonly mode: number | undefined },
 ): void {
   log.push(`Writing file to ${goQuote(path)}`)
@@ -38,6 +38,9 @@ export function writeFile(
   log.push(`Wrote file to ${goQuote(path)}`)
 }
 
-/** What a file holds at this moment; undefined when there is none. */
-export const contentAt = ({ files, present }: Writing, path: string): string | undefined =>
-  files.findLast((file) => file.path === path)?.content ?? present.get(path)
+/** Returns the current content of a file, or undefined if it does not exist. */
+export const currentFileContent = (
+  { files, existingFiles }: ApplyOutput,
+  path: string,
+): string | undefined =>
+  files.findLast((file) => file.path === path)?.content ?? existingFiles.get(path)

@@ -1,18 +1,21 @@
-import { flagOf, type TypedStruct, textOf } from '../cloudinit/decode.ts'
+import { boolField, stringField, type TypedStruct } from '../cloudinit/decode.ts'
 import type { ButaneEntry, ButanePath } from './butane-report.ts'
 import type { ButaneStruct } from './butane-type.ts'
-import { allStructs, type Visited } from './butane-walk.ts'
+import { type StructNode, walkStructs } from './butane-walk.ts'
 
 /**
- * What Butane itself finds wrong before it translates.
+ * Runs Butane's own validation, which precedes translation.
  *
  * Source: Butane 0.19.0, base/v0_4 and base/v0_5, validate.go.
  */
-export function checkSource(schema: ButaneStruct, value: TypedStruct): readonly ButaneEntry[] {
-  return allStructs(schema, value).flatMap(checkStruct)
+export function validateButaneConfig(
+  schema: ButaneStruct,
+  value: TypedStruct,
+): readonly ButaneEntry[] {
+  return walkStructs(schema, value).flatMap(checkStruct)
 }
 
-function checkStruct({ type, struct, path }: Visited): readonly ButaneEntry[] {
+function checkStruct({ type, struct, path }: StructNode): readonly ButaneEntry[] {
   switch (type.name) {
     case 'Resource':
       return checkResource(struct, path)
@@ -22,7 +25,7 @@ function checkStruct({ type, struct, path }: Visited): readonly ButaneEntry[] {
     case 'File':
       return checkMode(struct, path, type.name)
     case 'Tree':
-      return textOf(struct, 'local') === '' ? [error(path, 'local is required')] : []
+      return stringField(struct, 'local') === '' ? [error(path, 'local is required')] : []
     case 'Unit':
     case 'Dropin':
       return checkContents(struct, path)
@@ -41,12 +44,12 @@ function checkResource(struct: TypedStruct, path: ButanePath): ButaneEntry[] {
 }
 
 function checkFilesystem(struct: TypedStruct, path: ButanePath): ButaneEntry[] {
-  if (!flagOf(struct, 'with_mount_unit')) return []
-  const format = textOf(struct, 'format')
+  if (!boolField(struct, 'with_mount_unit')) return []
+  const format = stringField(struct, 'format')
   if (format === '') {
     return [error([...path, 'format'], 'format is required if with_mount_unit is true')]
   }
-  if (format === 'swap' || textOf(struct, 'path') !== '') return []
+  if (format === 'swap' || stringField(struct, 'path') !== '') return []
   const message = 'path is required if with_mount_unit is true and format is not swap'
   return [error([...path, 'path'], message)]
 }
@@ -70,32 +73,34 @@ function checkMode(
   return [{ kind: 'warning', path: [...path, 'mode'], message: DECIMAL_MODE }]
 }
 
-/** True for a mode that makes no sense, and would if its decimal digits were octal. */
+/**
+ * Returns true if a mode is atypical but would be typical if its decimal digits were read as octal.
+ */
 function looksDecimal(mode: number, kind: 'Directory' | 'File'): boolean {
   if (mode < 0 || !/^[0-7]{1,4}$/.test(String(mode))) return false
   return !isTypical(mode, kind) && isTypical(Number.parseInt(String(mode), 8), kind)
 }
 
 /**
- * True when nothing about a mode surprises: who owns a file may do at least what others may, whoever may
- * write or execute may read, and somebody may read.
+ * Returns true if a mode is typical: the owner has at least the permissions of group and others,
+ * write or execute implies read, and at least one class can read.
  *
  * Source: Butane 0.19.0, base/util/file.go, isTypicalMode.
  */
 function isTypical(mode: number, kind: 'Directory' | 'File'): boolean {
   if (mode === 0) return true
-  // Others, group, owner: each may do at least what the one before may.
-  let less = 0
+  // Others, group, owner: each class must have at least the permissions of the previous one.
+  let inherited = 0
   for (const shift of [0, 3, 6]) {
-    const rights = (mode >> shift) & 0o7
-    const isWider = (rights & less) === less
-    const gainsExecute = (rights & 1) !== 0 && (less & 5) === 4
-    const isBlind = (rights & 3) !== 0 && (rights & 4) === 0
-    if (!isWider || gainsExecute || isBlind) return false
-    less |= rights
+    const permissions = (mode >> shift) & 0o7
+    const isSuperset = (permissions & inherited) === inherited
+    const gainsExecute = (permissions & 1) !== 0 && (inherited & 5) === 4
+    const lacksRead = (permissions & 3) !== 0 && (permissions & 4) === 0
+    if (!isSuperset || gainsExecute || lacksRead) return false
+    inherited |= permissions
   }
-  if ((less & 4) === 0) return false
-  return kind === 'Directory' ? isTypicalDirectory(mode, less) : isTypicalFile(mode, less)
+  if ((inherited & 4) === 0) return false
+  return kind === 'Directory' ? isTypicalDirectory(mode, inherited) : isTypicalFile(mode, inherited)
 }
 
 function isTypicalDirectory(mode: number, all: number): boolean {

@@ -1,59 +1,60 @@
 import {
-  type LibyamlDocument,
-  type LibyamlNode,
-  type Mark,
-  START,
+  type GoYamlDocument,
+  type GoYamlNode,
+  START_MARK,
+  type YamlMark,
 } from '../../base/go/yaml-node.ts'
 
-/** Names and positions from the root: `systemd`, `units`, 0, `name`. */
+/** A path of keys and list indexes from the root, e.g. `['systemd', 'units', 0, 'name']`. */
 export type ButanePath = readonly (string | number)[]
 
 /** One line of Butane's report. */
 export interface ButaneEntry {
   readonly kind: 'error' | 'warning'
   readonly path: ButanePath
-  /** The path's last name means the key itself, not its value. */
+  /** True if the entry refers to the last key of the path rather than to its value. */
   readonly isKey?: boolean
   readonly message: string
 }
 
-/** A path as messages have it: `$.systemd.units.0.name`. */
+/** Formats a path as Butane does, e.g. `$.systemd.units.0.name`. */
 export function formatPath(path: ButanePath): string {
   return ['$', ...path].join('.')
 }
 
-/** A line of the report: `error at $.systemd.units.0.name, line 5 col 13: invalid ...`. */
-export function formatEntry(document: LibyamlDocument, entry: ButaneEntry): string {
-  const { line, column } = entryMark(document, entry)
+/** Formats a report line, e.g. `error at $.systemd.units.0.name, line 5 col 13: invalid ...`. */
+export function formatReportEntry(document: GoYamlDocument, entry: ButaneEntry): string {
+  const { line, column } = locateEntry(document, entry)
   const at = `${formatPath(entry.path)}, line ${line + 1} col ${column + 1}`
   return `${entry.kind} at ${at}: ${entry.message}`
 }
 
-/** The place of an entry: where its path leads, or as far as the document has it. */
-export function entryMark(document: LibyamlDocument, { path, isKey }: ButaneEntry): Mark {
+/**
+ * Returns the source position of an entry: the deepest node on its path that exists in the
+ * document.
+ */
+export function locateEntry(document: GoYamlDocument, { path, isKey }: ButaneEntry): YamlMark {
   const { root } = document
-  if (root === null) return START
-  if (isKey !== true) return deepest(root, path).at
-  const map = deepest(root, path.slice(0, -1))
+  if (root === null) return START_MARK
+  if (isKey !== true) return findDeepestNode(root, path).at
+  const map = findDeepestNode(root, path.slice(0, -1))
   const name = path.at(-1)
   const entries = map.kind === 'map' ? map.entries : []
   return entries.find(({ key }) => keyText(key) === name)?.key.at ?? map.at
 }
 
 /**
- * The node that a path leads to exactly; undefined when the document has none there.
- *
- * An alias is an end: what it stands for is not entered.
+ * Returns the node at exactly this path, or undefined. Aliases are not followed.
  *
  * Source: coreos/vcontext, yaml/yaml.go, fromYamlNode.
  */
-export function nodeAt(root: LibyamlNode, path: ButanePath): LibyamlNode | undefined {
-  let node: LibyamlNode | undefined = root
+export function nodeAt(root: GoYamlNode, path: ButanePath): GoYamlNode | undefined {
+  let node: GoYamlNode | undefined = root
   for (const step of path) node = node === undefined ? undefined : childOf(node, step)
   return node
 }
 
-function deepest(root: LibyamlNode, path: ButanePath): LibyamlNode {
+function findDeepestNode(root: GoYamlNode, path: ButanePath): GoYamlNode {
   let node = root
   for (const step of path) {
     const child = childOf(node, step)
@@ -63,14 +64,14 @@ function deepest(root: LibyamlNode, path: ButanePath): LibyamlNode {
   return node
 }
 
-function childOf(node: LibyamlNode, step: string | number): LibyamlNode | undefined {
+function childOf(node: GoYamlNode, step: string | number): GoYamlNode | undefined {
   if (node.kind === 'list') return typeof step === 'number' ? node.items[step] : undefined
   if (node.kind !== 'map') return undefined
   return node.entries.findLast(({ key }) => keyText(key) === step)?.value
 }
 
-/** The text of a key; an alias counts by its name, lists and maps by nothing. */
-export function keyText(key: LibyamlNode): string {
+/** Returns the text of a key: the name for an alias, and an empty string for a list or map. */
+export function keyText(key: GoYamlNode): string {
   if (key.kind === 'scalar') return key.text
   return key.kind === 'alias' ? key.name : ''
 }

@@ -1,228 +1,241 @@
-import { type ButaneType, field, list, struct, text } from './butane-type.ts'
+import { type ButaneType, defineField, listType, stringType, structType } from './butane-type.ts'
 
-const TEXT: ButaneType = text()
+const TEXT: ButaneType = stringType()
 const INT: ButaneType = { kind: 'int' }
 const BOOL: ButaneType = { kind: 'bool' }
-const TEXTS = list(TEXT)
+const TEXTS = listType(TEXT)
 const REQUIRED = { presence: 'required' } as const
 const PLAIN = { presence: 'plain' } as const
 
-const RESOURCE = struct('Resource', [
-  field('compression', TEXT),
-  field(
+const RESOURCE = structType('Resource', [
+  defineField('compression', TEXT),
+  defineField(
     'http_headers',
-    list(
-      struct('HTTPHeader', [field('name', TEXT, REQUIRED), field('value', TEXT)]),
+    listType(
+      structType('HTTPHeader', [defineField('name', TEXT, REQUIRED), defineField('value', TEXT)]),
       'HTTPHeaders',
     ),
     { since: 2 },
   ),
-  field('source', TEXT),
-  field('inline', TEXT),
-  field('local', TEXT, { since: 2 }),
-  field('verification', struct('Verification', [field('hash', TEXT)])),
+  defineField('source', TEXT),
+  defineField('inline', TEXT),
+  defineField('local', TEXT, { since: 2 }),
+  defineField('verification', structType('Verification', [defineField('hash', TEXT)])),
 ])
 
-const OWNER = [field('id', INT), field('name', TEXT)]
-const GROUP = field('group', struct('NodeGroup', OWNER))
-const USER = field('user', struct('NodeUser', OWNER))
-const NODE = [GROUP, field('overwrite', BOOL), field('path', TEXT, REQUIRED), USER]
+const OWNER = [defineField('id', INT), defineField('name', TEXT)]
+const GROUP = defineField('group', structType('NodeGroup', OWNER))
+const USER = defineField('user', structType('NodeUser', OWNER))
+const NODE = [GROUP, defineField('overwrite', BOOL), defineField('path', TEXT, REQUIRED), USER]
 
-const DIRECTORY = struct('Directory', [...NODE, field('mode', INT)])
-const FILE = struct('File', [
+const DIRECTORY = structType('Directory', [...NODE, defineField('mode', INT)])
+const FILE = structType('File', [
   ...NODE,
-  field('append', list(RESOURCE)),
-  field('contents', RESOURCE),
-  field('mode', INT),
+  defineField('append', listType(RESOURCE)),
+  defineField('contents', RESOURCE),
+  defineField('mode', INT),
 ])
-const LINK = struct('Link', [...NODE, field('hard', BOOL), field('target', TEXT)])
+const LINK = structType('Link', [...NODE, defineField('hard', BOOL), defineField('target', TEXT)])
 
-const PARTITION = struct('Partition', [
-  field('guid', TEXT),
-  field('label', TEXT),
-  field('number', INT, PLAIN),
-  field('resize', BOOL, { since: 3 }),
-  field('should_exist', BOOL),
-  field('size_mib', INT),
-  field('start_mib', INT),
-  field('type_guid', TEXT),
-  field('wipe_partition_entry', BOOL),
+const PARTITION = structType('Partition', [
+  defineField('guid', TEXT),
+  defineField('label', TEXT),
+  defineField('number', INT, PLAIN),
+  defineField('resize', BOOL, { since: 3 }),
+  defineField('should_exist', BOOL),
+  defineField('size_mib', INT),
+  defineField('start_mib', INT),
+  defineField('type_guid', TEXT),
+  defineField('wipe_partition_entry', BOOL),
 ])
-const DISK = struct('Disk', [
-  field('device', TEXT, REQUIRED),
-  field('partitions', list(PARTITION)),
-  field('wipe_table', BOOL),
+const DISK = structType('Disk', [
+  defineField('device', TEXT, REQUIRED),
+  defineField('partitions', listType(PARTITION)),
+  defineField('wipe_table', BOOL),
 ])
-const FILESYSTEM = struct('Filesystem', [
-  field('device', TEXT, REQUIRED),
-  field('format', TEXT),
-  field('label', TEXT),
-  field('mount_options', TEXTS, { since: 2 }),
-  field('options', TEXTS),
-  field('path', TEXT),
-  field('uuid', TEXT),
-  field('wipe_filesystem', BOOL),
-  field('with_mount_unit', BOOL, { since: 2 }),
+const FILESYSTEM = structType('Filesystem', [
+  defineField('device', TEXT, REQUIRED),
+  defineField('format', TEXT),
+  defineField('label', TEXT),
+  defineField('mount_options', TEXTS, { since: 2 }),
+  defineField('options', TEXTS),
+  defineField('path', TEXT),
+  defineField('uuid', TEXT),
+  defineField('wipe_filesystem', BOOL),
+  defineField('with_mount_unit', BOOL, { since: 2 }),
 ])
-const TANG = struct('Tang', [
-  field('advertisement', TEXT, { since: 5 }),
-  field('thumbprint', TEXT),
-  field('url', TEXT, PLAIN),
+const TANG = structType('Tang', [
+  defineField('advertisement', TEXT, { since: 5 }),
+  defineField('thumbprint', TEXT),
+  defineField('url', TEXT, PLAIN),
 ])
-const CLEVIS = struct('Clevis', [
-  field(
+const CLEVIS = structType('Clevis', [
+  defineField(
     'custom',
-    struct('ClevisCustom', [
-      field('config', TEXT),
-      field('needs_network', BOOL),
-      field('pin', TEXT),
+    structType('ClevisCustom', [
+      defineField('config', TEXT),
+      defineField('needs_network', BOOL),
+      defineField('pin', TEXT),
     ]),
   ),
-  field('tang', list(TANG)),
-  field('threshold', INT),
-  field('tpm2', BOOL),
+  defineField('tang', listType(TANG)),
+  defineField('threshold', INT),
+  defineField('tpm2', BOOL),
 ])
-const LUKS = struct('Luks', [
-  field('cex', struct('Cex', [field('enabled', BOOL)]), { since: 6 }),
-  field('clevis', CLEVIS),
-  field('device', TEXT),
-  field('discard', BOOL, { since: 5 }),
-  field('key_file', RESOURCE),
-  field('label', TEXT),
-  field('name', TEXT, REQUIRED),
-  field('open_options', TEXTS, { since: 5 }),
-  field('options', list(text('LuksOption', 4))),
-  field('uuid', TEXT),
-  field('wipe_volume', BOOL),
+const LUKS = structType('Luks', [
+  defineField('cex', structType('Cex', [defineField('enabled', BOOL)]), { since: 6 }),
+  defineField('clevis', CLEVIS),
+  defineField('device', TEXT),
+  defineField('discard', BOOL, { since: 5 }),
+  defineField('key_file', RESOURCE),
+  defineField('label', TEXT),
+  defineField('name', TEXT, REQUIRED),
+  defineField('open_options', TEXTS, { since: 5 }),
+  defineField('options', listType(stringType('LuksOption', 4))),
+  defineField('uuid', TEXT),
+  defineField('wipe_volume', BOOL),
 ])
-const RAID = struct('Raid', [
-  field('devices', list(text('Device'))),
-  field('level', TEXT),
-  field('name', TEXT, REQUIRED),
-  field('options', list(text('RaidOption', 4))),
-  field('spares', INT),
+const RAID = structType('Raid', [
+  defineField('devices', listType(stringType('Device'))),
+  defineField('level', TEXT),
+  defineField('name', TEXT, REQUIRED),
+  defineField('options', listType(stringType('RaidOption', 4))),
+  defineField('spares', INT),
 ])
-const STORAGE = struct('Storage', [
-  field('directories', list(DIRECTORY)),
-  field('disks', list(DISK)),
-  field('files', list(FILE)),
-  field('filesystems', list(FILESYSTEM)),
-  field('links', list(LINK)),
-  field('luks', list(LUKS), { since: 3 }),
-  field('raid', list(RAID)),
-  field('trees', list(struct('Tree', [field('local', TEXT), field('path', TEXT)])), { since: 2 }),
+const STORAGE = structType('Storage', [
+  defineField('directories', listType(DIRECTORY)),
+  defineField('disks', listType(DISK)),
+  defineField('files', listType(FILE)),
+  defineField('filesystems', listType(FILESYSTEM)),
+  defineField('links', listType(LINK)),
+  defineField('luks', listType(LUKS), { since: 3 }),
+  defineField('raid', listType(RAID)),
+  defineField(
+    'trees',
+    listType(structType('Tree', [defineField('local', TEXT), defineField('path', TEXT)])),
+    { since: 2 },
+  ),
 ])
 
-const PASSWD = struct('Passwd', [
-  field(
+const PASSWD = structType('Passwd', [
+  defineField(
     'groups',
-    list(
-      struct('PasswdGroup', [
-        field('gid', INT),
-        field('name', TEXT, REQUIRED),
-        field('password_hash', TEXT),
-        field('should_exist', BOOL, { since: 3 }),
-        field('system', BOOL),
+    listType(
+      structType('PasswdGroup', [
+        defineField('gid', INT),
+        defineField('name', TEXT, REQUIRED),
+        defineField('password_hash', TEXT),
+        defineField('should_exist', BOOL, { since: 3 }),
+        defineField('system', BOOL),
       ]),
     ),
   ),
-  field(
+  defineField(
     'users',
-    list(
-      struct('PasswdUser', [
-        field('gecos', TEXT),
-        field('groups', list(text('Group'))),
-        field('home_dir', TEXT),
-        field('name', TEXT, REQUIRED),
-        field('no_create_home', BOOL),
-        field('no_log_init', BOOL),
-        field('no_user_group', BOOL),
-        field('password_hash', TEXT),
-        field('primary_group', TEXT),
-        field('ssh_authorized_keys', list(text('SSHAuthorizedKey'))),
-        field('ssh_authorized_keys_local', TEXTS, { since: 5 }),
-        field('shell', TEXT),
-        field('should_exist', BOOL, { since: 3 }),
-        field('system', BOOL),
-        field('uid', INT),
+    listType(
+      structType('PasswdUser', [
+        defineField('gecos', TEXT),
+        defineField('groups', listType(stringType('Group'))),
+        defineField('home_dir', TEXT),
+        defineField('name', TEXT, REQUIRED),
+        defineField('no_create_home', BOOL),
+        defineField('no_log_init', BOOL),
+        defineField('no_user_group', BOOL),
+        defineField('password_hash', TEXT),
+        defineField('primary_group', TEXT),
+        defineField('ssh_authorized_keys', listType(stringType('SSHAuthorizedKey'))),
+        defineField('ssh_authorized_keys_local', TEXTS, { since: 5 }),
+        defineField('shell', TEXT),
+        defineField('should_exist', BOOL, { since: 3 }),
+        defineField('system', BOOL),
+        defineField('uid', INT),
       ]),
     ),
   ),
 ])
 
-const DROP_IN = struct('Dropin', [
-  field('contents', TEXT),
-  field('contents_local', TEXT, { since: 5 }),
-  field('name', TEXT, REQUIRED),
+const DROP_IN = structType('Dropin', [
+  defineField('contents', TEXT),
+  defineField('contents_local', TEXT, { since: 5 }),
+  defineField('name', TEXT, REQUIRED),
 ])
-const SYSTEMD = struct('Systemd', [
-  field(
+const SYSTEMD = structType('Systemd', [
+  defineField(
     'units',
-    list(
-      struct('Unit', [
-        field('contents', TEXT),
-        field('contents_local', TEXT, { since: 5 }),
-        field('dropins', list(DROP_IN)),
-        field('enabled', BOOL),
-        field('mask', BOOL),
-        field('name', TEXT, REQUIRED),
+    listType(
+      structType('Unit', [
+        defineField('contents', TEXT),
+        defineField('contents_local', TEXT, { since: 5 }),
+        defineField('dropins', listType(DROP_IN)),
+        defineField('enabled', BOOL),
+        defineField('mask', BOOL),
+        defineField('name', TEXT, REQUIRED),
       ]),
     ),
   ),
 ])
 
-const PROXY = struct('Proxy', [
-  field('http_proxy', TEXT),
-  field('https_proxy', TEXT),
-  field('no_proxy', TEXTS),
+const PROXY = structType('Proxy', [
+  defineField('http_proxy', TEXT),
+  defineField('https_proxy', TEXT),
+  defineField('no_proxy', TEXTS),
 ])
-const IGNITION = struct('Ignition', [
-  field(
+const IGNITION = structType('Ignition', [
+  defineField(
     'config',
-    struct('IgnitionConfig', [field('merge', list(RESOURCE)), field('replace', RESOURCE)]),
-  ),
-  field('proxy', PROXY, { since: 2 }),
-  field(
-    'security',
-    struct('Security', [
-      field('tls', struct('TLS', [field('certificate_authorities', list(RESOURCE))])),
+    structType('IgnitionConfig', [
+      defineField('merge', listType(RESOURCE)),
+      defineField('replace', RESOURCE),
     ]),
   ),
-  field(
+  defineField('proxy', PROXY, { since: 2 }),
+  defineField(
+    'security',
+    structType('Security', [
+      defineField(
+        'tls',
+        structType('TLS', [defineField('certificate_authorities', listType(RESOURCE))]),
+      ),
+    ]),
+  ),
+  defineField(
     'timeouts',
-    struct('Timeouts', [field('http_response_headers', INT), field('http_total', INT)]),
+    structType('Timeouts', [
+      defineField('http_response_headers', INT),
+      defineField('http_total', INT),
+    ]),
   ),
 ])
 
-const ARGUMENTS = list(text('KernelArgument'))
+const ARGUMENTS = listType(stringType('KernelArgument'))
 
 /**
- * Every field that Butane knows for Flatcar, and since when.
+ * The Butane schema for Flatcar, with the generation that introduced each field.
  *
- * Departure: the first release has types of its own for the contents of files and for configurations from
- * elsewhere, with other names in messages and without `http_headers`; here they are one.
- *
- * Source: Butane 0.19.0, base/v0_1 to base/v0_6_exp, schema.go; order: Ignition 2.17, config/v3_4/types.
+ * Departure: the first release has separate types for file contents and remote configs, which have
+ * other names in messages and no `http_headers`. Here they share one type.
+ * Source: Butane 0.19.0, base/v0_1 to base/v0_6_exp, schema.go; order: Ignition 2.17,
+ * config/v3_4/types.
  */
-export const BUTANE = struct('Config', [
-  field('version', TEXT),
-  field('variant', TEXT),
-  field('ignition', IGNITION),
-  field(
+export const BUTANE_SCHEMA = structType('Config', [
+  defineField('version', TEXT),
+  defineField('variant', TEXT),
+  defineField('ignition', IGNITION),
+  defineField(
     'kernel_arguments',
-    struct('KernelArguments', [
-      field('should_exist', ARGUMENTS),
-      field('should_not_exist', ARGUMENTS),
+    structType('KernelArguments', [
+      defineField('should_exist', ARGUMENTS),
+      defineField('should_not_exist', ARGUMENTS),
     ]),
     { since: 4 },
   ),
-  field('passwd', PASSWD),
-  field('storage', STORAGE),
-  field('systemd', SYSTEMD),
+  defineField('passwd', PASSWD),
+  defineField('storage', STORAGE),
+  defineField('systemd', SYSTEMD),
 ])
 
-/** The two fields that are read first, to know which schema the document follows. */
-export const COMMON_FIELDS = struct('config.commonFields', [
-  field('version', TEXT),
-  field('variant', TEXT),
+/** The two fields that are decoded first, to select the schema. */
+export const COMMON_FIELDS = structType('config.commonFields', [
+  defineField('version', TEXT),
+  defineField('variant', TEXT),
 ])

@@ -1,80 +1,84 @@
-/** Which release of the shared schema a field came with: 1 is `base/v0_1`, 6 is `base/v0_6_exp`. */
-export type Generation = 1 | 2 | 3 | 4 | 5 | 6
+/** A version of Butane's base schema: 1 is `base/v0_1` and 6 is `base/v0_6_exp`. */
+export type SchemaGeneration = 1 | 2 | 3 | 4 | 5 | 6
 
-/** What a field of a Butane document takes; `name` is Go's name of the type, as messages have it. */
+/** The type of a Butane field. `name` is the Go type name used in error messages. */
 export type ButaneType =
-  /** `until` is the last release that had the name; since then it is plain text. */
-  | { readonly kind: 'text'; readonly name: string; readonly until?: Generation }
+  /** `until` is the last generation with this named type. Later ones use a plain string. */
+  | { readonly kind: 'text'; readonly name: string; readonly until?: SchemaGeneration }
   | { readonly kind: 'int' }
   | { readonly kind: 'bool' }
-  /** Without a name, the list is called after its items. */
+  /** If `name` is empty, the type is printed as `[]` plus the element type. */
   | { readonly kind: 'list'; readonly name: string; readonly of: ButaneType }
   | ButaneStruct
 
 export interface ButaneStruct {
   readonly kind: 'struct'
   readonly name: string
-  /** In the order of Ignition's own, in which reports and output follow each other. */
+  /** Fields in the order of Ignition's struct, which determines the order of reports and output. */
   readonly fields: readonly ButaneField[]
 }
 
 export interface ButaneField {
-  /** "ssh_authorized_keys". */
+  /** The YAML key, e.g. "ssh_authorized_keys". */
   readonly name: string
   readonly type: ButaneType
-  readonly since: Generation
-  readonly presence: Presence
+  readonly since: SchemaGeneration
+  readonly presence: FieldPresence
 }
 
-/** What tells that a field was given. */
-export type Presence =
-  /** That it is there: an empty text is printed. */
+/** Determines when a field appears in the JSON output. */
+export type FieldPresence =
+  /** Written if set, even to an empty string. */
   | 'optional'
-  /** It always counts as given, and is printed even when empty. */
+  /** Always written. */
   | 'required'
-  /** That it is not zero: an empty text is as good as none. */
+  /** Written unless it has its zero value. */
   | 'plain'
 
-/** A field of the schema: optional and known to all releases unless said otherwise. */
-export function field(
+/** Defines a field. By default it is optional and exists in every generation. */
+export function defineField(
   name: string,
   type: ButaneType,
-  more: { readonly since?: Generation; readonly presence?: Presence } = {},
+  options: { readonly since?: SchemaGeneration; readonly presence?: FieldPresence } = {},
 ): ButaneField {
-  return { name, type, since: more.since ?? 1, presence: more.presence ?? 'optional' }
+  return { name, type, since: options.since ?? 1, presence: options.presence ?? 'optional' }
 }
 
-/** A struct of the schema. */
-export function struct(name: string, fields: readonly ButaneField[]): ButaneStruct {
+export function structType(name: string, fields: readonly ButaneField[]): ButaneStruct {
   return { kind: 'struct', name, fields }
 }
 
-/** A list of the schema. */
-export function list(of: ButaneType, name = ''): ButaneType {
+export function listType(of: ButaneType, name = ''): ButaneType {
   return { kind: 'list', name, of }
 }
 
-/** A text of a type of its own, or plain text. */
-export function text(name = 'string', until?: Generation): ButaneType {
+/** Defines a string type, optionally with a Go type name. */
+export function stringType(name = 'string', until?: SchemaGeneration): ButaneType {
   return until === undefined ? { kind: 'text', name } : { kind: 'text', name, until }
 }
 
-/** A schema as one release had it: without the fields that came later. */
-export function asOf(type: ButaneStruct, generation: Generation): ButaneStruct {
-  const known = type.fields.filter((field) => field.since <= generation)
+/** Returns the schema of one generation, without the fields added later. */
+export function schemaForGeneration(
+  type: ButaneStruct,
+  generation: SchemaGeneration,
+): ButaneStruct {
+  const known = type.fields.filter((defineField) => defineField.since <= generation)
   return {
     ...type,
-    fields: known.map((field) => ({ ...field, type: typeAsOf(field.type, generation) })),
+    fields: known.map((defineField) => ({
+      ...defineField,
+      type: typeForGeneration(defineField.type, generation),
+    })),
   }
 }
 
-function typeAsOf(type: ButaneType, generation: Generation): ButaneType {
-  if (type.kind === 'struct') return asOf(type, generation)
-  if (type.kind === 'text' && generation > (type.until ?? generation)) return text()
-  return type.kind === 'list' ? { ...type, of: typeAsOf(type.of, generation) } : type
+function typeForGeneration(type: ButaneType, generation: SchemaGeneration): ButaneType {
+  if (type.kind === 'struct') return schemaForGeneration(type, generation)
+  if (type.kind === 'text' && generation > (type.until ?? generation)) return stringType()
+  return type.kind === 'list' ? { ...type, of: typeForGeneration(type.of, generation) } : type
 }
 
-/** How Go prints a type: `[]v0_4.Unit`, `string`, `v0_4.Group`. */
+/** Formats a type as Go prints it, e.g. `[]v0_4.Unit`, `string` or `v0_4.Group`. */
 export function goTypeName(type: ButaneType, packageName: string): string {
   switch (type.kind) {
     case 'int':

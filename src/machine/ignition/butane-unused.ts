@@ -1,26 +1,24 @@
-import type { LibyamlDocument } from '../../base/go/yaml-node.ts'
+import type { GoYamlDocument } from '../../base/go/yaml-node.ts'
 import type { TypedStruct } from '../cloudinit/decode.ts'
 import { type ButaneEntry, formatPath, keyText, nodeAt } from './butane-report.ts'
 import type { ButaneStruct } from './butane-type.ts'
-import { allStructs } from './butane-walk.ts'
+import { walkStructs } from './butane-walk.ts'
 
 /**
- * Warnings about keys that the schema does not know, and about what is no map where one is expected: a null,
- * or an alias.
+ * Warns about keys that are not in the schema, and about a null or an alias where a map is
+ * expected.
  *
- * Departure: several unknown keys of one map come in the order of the document; the program's own order
- * is random.
- *
+ * Departure: the unknown keys of a map are reported in document order; upstream's order is random.
  * Source: Ignition 2.17, config/validate/validate.go, ValidateUnusedKeys.
  */
-export function unusedKeys(
-  document: LibyamlDocument,
+export function findUnusedKeys(
+  document: GoYamlDocument,
   schema: ButaneStruct,
   value: TypedStruct,
 ): readonly ButaneEntry[] {
   const { root } = document
   if (root === null) return []
-  return allStructs(schema, value).flatMap(({ type, path }): ButaneEntry[] => {
+  return walkStructs(schema, value).flatMap(({ type, path }): ButaneEntry[] => {
     const node = nodeAt(root, path)
     if (node === undefined) return []
     if (node.kind !== 'map') {

@@ -1,9 +1,9 @@
-import type { Typed, TypedStruct } from '../cloudinit/decode.ts'
+import type { TypedStruct, TypedValue } from '../cloudinit/decode.ts'
 import type { ButanePath } from './butane-report.ts'
 import type { ButaneStruct, ButaneType } from './butane-type.ts'
 
-/** A struct of a document, and where it stands. */
-export interface Visited {
+/** A struct in a config, with its type and path. */
+export interface StructNode {
   readonly type: ButaneStruct
   readonly struct: TypedStruct
   readonly path: ButanePath
@@ -12,31 +12,31 @@ export interface Visited {
 const EMPTY: TypedStruct = { kind: 'struct', fields: new Map() }
 
 /**
- * Every struct of a document, each before those inside it, in the order of the schema. A struct that the
- * document leaves out is there all the same, and empty.
+ * Lists every struct of a config in pre-order, with fields in schema order. Omitted structs are
+ * included as empty ones.
  *
  * Source: coreos/vcontext, validate/validate.go, validate.
  */
-export function allStructs(type: ButaneStruct, struct: TypedStruct): readonly Visited[] {
-  const found: Visited[] = []
+export function walkStructs(type: ButaneStruct, struct: TypedStruct): readonly StructNode[] {
+  const found: StructNode[] = []
   visit(found, { type, struct, path: [] })
   return found
 }
 
-function visit(found: Visited[], here: Visited): void {
-  found.push(here)
-  for (const { name, type } of here.type.fields) {
-    visitValue(found, { type, value: here.struct.fields.get(name), path: [...here.path, name] })
+function visit(found: StructNode[], node: StructNode): void {
+  found.push(node)
+  for (const { name, type } of node.type.fields) {
+    visitValue(found, { type, value: node.struct.fields.get(name), path: [...node.path, name] })
   }
 }
 
 interface Value {
   readonly type: ButaneType
-  readonly value: Typed | undefined
+  readonly value: TypedValue | undefined
   readonly path: ButanePath
 }
 
-function visitValue(found: Visited[], { type, value, path }: Value): void {
+function visitValue(found: StructNode[], { type, value, path }: Value): void {
   if (type.kind === 'struct') {
     visit(found, { type, struct: value?.kind === 'struct' ? value : EMPTY, path })
   } else if (type.kind === 'list' && type.of.kind === 'struct' && value?.kind === 'list') {

@@ -1,29 +1,29 @@
-import { goYaml3Message } from '../../base/go/yaml-error.ts'
-import type { LibyamlDocument } from '../../base/go/yaml-node.ts'
-import { readLibyaml } from '../../base/go/yaml-parse.ts'
-import { type TypedStruct, textOf } from '../cloudinit/decode.ts'
-import { checkSource } from './butane-check.ts'
+import { formatGoYamlV3Error } from '../../base/go/yaml-error.ts'
+import type { GoYamlDocument } from '../../base/go/yaml-node.ts'
+import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import { stringField, type TypedStruct } from '../cloudinit/decode.ts'
+import { validateButaneConfig } from './butane-check.ts'
 import { decodeGoYaml } from './butane-decode.ts'
-import { type ButaneEntry, formatEntry } from './butane-report.ts'
-import { BUTANE, COMMON_FIELDS } from './butane-schema.ts'
-import { asOf, type ButaneStruct, type Generation } from './butane-type.ts'
-import { unusedKeys } from './butane-unused.ts'
-import { checkIgnition } from './check.ts'
+import { type ButaneEntry, formatReportEntry } from './butane-report.ts'
+import { BUTANE_SCHEMA, COMMON_FIELDS } from './butane-schema.ts'
+import { type ButaneStruct, type SchemaGeneration, schemaForGeneration } from './butane-type.ts'
+import { findUnusedKeys } from './butane-unused.ts'
+import { validateIgnitionConfig } from './check.ts'
 import { findDuplicates } from './duplicates.ts'
-import { ignitionJson } from './json.ts'
-import { forbiddenFields, translate } from './translate.ts'
+import { serializeIgnitionConfig } from './json.ts'
+import { findUnsupportedFields, translateToIgnition } from './translate.ts'
 
-/** A kind of document that can be translated. */
-export interface Translator {
+/** Describes one supported Butane variant and version. */
+export interface ButaneTranslator {
   readonly variant: 'flatcar' | 'fcos'
-  readonly generation: Generation
-  /** Of the format of Ignition: "3.3.0". */
+  readonly generation: SchemaGeneration
+  /** The Ignition spec version of the output, e.g. "3.3.0". */
   readonly ignition: string
-  /** Go's packages of the root and of all else, as messages name them. */
+  /** The Go package names of the root type and of all other types, as used in error messages. */
   readonly packages: readonly [string, string]
 }
 
-const TRANSLATORS: ReadonlyMap<string, Translator> = new Map([
+const TRANSLATORS: ReadonlyMap<string, ButaneTranslator> = new Map([
   translator('flatcar', '1.0.0', { generation: 4, ignition: '3.3.0', base: 'v0_4' }),
   translator('flatcar', '1.1.0', { generation: 5, ignition: '3.4.0', base: 'v0_5' }),
   translator('flatcar', '1.2.0-experimental', {
@@ -37,55 +37,55 @@ const TRANSLATORS: ReadonlyMap<string, Translator> = new Map([
 ])
 
 function translator(
-  variant: Translator['variant'],
+  variant: ButaneTranslator['variant'],
   version: string,
-  { base, ...more }: Pick<Translator, 'generation' | 'ignition'> & { readonly base: string },
-): [string, Translator] {
-  const own = version.replace(/^(\d+)\.(\d+)\.\d+/, 'v$1_$2').replace('-experimental', '_exp')
-  return [`${variant} ${version}`, { variant, ...more, packages: [own, base] }]
+  { base, ...more }: Pick<ButaneTranslator, 'generation' | 'ignition'> & { readonly base: string },
+): [string, ButaneTranslator] {
+  const rootPackage = version
+    .replace(/^(\d+)\.(\d+)\.\d+/, 'v$1_$2')
+    .replace('-experimental', '_exp')
+  return [`${variant} ${version}`, { variant, ...more, packages: [rootPackage, base] }]
 }
 
-/** Who translates a variant and version; undefined when nobody does. */
-export function translatorOf(variant: string, version: string): Translator | undefined {
+/** Returns undefined if the variant or version is not supported. */
+export function findTranslator(variant: string, version: string): ButaneTranslator | undefined {
   return TRANSLATORS.get(`${variant} ${version}`)
 }
 
-/** What became of a document. */
 export interface ButaneTranslation {
-  /** The document, where it could be read: what `entries` are about. */
-  readonly document: LibyamlDocument | undefined
+  /** The parsed YAML that `entries` refer to, if available. */
+  readonly document: GoYamlDocument | undefined
   readonly entries: readonly ButaneEntry[]
   readonly result:
     | {
         readonly kind: 'translated'
         readonly schema: ButaneStruct
         readonly config: TypedStruct
-        /** Of the format of Ignition: "3.3.0". */
+        /** The Ignition spec version, e.g. "3.3.0". */
         readonly version: string
       }
     | { readonly kind: 'failed'; readonly problem: string }
 }
 
 /**
- * Translates a Butane document for Ignition, with everything that Butane reports on the way.
+ * Translates a Butane config to an Ignition config and collects Butane's report.
  *
- * Departure: of the variants, `flatcar` and the first `fcos` are known; for any other the answer is that of
- * an unknown one.
- *
+ * Departure: only `flatcar` and the first `fcos` versions are supported. Any other variant is
+ * reported as unknown.
  * Source: Butane 0.19.0, config/config.go, TranslateBytes; config/util/util.go, TranslateBytes.
  */
 export function translateButane(text: string): ButaneTranslation {
-  const document = readLibyaml(text, 'v3')
+  const document = parseGoYaml(text, 'v3')
   if (document.kind === 'failed') {
-    return failed(`Error unmarshaling yaml: ${goYaml3Message(document)}`)
+    return failed(`Error unmarshaling yaml: ${formatGoYamlV3Error(document)}`)
   }
   const common = decodeGoYaml(document, COMMON_FIELDS, 'config')
   if (common.kind === 'failed') return failed(`Error unmarshaling yaml: ${common.message}`)
-  const variant = textOf(common.value, 'variant')
+  const variant = stringField(common.value, 'variant')
   if (variant === '') return failed('error parsing variant; must be specified')
-  const version = cleanVersion(textOf(common.value, 'version'))
+  const version = normalizeVersion(stringField(common.value, 'version'))
   if (version === undefined) return failed('error parsing version; must be a valid semver')
-  const translator = translatorOf(variant, version)
+  const translator = findTranslator(variant, version)
   if (translator === undefined) {
     return failed(`No translator exists for variant ${variant} with version ${version}`)
   }
@@ -94,14 +94,17 @@ export function translateButane(text: string): ButaneTranslation {
 
 function failed(
   problem: string,
-  document?: LibyamlDocument,
+  document?: GoYamlDocument,
   entries: readonly ButaneEntry[] = [],
 ): ButaneTranslation {
   return { document, entries, result: { kind: 'failed', problem } }
 }
 
-/** A version as it is looked up; undefined for what is none. Source: go-semver, NewVersion. */
-function cleanVersion(text: string): string | undefined {
+/**
+ * Normalizes a semantic version, or returns undefined if it is invalid. Source: go-semver,
+ * NewVersion.
+ */
+function normalizeVersion(text: string): string | undefined {
   const match = /^(\d+)\.(\d+)\.(\d+)(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$/.exec(text)
   if (match === null) return undefined
   const [, major, minor, patch, more = '', metadata = ''] = match
@@ -111,12 +114,12 @@ function cleanVersion(text: string): string | undefined {
 const SOURCE_INVALID = 'source config is invalid'
 const RESULT_INVALID = 'config generated was invalid'
 
-function translateWith(translator: Translator, document: LibyamlDocument): ButaneTranslation {
+function translateWith(translator: ButaneTranslator, document: GoYamlDocument): ButaneTranslation {
   const schema = documentSchema(translator)
   const decoded = decodeGoYaml(document, schema, translator.packages[1])
   if (decoded.kind === 'failed') return failed(decoded.message, document)
-  const examination = examine(translator, document, decoded.value)
-  const { stages, config } = examination
+  const validation = runValidationStages(translator, document, decoded.value)
+  const { stages, config } = validation
   const entries: ButaneEntry[] = []
   for (const { found, problem } of stages) {
     entries.push(...found)
@@ -125,60 +128,66 @@ function translateWith(translator: Translator, document: LibyamlDocument): Butan
   const { generation, ignition } = translator
   const result = {
     kind: 'translated',
-    schema: asOf(BUTANE, generation),
+    schema: schemaForGeneration(BUTANE_SCHEMA, generation),
     config,
     version: ignition,
   } as const
   return { document, entries, result }
 }
 
-/** The schema of a document, with the root's name as messages have it. */
-export function documentSchema({ generation, packages }: Translator): ButaneStruct {
-  return asOf({ ...BUTANE, name: `${packages[0]}.Config` }, generation)
+/** Returns a translator's schema, with the root type named as in error messages. */
+export function documentSchema({ generation, packages }: ButaneTranslator): ButaneStruct {
+  return schemaForGeneration({ ...BUTANE_SCHEMA, name: `${packages[0]}.Config` }, generation)
 }
 
-/** What the checks of a document find, one stage after the other; an error ends the run after its stage. */
-export interface Examination {
+/**
+ * The results of all validation stages, in order. Butane stops after the first stage that has an
+ * error.
+ */
+export interface ValidationStages {
   readonly config: TypedStruct
   readonly stages: readonly {
     readonly found: readonly ButaneEntry[]
-    /** What the run ends with. */
+    /** The fatal message if this stage has an error. */
     readonly problem: string
   }[]
 }
 
-/** Every check of a document that could be decoded, also those that a run with errors does not reach. */
-export function examine(
-  { variant, generation, ignition }: Translator,
-  document: LibyamlDocument,
+/**
+ * Runs every validation stage on a decoded config, including those that Butane would skip after an
+ * error.
+ */
+export function runValidationStages(
+  { variant, generation, ignition }: ButaneTranslator,
+  document: GoYamlDocument,
   value: TypedStruct,
-): Examination {
-  const schema = asOf(BUTANE, generation)
-  const translation = translate(schema, value, generation)
+): ValidationStages {
+  const schema = schemaForGeneration(BUTANE_SCHEMA, generation)
+  const translation = translateToIgnition(schema, value, generation)
   const { config, originOf } = translation
   const generated = [
     ...findDuplicates(schema, config),
-    ...checkIgnition(schema, config, Number(ignition.split('.')[1])),
+    ...validateIgnitionConfig(schema, config, Number(ignition.split('.')[1])),
   ].map((entry) => ({ ...entry, path: originOf(entry.path) }))
   const stages = [
-    { found: unusedKeys(document, schema, value), problem: SOURCE_INVALID },
-    { found: checkSource(schema, value), problem: SOURCE_INVALID },
+    { found: findUnusedKeys(document, schema, value), problem: SOURCE_INVALID },
+    { found: validateButaneConfig(schema, value), problem: SOURCE_INVALID },
     { found: translation.entries, problem: SOURCE_INVALID },
-    { found: variant === 'flatcar' ? forbiddenFields(config) : [], problem: SOURCE_INVALID },
+    { found: variant === 'flatcar' ? findUnsupportedFields(config) : [], problem: SOURCE_INVALID },
     { found: generated, problem: RESULT_INVALID },
   ]
   return { config, stages }
 }
 
-/** How the program was called. */
+/** Command-line flags of `butane`. */
 export interface ButaneOptions {
-  /** `--strict`: a report with any line is a failure. */
+  /** `--strict`: fail on any warning. */
   readonly isStrict?: boolean
   /** `--pretty`. */
   readonly isPretty?: boolean
 }
 
-/** What a run of the program prints, and how it ends. */
+/** The output and exit code of `butane`. */
 export interface ButaneRun {
   readonly stdout: string
   readonly stderr: string
@@ -186,21 +195,22 @@ export interface ButaneRun {
 }
 
 /**
- * `butane < FILE`: report on the standard error stream, result on the standard output.
+ * Simulates `butane < FILE`. The report goes to stderr and the Ignition config to stdout.
  *
  * Source: Butane 0.19.0, internal/main.go, main.
  */
 export function runButane(text: string, options: ButaneOptions = {}): ButaneRun {
   const { document, entries, result } = translateButane(text)
-  const report = document === undefined ? [] : entries.map((entry) => formatEntry(document, entry))
-  const ended = (problem: string): ButaneRun => {
+  const report =
+    document === undefined ? [] : entries.map((entry) => formatReportEntry(document, entry))
+  const fail = (problem: string): ButaneRun => {
     return { stdout: '', stderr: [...report, problem, ''].join('\n'), exitCode: 1 }
   }
-  if (result.kind === 'failed') return ended(`Error translating config: ${result.problem}`)
+  if (result.kind === 'failed') return fail(`Error translating config: ${result.problem}`)
   if (options.isStrict === true && entries.length > 0) {
-    return ended('Config produced warnings and --strict was specified')
+    return fail('Config produced warnings and --strict was specified')
   }
-  const json = ignitionJson({ ...result, isPretty: options.isPretty ?? false })
+  const json = serializeIgnitionConfig({ ...result, isPretty: options.isPretty ?? false })
   const stderr = report.map((line) => `${line}\n`).join('')
   return { stdout: `${json}\n`, stderr, exitCode: 0 }
 }

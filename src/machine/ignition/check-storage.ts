@@ -1,28 +1,28 @@
 import { cleanPath } from '../../base/go/path.ts'
 import {
-  flagOf,
-  structOf,
-  structsOf,
+  boolField,
+  stringField,
+  stringListField,
+  structField,
+  structListField,
   type TypedStruct,
-  textOf,
-  textsOf,
 } from '../cloudinit/decode.ts'
 import type { ButaneEntry, ButanePath } from './butane-report.ts'
 import { errorAt, warningAt } from './entry.ts'
 
-/** What is wrong with a path that must be given. Source: Ignition 2.17, config/v3_3/types/path.go. */
-function pathProblem(path: string): string | undefined {
+/** Validates a required path. Source: Ignition 2.17, config/v3_3/types/path.go. */
+function validatePath(path: string): string | undefined {
   if (path === '') return 'path not specified'
   if (!path.startsWith('/')) return 'path not absolute'
   return cleanPath(path) === path ? undefined : 'path is not fully simplified'
 }
 
-/** Errors of a node's path. */
+/** Validates the path of a file, directory or link. */
 export function checkPath(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
-  return errorAt(path, ['path'], pathProblem(textOf(struct, 'path')))
+  return errorAt(path, ['path'], validatePath(stringField(struct, 'path')))
 }
 
-/** Errors of a directory. Source: Ignition 2.17, config/v3_4/types/directory.go. */
+/** Source: Ignition 2.17, config/v3_4/types/directory.go. */
 export function checkDirectory(
   struct: TypedStruct,
   path: ButanePath,
@@ -31,14 +31,14 @@ export function checkDirectory(
   return [...checkPath(struct, path), ...checkMode(struct, path, minor)]
 }
 
-/** Errors of a file. Source: Ignition 2.17, config/v3_4/types/file.go. */
+/** Source: Ignition 2.17, config/v3_4/types/file.go. */
 export function checkFile(
   struct: TypedStruct,
   path: ButanePath,
   minor: number,
 ): readonly ButaneEntry[] {
   const isEmptied =
-    flagOf(struct, 'overwrite') && !structOf(struct, 'contents').fields.has('source')
+    boolField(struct, 'overwrite') && !structField(struct, 'contents').fields.has('source')
   const problem = 'overwrite must be false if source is unspecified'
   return [
     ...checkPath(struct, path),
@@ -60,20 +60,23 @@ function checkMode(struct: TypedStruct, path: ButanePath, minor: number): readon
   ]
 }
 
-/** Errors between the parts of `storage`. Source: Ignition 2.17, config/v3_4/types/storage.go. */
+/**
+ * Checks for conflicts between the entries of `storage`. Source: Ignition 2.17,
+ * config/v3_4/types/storage.go.
+ */
 export function checkStorage(storage: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
-  const links = structsOf(storage, 'links')
-  const behindLinks = (list: string, what: string) =>
-    structsOf(storage, list).flatMap((node, position) =>
-      behind(node, links).flatMap(() =>
+  const links = structListField(storage, 'links')
+  const checkAncestorLinks = (list: string, what: string) =>
+    structListField(storage, list).flatMap((node, position) =>
+      findAncestorLinks(node, links).flatMap(() =>
         errorAt(path, [list, position], `${what} path includes link in config`),
       ),
     )
   return [
-    ...behindLinks('directories', 'directory'),
-    ...behindLinks('files', 'file'),
+    ...checkAncestorLinks('directories', 'directory'),
+    ...checkAncestorLinks('files', 'file'),
     ...links.flatMap((link, position) => [
-      ...behind(link, links).flatMap(() =>
+      ...findAncestorLinks(link, links).flatMap(() =>
         errorAt(path, ['links', position], 'link path includes link in config'),
       ),
       ...checkLink(storage, link, [...path, 'links', position]),
@@ -82,9 +85,14 @@ export function checkStorage(storage: TypedStruct, path: ButanePath): readonly B
   ]
 }
 
-/** The links that a path goes through. */
-function behind(node: TypedStruct, links: readonly TypedStruct[]): readonly TypedStruct[] {
-  return links.filter((link) => textOf(node, 'path').startsWith(`${textOf(link, 'path')}/`))
+/** Returns the links that are ancestors of a node's path. */
+function findAncestorLinks(
+  node: TypedStruct,
+  links: readonly TypedStruct[],
+): readonly TypedStruct[] {
+  return links.filter((link) =>
+    stringField(node, 'path').startsWith(`${stringField(link, 'path')}/`),
+  )
 }
 
 function checkLink(
@@ -92,17 +100,17 @@ function checkLink(
   link: TypedStruct,
   path: ButanePath,
 ): readonly ButaneEntry[] {
-  const target = textOf(link, 'target')
+  const target = stringField(link, 'target')
   if (target === '') return errorAt(path, ['target'], 'link target is required')
-  if (!flagOf(link, 'hard')) return []
-  const clean = target.startsWith('/') ? target : `${textOf(link, 'path')}/${target}`
-  const directories = structsOf(storage, 'directories')
-  const onDirectory = directories.filter((node) => textOf(node, 'path') === cleanPath(clean))
+  if (!boolField(link, 'hard')) return []
+  const clean = target.startsWith('/') ? target : `${stringField(link, 'path')}/${target}`
+  const directories = structListField(storage, 'directories')
+  const onDirectory = directories.filter((node) => stringField(node, 'path') === cleanPath(clean))
   return [
     ...onDirectory.flatMap(() => errorAt(path, [], 'hard link target is a directory')),
     ...['user', 'group'].flatMap((owner) =>
       ['id', 'name'].flatMap((name) => {
-        const isGiven = structOf(link, owner).fields.has(name)
+        const isGiven = structField(link, owner).fields.has(name)
         return warningAt(path, [owner, name], isGiven ? IGNORED_OWNER : undefined)
       }),
     ),
@@ -112,22 +120,24 @@ function checkLink(
 const IGNORED_OWNER = 'user/group ignored for hard link'
 
 function checkDevices(storage: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
-  const disks = new Map(structsOf(storage, 'disks').map((disk) => [textOf(disk, 'device'), disk]))
-  return structsOf(storage, 'filesystems').flatMap((filesystem, position) => {
-    const disk = disks.get(textOf(filesystem, 'device'))
+  const disks = new Map(
+    structListField(storage, 'disks').map((disk) => [stringField(disk, 'device'), disk]),
+  )
+  return structListField(storage, 'filesystems').flatMap((filesystem, position) => {
+    const disk = disks.get(stringField(filesystem, 'device'))
     if (disk === undefined) return []
     const below = ['filesystems', position, 'device']
-    if (structsOf(disk, 'partitions').length > 0) {
+    if (structListField(disk, 'partitions').length > 0) {
       return warningAt(path, below, 'filesystem overwrites partitioned device')
     }
-    const isWiped = !flagOf(filesystem, 'wipe_filesystem') && flagOf(disk, 'wipe_table')
+    const isWiped = !boolField(filesystem, 'wipe_filesystem') && boolField(disk, 'wipe_table')
     return warningAt(path, below, isWiped ? IMPLICIT_WIPE : undefined)
   })
 }
 
 const IMPLICIT_WIPE = 'device matches disk with wipeTable enabled; filesystem will be wiped'
 
-const LABEL_LENGTHS: ReadonlyMap<string, number> = new Map([
+const MAX_LABEL_LENGTHS: ReadonlyMap<string, number> = new Map([
   ['ext4', 16],
   ['btrfs', 256],
   ['xfs', 12],
@@ -135,39 +145,39 @@ const LABEL_LENGTHS: ReadonlyMap<string, number> = new Map([
   ['vfat', 11],
 ])
 
-/** Errors of a filesystem. Source: Ignition 2.17, config/v3_4/types/filesystem.go, Validate. */
+/** Source: Ignition 2.17, config/v3_4/types/filesystem.go, Validate. */
 export function checkFilesystem(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
-  const mountPath = textOf(struct, 'path')
+  const mountPath = stringField(struct, 'path')
   return [
-    ...errorAt(path, ['path'], mountPath === '' ? undefined : pathProblem(mountPath)),
-    ...errorAt(path, ['device'], pathProblem(textOf(struct, 'device'))),
-    ...errorAt(path, ['format'], formatProblem(struct)),
-    ...errorAt(path, ['label'], filesystemLabelProblem(struct)),
+    ...errorAt(path, ['path'], mountPath === '' ? undefined : validatePath(mountPath)),
+    ...errorAt(path, ['device'], validatePath(stringField(struct, 'device'))),
+    ...errorAt(path, ['format'], validateFormat(struct)),
+    ...errorAt(path, ['label'], validateFilesystemLabel(struct)),
   ]
 }
 
-function formatProblem(struct: TypedStruct): string | undefined {
-  const format = textOf(struct, 'format')
+function validateFormat(struct: TypedStruct): string | undefined {
+  const format = stringField(struct, 'format')
   if (format !== '') {
-    const isKnown = format === 'none' || LABEL_LENGTHS.has(format)
+    const isKnown = format === 'none' || MAX_LABEL_LENGTHS.has(format)
     return isKnown ? undefined : 'invalid filesystem format'
   }
-  const isMore =
-    ['path', 'label', 'uuid'].some((name) => textOf(struct, name) !== '') ||
-    flagOf(struct, 'wipe_filesystem') ||
-    ['mount_options', 'options'].some((name) => textsOf(struct, name).length > 0)
-  return isMore ? WITHOUT_FORMAT : undefined
+  const needsFormat =
+    ['path', 'label', 'uuid'].some((name) => stringField(struct, name) !== '') ||
+    boolField(struct, 'wipe_filesystem') ||
+    ['mount_options', 'options'].some((name) => stringListField(struct, name).length > 0)
+  return needsFormat ? WITHOUT_FORMAT : undefined
 }
 
 const WITHOUT_FORMAT =
   'format cannot be empty when path, label, uuid, wipeFilesystem, options, or mountOptions is specified'
 
-function filesystemLabelProblem(struct: TypedStruct): string | undefined {
-  const label = textOf(struct, 'label')
-  const format = textOf(struct, 'format')
+function validateFilesystemLabel(struct: TypedStruct): string | undefined {
+  const label = stringField(struct, 'label')
+  const format = stringField(struct, 'format')
   if (label === '') return undefined
   if (format === '') return 'filesystem must specify format if label is specified'
-  const longest = LABEL_LENGTHS.get(format)
-  if (longest === undefined || label.length <= longest) return undefined
-  return `filesystem labels cannot be longer than ${longest} characters when using ${format}`
+  const maxLength = MAX_LABEL_LENGTHS.get(format)
+  if (maxLength === undefined || label.length <= maxLength) return undefined
+  return `filesystem labels cannot be longer than ${maxLength} characters when using ${format}`
 }

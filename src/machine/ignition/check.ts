@@ -1,9 +1,15 @@
 import { goQuote } from '../../base/go/quote.ts'
 import { parseUrl } from '../../base/go/url.ts'
-import { flagOf, structOf, structsOf, type TypedStruct, textOf } from '../cloudinit/decode.ts'
+import {
+  boolField,
+  stringField,
+  structField,
+  structListField,
+  type TypedStruct,
+} from '../cloudinit/decode.ts'
 import type { ButaneEntry, ButanePath } from './butane-report.ts'
 import type { ButaneStruct } from './butane-type.ts'
-import { allStructs, type Visited } from './butane-walk.ts'
+import { type StructNode, walkStructs } from './butane-walk.ts'
 import {
   checkDirectory,
   checkFile,
@@ -12,28 +18,26 @@ import {
   checkStorage,
 } from './check-storage.ts'
 import { errorAt, warningAt } from './entry.ts'
-import { checkHash, checkResource, requiredSourceProblem } from './resource.ts'
-import { readUnitText } from './unit-text.ts'
+import { checkHash, checkResource, validateRequiredSource } from './resource.ts'
+import { parseUnitSections } from './unit-text.ts'
 
 /**
- * What Ignition finds wrong in a translated document, each struct before those inside it.
+ * Runs Ignition's validation on a translated config, visiting structs in pre-order.
  *
- * Departure: disks are not checked, neither their partitions nor arrays (RAID) and encrypted volumes (LUKS)
- * on them; filesystems are.
+ * @param minor - The minor version of the Ignition spec, e.g. 3 for 3.3.0.
  *
- * @param minor Minor version of Ignition's format: 3 for 3.3.0.
- *
+ * Departure: disks, partitions, RAID arrays and LUKS volumes are not validated. Filesystems are.
  * Source: Ignition 2.17, config/v3_3/types and config/v3_4/types, Validate.
  */
-export function checkIgnition(
+export function validateIgnitionConfig(
   schema: ButaneStruct,
   config: TypedStruct,
   minor: number,
 ): readonly ButaneEntry[] {
-  return allStructs(schema, config).flatMap((visited) => checkStruct(visited, minor))
+  return walkStructs(schema, config).flatMap((visited) => checkStruct(visited, minor))
 }
 
-function checkStruct({ type, struct, path }: Visited, minor: number): readonly ButaneEntry[] {
+function checkStruct({ type, struct, path }: StructNode, minor: number): readonly ButaneEntry[] {
   switch (type.name) {
     case 'Config':
       return checkConflicts(struct)
@@ -63,7 +67,7 @@ function checkStruct({ type, struct, path }: Visited, minor: number): readonly B
   }
 }
 
-function checkStorageStruct(visited: Visited, minor: number): readonly ButaneEntry[] {
+function checkStorageStruct(visited: StructNode, minor: number): readonly ButaneEntry[] {
   const { type, struct, path } = visited
   switch (type.name) {
     case 'Storage':
@@ -81,20 +85,21 @@ function checkStorageStruct(visited: Visited, minor: number): readonly ButaneEnt
   }
 }
 
-/** A file may not stand where a unit or drop-in is written. */
+/** Rejects a file, directory or link at the path of a unit or drop-in. */
 function checkConflicts(config: TypedStruct): readonly ButaneEntry[] {
-  const taken = new Set<string>()
-  for (const unit of structsOf(structOf(config, 'systemd'), 'units')) {
-    const path = `/etc/systemd/system/${textOf(unit, 'name')}`
-    if (textOf(unit, 'contents') !== '') taken.add(path)
-    for (const dropIn of structsOf(unit, 'dropins')) {
-      if (textOf(dropIn, 'contents') !== '') taken.add(`${path}.d/${textOf(dropIn, 'name')}`)
+  const unitPaths = new Set<string>()
+  for (const unit of structListField(structField(config, 'systemd'), 'units')) {
+    const path = `/etc/systemd/system/${stringField(unit, 'name')}`
+    if (stringField(unit, 'contents') !== '') unitPaths.add(path)
+    for (const dropIn of structListField(unit, 'dropins')) {
+      if (stringField(dropIn, 'contents') !== '')
+        unitPaths.add(`${path}.d/${stringField(dropIn, 'name')}`)
     }
   }
-  const storage = structOf(config, 'storage')
+  const storage = structField(config, 'storage')
   return ['files', 'directories', 'links'].flatMap((list) =>
-    structsOf(storage, list).flatMap((node, position) => {
-      if (!taken.has(textOf(node, 'path'))) return []
+    structListField(storage, list).flatMap((node, position) => {
+      if (!unitPaths.has(stringField(node, 'path'))) return []
       const path = ['storage', list, position, 'path']
       return errorAt(path, [], 'path conflicts with systemd unit or dropin')
     }),
@@ -102,15 +107,15 @@ function checkConflicts(config: TypedStruct): readonly ButaneEntry[] {
 }
 
 function checkSources(struct: TypedStruct, path: ButanePath, list: string): readonly ButaneEntry[] {
-  return structsOf(struct, list).flatMap((resource, position) =>
-    errorAt(path, [list, position], requiredSourceProblem(resource)),
+  return structListField(struct, list).flatMap((resource, position) =>
+    errorAt(path, [list, position], validateRequiredSource(resource)),
   )
 }
 
 function checkProxy(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
   return ['http_proxy', 'https_proxy'].flatMap((name) => {
     if (!struct.fields.has(name)) return []
-    const parsed = parseUrl(textOf(struct, name))
+    const parsed = parseUrl(stringField(struct, name))
     if (parsed.kind === 'failed') return errorAt(path, [name], 'unable to parse url')
     const { scheme } = parsed.url
     if (scheme !== 'http' && scheme !== 'https') {
@@ -123,8 +128,8 @@ function checkProxy(struct: TypedStruct, path: ButanePath): readonly ButaneEntry
 }
 
 function checkHeader(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
-  const hasName = textOf(struct, 'name') !== ''
-  const hasValue = !struct.fields.has('value') || textOf(struct, 'value') !== ''
+  const hasName = stringField(struct, 'name') !== ''
+  const hasValue = !struct.fields.has('value') || stringField(struct, 'value') !== ''
   return [
     ...errorAt(path, ['name'], hasName ? undefined : "HTTP header name can't be empty"),
     ...errorAt(path, ['value'], hasValue ? undefined : 'unable to parse HTTP header'),
@@ -132,20 +137,20 @@ function checkHeader(struct: TypedStruct, path: ButanePath): readonly ButaneEntr
 }
 
 function checkOwner(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
-  const isTwice = struct.fields.has('id') && textOf(struct, 'name') !== ''
-  return errorAt(path, [], isTwice ? 'cannot set both id and name' : undefined)
+  const hasBoth = struct.fields.has('id') && stringField(struct, 'name') !== ''
+  return errorAt(path, [], hasBoth ? 'cannot set both id and name' : undefined)
 }
 
-/** An enabled instance of a template that has nothing to enable. */
+/** Warns about an enabled instance whose template unit has no [Install] section. */
 function checkInstances(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
-  const units = structsOf(struct, 'units')
+  const units = structListField(struct, 'units')
   return units.flatMap((unit, position) => {
-    const name = textOf(unit, 'name')
+    const name = stringField(unit, 'name')
     const template = /^(.+?@).+?\.service$/.exec(name)?.[1]
-    if (template === undefined || !flagOf(unit, 'enabled')) return []
-    const named = units.findLast((other) => textOf(other, 'name') === `${template}.service`)
-    const contents = named === undefined ? '' : textOf(named, 'contents')
-    const read = readUnitText(contents)
+    if (template === undefined || !boolField(unit, 'enabled')) return []
+    const named = units.findLast((other) => stringField(other, 'name') === `${template}.service`)
+    const contents = named === undefined ? '' : stringField(named, 'contents')
+    const read = parseUnitSections(contents)
     if (contents === '' || read.kind === 'failed' || read.sections.includes('Install')) return []
     const quoted = goQuote(`${template}.service`)
     const problem = `template unit ${quoted} for ${goQuote(name)} doesn't have Install section`
@@ -158,35 +163,35 @@ const UNIT_SUFFIXES = new Set(
   .scope`.split(/\s+/),
 )
 
-/** From the last dot of a name's last part; empty without one. */
+/** Returns the file extension including the dot, or an empty string. */
 const suffixOf = (name: string): string => /\.[^./]*$/.exec(name)?.[0] ?? ''
 
 function checkUnit(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
-  const name = textOf(struct, 'name')
+  const name = stringField(struct, 'name')
   const isKnown = UNIT_SUFFIXES.has(suffixOf(name))
-  const contents = textOf(struct, 'contents')
-  const read = readUnitText(contents)
-  const isWanted = flagOf(struct, 'enabled') && contents !== '' && read.kind === 'sections'
-  const isIdle = isWanted && !read.sections.includes('Install')
+  const contents = stringField(struct, 'contents')
+  const read = parseUnitSections(contents)
+  const isWanted = boolField(struct, 'enabled') && contents !== '' && read.kind === 'sections'
+  const lacksInstall = isWanted && !read.sections.includes('Install')
   return [
     ...errorAt(path, ['name'], isKnown ? undefined : 'invalid systemd unit extension'),
-    ...errorAt(path, ['contents'], contentProblem(contents)),
-    ...warningAt(path, ['contents'], isIdle ? withoutInstall(name) : undefined),
+    ...errorAt(path, ['contents'], validateUnitContents(contents)),
+    ...warningAt(path, ['contents'], lacksInstall ? withoutInstall(name) : undefined),
   ]
 }
 
 const withoutInstall = (name: string): string =>
   `unit ${goQuote(name)} is enabled, but has no install section so enable does nothing`
 
-function contentProblem(contents: string): string | undefined {
-  const read = readUnitText(contents)
+function validateUnitContents(contents: string): string | undefined {
+  const read = parseUnitSections(contents)
   return read.kind === 'failed' ? `invalid unit content: ${read.problem}` : undefined
 }
 
 function checkDropIn(struct: TypedStruct, path: ButanePath): readonly ButaneEntry[] {
-  const isConf = suffixOf(textOf(struct, 'name')) === '.conf'
+  const isConf = suffixOf(stringField(struct, 'name')) === '.conf'
   return [
-    ...errorAt(path, ['contents'], contentProblem(textOf(struct, 'contents'))),
+    ...errorAt(path, ['contents'], validateUnitContents(stringField(struct, 'contents'))),
     ...errorAt(path, ['name'], isConf ? undefined : 'invalid systemd drop-in extension'),
   ]
 }

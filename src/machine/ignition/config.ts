@@ -1,44 +1,48 @@
 import { memoizeLast } from '../../base/memoize.ts'
 import type { TypedStruct } from '../cloudinit/decode.ts'
-import { isIgnitionText } from '../cloudinit/user-data.ts'
+import { looksLikeIgnition } from '../cloudinit/user-data.ts'
 import { translateButane } from './butane.ts'
-import { entryMark, formatEntry } from './butane-report.ts'
-import { ignitionReport, readIgnition } from './read.ts'
+import { formatReportEntry, locateEntry } from './butane-report.ts'
+import { formatIgnitionReport, parseIgnition } from './read.ts'
 
-/** What a machine that Ignition sets up makes of its user-data. */
+/** The result of loading user-data on a machine provisioned by Ignition. */
 export type IgnitionConfig =
   | { readonly kind: 'accepted'; readonly config: TypedStruct }
   | {
       readonly kind: 'rejected'
-      /** What Ignition, or Butane before it, says of the mistakes, one line each; at least one. */
+      /** The error lines from Ignition or Butane. Never empty. */
       readonly report: readonly string[]
-      /** Line of the first mistake, from 1; 0 when unknown. */
+      /** 1-based line of the first error; 0 if unknown. */
       readonly line: number
     }
 
-/** Takes a configuration of Ignition's own, or a Butane document, as if that had been translated before. */
-export function ignitionConfig(text: string): IgnitionConfig {
-  return isIgnitionText(text) ? ownConfig(text) : butaneConfig(text)
+/** Loads an Ignition config. A Butane config is also accepted and is translated first. */
+export function loadIgnitionConfig(text: string): IgnitionConfig {
+  return looksLikeIgnition(text) ? loadJsonConfig(text) : loadButaneConfig(text)
 }
 
-function ownConfig(text: string): IgnitionConfig {
-  const reading = readIgnition(text)
-  const isWrong = reading.kind === 'refused' || reading.entries.some(({ kind }) => kind === 'error')
-  if (!isWrong) return { kind: 'accepted', config: reading.config }
-  const report = ignitionReport(text, reading).filter((line) => line.startsWith('error'))
-  return { kind: 'rejected', report, line: lineIn(report[0] ?? '') }
+function loadJsonConfig(text: string): IgnitionConfig {
+  const parsed = parseIgnition(text)
+  const hasErrors = parsed.kind === 'failed' || parsed.entries.some(({ kind }) => kind === 'error')
+  if (!hasErrors) return { kind: 'accepted', config: parsed.config }
+  const report = formatIgnitionReport(text, parsed).filter((line) => line.startsWith('error'))
+  return { kind: 'rejected', report, line: parseLineNumber(report[0] ?? '') }
 }
 
-/** The machines of a cluster, and all worlds of a test, have the same document. */
-const butaneConfig = memoizeLast((text: string): IgnitionConfig => {
+/**
+ * Memoized because the machines of a cluster, and the worlds of a test, usually share one config.
+ */
+const loadButaneConfig = memoizeLast((text: string): IgnitionConfig => {
   const { document, entries, result } = translateButane(text)
   if (result.kind === 'translated') return { kind: 'accepted', config: result.config }
   const errors = entries.filter(({ kind }) => kind === 'error')
-  const report = document === undefined ? [] : errors.map((entry) => formatEntry(document, entry))
+  const report =
+    document === undefined ? [] : errors.map((entry) => formatReportEntry(document, entry))
   const [first] = errors
-  const at = document === undefined || first === undefined ? undefined : entryMark(document, first)
-  const line = at === undefined ? lineIn(result.problem) : at.line + 1
+  const at =
+    document === undefined || first === undefined ? undefined : locateEntry(document, first)
+  const line = at === undefined ? parseLineNumber(result.problem) : at.line + 1
   return { kind: 'rejected', report: [...report, result.problem], line }
 })
 
-const lineIn = (problem: string): number => Number(/line (\d+)/.exec(problem)?.[1] ?? 0)
+const parseLineNumber = (problem: string): number => Number(/line (\d+)/.exec(problem)?.[1] ?? 0)

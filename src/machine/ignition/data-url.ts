@@ -1,33 +1,35 @@
 import { gzipSync } from 'fflate'
 import { decodeBase64 } from '../../base/go/decode-content.ts'
 import { gunzip } from '../../base/go/gunzip.ts'
-import { textOfBytes } from '../../base/text/utf8.ts'
+import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 
-/** A text inside a URL. */
 export interface DataUrl {
   readonly url: string
   readonly compression: '' | 'gzip'
 }
 
 /**
- * A text as a `data:` URL, the shortest of three: percent-encoded, in base64, or packed and in base64.
+ * Encodes text as a `data:` URL, using the shortest of percent-encoding, base64, and gzip with
+ * base64.
  *
- * Departure: the packed bytes are not those of Go's compressor, and may be a few more or less.
+ * @param mayCompress - False if the text is already compressed or the spec version has no
+ *   `compression` field.
  *
- * @param mayPack False when the text is packed already, or the format has no word for it.
- *
+ * Departure: the compressed bytes differ from those of Go's gzip, and their length may differ
+ * slightly.
  * Source: Butane 0.19.0, base/util/url.go, MakeDataURL.
  */
-export function dataUrl(text: string, mayPack: boolean): DataUrl {
+export function encodeDataUrl(text: string, mayCompress: boolean): DataUrl {
   const bytes = new TextEncoder().encode(text)
   const escaped = `,${encodeURIComponent(text)}`
   const base64 = `;base64,${toBase64(bytes)}`
   const plain = base64.length < escaped.length ? base64 : escaped
-  if (mayPack) {
-    // Without a time of its own the header would hold the current one.
-    const packed = `;base64,${toBase64(gzipSync(bytes, { level: 9, mtime: 0 }))}`
-    // The word "gzip" in the document counts, too.
-    if (packed.length + 4 < plain.length) return { url: `data:${packed}`, compression: 'gzip' }
+  if (mayCompress) {
+    // Without `mtime`, the gzip header would contain the current time.
+    const compressed = `;base64,${toBase64(gzipSync(bytes, { level: 9, mtime: 0 }))}`
+    // The 4 accounts for the word "gzip" that is added to the config.
+    if (compressed.length + 4 < plain.length)
+      return { url: `data:${compressed}`, compression: 'gzip' }
   }
   return { url: `data:${plain}`, compression: '' }
 }
@@ -39,28 +41,30 @@ function toBase64(bytes: Uint8Array): string {
 }
 
 /**
- * The text of a `data:` URL, unpacked; undefined for other URLs and for what cannot be decoded.
+ * Decodes and decompresses a `data:` URL. Returns undefined for other schemes and for invalid data.
  *
- * @param compression As Ignition names it: "gzip", or empty.
+ * @param compression - Ignition's `compression` field: "gzip" or empty.
  */
-export function textOfDataUrl(url: string, compression: string): string | undefined {
+export function decodeDataUrl(url: string, compression: string): string | undefined {
   const match = /^data:[^,]*?(;base64)?,(.*)$/s.exec(url)
   if (match === null) return undefined
   const [, isBase64, data = ''] = match
   try {
-    const characters = isBase64 === undefined ? unescaped(data) : atob(data)
+    const characters = isBase64 === undefined ? percentDecode(data) : atob(data)
     if (compression === 'gzip') {
-      const unpacked = gunzip(characters)
-      return unpacked.kind === 'unpacked' ? textOfBytes(unpacked.bytes) : undefined
+      const decompressed = gunzip(characters)
+      return decompressed.kind === 'decompressed'
+        ? decodeUtf8Lossless(decompressed.bytes)
+        : undefined
     }
-    return textOfBytes(Uint8Array.from(characters, (character) => character.charCodeAt(0)))
+    return decodeUtf8Lossless(Uint8Array.from(characters, (character) => character.charCodeAt(0)))
   } catch {
     return undefined
   }
 }
 
-/** Bytes with one character each. */
-function unescaped(data: string): string {
+/** Percent-decodes to a string with one character per byte. */
+function percentDecode(data: string): string {
   const bytes = new TextEncoder().encode(decodeURIComponent(data))
   let characters = ''
   for (const byte of bytes) characters += String.fromCharCode(byte)
@@ -68,38 +72,38 @@ function unescaped(data: string): string {
 }
 
 /**
- * Why Ignition refuses a `data:` URL; undefined when it takes it.
+ * Returns Ignition's error for an invalid `data:` URL, or undefined.
  *
- * Departure: a comma or semicolon within a quoted parameter is taken for its end.
- *
+ * Departure: a comma or semicolon inside a quoted parameter ends that parameter.
  * Source: vincent-petithory/dataurl, lex.go and dataurl.go, as used by Ignition 2.17.
  */
-export function dataUrlProblem(url: string): string | undefined {
+export function validateDataUrl(url: string): string | undefined {
   const match = /^data:([^,]*)(,?)(.*)$/s.exec(url)
   if (match === null) return 'missing data prefix'
   const [, head = '', comma = '', data = ''] = match
   const [media = '', ...parameters] = head.split(';')
   const isEnd = comma === ''
   return (
-    mediaProblem(media, isEnd && parameters.length === 0) ??
-    parametersProblem(parameters, isEnd) ??
-    (parameters.at(-1) === 'base64' ? base64Problem(data) : textProblem(data))
+    validateMediaType(media, isEnd && parameters.length === 0) ??
+    validateParameters(parameters, isEnd) ??
+    (parameters.at(-1) === 'base64' ? validateBase64Data(data) : validateEscapedData(data))
   )
 }
 
-const NO_TOKEN = /[^\w!#$%&^.+-]/
+const NON_TOKEN_CHARACTER = /[^\w!#$%&^.+-]/
 
-function mediaProblem(media: string, isEnd: boolean): string | undefined {
+function validateMediaType(media: string, isEnd: boolean): string | undefined {
   if (media === '') return isEnd ? 'missing comma before data' : undefined
   const [, type = '', slash = '', subtype = ''] = /^([^/]*)(\/?)(.*)$/s.exec(media) ?? []
-  if (type === '' || NO_TOKEN.test(type.charAt(0))) return 'invalid character after data prefix'
-  if (NO_TOKEN.test(type)) return 'invalid character for media type'
+  if (type === '' || NON_TOKEN_CHARACTER.test(type.charAt(0)))
+    return 'invalid character after data prefix'
+  if (NON_TOKEN_CHARACTER.test(type)) return 'invalid character for media type'
   if (slash === '') return isEnd ? 'missing media type slash' : 'invalid character for media type'
-  if (NO_TOKEN.test(subtype)) return 'invalid character for media subtype'
+  if (NON_TOKEN_CHARACTER.test(subtype)) return 'invalid character for media subtype'
   return isEnd ? 'incomplete media type' : undefined
 }
 
-function parametersProblem(parameters: readonly string[], isEnd: boolean): string | undefined {
+function validateParameters(parameters: readonly string[], isEnd: boolean): string | undefined {
   for (const [position, parameter] of parameters.entries()) {
     const isLast = position === parameters.length - 1
     const [name = '', value] = parameter.split('=')
@@ -114,13 +118,13 @@ function parametersProblem(parameters: readonly string[], isEnd: boolean): strin
 
 const BAD_CHARACTER = 'invalid data character'
 
-function base64Problem(data: string): string | undefined {
+function validateBase64Data(data: string): string | undefined {
   if (/[^A-Za-z0-9+/=]/.test(data)) return BAD_CHARACTER
   const decoded = decodeBase64(data)
   return decoded.kind === 'failed' ? /illegal[^"]*/.exec(decoded.problem)?.[0] : undefined
 }
 
-function textProblem(data: string): string | undefined {
+function validateEscapedData(data: string): string | undefined {
   if (/[^!$-;=?-Z_a-z~]/.test(data)) return BAD_CHARACTER
   const wrong = /%(?![\dA-Fa-f]{2})/.exec(data)
   if (wrong === null) return undefined

@@ -1,15 +1,15 @@
-import { type Typed, type TypedStruct, textOf } from '../cloudinit/decode.ts'
+import { stringField, type TypedStruct, type TypedValue } from '../cloudinit/decode.ts'
 import type { ButaneEntry, ButanePath } from './butane-report.ts'
 import type { ButaneStruct } from './butane-type.ts'
-import { allStructs } from './butane-walk.ts'
+import { walkStructs } from './butane-walk.ts'
 
 /**
- * Errors about list items that stand for the same thing twice, such as two units of one name.
+ * Reports duplicate list entries, such as two units with the same name.
  *
  * Source: Ignition 2.17, config/validate/validate.go, ValidateDups; config/v3_4/types, Key.
  */
 export function findDuplicates(schema: ButaneStruct, config: TypedStruct): readonly ButaneEntry[] {
-  return allStructs(schema, config).flatMap(({ type, struct, path }) => {
+  return walkStructs(schema, config).flatMap(({ type, struct, path }) => {
     const seen = new Set<string>()
     return type.fields.flatMap((field): ButaneEntry[] => {
       const value = struct.fields.get(field.name)
@@ -32,8 +32,8 @@ const duplicate = (path: ButanePath): ButaneEntry => ({
   message: 'duplicate entry defined',
 })
 
-/** Lists whose items may come twice. */
-const FREE = new Set([
+/** Lists that may contain duplicates. */
+const DUPLICATES_ALLOWED = new Set([
   'File.append',
   'Filesystem.options',
   'Filesystem.mount_options',
@@ -41,8 +41,8 @@ const FREE = new Set([
   'Luks.options',
 ])
 
-/** Lists that share their names with others, which they may not repeat either. */
-const SHARED: ReadonlyMap<string, string> = new Map([
+/** Lists whose keys must be unique across a group of lists, mapped to the name of that group. */
+const SHARED_SCOPES: ReadonlyMap<string, string> = new Map([
   ['Storage.directories', 'node'],
   ['Storage.files', 'node'],
   ['Storage.links', 'node'],
@@ -50,10 +50,12 @@ const SHARED: ReadonlyMap<string, string> = new Map([
   ['KernelArguments.should_not_exist', 'argument'],
 ])
 
-/** What a list may not repeat itself within; undefined when it may. */
+/**
+ * Returns the scope in which a list's keys must be unique, or undefined if duplicates are allowed.
+ */
 function scopeOf(struct: string, field: string): string | undefined {
   const name = `${struct}.${field}`
-  return FREE.has(name) ? undefined : (SHARED.get(name) ?? name)
+  return DUPLICATES_ALLOWED.has(name) ? undefined : (SHARED_SCOPES.get(name) ?? name)
 }
 
 const KEY_FIELDS: ReadonlyMap<string, string> = new Map([
@@ -66,11 +68,11 @@ const KEY_FIELDS: ReadonlyMap<string, string> = new Map([
   ['Resource', 'source'],
 ])
 
-function keyOf(struct: string, item: Typed): string {
+function keyOf(struct: string, item: TypedValue): string {
   if (item.kind === 'string') return item.value
   if (item.kind !== 'struct') return ''
-  if (struct !== 'Partition') return textOf(item, KEY_FIELDS.get(struct) ?? 'name')
+  if (struct !== 'Partition') return stringField(item, KEY_FIELDS.get(struct) ?? 'name')
   const number = item.fields.get('number')
   if (number?.kind === 'int' && number.value !== 0) return `number:${number.value}`
-  return item.fields.has('label') ? `label:${textOf(item, 'label')}` : ''
+  return item.fields.has('label') ? `label:${stringField(item, 'label')}` : ''
 }

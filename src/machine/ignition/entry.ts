@@ -1,21 +1,21 @@
 import type { ButaneEntry, ButanePath } from './butane-report.ts'
 
-/** Entries of the report at a path below a struct; none for a problem that is undefined. */
+/** Returns an error entry at `path` plus `subpath`, or no entry if `problem` is undefined. */
 export function errorAt(
   path: ButanePath,
-  below: ButanePath,
+  subpath: ButanePath,
   problem: string | undefined,
 ): readonly ButaneEntry[] {
-  return entryAt('error', [...path, ...below], problem)
+  return entryAt('error', [...path, ...subpath], problem)
 }
 
-/** The same as a warning. */
+/** Returns a warning entry at `path` plus `subpath`, or no entry if `problem` is undefined. */
 export function warningAt(
   path: ButanePath,
-  below: ButanePath,
+  subpath: ButanePath,
   problem: string | undefined,
 ): readonly ButaneEntry[] {
-  return entryAt('warning', [...path, ...below], problem)
+  return entryAt('warning', [...path, ...subpath], problem)
 }
 
 function entryAt(

@@ -1,17 +1,17 @@
-import type { Typed, TypedStruct } from '../cloudinit/decode.ts'
+import type { TypedStruct, TypedValue } from '../cloudinit/decode.ts'
 import type { ButaneStruct, ButaneType } from './butane-type.ts'
 
 type Json = string | number | boolean | readonly Json[] | { readonly [name: string]: Json }
 
 /**
- * A translated document as the JSON that Ignition reads, without a line end.
+ * Serializes a translated config as Ignition JSON, without a trailing newline.
  *
- * Source: Butane 0.19.0, config/util/util.go, marshal; clarketm/json, which leaves empty structs out.
+ * Source: Butane 0.19.0, config/util/util.go, marshal; clarketm/json, which omits empty structs.
  */
-export function ignitionJson(options: {
+export function serializeIgnitionConfig(options: {
   readonly schema: ButaneStruct
   readonly config: TypedStruct
-  /** "3.3.0". */
+  /** The Ignition spec version, e.g. "3.3.0". */
   readonly version: string
   readonly isPretty: boolean
 }): string {
@@ -31,15 +31,15 @@ const isList = (json: Json): json is readonly Json[] => Array.isArray(json)
 function structJson(type: ButaneStruct, struct: TypedStruct): JsonObject {
   const members = type.fields.flatMap(({ name, type: of, presence }): [string, Json][] => {
     const json = valueJson(of, struct.fields.get(name))
-    if (json === undefined) return presence === 'required' ? [[camelCase(name), '']] : []
+    if (json === undefined) return presence === 'required' ? [[toIgnitionKey(name), '']] : []
     const isZero = json === '' || json === 0
-    return presence === 'plain' && isZero ? [] : [[camelCase(name), json]]
+    return presence === 'plain' && isZero ? [] : [[toIgnitionKey(name), json]]
   })
   return Object.fromEntries(members)
 }
 
-/** Undefined for what is left out: nothing, an empty list, a struct with nothing in it. */
-function valueJson(type: ButaneType, value: Typed | undefined): Json | undefined {
+/** Returns undefined for values that are omitted: unset fields, empty lists and empty structs. */
+function valueJson(type: ButaneType, value: TypedValue | undefined): Json | undefined {
   if (value === undefined) return undefined
   switch (value.kind) {
     case 'struct': {
@@ -54,13 +54,16 @@ function valueJson(type: ButaneType, value: Typed | undefined): Json | undefined
   }
 }
 
-function listJson(type: ButaneType, items: readonly Typed[]): Json | undefined {
+function listJson(type: ButaneType, items: readonly TypedValue[]): Json | undefined {
   if (items.length === 0) return undefined
   return items.map((item) => valueJson(type, item) ?? {})
 }
 
-/** A name of Butane's as Ignition has it: `ssh_authorized_keys` as `sshAuthorizedKeys`, `size_mib` as `sizeMiB`. */
-export function camelCase(name: string): string {
+/**
+ * Converts a Butane key to its Ignition spelling: `ssh_authorized_keys` to `sshAuthorizedKeys`,
+ * `size_mib` to `sizeMiB`.
+ */
+export function toIgnitionKey(name: string): string {
   return name
     .replace(/_mib$/, 'MiB')
     .replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase())
@@ -76,7 +79,7 @@ const ESCAPED: ReadonlyMap<string, string> = new Map([
   ['\\f', '\\u000c'],
 ])
 
-/** JSON as Go writes it: what could end a script in a page is escaped, and so are some controls. */
+/** Serializes JSON with Go's escaping of HTML-sensitive characters and control characters. */
 function goJson(json: Json, isPretty: boolean): string {
   const plain = JSON.stringify(json, null, isPretty ? 2 : 0)
   return plain.replace(/\\.|[<>&\u2028\u2029]/g, (found) => ESCAPED.get(found) ?? found)

@@ -1,96 +1,99 @@
-import { complaintPosition, jsonComplaint } from '../../base/go/json-syntax.ts'
-import type { LibyamlDocument } from '../../base/go/yaml-node.ts'
-import { readLibyaml } from '../../base/go/yaml-parse.ts'
-import { placeAt, sourceText } from '../../base/text/source.ts'
-import type { Typed, TypedStruct } from '../cloudinit/decode.ts'
-import { type ButaneEntry, type ButanePath, entryMark, formatEntry } from './butane-report.ts'
-import { BUTANE } from './butane-schema.ts'
+import { findJsonErrorOffset, validateGoJson } from '../../base/go/json-syntax.ts'
+import type { GoYamlDocument } from '../../base/go/yaml-node.ts'
+import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import { createSourceText, locationAt } from '../../base/text/source.ts'
+import type { TypedStruct, TypedValue } from '../cloudinit/decode.ts'
 import {
-  asOf,
+  type ButaneEntry,
+  type ButanePath,
+  formatReportEntry,
+  locateEntry,
+} from './butane-report.ts'
+import { BUTANE_SCHEMA } from './butane-schema.ts'
+import {
   type ButaneStruct,
   type ButaneType,
-  type Generation,
   goTypeName,
+  type SchemaGeneration,
+  schemaForGeneration,
 } from './butane-type.ts'
-import { unusedKeys } from './butane-unused.ts'
-import { checkIgnition } from './check.ts'
+import { findUnusedKeys } from './butane-unused.ts'
+import { validateIgnitionConfig } from './check.ts'
 import { findDuplicates } from './duplicates.ts'
-import { camelCase } from './json.ts'
+import { toIgnitionKey } from './json.ts'
 
-/** What Ignition makes of a configuration in its own format. */
-export type IgnitionReading =
+export type IgnitionParseResult =
   | {
-      readonly kind: 'read'
-      readonly document: LibyamlDocument
-      /** By Butane's names of the fields, as `translateButane` gives it. */
+      readonly kind: 'parsed'
+      readonly document: GoYamlDocument
+      /** Keyed by Butane's field names, like the result of `translateButane`. */
       readonly config: TypedStruct
-      /** By Ignition's names; an error means that the configuration is refused. */
+      /** The report, with Ignition's field names. Any error means that the config is rejected. */
       readonly entries: readonly ButaneEntry[]
     }
   | {
-      readonly kind: 'refused'
+      readonly kind: 'failed'
       readonly problem: string
-      /** Position in the text. */
+      /** Offset in the text. */
       readonly at: number
     }
 
-/** Which release of Butane's schema has the fields of a minor version of Ignition's format. */
-const GENERATIONS: readonly Generation[] = [1, 2, 3, 4, 5]
+/** The Butane schema generation for each minor version of Ignition spec 3. */
+const GENERATIONS: readonly SchemaGeneration[] = [1, 2, 3, 4, 5]
 
 /**
- * Reads a configuration of the third format: what Butane produces, or somebody wrote by hand.
+ * Parses and validates an Ignition spec 3 config.
  *
- * Departure: the second format, which Flatcar converts, is read as the first release of the third; what
- * that does not know is left out. A value of the wrong kind is told without the name of Go's struct.
- *
+ * Departure: a spec 2 config, which Flatcar converts, is read as spec 3.0, and fields unknown to
+ * 3.0 are dropped. Type errors omit the name of the Go struct.
  * Source: Ignition 2.17, config/config.go, Parse; config/v3_4/config.go, Parse.
  */
-export function readIgnition(written: string): IgnitionReading {
-  const complaint = jsonComplaint(written)
-  if (complaint !== undefined) {
-    return { kind: 'refused', problem: complaint, at: complaintPosition(written) }
+export function parseIgnition(original: string): IgnitionParseResult {
+  const syntaxError = validateGoJson(original)
+  if (syntaxError !== undefined) {
+    return { kind: 'failed', problem: syntaxError, at: findJsonErrorOffset(original) }
   }
-  const text = inThirdFormat(written)
+  const text = upgradeSpec2(original)
   const value = JSON.parse(text) as Json
   const minor = minorOf(versionOf(value))
   const generation = GENERATIONS[minor]
-  if (generation === undefined) return refused('unsupported config version')
-  const schema = asOf(BUTANE, generation)
-  // JSON is YAML, too: its reader knows where everything stands.
-  const document = readLibyaml(text, 'v3')
-  if (document.kind === 'failed') return refused(document.problem)
+  if (generation === undefined) return failed('unsupported config version')
+  const schema = schemaForGeneration(BUTANE_SCHEMA, generation)
+  // JSON is valid YAML, and the YAML parser provides source positions.
+  const document = parseGoYaml(text, 'v3')
+  if (document.kind === 'failed') return failed(document.problem)
   try {
-    const config = fitStruct(value, withoutButane(schema), [])
-    return { kind: 'read', ...examined(document, schema, config, minor) }
-  } catch (misfit) {
-    if (!(misfit instanceof Misfit)) throw misfit
-    const { path, message } = misfit
-    const at = entryMark(document, { kind: 'error', path, message }).index
-    return { kind: 'refused', problem: message, at }
+    const config = decodeStruct(value, withoutButane(schema), [])
+    return { kind: 'parsed', ...validate(document, schema, config, minor) }
+  } catch (error) {
+    if (!(error instanceof UnmarshalTypeError)) throw error
+    const { path, message } = error
+    const at = locateEntry(document, { kind: 'error', path, message }).index
+    return { kind: 'failed', problem: message, at }
   }
 }
 
 /**
- * A configuration of the second format with the one key that units have under another name there; what
- * follows stays where it was if a blank stands behind the colon.
+ * Renames `enable` to `enabled` in a spec 2 config. Offsets are preserved if a space follows the
+ * colon.
  *
  * Source: coreos/ign-converter, translate/v23tov30, translateUnits.
  */
-function inThirdFormat(text: string): string {
+function upgradeSpec2(text: string): string {
   const version = versionOf(JSON.parse(text))
   if (typeof version !== 'string' || !version.startsWith('2.')) return text
   return text.replace(/"enable"(\s*): ?/g, '"enabled"$1:')
 }
 
-const refused = (problem: string): IgnitionReading => ({ kind: 'refused', problem, at: 0 })
+const failed = (problem: string): IgnitionParseResult => ({ kind: 'failed', problem, at: 0 })
 
-/** Errors and warnings in Ignition's words, or why the text cannot be read at all. */
-export function ignitionReport(text: string, reading: IgnitionReading): readonly string[] {
-  if (reading.kind === 'read') {
-    return reading.entries.map((entry) => formatEntry(reading.document, entry))
+/** Formats Ignition's errors and warnings, or its parse error. */
+export function formatIgnitionReport(text: string, result: IgnitionParseResult): readonly string[] {
+  if (result.kind === 'parsed') {
+    return result.entries.map((entry) => formatReportEntry(result.document, entry))
   }
-  const { line, column } = placeAt(sourceText('', text), reading.at)
-  return [`error at line ${line} col ${column}: ${reading.problem}`]
+  const { line, column } = locationAt(createSourceText('', text), result.at)
+  return [`error at line ${line} col ${column}: ${result.problem}`]
 }
 
 type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json }
@@ -103,14 +106,14 @@ function versionOf(value: Json): Json | undefined {
   return isMap(ignition) ? ignition.version : undefined
 }
 
-/** Minor version of the third format; -1 when the version is none that is known. */
+/** Returns the minor version of spec 3 (0 for spec 2), or -1 if the version is not supported. */
 function minorOf(version: Json | undefined): number {
   if (typeof version === 'string' && /^2\.\d\.0$/.test(version)) return 0
   return GENERATIONS.findIndex((_, minor) => version === `3.${minor}.0`)
 }
 
-/** Carries a value of the wrong kind out of the reading; never leaves `readIgnition`. */
-class Misfit extends Error {
+/** A JSON value of the wrong type. Always caught in `parseIgnition`. */
+class UnmarshalTypeError extends Error {
   readonly path: ButanePath
 
   constructor(problem: string, path: ButanePath) {
@@ -119,60 +122,66 @@ class Misfit extends Error {
   }
 }
 
-/** Fields that only Butane has; here `version` stands under `ignition`, and is read already. */
+/**
+ * Fields that exist only in Butane. Ignition's `version` is under `ignition` and has already been
+ * read.
+ */
 const BUTANE_ONLY = new Set(['inline', 'local', 'with_mount_unit', 'trees', 'variant'])
 
 function withoutButane(type: ButaneStruct): ButaneStruct {
   const fields = type.fields.filter(({ name }) => !BUTANE_ONLY.has(name) && !/_local$/.test(name))
-  return { ...type, fields: fields.map((field) => ({ ...field, type: ownType(field.type) })) }
+  return {
+    ...type,
+    fields: fields.map((field) => ({ ...field, type: typeWithoutButane(field.type) })),
+  }
 }
 
-function ownType(type: ButaneType): ButaneType {
+function typeWithoutButane(type: ButaneType): ButaneType {
   if (type.kind === 'struct') return withoutButane(type)
-  return type.kind === 'list' ? { ...type, of: ownType(type.of) } : type
+  return type.kind === 'list' ? { ...type, of: typeWithoutButane(type.of) } : type
 }
 
-/** @throws {Misfit} for a value of another kind than its field. */
-function fitStruct(value: Json, type: ButaneStruct, path: ButanePath): TypedStruct {
-  const fields = new Map<string, Typed>()
-  if (!isMap(value)) throw misfit(value, type, path)
+/** @throws {UnmarshalTypeError} if a value has the wrong type for its field. */
+function decodeStruct(value: Json, type: ButaneStruct, path: ButanePath): TypedStruct {
+  const fields = new Map<string, TypedValue>()
+  if (!isMap(value)) throw typeError(value, type, path)
   for (const field of type.fields) {
-    const name = camelCase(field.name)
-    const typed = fitValue(value[name] ?? null, field.type, [...path, name])
+    const name = toIgnitionKey(field.name)
+    const typed = decodeValue(value[name] ?? null, field.type, [...path, name])
     if (typed !== undefined) fields.set(field.name, typed)
   }
   return { kind: 'struct', fields }
 }
 
-function fitValue(value: Json, type: ButaneType, path: ButanePath): Typed | undefined {
+function decodeValue(value: Json, type: ButaneType, path: ButanePath): TypedValue | undefined {
   if (value === null) return undefined
   switch (type.kind) {
     case 'struct':
-      return fitStruct(value, type, path)
+      return decodeStruct(value, type, path)
     case 'list':
-      if (!Array.isArray(value)) throw misfit(value, type, path)
+      if (!Array.isArray(value)) throw typeError(value, type, path)
       return {
         kind: 'list',
-        items: value.flatMap((item, at) => fitValue(item, type.of, [...path, at]) ?? []),
+        items: value.flatMap((item, at) => decodeValue(item, type.of, [...path, at]) ?? []),
       }
     case 'int':
-      if (!Number.isInteger(value)) throw misfit(value, type, path)
+      if (!Number.isInteger(value)) throw typeError(value, type, path)
       return { kind: 'int', value: Number(value) }
     case 'bool':
-      if (typeof value !== 'boolean') throw misfit(value, type, path)
+      if (typeof value !== 'boolean') throw typeError(value, type, path)
       return { kind: 'bool', value }
     case 'text':
-      if (typeof value !== 'string') throw misfit(value, type, path)
+      if (typeof value !== 'string') throw typeError(value, type, path)
       return { kind: 'string', value }
   }
 }
 
-function misfit(value: Json, type: ButaneType, path: ButanePath): Misfit {
+function typeError(value: Json, type: ButaneType, path: ButanePath): UnmarshalTypeError {
   const kind = Array.isArray(value) ? 'array' : KINDS.get(typeof value)
   const into = goTypeName(type, 'types')
   const field = path.filter((step) => typeof step === 'string').join('.')
   const problem = `json: cannot unmarshal ${kind} into Go struct field ${field} of type ${into}`
-  return new Misfit(problem, path)
+  return new UnmarshalTypeError(problem, path)
 }
 
 const KINDS: ReadonlyMap<string, string> = new Map([
@@ -182,47 +191,50 @@ const KINDS: ReadonlyMap<string, string> = new Map([
   ['string', 'string'],
 ])
 
-function examined(
-  document: LibyamlDocument,
+function validate(
+  document: GoYamlDocument,
   schema: ButaneStruct,
   config: TypedStruct,
   minor: number,
-): { document: LibyamlDocument; config: TypedStruct; entries: readonly ButaneEntry[] } {
-  const own = renamed(withoutButane(schema))
-  const unused = unusedKeys(document, own, renamedValue(config)).filter(
+): { document: GoYamlDocument; config: TypedStruct; entries: readonly ButaneEntry[] } {
+  const ignitionSchema = toIgnitionSchema(withoutButane(schema))
+  const unused = findUnusedKeys(document, ignitionSchema, toIgnitionStruct(config)).filter(
     ({ path, isKey }) => isKey === true && path.join('.') !== 'ignition.version',
   )
-  const found = [...findDuplicates(schema, config), ...checkIgnition(schema, config, minor)]
+  const found = [
+    ...findDuplicates(schema, config),
+    ...validateIgnitionConfig(schema, config, minor),
+  ]
   const entries = found.map((entry) => ({
     ...entry,
-    path: entry.path.map((step) => (typeof step === 'string' ? camelCase(step) : step)),
+    path: entry.path.map((step) => (typeof step === 'string' ? toIgnitionKey(step) : step)),
   }))
   return { document, config, entries: [...unused, ...entries] }
 }
 
-function renamed(type: ButaneStruct): ButaneStruct {
+function toIgnitionSchema(type: ButaneStruct): ButaneStruct {
   const fields = type.fields.map((field) => ({
     ...field,
-    name: camelCase(field.name),
-    type: renamedType(field.type),
+    name: toIgnitionKey(field.name),
+    type: toIgnitionType(field.type),
   }))
   return { ...type, fields }
 }
 
-function renamedType(type: ButaneType): ButaneType {
-  if (type.kind === 'struct') return renamed(type)
-  return type.kind === 'list' ? { ...type, of: renamedType(type.of) } : type
+function toIgnitionType(type: ButaneType): ButaneType {
+  if (type.kind === 'struct') return toIgnitionSchema(type)
+  return type.kind === 'list' ? { ...type, of: toIgnitionType(type.of) } : type
 }
 
-function renamedValue(struct: TypedStruct): TypedStruct {
-  const fields = [...struct.fields].map(([name, value]): [string, Typed] => [
-    camelCase(name),
-    renamedTyped(value),
+function toIgnitionStruct(struct: TypedStruct): TypedStruct {
+  const fields = [...struct.fields].map(([name, value]): [string, TypedValue] => [
+    toIgnitionKey(name),
+    toIgnitionValue(value),
   ])
   return { kind: 'struct', fields: new Map(fields) }
 }
 
-function renamedTyped(value: Typed): Typed {
-  if (value.kind === 'struct') return renamedValue(value)
-  return value.kind === 'list' ? { kind: 'list', items: value.items.map(renamedTyped) } : value
+function toIgnitionValue(value: TypedValue): TypedValue {
+  if (value.kind === 'struct') return toIgnitionStruct(value)
+  return value.kind === 'list' ? { kind: 'list', items: value.items.map(toIgnitionValue) } : value
 }

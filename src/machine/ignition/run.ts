@@ -1,25 +1,35 @@
+// Simulates Ignition 2.17, which provisions a Flatcar machine on its first boot, and Butane 0.19,
+// which translates YAML configs to Ignition's JSON.
+//
+// `runIgnition` fetches the user-data, loads it (config.ts) and writes its files and units
+// (files.ts). Ignition JSON is parsed by read.ts. Butane YAML goes through butane.ts: decode,
+// validate, translate. Both produce a `TypedStruct` keyed by Butane's field names
+// (butane-schema.ts), which check.ts validates.
+//
+// Log lines and report entries are upstream's, verbatim. Our own, more helpful checks are in
+// ../lint.
+
 import { ms, seconds } from '../../base/time.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
 import type { ProvisioningEvent } from '../cloudinit/event.ts'
 import type { UserDataSource } from '../cloudinit/user-data-source.ts'
 import type { AgentStep, Supervisor } from '../systemd/state.ts'
 import { enableUnit } from '../systemd/unit.ts'
-import { ignitionConfig } from './config.ts'
+import { loadIgnitionConfig } from './config.ts'
 import { type IgnitionFile, ignitionFiles } from './files.ts'
 
-/** As whom Ignition writes into the journal. */
+/** Ignition's syslog identifier. */
 const IGNITION = 'ignition'
-const FIRST_PAUSE = ms(200)
-const LONGEST_PAUSE = seconds(5)
+const INITIAL_BACKOFF_US = ms(200)
+const MAX_BACKOFF_US = seconds(5)
 
 /**
- * One attempt of Ignition to get its configuration and to apply it: all of it, or the boot stops.
+ * Makes one attempt to fetch and apply the config. An invalid config or a permanent fetch error
+ * stops the boot.
  *
- * Departure: nothing is fetched for the configuration itself (files from elsewhere, further
- * configurations).
+ * @param attempt - 1-based.
  *
- * @param attempt From 1.
- *
+ * Departure: resources that the config references (remote files, merged configs) are not fetched.
  * Source: Ignition 2.17, internal/resource/http.go.
  */
 export function runIgnition(
@@ -28,51 +38,54 @@ export function runIgnition(
   systemd: Supervisor,
 ): AgentStep {
   const { system } = systemd
-  const found = source === undefined ? 'found' : fetched(source, attempt, system)
-  if (found === 'again') {
-    return { kind: 'pause', inUs: Math.min(FIRST_PAUSE * 2 ** (attempt - 1), LONGEST_PAUSE) }
+  const outcome = source === undefined ? 'found' : fetchConfig(source, attempt, system)
+  if (outcome === 'retry') {
+    return {
+      kind: 'pause',
+      inUs: Math.min(INITIAL_BACKOFF_US * 2 ** (attempt - 1), MAX_BACKOFF_US),
+    }
   }
-  if (found === 'failed') return stopBoot(system, 'failed to fetch config')
+  if (outcome === 'failed') return stopBoot(system, 'failed to fetch config')
   const text = source?.userData ?? ''
   if (text === '') {
     system.logAs(IGNITION, 'no config provided by user')
     return writeFiles([], systemd)
   }
-  const taken = ignitionConfig(text)
-  if (taken.kind === 'rejected') {
-    const { report, line } = taken
-    for (const said of report) system.logAs(IGNITION, said)
-    tell(system, { kind: 'config.rejected', line, message: report[0] ?? '' })
+  const loaded = loadIgnitionConfig(text)
+  if (loaded.kind === 'rejected') {
+    const { report, line } = loaded
+    for (const message of report) system.logAs(IGNITION, message)
+    emit(system, { kind: 'config.rejected', line, message: report[0] ?? '' })
     return stopBoot(system, 'config is not valid')
   }
-  const step = writeFiles(ignitionFiles(taken.config), systemd)
-  for (const { variable, ...flaw } of source?.flaws ?? []) tell(system, flaw)
+  const step = writeFiles(ignitionFiles(loaded.config), systemd)
+  for (const { variable, ...warning } of source?.warnings ?? []) emit(system, warning)
   return step
 }
 
-const tell = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)
+const emit = (system: InitSystem, event: ProvisioningEvent): void => system.emit(event)
 
-function fetched(
+function fetchConfig(
   source: UserDataSource,
   attempt: number,
   system: InitSystem,
-): 'found' | 'again' | 'failed' {
+): 'found' | 'retry' | 'failed' {
   const fetch = source.userDataFetch
   const now = system.monotonic()
-  const isThere = source.availableFromUs <= now
-  if (fetch === null) return isThere ? 'found' : 'again'
+  const isAvailable = source.availableFromUs <= now
+  if (fetch === null) return isAvailable ? 'found' : 'retry'
   system.logAs(IGNITION, `GET ${fetch.url}: attempt #${attempt}`)
-  const answer = fetch.recoversAtUs <= now ? 200 : isThere ? fetch.answer : 'unreachable'
-  if (answer === 'unreachable') {
+  const status = fetch.recoversAtUs <= now ? 200 : isAvailable ? fetch.status : 'unreachable'
+  if (status === 'unreachable') {
     system.logAs(IGNITION, `GET error: Get "${fetch.url}": dial tcp: connect: no route to host`)
-    return 'again'
+    return 'retry'
   }
-  system.logAs(IGNITION, `GET result: ${REASONS.get(answer) ?? answer}`)
-  if (answer >= 500) return 'again'
-  return answer === 200 || (answer === 404 && fetch.mayBeMissing) ? 'found' : 'failed'
+  system.logAs(IGNITION, `GET result: ${STATUS_TEXTS.get(status) ?? status}`)
+  if (status >= 500) return 'retry'
+  return status === 200 || (status === 404 && fetch.mayBeMissing) ? 'found' : 'failed'
 }
 
-const REASONS: ReadonlyMap<number, string> = new Map([
+const STATUS_TEXTS: ReadonlyMap<number, string> = new Map([
   [200, 'OK'],
   [403, 'Forbidden'],
   [404, 'Not Found'],
@@ -80,7 +93,10 @@ const REASONS: ReadonlyMap<number, string> = new Map([
   [503, 'Service Unavailable'],
 ])
 
-/** Writes everything to the disk; systemd then enables the units that the presets name. */
+/**
+ * Writes the files to disk and enables the units listed in the preset, as systemd does on first
+ * boot.
+ */
 function writeFiles(written: readonly IgnitionFile[], systemd: Supervisor): AgentStep {
   const { system, files, specifiers } = systemd
   for (const { path, content } of written) {
@@ -92,7 +108,7 @@ function writeFiles(written: readonly IgnitionFile[], systemd: Supervisor): Agen
   system.disk.replace('files', { entries: [...files] })
   system.disk.flush()
   system.logAs(IGNITION, 'Ignition finished successfully')
-  tell(system, {
+  emit(system, {
     kind: 'config.applied',
     format: written.length === 0 ? 'none' : 'ignition',
     units,
@@ -100,15 +116,15 @@ function writeFiles(written: readonly IgnitionFile[], systemd: Supervisor): Agen
   return { kind: 'ended', code: 0 }
 }
 
-/** Units that the presets enable, sorted by name. */
+/** Returns the units that the preset enables, sorted by name. */
 function presetUnits(files: ReadonlyMap<string, string>): readonly string[] {
   const presets = files.get('/etc/systemd/system-preset/20-ignition.preset') ?? ''
   const lines = [...presets.matchAll(/^enable ([^@\s]+@?)(\S*)(?: (\S+))?$/gm)]
   return lines.map(([, name = '', suffix = '', instance = '']) => name + instance + suffix).sort()
 }
 
-function stopBoot(system: InitSystem, why: string): AgentStep {
-  system.logAs(IGNITION, `Ignition failed: ${why}`)
+function stopBoot(system: InitSystem, reason: string): AgentStep {
+  system.logAs(IGNITION, `Ignition failed: ${reason}`)
   system.logAs('systemd', 'Failed to start Ignition (fetch).')
   system.logAs('systemd', 'Reached target Emergency Mode.')
   return { kind: 'ended', code: 1 }

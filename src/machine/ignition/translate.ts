@@ -1,20 +1,26 @@
-import { structOf, structsOf, type Typed, type TypedStruct, textOf } from '../cloudinit/decode.ts'
+import {
+  stringField,
+  structField,
+  structListField,
+  type TypedStruct,
+  type TypedValue,
+} from '../cloudinit/decode.ts'
 import type { ButaneEntry, ButanePath } from './butane-report.ts'
-import type { ButaneField, ButaneStruct, ButaneType, Generation } from './butane-type.ts'
-import { dataUrl } from './data-url.ts'
-import { mountUnits } from './mount-unit.ts'
+import type { ButaneField, ButaneStruct, ButaneType, SchemaGeneration } from './butane-type.ts'
+import { encodeDataUrl } from './data-url.ts'
+import { generateMountUnits } from './mount-unit.ts'
 
-/** A document as Ignition knows it, still by Butane's names of the fields. */
+/** A config reduced to the fields that Ignition supports, still keyed by Butane's field names. */
 export interface Translation {
   readonly config: TypedStruct
-  /** What cannot be translated. */
+  /** Errors for fields that cannot be translated. */
   readonly entries: readonly ButaneEntry[]
-  /** Where in the document a value comes from, for messages about it. */
+  /** Maps a path in the translated config back to its path in the source, for error reporting. */
   readonly originOf: (path: ButanePath) => ButanePath
 }
 
-interface Translating {
-  readonly generation: Generation
+interface TranslationState {
+  readonly generation: SchemaGeneration
   readonly entries: ButaneEntry[]
 }
 
@@ -22,68 +28,69 @@ const NO_FILES =
   'local file paths are relative to a files directory that must be specified with -d/--files-dir'
 
 /**
- * Turns what only Butane knows into what Ignition knows: text in place becomes a data URL, `with_mount_unit`
- * becomes a unit.
- *
- * Files beside the document (`local`, `trees`) are an error, as they are for the program without its
- * option `--files-dir`.
+ * Translates Butane-only features: `inline` becomes a data URL and `with_mount_unit` becomes a
+ * unit. Local files (`local`, `trees`) are errors, as they are when Butane runs without
+ * `--files-dir`.
  *
  * Source: Butane 0.19.0, base/v0_4/translate.go, ToIgn3_3Unvalidated.
  */
-export function translate(
+export function translateToIgnition(
   schema: ButaneStruct,
   document: TypedStruct,
-  generation: Generation,
+  generation: SchemaGeneration,
 ): Translation {
-  const state: Translating = { generation, entries: [] }
+  const state: TranslationState = { generation, entries: [] }
   const plain = translateStruct(state, { type: schema, struct: document, path: [] })
-  const storage = structOf(document, 'storage')
-  if (structsOf(storage, 'trees').length > 0) tell(state, ['storage', 'trees', 0])
-  const units = mountUnits(storage)
-  const merged = mergeUnits(structsOf(structOf(plain, 'systemd'), 'units'), units)
-  const originOf = (path: ButanePath) => origin(document, merged, path)
+  const storage = structField(document, 'storage')
+  if (structListField(storage, 'trees').length > 0) reportLocalFile(state, ['storage', 'trees', 0])
+  const units = generateMountUnits(storage)
+  const merged = mergeUnits(structListField(structField(plain, 'systemd'), 'units'), units)
+  const originOf = (path: ButanePath) => findOrigin(document, merged, path)
   const config = units.length === 0 ? plain : withField(plain, 'systemd', systemdOf(merged))
   return { config, entries: state.entries, originOf }
 }
 
-interface Place<Type extends ButaneType> {
+interface StructLocation<Type extends ButaneType> {
   readonly type: Type
   readonly struct: TypedStruct
   readonly path: ButanePath
 }
 
-function translateStruct(state: Translating, place: Place<ButaneStruct>): TypedStruct {
-  const { type, struct, path } = place
-  const fields = new Map<string, Typed>()
+function translateStruct(
+  state: TranslationState,
+  location: StructLocation<ButaneStruct>,
+): TypedStruct {
+  const { type, struct, path } = location
+  const fields = new Map<string, TypedValue>()
   for (const field of type.fields) {
     const value = struct.fields.get(field.name)
     if (value === undefined || DROPPED.has(field.name)) continue
-    if (LOCAL.has(field.name) && type.name !== 'Tree') tell(state, [...path, field.name])
+    if (LOCAL.has(field.name) && type.name !== 'Tree') reportLocalFile(state, [...path, field.name])
     else fields.set(field.name, translateValue(state, field, value, [...path, field.name]))
   }
   const inline = struct.fields.get('inline')
   if (type.name === 'Resource' && inline?.kind === 'string') {
-    const mayPack = state.generation > 1 && textOf(struct, 'compression') === ''
-    const { url, compression } = dataUrl(inline.value, mayPack)
-    // The first release knew one form only.
+    const mayCompress = state.generation > 1 && stringField(struct, 'compression') === ''
+    const { url, compression } = encodeDataUrl(inline.value, mayCompress)
+    // The first schema generation always uses percent-encoding.
     const source = state.generation === 1 ? `data:,${encodeURIComponent(inline.value)}` : url
     fields.set('source', { kind: 'string', value: source })
-    if (mayPack) fields.set('compression', { kind: 'string', value: compression })
+    if (mayCompress) fields.set('compression', { kind: 'string', value: compression })
   }
   return { kind: 'struct', fields }
 }
 
-/** Fields that Ignition does not have, and that become others. */
+/** Butane-only fields that are not copied to the output. */
 const DROPPED = new Set(['inline', 'with_mount_unit', 'trees', 'variant', 'version'])
-/** Fields that name files beside the document. */
+/** Fields that refer to local files. */
 const LOCAL = new Set(['local', 'contents_local', 'ssh_authorized_keys_local'])
 
 function translateValue(
-  state: Translating,
+  state: TranslationState,
   { type }: Pick<ButaneField, 'type'>,
-  value: Typed,
+  value: TypedValue,
   path: ButanePath,
-): Typed {
+): TypedValue {
   if (type.kind === 'struct' && value.kind === 'struct') {
     return translateStruct(state, { type, struct: value, path })
   }
@@ -94,45 +101,51 @@ function translateValue(
   return { kind: 'list', items }
 }
 
-function tell(state: Translating, path: ButanePath): void {
+function reportLocalFile(state: TranslationState, path: ButanePath): void {
   state.entries.push({ kind: 'error', path, message: NO_FILES })
 }
 
-/** A unit of the result: where it comes from is the path of a unit or of a filesystem's option. */
-interface OriginatedUnit {
+/** An output unit and its source path: a unit, or a filesystem's `with_mount_unit`. */
+interface UnitWithOrigin {
   readonly unit: TypedStruct
   readonly from: ButanePath
 }
 
-/** Generated units stand first; one that the document has too is made of both, the document's fields winning. */
+/**
+ * Puts generated units first. A unit that the config also defines is merged, and the config's
+ * fields take precedence.
+ */
 function mergeUnits(
-  own: readonly TypedStruct[],
-  generated: readonly OriginatedUnit[],
-): readonly OriginatedUnit[] {
-  const ownUnits = own.map((unit, position) => ({ unit, from: ['systemd', 'units', position] }))
-  const named = new Map(ownUnits.map((item) => [textOf(item.unit, 'name'), item]))
+  declared: readonly TypedStruct[],
+  generated: readonly UnitWithOrigin[],
+): readonly UnitWithOrigin[] {
+  const declaredUnits = declared.map((unit, position) => ({
+    unit,
+    from: ['systemd', 'units', position],
+  }))
+  const named = new Map(declaredUnits.map((item) => [stringField(item.unit, 'name'), item]))
   const first = generated.map((item) => {
-    const same = named.get(textOf(item.unit, 'name'))
+    const same = named.get(stringField(item.unit, 'name'))
     if (same === undefined) return item
     const fields = new Map([...item.unit.fields, ...same.unit.fields])
     return { unit: { kind: 'struct', fields } as const, from: same.from }
   })
-  const taken = new Set(generated.map(({ unit }) => textOf(unit, 'name')))
-  return [...first, ...ownUnits.filter(({ unit }) => !taken.has(textOf(unit, 'name')))]
+  const taken = new Set(generated.map(({ unit }) => stringField(unit, 'name')))
+  return [...first, ...declaredUnits.filter(({ unit }) => !taken.has(stringField(unit, 'name')))]
 }
 
-function systemdOf(units: readonly OriginatedUnit[]): TypedStruct {
+function systemdOf(units: readonly UnitWithOrigin[]): TypedStruct {
   const items = units.map(({ unit }) => unit)
   return { kind: 'struct', fields: new Map([['units', { kind: 'list', items }]]) }
 }
 
-function withField(struct: TypedStruct, name: string, value: Typed): TypedStruct {
+function withField(struct: TypedStruct, name: string, value: TypedValue): TypedStruct {
   return { kind: 'struct', fields: new Map([...struct.fields, [name, value]]) }
 }
 
-function origin(
+function findOrigin(
   document: TypedStruct,
-  units: readonly OriginatedUnit[],
+  units: readonly UnitWithOrigin[],
   path: ButanePath,
 ): ButanePath {
   const [section, list, position, ...rest] = path
@@ -146,8 +159,8 @@ function origin(
   return valueAt(document, [...resource, 'inline']) === undefined ? path : [...resource, 'inline']
 }
 
-function valueAt(struct: TypedStruct, path: ButanePath): Typed | undefined {
-  let value: Typed | undefined = struct
+function valueAt(struct: TypedStruct, path: ButanePath): TypedValue | undefined {
+  let value: TypedValue | undefined = struct
   for (const step of path) {
     if (value?.kind === 'struct' && typeof step === 'string') value = value.fields.get(step)
     else if (value?.kind === 'list' && typeof step === 'number') value = value.items[step]
@@ -156,19 +169,19 @@ function valueAt(struct: TypedStruct, path: ButanePath): Typed | undefined {
   return value
 }
 
-/** Errors about what Flatcar's Ignition cannot do: Clevis. */
-export function forbiddenFields(config: TypedStruct): readonly ButaneEntry[] {
-  const volumes = structsOf(structOf(config, 'storage'), 'luks')
+/** Rejects Clevis, which Flatcar's Ignition does not support. */
+export function findUnsupportedFields(config: TypedStruct): readonly ButaneEntry[] {
+  const volumes = structListField(structField(config, 'storage'), 'luks')
   return volumes.flatMap((volume, position): ButaneEntry[] => {
-    const clevis = structOf(volume, 'clevis')
-    if (!isGiven(clevis)) return []
+    const clevis = structField(volume, 'clevis')
+    if (!isClevisSet(clevis)) return []
     const path = ['storage', 'luks', position, 'clevis']
     return [{ kind: 'error', path, message: 'clevis is not supported in this spec version' }]
   })
 }
 
-function isGiven(struct: TypedStruct): boolean {
-  const custom = structOf(struct, 'custom')
+function isClevisSet(struct: TypedStruct): boolean {
+  const custom = structField(struct, 'custom')
   return (
     custom.fields.size > 0 || ['tang', 'threshold', 'tpm2'].some((name) => struct.fields.has(name))
   )

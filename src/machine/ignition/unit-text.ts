@@ -1,20 +1,19 @@
 import { goQuote } from '../../base/go/quote.ts'
 
-/** What Ignition sees in the text of a unit or drop-in. */
-export type UnitText =
-  /** Names of the sections that have an option, in order, once for each option. */
+export type UnitSectionsResult =
+  /** The section name of each option, in order. */
   | { readonly kind: 'sections'; readonly sections: readonly string[] }
   | { readonly kind: 'failed'; readonly problem: string }
 
 const MAX_LINE = 2048
 
 /**
- * Looks through a unit's text as Ignition does, which is not as systemd does: all before the first `[` is
- * passed over, and a line without `=` is an error.
+ * Parses a unit or drop-in as Ignition does. Unlike systemd, it skips everything before the first
+ * `[` and rejects a line without `=`.
  *
  * Source: go-systemd v22.5.0, unit/deserialize.go, lexer.
  */
-export function readUnitText(text: string): UnitText {
+export function parseUnitSections(text: string): UnitSectionsResult {
   const sections: string[] = []
   let section: string | undefined
   let position = 0
@@ -42,14 +41,14 @@ export function readUnitText(text: string): UnitText {
 
 const LINE_TOO_LONG = `line too long (max ${MAX_LINE} bytes)`
 
-const failed = (problem: string): UnitText => ({ kind: 'failed', problem })
+const failed = (problem: string): UnitSectionsResult => ({ kind: 'failed', problem })
 
 function isTooLong(text: string, position: number): boolean {
   if (text.length - position < MAX_LINE) return false
   return !/[\r\n]/.test(text.slice(position, position + MAX_LINE))
 }
 
-/** Position behind the line that a position stands in. */
+/** Returns the offset just past the end of the line that contains `position`. */
 function endOfLine(text: string, position: number): number {
   const end = text.indexOf('\n', position)
   return end === -1 ? text.length : end + 1
@@ -60,12 +59,12 @@ function readHeader(text: string, position: number): { name: string; end: number
   if (close === -1) return 'unable to find end of section'
   const end = endOfLine(text, close)
   const garbage = text.slice(close + 1, end).trim()
-  // The program means to name the section here, and never does.
+  // Upstream intends to print the section name here, but it is always empty.
   if (garbage !== '') return `found garbage after section name : ${goQuote(garbage)}`
   return { name: text.slice(position + 1, close), end }
 }
 
-/** A comment whose line ends in a backslash goes on. */
+/** A comment continues on the next line if it ends with a backslash. */
 function endOfComment(text: string, position: number): number {
   let end = endOfLine(text, position)
   let begin = position
@@ -78,9 +77,9 @@ function endOfComment(text: string, position: number): number {
 
 function readOption(text: string, position: number): { end: number } | string {
   const [name = ''] = /^[^=\r\n]*/.exec(text.slice(position)) ?? []
-  const behind = text.charAt(position + name.length)
-  if (behind === '') return 'EOF'
-  if (behind !== '=') return 'unexpected newline encountered while parsing option name'
+  const delimiter = text.charAt(position + name.length)
+  if (delimiter === '') return 'EOF'
+  if (delimiter !== '=') return 'unexpected newline encountered while parsing option name'
   let begin = position + name.length + 1
   let end = endOfLine(text, begin)
   while (end < text.length && text.slice(begin, end).endsWith('\\\n')) {

@@ -1,9 +1,9 @@
 import { type Command, type CommandLine, expandCommand } from '../systemd/commands.ts'
 import { parseEnvironmentFile } from '../systemd/environment-file.ts'
 
-/** What decides how a unit's command goes besides its words. */
-export interface UnitOfCommand {
-  /** What runs before; empty for a command that is itself one of these. */
+/** The unit settings that affect how a command runs. */
+export interface CommandContext {
+  /** The `ExecStartPre` commands; empty if the command is itself one of them. */
   readonly preCommands: readonly CommandLine[]
   readonly environment: ReadonlyMap<string, string>
   readonly environmentFiles: readonly string[]
@@ -11,111 +11,120 @@ export interface UnitOfCommand {
 
 type Files = ReadonlyMap<string, string>
 
-/** Options of `docker run` and `rkt run` that take no value of their own. */
-const SWITCHES =
+const FOLLOW_SUBCOMMANDS: ReadonlySet<string> = new Set(['logs', 'attach', 'wait', 'start'])
+
+/** Flags of `docker run` and `rkt run` that take no value. */
+const BOOLEAN_FLAGS =
   /^(-[ditP]+|--(detach|interactive|tty|rm|privileged|publish-all|init|read-only|inherit-env|no-overlay|trust-keys-from-https))$/
-/** Images whose program is etcd: "quay.io/coreos/etcd:v2.0.8", "docker://gcr.io/etcd-development/etcd". */
+/**
+ * Matches etcd images, e.g. "quay.io/coreos/etcd:v2.0.8" or
+ * "docker://gcr.io/etcd-development/etcd".
+ */
 const ETCD_IMAGE = /(?:^|\/)etcd(?::v?(\d+)\.[\w.-]+)?(?:@\S+)?$/
 
-/** Whether a command leaves its container running and ends. */
+/** Returns true if the command exits without waiting for its container. */
 export const isDetached = ({ args }: Command): boolean =>
   args[0] === 'create' || args.some((arg) => /^(?:-[it]*d[it]*|--detach)$/.test(arg))
 
 /**
- * The etcd that `docker run`, `podman run` or `rkt run` starts, as if it ran without a container; undefined for any
- * other command. Whoever follows a container that was started before, by `docker logs -f`, is that container.
+ * Converts a `docker run`, `podman run` or `rkt run` of an etcd image to the equivalent plain etcd
+ * command. Returns undefined for any other command. A command that follows a container started
+ * earlier, such as `docker logs -f`, is treated as that container.
  *
- * Departures: the container has the machine's network and disk, and stays in the foreground. Where a port or a folder
- * has another name outside, etcd knows it by that one.
+ * Departures: the container shares the host's network and disk and stays in the foreground. Mapped
+ * ports and volumes are replaced by their host-side values.
  */
-export function etcdInContainer(
+export function unwrapEtcdContainer(
   command: Command,
-  unit: UnitOfCommand,
+  unit: CommandContext,
   files: Files,
 ): Command | undefined {
   const { program, args, path } = command
-  if (program === 'rkt') return args[0] === 'run' ? inRkt(command, files) : undefined
+  if (program === 'rkt') return args[0] === 'run' ? unwrapRkt(command, files) : undefined
   if (program !== 'docker' && program !== 'podman') return undefined
-  if (/^(?:logs|attach|wait|start)$/.test(args[0] ?? '')) return followed(command, unit, files)
+  if (FOLLOW_SUBCOMMANDS.has(args[0] ?? '')) return unwrapFollowedContainer(command, unit, files)
   if (args[0] !== 'run' && args[0] !== 'create') return undefined
-  const { options, rest } = optionsOf(args.slice(1))
+  const { options, rest } = parseOptions(args.slice(1))
   const image = ETCD_IMAGE.exec(rest[0] ?? '')
   if (image === null) return undefined
   const environment = new Map<string, string>()
   for (const [option, value] of options) {
     if (option === '--env-file') addFile(environment, files.get(value))
-    if (option === '-e' || option === '--env') add(environment, value)
+    if (option === '-e' || option === '--env') addVariable(environment, value)
   }
-  return etcdOf({ path, image, words: rest.slice(1), environment }, outsideOf(options))
+  return toEtcdCommand(
+    { path, image, words: rest.slice(1), environment },
+    createHostMapper(options),
+  )
 }
 
-function followed(
+function unwrapFollowedContainer(
   { args, program }: Command,
-  unit: UnitOfCommand,
+  unit: CommandContext,
   files: Files,
 ): Command | undefined {
   const name = args.at(-1)
   for (const line of unit.preCommands) {
     const command = line.program === program ? expandCommand(line, unit, files) : undefined
-    const named = command && optionsOf(command.args.slice(1)).options
+    const named = command && parseOptions(command.args.slice(1)).options
     if (command === undefined || !named?.some(([key, value]) => key === '--name' && value === name))
       continue
-    return etcdInContainer(command, { ...unit, preCommands: [] }, files)
+    return unwrapEtcdContainer(command, { ...unit, preCommands: [] }, files)
   }
   return undefined
 }
 
-function inRkt({ args, path }: Command, files: Files): Command | undefined {
+function unwrapRkt({ args, path }: Command, files: Files): Command | undefined {
   const image = args.map((arg) => ETCD_IMAGE.exec(arg)).find((match) => match !== null)
   if (image === undefined) return undefined
   const environment = new Map<string, string>()
-  for (const [option, value] of optionsOf(args.slice(1)).options) {
+  for (const [option, value] of parseOptions(args.slice(1)).options) {
     if (option === '--set-env-file') addFile(environment, files.get(value))
-    if (option === '--set-env') add(environment, value)
+    if (option === '--set-env') addVariable(environment, value)
   }
   const begin = args.indexOf('--')
   const words = begin < 0 ? [] : args.slice(begin + 1).filter((arg) => arg !== '---')
-  return etcdOf({ path, image, words, environment }, (text) => text)
+  return toEtcdCommand({ path, image, words, environment }, (text) => text)
 }
 
-interface Contained extends Pick<Command, 'path' | 'environment'> {
+interface ContainerSpec extends Pick<Command, 'path' | 'environment'> {
   readonly image: RegExpExecArray
-  /** The program may be named once more. */
+  /** The arguments after the image. The first may be the name of the executable. */
   readonly words: readonly string[]
 }
 
-function etcdOf(
-  { path, image, words, environment }: Contained,
-  outside: (text: string) => string,
+function toEtcdCommand(
+  { path, image, words, environment }: ContainerSpec,
+  toHost: (text: string) => string,
 ): Command {
   const flags = words[0]?.startsWith('-') === false ? words.slice(1) : words
   return {
     path,
     program: image[1] === '2' ? 'etcd2' : 'etcd',
-    args: flags.map(outside),
-    environment: new Map([...environment].map(([name, value]) => [name, outside(value)])),
+    args: flags.map(toHost),
+    environment: new Map([...environment].map(([name, value]) => [name, toHost(value)])),
   }
 }
 
 type Option = readonly [name: string, value: string]
 
-function optionsOf(args: readonly string[]): {
+function parseOptions(args: readonly string[]): {
   readonly options: readonly Option[]
   readonly rest: readonly string[]
 } {
   const options: Option[] = []
-  let place = 0
-  // Each round takes an option.
-  for (let option = args[place]; option?.startsWith('-') === true; option = args[place]) {
+  let index = 0
+  // Each iteration consumes one option.
+  for (let option = args[index]; option?.startsWith('-') === true; option = args[index]) {
     if (option === '--') break
     const [, word = option, inside] = /^(--[^=]+)=(.*)$/s.exec(option) ?? []
-    options.push([word, inside ?? args[place + 1] ?? ''])
-    place += inside !== undefined || SWITCHES.test(word) ? 1 : 2
+    options.push([word, inside ?? args[index + 1] ?? ''])
+    index += inside !== undefined || BOOLEAN_FLAGS.test(word) ? 1 : 2
   }
-  return { options, rest: args.slice(place) }
+  return { options, rest: args.slice(index) }
 }
 
-function add(environment: Map<string, string>, text: string): void {
+function addVariable(environment: Map<string, string>, text: string): void {
   const [name = '', ...value] = text.split('=')
   environment.set(name, value.join('='))
 }
@@ -124,20 +133,22 @@ function addFile(environment: Map<string, string>, content = ''): void {
   for (const [name, value] of parseEnvironmentFile(content)) environment.set(name, value)
 }
 
-/** Puts the machine's names of folders and ports in the place of the container's. */
-function outsideOf(options: readonly Option[]): (text: string) => string {
-  const folders = options.flatMap(([option, value]) => {
+/** Returns a function that rewrites container paths and ports to their host-side values. */
+function createHostMapper(options: readonly Option[]): (text: string) => string {
+  const volumes = options.flatMap(([option, value]) => {
     const [host = '', inside = ''] = value.split(':')
-    return /^(?:-v|--volume)$/.test(option) && inside.startsWith('/') ? [[inside, host]] : []
+    return (option === '-v' || option === '--volume') && inside.startsWith('/')
+      ? [[inside, host]]
+      : []
   })
   const ports = options.flatMap(([option, value]) => {
     const [inside = '', host = ''] = value.split(':').reverse()
-    return /^(?:-p|--publish)$/.test(option) && host !== '' ? [[inside, host]] : []
+    return (option === '-p' || option === '--publish') && host !== '' ? [[inside, host]] : []
   })
   return (text) => {
-    const folder = folders.find(([inside = '']) => text.endsWith(`=${inside}`) || text === inside)
-    if (folder !== undefined) return text.replace(folder[0] ?? '', folder[1] ?? '')
-    // Only where it listens: what others are told is meant for the outside already.
+    const volume = volumes.find(([inside = '']) => text.endsWith(`=${inside}`) || text === inside)
+    if (volume !== undefined) return text.replace(volume[0] ?? '', volume[1] ?? '')
+    // Rewrite only listen addresses. Advertised addresses already use the host's ports.
     return text.replace(/0\.0\.0\.0:(\d+)/g, (all, port) => {
       const host = ports.find(([inside]) => inside === port)?.[1]
       return host === undefined ? all : `0.0.0.0:${host}`

@@ -1,14 +1,14 @@
-import { GrowingList } from '../../base/append-only-list.ts'
+import { AppendOnlyList } from '../../base/append-only-list.ts'
 import { DAMAGED_RECORD, TORN_RECORD, type WriteId } from '../../sim/host/disk.ts'
 import type { ProcessId } from '../../sim/host/process.ts'
-import type { DiskEnd } from './event.ts'
+import type { DiskCrashMode } from './event.ts'
 
-/** A file: a log of records, or one value that is replaced as a whole. Records are immutable. */
+/** A file is either a log of immutable records or a single value that is replaced as a whole. */
 type StoredFile =
-  | { readonly kind: 'log'; readonly records: GrowingList<object> }
+  | { readonly kind: 'log'; readonly records: AppendOnlyList<object> }
   | { readonly kind: 'value'; readonly value: object }
 
-/** How to take back one write that is not durable yet. */
+/** Reverts one write that is not yet durable. */
 type Undo =
   | { readonly kind: 'append'; readonly file: string }
   | { readonly kind: 'restore-tail'; readonly file: string; readonly tail: readonly object[] }
@@ -18,52 +18,51 @@ type Undo =
       readonly before: StoredFile | undefined
     }
 
-/**
- * What one machine has on its disk for one program. Survives crashes as far as it was synced.
- */
+/** The files of one program on one machine. Synced writes survive a crash. */
 export class StoredDisk {
   private files = new Map<string, StoredFile>()
   private undos: { readonly id: WriteId; readonly undo: Undo }[] = []
   private lastId: WriteId = 0
-  /** By process: what its last sync was asked for. Two of one program may share a disk. */
+  /**
+   * The last write covered by each process's most recent fsync. Two processes of a program may
+   * share a disk.
+   */
   private syncing = new Map<ProcessId, WriteId>()
-  /** By file: the process that has locked it. */
+  /** The process that holds the lock on each file. */
   private locks = new Map<string, ProcessId>()
 
-  /** Adds a record to a log file. */
   append(file: string, record: object): WriteId {
     this.log(file).push(record)
-    return this.note({ kind: 'append', file })
+    return this.recordWrite({ kind: 'append', file })
   }
 
-  /** Cuts a log file to its first `length` records. */
+  /** Truncates a log file to its first `length` records. */
   truncate(file: string, length: number): WriteId {
     const records = this.log(file)
     const from = Math.min(records.first + length, records.next)
     const tail = records.slice(from, records.next)
-    records.cutFrom(from)
-    return this.note({ kind: 'restore-tail', file, tail })
+    records.truncate(from)
+    return this.recordWrite({ kind: 'restore-tail', file, tail })
   }
 
-  /** Sets the value of a file. */
+  /** Replaces the value of a file. */
   replace(file: string, value: object): WriteId {
     return this.put(file, { kind: 'value', value })
   }
 
-  /** Sets all records of a log file. */
-  rewrite(file: string, records: readonly object[] | GrowingList<object>): WriteId {
-    const list = records instanceof GrowingList ? records.clone() : listOf(records)
+  /** Replaces all records of a log file. */
+  rewrite(file: string, records: readonly object[] | AppendOnlyList<object>): WriteId {
+    const list = records instanceof AppendOnlyList ? records.clone() : listOf(records)
     return this.put(file, { kind: 'log', records: list })
   }
 
-  /** Deletes a file. */
   remove(file: string): WriteId {
     const before = this.files.get(file)
     this.files.delete(file)
-    return this.note({ kind: 'restore-file', file, before })
+    return this.recordWrite({ kind: 'restore-file', file, before })
   }
 
-  /** Records of a log file as they stand now; empty when there is none. */
+  /** Returns the current records of a log file; empty if the file does not exist. */
   records(file: string): readonly object[] {
     const stored = this.files.get(file)
     return stored?.kind === 'log'
@@ -71,56 +70,57 @@ export class StoredDisk {
       : []
   }
 
-  /** Value of a file; undefined when there is none. */
+  /** Returns the value of a file, or undefined if the file does not exist. */
   value(file: string): object | undefined {
     const stored = this.files.get(file)
     return stored?.kind === 'value' ? stored.value : undefined
   }
 
-  /** Names of all files in order of creation. */
+  /** Returns all file names in creation order. */
   names(): readonly string[] {
     return [...this.files.keys()]
   }
 
-  /** Number of the last write. */
-  get last(): WriteId {
+  get lastWriteId(): WriteId {
     return this.lastId
   }
 
-  /** Everything up to this write is safe from now on. */
+  /** Marks all writes up to and including `upTo` as durable. */
   markDurable(upTo: WriteId): void {
     if (this.undos.length === 0) return
     if (upTo >= this.lastId) this.undos = []
-    else this.undos = this.undos.filter((noted) => noted.id > upTo)
+    else this.undos = this.undos.filter((entry) => entry.id > upTo)
   }
 
-  /** True while everything so far is on its way to the disk because this process asked for it. */
+  /** Returns true if this process has an fsync in flight that covers every write so far. */
   isSyncing(process: ProcessId): boolean {
     return this.syncing.get(process) === this.lastId && this.undos.length > 0
   }
 
-  /** Notes that everything so far is on its way to the disk; gives the last write of it. */
+  /** Starts an fsync of all writes so far and returns the ID of the last one. */
   beginSync(process: ProcessId): WriteId {
     this.syncing.set(process, this.lastId)
     return this.lastId
   }
 
-  /** A process has ended: a sync that it asked for goes on by itself, and its locks are free. */
-  leave(process: ProcessId): void {
+  /** Handles a process exit: its pending fsync completes and its locks are released. */
+  releaseProcess(process: ProcessId): void {
     this.markDurable(this.syncing.get(process) ?? 0)
     this.syncing.delete(process)
     for (const [file, owner] of this.locks) if (owner === process) this.locks.delete(file)
   }
 
-  /** Locks a file for a process; false when another one has it. */
+  /** Locks a file. Returns false if another process holds the lock. */
   lock(file: string, process: ProcessId): boolean {
     const owner = this.locks.get(file) ?? process
     this.locks.set(file, owner)
     return owner === process
   }
 
-  /** Loses the last record of each log file. Whoever has read it already does not notice. */
-  damage(): void {
+  /**
+   * Corrupts the last record of each log file. A process that has already read it is not affected.
+   */
+  corrupt(): void {
     for (const [name, file] of this.files) {
       if (file.kind !== 'log') continue
       const records = this.records(name)
@@ -130,16 +130,16 @@ export class StoredDisk {
     }
   }
 
-  /** Leaves the disk as a crash of this kind does. */
-  crash(end: DiskEnd): void {
-    if (end === 'wiped') this.files.clear()
-    if (end === 'unsynced-lost' || end === 'torn') this.loseUnsynced(end === 'torn')
+  /** Applies the effect of a crash to the disk. */
+  crash(mode: DiskCrashMode): void {
+    if (mode === 'wiped') this.files.clear()
+    if (mode === 'unsynced-lost' || mode === 'torn') this.loseUnsynced(mode === 'torn')
     this.undos = []
     this.syncing.clear()
     this.locks.clear()
   }
 
-  /** A copy that shares records and values. */
+  /** Returns a copy that shares the immutable records and values. */
   clone(): StoredDisk {
     const copy = new StoredDisk()
     for (const [name, file] of this.files) copy.files.set(name, copyOf(file))
@@ -153,33 +153,33 @@ export class StoredDisk {
   private loseUnsynced(isTorn: boolean): void {
     const first = this.undos[0]
     for (let position = this.undos.length - 1; position >= 0; position -= 1) {
-      const noted = this.undos[position]
-      if (noted !== undefined) this.takeBack(noted.undo)
+      const entry = this.undos[position]
+      if (entry !== undefined) this.revert(entry.undo)
     }
-    // The oldest unsynced append was under way: half of it is on the disk.
+    // Torn write: the oldest unsynced append was only partly written.
     if (isTorn && first?.undo.kind === 'append') this.log(first.undo.file).push(TORN_RECORD)
   }
 
-  private takeBack(undo: Undo): void {
+  private revert(undo: Undo): void {
     if (undo.kind === 'append') {
       const records = this.log(undo.file)
-      records.cutFrom(records.next - 1)
+      records.truncate(records.next - 1)
     } else if (undo.kind === 'restore-tail') {
       const records = this.log(undo.file)
       for (const record of undo.tail) records.push(record)
     } else if (undo.before === undefined) this.files.delete(undo.file)
-    // A fork may hold the same undo: what goes on being written is a file of its own.
+    // A fork may share this undo entry, so restore a copy that can be modified.
     else this.files.set(undo.file, copyOf(undo.before))
   }
 
   private put(file: string, stored: StoredFile): WriteId {
     const before = this.files.get(file)
     this.files.set(file, stored)
-    return this.note({ kind: 'restore-file', file, before })
+    return this.recordWrite({ kind: 'restore-file', file, before })
   }
 
-  /** The records of a log file. */
-  private log(file: string): GrowingList<object> {
+  /** Returns the records of a log file, creating the file if needed. */
+  private log(file: string): AppendOnlyList<object> {
     const stored = this.files.get(file)
     if (stored?.kind === 'log') return stored.records
     const fresh = listOf([])
@@ -187,19 +187,19 @@ export class StoredDisk {
     return fresh
   }
 
-  private note(undo: Undo): WriteId {
+  private recordWrite(undo: Undo): WriteId {
     this.lastId += 1
     this.undos.push({ id: this.lastId, undo })
     return this.lastId
   }
 }
 
-/** The same content; records and values are shared. */
+/** Shallow copy: records and values are shared. */
 const copyOf = (file: StoredFile): StoredFile =>
   file.kind === 'log' ? { kind: 'log', records: file.records.clone() } : file
 
-function listOf(records: readonly object[]): GrowingList<object> {
-  const list = new GrowingList<object>(0)
+function listOf(records: readonly object[]): AppendOnlyList<object> {
+  const list = new AppendOnlyList<object>(0)
   for (const record of records) list.push(record)
   return list
 }

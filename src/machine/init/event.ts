@@ -1,10 +1,10 @@
 import type { ProcessId, Signal } from '../../sim/host/program.ts'
 
-/** What happens to a machine as a whole. */
+/** Lifecycle events of a machine, its clock and its processes. */
 export type MachineEvent =
   | { readonly kind: 'machine.powered-on'; readonly boot: number; readonly machineId: string }
   | { readonly kind: 'machine.powered-off' }
-  | { readonly kind: 'machine.crashed'; readonly disk: DiskEnd }
+  | { readonly kind: 'machine.crashed'; readonly disk: DiskCrashMode }
   | { readonly kind: 'machine.paused' }
   | { readonly kind: 'machine.resumed' }
   | { readonly kind: 'machine.wiped' }
@@ -18,5 +18,8 @@ export type MachineEvent =
       readonly signal: Signal | null
     }
 
-/** What a crash leaves on the disk. */
-export type DiskEnd = 'kept' | 'unsynced-lost' | 'torn' | 'wiped'
+/**
+ * The effect of a crash on the disk: all writes are kept, unsynced writes are lost, unsynced writes
+ * are lost and the oldest leaves a torn record, or the disk is wiped.
+ */
+export type DiskCrashMode = 'kept' | 'unsynced-lost' | 'torn' | 'wiped'

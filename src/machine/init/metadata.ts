@@ -3,26 +3,28 @@ import type { UserDataSource } from '../cloudinit/user-data-source.ts'
 import { METADATA_FILES, metadataFile } from '../systemd/afterburn.ts'
 import type { AgentStep, Supervisor } from '../systemd/state.ts'
 
-/** The agent that writes a platform's metadata into a file. Owned by init. */
+/**
+ * The state of the metadata agent, which writes the platform's metadata to a file. Owned by init.
+ */
 export interface MetadataRun {
   readonly kind: 'metadata'
   readonly unit: string
-  /** Of the unit's command: Afterburn's own, or that of the site. */
+  /** The executable of the unit: Afterburn or a site-specific replacement. */
   readonly program: string
-  /** From 1. */
+  /** 1-based. */
   attempt: number
 }
 
-const RETRIES = 10
-/** Pauses before the second attempt and those after it; the last one stays. */
-const PAUSES = [seconds(1), seconds(2), seconds(4), seconds(5)] as const
+const MAX_RETRIES = 10
+/** The backoff after each failed attempt. The last value repeats. */
+const BACKOFFS_US = [seconds(1), seconds(2), seconds(4), seconds(5)] as const
 
 /**
- * One attempt of the metadata agent; when it gets an answer, the file is written.
+ * Makes one attempt to fetch the metadata, and writes the metadata files on success.
  *
  * Source: Afterburn 5.4, src/retry.
  */
-export function continueMetadata(
+export function stepMetadataAgent(
   run: MetadataRun,
   source: UserDataSource | undefined,
   { system, files }: Supervisor,
@@ -30,17 +32,18 @@ export function continueMetadata(
   const { program, attempt } = run
   const url = source?.metaDataFetch?.url
   if (url !== undefined) system.logAs(program, `Fetching ${url}: Attempt #${attempt}`)
-  const answer = source === undefined ? 'told' : answerOf(source, system.monotonic())
-  if (answer === 'failed') {
+  const outcome = source === undefined ? 'found' : fetchMetadata(source, system.monotonic())
+  if (outcome === 'failed') {
     run.attempt += 1
-    if (attempt <= RETRIES) return { kind: 'pause', inUs: PAUSES[attempt - 1] ?? PAUSES[3] }
-    system.logAs(program, `maximum number of retries (${RETRIES}) reached`)
+    if (attempt <= MAX_RETRIES)
+      return { kind: 'pause', inUs: BACKOFFS_US[attempt - 1] ?? BACKOFFS_US[3] }
+    system.logAs(program, `maximum number of retries (${MAX_RETRIES}) reached`)
     return { kind: 'ended', code: 1 }
   }
-  const isTold = answer === 'told' && source !== undefined
+  const hasMetadata = outcome === 'found' && source !== undefined
   const content = metadataFile(program, source?.type ?? '', {
-    privateIpv4: isTold ? source.privateIpv4 : null,
-    publicIpv4: isTold ? source.publicIpv4 : null,
+    privateIpv4: hasMetadata ? source.privateIpv4 : null,
+    publicIpv4: hasMetadata ? source.publicIpv4 : null,
     hostname: system.machine,
   })
   if (content === undefined) {
@@ -51,10 +54,10 @@ export function continueMetadata(
   return { kind: 'ended', code: 0 }
 }
 
-/** A service that has no such document says so: then there are no addresses. */
-function answerOf(source: UserDataSource, now: Micros): 'told' | 'nothing' | 'failed' {
+/** A 404 is not an error: it means that there are no addresses. */
+function fetchMetadata(source: UserDataSource, now: Micros): 'found' | 'not-found' | 'failed' {
   const fetch = source.metaDataFetch
   if (source.availableFromUs > now) return 'failed'
-  if (fetch === null || fetch.answer === 200 || fetch.recoversAtUs <= now) return 'told'
-  return fetch.answer === 404 ? 'nothing' : 'failed'
+  if (fetch === null || fetch.status === 200 || fetch.recoversAtUs <= now) return 'found'
+  return fetch.status === 404 ? 'not-found' : 'failed'
 }

@@ -1,23 +1,22 @@
 import type { Micros } from '../../base/time.ts'
 import type { Program, StartOptions } from '../../sim/host/program.ts'
 
-/** How a program goes that is not simulated. */
-export interface StandInOptions extends StartOptions {
-  /** Whether its unit waits until it says that it is up. */
-  readonly isAwaited: boolean
-  /** With which code it ends, and after which time; null: it runs on. */
+export interface StubOptions extends StartOptions {
+  /** Whether the unit waits for a readiness notification (`Type=notify`). */
+  readonly notifiesReady: boolean
+  /** The exit code and the delay until the exit; null if the program keeps running. */
   readonly end: { readonly code: number; readonly inUs: Micros } | null
 }
 
 /**
- * Stands in for the programs of a machine that do nothing for clustering, such as fleetd: they are
- * there, so that units that run them succeed.
+ * A stub for programs that play no part in clustering, such as fleetd. It exists so that their
+ * units succeed.
  */
-export const STAND_IN: Program<{ readonly code: number }, StandInOptions> = {
+export const STUB_PROGRAM: Program<{ readonly code: number }, StubOptions> = {
   name: 'stand-in',
   timers: ['end'],
-  start(system, { isAwaited, end }) {
-    if (isAwaited) system.notifyReady()
+  start(system, { notifiesReady, end }) {
+    if (notifiesReady) system.notifyReady()
     if (end?.inUs === 0) system.exit(end.code)
     else if (end !== null) system.setTimer('end', 0, end.inUs)
     return { code: end?.code ?? 0 }

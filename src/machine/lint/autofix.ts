@@ -1,43 +1,46 @@
-import { sourceText } from '../../base/text/source.ts'
+import { createSourceText } from '../../base/text/source.ts'
 import { classifyUserData } from '../cloudinit/user-data.ts'
 import { indentOf } from './key-fixes.ts'
 import { lintUserData } from './lint.ts'
 import { explainYaml } from './parse-errors.ts'
-import { mendYaml } from './repair-yaml.ts'
+import { repairYaml } from './repair-yaml.ts'
 
-/** Mistakes of one document that are mended; one with more is written anew. */
-const MOST = 50
+/** Maximum number of fixes per pass over a document. */
+const MAX_FIXES = 50
 
 /**
- * A cloud-config as it was most likely meant: its header and its YAML are mended, keys have their right names, and
- * stand where they are read. What nobody can guess stays.
+ * Returns the cloud-config that the author most likely intended: fixes the header and the YAML
+ * syntax, and renames or moves misplaced keys. Issues without an obvious fix remain.
  */
-export function mendedDocument(text: string): string {
-  const isHeaded = classifyUserData(text) === 'cloud-config'
-  let mended = withoutTabs(isHeaded ? text : withHeader(text))
-  for (let round = 0; round < MOST; round += 1) {
-    const source = sourceText('user-data', mended)
+export function autofixCloudConfig(text: string): string {
+  const hasHeader = classifyUserData(text) === 'cloud-config'
+  let fixed = withoutTabs(hasHeader ? text : withHeader(text))
+  for (let round = 0; round < MAX_FIXES; round += 1) {
+    const source = createSourceText('user-data', fixed)
     const issue = explainYaml(source)
     if (issue === undefined) break
-    const place = { line: issue.line ?? 1, column: issue.column ?? 1 }
-    mended = mendYaml(source, place, issue.code).text
+    const location = { line: issue.line ?? 1, column: issue.column ?? 1 }
+    fixed = repairYaml(source, location, issue.code).text
   }
-  for (let round = 0; round < MOST; round += 1) {
-    const next = applyFirstFix(mended)
-    if (next === mended) break
-    mended = next
+  for (let round = 0; round < MAX_FIXES; round += 1) {
+    const next = applyFirstFix(fixed)
+    if (next === fixed) break
+    fixed = next
   }
-  return mended
+  return fixed
 }
 
-/** The first line is the header, or a failed attempt at one, or the document begins at once. */
+/** Adds the header. It replaces the first line if that is blank or a misspelled header. */
 function withHeader(text: string): string {
   const [first = '', ...lines] = text.split('\n')
-  const isAttempt = /^\W*(?:cloud[-_ ]?config|---)?\W*$/i.test(first)
-  return ['#cloud-config', ...(isAttempt ? [] : [first]), ...lines].join('\n')
+  const isMisspelledHeader = /^\W*(?:cloud[-_ ]?config|---)?\W*$/i.test(first)
+  return ['#cloud-config', ...(isMisspelledHeader ? [] : [first]), ...lines].join('\n')
 }
 
-/** Lines that begin with a tab stand as deep as the one before, or below it. */
+/**
+ * Re-indents tab-indented lines to match the previous line, or one level deeper if that line opens
+ * a block.
+ */
 function withoutTabs(text: string): string {
   const lines: string[] = []
   for (const line of text.split('\n')) {

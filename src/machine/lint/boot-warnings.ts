@@ -1,25 +1,22 @@
 import { memoize } from '../../base/memoize.ts'
 import { classifyUserData, isButane } from '../cloudinit/user-data.ts'
-import type { DocumentFlaw } from '../cloudinit/user-data-source.ts'
+import type { UserDataWarning } from '../cloudinit/user-data-source.ts'
 import { lintButane } from './butane.ts'
 import { lintUserData } from './lint.ts'
 import { matchRule } from './messages.ts'
 
 /**
- * What is wrong with user-data that a machine applies all the same, in file order: keys left out, a
- * placeholder, an address that becomes empty.
+ * Lints user-data for the warnings to emit at boot, in file order: ignored keys, placeholders,
+ * addresses that expand to an empty string, and so on.
  *
- * @param datasource As coreos-cloudinit names it: "ec2-metadata-service".
+ * @param datasource - The datasource type, e.g. "ec2-metadata-service".
  */
-export function documentFlaws(datasource: string, userData: string): readonly DocumentFlaw[] {
-  return readFlaws(`${datasource}\n${userData}`)
+export function findBootWarnings(datasource: string, userData: string): readonly UserDataWarning[] {
+  return lintMemoized(`${datasource}\n${userData}`)
 }
 
-/**
- * Many machines boot by one document, and to look through it takes longer than everything else in a
- * boot.
- */
-const readFlaws = memoize((input: string): readonly DocumentFlaw[] => {
+/** Memoized because many machines share one document and linting is the slowest part of a boot. */
+const lintMemoized = memoize((input: string): readonly UserDataWarning[] => {
   const end = input.indexOf('\n')
   const datasource = { type: input.slice(0, end), suppliesPrivate: false, suppliesPublic: false }
   const text = input.slice(end + 1)

@@ -1,12 +1,12 @@
 import type { IssueText } from '../../base/text/source.ts'
-import { nearestName } from '../../base/text/suggest.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 import type { ButaneEntry } from '../ignition/butane-report.ts'
 import type { ButaneStruct, ButaneType } from '../ignition/butane-type.ts'
 import { describeButaneReport } from './butane-report-messages.ts'
 import { lintWarning } from './messages.ts'
 
-/** Keys that people bring along from cloud-config or Container Linux Config. */
-const BROUGHT_ALONG: ReadonlyMap<string, string> = new Map([
+/** The Butane equivalents of cloud-config and Container Linux Config keys. */
+const LEGACY_KEYS: ReadonlyMap<string, string> = new Map([
   ['enable', 'enabled'],
   ['drop-ins', 'dropins'],
   ['drop_ins', 'dropins'],
@@ -18,14 +18,14 @@ const BROUGHT_ALONG: ReadonlyMap<string, string> = new Map([
   ['permissions', 'mode'],
 ])
 
-/** An entry of Butane's report as a finding, with what to do about it. */
-export function entryIssue(schema: ButaneStruct, entry: ButaneEntry): IssueText {
+/** Converts an entry of Butane's report to an issue with a hint. */
+export function reportEntryToIssue(schema: ButaneStruct, entry: ButaneEntry): IssueText {
   if (entry.isKey === true) return { ...unusedKey(schema, entry), severity: entry.kind }
-  return valueIssue(entry)
+  return valueEntryToIssue(entry)
 }
 
-/** The same for an entry about a value. */
-export function valueIssue(entry: ButaneEntry): IssueText {
+/** Converts a report entry about a value, rather than a key, to an issue. */
+export function valueEntryToIssue(entry: ButaneEntry): IssueText {
   const report = entry.message
   return { severity: entry.kind, data: { report }, ...describeButaneReport(report) }
 }
@@ -33,18 +33,19 @@ export function valueIssue(entry: ButaneEntry): IssueText {
 function unusedKey(schema: ButaneStruct, { path }: ButaneEntry): IssueText {
   const name = String(path.at(-1))
   const known = keysAt(schema, path.slice(0, -1))
-  const brought = BROUGHT_ALONG.get(name)
-  const isHere = brought !== undefined && (known.includes(brought) || brought.includes('.'))
-  const near = isHere ? brought : nearestName(name, known)
+  const equivalent = LEGACY_KEYS.get(name)
+  const isApplicable =
+    equivalent !== undefined && (known.includes(equivalent) || equivalent.includes('.'))
+  const suggestion = isApplicable ? equivalent : findClosestName(name, known)
   return lintWarning('UNKNOWN_KEY', {
     format: 'butane',
     key: name,
-    suggestion: near ?? null,
+    suggestion: suggestion ?? null,
     known,
   })
 }
 
-/** Names that the schema has at a path. */
+/** Returns the keys that the schema allows at a path. */
 function keysAt(schema: ButaneStruct, path: ButaneEntry['path']): string[] {
   let type: ButaneType | undefined = schema
   for (const step of path) {

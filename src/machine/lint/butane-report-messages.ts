@@ -1,59 +1,61 @@
 /** Our code, message and hint for each message that Butane or Ignition reports about a value. */
 import type { Issue } from '../../base/errors.ts'
 
-/** Looks up a message of Butane or Ignition. The code lacks the prefix of the format. */
+/**
+ * Maps a Butane or Ignition message to our code, message and hint. The code has no format prefix.
+ */
 export function describeButaneReport(report: string): Pick<Issue, 'code' | 'message' | 'hint'> {
-  const known = KNOWN.find(({ pattern }) => pattern.test(report))
+  const mapping = REPORT_MAPPINGS.find(({ pattern }) => pattern.test(report))
   return {
-    code: known?.code ?? 'REFUSED',
+    code: mapping?.code ?? 'INVALID_CONFIG',
     message:
-      known?.message ?? `${report.charAt(0).toUpperCase()}${report.slice(1).replace(/\.$/, '')}.`,
-    hint: known?.hint ?? 'Correct it as said, or leave the key out.',
+      mapping?.message ?? `${report.charAt(0).toUpperCase()}${report.slice(1).replace(/\.$/, '')}.`,
+    hint: mapping?.hint ?? 'Correct the value, or remove the key.',
   }
 }
 
-interface Known {
+interface ReportMapping {
   readonly pattern: RegExp
   readonly code: string
-  /** Where Butane's own words do not say enough. */
+  /** Replaces Butane's message if that is unclear. */
   readonly message?: string
   readonly hint: string
 }
 
-const KNOWN: readonly Known[] = [
+const REPORT_MAPPINGS: readonly ReportMapping[] = [
   {
     pattern: /^context tree does not match/,
     code: 'EMPTY_SECTION',
-    message: 'Nothing stands below this key: it has no effect.',
-    hint: 'Indent what belongs to it, or remove the key.',
+    message: 'This key is empty and has no effect.',
+    hint: 'Indent its contents under it, or remove the key.',
   },
   {
     pattern: /^duplicate entry/,
     code: 'DUPLICATE_ENTRY',
-    message: 'The list has this entry already, by the same name or path.',
-    hint: 'Put both into one entry.',
+    message: 'Duplicate entry: the list already has one with the same name or path.',
+    hint: 'Merge the two entries.',
   },
   {
     pattern: /^invalid systemd unit extension/,
     code: 'UNIT_SUFFIX',
-    message: 'The name of the unit is missing, or does not end as systemd wants it.',
-    hint: 'Write it with its ending, such as "etcd-member.service".',
+    message: 'The unit name is missing or has no valid systemd suffix.',
+    hint: 'Use a full unit name, such as "etcd-member.service".',
   },
   {
     pattern: /^invalid systemd drop-in extension/,
     code: 'DROP_IN_SUFFIX',
-    message: 'The name of the drop-in is missing, or does not end in ".conf".',
-    hint: 'Write it as "20-clct-etcd-member.conf".',
+    message: 'The drop-in name is missing or does not end in ".conf".',
+    hint: 'Use a name such as "20-clct-etcd-member.conf".',
   },
   {
     pattern: /^invalid unit content: found garbage/,
     code: 'UNIT_TEXT',
-    hint: 'End the line behind the bracket; keep line ends by "contents: |" instead of ">".',
+    hint: 'Put the section header on its own line. Use "contents: |" instead of ">" to preserve newlines.',
   },
   {
     pattern: /^invalid unit content/,
     code: 'UNIT_TEXT',
-    hint: 'Give every line the form NAME=value below a section such as [Service].',
+    hint: 'Write each line as NAME=value, under a section such as [Service].',
   },
   {
     pattern: /no install section/,
@@ -63,9 +65,13 @@ const KNOWN: readonly Known[] = [
   {
     pattern: /^path not /,
     code: 'PATH',
-    hint: 'Write the path from the root, such as "/etc/hostname".',
+    hint: 'Use an absolute path, such as "/etc/hostname".',
   },
-  { pattern: /^unreasonable mode/, code: 'MODE', hint: 'Write it with a leading zero: "0644".' },
+  {
+    pattern: /^unreasonable mode/,
+    code: 'MODE',
+    hint: 'Write the mode in octal with a leading zero, such as 0644.',
+  },
   {
     pattern: /^only one of the following/,
     code: 'TWO_SOURCES',
@@ -74,12 +80,12 @@ const KNOWN: readonly Known[] = [
   {
     pattern: /^local file paths/,
     code: 'LOCAL_FILE',
-    message: 'Files beside the document are not read here.',
-    hint: 'Put the text itself under "inline" or "contents".',
+    message: 'etcdsim does not read local files referenced by a Butane config.',
+    hint: 'Put the file content under "inline" or "contents".',
   },
   {
     pattern: /^path conflicts with systemd/,
-    code: 'PATH_OF_UNIT',
-    hint: 'Give the text under systemd.units only, or under storage.files only.',
+    code: 'UNIT_PATH_CONFLICT',
+    hint: 'Define the file under either systemd.units or storage.files, not both.',
   },
 ]

@@ -1,74 +1,86 @@
 import type { Datasource } from '../cloudinit/datasource.ts'
-import { flagOf, structOf, structsOf, type TypedStruct, textOf } from '../cloudinit/decode.ts'
+import {
+  boolField,
+  stringField,
+  structField,
+  structListField,
+  type TypedStruct,
+} from '../cloudinit/decode.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
 import { ignitionFiles } from '../ignition/files.ts'
 import { METADATA_FILES, METADATA_UNIT, metadataNames } from '../systemd/afterburn.ts'
 import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
-import { hiddenPeers, unknownFlags } from './etcd-command.ts'
+import { findLoopbackPeerUrls, findUnknownFlags } from './etcd-command.ts'
 import { lintWarning } from './messages.ts'
-import type { UnitTextAt, UnitTrouble } from './unit-issue.ts'
+import type { UnitContent, UnitIssue } from './unit-issue.ts'
 
-/** What a Butane document is judged for. */
 export interface ButaneLintOptions {
-  /** Whose metadata fill the variables; any that tells all when left out. */
+  /**
+   * The datasource that supplies the metadata variables. By default, all variables are assumed to
+   * be set.
+   */
   readonly datasource?: Datasource | undefined
-  /** Flags that etcd knows, without dashes; when left out, nothing is said of unknown ones. */
+  /** The valid etcd flags, without dashes. If omitted, unknown flags are not reported. */
   readonly flags?: readonly string[]
 }
 
-/** Any machine will do: what is looked for does not depend on it. */
+/** Dummy values: the checks do not depend on the machine. */
 const SPECIFIERS = { machineId: '0', bootId: '0', hostname: 'localhost', kernel: '0' }
 
 /**
- * What Butane accepts, and systemd or etcd will not: ignored lines, a unit that cannot be started, one that
- * nothing starts, a placeholder, a setting that is given twice.
+ * Finds problems that Butane accepts but systemd or etcd does not: ignored lines, units that cannot
+ * start or are never started, placeholders and conflicting settings.
  */
-export function unitTroubles(
+export function lintButaneUnits(
   config: TypedStruct,
   { datasource, flags }: ButaneLintOptions,
-): readonly UnitTrouble[] {
-  const units = structsOf(structOf(config, 'systemd'), 'units')
+): readonly UnitIssue[] {
+  const units = structListField(structField(config, 'systemd'), 'units')
   const files = new Map(ignitionFiles(config).map(({ path, content }) => [path, content]))
   const agent = loadUnit(METADATA_UNIT, files, SPECIFIERS)?.commands[0]?.program ?? ''
-  const told = datasource === undefined ? undefined : metadataNames(agent, datasource.type)
+  const provided = datasource === undefined ? undefined : metadataNames(agent, datasource.type)
   const definitions = units.flatMap(
-    (unit) => loadUnit(textOf(unit, 'name'), files, SPECIFIERS) ?? [],
+    (unit) => loadUnit(stringField(unit, 'name'), files, SPECIFIERS) ?? [],
   )
   const isAgentStarted = definitions.some(({ requires, wants }) =>
     [...requires, ...wants].includes(METADATA_UNIT),
   )
   return units.flatMap((unit, position) => {
     const path = ['systemd', 'units', position]
-    const definition = loadUnit(textOf(unit, 'name'), files, SPECIFIERS)
-    // Of other kinds of units the sections are not known here.
-    const texts = textOf(unit, 'name').endsWith('.service') ? textsOf(unit, path) : []
+    const definition = loadUnit(stringField(unit, 'name'), files, SPECIFIERS)
+    // Only the sections of service units are known to the parser.
+    const contents = stringField(unit, 'name').endsWith('.service') ? unitContents(unit, path) : []
     return [
-      ...neverStarted(unit, path),
-      ...texts.flatMap(({ text, at }) => textTroubles(text, at)),
-      ...(flags === undefined ? [] : texts.flatMap((text) => unknownFlags(text, flags))),
-      ...hiddenPeers(texts),
-      ...(told === undefined ? [] : texts.flatMap((text) => untold(text, told))),
-      ...(definition === undefined ? [] : wholeTroubles(definition, path)),
-      ...(definition === undefined ? [] : unwritten(definition, texts, isAgentStarted)),
+      ...lintNeverStarted(unit, path),
+      ...contents.flatMap(({ text, at }) => lintUnitContent(text, at)),
+      ...(flags === undefined ? [] : contents.flatMap((text) => findUnknownFlags(text, flags))),
+      ...findLoopbackPeerUrls(contents),
+      ...(provided === undefined
+        ? []
+        : contents.flatMap((text) => findUnsetVariables(text, provided))),
+      ...(definition === undefined ? [] : lintMergedUnit(definition, path)),
+      ...(definition === undefined
+        ? []
+        : findMissingMetadataDependency(definition, contents, isAgentStarted)),
     ]
   })
 }
 
-function textsOf(unit: TypedStruct, path: ButanePath): readonly UnitTextAt[] {
-  const own = { text: textOf(unit, 'contents'), at: [...path, 'contents'] }
-  const dropIns = structsOf(unit, 'dropins').map((dropIn, position) => ({
-    text: textOf(dropIn, 'contents'),
+function unitContents(unit: TypedStruct, path: ButanePath): readonly UnitContent[] {
+  const main = { text: stringField(unit, 'contents'), at: [...path, 'contents'] }
+  const dropIns = structListField(unit, 'dropins').map((dropIn, position) => ({
+    text: stringField(dropIn, 'contents'),
     at: [...path, 'dropins', position, 'contents'],
   }))
-  return [own, ...dropIns]
+  return [main, ...dropIns]
 }
 
-/** A unit that is configured and not enabled is there, and nothing starts it. */
-function neverStarted(unit: TypedStruct, path: ButanePath): readonly UnitTrouble[] {
-  const isConfigured = structsOf(unit, 'dropins').length > 0
-  if (!isConfigured || unit.fields.has('enabled') || flagOf(unit, 'mask')) return []
-  const name = textOf(unit, 'name')
+/** Warns if etcd-member.service has drop-ins but is not enabled. */
+function lintNeverStarted(unit: TypedStruct, path: ButanePath): readonly UnitIssue[] {
+  const isConfigured = structListField(unit, 'dropins').length > 0
+  if (!isConfigured || unit.fields.has('enabled') || boolField(unit, 'mask')) return []
+  const name = stringField(unit, 'name')
   if (name !== 'etcd-member.service') return []
   const text = lintWarning('NEVER_STARTED', { cause: 'not-enabled', unit: name })
   return [{ path, line: undefined, text }]
@@ -76,21 +88,21 @@ function neverStarted(unit: TypedStruct, path: ButanePath): readonly UnitTrouble
 
 const PLACEHOLDER = /<[A-Za-z][^>]*>/
 
-/** What is wrong with the lines of a unit's text, whatever unit it belongs to. */
-export function textTroubles(text: string, path: ButanePath): readonly UnitTrouble[] {
+/** Runs the line-level checks on the content of any unit or drop-in. */
+export function lintUnitContent(text: string, path: ButanePath): readonly UnitIssue[] {
   const lines = text.split('\n')
-  const ignored = parseUnitFile('', text).flatMap((line): UnitTrouble[] => {
+  const ignored = parseUnitFile('', text).flatMap((line): UnitIssue[] => {
     if (line.kind === 'assignment') return []
     const [, number = '1', problem = ''] = /^:(\d+): (.*)$/s.exec(line.warning) ?? []
     return [
       {
         path,
-        line: firstJoined(lines, Number(number)),
+        line: findContinuationStart(lines, Number(number)),
         text: lintWarning('IGNORED_LINE', { reason: problem }),
       },
     ]
   })
-  const marked = lines.flatMap((line, at): UnitTrouble[] => {
+  const placeholders = lines.flatMap((line, at): UnitIssue[] => {
     const found = PLACEHOLDER.exec(line)?.[0]
     if (found === undefined || /^\s*[#;]/.test(line)) return []
     return [
@@ -101,29 +113,35 @@ export function textTroubles(text: string, path: ButanePath): readonly UnitTroub
       },
     ]
   })
-  const blanks = lines.flatMap((line, at): UnitTrouble[] =>
+  const trailingSpaces = lines.flatMap((line, at): UnitIssue[] =>
     /\\[ \t]+$/.test(line)
-      ? [{ path, line: at + 1, text: lintWarning('BLANK_BEHIND_BACKSLASH', {}) }]
+      ? [{ path, line: at + 1, text: lintWarning('SPACE_AFTER_BACKSLASH', {}) }]
       : [],
   )
-  return [...ignored, ...marked, ...blanks]
+  return [...ignored, ...placeholders, ...trailingSpaces]
 }
 
-/** systemd counts joined lines by their last; whoever looks for the mistake begins at the first. */
-function firstJoined(lines: readonly string[], last: number): number {
+/**
+ * Returns the first line of a continued line. systemd reports the last, but the first is more
+ * useful to the reader.
+ */
+function findContinuationStart(lines: readonly string[], last: number): number {
   let first = last
   while (lines[first - 2]?.endsWith('\\') === true) first -= 1
   return first
 }
 
-/** Variables of the metadata that the platform does not tell, each where it is first used. */
-function untold({ text, at }: UnitTextAt, told: readonly string[]): readonly UnitTrouble[] {
-  const seen = new Set(told)
+/** Reports the first use of each metadata variable that the platform does not provide. */
+function findUnsetVariables(
+  { text, at }: UnitContent,
+  provided: readonly string[],
+): readonly UnitIssue[] {
+  const seen = new Set(provided)
   return text.split('\n').flatMap((line, position) =>
-    [...line.matchAll(/\$\{(COREOS_[A-Z0-9_]+)\}/g)].flatMap(([, name = '']): UnitTrouble[] => {
+    [...line.matchAll(/\$\{(COREOS_[A-Z0-9_]+)\}/g)].flatMap(([, name = '']): UnitIssue[] => {
       if (seen.has(name)) return []
       seen.add(name)
-      const known = told.filter((variable) => /_(IP|HOSTNAME)/.test(variable))
+      const known = provided.filter((variable) => /_(IP|HOSTNAME)/.test(variable))
       return [
         {
           path: at,
@@ -135,42 +153,44 @@ function untold({ text, at }: UnitTextAt, told: readonly string[]): readonly Uni
   )
 }
 
-/** Files of the metadata that are read, and that nothing has written by then. */
-function unwritten(
+/** Warns if a unit reads a metadata file without depending on the unit that writes it. */
+function findMissingMetadataDependency(
   { name, after }: UnitDefinition,
-  texts: readonly UnitTextAt[],
+  contents: readonly UnitContent[],
   isAgentStarted: boolean,
-): readonly UnitTrouble[] {
-  const lacks = [
+): readonly UnitIssue[] {
+  const missing = [
     ...(isAgentStarted ? [] : ['Requires']),
     ...(after.includes(METADATA_UNIT) ? [] : ['After']),
   ]
-  if (lacks.length === 0) return []
-  return texts.flatMap(({ text, at }) =>
-    text.split('\n').flatMap((line, position): UnitTrouble[] => {
+  if (missing.length === 0) return []
+  return contents.flatMap(({ text, at }) =>
+    text.split('\n').flatMap((line, position): UnitIssue[] => {
       const [, file = ''] = /^\s*EnvironmentFile=-?(\S+)/.exec(line) ?? []
       if (!METADATA_FILES.some((known) => known === file)) return []
-      const data = { unit: name, writer: METADATA_UNIT, file, missing: lacks }
-      return [{ path: at, line: position + 1, text: lintWarning('METADATA_UNWRITTEN', data) }]
+      const data = { unit: name, writer: METADATA_UNIT, file, missing }
+      return [
+        { path: at, line: position + 1, text: lintWarning('MISSING_METADATA_DEPENDENCY', data) },
+      ]
     }),
   )
 }
 
-/** What shows only in the unit as a whole. */
-function wholeTroubles(definition: UnitDefinition, path: ButanePath): readonly UnitTrouble[] {
+/** Runs the checks that need the unit merged with its drop-ins. */
+function lintMergedUnit(definition: UnitDefinition, path: ButanePath): readonly UnitIssue[] {
   const { name, loadError, commands, environment } = definition
   if (loadError !== null) {
     const hasSeveralCommands = loadError.includes('more than one ExecStart=')
     const isMasked = loadError === `Unit ${name} is masked.`
     const data = { unit: name, reason: loadError, hasSeveralCommands }
-    return isMasked ? [] : [{ path, line: undefined, text: lintWarning('UNIT_REFUSED', data) }]
+    return isMasked ? [] : [{ path, line: undefined, text: lintWarning('UNIT_LOAD_FAILED', data) }]
   }
   if (name !== 'etcd-member.service') return []
   const words = commands.flatMap((command) => command.words)
   const flags = words.flatMap((word) => /^--?([a-z][a-z-]*)/.exec(word)?.[1] ?? [])
-  return flags.flatMap((flag): UnitTrouble[] => {
+  return flags.flatMap((flag): UnitIssue[] => {
     const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
-    // The wrapper takes the name's variable away when the flag is given.
+    // etcd-wrapper unsets ETCD_NAME if --name is given.
     if (flag === 'name' || !environment.has(variable)) return []
     return [
       {

@@ -1,233 +1,251 @@
 import type { Issue } from '../../base/errors.ts'
-import type { LibyamlDocument, Mark } from '../../base/go/yaml-node.ts'
-import { readLibyaml } from '../../base/go/yaml-parse.ts'
+import type { GoYamlDocument, YamlMark } from '../../base/go/yaml-node.ts'
+import { parseGoYaml } from '../../base/go/yaml-parse.ts'
 import type { IssueText } from '../../base/text/source.ts'
 import {
+  createSourceText,
   issueAt,
-  type Place,
-  placeAt,
+  locationAt,
+  type SourceLocation,
   type SourceText,
-  sourceText,
 } from '../../base/text/source.ts'
 import { MAX_TEXT_LENGTH } from '../../base/text/text-length.ts'
-import { unreadableText } from '../../base/text/yaml-errors.ts'
-import { type TypedStruct, textOf } from '../cloudinit/decode.ts'
-import { documentSchema, examine, type Translator, translatorOf } from '../ignition/butane.ts'
-import { decodeGoYaml, type Misfit } from '../ignition/butane-decode.ts'
+import { validateText } from '../../base/text/yaml-errors.ts'
+import { stringField, type TypedStruct } from '../cloudinit/decode.ts'
+import {
+  type ButaneTranslator,
+  documentSchema,
+  findTranslator,
+  runValidationStages,
+} from '../ignition/butane.ts'
+import { decodeGoYaml, type UnmarshalError } from '../ignition/butane-decode.ts'
 import {
   type ButaneEntry,
   type ButanePath,
-  entryMark,
   formatPath,
+  locateEntry,
   nodeAt,
 } from '../ignition/butane-report.ts'
-import { BUTANE, COMMON_FIELDS } from '../ignition/butane-schema.ts'
+import { BUTANE_SCHEMA, COMMON_FIELDS } from '../ignition/butane-schema.ts'
 import type { ButaneType } from '../ignition/butane-type.ts'
-import { entryIssue } from './butane-entries.ts'
-import { type ButaneLintOptions, unitTroubles } from './butane-units.ts'
-import { olderTranspiler } from './container-linux-config.ts'
-import { inFileOrder } from './issues.ts'
-import { explainFailure } from './parse-errors.ts'
-import { mendYaml } from './repair-yaml.ts'
-import type { UnitTrouble } from './unit-issue.ts'
+import { reportEntryToIssue } from './butane-entries.ts'
+import { type ButaneLintOptions, lintButaneUnits } from './butane-units.ts'
+import { detectContainerLinuxConfig } from './container-linux-config.ts'
+import { sortAndDedupeIssues } from './issues.ts'
+import { explainYamlError } from './parse-errors.ts'
+import { repairYaml } from './repair-yaml.ts'
+import type { UnitIssue } from './unit-issue.ts'
 
-const MAX_MENDED = 50
-const TOP: Mark = { index: 0, line: 0, column: 0 }
+const MAX_REPAIRS = 50
+const TOP: YamlMark = { index: 0, line: 0, column: 0 }
 
 /**
- * Everything in a Butane document that its writer should know, in file order: what Butane refuses, what it
- * leaves out, and what it takes although systemd or etcd will not.
+ * Lints a Butane config. Returns, in file order, what Butane rejects, what it ignores, and what it
+ * accepts but systemd or etcd does not.
  *
- * Codes: BUTANE_ with those of `explainFailure`, and YAML, VARIANT, VERSION, WRONG_TYPE, DUPLICATE_KEY,
- * UNKNOWN_KEY, EMPTY_SECTION, DUPLICATE_ENTRY, UNIT_SUFFIX, DROP_IN_SUFFIX, UNIT_TEXT, NO_INSTALL_SECTION,
- * PATH, MODE, TWO_SOURCES, LOCAL_FILE, PATH_OF_UNIT, REFUSED, NEVER_STARTED, IGNORED_LINE,
- * TOKEN_PLACEHOLDER, BLANK_BEHIND_BACKSLASH, UNIT_REFUSED, FLAG_AND_VARIABLE, UNKNOWN_VARIABLE,
- * METADATA_UNWRITTEN, UNKNOWN_FLAG, LOOPBACK_ADDRESS, and OLDER_TRANSPILER, which comes alone.
- *
+ * Codes have the prefix BUTANE_. They are those of `explainYamlError`, and YAML, VARIANT, VERSION,
+ * WRONG_TYPE, DUPLICATE_KEY, UNKNOWN_KEY, EMPTY_SECTION, DUPLICATE_ENTRY, UNIT_SUFFIX,
+ * DROP_IN_SUFFIX, UNIT_TEXT, NO_INSTALL_SECTION, PATH, MODE, TWO_SOURCES, LOCAL_FILE,
+ * UNIT_PATH_CONFLICT, INVALID_CONFIG, NEVER_STARTED, IGNORED_LINE, TOKEN_PLACEHOLDER,
+ * SPACE_AFTER_BACKSLASH, UNIT_LOAD_FAILED, FLAG_AND_VARIABLE, UNKNOWN_VARIABLE,
+ * MISSING_METADATA_DEPENDENCY, UNKNOWN_FLAG, LOOPBACK_ADDRESS and CONTAINER_LINUX_CONFIG. The last
+ * is always the only issue.
  */
 export function lintButane(file: string, text: string, options: ButaneLintOptions = {}): Issue[] {
-  const source = sourceText(file, text)
-  const unreadable = unreadableText(source, MAX_TEXT_LENGTH)
-  if (unreadable !== undefined) return [unreadable]
-  const older = olderTranspiler(source)
-  if (older !== undefined) return [older]
-  const { parsed, issues } = readMending(source)
-  const document = readLibyaml(parsed.text, 'v3')
+  const source = createSourceText(file, text)
+  const textIssue = validateText(source, MAX_TEXT_LENGTH)
+  if (textIssue !== undefined) return [textIssue]
+  const legacyFormat = detectContainerLinuxConfig(source)
+  if (legacyFormat !== undefined) return [legacyFormat]
+  const { parsed, issues } = repairSyntax(source)
+  const document = parseGoYaml(parsed.text, 'v3')
   if (document.kind === 'document') {
     lintDocument({ source, parsed, document, issues, options })
   }
-  return inFileOrder(issues)
+  return sortAndDedupeIssues(issues)
 }
 
-interface Linting {
+interface ButaneLintContext {
   readonly source: SourceText
-  /** The source with its YAML mended. */
+  /** The source after YAML syntax repairs. */
   readonly parsed: SourceText
-  readonly document: LibyamlDocument
+  readonly document: GoYamlDocument
   readonly issues: Issue[]
   readonly options: ButaneLintOptions
 }
 
-function lintDocument(linting: Linting): void {
-  const { document } = linting
+function lintDocument(context: ButaneLintContext): void {
+  const { document } = context
   const common = decodeGoYaml(document, COMMON_FIELDS, 'config')
-  const translator = translatorFor(linting, common.kind === 'decoded' ? common.value : undefined)
+  const translator = selectTranslator(context, common.kind === 'decoded' ? common.value : undefined)
   const decoded = decodeGoYaml(document, documentSchema(translator), translator.packages[1])
-  const misfits = decoded.kind === 'failed' ? decoded.misfits : []
-  if (decoded.kind === 'failed' && misfits.length === 0) {
-    noteAt(linting, TOP, yamlProblem(decoded.message))
+  const unmarshalErrors = decoded.kind === 'failed' ? decoded.unmarshalErrors : []
+  if (decoded.kind === 'failed' && unmarshalErrors.length === 0) {
+    reportAt(context, TOP, yamlIssue(decoded.message))
   }
-  for (const misfit of misfits) noteAt(linting, misfit.at, misfitText(misfit))
-  const { stages, config } = examine(translator, document, decoded.value)
+  for (const error of unmarshalErrors) reportAt(context, error.at, unmarshalErrorToIssue(error))
+  const { stages, config } = runValidationStages(translator, document, decoded.value)
   const schema = documentSchema(translator)
   const entries = stages.flatMap(({ found }) => found)
   for (const entry of entries) {
-    const mark = entryMark(document, entry)
-    // What does not fit is as good as not there: that it is missing goes without saying.
-    const isTold = misfits.some(({ at }) => at.index === mark.index)
-    if (!isTold && !isConsequence(entry, entries)) noteAt(linting, mark, entryIssue(schema, entry))
+    const mark = locateEntry(document, entry)
+    // A value of the wrong type is dropped. Do not also report it as missing.
+    const isReported = unmarshalErrors.some(({ at }) => at.index === mark.index)
+    if (!isReported && !isConsequence(entry, entries))
+      reportAt(context, mark, reportEntryToIssue(schema, entry))
   }
-  for (const trouble of unitTroubles(config, linting.options)) noteTrouble(linting, trouble)
+  for (const issue of lintButaneUnits(config, context.options)) reportUnitIssue(context, issue)
 }
 
-/** The odd bits of a mode in decimal digits go with them. */
+/** Returns true for a setuid/setgid/sticky warning that is caused by a mode written in decimal. */
 function isConsequence({ message, path }: ButaneEntry, entries: readonly ButaneEntry[]): boolean {
   if (!message.startsWith('setuid/setgid/sticky')) return false
   const isDecimal = (entry: ButaneEntry) => entry.message.startsWith('unreasonable mode')
   return entries.some((entry) => isDecimal(entry) && formatPath(entry.path) === formatPath(path))
 }
 
-/** The newest schema stands in for one that does not exist. */
-const FALLBACK: Translator = {
+/** The schema used if the variant or version is unknown: the latest stable one. */
+const FALLBACK: ButaneTranslator = {
   variant: 'flatcar',
   generation: 5,
   ignition: '3.4.0',
   packages: ['v1_1', 'v0_5'],
 }
 
-function translatorFor(linting: Linting, common: TypedStruct | undefined): Translator {
+function selectTranslator(
+  context: ButaneLintContext,
+  common: TypedStruct | undefined,
+): ButaneTranslator {
   if (common === undefined) return FALLBACK
-  const variant = textOf(common, 'variant')
-  const version = textOf(common, 'version')
-  const found = translatorOf(variant, version)
+  const variant = stringField(common, 'variant')
+  const version = stringField(common, 'version')
+  const found = findTranslator(variant, version)
   if (found !== undefined) return found
-  const given = variant === '' ? 'none is given' : `it is "${variant}"`
-  const isVariant = translatorOf(variant, '1.0.0') !== undefined
-  noteAt(linting, markOf(linting, [isVariant ? 'version' : 'variant']), {
+  const given = variant === '' ? 'is missing' : `"${variant}" is not supported`
+  const isVariant = findTranslator(variant, '1.0.0') !== undefined
+  reportAt(context, findMark(context, [isVariant ? 'version' : 'variant']), {
     severity: 'error',
     code: isVariant ? 'VERSION' : 'VARIANT',
     message: isVariant
-      ? `Butane knows no version "${version}" of variant "${variant}".`
-      : `Butane documents for Flatcar have the variant "flatcar"; here ${given}.`,
+      ? `Unknown Butane version "${version}" for variant "${variant}".`
+      : `The Butane variant ${given}. Flatcar uses the variant "flatcar".`,
     hint: isVariant ? 'Write "version: 1.0.0" or "version: 1.1.0".' : 'Write "variant: flatcar".',
   })
   return FALLBACK
 }
 
-const yamlProblem = (message: string): IssueText => ({
+const yamlIssue = (message: string): IssueText => ({
   severity: 'error',
   code: 'YAML',
-  message: `The document cannot be read: ${message.replace(/^yaml: /, '')}.`,
-  hint: 'Give what it names only once, or in the form that is expected.',
+  message: `Cannot parse the document: ${message.replace(/^yaml: /, '')}.`,
+  hint: 'Correct the YAML anchor, alias, merge key or tag that causes the error.',
 })
 
-function misfitText({ problem }: Misfit): IssueText {
+function unmarshalErrorToIssue({ problem }: UnmarshalError): IssueText {
   const [, name, line] = /^mapping key (".*") already defined at line (\d+)$/.exec(problem) ?? []
   if (name !== undefined) {
-    const message = `The key ${name} stands in line ${line} already; Butane refuses the document.`
-    const hint = 'Keep one of the two.'
+    const message = `Duplicate key ${name}, first defined on line ${line}. Butane rejects the config.`
+    const hint = 'Remove one of them.'
     return { severity: 'error', code: 'DUPLICATE_KEY', message, hint }
   }
   const [, tag = '', value = '', into = ''] =
     /^cannot unmarshal (\S+)( `.*`)? into (.*)$/s.exec(problem) ?? []
-  const wanted = /^\[\]|Headers$/.test(into) ? LIST : (WANTED.get(into) ?? MAP)
+  const expected = /^\[\]|Headers$/.test(into) ? LIST : (EXPECTED_TYPES.get(into) ?? MAP)
   return {
     severity: 'error',
     code: 'WRONG_TYPE',
-    message: `Here stands ${NOUNS.get(tag) ?? 'a value'}${value}; ${wanted[0]} is expected.`,
-    hint: wanted[1],
+    message: `Expected ${expected[0]}, but found ${TAG_DESCRIPTIONS.get(tag) ?? 'a value'}${value}.`,
+    hint: expected[1],
   }
 }
 
-/** What is expected, and how to give it. */
-type Wanted = readonly [string, string]
+type ExpectedType = readonly [description: string, hint: string]
 
-const LIST: Wanted = ['a list', 'Begin each of its items with "- ".']
-const MAP: Wanted = ['a group of keys', 'Write its keys below it, indented by two more blanks.']
-const TEXT: Wanted = ['a text', 'Write the value behind the colon.']
-const WANTED: ReadonlyMap<string, Wanted> = new Map([
+const LIST: ExpectedType = ['a list', 'Start each item with "- ".']
+const MAP: ExpectedType = [
+  'a map',
+  'Put its keys on the following lines, indented by two more spaces.',
+]
+const TEXT: ExpectedType = ['a string', 'Write the value after the colon.']
+const EXPECTED_TYPES: ReadonlyMap<string, ExpectedType> = new Map([
   ['string', TEXT],
-  ['int', ['a whole number', 'Write it without quotes, such as 0644.']],
-  ['bool', ['true or false', 'Write "true" or "false", without more.']],
+  ['int', ['an integer', 'Write it without quotes, such as 0644.']],
+  ['bool', ['true or false', 'Write true or false, without quotes.']],
 ])
-const NOUNS: ReadonlyMap<string, string> = new Map([
-  ['!!map', 'a group of keys'],
+const TAG_DESCRIPTIONS: ReadonlyMap<string, string> = new Map([
+  ['!!map', 'a map'],
   ['!!seq', 'a list'],
-  ['!!str', 'the text'],
+  ['!!str', 'the string'],
   ['!!int', 'the number'],
   ['!!float', 'the number'],
   ['!!bool', 'the value'],
 ])
 
-function noteTrouble(linting: Linting, { path, line, text }: UnitTrouble): void {
-  const at = markOf(linting, path)
-  // Only a literal block keeps its lines: the first stands below the bar.
-  const isBlock = linting.parsed.text.charAt(at.index) === '|'
+function reportUnitIssue(context: ButaneLintContext, { path, line, text }: UnitIssue): void {
+  const at = findMark(context, path)
+  // Only a literal block (`|`) preserves line numbers. Its content starts on the next line.
+  const isBlock = context.parsed.text.charAt(at.index) === '|'
   if (line === undefined || !isBlock) {
-    noteAt(linting, at, text)
+    reportAt(context, at, text)
     return
   }
-  const lineNumber = placeAt(linting.parsed, at.index).line + line
-  const start = linting.source.lineStarts[lineNumber - 1] ?? 0
-  const blanks = /^ */.exec(linting.source.text.slice(start))?.[0].length ?? 0
-  push(linting, { line: lineNumber, column: blanks + 1 }, text)
+  const lineNumber = locationAt(context.parsed, at.index).line + line
+  const start = context.source.lineStarts[lineNumber - 1] ?? 0
+  const indent = /^ */.exec(context.source.text.slice(start))?.[0].length ?? 0
+  push(context, { line: lineNumber, column: indent + 1 }, text)
 }
 
-function markOf({ document }: Linting, path: ButanePath): Mark {
+function findMark({ document }: ButaneLintContext, path: ButanePath): YamlMark {
   const exact = document.root === null ? undefined : nodeAt(document.root, path)
-  return exact?.at ?? entryMark(document, { kind: 'error', path, message: '' })
+  return exact?.at ?? locateEntry(document, { kind: 'error', path, message: '' })
 }
 
-function noteAt(linting: Linting, at: Mark, text: IssueText): void {
-  push(linting, placeAt(linting.parsed, at.index), text)
+function reportAt(context: ButaneLintContext, at: YamlMark, text: IssueText): void {
+  push(context, locationAt(context.parsed, at.index), text)
 }
 
-function push({ source, issues }: Linting, place: Place, text: IssueText): void {
-  issues.push(issueAt(source, place, { ...text, code: `BUTANE_${text.code}` }))
+function push(
+  { source, issues }: ButaneLintContext,
+  location: SourceLocation,
+  text: IssueText,
+): void {
+  issues.push(issueAt(source, location, { ...text, code: `BUTANE_${text.code}` }))
 }
 
-interface Mended {
+interface RepairResult {
   readonly parsed: SourceText
-  /** Of the text as it was. */
+  /** Located in the original text. */
   readonly issues: Issue[]
 }
 
-/** The text with its YAML mended, and what had to be. */
-function readMending(source: SourceText): Mended {
+/**
+ * Repairs YAML syntax errors one at a time. Returns the repaired text and an issue for each error.
+ */
+function repairSyntax(source: SourceText): RepairResult {
   const issues: Issue[] = []
   // A byte order mark would become part of the first key.
-  let parsed = sourceText(source.file, source.text.replace(/^\ufeff/, ''))
-  for (let round = 0; round < MAX_MENDED; round += 1) {
-    const document = readLibyaml(parsed.text, 'v3')
+  let parsed = createSourceText(source.file, source.text.replace(/^\ufeff/, ''))
+  for (let round = 0; round < MAX_REPAIRS; round += 1) {
+    const document = parseGoYaml(parsed.text, 'v3')
     if (document.kind !== 'failed') break
-    const issue = explainFailure(parsed, document, belongs)
+    const issue = explainYamlError(parsed, document, isButaneKey)
     const { line = 1, column = 1, code, message, hint } = issue
     const ours = code.replace(/^CLOUD_CONFIG/, 'BUTANE')
     issues.push(issueAt(source, { line, column }, { code: ours, message, hint }))
-    parsed = mendYaml(parsed, { line, column }, code, { failedLine, belongs })
+    parsed = repairYaml(parsed, { line, column }, code, { failedLine, belongs: isButaneKey })
   }
   return { parsed, issues }
 }
 
 function failedLine(text: string): number {
-  const document = readLibyaml(text, 'v3')
+  const document = parseGoYaml(text, 'v3')
   if (document.kind !== 'failed') return Number.POSITIVE_INFINITY
   return (document.at ?? document.context)?.line ?? 0
 }
 
 /** Whether a key may stand under a path of keys: "systemd.units". */
-function belongs(path: string, key: string): boolean {
-  let type: ButaneType | undefined = BUTANE
+function isButaneKey(path: string, key: string): boolean {
+  let type: ButaneType | undefined = BUTANE_SCHEMA
   for (const step of path === '' ? [] : path.split('.')) {
     if (type?.kind === 'list') type = type.of
     type = type?.kind === 'struct' ? type.fields.find(({ name }) => name === step)?.type : undefined

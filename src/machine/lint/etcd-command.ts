@@ -1,49 +1,49 @@
-import { nearestName } from '../../base/text/suggest.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 import { lintWarning } from './messages.ts'
-import type { UnitTextAt, UnitTrouble } from './unit-issue.ts'
+import type { UnitContent, UnitIssue } from './unit-issue.ts'
 
-/** A command that runs etcd itself, or by the wrapper of Flatcar. */
+/** Matches an ExecStart line that runs etcd, directly or through Flatcar's etcd-wrapper. */
 const ETCD = /^\s*ExecStart=[-@:+!]*\S*\/etcd2?(?:-wrapper)?(?:\s|$)/
 
-/** Lines of commands that run etcd, joined ones included, each with its place in the text. */
+/** Returns the lines of etcd commands, including continuation lines, with their 0-based indexes. */
 function commandLines(text: string): readonly { readonly line: string; readonly at: number }[] {
   let isEtcd = false
-  let isOpen = false
+  let isContinued = false
   return text.split('\n').flatMap((line, at) => {
-    if (!isOpen) isEtcd = ETCD.test(line)
-    isOpen = /\\\s*$/.test(line)
+    if (!isContinued) isEtcd = ETCD.test(line)
+    isContinued = /\\\s*$/.test(line)
     return isEtcd ? [{ line, at }] : []
   })
 }
 
-/** Flags that etcd does not know: it ends with the first of them. */
-export const unknownFlags = (
-  { text, at: path }: UnitTextAt,
+/** Reports unknown flags, which make etcd exit at start-up. */
+export const findUnknownFlags = (
+  { text, at: path }: UnitContent,
   known: readonly string[],
-): readonly UnitTrouble[] =>
+): readonly UnitIssue[] =>
   commandLines(text).flatMap(({ line, at }) =>
-    [...line.matchAll(/(?:^|\s)--?([a-z][\w.-]*)/g)].flatMap(([, flag = '']): UnitTrouble[] => {
+    [...line.matchAll(/(?:^|\s)--?([a-z][\w.-]*)/g)].flatMap(([, flag = '']): UnitIssue[] => {
       if (known.includes(flag)) return []
-      const data = { flag: `--${flag}`, suggestion: nearestName(flag, known) ?? null }
+      const data = { flag: `--${flag}`, suggestion: findClosestName(flag, known) ?? null }
       return [{ path, line: at + 1, text: lintWarning('UNKNOWN_FLAG', data) }]
     }),
   )
 
-/** A member's address for the others, as a flag or a variable. */
+/** Matches a peer URL setting, as a flag or an environment variable. */
 const PEER_URLS =
   /(?:--?|ETCD_)((?:initial[-_]advertise|listen)[-_]peer[-_]urls)=["']?([^\s"'\\]+)/gi
-/** A list of several members, or the token of a cluster. */
-const SEVERAL = /(?:--?|ETCD_)(?:discovery=["']?http|initial[-_]cluster=["']?[^\s"',]+,)/i
+/** Matches a discovery URL or an initial cluster with several members. */
+const MULTI_MEMBER = /(?:--?|ETCD_)(?:discovery=["']?http|initial[-_]cluster=["']?[^\s"',]+,)/i
 const LOOPBACK = /^https?:\/\/(?:127\.|localhost\b|\[::1\])/
 
-/** Peer addresses of a cluster of several at which only the machine itself is reached. */
-export function hiddenPeers(texts: readonly UnitTextAt[]): readonly UnitTrouble[] {
-  if (!texts.some(({ text }) => SEVERAL.test(text))) return []
-  return texts.flatMap(({ text, at: path }) =>
+/** Reports loopback peer URLs in a multi-member cluster. */
+export function findLoopbackPeerUrls(contents: readonly UnitContent[]): readonly UnitIssue[] {
+  if (!contents.some(({ text }) => MULTI_MEMBER.test(text))) return []
+  return contents.flatMap(({ text, at: path }) =>
     text.split('\n').flatMap((line, at) =>
-      [...line.matchAll(PEER_URLS)].flatMap(([, name = '', value = '']): UnitTrouble[] => {
-        const isHidden = value.split(',').every((url) => LOOPBACK.test(url))
-        if (!isHidden || /^\s*[#;]/.test(line)) return []
+      [...line.matchAll(PEER_URLS)].flatMap(([, name = '', value = '']): UnitIssue[] => {
+        const isLoopback = value.split(',').every((url) => LOOPBACK.test(url))
+        if (!isLoopback || /^\s*[#;]/.test(line)) return []
         const flag = `--${name.toLowerCase().replaceAll('_', '-')}`
         return [
           {

@@ -1,14 +1,23 @@
 import type { Issue } from '../../base/errors.ts'
-import { type IssueText, issueAt, type Place, type SourceText } from '../../base/text/source.ts'
+import {
+  type IssueText,
+  issueAt,
+  type SourceLocation,
+  type SourceText,
+} from '../../base/text/source.ts'
 import { compareIssues } from '../../base/text/yaml-errors.ts'
 
 /** Locates an issue of a cloud-config and prefixes its code with `CLOUD_CONFIG_`. */
-export function cloudConfigIssueAt(source: SourceText, place: Place, text: IssueText): Issue {
-  return issueAt(source, place, { ...text, code: `CLOUD_CONFIG_${text.code}` })
+export function cloudConfigIssueAt(
+  source: SourceText,
+  location: SourceLocation,
+  text: IssueText,
+): Issue {
+  return issueAt(source, location, { ...text, code: `CLOUD_CONFIG_${text.code}` })
 }
 
 /** Sorts issues by location and removes duplicates. */
-export function inFileOrder(issues: readonly Issue[]): Issue[] {
+export function sortAndDedupeIssues(issues: readonly Issue[]): Issue[] {
   const sorted = [...issues].sort(compareIssues)
   return sorted.filter((issue, position) => {
     const before = sorted[position - 1]

@@ -101,5 +101,5 @@ const replaceLines = (line: number, insert: readonly string[]): TextEdit => ({
   insert,
 })
 
-/** The number of leading blanks. */
+/** Returns the number of leading whitespace characters. */
 export const indentOf = (text: string): number => text.search(/\S|$/)

@@ -1,67 +1,69 @@
 import type { Issue } from '../../base/errors.ts'
-import type { LibyamlDocument, LibyamlNode, Mark } from '../../base/go/yaml-node.ts'
-import { effectiveEntries, followAlias } from '../../base/go/yaml-value.ts'
+import type { GoYamlDocument, GoYamlNode, YamlMark } from '../../base/go/yaml-node.ts'
+import { expandMergeKeys, followAlias } from '../../base/go/yaml-value.ts'
 import type { IssueText } from '../../base/text/source.ts'
-import { type Place, placeAt, type SourceText } from '../../base/text/source.ts'
+import { locationAt, type SourceLocation, type SourceText } from '../../base/text/source.ts'
 import { cloudConfigIssueAt } from './issues.ts'
 
-/** A key of a map with its value; `name` has `_` for `-`. */
+/** A map entry. `name` is the key with `-` replaced by `_`. */
 export interface LintEntry {
   readonly name: string
-  /** As it is written. */
+  /** The key as spelled in the source. */
   readonly written: string
-  readonly key: Mark
-  readonly value: LibyamlNode
+  readonly key: YamlMark
+  readonly value: GoYamlNode
 }
 
-/** A document that is looked through, and what was found so far. */
-export interface Lint {
-  /** What the writer sees. */
+/** The cloud-config being linted and the issues found so far. */
+export interface LintContext {
+  /** The original text. */
   readonly source: SourceText
-  /** What was parsed: the source with its YAML mended. */
+  /** The text that was parsed: the source after YAML syntax repairs. */
   readonly parsed: SourceText
-  readonly document: LibyamlDocument
+  readonly document: GoYamlDocument
   readonly issues: Issue[]
 }
 
-/** Notes a finding at a mark of the parsed text. */
-export function note(lint: Lint, at: Mark, text: IssueText): void {
-  lint.issues.push(cloudConfigIssueAt(lint.source, placeOf(lint, at), text))
+/** Adds an issue at a position in the parsed text. */
+export function reportIssue(lint: LintContext, at: YamlMark, text: IssueText): void {
+  lint.issues.push(cloudConfigIssueAt(lint.source, locateMark(lint, at), text))
 }
 
-/** A place as an editor shows it. */
-export function placeOf(lint: Lint, at: Mark): Place {
-  return placeAt(lint.parsed, at.index)
+/** Converts a YAML mark to a 1-based line and column. */
+export function locateMark(lint: LintContext, at: YamlMark): SourceLocation {
+  return locationAt(lint.parsed, at.index)
 }
 
-/** The entries of a map, merged ones included, in order; empty for anything else. */
-export function entriesOf(lint: Lint, node: LibyamlNode | undefined): readonly LintEntry[] {
+/**
+ * Returns the entries of a map in order, with merge keys expanded. Empty if the node is not a map.
+ */
+export function mapEntries(lint: LintContext, node: GoYamlNode | undefined): readonly LintEntry[] {
   const found = node === undefined ? undefined : followAlias(lint.document, node)
   if (found?.kind !== 'map') return []
-  return (effectiveEntries(lint.document, found.entries) ?? []).flatMap(({ key, value }) => {
+  return (expandMergeKeys(lint.document, found.entries) ?? []).flatMap(({ key, value }) => {
     const name = followAlias(lint.document, key)
     if (name?.kind !== 'scalar') return []
     return [{ name: name.text.replaceAll('-', '_'), written: name.text, key: key.at, value }]
   })
 }
 
-/** The value of a key, the last one if there are several; undefined when there is none. */
-export function valueAt(
-  lint: Lint,
-  node: LibyamlNode | undefined,
+/** Returns the value of a key, or undefined. If the key is repeated, the last value wins. */
+export function mapValue(
+  lint: LintContext,
+  node: GoYamlNode | undefined,
   name: string,
-): LibyamlNode | undefined {
-  return entriesOf(lint, node).findLast((entry) => entry.name === name)?.value
+): GoYamlNode | undefined {
+  return mapEntries(lint, node).findLast((entry) => entry.name === name)?.value
 }
 
-/** The elements of a list; empty for anything else. */
-export function itemsOf(lint: Lint, node: LibyamlNode | undefined): readonly LibyamlNode[] {
+/** Returns the items of a list. Empty if the node is not a list. */
+export function listItems(lint: LintContext, node: GoYamlNode | undefined): readonly GoYamlNode[] {
   const found = node === undefined ? undefined : followAlias(lint.document, node)
   return found?.kind === 'list' ? found.items : []
 }
 
-/** The text of a scalar; undefined for anything else. */
-export function textAt(lint: Lint, node: LibyamlNode | undefined): string | undefined {
+/** Returns the text of a scalar, or undefined if the node is not a scalar. */
+export function scalarText(lint: LintContext, node: GoYamlNode | undefined): string | undefined {
   const found = node === undefined ? undefined : followAlias(lint.document, node)
   return found?.kind === 'scalar' ? found.text : undefined
 }

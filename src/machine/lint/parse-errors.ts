@@ -1,55 +1,56 @@
 import type { Issue } from '../../base/errors.ts'
 import { decodeContent } from '../../base/go/decode-content.ts'
-import { isPacked } from '../../base/go/gunzip.ts'
-import type { LibyamlFailure } from '../../base/go/yaml-error.ts'
-import type { LibyamlDocument, Mark } from '../../base/go/yaml-node.ts'
-import { readLibyaml } from '../../base/go/yaml-parse.ts'
+import { isGzip } from '../../base/go/gunzip.ts'
+import type { GoYamlError } from '../../base/go/yaml-error.ts'
+import type { GoYamlDocument, YamlMark } from '../../base/go/yaml-node.ts'
+import { parseGoYaml } from '../../base/go/yaml-parse.ts'
 import {
   type IssueText,
   issueAt,
   lineText,
-  type Place,
-  placeAt,
+  locationAt,
   quoteShort,
+  type SourceLocation,
   type SourceText,
 } from '../../base/text/source.ts'
 import { MAX_TEXT_LENGTH } from '../../base/text/text-length.ts'
-import { unreadableText } from '../../base/text/yaml-errors.ts'
-import { type Belongs, misindented } from '../../base/text/yaml-indentation.ts'
-import { fitDocument, structsOf, textOf } from '../cloudinit/decode.ts'
-import { CLOUD_CONFIG, schemaAt } from '../cloudinit/schema.ts'
+import { validateText } from '../../base/text/yaml-errors.ts'
+import { createIndentationIssue, type KeyPredicate } from '../../base/text/yaml-indentation.ts'
+import { decodeWithSchema, stringField, structListField } from '../cloudinit/decode.ts'
+import { CLOUD_CONFIG_SCHEMA, schemaAt } from '../cloudinit/schema.ts'
 import { classifyUserData } from '../cloudinit/user-data.ts'
 
 /**
- * Why a machine would reject user-data, for whoever wrote it: place, excerpt and remedy. Empty when it
- * would be accepted; what is accepted and yet wrong is no matter of this function.
+ * Explains why a machine would reject user-data, with a location, a code frame and a hint. Returns
+ * no issue if the user-data would be accepted, and at most one otherwise, because the parser stops
+ * at the first error.
  *
- * The parser stops at the first mistake, so there is at most one.
- *
- * Codes: TEXT_TOO_LARGE, TEXT_BINARY, CLOUD_CONFIG_HEADER, CLOUD_CONFIG_TAB, CLOUD_CONFIG_INDENTATION,
- * CLOUD_CONFIG_COLON, CLOUD_CONFIG_QUOTE, CLOUD_CONFIG_BRACKET, CLOUD_CONFIG_CHARACTER, CLOUD_CONFIG_ALIAS,
- * CLOUD_CONFIG_CONTENT, CLOUD_CONFIG_YAML.
+ * Codes: TEXT_TOO_LARGE, TEXT_BINARY, and CLOUD_CONFIG_ followed by HEADER, TAB, INDENTATION,
+ * COLON, QUOTE, BRACKET, CHARACTER, ALIAS, CONTENT or YAML.
  */
 export function explainCloudConfig(source: SourceText): Issue[] {
   const { text } = source
-  if (isPacked(text)) return []
+  if (isGzip(text)) return []
   const kind = classifyUserData(text)
   if (kind === 'empty' || kind === 'script' || kind === 'ignition') return []
-  const unreadable = unreadableText(source, MAX_TEXT_LENGTH)
-  if (unreadable !== undefined && unreadable.code !== 'TEXT_EMPTY') return [unreadable]
+  const textIssue = validateText(source, MAX_TEXT_LENGTH)
+  if (textIssue !== undefined && textIssue.code !== 'TEXT_EMPTY') return [textIssue]
   if (kind !== 'cloud-config') return [wrongHeader(source)]
   const issue = explainYaml(source)
   return issue === undefined ? [] : [issue]
 }
 
-/** The same for a text whose first line does not matter; undefined when it would be accepted. */
+/**
+ * Like `explainCloudConfig`, but does not check the header. Returns undefined if the text would be
+ * accepted.
+ */
 export function explainYaml(source: SourceText): Issue | undefined {
-  const document = readLibyaml(source.text)
-  if (document.kind === 'failed') return explainFailure(source, document, isKnownKey)
-  return wrongContent(source, document)
+  const document = parseGoYaml(source.text)
+  if (document.kind === 'failed') return explainYamlError(source, document, isKnownKey)
+  return findContentError(source, document)
 }
 
-const START: Place = { line: 1, column: 1 }
+const START: SourceLocation = { line: 1, column: 1 }
 
 function wrongHeader(source: SourceText): Issue {
   const first = lineText(source, 1)
@@ -57,29 +58,29 @@ function wrongHeader(source: SourceText): Issue {
   return issueAt(source, START, {
     code: 'CLOUD_CONFIG_HEADER',
     message: byteOrderMark
-      ? 'The file begins with a byte order mark, so its first line is not "#cloud-config".'
-      : `The first line is ${quoteShort(first)}; it must be exactly "#cloud-config".`,
+      ? 'The file starts with a byte order mark, so its first line is not "#cloud-config".'
+      : `The first line must be exactly "#cloud-config", but is ${quoteShort(first)}.`,
     hint: byteOrderMark
       ? 'Save the file as UTF-8 without a byte order mark.'
-      : 'Write "#cloud-config" as the first line, with nothing before or behind it.',
+      : 'Make "#cloud-config" the first line, with nothing before or after it.',
   })
 }
 
 /**
- * Why a text is no YAML. What libyaml complains about is a symptom; the cause is looked for in the lines
- * around it.
+ * Explains a YAML syntax error. libyaml often reports only a symptom, so this looks for the cause
+ * in the surrounding lines.
  *
- * @param belongs Which keys the document may have, to tell where a line was meant to stand.
+ * @param isAllowedKey - Tests keys against the schema, to infer the intended indentation of a line.
  */
-export function explainFailure(
+export function explainYamlError(
   source: SourceText,
-  failure: LibyamlFailure,
-  belongs: Belongs,
+  failure: GoYamlError,
+  isAllowedKey: KeyPredicate,
 ): Issue {
   const at = failure.at ?? failure.context
-  const place = placeOf(source, at)
+  const location = locate(source, at)
   if (failure.code === 'unknown-anchor') return unknownAlias(source, failure.problem)
-  const tab = tabBefore(source, place.line)
+  const tab = tabBefore(source, location.line)
   if (tab !== undefined && TAB_SYMPTOMS.has(failure.code)) {
     return issueAt(source, tab, TAB)
   }
@@ -88,49 +89,52 @@ export function explainFailure(
     case 'expected-entry':
     case 'expected-document':
     case 'unexpected-entry':
-      return badIndentation(source, place.line, belongs)
+      return badIndentation(source, location.line, isAllowedKey)
     case 'unexpected-value':
-      return misplacedColon(source, place, belongs)
+      return misplacedColon(source, location, isAllowedKey)
     case 'missing-colon':
-      return missingColon(source, placeOf(source, failure.context ?? at).line)
+      return missingColon(source, locate(source, failure.context ?? at).line)
     case 'unclosed-quote':
-      return openQuote(source, failure, place)
+      return openQuote(source, failure, location)
     case 'unclosed-list':
     case 'unclosed-map':
-      return openBracket(source, failure, place)
+      return openBracket(source, failure, location)
     case 'unexpected-character':
-      return needsQuotes(source, place)
+      return needsQuotes(source, location)
     case 'colon-in-flow':
-      return colonInBrackets(source, place)
+      return colonInBrackets(source, location)
     default:
-      return issueAt(source, place, {
+      return issueAt(source, location, {
         code: 'CLOUD_CONFIG_YAML',
-        message: `This is not valid YAML: ${failure.problem}.`,
-        hint: 'Correct the line, or the line before it.',
+        message: `Invalid YAML: ${failure.problem}.`,
+        hint: 'Check this line and the previous one.',
       })
   }
 }
 
-/** By position, not by line: the parser also counts lone carriage returns, and the end of the text, as lines. */
-function placeOf(source: SourceText, at: Mark | undefined): Place {
-  return at === undefined ? START : placeAt(source, at.index)
+/**
+ * Uses the offset, not the parser's line number, which also counts lone carriage returns and the
+ * end of the text.
+ */
+function locate(source: SourceText, at: YamlMark | undefined): SourceLocation {
+  return at === undefined ? START : locationAt(source, at.index)
 }
 
 const TAB: IssueText = {
   code: 'CLOUD_CONFIG_TAB',
-  message: 'A tab stands where the line is indented; YAML allows blanks only.',
-  hint: 'Replace each tab by two blanks.',
+  message: 'The line is indented with a tab. YAML allows only spaces.',
+  hint: 'Replace each tab with two spaces.',
   note: 'this is a tab',
 }
 
-const TAB_SYMPTOMS: ReadonlySet<LibyamlFailure['code']> = new Set([
+const TAB_SYMPTOMS: ReadonlySet<GoYamlError['code']> = new Set([
   'tab-after-scalar',
   'tab-in-block-scalar',
   'unexpected-character',
   'missing-colon',
 ])
 
-function tabBefore(source: SourceText, line: number): Place | undefined {
+function tabBefore(source: SourceText, line: number): SourceLocation | undefined {
   for (const candidate of [line, line - 1]) {
     const match = /^ *\t/.exec(lineText(source, candidate))
     if (match !== null) return { line: candidate, column: match[0].length }
@@ -138,17 +142,19 @@ function tabBefore(source: SourceText, line: number): Place | undefined {
   return undefined
 }
 
-function badIndentation(source: SourceText, line: number, belongs: Belongs): Issue {
-  const lost = lostLine(source, line)
-  if (lost !== undefined) return lost
+function badIndentation(source: SourceText, line: number, isAllowedKey: KeyPredicate): Issue {
+  const block = underindentedLine(source, line)
+  if (block !== undefined) return block
   const above = lineAbove(source, line)
   const aboveText = lineText(source, above)
   const isDeeper = indentOf(lineText(source, line)) > indentOf(aboveText)
   if (isDeeper && /^ *[\w-]+\s*$/.test(aboveText)) return missingColon(source, above)
-  return { ...misindented(source, line, belongs), code: 'CLOUD_CONFIG_INDENTATION' }
+  return { ...createIndentationIssue(source, line, isAllowedKey), code: 'CLOUD_CONFIG_INDENTATION' }
 }
 
-/** Whether a key may stand under a path of keys: "coreos.etcd". */
+/**
+ * Returns true if the cloud-config schema allows `key` under a dotted path such as "coreos.etcd".
+ */
 export function isKnownKey(path: string, key: string): boolean {
   const steps = path === '' ? [] : path.replaceAll('-', '_').split('.')
   const found = schemaAt(steps)
@@ -159,37 +165,45 @@ export function isKnownKey(path: string, key: string): boolean {
 const indentOf = (text: string): number => /^ */.exec(text)?.[0].length ?? 0
 
 /**
- * A key where none may stand. Three causes look alike to the parser: a line above without its colon, a
- * key under a key that has a value already, and a value that holds a colon.
+ * Explains an unexpected key. The parser reports three causes identically: the previous line lacks
+ * its colon, the key is nested under a key that already has a value, or a value contains a colon.
  */
-function misplacedColon(source: SourceText, place: Place, belongs: Belongs): Issue {
-  const text = lineText(source, place.line)
+function misplacedColon(
+  source: SourceText,
+  location: SourceLocation,
+  isAllowedKey: KeyPredicate,
+): Issue {
+  const text = lineText(source, location.line)
   const dash = /^ *-(?=[^\s-])/.exec(text)
   if (dash !== null) {
-    return issueAt(source, { line: place.line, column: dash[0].length + 1 }, noBlank('-', 'name'))
+    return issueAt(
+      source,
+      { line: location.line, column: dash[0].length + 1 },
+      missingSpace('-', 'name'),
+    )
   }
-  const before = text.slice(0, place.column - 1)
+  const before = text.slice(0, location.column - 1)
   if (/:\s/.test(before)) {
-    return issueAt(source, place, {
+    return issueAt(source, location, {
       code: 'CLOUD_CONFIG_COLON',
-      message: 'The value holds a colon and a blank, which begin a new key.',
-      hint: `Put the value in quotes: ${quotedValue(text)}.`,
+      message: 'The value contains a colon followed by a space, which YAML reads as a new key.',
+      hint: `Quote the value: ${quotedValue(text)}.`,
     })
   }
-  const above = lineAbove(source, place.line)
+  const above = lineAbove(source, location.line)
   const aboveText = lineText(source, above)
   if (/^ *-(?=[^\s-])/.test(aboveText)) {
     const column = indentOf(aboveText) + 2
-    return issueAt(source, { line: above, column }, noBlank('-', 'name'))
+    return issueAt(source, { line: above, column }, missingSpace('-', 'name'))
   }
   if (!/:(\s|$)/.test(aboveText)) return missingColon(source, above)
-  return badIndentation(source, place.line, belongs)
+  return badIndentation(source, location.line, isAllowedKey)
 }
 
-const noBlank = (mark: string, example: string): IssueText => ({
+const missingSpace = (indicator: string, example: string): IssueText => ({
   code: 'CLOUD_CONFIG_COLON',
-  message: `A blank is missing behind "${mark}".`,
-  hint: `Write "${mark} ${example}: ...".`,
+  message: `Missing space after "${indicator}".`,
+  hint: `Write "${indicator} ${example}: ...".`,
 })
 
 function quotedValue(text: string): string {
@@ -204,16 +218,24 @@ function lineAbove(source: SourceText, line: number): number {
   return line
 }
 
-/** The rest of a text behind `|`, which stands further left than the text's first line and so is none of it. */
-export interface LostText {
+/**
+ * Lines of a block scalar that are indented less than its first line, which ends the block early.
+ */
+export interface UnderindentedBlock {
   readonly firstLine: number
-  /** Blanks in front of the first line, and in front of the rest. */
-  readonly wanted: number
+  /** The indentation of the block's first line. `found` is that of the under-indented lines. */
+  readonly expected: number
   readonly found: number
 }
 
-/** What a text has lost from a line on; undefined when no text ends there, or a key follows it. */
-export function lostText(source: SourceText, line: number): LostText | undefined {
+/**
+ * Detects under-indented block scalar content at `line`. Returns undefined if no block scalar ends
+ * there or the line starts a key or list item.
+ */
+export function findUnderindentedBlock(
+  source: SourceText,
+  line: number,
+): UnderindentedBlock | undefined {
   const text = lineText(source, line)
   const found = indentOf(text)
   if (/^ *(- |-$|[\w-]+:(\s|$))/.test(text)) return undefined
@@ -223,38 +245,38 @@ export function lostText(source: SourceText, line: number): LostText | undefined
     firstLine = above
     above = lineAbove(source, above)
   }
-  const isText = /[:-] +[|>][-+\d]*\s*$/.test(lineText(source, above))
-  if (firstLine === line || !isText) return undefined
-  return { firstLine, wanted: indentOf(lineText(source, firstLine)), found }
+  const isBlockScalar = /[:-] +[|>][-+\d]*\s*$/.test(lineText(source, above))
+  if (firstLine === line || !isBlockScalar) return undefined
+  return { firstLine, expected: indentOf(lineText(source, firstLine)), found }
 }
 
-function lostLine(source: SourceText, line: number): Issue | undefined {
-  const lost = lostText(source, line)
-  if (lost === undefined) return undefined
-  const place = { line, column: lost.found + 1 }
-  return issueAt(source, place, {
+function underindentedLine(source: SourceText, line: number): Issue | undefined {
+  const block = findUnderindentedBlock(source, line)
+  if (block === undefined) return undefined
+  const location = { line, column: block.found + 1 }
+  return issueAt(source, location, {
     code: 'CLOUD_CONFIG_INDENTATION',
-    message: `The text that begins in line ${lost.firstLine} ends above this line, which stands further left.`,
-    hint: `Indent it by ${lost.wanted} blanks, as the first line of the text.`,
+    message: `This line is indented less than the text block that starts on line ${block.firstLine}, so it ends the block.`,
+    hint: `Indent it by ${block.expected} spaces, like the first line of the block.`,
   })
 }
 
 function missingColon(source: SourceText, line: number): Issue {
-  const lost = lostLine(source, line)
-  if (lost !== undefined) return lost
+  const block = underindentedLine(source, line)
+  if (block !== undefined) return block
   const text = lineText(source, line)
   const word = text.trim().replace(/^- */, '')
-  const glued = /^([\w-]+):(\S.*)$/.exec(word)
+  const unspaced = /^([\w-]+):(\S.*)$/.exec(word)
   const column = text.trimEnd().length + 1
-  if (glued !== null) {
-    const at = indentOf(text) + (glued[1]?.length ?? 0) + 2
+  if (unspaced !== null) {
+    const at = indentOf(text) + (unspaced[1]?.length ?? 0) + 2
     return issueAt(
       source,
       { line, column: at },
       {
         code: 'CLOUD_CONFIG_COLON',
-        message: `A blank is missing behind the colon of ${quoteShort(word)}.`,
-        hint: `Write "${glued[1]}: ${glued[2]}".`,
+        message: `Missing space after the colon in ${quoteShort(word)}.`,
+        hint: `Write "${unspaced[1]}: ${unspaced[2]}".`,
       },
     )
   }
@@ -263,34 +285,34 @@ function missingColon(source: SourceText, line: number): Issue {
     { line, column },
     {
       code: 'CLOUD_CONFIG_COLON',
-      message: `A colon is missing behind ${quoteShort(word)}.`,
-      hint: `Write "${word.split(/\s/)[0]}:", and its value behind a blank or on deeper lines.`,
+      message: `Missing colon after ${quoteShort(word)}.`,
+      hint: `Write "${word.split(/\s/)[0]}:", followed by a space and the value, or by an indented block.`,
     },
   )
 }
 
-function openQuote(source: SourceText, failure: LibyamlFailure, place: Place): Issue {
+function openQuote(source: SourceText, failure: GoYamlError, location: SourceLocation): Issue {
   const { context } = failure
-  const at = context === undefined ? place : placeOf(source, context)
+  const at = context === undefined ? location : locate(source, context)
   return issueAt(source, at, {
     code: 'CLOUD_CONFIG_QUOTE',
-    message: 'A quote is opened here and never closed.',
-    hint: 'Close it at the end of the value, for example "10.10.10.1".',
+    message: 'This quote is never closed.',
+    hint: 'Add the closing quote at the end of the value, as in "10.10.10.1".',
   })
 }
 
-function openBracket(source: SourceText, failure: LibyamlFailure, place: Place): Issue {
+function openBracket(source: SourceText, failure: GoYamlError, location: SourceLocation): Issue {
   const { context } = failure
-  const at = context === undefined ? place : placeOf(source, context)
+  const at = context === undefined ? location : locate(source, context)
   const close = failure.code === 'unclosed-list' ? ']' : '}'
   return issueAt(source, at, {
     code: 'CLOUD_CONFIG_BRACKET',
-    message: `A bracket is opened here, and before line ${place.line} neither "," nor "${close}" follows its values.`,
-    hint: `Close it with "${close}" where it ends.`,
+    message: `This bracket is not closed: expected "," or "${close}" before line ${location.line}.`,
+    hint: `Add the closing "${close}".`,
   })
 }
 
-function colonInBrackets(source: SourceText, { line, column }: Place): Issue {
+function colonInBrackets(source: SourceText, { line, column }: SourceLocation): Issue {
   const text = lineText(source, line)
   const start = text.slice(0, column - 1).search(/[^[\]{},\s][^[\]{},]*$/)
   const word = /^[^[\]{},]*/.exec(text.slice(start))?.[0].trim() ?? ''
@@ -299,46 +321,49 @@ function colonInBrackets(source: SourceText, { line, column }: Place): Issue {
     { line, column: start + 1 },
     {
       code: 'CLOUD_CONFIG_COLON',
-      message: `Within brackets the colon of ${quoteShort(word)} is not taken for part of the value.`,
-      hint: `Put the value in quotes: "${word}".`,
+      message: `Inside brackets, the colon in ${quoteShort(word)} is not read as part of the value.`,
+      hint: `Quote the value: "${word}".`,
     },
   )
 }
 
-function needsQuotes(source: SourceText, place: Place): Issue {
-  const rest = lineText(source, place.line).slice(place.column - 1)
-  return issueAt(source, place, {
+function needsQuotes(source: SourceText, location: SourceLocation): Issue {
+  const rest = lineText(source, location.line).slice(location.column - 1)
+  return issueAt(source, location, {
     code: 'CLOUD_CONFIG_CHARACTER',
-    message: `A value cannot begin with ${quoteShort(rest.charAt(0))}.`,
-    hint: `Put it in quotes: '${rest.trim().slice(0, 40).replaceAll("'", "''")}'.`,
+    message: `An unquoted value cannot start with ${quoteShort(rest.charAt(0))}.`,
+    hint: `Quote the value: '${rest.trim().slice(0, 40).replaceAll("'", "''")}'.`,
   })
 }
 
-/** What a document that is valid YAML can still be rejected for. */
-function wrongContent(source: SourceText, document: LibyamlDocument): Issue | undefined {
-  const { value, problem } = fitDocument(document, CLOUD_CONFIG)
+/**
+ * Finds the errors that reject a syntactically valid document: bad aliases and undecodable file
+ * content.
+ */
+function findContentError(source: SourceText, document: GoYamlDocument): Issue | undefined {
+  const { value, problem } = decodeWithSchema(document, CLOUD_CONFIG_SCHEMA)
   if (problem !== undefined) return unknownAlias(source, problem)
-  for (const file of structsOf(value, 'write_files')) {
-    const decoded = decodeContent(textOf(file, 'content'), textOf(file, 'encoding'))
+  for (const file of structListField(value, 'write_files')) {
+    const decoded = decodeContent(stringField(file, 'content'), stringField(file, 'encoding'))
     if (decoded.kind === 'decoded') continue
-    return issueAt(source, firstPlace(source, /\bencoding\s*:/), {
+    return issueAt(source, findFirstMatch(source, /\bencoding\s*:/), {
       code: 'CLOUD_CONFIG_CONTENT',
-      message: `The content of ${quoteShort(textOf(file, 'path'))} is rejected: ${decoded.problem}.`,
-      hint: 'Remove "encoding", or use "base64" with content that is encoded so.',
+      message: `Cannot decode the content of ${quoteShort(stringField(file, 'path'))}: ${decoded.problem}.`,
+      hint: 'Remove "encoding", or use "base64" with base64-encoded content.',
     })
   }
   return undefined
 }
 
 function unknownAlias(source: SourceText, problem: string): Issue {
-  return issueAt(source, firstPlace(source, /\*[\w-]/), {
+  return issueAt(source, findFirstMatch(source, /\*[\w-]/), {
     code: 'CLOUD_CONFIG_ALIAS',
     message: `${problem.charAt(0).toUpperCase()}${problem.slice(1)}.`,
-    hint: 'Put a text that begins with an asterisk in quotes, for example "*.service".',
+    hint: 'Quote a string that starts with an asterisk, as in "*.service".',
   })
 }
 
-function firstPlace(source: SourceText, pattern: RegExp): Place {
+function findFirstMatch(source: SourceText, pattern: RegExp): SourceLocation {
   for (let line = 1; line <= source.lineStarts.length; line += 1) {
     const match = pattern.exec(lineText(source, line))
     if (match !== null) return { line, column: match.index + 1 }

@@ -1,95 +1,105 @@
-import { readLibyaml } from '../../base/go/yaml-parse.ts'
-import { documentValue } from '../../base/go/yaml-value.ts'
-import { lineText, type Place, type SourceText, sourceText } from '../../base/text/source.ts'
-import { type Belongs, indentShift } from '../../base/text/yaml-indentation.ts'
-import { isKnownKey, type LostText, lostText } from './parse-errors.ts'
+import { parseGoYaml } from '../../base/go/yaml-parse.ts'
+import { decodeYamlDocument } from '../../base/go/yaml-value.ts'
+import {
+  createSourceText,
+  lineText,
+  type SourceLocation,
+  type SourceText,
+} from '../../base/text/source.ts'
+import { type KeyPredicate, suggestIndentShift } from '../../base/text/yaml-indentation.ts'
+import { findUnderindentedBlock, isKnownKey, type UnderindentedBlock } from './parse-errors.ts'
 
-/** What a text is, that is to be mended. */
-export interface Mending {
-  /** Line where the reader gives up, counted from 1; infinity when it reads the whole text. */
+/** The format-specific parts of a YAML repair. */
+export interface RepairOptions {
+  /** Returns the line at which parsing fails, or Infinity if the text parses. */
   readonly failedLine: (text: string) => number
-  readonly belongs: Belongs
+  readonly belongs: KeyPredicate
 }
 
-const CLOUD_CONFIG: Mending = { failedLine, belongs: isKnownKey }
+const CLOUD_CONFIG: RepairOptions = { failedLine, belongs: isKnownKey }
 
 /**
- * The text with one mistake of its YAML mended, so that those behind it can be found, too. Lines keep
- * their numbers.
+ * Repairs one YAML syntax error so that later errors can be found. Line numbers are preserved.
  *
- * The first of a few likely repairs that lets the parser get further is taken; where none does, the
- * line goes, with what stands below it.
+ * Tries a few likely edits and uses the first that lets the parser get further. If none does, it
+ * blanks the line and the block nested under it.
  *
- * @param place Where the mistake is.
- * @param code What kind of mistake it is: that repair is tried first.
+ * @param location - The location of the error.
+ * @param code - The issue code, which selects the edits to try first.
  */
-export function mendYaml(
+export function repairYaml(
   source: SourceText,
-  place: Place,
+  location: SourceLocation,
   code: string,
-  mending: Mending = CLOUD_CONFIG,
+  options: RepairOptions = CLOUD_CONFIG,
 ): SourceText {
-  const before = mending.failedLine(source.text)
-  for (const repaired of repairs(source, place, code, mending.belongs)) {
-    if (mending.failedLine(repaired) > Math.max(before, place.line)) {
-      return sourceText(source.file, repaired)
+  const before = options.failedLine(source.text)
+  for (const repaired of candidateRepairs(source, location, code, options.belongs)) {
+    if (options.failedLine(repaired) > Math.max(before, location.line)) {
+      return createSourceText(source.file, repaired)
     }
   }
-  return sourceText(source.file, withoutBlock(source, place.line))
+  return createSourceText(source.file, withoutBlock(source, location.line))
 }
 
-/** The line where the parser gives up, counted from 1; infinity when it reads the whole text. */
 function failedLine(text: string): number {
-  const document = readLibyaml(text)
+  const document = parseGoYaml(text)
   if (document.kind === 'failed') return (document.at ?? document.context)?.line ?? 0
-  return documentValue(document).kind === 'failed' ? 0 : Number.POSITIVE_INFINITY
+  return decodeYamlDocument(document).kind === 'failed' ? 0 : Number.POSITIVE_INFINITY
 }
 
-function* repairs(
+function* candidateRepairs(
   source: SourceText,
-  place: Place,
+  location: SourceLocation,
   code: string,
-  belongs: Belongs,
+  belongs: KeyPredicate,
 ): Generator<string> {
-  const text = lineText(source, place.line)
-  const before = text.slice(0, place.column - 1)
-  const behind = text.slice(place.column - 1)
+  const text = lineText(source, location.line)
+  const before = text.slice(0, location.column - 1)
+  const after = text.slice(location.column - 1)
   const indent = /^[ \t]*/.exec(text)?.[0] ?? ''
   const rest = text.slice(indent.length)
   if (code === 'CLOUD_CONFIG_BRACKET') {
-    yield withLine(source, place.line, `${text}]`)
-    yield withLine(source, place.line, `${text}}`)
+    yield withLine(source, location.line, `${text}]`)
+    yield withLine(source, location.line, `${text}}`)
   }
   if (code === 'CLOUD_CONFIG_COLON' && /[[{][^\]}]*$/.test(before)) {
-    yield withLine(source, place.line, before + behind.replace(/^[^[\]{},]+/, "'$&'"))
+    yield withLine(source, location.line, before + after.replace(/^[^[\]{},]+/, "'$&'"))
   }
   if (code === 'CLOUD_CONFIG_INDENTATION') {
-    const lost = lostText(source, place.line)
-    if (lost !== undefined) yield withText(source, place.line, lost)
-    yield moved(source, place.line, indentShift(source, place.line, belongs))
+    const block = findUnderindentedBlock(source, location.line)
+    if (block !== undefined) yield reindentBlockScalar(source, location.line, block)
+    yield moved(source, location.line, suggestIndentShift(source, location.line, belongs))
   }
-  yield withLine(source, place.line, indent.replaceAll('\t', '  ') + rest)
-  yield withLine(source, place.line, `${before} ${behind}`)
-  // A blank put in before the key moves what belongs to it, too.
-  yield withBlank(source, place)
-  yield withLine(source, place.line, text.replace(/^(\s*(?:- )?[\w-]+) /, '$1: '))
-  yield withLine(source, place.line, `${text}:`)
-  yield withLine(source, place.line, `${text}"`)
-  yield withLine(source, place.line, `${text}'`)
-  yield withLine(source, place.line, `${before}'${behind.replaceAll("'", "''")}'`)
+  yield withLine(source, location.line, indent.replaceAll('\t', '  ') + rest)
+  yield withLine(source, location.line, `${before} ${after}`)
+  // Inserting a space before a key must also shift its nested block.
+  yield insertSpace(source, location)
+  yield withLine(source, location.line, text.replace(/^(\s*(?:- )?[\w-]+) /, '$1: '))
+  yield withLine(source, location.line, `${text}:`)
+  yield withLine(source, location.line, `${text}"`)
+  yield withLine(source, location.line, `${text}'`)
+  yield withLine(source, location.line, `${before}'${after.replaceAll("'", "''")}'`)
   yield withLine(
     source,
-    place.line,
+    location.line,
     text.replace(/: +(.*)$/, (_, value) => `: '${value}'`),
   )
   for (const move of [1, 2, 3, 4]) {
-    yield withLine(source, place.line, ' '.repeat(move) + text)
-    if (move <= indent.length) yield withLine(source, place.line, text.slice(move))
+    yield withLine(source, location.line, ' '.repeat(move) + text)
+    if (move <= indent.length) yield withLine(source, location.line, text.slice(move))
   }
 }
 
-/** A text with its lost lines moved to where it began; a key, or what stands further left, ends it. */
-function withText(source: SourceText, line: number, { wanted, found }: LostText): string {
+/**
+ * Re-indents under-indented lines to match their block scalar, up to the next key or less indented
+ * line.
+ */
+function reindentBlockScalar(
+  source: SourceText,
+  line: number,
+  { expected, found }: UnderindentedBlock,
+): string {
   const lines = source.text.split('\n')
   const isOutside = (text: string): boolean =>
     text !== '' && (indentOf(text) < found || /^ *[\w-]+:(\s|$)/.test(text))
@@ -97,7 +107,7 @@ function withText(source: SourceText, line: number, { wanted, found }: LostText)
   const end = next === -1 ? lines.length : next
   const moved = (text: string, at: number): boolean => at >= line - 1 && at < end && text !== ''
   return lines
-    .map((text, at) => (moved(text, at) ? ' '.repeat(wanted - found) + text : text))
+    .map((text, at) => (moved(text, at) ? ' '.repeat(expected - found) + text : text))
     .join('\n')
 }
 
@@ -108,26 +118,26 @@ function withLine(source: SourceText, line: number, text: string): string {
   )
 }
 
-/** A line and what stands below it, moved by so many blanks. */
-function moved(source: SourceText, line: number, blanks: number): string {
+/** Shifts a line and its nested block by `columns`, which may be negative. */
+function moved(source: SourceText, line: number, columns: number): string {
   const lines = source.text.split('\n')
   const end = blockEnd(lines, line)
   return lines
     .map((text, at) => {
       if (at < line - 1 || at >= end) return text
-      return blanks > 0 ? ' '.repeat(blanks) + text : text.slice(-blanks)
+      return columns > 0 ? ' '.repeat(columns) + text : text.slice(-columns)
     })
     .join('\n')
 }
 
-function withBlank(source: SourceText, place: Place): string {
+function insertSpace(source: SourceText, location: SourceLocation): string {
   const lines = source.text.split('\n')
-  const depth = indentOf(lines[place.line - 1] ?? '')
-  const end = blockEnd(lines, place.line)
+  const depth = indentOf(lines[location.line - 1] ?? '')
+  const end = blockEnd(lines, location.line)
   return lines
     .map((text, at) => {
-      if (at < place.line - 1 || at >= end) return text
-      const cut = at === place.line - 1 ? place.column - 1 : depth
+      if (at < location.line - 1 || at >= end) return text
+      const cut = at === location.line - 1 ? location.column - 1 : depth
       return `${text.slice(0, cut)} ${text.slice(cut)}`
     })
     .join('\n')
@@ -139,7 +149,7 @@ function withoutBlock(source: SourceText, line: number): string {
   return lines.map((text, at) => (at >= line - 1 && at < end ? '' : text)).join('\n')
 }
 
-/** Behind the last line that is indented deeper than the given one; lines counted from 1. */
+/** Returns the 1-based number of the last line in the block nested under `line`. */
 function blockEnd(lines: readonly string[], line: number): number {
   const depth = indentOf(lines[line - 1] ?? '')
   let end = line

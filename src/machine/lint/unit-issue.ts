@@ -1,17 +1,17 @@
 import type { IssueText } from '../../base/text/source.ts'
 import type { ButanePath } from '../ignition/butane-report.ts'
 
-/** Something that is applied as it stands, and yet not what was meant. */
-export interface UnitTrouble {
-  /** Of a value of the document. */
+/** A lint issue in a systemd unit of a Butane or Ignition config. */
+export interface UnitIssue {
+  /** The path of the offending value in the config. */
   readonly path: ButanePath
-  /** Line inside that value, from 1; undefined for the value itself. */
+  /** 1-based line within that value; undefined for the value as a whole. */
   readonly line: number | undefined
   readonly text: IssueText
 }
 
-/** The text of a unit or of a drop-in, and where it stands in the document. */
-export interface UnitTextAt {
+/** The content of a unit or drop-in, and its path in the config. */
+export interface UnitContent {
   readonly text: string
   readonly at: ButanePath
 }

@@ -20,7 +20,7 @@ export interface Command extends Pick<CommandLine, 'path' | 'program'> {
 }
 
 /** The values of a setting, and the warnings that systemd logs while parsing it. */
-export interface Parsed<Value> {
+export interface ParsedSetting<Value> {
   readonly values: readonly Value[]
   readonly problems: readonly string[]
 }
@@ -34,7 +34,7 @@ export function parseCommands(
   value: string,
   unit: string,
   specifiers: Specifiers,
-): Parsed<CommandLine> {
+): ParsedSetting<CommandLine> {
   const words = splitWords(value)
   if (words === undefined) return invalid(`Unbalanced quoting, ignoring: "${value}"`)
   const problems = wordsWithUnknownEscapes(value)
@@ -60,7 +60,7 @@ export function parseCommands(
   return { values, problems }
 }
 
-const invalid = (problem: string): Parsed<never> => ({ values: [], problems: [problem] })
+const invalid = (problem: string): ParsedSetting<never> => ({ values: [], problems: [problem] })
 
 function splitCommands(words: readonly string[]): readonly string[][] {
   const commands: string[][] = [[]]

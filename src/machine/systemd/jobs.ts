@@ -10,7 +10,7 @@
  * services run anything; targets and other unit types just carry dependencies.
  */
 
-import { present } from '../../base/assert.ts'
+import { assertDefined } from '../../base/assert.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import { findCycle, isRequiredBy, planJobs, type Transaction, waitsFor } from './dependencies.ts'
 import { type Exit, recordExit, startUnit, stopUnit } from './service.ts'
@@ -58,9 +58,12 @@ function breakCycles(systemd: Supervisor, name: string): void {
     const others = cycle.filter(({ definition }) => definition.name !== name)
     const isOptional = (unit: Unit) =>
       !units.some((other) => other.job && isRequiredBy(unit, other))
-    const victim = present(others.find(isOptional) ?? others[0], 'a cycle has at least two jobs')
+    const victim = assertDefined(
+      others.find(isOptional) ?? others[0],
+      'a cycle has at least two jobs',
+    )
     // systemd reports the cycle under the name of its last unit.
-    const from = present(cycle.at(-1), 'a cycle has at least two jobs')
+    const from = assertDefined(cycle.at(-1), 'a cycle has at least two jobs')
     for (const [position, unit] of cycle.entries()) {
       const found = position === 0 ? 'ordering cycle' : 'dependency'
       log(systemd, `${from.definition.name}: Found ${found} on ${unit.definition.name}/start`)

@@ -6,6 +6,16 @@ import { resolveSpecifiers, type Specifiers } from './specifiers.ts'
 import { type Assignment, parseUnitFile } from './unit-file.ts'
 import { parseTimeSpan, splitWords } from './words.ts'
 
+/** `LogLevelMax=` values that suppress messages of level info. */
+const LEVELS_ABOVE_INFO: ReadonlySet<string> = new Set([
+  'emerg',
+  'alert',
+  'crit',
+  'err',
+  'warning',
+  'notice',
+])
+
 /** The effective configuration of a unit: its file merged with its drop-ins. */
 export interface UnitDefinition {
   /** Includes the suffix: "etcd.service". */
@@ -263,7 +273,7 @@ function toDefinition(
     },
     startTimeoutUs: timeSpan(timeout, type === 'oneshot' ? NEVER : 90_000_000) || NEVER,
     remainsAfterExit: isTrue(last('Service.RemainAfterExit')),
-    isQuiet: /^(emerg|alert|crit|err|warning|notice)$/.test(last('Service.LogLevelMax')),
+    isQuiet: LEVELS_ABOVE_INFO.has(last('Service.LogLevelMax')),
     requires: [...list('Unit.Requires'), ...bindsTo, ...linkedIn(`${name}.requires`, files)],
     bindsTo,
     wants: [...list('Unit.Wants'), ...linkedIn(`${name}.wants`, files)],

@@ -1,45 +1,52 @@
-import type { GrowingList } from '../../base/append-only-list.ts'
+import type { AppendOnlyList } from '../../base/append-only-list.ts'
 
-/** Number of a write on one disk, counted from 1 and rising. */
+/** Sequence number of a write on one disk, starting at 1. */
 export type WriteId = number
 
 /**
- * A machine's disk as a program sees it. Records and values are immutable and shared by reference.
+ * A machine's disk as seen by a program. Records and values are immutable and shared by reference.
  *
- * A write is durable once `written` has named its id (after `sync`); until then a power loss may drop it.
+ * A write is durable once a `synced` input covers its ID (see `sync`). Until then a power loss may
+ * discard it.
  */
 export interface Disk {
-  /** Adds a record at the end of a log file, creating the file. */
+  /** Appends a record to a log file, creating the file if necessary. */
   append(file: string, record: object): WriteId
-  /** Drops all records of a log file from `length` on. */
+  /** Truncates a log file to its first `length` records. */
   truncate(file: string, length: number): WriteId
-  /** Replaces the whole content of a file atomically (write, then rename). */
+  /** Replaces the content of a file atomically (write, then rename). */
   replace(file: string, value: object): WriteId
-  /** Replaces all records of a log file atomically, as when a log is compacted. */
-  rewrite(file: string, records: readonly object[] | GrowingList<object>): WriteId
-  /** Makes all writes so far durable before anything else happens; its time is the caller's service time. */
+  /** Replaces all records of a log file atomically, as in log compaction. */
+  rewrite(file: string, records: readonly object[] | AppendOnlyList<object>): WriteId
+  /**
+   * Blocking fsync: makes all earlier writes durable at once. Its latency counts as part of the
+   * caller's service time.
+   */
   flush(): void
-  /** Asks for durability of all writes so far; `written` follows after the disk's sync time. */
+  /**
+   * Starts an fsync of all earlier writes. A `synced` input follows after the disk's fsync latency.
+   */
   sync(): WriteId
-  /** Records of a log file in order; the empty list when there is no such file. */
+  /** Returns the records of a log file in order; empty if the file does not exist. */
   records(file: string): readonly object[]
-  /** Value of a file written by `replace`; undefined when there is none. */
+  /** Returns the content of a file written by `replace`; undefined if the file does not exist. */
   value(file: string): object | undefined
-  /** Deletes a file; nothing happens when there is none. */
+  /** Deletes a file if it exists. */
   remove(file: string): WriteId
-  /** Names of all files in order of creation. */
+  /** Returns the names of all files in order of creation. */
   files(): readonly string[]
   /**
-   * Locks a file for this process, until it ends.
-   * @returns False when another process has it.
+   * Locks a file until this process exits.
+   *
+   * @returns False if another process holds the lock.
    */
   lock(file: string): boolean
-  /** There is no room for a new file; what is written to those that are there still finds some. */
+  /** True if there is no space for a new file. Writes to existing files still succeed. */
   readonly isFull: boolean
 }
 
-/** What is left of a record that was being written when the power went. */
+/** Read in place of a record that was only partly written at a power loss (a torn write). */
 export const TORN_RECORD: object = Object.freeze({ torn: true })
 
-/** What is read where the disk has lost a record that was safe. */
+/** Read in place of a durable record that was later corrupted on disk. */
 export const DAMAGED_RECORD: object = Object.freeze({ damaged: true })

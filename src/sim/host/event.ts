@@ -1,18 +1,22 @@
 /**
- * What a program tells the trace: a plain object with a dotted kind in the past tense.
- * Each folder declares its own kinds in its `event.ts`; `trace/event.ts` is their sum.
+ * A trace event: a plain object whose kind is a dotted name in the past tense, such as
+ * `http.requested`. Each folder declares its kinds in its own `event.ts`; `TraceEvent` is
+ * their union.
  */
 export interface DomainEvent {
   readonly kind: `${string}.${string}`
 }
 
-/** What an operating system tells of its programs. */
+/** Events emitted by a machine's operating system. */
 export type HostEvent = JournalLine
 
-/** A line that reached the machine's journal. */
+/** A line was written to the machine's journal. */
 export interface JournalLine {
   readonly kind: 'journal.line'
-  /** Unit or identifier, as `journalctl -u` and `_EXE=` find it: "etcd", "coreos-cloudinit", "systemd". */
+  /**
+   * The unit or syslog identifier, as matched by `journalctl -u` or `_EXE=`: "etcd",
+   * "coreos-cloudinit", "systemd".
+   */
   readonly source: string
   readonly pid: number
   readonly text: string

@@ -1,4 +1,4 @@
-/** What an etcd is doing; Raft's words once it serves, words of the boot before. */
+/** The state of an etcd process: a startup phase or, once it is running, its Raft role. */
 export type MemberRole =
   | 'discovering'
   | 'joining'
@@ -7,72 +7,82 @@ export type MemberRole =
   | 'candidate'
   | 'leader'
   | 'snapshotting'
-  /** 3.4: asks for votes that do not count yet. */
+  /** 3.4 only: campaigning in the PreVote phase. */
   | 'pre-candidate'
-  /** 3.4: passes requests on to members. */
+  /** 3.4 only: a v2 proxy, which forwards requests to members. */
   | 'proxy'
-  /** A full cluster turned it away, or its own removed it. */
+  /** Not a voting member, because the cluster was full or removed it. */
   | 'standby'
   | 'stopped'
 
-/** One member as the registry of this member lists it. */
+/** An entry of a member list. */
 export interface ListedMember {
   readonly name: string
   readonly peerUrl: string
   readonly clientUrl: string
 }
 
-/** How much a member holds for its clients. */
+/** A summary of the keys that a member stores. */
 export interface KeyStats {
-  /** Keys with a value that listings of version 2 show. */
+  /** Number of v2 keys, excluding directories and hidden keys. */
   readonly count: number
-  /** Keys of version 3, and the revision of the last change; null where there is no version 3. */
+  /** Number of v3 keys and the current revision; null if the member has no v3 API. */
   readonly v3: { readonly count: number; readonly revision: number } | null
-  /** 32-bit hash of all keys and their indexes: equal where the same entries were applied. */
+  /**
+   * 32-bit hash of all keys and their indexes. Members that applied the same entries have equal
+   * digests.
+   */
   readonly digest: number
 }
 
-/** A change of a key of version 3. */
-export interface HeldChange {
+/** One revision of a v3 key in the MVCC store. */
+export interface KeyRevision {
   readonly revision: number
   readonly key: string
-  /** Bytes; null for a key that was deleted. */
+  /** One character per byte; null for a deletion. */
   readonly value: string | null
 }
 
-/** A look into one running etcd, for expectations and tests. Reading changes nothing. */
+/** A read-only view of a running etcd member, for expectations and tests. */
 export interface MemberView {
-  /** `ETCD_NAME`. */
+  /** The member name (`ETCD_NAME`). */
   readonly name: string
+  /** The startup phase or Raft role. */
   readonly role: MemberRole
-  /** 3.4: it gets the log and has no vote. */
+  /** 3.4 only: true for a non-voting member. */
   readonly isLearner: boolean
+  /** The current Raft term. */
   readonly term: number
-  /** Name of the leader this member believes in; empty when it knows none. */
+  /** Name of the leader according to this member; empty if it has none. */
   readonly leader: string
-  /** Lineage of its cluster; null before the founding entry is in its log. */
+  /** The cluster ID (synthetic for 0.4); null until the bootstrap entry is in the member's log. */
   readonly clusterId: string | null
-  /** Registry of this member, by name in byte order. */
+  /** This member's copy of the member list, sorted by name in byte order. */
   readonly members: readonly ListedMember[]
-  /** Entries known as committed; 0 before the first. */
+  /** Highest log index known to be committed; 0 if there is none. */
   readonly commitIndex: number
+  /** Index of the last entry in the Raft log. */
   readonly lastIndex: number
-  /** Entries carried out; 0 before the first. */
+  /** Highest log index applied to the state machine; 0 if there is none. */
   readonly appliedIndex: number
+  /** The current index of the v2 store (`X-Etcd-Index`). */
   readonly storeIndex: number
-  /** Value of a file (`/a/b`); undefined when there is none or it is a directory. */
-  readonly valueOf: (key: string) => string | undefined
-  /** Full keys of a directory's children, hidden ones left out, in byte order. */
+  /** Returns the value of a v2 key such as `/a/b`; undefined if it is missing or a directory. */
+  readonly getV2: (key: string) => string | undefined
+  /** Returns the full keys of a v2 directory's children in byte order, excluding hidden keys. */
   readonly childrenOf: (key: string) => readonly string[]
-  /** Counts all keys: costly. */
+  /** Counts and hashes all keys. Expensive. */
   readonly keys: () => KeyStats
-  /** Whether a key of version 3 has a value now; left out where there is no version 3. */
-  readonly holds?: (key: string) => boolean
-  /** All changes since the last compaction, in their order; left out where there is no version 3. */
-  readonly changes?: () => readonly HeldChange[]
+  /** Returns true if a v3 key currently exists. Absent if the member has no v3 API. */
+  readonly hasV3Key?: (key: string) => boolean
+  /**
+   * Returns all v3 changes since the last compaction, oldest first. Absent if the member has no v3
+   * API.
+   */
+  readonly changes?: () => readonly KeyRevision[]
 }
 
-/** A process that is no member of anything. */
+/** The view of a process that is not a cluster member. */
 export const NO_MEMBER: MemberView = {
   name: '',
   role: 'stopped',
@@ -85,7 +95,7 @@ export const NO_MEMBER: MemberView = {
   lastIndex: 0,
   appliedIndex: 0,
   storeIndex: 0,
-  valueOf: () => undefined,
+  getV2: () => undefined,
   childrenOf: () => [],
   keys: () => ({ count: 0, v3: null, digest: 0 }),
 }

@@ -1,16 +1,16 @@
-/** What a process can be sent from outside; SIGKILL cannot be handled. */
+/** A signal that can be sent to a process. SIGKILL cannot be handled. */
 export type Signal = 'SIGTERM' | 'SIGINT' | 'SIGKILL'
 
-/** Number of a process, unique within a run and never reused. Counted from 1. */
+/** A process ID, starting at 1. Never reused within a run. */
 export type ProcessId = number
 
-/** What every program is started with: its environment (in order) and its arguments. */
+/** The environment (in order), arguments and files with which a process starts. */
 export interface StartOptions {
   readonly env: ReadonlyMap<string, string>
   readonly args: readonly string[]
-  /** Text files of the machine that the process can read, by absolute path; none when left out. */
+  /** Text files that the process can read, by absolute path. Default: none. */
   readonly files?: ReadonlyMap<string, string>
 }
 
-/** Literals only, never concatenated: each program declares its own. */
+/** The name of a timer. Must be one of the string literals in `Program.timers`. */
 export type TimerName = string

@@ -1,3 +1,11 @@
+// The interface between simulated programs and the simulated operating system.
+//
+// A `Program` is a state machine: the world passes it one `ProgramInput` at a time, and it acts
+// only through `System` (system.ts), which provides clocks, timers, HTTP, randomness, logging and a
+// `Disk` (disk.ts). Programs do no real I/O, so runs are deterministic and can be forked.
+// `MemberView` (member-view.ts) exposes an etcd member's state to assertions. This folder only
+// declares the interfaces; `world/runtime` implements them.
+
 import type { EtcdVersion } from '../../base/version.ts'
 import type { NetworkInput } from '../network/environment.ts'
 import type { WriteId } from './disk.ts'
@@ -8,18 +16,17 @@ import type { System } from './system.ts'
 export type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
 
 /**
- * What runs on a machine: init, etcd, the discovery service, a client.
+ * A program that runs on a simulated machine: init, etcd, the discovery service or a client.
  *
- * The state is plain data owned by the world: no closures, promises or iterators. A program is one
- * shared constant; everything that differs between two processes is in their states.
- *
- * Programs of one's own are handed to a run by its option `programs`, and begun by a `start` intervention.
+ * A program is a stateless constant shared by all of its processes. The state `S` of each process is
+ * plain data owned by the world: no closures, promises or iterators. Register a custom program with
+ * the `programs` option of a simulation and launch it with a `start` action.
  *
  * @example
  * ```ts
  * import { type Program, scenario, seconds, Simulation } from 'etcdsim'
  *
- * // Answers every request by how many there were.
+ * // Responds to each request with the number of requests so far.
  * const counter: Program<{ count: number }> = {
  *   name: 'counter',
  *   timers: [],
@@ -30,61 +37,71 @@ export type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
  *   handle(state, input, system) {
  *     if (input.kind !== 'request') return
  *     state.count += 1
- *     system.answer(input.exchange, { status: 200, headers: [] }, String(state.count))
+ *     system.sendResponse(input.exchange, { status: 200, headers: [] }, String(state.count))
  *   },
  *   clone: (state) => ({ ...state }),
  * }
- * const story = scenario({
- *   title: 'A service of my own',
- *   edition: '3.4',
+ * const custom = scenario({
+ *   title: 'A custom service',
+ *   'etcd-version': '3.4',
  *   seed: '1',
  *   machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', bare: true }],
- *   ends: '10s',
+ *   duration: '10s',
  * })
- * const run = Simulation.start(story, { programs: [counter] })
+ * const run = Simulation.start(custom, { programs: [counter] })
  * run.apply({ kind: 'start', machine: 'm1', program: 'counter', env: {}, args: [] })
  * run.runUntil(seconds(10))
  * ```
  */
 export interface Program<S, O = StartOptions, H extends System = System> {
-  /** As a unit names it: "etcd", "fleet", "discovery-front". */
+  /** The name by which a unit or a `start` action refers to the program: "etcd", "fleet". */
   readonly name: string
   /**
-   * Hosts of this edition run it under its name, before a program that names none: there are two
-   * programs called "etcd".
+   * Restricts the program to hosts with this etcd version, where it takes precedence over an
+   * unrestricted program of the same name. This distinguishes the two programs called "etcd".
    */
-  readonly edition?: EtcdVersion
-  /** The timer names it uses, at most 100: their order ranks timers that come due together. */
+  readonly etcdVersion?: EtcdVersion
+  /**
+   * The names of the program's timers, at most 100. Timers that are due at the same time fire in
+   * this order.
+   */
   readonly timers: readonly TimerName[]
-  /** True when it handles SIGTERM and SIGINT itself; otherwise they end it at once. */
+  /**
+   * True if the program receives SIGTERM and SIGINT as inputs. Default: false, and they terminate
+   * the process immediately.
+   */
   readonly handlesSignals?: boolean
-  /** Begins a process; called once, when the process has been loaded. */
+  /** Returns the initial state of a process. Called once, after the process has been loaded. */
   start(system: H, options: O): S
-  /** Handles one input; never called again after `host.exit`. */
+  /** Handles one input, updating `state` in place. Not called after `system.exit`. */
   handle(state: S, input: ProgramInput, system: H): void
   /**
-   * For each thing that this program will do without a timer, because a counter or a clock passes a limit: what
-   * is left until then, in any unit, negative afterwards. Always in the same order; nothing when left out.
+   * Limits how far an idle period may be fast-forwarded. Needed if the program acts when a counter
+   * or clock passes a threshold, rather than on a timer.
    *
-   * Quiet times are leapt over, and no leap passes such a limit.
+   * @returns The distance to each such threshold, in any unit and always in the same order;
+   *   negative once it has been passed. Default: no limits.
    */
   fastForwardLimits?(state: S, system: H): readonly number[]
-  /** How a member of a cluster stands, for claims and tests; for programs that are one. Changes nothing. */
+  /**
+   * Returns a view of the process as a cluster member, for assertions and tests. Must not modify
+   * `state`.
+   */
   inspect?(state: S): MemberView
-  /** A copy that shares only immutable values (entries, messages, strings). */
+  /** Returns a copy of `state` that shares only immutable values (entries, messages, strings). */
   clone(state: S): S
 }
 
-/** What a program is told: by the network, its timers, the disk and its operating system. */
+/** An input to a program from the network, a timer, the disk or the operating system. */
 export type ProgramInput =
   | NetworkInput
   | { readonly kind: 'timer'; readonly timer: TimerName; readonly key: number }
-  /** Everything written up to this id is on the disk. */
-  | { readonly kind: 'written'; readonly upTo: WriteId }
+  /** An fsync completed: all writes up to and including `upTo` are durable. */
+  | { readonly kind: 'synced'; readonly upTo: WriteId }
   | { readonly kind: 'signal'; readonly signal: 'SIGTERM' | 'SIGINT' }
-  /** A child of this process says that it is up. */
+  /** A child process called `notifyReady`. */
   | { readonly kind: 'ready'; readonly process: ProcessId }
-  /** A child of this process ended (only init has children). */
+  /** A child process exited. Only init has children. */
   | {
       readonly kind: 'exited'
       readonly process: ProcessId

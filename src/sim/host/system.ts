@@ -1,98 +1,124 @@
 import type { Micros } from '../../base/time.ts'
-import type { Body, Endpoint, ExchangeId, Head, HttpRequest, Timeouts } from '../network/http.ts'
+import type {
+  Body,
+  Endpoint,
+  ExchangeId,
+  HttpRequest,
+  ResponseHead,
+  Timeouts,
+} from '../network/http.ts'
 import type { Disk } from './disk.ts'
 import type { DomainEvent } from './event.ts'
 import type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
 
-/** How a program begins a line that it prints at a time of its wall clock, microseconds since 1970. */
-export type DateLine = (wallClock: Micros) => string
+/**
+ * Formats the timestamp prefix of a log line. `wallClock` is in microseconds since the Unix epoch.
+ */
+export type TimestampFormatter = (wallClock: Micros) => string
 
-/** Whether a port could be opened; the words about it are the program's own. */
+/** The result of `System.listen`. */
 export type ListenResult = 'listening' | 'address-in-use'
 
 /**
- * What an operating system offers a program. Everything a program learns or does goes through here.
+ * The operating system interface of a process. All of a program's I/O, time and randomness goes
+ * through it.
  */
 export interface System {
-  /** This process's number. */
+  /** The ID of this process. */
   readonly process: ProcessId
-  /** Name of the machine in the scenario ("m1"). For events and messages, never for decisions. */
+  /**
+   * The machine's name in the scenario, such as "m1". For events and messages only; behaviour must
+   * not depend on it.
+   */
   readonly machine: string
-  /** Microseconds on the machine's monotonic clock (true time with the machine's drift). */
+  /** Returns the machine's monotonic clock in microseconds. It is subject to clock drift. */
   monotonic(): Micros
-  /** Microseconds since 1970-01-01T00:00:00Z on the machine's own wall clock. */
+  /** Returns the machine's wall clock in microseconds since the Unix epoch. */
   wallClock(): Micros
   /**
-   * Arms a timer of this process, or overwrites the deadline of the armed one of that name and key.
-   * @param key 0..2^24-1, so that one name can serve many.
-   * @param delay On the machine's monotonic clock; at least 0.
+   * Sets a timer, replacing any pending timer with the same name and key.
+   *
+   * @param key Distinguishes timers with the same name; 0 to 2^24-1.
+   * @param delay Microseconds on the machine's monotonic clock; at least 0.
    */
   setTimer(timer: TimerName, key: number, delay: Micros): void
-  /** Disarms a timer; nothing happens when it is not armed. */
+  /** Cancels a timer if it is pending. */
   clearTimer(timer: TimerName, key: number): void
-  /** Sends a request; exactly one of `ended` and `failed` will follow, after `head` and `chunk`s. */
+  /**
+   * Sends an HTTP request. The response arrives as `head`, `chunk` and `ended` inputs, or as a
+   * single `response` input for a Raft message. On failure the last input is `failed`.
+   */
   request(target: Endpoint, request: HttpRequest, timeouts: Timeouts): ExchangeId
-  /** Sends more of the body of a request that is open (`isOpen`). */
+  /** Sends another body chunk of a streaming request (one with `isOpen`). */
   send(exchange: ExchangeId, body: Body): void
-  /** Ends the body of a request that is open; its answer may go on. */
+  /** Ends the body of a streaming request. The response may continue. */
   closeSend(exchange: ExchangeId): void
-  /** Gives up an exchange of this client; no further input about it follows. */
+  /** Cancels a request. No more inputs are delivered for it. */
   abort(exchange: ExchangeId): void
   /**
-   * Opens a port. It is this process's until the process ends: whoever else asks for it meanwhile, this
-   * process included, is told that it is in use.
-   * @param address One of the machine's own; all of them when left out, empty, `0.0.0.0` or `::`.
+   * Listens on a port until the process exits. Any other attempt to bind it, even by this process,
+   * returns `address-in-use`.
+   *
+   * @param address One of the machine's addresses, or a wildcard (empty, `0.0.0.0` or `::`).
+   *   Default: all addresses.
    */
   listen(port: number, address?: string): ListenResult
-  /** Whether an address can be bound: one of the machine's own, or what stands for all. */
+  /** Returns true if `ip` can be bound: it is a local or wildcard address. */
   hasAddress(ip: string): boolean
-  /** Begins the answer to a request that this process was handed; `write` and `end` follow. */
-  respond(exchange: ExchangeId, head: Head): void
-  /** Sends a further part of the answer's body. */
+  /** Sends the status and headers of a streamed response. Follow with `write` and `end`. */
+  writeHead(exchange: ExchangeId, head: ResponseHead): void
+  /** Sends a chunk of the response body. */
   write(exchange: ExchangeId, body: Body): void
-  /** Ends the answer. */
+  /** Ends a streamed response. */
   end(exchange: ExchangeId): void
-  /** The whole answer at once: one packet, where three calls would send three. */
-  answer(exchange: ExchangeId, head: Head, body: Body): void
-  /** Closes the connection of an exchange without an answer: the client sees `reset`. */
+  /** Sends a complete response in one packet; `writeHead`, `write` and `end` would send three. */
+  sendResponse(exchange: ExchangeId, head: ResponseHead, body: Body): void
+  /** Closes the connection without responding. The client's request fails with `reset`. */
   drop(exchange: ExchangeId): void
+  /** The machine's disk. */
   readonly disk: Disk
   /**
-   * A whole number from `low` to `high`, both included, drawn from the stream named
-   * `<purpose> <machine>`. The purpose is a literal.
+   * Returns a random integer from `low` to `high` inclusive, from the PRNG stream named `<purpose>
+   * <machine>`. `purpose` should be a string literal.
    */
-  draw(purpose: string, low: number, high: number): number
+  randomInt(purpose: string, low: number, high: number): number
   /**
-   * Writes a line to standard output: it lands in the machine's journal.
-   * @param date What the program itself puts before the text; nothing when left out.
+   * Writes a line to standard output, which goes to the machine's journal.
+   *
+   * @param date Formats the timestamp that the program prints before the text. Default: no
+   *   timestamp.
    */
-  log(text: string, date?: DateLine): void
-  /** Tells the trace. */
+  log(text: string, date?: TimestampFormatter): void
+  /** Records an event in the trace. */
   emit<E extends DomainEvent>(event: E): void
   /**
-   * Tells the checks about something that happens for ever in an idle cluster (a clock entry in the
-   * log): never kept in the chronicle.
+   * Emits an event that invariant checkers see but the trace does not record. For events that recur
+   * indefinitely in an idle cluster, such as SYNC entries.
    */
   emitTransient<E extends DomainEvent>(event: E): void
-  /** Tells whoever started this process that it is up now, as by sd_notify; once is enough. */
+  /**
+   * Notifies the parent process that startup is complete, like sd_notify. Only needs to be called
+   * once.
+   */
   notifyReady(): void
-  /** Ends this process; nothing else is handled afterwards. */
+  /** Exits the process. It receives no more inputs. */
   exit(code: number): void
-  /** Ends this process as if nobody had handled the signal, when all is in order. */
+  /** Terminates the process as if by an unhandled signal, like re-raising it after cleanup. */
   exitBySignal(signal: Signal): void
 }
 
-/** What init may do besides: start and end other processes of its machine. */
+/** The additional privileges of init: starting and killing other processes on its machine. */
 export interface InitSystem extends System {
   /**
-   * Loads a program by name; it starts after its drawn start time.
-   * `source` is the journal's identifier of its lines.
+   * Starts a program by name, after a random startup delay. `source` identifies its lines in the
+   * journal.
    */
   spawn(program: string, source: string, options: StartOptions): ProcessId
   kill(process: ProcessId, signal: Signal): void
   /**
-   * Writes a journal line as another source, e.g. "systemd".
-   * @param position Which of the processes that read user-data it is, from 0; 0 when left out.
+   * Writes a journal line on behalf of another source, such as "systemd".
+   *
+   * @param position Zero-based index among the processes that read user-data. Default: 0.
    */
   logAs(source: string, text: string, position?: number): void
 }

@@ -1,48 +1,48 @@
 import { NEVER, type SimTime } from '../../base/time.ts'
 import type { EventSlots } from './event-slots.ts'
 
-/** Buckets of one microsecond each; a power of two, at least 1024. */
-export const NEAR_SPAN = 4096
-/** The home of a slot that is in the ring. */
+/** Number of one-microsecond buckets. Must be a power of two, at least 1024. */
+export const RING_SPAN_US = 4096
+/** The value of `EventSlots.homes` for a slot in the ring. */
 export const IN_RING = -2
-/** The bits of a time that number its bucket. */
-const BUCKET_MASK = NEAR_SPAN - 1
-/** One less than the number of groups of 1024 buckets. */
-const GROUP_MASK = (NEAR_SPAN >> 10) - 1
-/** How many of what shares a time are searched for an event's place among them. */
+/** Maps a time to its bucket. */
+const BUCKET_MASK = RING_SPAN_US - 1
+/** Maps a group number onto the ring. A group is 1024 buckets. */
+const GROUP_MASK = (RING_SPAN_US >> 10) - 1
+/** Maximum slots to scan for the insertion point before a bucket is marked as unordered. */
 const MAX_SEARCHED = 8
 
 /**
- * What is due within the next `NEAR_SPAN` microseconds: a ring of buckets that slides along with
- * the clock. Nothing is ever filed twice here.
+ * A calendar queue for events due within the next `RING_SPAN_US` microseconds. The ring advances
+ * with the clock, so events never move between buckets.
  *
- * A bucket is a list of slots by rank and serial; it ends in -1, and what comes before its first
- * slot is its last. What arrives at one time mostly arrives in that order; where it does not, and
- * the list is long, the bucket is marked as unordered instead.
+ * A bucket is a linked list sorted by rank and serial. It ends in -1, and the head's `previous` is
+ * the tail. Simultaneous events are usually inserted in order; if an insertion would need a long
+ * scan, the bucket is marked as unordered instead.
  */
-export class NearRing {
-  /** By bucket: its first slot; -1 when it is empty; -2 - slot when it is unordered. */
+export class BucketRing {
+  /** The head slot of each bucket: -1 if it is empty, `-2 - slot` if it is unordered. */
   readonly firsts: Int32Array
-  /** One bit per bucket that is not empty. */
+  /** One bit per non-empty bucket. */
   readonly bits: Int32Array
-  /** One bit per word of `bits` that is not zero. */
+  /** One bit per non-zero word of `bits`. */
   readonly groups: Int32Array
   private readonly slots: EventSlots
 
-  /** @param from Copied when given. */
-  constructor(slots: EventSlots, from?: NearRing) {
+  /** @param from A ring to copy. */
+  constructor(slots: EventSlots, from?: BucketRing) {
     this.slots = slots
-    this.firsts = from?.firsts.slice() ?? new Int32Array(NEAR_SPAN).fill(-1)
-    this.bits = from?.bits.slice() ?? new Int32Array(NEAR_SPAN >> 5)
-    this.groups = from?.groups.slice() ?? new Int32Array(NEAR_SPAN >> 10)
+    this.firsts = from?.firsts.slice() ?? new Int32Array(RING_SPAN_US).fill(-1)
+    this.bits = from?.bits.slice() ?? new Int32Array(RING_SPAN_US >> 5)
+    this.groups = from?.groups.slice() ?? new Int32Array(RING_SPAN_US >> 10)
   }
 
-  /** Files a slot that is due within the span of the ring. */
+  /** Inserts a slot, which must be due within the ring's span. */
   add(slot: number, at: SimTime): void {
     const { firsts, bits, groups, slots } = this
     const bucket = at & BUCKET_MASK
     if (firsts[bucket] !== -1) {
-      this.addAmong(slot, bucket)
+      this.insertSorted(slot, bucket)
       return
     }
     firsts[bucket] = slot
@@ -53,7 +53,10 @@ export class NearRing {
     groups[bucket >> 10] = (groups[bucket >> 10] ?? 0) | (1 << ((bucket >> 5) & 31))
   }
 
-  /** The first bucket from a given one on, around the ring, that is not empty; -1 when all are. */
+  /**
+   * Returns the first non-empty bucket at or after `from`, wrapping around; -1 if the ring is
+   * empty.
+   */
   firstFrom(from: number): number {
     const { bits, groups } = this
     const ahead = (bits[from >> 5] ?? 0) & (-1 << (from & 31))
@@ -66,14 +69,14 @@ export class NearRing {
         const found = bits[word] ?? 0
         return (word << 5) | (31 - Math.clz32(found & -found))
       }
-      // The ring closes: the last turn looks at what lies before `from` in its own group.
+      // The last iteration wraps around to the buckets before `from` in its own group.
       group = (group + 1) & GROUP_MASK
       words = groups[group] ?? 0
     }
     return -1
   }
 
-  /** Time of the first slot from `from` on; NEVER when the ring is empty. */
+  /** Returns the time of the first event at or after `from`; NEVER if the ring is empty. */
   nextAt(from: SimTime): SimTime {
     const bucket = this.firstFrom(from & BUCKET_MASK)
     if (bucket < 0) return NEVER
@@ -81,14 +84,13 @@ export class NearRing {
     return this.slots.times[found < 0 ? -2 - found : found] ?? NEVER
   }
 
-  /** Takes a slot out. */
   remove(slot: number): void {
     const { firsts } = this
     const { nexts, previous, times } = this.slots
     const bucket = (times[slot] ?? 0) & BUCKET_MASK
     const before = previous[slot] ?? 0
     if (before === slot) {
-      this.empty(bucket)
+      this.clearBucket(bucket)
       return
     }
     const next = nexts[slot] ?? -1
@@ -99,20 +101,20 @@ export class NearRing {
     previous[next >= 0 ? next : first] = before
   }
 
-  /** Empties a bucket. Its slots stay linked to each other. */
-  empty(bucket: number): void {
+  /** Empties a bucket. Its slots remain linked to each other. */
+  clearBucket(bucket: number): void {
     const { firsts, bits, groups } = this
     firsts[bucket] = -1
     const word = bucket >> 5
     const left = (bits[word] ?? 0) & ~(1 << (bucket & 31))
     bits[word] = left
-    // 1 when no bit is left, without a branch: it could not be foreseen.
+    // 1 if the word is now zero. Branch-free, because the branch would be unpredictable.
     const isZero = ~(left | -left) >>> 31
     groups[word >> 5] = (groups[word >> 5] ?? 0) & ~(isZero << (word & 31))
   }
 
-  /** Puts a slot in its place in a bucket that is not empty: at the end first, then from the front. */
-  addAmong(slot: number, bucket: number): void {
+  /** Inserts a slot into a non-empty bucket. Tries the tail first, then scans from the head. */
+  insertSorted(slot: number, bucket: number): void {
     const { firsts, slots } = this
     const { homes, nexts, previous } = slots
     const found = firsts[bucket] ?? 0
@@ -141,8 +143,8 @@ export class NearRing {
     if (searched === MAX_SEARCHED) firsts[bucket] = -2 - first
   }
 
-  /** A copy over a copy of the slots. */
-  clone(slots: EventSlots): NearRing {
-    return new NearRing(slots, this)
+  /** @param slots A clone of this ring's slot table. */
+  clone(slots: EventSlots): BucketRing {
+    return new BucketRing(slots, this)
   }
 }

@@ -3,61 +3,65 @@ import type { Micros, SimTime } from '../../base/time.ts'
 
 const MILLION = 1_000_000
 
-/** Both clocks of a machine. Plain data: a changed clock is a new value. */
+/** A machine's wall clock and monotonic clock, relative to true (virtual) time. Immutable. */
 export interface MachineClock {
-  /** How much faster than true time the wall clock runs, in parts per million; -100000..100000. */
+  /** Rate of the wall clock relative to true time, in parts per million; -100000 to 100000. */
   readonly driftPpm: number
-  /** True time from which this drift holds. */
+  /** The true time at which this drift took effect. */
   readonly sinceUs: SimTime
-  /** What the monotonic clock showed then. */
+  /** The monotonic clock at `sinceUs`. */
   readonly monotonicUs: Micros
-  /** How long after the start of the run the wall clock was then. */
+  /** The wall clock at `sinceUs`, relative to the start of the run. */
   readonly wallUs: Micros
 }
 
-/** A clock that shows true time, from the start of the run on. */
+/** A clock without skew or drift. */
 export const TRUE_CLOCK: MachineClock = { driftPpm: 0, sinceUs: 0, monotonicUs: 0, wallUs: 0 }
 
 /**
- * How much faster the monotonic clock runs, and with it all timers: by whole thousandths.
+ * The drift of the monotonic clock, and thus of timers, truncated to multiples of 1000 ppm.
  *
- * Quartz is wrong by some ten parts per million. In dates that adds up; in a timeout it is less than what the
- * network takes now and then. A cluster whose timers keep in step all the same repeats itself, see docs/internals/fast-forward.md.
+ * Quartz drifts by tens of ppm. That accumulates in timestamps, but within a timeout it is less
+ * than network jitter. Ignoring it keeps an idle cluster periodic, which fast-forwarding requires;
+ * see docs/internals/fast-forward.md.
  */
 const timerDrift = ({ driftPpm }: MachineClock): number => driftPpm - (driftPpm % 1000)
 
-/** What the monotonic clock shows at a true time not before the last `skew`. */
+/** Returns the monotonic clock at true time `now`, which must not precede `clock.sinceUs`. */
 export function monotonicAt(clock: MachineClock, now: SimTime): Micros {
-  return clock.monotonicUs + monotonicDelay(clock, sinceSkew(clock, now))
+  return clock.monotonicUs + toMonotonicDelay(clock, sinceSkew(clock, now))
 }
 
 function sinceSkew({ sinceUs }: MachineClock, now: SimTime): Micros {
-  assert(now >= sinceUs, 'a clock is read forwards')
+  assert(now >= sinceUs, 'a clock must not be read before its last adjustment')
   return now - sinceUs
 }
 
 /**
- * What the wall clock shows, in microseconds since 1970.
+ * Returns the wall clock in microseconds since the Unix epoch.
  *
- * @param startUs True wall-clock time of the start of the run.
+ * @param startUs The true wall-clock time at the start of the run.
  */
 export function wallClockAt(clock: MachineClock, now: SimTime, startUs: Micros): Micros {
-  return startUs + clock.wallUs + advance(sinceSkew(clock, now), clock.driftPpm)
+  return startUs + clock.wallUs + applyDrift(sinceSkew(clock, now), clock.driftPpm)
 }
 
 /**
- * The clock after someone sets it: the wall clock jumps by `byUs`, and from `now` on both clocks
- * run with the given drift, the monotonic one in whole thousandths. It never jumps.
+ * Steps the wall clock by `byUs` and sets the drift of both clocks from `now` on. The monotonic
+ * clock never jumps.
  *
- * @param driftPpm The new drift, not a change of it; -100000..100000.
+ * @param driftPpm The new absolute drift; -100000 to 100000.
  */
-export function skew(
+export function adjustClock(
   clock: MachineClock,
   now: SimTime,
   byUs: Micros,
   driftPpm: number,
 ): MachineClock {
-  assert(Number.isInteger(driftPpm) && Math.abs(driftPpm) <= 100_000, 'a drift is at most 10 %')
+  assert(
+    Number.isInteger(driftPpm) && Math.abs(driftPpm) <= 100_000,
+    'clock drift must be an integer within 100000 ppm',
+  )
   return {
     driftPpm,
     sinceUs: now,
@@ -67,29 +71,28 @@ export function skew(
 }
 
 /**
- * How long a delay on the machine's monotonic clock lasts in true time, rounded up: afterwards that
- * clock has certainly advanced by the delay. Whole microseconds, at least 0; a longer delay never
- * lasts shorter. A negative delay gives 0.
+ * Converts a delay on the monotonic clock to true time. Rounds up, so that a timer never fires
+ * early. A negative delay becomes 0.
  */
-export function trueDelay(clock: MachineClock, delay: Micros): Micros {
+export function toTrueDelay(clock: MachineClock, delay: Micros): Micros {
   const drift = timerDrift(clock)
   if (delay <= 0) return 0
   if (drift === 0) return delay
-  // Split before multiplying: delay * 10^6 would leave the exact integers after 2.5 hours.
+  // Divide first: delay * 10^6 exceeds the safe integer range after 2.5 hours.
   const rate = MILLION + drift
   const rest = delay % rate
   return ((delay - rest) / rate) * MILLION + Math.ceil((rest * MILLION) / rate)
 }
 
-/** How far the monotonic clock advances in a span of true time, rounded down. */
-export function monotonicDelay(clock: MachineClock, span: Micros): Micros {
-  return advance(span, timerDrift(clock))
+/** Converts a duration in true time to the monotonic clock, rounding down. */
+export function toMonotonicDelay(clock: MachineClock, duration: Micros): Micros {
+  return applyDrift(duration, timerDrift(clock))
 }
 
-/** How far a clock with a drift advances in a span of true time, rounded down. */
-function advance(span: Micros, driftPpm: number): Micros {
-  if (driftPpm === 0) return span
-  const rest = span % MILLION
-  const whole = (span - rest) / MILLION
-  return span + whole * driftPpm + Math.floor((rest * driftPpm) / MILLION)
+/** Scales a duration by a drift, rounding down. */
+function applyDrift(duration: Micros, driftPpm: number): Micros {
+  if (driftPpm === 0) return duration
+  const rest = duration % MILLION
+  const whole = (duration - rest) / MILLION
+  return duration + whole * driftPpm + Math.floor((rest * driftPpm) / MILLION)
 }

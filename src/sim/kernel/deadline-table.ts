@@ -1,23 +1,23 @@
 import { mix32 } from '../../base/hash.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Scheduled } from './event-priority.ts'
+import type { ScheduledEvent } from './event-priority.ts'
 
-/** Words per place, as a shift, and which word is what. */
+/** Each entry has `1 << STRIDE` words, at the offsets below. */
 const STRIDE = 2
-/** -1 where nobody lives. */
+/** The rank is -1 in an empty entry. */
 const RANK = 0
 const SERIAL = 1
 const CAUSE = 2
 const HANDLE = 3
 
 /**
- * Armed deadlines by rank and serial: a hash table with linear probing, at most half full.
- *
- * A place is good until the next `insert` or `remove`. No order of places shows outside.
+ * A hash table of deadlines keyed by rank and serial, with linear probing and a load factor of at
+ * most 1/2. An index is valid until the next `insert` or `remove`. Callers must not depend on entry
+ * order.
  */
 export class DeadlineTable {
   private words: Int32Array
-  /** Per place: the deadline, then when its queue entry wakes. */
+  /** Two values per entry: the deadline, and the time of its queue entry. */
   private times: Float64Array
   private mask: number
   private count = 0
@@ -33,39 +33,39 @@ export class DeadlineTable {
     return this.count
   }
 
-  /** The place of a deadline; -1 when it is not armed. */
+  /** Returns the index of a deadline; -1 if it is not in the table. */
   find(rank: number, serial: number): number {
     const { words, mask } = this
-    let place = home(rank, serial) & mask
+    let index = hashKey(rank, serial) & mask
     for (;;) {
-      const base = place << STRIDE
+      const base = index << STRIDE
       const found = words[base + RANK] ?? -1
-      if (found === rank && words[base + SERIAL] === serial) return place
+      if (found === rank && words[base + SERIAL] === serial) return index
       if (found < 0) return -1
-      place = (place + 1) & mask
+      index = (index + 1) & mask
     }
   }
 
-  /** A place for a deadline that has none. */
+  /** Adds a key that is not yet in the table, and returns its index. */
   insert(rank: number, serial: number): number {
     if (this.count * 2 > this.mask) this.grow()
     this.count += 1
     return this.occupy(rank, serial)
   }
 
-  /** Empties a place, and closes the gap in the chain of places behind it. */
-  remove(place: number): void {
+  /** Removes an entry using backward-shift deletion. */
+  remove(index: number): void {
     const { words, mask } = this
     this.count -= 1
-    let gap = place
-    let next = (place + 1) & mask
+    let gap = index
+    let next = (index + 1) & mask
     for (;;) {
       const base = next << STRIDE
       const rank = words[base + RANK] ?? -1
       if (rank < 0) break
-      const wanted = home(rank, words[base + SERIAL] ?? 0) & mask
-      // It may move into the gap unless it would then stand before where its search begins.
-      if (((next - wanted) & mask) >= ((next - gap) & mask)) {
+      const homeIndex = hashKey(rank, words[base + SERIAL] ?? 0) & mask
+      // An entry can fill the gap unless that would put it before its home index.
+      if (((next - homeIndex) & mask) >= ((next - gap) & mask)) {
         this.move(next, gap)
         gap = next
       }
@@ -74,7 +74,7 @@ export class DeadlineTable {
     words[(gap << STRIDE) + RANK] = -1
   }
 
-  /** Serials of all deadlines of a rank, in no order. */
+  /** Returns the serials of all deadlines with this rank, in unspecified order. */
   serialsOf(rank: number): number[] {
     const { words } = this
     const serials: number[] = []
@@ -84,45 +84,45 @@ export class DeadlineTable {
     return serials
   }
 
-  /** Every deadline before a time, in no order. */
-  before(time: SimTime): readonly Scheduled[] {
+  /** Returns all deadlines before `time`, in unspecified order. */
+  before(time: SimTime): readonly ScheduledEvent[] {
     const { words } = this
-    const found: Scheduled[] = []
-    for (let place = 0; place <= this.mask; place += 1) {
-      const base = place << STRIDE
+    const found: ScheduledEvent[] = []
+    for (let index = 0; index <= this.mask; index += 1) {
+      const base = index << STRIDE
       const [rank = -1, serial = 0] = [words[base + RANK], words[base + SERIAL]]
-      const at = this.deadline(place)
-      if (rank >= 0 && at < time) found.push({ at, rank, serial, cause: this.cause(place) })
+      const at = this.deadline(index)
+      if (rank >= 0 && at < time) found.push({ at, rank, serial, cause: this.cause(index) })
     }
     return found
   }
 
-  deadline(place: number): SimTime {
-    return this.times[place * 2] ?? 0
+  deadline(index: number): SimTime {
+    return this.times[index * 2] ?? 0
   }
 
-  cause(place: number): number {
-    return this.words[(place << STRIDE) + CAUSE] ?? 0
+  cause(index: number): number {
+    return this.words[(index << STRIDE) + CAUSE] ?? 0
   }
 
-  setDeadline(place: number, at: SimTime, cause: number): void {
-    this.times[place * 2] = at
-    this.words[(place << STRIDE) + CAUSE] = cause
+  setDeadline(index: number, at: SimTime, cause: number): void {
+    this.times[index * 2] = at
+    this.words[(index << STRIDE) + CAUSE] = cause
   }
 
-  /** When the queue entry of a deadline comes out. */
-  wakesAt(place: number): SimTime {
-    return this.times[place * 2 + 1] ?? 0
+  /** Returns the time of the deadline's queue entry, which may be earlier than the deadline. */
+  wakesAt(index: number): SimTime {
+    return this.times[index * 2 + 1] ?? 0
   }
 
-  /** Handle of the queue entry. */
-  handle(place: number): number {
-    return this.words[(place << STRIDE) + HANDLE] ?? 0
+  /** Returns the handle of the deadline's queue entry. */
+  handle(index: number): number {
+    return this.words[(index << STRIDE) + HANDLE] ?? 0
   }
 
-  setEntry(place: number, wakesAt: SimTime, handle: number): void {
-    this.times[place * 2 + 1] = wakesAt
-    this.words[(place << STRIDE) + HANDLE] = handle
+  setEntry(index: number, wakesAt: SimTime, handle: number): void {
+    this.times[index * 2 + 1] = wakesAt
+    this.words[(index << STRIDE) + HANDLE] = handle
   }
 
   clone(): DeadlineTable {
@@ -136,11 +136,11 @@ export class DeadlineTable {
 
   private occupy(rank: number, serial: number): number {
     const { words, mask } = this
-    let place = home(rank, serial) & mask
-    while ((words[(place << STRIDE) + RANK] ?? -1) >= 0) place = (place + 1) & mask
-    words[(place << STRIDE) + RANK] = rank
-    words[(place << STRIDE) + SERIAL] = serial
-    return place
+    let index = hashKey(rank, serial) & mask
+    while ((words[(index << STRIDE) + RANK] ?? -1) >= 0) index = (index + 1) & mask
+    words[(index << STRIDE) + RANK] = rank
+    words[(index << STRIDE) + SERIAL] = serial
+    return index
   }
 
   private move(from: number, to: number): void {
@@ -158,13 +158,13 @@ export class DeadlineTable {
       const base = from << STRIDE
       const rank = words[base + RANK] ?? -1
       if (rank < 0) continue
-      const place = this.occupy(rank, words[base + SERIAL] ?? 0)
-      this.setDeadline(place, times[from * 2] ?? 0, words[base + CAUSE] ?? 0)
-      this.setEntry(place, times[from * 2 + 1] ?? 0, words[base + HANDLE] ?? 0)
+      const index = this.occupy(rank, words[base + SERIAL] ?? 0)
+      this.setDeadline(index, times[from * 2] ?? 0, words[base + CAUSE] ?? 0)
+      this.setEntry(index, times[from * 2 + 1] ?? 0, words[base + HANDLE] ?? 0)
     }
   }
 }
 
-function home(rank: number, serial: number): number {
+function hashKey(rank: number, serial: number): number {
   return mix32(Math.imul(rank, 0x9e3779b1) ^ serial)
 }

@@ -1,11 +1,11 @@
 import type { EventSlots } from './event-slots.ts'
 
-/** The home of a slot that is in the heap, not in a list. */
+/** The value of `EventSlots.homes` for a slot in the heap. */
 export const IN_HEAP = -1
 
 /**
- * The slots that are due at one time, by rank and serial: a binary heap, so that a hundred thousand
- * ties, and events pushed or cancelled among them, cost a logarithm each.
+ * A binary min-heap of simultaneous events, ordered by rank and serial. Keeps each operation O(log
+ * n) when very many events are due at once.
  */
 export class DueHeap {
   private readonly slots: EventSlots
@@ -29,10 +29,10 @@ export class DueHeap {
     }
     this.count += 1
     this.slots.homes[slot] = IN_HEAP
-    this.rise(slot, this.count - 1)
+    this.siftUp(slot, this.count - 1)
   }
 
-  /** Adds all slots of a list that ends in -1. */
+  /** Adds every slot of the linked list that starts at `first`. */
   addAll(first: number): void {
     let slot = first
     while (slot >= 0) {
@@ -42,15 +42,14 @@ export class DueHeap {
     }
   }
 
-  /** Removes the first slot and gives it; only when there is one. */
-  take(): number {
+  /** Removes and returns the first slot. The heap must not be empty. */
+  pop(): number {
     const first = this.heap[0] ?? -1
     this.count -= 1
-    if (this.count > 0) this.sink(this.heap[this.count] ?? 0, 0)
+    if (this.count > 0) this.siftDown(this.heap[this.count] ?? 0, 0)
     return first
   }
 
-  /** Removes a slot that is in the heap. */
   remove(slot: number): void {
     const position = this.slots.nexts[slot] ?? 0
     this.count -= 1
@@ -58,21 +57,20 @@ export class DueHeap {
     if (last === slot) return
     const parent = this.heap[(position - 1) >> 1]
     if (position > 0 && parent !== undefined && this.slots.isBefore(last, parent)) {
-      this.rise(last, position)
+      this.siftUp(last, position)
     } else {
-      this.sink(last, position)
+      this.siftDown(last, position)
     }
   }
 
-  /** A copy over a copy of the slots. */
+  /** @param slots A clone of this heap's slot table. */
   clone(slots: EventSlots): DueHeap {
     const copy = new DueHeap(slots, this.heap.slice())
     copy.count = this.count
     return copy
   }
 
-  /** Puts a slot at a free position or above it. */
-  private rise(slot: number, from: number): void {
+  private siftUp(slot: number, from: number): void {
     const { heap, slots } = this
     let position = from
     while (position > 0) {
@@ -85,8 +83,7 @@ export class DueHeap {
     this.put(slot, position)
   }
 
-  /** Puts a slot at a free position or below it. */
-  private sink(slot: number, from: number): void {
+  private siftDown(slot: number, from: number): void {
     const { heap, slots, count } = this
     let position = from
     for (;;) {
@@ -107,7 +104,9 @@ export class DueHeap {
     this.put(slot, position)
   }
 
-  /** A slot knows its position, in the word that links it while it is in a list. */
+  /**
+   * A slot's heap position is stored in `nexts`, which is otherwise unused while it is in the heap.
+   */
   private put(slot: number, position: number): void {
     this.heap[position] = slot
     this.slots.nexts[slot] = position

@@ -1,60 +1,68 @@
+// The discrete-event kernel: virtual time, event ordering and randomness. It knows nothing about
+// etcd.
+//
+// `EventQueue` orders events by time, rank (event-priority.ts) and serial. It is built from
+// event-slots.ts, sorted-slots.ts, bucket-ring.ts, timing-wheel.ts and due-heap.ts. `Deadlines`
+// adds resettable timers, and `runLoop` steps a world until a stop condition. `Prng` provides named
+// random streams, clock.ts models skew and drift, and `Fingerprint` hashes a run to check
+// determinism. All state can be cloned, so that a simulation can be forked.
+
 import { assert } from '../../base/assert.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
-import { IN_RING, NEAR_SPAN, NearRing } from './bucket-ring.ts'
+import { BucketRing, IN_RING, RING_SPAN_US } from './bucket-ring.ts'
 import { DueHeap, IN_HEAP } from './due-heap.ts'
-import type { Scheduled } from './event-priority.ts'
+import type { ScheduledEvent } from './event-priority.ts'
 import { EventSlots } from './event-slots.ts'
 import { MAX_SORTED, SortedSlots } from './sorted-slots.ts'
-import { FarWheel } from './timing-wheel.ts'
+import { TimingWheel } from './timing-wheel.ts'
 
 /**
- * Below this many all move back to the sorted list. Well below `MAX_SORTED`, so that no load moves
- * them to and fro.
+ * Below this size the queue switches back to the sorted list. The gap to `MAX_SORTED` provides
+ * hysteresis.
  */
-const BACK_TO_SORTED = 56
+const MIN_WHEEL_SIZE = 56
 const MAX_NUMBER = 2 ** 31 - 1
 const MAX_TIME = Number.MAX_SAFE_INTEGER
-const BAD_TIME = 'an event is due now or later, at a whole microsecond'
-const BAD_NUMBER = 'ranks and serials are whole numbers of 31 bits'
+const BAD_TIME = 'an event time must be an integer and not in the past'
+const BAD_NUMBER = 'rank and serial must be 31-bit unsigned integers'
 const MAX_GENERATION = 2 ** 11 - 1
 const SLOT_BITS = 20
 const MAX_SLOT = 2 ** SLOT_BITS - 1
-/** The bits of a time that number its bucket in the ring. */
-const BUCKET_MASK = NEAR_SPAN - 1
+/** Maps a time to its bucket in the ring. */
+const BUCKET_MASK = RING_SPAN_US - 1
 
-/** A pending event as `push` took it, with its handle for `cancel`. */
-export interface PendingEvent<P> extends Scheduled {
+/** A queued event, with its handle for `cancel`. */
+export interface PendingEvent<P> extends ScheduledEvent {
   readonly payload: P
   readonly handle: number
 }
 
 /**
- * Pending events, by time, then rank, then serial; never by when they were pushed.
+ * A priority queue of events ordered by time, rank and serial. Insertion order never matters.
  *
- * While few are pending, a sorted list. Above that, what is due within a few milliseconds - packets,
- * mostly - is filed once, in a ring of buckets of one microsecond; everything later waits in a radix
- * wheel, and comes near when its bucket begins before the next near event. What shares a time is kept
- * in order, or, if it is much, put in order by a heap when it is due.
+ * A small queue is a sorted list. In a large one, events due within a few milliseconds (mostly
+ * packets) go into a ring of one-microsecond buckets. Later events go into a hierarchical timing
+ * wheel and cascade into the ring as their time approaches. Large groups of simultaneous events are
+ * sorted with a heap when they are due.
  *
- * Time only moves forwards: `at` is the time of the last event popped, and nothing can be pushed
- * before it. The paths that every event takes are written out here, on fields of this object: as
- * calls to parts they took twice as long.
+ * Time is monotonic: no event can be pushed before `at`. The hot paths of the ring are inlined
+ * here, because calling into it doubled their cost.
  */
 export class EventQueue<P> {
-  /** Time of the event popped last; 0 before the first. */
+  /** Time of the last popped event; initially 0. */
   at: SimTime = NEVER
   private count = 0
-  /** Slot of the event popped last: it is given back when the next is popped. */
+  /** Slot of the last popped event. It is freed by the next `pop`. */
   private current = 0
-  /** Head of the list of free slots; -1 when there is none. */
+  /** Head of the free list; -1 if it is empty. */
   private free = 1
-  /** `NEAR_SPAN`; 0 while the sorted list is in use. */
+  /** `RING_SPAN_US`, or 0 while the sorted list is in use. */
   private nearSpan = 0
-  /** Nothing in the far wheel is due before this. */
+  /** A lower bound on the times in the timing wheel. */
   private farFrom: SimTime = NEVER
-  /** How many are in the heap; while there are any, it has all that is due at `at`. */
+  /** Size of the heap. While it is non-empty, it holds every event due at `at`. */
   private dueCount = 0
-  /** The arrays of `slots` and `near`, and what was queued in each slot. */
+  /** Aliases of the arrays in `slots` and `near`, for the inlined hot paths. */
   private times: Float64Array
   private ranks: Int32Array
   private serials: Int32Array
@@ -69,18 +77,18 @@ export class EventQueue<P> {
   private payloads: (P | undefined)[] = []
   private readonly slots: EventSlots
   private readonly sorted: SortedSlots
-  private readonly near: NearRing
-  private readonly far: FarWheel
+  private readonly near: BucketRing
+  private readonly far: TimingWheel
   private readonly due: DueHeap
 
-  /** @param from Copied when given; see `clone`. */
+  /** @param from A queue to copy; see `clone`. */
   constructor(from?: EventQueue<P>) {
-    // The field began as a fraction-capable number; assigning a small one now keeps it so.
+    // `at` is initialized with NEVER so that V8 represents the field as a double from the start.
     this.at = 0
     this.slots = from?.slots.clone() ?? new EventSlots()
     this.sorted = from?.sorted.clone(this.slots) ?? new SortedSlots(this.slots)
-    this.near = from?.near.clone(this.slots) ?? new NearRing(this.slots)
-    this.far = from?.far.clone(this.slots) ?? new FarWheel(this.slots)
+    this.near = from?.near.clone(this.slots) ?? new BucketRing(this.slots)
+    this.far = from?.far.clone(this.slots) ?? new TimingWheel(this.slots)
     this.due = from?.due.clone(this.slots) ?? new DueHeap(this.slots, new Int32Array(16))
     this.times = this.slots.times
     this.ranks = this.slots.ranks
@@ -97,40 +105,39 @@ export class EventQueue<P> {
     if (from !== undefined) this.copyFrom(from)
   }
 
-  /** How many events are pending. */
   get size(): number {
     return this.count
   }
 
-  /** Rank of the event popped last; see `rankOf`. 0 before the first. */
+  /** Rank of the last popped event; initially 0. */
   get rank(): number {
     return this.ranks[this.current] ?? 0
   }
 
-  /** Serial of the event popped last; 0 before the first. */
+  /** Serial of the last popped event; initially 0. */
   get serial(): number {
     return this.serials[this.current] ?? 0
   }
 
-  /** The chronicle event that was last when the popped event was pushed. 0 before the first. */
+  /** Sequence number of the trace event that caused the last popped event; initially 0. */
   get cause(): number {
     return this.causes[this.current] ?? 0
   }
 
-  /** Payload of the event popped last, kept until the next `pop`; undefined before the first. */
+  /** Payload of the last popped event; initially undefined. */
   get payload(): P {
-    // A slot in use holds what `push` put there, and P itself may include undefined.
+    // A slot in use holds the payload passed to `push`, and P itself may include undefined.
     return this.payloads[this.current] as P
   }
 
   /**
-   * Queues an event.
+   * Schedules an event. No two pending events may have the same time, rank and serial.
    *
-   * @param at Whole microseconds, not before `queue.at`; finite.
-   * @param rank 0..2^31-1: what orders events of one time first; see `rankOf`.
-   * @param serial 0..2^31-1: what orders them next. No two pending events share all three numbers.
-   * @param cause Number of a chronicle event; 0 for none.
-   * @returns A handle for `cancel`, good until the event is popped or cancelled.
+   * @param at Integer microseconds; finite and not before `queue.at`.
+   * @param rank Orders simultaneous events; 0 to 2^31-1. See `eventRank`.
+   * @param serial Orders simultaneous events of equal rank; 0 to 2^31-1.
+   * @param cause Sequence number of the causing trace event; 0 for none.
+   * @returns A handle for `cancel`, valid until the event is popped or cancelled.
    */
   push(at: SimTime, rank: number, serial: number, payload: P, cause: number): number {
     const distance = at - this.at
@@ -156,24 +163,27 @@ export class EventQueue<P> {
       bits[bucket >> 5] = (bits[bucket >> 5] ?? 0) | (1 << (bucket & 31))
       groups[bucket >> 10] = (groups[bucket >> 10] ?? 0) | (1 << ((bucket >> 5) & 31))
     } else {
-      this.near.addAmong(slot, bucket)
+      this.near.insertSorted(slot, bucket)
     }
     return slot | ((this.generations[slot] ?? 0) << SLOT_BITS)
   }
 
-  /** Takes a pending event out. Using the handle of a popped or cancelled one is a broken promise. */
+  /** Removes a pending event. Fails an assertion if it was already popped or cancelled. */
   cancel(handle: number): void {
     const slot = handle & MAX_SLOT
     const generation = this.generations[slot]
     const isPending = generation === handle >> SLOT_BITS && slot !== this.current
-    assert(isPending, 'a handle names a pending event')
+    assert(isPending, 'the handle must refer to a pending event')
     this.count -= 1
     if (this.nearSpan === 0) this.sorted.remove(slot)
     else this.remove(slot)
     this.release(slot)
   }
 
-  /** Takes out the next event and shows it in the fields; false, and nothing changes, when empty. */
+  /**
+   * Removes the next event and exposes it through `at`, `rank`, `serial`, `cause` and `payload`.
+   * Returns false if the queue is empty.
+   */
   pop(): boolean {
     if (this.count === 0) return false
     this.count -= 1
@@ -181,42 +191,41 @@ export class EventQueue<P> {
     const slot = this.nearSpan === 0 ? this.sorted.take() : this.take()
     this.current = slot
     this.at = this.times[slot] ?? 0
-    if (this.count < BACK_TO_SORTED && this.nearSpan > 0) this.moveToSorted()
+    if (this.count < MIN_WHEEL_SIZE && this.nearSpan > 0) this.moveToSorted()
     return true
   }
 
   /**
-   * Sets the time of an empty queue back: what was popped last was not an event after all.
-   *
-   * @param at Not after `queue.at`.
+   * Moves the time of an empty queue back to `at`, after the last entry turned out to be a stale
+   * deadline.
    */
   rewind(at: SimTime): void {
     assert(
       this.count === 0 && this.nearSpan === 0 && at <= this.at,
-      'only an empty queue goes back',
+      'only an empty queue can be rewound',
     )
     this.at = at
   }
 
-  /** Time of the next event; NEVER when there is none. Moves nothing. */
+  /** Returns the time of the next event without removing it; NEVER if the queue is empty. */
   nextAt(): SimTime {
     if (this.nearSpan === 0) return this.sorted.nextAt()
     if (this.dueCount > 0) return this.at
     return this.far.nextAt(this.near.nextAt(this.at))
   }
 
-  /** Pending events whose ranks pass, in no order. */
-  pending(passes: (rank: number) => boolean): readonly PendingEvent<P>[] {
+  /** Returns the pending events whose rank matches, in unspecified order. */
+  pending(predicate: (rank: number) => boolean): readonly PendingEvent<P>[] {
     const found: PendingEvent<P>[] = []
-    for (const slot of this.slots.taken(this.free)) {
-      if (slot === this.current || !passes(this.ranks[slot] ?? 0)) continue
+    for (const slot of this.slots.usedSlots(this.free)) {
+      if (slot === this.current || !predicate(this.ranks[slot] ?? 0)) continue
       const handle = slot | ((this.generations[slot] ?? 0) << SLOT_BITS)
       found.push({ ...this.slots.read(slot), payload: this.payloads[slot] as P, handle })
     }
     return found
   }
 
-  /** A queue that goes on by itself, with the same handles; payloads are shared. */
+  /** Returns an independent copy in which the same handles are valid. Payloads are shared. */
   clone(): EventQueue<P> {
     return new EventQueue(this)
   }
@@ -232,7 +241,7 @@ export class EventQueue<P> {
     this.payloads = from.payloads.slice()
   }
 
-  /** What a whole distance of 32 bits shows at once. */
+  /** The slow path of time validation, for delays that are not 32-bit unsigned integers. */
   private assertTime(at: SimTime): void {
     assert(at >= this.at && at <= MAX_TIME && Math.floor(at) === at, BAD_TIME)
   }
@@ -258,14 +267,14 @@ export class EventQueue<P> {
     this.payloads[slot] = undefined
   }
 
-  /** Files a slot where it belongs. */
+  /** Inserts a slot into the sorted list, heap, ring or wheel, as appropriate. */
   private add(slot: number, at: SimTime): void {
     if (this.nearSpan === 0) {
       this.addSorted(slot, at)
     } else if (at === this.at && this.dueCount > 0) {
       this.due.add(slot)
       this.dueCount += 1
-    } else if (at - this.at < NEAR_SPAN) {
+    } else if (at - this.at < RING_SPAN_US) {
       this.near.add(slot, at)
     } else {
       this.far.add(slot)
@@ -285,7 +294,9 @@ export class EventQueue<P> {
     }
   }
 
-  /** Takes the first slot out of ring, wheel and heap. */
+  /**
+   * Removes the next slot. This is the fast path, for the head of an ordered bucket in the ring.
+   */
   private take(): number {
     const from = this.at & BUCKET_MASK
     const ahead = (this.bits[from >> 5] ?? 0) & (-1 << (from & 31))
@@ -293,11 +304,11 @@ export class EventQueue<P> {
     const bucket = ahead !== 0 ? soon : this.near.firstFrom(from)
     const slot = bucket < 0 ? -1 : (this.firsts[bucket] ?? -1)
     if (slot < 0 || this.dueCount > 0 || (this.times[slot] ?? 0) >= this.farFrom) {
-      return this.takeElsewhere()
+      return this.takeSlow()
     }
     const next = this.nexts[slot] ?? -1
     if (next < 0) {
-      this.near.empty(bucket)
+      this.near.clearBucket(bucket)
     } else {
       this.firsts[bucket] = next
       this.previous[next] = this.previous[slot] ?? 0
@@ -305,53 +316,54 @@ export class EventQueue<P> {
     return slot
   }
 
-  /** The same, by all the rules. */
-  private takeElsewhere(): number {
+  /** The general case of `take`, which also handles the wheel and unordered buckets. */
+  private takeSlow(): number {
     while (this.dueCount === 0) {
       const bucket = this.near.firstFrom(this.at & BUCKET_MASK)
       const found = bucket < 0 ? -1 : (this.firsts[bucket] ?? -1)
       const first = found < -1 ? -2 - found : found
       const at = first < 0 ? NEVER : (this.times[first] ?? 0)
       if (at >= this.farFrom) {
-        const alone = this.bringNear(at)
-        if (alone >= 0) return alone
+        const onlySlot = this.cascade(at)
+        if (onlySlot >= 0) return onlySlot
         continue
       }
       if (found >= 0) {
         this.near.remove(found)
         return found
       }
-      this.near.empty(bucket)
+      this.near.clearBucket(bucket)
       this.due.addAll(first)
       this.dueCount = this.due.size
     }
     this.dueCount -= 1
-    return this.due.take()
+    return this.due.pop()
   }
 
   /**
-   * Opens the earliest far bucket, if it begins by the time of the first near event.
+   * Cascades the earliest bucket of the wheel, unless it starts after `nearAt`, the time of the
+   * ring's first event.
    *
-   * @returns A slot, taken out, when it was alone there and is due before everything else; else -1.
+   * @returns The removed slot if the bucket held only one and it is the next event; otherwise -1.
    */
-  private bringNear(nearAt: SimTime): number {
+  private cascade(nearAt: SimTime): number {
     const { far } = this
     const bucket = far.earliest()
-    const begin = far.beginOf(bucket)
+    const begin = far.bucketStart(bucket)
     this.farFrom = begin
     if (begin > nearAt || bucket < 0) return -1
-    const alone = far.loneSlotOf(bucket)
-    const at = alone < 0 ? NEVER : (this.times[alone] ?? 0)
+    const onlySlot = far.onlySlot(bucket)
+    const at = onlySlot < 0 ? NEVER : (this.times[onlySlot] ?? 0)
     if (at < nearAt) {
-      far.remove(alone)
+      far.remove(onlySlot)
       far.setClock(at)
     } else {
-      // With nothing nearer, the ring may as well start here; `at` does not pass an event.
+      // The ring is empty, so it can advance to the start of the bucket without skipping an event.
       if (nearAt === NEVER) this.at = begin
-      far.open(bucket, this.near, this.at)
+      far.cascade(bucket, this.near, this.at)
     }
-    this.farFrom = far.beginOf(far.earliest())
-    return at < nearAt ? alone : -1
+    this.farFrom = far.bucketStart(far.earliest())
+    return at < nearAt ? onlySlot : -1
   }
 
   private addSorted(slot: number, at: SimTime): void {
@@ -364,7 +376,7 @@ export class EventQueue<P> {
   }
 
   private moveToWheel(): void {
-    this.nearSpan = NEAR_SPAN
+    this.nearSpan = RING_SPAN_US
     this.far.setClock(this.at)
     this.farFrom = NEVER
     while (this.sorted.size > 0) {
@@ -377,7 +389,7 @@ export class EventQueue<P> {
     const { at } = this
     for (let left = this.count; left > 0; left -= 1) {
       const slot = this.take()
-      // The clock of ring and wheel runs ahead here; they are empty at the end.
+      // Draining the ring and wheel advances `at`; it is restored below.
       this.at = this.times[slot] ?? 0
       this.sorted.add(slot, this.at)
     }

@@ -1,59 +1,60 @@
 import { assert } from '../../base/assert.ts'
-import type { Scheduled } from './event-priority.ts'
-import { doubled } from './grow-array.ts'
+import type { ScheduledEvent } from './event-priority.ts'
+import { growArray } from './grow-array.ts'
 
-const FIRST_SLOTS = 64
+const INITIAL_SLOTS = 64
 const MAX_SLOTS = 2 ** 20
 
 /**
- * The numbers of pending events, by slot. Slots stay where they are, whatever orders them.
+ * Storage for pending events as a struct of arrays, indexed by slot. An event keeps its slot while
+ * it moves between lists.
  *
- * One array per number: a table with several words per slot needs constants for their places, and
- * what a module imports is read from memory at every use. Arrays are replaced when they grow.
+ * An interleaved table would need offset constants, and V8 loads imported constants from memory on
+ * every use. `grow` replaces the arrays.
  */
 export class EventSlots {
-  times = new Float64Array(FIRST_SLOTS)
-  ranks = new Int32Array(FIRST_SLOTS)
-  serials = new Int32Array(FIRST_SLOTS)
-  causes = new Int32Array(FIRST_SLOTS)
-  /** Next slot of the list this one is in; -1 at its end. */
-  nexts = new Int32Array(FIRST_SLOTS)
-  /** Previous slot of that list. */
-  previous = new Int32Array(FIRST_SLOTS)
-  /** Where the slot is filed; see `IN_RING`, `IN_HEAP` and `FarWheel`. */
-  homes = new Int32Array(FIRST_SLOTS)
-  /** How many events the slot has held before, modulo 2^11: handles do not outlive their event. */
-  generations = new Int32Array(FIRST_SLOTS)
+  times = new Float64Array(INITIAL_SLOTS)
+  ranks = new Int32Array(INITIAL_SLOTS)
+  serials = new Int32Array(INITIAL_SLOTS)
+  causes = new Int32Array(INITIAL_SLOTS)
+  /** The next slot in the linked list; -1 at the tail. */
+  nexts = new Int32Array(INITIAL_SLOTS)
+  /** The previous slot in the linked list. */
+  previous = new Int32Array(INITIAL_SLOTS)
+  /** The structure that contains the slot: `IN_RING`, `IN_HEAP` or a bucket of the timing wheel. */
+  homes = new Int32Array(INITIAL_SLOTS)
+  /** How often the slot has been reused, modulo 2^11. Detects stale handles. */
+  generations = new Int32Array(INITIAL_SLOTS)
 
-  /** All slots but the first, 0, are free: a list from slot 1 on, in order, that ends in -1. */
+  /** Slot 0 starts out in use; the others form the free list. */
   constructor() {
     this.linkFrom(1)
   }
 
-  /** How many slots there are, free ones included. */
+  /** The capacity, including free slots. */
   get count(): number {
     return this.times.length
   }
 
-  /** Doubles the table. @returns The first of the new slots: a list, in order, that ends in -1. */
+  /** Doubles the capacity and returns the head of a free list of the new slots. */
   grow(): number {
     const first = this.count
-    assert(first < MAX_SLOTS, 'at most 2^20 events are pending')
+    assert(first < MAX_SLOTS, 'at most 2^20 events can be pending')
     const times = new Float64Array(first * 2)
     times.set(this.times)
     this.times = times
-    this.ranks = doubled(this.ranks)
-    this.serials = doubled(this.serials)
-    this.causes = doubled(this.causes)
-    this.nexts = doubled(this.nexts)
-    this.previous = doubled(this.previous)
-    this.homes = doubled(this.homes)
-    this.generations = doubled(this.generations)
+    this.ranks = growArray(this.ranks)
+    this.serials = growArray(this.serials)
+    this.causes = growArray(this.causes)
+    this.nexts = growArray(this.nexts)
+    this.previous = growArray(this.previous)
+    this.homes = growArray(this.homes)
+    this.generations = growArray(this.generations)
     this.linkFrom(first)
     return first
   }
 
-  /** True when, of two slots at the same time, the first comes out first. */
+  /** Compares two simultaneous events by rank, then serial. */
   isBefore(slot: number, other: number): boolean {
     const { ranks, serials } = this
     const rank = ranks[slot] ?? 0
@@ -61,21 +62,20 @@ export class EventSlots {
     if (rank !== otherRank) return rank < otherRank
     const serial = serials[slot] ?? 0
     const otherSerial = serials[other] ?? 0
-    assert(serial !== otherSerial, 'pending events of one time differ in rank or serial')
+    assert(serial !== otherSerial, 'simultaneous events must differ in rank or serial')
     return serial < otherSerial
   }
 
-  /** All slots that are not in the list of free ones. @param free Its first. */
-  taken(free: number): readonly number[] {
+  /** Returns the slots in use, given the head of the free list. */
+  usedSlots(free: number): readonly number[] {
     const isFree = new Uint8Array(this.count)
     for (let slot = free; slot >= 0; slot = this.nexts[slot] ?? -1) isFree[slot] = 1
-    const taken: number[] = []
-    for (let slot = 0; slot < isFree.length; slot += 1) if (isFree[slot] === 0) taken.push(slot)
-    return taken
+    const used: number[] = []
+    for (let slot = 0; slot < isFree.length; slot += 1) if (isFree[slot] === 0) used.push(slot)
+    return used
   }
 
-  /** What a slot holds. */
-  read(slot: number): Scheduled {
+  read(slot: number): ScheduledEvent {
     const [at = 0, rank = 0] = [this.times[slot], this.ranks[slot]]
     return { at, rank, serial: this.serials[slot] ?? 0, cause: this.causes[slot] ?? 0 }
   }

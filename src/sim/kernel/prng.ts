@@ -1,20 +1,23 @@
 import seedrandom from 'seedrandom'
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
-import { fold32, hashText, mix32 } from '../../base/hash.ts'
-import { doubled } from './grow-array.ts'
+import { hashCombine, hashText, mix32 } from '../../base/hash.ts'
+import { growArray } from './grow-array.ts'
 
 const { imul } = Math
 const TWO_32 = 2 ** 32
 const TWO_53 = 2 ** 53
-/** Up to this many values 32 bits are stretched in whole numbers. */
-const NARROW = 2 ** 16
-/** Up to this many they are stretched as a fraction: the product is still exact. */
-const MIDDLE = 2 ** 20
-const FIRST_STREAMS = 16
+/** Ranges up to this size are scaled from 32 bits with integer arithmetic. */
+const MAX_INTEGER_RANGE = 2 ** 16
+/**
+ * Ranges up to this size are scaled from 32 bits in floating point, where the product is still
+ * exact.
+ */
+const MAX_FLOAT_RANGE = 2 ** 20
+const INITIAL_STREAMS = 16
 
-/** What all copies of one chance share. Append-only. */
-interface Streams {
+/** The append-only stream registry, shared by all clones of a `Prng`. */
+interface StreamRegistry {
   readonly seedLeft: number
   readonly seedRight: number
   readonly numbers: Map<string, number>
@@ -22,51 +25,56 @@ interface Streams {
 }
 
 /**
- * Chance as a function of (seed, stream, counter): the same name gives the same draws whatever else
- * was drawn, and in whatever order streams were first used. State is the counters.
+ * A counter-based PRNG with named streams. Each value is a function of (seed, stream name,
+ * counter), so a stream is unaffected by draws from other streams and by the order in which streams
+ * are created.
  */
 export class Prng {
-  private streams: Streams
-  /** The two keys of each stream. One that a copy has named first has none until it is named here. */
-  private lefts = new Int32Array(FIRST_STREAMS)
-  private rights = new Int32Array(FIRST_STREAMS)
-  private counters = new Int32Array(FIRST_STREAMS)
+  private streams: StreamRegistry
   /**
-   * The bits of the next draw, computed with the draw before: what is drawn usually decides when
-   * something happens, and a processor that waits for it cannot work ahead.
+   * The two keys of each stream. A stream created by a clone has no keys here until `stream` is
+   * called for it.
    */
-  private readies = new Int32Array(FIRST_STREAMS)
-  private pinsLeft = new Int32Array(FIRST_STREAMS)
-  /** Streams with keys. */
-  private known = 0
-  private pins = new Map<number, readonly number[]>()
+  private leftKeys = new Int32Array(INITIAL_STREAMS)
+  private rightKeys = new Int32Array(INITIAL_STREAMS)
+  private counters = new Int32Array(INITIAL_STREAMS)
+  /**
+   * The next output of each stream, precomputed so that the CPU does not stall on a value that
+   * usually determines an event's time.
+   */
+  private nextOutputs = new Int32Array(INITIAL_STREAMS)
+  private stubsLeft = new Int32Array(INITIAL_STREAMS)
+  /** The number of streams whose keys have been derived. */
+  private keyedStreams = 0
+  private stubs = new Map<number, readonly number[]>()
   private drawn = 0
-  /** The counters when `mark` was called. */
-  private marked = new Int32Array(0)
+  /** The counters saved by `saveCounters`. */
+  private savedCounters = new Int32Array(0)
 
   /**
-   * @param seed Any text.
-   * @throws {SimError} PRNG_MISSING_SEED when it is empty: the generator would choose one itself.
+   * @param seed Any non-empty string.
+   * @throws {SimError} PRNG_MISSING_SEED if the seed is empty, because seedrandom would then seed
+   *   itself.
    */
   constructor(seed: string, from?: Prng) {
-    this.streams = from?.streams ?? streamsOf(seed)
+    this.streams = from?.streams ?? createRegistry(seed)
     if (from === undefined) return
-    this.lefts = from.lefts.slice()
-    this.rights = from.rights.slice()
+    this.leftKeys = from.leftKeys.slice()
+    this.rightKeys = from.rightKeys.slice()
     this.counters = from.counters.slice()
-    this.readies = from.readies.slice()
-    this.pinsLeft = from.pinsLeft.slice()
-    this.known = from.known
-    this.pins = new Map(from.pins)
+    this.nextOutputs = from.nextOutputs.slice()
+    this.stubsLeft = from.stubsLeft.slice()
+    this.keyedStreams = from.keyedStreams
+    this.stubs = new Map(from.stubs)
     this.drawn = from.drawn
-    this.marked = from.marked.slice()
+    this.savedCounters = from.savedCounters.slice()
   }
 
   /**
-   * The number under which a stream is drawn from. Keep it: finding it again costs a look-up. It
-   * depends on who asked first, so it decides nothing and enters no digest.
+   * Returns the ID of a named stream, creating the stream if necessary. Cache the ID on hot paths.
+   * IDs depend on creation order, so they must not affect behaviour or hashes.
    *
-   * @param name Purpose and entity, for example "latency m1->m2".
+   * @param name Purpose and entity, such as "latency m1->m2".
    */
   stream(name: string): number {
     const { names, numbers } = this.streams
@@ -75,155 +83,158 @@ export class Prng {
       stream = names.push(name) - 1
       numbers.set(name, stream)
     }
-    while (this.known <= stream) this.learn(this.known)
+    while (this.keyedStreams <= stream) this.deriveKeys(this.keyedStreams)
     return stream
   }
 
-  /** Keeps the place of every stream for `goBack`. */
-  mark(): void {
-    this.marked = this.counters.slice(0, this.known)
+  /** Saves the position of every stream for `restoreCounters`. */
+  saveCounters(): void {
+    this.savedCounters = this.counters.slice(0, this.keyedStreams)
   }
 
-  /** Draws the same once more from here on as since `mark`; pinned values do not come back. */
-  goBack(): void {
-    const { marked, counters, readies, lefts, rights } = this
-    for (let stream = 0; stream < this.known; stream += 1) {
-      const counter = marked[stream] ?? 0
+  /** Rewinds every stream to its saved position. Stubbed values are not restored. */
+  restoreCounters(): void {
+    const { savedCounters, counters, nextOutputs, leftKeys, rightKeys } = this
+    for (let stream = 0; stream < this.keyedStreams; stream += 1) {
+      const counter = savedCounters[stream] ?? 0
       counters[stream] = counter
-      readies[stream] = bitsOf(lefts[stream] ?? 0, rights[stream] ?? 0, counter)
+      nextOutputs[stream] = generate(leftKeys[stream] ?? 0, rightKeys[stream] ?? 0, counter)
     }
   }
 
-  /** 32 random bits, 0..2^32-1. Pins do not apply: they are values of a range. */
+  /** Returns a random unsigned 32-bit integer. Ignores stubbed values. */
   next32(stream: number): number {
-    const ready = this.readies[stream] ?? 0
+    const output = this.nextOutputs[stream] ?? 0
     const counter = ((this.counters[stream] ?? 0) + 1) | 0
     this.counters[stream] = counter
-    this.readies[stream] = bitsOf(this.lefts[stream] ?? 0, this.rights[stream] ?? 0, counter)
+    this.nextOutputs[stream] = generate(
+      this.leftKeys[stream] ?? 0,
+      this.rightKeys[stream] ?? 0,
+      counter,
+    )
     this.drawn += 1
-    return ready >>> 0
+    return output >>> 0
   }
 
   /**
-   * A whole number from `low` to `high`, both included; one step of the stream, or its next pinned
-   * value.
+   * Returns the stream's next stubbed value, or else a random integer from `low` to `high`
+   * inclusive. Advances the stream by one step.
    *
-   * Of up to 2^20 values none is more than 2^-12 of its share likelier than another; of more, each
-   * is drawn from 53 random bits.
+   * For ranges of up to 2^20 values the relative bias is at most 2^-12. Larger ranges use 53 random
+   * bits.
    *
-   * @param low A safe integer, at most `high`; `high - low` is below 2^53.
-   * @throws {SimError} PRNG_STUB_OUT_OF_RANGE when the next pinned value lies outside.
+   * @param low A safe integer, at most `high`; `high - low` must be below 2^53.
+   * @throws {SimError} PRNG_STUB_OUT_OF_RANGE if the next stubbed value is out of range.
    */
   between(stream: number, low: number, high: number): number {
-    const span = high - low + 1
-    if (this.pinsLeft[stream] !== 0) return this.nextPin(stream, low, high)
-    if (!(span >= 1 && span <= NARROW)) return low + this.wide(stream, span)
-    // The upper 32 of 48 bits, exactly, without a detour through fractions.
+    const size = high - low + 1
+    if (this.stubsLeft[stream] !== 0) return this.nextStub(stream, low, high)
+    if (!(size >= 1 && size <= MAX_INTEGER_RANGE)) return low + this.drawLargeRange(stream, size)
+    // The upper 32 bits of the 48-bit product, computed exactly without floating point.
     const word = this.next32(stream)
-    const carried = imul(word & 0xffff, span) >>> 16
-    return low + ((imul(word >>> 16, span) + carried) >>> 16)
+    const carried = imul(word & 0xffff, size) >>> 16
+    return low + ((imul(word >>> 16, size) + carried) >>> 16)
   }
 
   /**
-   * Fixes what the next `between`s of a stream give, in order, after those pinned before; then
-   * drawing goes on. A pinned value counts as a draw, so the draws after the pins are those of the
-   * same counters without pins.
+   * Queues values for the next calls of `between` on a stream. A stubbed value still advances the
+   * stream, so later draws are the same as without stubs.
    */
-  pin(name: string, values: readonly number[]): void {
+  stub(name: string, values: readonly number[]): void {
     const stream = this.stream(name)
-    const left = this.pinsLeft[stream] ?? 0
-    const waiting = left === 0 ? [] : (this.pins.get(stream) ?? []).slice(-left)
-    const queued = [...waiting, ...values]
-    this.pins.set(stream, queued)
-    this.pinsLeft[stream] = queued.length
+    const left = this.stubsLeft[stream] ?? 0
+    const remaining = left === 0 ? [] : (this.stubs.get(stream) ?? []).slice(-left)
+    const queued = [...remaining, ...values]
+    this.stubs.set(stream, queued)
+    this.stubsLeft[stream] = queued.length
   }
 
-  /** How many draws were made in all, pinned ones included. */
+  /** The total number of draws, including stubbed ones. */
   get draws(): number {
     return this.drawn
   }
 
-  /** Counts draws that were leapt over. */
+  /** Accounts for draws that were skipped by fast-forwarding. */
   addDraws(count: number): void {
     this.drawn += count
   }
 
-  /** How many pinned values are left. */
-  get pinned(): number {
-    return this.pinsLeft.reduce((sum, left) => sum + left, 0)
+  /** The number of stubbed values not yet consumed. */
+  get stubCount(): number {
+    return this.stubsLeft.reduce((sum, left) => sum + left, 0)
   }
 
-  /** A copy that draws by itself. Numbers of streams are the same in both. */
+  /** Returns an independent copy with the same stream IDs. */
   clone(): Prng {
     return new Prng('', this)
   }
 
   /**
-   * A copy that draws by another seed from here on. Pinned values and the count of draws stay.
+   * Returns a copy that continues with another seed. Stubbed values and the draw count are kept.
    *
    * @throws {SimError} PRNG_MISSING_SEED.
    */
   reseeded(seed: string): Prng {
     const copy = this.clone()
     const { numbers, names } = this.streams
-    // Streams keep their numbers: whatever draws from them holds these.
-    copy.streams = { ...streamsOf(seed), numbers: new Map(numbers), names: [...names] }
-    for (let stream = 0; stream < this.known; stream += 1) copy.learn(stream)
+    // Stream IDs must not change, because callers cache them.
+    copy.streams = { ...createRegistry(seed), numbers: new Map(numbers), names: [...names] }
+    for (let stream = 0; stream < this.keyedStreams; stream += 1) copy.deriveKeys(stream)
     return copy
   }
 
-  /** 0..span-1, from 32 bits of one step, or from 53 where that would be uneven. */
-  private wide(stream: number, span: number): number {
-    assert(span >= 1 && span <= TWO_53, 'a range of chance holds 1 to 2^53 values')
+  /** Returns a value in [0, size), using 53 random bits where 32 would be too biased. */
+  private drawLargeRange(stream: number, size: number): number {
+    assert(size >= 1 && size <= TWO_53, 'a random range must have 1 to 2^53 values')
     const counter = this.counters[stream] ?? 0
     const first = this.next32(stream)
-    if (span <= MIDDLE) return Math.floor((first * span) / TWO_32)
-    const right = this.rights[stream] ?? 0
-    const second = bitsOf(right, right, counter) >>> 0
-    return Math.floor((((first >>> 5) * 67108864 + (second >>> 6)) / TWO_53) * span)
+    if (size <= MAX_FLOAT_RANGE) return Math.floor((first * size) / TWO_32)
+    const right = this.rightKeys[stream] ?? 0
+    const second = generate(right, right, counter) >>> 0
+    return Math.floor((((first >>> 5) * 67108864 + (second >>> 6)) / TWO_53) * size)
   }
 
-  private nextPin(stream: number, low: number, high: number): number {
-    const pins = this.pins.get(stream) ?? []
-    const left = this.pinsLeft[stream] ?? 0
-    const value = pins[pins.length - left] ?? Number.NaN
-    this.pinsLeft[stream] = left - 1
+  private nextStub(stream: number, low: number, high: number): number {
+    const stubs = this.stubs.get(stream) ?? []
+    const left = this.stubsLeft[stream] ?? 0
+    const value = stubs[stubs.length - left] ?? Number.NaN
+    this.stubsLeft[stream] = left - 1
     this.next32(stream)
     if (Number.isInteger(value) && value >= low && value <= high) return value
     const name = this.streams.names[stream] ?? ''
     return throwIssue({
       code: 'PRNG_STUB_OUT_OF_RANGE',
-      message: `The stream "${name}" is pinned to ${value}, but here it draws from ${low} to ${high}.`,
-      hint: `Pin "${name}" to a whole number from ${low} to ${high}, for example ${low}.`,
+      message: `The stubbed value ${value} for stream "${name}" is outside the range ${low} to ${high}.`,
+      hint: `Use an integer from ${low} to ${high}, for example ${low}.`,
     })
   }
 
-  /** Gives a stream its keys: the next one, or one that has other keys. */
-  private learn(stream: number): void {
+  /** Derives a stream's keys from the seed and its name. */
+  private deriveKeys(stream: number): void {
     if (stream >= this.counters.length) {
-      this.lefts = doubled(this.lefts)
-      this.rights = doubled(this.rights)
-      this.counters = doubled(this.counters)
-      this.readies = doubled(this.readies)
-      this.pinsLeft = doubled(this.pinsLeft)
+      this.leftKeys = growArray(this.leftKeys)
+      this.rightKeys = growArray(this.rightKeys)
+      this.counters = growArray(this.counters)
+      this.nextOutputs = growArray(this.nextOutputs)
+      this.stubsLeft = growArray(this.stubsLeft)
     }
     const { names, seedLeft, seedRight } = this.streams
     const name = names[stream] ?? ''
     const left = hashText(name, seedLeft)
     const right = foldText(seedRight, name)
-    this.lefts[stream] = left
-    this.rights[stream] = right
-    this.readies[stream] = bitsOf(left, right, this.counters[stream] ?? 0)
-    this.known = Math.max(this.known, stream + 1)
+    this.leftKeys[stream] = left
+    this.rightKeys[stream] = right
+    this.nextOutputs[stream] = generate(left, right, this.counters[stream] ?? 0)
+    this.keyedStreams = Math.max(this.keyedStreams, stream + 1)
   }
 }
 
-function streamsOf(seed: string): Streams {
+function createRegistry(seed: string): StreamRegistry {
   if (seed === '') {
     throwIssue({
       code: 'PRNG_MISSING_SEED',
       message: 'The seed is empty.',
-      hint: 'Give any other text, for example seed: "1".',
+      hint: 'Use a non-empty string, for example seed: "1".',
     })
   }
   const source = seedrandom(seed)
@@ -231,16 +242,18 @@ function streamsOf(seed: string): Streams {
   return { seedLeft, seedRight: source.int32(), numbers: new Map(), names: [] }
 }
 
-/** The 32 bits that a stream draws as its `counter`th, from 0. */
-function bitsOf(left: number, right: number, counter: number): number {
+/** Returns the 32-bit output of a stream at position `counter`. */
+function generate(left: number, right: number, counter: number): number {
   return mix32(left ^ mix32(right + counter))
 }
 
-/** A second hash of a text, built unlike `hashText`, so that names collide in at most one of them. */
+/**
+ * A string hash independent of `hashText`, so that two names are unlikely to collide in both keys.
+ */
 function foldText(seed: number, text: string): number {
-  let hash = fold32(seed, text.length)
+  let hash = hashCombine(seed, text.length)
   for (let position = 0; position < text.length; position += 1) {
-    hash = fold32(hash, text.charCodeAt(position))
+    hash = hashCombine(hash, text.charCodeAt(position))
   }
   return hash
 }

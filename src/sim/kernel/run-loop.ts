@@ -2,37 +2,41 @@ import type { SimTime } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 
 /**
- * What one step did: `handled` an event, `stopped` at a stop event, or found nothing pending
- * (`idle`).
+ * The result of one step: an event was `handled`, a stop event was reached (`stopped`), or no event
+ * is pending (`idle`).
  */
 export type StepResult = 'handled' | 'stopped' | 'idle'
 
-/** Something that handles its events one at a time. */
+/** A world that handles one event per `step`. */
 export interface Steppable {
   readonly now: SimTime
   step(): StepResult
 }
 
-/** What ends a run that neither stops nor falls idle. */
+/** Bounds a run that would otherwise not end. */
 export interface RunLimits {
-  /** Most events to handle; at least 0. */
+  /** Maximum number of events to handle; at least 0. */
   readonly maxEvents: number
 }
 
-/** How a run ended, when, and how many events it handled (the stop event is not counted). */
+/**
+ * Why a run stopped, at what virtual time, and how many events it handled (excluding the stop
+ * event).
+ */
 export interface StopReason {
-  readonly kind: 'time-reached' | 'condition-met' | 'idle' | 'budget-spent'
+  readonly kind: 'time-reached' | 'condition-met' | 'idle' | 'max-events'
   readonly at: SimTime
   readonly events: number
 }
 
 /**
- * Steps a world until it stops, falls idle, meets a condition or has spent its budget.
+ * Steps a world until it reaches a stop event, has no pending events, satisfies `until` or has
+ * handled `maxEvents` events.
  *
- * The time to stop at is a stop event that the world has pushed: nothing is popped and put back.
- * After `condition-met` and `budget-spent` that event is still pending; its owner cancels it.
+ * To stop at a given time, the caller schedules a stop event. After `condition-met` or `max-events`
+ * that event is still pending, and the caller must cancel it.
  *
- * @param until Asked before the first event and after each; without it the run ends by itself.
+ * @param until Evaluated before the first event and after each one.
  */
 export function runLoop(world: Steppable, limits: RunLimits, until?: () => boolean): StopReason {
   let events = 0
@@ -52,5 +56,5 @@ export function runLoop(world: Steppable, limits: RunLimits, until?: () => boole
         return unreachable(result)
     }
   }
-  return { kind: 'budget-spent', at: world.now, events }
+  return { kind: 'max-events', at: world.now, events }
 }

@@ -1,25 +1,21 @@
-/** Where events go. A sink only takes: nothing it does can reach back into the run. */
+/** A consumer of events. A sink cannot affect the run. */
 export interface Sink<E> {
-  /** Takes one event. */
   emit(event: E): void
-  /** Takes many events at once; a sink without it gets them one by one, see `emitAll`. */
-  repeat?(events: Repetition<E>): void
+  /** Receives a batch of repeated events. If absent, `emitAll` calls `emit` for each one. */
+  repeat?(events: EventBatch<E>): void
 }
 
-/**
- * Events that came round again and again while a quiet time was leapt over, in order. Each is made when it is
- * asked for.
- */
-export interface Repetition<E> {
+/** The periodic events of a fast-forwarded idle period, in order. Each is created on demand. */
+export interface EventBatch<E> {
   readonly length: number
-  /** The kinds that are among them. */
+  /** The kinds of events that occur in the batch. */
   readonly kinds: ReadonlySet<string>
-  /** One of them. @param place From 0 to `length`, which is excluded. */
-  at(place: number): E
+  /** Returns the event at `index`, from 0 to `length - 1`. */
+  at(index: number): E
 }
 
-/** Hands repeated events to a sink as it takes them. */
-export function emitAll<E>(sink: Sink<E>, events: Repetition<E>): void {
+/** Passes repeated events to a sink, as a batch if it supports that. */
+export function emitAll<E>(sink: Sink<E>, events: EventBatch<E>): void {
   if (sink.repeat !== undefined) sink.repeat(events)
-  else for (let place = 0; place < events.length; place += 1) sink.emit(events.at(place))
+  else for (let index = 0; index < events.length; index += 1) sink.emit(events.at(index))
 }

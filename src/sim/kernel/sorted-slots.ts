@@ -2,16 +2,16 @@ import { NEVER, type SimTime } from '../../base/time.ts'
 import type { EventSlots } from './event-slots.ts'
 
 /**
- * At most this many fit into a sorted list. With times at random a wheel wins from about 40 on; but
- * in a cluster most of what is pending are far deadlines, and packets find their places at the end:
- * three members of 3.4 (50 pending) live 10 % faster by the list.
+ * Capacity of the sorted list. With random times the wheel is faster from about 40 events. In a
+ * cluster, however, most pending events are distant deadlines and packets are inserted near the
+ * end, so a three-member 3.4 cluster (50 pending events) runs 10% faster with the list.
  */
 export const MAX_SORTED = 80
 
-/** A few pending slots, by time, then rank, then serial. */
+/** An insertion-sorted array of slots for small queues, ordered by time, rank and serial. */
 export class SortedSlots {
   private readonly slots: EventSlots
-  /** Latest first, so that the next event is at the end. */
+  /** In descending order, so that the next event is at the end. */
   private readonly times: Float64Array
   private readonly order: Int32Array
   private count = 0
@@ -23,17 +23,16 @@ export class SortedSlots {
     this.count = from?.count ?? 0
   }
 
-  /** How many there are. */
   get size(): number {
     return this.count
   }
 
-  /** Puts a slot in its place; only while there are fewer than `MAX_SORTED`. */
+  /** Inserts a slot. The list must have fewer than `MAX_SORTED` slots. */
   add(slot: number, at: SimTime): void {
     const { times, order } = this
     let position = this.count
     this.count += 1
-    // This loop calls nothing, so that it runs in registers.
+    // This loop makes no calls, so that its variables stay in registers.
     while (position > 0) {
       const other = times[position - 1] ?? 0
       if (other >= at) break
@@ -41,22 +40,21 @@ export class SortedSlots {
       order[position] = order[position - 1] ?? 0
       position -= 1
     }
-    if (position > 0 && times[position - 1] === at) position = this.passTies(slot, at, position)
+    if (position > 0 && times[position - 1] === at) position = this.shiftTies(slot, at, position)
     times[position] = at
     order[position] = slot
   }
 
-  /** Takes out the first slot; only when there is one. */
+  /** Removes and returns the earliest slot. The list must not be empty. */
   take(): number {
     this.count -= 1
     return this.order[this.count] ?? 0
   }
 
-  /** Takes a slot out. */
   remove(slot: number): void {
     const { times, order } = this
     this.count -= 1
-    // From the end, where the next events are, and without a call, as above.
+    // Search from the end, where the earliest events are.
     let position = this.count
     while (order[position] !== slot) position -= 1
     for (; position < this.count; position += 1) {
@@ -65,18 +63,18 @@ export class SortedSlots {
     }
   }
 
-  /** Time of the first slot; NEVER when there is none. */
+  /** Returns the time of the earliest slot; NEVER if the list is empty. */
   nextAt(): SimTime {
     return this.count === 0 ? NEVER : (this.times[this.count - 1] ?? NEVER)
   }
 
-  /** A copy over a copy of the slots. */
+  /** @param slots A clone of this list's slot table. */
   clone(slots: EventSlots): SortedSlots {
     return new SortedSlots(slots, this)
   }
 
-  /** Moves what comes before a slot at the same time out of its way. */
-  private passTies(slot: number, at: SimTime, from: number): number {
+  /** Shifts the simultaneous events that precede `slot`, and returns its insertion index. */
+  private shiftTies(slot: number, at: SimTime, from: number): number {
     const { times, order, slots } = this
     let position = from
     while (position > 0 && times[position - 1] === at) {

@@ -1,40 +1,40 @@
 import { NEVER, type SimTime } from '../../base/time.ts'
-import { NEAR_SPAN, type NearRing } from './bucket-ring.ts'
+import { type BucketRing, RING_SPAN_US } from './bucket-ring.ts'
 import type { EventSlots } from './event-slots.ts'
 
-/** Levels of 256 buckets: 56 bits, more than any whole number of microseconds. */
+/** Seven levels of 256 buckets cover 56 bits, enough for any safe integer. */
 const LEVELS = 7
 const TWO_32 = 4294967296
 
 /**
- * A monotone radix-256 wheel for what is not due soon.
+ * A hierarchical radix-256 timing wheel for events beyond the span of the ring.
  *
- * An event lies at the level of the highest base-256 digit in which its time differs from the
- * clock, in the bucket of that digit there. Lists are in no order, and end in -1. The home of
- * a slot is its bucket here.
+ * An event's level is the highest base-256 digit in which its time differs from the clock, and its
+ * bucket is the value of that digit. Buckets are unordered linked lists that end in -1.
+ * `EventSlots.homes` holds each slot's bucket.
  */
-export class FarWheel {
+export class TimingWheel {
   private readonly slots: EventSlots
   private clockLow = 0
   private clockHigh = 0
-  /** First slot of each bucket, or -1. */
+  /** The head slot of each bucket; -1 if it is empty. */
   private heads = new Int32Array(LEVELS << 8).fill(-1)
-  /** One bit per bucket that is not empty. */
+  /** One bit per non-empty bucket. */
   private bits = new Int32Array(LEVELS << 3)
-  /** Per level, one bit per word of `bits` that is not zero. */
+  /** For each level, one bit per non-zero word of `bits`. */
   private groups = new Int32Array(LEVELS)
 
   constructor(slots: EventSlots) {
     this.slots = slots
   }
 
-  /** Moves the clock; nothing that is in the wheel may be due before, nor in a bucket begun then. */
+  /** Advances the clock. Every non-empty bucket must start after `at`. */
   setClock(at: SimTime): void {
     this.clockLow = at | 0
     this.clockHigh = (at / TWO_32) | 0
   }
 
-  /** Files a slot whose time is not before the clock. */
+  /** Inserts a slot whose time is not before the clock. */
   add(slot: number): void {
     const { homes, nexts, previous, times } = this.slots
     const bucket = this.bucketFor(times[slot] ?? 0)
@@ -44,10 +44,9 @@ export class FarWheel {
     homes[slot] = bucket
     this.heads[bucket] = slot
     if (next >= 0) previous[next] = slot
-    else this.markFull(bucket)
+    else this.markOccupied(bucket)
   }
 
-  /** Takes a slot out. */
   remove(slot: number): void {
     const { homes, nexts, previous } = this.slots
     const bucket = homes[slot] ?? 0
@@ -59,7 +58,7 @@ export class FarWheel {
     if (before < 0 && next < 0) this.markEmpty(bucket)
   }
 
-  /** The bucket that is due first; -1 when all are empty. */
+  /** Returns the earliest non-empty bucket; -1 if the wheel is empty. */
   earliest(): number {
     let level = 0
     while (level < LEVELS && this.groups[level] === 0) level += 1
@@ -70,13 +69,13 @@ export class FarWheel {
     return (word << 5) | (31 - Math.clz32(bits & -bits))
   }
 
-  /** When a bucket begins; NEVER for bucket -1. Nothing in it is due before. */
-  beginOf(bucket: number): SimTime {
+  /** Returns the start of a bucket's time range; NEVER for bucket -1. */
+  bucketStart(bucket: number): SimTime {
     if (bucket < 0) return NEVER
     const level = bucket >> 8
     const digit = bucket & 255
     const shift = (level & 3) << 3
-    // Shifting by 32 would shift by nothing.
+    // JavaScript takes shift counts modulo 32.
     const above = shift === 24 ? 0 : -1 << (shift + 8)
     if (level < 4) {
       const low = (this.clockLow & above) | (digit << shift)
@@ -85,11 +84,11 @@ export class FarWheel {
     return ((this.clockHigh & above) | (digit << shift)) * TWO_32
   }
 
-  /** The earliest time in the wheel, if it is before another; else that one. */
-  nextAt(other: SimTime): SimTime {
+  /** Returns the earliest time in the wheel or `limit`, whichever is smaller. */
+  nextAt(limit: SimTime): SimTime {
     const bucket = this.earliest()
-    if (bucket < 0 || this.beginOf(bucket) >= other) return other
-    let earliest = other
+    if (bucket < 0 || this.bucketStart(bucket) >= limit) return limit
+    let earliest = limit
     let slot = this.heads[bucket] ?? -1
     while (slot >= 0) {
       earliest = Math.min(earliest, this.slots.times[slot] ?? NEVER)
@@ -98,35 +97,36 @@ export class FarWheel {
     return earliest
   }
 
-  /** The slot of a bucket that has one only; else -1. */
-  loneSlotOf(bucket: number): number {
+  /** Returns a bucket's slot if it has exactly one; otherwise -1. */
+  onlySlot(bucket: number): number {
     const head = this.heads[bucket] ?? -1
     if (head < 0) return -1
     return (this.slots.nexts[head] ?? -1) < 0 ? head : -1
   }
 
   /**
-   * Empties the bucket that is due first: what is due soon goes into the ring, the rest nearer.
+   * Redistributes the earliest bucket: events due soon move to the ring, and the rest to lower
+   * levels.
    *
-   * @param from Time at which the ring begins.
+   * @param from The start time of the ring.
    */
-  open(bucket: number, near: NearRing, from: SimTime): void {
-    this.setClock(this.beginOf(bucket))
+  cascade(bucket: number, near: BucketRing, from: SimTime): void {
+    this.setClock(this.bucketStart(bucket))
     let slot = this.heads[bucket] ?? -1
     this.heads[bucket] = -1
     this.markEmpty(bucket)
     while (slot >= 0) {
       const next = this.slots.nexts[slot] ?? -1
       const time = this.slots.times[slot] ?? 0
-      if (time - from < NEAR_SPAN) near.add(slot, time)
+      if (time - from < RING_SPAN_US) near.add(slot, time)
       else this.add(slot)
       slot = next
     }
   }
 
-  /** A copy over a copy of the slots. */
-  clone(slots: EventSlots): FarWheel {
-    const copy = new FarWheel(slots)
+  /** @param slots A clone of this wheel's slot table. */
+  clone(slots: EventSlots): TimingWheel {
+    const copy = new TimingWheel(slots)
     copy.clockLow = this.clockLow
     copy.clockHigh = this.clockHigh
     copy.heads = this.heads.slice()
@@ -146,7 +146,7 @@ export class FarWheel {
     return ((level + 4) << 8) | ((high >>> (level << 3)) & 255)
   }
 
-  private markFull(bucket: number): void {
+  private markOccupied(bucket: number): void {
     const word = bucket >> 5
     this.bits[word] = (this.bits[word] ?? 0) | (1 << (bucket & 31))
     this.groups[bucket >> 8] = (this.groups[bucket >> 8] ?? 0) | (1 << (word & 7))

@@ -1,45 +1,47 @@
-import { resolve } from './dns.ts'
-import type { NetworkPort } from './environment.ts'
+import { resolveHost } from './dns.ts'
+import type { NetworkEnv } from './environment.ts'
 import type { BlockReason } from './event.ts'
-import { firewallAction } from './firewall.ts'
+import { evaluateFirewall } from './firewall.ts'
 import type { Endpoint } from './http.ts'
-import { blocks } from './link.ts'
-import { knownLink, type Network } from './state.ts'
+import { isPortBlocked } from './link.ts'
+import { findLink, type Network } from './state.ts'
 
-/** Tells the trace of a dial that cannot succeed, once for each host and address. */
-export function noteBlocked(
+/**
+ * Emits `dial.blocked` if a firewall or a missing route blocks the dial, once per host and address.
+ */
+export function reportBlockedDial(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   from: number,
   target: Endpoint,
 ): void {
   const owner = network.names.get(target.host)
   if (owner === undefined) return
-  const why = whyBlocked(network, from, owner, target)
-  if (why === undefined) return
+  const reason = findBlockReason(network, from, owner, target)
+  if (reason === undefined) return
   const address = `${target.host}:${target.port}`
   const key = `${from} ${address}`
   if (network.blocked.has(key)) return
   network.blocked.add(key)
   const to = network.hosts[owner]?.name ?? ''
-  port.emit(from, { kind: 'dial.blocked', to, address, why })
+  env.emit(from, { kind: 'dial.blocked', to, address, reason })
 }
 
-function whyBlocked(
+function findBlockReason(
   network: Network,
   from: number,
   owner: number,
   target: Endpoint,
 ): BlockReason | undefined {
-  if (resolve(network, from, target.host).kind === 'silent') return 'no-route'
-  const link = knownLink(network, from, owner)
-  // A blocked dial is what a firewall without an answer makes of it, as long as nothing heals.
-  if (link !== undefined && blocks(link, target.port)) return 'firewall'
+  if (resolveHost(network, from, target.host).kind === 'silent') return 'no-route'
+  const link = findLink(network, from, owner)
+  // A `block` fault is reported as a firewall, because it acts like a DROP rule until it is healed.
+  if (link !== undefined && isPortBlocked(link, target.port)) return 'firewall'
   if (network.firewall.length === 0) return undefined
   const dial = {
     from: network.hosts[from]?.name ?? '',
     to: network.hosts[owner]?.name ?? '',
     port: target.port,
   }
-  return firewallAction(network.firewall, dial) === 'open' ? undefined : 'firewall'
+  return evaluateFirewall(network.firewall, dial) === 'accept' ? undefined : 'firewall'
 }

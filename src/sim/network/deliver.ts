@@ -1,36 +1,36 @@
 import { NEVER } from '../../base/time.ts'
-import type { NetworkPort } from './environment.ts'
+import type { NetworkEnv } from './environment.ts'
 import {
-  armNext,
+  armNextTimeout,
   closeAsClient,
-  dropExchange,
   failExchange,
-  makeIdle,
-  putOnWire,
+  removeExchange,
+  returnToPool,
+  transmitRequest,
 } from './exchange.ts'
 import type { Packet } from './packet.ts'
 import {
   type Connection,
   type Exchange,
-  forget,
   type Network,
-  NOTHING_HELD,
-  type ReplyTamper,
+  NO_PACKETS,
+  type ResponseFault,
+  removeConnection,
 } from './state.ts'
-import { firewallOn, NO_CARGO, passes, sendStray, sendToClient } from './transmit.ts'
+import { admitPacket, firewallActionFor, NO_PAYLOAD, sendReset, sendToClient } from './transmit.ts'
 
-const BODY_SHOWN = 65_536
+const MAX_TRACED_BODY_LENGTH = 65_536
 
-/** Handles a packet that is due: it is dropped, held back, or reaches its end of the connection. */
-export function arrive(network: Network, port: NetworkPort, packet: Packet): void {
-  if (!passes(network, port, packet)) return
+/** Handles the arrival of a packet: drops it, buffers it if it is out of order, or delivers it. */
+export function handlePacketArrival(network: Network, env: NetworkEnv, packet: Packet): void {
+  if (!admitPacket(network, env, packet)) return
   const connection = network.connections.get(packet.connection)
   if (connection === undefined) {
-    if (packet.kind === 'request' || packet.kind === 'chunk') sendStray(network, port, packet)
+    if (packet.kind === 'request' || packet.kind === 'chunk') sendReset(network, env, packet)
     return
   }
   if (packet.order < 0) {
-    accept(network, port, connection, packet)
+    receive(network, env, connection, packet)
     return
   }
   const isToServer = packet.towards === 'server'
@@ -39,31 +39,31 @@ export function arrive(network: Network, port: NetworkPort, packet: Packet): voi
   if (packet.order > expected) {
     if (packet.kind === 'fin' || packet.kind === 'reset') skipTo(connection, packet)
     else {
-      hold(connection, packet)
+      bufferPacket(connection, packet)
       return
     }
   }
-  takeInOrder(network, port, connection, packet)
+  deliverInOrder(network, env, connection, packet)
 }
 
 /**
- * What stands before the end of a connection and has not arrived never will: an end that has closed
- * sends nothing again but its last word.
+ * Skips the missing packets before a FIN or reset. A closed endpoint does not retransmit data, so
+ * they will never arrive.
  */
 function skipTo(connection: Connection, packet: Packet): void {
   if (packet.towards === 'server') {
     connection.expectedByServer = packet.order
-    connection.heldForServer = NOTHING_HELD
+    connection.outOfOrderAtServer = NO_PACKETS
   } else {
     connection.expectedByClient = packet.order
-    connection.heldForClient = NOTHING_HELD
+    connection.outOfOrderAtClient = NO_PACKETS
   }
 }
 
-/** Takes the packet that was expected, then all that waited for it. */
-function takeInOrder(
+/** Delivers the expected packet, followed by any buffered packets that are now in order. */
+function deliverInOrder(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   packet: Packet,
 ): void {
@@ -72,91 +72,94 @@ function takeInOrder(
   while (next !== undefined) {
     if (towards === 'server') connection.expectedByServer += 1
     else connection.expectedByClient += 1
-    accept(network, port, connection, next)
-    next = heldFor(connection, towards).length > 0 ? releaseHeld(connection, towards) : undefined
+    receive(network, env, connection, next)
+    next =
+      reorderBuffer(connection, towards).length > 0
+        ? takeNextBuffered(connection, towards)
+        : undefined
   }
 }
 
-function heldFor(connection: Connection, towards: Packet['towards']): readonly Packet[] {
-  return towards === 'server' ? connection.heldForServer : connection.heldForClient
+function reorderBuffer(connection: Connection, towards: Packet['towards']): readonly Packet[] {
+  return towards === 'server' ? connection.outOfOrderAtServer : connection.outOfOrderAtClient
 }
 
-function hold(connection: Connection, packet: Packet): void {
-  const held = heldFor(connection, packet.towards)
-  if (held.some((other) => other.order === packet.order)) return
-  if (packet.towards === 'server') connection.heldForServer = [...held, packet]
-  else connection.heldForClient = [...held, packet]
+function bufferPacket(connection: Connection, packet: Packet): void {
+  const buffered = reorderBuffer(connection, packet.towards)
+  if (buffered.some((other) => other.order === packet.order)) return
+  if (packet.towards === 'server') connection.outOfOrderAtServer = [...buffered, packet]
+  else connection.outOfOrderAtClient = [...buffered, packet]
 }
 
-function releaseHeld(connection: Connection, towards: Packet['towards']): Packet | undefined {
-  const held = heldFor(connection, towards)
+function takeNextBuffered(connection: Connection, towards: Packet['towards']): Packet | undefined {
+  const buffered = reorderBuffer(connection, towards)
   const expected = towards === 'server' ? connection.expectedByServer : connection.expectedByClient
-  const next = held.find((packet) => packet.order === expected)
+  const next = buffered.find((packet) => packet.order === expected)
   if (next === undefined) return undefined
-  const rest = held.filter((packet) => packet !== next)
-  if (towards === 'server') connection.heldForServer = rest
-  else connection.heldForClient = rest
+  const rest = buffered.filter((packet) => packet !== next)
+  if (towards === 'server') connection.outOfOrderAtServer = rest
+  else connection.outOfOrderAtClient = rest
   return next
 }
 
-function accept(network: Network, port: NetworkPort, connection: Connection, packet: Packet): void {
-  if (packet.towards === 'server') acceptAsServer(network, port, connection, packet)
-  else acceptAsClient(network, port, connection, packet)
+function receive(network: Network, env: NetworkEnv, connection: Connection, packet: Packet): void {
+  if (packet.towards === 'server') receiveAsServer(network, env, connection, packet)
+  else receiveAsClient(network, env, connection, packet)
 }
 
-function acceptAsServer(
+function receiveAsServer(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   packet: Packet,
 ): void {
   switch (packet.kind) {
     case 'syn': {
       const host = network.hosts[connection.serverHost]
-      const listener = port.listener(
+      const listener = env.listener(
         connection.serverHost,
         connection.port,
         connection.serverAddress,
       )
-      const isRejected = firewallOn(network, connection) === 'refused'
+      const isRejected = firewallActionFor(network, connection) === 'reject'
       if (host?.mode === 'refusing' || listener === 0 || isRejected) {
-        sendToClient(network, port, connection, 'refuse', NO_CARGO, 0)
+        sendToClient(network, env, connection, 'refuse', NO_PAYLOAD, 0)
         return
       }
       connection.server = listener
       connection.serverOpen = true
-      sendToClient(network, port, connection, 'accept', NO_CARGO, 0)
+      sendToClient(network, env, connection, 'accept', NO_PAYLOAD, 0)
       return
     }
     case 'request':
-      // Its kernel has taken the connection; the request waits for a program that never reads it.
+      // The kernel accepted the connection, but the hung process never reads the request.
       if (network.hosts[connection.serverHost]?.mode === 'hanging') return
-      acceptRequest(network, port, connection, packet)
+      receiveRequest(network, env, connection, packet)
       return
     case 'chunk':
     case 'end': {
       const { exchange, body } = packet
-      if (!connection.serverOpen) sendStray(network, port, packet)
-      // Nothing but a question whether the connection still stands: no program hears of it.
+      if (!connection.serverOpen) sendReset(network, env, packet)
+      // An empty chunk is a keep-alive probe and is not delivered to the process.
       if (connection.serving !== exchange || !connection.serverOpen || body === '') return
-      const further = { kind: 'further', exchange, body: body ?? '' } as const
-      const input = packet.kind === 'end' ? ({ kind: 'half-closed', exchange } as const) : further
-      port.deliver(connection.server, input)
+      const chunk = { kind: 'request-chunk', exchange, body: body ?? '' } as const
+      const input = packet.kind === 'end' ? ({ kind: 'half-closed', exchange } as const) : chunk
+      env.deliver(connection.server, input)
       return
     }
     default:
-      acceptClientsEnd(network, port, connection, packet.kind === 'reset')
+      handleClientClose(network, env, connection, packet.kind === 'reset')
   }
 }
 
-function acceptRequest(
+function receiveRequest(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   packet: Packet,
 ): void {
   if (!connection.serverOpen) {
-    sendStray(network, port, packet)
+    sendReset(network, env, packet)
     return
   }
   const exchange = network.exchanges.get(packet.exchange)
@@ -164,9 +167,9 @@ function acceptRequest(
   connection.serving = packet.exchange
   if (exchange !== undefined) {
     exchange.serving = 'seen'
-    exchange.tamper = matchTamper(network, connection, exchange)
+    exchange.responseFault = matchResponseFault(network, connection, exchange)
   }
-  port.deliver(connection.server, {
+  env.deliver(connection.server, {
     kind: 'request',
     exchange: packet.exchange,
     request: packet.request,
@@ -175,141 +178,145 @@ function acceptRequest(
   })
 }
 
-function matchTamper(
+function matchResponseFault(
   network: Network,
   connection: Connection,
   exchange: Exchange,
-): ReplyTamper | null {
-  if (network.tampers.length === 0) return null
-  const path = plainPath(exchange.request.path)
-  let hit: ReplyTamper | null = null
-  // Every one of them counts this exchange, whichever is due.
-  for (const tamper of network.tampers) {
-    if (tamper.from !== connection.clientHost || tamper.remaining === 0) continue
-    if (tamper.method !== exchange.request.method || !pathFits(path, tamper.path)) continue
-    tamper.remaining -= 1
-    if (tamper.remaining === 0) hit ??= { ...tamper }
+): ResponseFault | null {
+  if (network.responseFaults.length === 0) return null
+  const path = normalizePath(exchange.request.path)
+  let hit: ResponseFault | null = null
+  // Every matching fault counts this exchange, even if another one triggers on it.
+  for (const fault of network.responseFaults) {
+    if (fault.from !== connection.clientHost || fault.remaining === 0) continue
+    if (fault.method !== exchange.request.method || !matchesPath(path, fault.path)) continue
+    fault.remaining -= 1
+    if (fault.remaining === 0) hit ??= { ...fault }
   }
   return hit
 }
 
-function plainPath(path: string): string {
+function normalizePath(path: string): string {
   const query = path.indexOf('?')
   return (query < 0 ? path : path.slice(0, query)).replace(/^\/+/, '/')
 }
 
-function pathFits(path: string, wanted: string): boolean {
-  return wanted.startsWith('*') ? path.endsWith(wanted.slice(1)) : path === wanted
+function matchesPath(path: string, pattern: string): boolean {
+  return pattern.startsWith('*') ? path.endsWith(pattern.slice(1)) : path === pattern
 }
 
-/** The client closed, or its host forgot the connection. */
-function acceptClientsEnd(
+/** Handles a FIN or reset from the client. */
+function handleClientClose(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   isReset: boolean,
 ): void {
   const { serving } = connection
   connection.serverOpen = false
   connection.serving = 0
-  if (!connection.clientOpen) forget(network, connection)
+  if (!connection.clientOpen) removeConnection(network, connection)
   if (serving === 0) return
-  port.deliver(connection.server, { kind: 'aborted', exchange: serving, isReset })
+  env.deliver(connection.server, { kind: 'aborted', exchange: serving, isReset })
 }
 
-function acceptAsClient(
+function receiveAsClient(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   packet: Packet,
 ): void {
   if (!connection.clientOpen) {
-    if (connection.serverOpen) sendStray(network, port, packet)
-    else forget(network, connection)
+    if (connection.serverOpen) sendReset(network, env, packet)
+    else removeConnection(network, connection)
     return
   }
   const exchange = network.exchanges.get(connection.exchange)
   switch (packet.kind) {
     case 'accept':
       connection.established = true
-      if (exchange !== undefined) putOnWire(network, port, connection, exchange)
+      if (exchange !== undefined) transmitRequest(network, env, connection, exchange)
       return
     case 'refuse':
-      if (exchange !== undefined) failExchange(network, port, connection, exchange, 'refused')
+      if (exchange !== undefined) failExchange(network, env, connection, exchange, 'refused')
       return
     case 'reset':
     case 'fin':
       connection.serverOpen = false
-      if (exchange !== undefined) failExchange(network, port, connection, exchange, 'reset')
-      else closeAsClient(network, port, connection)
+      if (exchange !== undefined) failExchange(network, env, connection, exchange, 'reset')
+      else closeAsClient(network, env, connection)
       return
     default:
-      if (exchange !== undefined) acceptAnswer(network, port, connection, exchange, packet)
+      if (exchange !== undefined) receiveResponse(network, env, connection, exchange, packet)
   }
 }
 
-function acceptAnswer(
+function receiveResponse(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   exchange: Exchange,
   packet: Packet,
 ): void {
   const { id, client } = exchange
-  if (exchange.quiet === 'peer-call' && packet.kind === 'answer') {
+  if (exchange.traffic === 'peer-call' && packet.kind === 'response') {
     const { head, body } = packet
-    dropExchange(network, exchange)
-    putAway(network, port, connection, exchange)
+    removeExchange(network, exchange)
+    releaseConnection(network, env, connection, exchange)
     const status = head?.status ?? 0
-    port.deliver(client, { kind: 'answered', exchange: id, status, body: body ?? '' })
+    env.deliver(client, { kind: 'response', exchange: id, status, body: body ?? '' })
     return
   }
   if (packet.head !== null) {
-    exchange.phase = 'answered'
+    exchange.phase = 'responding'
     exchange.head = packet.head
-    armNext(port, connection, exchange, NEVER)
-    port.deliver(client, { kind: 'head', exchange: id, head: packet.head })
+    armNextTimeout(env, connection, exchange, NEVER)
+    env.deliver(client, { kind: 'head', exchange: id, head: packet.head })
   }
-  const isOver = packet.kind === 'answer' || packet.kind === 'end'
-  if (exchange.quiet === 'no' && !exchange.reported && (packet.body !== null || isOver)) {
-    report(network, port, connection, exchange, packet)
+  const isComplete = packet.kind === 'response' || packet.kind === 'end'
+  if (
+    exchange.traffic === 'recorded' &&
+    !exchange.reported &&
+    (packet.body !== null || isComplete)
+  ) {
+    emitResponse(network, env, connection, exchange, packet)
   }
-  // Whoever was told of the head may have given up the exchange.
-  const isWanted = packet.head === null || network.exchanges.has(id)
-  if (packet.body !== null && packet.body !== '' && isWanted) {
-    port.deliver(client, { kind: 'chunk', exchange: id, body: packet.body })
+  // The client may have aborted the exchange while handling the `head` input.
+  const isActive = packet.head === null || network.exchanges.has(id)
+  if (packet.body !== null && packet.body !== '' && isActive) {
+    env.deliver(client, { kind: 'chunk', exchange: id, body: packet.body })
   }
-  if (!isOver || !network.exchanges.has(id)) return
-  dropExchange(network, exchange)
-  putAway(network, port, connection, exchange)
-  port.deliver(client, { kind: 'ended', exchange: id })
+  if (!isComplete || !network.exchanges.has(id)) return
+  removeExchange(network, exchange)
+  releaseConnection(network, env, connection, exchange)
+  env.deliver(client, { kind: 'ended', exchange: id })
 }
 
-/** An answer is over: its connection is kept for the next request, unless this one said "close". */
-function putAway(
+/** Returns the connection to the pool after a response, or closes it if it is single-use. */
+function releaseConnection(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   exchange: Exchange,
 ): void {
-  if (exchange.isAlone) closeAsClient(network, port, connection)
-  else makeIdle(network, port, connection)
+  if (exchange.isSingleUse) closeAsClient(network, env, connection)
+  else returnToPool(network, env, connection)
 }
 
-function report(
+function emitResponse(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   exchange: Exchange,
   packet: Packet,
 ): void {
   exchange.reported = true
-  port.emit(connection.clientHost, {
+  env.emit(connection.clientHost, {
     kind: 'http.responded',
     exchange: exchange.id,
     from: network.hosts[connection.serverHost]?.name ?? exchange.target,
     status: exchange.head?.status ?? 0,
     headers: exchange.head?.headers ?? [],
-    body: typeof packet.body === 'string' ? packet.body.slice(0, BODY_SHOWN) : '',
+    body: typeof packet.body === 'string' ? packet.body.slice(0, MAX_TRACED_BODY_LENGTH) : '',
   })
 }

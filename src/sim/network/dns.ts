@@ -1,82 +1,85 @@
 import type { Network } from './state.ts'
 
-/** Where a name or address leads: a host's number, nowhere that answers, or no such name. */
-export type Resolved =
+/**
+ * The result of resolving a name or address: a host, an unreachable address (`silent`), or a DNS
+ * failure (`unknown`).
+ */
+export type Resolution =
   | { readonly kind: 'host'; readonly number: number }
   | { readonly kind: 'silent' }
   | { readonly kind: 'unknown' }
 
-const SILENT: Resolved = { kind: 'silent' }
-const UNKNOWN: Resolved = { kind: 'unknown' }
+const SILENT: Resolution = { kind: 'silent' }
+const UNKNOWN: Resolution = { kind: 'unknown' }
 
 /**
- * Finds the host of a name or address, seen from a host.
+ * Resolves a name or address from the point of view of host `from`.
  *
- * `localhost`, 127.x.x.x and the addresses that stand for all are the asking host itself. An address that nobody has swallows every
- * packet, as does the private address of a host in another region; a name that nobody has fails at
- * once.
+ * `localhost`, 127.x.x.x and wildcard addresses resolve to that host itself. Packets to an
+ * unassigned address, or to a private address in another region, are silently dropped. An unknown
+ * name fails immediately.
  */
-export function resolve(network: Network, asking: number, name: string): Resolved {
+export function resolveHost(network: Network, from: number, name: string): Resolution {
   const number = network.names.get(name)
   if (number !== undefined) {
-    return hasRoute(network, asking, number, name) ? { kind: 'host', number } : SILENT
+    return hasRoute(network, from, number, name) ? { kind: 'host', number } : SILENT
   }
-  const isAsking = network.hosts[asking]?.addresses.includes(name) === true
-  if (isAsking || isOwn(name)) return { kind: 'host', number: asking }
-  return isAddress(name) ? SILENT : UNKNOWN
+  const isOwnAddress = network.hosts[from]?.addresses.includes(name) === true
+  if (isOwnAddress || isLoopback(name)) return { kind: 'host', number: from }
+  return isIpv4Address(name) ? SILENT : UNKNOWN
 }
 
-/** Whether an address stands for all that a host has. */
-export const isEveryAddress = (address: string): boolean =>
+export const isWildcardAddress = (address: string): boolean =>
   address === '' || address === '0.0.0.0' || address === '::'
 
-/** Source: Go 1.19, net/dial.go, Dial: an address that stands for all is the local system. */
-const isOwn = (name: string): boolean =>
-  name === 'localhost' || name.startsWith('127.') || name === '::1' || isEveryAddress(name)
+/** Dialing a wildcard address connects to the local system. Source: Go 1.19, net/dial.go, Dial. */
+const isLoopback = (name: string): boolean =>
+  name === 'localhost' || name.startsWith('127.') || name === '::1' || isWildcardAddress(name)
 
-/** The host's own address that a dial by a name or address leads to, as its kernel sees it. */
-export function addressBehind({ hosts }: Network, host: number, dialled: string): string {
+/** Returns the local IP address on `host` at which a connection to `dialled` arrives. */
+export function destinationAddress({ hosts }: Network, host: number, dialled: string): string {
   if (dialled.startsWith('127.') || dialled === '::1') return dialled
-  if (isOwn(dialled)) return '127.0.0.1'
+  if (isLoopback(dialled)) return '127.0.0.1'
   const addresses = hosts[host]?.addresses ?? []
   return addresses.includes(dialled) ? dialled : (addresses[0] ?? dialled)
 }
 
-/** Where a host is found. */
-export interface HostPlace {
+export interface HostAddresses {
   readonly addresses: readonly string[]
-  /** Known within its region only. */
+  /** Reachable only within the host's region. */
   readonly privateAddress: string | null
-  /** It means this host to itself alone. */
+  /** An address that only the host itself can reach. */
   readonly hiddenAddress: string | null
 }
 
 /**
- * Puts a host at its addresses, which may be others than before.
+ * Assigns addresses to a host, replacing its previous ones.
  *
- * Departure: of two hosts with one address the last one is found, by the other, too.
+ * Departure: if two hosts have the same address, it resolves to the last one assigned, even from
+ * the other host.
  */
-export function placeHost(network: Network, number: number, place: HostPlace): void {
+export function assignAddresses(network: Network, number: number, assigned: HostAddresses): void {
   const { hosts, names } = network
   const host = hosts[number]
   if (host === undefined) return
   for (const address of host.addresses) if (names.get(address) === number) names.delete(address)
-  host.addresses = place.addresses
-  host.privateAddress = place.privateAddress
-  for (const address of place.addresses) {
-    if (address !== place.hiddenAddress) names.set(address, number)
+  host.addresses = assigned.addresses
+  host.privateAddress = assigned.privateAddress
+  for (const address of assigned.addresses) {
+    if (address !== assigned.hiddenAddress) names.set(address, number)
   }
 }
 
-/** The addresses at which others find a host, the private one first, and how it treats packets. */
-export function frontOf({ hosts, names }: Network, number: number) {
+/** Returns a host's mode and the addresses at which other hosts reach it, the private one first. */
+export function describeHost({ hosts, names }: Network, number: number) {
   const { addresses = [], mode = 'up' } = hosts[number] ?? {}
   return { addresses: addresses.filter((address) => names.get(address) === number), mode }
 }
 
 /**
- * The address from which a host dials another by a name or address: the loopback's for the loopback,
- * the dialled one for itself, its private one for a private one, else the one it has outside.
+ * Returns the source IP address of a connection. A local connection uses the dialled address or
+ * 127.0.0.1. Otherwise the client uses its private address for a private destination, and its
+ * public address for any other.
  */
 export function sourceAddress(
   { hosts }: Network,
@@ -90,14 +93,14 @@ export function sourceAddress(
   return (isPrivate ? addresses[0] : addresses.at(-1)) ?? ''
 }
 
-/** Private addresses mean something within their own region only. */
-function hasRoute(network: Network, asking: number, asked: number, name: string): boolean {
-  const own = network.hosts[asking]?.region ?? null
-  const other = network.hosts[asked]
-  if (own === null || other === undefined || other.region === null) return true
-  return own === other.region || name !== other.privateAddress
+/** A private address is routable only within its region. */
+function hasRoute(network: Network, from: number, to: number, name: string): boolean {
+  const region = network.hosts[from]?.region ?? null
+  const target = network.hosts[to]
+  if (region === null || target === undefined || target.region === null) return true
+  return region === target.region || name !== target.privateAddress
 }
 
-function isAddress(name: string): boolean {
+function isIpv4Address(name: string): boolean {
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(name)
 }

@@ -1,52 +1,60 @@
 import type { SimTime } from '../../base/time.ts'
 import type { Prng } from '../kernel/prng.ts'
 import type { NetworkEvent } from './event.ts'
-import type { Body, ConnectionFailure, ExchangeId, Head, HttpRequest } from './http.ts'
+import type { Body, ConnectionFailure, ExchangeId, HttpRequest, ResponseHead } from './http.ts'
 import type { DropReason, Packet } from './packet.ts'
 
-/** What the network tells a process. Exactly one of `ended`, `answered` and `failed` ends an own request. */
+/**
+ * An input from the network to a process. Each outgoing request ends with exactly one of `ended`,
+ * `response` and `failed`.
+ */
 export type NetworkInput =
   | {
       readonly kind: 'request'
       readonly exchange: ExchangeId
       readonly request: HttpRequest
       readonly port: number
-      /** Address of who asks, as the server's operating system sees it. */
+      /** The client's IP address as seen by the server. */
       readonly client: string
     }
-  /** More of the body of a request that was open; then the client's half of the connection is closed. */
-  | { readonly kind: 'further'; readonly exchange: ExchangeId; readonly body: Body }
+  /** A body chunk of a streaming request. `half-closed` follows the last chunk. */
+  | { readonly kind: 'request-chunk'; readonly exchange: ExchangeId; readonly body: Body }
   | { readonly kind: 'half-closed'; readonly exchange: ExchangeId }
-  /** The client of an exchange that this process serves went away; by a reset, writes fail at once. */
+  /**
+   * The client of a request being served has disconnected. After a reset, writes fail immediately.
+   */
   | { readonly kind: 'aborted'; readonly exchange: ExchangeId; readonly isReset?: boolean }
-  | { readonly kind: 'head'; readonly exchange: ExchangeId; readonly head: Head }
+  | { readonly kind: 'head'; readonly exchange: ExchangeId; readonly head: ResponseHead }
   | { readonly kind: 'chunk'; readonly exchange: ExchangeId; readonly body: Body }
   | { readonly kind: 'ended'; readonly exchange: ExchangeId }
-  /** A whole answer in one packet to a call between peers; for such calls it takes the place of the three above. */
+  /** A complete single-packet response to a Raft message. Replaces `head`, `chunk` and `ended`. */
   | {
-      readonly kind: 'answered'
+      readonly kind: 'response'
       readonly exchange: ExchangeId
       readonly status: number
       readonly body: Body
     }
   | { readonly kind: 'failed'; readonly exchange: ExchangeId; readonly failure: ConnectionFailure }
 
-/** What the network needs of the world around it. */
-export interface NetworkPort {
+/** The services that the network needs from the world: time, randomness, scheduling and tracing. */
+export interface NetworkEnv {
   readonly now: SimTime
-  readonly chance: Prng
-  /** Queues the arrival of a packet; `rank` is its link's, `serial` its number there. */
-  launch(at: SimTime, rank: number, serial: number, packet: Packet): void
-  /** Hands an input to a process; nothing happens when it has ended. */
+  readonly prng: Prng
+  /**
+   * Schedules the arrival of a packet. `rank` identifies its link and `serial` is its sequence
+   * number on that link.
+   */
+  schedulePacket(at: SimTime, rank: number, serial: number, packet: Packet): void
+  /** Delivers an input to a process, unless the process has exited. */
   deliver(process: number, input: NetworkInput): void
-  /** Process that listens on a port of one of a host's addresses; 0 for none. */
+  /** Returns the process listening on the given address and port; 0 if there is none. */
   listener(host: number, port: number, address: string): number
-  /** Arms or overwrites the one limit of a connection's client. */
-  armLimit(process: number, connection: number, at: SimTime): void
-  disarmLimit(process: number, connection: number): void
-  /** Disarms a limit that the next request will arm again. */
-  restLimit(process: number, connection: number): void
-  /** Tells the trace; `host` is whose view it is, null for the network as a whole. */
+  /** Sets the client-side timeout of a connection, replacing any previous one. */
+  armTimeout(process: number, connection: number, at: SimTime): void
+  disarmTimeout(process: number, connection: number): void
+  /** Disarms a timeout that the next request will arm again; see `Deadlines.suspend`. */
+  suspendTimeout(process: number, connection: number): void
+  /** Records a trace event. `host` is null for an event that belongs to no single host. */
   emit(host: number | null, event: NetworkEvent): void
   emitTransient(host: number, event: NetworkEvent): void
   recordPacket(packet: Packet, fate: 'delivered' | DropReason): void

@@ -1,19 +1,19 @@
 import type { ConnectionFailure, ExchangeId, Headers, Method } from './http.ts'
 
-/** What becomes of requests and links. */
+/** Trace events for HTTP requests and links. */
 export type NetworkEvent =
   | HttpRequested
-  | HttpAnswered
+  | HttpResponded
   | HttpFailed
   | LinkDropping
   | LinkDelivering
   | DialBlocked
 
-/** A request left its client. Calls between Raft peers are not chronicled. */
+/** A client sent a request. Raft messages between peers are not recorded. */
 export interface HttpRequested {
   readonly kind: 'http.requested'
   readonly exchange: ExchangeId
-  /** Machine of the server, or the address as written when no machine has it. */
+  /** The server's machine name, or the dialled address if no machine has it. */
   readonly to: string
   readonly port: number
   readonly method: Method
@@ -23,18 +23,18 @@ export interface HttpRequested {
   readonly body: string
 }
 
-/** The whole answer, or its head and first chunk of a stream, arrived at the client. */
-export interface HttpAnswered {
+/** A client received a complete response, or the headers and first chunk of a streamed one. */
+export interface HttpResponded {
   readonly kind: 'http.responded'
   readonly exchange: ExchangeId
   readonly from: string
   readonly status: number
   readonly headers: Headers
-  /** At most the first 65536 characters of what had arrived when the answer ended or the first chunk came. */
+  /** The complete body or the first chunk, truncated to 65536 characters. */
   readonly body: string
 }
 
-/** A request has come to nothing; `failure` says how. */
+/** A request failed at the connection level or timed out. */
 export interface HttpFailed {
   readonly kind: 'http.failed'
   readonly exchange: ExchangeId
@@ -44,17 +44,17 @@ export interface HttpFailed {
 }
 
 /**
- * First of a row of packets dropped on a link, or the first for another reason; the row ends with
- * `link.delivering`. While a link loses some packets and passes others, that is one row.
+ * A link started dropping packets, or started dropping them for another reason. The drop period
+ * ends with `link.delivering`. Random packet loss counts as one period.
  */
 export interface LinkDropping {
   readonly kind: 'link.dropping'
   readonly from: string
   readonly to: string
-  readonly reason: 'cut' | 'blocked' | 'host-down' | 'lost'
+  readonly reason: 'partition' | 'blocked' | 'host-down' | 'lost'
 }
 
-/** A row of drops is over: a packet has passed. */
+/** A link delivered a packet, ending a drop period. */
 export interface LinkDelivering {
   readonly kind: 'link.delivering'
   readonly from: string
@@ -63,17 +63,20 @@ export interface LinkDelivering {
 }
 
 /**
- * A host dialled what cannot be reached from it, whatever runs there. Told at the first such dial,
- * and again after a firewall's rule or a block was added. Nobody on the spot knows it.
+ * A host dialled an address that is blocked by a firewall or has no route. Emitted for the first
+ * such dial, and again after a firewall rule or `block` fault is added. The simulated programs
+ * cannot see this information.
  */
 export interface DialBlocked {
   readonly kind: 'dial.blocked'
-  /** Host that has the address. */
+  /** The host that has the address. */
   readonly to: string
-  /** As it was dialled: `host:port`. */
+  /** The dialled `host:port`. */
   readonly address: string
-  readonly why: BlockReason
+  readonly reason: BlockReason
 }
 
-/** `no-route`: a private address of another region. `firewall`: a rule of one, or a block. */
+/**
+ * `no-route`: a private address in another region. `firewall`: a firewall rule or a `block` fault.
+ */
 export type BlockReason = 'no-route' | 'firewall'

@@ -1,30 +1,29 @@
-/** What becomes of a dial that a rule is about. */
-export type FirewallAction = 'open' | 'silent' | 'refused'
+/** The effect of a firewall rule on a matching connection attempt. */
+export type FirewallAction = 'accept' | 'drop' | 'reject'
 
-/** A rule about dials between two hosts, as it is written: `*` stands for every host. */
+/** A rule for new connections between two hosts. `*` matches any host. */
 export interface FirewallRule {
   readonly from: string
   readonly to: string
-  /** Null for every port. */
+  /** Null matches any port. */
   readonly port: number | null
   readonly action: FirewallAction
 }
 
 /**
- * What the rules say about a dial: the last one that is about it decides, `open` when there is none.
- * Hosts are given by name. Connections that stand are never asked about, and nobody is kept from
- * himself.
+ * Returns the action of the last rule that matches a dial; by default the dial is allowed. Rules do
+ * not apply to established connections or to connections from a host to itself.
  */
-export function firewallAction(
+export function evaluateFirewall(
   rules: readonly FirewallRule[],
   dial: { readonly from: string; readonly to: string; readonly port: number },
 ): FirewallAction {
-  if (dial.from === dial.to) return 'open'
+  if (dial.from === dial.to) return 'accept'
   const rule = rules.findLast(
     ({ from, to, port }) =>
       (from === '*' || from === dial.from) &&
       (to === '*' || to === dial.to) &&
       (port === null || port === dial.port),
   )
-  return rule?.action ?? 'open'
+  return rule?.action ?? 'accept'
 }

@@ -1,11 +1,11 @@
 import type { ConnectionFailure, Endpoint } from './http.ts'
 
 /**
- * What Go's network library says about a dial that failed; undefined when the dial was not what failed.
+ * Returns Go's error message for a failed dial; undefined if the failure occurred after dialing.
  *
  * Source: Go 1.19, net, OpError; measured, fixtures/etcd-0.4 and etcd-v2.
  */
-export function goDialFailure(
+export function formatGoDialError(
   { host, port }: Endpoint,
   failure: ConnectionFailure,
 ): string | undefined {

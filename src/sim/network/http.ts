@@ -1,99 +1,105 @@
-/**
- * Raw bytes, one character per byte (0..255): immutable, shared by reference, never copied.
- * Text goes in as UTF-8: see `bytesFromText`.
- */
+/** A byte string with one character per byte (0 to 255). Use `encodeUtf8` to convert text. */
 export type Bytes = string
 
-/** The bytes of a text in UTF-8. Half a surrogate pair becomes the replacement character. */
-export function bytesFromText(text: string): Bytes {
+/** Encodes text as UTF-8. A lone surrogate becomes U+FFFD. */
+export function encodeUtf8(text: string): Bytes {
   if (!/[\x80-\uffff]/.test(text)) return text
   let bytes = ''
   for (const byte of new TextEncoder().encode(text)) bytes += String.fromCharCode(byte)
   return bytes
 }
 
-/** The text that bytes hold in UTF-8. What is no UTF-8 becomes the replacement character. */
-export function textFromBytes(bytes: Bytes): string {
+/** Decodes UTF-8. An invalid sequence becomes U+FFFD. */
+export function decodeUtf8(bytes: Bytes): string {
   if (!/[\x80-\uffff]/.test(bytes)) return bytes
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
   return decoder.decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))
 }
 
-/** A Raft message between peers, carried as it is: an opaque immutable value, never serialised. */
+/** A Raft message between peers. It is immutable and passed by reference, never serialized. */
 export interface PeerCall {
   readonly kind: 'peer-call'
   readonly message: object
 }
 
-/** What a request or an answer carries. */
+/** The body of a request or response. */
 export type Body = Bytes | PeerCall
 
-/** Header names in their usual spelling ("Content-Type"), in sending order. */
+/** HTTP headers in wire order, with names in canonical case ("Content-Type"). */
 export type Headers = readonly (readonly [name: string, value: string])[]
 
 export const NO_HEADERS: Headers = []
 
-/** An HTTP method, also one that nobody has standardized. */
+/** A standard or extension HTTP method. */
 export type Method =
   | ('GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE' | 'OPTIONS' | 'PATCH' | 'TRACE')
-  | OtherMethod
+  | ExtensionMethod
 
-declare const OTHER_METHOD: unique symbol
+declare const EXTENSION_METHOD: unique symbol
 
-/** A method that HTTP allows and nobody here knows; see `methodOf`. */
-export type OtherMethod = string & { readonly [OTHER_METHOD]: true }
+/** A non-standard HTTP method; see `parseHttpMethod`. */
+export type ExtensionMethod = string & { readonly [EXTENSION_METHOD]: true }
 
-/** Any word is a method; undefined for what is none, such as a text with blanks. Capitals count. */
-export function methodOf(text: string): Method | undefined {
-  return /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/.test(text) ? (text as OtherMethod) : undefined
+/** Accepts any HTTP token as a method (case-sensitive). Returns undefined for other strings. */
+export function parseHttpMethod(text: string): Method | undefined {
+  return /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/.test(text) ? (text as ExtensionMethod) : undefined
 }
 
-/** One request as it stands on the wire. `path` includes the query: `/v2/keys/a?wait=true`. */
+/** An HTTP request. `path` includes the query: `/v2/keys/a?wait=true`. */
 export interface HttpRequest {
   readonly method: Method
   readonly path: string
   readonly headers: Headers
   readonly body: Body
-  /** More of its body will follow. */
+  /** True for a streaming request: more body chunks will follow. */
   readonly isOpen?: boolean
 }
 
-/** Status and headers of an answer; its body follows as chunks. */
-export interface Head {
+/** The status and headers of a response. */
+export interface ResponseHead {
   readonly status: number
   readonly headers: Headers
 }
 
-/** Where a connection goes: a name or an IPv4 address in dotted form, and a port. */
+/** A host name or dotted IPv4 address, and a port. */
 export interface Endpoint {
   readonly host: string
   readonly port: number
 }
 
-/** Limits of one exchange; `NEVER` for none. */
+/** The timeouts of one request in microseconds; `NEVER` disables one. */
 export interface Timeouts {
-  /** Until the connection stands; a kept-alive connection needs none. */
+  /** Time to establish the connection. Does not apply to a reused connection. */
   readonly dial: number
-  /** From the request on the wire to the head of the answer. */
+  /** Time from sending the request to receiving the response headers. */
   readonly header: number
-  /** From the call of `request` to the end of the answer. */
+  /** Time from the call of `request` to the end of the response. */
   readonly total: number
-  /** Which of the process's clients asks: each keeps idle connections of its own. 0 if not given. */
+  /**
+   * Selects one of the process's two HTTP clients, which have separate connection pools. Default:
+   * 0.
+   */
   readonly client?: 0 | 1
 }
 
-/** Number of an exchange, unique within a run. Counted from 1. */
+/**
+ * The ID of an exchange (an HTTP request with its response). Starts at 1 and is unique within a
+ * run.
+ */
 export type ExchangeId = number
 
 /**
- * Why an exchange failed, as the client's operating system or HTTP library sees it.
+ * The reason that a request failed, as seen by the client.
  *
- * - `refused`: the host is up, the port is closed (definite: the request was not executed).
- * - `dial-timeout`: nobody answered the dial in time (definite).
- * - `no-route`: no host has the address, as a router or the own system found out (definite).
- * - `unknown-host`: the name does not resolve (definite).
- * - `header-timeout`, `total-timeout`: no answer in time (indefinite: it may have been executed).
- * - `reset`: the server's process or host died, or closed without an answer (indefinite).
+ * The request was definitely not executed:
+ * - `refused`: the host is up, but the port is closed.
+ * - `dial-timeout`: the connection was not established in time.
+ * - `no-route`: no host has the address (EHOSTUNREACH).
+ * - `unknown-host`: the name does not resolve.
+ *
+ * The request may have been executed:
+ * - `header-timeout`, `total-timeout`: the response did not arrive in time.
+ * - `reset`: the server's process or host died, or it closed the connection without responding.
  */
 export type ConnectionFailure =
   | 'refused'
@@ -104,21 +110,20 @@ export type ConnectionFailure =
   | 'total-timeout'
   | 'reset'
 
-/** First value of a header, compared without regard to case; undefined when absent. */
-export function headerOf(headers: Headers, name: string): string | undefined {
-  const wanted = name.toLowerCase()
+/** Returns the first value of a header, matching its name case-insensitively. */
+export function getHeader(headers: Headers, name: string): string | undefined {
+  const lowerName = name.toLowerCase()
   for (const [key, value] of headers) {
-    // Names are ASCII: most are told apart by their length, which is no work.
-    if (key.length === wanted.length && key.toLowerCase() === wanted) return value
+    // Comparing lengths first avoids most case conversions; header names are ASCII.
+    if (key.length === lowerName.length && key.toLowerCase() === lowerName) return value
   }
   return undefined
 }
 
 /**
- * Whether a request says `Connection: close`: it dials for itself, and nothing follows it on its
- * connection.
+ * Returns true for `Connection: close`. Such a request gets a new connection, which is not reused.
  */
-export function isAlone(request: HttpRequest): boolean {
+export function hasConnectionClose(request: HttpRequest): boolean {
   const { headers } = request
-  return headers.length > 0 && headerOf(headers, 'Connection') === 'close'
+  return headers.length > 0 && getHeader(headers, 'Connection') === 'close'
 }

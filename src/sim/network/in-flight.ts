@@ -1,121 +1,123 @@
 import type { ExchangeId } from './http.ts'
 
-const FIRST_BITS = 4
-const FIRST_PLACES = 2 ** FIRST_BITS
-/** In place of a number. */
-const NOBODY = -1
-/** 2^32 by the golden ratio: numbers that follow each other land far apart. */
-const SPREAD = 0x9e3779b1
+const INITIAL_BITS = 4
+const INITIAL_CAPACITY = 2 ** INITIAL_BITS
+/** Marks an empty entry in `ids`. */
+const EMPTY = -1
+/** 2^32 divided by the golden ratio (Fibonacci hashing), which spreads consecutive IDs. */
+const HASH_MULTIPLIER = 0x9e3779b1
 
 const { imul } = Math
 
 /**
- * Values of exchanges or connections under way, by number. Numbers only grow, few are under way at
- * once, and most end soon: a hash table with linear probing, at most half full. A `Map` builds
- * itself anew after every few entries that come and go, which took a tenth of an idle world's time.
+ * A map from ID to active exchange or connection: a hash table with linear probing and a load
+ * factor of at most 1/2.
+ *
+ * Entries are few and short-lived. Under that churn a `Map` rehashes constantly, which took 10% of
+ * the time of an idle simulation.
  */
-export class InFlight<V> {
-  /** The number at each place. */
+export class InFlightMap<V> {
   private ids: number[]
   private values: (V | undefined)[]
-  /** How far a hash is shifted to become a place. */
+  /** The right shift that turns a hash into an index. */
   private shift: number
   private count: number
 
-  /** @param from What it begins with, values changed by `copy`; nothing when left out. See `clone`. */
-  constructor(from?: InFlight<V>, copy?: (value: V) => V) {
-    this.shift = from?.shift ?? 32 - FIRST_BITS
+  /** @param from A map to copy, passing each value through `copy`; see `clone`. */
+  constructor(from?: InFlightMap<V>, copy?: (value: V) => V) {
+    this.shift = from?.shift ?? 32 - INITIAL_BITS
     this.count = from?.count ?? 0
     if (from === undefined) {
-      this.ids = new Array<number>(FIRST_PLACES).fill(NOBODY)
-      this.values = new Array<V | undefined>(FIRST_PLACES).fill(undefined)
+      this.ids = new Array<number>(INITIAL_CAPACITY).fill(EMPTY)
+      this.values = new Array<V | undefined>(INITIAL_CAPACITY).fill(undefined)
       return
     }
     this.ids = from.ids.slice()
     this.values = from.values.slice()
     if (copy === undefined || from.count === 0) return
-    for (const [place, value] of this.values.entries()) {
-      if (value !== undefined) this.values[place] = copy(value)
+    for (const [index, value] of this.values.entries()) {
+      if (value !== undefined) this.values[index] = copy(value)
     }
   }
 
-  /** How many are under way. */
   get size(): number {
     return this.count
   }
 
   get(id: ExchangeId): V | undefined {
-    return this.values[this.placeOf(id)]
+    return this.values[this.findIndex(id)]
   }
 
   has(id: ExchangeId): boolean {
     return this.get(id) !== undefined
   }
 
-  /** Adds a value, or replaces the one there is. @param id Not negative. */
+  /** Adds or replaces a value. `id` must not be negative. */
   set(id: ExchangeId, value: V): void {
-    let place = this.placeOf(id)
-    if (this.ids[place] !== id) {
+    let index = this.findIndex(id)
+    if (this.ids[index] !== id) {
       this.count += 1
       if (this.count * 2 > this.ids.length) {
         this.grow()
-        place = this.placeOf(id)
+        index = this.findIndex(id)
       }
-      this.ids[place] = id
+      this.ids[index] = id
     }
-    this.values[place] = value
+    this.values[index] = value
   }
 
-  /** Removes a value; nothing happens when there is none. */
   delete(id: ExchangeId): void {
     const { ids, values, shift } = this
     const mask = ids.length - 1
-    let gap = this.placeOf(id)
+    let gap = this.findIndex(id)
     if (values[gap] === undefined) return
     this.count -= 1
     for (let next = (gap + 1) & mask; ; next = (next + 1) & mask) {
-      const other = ids[next] ?? NOBODY
-      if (other === NOBODY) break
-      const wanted = imul(other, SPREAD) >>> shift
-      // It may move into the gap unless it would then stand before where its search begins.
-      if (((next - wanted) & mask) < ((next - gap) & mask)) continue
+      const other = ids[next] ?? EMPTY
+      if (other === EMPTY) break
+      const homeIndex = imul(other, HASH_MULTIPLIER) >>> shift
+      // Backward-shift deletion: an entry can fill the gap unless that would put it before its home
+      // index.
+      if (((next - homeIndex) & mask) < ((next - gap) & mask)) continue
       ids[gap] = other
       values[gap] = values[next]
       gap = next
     }
-    ids[gap] = NOBODY
+    ids[gap] = EMPTY
     values[gap] = undefined
   }
 
-  /** Removes all values. */
   clear(): void {
     for (const id of this.keys()) this.delete(id)
   }
 
-  /** All numbers, ascending: the order in which they began. */
+  /** Returns all IDs in ascending order, which is creation order. */
   keys(): readonly ExchangeId[] {
-    return this.ids.filter((id) => id !== NOBODY).sort((a, b) => a - b)
+    return this.ids.filter((id) => id !== EMPTY).sort((a, b) => a - b)
   }
 
-  /** All values, in the order of their numbers. */
+  /** Returns all values in ID order. */
   all(): readonly V[] {
     return this.valuesOf(this.keys())
   }
 
-  /** Those values that pass, in the order of their numbers. For few of many: the others cost little. */
-  matching(passes: (value: V) => boolean): readonly V[] {
+  /**
+   * Returns the matching values in ID order. Faster than filtering `all()`, because only matches
+   * are sorted.
+   */
+  matching(predicate: (value: V) => boolean): readonly V[] {
     const ids: ExchangeId[] = []
     const { values } = this
-    for (let place = 0; place < values.length; place += 1) {
-      const value = values[place]
-      if (value !== undefined && passes(value)) ids.push(this.ids[place] ?? NOBODY)
+    for (let index = 0; index < values.length; index += 1) {
+      const value = values[index]
+      if (value !== undefined && predicate(value)) ids.push(this.ids[index] ?? EMPTY)
     }
     return this.valuesOf(ids.sort((a, b) => a - b))
   }
 
-  /** @param copy Makes the copy's values; without it they are shared. */
-  clone(copy?: (value: V) => V): InFlight<V> {
-    return new InFlight(this, copy)
+  /** @param copy Copies a value. By default, values are shared. */
+  clone(copy?: (value: V) => V): InFlightMap<V> {
+    return new InFlightMap(this, copy)
   }
 
   private valuesOf(ids: readonly ExchangeId[]): readonly V[] {
@@ -127,25 +129,25 @@ export class InFlight<V> {
     return found
   }
 
-  /** Where a number is, or would be put. */
-  private placeOf(id: ExchangeId): number {
+  /** Returns the index of an ID, or the index at which it would be inserted. */
+  private findIndex(id: ExchangeId): number {
     const { ids } = this
     const mask = ids.length - 1
-    let place = imul(id, SPREAD) >>> this.shift
-    while (ids[place] !== id && ids[place] !== NOBODY) place = (place + 1) & mask
-    return place
+    let index = imul(id, HASH_MULTIPLIER) >>> this.shift
+    while (ids[index] !== id && ids[index] !== EMPTY) index = (index + 1) & mask
+    return index
   }
 
   private grow(): void {
     const { ids, values } = this
-    this.ids = new Array<number>(ids.length * 2).fill(NOBODY)
+    this.ids = new Array<number>(ids.length * 2).fill(EMPTY)
     this.values = new Array<V | undefined>(ids.length * 2).fill(undefined)
     this.shift -= 1
     ids.forEach((id, from) => {
-      if (id === NOBODY) return
-      const place = this.placeOf(id)
-      this.ids[place] = id
-      this.values[place] = values[from]
+      if (id === EMPTY) return
+      const index = this.findIndex(id)
+      this.ids[index] = id
+      this.values[index] = values[from]
     })
   }
 }

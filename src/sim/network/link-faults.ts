@@ -1,27 +1,27 @@
 import type { Micros } from '../../base/time.ts'
 
 /**
- * What can be wrong with a link, that is with one direction between two hosts. Rates are whole numbers
- * per million.
+ * A fault on a link, which is one direction between two hosts. Rates are integers in parts per
+ * million.
  */
 export type LinkFault =
-  /** Nothing arrives. */
-  | { readonly kind: 'cut' }
-  /** Dials get no answer; connections that stand keep working. All ports without `port`. */
+  /** Drops every packet. */
+  | { readonly kind: 'partition-oneway' }
+  /** Drops new connections to `port` (default: all ports). Established connections keep working. */
   | { readonly kind: 'block'; readonly port?: number }
-  /** Everything arrives so much later. */
-  | { readonly kind: 'slow'; readonly byUs: Micros }
-  /** Some packets are lost, and sent again as TCP does. */
-  | { readonly kind: 'lose'; readonly perMillion: number }
-  /** Some packets arrive twice. */
+  /** Adds `byUs` to the latency. */
+  | { readonly kind: 'delay'; readonly byUs: Micros }
+  /** Drops packets at random; TCP retransmits them. */
+  | { readonly kind: 'packet-loss'; readonly perMillion: number }
+  /** Delivers packets twice at random. */
   | { readonly kind: 'duplicate'; readonly perMillion: number }
-  /** Some packets take a detour: they arrive up to `byUs` later than others. */
+  /** Delays random packets by up to `byUs`, so that later ones overtake them. */
   | { readonly kind: 'reorder'; readonly perMillion: number; readonly byUs: Micros }
 
-/** What the faults of a link make of it together. Each packet looks here, and never at the faults. */
+/** The combined effect of a link's active faults, precomputed for the per-packet path. */
 export interface LinkState {
   cut: boolean
-  /** Dials that get no answer: port numbers, or every port. */
+  /** The ports to which new connections are dropped. */
   blockedPorts: 'none' | 'all' | readonly number[]
   slowUs: Micros
   losePerMillion: number
@@ -30,11 +30,16 @@ export interface LinkState {
   reorderUs: Micros
 }
 
-type Of<K extends LinkFault['kind']> = Extract<LinkFault, { readonly kind: K }>
+type FaultOfKind<K extends LinkFault['kind']> = Extract<LinkFault, { readonly kind: K }>
 
-/** What each kind of fault adds to the state of a link. Spans add up; rates are independent chances. */
-const EFFECTS: { readonly [K in LinkFault['kind']]: (link: LinkState, fault: Of<K>) => void } = {
-  cut(link) {
+/**
+ * Applies each kind of fault to a link's state. Delays add up; rates combine as independent
+ * probabilities.
+ */
+const EFFECTS: {
+  readonly [K in LinkFault['kind']]: (link: LinkState, fault: FaultOfKind<K>) => void
+} = {
+  'partition-oneway'(link) {
     link.cut = true
   },
   block(link, { port }) {
@@ -42,54 +47,51 @@ const EFFECTS: { readonly [K in LinkFault['kind']]: (link: LinkState, fault: Of<
     else if (link.blockedPorts === 'none') link.blockedPorts = [port]
     else if (link.blockedPorts !== 'all') link.blockedPorts = [...link.blockedPorts, port]
   },
-  slow(link, { byUs }) {
+  delay(link, { byUs }) {
     link.slowUs += byUs
   },
-  lose(link, { perMillion }) {
-    link.losePerMillion = either(link.losePerMillion, perMillion)
+  'packet-loss'(link, { perMillion }) {
+    link.losePerMillion = combineRates(link.losePerMillion, perMillion)
   },
   duplicate(link, { perMillion }) {
-    link.duplicatePerMillion = either(link.duplicatePerMillion, perMillion)
+    link.duplicatePerMillion = combineRates(link.duplicatePerMillion, perMillion)
   },
   reorder(link, { perMillion, byUs }) {
-    link.reorderPerMillion = either(link.reorderPerMillion, perMillion)
+    link.reorderPerMillion = combineRates(link.reorderPerMillion, perMillion)
     link.reorderUs += byUs
   },
 }
 
-/** The chance that at least one of two things happens, per million as they are. */
-const either = (one: number, other: number): number =>
-  one + other - Math.floor((one * other) / 1_000_000)
+/** The probability of at least one of two independent events, in parts per million. */
+const combineRates = (a: number, b: number): number => a + b - Math.floor((a * b) / 1_000_000)
 
-/** The kinds of faults that a link can have. */
 export const LINK_FAULT_KINDS = Object.keys(EFFECTS) as readonly LinkFault['kind'][]
 
-/** A fault of a link, with the number that tells it from the others there. */
-export interface NumberedFault {
+/** An active link fault with its ID. */
+export interface ActiveLinkFault {
   readonly number: number
   readonly fault: LinkFault
 }
 
-/** A link as far as its faults are concerned. */
+/** A link's active faults and their combined effect. */
 export interface FaultyLink extends LinkState {
-  /** All that it has, in the order in which they began. */
-  faults: readonly NumberedFault[]
+  /** In order of activation. */
+  faults: readonly ActiveLinkFault[]
 }
 
-/** No fault at all: links share it. */
-export const NO_FAULTS: readonly NumberedFault[] = []
+/** Shared by all healthy links. */
+export const NO_FAULTS: readonly ActiveLinkFault[] = []
 
-/** Gives a link one more fault. */
-export function addFault(link: FaultyLink, number: number, fault: LinkFault): void {
+export function addLinkFault(link: FaultyLink, number: number, fault: LinkFault): void {
   link.faults = [...link.faults, { number, fault }]
   addEffect(link, fault)
 }
 
-/** Takes the fault of a number off a link; nothing happens when it has none. The others stay. */
-export function removeFault(link: FaultyLink, number: number): void {
-  const left = link.faults.filter((one) => one.number !== number)
-  if (left.length === link.faults.length) return
-  link.faults = left.length === 0 ? NO_FAULTS : left
+/** Removes the fault with the given ID, if present, and recomputes the link's state. */
+export function removeLinkFault(link: FaultyLink, number: number): void {
+  const remaining = link.faults.filter((active) => active.number !== number)
+  if (remaining.length === link.faults.length) return
+  link.faults = remaining.length === 0 ? NO_FAULTS : remaining
   link.cut = false
   link.blockedPorts = 'none'
   link.slowUs = 0
@@ -97,7 +99,7 @@ export function removeFault(link: FaultyLink, number: number): void {
   link.duplicatePerMillion = 0
   link.reorderPerMillion = 0
   link.reorderUs = 0
-  for (const { fault } of left) addEffect(link, fault)
+  for (const { fault } of remaining) addEffect(link, fault)
 }
 
 function addEffect(link: LinkState, fault: LinkFault): void {

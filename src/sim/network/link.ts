@@ -1,32 +1,31 @@
 import type { SimTime } from '../../base/time.ts'
 import type { Prng } from '../kernel/prng.ts'
 import { type FaultyLink, NO_FAULTS } from './link-faults.ts'
-import { type DropReason, fateCode } from './packet.ts'
+import { type DropReason, packetFateCode } from './packet.ts'
 
-/** One direction between two hosts, with its faults. Owned by the network; mutable. */
+/** One direction between two hosts, with its faults. Mutable and owned by the network. */
 export interface Link extends FaultyLink {
   readonly from: number
   readonly to: number
-  /** Rank of the arrivals of its packets in the event queue. */
+  /** The event queue rank of this link's packet arrivals. */
   readonly rank: number
-  /** "m1->m2": part of the names of its chance streams. */
+  /** Such as "m1->m2". Part of the names of the link's PRNG streams. */
   readonly label: string
-  /** Latency range in whole microseconds, both ends included. */
+  /** The inclusive latency range in microseconds. */
   readonly lowUs: number
   readonly highUs: number
-  /** Number of its latency stream. */
+  /** ID of the PRNG stream for latencies. */
   readonly latencyStream: number
-  /** Packets sent so far: the identity of the next one. */
+  /** The number of packets sent, which is the serial of the next one. */
   sent: number
-  /** Packets dropped in the present row of drops; 0 when there is none. */
+  /** Packets dropped in the current drop period; 0 outside of one. */
   dropped: number
-  /** When the last one was dropped. */
+  /** Time of the most recent drop. */
   droppedAt: SimTime
-  /** Why packets of the present row were dropped: a bit for each fate. */
-  droppedFor: number
+  /** The drop reasons seen in the current drop period, as a bit set indexed by `packetFateCode`. */
+  dropReasons: number
 }
 
-/** A link without faults. */
 export function createLink(options: {
   from: number
   to: number
@@ -36,7 +35,7 @@ export function createLink(options: {
   highUs: number
   latencyStream: number
 }): Link {
-  // Written out: a group of a thousand machines makes a hundred thousand of them.
+  // Fields are listed instead of spread, for speed: a thousand machines create 100,000 links.
   return {
     from: options.from,
     to: options.to,
@@ -56,12 +55,12 @@ export function createLink(options: {
     reorderUs: 0,
     dropped: 0,
     droppedAt: 0,
-    droppedFor: 0,
+    dropReasons: 0,
   }
 }
 
-/** Whether chance decides more on this link than how long packets travel. */
-export function isUnsure({
+/** Returns true if the link randomly drops, duplicates or reorders packets. */
+export function hasRandomFaults({
   losePerMillion,
   duplicatePerMillion,
   reorderPerMillion,
@@ -69,102 +68,113 @@ export function isUnsure({
   return losePerMillion > 0 || duplicatePerMillion > 0 || reorderPerMillion > 0
 }
 
-/** Draws how long the next packet travels: latency, slowness and now and then a detour. */
-export function drawTravel(link: Link, chance: Prng): number {
-  let travel = chance.between(link.latencyStream, link.lowUs, link.highUs) + link.slowUs
+/**
+ * Draws the transit time of the next packet: base latency, injected delay and any reordering delay.
+ */
+export function drawTransitTime(link: Link, prng: Prng): number {
+  let transitUs = prng.between(link.latencyStream, link.lowUs, link.highUs) + link.slowUs
   if (
     link.reorderPerMillion > 0 &&
-    happens(chance, `reorder ${link.label}`, link.reorderPerMillion)
+    drawWithProbability(prng, `reorder ${link.label}`, link.reorderPerMillion)
   ) {
-    travel += chance.between(chance.stream(`detour ${link.label}`), 1, Math.max(1, link.reorderUs))
+    transitUs += prng.between(prng.stream(`detour ${link.label}`), 1, Math.max(1, link.reorderUs))
   }
-  return travel
+  return transitUs
 }
 
-/** Draws whether a packet is sent twice, on a link that may do so. */
-export function drawsDuplicate(link: Link, chance: Prng): boolean {
-  return happens(chance, `duplicate ${link.label}`, link.duplicatePerMillion)
+export function shouldDuplicate(link: Link, prng: Prng): boolean {
+  return drawWithProbability(prng, `duplicate ${link.label}`, link.duplicatePerMillion)
 }
 
-/** In place of the port that a packet dials: it is no dial. */
+/** Passed as the dialled port for a packet that is not a SYN. */
 export const NO_DIAL = -1
 
 /**
- * Why a packet that is due on this link does not arrive; undefined when it does.
+ * Returns the reason to drop a packet on this link; undefined if it is delivered.
  *
- * @param dialledPort `NO_DIAL` for a packet of a connection that stands.
+ * @param dialledPort `NO_DIAL` for a packet of an established connection.
  */
-export function dropReason(
-  link: Link,
-  chance: Prng,
-  dialledPort: number,
-): DropReason | undefined {
-  if (link.cut) return 'cut'
-  if (dialledPort !== NO_DIAL && blocks(link, dialledPort)) return 'blocked'
-  if (link.losePerMillion > 0 && happens(chance, `loss ${link.label}`, link.losePerMillion)) {
+export function checkLinkDrop(link: Link, prng: Prng, dialledPort: number): DropReason | undefined {
+  if (link.cut) return 'partition'
+  if (dialledPort !== NO_DIAL && isPortBlocked(link, dialledPort)) return 'blocked'
+  if (
+    link.losePerMillion > 0 &&
+    drawWithProbability(prng, `loss ${link.label}`, link.losePerMillion)
+  ) {
     return 'lost'
   }
   return undefined
 }
 
-/** A blocked port still lets others through: its row ends when it was not dialled for so long. */
-const BLOCKED_ROW_US = 1_000_000
+/**
+ * Traffic to other ports still flows while one is blocked, so the drop period ends only after this
+ * long without a drop.
+ */
+const BLOCKED_PERIOD_TIMEOUT_US = 1_000_000
 
-/** Notes a drop; true when the row of drops had none for this reason yet. */
-export function noteDrop(link: Link, reason: DropReason, now: SimTime): boolean {
-  const bit = 1 << fateCode(reason)
-  const isNews = (link.droppedFor & bit) === 0
+/** Records a drop. Returns true if it is the first with this reason in the current drop period. */
+export function recordDrop(link: Link, reason: DropReason, now: SimTime): boolean {
+  const bit = 1 << packetFateCode(reason)
+  const isNewReason = (link.dropReasons & bit) === 0
   link.dropped += 1
   link.droppedAt = now
-  link.droppedFor |= bit
-  return isNews
+  link.dropReasons |= bit
+  return isNewReason
 }
 
-/** Whether a packet that passes ends the row of drops: not while packets pass only now and then. */
-export function endsRow(link: Link, now: SimTime): boolean {
-  const mayLose = link.losePerMillion > 0 && (link.droppedFor & (1 << fateCode('lost'))) !== 0
+/**
+ * Returns true if a delivered packet ends the drop period. It does not while drops are
+ * intermittent.
+ */
+export function endsDropPeriod(link: Link, now: SimTime): boolean {
+  const mayLose =
+    link.losePerMillion > 0 && (link.dropReasons & (1 << packetFateCode('lost'))) !== 0
   if (mayLose) return false
-  const isBlocked = (link.droppedFor & (1 << fateCode('blocked'))) !== 0
-  return !isBlocked || now - link.droppedAt >= BLOCKED_ROW_US
+  const isBlocked = (link.dropReasons & (1 << packetFateCode('blocked'))) !== 0
+  return !isBlocked || now - link.droppedAt >= BLOCKED_PERIOD_TIMEOUT_US
 }
 
-/** Whether dials to a port get no answer on this link. */
-export function blocks(link: Link, port: number): boolean {
+/** Returns true if the link drops new connections to `port`. */
+export function isPortBlocked(link: Link, port: number): boolean {
   if (link.blockedPorts === 'none') return false
   return link.blockedPorts === 'all' || link.blockedPorts.includes(port)
 }
 
-function happens(chance: Prng, stream: string, perMillion: number): boolean {
-  return chance.between(chance.stream(stream), 1, 1_000_000) <= perMillion
+function drawWithProbability(prng: Prng, stream: string, perMillion: number): boolean {
+  return prng.between(prng.stream(stream), 1, 1_000_000) <= perMillion
 }
 
-const DIAL_TRIES = 6
-const DATA_TRIES = 15
-const MAX_PAUSE_US = 120_000_000
+const MAX_SYN_RETRIES = 6
+const MAX_DATA_RETRIES = 15
+const MAX_RTO_US = 120_000_000
 
-/** How many more times a packet is sent again if it is always dropped. */
-export function triesLeft(isDial: boolean, attempt: number): number {
-  return (isDial ? DIAL_TRIES : DATA_TRIES) - attempt
+/** Returns how many retransmissions remain after the given attempt. */
+export function retriesLeft(isDial: boolean, attempt: number): number {
+  return (isDial ? MAX_SYN_RETRIES : MAX_DATA_RETRIES) - attempt
 }
 
 /**
- * When the next attempt of a dropped packet leaves, counted from the first one.
+ * Returns the time of a dropped packet's next retransmission, relative to its first transmission.
  *
- * Dials and their answers after 1, 3, 7 ... s, everything else after 0.2, 0.6, 1.4 ... s with
- * pauses of at most two minutes; undefined when the operating system has given up (6 dials, 15
- * other tries).
+ * Handshake packets are retransmitted after 1, 3, 7, ... s, and others after 0.2, 0.6, 1.4, ... s,
+ * with the interval capped at two minutes. Returns undefined after the last retry (6 for a
+ * handshake, otherwise 15).
  *
- * @param evenDials How often a dial is sent again before its pauses begin to double.
+ * @param linearSynRetries The number of SYN retransmissions before exponential backoff starts.
  *
  * Source: Linux, net/ipv4/tcp_timer.c, tcp_retransmit_timer.
  */
-export function resendAfter(isDial: boolean, attempt: number, evenDials = 0): SimTime | undefined {
-  if (triesLeft(isDial, attempt) <= 0) return undefined
-  let pause = isDial ? 1_000_000 : 200_000
-  let after = pause
-  for (let tried = 0; tried < attempt; tried += 1) {
-    if (!isDial || tried >= evenDials) pause = Math.min(pause * 2, MAX_PAUSE_US)
-    after += pause
+export function retransmitDelay(
+  isDial: boolean,
+  attempt: number,
+  linearSynRetries = 0,
+): SimTime | undefined {
+  if (retriesLeft(isDial, attempt) <= 0) return undefined
+  let rto = isDial ? 1_000_000 : 200_000
+  let after = rto
+  for (let retry = 0; retry < attempt; retry += 1) {
+    if (!isDial || retry >= linearSynRetries) rto = Math.min(rto * 2, MAX_RTO_US)
+    after += rto
   }
   return after
 }

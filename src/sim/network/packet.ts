@@ -1,45 +1,47 @@
 import type { SimTime } from '../../base/time.ts'
-import type { Body, ExchangeId, Head, HttpRequest } from './http.ts'
+import type { Body, ExchangeId, HttpRequest, ResponseHead } from './http.ts'
 
 export type PacketKind =
   | 'syn'
   | 'accept'
   | 'refuse'
   | 'request'
-  | 'answer'
+  | 'response'
   | 'head'
   | 'chunk'
   | 'end'
   | 'fin'
   | 'reset'
 
-/** One segment of a connection. Immutable; a resent one is a copy with the next attempt. */
+/** One TCP segment. Immutable; a retransmission is a copy with `attempt` incremented. */
 export interface Packet {
   readonly kind: PacketKind
   readonly towards: 'server' | 'client'
   readonly connection: number
   readonly exchange: ExchangeId
-  /** Host numbers. */
+  /** Host indexes. */
   readonly from: number
   readonly to: number
-  /** Place among the packets of this direction of the connection, from 0; -1 when order does not matter. */
+  /**
+   * Sequence number within this direction of the connection, from 0; -1 for an unordered packet.
+   */
   readonly order: number
-  /** When the first attempt left. */
+  /** Time of the first transmission. */
   readonly sentAt: SimTime
-  /** 0 for the first attempt. */
+  /** 0 for the first transmission. */
   readonly attempt: number
   readonly request: HttpRequest | null
-  readonly head: Head | null
+  readonly head: ResponseHead | null
   readonly body: Body | null
 }
 
-/** What became of a packet; `delivered` is 0, the others say why it did not arrive. */
+/** Whether a packet was delivered, or why it was dropped. */
 export type PacketFate = 'delivered' | DropReason
 
-export type DropReason = 'cut' | 'blocked' | 'host-down' | 'lost'
+export type DropReason = 'partition' | 'blocked' | 'host-down' | 'lost'
 
-/** Code of what a packet carries, as the columns of `trace/packets.ts` hold it. */
-export function kindCode(kind: PacketKind): number {
+/** Returns the numeric code under which `world/trace/packets.ts` stores a packet kind. */
+export function packetKindCode(kind: PacketKind): number {
   switch (kind) {
     case 'syn':
       return 0
@@ -49,7 +51,7 @@ export function kindCode(kind: PacketKind): number {
       return 2
     case 'request':
       return 3
-    case 'answer':
+    case 'response':
       return 4
     case 'head':
       return 5
@@ -64,12 +66,12 @@ export function kindCode(kind: PacketKind): number {
   }
 }
 
-/** Code of a packet's fate, likewise. */
-export function fateCode(fate: PacketFate): number {
+/** Returns the numeric code under which `world/trace/packets.ts` stores a packet's fate. */
+export function packetFateCode(fate: PacketFate): number {
   switch (fate) {
     case 'delivered':
       return 0
-    case 'cut':
+    case 'partition':
       return 1
     case 'blocked':
       return 2
@@ -80,12 +82,12 @@ export function fateCode(fate: PacketFate): number {
   }
 }
 
-/** Bytes of the body that a packet carries; 0 without one and for a call between Raft peers. */
-export function sizeOf(packet: Packet): number {
+/** Returns the length of a packet's body in bytes; 0 if it has none or carries a Raft message. */
+export function packetBodySize(packet: Packet): number {
   const body = packet.request === null ? packet.body : packet.request.body
   return typeof body === 'string' ? body.length : 0
 }
 
-/** Whether it opens a connection, or answers such a packet. */
-export const isOfDial = (kind: PacketKind): boolean =>
+/** Returns true for a SYN or the reply to one. */
+export const isHandshake = (kind: PacketKind): boolean =>
   kind === 'syn' || kind === 'accept' || kind === 'refuse'

@@ -1,81 +1,91 @@
-import { addressBehind, isEveryAddress, resolve } from './dns.ts'
-import { firewallAction } from './firewall.ts'
+import { destinationAddress, isWildcardAddress, resolveHost } from './dns.ts'
+import { evaluateFirewall } from './firewall.ts'
 import type { Endpoint } from './http.ts'
-import type { Link } from './link.ts'
-import { knownLink, type Network, type NetworkHost } from './state.ts'
+import { isPortBlocked } from './link.ts'
+import { findLink, type Network, type NetworkHost } from './state.ts'
 
-/** What a dial would meet right now, and why: everything that a person on the spot cannot see. */
-export type DialOutlook =
+/**
+ * The outcome that a connection attempt would have now: accepted (`open`), `refused` or unanswered
+ * (`silent`). The reason is known only to the simulator, not to the client.
+ */
+export type Reachability =
   | { readonly kind: 'open' }
-  | { readonly kind: 'refused'; readonly why: RefusedDial }
+  | { readonly kind: 'refused'; readonly reason: RefusalReason }
   | {
       readonly kind: 'silent'
-      readonly why: 'no-route' | 'no-such-address' | 'off' | 'host-silent' | 'firewall' | 'cut'
+      readonly reason:
+        | 'no-route'
+        | 'no-such-address'
+        | 'off'
+        | 'host-silent'
+        | 'firewall'
+        | 'partition'
     }
   /** The name does not resolve. */
   | { readonly kind: 'unknown' }
 
-/** `listens-elsewhere`: the port is open, but on other addresses of the host only. */
-type RefusedDial = 'nobody-listens' | 'listens-elsewhere' | 'firewall' | 'host-refuses'
+/** `listen-address-mismatch`: the port is open, but only on other addresses of the host. */
+type RefusalReason = 'not-listening' | 'listen-address-mismatch' | 'firewall' | 'host-refuses'
 
-const OPEN: DialOutlook = { kind: 'open' }
+const OPEN: Reachability = { kind: 'open' }
 
-/** Tells what a dial from a host would meet. Nothing is sent, and nothing is drawn. */
-export function reachability(
+/** Predicts the outcome of a dial, without sending packets or drawing random values. */
+export function checkReachability(
   network: Network,
   from: number,
   target: Endpoint,
-  listening: Listening,
-): DialOutlook {
-  const resolved = resolve(network, from, target.host)
+  listenAddresses: ListenAddressLookup,
+): Reachability {
+  const resolved = resolveHost(network, from, target.host)
   if (resolved.kind === 'unknown') return { kind: 'unknown' }
-  if (resolved.kind !== 'host') return { kind: 'silent', why: silenceOf(network, target.host) }
-  const asking = network.hosts[from]
-  const asked = network.hosts[resolved.number]
-  if (asking === undefined || asked === undefined) return { kind: 'unknown' }
-  const onTheWay = obstacle(network, { from, to: resolved.number, asking, asked })
-  if (onTheWay !== undefined) return onTheWay
+  if (resolved.kind !== 'host')
+    return { kind: 'silent', reason: unreachableReason(network, target.host) }
+  const client = network.hosts[from]
+  const server = network.hosts[resolved.number]
+  if (client === undefined || server === undefined) return { kind: 'unknown' }
+  const routeFailure = checkRoute(network, { from, to: resolved.number, client, server })
+  if (routeFailure !== undefined) return routeFailure
   const { port } = target
-  const there = knownLink(network, from, resolved.number)
-  if (there !== undefined && isBlocked(there, port)) return { kind: 'silent', why: 'firewall' }
-  const dial = { from: asking.name, to: asked.name, port }
-  const action = firewallAction(network.firewall, dial)
-  if (action === 'silent') return { kind: 'silent', why: 'firewall' }
-  if (action === 'refused') return { kind: 'refused', why: 'firewall' }
-  if (asked.mode === 'refusing') return { kind: 'refused', why: 'host-refuses' }
-  const address = addressBehind(network, resolved.number, target.host)
-  const open = listening(resolved.number, port)
-  if (open.some((one) => isEveryAddress(one) || one === address)) return OPEN
-  return { kind: 'refused', why: open.length === 0 ? 'nobody-listens' : 'listens-elsewhere' }
+  const link = findLink(network, from, resolved.number)
+  if (link !== undefined && isPortBlocked(link, port)) return { kind: 'silent', reason: 'firewall' }
+  const dial = { from: client.name, to: server.name, port }
+  const action = evaluateFirewall(network.firewall, dial)
+  if (action === 'drop') return { kind: 'silent', reason: 'firewall' }
+  if (action === 'reject') return { kind: 'refused', reason: 'firewall' }
+  if (server.mode === 'refusing') return { kind: 'refused', reason: 'host-refuses' }
+  const address = destinationAddress(network, resolved.number, target.host)
+  const open = listenAddresses(resolved.number, port)
+  if (open.some((bound) => isWildcardAddress(bound) || bound === address)) return OPEN
+  return {
+    kind: 'refused',
+    reason: open.length === 0 ? 'not-listening' : 'listen-address-mismatch',
+  }
 }
 
-/** The addresses of a host on which a port is open. */
-type Listening = (host: number, port: number) => readonly string[]
+/** Returns the addresses on which a host is listening on a port. */
+type ListenAddressLookup = (host: number, port: number) => readonly string[]
 
-interface Way {
+interface Route {
   readonly from: number
   readonly to: number
-  readonly asking: NetworkHost
-  readonly asked: NetworkHost
+  readonly client: NetworkHost
+  readonly server: NetworkHost
 }
 
-function obstacle(network: Network, { from, to, asking, asked }: Way): DialOutlook | undefined {
-  if (!asked.powered) return { kind: 'silent', why: 'off' }
+function checkRoute(
+  network: Network,
+  { from, to, client, server }: Route,
+): Reachability | undefined {
+  if (!server.powered) return { kind: 'silent', reason: 'off' }
   if (from === to) return undefined
-  const isUnheard = ({ mode }: NetworkHost) => mode === 'silent' || mode === 'absent'
-  if (isUnheard(asked) || isUnheard(asking)) {
-    return { kind: 'silent', why: 'host-silent' }
+  const dropsAllPackets = ({ mode }: NetworkHost) => mode === 'silent' || mode === 'absent'
+  if (dropsAllPackets(server) || dropsAllPackets(client)) {
+    return { kind: 'silent', reason: 'host-silent' }
   }
-  const isCut = (one: number, other: number): boolean =>
-    knownLink(network, one, other)?.cut === true
-  return isCut(from, to) || isCut(to, from) ? { kind: 'silent', why: 'cut' } : undefined
+  const isCut = (a: number, b: number): boolean => findLink(network, a, b)?.cut === true
+  return isCut(from, to) || isCut(to, from) ? { kind: 'silent', reason: 'partition' } : undefined
 }
 
-function isBlocked({ blockedPorts }: Link, port: number): boolean {
-  if (blockedPorts === 'none') return false
-  return blockedPorts === 'all' || blockedPorts.includes(port)
-}
-
-/** An address that somebody has, in a region that is not the asking host's, has no route. */
-const silenceOf = (network: Network, address: string): 'no-route' | 'no-such-address' =>
+/** An unreachable address that belongs to a host must be a private address in another region. */
+const unreachableReason = (network: Network, address: string): 'no-route' | 'no-such-address' =>
   network.names.has(address) ? 'no-route' : 'no-such-address'

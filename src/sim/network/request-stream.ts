@@ -1,16 +1,18 @@
-import type { NetworkPort } from './environment.ts'
+import type { NetworkEnv } from './environment.ts'
 import type { Body, ExchangeId } from './http.ts'
 import type { Network } from './state.ts'
 import { sendToServer } from './transmit.ts'
 
 /**
- * Sends a further piece of an open request's body; null: its end. An empty piece can follow any request: it asks
- * whether the connection still stands, and a host that knows nothing of it resets it. Nothing happens when the
- * exchange is over.
+ * Sends a body chunk of a streaming request, or ends the body if `body` is null. Does nothing if
+ * the exchange has finished.
+ *
+ * An empty chunk may follow any request and acts as a keep-alive probe: a host that does not know
+ * the connection resets it.
  */
-export function sendFurther(
+export function writeRequestChunk(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   id: ExchangeId,
   body: Body | null,
 ): void {
@@ -24,6 +26,6 @@ export function sendFurther(
       : { ...request, isOpen: false }
     return
   }
-  const cargo = { exchange: id, request: null, head: null, body }
-  sendToServer(network, port, exchange.connection, body === null ? 'end' : 'chunk', cargo)
+  const payload = { exchange: id, request: null, head: null, body }
+  sendToServer(network, env, exchange.connection, body === null ? 'end' : 'chunk', payload)
 }

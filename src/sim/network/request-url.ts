@@ -1,22 +1,22 @@
 import { parseUrl } from '../../base/go/url.ts'
 import type { Endpoint } from './http.ts'
 
-/** Where a request goes, as the wire needs it. */
-export interface Target {
+/** The parts of a URL that are needed to send a request. */
+export interface RequestTarget {
   /** `scheme://host[:port]`. */
   readonly base: string
   /** `host[:port]` as written: the value of the Host header. */
   readonly authority: string
   readonly endpoint: Endpoint
-  /** Path and query; `/` when there is none. */
+  /** Path and query; `/` if the URL has no path. */
   readonly path: string
 }
 
 /**
- * Where an absolute URL leads; undefined when no connection can be opened to it: another scheme
- * than http and https, no host, or a port that is not 1..65535. Ports default to 80 and 443.
+ * Parses an absolute HTTP or HTTPS URL. Returns undefined for another scheme, a missing host or a
+ * port outside 1 to 65535. The default ports are 80 and 443.
  */
-export function targetOf(url: string): Target | undefined {
+export function parseRequestTarget(url: string): RequestTarget | undefined {
   const parsed = parseUrl(url)
   if (parsed.kind === 'failed') return undefined
   const { scheme, host, authority, path, query } = parsed.url
@@ -32,12 +32,12 @@ export function targetOf(url: string): Target | undefined {
 }
 
 /**
- * The absolute URL of a Location header, seen from the URL that answered it: an absolute path keeps
- * scheme and host, a relative one replaces the last segment. Undefined when `from` leads nowhere.
+ * Resolves a Location header against the request URL `from`. Returns undefined if the location is
+ * relative and `from` is invalid.
  */
 export function resolveLocation(from: string, location: string): string | undefined {
   if (/^[a-z][a-z0-9+.-]*:/i.test(location)) return location
-  const origin = targetOf(from)
+  const origin = parseRequestTarget(from)
   if (origin === undefined) return undefined
   if (location.startsWith('//')) return origin.base.replace(/\/\/.*$/, location)
   if (location.startsWith('/')) return origin.base + location
@@ -45,29 +45,29 @@ export function resolveLocation(from: string, location: string): string | undefi
   return origin.base + directory + location
 }
 
-/** Escapes one name or value of a form as Go's `url.QueryEscape` does: a blank becomes `+`. */
+/** Escapes a form name or value like Go's `url.QueryEscape`: a space becomes `+`. */
 function escapeForm(text: string): string {
-  return encodeURIComponent(wellFormed(text))
-    .replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`)
+  return encodeURIComponent(toWellFormed(text))
+    .replace(/[!'()*]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`)
     .replaceAll('%20', '+')
 }
 
-/** The body of a form, in the given order; empty for no fields. */
+/** Encodes fields as `application/x-www-form-urlencoded`, in the given order. */
 export function encodeForm(fields: readonly (readonly [name: string, value: string])[]): string {
   return fields.map(([name, value]) => `${escapeForm(name)}=${escapeForm(value)}`).join('&')
 }
 
-/** A path as it goes on the wire: blanks and letters beyond ASCII escaped, the rest as it is. */
+/** Percent-encodes spaces and non-ASCII characters in a path, keeping existing escapes. */
 export function escapePath(path: string): string {
-  return encodeURI(wellFormed(path)).replaceAll('%25', '%')
+  return encodeURI(toWellFormed(path)).replaceAll('%25', '%')
 }
 
-/** One segment of a path as it goes on the wire: everything escaped that could end it. */
+/** Percent-encodes one path segment, including any `/`, `?` and `#`. */
 export function escapeSegment(segment: string): string {
-  return encodeURIComponent(wellFormed(segment))
+  return encodeURIComponent(toWellFormed(segment))
 }
 
-/** Replaces halves of broken surrogate pairs, which have no UTF-8 form. */
-function wellFormed(text: string): string {
+/** Replaces lone surrogates, which cannot be encoded as UTF-8. */
+function toWellFormed(text: string): string {
   return text.replace(/\p{Surrogate}/gu, '\uFFFD')
 }

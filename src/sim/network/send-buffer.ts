@@ -1,48 +1,63 @@
 import type { Packet, PacketKind } from './packet.ts'
-import { type Connection, NOTHING_HELD } from './state.ts'
+import { type Connection, NO_PACKETS } from './state.ts'
 
 /**
- * What a cut keeps at its sender. A packet filter stands on the sender's own machine, so its
- * operating system counts nothing as sent: it tries again by itself ever more rarely, and at once
- * when the program writes more. Then everything leaves together.
+ * Returns the packets that a partition is holding in the sender's buffer.
  *
- * Source: Linux, net/ipv4/tcp_output.c, tcp_write_xmit; measured with a filter on both machines:
- * 7.35 s of silence ended with the next write, not with the next try.
+ * A partition is modelled as a packet filter on the sending machine, so its kernel does not count
+ * these packets as sent. It retries with exponential backoff, and immediately when the program
+ * writes again. The whole buffer is then sent at once.
+ *
+ * Source: Linux, net/ipv4/tcp_output.c, tcp_write_xmit; measured with a filter on both machines: a
+ * 7.35 s stall ended with the next write, not with the next retry.
  */
-export function unsentOf(connection: Connection, towards: Packet['towards']): readonly Packet[] {
+export function getSendBuffer(
+  connection: Connection,
+  towards: Packet['towards'],
+): readonly Packet[] {
   return towards === 'server' ? connection.unsentToServer : connection.unsentToClient
 }
 
-/** Remembers a packet that a cut has kept, behind those before it; false when it is known. */
-export function keepUnsent(connection: Connection, packet: Packet): boolean {
-  const unsent = unsentOf(connection, packet.towards)
+/** Appends a packet to the send buffer. Returns false if it is already there. */
+export function addToSendBuffer(connection: Connection, packet: Packet): boolean {
+  const unsent = getSendBuffer(connection, packet.towards)
   if (unsent.some(({ order }) => order === packet.order)) return false
-  set(connection, packet.towards, [...unsent, packet])
+  setSendBuffer(connection, packet.towards, [...unsent, packet])
   return true
 }
 
-/** Takes out everything that waits in one direction. */
-export function takeUnsent(connection: Connection, towards: Packet['towards']): readonly Packet[] {
-  const unsent = unsentOf(connection, towards)
-  if (unsent.length > 0) set(connection, towards, NOTHING_HELD)
+/** Empties the send buffer of one direction and returns its packets. */
+export function drainSendBuffer(
+  connection: Connection,
+  towards: Packet['towards'],
+): readonly Packet[] {
+  const unsent = getSendBuffer(connection, towards)
+  if (unsent.length > 0) setSendBuffer(connection, towards, NO_PACKETS)
   return unsent
 }
 
-/** Whether a packet carries what a program wrote: no dial, and no end of a connection. */
-export function isWritten(kind: PacketKind): boolean {
+/**
+ * Returns true for packets that carry application data, as opposed to opening or closing a
+ * connection.
+ */
+export function isDataPacket(kind: PacketKind): boolean {
   switch (kind) {
     case 'request':
     case 'head':
     case 'chunk':
     case 'end':
-    case 'answer':
+    case 'response':
       return true
     default:
       return false
   }
 }
 
-function set(connection: Connection, towards: Packet['towards'], unsent: readonly Packet[]): void {
+function setSendBuffer(
+  connection: Connection,
+  towards: Packet['towards'],
+  unsent: readonly Packet[],
+): void {
   if (towards === 'server') connection.unsentToServer = unsent
   else connection.unsentToClient = unsent
 }

@@ -1,134 +1,155 @@
-import { present } from '../../base/assert.ts'
-import { PACKET, rankOf } from '../kernel/event-priority.ts'
+// The simulated network: HTTP exchanges over TCP connections over links that can fail.
+//
+// `Network` is plain, cloneable data; the world supplies time, randomness and scheduling through
+// `NetworkEnv` (environment.ts). exchange.ts is the client side (dialing, connection pools,
+// timeouts) and server.ts the server side. transmit.ts sends, drops and retransmits packets on a
+// `Link`, and deliver.ts reorders them and turns them into program inputs. dns.ts, firewall.ts and
+// link-faults.ts decide what is reachable. The model follows Linux TCP and Go's net/http.
+
+import { assertDefined } from '../../base/assert.ts'
+import { eventRank, PACKET_EVENT } from '../kernel/event-priority.ts'
 import type { Prng } from '../kernel/prng.ts'
 import type { FirewallRule } from './firewall.ts'
-import type { ExchangeId, Head, HttpRequest, Method, Timeouts } from './http.ts'
-import { InFlight } from './in-flight.ts'
-import { createLink, isUnsure, type Link } from './link.ts'
+import type { ExchangeId, HttpRequest, Method, ResponseHead, Timeouts } from './http.ts'
+import { InFlightMap } from './in-flight.ts'
+import { createLink, hasRandomFaults, type Link } from './link.ts'
 import type { Packet } from './packet.ts'
 
-/** How a host treats packets, whatever runs on it. */
+/**
+ * How a host treats traffic, regardless of its processes: `silent` drops all packets, `refusing`
+ * refuses connections, `absent` causes "no route to host", and `hanging` accepts connections but
+ * never reads requests.
+ */
 export type HostMode = 'up' | 'silent' | 'refusing' | 'absent' | 'hanging'
 
-/** A host as the network knows it; its number is its place in the blueprint. */
+/** A host on the network. Its index in `Network.hosts` is the same as in the world config. */
 export interface NetworkHost {
   readonly name: string
   addresses: readonly string[]
-  /** The one that is known within its region only; null when it has none. */
+  /** The address that is reachable only within the host's region; null if it has none. */
   privateAddress: string | null
-  /** Null: it stands outside of all regions, with a way into and from each. */
+  /** Null for a host outside all regions, which can reach and be reached from each of them. */
   readonly region: string | null
-  /** Number of the chance stream of its service times. */
+  /** ID of the PRNG stream for the host's service times. */
   readonly serviceStream: number
   mode: HostMode
-  /** False: powered off, it answers nothing. */
+  /** A host that is powered off drops all packets. */
   powered: boolean
 }
 
-/** One TCP connection with both ends. A process number of 0 means: nobody yet. */
+/** Both ends of a TCP connection. `server` is 0 until a process accepts it. */
 export interface Connection {
   readonly id: number
   readonly client: number
   readonly clientHost: number
   readonly clientAddress: string
   readonly serverHost: number
-  /** The one of the server's addresses that was dialled. */
+  /** The server address that was dialled. */
   readonly serverAddress: string
   readonly port: number
-  /** What it has in common with the idle connections that can serve in its place: server, port and client. */
+  /**
+   * The pool key, derived from the HTTP client, server host and port. Idle connections with equal
+   * keys are interchangeable.
+   */
   readonly pool: number
   server: number
   clientOpen: boolean
   serverOpen: boolean
   established: boolean
-  /** The exchange under way; 0 when idle. */
+  /** The active exchange; 0 when idle. */
   exchange: ExchangeId
-  /** The exchange whose answer the server has not finished; 0 for none. */
+  /** The exchange that the server is still responding to; 0 for none. */
   serving: ExchangeId
   idleSince: number
   sentToServer: number
   sentToClient: number
   expectedByServer: number
   expectedByClient: number
-  /** Nothing arrives earlier than this: packets of one direction never overtake. */
-  floorToServer: number
-  floorToClient: number
-  /** Arrived out of order, waiting for the missing one. */
-  heldForServer: readonly Packet[]
-  heldForClient: readonly Packet[]
-  /** Written behind a cut, oldest first: it leaves with what is written once the cut is over. */
+  /** The earliest arrival time of the next packet, which keeps each direction in order. */
+  minArrivalAtServer: number
+  minArrivalAtClient: number
+  /** Packets received out of order, waiting for an earlier one. */
+  outOfOrderAtServer: readonly Packet[]
+  outOfOrderAtClient: readonly Packet[]
+  /** Packets written during a partition, oldest first; see send-buffer.ts. */
   unsentToServer: readonly Packet[]
   unsentToClient: readonly Packet[]
 }
 
-/** No packet waits for an earlier one. */
-export const NOTHING_HELD: readonly Packet[] = []
+/** Shared by all empty packet buffers. */
+export const NO_PACKETS: readonly Packet[] = []
 
-/** One HTTP request and its answer. */
+/** One HTTP request and its response. */
 export interface Exchange {
   readonly id: ExchangeId
-  /** Known to the network as long as the exchange is. */
+  /** Stays in `Network.connections` for as long as the exchange exists. */
   readonly connection: Connection
   readonly client: number
-  /** While the connection is made, more of its body is added. */
+  /** Body chunks sent while dialing are appended to the request. */
   request: HttpRequest
-  /** Nothing follows it on its connection. */
-  readonly isAlone: boolean
+  /** True if the connection is closed after this exchange. */
+  readonly isSingleUse: boolean
   readonly timeouts: Timeouts
-  readonly calledAt: number
-  /** Not chronicled: calls between Raft peers, and calls of a host to itself. */
-  readonly quiet: 'no' | 'loopback' | 'peer-call'
-  /** The server's name, or the address as written. */
+  readonly startedAt: number
+  /**
+   * Whether the exchange is recorded in the trace. Loopback requests and Raft messages (`peer-call`)
+   * are omitted.
+   */
+  readonly traffic: 'recorded' | 'loopback' | 'peer-call'
+  /** The server's machine name, or the dialled address if no machine has it. */
   readonly target: string
-  phase: 'dialing' | 'sent' | 'answered'
-  /** The limit that runs out first: of the phase, or of the whole exchange. */
-  limit: 'phase' | 'total'
-  /** What the server side may still do. */
+  phase: 'dialing' | 'sent' | 'responding'
+  /** The timeout that is armed: that of the current phase, or the total. */
+  armedTimeout: 'phase' | 'total'
+  /** The progress of the server side. */
   serving: 'unseen' | 'seen' | 'responding' | 'done'
-  tamper: ReplyTamper | null
-  head: Head | null
-  /** Told to the chronicle already. */
+  responseFault: ResponseFault | null
+  head: ResponseHead | null
+  /** True once `http.responded` has been emitted. */
   reported: boolean
 }
 
-/** What is done to the nth answer of a shape of exchange. */
-export interface ReplyTamper {
-  /** Number of the fault. */
+/** A fault that drops or delays the response to the nth matching request. */
+export interface ResponseFault {
+  /** The fault's ID. */
   readonly fault: number
   readonly from: number
   readonly method: Method
   readonly path: string
   readonly effect: { readonly kind: 'lost' } | { readonly kind: 'delayed'; readonly byUs: number }
-  /** Matching exchanges still to let pass. */
+  /** Counts matching requests down. The fault triggers on the one that makes it 0. */
   remaining: number
 }
 
-/** Everything between the hosts of a world. */
+/** The network state of a world. */
 export interface Network {
   readonly hosts: readonly NetworkHost[]
-  /** Address or name to host number. */
+  /** Maps an address or name to a host index. */
   readonly names: Map<string, number>
-  /** By the number of the sending host, then of the receiving one; with gaps. */
+  /** A sparse matrix indexed by sending host, then receiving host. */
   readonly links: readonly Link[][]
-  readonly connections: InFlight<Connection>
-  readonly exchanges: InFlight<Exchange>
-  /** By process: the numbers of its idle connections, oldest first. */
-  readonly pools: InFlight<number[]>
-  tampers: readonly ReplyTamper[]
-  /** The last rule that is about a dial decides. */
+  readonly connections: InFlightMap<Connection>
+  readonly exchanges: InFlightMap<Exchange>
+  /** The IDs of each process's idle connections, oldest first. */
+  readonly pools: InFlightMap<number[]>
+  responseFaults: readonly ResponseFault[]
+  /** The last matching rule wins. */
   firewall: readonly FirewallRule[]
-  /** Dials told to be barred since a rule or a block was last added: `host number address`. */
+  /**
+   * The dials reported as blocked since the last firewall rule or `block` fault was added, as
+   * `<host index> <address>`.
+   */
   readonly blocked: Set<string>
   readonly ranges: NetworkRanges
   nextConnection: number
   nextExchange: ExchangeId
 }
 
-/** Ranges of delays, whole microseconds, both ends included. */
+/** Inclusive latency ranges in microseconds. */
 export interface NetworkRanges {
   readonly latency: { readonly from: number; readonly to: number }
-  /** Between hosts of two regions. */
-  readonly betweenRegions: { readonly from: number; readonly to: number }
+  /** Latency between hosts in different regions. */
+  readonly interRegionLatency: { readonly from: number; readonly to: number }
   readonly loopback: { readonly from: number; readonly to: number }
   readonly serviceTime: { readonly from: number; readonly to: number }
   readonly links: readonly {
@@ -136,15 +157,14 @@ export interface NetworkRanges {
     readonly to: string
     readonly latency: { readonly from: number; readonly to: number }
   }[]
-  /** See `resendAfter`; 0 when left out. */
-  readonly evenDials?: number
+  /** SYN retransmissions before exponential backoff starts; see `retransmitDelay`. Default: 0. */
+  readonly linearSynRetries?: number
 }
 
-/** Most hosts of one world: a link's rank is made of `from * MAX_HOSTS + to`. */
+/** Maximum hosts per world. A link's rank is derived from `from * MAX_HOSTS + to`. */
 export const MAX_HOSTS = 4096
 
-/** A host before the network is made. */
-export interface HostPlan {
+export interface NetworkHostConfig {
   readonly name: string
   readonly addresses: readonly string[]
   readonly names: readonly string[]
@@ -152,11 +172,14 @@ export interface HostPlan {
   readonly region?: string
 }
 
-/** An empty network between hosts; names must be unique, and of an address the last host is found. */
+/**
+ * Creates a network without connections. Names must be unique; a duplicate address resolves to the
+ * last host that has it.
+ */
 export function createNetwork(
-  hosts: readonly HostPlan[],
+  hosts: readonly NetworkHostConfig[],
   ranges: NetworkRanges,
-  chance: Prng,
+  prng: Prng,
   firewall: readonly FirewallRule[] = [],
 ): Network {
   const names = new Map<string, number>()
@@ -169,16 +192,16 @@ export function createNetwork(
       addresses,
       privateAddress,
       region,
-      serviceStream: chance.stream(`service ${name}`),
+      serviceStream: prng.stream(`service ${name}`),
       mode: 'up',
       powered: false,
     })),
     names,
     links: hosts.map(() => []),
-    connections: new InFlight(),
-    exchanges: new InFlight(),
-    pools: new InFlight(),
-    tampers: [],
+    connections: new InFlightMap(),
+    exchanges: new InFlightMap(),
+    pools: new InFlightMap(),
+    responseFaults: [],
     firewall,
     blocked: new Set(),
     ranges,
@@ -187,12 +210,15 @@ export function createNetwork(
   }
 }
 
-/** A copy that shares packets, requests and other immutable values only. */
+/** Returns a copy that shares only immutable values, such as packets and requests. */
 export function cloneNetwork(network: Network): Network {
   const connections = network.connections.clone((connection) => ({ ...connection }))
   const exchanges = network.exchanges.clone((exchange) => {
     const connection = connections.get(exchange.connection.id)
-    return { ...exchange, connection: present(connection, 'an exchange has its connection') }
+    return {
+      ...exchange,
+      connection: assertDefined(connection, 'an exchange must have a connection'),
+    }
   })
   return {
     hosts: network.hosts.map((host) => ({ ...host })),
@@ -201,7 +227,7 @@ export function cloneNetwork(network: Network): Network {
     connections,
     exchanges,
     pools: network.pools.clone((idle) => [...idle]),
-    tampers: network.tampers.map((tamper) => ({ ...tamper })),
+    responseFaults: network.responseFaults.map((fault) => ({ ...fault })),
     firewall: network.firewall,
     blocked: new Set(network.blocked),
     ranges: network.ranges,
@@ -210,51 +236,53 @@ export function cloneNetwork(network: Network): Network {
   }
 }
 
-/** Forgets a connection, and with it the exchange that may be under way on it. */
-export function forget(network: Network, connection: Connection): void {
+/** Removes a connection and its active exchange, if any. */
+export function removeConnection(network: Network, connection: Connection): void {
   network.connections.delete(connection.id)
   network.exchanges.delete(connection.exchange)
 }
 
-/** Whether packets are lost, doubled or delayed by chance somewhere. */
-export function hasUnsureLinks({ links }: Network): boolean {
-  return links.some((row) => row.some(isUnsure))
+/** Returns true if any link randomly drops, duplicates or reorders packets. */
+export function hasRandomLinkFaults({ links }: Network): boolean {
+  return links.some((row) => row.some(hasRandomFaults))
 }
 
-/** The link of a direction; undefined before its first use: it has no faults then. */
-export function knownLink(network: Network, from: number, to: number): Link | undefined {
+/** Returns undefined for a link that has never been used, and therefore has no faults. */
+export function findLink(network: Network, from: number, to: number): Link | undefined {
   return network.links[from]?.[to]
 }
 
-/** The link of a direction; made at its first use, with the range the blueprint gives it. */
-export function linkOf(network: Network, chance: Prng, from: number, to: number): Link {
-  return knownLink(network, from, to) ?? makeLink(network, chance, from, to)
+/** Returns a link, creating it with its configured latency on first use. */
+export function getOrCreateLink(network: Network, prng: Prng, from: number, to: number): Link {
+  return findLink(network, from, to) ?? addLink(network, prng, from, to)
 }
 
-function makeLink(network: Network, chance: Prng, from: number, to: number): Link {
+function addLink(network: Network, prng: Prng, from: number, to: number): Link {
   const fromName = network.hosts[from]?.name ?? ''
   const toName = network.hosts[to]?.name ?? ''
   const label = `${fromName}->${toName}`
   const { ranges } = network
-  const own = ranges.links.find((link) => link.from === fromName && link.to === toName)
-  const usual = isWithinRegion(network, from, to) ? ranges.latency : ranges.betweenRegions
-  const range = from === to ? ranges.loopback : (own?.latency ?? usual)
+  const override = ranges.links.find((link) => link.from === fromName && link.to === toName)
+  const defaultRange = isWithinRegion(network, from, to)
+    ? ranges.latency
+    : ranges.interRegionLatency
+  const range = from === to ? ranges.loopback : (override?.latency ?? defaultRange)
   const link = createLink({
     from,
     to,
-    rank: rankOf(PACKET, from * MAX_HOSTS + to),
+    rank: eventRank(PACKET_EVENT, from * MAX_HOSTS + to),
     label,
     lowUs: range.from,
     highUs: range.to,
-    latencyStream: chance.stream(`latency ${label}`),
+    latencyStream: prng.stream(`latency ${label}`),
   })
-  present(network.links[from], 'a host has a number')[to] = link
+  assertDefined(network.links[from], 'the sending host must exist')[to] = link
   return link
 }
 
-/** Also true for a host that stands outside of all regions. */
+/** Also true if either host is outside all regions. */
 function isWithinRegion(network: Network, from: number, to: number): boolean {
-  const one = network.hosts[from]?.region ?? null
-  const other = network.hosts[to]?.region ?? null
-  return one === null || other === null || one === other
+  const fromRegion = network.hosts[from]?.region ?? null
+  const toRegion = network.hosts[to]?.region ?? null
+  return fromRegion === null || toRegion === null || fromRegion === toRegion
 }

@@ -1,58 +1,59 @@
-import type { NetworkPort } from './environment.ts'
+import type { NetworkEnv } from './environment.ts'
 import { closeAsClient } from './exchange.ts'
 import { closeAsServer } from './server.ts'
-import { forget, type Network } from './state.ts'
+import { type Network, removeConnection } from './state.ts'
 
 /**
- * A process has ended: its operating system closes its connections, with a FIN as a client and
- * a reset as a server. What was in flight before still arrives.
+ * Closes the connections of a process that has exited: with a FIN where it is the client, and a
+ * reset where it is the server. Packets already in flight still arrive.
  *
- * @param isServer Whether it has listened: only then others may be connected to it.
+ * @param isServer Whether the process ever listened. If not, the scan for inbound connections is
+ *   skipped.
  */
-export function processEnded(
+export function closeProcessConnections(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   process: number,
   isServer: boolean,
 ): void {
-  const own = isServer
+  const owned = isServer
     ? network.connections.matching(({ client, server }) => client === process || server === process)
-    : connectionsOf(network, process)
-  for (const connection of own) {
+    : outboundConnections(network, process)
+  for (const connection of owned) {
     if (connection.client === process && connection.clientOpen) {
       network.exchanges.delete(connection.exchange)
-      closeAsClient(network, port, connection)
+      closeAsClient(network, env, connection)
     }
-    if (connection.server === process) closeAsServer(network, port, connection)
+    if (connection.server === process) closeAsServer(network, env, connection)
   }
   network.pools.delete(process)
 }
 
-/** What a process is connected to: each connection is in use, or idle. */
-function connectionsOf({ connections, exchanges, pools }: Network, process: number) {
+/** Returns a process's active and idle outbound connections, in ID order. */
+function outboundConnections({ connections, exchanges, pools }: Network, process: number) {
   const inUse = exchanges.matching(({ client }) => client === process)
-  const own = inUse.map(({ connection }) => connection)
+  const owned = inUse.map(({ connection }) => connection)
   for (const id of pools.get(process) ?? []) {
     const connection = connections.get(id)
-    if (connection !== undefined) own.push(connection)
+    if (connection !== undefined) owned.push(connection)
   }
-  return own.length < 2 ? own : own.sort((a, b) => a.id - b.id)
+  return owned.length < 2 ? owned : owned.sort((a, b) => a.id - b.id)
 }
 
 /**
- * A host lost its power: its ends of all connections are gone without a word. The other ends
- * learn of it by silence, or by a reset once the host is up again.
+ * Discards a host's ends of all connections without sending anything. Peers find out through a
+ * timeout, or through a reset once the host is back up.
  */
-export function hostWentDark(network: Network, port: NetworkPort, host: number): void {
+export function dropHostConnections(network: Network, env: NetworkEnv, host: number): void {
   for (const connection of network.connections.all()) {
     if (connection.clientHost === host && connection.clientOpen) {
-      port.disarmLimit(connection.client, connection.id)
+      env.disarmTimeout(connection.client, connection.id)
       connection.clientOpen = false
       network.pools.delete(connection.client)
     }
     if (connection.serverHost === host) connection.serverOpen = false
-    // Nothing is under way on an idle one that could ever tell the other end.
-    const isOver = !connection.serverOpen || connection.exchange === 0
-    if (!connection.clientOpen && isOver) forget(network, connection)
+    // An idle connection has no traffic that would ever notify the other end, so it is removed now.
+    const isUnused = !connection.serverOpen || connection.exchange === 0
+    if (!connection.clientOpen && isUnused) removeConnection(network, connection)
   }
 }

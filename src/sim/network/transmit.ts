@@ -1,117 +1,126 @@
-import type { NetworkPort } from './environment.ts'
-import { type FirewallAction, firewallAction } from './firewall.ts'
-import type { Body, ExchangeId, Head, HttpRequest } from './http.ts'
+import type { NetworkEnv } from './environment.ts'
+import { evaluateFirewall, type FirewallAction } from './firewall.ts'
+import type { Body, ExchangeId, HttpRequest, ResponseHead } from './http.ts'
 import {
-  drawsDuplicate,
-  drawTravel,
-  dropReason,
-  endsRow,
+  checkLinkDrop,
+  drawTransitTime,
+  endsDropPeriod,
   type Link,
   NO_DIAL,
-  noteDrop,
-  resendAfter,
+  recordDrop,
+  retransmitDelay,
+  shouldDuplicate,
 } from './link.ts'
-import { type DropReason, isOfDial, type Packet, type PacketKind } from './packet.ts'
-import { isWritten, keepUnsent, takeUnsent, unsentOf } from './send-buffer.ts'
-import { type Connection, forget, type HostMode, linkOf, type Network } from './state.ts'
+import { type DropReason, isHandshake, type Packet, type PacketKind } from './packet.ts'
+import { addToSendBuffer, drainSendBuffer, getSendBuffer, isDataPacket } from './send-buffer.ts'
+import {
+  type Connection,
+  getOrCreateLink,
+  type HostMode,
+  type Network,
+  removeConnection,
+} from './state.ts'
 
-/** What a packet carries besides its kind. */
-export interface Cargo {
+export interface PacketPayload {
   readonly exchange: ExchangeId
   readonly request: HttpRequest | null
-  readonly head: Head | null
+  readonly head: ResponseHead | null
   readonly body: Body | null
 }
 
-/** Of packets that only open or close a connection. */
-export const NO_CARGO: Cargo = { exchange: 0, request: null, head: null, body: null }
+/** The payload of packets that only open or close a connection. */
+export const NO_PAYLOAD: PacketPayload = { exchange: 0, request: null, head: null, body: null }
 
-/** Sends a packet from the client to the server of a connection. */
 export function sendToServer(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   kind: PacketKind,
-  cargo: Cargo,
+  payload: PacketPayload,
 ): void {
-  const link = linkOf(network, port.chance, connection.clientHost, connection.serverHost)
+  const link = getOrCreateLink(network, env.prng, connection.clientHost, connection.serverHost)
   const order = connection.sentToServer
   connection.sentToServer += 1
-  const packet = pack('server', kind, connection, link, order, port.now, cargo)
-  if (joinsUnsent(network, port, connection, link, packet)) return
-  const at = Math.max(port.now + drawTravel(link, port.chance), connection.floorToServer)
-  connection.floorToServer = at
-  launch(link, port, packet, at)
+  const packet = createPacket('server', kind, connection, link, order, env.now, payload)
+  if (bufferIfBacklogged(network, env, connection, link, packet)) return
+  const at = Math.max(env.now + drawTransitTime(link, env.prng), connection.minArrivalAtServer)
+  connection.minArrivalAtServer = at
+  transmit(link, env, packet, at)
 }
 
-/** Sends a packet from the server to the client; `delayUs` is time the server takes first. */
+/** Sends a packet to the client after a service time of `delayUs`. */
 export function sendToClient(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   kind: PacketKind,
-  cargo: Cargo,
+  payload: PacketPayload,
   delayUs: number,
 ): void {
-  const link = linkOf(network, port.chance, connection.serverHost, connection.clientHost)
+  const link = getOrCreateLink(network, env.prng, connection.serverHost, connection.clientHost)
   const order = connection.sentToClient
   connection.sentToClient += 1
-  const packet = pack('client', kind, connection, link, order, port.now, cargo)
-  if (joinsUnsent(network, port, connection, link, packet)) return
-  const travel = drawTravel(link, port.chance)
-  const at = Math.max(port.now + delayUs + travel, connection.floorToClient)
-  connection.floorToClient = at
-  launch(link, port, packet, at)
+  const packet = createPacket('client', kind, connection, link, order, env.now, payload)
+  if (bufferIfBacklogged(network, env, connection, link, packet)) return
+  const transitUs = drawTransitTime(link, env.prng)
+  const at = Math.max(env.now + delayUs + transitUs, connection.minArrivalAtClient)
+  connection.minArrivalAtClient = at
+  transmit(link, env, packet, at)
 }
 
-/** Whether a packet stays with others that a cut keeps; once it is over, all of them leave. */
-function joinsUnsent(
+/**
+ * Appends a data packet to a non-empty send buffer, and flushes the buffer if the partition has
+ * healed. Returns false if the caller should send the packet itself.
+ */
+function bufferIfBacklogged(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   connection: Connection,
   link: Link,
   packet: Packet,
 ): boolean {
-  const { length } = unsentOf(connection, packet.towards)
+  const { length } = getSendBuffer(connection, packet.towards)
   if (length === 0) return false
-  if (!isWritten(packet.kind) || length >= MAX_UNSENT) {
-    // The last word overtakes what was never sent.
-    takeUnsent(connection, packet.towards)
+  if (!isDataPacket(packet.kind) || length >= MAX_UNSENT) {
+    // A FIN or reset, or an overflow, discards the buffer.
+    drainSendBuffer(connection, packet.towards)
     return false
   }
-  keepUnsent(connection, packet)
-  if (!isCutOff(network, link)) releaseUnsent(port, connection, link, packet.towards, 0)
+  addToSendBuffer(connection, packet)
+  if (!isPartitioned(network, link)) flushSendBuffer(env, connection, link, packet.towards, 0)
   return true
 }
 
-/** Packets of one direction that wait together; later ones wait each for itself. */
+/** Maximum packets in one send buffer. Later packets are retransmitted individually. */
 const MAX_UNSENT = 1000
 
-function isCutOff(network: Network, link: Link): boolean {
+function isPartitioned(network: Network, link: Link): boolean {
   const { hosts } = network
-  return link.cut || isUnheard(hosts[link.from]?.mode) || isUnheard(hosts[link.to]?.mode)
+  return (
+    link.cut || dropsAllPackets(hosts[link.from]?.mode) || dropsAllPackets(hosts[link.to]?.mode)
+  )
 }
 
-/** Sends what a cut has kept, from a place in the order on. */
-function releaseUnsent(
-  port: NetworkPort,
+/** Sends the buffered packets whose sequence number is at least `from`. */
+function flushSendBuffer(
+  env: NetworkEnv,
   connection: Connection,
   link: Link,
   towards: Packet['towards'],
   from: number,
 ): void {
-  for (const packet of takeUnsent(connection, towards)) {
+  for (const packet of drainSendBuffer(connection, towards)) {
     if (packet.order < from) continue
-    const at = port.now + drawTravel(link, port.chance)
-    if (towards === 'server') connection.floorToServer = at
-    else connection.floorToClient = at
-    launch(link, port, again(packet, connection, link), at)
+    const at = env.now + drawTransitTime(link, env.prng)
+    if (towards === 'server') connection.minArrivalAtServer = at
+    else connection.minArrivalAtClient = at
+    transmit(link, env, toRetransmission(packet, connection, link), at)
   }
 }
 
-/** Answers a packet of a connection that this host does not know: reset, in no order. */
-export function sendStray(network: Network, port: NetworkPort, cause: Packet): void {
-  const link = linkOf(network, port.chance, cause.to, cause.from)
+/** Sends an unordered reset in reply to a packet for an unknown connection. */
+export function sendReset(network: Network, env: NetworkEnv, cause: Packet): void {
+  const link = getOrCreateLink(network, env.prng, cause.to, cause.from)
   const packet: Packet = {
     kind: 'reset',
     towards: cause.towards === 'server' ? 'client' : 'server',
@@ -120,52 +129,51 @@ export function sendStray(network: Network, port: NetworkPort, cause: Packet): v
     from: cause.to,
     to: cause.from,
     order: -1,
-    sentAt: port.now,
+    sentAt: env.now,
     attempt: 0,
     request: null,
     head: null,
     body: null,
   }
-  launch(link, port, packet, port.now + drawTravel(link, port.chance))
+  transmit(link, env, packet, env.now + drawTransitTime(link, env.prng))
 }
 
-function pack(
+function createPacket(
   towards: 'server' | 'client',
   kind: PacketKind,
   connection: Connection,
   link: Link,
   order: number,
   sentAt: number,
-  cargo: Cargo,
+  payload: PacketPayload,
   attempt = 0,
 ): Packet {
   return {
     kind,
     towards,
     connection: connection.id,
-    exchange: cargo.exchange,
+    exchange: payload.exchange,
     from: link.from,
     to: link.to,
     order,
     sentAt,
     attempt,
-    request: cargo.request,
-    head: cargo.head,
-    body: cargo.body,
+    request: payload.request,
+    head: payload.head,
+    body: payload.body,
   }
 }
 
-/** The next attempt of a packet. */
-function again(packet: Packet, connection: Connection, link: Link): Packet {
+function toRetransmission(packet: Packet, connection: Connection, link: Link): Packet {
   const { towards, kind, order, sentAt, attempt } = packet
-  return pack(towards, kind, connection, link, order, sentAt, packet, attempt + 1)
+  return createPacket(towards, kind, connection, link, order, sentAt, packet, attempt + 1)
 }
 
-function launch(link: Link, port: NetworkPort, packet: Packet, at: number): void {
-  port.launch(at, link.rank, nextSerial(link), packet)
-  if (link.duplicatePerMillion > 0 && drawsDuplicate(link, port.chance)) {
-    const copyAt = at + drawTravel(link, port.chance)
-    port.launch(copyAt, link.rank, nextSerial(link), packet)
+function transmit(link: Link, env: NetworkEnv, packet: Packet, at: number): void {
+  env.schedulePacket(at, link.rank, nextSerial(link), packet)
+  if (link.duplicatePerMillion > 0 && shouldDuplicate(link, env.prng)) {
+    const copyAt = at + drawTransitTime(link, env.prng)
+    env.schedulePacket(copyAt, link.rank, nextSerial(link), packet)
   }
 }
 
@@ -176,127 +184,150 @@ function nextSerial(link: Link): number {
 }
 
 /**
- * Decides whether a packet that is due arrives. A dropped one is sent again later, as TCP does;
- * rows of drops are told to the chronicle once.
+ * Returns true if an arriving packet is delivered. A dropped packet is scheduled for
+ * retransmission, as in TCP. Consecutive drops produce a single trace event.
  */
-export function passes(network: Network, port: NetworkPort, packet: Packet): boolean {
-  const link = linkOf(network, port.chance, packet.from, packet.to)
-  const why = whyDropped(network, port, packet, link)
-  if (why === undefined) {
-    if (link.dropped > 0 && endsRow(link, port.now)) endDropping(network, port, link)
-    port.recordPacket(packet, 'delivered')
-    if (packet.attempt > 0) releaseBehind(network, port, packet, link)
+export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): boolean {
+  const link = getOrCreateLink(network, env.prng, packet.from, packet.to)
+  const reason = checkDrop(network, env, packet, link)
+  if (reason === undefined) {
+    if (link.dropped > 0 && endsDropPeriod(link, env.now)) endDropPeriod(network, env, link)
+    env.recordPacket(packet, 'delivered')
+    if (packet.attempt > 0) flushAfterRetransmission(network, env, packet, link)
     return true
   }
-  port.recordPacket(packet, why)
-  if (noteDrop(link, why, port.now)) {
+  env.recordPacket(packet, reason)
+  if (recordDrop(link, reason, env.now)) {
     const from = network.hosts[link.from]?.name ?? ''
     const to = network.hosts[link.to]?.name ?? ''
-    port.emit(null, { kind: 'link.dropping', from, to, reason: why })
+    env.emit(null, { kind: 'link.dropping', from, to, reason })
   }
-  resend(network, port, packet, link)
+  retransmit(network, env, packet, link)
   return false
 }
 
-/** The other end has answered: what waits behind a packet that had to be sent again may leave. */
-function releaseBehind(network: Network, port: NetworkPort, packet: Packet, link: Link): void {
+/** A retransmission got through, so the packets buffered after it can be sent. */
+function flushAfterRetransmission(
+  network: Network,
+  env: NetworkEnv,
+  packet: Packet,
+  link: Link,
+): void {
   const connection = network.connections.get(packet.connection)
-  if (connection === undefined || unsentOf(connection, packet.towards).length === 0) return
-  releaseUnsent(port, connection, link, packet.towards, packet.order + 1)
+  if (connection === undefined || getSendBuffer(connection, packet.towards).length === 0) return
+  flushSendBuffer(env, connection, link, packet.towards, packet.order + 1)
 }
 
-function endDropping(network: Network, port: NetworkPort, link: Link): void {
+function endDropPeriod(network: Network, env: NetworkEnv, link: Link): void {
   const from = network.hosts[link.from]?.name ?? ''
   const to = network.hosts[link.to]?.name ?? ''
-  port.emit(null, { kind: 'link.delivering', from, to, dropped: link.dropped })
+  env.emit(null, { kind: 'link.delivering', from, to, dropped: link.dropped })
   link.dropped = 0
-  link.droppedFor = 0
+  link.dropReasons = 0
 }
 
-function whyDropped(
+function checkDrop(
   network: Network,
-  port: NetworkPort,
+  env: NetworkEnv,
   packet: Packet,
   link: Link,
 ): DropReason | undefined {
   const target = network.hosts[packet.to]
   if (target === undefined || !target.powered) return 'host-down'
   if (packet.from === packet.to) return undefined
-  if (isUnheard(target.mode) || isUnheard(network.hosts[packet.from]?.mode)) return 'cut'
-  if (packet.kind !== 'syn') return dropReason(link, port.chance, NO_DIAL)
+  if (dropsAllPackets(target.mode) || dropsAllPackets(network.hosts[packet.from]?.mode))
+    return 'partition'
+  if (packet.kind !== 'syn') return checkLinkDrop(link, env.prng, NO_DIAL)
   const connection = network.connections.get(packet.connection)
-  if (firewallOn(network, connection) === 'silent') return 'blocked'
-  return dropReason(link, port.chance, connection?.port ?? 0)
+  if (firewallActionFor(network, connection) === 'drop') return 'blocked'
+  return checkLinkDrop(link, env.prng, connection?.port ?? 0)
 }
 
-function isUnheard(mode: HostMode | undefined): boolean {
+function dropsAllPackets(mode: HostMode | undefined): boolean {
   return mode === 'silent' || mode === 'absent'
 }
 
-/** What the firewall does with the dial of a connection. */
-export function firewallOn(network: Network, connection: Connection | undefined): FirewallAction {
-  if (connection === undefined || network.firewall.length === 0) return 'open'
+/** Evaluates the firewall rules for a connection's SYN. */
+export function firewallActionFor(
+  network: Network,
+  connection: Connection | undefined,
+): FirewallAction {
+  if (connection === undefined || network.firewall.length === 0) return 'accept'
   const { clientHost, serverHost, port } = connection
   const from = network.hosts[clientHost]?.name ?? ''
   const to = network.hosts[serverHost]?.name ?? ''
-  return firewallAction(network.firewall, { from, to, port })
+  return evaluateFirewall(network.firewall, { from, to, port })
 }
 
-/** Queues the next attempt of a dropped packet, unless its sender has gone or given up. */
-function resend(network: Network, port: NetworkPort, packet: Packet, link: Link): void {
+/**
+ * Schedules the retransmission of a dropped packet, unless the sender is down or has closed the
+ * connection.
+ */
+function retransmit(network: Network, env: NetworkEnv, packet: Packet, link: Link): void {
   const connection = network.connections.get(packet.connection)
   if (connection === undefined) return
   if (!network.hosts[packet.from]?.powered) {
-    forgetIfUnknown(network, connection)
+    removeIfOrphaned(network, connection)
     return
   }
   const isOpen = packet.towards === 'server' ? connection.clientOpen : connection.serverOpen
-  if (!isOpen && !isLastWord(packet.kind)) return
-  if (isWritten(packet.kind) && isCutOff(network, link)) {
-    keepUnsent(connection, packet)
-    // Only the oldest is tried again; the others follow it.
-    if (unsentOf(connection, packet.towards)[0]?.order !== packet.order) return
+  if (!isOpen && !isClosingPacket(packet.kind)) return
+  if (isDataPacket(packet.kind) && isPartitioned(network, link)) {
+    addToSendBuffer(connection, packet)
+    // Only the oldest buffered packet is retransmitted; the rest follow when it arrives.
+    if (getSendBuffer(connection, packet.towards)[0]?.order !== packet.order) return
   }
-  const after = resendAfter(isOfDial(packet.kind), packet.attempt, network.ranges.evenDials)
+  const after = retransmitDelay(
+    isHandshake(packet.kind),
+    packet.attempt,
+    network.ranges.linearSynRetries,
+  )
   if (after === undefined) {
-    giveUp(network, port, connection, packet)
+    abortAfterRetries(network, env, connection, packet)
     return
   }
-  const leaves = Math.max(port.now, packet.sentAt + after)
-  const at = leaves + drawTravel(link, port.chance)
-  if (packet.towards === 'server') connection.floorToServer = Math.max(connection.floorToServer, at)
-  else connection.floorToClient = Math.max(connection.floorToClient, at)
-  port.launch(at, link.rank, nextSerial(link), again(packet, connection, link))
+  const sendAt = Math.max(env.now, packet.sentAt + after)
+  const at = sendAt + drawTransitTime(link, env.prng)
+  if (packet.towards === 'server')
+    connection.minArrivalAtServer = Math.max(connection.minArrivalAtServer, at)
+  else connection.minArrivalAtClient = Math.max(connection.minArrivalAtClient, at)
+  env.schedulePacket(at, link.rank, nextSerial(link), toRetransmission(packet, connection, link))
 }
 
-/** What an end that has closed still has to say. */
-const isLastWord = (kind: PacketKind): boolean =>
+/** Returns true for packets that are retransmitted even after the sender has closed its end. */
+const isClosingPacket = (kind: PacketKind): boolean =>
   kind === 'fin' || kind === 'reset' || kind === 'refuse'
 
-/** After the last try the sender's operating system breaks the connection. */
-function giveUp(network: Network, port: NetworkPort, connection: Connection, packet: Packet): void {
+/** Aborts the connection on the sender's side after the last retransmission. */
+function abortAfterRetries(
+  network: Network,
+  env: NetworkEnv,
+  connection: Connection,
+  packet: Packet,
+): void {
   if (packet.towards === 'server' && connection.clientOpen) {
-    // The client's own limits end its exchange; without limits it learns by this.
+    // Fire the client's timeout now, so that the exchange fails even if it has no timeout
+    // configured.
     const exchange = network.exchanges.get(connection.exchange)
-    if (exchange !== undefined) exchange.limit = 'phase'
-    port.armLimit(connection.client, connection.id, port.now)
+    if (exchange !== undefined) exchange.armedTimeout = 'phase'
+    env.armTimeout(connection.client, connection.id, env.now)
     return
   }
   if (packet.towards === 'server') {
-    forgetIfUnknown(network, connection)
+    removeIfOrphaned(network, connection)
     return
   }
   const { serving } = connection
   connection.serverOpen = false
   connection.serving = 0
-  if (!connection.clientOpen) forget(network, connection)
-  if (serving !== 0) port.deliver(connection.server, { kind: 'aborted', exchange: serving })
+  if (!connection.clientOpen) removeConnection(network, connection)
+  if (serving !== 0) env.deliver(connection.server, { kind: 'aborted', exchange: serving })
 }
 
 /**
- * Forgets a connection whose client is gone and whose server will never hear of it. A server that
- * is at work on an answer keeps it: it finds out when it writes.
+ * Removes a connection whose client is gone and cannot notify the server. If the server is still
+ * responding, the connection is kept, and the server finds out on its next write.
  */
-function forgetIfUnknown(network: Network, connection: Connection): void {
-  if (!connection.clientOpen && connection.serving === 0) forget(network, connection)
+function removeIfOrphaned(network: Network, connection: Connection): void {
+  if (!connection.clientOpen && connection.serving === 0) removeConnection(network, connection)
 }

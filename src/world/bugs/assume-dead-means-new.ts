@@ -1,26 +1,24 @@
-import type { FoundingEvidence } from '../../etcd/discovery/bug-hooks.ts'
-import type { InjectedBug, WorldRules } from '../runtime/bug-hooks.ts'
+import type { BootstrapEvidence } from '../../etcd/discovery/bug-hooks.ts'
+import type { InjectedBug, WorldHooks } from '../runtime/bug-hooks.ts'
 
 /**
- * Lets a machine found a cluster when nobody who is listed answers, or nobody is listed at all.
- *
- * This is the wrong rule that the documents warn of: from inside a partition, peers that are cut
- * off look exactly like peers that are gone.
+ * Allows a machine to bootstrap when no registered peer responds or none is registered. This is
+ * unsafe: from inside a partition, unreachable peers look exactly like dead ones.
  */
-export function mayFoundWhenSilent(evidence: FoundingEvidence): boolean {
-  return evidence.stateCreated || evidence.peersAnswering === 0
+export function mayBootstrapWhenUnreachable(evidence: BootstrapEvidence): boolean {
+  return evidence.stateCreated || evidence.peersResponding === 0
 }
 
-/** Takes silence for death, and so makes a second cluster under one token. */
+/** Treats unreachable peers as dead, which can create a second cluster under one token. */
 export const ASSUME_DEAD_MEANS_NEW: InjectedBug = {
   name: 'assume-dead-means-new',
-  replaces: 'discovery.mayFound',
-  plant: plantRule,
-  story:
-    'A machine that reaches no listed peer takes them all for dead and founds one of its own. ' +
-    'Behind a partition the old cluster is alive, so one token then stands for two clusters.',
+  replaces: 'discovery.mayBootstrap',
+  inject,
+  description:
+    'A machine that cannot reach any registered peer assumes that all are dead and bootstraps a ' +
+    'new cluster. If they are only partitioned away, the result is a split brain.',
 }
 
-function plantRule(rules: WorldRules): WorldRules {
-  return { ...rules, discovery: { ...rules.discovery, mayFound: mayFoundWhenSilent } }
+function inject(hooks: WorldHooks): WorldHooks {
+  return { ...hooks, discovery: { ...hooks.discovery, mayBootstrap: mayBootstrapWhenUnreachable } }
 }

@@ -1,14 +1,14 @@
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 22376. */
-export const COMPACTION_TAKES_LATEST: InjectedBug = {
+export const COMPACTION_DROPS_LATEST: InjectedBug = {
   name: 'compaction-drops-latest',
   replaces: 'member.keepsLatest',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, keepsLatest: false },
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, keepsLatest: false },
   }),
-  story:
-    'A compaction removes the last change of a key along with the old ones. The key is ' +
-    'gone, though nobody has deleted it.',
+  description:
+    'Compaction removes the latest revision of a key along with the older ones, so a key that ' +
+    'was never deleted disappears.',
 }

@@ -4,22 +4,22 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 /** Source: rook issue 273; etcd pull request 3094. */
 export const DISCOVERY_OVER_ADMISSION: InjectedBug = {
   name: 'discovery-over-admission',
-  replaces: 'discovery.seats',
-  plant: (rules) => ({
-    ...rules,
-    discovery: { ...rules.discovery, seats: squeezeIn },
+  replaces: 'discovery.selectMembers',
+  inject: (hooks) => ({
+    ...hooks,
+    discovery: { ...hooks.discovery, selectMembers: forceAdmission },
   }),
-  story:
-    'A machine that comes too late takes the last seat of a full token for its own, and ' +
-    'founds a cluster that nobody else knows.',
+  description:
+    'A machine that registers after the token is full counts itself as the last initial member, ' +
+    'and bootstraps a cluster that the other members do not know about.',
 }
 
-function squeezeIn(
-  found: readonly Registration[],
+function forceAdmission(
+  registrations: readonly Registration[],
   size: number,
   ownId: string,
 ): readonly Registration[] {
-  const seated = found.slice(0, size)
-  const own = found.find(({ id }) => id === ownId)
-  return own === undefined || seated.includes(own) ? seated : [...seated.slice(0, -1), own]
+  const admitted = registrations.slice(0, size)
+  const own = registrations.find(({ id }) => id === ownId)
+  return own === undefined || admitted.includes(own) ? admitted : [...admitted.slice(0, -1), own]
 }

@@ -4,11 +4,11 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 export const ENTRY_APPLIED_TWICE: InjectedBug = {
   name: 'entry-applied-twice',
   replaces: 'member.appliesAgain',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, appliesAgain: (index, lastBefore) => index === lastBefore },
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, appliesAgain: (index, lastBefore) => index === lastBefore },
   }),
-  story:
-    'The index of what is applied is saved behind the data. Who starts again applies the ' +
-    'last request a second time.',
+  description:
+    'The applied index is persisted after the data it covers. A member that restarts applies ' +
+    'its last entry a second time.',
 }

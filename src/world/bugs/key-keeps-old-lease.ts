@@ -1,14 +1,14 @@
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
-/** Source: etcd issue 6102: what is to become of a key that has hung on several leases. */
+/** Source: etcd issue 6102 (a key that was attached to several leases in turn). */
 export const KEY_KEEPS_OLD_LEASE: InjectedBug = {
   name: 'key-keeps-old-lease',
-  replaces: 'member.movesKeys',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, movesKeys: false },
+  replaces: 'member.detachesFromOldLease',
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, detachesFromOldLease: false },
   }),
-  story:
-    'A key that is written again under another lease goes on hanging on the first one. It goes ' +
-    'with that, and stays when its own lease ends.',
+  description:
+    'A key that is overwritten with a different lease stays attached to the old lease. It is ' +
+    'deleted when the old lease ends, and survives the new one.',
 }

@@ -4,11 +4,11 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 export const LEARNER_COUNTS: InjectedBug = {
   name: 'learner-counts',
   replaces: 'member.learnersVote',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, learnersVote: true },
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, learnersVote: true },
   }),
-  story:
-    'A learner counts for the quorum before it knows anything. With one that never comes, ' +
-    'the loss of one member is one too many.',
+  description:
+    'A learner counts toward the quorum. If it never starts, the failure of one voter is enough ' +
+    'to lose quorum.',
 }

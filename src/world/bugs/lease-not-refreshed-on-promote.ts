@@ -1,14 +1,14 @@
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd pull request 4778. */
-export const LEASES_END_WITH_LEADER: InjectedBug = {
+export const LEASE_NOT_REFRESHED_ON_PROMOTE: InjectedBug = {
   name: 'lease-not-refreshed-on-promote',
-  replaces: 'member.renewsLeases',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, renewsLeases: false },
+  replaces: 'member.refreshesLeasesOnPromote',
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, refreshesLeasesOnPromote: false },
   }),
-  story:
-    'A new leader does not know how long leases have been running and takes them for over. ' +
-    'Their keys go while their owners are alive.',
+  description:
+    'A new leader treats all leases as expired instead of refreshing their TTLs. Keys are ' +
+    'deleted while their owners are still alive.',
 }

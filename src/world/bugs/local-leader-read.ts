@@ -4,11 +4,11 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 export const LOCAL_LEADER_READ: InjectedBug = {
   name: 'local-leader-read',
   replaces: 'member.readsThroughLog',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, readsThroughLog: false },
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, readsThroughLog: false },
   }),
-  story:
-    "A read that asks for a quorum is answered from the member's own store, which may be " +
-    'behind.',
+  description:
+    'A v2 quorum read is served from the local store instead of going through Raft, so it can ' +
+    'return stale data.',
 }

@@ -1,14 +1,14 @@
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
-/** Source: Raft thesis, section 6.4: a leader that reads at once may have been deposed. */
+/** Source: Raft thesis, section 6.4: a leader that serves a read locally may have been deposed. */
 export const READ_WITHOUT_INDEX: InjectedBug = {
   name: 'read-without-index',
-  replaces: 'member.readsByIndex',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, readsByIndex: false },
+  replaces: 'member.usesReadIndex',
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, usesReadIndex: false },
   }),
-  story:
-    'A member answers reads of version 3 from what it has, without asking the leader how ' +
-    'far the log is. It may be behind.',
+  description:
+    'A member serves linearizable v3 reads from its local state without a ReadIndex request, so ' +
+    'it can return stale data.',
 }

@@ -3,13 +3,13 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 /** Source: etcd issue 21178. */
 export const REJOIN_EMPTY_DIRECTORY: InjectedBug = {
   name: 'rejoin-empty-directory',
-  replaces: 'discovery.registersAgain',
-  plant: (rules) => ({
-    ...rules,
-    discovery: { ...rules.discovery, registersAgain: true },
-    member: { ...rules.member, foundsAgain: true },
+  replaces: 'discovery.allowDuplicateId',
+  inject: (hooks) => ({
+    ...hooks,
+    discovery: { ...hooks.discovery, allowDuplicateId: true },
+    member: { ...hooks.member, allowsRebootstrap: true },
   }),
-  story:
-    'A machine that has lost its disk goes on under its old registration as if it had never ' +
-    'voted or acknowledged anything.',
+  description:
+    'A member that has lost its data directory rejoins under its old discovery registration, ' +
+    'having forgotten its votes and the entries it acknowledged.',
 }

@@ -3,12 +3,12 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 /** Source: Raft thesis, section 4.1; etcd v3.4.23, etcdserver/server.go, applyConfChange. */
 export const REMOVED_MEMBER_COUNTS: InjectedBug = {
   name: 'removed-member-counts',
-  replaces: 'member.tellsOfRemovals',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, tellsOfRemovals: false },
+  replaces: 'member.appliesRemovalToRaft',
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, appliesRemovalToRaft: false },
   }),
-  story:
-    'A removed member leaves the list, but not the quorum: the others go on waiting for its ' +
-    'voice.',
+  description:
+    'A removed member is deleted from the member list but not from the Raft configuration, so ' +
+    'it still counts toward the quorum.',
 }

@@ -5,14 +5,14 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 export const SHORT_LOG_ELECTED: InjectedBug = {
   name: 'short-log-elected',
   replaces: 'raft.grantsVote',
-  plant: (rules) => ({
-    ...rules,
-    raft: { ...rules.raft, grantsVote: grantsToAnybody },
+  inject: (hooks) => ({
+    ...hooks,
+    raft: { ...hooks.raft, grantsVote: grantsWithoutLogCheck },
   }),
-  story:
-    'A voter does not compare logs. A candidate without the last committed entries can win, ' +
-    'and drops them everywhere.',
+  description:
+    'Voters do not check that the log of a candidate is up to date. A candidate that lacks ' +
+    'committed entries can win and overwrite them on every member.',
 }
 
-const grantsToAnybody = ({ from, ownVote, leader, isFuturePreVote }: VoteRequest): boolean =>
+const grantsWithoutLogCheck = ({ from, ownVote, leader, isFuturePreVote }: VoteRequest): boolean =>
   ownVote === from || (ownVote === 0 && leader === 0) || isFuturePreVote

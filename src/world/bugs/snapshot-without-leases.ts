@@ -4,11 +4,11 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 export const SNAPSHOT_WITHOUT_LEASES: InjectedBug = {
   name: 'snapshot-without-leases',
   replaces: 'member.savesLeases',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, savesLeases: false },
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, savesLeases: false },
   }),
-  story:
-    'A snapshot holds keys and no leases. Who starts from it knows other leases than the ' +
-    'rest.',
+  description:
+    'Snapshots contain keys but no leases. A member that restores from a snapshot disagrees ' +
+    'with the other members about which leases exist.',
 }

@@ -1,14 +1,14 @@
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issues 8243 and 8501. */
-export const OLD_TERMS_UNANSWERED: InjectedBug = {
+export const STALE_TERM_IGNORED: InjectedBug = {
   name: 'stale-term-ignored',
-  replaces: 'raft.answersOldTerms',
-  plant: (rules) => ({
-    ...rules,
-    raft: { ...rules.raft, answersOldTerms: false },
+  replaces: 'raft.respondsToStaleTerms',
+  inject: (hooks) => ({
+    ...hooks,
+    raft: { ...hooks.raft, respondsToStaleTerms: false },
   }),
-  story:
-    'Messages of an earlier term are dropped without an answer. A member that comes back with ' +
-    'a higher term is never heard, and hears nobody.',
+  description:
+    'Messages with a stale term are dropped without a response. The leader never learns the ' +
+    'higher term of a returning member, which therefore cannot rejoin.',
 }

@@ -4,11 +4,11 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 export const TORN_VOTE_RECORD: InjectedBug = {
   name: 'torn-vote-record',
   replaces: 'member.mustSync',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, mustSync: ({ hasEntries }) => hasEntries },
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, mustSync: ({ hasEntries }) => hasEntries },
   }),
-  story:
-    'Only entries are made durable at once; term and vote stay in the process until then. Who ' +
-    'is killed in between votes twice.',
+  description:
+    'The term and vote are synced to disk only together with log entries. A member that is ' +
+    'killed before the next sync can vote twice in one term.',
 }

@@ -1,14 +1,16 @@
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
-/** Source: Reserve of the catalogue: lifetimes belong into the log. */
-export const OWN_CLOCK_EXPIRY: InjectedBug = {
+/**
+ * Not modelled on a known issue. etcd avoids this bug by replicating the expiry time through Raft.
+ */
+export const TTL_USES_LOCAL_CLOCK: InjectedBug = {
   name: 'ttl-uses-local-clock',
   replaces: 'expiry.dueBy',
-  plant: (rules) => ({
-    ...rules,
-    expiry: { dueBy: ({ ownUs }) => ownUs },
+  inject: (hooks) => ({
+    ...hooks,
+    expiry: { dueBy: ({ localUs }) => localUs },
   }),
-  story:
-    'Every member lets keys expire by its own clock, so that members with other clocks hold ' +
-    'other keys.',
+  description:
+    'Each member expires keys by its local clock instead of the time in the Raft log, so ' +
+    'members with clock skew hold different keys.',
 }

@@ -1,23 +1,23 @@
 import type { Mvcc } from '../../etcd/mvcc/mvcc.ts'
 import { COMPARE_RESULT, COMPARE_TARGET, type TxnRequest } from '../../etcd/mvcc/request.ts'
-import { comparesWell } from '../../etcd/mvcc/transaction.ts'
+import { evaluateCompares } from '../../etcd/mvcc/transaction.ts'
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
-/** Source: Raft paper, section 2: what a request does is decided in the order of the log. */
-export const COMPARED_WHEN_ASKED: InjectedBug = {
+/** Source: Raft paper, section 2: state machines execute commands in log order. */
+export const TXN_COMPARE_BEFORE_APPLY: InjectedBug = {
   name: 'txn-compare-before-apply',
-  replaces: 'member.logsTransaction',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, logsTransaction: decideNow },
+  replaces: 'member.txnToPropose',
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, txnToPropose: evaluateComparesEarly },
   }),
-  story:
-    'A transaction compares when it is asked for, not when its turn has come. Two clients that ' +
-    'ask at once both find the lock free.',
+  description:
+    'A txn evaluates its comparisons when it is proposed instead of when it is applied. Two ' +
+    'concurrent clients can both acquire the same lock.',
 }
 
-/** No key has a negative version. */
-const NEVER_HOLDS = {
+/** A comparison that always fails, because no key has a negative version. */
+const ALWAYS_FALSE = {
   key: '\0',
   rangeEnd: '',
   target: COMPARE_TARGET.VERSION,
@@ -29,7 +29,7 @@ const NEVER_HOLDS = {
   lease: '0',
 }
 
-const decideNow = <T extends TxnRequest>(request: T, keys: Mvcc): T => ({
+const evaluateComparesEarly = <T extends TxnRequest>(request: T, keys: Mvcc): T => ({
   ...request,
-  compare: comparesWell(keys, request) ? [] : [NEVER_HOLDS],
+  compare: evaluateCompares(keys, request) ? [] : [ALWAYS_FALSE],
 })

@@ -3,12 +3,12 @@ import type { InjectedBug } from '../runtime/bug-hooks.ts'
 /** Source: etcd issues 15271 and 18089. */
 export const WATCH_GAP: InjectedBug = {
   name: 'watch-gap',
-  replaces: 'member.watchesFrom',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, watchesFrom: () => 0 },
+  replaces: 'member.v2WatchStartIndex',
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, v2WatchStartIndex: () => 0 },
   }),
-  story:
-    'A client that goes on waiting from a change it names is told only of what comes next. ' +
-    'What happened in between is lost to it.',
+  description:
+    'A v2 watch ignores waitIndex and reports only future changes. A client that resumes a ' +
+    'watch misses the changes made in between.',
 }

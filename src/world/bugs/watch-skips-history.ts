@@ -1,14 +1,14 @@
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: etcd issue 18089. */
-export const WATCH_SKIPS_PAST: InjectedBug = {
+export const WATCH_SKIPS_HISTORY: InjectedBug = {
   name: 'watch-skips-history',
-  replaces: 'member.watchesKeysFrom',
-  plant: (rules) => ({
-    ...rules,
-    member: { ...rules.member, watchesKeysFrom: (next, now) => Math.max(next, now + 1) },
+  replaces: 'member.watchStartRevision',
+  inject: (hooks) => ({
+    ...hooks,
+    member: { ...hooks.member, watchStartRevision: (next, now) => Math.max(next, now + 1) },
   }),
-  story:
-    'Who watches again from the revision after the last one heard is told of new changes ' +
-    'only. What happened in between is lost.',
+  description:
+    'A v3 watch ignores its start revision and reports only future changes. A client that ' +
+    'resumes a watch misses the changes made in between.',
 }

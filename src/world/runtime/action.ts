@@ -1,37 +1,45 @@
 import type { Micros, SimTime } from '../../base/time.ts'
 import type { MemberChange } from '../../etcd/client/member-change.ts'
-import type { DiskEnd } from '../../machine/init/event.ts'
+import type { DiskCrashMode } from '../../machine/init/event.ts'
 import type { Signal } from '../../sim/host/program.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
 import type { Endpoint, Headers, Method } from '../../sim/network/http.ts'
 import type { LinkFault } from '../../sim/network/link-faults.ts'
 
-// Where a new one belongs: a fault of links into `network/link-faults.ts`, anything else here. The compiler
-// then asks for what it does (`actions/registry.ts`; a fault of links needs nothing there), for its words in
-// `render/format-action.ts`, and for the word of stories in `scenario/steps/`.
+// To add an action, declare it here, or in `network/link-faults.ts` if it is a link fault. The
+// compiler then requires a handler in `actions/registry.ts` (except for link faults), a description
+// in `render/format-action.ts` and a scenario step in `scenario/steps/`.
 
 /**
- * Everything an outsider can do to a world. Hosts are machine names, "discovery" or "operator".
- * Data only: it can be saved, hashed, shrunk and replayed.
+ * An external action on a world: a fault, a client request or an operator command. A host is a
+ * machine name, "discovery" or "operator". Actions are plain data, so they can be saved, hashed,
+ * shrunk and replayed.
  */
-export type Action = Fault | Act
+export type Action = Fault | InstantAction
 
 /**
- * What has an end. Faults of one kind overlap: spans and drifts add up, a machine is off or paused as long as
- * one fault keeps it so, and of several states of a host the latest that still lasts holds.
+ * An action that stays active until its duration elapses or it is healed.
+ *
+ * Faults of one kind can overlap. Delays and clock drifts add up. A machine stays off or paused
+ * while at least one such fault is active. Of several host states, the latest active one applies.
  */
 export type Fault = (
-  | (LinkFault & Between)
-  /** Groups that cannot reach each other, both ways; hosts not listed keep all links. */
+  | (LinkFault & LinkEnds)
+  /** Partitions the groups from each other in both directions. Unlisted hosts keep all links. */
   | { readonly kind: 'partition'; readonly groups: readonly (readonly string[])[] }
-  /** A firewall's rule, about dials only; the last one that is about a dial decides. */
+  /** Adds a firewall rule. Rules affect only new connections, and the last matching rule wins. */
   | ({ readonly kind: 'firewall' } & FirewallRule)
-  /** The nth exchange (from 1, counted from now) of this shape is executed, its answer is lost or late. */
+  /**
+   * Drops or delays the response to the nth matching request from now (1-based). The server still
+   * executes the request.
+   */
   | {
-      readonly kind: 'tamper-reply'
+      readonly kind: 'tamper-response'
       readonly from: string
       readonly method: Method
-      /** Compared after dropping the query and doubled slashes; a leading `*` matches any beginning. */
+      /**
+       * Matched without the query string and repeated slashes. A leading `*` matches any prefix.
+       */
       readonly path: string
       readonly nth: number
       readonly effect:
@@ -39,113 +47,120 @@ export type Fault = (
         | { readonly kind: 'delayed'; readonly byUs: Micros }
     }
   /**
-   * How a host treats packets, whatever runs on it: `silent` drops all, `refusing` resets dials,
-   * `absent` drops all, and dials fail after three seconds as no host has the address,
-   * `hanging` takes connections and never reads what is asked on them.
+   * Sets how a host treats packets, regardless of what runs on it.
+   *
+   * - `silent`: drops all packets.
+   * - `refusing`: resets new connections.
+   * - `absent`: drops all packets, and dials fail after 3 s because no host has the address.
+   * - `hanging`: accepts connections but never reads the requests.
    */
   | {
       readonly kind: 'host'
       readonly host: string
       readonly state: 'up' | 'silent' | 'refusing' | 'absent' | 'hanging'
     }
-  /** The state of the discovery service. */
+  /** Sets the state of the discovery service. */
   | {
       readonly kind: 'discovery'
       readonly state: 'up' | 'refusing' | 'silent' | 'hanging' | 'storage-down' | 'unknown-host'
     }
-  /** Orderly shutdown: SIGTERM to the units, then power off. The machine boots when it is over. */
+  /**
+   * Shuts a machine down cleanly: SIGTERM to its units, then power off. It boots when the fault
+   * ends.
+   */
   | { readonly kind: 'stop'; readonly machine: string }
-  /** Power loss; `disk` says what is left of it. The machine boots when it is over. */
-  | { readonly kind: 'crash'; readonly machine: string; readonly disk: DiskEnd }
-  /** Each sync of a machine's disk takes so much longer. */
+  /** Cuts a machine's power. `disk` selects which data survives. It boots when the fault ends. */
+  | { readonly kind: 'crash'; readonly machine: string; readonly disk: DiskCrashMode }
+  /** Adds `byUs` to the latency of every fsync on a machine. */
   | { readonly kind: 'slow-disk'; readonly machine: string; readonly byUs: Micros }
-  /** A machine's disk has no room for a new file. Departure: only etcd 3.4 takes notice. */
+  /** Makes a machine's disk too full to create a file. Only simulated for etcd 3.4. */
   | { readonly kind: 'full-disk'; readonly machine: string }
-  /** All processes stand still; nothing happens to a machine that is off. */
+  /** Freezes all processes of a machine. Has no effect if the machine is off. */
   | { readonly kind: 'pause'; readonly machine: string }
   /**
-   * Moves the wall clock and changes the drift of both clocks (parts per million, -100000..100000). With
-   * neither name nor end it sets the clock: other changes are over, and the drift is this one.
+   * Shifts the wall clock by `byUs` and adds drift to the wall and monotonic clocks (parts per
+   * million, -100000..100000). Without `id` and `durationUs` the change is permanent: it ends the
+   * machine's other skew faults and replaces the drift.
    */
   | {
-      readonly kind: 'skew'
+      readonly kind: 'clock-skew'
       readonly machine: string
       readonly byUs: Micros
       readonly driftPpm: number
     }
 ) &
-  Lasting
+  FaultOptions
 
-/** The ends of a link, or of many: `*` means every other host. */
-export interface Between {
+/** The source and destination hosts of a link fault. `*` means every other host. */
+export interface LinkEnds {
   readonly from: string
   readonly to: string
 }
 
-/** What every fault can say of itself. */
-export interface Lasting {
-  /** Names it for `heal`; several can share a name. */
+/** Options shared by all faults. */
+export interface FaultOptions {
+  /** A name by which `heal` can end the fault. Several faults can share one. */
   readonly id?: string
-  /** It ends by itself after this time; without it, when it is healed. */
-  readonly lastsUs?: Micros
+  /** Microseconds until the fault heals automatically. Default: active until healed. */
+  readonly durationUs?: Micros
 }
 
-/** A fault that has begun and not ended. */
-export interface FaultInForce {
-  /** Counted from 1, in the order in which faults begin. */
+/** A fault that has started and has not been healed. */
+export interface ActiveFault {
+  /** Sequence number, starting at 1, in order of activation. */
   readonly number: number
   readonly since: SimTime
-  readonly does: Fault
+  readonly action: Fault
 }
 
-/** What a boot can say besides. */
-interface Changing {
+/** Options shared by `boot` and `reboot`. */
+interface BootOptions {
   readonly change?: MachineChange
 }
 
-/** What is another on a machine from a boot on; the rest stays. */
+/** Machine settings that change at a boot. Omitted settings keep their values. */
 export interface MachineChange {
-  /** An address that another host has leads to whichever came up last. */
+  /** If another host has the same address, the address routes to the host that booted last. */
   readonly privateIpv4?: string
   readonly publicIpv4?: string
-  /** What its datasource hands out from then on. */
+  /** The user-data that the datasource serves from this boot on. */
   readonly userData?: string
 }
 
-/** What is done in a moment. */
-export type Act =
-  /** Power on; user-data is read again. Nothing happens to a machine that is on. */
-  | ({ readonly kind: 'boot'; readonly machine: string } & Changing)
-  /** Stop, then boot. */
-  | ({ readonly kind: 'reboot'; readonly machine: string } & Changing)
-  /** Keeps a copy of a machine's disk as it is, instead of the last one. */
-  | { readonly kind: 'copy-disk'; readonly machine: string }
+/** An action that takes effect once and has nothing to heal. */
+export type InstantAction =
+  /** Powers a machine on, which reads its user-data again. Has no effect if it is already on. */
+  | ({ readonly kind: 'boot'; readonly machine: string } & BootOptions)
+  /** Shuts a machine down cleanly, then boots it. */
+  | ({ readonly kind: 'reboot'; readonly machine: string } & BootOptions)
+  /** Takes a backup of a machine's disk, replacing the previous backup. */
+  | { readonly kind: 'backup-disk'; readonly machine: string }
   /**
-   * Puts the last copy of a disk, that of the machine `of`, in the place of a machine's own. What runs keeps
-   * what it has in memory. Nothing happens without a copy.
+   * Replaces a machine's disk with the latest backup of the machine `of`. Running processes keep
+   * their in-memory state. Has no effect if there is no backup.
    */
   | { readonly kind: 'restore-disk'; readonly machine: string; readonly of: string }
-  /** Empties the disk of a machine that is off; on a running machine: its etcd data directory at the next start. */
+  /** Erases a machine's disk. A running etcd notices the empty data directory at its next start. */
   | { readonly kind: 'wipe'; readonly machine: string }
-  /** The last record of each log file is unreadable from now on; who runs notices at the next start. */
-  | { readonly kind: 'damage-disk'; readonly machine: string }
+  /** Corrupts the last record of each log file. A running process notices at its next start. */
+  | { readonly kind: 'corrupt-disk'; readonly machine: string }
   /**
-   * Gives the machine that leads now, or the first one that follows it, a name for later interventions: there it
-   * stands for the machine, also as the host of a URL.
+   * Binds `name` to the current leader or the first follower. Later actions can use that alias as a
+   * machine name or as the host of a URL.
    */
   | {
-      readonly kind: 'find'
+      readonly kind: 'select'
       readonly role: 'leader' | 'follower'
       readonly name: string
-      /** Whom it has found; null for nobody. Only told in the trace. */
+      /** The selected machine, or null if none had the role. Set only in the trace. */
       readonly machine?: string | null
     }
-  /** Ends all pauses of a machine. */
+  /** Ends all `pause` faults of a machine. */
   | { readonly kind: 'resume'; readonly machine: string }
   /**
-   * Starts a program bare, without provisioning or restarts (a bare host is up from the start of the
-   * run), also beside others of its kind: what they quarrel about (ports, files) is theirs to settle.
-   * Nothing happens on a machine that is still booting.
+   * Starts a program directly, without provisioning or automatic restarts. Several instances can
+   * run at once and may conflict over ports and files. Has no effect while the machine is booting;
+   * a bare machine is up from the start of the run.
    */
   | {
       readonly kind: 'start'
@@ -154,80 +169,80 @@ export type Act =
       readonly env: Readonly<Record<string, string>>
       readonly args: readonly string[]
     }
-  /** Signals every process of a program, a unit's as well as bare ones. */
+  /** Sends a signal to every process of a program, whether or not a unit started it. */
   | {
       readonly kind: 'kill'
       readonly machine: string
       readonly program: string
       readonly signal: Signal
     }
-  /** Ends the faults of this name. Without a name it ends all faults of links, and no others. */
+  /** Heals the faults with this ID. Without an ID, heals all partitions and link faults only. */
   | { readonly kind: 'heal'; readonly id?: string }
-  /** One HTTP request. `via` is the host it is made on. */
+  /** Sends one HTTP request from the host `from`. */
   | {
       readonly kind: 'request'
-      /** Names the answer: expectations and tests find it by this. */
+      /** Identifies the response in expectations and tests. */
       readonly id: string
-      readonly via: string
+      readonly from: string
       readonly method: Method
       readonly url: string
       readonly headers: Headers
       readonly body: string
-      /** How many 307/301 redirects the client follows. */
+      /** Maximum number of 301 and 307 redirects to follow. */
       readonly redirects: number
       readonly timeoutUs: Micros
-      /** Limit of each dial; the operating system's own (127 s) without. */
+      /** Timeout of each dial. Default: the operating system's (127 s). */
       readonly connectTimeoutUs?: Micros
     }
-  /** A change of a 3.4 cluster's members by its members API. `via` is the host it is made on. */
+  /** Changes the membership of an etcd 3.4 cluster through the members API, from the host `from`. */
   | {
       readonly kind: 'member'
-      /** Names the answer, as a request's does. */
+      /** Identifies the response in expectations and tests. */
       readonly id: string
-      readonly via: string
-      /** Client URL of the member that is asked, without a slash at the end. */
+      readonly from: string
+      /** Client URL of the member to contact, without a trailing slash. */
       readonly endpoint: string
       readonly change: MemberChange
       readonly timeoutUs: Micros
     }
-  /** One command of etcdctl, as for etcd's version 3. `via` is the host it is typed on. */
+  /** Runs one etcdctl command (v3 API) on the host `from`. */
   | {
       readonly kind: 'etcdctl'
-      /** Names what it prints, as a request's does its answer. */
+      /** Identifies the output in expectations and tests. */
       readonly id: string
-      readonly via: string
-      /** The words behind `etcdctl`; `$name` is the id of a member or lease, see `id-variables.ts`. */
+      readonly from: string
+      /** Command-line arguments. `$name` expands to a member or lease ID; see `id-variables.ts`. */
       readonly args: readonly string[]
-      /** Standard input; empty for none. */
+      /** Standard input, or an empty string. */
       readonly input: string
-      /** Client URLs of the members that are asked. */
+      /** Client URLs of the members to contact. */
       readonly endpoints: readonly string[]
-      /** Limit of each call that has one; the program's own for null. */
+      /** Timeout of each RPC that has one. Null selects etcdctl's default. */
       readonly limitUs: Micros | null
     }
   /**
-   * One request of a client outside of the world, passed on word for word from `via`; the answer is
-   * told as it comes, and has no limit of time.
+   * Forwards an external client's request verbatim from the host `from`. The response is emitted as
+   * it streams in, with no timeout.
    */
   | {
-      readonly kind: 'relay'
-      /** Names the answer, as for `request`. */
+      readonly kind: 'raw-request'
+      /** Identifies the response in expectations and tests. */
       readonly id: string
-      readonly via: string
+      readonly from: string
       readonly to: Endpoint
       readonly method: Method
-      /** With its query. */
+      /** Includes the query string. */
       readonly path: string
       readonly headers: Headers
       readonly body: string
-      /** Limit of the dial; none without. */
+      /** Dial timeout. Default: none. */
       readonly connectTimeoutUs?: Micros
-      /** `send` says more, as on the streams of gRPC. */
+      /** Keeps the request body open for `send` actions, as in a gRPC stream. */
       readonly isOpen?: boolean
     }
-  /** The client of an open relayed request sends more of its body; null: its end. */
+  /** Sends another chunk of an open raw request. A null body ends the request stream. */
   | { readonly kind: 'send'; readonly id: string; readonly body: string | null }
-  /** The client of a relayed request closes its connection; nothing happens when it has its answer. */
-  | { readonly kind: 'hang-up'; readonly id: string }
-  /** Turns a bug switch on (`world/bugs/`), for decisions taken from now on. */
+  /** Closes the connection of a raw request. Has no effect once the response is complete. */
+  | { readonly kind: 'disconnect'; readonly id: string }
+  /** Enables an injected bug (see `world/bugs/`) from now on. */
   | { readonly kind: 'bug'; readonly name: string }

@@ -5,8 +5,8 @@ import { CORRECT_RAFT_HOOKS, type RaftHooks } from '../../etcd/raft/bug-hooks.ts
 import { type MemberRules, REAL_MEMBER_RULES } from '../../etcd/server/bug-hooks.ts'
 import { type ExpiryRules, REAL_EXPIRY_RULES } from '../../etcd/shared/expiry-rules.ts'
 
-/** Every safety-relevant choice of the protocols, as values. */
-export interface WorldRules {
+/** The safety-critical decisions of the protocols, as hooks that an injected bug can replace. */
+export interface WorldHooks {
   readonly goraft: GoRaftRules
   readonly raft: RaftHooks
   readonly discovery: DiscoveryRules
@@ -14,8 +14,8 @@ export interface WorldRules {
   readonly member: MemberRules
 }
 
-/** The rules of the real software. */
-export const REAL_RULES: WorldRules = {
+/** The hooks that match the behaviour of the real software. */
+export const CORRECT_HOOKS: WorldHooks = {
   goraft: REAL_GORAFT_RULES,
   raft: CORRECT_RAFT_HOOKS,
   discovery: REAL_DISCOVERY_RULES,
@@ -24,53 +24,56 @@ export const REAL_RULES: WorldRules = {
 }
 
 /**
- * A planted bug: replaces rules of the real software by wrong ones. Bugs of one's own are handed to a run by its
- * option `bugs`.
+ * A deliberate bug that replaces correct hooks with faulty ones. Pass custom bugs to a run in its
+ * `bugs` option.
  *
  * @example
  * ```ts
- * import { type BugSwitch, runScenario } from 'etcdsim'
+ * import { type InjectedBug, runScenario } from 'etcdsim'
  * import { loadScenario } from 'etcdsim/node'
  *
- * const oneIsEnough: BugSwitch = {
+ * const oneIsEnough: InjectedBug = {
  *   name: 'one-is-enough',
  *   replaces: 'goraft.quorum',
- *   story: 'A candidate takes itself for a majority.',
- *   plant: (rules) => ({ ...rules, goraft: { ...rules.goraft, quorum: () => 1 } }),
+ *   description: 'A candidate wins an election with only its own vote.',
+ *   inject: (hooks) => ({ ...hooks, goraft: { ...hooks.goraft, quorum: () => 1 } }),
  * }
- * const story = loadScenario('scenarios/leader-partition.yaml')
- * const { violations } = runScenario(story, { bugs: [oneIsEnough] })
+ * const scenario = loadScenario('scenarios/leader-partition.yaml')
+ * const { violations } = runScenario(scenario, { bugs: [oneIsEnough] })
  * ```
  */
 export interface InjectedBug {
   readonly name: string
-  /** The rule it replaces, as `core.rule`. */
+  /** The hook that the bug replaces, as `component.hook`. */
   readonly replaces: string
-  /** The rules with the bug in them. */
-  readonly plant: (rules: WorldRules) => WorldRules
-  /** What goes wrong, in a sentence or two. */
-  readonly story: string
-  /** Why storms cannot find it; left out where they can. */
+  /** Returns a copy of `hooks` that contains the bug. */
+  readonly inject: (hooks: WorldHooks) => WorldHooks
+  /** One or two sentences that describe the bug and its effect. */
+  readonly description: string
+  /** The reason why fuzzing cannot find this bug. Absent if it can. */
   readonly fuzzExemption?: string
 }
 
-/** The real rules with some bugs planted, in the order given. */
-export function plantBugs(bugs: readonly InjectedBug[]): WorldRules {
-  return bugs.reduce((rules, bug) => bug.plant(rules), REAL_RULES)
+/** Returns the correct hooks with the given bugs injected, in order. */
+export function injectBugs(bugs: readonly InjectedBug[]): WorldHooks {
+  return bugs.reduce((hooks, bug) => bug.inject(hooks), CORRECT_HOOKS)
 }
 
 /**
- * The switch of a name.
+ * Looks up a bug by name.
  *
  * @throws {SimError} WORLD_UNKNOWN_BUG.
  */
-export function bugNamed(name: string, known: readonly InjectedBug[] = []): InjectedBug {
-  const found = known.find((bug) => bug.name === name)
+export function getBug(name: string, available: readonly InjectedBug[] = []): InjectedBug {
+  const found = available.find((bug) => bug.name === name)
   if (found !== undefined) return found
-  const names = known.map((bug) => bug.name).join(', ')
+  const names = available.map((bug) => bug.name).join(', ')
   return throwIssue({
     code: 'WORLD_UNKNOWN_BUG',
-    message: `No bug switch is called "${name}".`,
-    hint: names === '' ? 'Hand the catalogue of switches to the world.' : `Use one of ${names}.`,
+    message: `Unknown bug "${name}".`,
+    hint:
+      names === ''
+        ? 'Pass the available bugs to the world in its "bugs" option.'
+        : `Use one of ${names}.`,
   })
 }

@@ -1,171 +1,181 @@
 import type { Micros } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import type { FetchAnswer } from '../../machine/cloudinit/user-data-source.ts'
+import type { FetchStatus } from '../../machine/cloudinit/user-data-source.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
 import type { Action } from './action.ts'
 
-/** An inclusive range of whole microseconds from which a delay is drawn. */
+/** An inclusive range of integer microseconds from which a random delay is drawn. */
 export interface MicrosRange {
   readonly from: Micros
   readonly to: Micros
 }
 
-/** Everything that exists in a world before its first event, and what will be done to it. */
+/** The initial state of a world and the actions scheduled for it. */
 export interface WorldConfig {
-  readonly edition: EtcdVersion
-  /** Any text; never empty. */
+  readonly etcdVersion: EtcdVersion
+  /** The PRNG seed: any non-empty string. */
   readonly seed: string
-  /** Wall-clock time of the start of the run, in microseconds since 1970. */
+  /** Wall-clock time at the start of the run, in microseconds since the Unix epoch. */
   readonly startUs: Micros
   readonly network: NetworkConfig
-  /** Null when the world has no discovery service. */
+  /** Null if the world has no discovery service. */
   readonly discovery: DiscoveryConfig | null
-  /** In the order in which they are declared; the order numbers the hosts. */
+  /** In declaration order, which determines the host numbers. */
   readonly machines: readonly MachineConfig[]
-  readonly steps: readonly PlannedStep[]
-  /** Names of bug switches that are on from the start. */
+  readonly steps: readonly ScheduledStep[]
+  /** Names of the injected bugs that are enabled from the start. */
   readonly bugs: readonly string[]
 }
 
-/** What lies between the hosts, and how fast it is. */
+/** Latencies, processing times and firewall rules. */
 export interface NetworkConfig {
-  /** One way, between two hosts. */
+  /** One-way latency between two hosts. */
   readonly latency: MicrosRange
-  /** One way, between two hosts of different regions. */
-  readonly betweenRegions: MicrosRange
+  /** One-way latency between hosts in different regions. */
+  readonly interRegionLatency: MicrosRange
   readonly loopback: MicrosRange
-  /** Time a server takes for an answer, added to it. */
+  /** Server processing time, added to the latency of a response. */
   readonly serviceTime: MicrosRange
-  /** From the start of a process until it runs. */
+  /** Time from spawning a process until its program runs. */
   readonly startTime: MicrosRange
-  /** From power-on until user-data is read. */
+  /** Time from power-on until user-data is read. */
   readonly bootTime: MicrosRange
-  /** From `sync` until `written`. */
-  readonly syncTime: MicrosRange
+  /** Time from a `sync` call until its `synced` input. */
+  readonly fsyncLatency: MicrosRange
   readonly links: readonly {
     readonly from: string
     readonly to: string
     readonly latency: MicrosRange
   }[]
-  /** Rules from the start; the last one that is about a dial decides. */
+  /** Initial firewall rules. The last rule that matches a dial wins. */
   readonly firewall: readonly FirewallRule[]
   /**
-   * How often a dial without answer is sent again after one more second before its pauses begin to
-   * double: 4 by Linux 6.5 and later, never when left out, as by the kernels of Container Linux.
+   * Number of SYN retransmissions at 1 s intervals before exponential backoff starts. Linux 6.5 and
+   * later use 4. Default: 0, as in the kernels of Container Linux.
    */
-  readonly evenDials?: number
+  readonly linearSynRetries?: number
 }
 
-/** The discovery service that the machines are told of. */
+/** Configuration of the discovery service. */
 export interface DiscoveryConfig {
-  /** Address of the service's host. */
   readonly ip: string
-  /** Names that resolve to it, e.g. "discovery.etcd.io". */
+  /** DNS names that resolve to the service, e.g. "discovery.etcd.io". */
   readonly names: readonly string[]
   /**
-   * Hosts of the service's own etcd cluster; 1 when left out. With 3 the others are called
-   * "discovery-2" and "discovery-3"; the application that machines ask runs on the first.
+   * Size of the etcd cluster that backs the service. With 3, the extra hosts are "discovery-2" and
+   * "discovery-3", and the front end runs on the first host. Default: 1.
    */
   readonly members?: 1 | 3
-  /** Addresses of those others; the two that follow `ip` when left out. */
-  readonly furtherIps?: readonly string[]
-  /** What `/new` of a public service puts before a token; the public one's URL when left out. */
+  /** Addresses of the extra hosts. Default: the two addresses after `ip`. */
+  readonly extraIps?: readonly string[]
+  /** URL prefix of the tokens that `/new` returns. Default: the URL of the public service. */
   readonly publicUrl?: string
-  /** Which service it is; that of 2014 when left out. */
+  /** Default: the public service of 2014. */
   readonly service?: DiscoveryService
-  /** Size of the cluster under each token, as `/new?size=` writes it; none for edition 0.4. */
+  /** Expected cluster size of each token, as set by `/new?size=`. Absent for etcd 0.4. */
   readonly size?: number
-  /** Tokens whose directory exists from the start (as after `/new`). */
+  /** Tokens that exist from the start, as if created by `/new`. */
   readonly tokens: readonly string[]
 }
 
-/** What machines ask, and what keeps the tokens behind it. */
+/** The implementation of the discovery service: its front end and backing store. */
 export type DiscoveryService =
-  /** The public application of 2014 in front of an etcd 0.4. */
+  /** The 2014 version of discovery.etcd.io, backed by etcd 0.4. */
   | { readonly kind: 'public-2014' }
-  /** That of 2019, in front of an etcd 3.4. */
+  /** The 2019 version of discovery.etcd.io, backed by etcd 3.4. */
   | { readonly kind: 'public-2019' }
-  /** An etcd 3.4 itself; `directory` is the key above the tokens, such as `/_etcd/registry`. */
+  /**
+   * A plain etcd 3.4 cluster. `directory` is the parent key of the tokens, e.g. `/_etcd/registry`.
+   */
   | { readonly kind: 'registry'; readonly port: number; readonly directory: string }
 
-/** One machine, from the time when it is switched on. */
+/** Configuration of one machine. */
 export interface MachineConfig {
   readonly name: string
-  /** 32 lowercase hexadecimal digits: `/etc/machine-id`, and etcd's name. */
+  /** Content of `/etc/machine-id` (32 lowercase hex digits), also used as the etcd member name. */
   readonly machineId: string
-  /** Empty when it has none; then it has a public one. */
+  /** Empty if the machine has only a public address. */
   readonly privateIpv4: string
   readonly publicIpv4: string | null
   /**
-   * True: other machines have the same private address, each behind a translation of its own. It leads
-   * nowhere from elsewhere.
+   * Whether the machine is behind its own NAT. Its private address is then unreachable from other
+   * hosts, and other machines may have the same one.
    */
-  readonly isTranslated?: boolean
-  /** Names that lead to it, such as "etcd-1.example.com". */
+  readonly isBehindNat?: boolean
+  /** DNS names that resolve to the machine, e.g. "etcd-1.example.com". */
   readonly names?: readonly string[]
   /**
-   * Private addresses lead somewhere within a region only; a machine without one is in the same
-   * region as all others without.
+   * Private addresses are routable only within a region. All machines without a region share one.
    */
   readonly region?: string
-  /** Whose datasource hands out user-data and addresses, a name of `DATASOURCES`; ec2 when left out. */
+  /**
+   * The provider whose datasource serves user-data and addresses: a key of `DATASOURCES`. Default:
+   * ec2.
+   */
   readonly provider?: string
-  /** Null: the machine stays off until a step boots it; bare hosts are on from the start. */
-  readonly bootsAt: Micros | null
-  /** True: no provisioning; programs come from `start` interventions only. */
+  /**
+   * Time of the first boot. If null, the machine stays off until a step boots it. Bare machines are
+   * on from the start.
+   */
+  readonly bootAt: Micros | null
+  /** If true, the machine is not provisioned and runs only programs launched by `start` actions. */
   readonly bare: boolean
-  /** Text of the user-data; null when there is none. */
   readonly userData: string | null
-  /** File name of the user-data for messages; null when there is none. */
+  /** File name of the user-data, for use in messages. Null if there is none. */
   readonly userDataFile: string | null
   /**
-   * Datasources besides that of `provider` and `userData`, in the order in which those of one unit are
-   * preferred; the only ones where a machine has neither.
+   * Datasources in addition to the one defined by `provider` and `userData`, if any. Datasources of
+   * the same unit are listed in order of preference.
    */
   readonly datasources?: readonly DatasourceConfig[]
 }
 
-/** The address at which other machines find a machine: the private one, if that leads to it. */
+/**
+ * Returns the address that other machines use: the private one if routable, else the public one.
+ */
 export const addressOf = (machine: MachineConfig): string =>
-  machine.privateIpv4 === '' || machine.isTranslated === true
+  machine.privateIpv4 === '' || machine.isBehindNat === true
     ? (machine.publicIpv4 ?? '')
     : machine.privateIpv4
 
-/** One datasource, and how it behaves. Times are those of the run: a late one is there at the next boot. */
+/**
+ * Configuration of one datasource. Times are relative to the start of the run, not to a boot, so a
+ * datasource that was late at one boot can be available at the next.
+ */
 export interface DatasourceConfig {
-  /** A name of `DATASOURCES`. */
+  /** A key of `DATASOURCES`. */
   readonly provider: string
   readonly userData: string | null
   readonly userDataFile: string | null
-  /** Of the file, for the provider "file"; that of coreos-install when left out. */
+  /** User-data path for the "file" provider. Default: the path that coreos-install uses. */
   readonly path?: string
-  /** Where the user-data lie, for the providers "url" and "proc-cmdline". */
+  /** User-data URL for the "url" and "proc-cmdline" providers. */
   readonly url?: string
-  /** When it is there; from the start when left out, null: never. */
+  /** Time at which the datasource becomes available, or null for never. Default: 0. */
   readonly availableAt?: Micros | null
-  /** What a server answers whoever fetches the user-data; 200 when left out. */
-  readonly answers?: FetchAnswer
-  /** The same for the meta-data, which hold the addresses. */
-  readonly metaDataAnswers?: FetchAnswer
-  /** From when on both are answered by 200; never when left out. */
+  /** Response to user-data requests. Default: 200. */
+  readonly status?: FetchStatus
+  /** Response to requests for the metadata, which contains the addresses. Default: 200. */
+  readonly metadataStatus?: FetchStatus
+  /** Time from which user-data and metadata requests both return 200. Default: never. */
   readonly recoversAt?: Micros
 }
 
-/** Something that is done from outside at its time. */
-export interface PlannedStep {
+/** An action scheduled for a virtual time. */
+export interface ScheduledStep {
   readonly at: Micros
-  readonly does: Action
+  readonly action: Action
 }
 
-/** Delays of a machine room of today; everything a scenario leaves out. */
+/** Typical delays in a modern data centre, used for every value that a scenario omits. */
 export const DEFAULT_NETWORK: NetworkConfig = {
   latency: { from: 200, to: 1500 },
-  betweenRegions: { from: 40_000, to: 45_000 },
+  interRegionLatency: { from: 40_000, to: 45_000 },
   loopback: { from: 20, to: 60 },
   serviceTime: { from: 100, to: 600 },
   startTime: { from: 2_000, to: 12_000 },
   bootTime: { from: 900_000, to: 1_400_000 },
-  syncTime: { from: 500, to: 4_000 },
+  fsyncLatency: { from: 500, to: 4_000 },
   links: [],
   firewall: [],
 }

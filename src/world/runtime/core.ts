@@ -1,70 +1,73 @@
-import { assert, present } from '../../base/assert.ts'
+import { assert, assertDefined } from '../../base/assert.ts'
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { ProcessId, ProgramInput } from '../../sim/host/program.ts'
-import type { DateLine, InitSystem } from '../../sim/host/system.ts'
+import type { InitSystem, TimestampFormatter } from '../../sim/host/system.ts'
 import { wallClockAt } from '../../sim/kernel/clock.ts'
 import { Deadlines } from '../../sim/kernel/deadlines.ts'
-import { PROCESS, rankOf, TIMER } from '../../sim/kernel/event-priority.ts'
+import { eventRank, PROCESS_EVENT, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
 import { EventQueue } from '../../sim/kernel/event-queue.ts'
 import { Fingerprint } from '../../sim/kernel/fingerprint.ts'
 import { Prng } from '../../sim/kernel/prng.ts'
-import type { NetworkInput, NetworkPort } from '../../sim/network/environment.ts'
+import type { NetworkEnv, NetworkInput } from '../../sim/network/environment.ts'
 import type { NetworkEvent } from '../../sim/network/event.ts'
-import { InFlight } from '../../sim/network/in-flight.ts'
+import { InFlightMap } from '../../sim/network/in-flight.ts'
 import {
   type DropReason,
-  fateCode,
-  kindCode,
   type Packet,
-  sizeOf,
+  packetBodySize,
+  packetFateCode,
+  packetKindCode,
 } from '../../sim/network/packet.ts'
-import { cloneNetwork, hasUnsureLinks, type Network } from '../../sim/network/state.ts'
-import type { FaultInForce } from './action.ts'
+import { cloneNetwork, hasRandomLinkFaults, type Network } from '../../sim/network/state.ts'
+import type { ActiveFault } from './action.ts'
 import type { WorldConfig } from './config.ts'
 import type { WorldEvent } from './event.ts'
-import { dated, type Notes } from './event-template.ts'
+import { type EventTemplates, withTimestamp } from './event-template.ts'
 import { buildMachines, buildNetwork } from './hosts.ts'
 import { cloneMachine, type Machine } from './machines.ts'
 import { cloneProcess, type Process } from './processes.ts'
-import type { ProgramRow, ProgramTable } from './programs.ts'
+import type { ProgramEntry, ProgramTable } from './programs.ts'
 import type { WorldSink } from './trace-record.ts'
 
-/** Number of the network's own timer among a process's timers; programs count from 1. */
-const LIMIT_TIMER = 0
+/** Timer number reserved for network timeouts. A program's own timers start at 1. */
+const NETWORK_TIMER = 0
 const TIMER_SHIFT = 24
 
-/** Makes the face of the operating system that a process sees. */
-export type MakeHost = (core: Core, process: Process, row: ProgramRow) => InitSystem
+/** Creates the operating-system interface for a process. */
+export type HostFactory = (core: Core, process: Process, entry: ProgramEntry) => InitSystem
 
-/** What a core is built with besides its blueprint. */
-export interface CoreParts {
+export interface CoreDependencies {
   readonly programs: ProgramTable
-  readonly makeHost: MakeHost
+  readonly makeHost: HostFactory
 }
 
-/** A living process with its code and its operating system. Holds no state of its own. */
-export interface Face {
+/**
+ * A live process together with its program and system interface. Holds no state, so it can be
+ * rebuilt.
+ */
+export interface ProcessContext {
   readonly process: Process
-  readonly row: ProgramRow
+  readonly entry: ProgramEntry
   readonly system: InitSystem
 }
 
-/** Owner of the deadlines that end faults: no process has this number. */
-export const OUTSIDE: ProcessId = 0
+/** Pseudo process ID that owns the timers that heal faults. No real process has it. */
+export const FAULT_TIMER_OWNER: ProcessId = 0
 
-/** What an event of a process is, by its serial number; 2 and 3 hand over a signal. */
+/** Serial numbers of process events. 2 and 3 are used for signals. */
 export const PROCESS_SERIALS = { start: 0, end: 1, ready: 4 } as const
 
 /**
- * How long a round is: the least time that all timers of an idle cluster divide. 0.4: 50 ms, 0.5 and 1 s;
- * 3.4: 100 ms, 5/3, 4, 5 and 30 s.
+ * Returns the round length: the least common multiple of an idle cluster's timer periods. These are
+ * 50 ms, 0.5 s and 1 s for etcd 0.4, and 100 ms, 5/3 s, 4 s, 5 s and 30 s for etcd 3.4.
  */
-const roundOf = ({ edition }: WorldConfig): Micros => seconds(edition === '0.4' ? 1 : 60)
+const roundLengthUs = ({ etcdVersion }: WorldConfig): Micros =>
+  seconds(etcdVersion === '0.4' ? 1 : 60)
 
 /**
- * What comes again and again while nothing changes. Lines and what a command prints are no news either: what
- * changes is told by an event of its own.
+ * Event kinds that recur in an idle cluster and do not count as new activity. Log lines and etcdctl
+ * output qualify because every real state change also emits a dedicated event.
  */
 const RECURRING: ReadonlySet<string> = new Set<WorldEvent['kind'] | 'etcdctl.output'>([
   'journal.line',
@@ -74,70 +77,72 @@ const RECURRING: ReadonlySet<string> = new Set<WorldEvent['kind'] | 'etcdctl.out
   'raft.snapshot-taken',
 ])
 
-/** A copy of a world goes on by its chance, unless its blueprint has another seed. */
-function chanceFor(worldConfig: WorldConfig, from: Core | undefined): Prng {
+/** A fork continues its parent's random sequence, unless it has a different seed. */
+function createPrng(worldConfig: WorldConfig, from: Core | undefined): Prng {
   const { seed } = worldConfig
   if (from === undefined) return new Prng(seed)
-  return seed === from.worldConfig.seed ? from.chance.clone() : from.chance.reseeded(seed)
+  return seed === from.worldConfig.seed ? from.prng.clone() : from.prng.reseeded(seed)
 }
 
-/** The state of a world and the few things everything in it needs. */
-export class Core implements NetworkPort {
+/** The mutable state of a world, and the operations shared by the network, machines and actions. */
+export class Core implements NetworkEnv {
   readonly worldConfig: WorldConfig
   readonly sink: WorldSink
   programs: ProgramTable
   now: SimTime = 0
-  /** Chronicled events so far: the number of the last one. */
+  /** Sequence number of the last recorded event. */
   seq = 0
-  /** What caused whatever is being handled: number of a chronicled event, 0 for none. */
+  /** Sequence number of the recorded event that caused the current handler to run, or 0. */
   cause = 0
   queue: EventQueue<Packet | null>
   deadlines: Deadlines<Packet | null>
-  chance: Prng
+  prng: Prng
   fingerprint: Fingerprint
   network: Network
   machines: Machine[]
-  /** Host numbers by name. */
   readonly hostNumbers: ReadonlyMap<string, number>
-  /** Living processes by number. */
   processes: Map<ProcessId, Process>
   nextProcess: ProcessId = 1
-  /** Planned steps that have been taken. */
+  /** Number of scheduled steps executed so far. */
   stepsTaken = 0
-  /** Events handled so far. */
+  /** Number of events handled so far, including fast-forwarded ones. */
   handled = 0
-  /** Those among them that were leapt over. */
+  /** Number of events skipped by fast-forwarding. */
   skipped = 0
   /** See `endRound`. */
   readonly roundUs: Micros
   roundEnd: SimTime
-  /** Something was chronicled in the present round that does not come again and again. */
-  private hasNews = false
-  /** The last round was like any other. */
-  isQuiet = false
-  /** What is chronicled while somebody takes notes, numbered as there. */
-  notes: Notes | null = null
-  /** In the order in which they began. */
-  faults: readonly FaultInForce[] = []
-  /** Faults that have begun so far. */
-  faultsBegun = 0
-  /** Of living processes that have been asked for; clients come and go by the million. */
-  private faces = new InFlight<Face>()
-  private readonly makeHost: MakeHost
+  /** Whether the current round has recorded an event that is not in `RECURRING`. */
+  private hasNewActivity = false
+  /** Whether the last completed round was idle. */
+  isIdle = false
+  /** Templates of recorded events, indexed by `seq`. Collected only during cycle detection. */
+  templates: EventTemplates | null = null
+  /** Active faults, in order of activation. */
+  faults: readonly ActiveFault[] = []
+  faultCount = 0
+  /** Cache of contexts for live processes only, because a run can spawn millions of clients. */
+  private contexts = new InFlightMap<ProcessContext>()
+  private readonly makeHost: HostFactory
 
-  constructor(worldConfig: WorldConfig, sink: WorldSink, parts: CoreParts, from?: Core) {
-    const { programs, makeHost } = parts
+  constructor(
+    worldConfig: WorldConfig,
+    sink: WorldSink,
+    dependencies: CoreDependencies,
+    from?: Core,
+  ) {
+    const { programs, makeHost } = dependencies
     this.makeHost = makeHost
     this.worldConfig = worldConfig
     this.sink = sink
     this.programs = programs
     this.queue = from?.queue.clone() ?? new EventQueue()
     this.deadlines = from?.deadlines.clone(this.queue) ?? new Deadlines(this.queue, null)
-    this.chance = chanceFor(worldConfig, from)
-    this.roundUs = roundOf(worldConfig)
+    this.prng = createPrng(worldConfig, from)
+    this.roundUs = roundLengthUs(worldConfig)
     this.roundEnd = this.roundUs
     this.fingerprint = from?.fingerprint.clone() ?? new Fingerprint()
-    this.network = from ? cloneNetwork(from.network) : buildNetwork(worldConfig, this.chance)
+    this.network = from ? cloneNetwork(from.network) : buildNetwork(worldConfig, this.prng)
     this.machines = from ? from.machines.map(cloneMachine) : buildMachines(worldConfig)
     this.hostNumbers =
       from?.hostNumbers ?? new Map(this.machines.map(({ name, number }) => [name, number]))
@@ -154,33 +159,34 @@ export class Core implements NetworkPort {
     this.handled = from.handled
     this.skipped = from.skipped
     this.roundEnd = from.roundEnd
-    this.hasNews = from.hasNews
-    this.isQuiet = from.isQuiet
+    this.hasNewActivity = from.hasNewActivity
+    this.isIdle = from.isIdle
     this.faults = from.faults
-    this.faultsBegun = from.faultsBegun
+    this.faultCount = from.faultCount
     for (const [id, process] of from.processes) {
-      const row = from.rowOf(process)
-      this.processes.set(id, cloneProcess(process, row.program))
+      const entry = from.programOf(process)
+      this.processes.set(id, cloneProcess(process, entry.program))
     }
   }
 
-  /** Lets the clock go on. */
-  moveTo(now: SimTime): void {
+  /** Advances virtual time. */
+  advanceTo(now: SimTime): void {
     this.now = now
     if (now >= this.roundEnd) this.endRound()
   }
 
   /**
-   * Ends a round. While nothing new happens, chance goes round: each round draws what the one before drew.
-   * So a cluster that idles comes back to the same state, but for its clocks and counters; see fast-forward.ts.
-   * Where packets are lost by chance no round is like the other.
+   * Ends the current round. After an idle round the PRNG is rewound, so the next round draws the
+   * same values. An idle cluster therefore returns to the same state, apart from clocks and
+   * counters; see fast-forward.ts. A round is never idle while a link has random faults such as
+   * packet loss.
    */
   private endRound(): void {
     this.roundEnd = this.endOfRound()
-    this.isQuiet = !this.hasNews && !hasUnsureLinks(this.network)
-    this.hasNews = false
-    if (this.isQuiet) this.chance.goBack()
-    else this.chance.mark()
+    this.isIdle = !this.hasNewActivity && !hasRandomLinkFaults(this.network)
+    this.hasNewActivity = false
+    if (this.isIdle) this.prng.restoreCounters()
+    else this.prng.saveCounters()
   }
 
   private endOfRound(): SimTime {
@@ -188,66 +194,62 @@ export class Core implements NetworkPort {
   }
 
   /**
-   * Takes something into the fingerprint, and with it how much was handled and drawn before: routine
-   * enters it by its amount.
+   * Mixes a value into the fingerprint, along with the event and PRNG draw counts. Unrecorded
+   * events affect the fingerprint only through those counts.
    */
-  fold(who: number, payload: number | DomainEvent): void {
-    this.fingerprint.fold(this.now, who, this.handled, payload, this.chance.draws)
+  fold(source: number, payload: number | DomainEvent): void {
+    this.fingerprint.fold(this.now, source, this.handled, payload, this.prng.draws)
   }
 
-  /** The machine of a host number. */
   machine(number: number): Machine {
-    return present(this.machines[number], 'a host number names a host')
+    return assertDefined(this.machines[number], 'the host number is valid')
   }
 
-  /** The machine of a host name that is known to be one. */
-  machineNamed(name: string): Machine {
+  /** Returns the machine with this name, which must exist. */
+  machineByName(name: string): Machine {
     return this.machine(this.hostNumbers.get(name) ?? -1)
   }
 
-  /** The program that a process runs. */
-  rowOf({ program, machine }: Process): ProgramRow {
-    return this.programs.rowOf(program, this.machine(machine).edition)
+  programOf({ program, machine }: Process): ProgramEntry {
+    return this.programs.findOrStub(program, this.machine(machine).etcdVersion)
   }
 
-  /** What code a living process runs and what it sees. */
-  faceOf(process: Process): Face {
-    const known = this.faces.get(process.id)
-    if (known !== undefined) return known
-    const row = this.rowOf(process)
-    const face = { process, row, system: this.makeHost(this, process, row) }
-    this.faces.set(process.id, face)
-    return face
+  contextOf(process: Process): ProcessContext {
+    const cached = this.contexts.get(process.id)
+    if (cached !== undefined) return cached
+    const entry = this.programOf(process)
+    const context = { process, entry, system: this.makeHost(this, process, entry) }
+    this.contexts.set(process.id, context)
+    return context
   }
 
-  /** The same by the number of a process; undefined when it has ended. */
-  findFace(id: ProcessId): Face | undefined {
-    const known = this.faces.get(id)
-    if (known !== undefined) return known
+  /** Returns the context of a process by ID, or undefined if the process no longer exists. */
+  findContext(id: ProcessId): ProcessContext | undefined {
+    const cached = this.contexts.get(id)
+    if (cached !== undefined) return cached
     const process = this.processes.get(id)
-    return process && this.faceOf(process)
+    return process && this.contextOf(process)
   }
 
-  /** Runs other code under the same program names from now on. */
+  /** Swaps the program implementations, including those of running processes. */
   replacePrograms(programs: ProgramTable): void {
     this.programs = programs
-    this.faces = new InFlight()
+    this.contexts = new InFlightMap()
   }
 
-  /** Forgets an ended process. */
-  forget(process: Process): void {
+  removeProcess(process: Process): void {
     this.processes.delete(process.id)
-    this.faces.delete(process.id)
+    this.contexts.delete(process.id)
   }
 
-  // What the network needs.
+  // NetworkEnv implementation.
 
-  launch(at: SimTime, rank: number, serial: number, packet: Packet): void {
+  schedulePacket(at: SimTime, rank: number, serial: number, packet: Packet): void {
     this.queue.push(at, rank, serial, packet, this.cause)
   }
 
   deliver(id: ProcessId, input: NetworkInput): void {
-    this.handInput(id, input)
+    this.deliverInput(id, input)
   }
 
   listener(host: number, port: number, address: string): ProcessId {
@@ -257,92 +259,109 @@ export class Core implements NetworkPort {
     return open?.process ?? 0
   }
 
-  armLimit(process: ProcessId, connection: number, at: SimTime): void {
-    const serial = (LIMIT_TIMER << TIMER_SHIFT) | (connection & 0xffffff)
-    this.deadlines.arm(rankOf(TIMER, process), serial, at, this.cause)
+  armTimeout(process: ProcessId, connection: number, at: SimTime): void {
+    const serial = (NETWORK_TIMER << TIMER_SHIFT) | (connection & 0xffffff)
+    this.deadlines.arm(eventRank(TIMER_EVENT, process), serial, at, this.cause)
   }
 
-  disarmLimit(process: ProcessId, connection: number): void {
-    const serial = (LIMIT_TIMER << TIMER_SHIFT) | (connection & 0xffffff)
-    this.deadlines.disarm(rankOf(TIMER, process), serial)
+  disarmTimeout(process: ProcessId, connection: number): void {
+    const serial = (NETWORK_TIMER << TIMER_SHIFT) | (connection & 0xffffff)
+    this.deadlines.disarm(eventRank(TIMER_EVENT, process), serial)
   }
 
-  restLimit(process: ProcessId, connection: number): void {
-    const serial = (LIMIT_TIMER << TIMER_SHIFT) | (connection & 0xffffff)
-    this.deadlines.rest(rankOf(TIMER, process), serial)
+  suspendTimeout(process: ProcessId, connection: number): void {
+    const serial = (NETWORK_TIMER << TIMER_SHIFT) | (connection & 0xffffff)
+    this.deadlines.suspend(eventRank(TIMER_EVENT, process), serial)
   }
 
   emit(host: number | null, event: NetworkEvent): void {
-    this.tell(host, event)
+    this.record(host, event)
   }
 
   emitTransient(host: number, event: NetworkEvent): void {
-    this.tellRoutine(host, event)
+    this.publishTransient(host, event)
   }
 
   recordPacket(packet: Packet, fate: 'delivered' | DropReason): void {
     const { from, to, kind, exchange } = packet
-    this.sink.packet(this.now, from, to, kindCode(kind), exchange, fateCode(fate), sizeOf(packet))
+    this.sink.packet(
+      this.now,
+      from,
+      to,
+      packetKindCode(kind),
+      exchange,
+      packetFateCode(fate),
+      packetBodySize(packet),
+    )
   }
 
-  // What programs need.
+  // Process support.
 
-  /** Hands an input to a running process; nothing happens when it has ended. */
-  handInput(id: ProcessId, input: ProgramInput): void {
-    const face = this.findFace(id)
-    if (face === undefined || face.process.status !== 'running') return
-    face.row.program.handle(face.process.state, input, face.system as never)
+  /** Delivers an input to a process. Has no effect unless the process is running. */
+  deliverInput(id: ProcessId, input: ProgramInput): void {
+    const context = this.findContext(id)
+    if (context === undefined || context.process.status !== 'running') return
+    context.entry.program.handle(context.process.state, input, context.system as never)
   }
 
-  /** Queues what happens to a process: its start, its end, or that it is up. */
-  queueProcess(id: ProcessId, at: SimTime, what: keyof typeof PROCESS_SERIALS): void {
-    this.queue.push(at, rankOf(PROCESS, id), PROCESS_SERIALS[what], null, this.cause)
+  /** Queues a process's start, exit or readiness notification. */
+  queueProcess(id: ProcessId, at: SimTime, kind: keyof typeof PROCESS_SERIALS): void {
+    this.queue.push(at, eventRank(PROCESS_EVENT, id), PROCESS_SERIALS[kind], null, this.cause)
   }
 
-  // The trace.
+  // Tracing.
 
   /**
-   * Chronicles an event; everything that follows has it as its cause.
+   * Records an event in the trace and makes it the cause of whatever is scheduled next.
    *
-   * @param date How the program that prints a line dates it; its text comes without the date.
+   * @param date Formats the timestamp prefix of a journal line, whose text does not include it yet.
    */
-  tell<E extends DomainEvent>(host: number | null, event: E, date?: DateLine): void {
-    this.hasNews ||= !RECURRING.has(event.kind)
-    const { now: at, cause, handled, chance } = this
-    this.notes?.push({ at, host, cause, handled, draws: chance.draws, event, date })
+  record<E extends DomainEvent>(host: number | null, event: E, date?: TimestampFormatter): void {
+    this.hasNewActivity ||= !RECURRING.has(event.kind)
+    const { now: at, cause, handled, prng } = this
+    this.templates?.push({ at, host, cause, handled, draws: prng.draws, event, date })
     this.seq += 1
-    // A date says nothing that the time does not say.
+    // The timestamp prefix is derived from the time, so the fingerprint can omit it.
     this.fold(host ?? -1, event)
     const machine = host === null ? undefined : this.machine(host)
     const wallClock = date && machine ? wallClockAt(machine.clock, at, this.worldConfig.startUs) : 0
-    const whole = date === undefined ? event : dated(event, date, wallClock)
-    this.sink.emit({ seq: this.seq, t: at, machine: machine?.name ?? null, cause, event: whole })
+    const timestamped = date === undefined ? event : withTimestamp(event, date, wallClock)
+    this.sink.emit({
+      seq: this.seq,
+      t: at,
+      machine: machine?.name ?? null,
+      cause,
+      event: timestamped,
+    })
     this.cause = this.seq
   }
 
-  /** Lets a time come without living through it. @param handled Events that were handled until then. */
+  /**
+   * Jumps to a later time without executing events.
+   *
+   * @param handled The total event count at that time, including the skipped events.
+   */
   skipTo(now: SimTime, handled: number, draws: number): void {
     this.sink.skip?.(this.now, now)
     this.now = now
     this.roundEnd = this.endOfRound()
     this.skipped += handled - this.handled
     this.handled = handled
-    this.chance.addDraws(draws - this.chance.draws)
+    this.prng.addDraws(draws - this.prng.draws)
   }
 
-  tellRoutine<E extends DomainEvent>(host: number, event: E): void {
+  publishTransient<E extends DomainEvent>(host: number, event: E): void {
     const machine = this.machine(host).name
-    this.sink.routine({ seq: this.seq, t: this.now, machine, cause: this.cause, event })
+    this.sink.emitTransient({ seq: this.seq, t: this.now, machine, cause: this.cause, event })
   }
 }
 
-/** What tells a timer from others of its process: its program's number for it, then its key. */
+/** Packs a timer's number and key into a serial that is unique within its process. */
 export function timerSerial(number: number, key: number): number {
-  assert(key >= 0 && key <= 0xffffff, 'a timer key has 24 bits')
+  assert(key >= 0 && key <= 0xffffff, 'a timer key fits in 24 bits')
   return (number << TIMER_SHIFT) | key
 }
 
-/** The key of a timer's identity. */
 export const timerKey = (serial: number): number => serial & 0xffffff
-/** The number of a timer's name: 0 is the network's limit, programs count from 1. */
+/** Extracts the timer number from a serial: 0 for network timeouts, 1 and up for program timers. */
 export const timerNumber = (serial: number): number => serial >>> TIMER_SHIFT

@@ -1,34 +1,44 @@
 import { PUBLIC_URL_VARIABLE } from '../../etcd/discovery/service-response.ts'
 import type { Action } from './action.ts'
 import type { Core } from './core.ts'
-import { type Storage, serviceOf, storagesOf, tokenPlaceOf } from './discovery-storage.ts'
+import {
+  type DiscoveryBackend,
+  discoveryServiceOf,
+  getTokenLocation,
+  listDiscoveryBackends,
+} from './discovery-storage.ts'
 import { DISCOVERY } from './hosts.ts'
-import { connect } from './power.ts'
+import { connectMachine } from './power.ts'
 import { signalProcess, spawnProcess } from './process-lifecycle.ts'
 
-/** The service is older than the run: its storage opens as early as it can. */
+/** The service predates the run, so its backing etcd opens as early as possible. */
 const STORAGE_OPENS_US = 1_000
 
 /**
- * Starts the service before the run's first event: an etcd of one or three members and, when it is
- * the public one, the application in front of the first.
+ * Starts the discovery service before the first event: a backing etcd cluster of one or three
+ * members and, for the public service, the front end on the first host.
  */
 export function startDiscovery(core: Core): void {
-  const storages = storagesOf(core.worldConfig)
-  for (const storage of storages) connect(core, core.machine(storage.number))
-  core.chance.pin('opening-time discovery', [STORAGE_OPENS_US])
+  const storages = listDiscoveryBackends(core.worldConfig)
+  for (const storage of storages) connectMachine(core, core.machine(storage.number))
+  core.prng.stub('opening-time discovery', [STORAGE_OPENS_US])
   for (const storage of storages) startStorage(core, storage)
-  startFront(core)
+  startFrontEnd(core)
   const tokens = core.worldConfig.discovery?.tokens ?? []
-  tokens.forEach((token, position) => {
-    createToken(core, token, position)
+  tokens.forEach((token, index) => {
+    createToken(core, token, index)
   })
 }
 
-/** What `/new` does for a person: it writes the size of the token, or only makes its directory. */
-function createToken(core: Core, token: string, position: number): void {
+/**
+ * Creates a token as `/new` would: writes its `_config/size` key, or only its directory if there is
+ * no size.
+ */
+function createToken(core: Core, token: string, index: number): void {
   const { discovery } = core.worldConfig
-  const { port, directory, asksAfterUs, timeoutUs } = tokenPlaceOf(serviceOf(discovery))
+  const { port, directory, readyAfterUs, timeoutUs } = getTokenLocation(
+    discoveryServiceOf(discovery),
+  )
   const size = discovery?.size
   const key = size === undefined ? token : `${token}/_config/size`
   const options = {
@@ -42,20 +52,20 @@ function createToken(core: Core, token: string, position: number): void {
       timeoutUs,
     },
   }
-  const delayUs = asksAfterUs + position
+  const delayUs = readyAfterUs + index
   const spawned = { program: 'curl', source: 'curl', options, parent: 0, delayUs }
   spawnProcess(core, core.machine(DISCOVERY), spawned)
 }
 
-function startStorage(core: Core, { number, env, delayUs }: Storage): void {
+function startStorage(core: Core, { number, env, delayUs }: DiscoveryBackend): void {
   const options = { env, args: [] }
   const spawned = { program: 'etcd', source: 'etcd', options, parent: 0, delayUs }
   spawnProcess(core, core.machine(number), spawned)
 }
 
-function startFront(core: Core): void {
+function startFrontEnd(core: Core): void {
   const { discovery } = core.worldConfig
-  const { kind } = serviceOf(discovery)
+  const { kind } = discoveryServiceOf(discovery)
   if (kind === 'registry') return
   const url = discovery?.publicUrl
   const env = new Map(url === undefined ? [] : [[PUBLIC_URL_VARIABLE, url]])
@@ -69,8 +79,11 @@ function startFront(core: Core): void {
   })
 }
 
-/** Brings the service into a state, from any other one; how its host treats packets is not its affair. */
-export function setDiscovery(
+/**
+ * Switches the service's DNS records and backing etcd to a state. The caller sets how the host
+ * treats packets.
+ */
+export function setDiscoveryState(
   core: Core,
   state: Extract<Action, { kind: 'discovery' }>['state'],
 ): void {
@@ -80,7 +93,7 @@ export function setDiscovery(
     if (state === 'unknown-host') core.network.names.delete(name)
     else core.network.names.set(name, DISCOVERY)
   }
-  for (const storage of storagesOf(core.worldConfig)) {
+  for (const storage of listDiscoveryBackends(core.worldConfig)) {
     const etcd = [...core.processes.values()].find(
       (process) => process.machine === storage.number && process.program === 'etcd',
     )

@@ -1,29 +1,29 @@
-import { present } from '../../base/assert.ts'
+import { assertDefined } from '../../base/assert.ts'
 import {
-  classOf,
   entityOf,
-  PACKET,
-  PROCESS,
-  STEP,
-  STOP,
-  TIMER,
-  WRITE,
+  eventClassOf,
+  PACKET_EVENT,
+  PROCESS_EVENT,
+  STEP_EVENT,
+  STOP_EVENT,
+  TIMER_EVENT,
+  WRITE_EVENT,
 } from '../../sim/kernel/event-priority.ts'
 import type { StepResult } from '../../sim/kernel/run-loop.ts'
-import { arrive } from '../../sim/network/deliver.ts'
-import { limitReached } from '../../sim/network/exchange.ts'
+import { handlePacketArrival } from '../../sim/network/deliver.ts'
+import { handleConnectionTimeout } from '../../sim/network/exchange.ts'
 import type { Packet } from '../../sim/network/packet.ts'
-import { endFault } from './actions/registry.ts'
-import { type Core, OUTSIDE, PROCESS_SERIALS, timerKey, timerNumber } from './core.ts'
-import { diskOf } from './machines.ts'
-import { connect, deferPacket, initEnded } from './power.ts'
-import { beginProcess, reportEnd, SIGINT, SIGTERM, signalProcess } from './process-lifecycle.ts'
+import { expireFault } from './actions/registry.ts'
+import { type Core, FAULT_TIMER_OWNER, PROCESS_SERIALS, timerKey, timerNumber } from './core.ts'
+import { getOrCreateDisk } from './machines.ts'
+import { connectMachine, deferPacket, handleInitExit } from './power.ts'
+import { reapProcess, SIGINT, SIGTERM, signalProcess, startProcess } from './process-lifecycle.ts'
 
 /**
- * Takes the next event off the queue and handles it. A timer that sleeps on is none: the clock does
- * not move for it.
+ * Pops and handles the next event. Entries of timers that were postponed or cleared are skipped
+ * without advancing the clock.
  */
-export function handleNext(core: Core, doStep: (position: number) => void): StepResult {
+export function handleNext(core: Core, doStep: (stepId: number) => void): StepResult {
   const { queue } = core
   for (;;) {
     if (!queue.pop()) {
@@ -31,22 +31,24 @@ export function handleNext(core: Core, doStep: (position: number) => void): Step
       return 'idle'
     }
     const { at, rank, serial, payload, cause } = queue
-    const eventClass = classOf(rank)
-    if (eventClass === STOP) {
-      core.moveTo(at)
+    const eventClass = eventClassOf(rank)
+    if (eventClass === STOP_EVENT) {
+      core.advanceTo(at)
       return 'stopped'
     }
-    if (eventClass === TIMER) {
+    if (eventClass === TIMER_EVENT) {
       if (!core.deadlines.isDue(rank, serial)) continue
       core.cause = core.deadlines.cause
     } else {
       core.cause = cause
     }
-    core.moveTo(at)
+    core.advanceTo(at)
     core.handled += 1
-    // Packets, timers and writes are known by their number, and by what the chronicle tells of them.
-    if (eventClass === STEP) {
-      // A step counts by its turn, not by its place in a plan: a recorded session is told anew by a file.
+    // Packets, timers and disk writes enter the fingerprint only through the event count and the
+    // events they record.
+    if (eventClass === STEP_EVENT) {
+      // Fingerprint a step by execution order, not by its ID, so that a live session and the
+      // scenario file saved from it have the same fingerprint.
       core.stepsTaken += 1
       core.fold(rank, core.stepsTaken)
     }
@@ -61,22 +63,22 @@ function handle(
   rank: number,
   serial: number,
   packet: Packet | null,
-  doStep: (position: number) => void,
+  doStep: (stepId: number) => void,
 ): void {
   switch (eventClass) {
-    case PACKET:
+    case PACKET_EVENT:
       if (packet !== null) handlePacket(core, rank, serial, packet)
       return
-    case TIMER:
+    case TIMER_EVENT:
       handleTimer(core, rank, serial)
       return
-    case WRITE:
+    case WRITE_EVENT:
       handleWritten(core, rank, serial)
       return
-    case PROCESS:
+    case PROCESS_EVENT:
       handleProcess(core, rank, serial)
       return
-    case STEP:
+    case STEP_EVENT:
       doStep(serial)
       return
     default:
@@ -86,18 +88,18 @@ function handle(
 function handlePacket(core: Core, rank: number, serial: number, packet: Packet): void {
   const machine = core.machines[packet.to]
   if (machine?.paused === true) deferPacket(core, machine, { rank, serial, packet })
-  else arrive(core.network, core, packet)
+  else handlePacketArrival(core.network, core, packet)
 }
 
 function handleTimer(core: Core, rank: number, serial: number): void {
   const id = entityOf(rank)
-  if (id === OUTSIDE) {
-    endFault(core, serial)
+  if (id === FAULT_TIMER_OWNER) {
+    expireFault(core, serial)
     return
   }
-  const face = core.findFace(id)
-  if (face === undefined) return
-  const machine = core.machines[face.process.machine]
+  const context = core.findContext(id)
+  if (context === undefined) return
+  const machine = core.machines[context.process.machine]
   if (machine?.paused === true) {
     machine.deferred.push({ rank, serial, packet: null })
     return
@@ -105,20 +107,23 @@ function handleTimer(core: Core, rank: number, serial: number): void {
   const number = timerNumber(serial)
   const key = timerKey(serial)
   if (number === 0) {
-    limitReached(core.network, core, id, key)
+    handleConnectionTimeout(core.network, core, id, key)
     return
   }
-  const timer = present(face.row.program.timers[number - 1], 'a timer has a name')
-  core.handInput(id, { kind: 'timer', timer, key })
+  const timer = assertDefined(
+    context.entry.program.timers[number - 1],
+    'the program must declare this timer',
+  )
+  core.deliverInput(id, { kind: 'timer', timer, key })
 }
 
 function handleWritten(core: Core, rank: number, upTo: number): void {
   const process = core.processes.get(entityOf(rank))
   if (process === undefined) return
   const machine = core.machine(process.machine)
-  diskOf(machine, process).markDurable(upTo)
+  getOrCreateDisk(machine, process).markDurable(upTo)
   if (machine.paused) machine.deferred.push({ rank, serial: upTo, packet: null })
-  else core.handInput(process.id, { kind: 'written', upTo })
+  else core.deliverInput(process.id, { kind: 'synced', upTo })
 }
 
 function handleProcess(core: Core, rank: number, serial: number): void {
@@ -135,14 +140,14 @@ function handleProcess(core: Core, rank: number, serial: number): void {
     return
   }
   if (serial === PROCESS_SERIALS.ready) {
-    core.handInput(process.parent, { kind: 'ready', process: id })
+    core.deliverInput(process.parent, { kind: 'ready', process: id })
     return
   }
   if (serial === PROCESS_SERIALS.start) {
-    if (machine.init === id) connect(core, machine)
-    beginProcess(core, id)
+    if (machine.init === id) connectMachine(core, machine)
+    startProcess(core, id)
     return
   }
-  reportEnd(core, id)
-  if (machine.init === id) initEnded(core, machine)
+  reapProcess(core, id)
+  if (machine.init === id) handleInitExit(core, machine)
 }

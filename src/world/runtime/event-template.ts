@@ -1,59 +1,60 @@
-import type { GrowingList } from '../../base/append-only-list.ts'
-import { FOR_EVER } from '../../base/extrapolate.ts'
+import type { AppendOnlyList } from '../../base/append-only-list.ts'
+import { UNLIMITED_PERIODS } from '../../base/extrapolate.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
 import type { DomainEvent, JournalLine } from '../../sim/host/event.ts'
-import type { DateLine } from '../../sim/host/system.ts'
-import type { Comparison } from './fast-forward/steady-state.ts'
+import type { TimestampFormatter } from '../../sim/host/system.ts'
+import type { SnapshotComparison } from './fast-forward/steady-state.ts'
 
-/** A chronicled event with all that it takes to chronicle the like of it at another time. */
-export interface Told {
+/** A recorded event with the context needed to record it again at a later time. */
+export interface EventTemplate {
   readonly at: SimTime
-  /** Number of its host; null for events of the world as a whole. */
+  /** Host number, or null for world-level events. */
   readonly host: number | null
   readonly cause: number
-  /** Events handled and draws made until then. */
+  /** Cumulative counts of handled events and PRNG draws. */
   readonly handled: number
   readonly draws: number
-  /** A line of a journal comes without its date. */
+  /** Journal lines are stored without their timestamp prefix. */
   readonly event: DomainEvent
-  readonly date: DateLine | undefined
+  readonly date: TimestampFormatter | undefined
 }
 
-/** Told events by their numbers in the chronicle. */
-export type Notes = GrowingList<Told>
+/** Event templates, indexed by `seq`. */
+export type EventTemplates = AppendOnlyList<EventTemplate>
 
-/** The event as the chronicle has it: with the date that its program puts before the line. */
-export function dated(
+/** Prepends the program's timestamp to a journal line. Other events are returned unchanged. */
+export function withTimestamp(
   event: DomainEvent,
-  date: DateLine | undefined,
+  date: TimestampFormatter | undefined,
   wallClock: Micros,
 ): DomainEvent {
   if (date === undefined || event.kind !== 'journal.line') return event
-  // Only a line has a date. Written out, as in machines.ts: a third of all events are lines.
+  // Avoids object spread for speed, as in machines.ts: a third of all events are journal lines.
   const { kind, source, pid, text } = event as JournalLine
   return { kind, source, pid, text: date(wallClock) + text } as JournalLine
 }
 
 /**
- * How many more times the last `count` events can be told as they were three times, a cycle apart.
+ * Returns how many more cycles can repeat the last `count` events, judging by the last three
+ * cycles.
  *
- * The causes of the first time may lie before all cycles: of the last two each is the same event, or the one
- * that took its place.
+ * Causes are compared only for the last two cycles, because those of the first may predate the
+ * cycle. Each cause must either stay the same or advance by exactly one cycle.
  */
-export function toldTimes(
-  notes: Notes,
+export function countEventRepeats(
+  templates: EventTemplates,
   count: number,
   cycleUs: Micros,
-  comparison: Comparison,
+  comparison: SnapshotComparison,
 ): number {
-  let times = count === 0 || notes.length >= 3 * count ? FOR_EVER : 0
-  for (let index = notes.next - count; index < notes.next && times > 0; index += 1) {
-    const [one, two] = [notes.at(index - 2 * count), notes.at(index - count)]
-    const three = notes.at(index)
+  let times = count === 0 || templates.length >= 3 * count ? UNLIMITED_PERIODS : 0
+  for (let index = templates.next - count; index < templates.next && times > 0; index += 1) {
+    const [one, two] = [templates.at(index - 2 * count), templates.at(index - count)]
+    const three = templates.at(index)
     if (one === undefined || two === undefined || three === undefined) return 0
-    const moved = three.cause - two.cause
-    if (two.at + cycleUs !== three.at || (moved !== 0 && moved !== count)) return 0
-    const first = { ...one, cause: two.cause - moved }
+    const causeShift = three.cause - two.cause
+    if (two.at + cycleUs !== three.at || (causeShift !== 0 && causeShift !== count)) return 0
+    const first = { ...one, cause: two.cause - causeShift }
     times = Math.min(times, comparison.timesOf(first, two, three))
   }
   return times

@@ -7,22 +7,22 @@ import type { MachineEvent } from '../../machine/init/event.ts'
 import type { UnitEvent } from '../../machine/systemd/event.ts'
 import type { HostEvent } from '../../sim/host/event.ts'
 import type { NetworkEvent } from '../../sim/network/event.ts'
-import type { Fault, Action } from './action.ts'
+import type { Action, Fault } from './action.ts'
 
-/** A step of the outside took effect. */
+/** An external action was applied. */
 export interface ActionApplied {
   readonly kind: 'action.applied'
-  readonly does: Action
+  readonly action: Action
 }
 
-/** A fault has lasted as long as it was to; one that is healed does not tell. */
-export interface FaultEnded {
+/** A fault's duration elapsed. Not emitted for a fault that is ended by a `heal` action. */
+export interface FaultHealed {
   readonly kind: 'fault.healed'
-  /** As it was begun. */
-  readonly does: Fault
+  /** The action that started the fault. */
+  readonly action: Fault
 }
 
-/** Everything a world can emit. */
+/** Any event that a world can record. */
 export type WorldEvent =
   | HostEvent
   | NetworkEvent
@@ -34,4 +34,4 @@ export type WorldEvent =
   | ClientEvent
   | EtcdctlEvent
   | ActionApplied
-  | FaultEnded
+  | FaultHealed

@@ -1,66 +1,65 @@
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Prng } from '../../sim/kernel/prng.ts'
-import { type HostPlace, placeHost } from '../../sim/network/dns.ts'
+import { assignAddresses, type HostAddresses } from '../../sim/network/dns.ts'
 import { createNetwork, type Network } from '../../sim/network/state.ts'
-import type { WorldConfig, DiscoveryConfig, MachineConfig } from './config.ts'
+import type { DiscoveryConfig, MachineConfig, WorldConfig } from './config.ts'
 import { createMachine, type Machine } from './machines.ts'
 
-/** Host number of the person who makes requests from outside. */
+/** Host number of the operator, the default source of client requests. */
 export const OPERATOR = 0
-/** Host number of the discovery service, whether the world has one or not. */
+/** Host number of the discovery service. Reserved even if the world has none. */
 export const DISCOVERY = 1
-/** Host number of the first machine of the blueprint. */
+/** Host number of the first configured machine. */
 export const FIRST_MACHINE = 2
 
 const OPERATOR_ADDRESS = '192.0.2.1'
 
-/** The machines of a blueprint in the order of their host numbers. */
+/** Creates all hosts, ordered by host number. */
 export function buildMachines(worldConfig: WorldConfig): Machine[] {
-  const { edition, discovery, machines } = worldConfig
-  const service = { worldConfig: null, edition: editionOf(discovery) }
+  const { etcdVersion, discovery, machines } = worldConfig
+  const service = { config: null, etcdVersion: backendVersionOf(discovery) }
   return [
-    { name: 'operator', worldConfig: null, edition },
+    { name: 'operator', config: null, etcdVersion },
     { name: 'discovery', ...service },
-    ...machines.map((machine) => ({ name: machine.name, worldConfig: machine, edition })),
-    ...furtherStorages(worldConfig).map(({ name }) => ({ name, ...service })),
+    ...machines.map((machine) => ({ name: machine.name, config: machine, etcdVersion })),
+    ...extraDiscoveryHosts(worldConfig).map(({ name }) => ({ name, ...service })),
   ].map((host, number) => createMachine({ number, ...host }))
 }
 
-/** The public service of 2014 keeps its tokens in an etcd 0.4, the others in a 3.4. */
-function editionOf(discovery: DiscoveryConfig | null): EtcdVersion {
+/** The public service of 2014 is backed by etcd 0.4, the others by etcd 3.4. */
+function backendVersionOf(discovery: DiscoveryConfig | null): EtcdVersion {
   const { kind } = discovery?.service ?? { kind: 'public-2014' }
   return kind === 'public-2014' ? '0.4' : '3.4'
 }
 
-/** A host of the discovery service besides the first. */
-export interface FurtherStorage {
+/** An additional host of the discovery service's backing cluster. */
+export interface ExtraDiscoveryHost {
   readonly name: string
   readonly ip: string
 }
 
 /**
- * The hosts of the service's own cluster besides the first, at the addresses that follow it unless it
- * has others. They are numbered behind all machines; none for a service on one host.
+ * Returns the discovery service's hosts other than the first. Their addresses default to those
+ * following the first host's, and their host numbers come after all machines.
  */
-export function furtherStorages({
+export function extraDiscoveryHosts({
   discovery,
-}: Pick<WorldConfig, 'discovery'>): readonly FurtherStorage[] {
+}: Pick<WorldConfig, 'discovery'>): readonly ExtraDiscoveryHost[] {
   if (discovery === null || discovery.members !== 3) return []
   return [1, 2].map((offset) => ({
     name: `discovery-${offset + 1}`,
-    ip: discovery.furtherIps?.[offset - 1] ?? addressAfter(discovery.ip, offset),
+    ip: discovery.extraIps?.[offset - 1] ?? addressAfter(discovery.ip, offset),
   }))
 }
 
-/** The address so many places on; at the end of a network those before it. */
+/** Adds `offset` to the last octet, or subtracts it near the end of the subnet. */
 function addressAfter(ip: string, offset: number): string {
   const [a = '10', b = '0', c = '0', last = '0'] = ip.split('.')
-  const place = Number(last)
-  return [a, b, c, place <= 252 ? place + offset : place - offset].join('.')
+  const octet = Number(last)
+  return [a, b, c, octet <= 252 ? octet + offset : octet - offset].join('.')
 }
 
-/** The network between the hosts of a blueprint. */
-export function buildNetwork(worldConfig: WorldConfig, chance: Prng): Network {
+export function buildNetwork(worldConfig: WorldConfig, prng: Prng): Network {
   const { discovery, network, machines } = worldConfig
   const hosts = [
     { name: 'operator', addresses: [OPERATOR_ADDRESS], names: [] },
@@ -75,20 +74,27 @@ export function buildNetwork(worldConfig: WorldConfig, chance: Prng): Network {
       names,
       region,
     })),
-    ...furtherStorages(worldConfig).map(({ name, ip }) => ({ name, addresses: [ip], names: [] })),
+    ...extraDiscoveryHosts(worldConfig).map(({ name, ip }) => ({
+      name,
+      addresses: [ip],
+      names: [],
+    })),
   ]
-  const made = createNetwork(hosts, network, chance, network.firewall)
-  for (const [position, machine] of machines.entries()) {
-    placeHost(made, FIRST_MACHINE + position, placeOf(machine))
+  const created = createNetwork(hosts, network, prng, network.firewall)
+  for (const [index, machine] of machines.entries()) {
+    assignAddresses(created, FIRST_MACHINE + index, toHostAddresses(machine))
   }
-  return made
+  return created
 }
 
-/** Where the network finds a machine. */
-export function placeOf({ privateIpv4, publicIpv4, isTranslated }: MachineConfig): HostPlace {
+export function toHostAddresses({
+  privateIpv4,
+  publicIpv4,
+  isBehindNat,
+}: MachineConfig): HostAddresses {
   return {
     addresses: [privateIpv4, publicIpv4 ?? ''].filter((address) => address !== ''),
     privateAddress: privateIpv4 === '' ? null : privateIpv4,
-    hiddenAddress: isTranslated === true ? privateIpv4 : null,
+    hiddenAddress: isBehindNat === true ? privateIpv4 : null,
   }
 }

@@ -1,4 +1,7 @@
-import { hashDigits } from '../../base/hash.ts'
+import { hashToHexId } from '../../base/hash.ts'
 
-/** 32 hexadecimal digits that follow from the name alone, so that no machine changes another's. */
-export const machineIdOf = (name: string): string => hashDigits(`machine-id ${name}`)
+/**
+ * Derives a 32-digit hex machine ID from the name alone, so that adding a machine changes no other
+ * ID.
+ */
+export const machineIdOf = (name: string): string => hashToHexId(`machine-id ${name}`)

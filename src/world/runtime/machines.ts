@@ -6,58 +6,58 @@ import type { Packet } from '../../sim/network/packet.ts'
 import type { MachineChange } from './action.ts'
 import type { MachineConfig } from './config.ts'
 
-/** What came due while a machine was paused; handled in this order when it goes on. */
-export interface Deferred {
+/** An event that became due while its machine was paused. Handled in order on resume. */
+export interface DeferredEvent {
   readonly rank: number
   readonly serial: number
   readonly packet: Packet | null
 }
 
-/** One host of the world. Owned by the world; mutable. */
+/** The mutable state of one host. */
 export interface Machine {
-  /** Its host number. */
+  /** Host number. */
   readonly number: number
   readonly name: string
-  /** As it is since its last boot. Null for the operator's and the discovery service's hosts. */
-  worldConfig: MachineConfig | null
-  /** What is another on it from its next boot on; null for nothing. */
+  /** Configuration as of the last boot. Null for the operator and discovery hosts. */
+  config: MachineConfig | null
+  /** Configuration change to apply at the next boot. */
   change: MachineChange | null
-  /** The last copy of its disk, as `disks`; null when there is none. Its content never changes. */
-  copy: ReadonlyMap<string, StoredDisk> | null
-  /** Which etcd its program "etcd" is. */
-  readonly edition: EtcdVersion
+  /** The latest disk backup, keyed like `disks`. Its content is never modified. */
+  backup: ReadonlyMap<string, StoredDisk> | null
+  /** The version that the program "etcd" runs on this host. */
+  readonly etcdVersion: EtcdVersion
   power: 'off' | 'booting' | 'on'
   paused: boolean
-  /** How many times it was powered on. */
+  /** Number of times the machine has been powered on. */
   boot: number
   clock: MachineClock
-  /** What the clock would be without the changes that are in force for a time. */
-  clockAsSet: MachineClock
-  /** By program: what each has on the disk. */
+  /** The clock without temporary skew faults. */
+  baseClock: MachineClock
+  /** Each program's files, by program name. */
   readonly disks: Map<string, StoredDisk>
-  /** By process: the files that it still has open, and that nobody else finds since the disk was wiped. */
+  /** Files that were wiped from the disk but are still open in a process, by process ID. */
   readonly deletedFiles: Map<ProcessId, StoredDisk>
   listeners: readonly Listener[]
-  /** 0 when none runs. */
+  /** ID of the init process, or 0 if it is not running. */
   init: ProcessId
-  /** True: booted again as soon as it is off. */
+  /** Whether to boot again as soon as shutdown completes. */
   rebooting: boolean
-  deferred: Deferred[]
-  /** Number of the next process; it begins anew with each boot. */
+  deferred: DeferredEvent[]
+  /** The next PID to assign. Reset at each boot. */
   nextPid: number
-  /** Ended processes in order, newest last; at most 64. */
+  /** The last 64 process exits, oldest first. */
   exits: ProcessExit[]
 }
 
-/** An open port. */
+/** A listening socket. */
 export interface Listener {
   readonly port: number
-  /** Empty: on all addresses of the machine. */
+  /** Bind address. Empty means all addresses of the machine. */
   readonly address: string
   readonly process: ProcessId
 }
 
-/** How a process ended. */
+/** The exit status of a process. */
 export interface ProcessExit {
   readonly program: string
   readonly process: ProcessId
@@ -66,36 +66,33 @@ export interface ProcessExit {
   readonly at: number
 }
 
-/** Process number of the first program of a machine. */
 export const INIT_PID = 1
-/**
- * Process number of what reads the user-data, the first where several do: the kernel's threads have
- * taken the ones before, and the others follow.
- */
+/** PID of the first cloudinit process. Lower PIDs belong to kernel threads. */
 export const CLOUD_INIT_PID = 411
-/** Process number of the next one after it, where it is the only one. */
+/** First PID available to other processes when there is a single cloudinit process. */
 const FIRST_PID = CLOUD_INIT_PID + 1
 
-/** A host that is off and was never on. */
+/** Creates a host that has never been powered on. */
 export function createMachine({
   number,
   name,
-  worldConfig,
-  edition,
-}: Pick<Machine, 'number' | 'name' | 'worldConfig' | 'edition'>): Machine {
-  // Written out: V8 gives objects that begin with a spread no common shape, and each look into one is a search.
+  config,
+  etcdVersion,
+}: Pick<Machine, 'number' | 'name' | 'config' | 'etcdVersion'>): Machine {
+  // Avoids object spread: V8 gives objects that start with a spread no shared shape, which slows
+  // down every property access.
   return {
     number,
     name,
-    worldConfig,
-    edition,
+    config,
+    etcdVersion,
     change: null,
-    copy: null,
+    backup: null,
     power: 'off',
     paused: false,
     boot: 0,
     clock: TRUE_CLOCK,
-    clockAsSet: TRUE_CLOCK,
+    baseClock: TRUE_CLOCK,
     disks: new Map(),
     deletedFiles: new Map(),
     listeners: [],
@@ -107,7 +104,7 @@ export function createMachine({
   }
 }
 
-/** A copy that shares blueprints, packets and disk records only. */
+/** Copies a machine. Only immutable data (configuration, packets, disk records) is shared. */
 export function cloneMachine(machine: Machine): Machine {
   const copies = new Map<StoredDisk, StoredDisk>()
   return {
@@ -119,27 +116,29 @@ export function cloneMachine(machine: Machine): Machine {
   }
 }
 
-/** @param copies Those made so far: processes that share files go on sharing them. */
+/** @param copies Disks cloned so far, so that processes that share a disk also share its clone. */
 function cloneDisks<K>(
   disks: ReadonlyMap<K, StoredDisk>,
   copies: Map<StoredDisk, StoredDisk>,
 ): Map<K, StoredDisk> {
   const cloned = new Map<K, StoredDisk>()
-  for (const [whose, disk] of disks) {
+  for (const [owner, disk] of disks) {
     const copy = copies.get(disk) ?? disk.clone()
     copies.set(disk, copy)
-    cloned.set(whose, copy)
+    cloned.set(owner, copy)
   }
   return cloned
 }
 
-/** What a process has on its machine's disk: shared by all of its program, empty at its first use. */
-export function diskOf(
+/**
+ * Returns the files visible to a process. All processes of a program share them. Initially empty.
+ */
+export function getOrCreateDisk(
   machine: Machine,
   { id, program }: { readonly id: ProcessId; readonly program: string },
 ): StoredDisk {
-  const known = machine.deletedFiles.get(id) ?? machine.disks.get(program)
-  if (known !== undefined) return known
+  const existing = machine.deletedFiles.get(id) ?? machine.disks.get(program)
+  if (existing !== undefined) return existing
   const disk = new StoredDisk()
   machine.disks.set(program, disk)
   return disk

@@ -1,47 +1,60 @@
-import { FOR_EVER } from '../../base/extrapolate.ts'
+import { UNLIMITED_PERIODS } from '../../base/extrapolate.ts'
 import { type Micros, NEVER, type SimTime } from '../../base/time.ts'
-import { classOf, type Scheduled, STEP, STOP, TIMER } from '../../sim/kernel/event-priority.ts'
+import {
+  eventClassOf,
+  type ScheduledEvent,
+  STEP_EVENT,
+  STOP_EVENT,
+  TIMER_EVENT,
+} from '../../sim/kernel/event-priority.ts'
 import type { Packet } from '../../sim/network/packet.ts'
 import type { Core } from './core.ts'
-import type { Comparison, Continuation } from './fast-forward/steady-state.ts'
+import type { SnapshotComparison, StateExtrapolator } from './fast-forward/steady-state.ts'
 
-/** Something that a world waits for: a deadline, or a queued event such as the arrival of a packet. */
-export interface Awaited extends Scheduled {
-  /** A deadline has none. */
+/** A future event: an armed timer, or a queued event such as a packet arrival. */
+export interface PendingEvent extends ScheduledEvent {
+  /** Absent for timers. */
   readonly payload?: Packet | null
-  /** The place of a queued event in the queue. */
+  /** Queue handle. Absent for timers. */
   readonly handle?: number
 }
 
-/** Deadlines are known already, and what is planned from outside is no part of the world. */
-function isQueuedAlone(rank: number): boolean {
-  const eventClass = classOf(rank)
-  return eventClass !== TIMER && eventClass !== STEP && eventClass !== STOP
+/**
+ * Excludes timers, which `Deadlines` lists, and steps and stop markers, which are not world state.
+ */
+function isQueueOnly(rank: number): boolean {
+  const eventClass = eventClassOf(rank)
+  return eventClass !== TIMER_EVENT && eventClass !== STEP_EVENT && eventClass !== STOP_EVENT
 }
 
-/** All that a world waits for, in the order in which it is due. */
-export function awaitedBy({ deadlines, queue }: Core): readonly Awaited[] {
-  return [...deadlines.armed(), ...queue.pending(isQueuedAlone)].sort(
-    (one, other) => one.at - other.at || one.rank - other.rank || one.serial - other.serial,
+/** Returns all pending events in due order. */
+export function listPendingEvents({ deadlines, queue }: Core): readonly PendingEvent[] {
+  return [...deadlines.armed(), ...queue.pending(isQueueOnly)].sort(
+    (a, b) => a.at - b.at || a.rank - b.rank || a.serial - b.serial,
   )
 }
 
 /**
- * Compares what was awaited at three moments, a cycle apart: how many more times it can come round, and when
- * something has its turn that did not, but waits for its time.
+ * Compares the pending events at three times that are one cycle apart. Returns how many more cycles
+ * they can repeat for, and the due time of the earliest event that does not recur with the cycle.
  */
-export function compareAwaited(
-  [first, second, third]: readonly [readonly Awaited[], readonly Awaited[], readonly Awaited[]],
+export function comparePendingEvents(
+  [first, second, third]: readonly [
+    readonly PendingEvent[],
+    readonly PendingEvent[],
+    readonly PendingEvent[],
+  ],
   cycleUs: Micros,
-  comparison: Comparison,
-): { readonly times: number; readonly nextTurn: SimTime } {
-  let nextTurn = NEVER
-  let times = first.length === third.length && second.length === third.length ? FOR_EVER : 0
-  for (let place = 0; place < third.length && times > 0; place += 1) {
-    const [one, two, three] = [first[place], second[place], third[place]]
+  comparison: SnapshotComparison,
+): { readonly times: number; readonly nextOneOffAt: SimTime } {
+  let nextOneOffAt = NEVER
+  let times =
+    first.length === third.length && second.length === third.length ? UNLIMITED_PERIODS : 0
+  for (let index = 0; index < third.length && times > 0; index += 1) {
+    const [one, two, three] = [first[index], second[index], third[index]]
     const isSame = one?.rank === three?.rank && two?.rank === three?.rank
     if (!isSame || one === undefined || two === undefined || three === undefined) return NO_CYCLE
-    if (two.at === three.at) nextTurn = Math.min(nextTurn, three.at)
+    if (two.at === three.at) nextOneOffAt = Math.min(nextOneOffAt, three.at)
     else if (two.at + cycleUs !== three.at || one.at + cycleUs !== two.at) return NO_CYCLE
     times = Math.min(
       times,
@@ -50,28 +63,28 @@ export function compareAwaited(
       comparison.timesOf(one.payload, two.payload, three.payload),
     )
   }
-  return { times, nextTurn }
+  return { times, nextOneOffAt }
 }
 
-const NO_CYCLE = { times: 0, nextTurn: 0 } as const
+const NO_CYCLE = { times: 0, nextOneOffAt: 0 } as const
 
-/** Lets what comes round do so as often as the continuation says. */
-export function moveAwaited(
+/** Reschedules the recurring pending events by the number of cycles being skipped. */
+export function shiftPendingEvents(
   { deadlines, queue }: Core,
-  before: readonly Awaited[],
-  now: readonly Awaited[],
-  continuation: Continuation,
+  before: readonly PendingEvent[],
+  now: readonly PendingEvent[],
+  extrapolator: StateExtrapolator,
 ): void {
-  const moving = now.flatMap((event, place) => {
-    const was = before[place]
-    return was === undefined || was.at === event.at ? [] : [{ was, event }]
+  const moving = now.flatMap((event, index) => {
+    const previous = before[index]
+    return previous === undefined || previous.at === event.at ? [] : [{ was: previous, event }]
   })
   for (const { event } of moving) {
     if (event.handle === undefined) deadlines.disarm(event.rank, event.serial)
     else queue.cancel(event.handle)
   }
-  for (const { was, event } of moving) {
-    const next = continuation.of(was, event, event) as Awaited
+  for (const { was: previous, event } of moving) {
+    const next = extrapolator.extrapolate(previous, event, event) as PendingEvent
     const { at, rank, serial, cause, payload = null } = next
     if (event.handle === undefined) deadlines.arm(rank, serial, at, cause)
     else queue.push(at, rank, serial, payload, cause)

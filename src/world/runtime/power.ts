@@ -1,46 +1,49 @@
 import { assert } from '../../base/assert.ts'
-import { hashDigits } from '../../base/hash.ts'
+import { hashToHexId } from '../../base/hash.ts'
 import type { Micros } from '../../base/time.ts'
-import { isButane, isIgnitionText } from '../../machine/cloudinit/user-data.ts'
+import { isButane, looksLikeIgnition } from '../../machine/cloudinit/user-data.ts'
 import type { InitOptions } from '../../machine/init/boot.ts'
-import type { DiskEnd, MachineEvent } from '../../machine/init/event.ts'
-import { monotonicDelay, skew, trueDelay } from '../../sim/kernel/clock.ts'
-import { classOf, rankOf, TIMER } from '../../sim/kernel/event-priority.ts'
-import { arrive } from '../../sim/network/deliver.ts'
-import { placeHost } from '../../sim/network/dns.ts'
-import { hostWentDark } from '../../sim/network/teardown.ts'
-import { keepsOff, keepsStill, repeal } from './actions/active-faults.ts'
+import type { DiskCrashMode, MachineEvent } from '../../machine/init/event.ts'
+import { adjustClock, toMonotonicDelay, toTrueDelay } from '../../sim/kernel/clock.ts'
+import { eventClassOf, eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
+import { handlePacketArrival } from '../../sim/network/deliver.ts'
+import { assignAddresses } from '../../sim/network/dns.ts'
+import { dropHostConnections } from '../../sim/network/teardown.ts'
+import { deactivateFaults, keepsPaused, keepsPoweredOff } from './actions/active-faults.ts'
 import type { MachineConfig } from './config.ts'
 import type { Core } from './core.ts'
-import { placeOf } from './hosts.ts'
-import { CLOUD_INIT_PID, type Deferred, diskOf, type Machine } from './machines.ts'
-import { signalProcess, spawnProcess, stopExisting } from './process-lifecycle.ts'
-import { sourcesOf } from './user-data-sources.ts'
+import { toHostAddresses } from './hosts.ts'
+import { CLOUD_INIT_PID, type DeferredEvent, getOrCreateDisk, type Machine } from './machines.ts'
+import { releaseProcess, signalProcess, spawnProcess } from './process-lifecycle.ts'
+import { createUserDataSources } from './user-data-sources.ts'
 
-/** Switches a machine on: after its boot time init reads the user-data. Nothing happens when it is on. */
+/**
+ * Powers a machine on. Init reads the user-data after the boot time. Has no effect unless the
+ * machine is off.
+ */
 export function powerOn(core: Core, machine: Machine): void {
-  if (machine.power !== 'off' || machine.worldConfig === null) return
-  repeal(core, (fault) => keepsOff(fault, machine.name))
-  const worldConfig = { ...machine.worldConfig, ...machine.change }
+  if (machine.power !== 'off' || machine.config === null) return
+  deactivateFaults(core, (fault) => keepsPoweredOff(fault, machine.name))
+  const config = { ...machine.config, ...machine.change }
   if (machine.change !== null) {
-    machine.worldConfig = worldConfig
+    machine.config = config
     machine.change = null
   }
-  placeHost(core.network, machine.number, placeOf(worldConfig))
+  assignAddresses(core.network, machine.number, toHostAddresses(config))
   machine.boot += 1
-  const options = initOptions(core, machine, worldConfig)
+  const options = initOptions(core, machine, config)
   machine.nextPid = CLOUD_INIT_PID + new Set(options.sources.map(({ unit }) => unit)).size
-  if (worldConfig.bare) connect(core, machine)
+  if (config.bare) connectMachine(core, machine)
   const event: MachineEvent = {
     kind: 'machine.powered-on',
     boot: machine.boot,
-    machineId: worldConfig.machineId,
+    machineId: config.machineId,
   }
-  core.tell(machine.number, event)
-  if (worldConfig.bare) return
+  core.record(machine.number, event)
+  if (config.bare) return
   machine.power = 'booting'
   const { from, to } = core.worldConfig.network.bootTime
-  const delayUs = core.chance.between(core.chance.stream(`boot-time ${machine.name}`), from, to)
+  const delayUs = core.prng.between(core.prng.stream(`boot-time ${machine.name}`), from, to)
   machine.init = spawnProcess(core, machine, {
     program: 'init',
     source: 'systemd',
@@ -50,29 +53,29 @@ export function powerOn(core: Core, machine: Machine): void {
   })
 }
 
-/** What the machine's datasources tell it. */
-function initOptions(core: Core, machine: Machine, worldConfig: MachineConfig): InitOptions {
-  const sources = sourcesOf(worldConfig, { clock: machine.clock, now: core.now })
+function initOptions(core: Core, machine: Machine, config: MachineConfig): InitOptions {
+  const sources = createUserDataSources(config, { clock: machine.clock, now: core.now })
   const isForIgnition = sources.some(
-    ({ userData }) => userData !== null && (isButane(userData) || isIgnitionText(userData)),
+    ({ userData }) => userData !== null && (isButane(userData) || looksLikeIgnition(userData)),
   )
-  const setUpBy = core.worldConfig.edition === '3.4' && isForIgnition ? 'ignition' : 'cloudinit'
-  const { machineId } = worldConfig
-  const bootId = hashDigits(`boot-id ${machineId} ${machine.boot}`)
-  // Without a date a run begins in 2014: whoever uses etcd 2 has a later image all the same.
-  const hasOldFleet = core.worldConfig.edition === '0.4'
+  const setUpBy = core.worldConfig.etcdVersion === '3.4' && isForIgnition ? 'ignition' : 'cloudinit'
+  const { machineId } = config
+  const bootId = hashToHexId(`boot-id ${machineId} ${machine.boot}`)
+  // Infer the CoreOS image from the etcd version, not from the simulated date (2014 by default).
+  // Only images with etcd 0.4 have the old fleet unit.
+  const hasOldFleet = core.worldConfig.etcdVersion === '0.4'
   return { env: new Map(), args: [], machineId, bootId, setUpBy, hasOldFleet, sources }
 }
 
-/** Puts a host on the network: when its init begins, or at once where nothing boots. */
-export function connect(core: Core, machine: Machine): void {
+/** Connects a host to the network: when init starts, or immediately for hosts that do not boot. */
+export function connectMachine(core: Core, machine: Machine): void {
   machine.power = 'on'
   const host = core.network.hosts[machine.number]
-  assert(host !== undefined, 'every machine is a host of the network')
+  assert(host !== undefined, 'every machine must have a network host')
   host.powered = true
 }
 
-/** Orderly: init ends the units, then the machine goes off. */
+/** Shuts a machine down cleanly: init stops the units, then the machine powers off. */
 export function shutDown(core: Core, machine: Machine): void {
   const init = core.processes.get(machine.init)
   if (machine.power === 'off') return
@@ -80,116 +83,122 @@ export function shutDown(core: Core, machine: Machine): void {
   else powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')
 }
 
-/** Init has ended: the machine is off, and on again if that was wanted. */
-export function initEnded(core: Core, machine: Machine): void {
+/** Powers a machine off after init exits, and on again if it is rebooting. */
+export function handleInitExit(core: Core, machine: Machine): void {
   powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')
   if (!machine.rebooting) return
   machine.rebooting = false
   powerOn(core, machine)
 }
 
-/** Power loss, with what is left of the disk. */
-export function crash(core: Core, machine: Machine, disk: DiskEnd): void {
+/** Cuts a machine's power. `disk` selects which data survives. */
+export function crashMachine(core: Core, machine: Machine, disk: DiskCrashMode): void {
   if (machine.power === 'off') {
-    if (disk === 'wiped') wipe(core, machine)
+    if (disk === 'wiped') wipeDisk(core, machine)
     return
   }
   powerOff(core, machine, { kind: 'machine.crashed', disk }, disk)
 }
 
-function powerOff(core: Core, machine: Machine, event: MachineEvent, end: DiskEnd): void {
-  const waiting = machine.deferred
-  repeal(core, (fault) => keepsStill(fault, machine.name))
+function powerOff(core: Core, machine: Machine, event: MachineEvent, end: DiskCrashMode): void {
+  const deferred = machine.deferred
+  deactivateFaults(core, (fault) => keepsPaused(fault, machine.name))
   machine.power = 'off'
   machine.paused = false
   machine.deferred = []
   machine.init = 0
   machine.listeners = []
-  core.tell(machine.number, event)
+  core.record(machine.number, event)
   for (const process of [...core.processes.values()]) {
     if (process.machine !== machine.number) continue
-    if (process.status !== 'ended') stopExisting(core, process, { code: null, signal: null })
-    core.forget(process)
+    if (process.status !== 'ended') releaseProcess(core, process, { code: null, signal: null })
+    core.removeProcess(process)
   }
-  hostWentDark(core.network, core, machine.number)
+  dropHostConnections(core.network, core, machine.number)
   const host = core.network.hosts[machine.number]
   if (host !== undefined) host.powered = false
-  for (const { packet } of waiting) if (packet !== null) arrive(core.network, core, packet)
+  for (const { packet } of deferred)
+    if (packet !== null) handlePacketArrival(core.network, core, packet)
   for (const disk of machine.disks.values()) disk.crash(end)
 }
 
-/** Keeps a copy of the disk as it is. */
-export function copyDisk(machine: Machine): void {
+export function backUpDisk(machine: Machine): void {
   const copy = new Map([...machine.disks].map(([program, disk]) => [program, disk.clone()]))
-  // What is on its way to the disk is in the copy.
+  // The backup includes writes that have not been synced yet.
   for (const disk of copy.values()) disk.crash('kept')
-  machine.copy = copy
+  machine.backup = copy
 }
 
-/** Puts a copy of a disk in the place of a machine's own. */
-export function restoreDisk(core: Core, machine: Machine, { copy }: Machine): void {
-  if (copy === null) return
-  wipe(core, machine)
-  for (const [program, disk] of copy) machine.disks.set(program, disk.clone())
+/** Replaces a machine's disk with another machine's backup, if there is one. */
+export function restoreDisk(core: Core, machine: Machine, { backup }: Machine): void {
+  if (backup === null) return
+  wipeDisk(core, machine)
+  for (const [program, disk] of backup) machine.disks.set(program, disk.clone())
 }
 
-/** Empties the disk. Processes that run go on with files that nobody else finds any more. */
-export function wipe(core: Core, machine: Machine): void {
+/**
+ * Erases the disk. Running processes keep using their open files, which new processes cannot see.
+ */
+export function wipeDisk(core: Core, machine: Machine): void {
   for (const process of core.processes.values()) {
     if (process.machine !== machine.number || process.status !== 'running') continue
-    machine.deletedFiles.set(process.id, diskOf(machine, process))
+    machine.deletedFiles.set(process.id, getOrCreateDisk(machine, process))
   }
   machine.disks.clear()
-  core.tell(machine.number, { kind: 'machine.wiped' } satisfies MachineEvent)
+  core.record(machine.number, { kind: 'machine.wiped' } satisfies MachineEvent)
 }
 
-/** Stops all of a machine's processes where they are; what arrives meanwhile waits. */
-export function pause(core: Core, machine: Machine): void {
+/** Freezes all processes of a machine. Events for them are deferred until it resumes. */
+export function pauseMachine(core: Core, machine: Machine): void {
   if (machine.power === 'off' || machine.paused) return
   machine.paused = true
-  core.tell(machine.number, { kind: 'machine.paused' } satisfies MachineEvent)
+  core.record(machine.number, { kind: 'machine.paused' } satisfies MachineEvent)
 }
 
-/** So many things wait before those of connections that are given up are looked for. */
-const DEFERRED_LOOKED_AT = 1024
+/** Packets of closed connections are pruned whenever the deferred count is a multiple of this. */
+const DEFERRED_PRUNE_INTERVAL = 1024
 
-/** Lets a packet wait for a paused machine; those of connections that are given up go meanwhile. */
-export function deferPacket(core: Core, machine: Machine, deferred: Deferred): void {
+/**
+ * Defers a packet until its machine resumes, periodically pruning packets of closed connections.
+ */
+export function deferPacket(core: Core, machine: Machine, deferred: DeferredEvent): void {
   machine.deferred.push(deferred)
-  if (machine.deferred.length % DEFERRED_LOOKED_AT !== 0) return
+  if (machine.deferred.length % DEFERRED_PRUNE_INTERVAL !== 0) return
   machine.deferred = machine.deferred.filter(
     ({ packet }) => packet === null || core.network.connections.has(packet.connection),
   )
 }
 
-/** Lets a paused machine go on: what came due meanwhile is handled now, in its order. */
-export function resume(core: Core, machine: Machine): void {
+/** Resumes a paused machine and requeues its deferred events in their original order. */
+export function resumeMachine(core: Core, machine: Machine): void {
   if (!machine.paused) return
   machine.paused = false
-  core.tell(machine.number, { kind: 'machine.resumed' } satisfies MachineEvent)
+  core.record(machine.number, { kind: 'machine.resumed' } satisfies MachineEvent)
   const { deferred } = machine
   machine.deferred = []
   const seen = new Set<string>()
   for (const { rank, serial, packet } of deferred) {
-    // The same signal twice is one signal, and so is the news that one write is durable.
+    // Coalesce duplicate signals and duplicate fsync completions.
     const identity = `${rank} ${serial}`
     if (seen.has(identity)) continue
     seen.add(identity)
-    if (classOf(rank) === TIMER) core.deadlines.arm(rank, serial, core.now, core.cause)
+    if (eventClassOf(rank) === TIMER_EVENT) core.deadlines.arm(rank, serial, core.now, core.cause)
     else core.queue.push(core.now, rank, serial, packet, core.cause)
   }
 }
 
-/** Moves a machine's wall clock and sets its drift; timers that are armed move along. */
+/**
+ * Shifts a machine's wall clock, sets its drift, and reschedules armed timers for the new drift.
+ */
 export function skewClock(core: Core, machine: Machine, byUs: Micros, driftPpm: number): void {
   const before = machine.clock
-  machine.clock = skew(before, core.now, byUs, driftPpm)
-  core.tell(machine.number, { kind: 'clock.skewed', byUs, driftPpm } satisfies MachineEvent)
+  machine.clock = adjustClock(before, core.now, byUs, driftPpm)
+  core.record(machine.number, { kind: 'clock.skewed', byUs, driftPpm } satisfies MachineEvent)
   for (const process of core.processes.values()) {
     if (process.machine !== machine.number) continue
-    core.deadlines.rearm(rankOf(TIMER, process.id), (at) => {
-      const left = monotonicDelay(before, Math.max(0, at - core.now))
-      return core.now + trueDelay(machine.clock, left)
+    core.deadlines.rearm(eventRank(TIMER_EVENT, process.id), (at) => {
+      const remainingUs = toMonotonicDelay(before, Math.max(0, at - core.now))
+      return core.now + toTrueDelay(machine.clock, remainingUs)
     })
   }
 }

@@ -1,18 +1,18 @@
-import type { GrowingList } from '../../base/append-only-list.ts'
+import type { AppendOnlyList } from '../../base/append-only-list.ts'
 import type { StoredDisk } from '../../machine/init/disk.ts'
 import type { Disk, WriteId } from '../../sim/host/disk.ts'
-import { rankOf, WRITE } from '../../sim/kernel/event-priority.ts'
-import type { FaultInForce } from './action.ts'
+import { eventRank, WRITE_EVENT } from '../../sim/kernel/event-priority.ts'
+import type { ActiveFault } from './action.ts'
 import type { Core } from './core.ts'
-import { diskOf, type Machine } from './machines.ts'
+import { getOrCreateDisk, type Machine } from './machines.ts'
 import type { Process } from './processes.ts'
 
-/** A machine's disk as one of its processes sees it. */
-export class DiskFace implements Disk {
+/** A process's view of its machine's disk. */
+export class ProcessDisk implements Disk {
   private readonly core: Core
   private readonly machine: Machine
   private readonly process: Process
-  /** From which the time of a sync is drawn; -1 until the first. */
+  /** PRNG stream for fsync latencies, or -1 before the first fsync. */
   private syncStream = -1
 
   constructor(core: Core, machine: Machine, process: Process) {
@@ -22,7 +22,7 @@ export class DiskFace implements Disk {
   }
 
   private get stored(): StoredDisk {
-    return diskOf(this.machine, this.process)
+    return getOrCreateDisk(this.machine, this.process)
   }
 
   append(file: string, record: object): WriteId {
@@ -37,7 +37,7 @@ export class DiskFace implements Disk {
     return this.stored.replace(file, value)
   }
 
-  rewrite(file: string, records: readonly object[] | GrowingList<object>): WriteId {
+  rewrite(file: string, records: readonly object[] | AppendOnlyList<object>): WriteId {
     return this.stored.rewrite(file, records)
   }
 
@@ -63,30 +63,32 @@ export class DiskFace implements Disk {
 
   get isFull(): boolean {
     const { name } = this.machine
-    return this.core.faults.some(({ does }) => does.kind === 'full-disk' && does.machine === name)
+    return this.core.faults.some(
+      ({ action }) => action.kind === 'full-disk' && action.machine === name,
+    )
   }
 
   flush(): void {
-    this.stored.markDurable(this.stored.last)
+    this.stored.markDurable(this.stored.lastWriteId)
   }
 
   sync(): WriteId {
-    if (this.stored.isSyncing(this.process.id)) return this.stored.last
+    if (this.stored.isSyncing(this.process.id)) return this.stored.lastWriteId
     const upTo = this.stored.beginSync(this.process.id)
-    const { from, to } = this.core.worldConfig.network.syncTime
-    if (this.syncStream < 0) this.syncStream = this.core.chance.stream(`sync ${this.machine.name}`)
-    const takes = this.core.chance.between(this.syncStream, from, to)
-    const at = this.core.now + takes + slownessOf(this.core.faults, this.machine)
-    this.core.queue.push(at, rankOf(WRITE, this.process.id), upTo, null, this.core.cause)
+    const { from, to } = this.core.worldConfig.network.fsyncLatency
+    if (this.syncStream < 0) this.syncStream = this.core.prng.stream(`sync ${this.machine.name}`)
+    const latencyUs = this.core.prng.between(this.syncStream, from, to)
+    const at = this.core.now + latencyUs + extraFsyncLatency(this.core.faults, this.machine)
+    this.core.queue.push(at, eventRank(WRITE_EVENT, this.process.id), upTo, null, this.core.cause)
     return upTo
   }
 }
 
-/** By how much the faults in force make each sync of a machine longer. */
-function slownessOf(faults: readonly FaultInForce[], { name }: Machine): number {
-  let slower = 0
-  for (const { does } of faults) {
-    if (does.kind === 'slow-disk' && does.machine === name) slower += does.byUs
+/** Returns the fsync latency that active `slow-disk` faults add, in microseconds. */
+function extraFsyncLatency(faults: readonly ActiveFault[], { name }: Machine): number {
+  let extraUs = 0
+  for (const { action } of faults) {
+    if (action.kind === 'slow-disk' && action.machine === name) extraUs += action.byUs
   }
-  return slower
+  return extraUs
 }

@@ -1,73 +1,82 @@
-import { present } from '../../base/assert.ts'
+import { assertDefined } from '../../base/assert.ts'
 import { type Micros, NEVER } from '../../base/time.ts'
 import type { Disk } from '../../sim/host/disk.ts'
 import type { DomainEvent, JournalLine } from '../../sim/host/event.ts'
 import type { ProcessId, Signal, StartOptions } from '../../sim/host/program.ts'
-import type { DateLine, InitSystem, ListenResult } from '../../sim/host/system.ts'
-import { type MachineClock, monotonicAt, trueDelay, wallClockAt } from '../../sim/kernel/clock.ts'
-import { rankOf, TIMER } from '../../sim/kernel/event-priority.ts'
-import { addressBehind, isEveryAddress, resolve } from '../../sim/network/dns.ts'
+import type { InitSystem, ListenResult, TimestampFormatter } from '../../sim/host/system.ts'
+import { type MachineClock, monotonicAt, toTrueDelay, wallClockAt } from '../../sim/kernel/clock.ts'
+import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
+import { destinationAddress, isWildcardAddress, resolveHost } from '../../sim/network/dns.ts'
 import { abortExchange, openExchange } from '../../sim/network/exchange.ts'
 import type {
   Body,
   Endpoint,
   ExchangeId,
-  Head,
   HttpRequest,
+  ResponseHead,
   Timeouts,
 } from '../../sim/network/http.ts'
-import { sendFurther } from '../../sim/network/request-stream.ts'
-import { answerTo, dropServed, endOf, respondTo, writeTo } from '../../sim/network/server.ts'
+import { writeRequestChunk } from '../../sim/network/request-stream.ts'
+import {
+  closeWithoutResponse,
+  endResponse,
+  sendFullResponse,
+  sendResponseChunk,
+  sendResponseHead,
+} from '../../sim/network/server.ts'
 import { type Core, timerSerial } from './core.ts'
 import { CLOUD_INIT_PID, INIT_PID, type Machine } from './machines.ts'
-import { DiskFace } from './process-disk.ts'
-import { endProcess, signalProcess, spawnProcess } from './process-lifecycle.ts'
+import { ProcessDisk } from './process-disk.ts'
+import { signalProcess, spawnProcess, terminateProcess } from './process-lifecycle.ts'
 import type { Process } from './processes.ts'
-import type { ProgramRow } from './programs.ts'
+import type { ProgramEntry } from './programs.ts'
 
 /**
- * Providers that lead a public address to a machine which does not have it itself, so that no program can listen
- * there. Only where a story names one: the address of a machine of nobody's is its own.
+ * Providers that map the public address to a machine by NAT, so that programs cannot bind to it.
+ * Applies only if the scenario names the provider explicitly.
  */
-const TRANSLATING: ReadonlySet<string> = new Set(['ec2', 'gce', 'azure'])
+const NAT_PROVIDERS: ReadonlySet<string> = new Set(['ec2', 'gce', 'azure'])
 
-/** What a process sees of its machine. Holds no state of its own: a fork makes new ones. */
+/**
+ * The operating-system interface of one process. Holds no world state, so a fork creates new
+ * instances.
+ */
 export class ProcessHost implements InitSystem {
   readonly process: ProcessId
   readonly machine: string
   readonly disk: Disk
   private readonly core: Core
   private readonly self: Process
-  private readonly on: Machine
-  private readonly row: ProgramRow
+  private readonly host: Machine
+  private readonly entry: ProgramEntry
   private readonly timerRank: number
-  /** By purpose; most programs draw nothing. */
+  /** PRNG streams by purpose. Created lazily, because most programs draw no random values. */
   private streams: Map<string, number> | undefined
 
-  constructor(core: Core, self: Process, row: ProgramRow) {
-    this.row = row
+  constructor(core: Core, self: Process, entry: ProgramEntry) {
+    this.entry = entry
     this.core = core
     this.self = self
-    this.on = core.machine(self.machine)
+    this.host = core.machine(self.machine)
     this.process = self.id
-    this.timerRank = rankOf(TIMER, self.id)
-    this.machine = this.on.name
-    this.disk = new DiskFace(core, this.on, self)
+    this.timerRank = eventRank(TIMER_EVENT, self.id)
+    this.machine = this.host.name
+    this.disk = new ProcessDisk(core, this.host, self)
   }
 
   monotonic(): Micros {
-    return monotonicAt(this.on.clock, this.core.now)
+    return monotonicAt(this.host.clock, this.core.now)
   }
 
   wallClock(): Micros {
-    return wallClockAt(this.on.clock, this.core.now, this.core.worldConfig.startUs)
+    return wallClockAt(this.host.clock, this.core.now, this.core.worldConfig.startUs)
   }
 
   setTimer(timer: string, key: number, delay: Micros): void {
-    // A handler may go on for a moment after it has called `exit`.
+    // A handler may keep running after it has called `exit`.
     if (this.self.status === 'ended') return
     const { now, deadlines, cause } = this.core
-    const at = now + trueDelay(this.on.clock, delay)
+    const at = now + toTrueDelay(this.host.clock, delay)
     deadlines.arm(this.timerRank, timerSerial(this.numberOf(timer), key), at, cause)
   }
 
@@ -76,23 +85,23 @@ export class ProcessHost implements InitSystem {
   }
 
   private numberOf(timer: string): number {
-    return present(this.row.numbers.get(timer), 'a program declares its timers')
+    return assertDefined(this.entry.timerNumbers.get(timer), 'the program declares this timer')
   }
 
   request(target: Endpoint, request: HttpRequest, timeouts: Timeouts): ExchangeId {
     if (this.self.status === 'ended') return 0
-    const client = { process: this.process, host: this.on.number }
-    const { clock } = this.on
-    const limits = clock.driftPpm === 0 ? timeouts : inTrueTime(clock, timeouts)
-    return openExchange(this.core.network, this.core, client, target, request, limits)
+    const client = { process: this.process, host: this.host.number }
+    const { clock } = this.host
+    const virtualTimeouts = clock.driftPpm === 0 ? timeouts : toVirtualTimeouts(clock, timeouts)
+    return openExchange(this.core.network, this.core, client, target, request, virtualTimeouts)
   }
 
   send(exchange: ExchangeId, body: Body): void {
-    sendFurther(this.core.network, this.core, exchange, body)
+    writeRequestChunk(this.core.network, this.core, exchange, body)
   }
 
   closeSend(exchange: ExchangeId): void {
-    sendFurther(this.core.network, this.core, exchange, null)
+    writeRequestChunk(this.core.network, this.core, exchange, null)
   }
 
   abort(exchange: ExchangeId): void {
@@ -101,58 +110,64 @@ export class ProcessHost implements InitSystem {
 
   listen(port: number, name = ''): ListenResult {
     if (this.self.status === 'ended') return 'listening'
-    const { number, listeners } = this.on
-    const address = isEveryAddress(name) ? '' : addressBehind(this.core.network, number, name)
+    const { number, listeners } = this.host
+    const address = isWildcardAddress(name)
+      ? ''
+      : destinationAddress(this.core.network, number, name)
     const isTaken = listeners.some((other) => {
       const isSame = other.address === address || other.address === '' || address === ''
       return other.port === port && isSame
     })
     if (isTaken) return 'address-in-use'
-    this.on.listeners = [...listeners, { port, address, process: this.process }]
+    this.host.listeners = [...listeners, { port, address, process: this.process }]
     return 'listening'
   }
 
   hasAddress(ip: string): boolean {
-    const { worldConfig } = this.on
+    const { config: worldConfig } = this.host
     const isPublic = worldConfig !== null && ip !== '' && worldConfig.publicIpv4 === ip
-    if (isPublic && worldConfig.privateIpv4 !== '' && TRANSLATING.has(worldConfig.provider ?? '')) {
+    if (
+      isPublic &&
+      worldConfig.privateIpv4 !== '' &&
+      NAT_PROVIDERS.has(worldConfig.provider ?? '')
+    ) {
       return false
     }
-    const found = resolve(this.core.network, this.on.number, ip)
-    return found.kind === 'host' && found.number === this.on.number
+    const found = resolveHost(this.core.network, this.host.number, ip)
+    return found.kind === 'host' && found.number === this.host.number
   }
 
-  respond(exchange: ExchangeId, head: Head): void {
-    respondTo(this.core.network, this.core, exchange, head)
+  writeHead(exchange: ExchangeId, head: ResponseHead): void {
+    sendResponseHead(this.core.network, this.core, exchange, head)
   }
 
   write(exchange: ExchangeId, body: Body): void {
-    writeTo(this.core.network, this.core, exchange, body)
+    sendResponseChunk(this.core.network, this.core, exchange, body)
   }
 
   end(exchange: ExchangeId): void {
-    endOf(this.core.network, this.core, exchange)
+    endResponse(this.core.network, this.core, exchange)
   }
 
-  answer(exchange: ExchangeId, head: Head, body: Body): void {
-    answerTo(this.core.network, this.core, exchange, head, body)
+  sendResponse(exchange: ExchangeId, head: ResponseHead, body: Body): void {
+    sendFullResponse(this.core.network, this.core, exchange, head, body)
   }
 
   drop(exchange: ExchangeId): void {
-    dropServed(this.core.network, this.core, exchange)
+    closeWithoutResponse(this.core.network, this.core, exchange)
   }
 
-  draw(purpose: string, low: number, high: number): number {
+  randomInt(purpose: string, low: number, high: number): number {
     this.streams ??= new Map()
     let stream = this.streams.get(purpose)
     if (stream === undefined) {
-      stream = this.core.chance.stream(`${purpose} ${this.machine}`)
+      stream = this.core.prng.stream(`${purpose} ${this.machine}`)
       this.streams.set(purpose, stream)
     }
-    return this.core.chance.between(stream, low, high)
+    return this.core.prng.between(stream, low, high)
   }
 
-  log(text: string, date?: DateLine): void {
+  log(text: string, date?: TimestampFormatter): void {
     this.journal(this.self.source, this.self.pid, text, date)
   }
 
@@ -160,17 +175,17 @@ export class ProcessHost implements InitSystem {
     this.journal(source, source === 'systemd' ? INIT_PID : CLOUD_INIT_PID + position, text)
   }
 
-  private journal(source: string, pid: number, text: string, date?: DateLine): void {
+  private journal(source: string, pid: number, text: string, date?: TimestampFormatter): void {
     const line: JournalLine = { kind: 'journal.line', source, pid, text }
-    this.core.tell(this.on.number, line, date)
+    this.core.record(this.host.number, line, date)
   }
 
   emit<E extends DomainEvent>(event: E): void {
-    this.core.tell(this.on.number, event)
+    this.core.record(this.host.number, event)
   }
 
   emitTransient<E extends DomainEvent>(event: E): void {
-    this.core.tellRoutine(this.on.number, event)
+    this.core.publishTransient(this.host.number, event)
   }
 
   notifyReady(): void {
@@ -178,26 +193,26 @@ export class ProcessHost implements InitSystem {
   }
 
   exit(code: number): void {
-    endProcess(this.core, this.self, { code, signal: null })
+    terminateProcess(this.core, this.self, { code, signal: null })
   }
 
   exitBySignal(signal: Signal): void {
-    endProcess(this.core, this.self, { code: null, signal })
+    terminateProcess(this.core, this.self, { code: null, signal })
   }
 
   spawn(program: string, source: string, options: StartOptions): ProcessId {
-    return spawnProcess(this.core, this.on, { program, source, options, parent: this.process })
+    return spawnProcess(this.core, this.host, { program, source, options, parent: this.process })
   }
 
   kill(process: ProcessId, signal: Signal): void {
     const child = this.core.processes.get(process)
-    if (child !== undefined && child.machine === this.on.number)
+    if (child !== undefined && child.machine === this.host.number)
       signalProcess(this.core, child, signal)
   }
 }
 
-/** Limits on a machine's own clock, in true time. */
-function inTrueTime(clock: MachineClock, { dial, header, total }: Timeouts): Timeouts {
-  const limit = (us: Micros): Micros => (us === NEVER ? NEVER : trueDelay(clock, us))
-  return { dial: limit(dial), header: limit(header), total: limit(total) }
+/** Converts timeouts from a machine's drifting clock to virtual time. */
+function toVirtualTimeouts(clock: MachineClock, { dial, header, total }: Timeouts): Timeouts {
+  const convert = (us: Micros): Micros => (us === NEVER ? NEVER : toTrueDelay(clock, us))
+  return { dial: convert(dial), header: convert(header), total: convert(total) }
 }

@@ -1,29 +1,28 @@
 import type { ProcessId, Program } from '../../sim/host/program.ts'
 
-/** One process. Owned by the world; `state` belongs to its program. */
+/** A simulated process. The world owns this record, and the program owns `state`. */
 export interface Process {
   readonly id: ProcessId
   /** Host number of its machine. */
   readonly machine: number
-  /** Who is told of its end; 0 for nobody. */
+  /** The process to notify on exit, or 0 for none. */
   readonly parent: ProcessId
   readonly program: string
-  /** Identifier of its journal lines. */
+  /** The syslog identifier of its journal lines. */
   readonly source: string
   readonly pid: number
-  /** What its program was or will be started with. */
+  /** The options passed to the program's `start`. */
   readonly options: unknown
   status: 'starting' | 'running' | 'ended'
-  /** Undefined until it runs and after it ended. */
+  /** Undefined before the program starts and after it exits. */
   state: unknown
   code: number | null
   signal: 'SIGTERM' | 'SIGINT' | 'SIGKILL' | null
 }
 
-/** Any program, with its own state and options behind `unknown`. */
+/** A program with its state and option types erased. */
 export type AnyProgram = Program<unknown, unknown, never>
 
-/** A copy; the state is cloned by its program. */
 export function cloneProcess(process: Process, program: AnyProgram): Process {
   const state = process.status === 'running' ? program.clone(process.state) : undefined
   return { ...process, state }

@@ -3,107 +3,109 @@ import type { Action } from './action.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
 import { FIRST_MACHINE } from './hosts.ts'
-import { leadingMachine, membersOf } from './view.ts'
+import { findLeaderMachine, listRunningMembers } from './view.ts'
 
-type Find = Extract<Action, { readonly kind: 'find' }>
+type SelectAction = Extract<Action, { readonly kind: 'select' }>
 
-/** A machine that was looked for in vain. */
-export interface NotFound {
+/** A `select` action that found no machine with the requested role. */
+export interface UnresolvedRole {
   readonly at: SimTime
-  readonly role: Find['role']
+  readonly role: SelectAction['role']
 }
 
-/** A host as interventions name it: by its name, or by an address in a URL. */
-export interface Named {
+/** The name and IP address that replace an alias in an action. */
+export interface HostRef {
   readonly name: string
   readonly ip: string
 }
 
-/** Names of machines that only the run itself can tell: who leads, who follows. */
-export class FoundMachines {
-  /** Null for nobody. */
-  private readonly machines: Map<string, Named | null>
-  /** Names that steps to come will give. */
-  private readonly promised: Set<string>
-  readonly missed: NotFound[]
+/** Aliases that `select` actions bind to the leader or a follower at run time. */
+export class RoleAliases {
+  /** An alias maps to null if no machine had the role. */
+  private readonly machines: Map<string, HostRef | null>
+  /** Aliases declared by `select` actions, including those that have not run yet. */
+  private readonly declared: Set<string>
+  readonly unresolved: UnresolvedRole[]
 
-  constructor(from?: FoundMachines) {
+  constructor(from?: RoleAliases) {
     this.machines = new Map(from?.machines)
-    this.promised = new Set(from?.promised)
-    this.missed = [...(from?.missed ?? [])]
+    this.declared = new Set(from?.declared)
+    this.unresolved = [...(from?.unresolved ?? [])]
   }
 
-  /** An intervention in which any machine stands where one is yet to be found: to be checked, not done. */
-  example(core: Core, does: Action): Action {
-    if (does.kind === 'find') this.promised.add(does.name)
-    if (this.promised.size === 0) return does
-    const any = namedAt(core, FIRST_MACHINE)
-    return renameHosts(does, (name) => (this.promised.has(name) ? any : undefined))
+  /**
+   * Substitutes an arbitrary machine for each alias, so that the action can be validated before it
+   * runs.
+   */
+  withPlaceholders(core: Core, action: Action): Action {
+    if (action.kind === 'select') this.declared.add(action.name)
+    if (this.declared.size === 0) return action
+    const placeholder = hostRefOf(core, FIRST_MACHINE)
+    return renameHosts(action, (name) => (this.declared.has(name) ? placeholder : undefined))
   }
 
-  /** The intervention with the machines that were found; undefined when nobody was: then nothing can be done. */
-  settle(core: Core, does: Action): Action | undefined {
-    if (does.kind === 'find') return this.find(core, does)
-    if (this.machines.size === 0) return does
-    let isVain = false
-    const settled = renameHosts(does, (name) => {
+  /**
+   * Replaces aliases with the selected machines. Returns undefined if the action uses an alias that
+   * matched no machine.
+   */
+  resolve(core: Core, action: Action): Action | undefined {
+    if (action.kind === 'select') return this.select(core, action)
+    if (this.machines.size === 0) return action
+    let isUnresolved = false
+    const resolved = renameHosts(action, (name) => {
       const found = this.machines.get(name)
-      if (found === null) isVain = true
+      if (found === null) isUnresolved = true
       return found ?? undefined
     })
-    return isVain ? undefined : settled
+    return isUnresolved ? undefined : resolved
   }
 
-  private find(core: Core, does: Find): Find {
-    const machine = machineOf(core, does.role)
+  private select(core: Core, action: SelectAction): SelectAction {
+    const machine = findMachineWithRole(core, action.role)
     const number = core.hostNumbers.get(machine ?? '')
-    this.machines.set(does.name, number === undefined ? null : namedAt(core, number))
-    if (machine === null) this.missed.push({ at: core.now, role: does.role })
-    return { ...does, machine }
+    this.machines.set(action.name, number === undefined ? null : hostRefOf(core, number))
+    if (machine === null) this.unresolved.push({ at: core.now, role: action.role })
+    return { ...action, machine }
   }
 }
 
-function namedAt(core: Core, number: number): Named {
-  const { name, worldConfig } = core.machine(number)
+function hostRefOf(core: Core, number: number): HostRef {
+  const { name, config: worldConfig } = core.machine(number)
   return { name, ip: worldConfig === null ? '' : addressOf(worldConfig) }
 }
 
-/** Of several followers the first in the order of the machines. */
-function machineOf(core: Core, role: Find['role']): string | null {
-  const members = membersOf(core)
-  if (role === 'leader') return leadingMachine(members)
-  const follows = members.find(({ view }) => view.role === 'follower' && view.leader !== '')
-  return follows?.machine ?? null
+/** Returns the machine with a role. For followers, returns the first in machine order. */
+function findMachineWithRole(core: Core, role: SelectAction['role']): string | null {
+  const members = listRunningMembers(core)
+  if (role === 'leader') return findLeaderMachine(members)
+  const follower = members.find(({ view }) => view.role === 'follower' && view.leader !== '')
+  return follower?.machine ?? null
 }
 
-/** Fields that name a host. */
-const HOST_FIELDS: ReadonlySet<string> = new Set(['machine', 'of', 'host', 'from', 'to', 'via'])
-/** Fields that hold a URL, whose host may be such a name. */
+const HOST_FIELDS: ReadonlySet<string> = new Set(['machine', 'of', 'host', 'from', 'to'])
+/** Fields that contain a URL, whose host may be an alias. */
 const URL_FIELDS: ReadonlySet<string> = new Set(['url', 'endpoint'])
 
-/** The same intervention about other hosts: wherever `find` knows a name, what it gives stands there. */
-export function renameHosts(
-  does: Action,
-  find: (name: string) => Named | undefined,
-): Action {
-  const renamed = Object.entries(does).map(([field, value]: [string, unknown]) => {
-    if (field === 'groups' && 'groups' in does) {
-      const groups = does.groups.map((group) => group.map((name) => find(name)?.name ?? name))
+/** Returns a copy of the action in which every host that `lookup` resolves is replaced. */
+export function renameHosts(action: Action, lookup: (name: string) => HostRef | undefined): Action {
+  const renamed = Object.entries(action).map(([field, value]: [string, unknown]) => {
+    if (field === 'groups' && 'groups' in action) {
+      const groups = action.groups.map((group) => group.map((name) => lookup(name)?.name ?? name))
       return [field, groups]
     }
-    if (field === 'endpoints' && 'endpoints' in does) {
-      return [field, does.endpoints.map((url) => renameInUrl(url, find))]
+    if (field === 'endpoints' && 'endpoints' in action) {
+      return [field, action.endpoints.map((url) => renameInUrl(url, lookup))]
     }
     if (typeof value !== 'string') return [field, value]
-    if (HOST_FIELDS.has(field)) return [field, find(value)?.name ?? value]
-    return [field, URL_FIELDS.has(field) ? renameInUrl(value, find) : value]
+    if (HOST_FIELDS.has(field)) return [field, lookup(value)?.name ?? value]
+    return [field, URL_FIELDS.has(field) ? renameInUrl(value, lookup) : value]
   })
-  // The same fields with values of the same types.
+  // The cast is safe: field names and value types are unchanged.
   return Object.fromEntries(renamed) as Action
 }
 
-const renameInUrl = (url: string, find: (name: string) => Named | undefined): string =>
-  url.replace(/^(https?:\/\/)([^/:]+)/, (whole, scheme: string, host: string) => {
-    const found = find(host)
-    return found === undefined ? whole : `${scheme}${found.ip}`
+const renameInUrl = (url: string, lookup: (name: string) => HostRef | undefined): string =>
+  url.replace(/^(https?:\/\/)([^/:]+)/, (match, scheme: string, host: string) => {
+    const found = lookup(host)
+    return found === undefined ? match : `${scheme}${found.ip}`
   })

@@ -1,51 +1,49 @@
 import { NEVER, type SimTime } from '../../base/time.ts'
-import { InFlight } from '../../sim/network/in-flight.ts'
+import { InFlightMap } from '../../sim/network/in-flight.ts'
 import type { Action } from './action.ts'
 
-interface Planned {
+interface PendingStep {
   readonly at: SimTime
-  readonly does: Action
+  readonly action: Action
 }
 
-/** Steps that are still to come, by their place in the order of planning. */
-export class Plan {
-  private readonly waiting: InFlight<Planned>
-  private added: number
+/** Steps that have not run yet, by ID. IDs are assigned in scheduling order. */
+export class ScheduledSteps {
+  private readonly pending: InFlightMap<PendingStep>
+  private nextId: number
 
-  constructor(from?: Plan) {
-    this.waiting = from?.waiting.clone() ?? new InFlight()
-    this.added = from?.added ?? 0
+  constructor(from?: ScheduledSteps) {
+    this.pending = from?.pending.clone() ?? new InFlightMap()
+    this.nextId = from?.nextId ?? 0
   }
 
-  /** Adds a step; gives its place. */
-  add(at: SimTime, does: Action): number {
-    const place = this.added
-    this.added += 1
-    this.waiting.set(place, { at, does })
-    return place
+  /** Adds a step and returns its ID. */
+  add(at: SimTime, action: Action): number {
+    const id = this.nextId
+    this.nextId += 1
+    this.pending.set(id, { at, action })
+    return id
   }
 
-  /** Takes a step out that is due. */
-  take(place: number): Action | undefined {
-    const planned = this.waiting.get(place)
-    this.waiting.delete(place)
-    return planned?.does
+  /** Removes a step and returns its action. */
+  take(id: number): Action | undefined {
+    const step = this.pending.get(id)
+    this.pending.delete(id)
+    return step?.action
   }
 
-  /** Whether the step of this place is still to come. */
-  has(place: number): boolean {
-    return this.waiting.has(place)
+  has(id: number): boolean {
+    return this.pending.has(id)
   }
 
-  /** How many are still to come. */
   get size(): number {
-    return this.waiting.size
+    return this.pending.size
   }
 
-  /** When the next one is due. */
+  /** The time of the earliest step, or `NEVER` if there is none. */
   get nextAt(): SimTime {
     let next: SimTime = NEVER
-    for (const { at } of this.waiting.all()) next = Math.min(next, at)
+    for (const { at } of this.pending.all()) next = Math.min(next, at)
     return next
   }
 }

@@ -1,39 +1,39 @@
-import { present } from '../../base/assert.ts'
+import { assertDefined } from '../../base/assert.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { StopReason, StepResult } from '../../sim/kernel/run-loop.ts'
+import type { StepResult, StopReason } from '../../sim/kernel/run-loop.ts'
 import type { WorldSink } from './trace-record.ts'
 import type { World } from './world.ts'
 
-/** A sink that can be copied with the world that writes to it. */
+/** A sink that can be forked along with its world. */
 export interface ForkableSink extends WorldSink {
   fork(): ForkableSink
 }
 
-/** How long a step back may take, and what it is measured with. */
+/** The real-time budget for one backward step. */
 export interface StepBudget {
-  /** Milliseconds from any start, never falling: `performance.now` of whoever looks on. */
+  /** A monotonic clock in milliseconds, such as `performance.now`. */
   readonly now: () => number
   readonly ms: number
 }
 
-/** A world and its sink as they were after a number of events. */
+/** A copy of a world and its sink after a given number of events. */
 interface Checkpoint<S extends ForkableSink> {
   readonly events: number
   readonly world: World
   readonly sink: S
 }
 
-/** Events between checkpoints until their cost has been measured. */
-const USUAL_SPACING = 8192
-const LEAST_SPACING = 256
+/** Events between checkpoints until replay cost has been measured. */
+const DEFAULT_SPACING = 8192
+const MIN_SPACING = 256
 const MAX_SPACING = 65_536
-/** Replays shorter than this say little about what an event costs. */
+/** Minimum number of replayed events for a reliable cost estimate. */
 const MEASURED_EVENTS = 1024
-/** Beyond this many, every second one of the older half is dropped. */
-const KEPT = 192
+/** Above this many checkpoints, every second one in the older half is dropped. */
+const MAX_CHECKPOINTS = 192
 
-/** Milliseconds spent on a number of things of one kind. */
-class Expense {
+/** Accumulates the real time spent on one kind of operation. */
+class CostMeter {
   ms = 0
   count = 0
 
@@ -42,50 +42,53 @@ class Expense {
     this.count += count
   }
 
-  /** What one of them has cost so far; 0 before the first. */
-  get each(): number {
+  /** Mean milliseconds per operation, or 0 if there were none. */
+  get meanMs(): number {
     return this.count === 0 ? 0 : this.ms / this.count
   }
 }
 
 /**
- * Goes forwards and backwards through a run. A step back restores the nearest checkpoint and replays
- * from there; both ways lead to the same state as a fresh run.
+ * Steps forward and backward through a run. A backward step restores the nearest checkpoint and
+ * replays from it, which gives the same state as a fresh run.
  *
- * With a budget, checkpoints lie as close together as measured replays ask for: what a clock says
- * decides how fast a step is, never what it leads to.
+ * With a budget, checkpoint spacing adapts to the measured replay cost. Real time affects only the
+ * speed of a step, never its result.
  */
 export class Stepper<S extends ForkableSink> {
   private readonly checkpoints: Checkpoint<S>[] = []
   private readonly budget: StepBudget | undefined
   private current: Checkpoint<S>
-  private gap = USUAL_SPACING
-  /** What was spent so far on checkpoints, on restoring them, and on replays from there. */
-  private readonly spent = { keeps: new Expense(), restores: new Expense(), events: new Expense() }
-
-  /** Takes over a world: nobody else may step it from now on. */
-  constructor(world: World, sink: S, budget?: StepBudget) {
-    this.current = { events: world.events, world, sink }
-    this.budget = budget
-    this.keep()
+  private gap = DEFAULT_SPACING
+  /** Real time spent saving checkpoints, restoring them and replaying events. */
+  private readonly spent = {
+    keeps: new CostMeter(),
+    restores: new CostMeter(),
+    events: new CostMeter(),
   }
 
-  /** The world as it stands; only to look at. */
+  /** Takes ownership of the world. The caller must not step it afterwards. */
+  constructor(world: World, sink: S, budget?: StepBudget) {
+    this.current = { events: world.eventCount, world, sink }
+    this.budget = budget
+    this.saveCheckpoint()
+  }
+
+  /** The current world. Callers must not modify it. */
   get world(): World {
     return this.current.world
   }
 
-  /** What it has told so far. */
   get sink(): S {
     return this.current.sink
   }
 
-  /** Events handled so far. */
+  /** The number of events handled so far. */
   get position(): number {
-    return this.current.world.events
+    return this.current.world.eventCount
   }
 
-  /** Events from one checkpoint to the next, from now on: a power of two. */
+  /** The current number of events between checkpoints. Always a power of two. */
   get spacing(): number {
     return this.gap
   }
@@ -93,53 +96,56 @@ export class Stepper<S extends ForkableSink> {
   /** Handles one event. */
   forward(): StepResult {
     const result = this.world.step()
-    if (result === 'handled' && this.isDue) this.keep()
+    if (result === 'handled' && this.isDue) this.saveCheckpoint()
     return result
   }
 
-  /** Takes the last event back; nothing happens at the first checkpoint. */
+  /** Undoes the last event. Has no effect at the first checkpoint. */
   back(): void {
     this.seek(this.position - 1)
   }
 
-  /** Goes to the state after a number of events, not before the world was taken over. */
+  /** Moves to the state after `position` events, but not before the first checkpoint. */
   seek(position: number): void {
     const first = this.firstCheckpoint()
-    const wanted = Math.max(first.events, position)
-    if (wanted < this.position) {
-      this.restore(this.checkpoints.findLast(({ events }) => events <= wanted) ?? first)
+    const target = Math.max(first.events, position)
+    if (target < this.position) {
+      this.restore(this.checkpoints.findLast(({ events }) => events <= target) ?? first)
     }
     let isOver = false
-    while (!isOver && this.position < wanted) {
-      const maxEvents = Math.min(this.stretchLength(), wanted - this.position)
+    while (!isOver && this.position < target) {
+      const maxEvents = Math.min(this.batchSize(), target - this.position)
       isOver = this.replay(() => this.world.runUntil(Number.POSITIVE_INFINITY, { maxEvents }).kind)
     }
   }
 
-  /** Whether a checkpoint belongs here. They are spaced by what was lived through: leaps cost next to nothing. */
+  /**
+   * Whether a checkpoint is due. Only executed events count, because fast-forwarding is nearly
+   * free.
+   */
   private get isDue(): boolean {
-    return this.world.eventsLived % this.gap === 0
+    return this.world.executedEventCount % this.gap === 0
   }
 
   private clock(): number {
     return this.budget?.now() ?? 0
   }
 
-  /** Spaces the next checkpoints by what restores and events have cost so far. */
-  private space(budget: StepBudget): void {
+  /** Adjusts the checkpoint spacing to the measured restore and replay costs. */
+  private adjustSpacing(budget: StepBudget): void {
     const { keeps, restores, events } = this.spent
     if (events.count < MEASURED_EVENTS || events.ms <= 0) return
-    // Half of it stays in reserve: machines are busy at times, and some events cost more than others.
-    const affordable = Math.max(0, budget.ms - restores.each) / 2 / events.each
-    // Closer together than this, checkpoints would cost more than the run itself.
-    const worthwhile = keeps.each / events.each
-    const wanted = Math.max(affordable, worthwhile)
-    let gap = LEAST_SPACING
-    while (gap < MAX_SPACING && gap * 2 <= wanted) gap *= 2
+    // Use only half of the budget, since system load and the cost of events vary.
+    const affordable = Math.max(0, budget.ms - restores.meanMs) / 2 / events.meanMs
+    // With a smaller spacing, saving checkpoints would cost more than running the events.
+    const worthwhile = keeps.meanMs / events.meanMs
+    const target = Math.max(affordable, worthwhile)
+    let gap = MIN_SPACING
+    while (gap < MAX_SPACING && gap * 2 <= target) gap *= 2
     this.gap = gap
   }
 
-  /** Goes to the state after everything of a time, not before the world was taken over. */
+  /** Moves to the state after all events at `time`, but not before the first checkpoint. */
   seekTime(time: SimTime): void {
     if (time < this.world.now) {
       const nearest = this.checkpoints.findLast(({ world }) => world.now <= time)
@@ -148,59 +154,61 @@ export class Stepper<S extends ForkableSink> {
     }
     let isOver = false
     while (!isOver) {
-      const maxEvents = this.stretchLength()
+      const maxEvents = this.batchSize()
       isOver = this.replay(() => this.world.runUntil(time, { maxEvents }).kind)
     }
   }
 
-  /** Events to handle before the clock is looked at again: to a checkpoint at the most. */
-  private stretchLength(): number {
-    return Math.min(MEASURED_EVENTS, this.gap - (this.world.eventsLived % this.gap))
+  /**
+   * Returns the number of events to replay before the next measurement, stopping at a checkpoint.
+   */
+  private batchSize(): number {
+    return Math.min(MEASURED_EVENTS, this.gap - (this.world.executedEventCount % this.gap))
   }
 
   /**
-   * Replays a stretch, learns from what it cost, and keeps a checkpoint where one is due. True when
-   * the run had an end of its own there.
+   * Replays one batch, measures its cost, and saves a checkpoint if one is due. Returns true if the
+   * run stopped for a reason other than the batch size.
    */
   private replay(run: () => StopReason['kind']): boolean {
-    const from = this.world.eventsLived
-    const began = this.clock()
+    const from = this.world.executedEventCount
+    const startMs = this.clock()
     const end = run()
-    this.spent.events.add(this.clock() - began, this.world.eventsLived - from)
-    if (this.budget !== undefined) this.space(this.budget)
-    if (end !== 'budget-spent') return true
-    if (this.isDue) this.keep()
+    this.spent.events.add(this.clock() - startMs, this.world.executedEventCount - from)
+    if (this.budget !== undefined) this.adjustSpacing(this.budget)
+    if (end !== 'max-events') return true
+    if (this.isDue) this.saveCheckpoint()
     return false
   }
 
   private firstCheckpoint(): Checkpoint<S> {
-    return present(this.checkpoints[0], 'the first checkpoint is kept')
+    return assertDefined(this.checkpoints[0], 'the first checkpoint is never dropped')
   }
 
   private restore(nearest: Checkpoint<S>): void {
-    const began = this.clock()
-    this.current = copyOf(nearest)
-    this.spent.restores.add(this.clock() - began, 1)
+    const startMs = this.clock()
+    this.current = forkCheckpoint(nearest)
+    this.spent.restores.add(this.clock() - startMs, 1)
   }
 
-  private keep(): void {
+  private saveCheckpoint(): void {
     const events = this.position
     if (this.checkpoints.some((checkpoint) => checkpoint.events === events)) return
-    const began = this.clock()
-    this.checkpoints.push(copyOf({ ...this.current, events }))
-    this.spent.keeps.add(this.clock() - began, 1)
+    const startMs = this.clock()
+    this.checkpoints.push(forkCheckpoint({ ...this.current, events }))
+    this.spent.keeps.add(this.clock() - startMs, 1)
     this.checkpoints.sort((a, b) => a.events - b.events)
-    if (this.checkpoints.length > KEPT) this.thin()
+    if (this.checkpoints.length > MAX_CHECKPOINTS) this.thin()
   }
 
   private thin(): void {
     const half = this.checkpoints.length >> 1
-    const thinned = this.checkpoints.filter((_, place) => place >= half || place % 2 === 0)
+    const thinned = this.checkpoints.filter((_, index) => index >= half || index % 2 === 0)
     this.checkpoints.splice(0, this.checkpoints.length, ...thinned)
   }
 }
 
-function copyOf<S extends ForkableSink>(checkpoint: Checkpoint<S>): Checkpoint<S> {
+function forkCheckpoint<S extends ForkableSink>(checkpoint: Checkpoint<S>): Checkpoint<S> {
   const sink = checkpoint.sink.fork() as S
   return { events: checkpoint.events, world: checkpoint.world.fork(sink), sink }
 }

@@ -1,28 +1,46 @@
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Sink } from '../../sim/kernel/sink.ts'
+import type { WorldEvent } from './event.ts'
 
-/** An event with its place in the run. */
-export interface StampedEvent<E extends DomainEvent = DomainEvent> {
-  /** Counted from 1, dense over chronicled events; routine events carry the number of the last one. */
+/** An invariant was violated. */
+export interface InvariantViolated {
+  readonly kind: 'invariant.violated'
+  readonly invariant: string
+  /** A full sentence that describes the violation, with member names, terms and indexes. */
+  readonly message: string
+  /** The `seq` numbers of the events that demonstrate the violation, in order. */
+  readonly causes: readonly number[]
+}
+
+/** Any event that can appear in a trace, discriminated by `kind`. */
+export type TraceEvent = WorldEvent | InvariantViolated
+
+/** One entry of a trace: an event with its sequence number, time, machine and cause. */
+export interface TraceRecord<E extends DomainEvent = TraceEvent> {
+  /**
+   * Sequence number, starting at 1, without gaps. A transient event has the number of the last
+   * recorded event.
+   */
   readonly seq: number
+  /** Virtual time, in microseconds since the start of the run. */
   readonly t: SimTime
-  /** Null for events of the world as a whole. */
+  /** The machine on which the event occurred, or null for world-level events. */
   readonly machine: string | null
-  /** `seq` of the chronicled event that was last when what caused this was scheduled; 0 for none. */
+  /** The `seq` of the event that caused this one, or 0 if there is none. */
   readonly cause: number
   readonly event: E
 }
 
-/** What a world writes to. Both take only; `routine` events must never be kept. */
-export interface WorldSink extends Sink<StampedEvent> {
-  /** Takes a chronicled event. */
-  emit(event: StampedEvent): void
-  /** Takes an event that is for checks only. */
-  routine(event: StampedEvent): void
+/** Receives the output of a world. A sink must not affect the run or retain transient events. */
+export interface WorldSink extends Sink<TraceRecord<DomainEvent>> {
+  /** Receives a recorded event. */
+  emit(event: TraceRecord<DomainEvent>): void
+  /** Receives a transient event, which is visible to checkers but not recorded. */
+  emitTransient(event: TraceRecord<DomainEvent>): void
   /**
-   * One packet that arrived or was dropped: hosts, `PacketKind` and `PacketFate` as small numbers,
-   * and the bytes of its body, 0 for calls between Raft peers.
+   * Receives a delivered or dropped packet. Hosts, `PacketKind` and `PacketFate` are numeric codes.
+   * `size` is the body length in bytes, or 0 for messages between Raft peers.
    */
   packet(
     at: SimTime,
@@ -33,6 +51,9 @@ export interface WorldSink extends Sink<StampedEvent> {
     fate: number,
     size: number,
   ): void
-  /** A quiet time was leapt over: what is for checks only, and packets, went on as before it. */
+  /**
+   * Signals that an idle period was fast-forwarded. Its transient events and packets are not
+   * reported.
+   */
   skip?(from: SimTime, to: SimTime): void
 }

@@ -1,14 +1,14 @@
 import type { Micros } from '../../base/time.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 import { wallClockAt } from '../../sim/kernel/clock.ts'
-import { frontOf } from '../../sim/network/dns.ts'
-import { type HostMode, knownLink } from '../../sim/network/state.ts'
+import { describeHost } from '../../sim/network/dns.ts'
+import { findLink, type HostMode } from '../../sim/network/state.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
 import type { ProcessExit } from './machines.ts'
 import type { Process } from './processes.ts'
 
-/** One machine as a look at the world shows it. */
+/** A read-only snapshot of one machine. */
 export interface MachineView {
   readonly name: string
   readonly power: 'off' | 'booting' | 'on'
@@ -17,57 +17,60 @@ export interface MachineView {
   readonly ip: string
   readonly programs: readonly string[]
   readonly exits: readonly ProcessExit[]
-  /** How far its wall clock is ahead of true time; negative when it is behind. */
-  readonly clockOffUs: Micros
-  /** Hosts, "discovery" included, between which and this one packets are cut off, in one direction at least. */
-  readonly cutFrom: readonly string[]
+  /**
+   * Offset of the wall clock from virtual time, in microseconds. Negative if the clock is behind.
+   */
+  readonly clockOffsetUs: Micros
+  /**
+   * Hosts, including "discovery", that are partitioned from this machine in at least one direction.
+   */
+  readonly partitionedFrom: readonly string[]
 }
 
-/** A port on which a process listens, and how its host treats packets. */
+/** A listening port. */
 export interface OpenPort {
-  /** Name of the machine, or "discovery". */
+  /** A machine name, or "discovery". */
   readonly host: string
-  /** Those at which others find the host and the port is open, the private one first. */
+  /** The addresses at which other hosts can reach the port, private address first. */
   readonly addresses: readonly string[]
   readonly port: number
   readonly mode: HostMode
 }
 
-/** How much a world has on its hands. All of it stays bounded, however long a run lasts. */
+/** Resource counts of a world. All of them stay bounded however long a run lasts. */
 export interface WorldLoad {
-  /** Events in the queue, those of sleeping timers included. */
+  /** Queued events, including the stale entries of postponed or cleared timers. */
   readonly pending: number
-  /** Timers and limits, armed or at rest. */
+  /** Timers and network timeouts, whether armed or suspended. */
   readonly deadlines: number
   readonly connections: number
   readonly exchanges: number
   readonly processes: number
-  /** What waits for paused machines to go on. */
+  /** Events deferred until a paused machine resumes. */
   readonly deferred: number
 }
 
-/** A running member of a cluster: where it runs, and what it believes. */
+/** A running cluster member and its local view of the cluster. */
 export interface RunningMember {
   readonly machine: string
-  /** What runs there as a member: "etcd", or a program of one's own. */
+  /** The program name: "etcd" or a custom program. */
   readonly program: string
   readonly view: MemberView
 }
 
-/** See `World.listening`. */
-export function portsOf({ machines, network }: Core): readonly OpenPort[] {
+export function listOpenPorts({ machines, network }: Core): readonly OpenPort[] {
   return machines.flatMap(({ name, number, listeners }) => {
-    const { addresses, mode } = frontOf(network, number)
+    const { addresses, mode } = describeHost(network, number)
     return [...new Set(listeners.map(({ port }) => port))].map((port) => {
       const open = listeners.filter((listener) => listener.port === port)
-      const isOpen = (one: string) => open.some(({ address }) => address === '' || address === one)
+      const isOpen = (candidate: string) =>
+        open.some(({ address }) => address === '' || address === candidate)
       return { host: name, addresses: addresses.filter(isOpen), port, mode }
     })
   })
 }
 
-/** See `World.load`. */
-export function loadOf({ queue, deadlines, network, processes, machines }: Core): WorldLoad {
+export function measureLoad({ queue, deadlines, network, processes, machines }: Core): WorldLoad {
   return {
     pending: queue.size,
     deadlines: deadlines.size,
@@ -78,53 +81,56 @@ export function loadOf({ queue, deadlines, network, processes, machines }: Core)
   }
 }
 
-/** See `World.machines`. */
-export function machinesOf(core: Core): readonly MachineView[] {
+export function listMachines(core: Core): readonly MachineView[] {
   return core.machines
-    .filter((machine) => machine.worldConfig !== null)
+    .filter((machine) => machine.config !== null)
     .map((machine) => ({
       name: machine.name,
       power: machine.power,
       paused: machine.paused,
       boot: machine.boot,
-      ip: machine.worldConfig === null ? '' : addressOf(machine.worldConfig),
+      ip: machine.config === null ? '' : addressOf(machine.config),
       programs: runningOn(core, machine.number).map(({ program }) => program),
       exits: [...machine.exits],
-      clockOffUs: wallClockAt(machine.clock, core.now, 0) - core.now,
-      cutFrom: cutFrom(core, machine.number),
+      clockOffsetUs: wallClockAt(machine.clock, core.now, 0) - core.now,
+      partitionedFrom: listPartitionedHosts(core, machine.number),
     }))
 }
 
-function cutFrom({ network }: Core, host: number): readonly string[] {
-  const isCut = (from: number, to: number) => knownLink(network, from, to)?.cut === true
+function listPartitionedHosts({ network }: Core, host: number): readonly string[] {
+  const isCut = (from: number, to: number) => findLink(network, from, to)?.cut === true
   return network.hosts
     .filter((_, other) => isCut(host, other) || isCut(other, host))
     .map(({ name }) => name)
 }
 
-/** See `World.members`. */
-export function membersOf(core: Core): readonly RunningMember[] {
+export function listRunningMembers(core: Core): readonly RunningMember[] {
   return core.machines
-    .filter((machine) => machine.worldConfig !== null)
-    .flatMap(({ number, name }) => placedOn(core, number).map((one) => ({ machine: name, ...one })))
+    .filter((machine) => machine.config !== null)
+    .flatMap(({ number, name }) =>
+      inspectMembers(core, number).map((member) => ({ machine: name, ...member })),
+    )
 }
 
-/** The machine that leads the latest term; null when none leads or two lead it. */
-export function leadingMachine(members: readonly RunningMember[]): string | null {
-  const leading = members.filter(({ view }) => view.role === 'leader')
-  const latest = Math.max(...leading.map(({ view }) => view.term))
-  const [first, second] = leading.filter(({ view }) => view.term === latest)
+/**
+ * Returns the machine of the leader with the highest term, or null if there is no leader or that
+ * term has two.
+ */
+export function findLeaderMachine(members: readonly RunningMember[]): string | null {
+  const leaders = members.filter(({ view }) => view.role === 'leader')
+  const latest = Math.max(...leaders.map(({ view }) => view.term))
+  const [first, second] = leaders.filter(({ view }) => view.term === latest)
   return first === undefined || second !== undefined ? null : first.machine
 }
 
-/** The members that run on one host, oldest first. */
+/** Returns the members running on one host, oldest first. */
 export function membersOn(core: Core, host: number): readonly MemberView[] {
-  return placedOn(core, host).map(({ view }) => view)
+  return inspectMembers(core, host).map(({ view }) => view)
 }
 
-function placedOn(core: Core, host: number): readonly Omit<RunningMember, 'machine'>[] {
+function inspectMembers(core: Core, host: number): readonly Omit<RunningMember, 'machine'>[] {
   return runningOn(core, host).flatMap((process) => {
-    const { program } = core.rowOf(process)
+    const { program } = core.programOf(process)
     if (program.inspect === undefined) return []
     return [{ program: process.program, view: program.inspect(process.state) }]
   })

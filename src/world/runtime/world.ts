@@ -1,108 +1,123 @@
+// The world connects the simulation kernel, the network, the machines and their programs, and runs
+// them in virtual time. Its closest counterpart is turmoil's `Sim`.
+//
+// `World` is the entry point: it is built from a `WorldConfig` (config.ts), accepts `Action`s
+// (action.ts, handled in actions/) and writes `TraceRecord`s to a `WorldSink` (trace-record.ts).
+// All mutable state lives in `Core` (core.ts), so a world can be forked. dispatch.ts routes each
+// queued event to the network or to a process, and process-host.ts is the operating-system
+// interface that programs see. fast-forward/ skips idle periods, and time-travel.ts steps backward
+// by replaying from checkpoints.
+
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
-import { rankOf, STEP, STOP } from '../../sim/kernel/event-priority.ts'
-import { type StopReason, runLoop, type StepResult } from '../../sim/kernel/run-loop.ts'
+import { eventRank, STEP_EVENT, STOP_EVENT } from '../../sim/kernel/event-priority.ts'
+import { runLoop, type StepResult, type StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
-import { type DialOutlook, reachability } from '../../sim/network/reachability.ts'
+import { checkReachability, type Reachability } from '../../sim/network/reachability.ts'
 import { MAX_HOSTS } from '../../sim/network/state.ts'
 import type { Action } from './action.ts'
-import { intervene } from './actions/registry.ts'
-import { checkAction, refuseHost } from './actions/validate.ts'
-import { type InjectedBug, bugNamed, plantBugs } from './bug-hooks.ts'
+import { applyAction } from './actions/registry.ts'
+import { throwUnknownHost, validateAction } from './actions/validate.ts'
+import { getBug, type InjectedBug, injectBugs } from './bug-hooks.ts'
 import type { WorldConfig } from './config.ts'
-import { Core, type MakeHost } from './core.ts'
+import { Core, type HostFactory } from './core.ts'
 import { startDiscovery } from './discovery-host.ts'
 import { handleNext } from './dispatch.ts'
-import { QuietTimes } from './fast-forward/fast-forward.ts'
+import { FastForwarder } from './fast-forward/fast-forward.ts'
 import { DISCOVERY, FIRST_MACHINE, OPERATOR } from './hosts.ts'
-import { connect } from './power.ts'
+import { connectMachine } from './power.ts'
 import { ProcessHost } from './process-host.ts'
 import type { AnyProgram } from './processes.ts'
-import { programTable } from './programs.ts'
-import { FoundMachines, type NotFound } from './role-aliases.ts'
-import { Plan } from './scheduled-steps.ts'
+import { createProgramTable } from './programs.ts'
+import { RoleAliases, type UnresolvedRole } from './role-aliases.ts'
+import { ScheduledSteps } from './scheduled-steps.ts'
 import type { WorldSink } from './trace-record.ts'
 import {
-  loadOf,
+  listMachines,
+  listOpenPorts,
+  listRunningMembers,
   type MachineView,
-  machinesOf,
-  membersOf,
+  measureLoad,
   membersOn,
   type OpenPort,
   type RunningMember,
-  portsOf,
   type WorldLoad,
 } from './view.ts'
 
-/** What a world can run besides the programs and rules of the real software. */
-export interface WorldParts {
-  /** The bug switches that blueprint and interventions may name. */
+/** Bugs and custom programs that are available to a world. */
+export interface WorldExtensions {
+  /** The bugs that the configuration and `bug` actions can enable by name. */
   readonly bugs?: readonly InjectedBug[]
-  /** Programs that `start` interventions may name. */
+  /** Custom programs that `start` actions can launch. */
   readonly programs?: readonly AnyProgram[]
 }
 
-/** Bounds of a run; reaching one is a named ending. */
+/** Limits for `runUntil`. The returned `StopReason` says which one was reached. */
 export interface WorldLimits {
-  /** Most events to live through: those of quiet times that are leapt over do not count. 10^9 when left out. */
+  /** Maximum number of events to execute, not counting fast-forwarded ones. Default: 10^9. */
   readonly maxEvents?: number
-  /** Latest time when running until a predicate holds; none when left out. */
+  /** Deadline in virtual time when running until a predicate holds. Default: none. */
   readonly by?: SimTime
   /**
-   * Whether a predicate may come true with an event of a kind that comes again and again. Without it no time is
-   * leapt over while a predicate is waited for: it could look at anything.
+   * Returns whether a recurring event of this kind could satisfy the predicate. Without this
+   * function, fast-forwarding is disabled while waiting for a predicate, which could depend on any
+   * state.
    */
   readonly mayEnd?: (kind: string) => boolean
-  /** Lives through quiet times, too, for whoever wants to hear of each packet. */
+  /** Disables fast-forwarding, so that every packet is reported. */
   readonly isComplete?: boolean
 }
 
 const MAX_EVENTS = 1_000_000_000
-const makeHost: MakeHost = (core, process, row) => new ProcessHost(core, process, row)
+const makeHost: HostFactory = (core, process, row) => new ProcessHost(core, process, row)
 
-/** A simulated world: machines, network and services in virtual time. */
+/** A set of machines, a network and a discovery service, running in virtual time. */
 export class World {
   readonly worldConfig: WorldConfig
   private readonly core: Core
-  private readonly parts: WorldParts
-  private readonly steps: Plan
+  private readonly extensions: WorldExtensions
+  private readonly steps: ScheduledSteps
   private readonly bugs: Set<string>
-  private readonly quiet = new QuietTimes()
-  private readonly found: FoundMachines
+  private readonly fastForwarder = new FastForwarder()
+  private readonly aliases: RoleAliases
 
-  private constructor(core: Core, parts: WorldParts, from?: World) {
+  private constructor(core: Core, extensions: WorldExtensions, from?: World) {
     this.core = core
     this.worldConfig = core.worldConfig
-    this.parts = parts
-    this.steps = new Plan(from?.steps)
-    this.found = new FoundMachines(from?.found)
+    this.extensions = extensions
+    this.steps = new ScheduledSteps(from?.steps)
+    this.aliases = new RoleAliases(from?.aliases)
     this.bugs = new Set(from?.bugs ?? core.worldConfig.bugs)
   }
 
   /**
-   * Builds a world at time 0: nothing has happened, the first events are due.
+   * Creates a world at time 0, with its initial events queued.
    *
    * @throws {SimError} WORLD_TOO_MANY_MACHINES, WORLD_UNKNOWN_BUG, PRNG_MISSING_SEED.
    */
-  static create(worldConfig: WorldConfig, sink: WorldSink, parts: WorldParts = {}): World {
-    checkSize(worldConfig)
-    const switches = worldConfig.bugs.map((name) => bugNamed(name, parts.bugs))
-    const table = programTable(plantBugs(switches), parts.programs ?? [])
+  static create(
+    worldConfig: WorldConfig,
+    sink: WorldSink,
+    extensions: WorldExtensions = {},
+  ): World {
+    validateSize(worldConfig)
+    const enabledBugs = worldConfig.bugs.map((name) => getBug(name, extensions.bugs))
+    const table = createProgramTable(injectBugs(enabledBugs), extensions.programs ?? [])
     const core = new Core(worldConfig, sink, { programs: table, makeHost })
-    const world = new World(core, parts)
-    connect(core, core.machine(OPERATOR))
+    const world = new World(core, extensions)
+    connectMachine(core, core.machine(OPERATOR))
     if (worldConfig.discovery !== null) startDiscovery(core)
     for (const machine of core.machines) {
-      const { worldConfig: own } = machine
-      if (own === null) continue
-      if (own.bare) connect(core, machine)
-      else if (own.bootsAt !== null) {
-        world.plan(own.bootsAt, { kind: 'boot', machine: machine.name })
+      const { config } = machine
+      if (config === null) continue
+      if (config.bare) connectMachine(core, machine)
+      else if (config.bootAt !== null) {
+        world.schedule(config.bootAt, { kind: 'boot', machine: machine.name })
       }
     }
-    for (const step of worldConfig.steps) world.plan(step.at, step.does)
+    for (const step of worldConfig.steps) world.schedule(step.at, step.action)
     return world
   }
 
@@ -111,37 +126,40 @@ export class World {
     return this.core.now
   }
 
-  /** Events handled so far. */
-  get events(): number {
+  /** The number of events handled so far, including fast-forwarded ones. */
+  get eventCount(): number {
     return this.core.handled
   }
 
-  /** The same without those of quiet times that were leapt over. */
-  get eventsLived(): number {
+  /** The number of events executed so far, excluding fast-forwarded ones. */
+  get executedEventCount(): number {
     return this.core.handled - this.core.skipped
   }
 
-  /** Chronicled events so far. */
+  /** The number of events recorded in the trace so far. */
   get sequence(): number {
     return this.core.seq
   }
 
-  /** Hash of the whole history so far: equal histories, equal texts. */
+  /** A hash of the run so far. Identical runs have identical fingerprints. */
   get fingerprint(): string {
-    const { fingerprint, handled, chance } = this.core
+    const { fingerprint, handled, prng } = this.core
     const whole = fingerprint.clone()
-    whole.fold(0, 0, handled, 0, chance.draws)
+    whole.fold(0, 0, handled, 0, prng.draws)
     return whole.text
   }
 
-  /** When the next event is due, a timer that sleeps on included; NEVER when nothing is pending. */
+  /**
+   * The time of the next queued event, which may be a stale timer entry. `NEVER` if the queue is
+   * empty.
+   */
   get nextEventAt(): SimTime {
     return this.core.queue.nextAt()
   }
 
-  /** Ports on which a process listens now, by host in the order of the blueprint. */
-  listening(): readonly OpenPort[] {
-    return portsOf(this.core)
+  /** Returns the listening ports, in host order. */
+  openPorts(): readonly OpenPort[] {
+    return listOpenPorts(this.core)
   }
 
   /** Handles one event. */
@@ -150,36 +168,37 @@ export class World {
   }
 
   /**
-   * Runs to a time (all its events included) or until a predicate holds after an event.
-   * The answer says how the run ended; running on is always possible.
+   * Runs through all events up to and including a time, or until a predicate holds after an event.
+   * Returns why the run stopped. It can always be continued.
    */
   runUntil(until: SimTime | ((world: World) => boolean), limits: WorldLimits = {}): StopReason {
-    const from = this.events
-    const mostLived = this.eventsLived + (limits.maxEvents ?? MAX_EVENTS)
+    const from = this.eventCount
+    const maxExecuted = this.executedEventCount + (limits.maxEvents ?? MAX_EVENTS)
     const last = typeof until === 'number' ? until : (limits.by ?? NEVER)
     const mayEnd = typeof until === 'number' ? () => false : limits.mayEnd
-    const isLeaping = limits.isComplete !== true && mayEnd !== undefined && Number.isFinite(last)
+    const canFastForward =
+      limits.isComplete !== true && mayEnd !== undefined && Number.isFinite(last)
     for (;;) {
-      const by = isLeaping ? Math.min(last, this.core.roundEnd) : last
-      const rest = { by, maxEvents: mostLived - this.eventsLived }
+      const by = canFastForward ? Math.min(last, this.core.roundEnd) : last
+      const rest = { by, maxEvents: maxExecuted - this.executedEventCount }
       const end = this.run(typeof until === 'number' ? by : until, rest)
-      if (!isLeaping || end.kind !== 'time-reached' || end.at === last) {
-        return { kind: end.kind, at: end.at, events: this.events - from }
+      if (!canFastForward || end.kind !== 'time-reached' || end.at === last) {
+        return { kind: end.kind, at: end.at, events: this.eventCount - from }
       }
-      const horizon = { until: Math.min(last, this.steps.nextAt - 1), mayEnd }
-      if (this.core.isQuiet) this.quiet.endRound(this.core, horizon)
-      else this.quiet.beginAnew(this.core)
+      const bounds = { until: Math.min(last, this.steps.nextAt - 1), mayEnd }
+      if (this.core.isIdle) this.fastForwarder.endRound(this.core, bounds)
+      else this.fastForwarder.reset(this.core)
     }
   }
 
   private run(until: SimTime | ((world: World) => boolean), limits: WorldLimits): StopReason {
     const maxEvents = limits.maxEvents ?? MAX_EVENTS
     const stopAt = typeof until === 'number' ? until : limits.by
-    assert(stopAt === undefined || stopAt >= this.now, 'a world runs forwards only')
+    assert(stopAt === undefined || stopAt >= this.now, 'the stop time is not in the past')
     const stop =
       stopAt === undefined || stopAt === Number.POSITIVE_INFINITY
         ? undefined
-        : this.core.queue.push(stopAt, rankOf(STOP, 0), 0, null, 0)
+        : this.core.queue.push(stopAt, eventRank(STOP_EVENT, 0), 0, null, 0)
     const holds = typeof until === 'number' ? undefined : () => until(this)
     let isReached = false
     try {
@@ -187,120 +206,131 @@ export class World {
       isReached = end.kind === 'time-reached'
       return end
     } finally {
-      // Also after a predicate or a step that throws: left behind, it would end a later run early.
+      // Remove the stop marker even if a predicate or step throws. Otherwise it would end a later
+      // run early.
       if (stop !== undefined && !isReached) this.core.queue.cancel(stop)
     }
   }
 
   /**
-   * Does something from outside, now.
+   * Applies an action immediately.
    *
-   * @throws {SimError} when it names what does not exist; nothing is done then.
+   * @throws {SimError} If the action is invalid. The world is left unchanged.
    */
   apply(action: Action): void {
-    checkAction(this.core, this.found.example(this.core, action))
-    this.act(action)
+    validateAction(this.core, this.aliases.withPlaceholders(this.core, action))
+    this.execute(action)
   }
 
-  private act(action: Action): void {
-    const does = this.found.settle(this.core, action)
-    if (does === undefined) return
-    intervene(this.core, does)
-    if (does.kind === 'bug') this.plant(does.name)
+  private execute(unresolved: Action): void {
+    const action = this.aliases.resolve(this.core, unresolved)
+    if (action === undefined) return
+    applyAction(this.core, action)
+    if (action.kind === 'bug') this.injectBug(action.name)
   }
 
-  /** Steps that looked for a leader or a follower when there was none. */
-  get notFound(): readonly NotFound[] {
-    return this.found.missed
+  /** The `select` actions that found no leader or follower. */
+  get unresolvedRoles(): readonly UnresolvedRole[] {
+    return this.aliases.unresolved
   }
 
   /**
-   * Does something from outside at a time, not before now. Steps of one time keep their order.
+   * Schedules an action for the current time or later. Actions with equal times run in scheduling
+   * order.
    *
-   * @returns Its place among all that was planned, for `isPlanned`.
-   * @throws {SimError} when it names what does not exist; nothing is planned then.
+   * @returns The step ID, for use with `isScheduled`.
+   * @throws {SimError} If the action is invalid. Nothing is scheduled.
    */
-  plan(at: SimTime, action: Action): number {
-    assert(at >= this.now, 'a step lies in the future')
-    checkAction(this.core, this.found.example(this.core, action))
-    if (action.kind === 'bug') bugNamed(action.name, this.parts.bugs)
-    const place = this.steps.add(at, action)
-    this.core.queue.push(at, rankOf(STEP, 0), place, null, 0)
-    return place
+  schedule(at: SimTime, action: Action): number {
+    assert(at >= this.now, 'a step must not be scheduled in the past')
+    validateAction(this.core, this.aliases.withPlaceholders(this.core, action))
+    if (action.kind === 'bug') getBug(action.name, this.extensions.bugs)
+    const stepId = this.steps.add(at, action)
+    this.core.queue.push(at, eventRank(STEP_EVENT, 0), stepId, null, 0)
+    return stepId
   }
 
-  /** Whether a step is still to come. */
-  isPlanned(place: number): boolean {
-    return this.steps.has(place)
+  /** Returns whether a scheduled step has yet to run. */
+  isScheduled(stepId: number): boolean {
+    return this.steps.has(stepId)
   }
 
-  /** Hands values out in place of draws of a stream, e.g. "retry-interval m1". */
+  /** Makes a PRNG stream, e.g. "retry-interval m1", return the given values for its next draws. */
   stubRandom(stream: string, values: readonly number[]): void {
-    this.core.chance.pin(stream, values)
+    this.core.prng.stub(stream, values)
   }
 
-  /** An independent copy that goes on exactly like this one, or by the chance of another seed. */
+  /**
+   * Returns an independent copy. It behaves exactly like this world unless it is given another
+   * seed.
+   */
   fork(sink: WorldSink, seed = this.worldConfig.seed): World {
     const { programs } = this.core
     const core = new Core({ ...this.worldConfig, seed }, sink, { programs, makeHost }, this.core)
-    return new World(core, this.parts, this)
+    return new World(core, this.extensions, this)
   }
 
-  /** How much is pending, open and waiting right now. */
+  /** Returns the current counts of queued events, timers, connections and processes. */
   load(): WorldLoad {
-    return loadOf(this.core)
+    return measureLoad(this.core)
   }
 
-  /** All machines of the blueprint, in its order. */
+  /** Returns the configured machines, in declaration order. */
   machines(): readonly MachineView[] {
-    return machinesOf(this.core)
+    return listMachines(this.core)
   }
 
   /**
-   * Every running member of a cluster (`Program.inspect`), by machine in the blueprint's order, oldest first.
+   * Returns all running cluster members (see `Program.inspect`), ordered by machine and then by
+   * age.
    */
   members(): readonly RunningMember[] {
-    return membersOf(this.core)
+    return listRunningMembers(this.core)
   }
 
   /**
-   * What a dial from a host would meet right now, seen from above: nothing is sent.
+   * Predicts the outcome of dialling `target` from a host, without sending anything.
    *
    * @throws {SimError} WORLD_UNKNOWN_HOST.
    */
-  reachability(from: string, target: Endpoint): DialOutlook {
-    const number = this.core.hostNumbers.get(from) ?? refuseHost(this.core, from, 'a dial')
-    return reachability(this.core.network, number, target, (host, port) => {
+  reachability(from: string, target: Endpoint): Reachability {
+    const number = this.core.hostNumbers.get(from) ?? throwUnknownHost(this.core, from, 'a dial')
+    return checkReachability(this.core.network, number, target, (host, port) => {
       const open = this.core.machine(host).listeners.filter((listener) => listener.port === port)
       return open.map(({ address }) => address)
     })
   }
 
-  /** What the discovery service stores; undefined while its storage does not run. */
+  /**
+   * Returns the view of the etcd that backs the discovery service, or undefined if it is not
+   * running.
+   */
   discoveryStorage(): MemberView | undefined {
     return membersOn(this.core, DISCOVERY)[0]
   }
 
-  private readonly doStep = (position: number): void => {
-    const action = this.steps.take(position)
-    // It was checked when it was planned.
-    if (action !== undefined) this.act(action)
+  private readonly doStep = (stepId: number): void => {
+    const action = this.steps.take(stepId)
+    // The action was validated when it was scheduled.
+    if (action !== undefined) this.execute(action)
   }
 
-  private plant(name: string): void {
+  private injectBug(name: string): void {
     this.bugs.add(name)
-    const switches = [...this.bugs].map((bug) => bugNamed(bug, this.parts.bugs))
-    this.core.replacePrograms(programTable(plantBugs(switches), this.parts.programs ?? []))
+    const enabledBugs = [...this.bugs].map((bug) => getBug(bug, this.extensions.bugs))
+    this.core.replacePrograms(
+      createProgramTable(injectBugs(enabledBugs), this.extensions.programs ?? []),
+    )
   }
 }
 
-/** Beyond, two links would have one number. */
-function checkSize({ machines }: WorldConfig): void {
-  const most = MAX_HOSTS - FIRST_MACHINE
-  if (machines.length <= most) return
+/** Link IDs are unique only up to `MAX_HOSTS` hosts. */
+function validateSize({ machines }: WorldConfig): void {
+  const max = MAX_HOSTS - FIRST_MACHINE
+  if (machines.length <= max) return
   throwIssue({
     code: 'WORLD_TOO_MANY_MACHINES',
-    message: `${machines.length} machines are more than one network has numbers for.`,
-    hint: `Declare at most ${most}.`,
+    message: `Too many machines: ${machines.length}.`,
+    hint: `Declare at most ${max}.`,
   })
 }

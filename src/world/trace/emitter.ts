@@ -1,72 +1,70 @@
 import { EventEmitter } from 'eventemitter3'
-import type { Repetition } from '../../sim/kernel/sink.ts'
-import type { StampedEvent, WorldSink } from '../runtime/trace-record.ts'
-import type { Recorded, TraceEvent } from './event.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { EventBatch } from '../../sim/kernel/sink.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../runtime/trace-record.ts'
 
-/** What can be listened to: one kind of event, or `*` for all. */
+/** An event kind to subscribe to, or `*` for all kinds. */
 export type EventKind = TraceEvent['kind'] | '*'
 
-/** A chronicled event of a kind; of any kind for `*`. */
-export type RecordedOf<K extends EventKind> = K extends '*'
-  ? Recorded
-  : StampedEvent<Extract<TraceEvent, { readonly kind: K }>>
+/** A trace record of the given kind, or of any kind for `*`. */
+export type TraceRecordOf<K extends EventKind> = K extends '*'
+  ? TraceRecord
+  : TraceRecord<Extract<TraceEvent, { readonly kind: K }>>
 
-/** Gets a chronicled event. What it returns changes nothing in the run. */
-export type RunListener<K extends EventKind = '*'> = (recorded: RecordedOf<K>) => void
+/** Receives a trace record. The return value is ignored. */
+export type RunListener<K extends EventKind = '*'> = (record: TraceRecordOf<K>) => void
 
-/** The emitter's event map: each kind has its own payload type. */
-type RunEventMap = { [K in EventKind]: [recorded: RecordedOf<K>] }
+type RunEventMap = { [K in EventKind]: [recorded: TraceRecordOf<K>] }
 
 interface Registration {
   readonly listener: unknown
-  readonly guarded: (recorded: Recorded) => void
+  readonly guarded: (record: TraceRecord) => void
 }
 
 /**
- * The subscription face of a run. It is fed only for kinds that somebody listens to.
+ * Dispatches trace records to subscribers.
  *
- * Listeners cannot steer: when one throws, the others still hear, and the event is handled in full.
- * Then `rethrow` hands on what was thrown.
+ * Listeners cannot affect the run. If one throws, the other listeners are still called and the
+ * event is handled completely. `rethrow` then reports the exception.
  */
 export class RunEvents implements WorldSink {
   private readonly emitter = new EventEmitter<RunEventMap>()
   private readonly registrations = new Map<EventKind, Registration[]>()
   private thrown: { readonly value: unknown } | undefined
 
-  /** Calls the listener for each event of the kind from now on, in order of registration. */
+  /** Subscribes to future events of a kind. Listeners are called in registration order. */
   on<K extends EventKind>(kind: K, listener: RunListener<K>): this {
     return this.add(kind, listener, listener)
   }
 
-  /** Like `on`, for the next event only. */
+  /** Subscribes to the next event of a kind only. */
   once<K extends EventKind>(kind: K, listener: RunListener<K>): this {
-    return this.add(kind, listener, (recorded: RecordedOf<K>) => {
+    return this.add(kind, listener, (record: TraceRecordOf<K>) => {
       this.off(kind, listener)
-      listener(recorded)
+      listener(record)
     })
   }
 
-  /** Ends the oldest registration of this listener for this kind; nothing happens without one. */
+  /** Removes the oldest registration of a listener for a kind, if there is one. */
   off<K extends EventKind>(kind: K, listener: RunListener<K>): this {
     const registrations = this.registrations.get(kind) ?? []
-    const position = registrations.findIndex((registration) => registration.listener === listener)
-    const [registration] = position < 0 ? [] : registrations.splice(position, 1)
+    const index = registrations.findIndex((registration) => registration.listener === listener)
+    const [registration] = index < 0 ? [] : registrations.splice(index, 1)
     if (registration !== undefined) this.emitter.off(kind, registration.guarded)
     return this
   }
 
-  /** Whether a listener would hear an event of this kind. */
-  wants(kind: string): boolean {
+  hasListener(kind: string): boolean {
     return this.emitter.listenerCount(kind as EventKind) > 0 || this.emitter.listenerCount('*') > 0
   }
 
-  /** True when there has ever been a listener. */
+  /** Whether a listener has ever been registered. */
   get isUsed(): boolean {
     return this.registrations.size > 0
   }
 
-  /** Tells those who listen for the kind, then those who listen for everything. */
-  emit(event: StampedEvent): void {
+  /** Calls the listeners for the event's kind, then the listeners for `*`. */
+  emit(event: TraceRecord<DomainEvent>): void {
     if (this.registrations.size === 0) return
     const args = [event] as RunEventMap[TraceEvent['kind']]
     const { kind } = args[0].event
@@ -74,24 +72,22 @@ export class RunEvents implements WorldSink {
     if (this.registrations.has('*')) this.emitter.emit('*', args[0])
   }
 
-  /** The same for repeated events. */
-  repeat(events: Repetition<StampedEvent>): void {
-    if (![...events.kinds].some((kind) => this.wants(kind))) return
-    for (let place = 0; place < events.length; place += 1) this.emit(events.at(place))
+  /** Emits the events of a fast-forwarded period, if any of their kinds has a listener. */
+  repeat(events: EventBatch<TraceRecord<DomainEvent>>): void {
+    if (![...events.kinds].some((kind) => this.hasListener(kind))) return
+    for (let index = 0; index < events.length; index += 1) this.emit(events.at(index))
   }
 
-  /** Drops the event: routine events are for checks only. */
-  routine(_event: StampedEvent): void {}
+  emitTransient(_event: TraceRecord<DomainEvent>): void {}
 
-  /** Drops the packet: packets have no listeners. */
   packet(): void {}
 
-  /** Whether a listener has thrown something that `rethrow` has not handed on yet. */
+  /** Whether a listener has thrown an exception that `rethrow` has not reported yet. */
   get hasThrown(): boolean {
     return this.thrown !== undefined
   }
 
-  /** Throws what the first listener threw since the last call; returns when none did. */
+  /** Throws the first exception that a listener threw since the last call, if any. */
   rethrow(): void {
     const { thrown } = this
     this.thrown = undefined
@@ -101,12 +97,12 @@ export class RunEvents implements WorldSink {
   private add<K extends EventKind>(
     kind: K,
     listener: RunListener<K>,
-    called: RunListener<K>,
+    callback: RunListener<K>,
   ): this {
-    const guarded = (recorded: Recorded): void => {
+    const guarded = (record: TraceRecord): void => {
       try {
-        // The emitter hands on events of this kind only.
-        called(recorded as RecordedOf<K>)
+        // The emitter passes only events of the registered kind.
+        callback(record as TraceRecordOf<K>)
       } catch (value) {
         this.thrown ??= { value }
       }

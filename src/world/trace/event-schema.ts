@@ -1,10 +1,11 @@
 import { throwIssue } from '../../base/errors.ts'
-import { nearestName } from '../../base/text/suggest.ts'
-import type { TraceEvent } from './event.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
+import type { TraceEvent } from '../runtime/trace-record.ts'
 
 /**
- * What a field of an event holds in a trace file. A `?` behind it allows null as well;
- * `record` has arbitrary keys, and `object` is a nested value with a `kind`. Neither is looked into.
+ * The type of an event field in a trace file. A trailing `?` also allows null. `record` has
+ * arbitrary keys and `object` is a nested value with a `kind`; the contents of these two are not
+ * validated.
  */
 export type FieldType =
   | 'text'
@@ -19,8 +20,8 @@ export type FieldType =
 
 type EventOf<K extends TraceEvent['kind']> = Extract<TraceEvent, { readonly kind: K }>
 
-/** The field types that fit a field's static type: the compiler keeps the table true. */
-type FittingType<V> = [V] extends [string]
+/** Maps a TypeScript type to its `FieldType`, so that the compiler checks the table below. */
+type FieldTypeOf<V> = [V] extends [string]
   ? 'text'
   : [V] extends [number]
     ? 'number'
@@ -40,11 +41,13 @@ type FittingType<V> = [V] extends [string]
 
 type FieldTable = {
   readonly [K in TraceEvent['kind']]: {
-    readonly [F in Exclude<keyof EventOf<K>, 'kind'>]: FittingType<EventOf<K>[F]>
+    readonly [F in Exclude<keyof EventOf<K>, 'kind'>]: FieldTypeOf<EventOf<K>[F]>
   }
 }
 
-/** Every kind of event with its fields, machines first: messages name the first ones. */
+/**
+ * The fields of every event kind. Machine events come first, because messages list the first kinds.
+ */
 const TABLE: FieldTable = {
   'machine.powered-on': { boot: 'number', machineId: 'text' },
   'machine.powered-off': {},
@@ -57,7 +60,7 @@ const TABLE: FieldTable = {
   'config.rejected': { line: 'number', message: 'text' },
   'config.warning': { code: 'text', line: 'number', data: 'record' },
   'datasource.awaited': { unit: 'text', sources: 'texts' },
-  'datasource.failed': { unit: 'text', why: 'text' },
+  'datasource.failed': { unit: 'text', reason: 'text' },
   'unit.started': { unit: 'text', process: 'number' },
   'unit.exited': { unit: 'text', code: 'number?', signal: 'text?', restartInUs: 'number?' },
   'process.started': { process: 'number', program: 'text' },
@@ -82,7 +85,7 @@ const TABLE: FieldTable = {
   'http.failed': { exchange: 'number', to: 'text', port: 'number', failure: 'text' },
   'link.dropping': { from: 'text', to: 'text', reason: 'text' },
   'link.delivering': { from: 'text', to: 'text', dropped: 'number' },
-  'dial.blocked': { to: 'text', address: 'text', why: 'text' },
+  'dial.blocked': { to: 'text', address: 'text', reason: 'text' },
   'discovery.registered': { token: 'text', name: 'text', url: 'text' },
   'discovery.state-created': { token: 'text' },
   'discovery.state-found': { token: 'text' },
@@ -92,8 +95,8 @@ const TABLE: FieldTable = {
   'etcd.configured': {
     name: 'text',
     dataDir: 'text',
-    onDisk: 'text',
-    begins: 'text',
+    storedMemberId: 'text',
+    bootstrapMode: 'text',
     peerUrls: 'texts',
     clientUrls: 'texts',
     peerListen: 'texts',
@@ -115,7 +118,7 @@ const TABLE: FieldTable = {
   },
   'membership.applied': { name: 'text', clusterId: 'text', index: 'number', members: 'number' },
   'cluster.join-accepted': { name: 'text', via: 'text', token: 'text?' },
-  'cluster.join-failed': { name: 'text', via: 'text', why: 'text' },
+  'cluster.join-failed': { name: 'text', via: 'text', reason: 'text' },
   'cluster.id-learned': { name: 'text', clusterId: 'text', token: 'text?' },
   'member.added': { name: 'text', member: 'text', peerUrl: 'text' },
   'member.updated': { name: 'text', member: 'text', peerUrl: 'text' },
@@ -158,39 +161,39 @@ const TABLE: FieldTable = {
   'etcdctl.started': { id: 'text', args: 'texts', input: 'text' },
   'etcdctl.output': { id: 'text', text: 'text' },
   'etcdctl.exited': { id: 'text', code: 'number', output: 'text' },
-  'action.applied': { does: 'object' },
-  'fault.healed': { does: 'object' },
-  'invariant.violated': { invariant: 'text', claim: 'text', causes: 'numbers' },
+  'action.applied': { action: 'object' },
+  'fault.healed': { action: 'object' },
+  'invariant.violated': { invariant: 'text', message: 'text', causes: 'numbers' },
 }
 
 const FIELDS: ReadonlyMap<string, ReadonlyMap<string, FieldType>> = new Map(
   Object.entries(TABLE).map(([kind, fields]) => [kind, new Map(Object.entries(fields))]),
 )
 
-/** Every kind of event that a story or an expectation can wait for. */
+/** All event kinds that narration and expectations can match. */
 export const EVENT_KINDS: readonly string[] = [...FIELDS.keys()]
 
-/** Fields of a kind of event with what they hold; undefined when there is no such kind. */
-export function fieldsOf(kind: string): ReadonlyMap<string, FieldType> | undefined {
+/** Returns the field types of an event kind, or undefined for an unknown kind. */
+export function eventFieldsOf(kind: string): ReadonlyMap<string, FieldType> | undefined {
   return FIELDS.get(kind)
 }
 
 /**
- * The kinds that a person means by a kind, or by a beginning such as `raft.*`.
+ * Expands an event kind, or a prefix pattern such as `raft.*`, to the matching kinds.
  *
  * @throws {SimError} EVENT_UNKNOWN_KIND.
  */
-export function eventKindsOf(word: string): readonly string[] {
-  const start = word.endsWith('*') ? word.slice(0, -1) : undefined
+export function expandEventKinds(pattern: string): readonly string[] {
+  const prefix = pattern.endsWith('*') ? pattern.slice(0, -1) : undefined
   const kinds = EVENT_KINDS.filter((kind) =>
-    start === undefined ? kind === word : kind.startsWith(start),
+    prefix === undefined ? kind === pattern : kind.startsWith(prefix),
   )
   if (kinds.length > 0) return kinds
-  const close = nearestName(word, EVENT_KINDS)
-  const guess = close === undefined ? '' : `Did you mean "${close}"? `
+  const close = findClosestName(pattern, EVENT_KINDS)
+  const suggestion = close === undefined ? '' : `Did you mean "${close}"? `
   return throwIssue({
     code: 'EVENT_UNKNOWN_KIND',
-    message: `No event is of the kind "${word}".`,
-    hint: `${guess}Write a kind such as discovery.registered, or a beginning such as 'raft.*'.`,
+    message: `Unknown event kind "${pattern}".`,
+    hint: `${suggestion}Use a kind such as discovery.registered, or a prefix such as 'raft.*'.`,
   })
 }

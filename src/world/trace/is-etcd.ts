@@ -1,3 +1,3 @@
-/** Whether a program is a server that clusters: `etcd`, `etcd2` or the like, and not its client. */
+/** Returns true for etcd server programs such as `etcd` and `etcd2`, and false for `etcdctl`. */
 export const isEtcd = (program: string): boolean =>
   program.startsWith('etcd') && program !== 'etcdctl'

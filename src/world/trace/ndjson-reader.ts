@@ -1,133 +1,131 @@
 import { type Issue, SimError } from '../../base/errors.ts'
-import { nearestName } from '../../base/text/suggest.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 import { NEVER } from '../../base/time.ts'
-import type { Recorded, TraceEvent } from './event.ts'
-import { EVENT_KINDS, type FieldType, fieldsOf } from './event-schema.ts'
+import type { TraceEvent, TraceRecord } from '../runtime/trace-record.ts'
+import { EVENT_KINDS, eventFieldsOf, type FieldType } from './event-schema.ts'
 import type { JsonValue, TraceFile, TraceFooter, TraceHeader } from './ndjson.ts'
 import { TRACE_SCHEMA } from './ndjson.ts'
 
-/** Mistakes reported at most; a file this damaged needs no longer list. */
+/** Reading stops after this many issues. */
 const MAX_ISSUES = 100
 
 type Fields = ReadonlyMap<string, unknown>
 
-/** A file being read: what was good so far, and what was not. */
-interface Reading {
+/** The events and issues collected so far. */
+interface ReaderState {
   readonly file: string
   readonly issues: Issue[]
-  readonly events: Recorded[]
+  readonly events: TraceRecord[]
   lastT: number
 }
 
 /**
- * Reads a trace file and rejects a damaged one with all its mistakes in the order of the lines.
+ * Parses and validates a trace file. Trailing empty lines and the order of JSON keys are ignored.
  *
- * Empty lines at the end do not matter; members may come in any order.
- *
- * @param text The whole file, lines ended by LF or CRLF.
- * @param file Its name for messages.
- * @throws {SimError} `TRACE_...`: the first hundred mistakes.
+ * @param text The file content, with LF or CRLF newlines.
+ * @param file The file name, for use in messages.
+ * @throws {SimError} `TRACE_*`, with the first 100 issues in line order.
  */
 export function readTrace(text: string, file: string): TraceFile {
   const rows = text.replace(/[\r\n]+$/, '').split(/\r?\n/)
-  const reading: Reading = { file, issues: [], events: [], lastT: 0 }
-  const first = parseRow(reading, rows[0] ?? '', 1)
-  const header = first === undefined ? undefined : readHeader(reading, first)
+  const state: ReaderState = { file, issues: [], events: [], lastT: 0 }
+  const first = parseRow(state, rows[0] ?? '', 1)
+  const header = first === undefined ? undefined : readHeader(state, first)
   let footer: TraceFooter | undefined
-  for (const [position, row] of rows.entries()) {
-    if (position === 0 || reading.issues.length >= MAX_ISSUES) continue
-    const fields = parseRow(reading, row, position + 1)
+  for (const [index, row] of rows.entries()) {
+    if (index === 0 || state.issues.length >= MAX_ISSUES) continue
+    const fields = parseRow(state, row, index + 1)
     if (fields === undefined) continue
-    if (fields.get('kind') === 'end' && position === rows.length - 1) {
-      footer = readFooter(reading, fields, position + 1)
-    } else readEvent(reading, fields, position + 1)
+    if (fields.get('kind') === 'end' && index === rows.length - 1) {
+      footer = readFooter(state, fields, index + 1)
+    } else readEvent(state, fields, index + 1)
   }
-  if (footer === undefined && reading.issues.length === 0) reportNoEnd(reading, rows.length)
-  if (header === undefined || footer === undefined || reading.issues.length > 0) {
-    throw new SimError(reading.issues)
+  if (footer === undefined && state.issues.length === 0) reportMissingFooter(state, rows.length)
+  if (header === undefined || footer === undefined || state.issues.length > 0) {
+    throw new SimError(state.issues)
   }
-  return { header, events: reading.events, footer }
+  return { header, events: state.events, footer }
 }
 
-function parseRow(reading: Reading, row: string, line: number): Fields | undefined {
+function parseRow(state: ReaderState, row: string, line: number): Fields | undefined {
   try {
     const value: unknown = JSON.parse(row)
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
       return new Map(Object.entries(value))
     }
   } catch {
-    // Reported below, together with values that are JSON but no object.
+    // Reported below, along with valid JSON that is not an object.
   }
-  report(reading, line, {
+  report(state, line, {
     code: 'TRACE_NOT_JSON',
     message: `This line is not a JSON object: ${quote(row)}.`,
-    hint: 'Give the file as "etcdsim trace FILE --format ndjson" wrote it, one object per line.',
+    hint: 'Use the unmodified output of "etcdsim trace FILE --format ndjson": one object per line.',
   })
   return undefined
 }
 
-function readHeader(reading: Reading, fields: Fields): TraceHeader | undefined {
+function readHeader(state: ReaderState, fields: Fields): TraceHeader | undefined {
   const { kind, schema, version, seed, scenario } = Object.fromEntries(fields)
   const isNamed = typeof version === 'string' && typeof seed === 'string' && isJson(scenario)
   if (kind !== 'etcdsim-trace' || typeof schema !== 'number' || !isNamed) {
-    report(reading, 1, {
+    report(state, 1, {
       code: 'TRACE_NO_HEADER',
-      message:
-        'The first line is not the header of a trace (kind, schema, version, seed, scenario).',
-      hint: 'Give a whole file: its first line begins with {"kind":"etcdsim-trace","schema":1.',
+      message: 'The first line is not a trace header (kind, schema, version, seed, scenario).',
+      hint: 'Use a complete trace file. Its first line starts with {"kind":"etcdsim-trace".',
     })
     return undefined
   }
   if (schema !== TRACE_SCHEMA) {
-    report(reading, 1, {
+    report(state, 1, {
       code: 'TRACE_OTHER_SCHEMA',
       message: `The file has schema version ${schema}; this etcdsim reads version ${TRACE_SCHEMA}.`,
-      hint: `Write the trace again with this etcdsim, or read it with etcdsim ${version}.`,
+      hint: `Regenerate the trace with this version of etcdsim, or read it with etcdsim ${version}.`,
     })
   }
   return { kind, schema, version, seed, scenario }
 }
 
-function readFooter(reading: Reading, fields: Fields, line: number): TraceFooter | undefined {
-  const { events, fingerprint, history, verdicts, end } = Object.fromEntries(fields)
+function readFooter(state: ReaderState, fields: Fields, line: number): TraceFooter | undefined {
+  const { events, fingerprint, eventsHash, verdicts, end } = Object.fromEntries(fields)
   if (typeof fingerprint !== 'string' || !isVerdicts(verdicts) || !isEnd(end)) {
-    report(reading, line, {
+    report(state, line, {
       code: 'TRACE_BAD_END',
-      message: 'The last line lacks fingerprint, verdicts or end, or they have another type.',
-      hint: 'Write the trace again: the last line must stand as etcdsim wrote it.',
+      message: 'The footer has a missing or invalid "fingerprint", "verdicts" or "end".',
+      hint: 'Regenerate the trace and do not edit its last line.',
     })
     return undefined
   }
-  if (events !== reading.events.length && reading.issues.length === 0) {
-    report(reading, line, {
+  if (events !== state.events.length && state.issues.length === 0) {
+    report(state, line, {
       code: 'TRACE_LOST_EVENTS',
-      message: `The last line counts ${quote(events)} events, the file has ${reading.events.length}.`,
-      hint: 'Write the trace again: lines are missing before the last one.',
+      message: `The footer counts ${quote(events)} events, but the file has ${state.events.length}.`,
+      hint: 'Lines are missing before the footer. Regenerate the trace.',
     })
   }
-  const told = typeof history === 'string' ? { history } : {}
-  return { kind: 'end', events: reading.events.length, fingerprint, ...told, verdicts, end }
+  const hash = typeof eventsHash === 'string' ? { eventsHash } : {}
+  return { kind: 'end', events: state.events.length, fingerprint, ...hash, verdicts, end }
 }
 
-function readEvent(reading: Reading, fields: Fields, line: number): void {
+function readEvent(state: ReaderState, fields: Fields, line: number): void {
   const { seq, t, machine, kind, cause, ...payload } = Object.fromEntries(fields)
-  const before = reading.issues.length
-  const types = typeof kind === 'string' ? fieldsOf(kind) : undefined
-  if (types === undefined) reportKind(reading, line, kind)
-  else checkPayload(reading, line, types, payload)
-  const place = readPlace(reading, line, { seq, t, machine, cause })
-  if (place === undefined || reading.issues.length > before) {
-    // Numbering goes on, so that one damaged line gives one mistake.
-    reading.events.push(PLACEHOLDER)
+  const before = state.issues.length
+  const types = typeof kind === 'string' ? eventFieldsOf(kind) : undefined
+  if (types === undefined) reportUnknownKind(state, line, kind)
+  else validatePayload(state, line, types, payload)
+  const envelope = readEnvelope(state, line, { seq, t, machine, cause })
+  if (envelope === undefined || state.issues.length > before) {
+    // Keep the numbering intact, so that one bad line causes only one issue.
+    state.events.push(PLACEHOLDER)
     return
   }
-  reading.lastT = place.t
-  // Kind and fields were just checked against the table that the compiler keeps equal to TraceEvent.
+  state.lastT = envelope.t
+  // The kind and fields were validated against the schema, which the compiler checks against
+  // TraceEvent.
   const event = { kind, ...restoreNever(payload) } as TraceEvent
-  reading.events.push({ ...place, event })
+  state.events.push({ ...envelope, event })
 }
 
-const PLACEHOLDER: Recorded = {
+const PLACEHOLDER: TraceRecord = {
   seq: 0,
   t: 0,
   machine: null,
@@ -135,54 +133,54 @@ const PLACEHOLDER: Recorded = {
   event: { kind: 'machine.paused' },
 }
 
-function readPlace(
-  reading: Reading,
+function readEnvelope(
+  state: ReaderState,
   line: number,
-  place: Readonly<Record<'seq' | 't' | 'machine' | 'cause', unknown>>,
-): Omit<Recorded, 'event'> | undefined {
-  const { seq, t, machine, cause } = place
-  const next = reading.events.length + 1
-  const isInOrder = isCount(t) && t >= reading.lastT
+  envelope: Readonly<Record<'seq' | 't' | 'machine' | 'cause', unknown>>,
+): Omit<TraceRecord, 'event'> | undefined {
+  const { seq, t, machine, cause } = envelope
+  const next = state.events.length + 1
+  const isInOrder = isCount(t) && t >= state.lastT
   const isNamed = machine === null || typeof machine === 'string'
   const isCaused = isCount(cause) && cause < next
   if (seq === next && isInOrder && isNamed && isCaused) return { seq: next, t, machine, cause }
-  const wrong: string[] = []
-  if (seq !== next) wrong.push(`"seq" is ${quote(seq)}, expected ${next}`)
+  const problems: string[] = []
+  if (seq !== next) problems.push(`"seq" is ${quote(seq)}, expected ${next}`)
   if (!isInOrder) {
-    wrong.push(`"t" is ${quote(t)}, expected whole microseconds from ${reading.lastT} on`)
+    problems.push(`"t" is ${quote(t)}, expected an integer of at least ${state.lastT}`)
   }
-  if (!isNamed) wrong.push(`"machine" is ${quote(machine)}, expected a name or null`)
-  if (!isCaused) wrong.push(`"cause" is ${quote(cause)}, expected a number below ${next}`)
-  report(reading, line, {
-    code: 'TRACE_BAD_PLACE',
-    message: `The event's place is wrong: ${wrong.join('; ')}.`,
-    hint: 'Write the trace again: no line may be missing, added or moved.',
+  if (!isNamed) problems.push(`"machine" is ${quote(machine)}, expected a name or null`)
+  if (!isCaused) problems.push(`"cause" is ${quote(cause)}, expected a number below ${next}`)
+  report(state, line, {
+    code: 'TRACE_BAD_RECORD',
+    message: `Invalid trace record: ${problems.join('; ')}.`,
+    hint: 'Regenerate the trace and do not remove, add or reorder lines.',
   })
   return undefined
 }
 
-function checkPayload(
-  reading: Reading,
+function validatePayload(
+  state: ReaderState,
   line: number,
   types: ReadonlyMap<string, FieldType>,
   payload: Readonly<Record<string, unknown>>,
 ): void {
-  const wrong: string[] = []
+  const problems: string[] = []
   for (const [field, type] of types) {
-    if (!fits(type, field, payload[field]))
-      wrong.push(`"${field}" is ${quote(payload[field])}, not ${type}`)
+    if (!hasType(type, field, payload[field]))
+      problems.push(`"${field}" is ${quote(payload[field])}, expected ${type}`)
   }
   for (const field of Object.keys(payload))
-    if (!types.has(field)) wrong.push(`"${field}" is unknown`)
-  if (wrong.length === 0) return
-  report(reading, line, {
+    if (!types.has(field)) problems.push(`"${field}" is unknown`)
+  if (problems.length === 0) return
+  report(state, line, {
     code: 'TRACE_BAD_FIELD',
-    message: `The event's fields are wrong: ${wrong.join('; ')}.`,
-    hint: 'Write the trace again with this version of etcdsim.',
+    message: `Invalid event fields: ${problems.join('; ')}.`,
+    hint: 'Regenerate the trace with this version of etcdsim.',
   })
 }
 
-function fits(type: FieldType, field: string, value: unknown): boolean {
+function hasType(type: FieldType, field: string, value: unknown): boolean {
   if (value === 'never' && field.endsWith('Us')) return type === 'number' || type === 'number?'
   switch (type) {
     case 'text':
@@ -212,12 +210,12 @@ function isHeader(value: unknown): boolean {
   )
 }
 
-/** Numbers that carry a span have names ending in `Us`; only there "never" means a number. */
+/** Converts "never" back to `NEVER` in duration fields, whose names end in `Us`. */
 function restoreNever(payload: Readonly<Record<string, unknown>>): object {
   return Object.fromEntries(
     Object.entries(payload).map(([name, value]) => {
       if (value === 'never' && name.endsWith('Us')) return [name, NEVER]
-      return [name, name === 'does' ? restoreInside(value) : value]
+      return [name, name === 'action' ? restoreInside(value) : value]
     }),
   )
 }
@@ -226,7 +224,7 @@ function restoreInside(value: unknown): unknown {
   return typeof value === 'object' && value !== null ? restoreNever({ ...value }) : value
 }
 
-/** What came out of `JSON.parse` is JSON, unless the member was missing. */
+/** Any value from `JSON.parse` is JSON, so only a missing key needs checking. */
 function isJson(value: unknown): value is JsonValue {
   return value !== undefined
 }
@@ -249,32 +247,32 @@ function isVerdict(value: unknown): boolean {
   return typeof value.name === 'string' && 'holds' in value && typeof value.holds === 'boolean'
 }
 
-function reportKind(reading: Reading, line: number, kind: unknown): void {
-  const near = typeof kind === 'string' ? nearestName(kind, EVENT_KINDS) : undefined
-  report(reading, line, {
+function reportUnknownKind(state: ReaderState, line: number, kind: unknown): void {
+  const near = typeof kind === 'string' ? findClosestName(kind, EVENT_KINDS) : undefined
+  report(state, line, {
     code: 'TRACE_UNKNOWN_KIND',
-    message: `No event has the kind ${quote(kind)}.`,
+    message: `Unknown event kind ${quote(kind)}.`,
     hint:
       near === undefined
-        ? 'Write the trace again with this version of etcdsim.'
-        : `Write the trace again with this version of etcdsim; the nearest kind is "${near}".`,
+        ? 'Regenerate the trace with this version of etcdsim.'
+        : `Regenerate the trace with this version of etcdsim. The closest known kind is "${near}".`,
   })
 }
 
-function reportNoEnd(reading: Reading, line: number): void {
-  report(reading, line, {
+function reportMissingFooter(state: ReaderState, line: number): void {
+  report(state, line, {
     code: 'TRACE_NO_END',
-    message: 'The file ends without its last line ({"kind":"end",...}): it was cut short.',
-    hint: 'Write the trace again and let the program finish.',
+    message: 'The file is truncated: it has no footer ({"kind":"end",...}).',
+    hint: 'Regenerate the trace and let etcdsim finish writing it.',
   })
 }
 
 function report(
-  reading: Reading,
+  state: ReaderState,
   line: number,
   issue: Omit<Issue, 'severity' | 'file' | 'line'>,
 ): void {
-  reading.issues.push({ severity: 'error', ...issue, file: reading.file, line })
+  state.issues.push({ severity: 'error', ...issue, file: state.file, line })
 }
 
 function quote(value: unknown): string {

@@ -1,10 +1,10 @@
-import type { Recorded } from './event.ts'
-import { History } from './trace-hash.ts'
+import type { TraceRecord } from '../runtime/trace-record.ts'
+import { TraceHash } from './trace-hash.ts'
 
-/** Version of the file format: raised when an old reader would misunderstand a new file. */
-export const TRACE_SCHEMA = 1
+/** Version of the trace file format. Increment it when an old reader would misread a new file. */
+export const TRACE_SCHEMA = 2
 
-/** What JSON can say. */
+/** Any JSON value. */
 export type JsonValue =
   | string
   | number
@@ -13,52 +13,52 @@ export type JsonValue =
   | readonly JsonValue[]
   | { readonly [name: string]: JsonValue }
 
-/** First line of a trace file. */
+/** The first line of a trace file. */
 export interface TraceHeader {
   readonly kind: 'etcdsim-trace'
   readonly schema: number
-  /** Version of the package that wrote it. */
+  /** The etcdsim version that wrote the file. */
   readonly version: string
   readonly seed: string
-  /** The scenario with its resolved blueprint and its story. */
+  /** The scenario, including its resolved world configuration and narration. */
   readonly scenario: JsonValue
 }
 
-/** Last line of a trace file. */
+/** The last line of a trace file. */
 export interface TraceFooter {
   readonly kind: 'end'
-  /** Events between header and footer. */
+  /** The number of events between header and footer. */
   readonly events: number
   readonly fingerprint: string
-  /** Hash over the lines of the events alone; absent in files of versions before 0.2. */
-  readonly history?: string
-  /** One per check and expectation, in their order. */
+  /** A hash of the event lines; see `TraceHash`. Optional when reading. */
+  readonly eventsHash?: string
+  /** One verdict per invariant and expectation, in order. */
   readonly verdicts: readonly { readonly name: string; readonly holds: boolean }[]
-  /** How the run ended and when, whole microseconds. */
+  /** Why the run stopped, and when (in microseconds). */
   readonly end: { readonly kind: string; readonly at: number }
 }
 
-/** A whole run as a file holds it. */
+/** A parsed trace file. */
 export interface TraceFile {
   readonly header: TraceHeader
-  readonly events: readonly Recorded[]
+  readonly events: readonly TraceRecord[]
   readonly footer: TraceFooter
 }
 
-/** Gives the lines of a trace file without line ends, one at a time; the member order is fixed. */
-export function* lines(
+/** Yields the lines of a trace file, without newlines. The order of JSON keys is fixed. */
+export function* serializeTraceLines(
   header: TraceHeader,
-  events: Iterable<Recorded>,
-  footer: Omit<TraceFooter, 'kind' | 'events' | 'history'>,
+  events: Iterable<TraceRecord>,
+  footer: Omit<TraceFooter, 'kind' | 'events' | 'eventsHash'>,
 ): Generator<string> {
   const { schema, version, seed, scenario } = header
   yield JSON.stringify({ kind: 'etcdsim-trace', schema, version, seed, scenario })
   let count = 0
-  const history = new History()
-  for (const recorded of events) {
+  const hash = new TraceHash()
+  for (const record of events) {
     count += 1
-    const line = formatEvent(recorded)
-    history.add(line)
+    const line = serializeRecord(record)
+    hash.add(line)
     yield line
   }
   const { fingerprint, verdicts, end } = footer
@@ -66,27 +66,27 @@ export function* lines(
     kind: 'end',
     events: count,
     fingerprint,
-    history: history.text,
+    eventsHash: hash.text,
     verdicts,
     end,
   })
 }
 
-/** The history of a run: the same number stands in the last line of its trace. */
-export function historyOf(events: Iterable<Recorded>): string {
-  const history = new History()
-  for (const recorded of events) history.add(formatEvent(recorded))
-  return history.text
+/** Returns the hash that the trace footer stores as `eventsHash`. */
+export function hashEvents(events: Iterable<TraceRecord>): string {
+  const hash = new TraceHash()
+  for (const record of events) hash.add(serializeRecord(record))
+  return hash.text
 }
 
-/** One event as a line: its place, then its payload. */
-export function formatEvent(recorded: Recorded): string {
-  const { seq, t, machine, cause, event } = recorded
+/** Serializes a record as one JSON line: the common fields, then the event's own. */
+export function serializeRecord(record: TraceRecord): string {
+  const { seq, t, machine, cause, event } = record
   const { kind, ...payload } = event
-  return JSON.stringify({ seq, t, machine, kind, cause, ...payload }, spellNever)
+  return JSON.stringify({ seq, t, machine, kind, cause, ...payload }, replaceInfinity)
 }
 
-/** JSON has no infinity: `NEVER` in a payload is written as the word. */
-function spellNever(_name: string, value: unknown): unknown {
+/** JSON cannot represent infinity, so `NEVER` is written as "never". */
+function replaceInfinity(_name: string, value: unknown): unknown {
   return value === Number.POSITIVE_INFINITY ? 'never' : value
 }

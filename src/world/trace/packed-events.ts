@@ -1,119 +1,121 @@
-import { assert, present } from '../../base/assert.ts'
+import { assert, assertDefined } from '../../base/assert.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Recorded } from './event.ts'
+import type { TraceRecord } from '../runtime/trace-record.ts'
 
 /**
- * Events that follow each other, in little memory: a tenth of what they take as objects, and nothing that
- * the garbage collector has to look into.
+ * A compact encoding of consecutive events. It takes a tenth of the memory of the objects, and its
+ * bytes need no scanning by the garbage collector.
  */
 export interface PackedEvents {
-  /** How many. */
   readonly count: number
   /**
-   * Numbers of seven bits a byte, the low ones first; the highest bit says that more follow. An event
-   * is its time after the one before, how many events back its cause is, its machine, and its fields.
+   * A sequence of LEB128 varints. Each event is encoded as its time delta, the distance back to its
+   * cause, its machine and its fields.
    */
   readonly bytes: Uint8Array
-  /** All texts one after the other, each once. */
+  /** The string table: all distinct strings, concatenated. */
   readonly text: string
-  /** Where each text ends. */
+  /** The end offset of each string in `text`. */
   readonly textEnds: Uint32Array
   readonly shapes: readonly Shape[]
 }
 
-/** The same with its texts apart. */
-type Readable = Pick<PackedEvents, 'count' | 'bytes' | 'shapes'> & {
+/** `PackedEvents` with the string table split into strings. */
+type DecoderSource = Pick<PackedEvents, 'count' | 'bytes' | 'shapes'> & {
   readonly texts: readonly string[]
 }
 
-/** Names of all fields of an object, in their order; objects of another `kind` have another shape. */
+/** An object's field names, in order. Objects with different `kind`s never share a shape. */
 type Shape = readonly string[]
 
 /**
- * What a value is, in the two lowest bits of its number: the place of a text, a whole number from 0
- * on, one below 0, or one of the rest.
+ * Value tags, stored in the two lowest bits of a varint: an index into the string table, a
+ * non-negative integer, a negative integer, or one of the special codes below.
  */
 const TEXT = 0
-const WHOLE = 1
+const NON_NEGATIVE = 1
 const NEGATIVE = 2
-const REST = 3
+const SPECIAL = 3
 
 /**
- * The rest: what the same slot held before, as it mostly does; values that need no more said; what is
- * followed by its content; and then all shapes.
+ * Special codes, in order: the slot's previous value (the common case), constants, doubles and
+ * lists (followed by their content), and one code per shape.
  */
 const SAME = 0
 const CONSTANTS: readonly unknown[] = [SAME, null, true, false, undefined]
 const DOUBLE = CONSTANTS.length
 const LIST = DOUBLE + 1
-/** The very list that ended last: a client tells the headers that the network has told right before. */
+/**
+ * Refers to the most recently encoded list. A client event usually has the same headers as the
+ * network event before it.
+ */
 const LAST_LIST = LIST + 1
 const FIRST_SHAPE = LAST_LIST + 1
 
-/** Two bits more, and a number still has at most 53. */
-const LARGEST_WHOLE = 2 ** 50
-/** Of a packed number. */
+/** Leaves room for the two tag bits within the 53 bits of a safe integer. */
+const MAX_INTEGER = 2 ** 50
+/** Maximum length of a varint. */
 const MAX_BYTES = 8
-/** Bytes: a thousand events take no more, as a rule. */
-const FIRST_ROOM = 2 ** 15
+/** Initial buffer size in bytes, usually enough for 1000 events. */
+const INITIAL_CAPACITY = 2 ** 15
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** A place that is filled again and again: a field of a shape, or an item of a list in such a place. */
+/**
+ * Holds the previous value of one field of a shape, or of one list position within such a field.
+ */
 class Slot {
-  /** The last text, number, constant or list. */
+  /** The last string, number, constant or list. */
   value: unknown
   private readonly items: Slot[] = []
 
-  item(place: number): Slot {
-    const known = this.items[place]
-    if (known !== undefined) return known
+  item(index: number): Slot {
+    const existing = this.items[index]
+    if (existing !== undefined) return existing
     const slot = new Slot()
-    this.items[place] = slot
+    this.items[index] = slot
     return slot
   }
 }
 
-/** A shape while events are packed. */
-interface LiveShape {
-  readonly place: number
+/** A shape with its index and slots, used while encoding. */
+interface ShapeEncoder {
+  readonly index: number
   readonly names: Shape
   readonly slot: Slot
 }
 
-/** Packs events that follow each other. What they hold must be plain data; -0 becomes 0. */
+/** Encodes consecutive events, which must contain only plain data. -0 is encoded as 0. */
 export class EventPacker {
-  /** Events so far. */
   count = 0
   private bytes = new Uint8Array(0)
   private readonly texts: string[] = []
   private readonly shapes: Shape[] = []
   private length = 0
-  private readonly places = new Map<string, number>()
-  /** By their kind. */
-  private readonly alike = new Map<unknown, LiveShape[]>()
+  private readonly stringIndexes = new Map<string, number>()
+  /** Shapes by `kind`. */
+  private readonly shapesByKind = new Map<unknown, ShapeEncoder[]>()
   private lastList: readonly unknown[] | undefined
   private lastAt: SimTime = 0
   private readonly machine = new Slot()
 
-  /** Adds the next event. */
-  add({ seq, t, machine, cause, event }: Recorded): void {
+  add({ seq, t, machine, cause, event }: TraceRecord): void {
     this.count += 1
-    this.addNumber(t - this.lastAt)
-    this.addNumber(seq - cause)
+    this.addVarint(t - this.lastAt)
+    this.addVarint(seq - cause)
     this.addValue(machine, this.machine)
     this.addFields(event as unknown as Fields)
     this.lastAt = t
   }
 
-  /** All events so far. */
+  /** Returns the encoding of all events added so far. */
   packed(): PackedEvents {
     const { count, texts, shapes } = this
     const textEnds = new Uint32Array(texts.length)
     let end = 0
-    for (const [place, text] of texts.entries()) {
+    for (const [index, text] of texts.entries()) {
       end += text.length
-      textEnds[place] = end
+      textEnds[index] = end
     }
     const bytes = this.bytes.slice(0, this.length)
     return { count, bytes, text: texts.join(''), textEnds, shapes }
@@ -121,7 +123,7 @@ export class EventPacker {
 
   private addValue(value: unknown, slot: Slot): void {
     if (value === slot.value) {
-      this.addNumber(SAME * 4 + REST)
+      this.addVarint(SAME * 4 + SPECIAL)
       return
     }
     if (typeof value === 'object' && value !== null) {
@@ -133,52 +135,52 @@ export class EventPacker {
       }
       return
     }
-    if (typeof value === 'string') this.addNumber(this.placeOf(value) * 4 + TEXT)
-    else if (typeof value === 'number') this.addFigure(value)
+    if (typeof value === 'string') this.addVarint(this.intern(value) * 4 + TEXT)
+    else if (typeof value === 'number') this.addNumericValue(value)
     else this.addConstant(value)
     slot.value = value
   }
 
-  private placeOf(text: string): number {
-    const known = this.places.get(text)
-    if (known !== undefined) return known
-    const place = this.texts.push(text) - 1
-    this.places.set(text, place)
-    return place
+  private intern(text: string): number {
+    const existing = this.stringIndexes.get(text)
+    if (existing !== undefined) return existing
+    const index = this.texts.push(text) - 1
+    this.stringIndexes.set(text, index)
+    return index
   }
 
-  private addFigure(value: number): void {
+  private addNumericValue(value: number): void {
     const size = Math.abs(value)
-    if (Number.isInteger(value) && size < LARGEST_WHOLE) {
-      this.addNumber(size * 4 + (value < 0 ? NEGATIVE : WHOLE))
+    if (Number.isInteger(value) && size < MAX_INTEGER) {
+      this.addVarint(size * 4 + (value < 0 ? NEGATIVE : NON_NEGATIVE))
       return
     }
-    this.addNumber(DOUBLE * 4 + REST)
-    for (const half of new Uint32Array(Float64Array.of(value).buffer)) this.addNumber(half)
+    this.addVarint(DOUBLE * 4 + SPECIAL)
+    for (const half of new Uint32Array(Float64Array.of(value).buffer)) this.addVarint(half)
   }
 
   private addConstant(value: unknown): void {
-    const place = CONSTANTS.indexOf(value)
-    assert(place > 0, 'events hold plain data')
-    this.addNumber(place * 4 + REST)
+    const index = CONSTANTS.indexOf(value)
+    assert(index > 0, 'events contain only plain data')
+    this.addVarint(index * 4 + SPECIAL)
   }
 
   private addList(list: readonly unknown[], slot: Slot): void {
     if (list === this.lastList) {
-      this.addNumber(LAST_LIST * 4 + REST)
+      this.addVarint(LAST_LIST * 4 + SPECIAL)
       return
     }
-    this.addNumber(LIST * 4 + REST)
-    this.addNumber(list.length)
-    for (let place = 0; place < list.length; place += 1) {
-      this.addValue(list[place], slot.item(place))
+    this.addVarint(LIST * 4 + SPECIAL)
+    this.addVarint(list.length)
+    for (let index = 0; index < list.length; index += 1) {
+      this.addValue(list[index], slot.item(index))
     }
     this.lastList = list
   }
 
   private addFields(fields: Fields): void {
-    const { place, slot } = this.shapeOf(fields)
-    this.addNumber((FIRST_SHAPE + place) * 4 + REST)
+    const { index, slot } = this.shapeOf(fields)
+    this.addVarint((FIRST_SHAPE + index) * 4 + SPECIAL)
     let field = 0
     for (const name in fields) {
       this.addValue(fields[name], slot.item(field))
@@ -186,22 +188,23 @@ export class EventPacker {
     }
   }
 
-  private shapeOf(fields: Fields): LiveShape {
-    const alike = this.alike.get(fields.kind)
-    if (alike !== undefined) for (const shape of alike) if (fits(shape, fields)) return shape
+  private shapeOf(fields: Fields): ShapeEncoder {
+    const candidates = this.shapesByKind.get(fields.kind)
+    if (candidates !== undefined)
+      for (const shape of candidates) if (hasShape(shape, fields)) return shape
     const names = Object.keys(fields)
-    const shape = { place: this.shapes.push(names) - 1, names, slot: new Slot() }
-    if (alike === undefined) this.alike.set(fields.kind, [shape])
-    else alike.push(shape)
+    const shape = { index: this.shapes.push(names) - 1, names, slot: new Slot() }
+    if (candidates === undefined) this.shapesByKind.set(fields.kind, [shape])
+    else candidates.push(shape)
     return shape
   }
 
-  private addNumber(number: number): void {
+  private addVarint(number: number): void {
     if (this.length + MAX_BYTES > this.bytes.length) this.grow()
     const { bytes } = this
     let at = this.length
     let rest = number
-    // Beyond 31 bits there are no shifts.
+    // JavaScript shifts work on 32 bits, so use division for larger values.
     for (; rest >= 0x80000000; rest = Math.floor(rest / 128), at += 1) bytes[at] = rest | 0x80
     for (; rest >= 0x80; rest >>>= 7, at += 1) bytes[at] = rest | 0x80
     bytes[at] = rest
@@ -209,13 +212,13 @@ export class EventPacker {
   }
 
   private grow(): void {
-    const larger = new Uint8Array(Math.max(FIRST_ROOM, this.bytes.length * 2))
+    const larger = new Uint8Array(Math.max(INITIAL_CAPACITY, this.bytes.length * 2))
     larger.set(this.bytes)
     this.bytes = larger
   }
 }
 
-function fits({ names }: LiveShape, fields: Fields): boolean {
+function hasShape({ names }: ShapeEncoder, fields: Fields): boolean {
   let field = 0
   for (const name in fields) {
     if (names[field] !== name) return false
@@ -224,41 +227,41 @@ function fits({ names }: LiveShape, fields: Fields): boolean {
   return field === names.length
 }
 
-/** Makes packed events anew. */
+/** Decodes packed events. */
 export class EventReader {
-  private readonly source: Readable
-  private readonly read: Recorded[] = []
+  private readonly source: DecoderSource
+  private readonly read: TraceRecord[] = []
   private readonly first: number
   private readonly machine = new Slot()
-  /** Slots of each shape's fields. */
+  /** The field slots of each shape. */
   private readonly shapes = new Slot()
   private position = 0
   private lastAt: SimTime = 0
   private lastList: readonly unknown[] = []
 
-  /** @param first Number of the first event. */
+  /** @param first The `seq` of the first event. */
   constructor(source: PackedEvents, first: number) {
     this.source = withTexts(source)
     this.first = first
   }
 
-  /** The event with this number, which must be among them. */
-  at(seq: number): Recorded {
+  /** Returns the event with this `seq`, which must be in range. */
+  at(seq: number): TraceRecord {
     const { read, first } = this
     while (read.length <= seq - first) read.push(this.next(first + read.length))
-    return present(read[seq - first], 'an event is read where it was packed')
+    return assertDefined(read[seq - first], 'the event is in this chunk')
   }
 
-  private next(seq: number): Recorded {
-    this.lastAt += this.number()
-    const cause = seq - this.number()
+  private next(seq: number): TraceRecord {
+    this.lastAt += this.readVarint()
+    const cause = seq - this.readVarint()
     const machine = this.value(this.machine)
     const event = this.value(this.shapes)
-    // It is what was packed, which the types do not follow.
-    return { seq, t: this.lastAt, machine, cause, event } as Recorded
+    // The decoded values are those of an encoded record, which the compiler cannot verify.
+    return { seq, t: this.lastAt, machine, cause, event } as TraceRecord
   }
 
-  private number(): number {
+  private readVarint(): number {
     const { bytes } = this.source
     let number = 0
     for (let unit = 1; ; unit *= 128) {
@@ -270,37 +273,37 @@ export class EventReader {
   }
 
   private value(slot: Slot): unknown {
-    const number = this.number()
-    const what = Math.floor(number / 4)
+    const number = this.readVarint()
+    const payload = Math.floor(number / 4)
     const kind = number % 4
-    if (kind === REST) {
-      if (what === SAME) return slot.value
-      if (what >= FIRST_SHAPE) return this.fields(what - FIRST_SHAPE)
-      if (what === LIST) slot.value = this.list(slot)
-      else if (what === LAST_LIST) slot.value = this.lastList
-      else slot.value = what === DOUBLE ? this.double() : CONSTANTS[what]
-    } else if (kind === TEXT) slot.value = this.source.texts[what]
-    else slot.value = kind === WHOLE ? what : -what
+    if (kind === SPECIAL) {
+      if (payload === SAME) return slot.value
+      if (payload >= FIRST_SHAPE) return this.fields(payload - FIRST_SHAPE)
+      if (payload === LIST) slot.value = this.list(slot)
+      else if (payload === LAST_LIST) slot.value = this.lastList
+      else slot.value = payload === DOUBLE ? this.double() : CONSTANTS[payload]
+    } else if (kind === TEXT) slot.value = this.source.texts[payload]
+    else slot.value = kind === NON_NEGATIVE ? payload : -payload
     return slot.value
   }
 
   private double(): number | undefined {
-    return new Float64Array(Uint32Array.of(this.number(), this.number()).buffer)[0]
+    return new Float64Array(Uint32Array.of(this.readVarint(), this.readVarint()).buffer)[0]
   }
 
   private list(slot: Slot): readonly unknown[] {
-    const length = this.number()
+    const length = this.readVarint()
     const list: unknown[] = []
-    for (let place = 0; place < length; place += 1) list.push(this.value(slot.item(place)))
+    for (let index = 0; index < length; index += 1) list.push(this.value(slot.item(index)))
     this.lastList = list
     return list
   }
 
-  private fields(place: number): Fields {
-    const slots = this.shapes.item(place)
+  private fields(index: number): Fields {
+    const slots = this.shapes.item(index)
     const fields: Record<string, unknown> = {}
     let field = 0
-    for (const name of this.source.shapes[place] ?? []) {
+    for (const name of this.source.shapes[index] ?? []) {
       fields[name] = this.value(slots.item(field))
       field += 1
     }
@@ -308,7 +311,7 @@ export class EventReader {
   }
 }
 
-function withTexts({ text, textEnds, ...packed }: PackedEvents): Readable {
+function withTexts({ text, textEnds, ...packed }: PackedEvents): DecoderSource {
   const texts: string[] = []
   let from = 0
   for (const end of textEnds) {

@@ -1,35 +1,36 @@
 import type { SimTime } from '../../base/time.ts'
-import type { StampedEvent, WorldSink } from '../runtime/trace-record.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { TraceRecord, WorldSink } from '../runtime/trace-record.ts'
 
-/** Packets per column block; blocks are sealed when full and shared by forks. */
-const BLOCK = 4096
-/** Sealed blocks kept besides the one being filled: the last 2^20 packets at least. */
+/** Packets per block. A full block is sealed and can be shared by forks. */
+const BLOCK_SIZE = 4096
+/** Maximum number of sealed blocks, which retains at least the last 2^20 packets. */
 const MAX_SEALED = 256
 
-/** One packet, read back from its columns. Codes are those of `kindCode` and `fateCode`. */
+/** A logged packet. The codes are those of `packetKindCode` and `packetFateCode`. */
 export interface Packet {
   readonly at: SimTime
   /** Host number of the sender, 0..65535. */
   readonly from: number
   /** Host number of the receiver, 0..65535. */
   readonly to: number
-  /** Code of what it carries, 0..255. */
+  /** Code of the packet kind, 0..255. */
   readonly kind: number
-  /** Exchange it belongs to; 0 for none. */
+  /** Exchange ID, or 0 for none. */
   readonly exchange: number
-  /** Bytes of its body; 0 without one and for a call between Raft peers. */
+  /** Body length in bytes. Always 0 for messages between Raft peers. */
   readonly size: number
-  /** 0 when it arrived, else the code of the reason for dropping it, up to 255. */
+  /** 0 if the packet was delivered, otherwise the code of the drop reason (up to 255). */
   readonly outcome: number
 }
 
-/** A time of which no packets are kept: it was leapt over, since they came and went as before it. */
-export interface QuietTime {
+/** A fast-forwarded period. Its packets repeat those before it and are not logged. */
+export interface IdlePeriod {
   readonly from: SimTime
   readonly to: SimTime
 }
 
-/** One block of columns: 22 bytes per packet. */
+/** Columnar storage for `BLOCK_SIZE` packets, at 22 bytes each. */
 interface Block {
   readonly at: Float64Array
   readonly link: Uint32Array
@@ -38,53 +39,52 @@ interface Block {
   readonly code: Uint16Array
 }
 
-/** Which packets are kept: the last 2^20 of them at least, or every one, 22 bytes each. */
+/** Packet retention: at least the last 2^20 packets, or all of them (22 bytes each). */
 export type PacketLevel = 'last' | 'all'
 
 /**
- * The packets of a run in fixed-width columns: the last ones, or, for a run that is repeated to look
- * into it, all.
+ * A log of the packets of a run, stored in fixed-width columns.
  *
- * `record` allocates nothing but a block of columns every 4096 packets, and nothing at all once the
- * oldest block can be used again (it cannot while a fork shares it).
+ * `record` allocates only one block per 4096 packets. Once the retention limit is reached it reuses
+ * the oldest block, unless a fork shares it.
  */
-export class Packets implements WorldSink {
+export class PacketLog implements WorldSink {
   private sealed: Block[] = []
-  /** How many of `sealed`, counted from the oldest, may also belong to a fork. */
+  /** The number of sealed blocks, from the oldest, that may be shared with a fork. */
   private shared = 0
   private active: Block | undefined
   private filled = 0
   private evicted = 0
-  private leaps: readonly QuietTime[] = []
+  private skipped: readonly IdlePeriod[] = []
   private readonly level: PacketLevel
 
   constructor(level: PacketLevel = 'last') {
     this.level = level
   }
 
-  /** Packets recorded since the start of the run. */
+  /** The number of packets recorded since the start of the run, including evicted ones. */
   get total(): number {
     return this.evicted + this.length
   }
 
-  /** Packets that can still be read. */
+  /** The number of retained packets. */
   get length(): number {
-    return this.sealed.length * BLOCK + this.filled
+    return this.sealed.length * BLOCK_SIZE + this.filled
   }
 
-  /** Quiet times that were leapt over since the first kept packet, in their order. A run with all packets has none. */
-  get quiet(): readonly QuietTime[] {
+  /**
+   * The fast-forwarded periods since the oldest retained packet, in order. Empty if the run logs
+   * all packets.
+   */
+  get idlePeriods(): readonly IdlePeriod[] {
     const first = this.at(0)?.at ?? 0
-    return this.leaps.filter(({ to }) => to > first)
+    return this.skipped.filter(({ to }) => to > first)
   }
 
-  /** Drops the event: the chronicle keeps those. */
-  emit(_event: StampedEvent): void {}
+  emit(_event: TraceRecord<DomainEvent>): void {}
 
-  /** Drops the event: routine events are for checks only. */
-  routine(_event: StampedEvent): void {}
+  emitTransient(_event: TraceRecord<DomainEvent>): void {}
 
-  /** What a world calls. */
   packet(
     at: SimTime,
     from: number,
@@ -97,15 +97,18 @@ export class Packets implements WorldSink {
     this.record(at, from, to, kind, exchange, fate, size)
   }
 
-  /** What a world calls when it leaps. */
+  /** Records a fast-forwarded period, merging it with an adjacent previous one. */
   skip(from: SimTime, to: SimTime): void {
-    const last = this.leaps.at(-1)
-    const isLonger = last?.to === from
-    const before = isLonger ? this.leaps.slice(0, -1) : this.quiet
-    this.leaps = [...before, { from: isLonger ? last.from : from, to }]
+    const last = this.skipped.at(-1)
+    const isAdjacent = last?.to === from
+    const before = isAdjacent ? this.skipped.slice(0, -1) : this.idlePeriods
+    this.skipped = [...before, { from: isAdjacent ? last.from : from, to }]
   }
 
-  /** Adds one packet; numbers above the ranges of `Packet` are cut to their low bits. */
+  /**
+   * Appends a packet. Values outside the ranges documented on `Packet` are truncated to their low
+   * bits.
+   */
   record(
     at: SimTime,
     from: number,
@@ -116,40 +119,40 @@ export class Packets implements WorldSink {
     size = 0,
   ): void {
     const block = this.active ?? this.open()
-    const position = this.filled
-    block.at[position] = at
-    block.link[position] = ((from & 0xffff) << 16) | (to & 0xffff)
-    block.exchange[position] = exchange
-    block.size[position] = size
-    block.code[position] = ((kind & 0xff) << 8) | (outcome & 0xff)
-    this.filled = position + 1
-    if (this.filled === BLOCK) this.seal(block)
+    const index = this.filled
+    block.at[index] = at
+    block.link[index] = ((from & 0xffff) << 16) | (to & 0xffff)
+    block.exchange[index] = exchange
+    block.size[index] = size
+    block.code[index] = ((kind & 0xff) << 8) | (outcome & 0xff)
+    this.filled = index + 1
+    if (this.filled === BLOCK_SIZE) this.seal(block)
   }
 
-  /** The packet at a place counted from 0, the oldest kept one; undefined outside. */
-  at(position: number): Packet | undefined {
-    const number = Math.floor(position / BLOCK)
+  /** Returns the packet at an index (0 is the oldest retained), or undefined if out of range. */
+  at(index: number): Packet | undefined {
+    const number = Math.floor(index / BLOCK_SIZE)
     const block = number < this.sealed.length ? this.sealed[number] : this.active
-    if (block === undefined || position < 0 || position >= this.length) return undefined
-    return readPacket(block, position % BLOCK)
+    if (block === undefined || index < 0 || index >= this.length) return undefined
+    return readPacket(block, index % BLOCK_SIZE)
   }
 
-  /** All kept packets, oldest first. */
+  /** Iterates over the retained packets, oldest first. */
   *[Symbol.iterator](): Generator<Packet> {
-    for (let position = 0; position < this.length; position += 1) {
-      const packet = this.at(position)
+    for (let index = 0; index < this.length; index += 1) {
+      const packet = this.at(index)
       if (packet !== undefined) yield packet
     }
   }
 
-  /** A copy that goes on by itself; full blocks are shared, at most one block is copied. */
-  fork(): Packets {
-    const copy = new Packets(this.level)
+  /** Returns an independent copy. Sealed blocks are shared, so at most one block is copied. */
+  fork(): PacketLog {
+    const copy = new PacketLog(this.level)
     copy.sealed = [...this.sealed]
     copy.active = this.active === undefined ? undefined : copyBlock(this.active)
     copy.filled = this.filled
     copy.evicted = this.evicted
-    copy.leaps = this.leaps
+    copy.skipped = this.skipped
     this.shared = this.sealed.length
     copy.shared = this.sealed.length
     return copy
@@ -167,10 +170,10 @@ export class Packets implements WorldSink {
     this.active = isFull ? this.evict() : undefined
   }
 
-  /** Drops the oldest block; gives it back for use when no fork can see it. */
+  /** Drops the oldest block, and returns it for reuse unless a fork shares it. */
   private evict(): Block | undefined {
     const oldest = this.sealed.shift()
-    this.evicted += BLOCK
+    this.evicted += BLOCK_SIZE
     if (this.shared === 0) return oldest
     this.shared -= 1
     return undefined
@@ -179,11 +182,11 @@ export class Packets implements WorldSink {
 
 function createBlock(): Block {
   return {
-    at: new Float64Array(BLOCK),
-    link: new Uint32Array(BLOCK),
-    exchange: new Uint32Array(BLOCK),
-    size: new Uint32Array(BLOCK),
-    code: new Uint16Array(BLOCK),
+    at: new Float64Array(BLOCK_SIZE),
+    link: new Uint32Array(BLOCK_SIZE),
+    exchange: new Uint32Array(BLOCK_SIZE),
+    size: new Uint32Array(BLOCK_SIZE),
+    code: new Uint16Array(BLOCK_SIZE),
   }
 }
 
@@ -197,16 +200,16 @@ function copyBlock(block: Block): Block {
   }
 }
 
-function readPacket(block: Block, position: number): Packet {
-  const link = block.link[position] ?? 0
-  const code = block.code[position] ?? 0
+function readPacket(block: Block, index: number): Packet {
+  const link = block.link[index] ?? 0
+  const code = block.code[index] ?? 0
   return {
-    at: block.at[position] ?? 0,
+    at: block.at[index] ?? 0,
     from: link >>> 16,
     to: link & 0xffff,
     kind: code >>> 8,
-    exchange: block.exchange[position] ?? 0,
-    size: block.size[position] ?? 0,
+    exchange: block.exchange[index] ?? 0,
+    size: block.size[index] ?? 0,
     outcome: code & 0xff,
   }
 }

@@ -1,52 +1,54 @@
-import type { Recorded } from './event.ts'
+import type { TraceRecord } from '../runtime/trace-record.ts'
 
-/** A wanted value: equal, part of, or matching a regular expression. */
+/** The expected value of an event field: an exact value, or a `contains` or `matches` condition. */
 export type PatternValue =
   | string
   | number
   | boolean
   | null
-  /** Lists compare element by element. */
+  /** An array, compared element by element. */
   | readonly (string | number)[]
-  /** A text with this part, or a list with this element. */
+  /** Matches a string that contains this substring, or an array that contains this element. */
   | { readonly contains: string | number }
   /**
-   * A text, or a number in decimal digits, in which this regular expression (source, no flags) is
-   * found.
+   * Matches a string, or a number in decimal form, against this regular expression (unanchored,
+   * without flags).
    */
   | { readonly matches: string }
 
 /**
- * What an event must look like. All given fields must agree; fields that are not given may be
- * anything. A dotted name reaches inside: `'does.kind': 'boot'`. `machine` is where it happened.
+ * A pattern that matches events. Every listed field must match, and other fields are ignored. A
+ * dotted name selects a nested field: `'action.kind': 'boot'`. `machine` is the machine on which
+ * the event occurred.
  */
 export interface EventPattern {
   readonly kind: string
   readonly [field: string]: PatternValue
 }
 
-/** True when the event has everything the pattern asks for. `machine` is that of the event's place. */
-export function matches(pattern: EventPattern, recorded: Recorded): boolean {
-  if (recorded.event.kind !== pattern.kind) return false
+export function matchesPattern(pattern: EventPattern, record: TraceRecord): boolean {
+  if (record.event.kind !== pattern.kind) return false
   for (const field of Object.keys(pattern)) {
-    const wanted = pattern[field]
-    if (field === 'kind' || wanted === undefined) continue
-    if (!agrees(wanted, fieldOf(recorded, field))) return false
+    const expected = pattern[field]
+    if (field === 'kind' || expected === undefined) continue
+    if (!matchesValue(expected, fieldOf(record, field))) return false
   }
   return true
 }
 
-/** Says a pattern in words, for messages: `discovery.registered on m1 with url "http://..."`. */
-export function sayPattern(pattern: EventPattern): string {
+/** Formats a pattern for messages: `discovery.registered on m1 with url "http://..."`. */
+export function formatPattern(pattern: EventPattern): string {
   const { kind, machine, ...others } = pattern
-  const place = machine === undefined ? '' : ` on ${sayValue(machine)}`
-  const rest = Object.entries(others).map(([field, wanted]) => `${field} ${sayValue(wanted)}`)
-  return `${kind}${place}${rest.length === 0 ? '' : ` with ${rest.join(', ')}`}`
+  const location = machine === undefined ? '' : ` on ${formatValue(machine)}`
+  const rest = Object.entries(others).map(
+    ([field, expected]) => `${field} ${formatValue(expected)}`,
+  )
+  return `${kind}${location}${rest.length === 0 ? '' : ` with ${rest.join(', ')}`}`
 }
 
-function fieldOf(recorded: Recorded, field: string): unknown {
-  if (field === 'machine') return recorded.machine
-  let value: unknown = recorded.event
+function fieldOf(record: TraceRecord, field: string): unknown {
+  if (field === 'machine') return record.machine
+  let value: unknown = record.event
   for (const part of field.split('.')) {
     if (typeof value !== 'object' || value === null || !Object.hasOwn(value, part)) return undefined
     value = Reflect.get(value, part)
@@ -54,27 +56,27 @@ function fieldOf(recorded: Recorded, field: string): unknown {
   return value
 }
 
-function agrees(wanted: PatternValue, value: unknown): boolean {
-  if (typeof wanted !== 'object' || wanted === null) return wanted === value
-  if ('contains' in wanted) return holds(value, wanted.contains)
-  if ('matches' in wanted) {
+function matchesValue(expected: PatternValue, value: unknown): boolean {
+  if (typeof expected !== 'object' || expected === null) return expected === value
+  if ('contains' in expected) return contains(value, expected.contains)
+  if ('matches' in expected) {
     const isText = typeof value === 'string' || typeof value === 'number'
-    return isText && compile(wanted.matches)?.test(String(value)) === true
+    return isText && compile(expected.matches)?.test(String(value)) === true
   }
-  return isSameList(wanted, value)
+  return isSameList(expected, value)
 }
 
-function holds(value: unknown, part: string | number): boolean {
+function contains(value: unknown, part: string | number): boolean {
   if (typeof value === 'string') return value.includes(String(part))
   return Array.isArray(value) && value.includes(part)
 }
 
-function isSameList(wanted: readonly (string | number)[], value: unknown): boolean {
-  if (!Array.isArray(value) || value.length !== wanted.length) return false
-  return wanted.every((element, position) => element === value[position])
+function isSameList(expected: readonly (string | number)[], value: unknown): boolean {
+  if (!Array.isArray(value) || value.length !== expected.length) return false
+  return expected.every((element, index) => element === value[index])
 }
 
-/** Undefined when the source is no regular expression. */
+/** Returns undefined if the regular expression is invalid. */
 function compile(source: string): RegExp | undefined {
   try {
     return new RegExp(source)
@@ -83,9 +85,9 @@ function compile(source: string): RegExp | undefined {
   }
 }
 
-function sayValue(wanted: PatternValue): string {
-  if (typeof wanted !== 'object' || wanted === null) return JSON.stringify(wanted)
-  if ('contains' in wanted) return `containing ${JSON.stringify(wanted.contains)}`
-  if ('matches' in wanted) return `matching /${wanted.matches}/`
-  return JSON.stringify(wanted)
+function formatValue(expected: PatternValue): string {
+  if (typeof expected !== 'object' || expected === null) return JSON.stringify(expected)
+  if ('contains' in expected) return `containing ${JSON.stringify(expected.contains)}`
+  if ('matches' in expected) return `matching /${expected.matches}/`
+  return JSON.stringify(expected)
 }

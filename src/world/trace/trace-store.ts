@@ -1,99 +1,108 @@
+// The trace is the ordered list of events that a run records. The classes in this folder are
+// `WorldSink`s that consume a world's output, combined by fan-out.ts:
+//
+// - `TraceStore` retains events in a compact encoding (packed-events.ts); `Trace` is its read API.
+// - `PacketLog` (packets.ts) retains packets, which are too frequent to be events.
+// - `RunEvents` (emitter.ts) calls subscribers.
+//
+// ndjson.ts and ndjson-reader.ts write and read trace files, event-schema.ts lists the fields of
+// each event kind, and pattern.ts matches events against patterns.
+
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
-import { emitAll, type Repetition } from '../../sim/kernel/sink.ts'
-import type { StampedEvent, WorldSink } from '../runtime/trace-record.ts'
-import type { Recorded, TraceEvent } from './event.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import { type EventBatch, emitAll } from '../../sim/kernel/sink.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../runtime/trace-record.ts'
 import { EventPacker, EventReader, type PackedEvents } from './packed-events.ts'
 
 /**
- * Events that are packed together. With fewer, texts that come again and again are kept more often. With
- * more, their objects have grown old when they are packed: with four times as many, a write takes a quarter
- * more time.
+ * Events per packed chunk. Smaller chunks store common strings more often. With larger ones, event
+ * objects reach the old GC generation before they are released: at four times this size, a write
+ * takes 25% longer.
  */
-const CHUNK = 1024
-/** So many events are packed in a row, soon after they were told: the processor still has them at hand. */
-const AT_ONCE = 128
-/** Fewer repeated events than these are kept like any others. */
-const WORTH_A_PART = CHUNK
-/** How many parts stay unpacked that were read last: causes lie in other parts than their effects. */
-const OPEN_PARTS = 8
+const CHUNK_SIZE = 1024
+/** Events are encoded in batches of this size, while they are still in the CPU cache. */
+const BATCH_SIZE = 128
+/** Shorter repetitions are stored as ordinary events. */
+const MIN_REPETITION_LENGTH = CHUNK_SIZE
+/** The number of decoded parts to cache. An event's cause is often in a different part. */
+const READER_CACHE_SIZE = 8
 
 /**
- * Characters of texts that a chronicle of bounded length keeps: some events hold whole requests. A sixteenth of
- * them makes a part of its own.
+ * Maximum number of string characters in a bounded trace, since some events contain whole requests.
+ * A part is sealed early when it reaches a sixteenth of this.
  */
 const MAX_TEXT = 2 ** 26
-const TEXT_OF_PART = MAX_TEXT / 16
+const MAX_PART_TEXT = MAX_TEXT / 16
 
-/** Events that follow each other and never change, packed or as the rule by which they repeat themselves. */
+/** An immutable run of consecutive events, stored packed or as a repetition. */
 interface Part {
-  /** Number of the first. */
+  /** The `seq` of the first event. */
   readonly first: number
   readonly length: number
-  readonly events: PackedEvents | Repetition<StampedEvent>
+  readonly events: PackedEvents | EventBatch<TraceRecord<DomainEvent>>
 }
 
 /**
- * A chronicle for reading: events by their number, in order. An event is made anew when it is read:
- * compare them by value. Whoever begins before `first` is refused with TRACE_NOT_RETAINED.
+ * Read access to the recorded events of a run, ordered by `seq`. Events may be decoded on each
+ * read, so compare them by value. Reading before `first` throws TRACE_NOT_RETAINED.
  */
-export interface Trace extends Iterable<Recorded> {
-  /** Number of the last event; 0 before the first. */
+export interface Trace extends Iterable<TraceRecord> {
+  /** The `seq` of the last event, or 0 if there is none. */
   readonly length: number
-  /** Number of the oldest event that is kept; 1 when all are. */
+  /** The `seq` of the oldest retained event. 1 if no events have been discarded. */
   readonly first: number
   /**
-   * The event with this number; undefined when there is none yet.
+   * Returns the event with this `seq`, or undefined if it has not occurred yet.
    *
-   * @throws {SimError} TRACE_NOT_RETAINED when there is none any more.
+   * @throws {SimError} TRACE_NOT_RETAINED if the event has been discarded.
    */
-  at(seq: number): Recorded | undefined
+  at(seq: number): TraceRecord | undefined
   /**
-   * Events with this number and higher, in order; those that come while reading are included.
+   * Iterates over the events from `seq` on, including those recorded during the iteration.
    *
-   * @throws {SimError} TRACE_NOT_RETAINED when the first of them is not kept any more.
+   * @throws {SimError} TRACE_NOT_RETAINED if the event at `seq` has been discarded.
    */
-  from(seq: number): Iterable<Recorded>
+  from(seq: number): Iterable<TraceRecord>
   /**
-   * Events of these kinds, in order.
+   * Iterates over the events of the given kinds, in order.
    *
-   * @throws {SimError} TRACE_NOT_RETAINED unless all events are kept.
+   * @throws {SimError} TRACE_NOT_RETAINED if any events have been discarded.
    */
-  of(kinds: ReadonlySet<string>): Iterable<Recorded>
+  of(kinds: ReadonlySet<string>): Iterable<TraceRecord>
   /**
-   * All events but those that only repeated what was told right before, while a quiet time was leapt over.
+   * Iterates over all events except the repetitions generated by fast-forwarding.
    *
-   * @throws {SimError} TRACE_NOT_RETAINED unless all events are kept.
+   * @throws {SimError} TRACE_NOT_RETAINED if any events have been discarded.
    */
-  unrepeated(): Iterable<Recorded>
+  unrepeated(): Iterable<TraceRecord>
 }
 
 /**
- * All domain events of a run, or its last ones, in order of `seq` (dense, from 1).
+ * Stores the recorded events of a run, or only the most recent ones. Transient events are ignored.
  *
- * It keeps the event objects it is handed, and packs them when there are enough: they must not be changed
- * afterwards. Routine events are not kept.
+ * Event objects are held by reference until they are packed, so they must not be modified.
  */
 export class TraceStore implements WorldSink, Trace {
-  /** In order, without gaps. */
+  /** Ordered and contiguous. */
   private parts: Part[] = []
-  /** The events after all parts. */
-  private recent: Recorded[] = []
-  /** Number of the first of them. */
+  /** Events that are not in a part yet. */
+  private recent: TraceRecord[] = []
+  /** The `seq` of the first event in `recent`. */
   private recentFrom = 1
-  /** It has taken in the first of them, but for the last few. */
+  /** Contains the events of `recent`, except for the last incomplete batch. */
   private packer = new EventPacker()
-  /** Parts that were read last, each at a place of its own. */
-  private readonly opened: { readonly part: Part; readonly reader: EventReader }[] = []
+  /** A direct-mapped cache of readers for recently accessed parts. */
+  private readonly readers: { readonly part: Part; readonly reader: EventReader }[] = []
   private readonly atLeast: number
-  /** Characters of the texts of all parts. */
+  /** Total length of the string tables of all parts. */
   private textLength = 0
-  /** Characters of the bodies in the events after all parts. */
+  /** Total length of the bodies in `recent`. */
   private recentText = 0
 
   /**
-   * @param atLeast How many events are kept, the last ones; all when left out. There are fewer when their texts
-   * are longer than 64 million characters.
+   * @param atLeast The number of most recent events to retain. Fewer are retained if their strings
+   *   exceed 64 million characters. Default: all.
    */
   constructor(atLeast = Number.POSITIVE_INFINITY) {
     this.atLeast = atLeast
@@ -107,20 +116,20 @@ export class TraceStore implements WorldSink, Trace {
     return this.parts[0]?.first ?? this.recentFrom
   }
 
-  /** Keeps an event. Its `seq` must be the next one. */
-  emit(event: StampedEvent): void {
-    assert(event.seq === this.length + 1, 'chronicled events are numbered densely from 1')
-    // The world's sink is typed by the events' common shape; what a world emits is a TraceEvent.
-    const recorded = event as Recorded
-    this.recent.push(recorded)
-    this.recentText += Number.isFinite(this.atLeast) ? textIn(recorded.event) : 0
-    if (this.recent.length === CHUNK || this.recentText > TEXT_OF_PART) this.seal()
-    else if (this.recent.length % AT_ONCE === 0) this.pack()
+  /** Appends an event, whose `seq` must be the next in sequence. */
+  emit(event: TraceRecord<DomainEvent>): void {
+    assert(event.seq === this.length + 1, 'recorded events are numbered consecutively from 1')
+    // `WorldSink` accepts any `DomainEvent`, but a world records only `TraceEvent`s.
+    const record = event as TraceRecord
+    this.recent.push(record)
+    this.recentText += Number.isFinite(this.atLeast) ? bodyLength(record.event) : 0
+    if (this.recent.length === CHUNK_SIZE || this.recentText > MAX_PART_TEXT) this.seal()
+    else if (this.recent.length % BATCH_SIZE === 0) this.pack()
   }
 
-  /** Keeps repeated events by their rule: however many they are, they take no memory. */
-  repeat(events: Repetition<StampedEvent>): void {
-    if (events.length < WORTH_A_PART) {
+  /** Stores a repetition in constant memory, without expanding it. */
+  repeat(events: EventBatch<TraceRecord<DomainEvent>>): void {
+    if (events.length < MIN_REPETITION_LENGTH) {
       emitAll({ emit: (event) => this.emit(event) }, events)
       return
     }
@@ -128,43 +137,41 @@ export class TraceStore implements WorldSink, Trace {
     this.add(events, events.length)
   }
 
-  /** Drops the event: routine events are for checks only. */
-  routine(_event: StampedEvent): void {}
+  emitTransient(_event: TraceRecord<DomainEvent>): void {}
 
-  /** Drops the packet: `Packets` keeps those. */
   packet(): void {}
 
-  at(seq: number): Recorded | undefined {
+  at(seq: number): TraceRecord | undefined {
     if (seq < 1 || seq > this.length) return undefined
-    this.checkKept(seq)
+    this.assertRetained(seq)
     const part = this.partOf(seq)
     return part === undefined ? this.recent[seq - this.recentFrom] : this.eventOf(part, seq)
   }
 
-  from(seq: number): Generator<Recorded> {
+  from(seq: number): Generator<TraceRecord> {
     return this.read(seq, () => true)
   }
 
-  *of(kinds: ReadonlySet<string>): Generator<Recorded> {
-    for (const recorded of this.read(1, (part) => mayHold(part, kinds))) {
-      if (kinds.has(recorded.event.kind)) yield recorded
+  *of(kinds: ReadonlySet<string>): Generator<TraceRecord> {
+    for (const record of this.read(1, (part) => mayContain(part, kinds))) {
+      if (kinds.has(record.event.kind)) yield record
     }
   }
 
-  unrepeated(): Generator<Recorded> {
+  unrepeated(): Generator<TraceRecord> {
     return this.read(1, ({ events }) => !isRepetition(events))
   }
 
   /**
-   * All events in order.
+   * Iterates over all events in order.
    *
-   * @throws {SimError} TRACE_NOT_RETAINED unless all are kept.
+   * @throws {SimError} TRACE_NOT_RETAINED if any events have been discarded.
    */
-  [Symbol.iterator](): Generator<Recorded> {
+  [Symbol.iterator](): Generator<TraceRecord> {
     return this.from(1)
   }
 
-  /** A chronicle that goes on by itself from here; all parts are shared. */
+  /** Returns an independent copy that shares all sealed parts. */
   fork(): TraceStore {
     const copy = new TraceStore(this.atLeast)
     copy.parts = [...this.parts]
@@ -175,35 +182,35 @@ export class TraceStore implements WorldSink, Trace {
     return copy
   }
 
-  /** Events from a number on, without those of parts that do not pass. */
-  private *read(from: number, passes: (part: Part) => boolean): Generator<Recorded> {
+  /** Iterates from a `seq`, skipping the parts that `includesPart` rejects. */
+  private *read(from: number, includesPart: (part: Part) => boolean): Generator<TraceRecord> {
     let next = Math.max(1, from)
     while (next <= this.length) {
-      this.checkKept(next)
+      this.assertRetained(next)
       const part = this.partOf(next)
       const end = part === undefined ? this.length + 1 : part.first + part.length
-      if (part !== undefined && !passes(part)) next = end
+      if (part !== undefined && !includesPart(part)) next = end
       for (; next < end; next += 1) {
         const event =
           part === undefined ? this.recent[next - this.recentFrom] : this.eventOf(part, next)
-        // The last events may have been packed since the last one was read.
+        // `recent` may have been sealed into a part since the previous yield.
         if (event === undefined) break
         yield event
       }
     }
   }
 
-  private checkKept(seq: number): void {
+  private assertRetained(seq: number): void {
     const { first } = this
     if (seq >= first) return
     throwIssue({
       code: 'TRACE_NOT_RETAINED',
-      message: `Event ${seq} is needed here, but the run has kept only those from number ${first} on.`,
-      hint: 'Run it without `keep`, or with a greater one.',
+      message: `Event ${seq} has been discarded: the run retains only events from ${first} on.`,
+      hint: 'Increase `retainEvents`, or omit it to retain all events.',
     })
   }
 
-  /** The part that holds an event; undefined for one of the last. */
+  /** Returns the part that contains an event, or undefined if the event is in `recent`. */
   private partOf(seq: number): Part | undefined {
     let [low, high] = [0, this.parts.length]
     while (low < high) {
@@ -216,14 +223,14 @@ export class TraceStore implements WorldSink, Trace {
     return undefined
   }
 
-  private eventOf(part: Part, seq: number): Recorded {
+  private eventOf(part: Part, seq: number): TraceRecord {
     const { first, events } = part
-    if (isRepetition(events)) return events.at(seq - first) as Recorded
-    const place = Math.floor(first / CHUNK) % OPEN_PARTS
-    const known = this.opened[place]
-    if (known?.part === part) return known.reader.at(seq)
+    if (isRepetition(events)) return events.at(seq - first) as TraceRecord
+    const slot = Math.floor(first / CHUNK_SIZE) % READER_CACHE_SIZE
+    const cached = this.readers[slot]
+    if (cached?.part === part) return cached.reader.at(seq)
     const reader = new EventReader(events, first)
-    this.opened[place] = { part, reader }
+    this.readers[slot] = { part, reader }
     return reader.at(seq)
   }
 
@@ -245,32 +252,33 @@ export class TraceStore implements WorldSink, Trace {
     this.recent = []
     this.recentText = 0
     this.recentFrom += length
-    for (let [oldest] = this.parts; this.isSpare(oldest); [oldest] = this.parts) {
+    for (let [oldest] = this.parts; this.canDiscard(oldest); [oldest] = this.parts) {
       this.textLength -= textLengthOf(oldest.events)
       this.parts.shift()
     }
   }
 
-  /** Whether there are events enough without the oldest part. */
-  private isSpare(oldest: Part | undefined): oldest is Part {
+  /** Returns whether the retention limits allow the oldest part to be discarded. */
+  private canDiscard(oldest: Part | undefined): oldest is Part {
     if (oldest === undefined || !Number.isFinite(this.atLeast)) return false
-    const isTooMuch = this.textLength > MAX_TEXT
-    return isTooMuch || this.recentFrom - oldest.first - oldest.length >= this.atLeast
+    const isOverLimit = this.textLength > MAX_TEXT
+    return isOverLimit || this.recentFrom - oldest.first - oldest.length >= this.atLeast
   }
 }
 
-const isRepetition = (events: Part['events']): events is Repetition<StampedEvent> => 'kinds' in events
+const isRepetition = (events: Part['events']): events is EventBatch<TraceRecord<DomainEvent>> =>
+  'kinds' in events
 
-/** Only whole requests and answers are long. */
-function textIn(event: TraceEvent): number {
+/** Returns the body length of an event. Only request and response bodies can be large. */
+function bodyLength(event: TraceEvent): number {
   if (event.kind === 'action.applied')
-    return 'body' in event.does ? (event.does.body?.length ?? 0) : 0
+    return 'body' in event.action ? (event.action.body?.length ?? 0) : 0
   return 'body' in event ? event.body.length : 0
 }
 
 const textLengthOf = (events: Part['events']): number =>
   isRepetition(events) ? 0 : events.text.length
 
-function mayHold({ events }: Part, kinds: ReadonlySet<string>): boolean {
+function mayContain({ events }: Part, kinds: ReadonlySet<string>): boolean {
   return !isRepetition(events) || [...events.kinds].some((kind) => kinds.has(kind))
 }

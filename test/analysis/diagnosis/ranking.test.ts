@@ -7,8 +7,8 @@ const finding = (machine: string, more: Partial<Finding> = {}): Finding => ({
   machine,
   at: 1,
   seq: 1,
-  sentence: '',
-  remedy: '',
+  causeText: '',
+  fixText: '',
   explains: [],
   fixes: [],
   ...more,
@@ -19,20 +19,20 @@ const machinesOf = (...byRule: readonly (readonly Finding[])[]) =>
 
 test('merges findings regardless of their text', () => {
   expect(
-    machinesOf([finding('m1', { remedy: 'One.' }), finding('m2', { remedy: 'Another.' })]),
+    machinesOf([finding('m1', { fixText: 'One.' }), finding('m2', { fixText: 'Another.' })]),
   ).toEqual([['m1', 'm2']])
 })
 
 test('merges findings whose parameters differ only in machine names and addresses', () => {
-  const first = finding('m1', { remedyParams: ['m1.etcd', 'http://10.0.0.1:2380'] })
-  const second = finding('m2', { remedyParams: ['m2.etcd', 'http://10.0.0.2:2380'] })
-  const otherPort = finding('m3', { remedyParams: ['m3.etcd', 'http://10.0.0.3:7001'] })
+  const first = finding('m1', { fixParams: ['m1.etcd', 'http://10.0.0.1:2380'] })
+  const second = finding('m2', { fixParams: ['m2.etcd', 'http://10.0.0.2:2380'] })
+  const otherPort = finding('m3', { fixParams: ['m3.etcd', 'http://10.0.0.3:7001'] })
 
   expect(machinesOf([first, second, otherPort])).toEqual([['m1', 'm2'], ['m3']])
 })
 
 test('does not merge findings of different rules or with different names', () => {
-  expect(machinesOf([finding('m1'), finding('m2', { name: 'stale-data-dir' })], [finding('m3')])).toEqual(
-    [['m1'], ['m2'], ['m3']],
-  )
+  expect(
+    machinesOf([finding('m1'), finding('m2', { name: 'stale-data-dir' })], [finding('m3')]),
+  ).toEqual([['m1'], ['m2'], ['m3']])
 })

@@ -9,13 +9,15 @@ test('a rule must declare the names of its findings', () => {
       machine: 'm1',
       at: 1,
       seq: 1,
-      sentence: '',
-      remedy: '',
+      causeText: '',
+      fixText: '',
       explains: [],
       fixes: [],
     },
   ]
 
   expect(runRule({ names: ['lost-disk'], detect }, factsOf([]), [])).toHaveLength(1)
-  expect(() => runRule({ names: ['stale-data-dir'], detect }, factsOf([]), [])).toThrow('"lost-disk"')
+  expect(() => runRule({ names: ['stale-data-dir'], detect }, factsOf([]), [])).toThrow(
+    '"lost-disk"',
+  )
 })

@@ -1,12 +1,12 @@
-import type { Heard } from '../../../src/analysis/invariants/invariant.ts'
-import type { EtcdRoutine } from '../../../src/etcd/shared/event.ts'
-import type { TraceEvent } from '../../../src/world/trace/event.ts'
+import type { CheckerEvent } from '../../../src/analysis/invariants/invariant.ts'
+import type { EtcdTransientEvent } from '../../../src/etcd/shared/event.ts'
+import type { TraceEvent } from '../../../src/world/runtime/trace-record.ts'
 
-/** What checks hear of a run: time, machine and event each, numbered in order. */
-export function heardOf(
-  ...told: readonly (readonly [number, string | null, TraceEvent | EtcdRoutine])[]
-): readonly Heard[] {
-  return told.map(([t, machine, event], place) => {
-    return { seq: place + 1, t, machine, cause: place, event } as Heard
+/** Builds sequentially numbered checker events from `[time, machine, event]` tuples. */
+export function toCheckerEvents(
+  ...specs: readonly (readonly [number, string | null, TraceEvent | EtcdTransientEvent])[]
+): readonly CheckerEvent[] {
+  return specs.map(([t, machine, event], index) => {
+    return { seq: index + 1, t, machine, cause: index, event } as CheckerEvent
   })
 }

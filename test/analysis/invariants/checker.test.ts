@@ -4,12 +4,12 @@ import { Checker } from '../../../src/analysis/invariants/checker.ts'
 import { INVARIANT_NAMES } from '../../../src/analysis/invariants/registry.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
-import { appended, committed, leads } from './raft-events.ts'
+import { appended, becameLeader, committed } from './raft-events.ts'
 
-test('the checker feeds every invariant and counts what each has looked at', () => {
+test('dispatches events to every subscribed invariant and counts them', () => {
   const checker = new Checker()
 
-  for (const recorded of runOf([1, 'm1', leads('a', 1)], [2, 'm2', leads('b', 1)])) {
+  for (const recorded of runOf([1, 'm1', becameLeader('a', 1)], [2, 'm2', becameLeader('b', 1)])) {
     checker.emit(recorded)
   }
 
@@ -30,7 +30,7 @@ test('the checker feeds every invariant and counts what each has looked at', () 
     'lease-revoke-atomic',
     'watch-reliable',
   ])
-  expect(checker.results.map(({ looked }) => looked)).toEqual([
+  expect(checker.results.map(({ eventCount }) => eventCount)).toEqual([
     2, 2, 2, 0, 0, 0, 2, 2, 0, 0, 0, 0, 0, 0, 0,
   ])
   expect(checker.results.map(({ violations }) => violations.length)).toEqual([
@@ -38,29 +38,31 @@ test('the checker feeds every invariant and counts what each has looked at', () 
   ])
 })
 
-test('routine events count as well, and a day of clock entries stays in bounded memory', () => {
+test('checks transient events, and handles a day of SYNC entries in bounded memory', () => {
   const checker = new Checker()
-  const place = { seq: 5, t: 0, machine: 'm1', cause: 0 }
+  const envelope = { seq: 5, t: 0, machine: 'm1', cause: 0 }
   const day = 86_400 * 2
 
-  // As a world does, one object is used again and again.
+  // Reuse the event objects, as the world does.
   const entry = { ...appended('m1', [0, 0, 0]), index: 0, digest: 0 }
   const commit = { ...committed('m1', [0, 0, 0]), index: 0, digest: 0 }
   for (let index = 1; index <= day; index += 1) {
     for (const event of [entry, commit]) {
       event.index = index
       event.digest = index
-      checker.routine({ ...place, machine: 'm1', event })
-      checker.routine({ ...place, machine: 'm2', event })
+      checker.emitTransient({ ...envelope, machine: 'm1', event })
+      checker.emitTransient({ ...envelope, machine: 'm2', event })
     }
   }
-  checker.routine({ ...place, machine: 'm2', event: committed('m2', [day, 0, 77]) })
+  checker.emitTransient({ ...envelope, machine: 'm2', event: committed('m2', [day, 0, 77]) })
 
-  expect(checker.violations.map(({ invariant }) => invariant)).toEqual(['committed-entries-durable'])
+  expect(checker.violations.map(({ invariant }) => invariant)).toEqual([
+    'committed-entries-durable',
+  ])
   expect(JSON.stringify(checker).length).toBeLessThan(4_000_000)
 })
 
-test('a chain of causes leads from the beginning to the event', () => {
+test('causeChain returns the causes of an event, oldest first', () => {
   const trace = new TraceStore()
   const run = runOf(
     [1, 'm1', { kind: 'machine.paused' }, 0],

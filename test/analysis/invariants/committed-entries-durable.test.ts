@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { committedEntriesStay } from '../../../src/analysis/invariants/committed-entries-durable.ts'
+import { committedEntriesDurable } from '../../../src/analysis/invariants/committed-entries-durable.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
-import { committed, exited, learnt, truncated } from './raft-events.ts'
+import { committed, exited, learnedClusterId, truncated } from './raft-events.ts'
 import { violationsOf } from './verdict.ts'
 
-test('another entry at a committed index is a violation', () => {
+test('reports a different entry at a committed index', () => {
   const run = runOf(
     [1, 'm1', committed('a', [1, 1, 100])],
     [2, 'm1', committed('a', [2, 1, 101])],
@@ -12,11 +12,11 @@ test('another entry at a committed index is a violation', () => {
     [9, 'm2', committed('b', [2, 3, 102])],
   )
 
-  expect(violationsOf(committedEntriesStay, run)).toEqual([
+  expect(violationsOf(committedEntriesDurable, run)).toEqual([
     {
       invariant: 'committed-entries-durable',
-      claim:
-        'm2 commits another entry (term 3) at index 2 than was committed there before (term 1).',
+      message:
+        'm2 committed an entry of term 3 at index 2, where a different entry of term 1 was already committed.',
       data: { machines: ['m2'], term: 3, index: 2 },
       at: 9,
       seq: 4,
@@ -25,29 +25,31 @@ test('another entry at a committed index is a violation', () => {
   ])
 })
 
-test('a member that drops what it counts as committed is a violation', () => {
+test('reports the truncation of a committed entry', () => {
   const run = runOf(
     [1, 'm1', committed('a', [1, 1, 100])],
     [2, 'm1', committed('a', [2, 1, 101])],
     [3, 'm1', truncated('a', 2)],
   )
 
-  expect(violationsOf(committedEntriesStay, run).map(({ claim }) => claim)).toEqual([
-    'm1 drops its log from index 2 on, but counts it as committed up to 2.',
+  expect(violationsOf(committedEntriesDurable, run).map(({ message }) => message)).toEqual([
+    'm1 truncated its log from index 2, although its commit index is 2.',
   ])
 })
 
-test('commits before the lineage is known are judged when it is', () => {
+test('checks earlier commits once the member learns its cluster ID', () => {
   const run = runOf(
     [1, 'm1', committed('a', [1, 1, 100])],
     [2, 'm2', committed('b', [1, 1, 555], '')],
-    [3, 'm2', learnt('b')],
+    [3, 'm2', learnedClusterId('b')],
   )
 
-  expect(violationsOf(committedEntriesStay, run).map(({ causes }) => causes)).toEqual([[1, 2, 3]])
+  expect(violationsOf(committedEntriesDurable, run).map(({ causes }) => causes)).toEqual([
+    [1, 2, 3],
+  ])
 })
 
-test('cuts behind the commit, restarts that commit anew and other lineages are no violation', () => {
+test('allows truncating uncommitted entries, recommitting after a restart, and other clusters', () => {
   const run = runOf(
     [1, 'm1', committed('a', [1, 1, 100])],
     [2, 'm1', committed('a', [2, 1, 101])],
@@ -60,5 +62,5 @@ test('cuts behind the commit, restarts that commit anew and other lineages are n
     [9, 'm2', committed('b', [2, 1, 999], 'm2@9')],
   )
 
-  expect(violationsOf(committedEntriesStay, run)).toEqual([])
+  expect(violationsOf(committedEntriesDurable, run)).toEqual([])
 })

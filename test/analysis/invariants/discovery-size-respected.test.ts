@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest'
-import { exactlySizeMembers } from '../../../src/analysis/invariants/discovery-size-respected.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
+import { discoverySizeRespected } from '../../../src/analysis/invariants/discovery-size-respected.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 import { violationsOf } from './verdict.ts'
 
-const founds = (id: string, members: readonly string[], token: string | null = 't'): Told[2] => ({
+const bootstrapped = (
+  id: string,
+  members: readonly string[],
+  token: string | null = 't',
+): EventSpec[2] => ({
   kind: 'cluster.bootstrapped',
   name: id,
   id,
@@ -11,40 +15,43 @@ const founds = (id: string, members: readonly string[], token: string | null = '
   token,
   members,
 })
-const claimsOf = (...run: Told[]) =>
-  violationsOf(exactlySizeMembers, runOf(...run)).map(({ claim }) => claim)
+const messagesOf = (...run: EventSpec[]) =>
+  violationsOf(discoverySizeRespected, runOf(...run)).map(({ message }) => message)
 
-test('three machines that found one cluster of three are none', () => {
+test('allows three machines to bootstrap one three-member cluster', () => {
   const three = ['a', 'b', 'c']
 
   expect(
-    claimsOf(
-      [1, 'm1', founds('a', three)],
-      [2, 'm2', founds('b', three)],
-      [3, 'm3', founds('c', three)],
+    messagesOf(
+      [1, 'm1', bootstrapped('a', three)],
+      [2, 'm2', bootstrapped('b', three)],
+      [3, 'm3', bootstrapped('c', three)],
     ),
   ).toEqual([])
 })
 
-test('two lists of members under one token are a violation', () => {
-  expect(claimsOf([1, 'm1', founds('a', ['a', 'b'])], [2, 'm3', founds('c', ['a', 'c'])])).toEqual([
-    'm1 and m3 start clusters of different members (token t).',
-  ])
+test('reports two different member lists under one token', () => {
+  expect(
+    messagesOf([1, 'm1', bootstrapped('a', ['a', 'b'])], [2, 'm3', bootstrapped('c', ['a', 'c'])]),
+  ).toEqual(['m1 and m3 bootstrapped with different member lists (token t).'])
 })
 
-test('a founder that is not listed, and two of one id, are violations', () => {
+test('reports a member missing from its own list, and two machines with one member ID', () => {
   const both = ['a', 'b']
 
-  expect(claimsOf([1, 'm1', founds('a', both)], [2, 'm2', founds('x', both)])).toEqual([
-    'm2 starts a cluster that it is not a member of (token t).',
-  ])
-  expect(claimsOf([1, 'm1', founds('a', both)], [2, 'm2', founds('a', both)])).toEqual([
-    'm1 and m2 are the same member (token t).',
-  ])
+  expect(
+    messagesOf([1, 'm1', bootstrapped('a', both)], [2, 'm2', bootstrapped('x', both)]),
+  ).toEqual(['m2 bootstrapped with a member list that does not include it (token t).'])
+  expect(
+    messagesOf([1, 'm1', bootstrapped('a', both)], [2, 'm2', bootstrapped('a', both)]),
+  ).toEqual(['m1 and m2 have the same member ID (token t).'])
 })
 
-test('clusters without a token are not compared', () => {
+test('ignores clusters without a token', () => {
   expect(
-    claimsOf([1, 'm1', founds('a', ['a'], null)], [2, 'm2', founds('b', ['b'], null)]),
+    messagesOf(
+      [1, 'm1', bootstrapped('a', ['a'], null)],
+      [2, 'm2', bootstrapped('b', ['b'], null)],
+    ),
   ).toEqual([])
 })

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { indexesIncrease } from '../../../src/analysis/invariants/indexes-increase.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 import { violationsOf } from './verdict.ts'
 
-const changed = (name: string, index: number): Told[2] => ({
+const changed = (name: string, index: number): EventSpec[2] => ({
   kind: 'store.changed',
   name,
   action: 'set',
@@ -11,15 +11,17 @@ const changed = (name: string, index: number): Told[2] => ({
   index,
 })
 
-test('an index that does not rise is a violation', () => {
+test('reports an index that does not increase', () => {
   const run = runOf([1, 'm1', changed('a', 4)], [2, 'm1', changed('a', 4)])
 
-  expect(violationsOf(indexesIncrease, run).map(({ claim, causes }) => [claim, causes])).toEqual([
-    ['On m1 the change of /k has index 4, after 4.', [1, 2]],
+  expect(
+    violationsOf(indexesIncrease, run).map(({ message, causes }) => [message, causes]),
+  ).toEqual([
+    ['On m1, the store index did not increase: /k changed at index 4, after index 4.', [1, 2]],
   ])
 })
 
-test('each member counts for itself, and a new process begins anew', () => {
+test('tracks each member separately and resets on restart', () => {
   const run = runOf(
     [1, 'm1', { kind: 'process.started', process: 1, program: 'etcd' }],
     [2, 'm1', changed('a', 9)],
@@ -32,7 +34,7 @@ test('each member counts for itself, and a new process begins anew', () => {
   expect(violationsOf(indexesIncrease, run)).toEqual([])
 })
 
-test('a standby that becomes a member has a new key space', () => {
+test('resets when a standby is promoted', () => {
   const run = runOf(
     [1, 'm1', changed('a', 9)],
     [2, 'm1', { kind: 'standby.promoted', name: 'a', via: 'http://10.10.10.2:7001' }],

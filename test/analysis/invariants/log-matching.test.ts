@@ -1,21 +1,22 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { logsMatch } from '../../../src/analysis/invariants/log-matching.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
-import { appended, learnt, truncated } from './raft-events.ts'
+import { logMatching } from '../../../src/analysis/invariants/log-matching.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
+import { appended, learnedClusterId, truncated } from './raft-events.ts'
 import { violationsOf } from './verdict.ts'
 
-test('different commands at one index and term are a violation', () => {
+test('reports different commands at the same index and term', () => {
   const run = runOf(
     [1, 'm1', appended('a', [1, 1, 100])],
     [2, 'm2', appended('b', [1, 1, 101])],
     [3, 'm2', appended('b', [2, 1, 102])],
   )
 
-  expect(violationsOf(logsMatch, run)).toEqual([
+  expect(violationsOf(logMatching, run)).toEqual([
     {
       invariant: 'log-matching',
-      claim: 'The logs of m1 and m2 both have index 1 of term 1, but with different commands.',
+      message:
+        'The logs of m1 and m2 both have an entry with index 1 and term 1, but the commands differ.',
       data: { machines: ['m1', 'm2'], term: 1, index: 1 },
       at: 2,
       seq: 2,
@@ -24,7 +25,7 @@ test('different commands at one index and term are a violation', () => {
   ])
 })
 
-test('logs that agree on an entry but not on what stands before it are a violation', () => {
+test('reports logs that share an entry but differ before it', () => {
   const run = runOf(
     [1, 'm1', appended('a', [1, 1, 100])],
     [2, 'm2', appended('b', [1, 2, 101])],
@@ -32,24 +33,24 @@ test('logs that agree on an entry but not on what stands before it are a violati
     [4, 'm2', appended('b', [2, 3, 102])],
   )
 
-  expect(violationsOf(logsMatch, run).map(({ claim }) => claim)).toEqual([
-    'The logs of m1 and m2 both have index 2 of term 3, but what stands before it differs.',
+  expect(violationsOf(logMatching, run).map(({ message }) => message)).toEqual([
+    'The logs of m1 and m2 both have an entry with index 2 and term 3, but the preceding entries differ.',
   ])
 })
 
-test('entries taken in before the lineage is known are compared when it is', () => {
+test('compares earlier entries once the member learns its cluster ID', () => {
   const run = runOf(
     [1, 'm1', appended('a', [1, 1, 100])],
     [2, 'm1', appended('a', [2, 1, 101])],
     [3, 'm2', appended('b', [1, 1, 100], '')],
     [4, 'm2', appended('b', [2, 1, 107], '')],
-    [5, 'm2', learnt('b')],
+    [5, 'm2', learnedClusterId('b')],
   )
 
-  expect(violationsOf(logsMatch, run).map(({ seq }) => seq)).toEqual([5])
+  expect(violationsOf(logMatching, run).map(({ seq }) => seq)).toEqual([5])
 })
 
-test('conflicting entries that are cut and replaced are no violation', () => {
+test('allows conflicting entries that are truncated and replaced', () => {
   const run = runOf(
     [1, 'm1', appended('a', [1, 1, 100])],
     [2, 'm2', appended('b', [1, 1, 100])],
@@ -64,18 +65,18 @@ test('conflicting entries that are cut and replaced are no violation', () => {
     [11, 'm2', appended('b', [1, 1, 100], '')],
   )
 
-  expect(violationsOf(logsMatch, run)).toEqual([])
+  expect(violationsOf(logMatching, run)).toEqual([])
 })
 
-test('logs copied from one leader match, however far the followers lag', () => {
+test('accepts logs replicated from one leader, however far the followers lag', () => {
   const lag = fc.array(fc.tuple(fc.constantFrom('m2', 'm3'), fc.nat({ max: 40 })), {
     maxLength: 40,
   })
   fc.assert(
     fc.property(fc.nat({ max: 300 }), lag, (length, copies) => {
-      const told: Told[] = []
+      const events: EventSpec[] = []
       for (let index = 1; index <= length; index += 1) {
-        told.push([index, 'm1', appended('m1', [index, 1, index * 7])])
+        events.push([index, 'm1', appended('m1', [index, 1, index * 7])])
       }
       const lengths = new Map([
         ['m2', 0],
@@ -85,12 +86,12 @@ test('logs copied from one leader match, however far the followers lag', () => {
         const from = lengths.get(machine) ?? 0
         const to = Math.min(length, from + count)
         for (let index = from + 1; index <= to; index += 1) {
-          told.push([1000, machine, appended(machine, [index, 1, index * 7])])
+          events.push([1000, machine, appended(machine, [index, 1, index * 7])])
         }
         lengths.set(machine, to)
       }
 
-      expect(violationsOf(logsMatch, runOf(...told))).toEqual([])
+      expect(violationsOf(logMatching, runOf(...events))).toEqual([])
     }),
     { numRuns: 30 },
   )

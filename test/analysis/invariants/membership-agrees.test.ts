@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { membershipAgrees } from '../../../src/analysis/invariants/membership-agrees.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 import { violationsOf } from './verdict.ts'
 
-const applied = (name: string, index: number, members: number): Told[2] => ({
+const applied = (name: string, index: number, members: number): EventSpec[2] => ({
   kind: 'membership.applied',
   name,
   clusterId: 'c',
@@ -11,7 +11,7 @@ const applied = (name: string, index: number, members: number): Told[2] => ({
   members,
 })
 
-test('members that know different members after one change are a violation', () => {
+test('reports different member lists after the same configuration change', () => {
   const run = runOf(
     [1, 'm1', applied('a', 3, 7)],
     [2, 'm2', applied('b', 3, 7)],
@@ -19,7 +19,12 @@ test('members that know different members after one change are a violation', () 
     [4, 'm2', applied('b', 9, 5)],
   )
 
-  expect(violationsOf(membershipAgrees, run).map(({ claim, causes }) => [claim, causes])).toEqual([
-    ['m1 and m2 have applied the change at index 9, but know different members.', [3, 4]],
+  expect(
+    violationsOf(membershipAgrees, run).map(({ message, causes }) => [message, causes]),
+  ).toEqual([
+    [
+      'm1 and m2 applied the configuration change at index 9, but their member lists differ.',
+      [3, 4],
+    ],
   ])
 })

@@ -1,35 +1,36 @@
 import { expect, test } from 'vitest'
 import { oneClusterPerToken } from '../../../src/analysis/invariants/one-cluster-per-token.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
-import { exited, founded, learnt } from './raft-events.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
+import { clusterCreated, exited, learnedClusterId } from './raft-events.ts'
 import { violationsOf } from './verdict.ts'
 
-const FIRST: readonly Told[] = [
+const FIRST: readonly EventSpec[] = [
   [1, 'm1', { kind: 'discovery.registered', token: 't', name: 'a', url: 'http://10.0.0.1:7001' }],
   [2, 'm1', { kind: 'discovery.state-created', token: 't' }],
-  [3, 'm1', founded('a', 'm1@3', 't')],
-  [4, 'm2', learnt('b', 'm1@3')],
+  [3, 'm1', clusterCreated('a', 'm1@3', 't')],
+  [4, 'm2', learnedClusterId('b', 'm1@3')],
 ]
 
-const SECOND: readonly Told[] = [
+const SECOND: readonly EventSpec[] = [
   [6, 'm4', { kind: 'discovery.registered', token: 't', name: 'd', url: 'http://10.0.0.4:7001' }],
   [7, 'm4', { kind: 'discovery.state-found', token: 't' }],
-  [8, 'm4', founded('d', 'm4@8', 't')],
+  [8, 'm4', clusterCreated('d', 'm4@8', 't')],
 ]
 
-test('two live lineages under one token are a violation that names both foundings and the cut', () => {
-  const cut = {
+test('reports a split brain, with both bootstraps and the partition as causes', () => {
+  const partition = {
     kind: 'action.applied',
-    does: { kind: 'partition', groups: [['m1', 'm2'], ['m4']] },
+    action: { kind: 'partition', groups: [['m1', 'm2'], ['m4']] },
   } as const
-  const run = runOf(...FIRST, [5, null, cut], ...SECOND)
+  const run = runOf(...FIRST, [5, null, partition], ...SECOND)
 
   expect(violationsOf(oneClusterPerToken, run)).toEqual([
     {
       invariant: 'one-cluster-per-token',
-      claim:
-        'Two clusters live under token t: one started by m1 (alive on m1, m2), one started by m4 (alive on m4).',
-      summary: 'Two clusters live under token t: one started by m1, one started by m4.',
+      message:
+        'Split brain: two clusters are running with token t, one bootstrapped by m1 (running on m1, m2) and one by m4 (running on m4).',
+      summary:
+        'Split brain: two clusters are running with token t, one bootstrapped by m1 and one by m4.',
       data: { machines: ['m1', 'm2', 'm4'] },
       at: 8,
       seq: 8,
@@ -38,27 +39,27 @@ test('two live lineages under one token are a violation that names both founding
   ])
 })
 
-test('a lineage whose processes have all ended is dead, until one of them starts again', () => {
-  const ends: readonly Told[] = [
+test('ignores a cluster with no running members until one restarts', () => {
+  const exits: readonly EventSpec[] = [
     [5, 'm1', exited('etcd')],
     [5, 'm2', { kind: 'machine.crashed', disk: 'kept' }],
   ]
 
-  const dead = runOf(...FIRST, ...ends, ...SECOND)
-  const revived = runOf(...FIRST, ...ends, ...SECOND, [9, 'm2', learnt('b', 'm1@3')])
+  const dead = runOf(...FIRST, ...exits, ...SECOND)
+  const revived = runOf(...FIRST, ...exits, ...SECOND, [9, 'm2', learnedClusterId('b', 'm1@3')])
 
   expect(violationsOf(oneClusterPerToken, dead)).toEqual([])
   expect(violationsOf(oneClusterPerToken, revived).map(({ seq }) => seq)).toEqual([10])
 })
 
-test('other programs may end, machines may pause, and other tokens have their own clusters', () => {
+test('ignores pauses, exits of other programs and clusters with other tokens', () => {
   const run = runOf(
     ...FIRST,
     [5, 'm1', { kind: 'machine.paused' }],
     [5, 'm2', exited('curl')],
-    [6, 'm5', founded('e', 'm5@6', 'u')],
-    [7, 'm6', founded('f', 'm6@7', null)],
-    [8, 'm7', founded('g', 'm7@8', null)],
+    [6, 'm5', clusterCreated('e', 'm5@6', 'u')],
+    [7, 'm6', clusterCreated('f', 'm6@7', null)],
+    [8, 'm7', clusterCreated('g', 'm7@8', null)],
   )
 
   expect(violationsOf(oneClusterPerToken, run)).toEqual([])

@@ -1,8 +1,8 @@
-import type { TraceEvent } from '../../../src/world/trace/event.ts'
+import type { TraceEvent } from '../../../src/world/runtime/trace-record.ts'
 
 const CLUSTER_ID = 'm1@1'
 
-/** An entry in a member's log; its command is a number, which is its digest, too. */
+/** A `raft.appended` event whose digest also serves as its command. */
 export function appended(
   name: string,
   [index, term, digest]: readonly [number, number, number],
@@ -11,7 +11,7 @@ export function appended(
   return { kind: 'raft.appended', name, clusterId, index, term, command: `${digest}`, digest }
 }
 
-/** A member counts an entry as committed, and has applied it. */
+/** A `raft.applied` event, which implies that the entry is committed. */
 export function committed(
   name: string,
   [index, term, digest]: readonly [number, number, number],
@@ -24,15 +24,15 @@ export function truncated(name: string, from: number): TraceEvent {
   return { kind: 'raft.truncated', name, clusterId: CLUSTER_ID, from }
 }
 
-export function leads(name: string, term: number, clusterId = CLUSTER_ID): TraceEvent {
+export function becameLeader(name: string, term: number, clusterId = CLUSTER_ID): TraceEvent {
   return { kind: 'raft.became-leader', name, clusterId, term }
 }
 
-export function learnt(name: string, clusterId = CLUSTER_ID): TraceEvent {
+export function learnedClusterId(name: string, clusterId = CLUSTER_ID): TraceEvent {
   return { kind: 'cluster.id-learned', name, clusterId, token: null }
 }
 
-export function founded(name: string, clusterId: string, token: string | null): TraceEvent {
+export function clusterCreated(name: string, clusterId: string, token: string | null): TraceEvent {
   return { kind: 'cluster.created', name, clusterId, token }
 }
 

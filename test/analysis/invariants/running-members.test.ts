@@ -1,34 +1,38 @@
 import { expect, test } from 'vitest'
-import { committedEntriesStay } from '../../../src/analysis/invariants/committed-entries-durable.ts'
-import { oneLeaderPerTerm } from '../../../src/analysis/invariants/election-safety.ts'
-import { logsMatch } from '../../../src/analysis/invariants/log-matching.ts'
-import { oneFounderPerToken } from '../../../src/analysis/invariants/one-bootstrap-per-token.ts'
+import { committedEntriesDurable } from '../../../src/analysis/invariants/committed-entries-durable.ts'
+import { electionSafety } from '../../../src/analysis/invariants/election-safety.ts'
+import { logMatching } from '../../../src/analysis/invariants/log-matching.ts'
+import { oneBootstrapPerToken } from '../../../src/analysis/invariants/one-bootstrap-per-token.ts'
 import { oneClusterPerToken } from '../../../src/analysis/invariants/one-cluster-per-token.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
-import { appended, committed, founded, leads, truncated } from './raft-events.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
+import { appended, becameLeader, clusterCreated, committed, truncated } from './raft-events.ts'
 import { violationsOf } from './verdict.ts'
 
-const started = (process: number): Told => [
+const started = (process: number): EventSpec => [
   1,
   'm1',
   { kind: 'process.started', process, program: 'etcd' },
 ]
 
-const ended = (process: number): Told => [
+const exited = (process: number): EventSpec => [
   9,
   'm1',
   { kind: 'process.exited', process, program: 'etcd', code: 1, signal: null },
 ]
 
-test('two members on one machine that lead in one term are two leaders', () => {
-  const run = runOf([2, 'm1', leads('a', 3)], [3, 'm1', leads('b', 3)], [4, 'm1', leads('a', 3)])
+test('two members on one machine count as two leaders', () => {
+  const run = runOf(
+    [2, 'm1', becameLeader('a', 3)],
+    [3, 'm1', becameLeader('b', 3)],
+    [4, 'm1', becameLeader('a', 3)],
+  )
 
-  expect(violationsOf(oneLeaderPerTerm, run).map(({ claim }) => claim)).toEqual([
+  expect(violationsOf(electionSafety, run).map(({ message }) => message)).toEqual([
     'a and b on m1 both became leader in term 3 of cluster m1@1.',
   ])
 })
 
-test('two members on one machine have a log each', () => {
+test('two members on one machine have separate logs', () => {
   const same = runOf(
     [2, 'm1', appended('a', [1, 1, 100])],
     [3, 'm1', appended('b', [1, 1, 100])],
@@ -40,52 +44,52 @@ test('two members on one machine have a log each', () => {
     [3, 'm1', appended('b', [1, 1, 101])],
   )
 
-  expect(violationsOf(logsMatch, same)).toEqual([])
-  expect(violationsOf(logsMatch, different).map(({ claim }) => claim)).toEqual([
-    'The logs of a and b on m1 both have index 1 of term 1, but with different commands.',
+  expect(violationsOf(logMatching, same)).toEqual([])
+  expect(violationsOf(logMatching, different).map(({ message }) => message)).toEqual([
+    'The logs of a and b on m1 both have an entry with index 1 and term 1, but the commands differ.',
   ])
 })
 
-test('the end of one process leaves what the other counts as committed', () => {
-  const drops: Told = [10, 'm1', truncated('a', 1)]
+test('the exit of one process does not reset the commit index of another', () => {
+  const truncation: EventSpec = [10, 'm1', truncated('a', 1)]
   const begin = [
     started(2),
     [2, 'm1', committed('a', [1, 1, 100])],
     started(3),
     [3, 'm1', committed('b', [1, 1, 100])],
-  ] as const satisfies readonly Told[]
-  const dropsAfter = (...ends: readonly Told[]) =>
-    violationsOf(committedEntriesStay, runOf(...begin, ...ends, drops)).length
+  ] as const satisfies readonly EventSpec[]
+  const violationsAfter = (...exits: readonly EventSpec[]) =>
+    violationsOf(committedEntriesDurable, runOf(...begin, ...exits, truncation)).length
 
-  expect(dropsAfter()).toBe(1)
-  expect(dropsAfter(ended(3))).toBe(1)
-  expect(dropsAfter(ended(2))).toBe(0)
-  expect(dropsAfter([9, 'm1', { kind: 'machine.crashed', disk: 'kept' }])).toBe(0)
+  expect(violationsAfter()).toBe(1)
+  expect(violationsAfter(exited(3))).toBe(1)
+  expect(violationsAfter(exited(2))).toBe(0)
+  expect(violationsAfter([9, 'm1', { kind: 'machine.crashed', disk: 'kept' }])).toBe(0)
 })
 
-test('a process that ends before it shows a name takes no other one with it', () => {
-  const rival: Told = [20, 'm4', founded('d', 'm4@20', 't')]
+test('the exit of an unnamed process does not affect other members', () => {
+  const secondCluster: EventSpec = [20, 'm4', clusterCreated('d', 'm4@20', 't')]
   const begin = [
     started(2),
-    [2, 'm1', founded('a', 'm1@2', 't')],
+    [2, 'm1', clusterCreated('a', 'm1@2', 't')],
     started(3),
-  ] as const satisfies readonly Told[]
-  const rivalsAfter = (...ends: readonly Told[]) =>
-    violationsOf(oneClusterPerToken, runOf(...begin, ...ends, rival)).length
+  ] as const satisfies readonly EventSpec[]
+  const violationsAfter = (...exits: readonly EventSpec[]) =>
+    violationsOf(oneClusterPerToken, runOf(...begin, ...exits, secondCluster)).length
 
-  expect(rivalsAfter(ended(3))).toBe(1)
-  expect(rivalsAfter(ended(2))).toBe(0)
+  expect(violationsAfter(exited(3))).toBe(1)
+  expect(violationsAfter(exited(2))).toBe(0)
 })
 
-test('a second founder on the same machine is one too many', () => {
-  const created: Told = [1, 'm1', { kind: 'discovery.state-created', token: 't' }]
-  const one = runOf(created, [2, 'm1', founded('a', 'm1@2', 't')])
+test('reports a second bootstrap on the same machine', () => {
+  const created: EventSpec = [1, 'm1', { kind: 'discovery.state-created', token: 't' }]
+  const one = runOf(created, [2, 'm1', clusterCreated('a', 'm1@2', 't')])
   const two = runOf(
     created,
-    [2, 'm1', founded('a', 'm1@2', 't')],
-    [3, 'm1', founded('b', 'm1@3', 't')],
+    [2, 'm1', clusterCreated('a', 'm1@2', 't')],
+    [3, 'm1', clusterCreated('b', 'm1@3', 't')],
   )
 
-  expect(violationsOf(oneFounderPerToken, one)).toEqual([])
-  expect(violationsOf(oneFounderPerToken, two).map(({ seq }) => seq)).toEqual([3])
+  expect(violationsOf(oneBootstrapPerToken, one)).toEqual([])
+  expect(violationsOf(oneBootstrapPerToken, two).map(({ seq }) => seq)).toEqual([3])
 })

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { appliedStateAgrees } from '../../../src/analysis/invariants/state-machine-safety.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
+import { stateMachineSafety } from '../../../src/analysis/invariants/state-machine-safety.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 import { violationsOf } from './verdict.ts'
 
-const applied = (name: string, index: number, store: number, clusterId = 'c'): Told[2] => ({
+const applied = (name: string, index: number, store: number, clusterId = 'c'): EventSpec[2] => ({
   kind: 'raft.applied',
   name,
   clusterId,
@@ -13,7 +13,7 @@ const applied = (name: string, index: number, store: number, clusterId = 'c'): T
   store,
 })
 
-test('two key spaces at one index are a violation, told once per member', () => {
+test('reports different stores at the same index, once per member', () => {
   const run = runOf(
     [1, 'm1', applied('a', 5, 100)],
     [2, 'm2', applied('b', 5, 101)],
@@ -21,10 +21,10 @@ test('two key spaces at one index are a violation, told once per member', () => 
     [4, 'm2', applied('b', 6, 103)],
   )
 
-  expect(violationsOf(appliedStateAgrees, run)).toEqual([
+  expect(violationsOf(stateMachineSafety, run)).toEqual([
     {
       invariant: 'state-machine-safety',
-      claim: 'm1 and m2 have applied index 5, but their key spaces differ.',
+      message: 'm1 and m2 applied index 5, but their stores differ.',
       data: { machines: ['m1', 'm2'], index: 5 },
       at: 2,
       seq: 2,
@@ -33,7 +33,7 @@ test('two key spaces at one index are a violation, told once per member', () => 
   ])
 })
 
-test('members at different indexes, of other lineages or of none are not compared', () => {
+test('does not compare different indexes, different clusters or members without a cluster ID', () => {
   const run = runOf(
     [1, 'm1', applied('a', 5, 100)],
     [2, 'm2', applied('b', 4, 101)],
@@ -42,15 +42,15 @@ test('members at different indexes, of other lineages or of none are not compare
     [5, 'm2', applied('b', 5, 100)],
   )
 
-  expect(violationsOf(appliedStateAgrees, run)).toEqual([])
+  expect(violationsOf(stateMachineSafety, run)).toEqual([])
 })
 
-test('a member that is far behind is compared no more', () => {
+test('does not compare a member that lags by more than the window', () => {
   const run = runOf(
     [1, 'm1', applied('a', 1, 100)],
     [2, 'm1', applied('a', 4097, 200)],
     [3, 'm2', applied('b', 1, 101)],
   )
 
-  expect(violationsOf(appliedStateAgrees, run)).toEqual([])
+  expect(violationsOf(stateMachineSafety, run)).toEqual([])
 })

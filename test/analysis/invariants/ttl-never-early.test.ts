@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { ttlNeverEarly } from '../../../src/analysis/invariants/ttl-never-early.ts'
-import type { EtcdRoutine } from '../../../src/etcd/shared/event.ts'
-import { heardOf } from './checker-events.ts'
+import type { EtcdTransientEvent } from '../../../src/etcd/shared/event.ts'
+import { toCheckerEvents } from './checker-events.ts'
 import { violationsOf } from './verdict.ts'
 
-const ended = (dueUs: number | null, clockUs: number): EtcdRoutine => ({
+const expired = (dueUs: number | null, clockUs: number): EtcdTransientEvent => ({
   kind: 'store.ttl-elapsed',
   name: 'a',
   key: '/k',
@@ -12,17 +12,17 @@ const ended = (dueUs: number | null, clockUs: number): EtcdRoutine => ({
   clockUs,
 })
 
-test('a key that goes before its time, or has none, is a violation', () => {
-  const run = heardOf([4, 'm1', ended(1000, 900)], [5, 'm2', ended(null, 900)])
+test('reports a key that expires early or without a TTL', () => {
+  const run = toCheckerEvents([4, 'm1', expired(1000, 900)], [5, 'm2', expired(null, 900)])
 
-  expect(violationsOf(ttlNeverEarly, run).map(({ claim }) => claim)).toEqual([
-    'On m1 the key /k expired 100 us before its time.',
-    'On m2 the key /k expired although it was to live for ever.',
+  expect(violationsOf(ttlNeverEarly, run).map(({ message }) => message)).toEqual([
+    'On m1, key /k expired 100 us before its TTL elapsed.',
+    'On m2, key /k expired although it has no TTL.',
   ])
 })
 
-test('a key that goes at its time or later is none', () => {
-  const run = heardOf([4, 'm1', ended(900, 900)], [5, 'm1', ended(100, 900)])
+test('allows a key to expire on time or late', () => {
+  const run = toCheckerEvents([4, 'm1', expired(900, 900)], [5, 'm1', expired(100, 900)])
 
   expect(violationsOf(ttlNeverEarly, run)).toEqual([])
 })

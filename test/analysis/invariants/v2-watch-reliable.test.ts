@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { watchEventsComplete } from '../../../src/analysis/invariants/v2-watch-reliable.ts'
-import type { EtcdRoutine, WatchBegan } from '../../../src/etcd/shared/event.ts'
-import type { TraceEvent } from '../../../src/world/trace/event.ts'
-import { heardOf } from './checker-events.ts'
+import { v2WatchReliable } from '../../../src/analysis/invariants/v2-watch-reliable.ts'
+import type { EtcdTransientEvent, V2WatchStartedEvent } from '../../../src/etcd/shared/event.ts'
+import type { TraceEvent } from '../../../src/world/runtime/trace-record.ts'
+import { toCheckerEvents } from './checker-events.ts'
 import { violationsOf } from './verdict.ts'
 
 const name = 'a'
@@ -13,7 +13,7 @@ const changed = (index: number, key = '/k', action = 'set'): TraceEvent => {
     : { kind: 'store.changed', name, action, key, index }
 }
 
-const began = (asked: Partial<WatchBegan> = {}): EtcdRoutine => ({
+const started = (overrides: Partial<V2WatchStartedEvent> = {}): EtcdTransientEvent => ({
   kind: 'v2watch.started',
   name,
   watch: 1,
@@ -21,98 +21,112 @@ const began = (asked: Partial<WatchBegan> = {}): EtcdRoutine => ({
   isRecursive: false,
   isStream: false,
   from: 1,
-  isThere: true,
-  answer: null,
-  ...asked,
+  keyExists: true,
+  immediateIndex: null,
+  ...overrides,
 })
 
-const told = (...indexes: readonly number[]): EtcdRoutine => ({
+const notified = (...indexes: readonly number[]): EtcdTransientEvent => ({
   kind: 'v2watch.notified',
   name,
-  told: indexes.map((index) => ({ watch: 1, index })),
+  notifications: indexes.map((index) => ({ watch: 1, index })),
 })
 
-/** What is found wrong with a history of one member. */
-const claimsOf = (...events: readonly (TraceEvent | EtcdRoutine)[]) => {
-  const run = heardOf(...events.map((event, place) => [place, 'm1', event] as const))
-  return violationsOf(watchEventsComplete, run).map(({ claim }) => claim)
+/** Returns the violation messages for the events of one member. */
+const messagesOf = (...events: readonly (TraceEvent | EtcdTransientEvent)[]) => {
+  const run = toCheckerEvents(...events.map((event, index) => [index, 'm1', event] as const))
+  return violationsOf(v2WatchReliable, run).map(({ message }) => message)
 }
 
 test.each([
-  ['the key itself', [began(), changed(1), told(1), changed(2), told()]],
-  ['an index to come', [began({ from: 2 }), changed(1), told(), changed(2), told(2)]],
-  ['a stream', [began({ isStream: true }), changed(1), told(1), changed(2), told(2)]],
+  ['the key itself', [started(), changed(1), notified(1), changed(2), notified()]],
+  ['a future index', [started({ from: 2 }), changed(1), notified(), changed(2), notified(2)]],
+  ['a stream', [started({ isStream: true }), changed(1), notified(1), changed(2), notified(2)]],
   [
-    'a stream on a key that goes',
-    [began({ isStream: true }), changed(1, '/k', 'delete'), told(1, 1)],
+    'a stream on a deleted key',
+    [started({ isStream: true }), changed(1, '/k', 'delete'), notified(1, 1)],
   ],
-  ['a directory', [began({ isRecursive: true }), changed(1, '/k/a/b'), told(1)]],
-  ['hidden keys below', [began({ isRecursive: true }), changed(1, '/k/_a/b'), told()]],
-  ['a directory, but not what is in it', [began(), changed(1, '/k/a'), told()]],
+  ['a directory', [started({ isRecursive: true }), changed(1, '/k/a/b'), notified(1)]],
+  ['hidden keys below', [started({ isRecursive: true }), changed(1, '/k/_a/b'), notified()]],
+  ['a non-recursive watch on a directory', [started(), changed(1, '/k/a'), notified()]],
   [
-    'a key that goes with its directory',
-    [began({ key: '/d/k' }), changed(1, '/d', 'delete'), told(1)],
+    'a key deleted with its directory',
+    [started({ key: '/d/k' }), changed(1, '/d', 'delete'), notified(1)],
   ],
   [
-    'a key that is gone before its directory',
+    'a key deleted before its directory',
     [
-      began({ key: '/d/k', from: 2 }),
+      started({ key: '/d/k', from: 2 }),
       changed(1, '/d/k', 'delete'),
-      told(),
+      notified(),
       changed(2, '/d', 'delete'),
-      told(),
+      notified(),
     ],
   ],
   [
     'keys that expire together',
     [
-      began({ isRecursive: true, isStream: true }),
+      started({ isRecursive: true, isStream: true }),
       changed(1, '/k/a', 'expire'),
-      told(1, 2),
+      notified(1, 2),
       changed(2, '/k/b', 'expire'),
-      told(),
+      notified(),
     ],
   ],
-  ['a renewal', [began(), { kind: 'store.ttl-refreshed', name, index: 1 }, changed(1), told()]],
-  ['the past', [changed(1, '/x'), changed(2), changed(3), began({ watch: 0, answer: 2 })]],
-  ['a past that is forgotten', [{ kind: 'v2watch.rejected', name, from: 1, index: 1001 }]],
   [
-    'a client that went away',
-    [began(), { kind: 'v2watch.ended', name, watch: 1 }, changed(1), told()],
+    'a TTL refresh',
+    [started(), { kind: 'store.ttl-refreshed', name, index: 1 }, changed(1), notified()],
   ],
-] as const)('nothing is wrong with %s', (_, events) => {
-  expect(claimsOf(...events)).toEqual([])
+  [
+    'a past index',
+    [changed(1, '/x'), changed(2), changed(3), started({ watch: 0, immediateIndex: 2 })],
+  ],
+  ['a cleared index', [{ kind: 'v2watch.rejected', name, from: 1, index: 1001 }]],
+  [
+    'a disconnected client',
+    [started(), { kind: 'v2watch.ended', name, watch: 1 }, changed(1), notified()],
+  ],
+] as const)('reports no violation for %s', (_, events) => {
+  expect(messagesOf(...events)).toEqual([])
 })
 
 test.each([
-  ['not told', [began(), changed(1), told()], 'was not told of change 1 of /k'],
+  ['not notified', [started(), changed(1), notified()], 'missed the change to /k at index 1'],
   [
-    'not told with its directory',
-    [began({ key: '/d/k' }), changed(1, '/d', 'delete'), told()],
-    'who waits for /d/k was not told of change 1 of /d',
+    'not notified when its directory is deleted',
+    [started({ key: '/d/k' }), changed(1, '/d', 'delete'), notified()],
+    'the watch on /d/k missed the change to /d at index 1',
   ],
   [
-    'told twice',
-    [began({ isStream: true }), changed(1), told(1, 1)],
-    'was told of change 1, out of turn or for nothing',
-  ],
-  ['told of another key', [began(), changed(1, '/x'), told(1)], 'out of turn or for nothing'],
-  [
-    'told ahead of another key',
-    [began(), told(1), changed(1, '/x')],
-    'was told of change 1, out of turn',
+    'notified twice',
+    [started({ isStream: true }), changed(1), notified(1, 1)],
+    'unexpected or out-of-order event at index 1',
   ],
   [
-    'answered with a later one',
-    [changed(1), changed(2), began({ watch: 0, answer: 2 })],
-    'who asks for /k from 1 on is not told of change 1',
+    'notified about another key',
+    [started(), changed(1, '/x'), notified(1)],
+    'unexpected or out-of-order',
   ],
-  ['made to wait for what is past', [changed(1), began()], 'from 1 on is not told of change 1'],
   [
-    'refused what is remembered',
+    'notified in advance about another key',
+    [started(), notified(1), changed(1, '/x')],
+    'unexpected or out-of-order event at index 1',
+  ],
+  [
+    'sent a later event than the first match',
+    [changed(1), changed(2), started({ watch: 0, immediateIndex: 2 })],
+    'the watch on /k from index 1 missed the change at index 1',
+  ],
+  [
+    'left waiting for a past event',
+    [changed(1), started()],
+    'from index 1 missed the change at index 1',
+  ],
+  [
+    'rejected although its index is in the history',
     [{ kind: 'v2watch.rejected', name, from: 2, index: 1001 }],
-    'changes from 2 on are refused at 1001',
+    'a watch from index 2 was rejected at index 1001',
   ],
-] as const)('a client that is %s shows a violation', (_, events, claim) => {
-  expect(claimsOf(...events)).toEqual([expect.stringContaining(claim)])
+] as const)('reports a watch that is %s', (_, events, message) => {
+  expect(messagesOf(...events)).toEqual([expect.stringContaining(message)])
 })

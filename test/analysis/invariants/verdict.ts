@@ -1,23 +1,23 @@
 import { Checker } from '../../../src/analysis/invariants/checker.ts'
 import {
-  type Heard,
+  type CheckerEvent,
   type Invariant,
   startCheck,
   type Violation,
 } from '../../../src/analysis/invariants/invariant.ts'
 
-/** What one invariant finds in a run, also when it is forked after each event. */
+/** Returns the violations of one invariant, forking the checker at every event to test `clone`. */
 export function violationsOf<S>(
   invariant: Invariant<S>,
-  events: Iterable<Heard>,
+  events: Iterable<CheckerEvent>,
 ): readonly Violation[] {
   let checker = new Checker([startCheck(invariant)])
   for (const recorded of events) {
     const abandoned = checker
     checker = checker.fork()
     checker.emit(recorded)
-    // The one that was forked off goes another way, and must not disturb.
-    abandoned.emit({ ...recorded, machine: 'somebody else' })
+    // Feed the original a different event. It must not affect the fork.
+    abandoned.emit({ ...recorded, machine: 'other-machine' })
   }
   return checker.violations
 }

@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest'
-import { watchersHearAll } from '../../../src/analysis/invariants/watch-reliable.ts'
-import type { KeysRoutine, WatcherBegan } from '../../../src/etcd/shared/event.ts'
-import { heardOf } from './checker-events.ts'
+import { watchReliable } from '../../../src/analysis/invariants/watch-reliable.ts'
+import type { V3TransientEvent, WatcherStartedEvent } from '../../../src/etcd/shared/event.ts'
+import { toCheckerEvents } from './checker-events.ts'
 import { violationsOf } from './verdict.ts'
 
 const name = 'a'
 
 const put = (modRevision: number, key = 'k') => ({ key, modRevision, isDelete: false, lease: '0' })
 
-const changed = (revision: number, key = 'k'): KeysRoutine => {
-  return { kind: 'kv.changed', name, revision, changes: [put(revision, key)], ends: null }
+const changed = (revision: number, key = 'k'): V3TransientEvent => {
+  return { kind: 'kv.changed', name, revision, changes: [put(revision, key)], revokedLease: null }
 }
 
-const began = (asked: Partial<WatcherBegan> = {}): KeysRoutine => ({
+const started = (overrides: Partial<WatcherStartedEvent> = {}): V3TransientEvent => ({
   kind: 'watcher.started',
   name,
   watcher: 1,
@@ -22,47 +22,58 @@ const began = (asked: Partial<WatcherBegan> = {}): KeysRoutine => ({
   revision: 1,
   isWithoutPuts: false,
   isWithoutDeletes: false,
-  ...asked,
+  ...overrides,
 })
 
-const told = (...revisions: readonly number[]): KeysRoutine => {
-  return { kind: 'watcher.notified', name, watcher: 1, changes: revisions.map((one) => put(one)) }
+const notified = (...revisions: readonly number[]): V3TransientEvent => {
+  return {
+    kind: 'watcher.notified',
+    name,
+    watcher: 1,
+    changes: revisions.map((revision) => put(revision)),
+  }
 }
 
-const current = (revision: number, watcher: number | null = null): KeysRoutine => {
+const synced = (revision: number, watcher: number | null = null): V3TransientEvent => {
   return { kind: 'watcher.synced', name, watcher, revision }
 }
 
-const claimsOf = (...events: readonly KeysRoutine[]) => {
-  const run = heardOf(...events.map((event, place) => [place, 'm1', event] as const))
-  return violationsOf(watchersHearAll, run).map(({ claim }) => claim)
+const messagesOf = (...events: readonly V3TransientEvent[]) => {
+  const run = toCheckerEvents(...events.map((event, index) => [index, 'm1', event] as const))
+  return violationsOf(watchReliable, run).map(({ message }) => message)
 }
 
 test.each([
-  ['the present', [began(), changed(2), told(2), current(2)]],
-  ['another key', [began(), changed(2, 'other'), current(2)]],
-  ['a range', [began({ rangeEnd: 'l' }), changed(2), told(2), current(2)]],
-  ['a time to come', [began({ next: 3 }), changed(2), current(2), changed(3), told(3), current(3)]],
-  ['the past', [changed(2), changed(3), began({ revision: 3 }), told(2, 3), current(3, 1)]],
-  ['a past that came with a snapshot', [began({ revision: 9 }), told(5, 9), current(9, 1)]],
-  ['no puts', [began({ isWithoutPuts: true }), changed(2), current(2)]],
-])('who watches %s is told all and nothing else', (_, events) => {
-  expect(claimsOf(...events)).toEqual([])
+  ['the current revision', [started(), changed(2), notified(2), synced(2)]],
+  ['another key', [started(), changed(2, 'other'), synced(2)]],
+  ['a range', [started({ rangeEnd: 'l' }), changed(2), notified(2), synced(2)]],
+  [
+    'a future revision',
+    [started({ next: 3 }), changed(2), synced(2), changed(3), notified(3), synced(3)],
+  ],
+  [
+    'a past revision',
+    [changed(2), changed(3), started({ revision: 3 }), notified(2, 3), synced(3, 1)],
+  ],
+  ['history restored from a snapshot', [started({ revision: 9 }), notified(5, 9), synced(9, 1)]],
+  ['deletes only', [started({ isWithoutPuts: true }), changed(2), synced(2)]],
+])('reports no violation for a watcher on %s', (_, events) => {
+  expect(messagesOf(...events)).toEqual([])
 })
 
 test.each([
-  ['not at all', 'not told of revision 2', [began(), changed(2), current(2)]],
-  ['twice', 'told of revision 2 out of turn', [began(), changed(2), told(2), told(2)]],
+  ['not at all', 'missed revision 2', [started(), changed(2), synced(2)]],
+  ['twice', 'out-of-order event at revision 2', [started(), changed(2), notified(2), notified(2)]],
   [
     'in the wrong order',
-    'told of revision 3 out of turn',
-    [changed(2), changed(3), began({ revision: 3 }), told(3, 2)],
+    'out-of-order event at revision 3',
+    [changed(2), changed(3), started({ revision: 3 }), notified(3, 2)],
   ],
   [
-    'of the past only in part',
-    'not told of revision 3',
-    [changed(2), changed(3), began({ revision: 3 }), told(2), current(3, 1)],
+    'for only part of the history',
+    'missed revision 3',
+    [changed(2), changed(3), started({ revision: 3 }), notified(2), synced(3, 1)],
   ],
-])('to be told %s is a violation', (_, claim, events) => {
-  expect(claimsOf(...events)).toEqual([expect.stringContaining(claim)])
+])('reports events that are delivered %s', (_, message, events) => {
+  expect(messagesOf(...events)).toEqual([expect.stringContaining(message)])
 })

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { readJepsenHistory } from '../../../src/analysis/linearizability/jepsen.ts'
 import {
-  afterCall,
+  applyRegisterCall,
   type RegisterCall,
   type RegisterOperation,
 } from '../../../src/analysis/linearizability/register.ts'
@@ -14,42 +14,47 @@ const call: fc.Arbitrary<RegisterCall> = fc.oneof(
   fc.record({ kind: fc.constant('read' as const), found: fc.constantFrom(null, '1', '2') }),
   fc.record({ kind: fc.constant('write' as const), value }),
   fc.record({
-    ...{ kind: fc.constant('cas' as const), from: value, to: value },
+    kind: fc.constant('cas' as const),
+    from: value,
+    to: value,
     swapped: fc.constantFrom(true, false, null),
   }),
 )
 
-/** Up to five operations whose calls and answers stand anywhere. */
+/** Up to five operations with arbitrary call and response times. */
 const history = fc
-  .array(fc.record({ asks: call, from: fc.nat(9), span: fc.nat(6), isOpen: fc.boolean() }), {
-    maxLength: 5,
-  })
+  .array(
+    fc.record({ registerCall: call, from: fc.nat(9), duration: fc.nat(6), isOpen: fc.boolean() }),
+    {
+      maxLength: 5,
+    },
+  )
   .map((drafts) =>
-    drafts.map(({ asks, from, span, isOpen }, place): RegisterOperation => {
-      const calledAt = from + place / 10
-      const isUnknown = isOpen && asks.kind !== 'read'
-      const endedAt = isUnknown ? Infinity : calledAt + span + 0.05
-      return { key: '', process: `${place}`, asks, calledAt, endedAt }
+    drafts.map(({ registerCall, from, duration, isOpen }, index): RegisterOperation => {
+      const calledAt = from + index / 10
+      const isUnknown = isOpen && registerCall.kind !== 'read'
+      const endedAt = isUnknown ? Infinity : calledAt + duration + 0.05
+      return { key: '', process: `${index}`, call: registerCall, calledAt, endedAt }
     }),
   )
 
-/** Tries every order. */
-function hasOrder(left: readonly RegisterOperation[], held: string | null): boolean {
+/** Brute-force linearizability check. */
+function hasOrder(left: readonly RegisterOperation[], current: string | null): boolean {
   if (left.length === 0) return true
-  return left.some((one) => {
-    const isNext = left.every((other) => other === one || other.endedAt > one.calledAt)
-    const after = isNext ? afterCall(held, one.asks) : undefined
+  return left.some((operation) => {
+    const isNext = left.every((other) => other === operation || other.endedAt > operation.calledAt)
+    const after = isNext ? applyRegisterCall(current, operation.call) : undefined
     return (
       after !== undefined &&
       hasOrder(
-        left.filter((other) => other !== one),
+        left.filter((other) => other !== operation),
         after,
       )
     )
   })
 }
 
-test('the search agrees with trying every order', () => {
+test('agrees with a brute-force search', () => {
   fc.assert(
     fc.property(history, (operations) => {
       const expected = hasOrder(operations, null) ? 'linearizable' : 'violated'
@@ -60,23 +65,32 @@ test('the search agrees with trying every order', () => {
   )
 })
 
-test('thousands of operations on one key are decided, and a stale read among them is found', () => {
-  const operations = Array.from({ length: 5000 }, (_, place): RegisterOperation => {
-    const isWrite = place % 2 === 0
-    const asks: RegisterCall = isWrite
-      ? { kind: 'write', value: `${place}` }
-      : { kind: 'read', found: `${place - 1}` }
-    return { key: 'a', process: `${place % 5}`, asks, calledAt: place * 2, endedAt: place * 2 + 3 }
+test('checks thousands of operations on one key and finds a stale read', () => {
+  const operations = Array.from({ length: 5000 }, (_, index): RegisterOperation => {
+    const isWrite = index % 2 === 0
+    const registerCall: RegisterCall = isWrite
+      ? { kind: 'write', value: `${index}` }
+      : { kind: 'read', found: `${index - 1}` }
+    return {
+      key: 'a',
+      process: `${index % 5}`,
+      call: registerCall,
+      calledAt: index * 2,
+      endedAt: index * 2 + 3,
+    }
   })
   const stale = operations.with(4001, {
-    ...{ key: 'a', process: '1', calledAt: 8002, endedAt: 8005 },
-    asks: { kind: 'read', found: '10' },
+    key: 'a',
+    process: '1',
+    calledAt: 8002,
+    endedAt: 8005,
+    call: { kind: 'read', found: '10' },
   })
 
   expect(checkRegisters(operations)).toEqual({ kind: 'linearizable', operations: 5000 })
   expect(checkRegisters(stale)).toMatchObject({
     kind: 'violated',
-    claim: expect.stringContaining('read "10"'),
+    message: expect.stringContaining('read "10"'),
   })
 })
 
@@ -101,12 +115,12 @@ test.each([
   ['EDN, an entry a line', EDN],
   ['EDN, one vector', `[${EDN}]`],
   ['JSON, an entry a line', JSON_LINES],
-  ['a log of Jepsen', LOG],
-])('a history in %s is read, and its impossible read found', (_, text) => {
+  ['a Jepsen log', LOG],
+])('parses %s and finds the non-linearizable read', (_, text) => {
   expect(checkRegisters(readJepsenHistory(text, 'h')).kind).toBe('violated')
 })
 
-test('every entry that is none is told at once', () => {
+test('reports all invalid entries at once', () => {
   expect(() => readJepsenHistory('{:a 1}\n{:process 1 :type :ok}\nnonsense {', 'h.edn')).toThrow(
     /h\.edn:1:1: .*\n.*h\.edn:3:1: /s,
   )

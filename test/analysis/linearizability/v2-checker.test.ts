@@ -8,11 +8,11 @@ import type {
 import { ms, seconds } from '../../../src/base/time.ts'
 import type { Action } from '../../../src/world/runtime/action.ts'
 import {
+  CORRECT_HOOKS,
   type InjectedBug,
-  REAL_RULES,
-  type WorldRules,
+  type WorldHooks,
 } from '../../../src/world/runtime/bug-hooks.ts'
-import { MACHINES, SmallCluster } from '../../property/etcd-34-world.ts'
+import { MACHINES, SmallCluster } from '../../property/etcd-34-cluster.ts'
 
 type Line = readonly [
   calledAt: number,
@@ -21,20 +21,24 @@ type Line = readonly [
   answer: readonly [index: number, body: string] | null,
 ]
 
-/** A history of requests such as "PUT /a value=1"; without an answer the outcome is unknown. */
+/**
+ * Builds a history from requests such as "PUT /a value=1". A null response is an unknown outcome.
+ */
 function historyOf(
   lines: readonly Line[],
   changes: readonly (readonly [number, KnownChange])[] | null = null,
 ): ClientHistory {
-  const operations = lines.map(([calledAt, endedAt, request, answer], place): ClientOperation => {
-    const [method = '', path = '', body = ''] = request.split(' ')
-    const url = `http://10.0.0.1:2379/v2/keys${path}`
-    const asked = { id: `r${place + 1}`, method, url, body, calledAt }
-    if (answer === null) return { ...asked, endedAt: Infinity, outcome: { kind: 'unknown' } }
-    const [index, text] = answer
-    const status = text.startsWith('{"errorCode') ? 404 : 200
-    return { ...asked, endedAt, outcome: { kind: 'answered', status, index, body: text } }
-  })
+  const operations = lines.map(
+    ([calledAt, endedAt, request, response], position): ClientOperation => {
+      const [method = '', path = '', body = ''] = request.split(' ')
+      const url = `http://10.0.0.1:2379/v2/keys${path}`
+      const call = { id: `r${position + 1}`, method, url, body, calledAt }
+      if (response === null) return { ...call, endedAt: Infinity, outcome: { kind: 'unknown' } }
+      const [index, text] = response
+      const status = text.startsWith('{"errorCode') ? 404 : 200
+      return { ...call, endedAt, outcome: { kind: 'responded', status, index, body: text } }
+    },
+  )
   return { operations, changes: changes === null ? null : new Map(changes) }
 }
 
@@ -52,7 +56,7 @@ const missing = (index: number) =>
 const READ = 'GET /a?quorum=true'
 
 test.each<readonly [string, readonly Line[]]>([
-  ['nobody asked', []],
+  ['there are no requests', []],
   [
     'two write at once and a third reads the later one',
     [
@@ -62,21 +66,21 @@ test.each<readonly [string, readonly Line[]]>([
     ],
   ],
   [
-    'a write without an answer took effect',
+    'a write without a response took effect',
     [
       [0, 0, 'PUT /a value=x', null],
       [20, 30, READ, got('x', 1)],
     ],
   ],
   [
-    'a write without an answer never took effect',
+    'a write without a response never took effect',
     [
       [0, 0, 'PUT /a value=x', null],
       [20, 30, READ, missing(0)],
     ],
   ],
   [
-    'a write without an answer takes effect after a read',
+    'a write without a response takes effect after a read',
     [
       [0, 0, 'PUT /a value=x', null],
       [20, 30, READ, missing(0)],
@@ -91,7 +95,7 @@ test.each<readonly [string, readonly Line[]]>([
     ],
   ],
   [
-    'a plain read shows what was',
+    'a non-quorum read is stale',
     [
       [0, 10, 'PUT /a value=x', set('x', 1)],
       [20, 30, 'PUT /a value=y', set('y', 2, ['x', 1])],
@@ -106,7 +110,7 @@ test.each<readonly [string, readonly Line[]]>([
 
 test.each<readonly [string, readonly Line[], string]>([
   [
-    'a quorum read shows what was',
+    'a quorum read is stale',
     [
       [0, 10, 'PUT /a value=x', set('x', 1)],
       [20, 30, 'PUT /a value=y', set('y', 2, ['x', 1])],
@@ -120,40 +124,40 @@ test.each<readonly [string, readonly Line[], string]>([
       [0, 10, 'PUT /a value=x', set('x', 1)],
       [40, 50, READ, missing(1)],
     ],
-    'was answered error 100 at index 1, where one key space says',
+    'returned error 100 at index 1, but the model returns',
   ],
   [
-    'a plain read shows what never was',
+    'a non-quorum read returns a value that was never written',
     [
       [0, 10, 'PUT /a value=x', set('x', 1)],
       [40, 50, 'GET /a', got('y', 1)],
     ],
-    'at index 1, where one key space says',
+    'at index 1, but the model returns',
   ],
   [
-    'a plain read shows what is to come',
+    'a non-quorum read returns a future value',
     [
       [0, 10, 'GET /a', got('x', 1)],
       [20, 30, 'PUT /a value=x', set('x', 1)],
     ],
-    'before r1, which had been answered when it was made',
+    'before r1, which had completed before it was sent',
   ],
   [
-    'two writes made the same change',
+    'two writes have the same index',
     [
       [0, 10, 'PUT /a value=x', set('x', 1)],
       [0, 10, 'PUT /a value=y', set('y', 1)],
     ],
-    'made change 1, which another made, too',
+    'wrote index 1, which another request also wrote',
   ],
-])('a history is not linearizable where %s', (_, lines, claim) => {
+])('a history is not linearizable where %s', (_, lines, message) => {
   expect(checkV2Linearizability(historyOf(lines))).toMatchObject({
     kind: 'violated',
-    claim: expect.stringContaining(claim),
+    message: expect.stringContaining(message),
   })
 })
 
-test('what members told of changes settles which writes took effect', () => {
+test('uses recorded store changes to decide which writes took effect', () => {
   const lines: readonly Line[] = [
     [0, 0, 'PUT /a value=x', null],
     [20, 30, READ, got('x', 1)],
@@ -164,47 +168,56 @@ test('what members told of changes settles which writes took effect', () => {
 
   expect(checkV2Linearizability(historyOf(lines, seen)).kind).toBe('linearizable')
   expect(checkV2Linearizability(historyOf(lines, other))).toMatchObject({
-    claim: 'Nobody can have asked for change 1 (set /b).',
+    message: 'No request accounts for the change at index 1 (set /b).',
   })
 })
 
-test('too many possible orders are undecided', () => {
+test('returns unknown when the search exceeds maxSteps', () => {
   const writes = Array.from({ length: 20 }, (_, n): Line => [0, 0, `PUT /a value=${n}`, null])
-  const lines: readonly Line[] = [...writes, [20, 30, READ, got('nobody wrote this', 15, 15)]]
+  const lines: readonly Line[] = [...writes, [20, 30, READ, got('never written', 15, 15)]]
 
-  expect(checkV2Linearizability(historyOf(lines), { maxSteps: 1000 }).kind).toBe('undecided')
+  expect(checkV2Linearizability(historyOf(lines), { maxSteps: 1000 }).kind).toBe('unknown')
 })
 
-/** The only member that knows of no write is let in again, while the leader is cut off. */
-function changeSides(grantsVote = REAL_RULES.raft.grantsVote) {
-  const plant = (rules: WorldRules) => ({ ...rules, raft: { ...rules.raft, grantsVote } })
-  const bug: InjectedBug = { name: 'sabotage', replaces: 'one rule', plant, story: 'Breaks it.' }
-  const cluster = SmallCluster.found('4', MACHINES, { bugs: [bug] })
+/**
+ * Heals the only member that missed a write while partitioning the leader, then checks the history.
+ */
+function runLeaderChange(grantsVote = CORRECT_HOOKS.raft.grantsVote) {
+  const inject = (rules: WorldHooks) => ({ ...rules, raft: { ...rules.raft, grantsVote } })
+  const bug: InjectedBug = {
+    name: 'sabotage',
+    replaces: 'one rule',
+    inject,
+    description: 'Breaks it.',
+  }
+  const cluster = SmallCluster.bootstrap('4', MACHINES, { bugs: [bug] })
   const leader = cluster.world.members()[0]?.view.leader
   const [one = 'm1', two = 'm2'] = MACHINES.filter((machine) => machine !== leader)
-  const led = MACHINES.find((machine) => machine === leader) ?? 'm3'
-  const apart = (machine: string): Action => {
+  const oldLeader = MACHINES.find((machine) => machine === leader) ?? 'm3'
+  const isolate = (machine: string): Action => {
     return { kind: 'partition', groups: [[machine], MACHINES.filter((other) => other !== machine)] }
   }
-  cluster.do(apart(two))
+  cluster.apply(isolate(two))
   cluster.wait(ms(500))
-  cluster.ask(led, { method: 'PUT', path: '/v2/keys/a', body: 'value=x' })
-  cluster.do({ kind: 'heal' })
-  cluster.do(apart(led))
+  cluster.request(oldLeader, { method: 'PUT', path: '/v2/keys/a', body: 'value=x' })
+  cluster.apply({ kind: 'heal' })
+  cluster.apply(isolate(oldLeader))
   cluster.wait(seconds(5))
-  cluster.ask(one, { method: 'GET', path: '/v2/keys/a?quorum=true', body: '' })
+  cluster.request(one, { method: 'GET', path: '/v2/keys/a?quorum=true', body: '' })
   return checkV2Linearizability(cluster.history)
 }
 
-describe('a cluster that changes its leader', () => {
-  test('has a history that is linearizable', () => {
-    expect(changeSides()).toEqual({ kind: 'linearizable', operations: 2 })
+describe('a leader change', () => {
+  test('keeps the history linearizable', () => {
+    expect(runLeaderChange()).toEqual({ kind: 'linearizable', operations: 2 })
   })
 
-  test('loses a write where anybody gets a vote', () => {
-    expect(changeSides(() => true)).toMatchObject({
+  test('loses a write if votes are granted to a stale log', () => {
+    expect(runLeaderChange(() => true)).toMatchObject({
       kind: 'violated',
-      claim: expect.stringMatching(/^r2 .* took effect at index 7, before r1, which had been/),
+      message: expect.stringMatching(
+        /^r2 .* took effect at index 7, before r1, which had completed/,
+      ),
     })
   })
 })

@@ -3,7 +3,7 @@ import { checkV2Linearizability, clientHistory, Simulation, seconds } from '../.
 import { loadScenario } from '../../../src/node.ts'
 
 test.each(['new-cluster', 'new-cluster-v2-discovery'])(
-  'the discovery service of %s has a key space of its own',
+  "excludes the discovery service's requests in %s",
   (name) => {
     const run = Simulation.start(loadScenario(`scenarios/${name}.yaml`))
     run.runUntil(seconds(45))

@@ -1,17 +1,22 @@
 import { expect, test } from 'vitest'
-import { withoutKnown } from '../../../src/analysis/render/collapse-bootstrap.ts'
-import type { ArrowRow, MarkRow, WalkRow } from '../../../src/analysis/render/walk/row.ts'
+import { collapseBootstrap } from '../../../src/analysis/render/collapse-bootstrap.ts'
+import type { ArrowRow, MarkerRow, WalkRow } from '../../../src/analysis/render/walk/row.ts'
 
-const step = (known: boolean): WalkRow => ({
+const step = (collapse: boolean): WalkRow => ({
   kind: 'step',
   step: {
-    ...{ step: 1, say: 'A cluster.', when: { kind: 'machine.powered-on' }, known },
-    ...{ seq: 0, clauseSeqs: [], shownBy: { kind: 'machine.paused' } },
+    step: 1,
+    text: 'A cluster.',
+    when: { kind: 'machine.powered-on' },
+    collapse,
+    seq: 0,
+    clauseSeqs: [],
+    shownBy: { kind: 'machine.paused' },
   },
 })
 
-const mark = (actor: string, more: Partial<MarkRow> = {}): MarkRow => ({
-  ...{ kind: 'mark', t: 0, actor, sign: '●', label: ['up'], style: 'plain' },
+const marker = (actor: string, more: Partial<MarkerRow> = {}): MarkerRow => ({
+  ...{ kind: 'marker', t: 0, actor, sign: '●', label: ['up'], style: 'plain' },
   ...more,
 })
 
@@ -25,40 +30,50 @@ const register = (actor: string): ArrowRow => ({
     label: ['PUT'],
     style: 'registry',
   },
-  ...{ isBroken: false, isRegistration: true },
+  ...{ isFailed: false, isRegistration: true },
 })
 
-/** What is shown: the text of folded rows, the kind of others. */
+/** Returns the text of collapsed rows and the kind of all others. */
 const shown = (...rows: readonly WalkRow[]): readonly string[] =>
-  withoutKnown(rows).map((row) => (row.kind === 'known' ? row.text : row.kind))
+  collapseBootstrap(rows).map((row) => (row.kind === 'collapsed' ? row.text : row.kind))
 
-test('a known beginning is one line, up to what a client does', () => {
-  const client = mark('m1', { isClient: true })
+test('collapses bootstrap rows into one line, up to the first client request', () => {
+  const client = marker('m1', { isClient: true })
   const rows = [
-    ...[mark('m1'), mark('m1', { role: 'leader' }), mark('m2'), mark('m2', { role: 'follower' })],
-    ...[mark('m3'), client],
+    marker('m1'),
+    marker('m1', { role: 'leader' }),
+    marker('m2'),
+    marker('m2', { role: 'follower' }),
+    marker('m3'),
+    client,
   ]
 
   expect(shown(step(true), ...rows)).toEqual([
-    ...['step', 'm1 and m2 become a cluster, and m1 leads', 'mark', 'mark'],
+    'step',
+    'm1 and m2 bootstrap a cluster with m1 as leader',
+    'marker',
+    'marker',
   ])
   expect(shown(step(false), ...rows)).toHaveLength(7)
 })
 
-test('it tells who joins, stands by or becomes a proxy', () => {
+test('summarizes which machines join or become standbys or proxies', () => {
   const rows = [
-    ...[mark('m4', { role: 'follower' }), mark('m5', { role: 'standby' })],
-    ...[mark('m6', { role: 'proxy' }), mark('m7', { role: 'proxy' })],
+    marker('m4', { role: 'follower' }),
+    marker('m5', { role: 'standby' }),
+    marker('m6', { role: 'proxy' }),
+    marker('m7', { role: 'proxy' }),
   ]
 
   expect(shown(step(true), ...rows)).toEqual([
-    ...['step', 'm4 joins; m5 becomes a standby; m6 and m7 become proxies'],
+    'step',
+    'm4 joins; m5 becomes a standby; m6 and m7 become proxies',
   ])
 })
 
-test('without a cluster it tells of addresses, and two rows stay as they are', () => {
-  const rows = [register('m1'), mark('m2'), register('m2')]
+test('summarizes registrations if no cluster forms, and does not collapse only two rows', () => {
+  const rows = [register('m1'), marker('m2'), register('m2')]
 
-  expect(shown(step(true), ...rows)).toEqual(['step', 'm1 and m2 write their address on the list'])
-  expect(shown(step(true), ...rows.slice(1))).toEqual(['step', 'mark', 'arrow'])
+  expect(shown(step(true), ...rows)).toEqual(['step', 'm1 and m2 register at the discovery URL'])
+  expect(shown(step(true), ...rows.slice(1))).toEqual(['step', 'marker', 'arrow'])
 })

@@ -4,7 +4,7 @@ import { firstDivergence, renderDivergence } from '../../../src/analysis/render/
 import { anyRun } from '../../world/trace/arbitrary-event.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
 
-test('a run does not differ from its copy, and differs from its beginning where that ends', () => {
+test('finds no divergence from a copy, and diverges from a prefix where the prefix ends', () => {
   fc.assert(
     fc.property(anyRun, fc.nat(), (run, cut) => {
       const length = run.length === 0 ? 0 : cut % run.length
@@ -17,13 +17,13 @@ test('a run does not differ from its copy, and differs from its beginning where 
   )
 })
 
-test('the first difference is printed with the last event in common', () => {
+test('prints the first difference with the last common event', () => {
   const left = runOf([1, 'm1', { kind: 'machine.paused' }], [2, 'm1', { kind: 'machine.resumed' }])
   const right = runOf([1, 'm1', { kind: 'machine.paused' }], [3, 'm1', { kind: 'machine.resumed' }])
   const divergence = firstDivergence(left, right)
 
   expect(divergence && renderDivergence(divergence, { left: 'first', right: 'again' })).toEqual([
-    'The runs differ first at event 2.',
+    'The runs first differ at event 2.',
     '  both   {"seq":1,"t":1,"machine":"m1","kind":"machine.paused","cause":0}',
     '  first  {"seq":2,"t":2,"machine":"m1","kind":"machine.resumed","cause":1}',
     '  again  {"seq":2,"t":3,"machine":"m1","kind":"machine.resumed","cause":1}',

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { callOf, isTrouble, sayAnswered } from '../../../src/analysis/render/format-http.ts'
+import {
+  describeClientCall,
+  formatCompletedCall,
+  isErrorResponse,
+} from '../../../src/analysis/render/format-http.ts'
 
 const json = (message: object): string => `${JSON.stringify(message)}\n`
 const A = { key: btoa('a') }
@@ -9,29 +13,31 @@ test.each([
   ['KV/Put', kv, { result: {} }, 'writes "a": 1'],
   ['KV/Range', A, { result: { kvs: [kv] } }, 'reads "a": 1'],
   ['KV/Range', A, { result: { kvs: [kv, kv] } }, 'reads "a": 2 keys'],
-  ['KV/Range', A, { result: {} }, 'reads "a": no such key'],
+  ['KV/Range', A, { result: {} }, 'reads "a": key not found'],
   ['KV/DeleteRange', A, { result: { deleted: '1' } }, 'deletes "a"'],
-  ['KV/DeleteRange', A, { result: {} }, 'deletes "a": no such key'],
+  ['KV/DeleteRange', A, { result: {} }, 'deletes "a": key not found'],
   [
     ...(['KV/Txn', { success: [{ request_put: kv }] }, { result: {} }] as const),
-    'writes "a" on a condition: refused',
+    'conditionally writes "a": compare failed',
   ],
-  ['KV/Txn', {}, { result: { succeeded: true } }, 'makes a transaction'],
-  ['Lease/LeaseGrant', { TTL: '5' }, { result: { ID: '7' } }, 'takes a lease: for 5s'],
-  ['Cluster/MemberList', {}, { result: {} }, 'asks for the members'],
-])('%s of %j is told with its answer %j', (method, message, answer, words) => {
+  ['KV/Txn', {}, { result: { succeeded: true } }, 'runs a transaction'],
+  ['Lease/LeaseGrant', { TTL: '5' }, { result: { ID: '7' } }, 'requests a lease: TTL 5s'],
+  ['Cluster/MemberList', {}, { result: {} }, 'lists members'],
+])('formats %s with request %j and response %j', (method, message, response, expected) => {
   const url = `http://10.10.10.1:2379/etcdserverpb.${method}`
-  const call = callOf({ method: 'POST', url, body: json(message) })
+  const call = describeClientCall({ method: 'POST', url, body: json(message) })
 
-  expect(sayAnswered(call, { status: 200, headers: [], body: json(answer) })).toBe(words)
+  expect(formatCompletedCall(call, { status: 200, headers: [], body: json(response) })).toBe(
+    expected,
+  )
 })
 
-test('a refusal is a trouble though its status is 200', () => {
+test('treats a gRPC error as a failure although the HTTP status is 200', () => {
   const url = 'http://10.10.10.1:2379/etcdserverpb.KV/Put'
-  const call = callOf({ method: 'POST', url, body: json(kv) })
+  const call = describeClientCall({ method: 'POST', url, body: json(kv) })
   const error = { grpc_code: 5, message: 'etcdserver: requested lease not found' }
-  const answer = { status: 200, headers: [], body: JSON.stringify({ error }) }
+  const response = { status: 200, headers: [], body: JSON.stringify({ error }) }
 
-  expect(isTrouble(call, answer)).toBe(true)
-  expect(sayAnswered(call, answer)).toBe('writes "a": 1, requested lease not found')
+  expect(isErrorResponse(call, response)).toBe(true)
+  expect(formatCompletedCall(call, response)).toBe('writes "a": 1, requested lease not found')
 })

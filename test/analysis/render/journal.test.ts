@@ -4,9 +4,9 @@ import {
   journalEntries,
   renderJournal,
 } from '../../../src/analysis/render/journal.ts'
-import type { JournalMatch } from '../../../src/analysis/render/journal-match.ts'
+import type { JournalFilter } from '../../../src/analysis/render/journal-match.ts'
 import { seconds } from '../../../src/base/time.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 
 /** 2014-08-10T14:00:00Z */
 const startUs = 1_407_679_200_000_000
@@ -21,7 +21,7 @@ const RUN = runOf(
 const linesOf = (chosen: Partial<JournalOptions>): readonly string[] =>
   journalEntries(RUN, { startUs, ...chosen }).map(({ line }) => line)
 
-test('lines are dated by the machine and name machine, source and process', () => {
+test('prefixes lines with the local time, machine, identifier and PID', () => {
   expect(linesOf({})).toEqual([
     'Aug 10 14:00:05 m1 etcd[412]: hello',
     'Aug 10 15:00:07 m1 systemd[1]: Started etcd.',
@@ -29,19 +29,21 @@ test('lines are dated by the machine and name machine, source and process', () =
   ])
 })
 
-const NOTHING_ASKED = { units: [], identifiers: [], executables: [], pids: [] }
+const EMPTY_FILTER = { units: [], identifiers: [], executables: [], pids: [] }
 
-const asked = (match: Partial<JournalMatch>): Partial<JournalOptions> => ({
-  match: { ...NOTHING_ASKED, ...match },
+const filterBy = (match: Partial<JournalFilter>): Partial<JournalOptions> => ({
+  match: { ...EMPTY_FILTER, ...match },
 })
 
-test('one machine or one unit can be chosen', () => {
+test('filters by machine, unit or identifier', () => {
   expect(linesOf({ machine: 'm2' })).toEqual(['Aug 10 14:00:08 m2 etcd[7]: there'])
-  expect(linesOf(asked({ units: ['etcd.service'] }))).toEqual(linesOf(asked({ units: ['etcd'] })))
-  expect(linesOf({ machine: 'm1', ...asked({ identifiers: ['systemd'] }) })).toHaveLength(1)
+  expect(linesOf(filterBy({ units: ['etcd.service'] }))).toEqual(
+    linesOf(filterBy({ units: ['etcd'] })),
+  )
+  expect(linesOf({ machine: 'm1', ...filterBy({ identifiers: ['systemd'] }) })).toHaveLength(1)
 })
 
-test('boots are parted, and a text of several lines goes on below its first one', () => {
+test('separates boots and indents continuation lines', () => {
   const entries = journalEntries(
     runOf(
       [0, 'm1', { kind: 'machine.powered-on', boot: 1, machineId: '0' }],
@@ -60,7 +62,7 @@ test('boots are parted, and a text of several lines goes on below its first one'
   ])
 })
 
-test('a wiped disk takes the journal of its machine along, and of no other', () => {
+test('erases only the journal of the machine whose disk is wiped', () => {
   const run = runOf(
     ...['m1', 'm2'].map((m) => lineOf(1, m)),
     [2, 'm1', { kind: 'machine.wiped' }],
@@ -70,26 +72,26 @@ test('a wiped disk takes the journal of its machine along, and of no other', () 
   expect(journalEntries(run, { startUs }).map(({ seq }) => seq)).toEqual([2, 4])
 })
 
-function lineOf(t: number, machine: string): Told {
+function lineOf(t: number, machine: string): EventSpec {
   return [t, machine, { kind: 'journal.line', source: 'etcd', pid: 412, text: 'x' }]
 }
 
-test('what systemd says about a unit by its description belongs to the unit', () => {
-  const say = (text: string): Told => [
+test('attributes systemd messages to a unit by its description', () => {
+  const systemdLine = (text: string): EventSpec => [
     1,
     'm1',
     { kind: 'journal.line', source: 'systemd', pid: 1, text },
   ]
   const run = runOf(
-    say('Starting Key store...'),
+    systemdLine('Starting Key store...'),
     [1, 'm1', { kind: 'unit.started', unit: 'etcd.service', process: 7 }],
-    say('Started Key store.'),
-    say('Started fleet daemon.'),
+    systemdLine('Started Key store.'),
+    systemdLine('Started fleet daemon.'),
     [2, 'm1', { kind: 'process.started', process: 7, program: 'etcd' }],
     lineOf(3, 'm1'),
-    say('etcd.service: Main process exited, code=exited, status=1/FAILURE'),
+    systemdLine('etcd.service: Main process exited, code=exited, status=1/FAILURE'),
   )
-  const shown = journalEntries(run, { startUs, ...asked({ units: ['etcd'] }) })
+  const shown = journalEntries(run, { startUs, ...filterBy({ units: ['etcd'] }) })
 
   expect(shown.map(({ seq }) => seq)).toEqual([1, 3, 6, 7])
 })

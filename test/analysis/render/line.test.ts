@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import { paint, stripPaint } from '../../../src/analysis/render/ansi.ts'
-import { clustersOf, widthOf } from '../../../src/analysis/render/display-width.ts'
-import { cutTo, Line, packed, wrapped } from '../../../src/analysis/render/line.ts'
+import { paint, stripAnsi } from '../../../src/analysis/render/ansi.ts'
+import { displayWidth, splitGraphemes } from '../../../src/analysis/render/display-width.ts'
+import { Line, packItems, truncateToWidth, wrapText } from '../../../src/analysis/render/line.ts'
 
-const LOOK = { width: 20, ascii: false, color: false }
+const LAYOUT = { width: 20, ascii: false, color: false }
 
-test('width counts columns: marks take none, wide signs two, control characters one', () => {
+test('measures combining marks as 0 columns, wide characters as 2 and control characters as 1', () => {
   expect(
-    ['abc', 'e\u0301', '日本', '👩‍💻', '\u001b[31m', '│', ''].map((text) => widthOf(text)),
+    ['abc', 'e\u0301', '日本', '👩‍💻', '\u001b[31m', '│', ''].map((text) => displayWidth(text)),
   ).toEqual([3, 1, 4, 2, 5, 1, 0])
 })
 
@@ -23,29 +23,29 @@ test.each([
   ['\u1112\u1161\u11ab', 2],
   ['\u200b', 0],
 ])('%s is %d columns wide', (text, width) => {
-  expect(widthOf(text)).toBe(width)
+  expect(displayWidth(text)).toBe(width)
 })
 
 test('truncation does not split a flag', () => {
-  expect(cutTo('🇩🇪🇯🇵🇫🇷', 4, false)).toBe('🇩🇪…')
+  expect(truncateToWidth('🇩🇪🇯🇵🇫🇷', 4, false)).toBe('🇩🇪…')
 })
 
-test('a text from outside cannot steer the terminal', () => {
-  const texts = clustersOf('a\u001b\u009b\n\t\u202eb\ud800', false).map(({ text }) => text)
+test('replaces control characters in untrusted text', () => {
+  const texts = splitGraphemes('a\u001b\u009b\n\t\u202eb\ud800', false).map(({ text }) => text)
 
   expect(texts).toEqual(['a', '?', '?', ' ', ' ', '?', 'b', '?'])
 })
 
-test('a text is cut with an ellipsis, never through a wide sign', () => {
-  expect([cutTo('abcdef', 4, false), cutTo('日本日本', 4, false), cutTo('abc', 3, false)]).toEqual([
-    'abc…',
-    '日…',
-    'abc',
-  ])
+test('truncates with an ellipsis without splitting a wide character', () => {
+  expect([
+    truncateToWidth('abcdef', 4, false),
+    truncateToWidth('日本日本', 4, false),
+    truncateToWidth('abc', 3, false),
+  ]).toEqual(['abc…', '日…', 'abc'])
 })
 
-test('half a wide sign that is written over turns blank', () => {
-  const line = new Line(LOOK)
+test('blanks the other half of an overwritten wide character', () => {
+  const line = new Line(LAYOUT)
 
   line.put(0, '日本日')
   line.put(1, 'x')
@@ -54,34 +54,34 @@ test('half a wide sign that is written over turns blank', () => {
   expect(line.finish()).toBe(' x本y')
 })
 
-test('styles are painted run by run and can be taken off again', () => {
-  const line = new Line({ ...LOOK, color: true })
+test('emits ANSI escapes per styled run, and stripAnsi removes them', () => {
+  const line = new Line({ ...LAYOUT, color: true })
 
   line.put(0, 'plain ')
   line.put(6, 'bad', 'fault')
   line.put(9, '!', 'heading')
 
   expect(line.finish()).toBe('plain \u001b[31mbad\u001b[0m\u001b[1m!\u001b[0m')
-  expect(stripPaint(line.finish())).toBe('plain bad!')
+  expect(stripAnsi(line.finish())).toBe('plain bad!')
   expect(paint('bad', 'fault', false)).toBe('bad')
 })
 
-test('texts wrap between words with a hanging indent, and words longer than a line are broken', () => {
+test('wraps at word boundaries with a hanging indent and splits overlong words', () => {
   const text = 'one two three four 0123456789abcdefghij'
 
-  expect(wrapped(LOOK, { first: ' 1', indent: 4, text })).toEqual([
+  expect(wrapText(LAYOUT, { first: ' 1', indent: 4, text })).toEqual([
     ' 1  one two three',
     '    four',
     '    0123456789abcdef',
     '    ghij',
   ])
-  expect(wrapped(LOOK, { text: '' })).toEqual([''])
+  expect(wrapText(LAYOUT, { text: '' })).toEqual([''])
 })
 
-test('items are packed side by side in their order', () => {
+test('packs items onto lines in order', () => {
   const items = ['one', 'two', 'three', 'four'].map((text) => ({ text }))
 
-  expect(packed(LOOK, { first: 'all', indent: 5, items, gap: 2 })).toEqual([
+  expect(packItems(LAYOUT, { first: 'all', indent: 5, items, gap: 2 })).toEqual([
     'all  one  two  three',
     '     four',
   ])

@@ -5,7 +5,7 @@ import { runScenario } from '../../../src/harness/run/run.ts'
 import { renderMermaid } from '../../../src/harness/run/view/mermaid.ts'
 import { loadScenario } from '../../../src/node.ts'
 
-/** Every line that Mermaid's grammar of sequence diagrams takes, as far as it is used. */
+/** The subset of Mermaid's sequence diagram grammar that the renderer uses. */
 const LINE =
   /^(sequenceDiagram| {2}participant p\d+ as [^#;]*| {2}(Note over p\d+(,p\d+)?|p\d+(->>|-->>|-x)p\d+): ([^#;]|#\d+;)+)$/
 
@@ -19,13 +19,13 @@ const arrow = (text: string, isBroken = false): WalkRow => ({
   to: '10.9.9.9',
   label: [text],
   style: 'plain',
-  isBroken,
+  isFailed: isBroken,
 })
 
-test('what means something to Mermaid is escaped, and strangers get a lifeline', () => {
+test('escapes Mermaid syntax and adds a lifeline for an unknown host', () => {
   const rows = [arrow('a; b # c\n%%{x}%% "<wrap: end>"'), arrow('gone', true)]
 
-  expect(formatMermaid(rows, { hosts: HOSTS, longest: 0 })).toMatchInlineSnapshot(`
+  expect(formatMermaid(rows, { hosts: HOSTS, maxTime: 0 })).toMatchInlineSnapshot(`
     [
       "sequenceDiagram",
       "  participant p0 as m1 10.10.10.1",
@@ -36,28 +36,33 @@ test('what means something to Mermaid is escaped, and strangers get a lifeline',
   `)
 })
 
-test('a long run is cut, and says so', () => {
+test('truncates a long run and reports the number of omitted rows', () => {
   const rows = Array.from({ length: 250 }, () => arrow('x'))
-  const lines = formatMermaid(rows, { hosts: HOSTS, longest: 0 })
+  const lines = formatMermaid(rows, { hosts: HOSTS, maxTime: 0 })
 
   expect(lines).toHaveLength(1 + 2 + 200 + 1)
-  expect(lines.at(-1)).toBe('  Note over p0,p1: ... and 50 more: choose a part by --from and --to')
+  expect(lines.at(-1)).toBe(
+    '  Note over p0,p1: ... and 50 more: select a time range with --from and --to',
+  )
 })
 
-test.each(['leader-partition', 'stale-token', 'invalid-cloud-config'])('%s', (name) => {
-  const lines = renderMermaid(runScenario(loadScenario(`scenarios/${name}.yaml`)), {})
+test.each(['leader-partition', 'stale-token', 'invalid-cloud-config'])(
+  'renders %s as valid Mermaid',
+  (name) => {
+    const lines = renderMermaid(runScenario(loadScenario(`scenarios/${name}.yaml`)), {})
 
-  expect(lines.filter((line) => !LINE.test(line))).toEqual([])
-})
+    expect(lines.filter((line) => !LINE.test(line))).toEqual([])
+  },
+)
 
-test('what a cut loses is crossed', () => {
+test('draws messages dropped by a partition with a cross', () => {
   const run = runScenario(loadScenario('scenarios/leader-partition.yaml'))
 
   expect(renderMermaid(run, {}).filter((line) => line.includes('-x'))).toMatchInlineSnapshot(`
     [
-      "  p1-xp2: 20.035s lost (cut)",
-      "  p1-xp3: 20.036s lost (cut)",
-      "  p2-xp1: 20.321s lost (cut)",
+      "  p1-xp2: 20.035s lost (partition)",
+      "  p1-xp3: 20.036s lost (partition)",
+      "  p2-xp1: 20.321s lost (partition)",
     ]
   `)
 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { bindStory, type Story } from '../../../src/analysis/render/narration.ts'
+import { bindNarration, type Narration } from '../../../src/analysis/render/narration.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
 
 const RUN = runOf(
@@ -8,30 +8,30 @@ const RUN = runOf(
   [3, 'm1', { kind: 'machine.paused' }],
 )
 
-const storyOf = (...whens: Story['steps'][number]['when'][]): Story => ({
-  title: 'A story',
+const createNarration = (...whens: Narration['steps'][number]['when'][]): Narration => ({
+  title: 'A narration',
   source: '',
-  why: '',
-  remember: '',
-  steps: whens.map((when, position) => ({ step: position + 1, say: 'x', when })),
+  description: '',
+  takeaway: '',
+  steps: whens.map((when, position) => ({ step: position + 1, text: 'x', when })),
 })
 
-test('each step binds to the first event behind the step before', () => {
-  const story = storyOf({ kind: 'machine.paused' }, { kind: 'machine.paused' })
+test('binds each step to the first matching event after the previous step', () => {
+  const narration = createNarration({ kind: 'machine.paused' }, { kind: 'machine.paused' })
 
-  expect(bindStory(story, RUN).bound.map(({ step, seq }) => [step, seq])).toEqual([
+  expect(bindNarration(narration, RUN).bound.map(({ step, seq }) => [step, seq])).toEqual([
     [1, 1],
     [2, 3],
   ])
 })
 
-test('a step that never fires is reported, and the next one is searched from the same place', () => {
-  const story = storyOf(
+test('reports an unmatched step and searches for the next from the same position', () => {
+  const narration = createNarration(
     { kind: 'machine.resumed' },
     { kind: 'machine.resumed' },
     { kind: 'machine.paused' },
   )
-  const { bound, unbound } = bindStory(story, RUN)
+  const { bound, unbound } = bindNarration(narration, RUN)
 
   expect(bound.map(({ step, seq }) => [step, seq])).toEqual([
     [1, 2],
@@ -40,21 +40,21 @@ test('a step that never fires is reported, and the next one is searched from the
   expect(unbound.map(({ step }) => step)).toEqual([2])
 })
 
-test('a clause is shown by an event from the step on, and the next step comes after it', () => {
-  const { bound, unbound } = bindStory(
+test('binds clauses from the event of their step onwards, and the next step after them', () => {
+  const { bound, unbound } = bindNarration(
     {
-      ...storyOf({ kind: 'machine.paused' }, { kind: 'machine.paused' }),
+      ...createNarration({ kind: 'machine.paused' }, { kind: 'machine.paused' }),
       steps: [
         {
           step: 1,
-          say: 'm1 stands still and goes on.',
+          text: 'm1 pauses and resumes.',
           when: { kind: 'machine.paused' },
           clauses: [
-            { text: 'm1 stands still', when: { kind: 'machine.paused' } },
-            { text: 'goes on', when: { kind: 'machine.resumed' } },
+            { text: 'm1 pauses', when: { kind: 'machine.paused' } },
+            { text: 'resumes', when: { kind: 'machine.resumed' } },
           ],
         },
-        { step: 2, say: 'Again.', when: { kind: 'machine.paused' } },
+        { step: 2, text: 'Again.', when: { kind: 'machine.paused' } },
       ],
     },
     RUN,
@@ -67,13 +67,13 @@ test('a clause is shown by an event from the step on, and the next step comes af
   ])
 })
 
-test('a clause that never comes true is reported, though its step happens', () => {
+test('reports an unmatched clause even if its step matches', () => {
   const when = { kind: 'machine.wiped' }
   const clauses = [{ text: 'loses its disk', when }]
-  const step = { step: 1, say: 'm1 loses its disk.', when: { kind: 'machine.paused' }, clauses }
+  const step = { step: 1, text: 'm1 loses its disk.', when: { kind: 'machine.paused' }, clauses }
 
-  const { bound, unbound } = bindStory({ ...storyOf(), steps: [step] }, RUN)
+  const { bound, unbound } = bindNarration({ ...createNarration(), steps: [step] }, RUN)
 
   expect(bound).toHaveLength(1)
-  expect(unbound).toEqual([{ step: 1, say: 'loses its disk', when }])
+  expect(unbound).toEqual([{ step: 1, text: 'loses its disk', when }])
 })

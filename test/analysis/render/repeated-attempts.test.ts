@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { walkRows } from '../../../src/analysis/render/walk/rows.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
+import { buildWalkRows } from '../../../src/analysis/render/walk/rows.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 
 const token = 't0'
 
-function tries(machine: string, at: number, code = 1): readonly Told[] {
+function failedAttempt(machine: string, at: number, code = 1): readonly EventSpec[] {
   return [
     [at, machine, { kind: 'process.started', process: at, program: 'etcd' }],
     [at + 1, machine, { kind: 'discovery.failed', token, reason: 'no-peer-listed' }],
@@ -12,29 +12,34 @@ function tries(machine: string, at: number, code = 1): readonly Told[] {
   ]
 }
 
-function told(...events: readonly Told[]): readonly string[] {
-  return walkRows(runOf(...events), [], []).map((row) =>
-    row.kind === 'mark' ? `${row.t} ${row.actor} ${row.label[0]}` : row.kind,
+function renderRows(...events: readonly EventSpec[]): readonly string[] {
+  return buildWalkRows(runOf(...events), [], []).map((row) =>
+    row.kind === 'marker' ? `${row.t} ${row.actor} ${row.label[0]}` : row.kind,
   )
 }
 
-test('tries that fail alike are told once and counted', () => {
+test('shows identical failed attempts once and counts the repeats', () => {
   expect(
-    told(...tries('m1', 0), ...tries('m1', 10), ...tries('m2', 15), ...tries('m1', 20)),
+    renderRows(
+      ...failedAttempt('m1', 0),
+      ...failedAttempt('m1', 10),
+      ...failedAttempt('m2', 15),
+      ...failedAttempt('m1', 20),
+    ),
   ).toEqual([
     '0 m1 up',
-    '1 m1 no other address',
+    '1 m1 no peers registered',
     '2 m1 exit 1',
     '15 m2 up',
-    '16 m2 no other address',
+    '16 m2 no peers registered',
     '17 m2 exit 1',
-    '22 m1 ended 2 more times',
+    '22 m1 exited 2 more times',
   ])
 })
 
-test('a try that ends in another way, or after something happened, is told', () => {
-  const reset: Told = [15, 'm1', { kind: 'machine.wiped' }]
+test('shows an attempt that fails differently or follows another event', () => {
+  const reset: EventSpec = [15, 'm1', { kind: 'machine.wiped' }]
 
-  expect(told(...tries('m1', 0), ...tries('m1', 10, 2))).toHaveLength(6)
-  expect(told(...tries('m1', 0), reset, ...tries('m1', 20))).toHaveLength(7)
+  expect(renderRows(...failedAttempt('m1', 0), ...failedAttempt('m1', 10, 2))).toHaveLength(6)
+  expect(renderRows(...failedAttempt('m1', 0), reset, ...failedAttempt('m1', 20))).toHaveLength(7)
 })

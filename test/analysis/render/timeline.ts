@@ -1,15 +1,15 @@
-import type { Story } from '../../../src/analysis/render/narration.ts'
+import type { Narration } from '../../../src/analysis/render/narration.ts'
 import type { WalkOptions } from '../../../src/analysis/render/walk/options.ts'
 import { ms } from '../../../src/base/time.ts'
 import type { ExchangeId, Method } from '../../../src/sim/network/http.ts'
-import type { TraceEvent } from '../../../src/world/trace/event.ts'
-import { runOf, type Told } from '../../world/trace/run-builder.ts'
+import type { TraceEvent } from '../../../src/world/runtime/trace-record.ts'
+import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 
 const TOKEN = '506f6c1bc729377252232a0121247119'
 
 const REGISTRY = `/_etcd/registry/${TOKEN}`
 
-function asked(
+function requested(
   exchange: ExchangeId,
   [to, method, path]: readonly [string, Method, string],
   body = '',
@@ -18,12 +18,12 @@ function asked(
   return { kind: 'http.requested', exchange, to, port, method, path, headers: [], body }
 }
 
-function answered(exchange: ExchangeId, from: string, status: number, body = ''): TraceEvent {
+function responded(exchange: ExchangeId, from: string, status: number, body = ''): TraceEvent {
   return { kind: 'http.responded', exchange, from, status, headers: [], body }
 }
 
-/** The two or three requests of one machine's discovery, as real etcd 0.4.9 makes them. */
-function discovery(machine: string, at: number, number: number): readonly Told[] {
+/** The two or three discovery requests that etcd 0.4.9 sends from one machine. */
+function discovery(machine: string, at: number, number: number): readonly EventSpec[] {
   const address = `http%3A%2F%2F10.10.10.${number}%3A7001`
   const url = `http://10.10.10.${number}:7001`
   const base = number * 10
@@ -38,16 +38,20 @@ function discovery(machine: string, at: number, number: number): readonly Told[]
     [
       at,
       machine,
-      asked(base, ['discovery', 'PUT', `//${TOKEN}/${machine}`], `ttl=604800&value=${address}`),
+      requested(base, ['discovery', 'PUT', `//${TOKEN}/${machine}`], `ttl=604800&value=${address}`),
     ],
-    [at + 800, machine, answered(base, 'discovery', 201)],
+    [at + 800, machine, responded(base, 'discovery', 201)],
     [at + 800, machine, { kind: 'discovery.registered', token: TOKEN, name: machine, url }],
     [
       at + 900,
       machine,
-      asked(base + 1, ['discovery', 'PUT', `//${TOKEN}/_state?prevExist=false`], 'value=started'),
+      requested(
+        base + 1,
+        ['discovery', 'PUT', `//${TOKEN}/_state?prevExist=false`],
+        'value=started',
+      ),
     ],
-    [at + 1700, machine, answered(base + 1, 'discovery', isFirst ? 201 : 412)],
+    [at + 1700, machine, responded(base + 1, 'discovery', isFirst ? 201 : 412)],
     [
       at + 1700,
       machine,
@@ -56,14 +60,14 @@ function discovery(machine: string, at: number, number: number): readonly Told[]
     ...(isFirst
       ? []
       : ([
-          [at + 1800, machine, asked(base + 2, ['discovery', 'GET', `//${TOKEN}`])],
-          [at + 2500, machine, answered(base + 2, 'discovery', 200, list)],
+          [at + 1800, machine, requested(base + 2, ['discovery', 'GET', `//${TOKEN}`])],
+          [at + 2500, machine, responded(base + 2, 'discovery', 200, list)],
           [at + 2500, machine, { kind: 'discovery.peers-listed', token: TOKEN, peers }],
         ] as const)),
   ]
 }
 
-function join(machine: string, at: number, exchange: ExchangeId): readonly Told[] {
+function join(machine: string, at: number, exchange: ExchangeId): readonly EventSpec[] {
   const follows = {
     kind: 'raft.became-follower',
     name: machine,
@@ -78,23 +82,26 @@ function join(machine: string, at: number, exchange: ExchangeId): readonly Told[
     token: TOKEN,
   } as const
   return [
-    [at, machine, asked(exchange, ['m1', 'GET', '/version'])],
-    [at + 300, machine, answered(exchange, 'm1', 200, '2')],
-    [at + 400, machine, asked(exchange + 1, ['m1', 'POST', '/join'])],
-    [at + 1400, machine, answered(exchange + 1, 'm1', 200)],
+    [at, machine, requested(exchange, ['m1', 'GET', '/version'])],
+    [at + 300, machine, responded(exchange, 'm1', 200, '2')],
+    [at + 400, machine, requested(exchange + 1, ['m1', 'POST', '/join'])],
+    [at + 1400, machine, responded(exchange + 1, 'm1', 200)],
     [at + 1500, machine, accepted],
     [at + 1500, machine, follows],
   ]
 }
 
-function boot(machine: string, at: number, process: number): readonly Told[] {
+function boot(machine: string, at: number, process: number): readonly EventSpec[] {
   return [
     [at, machine, { kind: 'machine.powered-on', boot: 1, machineId: `${machine}-id` }],
     [at + 1_200_000, machine, { kind: 'process.started', process, program: 'etcd' }],
   ]
 }
 
-/** Three machines discover each other: hand-written after the recording `three-machine-timeline`. */
+/**
+ * Three machines bootstrap through discovery. Hand-written, based on the `three-machine-timeline`
+ * recording.
+ */
 export const TIMELINE = runOf(
   ...boot('m1', 0, 1),
   ...discovery('m1', ms(1204), 1),
@@ -108,29 +115,37 @@ export const TIMELINE = runOf(
   ...join('m3', ms(9214), 35),
 )
 
-export const STORY: Story = {
+export const NARRATION: Narration = {
   title: 'One token, three machines',
   source: 'CoreOS cluster discovery, "New Clusters"',
-  why: '',
-  remember: '',
+  description: '',
+  takeaway: '',
   steps: [
     {
       step: 1,
-      say: 'All three machines get the same cloud-config.',
+      text: 'All three machines get the same cloud-config.',
       when: { kind: 'machine.powered-on', machine: 'm1' },
     },
     {
       step: 2,
-      say: 'm1 is up first. It stores its peer address under the token before it asks for anything else.',
+      text: 'm1 is up first. It stores its peer address under the token before it asks for anything else.',
       when: { kind: 'http.requested', machine: 'm1', method: 'PUT' },
     },
     {
       step: 3,
-      say: 'Nobody was there before: m1 leads.',
+      text: 'm1 creates _state and becomes the leader.',
       when: { kind: 'discovery.state-created', machine: 'm1' },
     },
-    { step: 6, say: 'm3 is let in.', when: { kind: 'cluster.join-accepted', machine: 'm3' } },
-    { step: 7, say: 'It follows.', when: { kind: 'raft.became-follower', machine: 'm3' } },
+    {
+      step: 6,
+      text: 'm3 joins the cluster.',
+      when: { kind: 'cluster.join-accepted', machine: 'm3' },
+    },
+    {
+      step: 7,
+      text: 'It becomes a follower.',
+      when: { kind: 'raft.became-follower', machine: 'm3' },
+    },
   ],
 }
 
@@ -139,14 +154,14 @@ export const OPTIONS: WalkOptions = {
   ascii: false,
   color: false,
   explain: false,
-  opener: '--all',
+  expandHint: '--all',
   machines: [
     { name: 'm1', ip: '10.10.10.1' },
     { name: 'm2', ip: '10.10.10.2' },
     { name: 'm3', ip: '10.10.10.3' },
   ],
   discovery: true,
-  edition: '0.4',
+  etcdVersion: '0.4',
   seed: '42',
   summary: {
     endedAt: ms(12_000),
@@ -157,7 +172,7 @@ export const OPTIONS: WalkOptions = {
       { name: 'one-cluster-per-token', holds: true },
     ],
     violations: [],
-    course: [],
+    timeline: [],
     registry: {
       token: TOKEN,
       started: true,
@@ -169,7 +184,7 @@ export const OPTIONS: WalkOptions = {
     },
     fingerprint: '0123456789abcdef',
     failures: [],
-    troubles: [],
+    diagnoses: [],
     next: ['etcdsim walk stale-token', 'etcdsim walk new-cluster --explain --seed 42'],
   },
 }

@@ -2,40 +2,43 @@ import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decodeContent } from '../../../src/base/go/decode-content.ts'
-import { gunzip, latin1Of } from '../../../src/base/go/gunzip.ts'
-import { openUserData } from '../../../src/machine/cloudinit/user-data.ts'
+import { decodeLatin1, gunzip } from '../../../src/base/go/gunzip.ts'
+import { decompressUserData } from '../../../src/machine/cloudinit/user-data.ts'
 
-const pack = (bytes: Uint8Array): string => gzipSync(bytes).toString('latin1')
+const compress = (bytes: Uint8Array): string => gzipSync(bytes).toString('latin1')
 
-test('what gzip has packed comes back, whatever the bytes', () => {
+test('decompresses arbitrary gzipped bytes', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3000 }), (bytes) => {
-      const unpacked = gunzip(pack(bytes))
+      const result = gunzip(compress(bytes))
 
-      if (unpacked.kind === 'corrupt') throw new Error(unpacked.problem)
-      expect(latin1Of(unpacked.bytes)).toBe(Buffer.from(bytes).toString('latin1'))
+      if (result.kind === 'corrupt') throw new Error(result.problem)
+      expect(decodeLatin1(result.bytes)).toBe(Buffer.from(bytes).toString('latin1'))
     }),
   )
 })
 
-test('packed user-data is read as UTF-8', () => {
-  expect(openUserData(pack(Buffer.from('#cloud-config\nhostname: hüpf\n')))).toEqual({
+test('decodes gzipped user-data as UTF-8', () => {
+  expect(decompressUserData(compress(Buffer.from('#cloud-config\nhostname: hüpf\n')))).toEqual({
     text: '#cloud-config\nhostname: hüpf\n',
   })
 })
 
-test('data that are cut short or no gzip say so in Go’s words', () => {
-  const whole = pack(Buffer.from('a'.repeat(1000)))
+test("reports Go's errors for truncated data and an invalid header", () => {
+  const whole = compress(Buffer.from('a'.repeat(1000)))
 
-  expect(openUserData(whole.slice(0, 15))).toEqual({ text: '', problem: 'unexpected EOF' })
-  expect(openUserData(whole.slice(0, 5))).toEqual({ text: '', problem: 'unexpected EOF' })
-  expect(openUserData('\x1f\x8b\x00garbage')).toEqual({ text: '', problem: 'gzip: invalid header' })
+  expect(decompressUserData(whole.slice(0, 15))).toEqual({ text: '', problem: 'unexpected EOF' })
+  expect(decompressUserData(whole.slice(0, 5))).toEqual({ text: '', problem: 'unexpected EOF' })
+  expect(decompressUserData('\x1f\x8b\x00garbage')).toEqual({
+    text: '',
+    problem: 'gzip: invalid header',
+  })
 })
 
-test('content of a file may be packed, and packed in base64', () => {
-  const packed = gzipSync('hello\n')
+test('decodes gzip+base64 file content and rejects invalid gzip', () => {
+  const compressed = gzipSync('hello\n')
 
-  expect(decodeContent(packed.toString('base64'), 'gzip+base64')).toEqual({
+  expect(decodeContent(compressed.toString('base64'), 'gzip+base64')).toEqual({
     kind: 'decoded',
     content: 'hello\n',
   })

@@ -6,7 +6,7 @@ import {
   splitHostPort,
 } from '../../../src/base/go/url.ts'
 
-test('a URL is taken apart', () => {
+test('parses a URL into its components', () => {
   const result = parseUrl('HTTP://10.10.10.1:7001/v2/keys/a%20b?wait=true#x')
 
   expect(result).toEqual({
@@ -28,33 +28,33 @@ test.each([
   ['http://a:port/x', 'parse http://a:port/x: invalid port ":port" after host'],
   ['http://$' + '{X}:2380', 'parse http://$' + '{X}:2380: invalid character "{" in host name'],
   ['http://a/%zz', 'parse http://a/%zz: invalid URL escape "%zz"'],
-])('%s fails in the words of Go', (text, message) => {
+])("rejects %s with Go's error message", (text, message) => {
   const result = parseUrl(text)
 
   expect(result.kind === 'failed' && formatUrlFailure(result.failure, 'unquoted')).toBe(message)
 })
 
-test('later releases of Go quote the text', () => {
+test('quotes the URL in errors, as Go 1.14 and later do', () => {
   expect(formatUrlFailure({ url: ':4001', reason: 'missing protocol scheme' }, 'quoted')).toBe(
     'parse ":4001": missing protocol scheme',
   )
 })
 
 test.each(['/abc', 'https://discovery.etcd.io/<token>', 'http://a/b c'])(
-  '%s may stand in a request',
+  'accepts %s as a request URI',
   (text) => {
     expect(parseRequestUri(text).kind).toBe('url')
   },
 )
 
 test.each(['', 'discovery.etcd.io/abc', '5', 'https://discovery.etcd.io:port/abc'])(
-  '"%s" may not stand in a request',
+  'rejects "%s" as a request URI',
   (text) => {
     expect(parseRequestUri(text).kind).toBe('failed')
   },
 )
 
-test('host and port are split at the last colon', () => {
+test('splits host and port at the last colon', () => {
   expect(splitHostPort('10.0.0.1:7001')).toEqual({ host: '10.0.0.1', port: 7001 })
   expect(splitHostPort('[::1]:80')).toEqual({ host: '::1', port: 80 })
   expect(splitHostPort(':4001')).toEqual({ host: '', port: 4001 })

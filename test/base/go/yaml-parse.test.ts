@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { readLibyaml } from '../../../src/base/go/yaml-parse.ts'
-import { documentValue } from '../../../src/base/go/yaml-value.ts'
+import { parseGoYaml } from '../../../src/base/go/yaml-parse.ts'
+import { decodeYamlDocument } from '../../../src/base/go/yaml-value.ts'
 import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
 import { translateButane } from '../../../src/machine/ignition/butane.ts'
 
@@ -8,7 +8,7 @@ const lines = (count: number, line: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => `${line(index)}\n`).join('')
 
 test('accepts unindented lines in brackets and quotes, and keeps their positions', () => {
-  expect(readLibyaml('a: [\n"x\ny", 😀, z\n]\n')).toMatchObject({
+  expect(parseGoYaml('a: [\n"x\ny", 😀, z\n]\n')).toMatchObject({
     root: {
       entries: [
         {
@@ -32,15 +32,15 @@ test.each([
   ['\ta: b\n', 'unexpected-character'],
   ['a: b\n\t\nc: d\n', 'tab-after-scalar'],
 ])('rejects %j as go-yaml v1 does', (text, code) => {
-  expect(readLibyaml(text)).toMatchObject({ kind: 'failed', code })
+  expect(parseGoYaml(text)).toMatchObject({ kind: 'failed', code })
 })
 
 test.each(['[', '{a: ', '- ', '? '])('rejects deeply nested %j', (opener) => {
-  expect(readLibyaml(opener.repeat(50_000))).toMatchObject({ code: 'too-deep' })
+  expect(parseGoYaml(opener.repeat(50_000))).toMatchObject({ code: 'too-deep' })
 })
 
-test('gives up on a quote that is open for very many lines', () => {
-  expect(readLibyaml(`a: "${'x\n'.repeat(100_000)}`).kind).toBe('failed')
+test('fails quickly on an unclosed quote that spans 100,000 lines', () => {
+  expect(parseGoYaml(`a: "${'x\n'.repeat(100_000)}`).kind).toBe('failed')
 })
 
 test.each([
@@ -48,9 +48,9 @@ test.each([
   ['chain', 10_000, (n: number) => `- &a${n + 1} {<<: *a${n}}`],
 ])('rejects an alias %s', (_, count, line) => {
   const text = `#cloud-config\nx:\n- &a0 {}\n${lines(count, line)}<<: *a${count}\n`
-  const document = readLibyaml(text)
+  const document = parseGoYaml(text)
 
-  expect(document.kind === 'document' && documentValue(document).kind).toBe('failed')
+  expect(document.kind === 'document' && decodeYamlDocument(document).kind).toBe('failed')
   expect(parseCloudConfig(text).kind).toBe('failed')
   expect(JSON.stringify(translateButane(text))).toContain('excessive aliasing')
 })

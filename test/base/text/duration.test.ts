@@ -19,7 +19,7 @@ test.each([
   ['21h', 75_600_000_000],
   ['7d', 604_800_000_000],
   ['0s', 0],
-])('%s is %i microseconds', (text, micros) => {
+])('parses %s as %i microseconds', (text, micros) => {
   expect(parseDuration(text)).toBe(micros)
 })
 
@@ -36,7 +36,7 @@ test.each([
   '0.5us',
   '1e3s',
   '9999999999999d',
-])('"%s" is no duration', (text) => {
+])('rejects "%s"', (text) => {
   expect(parseDuration(text)).toBeUndefined()
 })
 
@@ -51,11 +51,11 @@ test.each([
   [0, '0s'],
   [-4_000_000, '-4s'],
   [NEVER, 'never'],
-])('%i microseconds print as %s', (micros, text) => {
+])('formats %i microseconds as %s', (micros, text) => {
   expect(formatDuration(micros)).toBe(text)
 })
 
-test('a printed duration reads back as the same number', () => {
+test('round-trips a formatted duration', () => {
   fc.assert(
     fc.property(fc.maxSafeNat(), (micros) => {
       expect(parseDuration(formatDuration(micros))).toBe(micros)
@@ -63,7 +63,7 @@ test('a printed duration reads back as the same number', () => {
   )
 })
 
-test('a range has two dots and its ends in order', () => {
+test('parses and formats ranges, and rejects reversed or incomplete ones', () => {
   expect(parseDurationRange('0.2ms..1.5ms')).toEqual({ from: 200, to: 1_500 })
   expect(parseDurationRange('4s')).toEqual({ from: 4_000_000, to: 4_000_000 })
   expect(parseDurationRange('2s..1s')).toBeUndefined()

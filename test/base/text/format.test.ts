@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { goQuote } from '../../../src/base/go/quote.ts'
-import { nearestName } from '../../../src/base/text/suggest.ts'
+import { findClosestName } from '../../../src/base/text/suggest.ts'
 
 test.each([
   ['dicsovery', 'discovery'],
@@ -9,14 +9,14 @@ test.each([
   ['unit', 'units'],
   ['xyz', undefined],
   ['', undefined],
-])('nearest to %s is %s', (name, nearest) => {
+])('the closest name to %s is %s', (name, nearest) => {
   const known = ['discovery', 'command', 'private-ipv4', 'units']
 
-  expect(nearestName(name, known)).toBe(nearest)
+  expect(findClosestName(name, known)).toBe(nearest)
 })
 
-test('of two names equally near the first one is taken', () => {
-  expect(nearestName('m9', ['m1', 'm2'])).toBe('m1')
+test('prefers the first of two equally close names', () => {
+  expect(findClosestName('m9', ['m1', 'm2'])).toBe('m1')
 })
 
 test.each([
@@ -24,6 +24,6 @@ test.each([
   ['a"b\\c', '"a\\"b\\\\c"'],
   ['\u00a0\n\x00', '"\\u00a0\\n\\x00"'],
   ['“né”', '"“né”"'],
-])('%j is quoted as Go quotes it', (text, quoted) => {
+])('quotes %j like Go', (text, quoted) => {
   expect(goQuote(text)).toBe(quoted)
 })

@@ -9,6 +9,6 @@ test.each([
   [['m1', 'm3', 'm4', 'm5', 'm7'], 'm1, m3 to m5 and m7'],
   [['web', 'm2', 'db2', 'm1', 'm3'], 'db2, m1 to m3 and web'],
   [['m01', 'm02', 'm03'], 'm01 to m03'],
-])('%j are said as "%s"', (names, said) => {
-  expect(formatNameList(names)).toBe(said)
+])('formats %j as "%s"', (names, expected) => {
+  expect(formatNameList(names)).toBe(expected)
 })

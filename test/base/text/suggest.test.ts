@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { likelyNames } from '../../../src/base/text/suggest.ts'
+import { suggestNames } from '../../../src/base/text/suggest.ts'
 
 test.each([
   ['leader-partitoin', ['leader-partition']],
   ['partition', ['leader-partition', 'split-partition']],
   ['cut', []],
-])('%s is likely to mean %j', (word, likely) => {
-  expect(likelyNames(word, ['leader-partition', 'lease-ends', 'split-partition'])).toEqual(likely)
+])('for %s, suggests %j', (word, likely) => {
+  expect(suggestNames(word, ['leader-partition', 'lease-ends', 'split-partition'])).toEqual(likely)
 })

@@ -1,95 +1,104 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { formatIssue } from '../../../src/base/errors.ts'
-import { sourceText } from '../../../src/base/text/source.ts'
+import { createSourceText } from '../../../src/base/text/source.ts'
 import { MAX_TEXT_LENGTH } from '../../../src/base/text/text-length.ts'
-import { entryOf, parseYaml, plainValue, spanAt } from '../../../src/base/text/yaml.ts'
+import { findYamlEntry, parseYaml, spanAt, toPlainValue } from '../../../src/base/text/yaml.ts'
+import { propertyRuns } from '../../support/long-suite.ts'
 
-const parse = (text: string) => parseYaml(sourceText('f.yaml', text))
+const parse = (text: string) => parseYaml(createSourceText('f.yaml', text))
 const messages = (text: string) => parse(text).issues.map(formatIssue)
 
-test('a document becomes a tree that knows the place of every key and value', () => {
+test('records the location of every key and value', () => {
   const { document, issues } = parse('a: 1\nb:\n  - "2"\n  - { c: 4s }\nd:\n')
 
   expect(issues).toEqual([])
-  expect(plainValue(document)).toEqual({ a: 1, b: ['2', { c: '4s' }], d: null })
-  expect(entryOf(document, 'b')?.keyAt).toEqual({ from: 5, to: 6, line: 2, column: 1 })
+  expect(toPlainValue(document)).toEqual({ a: 1, b: ['2', { c: '4s' }], d: null })
+  expect(findYamlEntry(document, 'b')?.keyAt).toEqual({ from: 5, to: 6, line: 2, column: 1 })
   expect(spanAt(document, ['b', 1, 'c'])).toMatchObject({ line: 4, column: 10 })
   expect(spanAt(document, ['b', 1, 'c'], 'key')).toMatchObject({ line: 4, column: 7 })
   expect(spanAt(document, ['b', 1, 'nothing'])).toMatchObject({ line: 4, column: 5 })
   expect(spanAt(document, ['d'])).toMatchObject({ line: 5, column: 1 })
 })
 
-test('a scalar keeps what was written', () => {
+test('keeps the source text of scalars', () => {
   const { document } = parse('a: 010\nb: "010"\nyes: no\n1: x\n')
 
-  expect(entryOf(document, 'a')?.value).toMatchObject({ raw: '010', value: 10, isQuoted: false })
-  expect(entryOf(document, 'b')?.value).toMatchObject({ raw: '010', value: '010', isQuoted: true })
-  expect(entryOf(document, 'yes')?.value).toMatchObject({ raw: 'no', value: 'no' })
-  expect(entryOf(document, '1')?.value).toMatchObject({ value: 'x' })
+  expect(findYamlEntry(document, 'a')?.value).toMatchObject({
+    raw: '010',
+    value: 10,
+    isQuoted: false,
+  })
+  expect(findYamlEntry(document, 'b')?.value).toMatchObject({
+    raw: '010',
+    value: '010',
+    isQuoted: true,
+  })
+  expect(findYamlEntry(document, 'yes')?.value).toMatchObject({ raw: 'no', value: 'no' })
+  expect(findYamlEntry(document, '1')?.value).toMatchObject({ value: 'x' })
 })
 
-test('an anchor gives its value wherever it is named, and __proto__ is an ordinary key', () => {
+test('expands aliases and treats __proto__ as an ordinary key', () => {
   const { document } = parse('a: &x [1]\nb: *x\n__proto__: 2\n')
 
-  expect(JSON.stringify(plainValue(document))).toBe('{"a":[1],"b":[1],"__proto__":2}')
+  expect(JSON.stringify(toPlainValue(document))).toBe('{"a":[1],"b":[1],"__proto__":2}')
 })
 
-describe('mistakes name the place and the remedy', () => {
+describe('issues have a location and a hint', () => {
   test.each([
     [
       'a:\n\tb: 1\n',
-      'f.yaml:2:1: A tab stands where the line is indented; YAML allows blanks only. Replace each tab by two blanks. [YAML_TAB]',
+      'f.yaml:2:1: The line is indented with a tab; YAML allows only spaces. Replace each tab with two spaces. [YAML_TAB]',
     ],
     [
       'a:\n  b: 1\n c: 2\n',
-      'f.yaml:3:2: The line is indented by 1 blank, which matches no open block. Remove 1 blank, so that "c" stands below "a". [YAML_INDENTATION]',
+      'f.yaml:3:2: The line is indented by 1 space, which matches no open block. Remove 1 space so that "c" lines up with "a". [YAML_INDENTATION]',
     ],
     [
       'a:\n  b: 1\n   c: 2\n',
-      'f.yaml:3:4: The line is indented by 3 blanks, which matches no open block. Remove 1 blank, so that "c" stands below "b". [YAML_INDENTATION]',
+      'f.yaml:3:4: The line is indented by 3 spaces, which matches no open block. Remove 1 space so that "c" lines up with "b". [YAML_INDENTATION]',
     ],
     [
       'a: 1\na: 2\n',
-      'f.yaml:2:1: The key "a" is written twice; the first one is on line 1. Remove one of the two, or move what is under both together. [YAML_DUPLICATE_KEY]',
+      'f.yaml:2:1: Duplicate key "a"; it first appears on line 1. Remove one of them, or merge their values. [YAML_DUPLICATE_KEY]',
     ],
     [
       'a: b: c\n',
-      'f.yaml:1:4: The value "b: c" holds a colon and a blank, which begin a new key. Put the value in quotes, or start the inner key on a line of its own. [YAML_SYNTAX]',
+      'f.yaml:1:4: The value "b: c" contains ": ", which starts a new key. Quote the value, or move the nested key to its own line. [YAML_SYNTAX]',
     ],
     [
       'ab\nb: 1\n',
-      'f.yaml:1:1: The line "ab" has no colon, but keys follow under it. Write a colon and a blank after the key, for example "ab: value". [YAML_SYNTAX]',
+      'f.yaml:1:1: The line "ab" has no colon, but is followed by keys. Add a colon and a space after the key, for example "ab: value". [YAML_SYNTAX]',
     ],
     [
       'a: "x\nb: 1\n',
-      'f.yaml:1:4: A quote is opened here and never closed. Close it at the end of the value, for example "10.10.10.1". [YAML_SYNTAX]',
+      'f.yaml:1:4: This quote is never closed. Add the closing quote at the end of the value, as in "10.10.10.1". [YAML_SYNTAX]',
     ],
     [
       'a: @x\n',
-      'f.yaml:1:4: A value cannot begin with "@". Put it in quotes: \'@x\'. [YAML_SYNTAX]',
+      'f.yaml:1:4: An unquoted value cannot start with "@". Quote the value: \'@x\'. [YAML_SYNTAX]',
     ],
     [
       'a: *x\n',
-      'f.yaml:1:4: The alias "*x" refers to nothing. Put the text in quotes, or mark a value before it with "&x". [YAML_ALIAS]',
+      'f.yaml:1:4: The alias "*x" has no matching anchor. Quote the value, or define the anchor "&x" earlier in the file. [YAML_ALIAS]',
     ],
     [
       'a: 1\n---\nb: 2\n',
-      'f.yaml:2:1: A second document begins at "---"; only one is read. Keep one document, and move the other to a file of its own. [YAML_MANY_DOCUMENTS]',
+      'f.yaml:2:1: A second YAML document starts at "---"; only one is allowed. Move the second document to a separate file. [YAML_MANY_DOCUMENTS]',
     ],
     [
       '',
-      'f.yaml:1:1: The file is empty: it has no line but comments and blanks. Write at least one key, for example "title: My first scenario". [TEXT_EMPTY]',
+      'f.yaml:1:1: The file is empty or contains only comments. Add at least one key, for example "title: My first scenario". [TEXT_EMPTY]',
     ],
     [
       'a: \0',
-      'f.yaml:1:4: The file is not text: it holds the character "\\x00". Save it as text in UTF-8, or name the right file. [TEXT_BINARY]',
+      'f.yaml:1:4: The file is not text: it contains the character "\\x00". Save it as UTF-8 text, or check the file name. [TEXT_BINARY]',
     ],
   ])('%j', (text, message) => {
     expect(messages(text)).toEqual([message])
   })
 
-  test('all of them at once, in the order of the file', () => {
+  test('reports all issues in file order', () => {
     expect(
       parse('a: 1\na: 2\nb: *x\nc: 1\nc: 2\n').issues.map(({ code, line }) => [code, line]),
     ).toEqual([
@@ -100,8 +109,8 @@ describe('mistakes name the place and the remedy', () => {
   })
 })
 
-describe('hostile text ends in a message', () => {
-  test('too large', () => {
+describe('malicious input', () => {
+  test('rejects an oversized file', () => {
     const { issues } = parse('a: 1\n'.repeat(MAX_TEXT_LENGTH))
 
     expect(issues.map((issue) => issue.code)).toEqual(['TEXT_TOO_LARGE'])
@@ -111,11 +120,11 @@ describe('hostile text ends in a message', () => {
     ['brackets', '['.repeat(200_000)],
     ['dashes', '- '.repeat(200_000)],
     ['indentation', Array.from({ length: 300 }, (_, depth) => `${' '.repeat(depth)}a:`).join('\n')],
-  ])('nested too deeply: %s', (_, text) => {
+  ])('rejects deeply nested %s', (_, text) => {
     expect(parse(text).issues.map((issue) => issue.code)).toEqual(['YAML_TOO_DEEP'])
   })
 
-  test('aliases that multiply', () => {
+  test('rejects exponential alias expansion', () => {
     const text = `a: &a [1,1,1,1,1,1,1,1,1,1]\n${[...'bcdefgh']
       .map(
         (name, at) =>
@@ -127,25 +136,28 @@ describe('hostile text ends in a message', () => {
 
     expect(parse(text).issues.map(formatIssue)).toMatchInlineSnapshot(`
       [
-        "f.yaml:1:10: The document has more than 400000 values, each alias counted as what it stands for. Write the values out, without aliases that multiply, or split the file. [YAML_TOO_MANY]",
+        "f.yaml:1:10: The document has more than 400000 values after expanding aliases. Remove nested aliases, or split the file. [YAML_TOO_MANY]",
       ]
     `)
   })
 
-  test.each(['a: &x [*x]', 'a: &x { b: [1, { c: *x }] }'])('a value within itself: %s', (text) => {
-    expect(parse(text).issues.map((issue) => issue.code)).toEqual(['YAML_ALIAS'])
-  })
+  test.each(['a: &x [*x]', 'a: &x { b: [1, { c: *x }] }'])(
+    'rejects the circular alias %s',
+    (text) => {
+      expect(parse(text).issues.map((issue) => issue.code)).toEqual(['YAML_ALIAS'])
+    },
+  )
 
-  test('a tag that means nothing', () => {
+  test('rejects an unknown tag', () => {
     expect(parse('a: !!python/object:os.system b').issues.map(formatIssue)).toMatchInlineSnapshot(`
       [
-        "f.yaml:1:4: The tag "!!python/object:os.system" has no meaning. Remove it, or put the text in quotes if no tag is meant, for example "!important". [YAML_TAG]",
+        "f.yaml:1:4: Unknown tag "!!python/object:os.system". Remove it, or quote the value if it is not meant as a tag, for example "!important". [YAML_TAG]",
       ]
     `)
   })
 
-  test('anything at all', () => {
-    const pieces = fc.constantFrom(
+  test('never throws on arbitrary input', () => {
+    const tokens = fc.constantFrom(
       'a',
       ': ',
       '\n',
@@ -174,16 +186,16 @@ describe('hostile text ends in a message', () => {
       fc.property(
         fc.oneof(
           fc.string({ unit: 'binary' }),
-          fc.array(pieces).map((parts) => parts.join('')),
+          fc.array(tokens).map((parts) => parts.join('')),
         ),
         (text) => {
           const { document, issues } = parse(text)
 
-          plainValue(document)
+          toPlainValue(document)
           for (const issue of issues) expect(formatIssue(issue)).not.toMatch(/undefined|NaN/)
         },
       ),
-      { numRuns: 1000 },
+      { numRuns: propertyRuns(1000) },
     )
   })
 })

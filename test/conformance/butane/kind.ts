@@ -1,3 +1,10 @@
+// Conformance driver for Butane and for systemd's unit file parsing.
+//
+// A recording (vector.ts) is either a Butane config with the real program's output, with and
+// without `--strict`, or a table of systemd cases: variable expansion, word splitting, environment
+// files and unit verification. The driver gives the same input to the simulated implementation and
+// returns the first difference.
+
 import { isDeepStrictEqual } from 'node:util'
 import { runButane } from '../../../src/machine/ignition/butane.ts'
 import { parseEnvironmentFile } from '../../../src/machine/systemd/environment-file.ts'
@@ -6,7 +13,6 @@ import { expandWord, splitWords } from '../../../src/machine/systemd/words.ts'
 import type { ConformanceKind } from '../kind.ts'
 import type { Case, DocumentVector, TableVector, Vector, VerifyCase } from './vector.ts'
 
-/** Vectors of Butane: a document's translation and report; and tables of systemd's own behaviour. */
 export const butane: ConformanceKind = {
   extension: '.json',
   play(text) {
@@ -61,22 +67,24 @@ const MACHINE = { machineId: '0', bootId: '0', hostname: 'localhost', kernel: '0
 const UNIT = 'etcd-member.service'
 const DROP_IN = `/etc/systemd/system/${UNIT}.d/20-test.conf`
 
-/** The checker names a drop-in without its folder. */
+/**
+ * Compares a unit's load warnings. The recorded messages name the drop-in without its directory.
+ */
 function playVerification({ dropin, messages, unitRefused }: VerifyCase): string | undefined {
   const unit = loadUnit(UNIT, new Map([[DROP_IN, dropin]]), MACHINE)
   if (unit === undefined) return `${UNIT} is not shipped`
   const printed = unit.warnings.map((line) => line.replace(DROP_IN, '20-test.conf'))
-  const refusal =
+  const loadErrors =
     unit.loadError === null
       ? []
       : [`${UNIT}: ${unit.loadError}`, `Unit ${UNIT} has a bad unit file setting.`]
   return (
-    differ('messages', [...printed, ...refusal], messages) ??
+    differ('messages', [...printed, ...loadErrors], messages) ??
     differ('refused', unit.loadError !== null, unitRefused)
   )
 }
 
-function differ(what: string, ours: unknown, recorded: unknown): string | undefined {
-  if (isDeepStrictEqual(ours, recorded)) return undefined
-  return `${what}: we ${JSON.stringify(ours)}, recorded ${JSON.stringify(recorded)}`
+function differ(label: string, simulated: unknown, recorded: unknown): string | undefined {
+  if (isDeepStrictEqual(simulated, recorded)) return undefined
+  return `${label}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
 }

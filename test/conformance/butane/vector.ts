@@ -1,4 +1,7 @@
-/** A recorded document with two runs of the program. The README beside the vectors tells more. */
+/**
+ * A Butane config with the output of a normal and a strict run. See the README next to the
+ * recordings.
+ */
 export interface DocumentVector {
   readonly name: string
   readonly input: string
@@ -12,10 +15,10 @@ export interface DocumentVector {
   }
 }
 
-/** Tables of what systemd makes of words, variables and files; told apart by their fields. */
+/** A table of systemd parsing cases. The type of each case is identified by its fields. */
 export interface TableVector {
   readonly name: string
-  /** Of `systemd-expand`: the variables, as `NAME=value`. */
+  /** The environment as `NAME=value` strings. Only in `systemd-expand`. */
   readonly input?: { readonly env: readonly string[] }
   readonly cases: readonly Case[]
 }
@@ -29,13 +32,13 @@ export interface ExpandCase {
 
 export interface WordsCase {
   readonly line: string
-  /** Left out when the line is refused. */
+  /** Absent if systemd rejects the line. */
   readonly words?: readonly string[]
 }
 
 export interface EnvironmentCase {
   readonly content: string
-  /** As `NAME=value`. */
+  /** The parsed variables as `NAME=value` strings. */
   readonly variables: readonly string[]
 }
 

@@ -1,14 +1,23 @@
+// Conformance driver for coreos-cloudinit.
+//
+// Each recording (vector.ts) holds a user-data document and up to three results of the real
+// program: the output of `-validate`, the files and unit commands generated from the document, and
+// the output of a full run. The driver compares the simulated implementation with each and returns
+// the first difference.
+
 import { isDeepStrictEqual } from 'node:util'
 import { planApply } from '../../../src/machine/cloudinit/apply-plan.ts'
 import { provision } from '../../../src/machine/cloudinit/apply-user-data.ts'
 import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
-import { findAddresses, substitute } from '../../../src/machine/cloudinit/substitution.ts'
-import { classifyUserData, openUserData } from '../../../src/machine/cloudinit/user-data.ts'
-import { validateAsUpstream } from '../../../src/machine/cloudinit/validate.ts'
+import {
+  resolveAddresses,
+  substituteAddresses,
+} from '../../../src/machine/cloudinit/substitution.ts'
+import { classifyUserData, decompressUserData } from '../../../src/machine/cloudinit/user-data.ts'
+import { runCloudinitValidator } from '../../../src/machine/cloudinit/validate.ts'
 import type { ConformanceKind } from '../kind.ts'
-import { type Generated, inputOf, sourcesOf, type Vector } from './vector.ts'
+import { decodeUserData, type Generated, toAddressSources, type Vector } from './vector.ts'
 
-/** Vectors of coreos-cloudinit: the validator's run, what is made of a document, and the full run. */
 export const cloudConfig: ConformanceKind = {
   extension: '.json',
   play(text) {
@@ -18,7 +27,7 @@ export const cloudConfig: ConformanceKind = {
 }
 
 function compareValidation(vector: Vector): string | undefined {
-  const run = validateAsUpstream(inputOf(vector))
+  const run = runCloudinitValidator(decodeUserData(vector))
   const printed = [
     'Checking availability of "local-file"',
     'Fetching user-data from datasource of type "local-file"',
@@ -31,7 +40,7 @@ function compareValidation(vector: Vector): string | undefined {
   )
 }
 
-/** A full run without `-validate`, where one was recorded. */
+/** Compares a full run without `-validate`, if one was recorded. */
 function compareApplyRun(vector: Vector): string | undefined {
   const { applyRun } = vector
   if (applyRun === undefined) return undefined
@@ -47,9 +56,9 @@ function compareApplyRun(vector: Vector): string | undefined {
 
 function fullRun(vector: Vector) {
   return provision({
-    ...sourcesOf(vector),
+    ...toAddressSources(vector),
     files: new Map(),
-    userData: inputOf(vector),
+    userData: decodeUserData(vector),
     datasource: 'local-file',
     logTime: '',
     validator: 'last',
@@ -59,35 +68,38 @@ function fullRun(vector: Vector) {
 function compareGenerated(vector: Vector): string | undefined {
   const { generated } = vector
   if (generated === undefined) return undefined
-  const { text, problem } = openUserData(inputOf(vector))
-  const addresses = findAddresses(sourcesOf(vector))
+  const { text, problem } = decompressUserData(decodeUserData(vector))
+  const addresses = resolveAddresses(toAddressSources(vector))
   const kind = problem === undefined ? classifyUserData(text) : 'empty'
   if (kind !== 'cloud-config') return differ('parsed as', PARSED_AS[kind], generated.parsedAs)
-  const substituted = substitute(text, addresses)
+  const substituted = substituteAddresses(text, addresses)
   const result = parseCloudConfig(substituted)
-  const wrongText =
+  const textDifference =
     generated.parsedAs === 'error'
       ? undefined
       : differ('substituted', substituted, generated.substituted ?? text)
   if (result.kind === 'failed' || generated.parsedAs === 'error') {
     const message = result.kind === 'failed' ? result.message : undefined
-    return wrongText ?? differ('parse error', message, generated.parseError)
+    return textDifference ?? differ('parse error', message, generated.parseError)
   }
   const plan = planApply(result.config, addresses, new Map())
-  return wrongText ?? comparePlan(plan, result.config, generated) ?? compareRefusal(vector)
+  return textDifference ?? comparePlan(plan, result.config, generated) ?? compareApplyError(vector)
 }
 
-/** A unit command that systemd does not know ends the run. */
-function compareRefusal(vector: Vector): string | undefined {
-  const { failure, refusedCommand } = fullRun(vector)
-  const refused = refusedCommand === undefined ? undefined : failure
+/** Compares the error of a run that aborts on a unit command that systemd does not support. */
+function compareApplyError(vector: Vector): string | undefined {
+  const { failure, unsupportedCommand } = fullRun(vector)
+  const simulated = unsupportedCommand === undefined ? undefined : failure
   const { applyError } = vector.generated ?? {}
   const recorded =
     applyError === undefined ? undefined : `Failed to apply cloud-config: ${applyError}`
-  return differ('apply error', refused, recorded)
+  return differ('apply error', simulated, recorded)
 }
 
-/** How the loader names what it takes a document for; Ignition is no document of its own to it. */
+/**
+ * Maps a user-data type to the recording's `parsedAs`. The parser does not recognize Ignition
+ * configs.
+ */
 const PARSED_AS = {
   empty: 'nothing',
   script: 'script',
@@ -96,43 +108,49 @@ const PARSED_AS = {
 } as const
 
 type Plan = ReturnType<typeof planApply>
-interface Named {
+interface HostConfig {
   readonly hostname: string
   readonly users: readonly { readonly name: string }[]
 }
 
-function comparePlan(plan: Plan, config: Named, generated: Generated): string | undefined {
-  const broken = generated.writeFiles?.find((file) => file.permissionsError !== undefined)
+function comparePlan(plan: Plan, config: HostConfig, generated: Generated): string | undefined {
+  const invalidFile = generated.writeFiles?.find((file) => file.permissionsError !== undefined)
   const users = config.users.map((user) => user.name)
   const first =
     differ('hostname', config.hostname, generated.hostname ?? '') ??
     differ('users', users, generated.users ?? []) ??
-    differ('permissions', plan.failure, broken?.permissionsError)
-  if (first !== undefined || broken !== undefined) return first
+    differ('permissions', plan.failure, invalidFile?.permissionsError)
+  if (first !== undefined || invalidFile !== undefined) return first
   return (
     differ('actions', plan.actions, generated.actions) ??
     differ('unit files', unitFiles(plan), generated.unitFiles) ??
     differ('written files', otherFiles(plan), recordedFiles(generated)) ??
-    differ('log', logOf(plan), loggedBefore(generated))
+    differ('log', simulatedLog(plan), recordedLog(generated))
   )
 }
 
 /**
- * Lines of the steps before the units, and of what is done to files: the recording stand-in had none of
- * them.
+ * Log lines of the steps before unit processing and of file operations. The recording harness did
+ * not run those steps.
  */
-const STEPS =
+const UNRECORDED_LINES =
   /^(Set hostname|Setting|Creating user|User |Authoriz|Writing file|Wrote file|Updated)| refusing to unmask$/
-/** Lines of the steps around the plan: of the loader before it, of the unit commands after it. */
-const AROUND = /^(Parsing|Calling|Result)/
+/**
+ * Log lines outside the apply plan: from the parser before it and from the unit commands after it.
+ */
+const NON_PLAN_LINES = /^(Parsing|Calling|Result)/
 
-const logOf = (plan: Plan): string[] => plan.log.filter((line) => !STEPS.test(line))
-const loggedBefore = (generated: Generated): string[] =>
-  linesOf(generated.log).filter((line) => !AROUND.test(line))
+const simulatedLog = (plan: Plan): string[] =>
+  plan.log.filter((line) => !UNRECORDED_LINES.test(line))
+const recordedLog = (generated: Generated): string[] =>
+  linesOf(generated.log).filter((line) => !NON_PLAN_LINES.test(line))
 
 const isUnitFile = (path: string): boolean => path.includes('/systemd/')
 
-/** Masked units have no content: the recording lists them among the calls only. */
+/**
+ * Returns the unit files, except masked units, which have no content and are recorded only as
+ * actions.
+ */
 const unitFiles = (plan: Plan) =>
   plan.files
     .filter((file) => isUnitFile(file.path) && file.content !== '')
@@ -153,16 +171,16 @@ function recordedFiles({ writeFiles, etcEnvironment }: Generated) {
 const linesOf = (text: string): string[] => text.split('\n').filter((line) => line !== '')
 
 function differLines(
-  what: string,
+  label: string,
   printed: readonly string[],
   recorded: string,
   orderVaries: boolean | undefined,
 ): string | undefined {
   const order = (lines: readonly string[]) => (orderVaries ? [...lines].sort() : lines)
-  return differ(what, order(printed), order(linesOf(recorded)))
+  return differ(label, order(printed), order(linesOf(recorded)))
 }
 
-function differ(what: string, simulated: unknown, recorded: unknown): string | undefined {
+function differ(label: string, simulated: unknown, recorded: unknown): string | undefined {
   if (isDeepStrictEqual(simulated, recorded)) return undefined
-  return `${what}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
+  return `${label}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
 }

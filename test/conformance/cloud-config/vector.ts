@@ -1,6 +1,6 @@
-import { textOfBytes } from '../../../src/base/text/utf8.ts'
+import { decodeUtf8Lossless } from '../../../src/base/text/utf8.ts'
 
-/** One recorded document. The README beside the vectors tells what the fields mean. */
+/** One recorded user-data document. The README next to the recordings describes the fields. */
 export interface Vector {
   readonly name: string
   readonly input?: string
@@ -19,7 +19,7 @@ export interface Vector {
   }
 }
 
-/** What the loader and the unit processing made of a document. */
+/** The result of parsing a document and processing its units. */
 export interface Generated {
   readonly parsedAs: 'cloud-config' | 'script' | 'nothing' | 'error'
   readonly parseError?: string
@@ -34,7 +34,7 @@ export interface Generated {
   readonly log: string
 }
 
-/** A file of `write_files`; with `permissionsError` the real program stops there. */
+/** An entry of `write_files`. The real program stops at an entry that has a `permissionsError`. */
 export interface WrittenFile {
   readonly path: string
   readonly content: string
@@ -42,15 +42,20 @@ export interface WrittenFile {
   readonly permissionsError?: string
 }
 
-/** The document: text, or packed bytes with one character each. */
-export function inputOf(vector: Vector): string {
+/**
+ * Returns the user-data as text or, if it is gzip-compressed, as a byte string (one character per
+ * byte).
+ */
+export function decodeUserData(vector: Vector): string {
   if (vector.input !== undefined) return vector.input
   const bytes = Buffer.from(vector.inputBase64 ?? '', 'base64')
-  return bytes[0] === 0x1f && bytes[1] === 0x8b ? bytes.toString('latin1') : textOfBytes(bytes)
+  return bytes[0] === 0x1f && bytes[1] === 0x8b
+    ? bytes.toString('latin1')
+    : decodeUtf8Lossless(bytes)
 }
 
-/** What provider and process supply for substitution. */
-export function sourcesOf(vector: Vector) {
+/** Returns the provider metadata and environment variables used for address substitution. */
+export function toAddressSources(vector: Vector) {
   return {
     publicIpv4: vector.metadata?.publicIPv4 ?? null,
     privateIpv4: vector.metadata?.privateIPv4 ?? null,

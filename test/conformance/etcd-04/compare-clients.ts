@@ -1,13 +1,13 @@
 import {
-  type AnswerRules,
   compareBody,
   compareHeaders,
-  OWN_ANSWER,
+  MEMBER_RESPONSE_RULES,
   type RecordedHeaders,
+  type ResponseRules,
 } from './compare-responses.ts'
-import type { Played } from './played.ts'
-import { discoveryRules, sinceLeader, startUpOf } from './recorded-facts.ts'
+import { clientStartUpMs, discoveryResponseRules, msSinceElection } from './recorded-facts.ts'
 import type { Recording, RequestOperation, SeriesOperation } from './recording.ts'
+import type { ReplayResult } from './replay.ts'
 import {
   CLIENT_NOISE_MS,
   CLIENT_START_UP_MS,
@@ -18,15 +18,17 @@ import {
 } from './rules.ts'
 import { seriesId } from './steps.ts'
 
-/** The answers that clients got, and how long they took. */
-export function compareClients(recording: Recording, played: Played): string | undefined {
+/**
+ * Compares the responses that clients received, and their latencies. Returns the first difference.
+ */
+export function compareClients(recording: Recording, replay: ReplayResult): string | undefined {
   for (const operation of recording.operations) {
-    if (operation.t_ms >= played.endMs) return undefined
+    if (operation.t_ms >= replay.endMs) return undefined
     const difference =
       operation.kind === 'request'
-        ? compareRequest(recording, played, operation)
+        ? compareRequest(recording, replay, operation)
         : operation.kind === 'request-series'
-          ? compareSeries(played, operation)
+          ? compareSeries(replay, operation)
           : undefined
     if (difference !== undefined) return difference
   }
@@ -35,35 +37,39 @@ export function compareClients(recording: Recording, played: Played): string | u
 
 function compareRequest(
   recording: Recording,
-  played: Played,
+  replay: ReplayResult,
   operation: RequestOperation,
 ): string | undefined {
   const { id } = operation
   const real = recording.clientRequests.find((entry) => entry.id === id)
-  const sim = played.run.answers.get(id)
+  const sim = replay.run.responses.get(id)
   if (real === undefined) return undefined
   if (real.status === null) {
-    return sim === undefined ? undefined : `${id}: answered ${sim.status}, recorded no answer`
+    return sim === undefined ? undefined : `${id}: status ${sim.status}, recorded no response`
   }
-  if (sim === undefined) return `${id}: no answer, recorded ${real.status}`
+  if (sim === undefined) return `${id}: no response, recorded ${real.status}`
   if (sim.status !== real.status) return `${id}: status ${sim.status}, recorded ${real.status}`
   const headers = real.responseHeaders ?? {}
-  const rules = rulesFor(recording, played, operation)
-  const tolerance = raftIndexTolerance(sinceLeader(recording, real.t_ms))
+  const rules = rulesFor(recording, replay, operation)
+  const tolerance = raftIndexTolerance(msSinceElection(recording, real.t_ms))
   const difference =
     compareHeaders(headers, sim.headers, rules) ??
-    (rules.isForeign || isDiscovery(recording, operation)
+    (rules.isNewerEtcd || isDiscovery(recording, operation)
       ? undefined
       : compareRaftIndex(headers, sim.headers, tolerance)) ??
     compareBody(real.responseBody ?? '', sim.body, rules) ??
-    compareDuration(played, real.id, real.dur_ms - delayOf(recording, operation))
+    compareDuration(replay, real.id, real.dur_ms - extraStartUpMs(recording, operation))
   return difference === undefined ? undefined : `${id}: ${difference}`
 }
 
-function rulesFor(recording: Recording, played: Played, operation: RequestOperation): AnswerRules {
+function rulesFor(
+  recording: Recording,
+  replay: ReplayResult,
+  operation: RequestOperation,
+): ResponseRules {
   const isSorted = operation.url.includes('sorted=true')
-  if (!isDiscovery(recording, operation)) return { ...OWN_ANSWER, isSorted }
-  return { ...discoveryRules(recording, played.run.exchanges), isSorted }
+  if (!isDiscovery(recording, operation)) return { ...MEMBER_RESPONSE_RULES, isSorted }
+  return { ...discoveryResponseRules(recording, replay.run.exchanges), isSorted }
 }
 
 function isDiscovery(recording: Recording, { url }: RequestOperation): boolean {
@@ -71,7 +77,7 @@ function isDiscovery(recording: Recording, { url }: RequestOperation): boolean {
   return ip !== undefined && url.startsWith(`http://${ip}`)
 }
 
-/** R9. */
+/** R9: compares the X-Raft-Index headers within a tolerance. */
 function compareRaftIndex(
   real: RecordedHeaders,
   sim: readonly (readonly [string, string])[],
@@ -85,30 +91,33 @@ function compareRaftIndex(
   return `X-Raft-Index ${simulated}, recorded ${recorded}`
 }
 
-/** R4: by how much longer than usual the client took to begin. */
-function delayOf(recording: Recording, operation: RequestOperation): number {
-  return startUpOf(recording, operation) - CLIENT_START_UP_MS
+/** R4: returns how many milliseconds longer than usual the recorded client took to start. */
+function extraStartUpMs(recording: Recording, operation: RequestOperation): number {
+  return clientStartUpMs(recording, operation) - CLIENT_START_UP_MS
 }
 
-/** R13. */
-function compareDuration({ run }: Played, id: string, realMs: number): string | undefined {
-  const tookMs = ((run.answers.get(id)?.at ?? 0) - (run.called.get(id) ?? 0)) / 1000
+/** R13: compares the latency of a request, unless it was fast in both runs. */
+function compareDuration({ run }: ReplayResult, id: string, realMs: number): string | undefined {
+  const tookMs = ((run.responses.get(id)?.at ?? 0) - (run.requestedAt.get(id) ?? 0)) / 1000
   if (Math.max(tookMs, realMs) <= CLIENT_TIMED_FROM_MS) return undefined
   if (tookMs <= CLIENT_TOLERANCE_MS && realMs <= CLIENT_NOISE_MS) return undefined
   if (Math.abs(tookMs - realMs) <= CLIENT_TOLERANCE_MS) return undefined
-  return `answered after ${tookMs} ms, recorded ${realMs} ms`
+  return `responded after ${tookMs} ms, recorded ${realMs} ms`
 }
 
-/** R13: of a series only the latencies are known, and that each request was answered. */
-function compareSeries({ run }: Played, series: SeriesOperation): string | undefined {
+/**
+ * R13: checks that every request of a series succeeds in time. Its response bodies were not
+ * recorded.
+ */
+function compareSeries({ run }: ReplayResult, series: SeriesOperation): string | undefined {
   for (let position = 0; position < series.count; position += 1) {
     const id = seriesId(series, position)
-    const answer = run.answers.get(id)
-    if (answer === undefined || answer.status >= 300) {
-      return `${id}: ${answer?.status ?? 'no answer'}, recorded a success`
+    const response = run.responses.get(id)
+    if (response === undefined || response.status >= 300) {
+      return `${id}: ${response?.status ?? 'no response'}, recorded a success`
     }
-    const tookMs = (answer.at - (run.called.get(id) ?? 0)) / 1000
-    if (tookMs > WRITE_LATENCY_MS) return `${id}: answered after ${tookMs} ms`
+    const tookMs = (response.at - (run.requestedAt.get(id) ?? 0)) / 1000
+    if (tookMs > WRITE_LATENCY_MS) return `${id}: responded after ${tookMs} ms`
   }
   return undefined
 }

@@ -1,41 +1,56 @@
-import { type AnswerRules, compareBody, compareHeaders, OWN_ANSWER } from './compare-responses.ts'
-import type { Played } from './played.ts'
-import { discoveryRules, joinTimes, phaseChanges, sinceLeader } from './recorded-facts.ts'
+import {
+  compareBody,
+  compareHeaders,
+  MEMBER_RESPONSE_RULES,
+  type ResponseRules,
+} from './compare-responses.ts'
+import type { SimExchange } from './output-collector.ts'
+import {
+  discoveryResponseRules,
+  joinTimes,
+  msSinceElection,
+  stateChangeTimes,
+} from './recorded-facts.ts'
 import type { Recording, WireExchange } from './recording.ts'
-import { END_WINDOW_MS, PHASE_WINDOW_MS, raftIndexTolerance } from './rules.ts'
-import type { SimExchange } from './simulated.ts'
+import type { ReplayResult } from './replay.ts'
+import { END_WINDOW_MS, JOIN_RACE_WINDOW_MS, raftIndexTolerance } from './rules.ts'
 
-/** A start whose join met others in a phase that milliseconds decide (R11): `m1 2`. */
+/**
+ * Boots, as keys like `m1 2`, whose join raced with another machine's state change and is not
+ * compared (R11).
+ */
 export type ExcusedBoots = Set<string>
 
-/** Requests of a machine to the discovery service, one by one. */
+/** Compares a machine's requests to the discovery service, in order. */
 export function compareDiscovery(
   recording: Recording,
-  { run, endMs }: Played,
+  { run, endMs }: ReplayResult,
   machine: string,
 ): string | undefined {
   const recorded = recording.timeline.filter(
     (entry) => entry.from === machine && entry.to === 'discovery' && entry.t_ms < endMs,
   )
   const simulated = run.exchanges.filter(({ from, to }) => from === machine && to === 'discovery')
-  const rules = discoveryRules(recording, run.exchanges)
-  const what = `${machine} discovery`
-  const difference = firstDifferent(recorded, simulated, (real, sim) =>
+  const rules = discoveryResponseRules(recording, run.exchanges)
+  const label = `${machine} discovery`
+  const difference = findFirstDifference(recorded, simulated, (real, sim) =>
     compareExchange(recording, real, sim, rules),
   )
   return difference === undefined
-    ? extraExchange(what, recorded.length, simulated, endMs)
-    : tell(what, recorded, difference)
+    ? checkExtraExchange(label, recorded.length, simulated, endMs)
+    : formatDifference(label, recorded, difference)
 }
 
 /**
- * Requests of a machine to the peer ports of others, Raft's own apart, start by start. R11: where
- * another machine opened, ended or joined at that moment, what this one met is chance; the rest
- * of its joining is not compared then, but what it did in the end is.
+ * Compares a machine's requests to other peer ports, boot by boot, excluding Raft RPCs.
+ *
+ * R11: if another machine started listening, exited or joined at the time of a difference, the
+ * outcome was a race. The boot is then added to `excused`: the rest of its join is skipped, but its
+ * final outcome is still compared.
  */
 export function compareJoins(
   recording: Recording,
-  { run, endMs }: Played,
+  { run, endMs }: ReplayResult,
   machine: string,
   excused: ExcusedBoots,
 ): string | undefined {
@@ -50,19 +65,20 @@ export function compareJoins(
     const untilMs = starts[position + 1]?.t_ms ?? Number.POSITIVE_INFINITY
     const recorded = real.filter(({ t_ms }) => t_ms >= fromMs && t_ms < untilMs)
     const simulated = sim.filter(({ at }) => at >= fromMs * 1000 && at < untilMs * 1000)
-    const difference = firstDifferent(recorded, simulated, (one, other) =>
-      compareExchange(recording, one, other, OWN_ANSWER),
+    const difference = findFirstDifference(recorded, simulated, (realExchange, simExchange) =>
+      compareExchange(recording, realExchange, simExchange, MEMBER_RESPONSE_RULES),
     )
-    const what = `${machine} boot ${position + 1} join`
-    const atMs = difference === undefined ? undefined : momentOf(difference, recorded, simulated)
+    const label = `${machine} boot ${position + 1} join`
+    const atMs =
+      difference === undefined ? undefined : differenceTimeMs(difference, recorded, simulated)
     const isExtra = difference === undefined && simulated.length > recorded.length
     const extraMs = (simulated[recorded.length]?.at ?? 0) / 1000
-    if (isPhaseMoment(recording, machine, atMs ?? (isExtra ? extraMs : undefined))) {
+    if (isNearStateChange(recording, machine, atMs ?? (isExtra ? extraMs : undefined))) {
       excused.add(`${machine} ${position + 1}`)
     } else if (difference !== undefined) {
-      return tell(what, recorded, difference)
+      return formatDifference(label, recorded, difference)
     } else {
-      const extra = extraExchange(what, recorded.length, simulated, endMs)
+      const extra = checkExtraExchange(label, recorded.length, simulated, endMs)
       if (extra !== undefined) return extra
     }
   }
@@ -81,39 +97,47 @@ function isJoin(
 
 interface Difference {
   readonly position: number
-  readonly why: string
+  readonly message: string
 }
 
-function firstDifferent(
+function findFirstDifference(
   recorded: readonly WireExchange[],
   simulated: readonly SimExchange[],
   compare: (real: WireExchange, sim: SimExchange) => string | undefined,
 ): Difference | undefined {
   for (const [position, real] of recorded.entries()) {
     const sim = simulated[position]
-    const why = sim === undefined ? `${real.method} ${real.path} never made` : compare(real, sim)
-    if (why !== undefined) return { position, why }
+    const message =
+      sim === undefined ? `${real.method} ${real.path} was never sent` : compare(real, sim)
+    if (message !== undefined) return { position, message: message }
   }
   return undefined
 }
 
-function tell(what: string, recorded: readonly WireExchange[], { position, why }: Difference) {
-  return `${what} exchange ${position + 1} at ${recorded[position]?.t_ms} ms: ${why}`
+function formatDifference(
+  label: string,
+  recorded: readonly WireExchange[],
+  { position, message }: Difference,
+) {
+  return `${label} exchange ${position + 1} at ${recorded[position]?.t_ms} ms: ${message}`
 }
 
-/** R16: the last moments before the end depend on milliseconds of the recording machine. */
-function extraExchange(
-  what: string,
+/**
+ * R16: reports a surplus simulated exchange, unless it is so close to the end that timing noise
+ * explains it.
+ */
+function checkExtraExchange(
+  label: string,
   count: number,
   simulated: readonly SimExchange[],
   endMs: number,
 ): string | undefined {
   const extra = simulated[count]
   if (extra === undefined || extra.at / 1000 > endMs - END_WINDOW_MS) return undefined
-  return `${what}: one more exchange, ${extra.method} ${extra.path} at ${extra.at / 1000} ms`
+  return `${label}: unexpected exchange, ${extra.method} ${extra.path} at ${extra.at / 1000} ms`
 }
 
-function momentOf(
+function differenceTimeMs(
   { position }: Difference,
   recorded: readonly WireExchange[],
   simulated: readonly SimExchange[],
@@ -123,51 +147,55 @@ function momentOf(
   return sim === undefined ? real : Math.min(real, sim.at / 1000)
 }
 
-function isPhaseMoment(recording: Recording, machine: string, atMs: number | undefined): boolean {
+function isNearStateChange(
+  recording: Recording,
+  machine: string,
+  atMs: number | undefined,
+): boolean {
   if (atMs === undefined) return false
   const others = Object.keys(recording.topology.machines).filter((name) => name !== machine)
   const changes = [
-    ...others.flatMap((name) => phaseChanges(recording, name)),
+    ...others.flatMap((name) => stateChangeTimes(recording, name)),
     ...joinTimes(recording, machine),
   ]
-  return changes.some((change) => Math.abs(change - atMs) <= PHASE_WINDOW_MS)
+  return changes.some((change) => Math.abs(change - atMs) <= JOIN_RACE_WINDOW_MS)
 }
 
 function compareExchange(
   recording: Recording,
   real: WireExchange,
   sim: SimExchange,
-  rules: AnswerRules,
+  rules: ResponseRules,
 ): string | undefined {
   const realLine = `${real.to}:${real.port} ${real.method} ${real.path} ${real.body ?? ''}`
   const simLine = `${sim.to}:${sim.port} ${sim.method} ${sim.path} ${sim.body}`
   if (realLine !== simLine) return `requested ${simLine}, recorded ${realLine}`
-  if (isUnanswered(real, sim)) return undefined
+  if (failedInBothRuns(real, sim)) return undefined
   if (real.status !== sim.status) return `status ${sim.status}, recorded ${real.status}`
   const headers = compareHeaders(real.responseHeaders ?? {}, sim.headers, rules)
   if (headers !== undefined) return headers
   if (isUvarint(real.responseBody)) {
-    const tolerance = raftIndexTolerance(sinceLeader(recording, real.t_ms))
-    return compareUvarint(real.responseBody.uvarint, sim.answer, tolerance)
+    const tolerance = raftIndexTolerance(msSinceElection(recording, real.t_ms))
+    return compareUvarint(real.responseBody.uvarint, sim.responseBody, tolerance)
   }
   const text = typeof real.responseBody === 'string' ? real.responseBody : ''
-  return compareBody(text, sim.answer, rules)
+  return compareBody(text, sim.responseBody, rules)
 }
 
 /**
- * R16: an exchange without a status is one that failed. The wire was recorded, not the client: an
- * answer that came after the client had given up is none.
+ * R16: returns true if the request failed in both runs. The recording shows the wire, not the
+ * client, so a response that arrived after the client's timeout counts as a failure.
  */
-function isUnanswered(real: WireExchange, sim: SimExchange): boolean {
-  if (sim.status !== null || sim.gaveUpAfterMs === null) return false
-  return real.status === null || (real.dur_ms ?? 0) >= sim.gaveUpAfterMs
+function failedInBothRuns(real: WireExchange, sim: SimExchange): boolean {
+  if (sim.status !== null || sim.failedAfterMs === null) return false
+  return real.status === null || (real.dur_ms ?? 0) >= sim.failedAfterMs
 }
 
 function isUvarint(value: unknown): value is { readonly uvarint: number } {
   return typeof value === 'object' && value !== null && 'uvarint' in value
 }
 
-/** R9: the commit index in the answer to a join. */
+/** R9: compares the commit index in a join response, which is encoded as a uvarint. */
 function compareUvarint(real: number, sim: string, tolerance: number): string | undefined {
   let value = 0
   let scale = 1

@@ -1,7 +1,7 @@
 import type { ExcusedBoots } from './compare-exchanges.ts'
-import type { Played } from './played.ts'
-import { returnTimes } from './recorded-facts.ts'
+import { reachableAgainTimes } from './recorded-facts.ts'
 import type { LogRecord, Recording } from './recording.ts'
+import type { ReplayResult } from './replay.ts'
 import {
   areIndependent,
   durationTolerance,
@@ -9,69 +9,77 @@ import {
   isJoinLine,
   isOptionalLine,
   MISSED_TOLERANCE,
-  missedIn,
-  normalLine,
+  normalizeLine,
+  parseMissedCount,
   RETURN_WINDOW_MS,
   SWAP_WINDOW_MS,
   timedOutPeer,
 } from './rules.ts'
 
-/** One line of either run. */
+/** A journal line of the recorded or the simulated run. */
 interface Line {
   readonly boot: number
   readonly ms: number
   readonly text: string
 }
 
-/** What a machine's etcd printed, line by line and start by start. */
+/** Compares the journal lines of a machine's etcd, boot by boot. Returns the first difference. */
 export function compareJournal(
   recording: Recording,
-  { run, endMs }: Played,
+  { run, endMs }: ReplayResult,
   machine: string,
   excused: ExcusedBoots,
 ): string | undefined {
-  const isCompared = comparable(recording, machine, excused)
+  const isCompared = createLineFilter(recording, machine, excused)
   const recorded = byPrintedTime(recording.logs[machine] ?? []).filter(
     (line) => line.ms < endMs && isCompared(line),
   )
-  const left = (run.lines.get(machine) ?? [])
+  const remaining = (run.lines.get(machine) ?? [])
     .map(({ boot, at, text }) => ({ boot, ms: at / 1000, text }))
     .filter((line) => line.ms < endMs && isCompared(line))
-  const starts = bootStarts(recorded, left)
+  const starts = bootStarts(recorded, remaining)
   for (const real of recorded) {
-    const found = findLine(left, real)
-    const sim = left[found]
+    const found = findLine(remaining, real)
+    const sim = remaining[found]
     if (sim === undefined) {
-      return `${machine} boot ${real.boot} journal: ${show(left[0])}, recorded "${real.text}"`
+      return `${machine} boot ${real.boot} journal: ${formatLine(remaining[0])}, recorded "${real.text}"`
     }
-    left.splice(found, 1)
+    remaining.splice(found, 1)
     const isExcused = excused.has(`${machine} ${real.boot}`)
-    const late = isExcused ? undefined : compareWait(real, sim, starts)
-    if (late !== undefined) return `${machine} boot ${real.boot} journal: ${late}`
+    const timingDifference = isExcused ? undefined : compareElapsed(real, sim, starts)
+    if (timingDifference !== undefined)
+      return `${machine} boot ${real.boot} journal: ${timingDifference}`
   }
-  const extra = left.find((line) => line.ms < endMs - END_WINDOW_MS)
-  return extra === undefined ? undefined : `${machine} journal: one more line, ${show(extra)}`
+  const extra = remaining.find((line) => line.ms < endMs - END_WINDOW_MS)
+  return extra === undefined
+    ? undefined
+    : `${machine} journal: unexpected line, ${formatLine(extra)}`
 }
 
-/** R8, R11: lines that may be missing on either side are left out on both. */
-function comparable(recording: Recording, machine: string, excused: ExcusedBoots) {
+/** R8, R11: returns a filter that drops the lines that either run may lack. */
+function createLineFilter(recording: Recording, machine: string, excused: ExcusedBoots) {
   return ({ boot, ms, text }: Line): boolean => {
     if (isOptionalLine(text)) return false
     if (isJoinLine(text) && excused.has(`${machine} ${boot}`)) return false
     const peer = timedOutPeer(text)
     if (peer === undefined) return true
-    return !returnTimes(recording, peer).some((at) => at >= ms && at - ms <= RETURN_WINDOW_MS)
+    return !reachableAgainTimes(recording, peer).some(
+      (at) => at >= ms && at - ms <= RETURN_WINDOW_MS,
+    )
   }
 }
 
-/** R7: pipes delivered lines up to 69 ms late, so that what the line itself says orders them. */
+/**
+ * R7: sorts lines by their printed timestamps, because the recorder's pipes delivered them up to 69
+ * ms late.
+ */
 function byPrintedTime(records: readonly LogRecord[]): readonly Line[] {
   return records
     .map(({ boot, t_ms, line }) => ({ boot, ms: t_ms, text: line, printed: printedMs(line) }))
     .sort((a, b) => a.boot - b.boot || (a.printed ?? 0) - (b.printed ?? 0))
 }
 
-/** Milliseconds within the day; lines without a time stamp stay where they are. */
+/** Returns a line's timestamp in milliseconds since midnight, or undefined if it has none. */
 function printedMs(line: string): number | undefined {
   const parts = /^\[etcd\] \w{3} [ \d]\d (\d\d):(\d\d):(\d\d)\.(\d{3}) /.exec(line)
   if (parts === null) return undefined
@@ -79,11 +87,14 @@ function printedMs(line: string): number | undefined {
   return ((hours * 60 + minutes) * 60 + seconds) * 1000 + thousandths
 }
 
-/** R7: the first line that says the same, unless one before it has to come first. */
-function findLine(left: readonly Line[], real: Line): number {
-  for (const [position, sim] of left.entries()) {
+/**
+ * R7: returns the index of the first matching line, or -1. Only lines from independent goroutines
+ * may be skipped to reach it.
+ */
+function findLine(remaining: readonly Line[], real: Line): number {
+  for (const [position, sim] of remaining.entries()) {
     if (sameLine(real, sim)) return position
-    const first = left[0] ?? sim
+    const first = remaining[0] ?? sim
     const mayComeLater =
       sim.boot === real.boot &&
       areIndependent(sim.text, real.text) &&
@@ -94,14 +105,14 @@ function findLine(left: readonly Line[], real: Line): number {
 }
 
 function sameLine(real: Line, sim: Line): boolean {
-  if (real.boot !== sim.boot || normalLine(real.text) !== normalLine(sim.text)) return false
-  const missed = missedIn(real.text)
-  const simMissed = missedIn(sim.text)
+  if (real.boot !== sim.boot || normalizeLine(real.text) !== normalizeLine(sim.text)) return false
+  const missed = parseMissedCount(real.text)
+  const simMissed = parseMissedCount(sim.text)
   if (missed === undefined || simMissed === undefined) return true
   return Math.abs(missed - simMissed) <= MISSED_TOLERANCE
 }
 
-function show(line: Line | undefined): string {
+function formatLine(line: Line | undefined): string {
   return line === undefined ? 'no line' : `"${line.text}" at ${line.ms} ms`
 }
 
@@ -116,8 +127,10 @@ function bootStarts(recorded: readonly Line[], simulated: readonly Line[]): Star
   return starts
 }
 
-/** R13: how long after its boot's first line a line comes, sleeps and time-outs included. */
-function compareWait(real: Line, sim: Line, starts: Starts): string | undefined {
+/**
+ * R13: compares the time from the boot's first line to this one, which covers sleeps and timeouts.
+ */
+function compareElapsed(real: Line, sim: Line, starts: Starts): string | undefined {
   const start = starts.get(real.boot)
   if (start === undefined) return undefined
   const realMs = real.ms - start.realMs

@@ -1,35 +1,41 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Headers } from '../../../src/sim/network/http.ts'
-import { COMPARED_HEADERS, normalJson, STORAGE_INDEXES, TTL_TOLERANCE } from './rules.ts'
+import { COMPARED_HEADERS, normalizeJson, STORAGE_INDEXES, TTL_TOLERANCE } from './rules.ts'
 
-/** Headers as a recording holds them. */
 export type RecordedHeaders = Readonly<Record<string, string>>
 
-/** How the answers of one server are compared. */
-export interface AnswerRules {
-  /** R10: how much higher the recorded indexes of a storage are. */
+/** Options for comparing the responses of one server. */
+export interface ResponseRules {
+  /** R10: offset of the recorded store indexes from the simulated ones. */
   readonly indexShift: number
-  /** R2: lists of nodes have an order that is chance. */
+  /** R2: whether the order of `nodes` is compared. An unsorted listing has a random order. */
   readonly isSorted: boolean
-  /** Another etcd than 0.4 answered: the members of its JSON have another order, it has no terms. */
-  readonly isForeign: boolean
+  /**
+   * Whether the recorded server was newer than 0.4. JSON key order and X-Raft-Term are then
+   * ignored.
+   */
+  readonly isNewerEtcd: boolean
 }
 
-/** An answer of a member of the cluster. */
-export const OWN_ANSWER: AnswerRules = { indexShift: 0, isSorted: true, isForeign: false }
+/** Rules for responses from a cluster member, as opposed to the discovery service. */
+export const MEMBER_RESPONSE_RULES: ResponseRules = {
+  indexShift: 0,
+  isSorted: true,
+  isNewerEtcd: false,
+}
 
-/** The first difference in the headers that are compared. */
+/** Returns the first difference among `COMPARED_HEADERS`. */
 export function compareHeaders(
   real: RecordedHeaders,
   sim: Headers,
-  rules: AnswerRules,
+  rules: ResponseRules,
 ): string | undefined {
   const simulated = new Map(sim)
   for (const name of COMPARED_HEADERS) {
-    if (name === 'X-Raft-Term' && rules.isForeign) continue
+    if (name === 'X-Raft-Term' && rules.isNewerEtcd) continue
     const recorded = real[name]
-    const wanted = name === 'X-Etcd-Index' ? shifted(recorded, rules.indexShift) : recorded
-    if (wanted === simulated.get(name)) continue
+    const expected = name === 'X-Etcd-Index' ? shifted(recorded, rules.indexShift) : recorded
+    if (expected === simulated.get(name)) continue
     return `header ${name}: ${simulated.get(name)}, recorded ${recorded}`
   }
   return undefined
@@ -39,16 +45,16 @@ function shifted(index: string | undefined, shift: number): string | undefined {
   return index === undefined ? undefined : String(Number(index) - shift)
 }
 
-/** The difference between two bodies; texts, or JSON by its members. */
-export function compareBody(text: string, sim: string, rules: AnswerRules): string | undefined {
+/** Compares two bodies, structurally if they are JSON and as text otherwise. */
+export function compareBody(text: string, sim: string, rules: ResponseRules): string | undefined {
   if (sameMachinesList(text, sim)) return undefined
-  const realValue = shiftIndexes(parsed(text), rules.indexShift)
-  const simValue = parsed(sim)
-  if (sameValue(normalJson(realValue), normalJson(simValue), rules)) return undefined
+  const realValue = shiftIndexes(parseJsonOrText(text), rules.indexShift)
+  const simValue = parseJsonOrText(sim)
+  if (sameValue(normalizeJson(realValue), normalizeJson(simValue), rules)) return undefined
   return `body ${sim}, recorded ${text}`
 }
 
-/** R2: `/v2/machines` lists the leader first and the rest in an order that is chance. */
+/** R2: `/v2/machines` lists the leader first and the other members in random order. */
 function sameMachinesList(real: string, sim: string): boolean {
   const [first, ...rest] = real.split(', ')
   const [simFirst, ...simRest] = sim.split(', ')
@@ -56,7 +62,7 @@ function sameMachinesList(real: string, sim: string): boolean {
   return isList && first === simFirst && rest.sort().join() === simRest.sort().join()
 }
 
-function parsed(text: string): unknown {
+function parseJsonOrText(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
@@ -78,8 +84,8 @@ function shiftIndexes(value: unknown, shift: number): unknown {
   )
 }
 
-/** Equal values, the members of objects in order; lifetimes to a second. */
-function sameValue(real: unknown, sim: unknown, rules: AnswerRules, key = ''): boolean {
+/** Deep equality in which key order matters and TTLs may differ by one second. */
+function sameValue(real: unknown, sim: unknown, rules: ResponseRules, key = ''): boolean {
   if (key === 'ttl' && typeof real === 'number' && typeof sim === 'number') {
     return Math.abs(real - sim) <= TTL_TOLERANCE
   }
@@ -91,7 +97,7 @@ function sameValue(real: unknown, sim: unknown, rules: AnswerRules, key = ''): b
   if (isObject(real) && isObject(sim)) {
     const keys = Object.keys(real)
     const simKeys = Object.keys(sim)
-    const [a, b] = rules.isForeign ? [[...keys].sort(), [...simKeys].sort()] : [keys, simKeys]
+    const [a, b] = rules.isNewerEtcd ? [[...keys].sort(), [...simKeys].sort()] : [keys, simKeys]
     return (
       isDeepStrictEqual(a, b) && keys.every((name) => sameValue(real[name], sim[name], rules, name))
     )

@@ -1,16 +1,23 @@
-import type { Played } from './played.ts'
 import type { Recording, TrafficSummary } from './recording.ts'
-import { isRoutineCommand, REJECTED_TOLERANCE, RESENT_AFTER_MS, trafficTolerance } from './rules.ts'
+import type { ReplayResult } from './replay.ts'
+import {
+  isPeriodicCommand,
+  REJECTED_TOLERANCE,
+  RESENT_AFTER_MS,
+  trafficTolerance,
+} from './rules.ts'
 import { hostName } from './topology.ts'
 import type { RaftCall, SentEntry } from './traffic.ts'
 
-/** R14: how often members called each other, by pair and term, as long as the recording counted. */
-export function compareTraffic(recording: Recording, played: Played): string | undefined {
+/**
+ * R14: compares the number of Raft RPCs per sender, receiver and term, over the recorded interval.
+ */
+export function compareTraffic(recording: Recording, replay: ReplayResult): string | undefined {
   for (const [key, real] of Object.entries(recording.raftTrafficSummary ?? {})) {
     const parts = /^(\S+)->(\S+) (?:term (\d+)|votes)$/.exec(key)
-    if (parts === null) return `traffic ${key}: no such key is known`
+    if (parts === null) return `traffic ${key}: unrecognized summary key`
     const [, from = '', to = '', term] = parts
-    const calls = played.traffic.calls.filter(
+    const calls = replay.traffic.calls.filter(
       (call) =>
         call.from === from &&
         hostName(recording, call.to) === to &&
@@ -29,7 +36,7 @@ export function compareTraffic(recording: Recording, played: Played): string | u
   return undefined
 }
 
-/** The first and the last call themselves are to be counted. */
+/** Widens the recorded interval so that its first and last RPC are counted. */
 const COUNTING_SLACK_US = 25_000
 
 function compareCounts(
@@ -41,7 +48,7 @@ function compareCounts(
   if (areVotes) {
     return calls.length === real.total
       ? undefined
-      : `${calls.length} votes asked for, recorded ${real.total}`
+      : `${calls.length} vote requests, recorded ${real.total}`
   }
   if (Math.abs(calls.length - real.total) > trafficTolerance(real.total)) {
     return `${calls.length} appends, recorded ${real.total}`
@@ -51,7 +58,10 @@ function compareCounts(
   return `${rejected} appends rejected, recorded ${real.rejected ?? 0}`
 }
 
-/** What a leader sent to a member, as far as the thinned recording shows it. */
+/**
+ * Returns the entries that a leader sent to a follower. The recording keeps only some of the
+ * appends.
+ */
 function recordedEntries(
   recording: Recording,
   pair: { readonly from: string; readonly to: string; readonly term: number },
@@ -67,29 +77,32 @@ function recordedEntries(
   })
 }
 
-/** R14: the commands that were seen on the wire were sent in the same order. */
+/** R14: checks that the recorded commands are a subsequence of the simulated ones. */
 function compareEntries(
   recorded: readonly SentEntry[],
   calls: readonly RaftCall[],
 ): string | undefined {
-  const left = commandsOf(calls.flatMap((call) => call.entries))
+  const remaining = commandsOf(calls.flatMap((call) => call.entries))
   for (const command of commandsOf(recorded)) {
-    const place = left.indexOf(command)
-    if (place < 0) return `no ${command} where one was recorded`
-    left.splice(0, place + 1)
+    const position = remaining.indexOf(command)
+    if (position < 0) return `recorded command ${command} is missing or out of order`
+    remaining.splice(0, position + 1)
   }
   return undefined
 }
 
-/** Commands by index, each once; R9: clock entries have no fixed place among them. */
+/**
+ * Returns the command names in index order, without retransmissions. R9: periodic SYNC entries are
+ * dropped, because their position varies.
+ */
 function commandsOf(entries: readonly SentEntry[]): string[] {
   const byIndex = new Map(entries.map(({ index, command }) => [index, command]))
   const commands = [...byIndex]
     .sort(([a], [b]) => a - b)
     .map(([, command]) => command)
-    .filter((command) => !isRoutineCommand(command))
+    .filter((command) => !isPeriodicCommand(command))
   const settings = commands.indexOf('etcd:setClusterConfig')
-  // A founder's two goroutines append in either order.
+  // On the bootstrap member, two goroutines append these entries in either order.
   if (settings >= 0 && commands[settings + 1] === 'raft:nop') {
     commands.splice(settings, 2, 'raft:nop', 'etcd:setClusterConfig')
   }

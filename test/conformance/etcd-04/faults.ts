@@ -1,33 +1,33 @@
 import { ms } from '../../../src/base/time.ts'
 import type { Method } from '../../../src/sim/network/http.ts'
 import type { Action } from '../../../src/world/runtime/action.ts'
-import type { PlannedStep } from '../../../src/world/runtime/config.ts'
+import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
 import type { EnvironmentEntry, Recording } from './recording.ts'
-import { cutBegins, healBegins } from './rules.ts'
-import { discoveryOf, hostName, nameAt } from './topology.ts'
+import { healStartMs, partitionStartMs } from './rules.ts'
+import { etcdNameAtBoot, hostName, toDiscoveryConfig } from './topology.ts'
 
 type Of<K extends EnvironmentEntry['kind']> = Extract<EnvironmentEntry, { kind: K }>
 
 /**
- * What changed around the processes, as interventions at their times. What a start finds on its
- * disk is not among them: the disk is laid out when the process begins.
+ * Converts the recording's environment changes to scheduled faults. Disk entries are excluded: they
+ * are applied when the process starts.
  */
-export function faultSteps(recording: Recording): readonly PlannedStep[] {
+export function faultSteps(recording: Recording): readonly ScheduledStep[] {
   const inOrder = [...recording.environment].sort((a, b) => timeOf(a) - timeOf(b))
   return inOrder.flatMap((entry) =>
-    stepsFor(recording, entry).map((does) => ({ at: timeOf(entry), does })),
+    stepsFor(recording, entry).map((action) => ({ at: timeOf(entry), action })),
   )
 }
 
 function timeOf(entry: EnvironmentEntry): number {
   switch (entry.kind) {
     case 'partition':
-      return ms(Math.max(0, cutBegins(entry)))
+      return ms(Math.max(0, partitionStartMs(entry)))
     case 'heal':
-      return ms(Math.max(0, healBegins(entry)))
+      return ms(Math.max(0, healStartMs(entry)))
     case 'lose-reply':
     case 'delay-reply':
-      // Its `nth` counts over the whole recording.
+      // `nth` counts from the start of the recording, so the fault must be active from then.
       return 0
     default:
       return ms(entry.t_ms)
@@ -56,15 +56,18 @@ function stepsFor(recording: Recording, entry: EnvironmentEntry): readonly Actio
   }
 }
 
-/** The service itself, a name of it, or another address that URLs lead to. */
+/**
+ * Handles a `discovery` entry, which names the service, one of its host names, or another host in a
+ * discovery URL.
+ */
 function discoverySteps(recording: Recording, entry: Of<'discovery'>): readonly Action[] {
   const { host, state } = entry
   const isService =
     host === undefined ||
     host === recording.topology.discovery?.ip ||
-    discoveryOf(recording)?.names.includes(host) === true
+    toDiscoveryConfig(recording)?.names.includes(host) === true
   if (isService) return [{ kind: 'discovery', state }]
-  // A name that the world does not know cannot be resolved anyway.
+  // An unknown host name already fails to resolve.
   if (state === 'unknown-host') return []
   if (state === 'up' || state === 'silent' || state === 'refusing') {
     return [{ kind: 'host', host: hostName(recording, host), state }]
@@ -77,12 +80,12 @@ function tamper(recording: Recording, entry: Of<'lose-reply' | 'delay-reply'>): 
   const path = entry.path
     .replaceAll('<token>', token)
     .replaceAll(/<name:(m\d+)(?:#(\d+))?>/g, (_, machine, boot) =>
-      nameAt(recording, machine, Number(boot ?? 1)),
+      etcdNameAtBoot(recording, machine, Number(boot ?? 1)),
     )
   return {
-    kind: 'tamper-reply',
+    kind: 'tamper-response',
     from: hostName(recording, entry.from),
-    // The schema knows no other methods.
+    // The recording schema allows only valid methods.
     method: entry.method as Method,
     path,
     nth: entry.nth,
@@ -93,7 +96,7 @@ function tamper(recording: Recording, entry: Of<'lose-reply' | 'delay-reply'>): 
   }
 }
 
-/** Name of the fault that is a recorded partition. */
+/** Fault ID of a recorded partition. */
 const PARTITION = 'partition'
 
 function partition(recording: Recording, { sides }: Of<'partition'>): Action {
@@ -101,25 +104,25 @@ function partition(recording: Recording, { sides }: Of<'partition'>): Action {
   return { kind: 'partition', groups, id: PARTITION }
 }
 
-/** A path that drops dials from now on, or takes them again: then the faults end that dropped them. */
+/** Blocks a network path, or heals the faults that blocked it when it reopens. */
 function path(recording: Recording, entry: Of<'path'>): readonly Action[] {
   if (entry.state !== 'dropped') {
     const lifted = recording.environment.filter(
       (other) => other.kind === 'path' && other.state === 'dropped' && isLifted(other, entry),
     )
-    return lifted.map((other) => ({ kind: 'heal', id: nameOf(other as Of<'path'>) }))
+    return lifted.map((other) => ({ kind: 'heal', id: faultId(other as Of<'path'>) }))
   }
   const { from, to, port } = entry
-  const ends = {
+  const block = {
     kind: 'block',
     from: from === '*' ? from : hostName(recording, from),
     to: to === '*' ? to : hostName(recording, to),
-    id: nameOf(entry),
+    id: faultId(entry),
   } as const
-  return [port === undefined ? ends : { ...ends, port }]
+  return [port === undefined ? block : { ...block, port }]
 }
 
-const nameOf = ({ from, to, port }: Of<'path'>): string => `${from} ${to} ${port}`
+const faultId = ({ from, to, port }: Of<'path'>): string => `${from} ${to} ${port}`
 
 function isLifted(block: Of<'path'>, by: Of<'path'>): boolean {
   const isSamePort = by.port === undefined || by.port === block.port

@@ -3,21 +3,21 @@ import { compareDiscovery, compareJoins, type ExcusedBoots } from './compare-exc
 import { compareExits, compareFailures } from './compare-exits.ts'
 import { compareJournal } from './compare-journal.ts'
 import { compareTraffic } from './compare-traffic.ts'
-import type { Played } from './played.ts'
 import type { Recording } from './recording.ts'
+import type { ReplayResult } from './replay.ts'
 
-/** The first difference between a recording and its simulation; undefined when there is none. */
-export function firstDifference(recording: Recording, played: Played): string | undefined {
+/** Returns the first difference between a recording and its replay, or undefined if they match. */
+export function firstDifference(recording: Recording, replay: ReplayResult): string | undefined {
   const machines = Object.keys(recording.topology.machines)
   const excused: ExcusedBoots = new Set()
   return (
-    firstOf(machines, (machine) => compareDiscovery(recording, played, machine)) ??
-    firstOf(machines, (machine) => compareJoins(recording, played, machine, excused)) ??
-    compareClients(recording, played) ??
-    firstOf(machines, (machine) => compareJournal(recording, played, machine, excused)) ??
-    compareExits(recording, played) ??
-    compareFailures(recording, played) ??
-    compareTraffic(recording, played)
+    firstOf(machines, (machine) => compareDiscovery(recording, replay, machine)) ??
+    firstOf(machines, (machine) => compareJoins(recording, replay, machine, excused)) ??
+    compareClients(recording, replay) ??
+    firstOf(machines, (machine) => compareJournal(recording, replay, machine, excused)) ??
+    compareExits(recording, replay) ??
+    compareFailures(recording, replay) ??
+    compareTraffic(recording, replay)
   )
 }
 

@@ -2,67 +2,67 @@ import { BUCKET_SLOTS, type Directory } from '../../../src/etcd/v2store/node.ts'
 import type { Recording } from './recording.ts'
 
 /**
- * R2: the draws that make an unsorted listing of a directory come out in a recorded order: the
- * lowest start slot, or with nine and more children one choice after the other. Undefined when
- * no draw gives that order.
+ * R2: returns the random draws that make an unsorted directory listing come out in a recorded
+ * order, or undefined if none do. Up to eight children share one Go map bucket and need one draw,
+ * the start slot. Larger directories need a sequence of draws.
  *
- * @param wanted Names of the children that are shown, in the recorded order.
+ * @param expected - Names of the visible children, in the recorded order.
  */
 export function listingDraws(
   directory: Directory,
-  wanted: readonly string[],
+  expected: readonly string[],
 ): readonly number[] | undefined {
   const { slots, children } = directory
-  if (slots === null) return permutation([...children.keys()], wanted)
+  if (slots === null) return permutation([...children.keys()], expected)
   for (let start = 0; start < BUCKET_SLOTS; start += 1) {
     const order = [...slots.slice(start), ...slots.slice(0, start)]
-    const shown = order.filter((name) => name !== null && wanted.includes(name))
-    if (shown.join('/') === wanted.join('/')) return [start]
+    const shown = order.filter((name) => name !== null && expected.includes(name))
+    if (shown.join('/') === expected.join('/')) return [start]
   }
   return undefined
 }
 
-/** Which place of those left each name takes in turn; names that are not shown come last. */
+/** Returns, for each name in turn, its index among the remaining names. Hidden names come last. */
 function permutation(
   names: readonly string[],
-  wanted: readonly string[],
+  expected: readonly string[],
 ): readonly number[] | undefined {
-  const left = [...names]
-  if (wanted.some((name) => !left.includes(name))) return undefined
-  const hidden = names.filter((name) => !wanted.includes(name))
-  return [...wanted, ...hidden].slice(0, -1).map((name) => {
-    const place = left.indexOf(name)
-    left.splice(place, 1)
-    return place
+  const remaining = [...names]
+  if (expected.some((name) => !remaining.includes(name))) return undefined
+  const hidden = names.filter((name) => !expected.includes(name))
+  return [...expected, ...hidden].slice(0, -1).map((name) => {
+    const index = remaining.indexOf(name)
+    remaining.splice(index, 1)
+    return index
   })
 }
 
 /**
- * The orders of the unsorted listings that machines were given by a discovery service, each to be
- * taken once, in the order of the requests of one machine to one host.
+ * The key orders of the unsorted listings that discovery services returned, queued per client and
+ * server. Each is consumed once.
  */
 export class RecordedListings {
-  private readonly waiting = new Map<string, (readonly string[])[]>()
-  private readonly asked = new Map<string, string[]>()
+  private readonly orders = new Map<string, (readonly string[])[]>()
+  private readonly pendingClients = new Map<string, string[]>()
 
   constructor(recording: Recording) {
     const listings = recording.timeline.filter(
       ({ from, path, status }) => from !== 'operator' && isListing(path) && status === 200,
     )
     for (const exchange of [...listings].sort((a, b) => a.t_ms - b.t_ms)) {
-      add(this.waiting, `${exchange.from} ${exchange.to}`, namesIn(exchange.responseBody))
+      add(this.orders, `${exchange.from} ${exchange.to}`, namesIn(exchange.responseBody))
     }
   }
 
-  /** Notes that a machine sent a request to a host. */
-  noteRequest(from: string, to: string, path: string): void {
-    if (isListing(path)) add(this.asked, to, from)
+  /** Records a request, so that `take` knows which client a listing is for. */
+  recordRequest(from: string, to: string, path: string): void {
+    if (isListing(path)) add(this.pendingClients, to, from)
   }
 
-  /** The order recorded for the listing that a host is about to give; undefined without one. */
+  /** Returns the recorded order of the next listing that host `to` serves, if there is one. */
   take(to: string): readonly string[] | undefined {
-    const from = this.asked.get(to)?.shift()
-    return from === undefined ? undefined : this.waiting.get(`${from} ${to}`)?.shift()
+    const from = this.pendingClients.get(to)?.shift()
+    return from === undefined ? undefined : this.orders.get(`${from} ${to}`)?.shift()
   }
 }
 

@@ -1,14 +1,14 @@
-import type { AnswerRules } from './compare-responses.ts'
+import type { ResponseRules } from './compare-responses.ts'
+import type { SimExchange } from './output-collector.ts'
 import type { Recording, RequestOperation, WireExchange } from './recording.ts'
 import { CLIENT_START_UP_MS, LATE_CLIENT_MS } from './rules.ts'
-import type { SimExchange } from './simulated.ts'
-import { machineNamed } from './topology.ts'
+import { findMachineByEtcdName } from './topology.ts'
 
-/** Lines of the whole cluster that say when a member opened its ports. */
+/** Matches the journal line that a member logs when it opens its ports. */
 const OPENED = / starting in (?:peer|standby) mode$/
 
-/** Times at which a machine's ports opened or closed, or it joined: when its phase changed. */
-export function phaseChanges(recording: Recording, machine: string): readonly number[] {
+/** Returns the times at which a machine's etcd opened its ports or exited. */
+export function stateChangeTimes(recording: Recording, machine: string): readonly number[] {
   const opened = (recording.logs[machine] ?? [])
     .filter(({ line }) => OPENED.test(line))
     .map(({ t_ms }) => t_ms)
@@ -16,24 +16,27 @@ export function phaseChanges(recording: Recording, machine: string): readonly nu
   return [...opened, ...closed]
 }
 
-/** Times at which any other machine was let into the cluster. */
+/** Returns the times of successful joins by all machines but `except`. */
 export function joinTimes(recording: Recording, except: string): readonly number[] {
   return recording.timeline
     .filter(({ from, path, status }) => from !== except && path === '/join' && status === 200)
     .map(({ t_ms }) => t_ms)
 }
 
-/** R8: when the machine of a member was reachable again: it opened its ports, or all cuts ended. */
-export function returnTimes(recording: Recording, member: string): readonly number[] {
-  const machine = machineNamed(recording, member)
+/**
+ * R8: returns the times at which a member became reachable again: a partition healed, or its ports
+ * changed state.
+ */
+export function reachableAgainTimes(recording: Recording, member: string): readonly number[] {
+  const machine = findMachineByEtcdName(recording, member)
   const healed = recording.environment
     .filter(({ kind }) => kind === 'heal')
     .map((entry) => ('begin_ms' in entry ? (entry.begin_ms ?? entry.t_ms) : entry.t_ms))
-  return machine === undefined ? healed : [...healed, ...phaseChanges(recording, machine)]
+  return machine === undefined ? healed : [...healed, ...stateChangeTimes(recording, machine)]
 }
 
-/** R9: how long the leader of a moment had been leading; 0 without one. */
-export function sinceLeader(recording: Recording, atMs: number): number {
+/** R9: returns the milliseconds since the latest election before `atMs`, or 0 if there was none. */
+export function msSinceElection(recording: Recording, atMs: number): number {
   const since = Object.values(recording.logs)
     .flat()
     .filter(({ t_ms, line }) => t_ms <= atMs && line.endsWith(" to 'leader'."))
@@ -41,8 +44,11 @@ export function sinceLeader(recording: Recording, atMs: number): number {
   return since.length === 0 ? 0 : Math.min(...since)
 }
 
-/** R4: from the recorded step to the client's request, as seen on the wire where it was late. */
-export function startUpOf(
+/**
+ * R4: returns the delay from a recorded step to the client's request: the delay seen on the wire if
+ * the client was slow, otherwise the typical one.
+ */
+export function clientStartUpMs(
   recording: Recording,
   { id, t_ms, method, url }: RequestOperation,
 ): number {
@@ -64,29 +70,36 @@ function urlOf({ topology }: Recording, { to, port, path }: WireExchange): strin
   return `http://${ip ?? to}${port === 80 ? '' : `:${port}`}${path}`
 }
 
-/** R10: how the answers of the recorded discovery service are compared with the simulated ones. */
-export function discoveryRules(
+/** R10: returns the rules for comparing responses of the discovery service. */
+export function discoveryResponseRules(
   recording: Recording,
   simulated: readonly SimExchange[],
-): AnswerRules {
+): ResponseRules {
   const recorded = recording.timeline.filter(({ to }) => to === 'discovery')
-  const isForeign = recorded.some(isOfNewerEtcd)
-  const answers = simulated.filter(({ to }) => to === 'discovery').map(({ answer }) => answer)
+  const isNewerEtcd = recorded.some(isOfNewerEtcd)
+  const bodies = simulated
+    .filter(({ to }) => to === 'discovery')
+    .map(({ responseBody }) => responseBody)
   const real = directoryIndex(recorded.map(({ responseBody }) => responseBody))
-  const realIndex = real ?? (isForeign ? DIRECTORY_INDEX.newer : DIRECTORY_INDEX.own)
-  const simIndex = directoryIndex(answers) ?? DIRECTORY_INDEX.own
-  return { indexShift: realIndex - simIndex, isSorted: true, isForeign }
+  const realIndex = real ?? (isNewerEtcd ? DIRECTORY_INDEX.newer : DIRECTORY_INDEX.own)
+  const simIndex = directoryIndex(bodies) ?? DIRECTORY_INDEX.own
+  return { indexShift: realIndex - simIndex, isSorted: true, isNewerEtcd: isNewerEtcd }
 }
 
-/** R10: index of a token's directory, the first that `/new` makes in a fresh storage. */
+/**
+ * R10: default index of a token's directory, which is the first node that `/new` creates in an
+ * empty store.
+ */
 const DIRECTORY_INDEX = { own: 3, newer: 4 } as const
 
-/** An etcd of version 2 and later names its cluster in every answer. */
+/** etcd 2.0 and later send their cluster ID in every response. */
 function isOfNewerEtcd({ responseHeaders }: WireExchange): boolean {
   return responseHeaders?.['X-Etcd-Cluster-Id'] !== undefined
 }
 
-/** Index at which the directory that is listed first was made; undefined without a listing. */
+/**
+ * Returns the `createdIndex` of the first listed directory, or undefined if no body is a listing.
+ */
 function directoryIndex(bodies: readonly unknown[]): number | undefined {
   for (const body of bodies) {
     const index = /"dir":true,.*"createdIndex":(\d+)}}\s*$/s.exec(String(body))?.[1]

@@ -1,4 +1,4 @@
-/** A recorded run of real etcd 0.4.9; the schema stands in the README of the recordings' folder. */
+/** A recorded run of real etcd 0.4.9. test/fixtures/etcd-0.4/README.md documents the fields. */
 export interface Recording {
   readonly scenario: string
   readonly startedAt: string
@@ -35,7 +35,7 @@ export interface WireExchange {
   readonly port: number
   readonly method: string
   readonly path: string
-  /** Text; of a Raft call what it decodes to. */
+  /** The body as text, or the decoded message for a Raft RPC. */
   readonly body: string | RaftBody | null
   readonly status: number | null
   readonly dur_ms?: number | null
@@ -49,7 +49,10 @@ export interface RaftBody {
   readonly Entries?: readonly { readonly Index: number; readonly CommandName: string }[] | null
 }
 
-/** Counts of one direction: of one term's appends ("m1->m2 term 0"), or of votes ("m1->m2 votes"). */
+/**
+ * RPC counts in one direction, keyed like "m1->m2 term 0" for appends or "m1->m2 votes" for vote
+ * requests.
+ */
 export interface TrafficSummary {
   readonly first_ms: number
   readonly last_ms: number
@@ -168,7 +171,7 @@ export interface RequestOperation {
   readonly timeout_ms: number
 }
 
-/** `count` requests, one after the other; of them only the latencies were recorded. */
+/** `count` sequential requests, of which only the latencies were recorded. */
 export interface SeriesOperation {
   readonly t_ms: number
   readonly kind: 'request-series'
@@ -177,12 +180,12 @@ export interface SeriesOperation {
   readonly method: string
   readonly url: string
   readonly headers?: Readonly<Record<string, string>>
-  /** `<i>` stands for the number of the request, counted from `firstI`. */
+  /** `<i>` is replaced by the number of the request, starting at `firstI`. */
   readonly body: string
   readonly firstI: number
   readonly count: number
   readonly timeout_ms: number
-  /** Where the latencies stand. */
+  /** Refers to the recorded latencies. */
   readonly ref?: string
 }
 
@@ -201,9 +204,9 @@ export interface BootRandom {
   readonly raftStart_ms?: number
   readonly retryInterval_s?: number
   readonly retryIntervalLogged_s?: number
-  /** `host:port` in the order in which an unsorted listing of the registry gave them. */
+  /** Peers as `host:port`, in the order of the unsorted registry listing. */
   readonly knownPeers?: readonly string[]
-  /** Election timers that ran out. */
+  /** Times at which an election timer fired. */
   readonly electionTimeouts_ms?: readonly { readonly t_ms: number }[]
 }
 
@@ -213,7 +216,7 @@ export interface DiscoveryArrival {
   readonly boot: number
 }
 
-/** Whom a leader removed to get down to the active size. */
+/** The member that a leader removed to shrink the cluster to its active size. */
 export interface RemovalChoice {
   readonly t_ms: number
   readonly machine: string

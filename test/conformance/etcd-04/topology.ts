@@ -3,26 +3,27 @@ import type { EnvironmentEntry, Recording, StartOperation } from './recording.ts
 
 const ADDRESS = /^\d{1,3}(\.\d{1,3}){3}$/
 
-/** All `start` operations in their order. */
-export function startsOf(recording: Recording): readonly StartOperation[] {
+export function startOperations(recording: Recording): readonly StartOperation[] {
   return recording.operations.filter((operation) => operation.kind === 'start')
 }
 
-/** `ETCD_NAME` that a machine had at a boot; empty when it gave none. */
-export function nameAt(recording: Recording, machine: string, boot: number): string {
-  const start = startsOf(recording).find(
+/** Returns a machine's `ETCD_NAME` at a boot, or an empty string if it was unset. */
+export function etcdNameAtBoot(recording: Recording, machine: string, boot: number): string {
+  const start = startOperations(recording).find(
     (operation) => operation.machine === machine && operation.boot === boot,
   )
   return start?.env.ETCD_NAME ?? ''
 }
 
-/** The machine that ever ran under a name; undefined when none did. */
-export function machineNamed(recording: Recording, name: string): string | undefined {
-  return startsOf(recording).find((operation) => operation.env.ETCD_NAME === name)?.machine
+/** Returns the machine that was started with this `ETCD_NAME`, if any. */
+export function findMachineByEtcdName(recording: Recording, name: string): string | undefined {
+  return startOperations(recording).find((operation) => operation.env.ETCD_NAME === name)?.machine
 }
 
-/** Addresses that the environment speaks of although no machine ever starts there. */
-function phantomAddresses(recording: Recording): readonly string[] {
+/**
+ * Returns the addresses that environment entries mention but that belong to no recorded machine.
+ */
+function unusedAddresses(recording: Recording): readonly string[] {
   const { machines, discovery } = recording.topology
   const known = new Set(Object.values(machines).map((machine) => machine.ip))
   if (discovery !== undefined) known.add(discovery.ip)
@@ -37,7 +38,7 @@ function addressesIn(entry: EnvironmentEntry): readonly string[] {
   return []
 }
 
-/** Machine of an id or address of the recording, as the world names it. */
+/** Maps a machine ID or IP address in the recording to its host name in the simulation. */
 export function hostName(recording: Recording, idOrIp: string): string {
   if (idOrIp === 'op' || idOrIp === 'operator') return 'operator'
   if (idOrIp === recording.topology.discovery?.ip) return 'discovery'
@@ -45,23 +46,25 @@ export function hostName(recording: Recording, idOrIp: string): string {
     ([, machine]) => machine.ip === idOrIp,
   )
   if (byIp !== undefined) return byIp[0]
-  // A host that never ran anything is known by its address only.
+  // A host that never ran a process is named by its address.
   const number = /^m(\d+)$/.exec(idOrIp)?.[1]
-  const isStranger = number !== undefined && !(idOrIp in recording.topology.machines)
-  return isStranger ? `10.10.10.${number}` : idOrIp
+  const isUnused = number !== undefined && !(idOrIp in recording.topology.machines)
+  return isUnused ? `10.10.10.${number}` : idOrIp
 }
 
-/** All machines of a recording, bare: their programs come from its `start` operations. */
-export function machinesOf(recording: Recording): readonly MachineConfig[] {
+/** Returns a bare machine for each host. Processes are started by the `start` operations. */
+export function toMachineConfigs(recording: Recording): readonly MachineConfig[] {
   const real = Object.entries(recording.topology.machines).map(([id, { name, ip }]) =>
     bareMachine(id, /^[0-9a-f]{32}$/.test(name) ? name : '0'.repeat(32), ip),
   )
-  const phantoms = phantomAddresses(recording).map((ip) => bareMachine(ip, '0'.repeat(32), ip))
-  return [...real, ...phantoms]
+  const unused = unusedAddresses(recording).map((ip) => bareMachine(ip, '0'.repeat(32), ip))
+  return [...real, ...unused]
 }
 
-/** The discovery service under its address and the names that URLs give it; null without one. */
-export function discoveryOf(recording: Recording): DiscoveryConfig | null {
+/**
+ * Returns the discovery service's address and host names, or null if the recording has no service.
+ */
+export function toDiscoveryConfig(recording: Recording): DiscoveryConfig | null {
   const { discovery } = recording.topology
   if (discovery === undefined) return null
   const host = hostOf(discovery.url ?? '')
@@ -69,16 +72,16 @@ export function discoveryOf(recording: Recording): DiscoveryConfig | null {
   return { ip: discovery.ip, names, tokens: [] }
 }
 
-/** Ports of the discovery service that machines are sent to. */
+/** Returns the ports of the discovery service that appear in `ETCD_DISCOVERY` URLs. */
 export function discoveryPorts(recording: Recording): readonly number[] {
   const own = new Set([recording.topology.discovery?.ip ?? '', ...(namesOf(recording) ?? [])])
-  const urls = startsOf(recording).map(({ env }) => env.ETCD_DISCOVERY ?? '')
+  const urls = startOperations(recording).map(({ env }) => env.ETCD_DISCOVERY ?? '')
   const ports = urls.filter((url) => own.has(hostOf(url))).map(portOf)
   return [...new Set(ports)].sort((a, b) => a - b)
 }
 
 function namesOf(recording: Recording): readonly string[] | undefined {
-  return discoveryOf(recording)?.names
+  return toDiscoveryConfig(recording)?.names
 }
 
 function hostOf(url: string): string {
@@ -97,7 +100,7 @@ function bareMachine(name: string, machineId: string, privateIpv4: string): Mach
     machineId,
     privateIpv4,
     publicIpv4: null,
-    bootsAt: null,
+    bootAt: null,
     bare: true,
     userData: null,
     userDataFile: null,

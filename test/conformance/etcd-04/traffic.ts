@@ -2,32 +2,30 @@ import type { AppendRequest } from '../../../src/etcd/goraft/message.ts'
 import type { ProgramInput } from '../../../src/sim/host/program.ts'
 import type { Body, Endpoint, HttpRequest } from '../../../src/sim/network/http.ts'
 
-/** An entry of the log on its way to another member. */
+/** A log entry in an append request. */
 export interface SentEntry {
   readonly index: number
   readonly command: string
 }
 
-/** One call between members that reached the wire. */
+/** An append or vote RPC that reached the wire. */
 export interface RaftCall {
   readonly at: number
   readonly from: string
-  /** Address of the member called. */
+  /** Address of the receiver. */
   readonly to: string
   /** Term of an append; null for a vote request. */
   readonly term: number | null
-  /** What an append carried. */
   readonly entries: readonly SentEntry[]
-  outcome: 'accepted' | 'rejected' | 'unanswered'
+  outcome: 'accepted' | 'rejected' | 'no-response'
 }
 
-/** Gathers the calls between members, which no trace keeps. */
-export class Traffic {
+/** Collects Raft RPCs, which the trace does not retain. */
+export class RaftTraffic {
   readonly calls: RaftCall[] = []
   private readonly open = new Map<number, RaftCall>()
 
-  /** Notes a request that a member makes. */
-  sent(
+  recordRequest(
     call: { readonly at: number; readonly from: string; readonly exchange: number },
     target: Endpoint,
     request: HttpRequest,
@@ -37,12 +35,12 @@ export class Traffic {
     if (message === undefined) return
     const term = isAppend(message) ? message.term : null
     const entries = isAppend(message) ? message.entries.map(entryOf) : []
-    this.open.set(exchange, { at, from, to: target.host, term, entries, outcome: 'unanswered' })
+    this.open.set(exchange, { at, from, to: target.host, term, entries, outcome: 'no-response' })
   }
 
-  /** Notes how a request ended. What never left its host counts as no call. */
-  ended(input: ProgramInput): void {
-    if (input.kind !== 'answered' && input.kind !== 'failed') return
+  /** Records the outcome of an RPC. An RPC whose dial failed is not counted. */
+  recordOutcome(input: ProgramInput): void {
+    if (input.kind !== 'response' && input.kind !== 'failed') return
     const call = this.open.get(input.exchange)
     if (call === undefined) return
     this.open.delete(input.exchange)

@@ -1,41 +1,46 @@
 import { isDeepStrictEqual } from 'node:util'
-import { linesOf, type Vector } from './vector.ts'
+import { splitLines, type Vector } from './vector.ts'
 
-/** What a simulated process printed, without stamps, and how it ended. */
+/** The output of a simulated process, without timestamps, and its exit code. */
 export interface Run {
   readonly lines: readonly string[]
-  /** Null: it still runs. */
+  /** Null if the process is still running. */
   readonly exitCode: number | null
 }
 
-/** Lines that go by rules of their own: elections, housekeeping, libraries. */
+/** Log lines that are not compared: elections, housekeeping and libraries. */
 const IGNORED = /^raft|^. \| (?:raft|auth|pkg\/fileutil|rafthttp): /
-/** Lines whose order is one thread's: that of configuration and discovery. */
+/**
+ * Log lines in a deterministic order, because one goroutine handles configuration and discovery.
+ */
 const ORDERED = /^(?:\[WARNING\]|. \| (?:etcdmain|discovery|pkg\/flags|pkg\/osutil): )/
 
 /**
- * Compares a whole run. One that ended printed the same lines in the same order; of one that runs on
- * the ordered lines are compared in order, and all others as a set, each line once: how often a retry
- * is told depends on the moment when the recording was cut off.
+ * Compares a whole run. A process that exited must print the same lines in the same order. For a
+ * process that kept running, `ORDERED` lines are compared in order and the rest as a set.
+ * Duplicates are dropped, because the number of logged retries depends on when the recording
+ * stopped.
  */
 export function compareRun(run: Run, vector: Vector): string | undefined {
-  const printed = run.lines.map(comparable)
-  const recorded = linesOf(vector.stderr).map(comparable)
-  const [seen, wanted] =
-    vector.exitCode === null ? [phases(printed), phases(recorded)] : [printed, recorded]
-  return firstDifference(seen, wanted) ?? differ('exit code', run.exitCode, vector.exitCode)
+  const printed = run.lines.map(maskUnstable)
+  const recorded = splitLines(vector.stderr).map(maskUnstable)
+  const [actual, expected] =
+    vector.exitCode === null
+      ? [toCanonicalOrder(printed), toCanonicalOrder(recorded)]
+      : [printed, recorded]
+  return firstDifference(actual, expected) ?? differ('exit code', run.exitCode, vector.exitCode)
 }
 
-/** README: counts of processors and the registry's index are not stable. */
-function comparable(line: string): string {
+/** Masks the CPU count and the discovery registry's index, which vary between runs. */
+function maskUnstable(line: string): string {
   if (line.includes('number of CPUs')) return line.replaceAll(/\b\d+\b/g, 'N')
   return line.replace(/(Key not found \([^)]*\)) \[\d+\]/, '$1 [N]')
 }
 
-function phases(lines: readonly string[]): readonly string[] {
-  const once = [...new Set(lines)].filter((line) => !IGNORED.test(line))
-  const others = once.filter((line) => !ORDERED.test(line))
-  return [...once.filter((line) => ORDERED.test(line)), ...others.sort()]
+function toCanonicalOrder(lines: readonly string[]): readonly string[] {
+  const unique = [...new Set(lines)].filter((line) => !IGNORED.test(line))
+  const others = unique.filter((line) => !ORDERED.test(line))
+  return [...unique.filter((line) => ORDERED.test(line)), ...others.sort()]
 }
 
 function firstDifference(
@@ -43,13 +48,13 @@ function firstDifference(
   recorded: readonly string[],
 ): string | undefined {
   for (let position = 0; position < Math.max(printed.length, recorded.length); position += 1) {
-    const wrong = differ(`run line ${position + 1}`, printed[position], recorded[position])
-    if (wrong !== undefined) return wrong
+    const difference = differ(`run line ${position + 1}`, printed[position], recorded[position])
+    if (difference !== undefined) return difference
   }
   return undefined
 }
 
-function differ(what: string, simulated: unknown, recorded: unknown): string | undefined {
+function differ(label: string, simulated: unknown, recorded: unknown): string | undefined {
   if (isDeepStrictEqual(simulated, recorded)) return undefined
-  return `${what}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
+  return `${label}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
 }

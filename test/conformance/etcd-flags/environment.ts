@@ -1,15 +1,15 @@
 import { seconds } from '../../../src/base/time.ts'
 import type { Action } from '../../../src/world/runtime/action.ts'
-import type { PlannedStep } from '../../../src/world/runtime/config.ts'
+import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
 import type { Vector } from './vector.ts'
 
 export const MACHINE = 'm1'
 export const MEMBER_PROGRAM = 'etcd'
-/** The journal's identifier of what it prints. */
+/** The journal identifier of the member's output. */
 export const MEMBER_SOURCE = 'etcd'
-/** The discovery service of the recordings: a second etcd on the same machine. */
+/** The discovery service used in the recordings: a second etcd on the same machine. */
 export const REGISTRY_PROGRAM = 'registry'
-/** When the recorded process starts; what prepares it is over by then. */
+/** The start time of the process under test. All setup steps have finished by then. */
 export const STARTS_AT = seconds(8)
 
 const REGISTRY_URL = 'http://127.0.0.1:24379'
@@ -24,7 +24,7 @@ const REGISTRY_ARGS = [
   '--initial-cluster=registry=http://127.0.0.1:24380',
 ]
 
-/** What a token's directory held: size and registrations, as the notes of the recordings tell. */
+/** The size and registrations of a discovery token, taken from the notes in the recordings. */
 interface Token {
   readonly size: string
   readonly registered: Readonly<Record<string, string>>
@@ -37,49 +37,52 @@ const TOKENS: Readonly<Record<string, Token>> = {
   ok: { size: '1', registered: {} },
 }
 
-/** Everything that happens before and with the recorded start. */
-export function stepsOf(vector: Vector): readonly PlannedStep[] {
+/** Builds the setup steps, followed by the step that starts the process under test. */
+export function buildSteps(vector: Vector): readonly ScheduledStep[] {
   const { argv, env, before, discoveryServer } = vector.input
   return [
     ...(before === undefined ? [] : stepsBefore(before)),
     ...(discoveryServer === undefined ? [] : registrySteps(vector)),
-    { at: STARTS_AT, does: start({ program: MEMBER_PROGRAM, args: argv, env }) },
+    { at: STARTS_AT, action: start({ program: MEMBER_PROGRAM, args: argv, env }) },
   ]
 }
 
-/** `COMMAND ran for 3 s in the same directory and was stopped with SIGTERM`. */
-function stepsBefore(before: string): readonly PlannedStep[] {
+/**
+ * Builds an earlier run from a note of the form `COMMAND ran for 3 s in the same directory and was
+ * stopped with SIGTERM`.
+ */
+function stepsBefore(before: string): readonly ScheduledStep[] {
   const [, command = '', count = '3'] = /^etcd (.*) ran for (\d+) s/.exec(before) ?? []
   const args = command.split(' ')
   return [
-    { at: seconds(0), does: start({ program: MEMBER_PROGRAM, args, env: {} }) },
+    { at: seconds(0), action: start({ program: MEMBER_PROGRAM, args, env: {} }) },
     {
       at: seconds(Number(count)),
-      does: { kind: 'kill', machine: MACHINE, program: MEMBER_PROGRAM, signal: 'SIGTERM' },
+      action: { kind: 'kill', machine: MACHINE, program: MEMBER_PROGRAM, signal: 'SIGTERM' },
     },
   ]
 }
 
-function registrySteps(vector: Vector): readonly PlannedStep[] {
+function registrySteps(vector: Vector): readonly ScheduledStep[] {
   const tokens = Object.entries(TOKENS)
   const own = ownRegistration(vector)
   const puts = [
-    ...tokens.flatMap(([name, token]) => putsOf(name, token)),
+    ...tokens.flatMap(([name, token]) => tokenPuts(name, token)),
     ...(own === undefined ? [] : [own]),
-    ...notedSize(vector),
+    ...sizeFromNote(vector),
   ]
   return [
-    { at: seconds(0), does: start({ program: REGISTRY_PROGRAM, args: REGISTRY_ARGS, env: {} }) },
-    ...puts.map(([path, value], position): PlannedStep => {
-      const does = put(`prepare-${position}`, path, value)
-      return { at: seconds(3) + position * 100_000, does }
+    { at: seconds(0), action: start({ program: REGISTRY_PROGRAM, args: REGISTRY_ARGS, env: {} }) },
+    ...puts.map(([path, value], position): ScheduledStep => {
+      const action = put(`prepare-${position}`, path, value)
+      return { at: seconds(3) + position * 100_000, action }
     }),
   ]
 }
 
 type Put = readonly [path: string, value: string]
 
-function putsOf(name: string, { size, registered }: Token): readonly Put[] {
+function tokenPuts(name: string, { size, registered }: Token): readonly Put[] {
   const members = Object.entries(registered)
   return [
     [`${name}/_config/size`, size],
@@ -87,30 +90,32 @@ function putsOf(name: string, { size, registered }: Token): readonly Put[] {
   ]
 }
 
-/** The machine's own id, of an earlier start with the same URLs and token. */
+/** Returns the member's own registration, left by an earlier start with the same URLs and token. */
 function ownRegistration({ note = '' }: Vector): Put | undefined {
   if (!note.includes('registered already')) return undefined
   return ['ok/aec0ac1c0572d036', 'a=http://127.0.0.1:12380']
 }
 
-/** A token that is not listed above, with a size that the note tells. */
-function notedSize({ note = '', input }: Vector): readonly Put[] {
-  const [, token = ''] = /\/v2\/keys\/d\/([^/\s]+)$/.exec(discoveryOf(input.argv)) ?? []
+/**
+ * Returns the size key for a token that is not in `TOKENS`, using the size in the recording's note.
+ */
+function sizeFromNote({ note = '', input }: Vector): readonly Put[] {
+  const [, token = ''] = /\/v2\/keys\/d\/([^/\s]+)$/.exec(findDiscoveryFlag(input.argv)) ?? []
   const [, size] = /\bsize (\d+)/.exec(note) ?? []
   return size === undefined || token === '' || token in TOKENS
     ? []
     : [[`${token}/_config/size`, size]]
 }
 
-function discoveryOf(argv: readonly string[]): string {
-  return argv.find((word) => /^--?discovery=/.test(word)) ?? ''
+function findDiscoveryFlag(argv: readonly string[]): string {
+  return argv.find((arg) => /^--?discovery=/.test(arg)) ?? ''
 }
 
 function put(id: string, path: string, value: string): Action {
   return {
     kind: 'request',
     id,
-    via: MACHINE,
+    from: MACHINE,
     method: 'PUT',
     url: `${REGISTRY_URL}/v2/keys/d/${path}`,
     headers: [['Content-Type', 'application/x-www-form-urlencoded']],

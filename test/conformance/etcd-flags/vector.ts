@@ -1,4 +1,4 @@
-/** One recorded start of etcd 3.4.23. The README beside the vectors tells what the fields mean. */
+/** One recorded start of etcd 3.4.23. The README next to the recordings describes the fields. */
 export interface Vector {
   readonly name: string
   readonly note?: string
@@ -6,19 +6,19 @@ export interface Vector {
     readonly argv: readonly string[]
     readonly env: Readonly<Record<string, string>>
     readonly files?: Readonly<Record<string, string>>
-    /** Command that ran in the same directory before. */
+    /** A command that ran earlier in the same directory. */
     readonly before?: string
     readonly discoveryServer?: string
   }
-  /** Null: the process still ran when it was stopped. */
+  /** Null if the process was still running when the recording stopped. */
   readonly exitCode: number | null
   readonly stdout: string
   readonly stderr: string
-  /** Own vectors of odd flags: what etcd says of them is not simulated, only whether it starts. */
+  /** Set for unusual flags whose log output is not simulated: only the exit code is compared. */
   readonly compared?: 'exit-code'
 }
 
-/** The lines of a stream; the line feed at its end begins no further one. */
-export function linesOf(text: string): readonly string[] {
+/** Splits text into lines, ignoring a trailing newline. */
+export function splitLines(text: string): readonly string[] {
   return text === '' ? [] : text.replace(/\n$/, '').split('\n')
 }

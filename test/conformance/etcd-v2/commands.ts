@@ -1,56 +1,59 @@
-import { decimalId } from '../../../src/etcd/server/ids.ts'
-import type { PlannedStep } from '../../../src/world/runtime/config.ts'
+import { formatDecimalId } from '../../../src/etcd/server/ids.ts'
+import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
 import { exchangeAt, recordedRequest, requestStep } from './external-request.ts'
 import type { EtcdctlOperation, Recording } from './recording.ts'
-import { MEMBERS_PATH, type MemberBody, PUT_PATH } from './remote-calls.ts'
-import { COMMAND_PACE_MS, COMMAND_START_MS } from './rules.ts'
+import { COMMAND_REQUEST_INTERVAL_MS, COMMAND_START_MS } from './rules.ts'
 import { hostName } from './topology.ts'
+import { MEMBERS_PATH, type MemberBody, PUT_PATH } from './v3-rpcs.ts'
 
-const LIMIT_MS = 20_000
+const REQUEST_TIMEOUT_MS = 20_000
 const PEER_PORT = 2380
 /** Source: etcd v3.4.23, etcdserver/api/etcdhttp/peer.go, peerMemberPromotePrefix. */
 const PROMOTE_PATH = '/members/promote/'
 
-/** A request of the second version. */
+/** An HTTP request that the driver sends on behalf of etcdctl. */
 interface Request {
   readonly method: string
   readonly path: string
   readonly body?: string
 }
 
-/** The requests that a call of the command line caused. */
+/** Converts an etcdctl command to the requests that it made. */
 export function commandSteps(
   recording: Recording,
   operation: EtcdctlOperation,
-): readonly PlannedStep[] {
+): readonly ScheduledStep[] {
   const { requests = [], calls = [] } = operation
   const beginMs = operation.t_ms + COMMAND_START_MS
   return [
     ...requests.flatMap((request, position) => {
       const recorded = request.id === undefined ? undefined : exchangeAt(recording, request.id)
-      if (recorded === undefined) return derived(recording, operation, position)
+      if (recorded === undefined) return reconstructedSteps(recording, operation, position)
       const url = `http://${addressOf(recording, recorded.to)}${recorded.path}`
       return [requestStep({ ...recordedRequest(recorded), id: String(request.id), url })]
     }),
     ...calls.flatMap((call) => {
-      const request = equivalentOf(call, operation.argv)
+      const request = rpcToHttpRequest(call, operation.argv)
       if (request === undefined) return []
       const url = `http://${addressFor(recording, operation, request)}${request.path}`
       const headers = { 'Content-Type': 'application/json' }
       const id = commandId(operation.id)
-      const limitMs = LIMIT_MS
-      return [requestStep({ ...request, id, atMs: beginMs, url, headers, limitMs })]
+      const timeoutMs = REQUEST_TIMEOUT_MS
+      return [requestStep({ ...request, id, atMs: beginMs, url, headers, timeoutMs })]
     }),
   ]
 }
 
-/** Name of the answer to the remote call of a command. */
+/** Returns the request ID under which a command's RPC is replayed. */
 export function commandId(command: number): string {
   return `command ${command}`
 }
 
-/** E2: the request that has the effect of a remote call; undefined when nothing enters the log. */
-export function equivalentOf(call: string, argv: readonly string[]): Request | undefined {
+/**
+ * E2: returns the HTTP request that has the same effect as a v3 RPC, or undefined if the RPC
+ * appends nothing to the Raft log.
+ */
+export function rpcToHttpRequest(call: string, argv: readonly string[]): Request | undefined {
   const subject = argv[argv.indexOf('member') + 2] ?? ''
   const peerURLs = /^--peer-urls=(.*)$/m.exec(argv.join('\n'))?.[1]?.split(',') ?? []
   const isLearner = argv.includes('--learner')
@@ -61,7 +64,7 @@ export function equivalentOf(call: string, argv: readonly string[]): Request | u
     case 'Cluster/MemberAdd':
       return { method: 'POST', path: MEMBERS_PATH, body }
     case 'Cluster/MemberPromote':
-      return { method: 'POST', path: `${PROMOTE_PATH}${decimalId(subject)}` }
+      return { method: 'POST', path: `${PROMOTE_PATH}${formatDecimalId(subject)}` }
     case 'Cluster/MemberRemove':
       return { method: 'DELETE', path: `${MEMBERS_PATH}/${subject}`, body }
     case 'Cluster/MemberUpdate':
@@ -71,22 +74,29 @@ export function equivalentOf(call: string, argv: readonly string[]): Request | u
   }
 }
 
-/** Only a leader knows whether a learner keeps up: others pass the call on to its peer port. */
+/**
+ * Sends MemberPromote to the leader's peer port, as a follower would: only the leader knows whether
+ * a learner has caught up.
+ */
 function addressFor(recording: Recording, operation: EtcdctlOperation, { path }: Request): string {
   if (!path.startsWith(PROMOTE_PATH)) return addressOf(recording, targetOf(recording, operation))
-  const won = recording.expectedRandom.elections.filter(({ t_ms: tMs }) => tMs <= operation.t_ms)
-  return `${recording.topology.machines[won.at(-1)?.winner ?? '']?.ip ?? ''}:${PEER_PORT}`
+  const elections = recording.expectedRandom.elections.filter(
+    ({ t_ms: tMs }) => tMs <= operation.t_ms,
+  )
+  return `${recording.topology.machines[elections.at(-1)?.winner ?? '']?.ip ?? ''}:${PEER_PORT}`
 }
 
-/** A request that was not recorded: that client's habits are known, not whom it asked. */
-function derived(
+/**
+ * Reconstructs an unrecorded request from etcdctl's known behaviour. Its actual target is unknown.
+ */
+function reconstructedSteps(
   recording: Recording,
   operation: EtcdctlOperation,
   position: number,
-): readonly PlannedStep[] {
+): readonly ScheduledStep[] {
   const request = operation.requests?.[position]
   if (request === undefined) return []
-  const atMs = operation.t_ms + COMMAND_START_MS + position * COMMAND_PACE_MS
+  const atMs = operation.t_ms + COMMAND_START_MS + position * COMMAND_REQUEST_INTERVAL_MS
   const targets =
     request.target === 'each-member'
       ? Object.keys(recording.topology.machines)
@@ -97,7 +107,7 @@ function derived(
       atMs,
       method: request.method,
       url: `http://${addressOf(recording, target)}${request.path}`,
-      limitMs: LIMIT_MS,
+      timeoutMs: REQUEST_TIMEOUT_MS,
     }),
   )
 }

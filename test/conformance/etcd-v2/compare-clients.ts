@@ -1,32 +1,32 @@
-import { commandId, equivalentOf } from './commands.ts'
+import { commandId, rpcToHttpRequest } from './commands.ts'
 import {
-  type Answer,
-  compareAnswers,
-  recordedHeaders,
+  type ComparedResponse,
+  compareResponses,
+  decodeBody,
   sameJson,
-  textOf,
+  toHeaders,
 } from './compare-responses.ts'
 import { exchangeAt } from './external-request.ts'
 import { finalId, probeId } from './observations.ts'
-import type { Played } from './played.ts'
-import { busyMs, raftIndexToleranceAt } from './recorded-facts.ts'
+import { loadToleranceMs, raftIndexToleranceAt } from './recorded-facts.ts'
 import type { EtcdctlOperation, Recording } from './recording.ts'
+import type { ReplayResult } from './replay.ts'
 import { END_WINDOW_MS } from './rules.ts'
 
-/** E7 ... E12: answers to the operator and to clients. */
-export function* compareClients(recording: Recording, played: Played): Generator<string> {
+/** E7 to E12: compares the responses that the operator and clients received. */
+export function* compareClients(recording: Recording, replay: ReplayResult): Generator<string> {
   for (const operation of recording.operations) {
     switch (operation.kind) {
       case 'request':
       case 'registry-setup':
       case 'registry-read':
-        yield* compareRequest(recording, played, operation.id)
+        yield* compareRequest(recording, replay, operation.id)
         break
       case 'etcdctl':
         for (const { id } of operation.requests ?? []) {
-          if (id !== undefined) yield* compareRequest(recording, played, id)
+          if (id !== undefined) yield* compareRequest(recording, replay, id)
         }
-        yield* compareCommand(recording, played, operation)
+        yield* compareCommand(recording, replay, operation)
         break
       default:
     }
@@ -35,81 +35,84 @@ export function* compareClients(recording: Recording, played: Played): Generator
 
 function* compareRequest(
   recording: Recording,
-  { run, endMs }: Played,
+  { run, endMs }: ReplayResult,
   id: number,
 ): Generator<string> {
   const real = exchangeAt(recording, id)
   if (real === undefined) return
-  const what = `client request ${id} (${real.t_ms} ms, ${real.to} ${real.method} ${real.path})`
-  const answer = run.answers.get(String(id))
+  const label = `client request ${id} (${real.t_ms} ms, ${real.to} ${real.method} ${real.path})`
+  const response = run.responses.get(String(id))
   const failure = run.failures.get(String(id))
-  if (answer === undefined && failure === undefined) {
+  if (response === undefined && failure === undefined) {
     if (real.t_ms + (real.dur_ms ?? 0) > endMs - END_WINDOW_MS) return
-    // E2: a command was killed while it waited: the recorded end is the client's.
+    // E2: the recorded client was killed while waiting, so the server never ended the request.
     if (real.closedByPeer_ms !== undefined && (real.responseBody ?? '') === '') return
-    yield `${what}: still open, recorded ${real.status} after ${real.dur_ms} ms`
+    yield `${label}: still open, recorded ${real.status} after ${real.dur_ms} ms`
     return
   }
   if (real.status === null) {
-    if (failure === undefined) yield `${what}: ${answer?.status}, recorded ${real.error}`
+    if (failure === undefined) yield `${label}: ${response?.status}, recorded ${real.error}`
     return
   }
-  if (answer === undefined) {
-    yield `${what}: ${failure?.failure}, recorded ${real.status}`
+  if (response === undefined) {
+    yield `${label}: ${failure?.failure}, recorded ${real.status}`
     return
   }
   const zeroMs = { requestedMs: 0 }
-  const difference = compareAnswers(
+  const difference = compareResponses(
     {
       ...zeroMs,
       status: real.status,
-      headers: recordedHeaders(real.responseHeaders),
+      headers: toHeaders(real.responseHeaders),
       body: real.responseBody ?? '',
     },
-    { ...zeroMs, ...answer, body: textOf(answer.body) },
+    { ...zeroMs, ...response, body: decodeBody(response.body) },
     {
       raftIndexTolerance: raftIndexToleranceAt(recording, real.t_ms),
       isSorted: real.path.includes('sorted=true'),
     },
   )
-  if (difference !== undefined) yield `${what}: ${difference}`
-  const simMs = answer.atMs - (run.called.get(String(id)) ?? 0)
-  yield* compareDuration(what, real.dur_ms ?? 0, simMs, busyMs(recording))
+  if (difference !== undefined) yield `${label}: ${difference}`
+  const simMs = response.atMs - (run.requestedAt.get(String(id)) ?? 0)
+  yield* compareDuration(label, real.dur_ms ?? 0, simMs, loadToleranceMs(recording))
 }
 
-/** E13: an answer that was waited for takes as long as it was recorded. */
+/** E13: compares the latency of a request, unless it was fast in both runs. */
 function* compareDuration(
-  what: string,
+  label: string,
   realMs: number,
   simMs: number,
   lateMs: number,
 ): Generator<string> {
-  if (Math.max(realMs, simMs) < NOTABLE_MS) return
-  if (Math.abs(realMs - simMs) <= DURATION_MS + lateMs + 0.02 * realMs) return
-  yield `${what}: answered after ${Math.round(simMs)} ms, recorded ${realMs} ms`
+  if (Math.max(realMs, simMs) < MIN_COMPARED_LATENCY_MS) return
+  if (Math.abs(realMs - simMs) <= LATENCY_TOLERANCE_MS + lateMs + 0.02 * realMs) return
+  yield `${label}: responded after ${Math.round(simMs)} ms, recorded ${realMs} ms`
 }
 
-const NOTABLE_MS = 60
-const DURATION_MS = 60
+const MIN_COMPARED_LATENCY_MS = 60
+const LATENCY_TOLERANCE_MS = 60
 
-/** E2: whether a remote call did what it was to do. */
+/** E2: checks that an etcdctl RPC succeeds exactly if the recorded command exited with 0. */
 function* compareCommand(
   recording: Recording,
-  { run }: Played,
+  { run }: ReplayResult,
   operation: EtcdctlOperation,
 ): Generator<string> {
-  const isPlayed = operation.calls?.some((call) => equivalentOf(call, operation.argv) !== undefined)
+  const isReplayed = operation.calls?.some(
+    (call) => rpcToHttpRequest(call, operation.argv) !== undefined,
+  )
   const recorded = recording.timeline[operation.id]
-  if (isPlayed !== true || recorded === undefined || !('exit' in recorded)) return
-  const answer = run.answers.get(commandId(operation.id))
-  const isDone = answer !== undefined && answer.status < 300
-  if (isDone === (recorded.exit === 0)) return
-  const outcome = answer === undefined ? 'no answer' : `${answer.status} ${answer.body.trim()}`
+  if (isReplayed !== true || recorded === undefined || !('exit' in recorded)) return
+  const response = run.responses.get(commandId(operation.id))
+  const succeeded = response !== undefined && response.status < 300
+  if (succeeded === (recorded.exit === 0)) return
+  const outcome =
+    response === undefined ? 'no response' : `${response.status} ${response.body.trim()}`
   yield `${recorded.command}: ${outcome}, recorded exit ${recorded.exit} ${recorded.stderr.trim()}`
 }
 
-/** E15: what machines said about themselves at the end. */
-export function* compareFinalState(recording: Recording, { run }: Played): Generator<string> {
+/** E15: compares the members' responses to the final status requests. */
+export function* compareFinalState(recording: Recording, { run }: ReplayResult): Generator<string> {
   for (const observation of recording.observations) {
     if (observation.kind !== 'final-state') continue
     for (const machine of observation.machines) {
@@ -117,14 +120,14 @@ export function* compareFinalState(recording: Recording, { run }: Played): Gener
         const name = FINAL_NAMES.get(path)
         const real = name === undefined ? undefined : recording.finalState[machine]?.[name]
         if (real === undefined || real === null) continue
-        const sim = run.answers.get(finalId(machine, path))
-        const body = sim === undefined ? undefined : ownPart(path, parsedText(sim.body))
+        const sim = run.responses.get(finalId(machine, path))
+        const body = sim === undefined ? undefined : comparablePart(path, parseJsonOrText(sim.body))
         const isSame =
           (real.status ?? undefined) === sim?.status &&
-          sameJson(ownPart(path, real.body), body, { isSorted: true, shiftMs: 0 })
+          sameJson(comparablePart(path, real.body), body, { isSorted: true, shiftMs: 0 })
         if (isSame) continue
-        const told = `${sim?.status} ${JSON.stringify(body)}`
-        yield `at the end ${machine} ${path}: ${told}, recorded ${JSON.stringify(real)}`
+        const actual = `${sim?.status} ${JSON.stringify(body)}`
+        yield `at the end ${machine} ${path}: ${actual}, recorded ${JSON.stringify(real)}`
       }
     }
   }
@@ -139,34 +142,36 @@ const FINAL_NAMES: ReadonlyMap<string, string> = new Map([
   ['/v2/keys/?recursive=true&sorted=true', 'keys'],
 ])
 
-/** E15: a member's statistics about itself are unreliable but for its names. */
-function ownPart(path: string, body: unknown): unknown {
+/** E15: reduces `/v2/stats/self` to the ID and name. Its other fields are not reproducible. */
+function comparablePart(path: string, body: unknown): unknown {
   if (path !== '/v2/stats/self' || typeof body !== 'object' || body === null) return body
   const { id, name } = { id: undefined, name: undefined, ...body }
   return { id, name }
 }
 
-function parsedText(body: string): unknown {
+function parseJsonOrText(body: string): unknown {
   try {
-    return JSON.parse(textOf(body))
+    return JSON.parse(decodeBody(body))
   } catch {
-    return textOf(body)
+    return decodeBody(body)
   }
 }
 
-/** E15: what members had applied while nothing was written. */
-export function* compareProbes(recording: Recording, { run }: Played): Generator<string> {
+/** E15: compares the Raft term and store index that probes saw while the cluster was idle. */
+export function* compareProbes(recording: Recording, { run }: ReplayResult): Generator<string> {
   for (const [position, real] of (recording.probes ?? []).entries()) {
-    const answer: Pick<Answer, 'headers'> | undefined = run.answers.get(probeId(position))
-    const headers = new Map(answer?.headers ?? [])
+    const response: Pick<ComparedResponse, 'headers'> | undefined = run.responses.get(
+      probeId(position),
+    )
+    const headers = new Map(response?.headers ?? [])
     const sim = [headers.get('X-Raft-Term'), headers.get('X-Etcd-Index')].join(' ')
-    const wanted = [real.raftTerm, real.etcdIndex].join(' ')
-    if (sim === wanted || isNearWrite(recording, real.t_ms)) continue
-    yield `probe of ${real.machine} at ${real.t_ms} ms: term and index ${sim}, recorded ${wanted}`
+    const expected = [real.raftTerm, real.etcdIndex].join(' ')
+    if (sim === expected || isNearWrite(recording, real.t_ms)) continue
+    yield `probe of ${real.machine} at ${real.t_ms} ms: term and index ${sim}, recorded ${expected}`
   }
 }
 
-/** E15: a probe near a write or an election sees it or does not. */
+/** E15: a probe close to a write or an election races with it. */
 function isNearWrite(recording: Recording, atMs: number): boolean {
   const writes = recording.operations.filter(
     ({ kind }) => kind === 'request' || kind === 'etcdctl' || kind === 'start' || kind === 'kill',
@@ -176,7 +181,7 @@ function isNearWrite(recording: Recording, atMs: number): boolean {
     ...recording.expectedRandom.elections.map(({ t_ms: tMs }) => tMs),
     ...recording.environment.filter(({ kind }) => kind === 'heal').map(({ t_ms: tMs }) => tMs),
   ]
-  return changes.some((changeMs) => Math.abs(changeMs - atMs) <= NEAR_MS)
+  return changes.some((changeMs) => Math.abs(changeMs - atMs) <= PROBE_RACE_WINDOW_MS)
 }
 
-const NEAR_MS = 200
+const PROBE_RACE_WINDOW_MS = 200

@@ -1,36 +1,36 @@
-import type { Played } from './played.ts'
 import type { Recording } from './recording.ts'
+import type { ReplayResult } from './replay.ts'
 
-/** E15: how a machine's processes ended, in order. */
+/** E15: compares the exit codes, signals and exit times of a machine's processes, in order. */
 export function* compareExits(
   recording: Recording,
-  { run, endMs }: Played,
+  { run, endMs }: ReplayResult,
   machine: string,
 ): Generator<string> {
   const real = (recording.exitCodes[machine] ?? []).filter(({ t_ms: tMs }) => tMs <= endMs)
   const sim = run.exits.filter((exit) => exit.machine === machine && exit.atMs <= endMs)
   for (let position = 0; position < Math.max(real.length, sim.length); position += 1) {
     const [recorded, simulated] = [real[position], sim[position]]
-    const wanted = shown(recorded, recorded?.t_ms)
-    const told = shown(simulated, simulated?.atMs)
+    const expected = formatExit(recorded, recorded?.t_ms)
+    const actual = formatExit(simulated, simulated?.atMs)
     const isSame =
       recorded?.code === simulated?.code &&
       recorded?.signal === simulated?.signal &&
       isNear(recorded?.t_ms, simulated?.atMs)
     if (isSame) continue
-    yield `${machine} exit ${position + 1}: ${told}, recorded ${wanted}`
+    yield `${machine} exit ${position + 1}: ${actual}, recorded ${expected}`
     return
   }
 }
 
-/** E13: ends follow what caused them within this time. */
-const END_TOLERANCE_MS = 400
+/** E13: allowed difference in exit time. */
+const EXIT_TOLERANCE_MS = 400
 
 function isNear(realMs = 0, simMs = 0): boolean {
-  return Math.abs(realMs - simMs) <= END_TOLERANCE_MS
+  return Math.abs(realMs - simMs) <= EXIT_TOLERANCE_MS
 }
 
-function shown(
+function formatExit(
   exit: { readonly code: number | null; readonly signal: string | null } | undefined,
   atMs = 0,
 ): string {

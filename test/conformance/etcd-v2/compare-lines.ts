@@ -1,55 +1,55 @@
-import { isOfOrder } from './campaigns.ts'
-import { isOfExpulsion } from './member-removal.ts'
-import type { Played } from './played.ts'
-import { busyMs } from './recorded-facts.ts'
+import { isExplainedByMessageOrder } from './campaigns.ts'
+import { isExplainedByRemovalRace } from './member-removal.ts'
+import type { SimLine } from './output-collector.ts'
+import { loadToleranceMs } from './recorded-facts.ts'
 import type { LogRecord, Recording } from './recording.ts'
+import type { ReplayResult } from './replay.ts'
 import {
   AFTER_HEAL_MS,
   BEFORE_HEAL_MS,
   END_WINDOW_MS,
   isComparedLine,
   isComparedRawLine,
+  isPeerLostLine,
+  isTickDrivenLine,
   LINE_TOLERANCE_MS,
   LOST_BEFORE_KILL_MS,
-  linePart,
-  MAX_UNTIMELY_MS,
-  normalLine,
-  SILENCE_TOLERANCE_MS,
-  tellsOfSilence,
-  tellsOfTurn,
+  lineCategory,
+  MAX_TICK_SHIFT_MS,
+  normalizeLine,
+  PEER_LOST_TOLERANCE_MS,
 } from './rules.ts'
-import type { SimLine } from './simulated.ts'
 
-/** A line as it is compared. */
+/** A log line, normalized for comparison. */
 interface Line {
   readonly atMs: number
-  /** `level source: text`, or the whole of a line without a level. */
+  /** `level source: text`, or the whole line if it has no level. */
   readonly text: string
   readonly part: 'sequence' | 'counted' | 'raft' | 'transport'
-  /** The recorder kept the first of many. */
+  /** Whether the recorder collapsed repetitions into this line. */
   readonly isRepeated: boolean
 }
 
-const CLASSIC = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} ([DINWEC]) \| ([^:]+): (.*)$/s
+const CAPNSLOG_LINE = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} ([DINWEC]) \| ([^:]+): (.*)$/s
 
-/** E14: what a machine's processes printed. */
+/** E14: compares the log output of a machine's processes. */
 export function* compareLines(
   recording: Recording,
-  { run, endMs }: Played,
+  { run, endMs }: ReplayResult,
   machine: string,
 ): Generator<string> {
   const records = recording.logs[machine] ?? []
-  // The structured logger's texts are no part of the specification.
+  // Output of the zap logger is not simulated.
   if (records.some(({ zap }) => zap !== undefined)) return
   const real = records.flatMap(recordedLine).filter(({ atMs }) => atMs <= endMs)
   const sim = (run.lines.get(machine) ?? []).flatMap(simulatedLine)
-  const sides = { endMs, machine }
-  yield* compareSequence(inPart(real, 'sequence'), inPart(sim, 'sequence'), sides)
-  yield* compareCounts(inPart(real, 'counted'), inPart(sim, 'counted'), sides)
-  yield* compareSets(inPart(real, 'raft'), inPart(sim, 'raft'), sides)
-  yield* compareTurns(inPart(real, 'raft'), inPart(sim, 'raft'), machine)
-  const lateMs = busyMs(recording)
-  const timed = { ...sides, lateMs }
+  const options = { endMs, machine }
+  yield* compareSequence(inPart(real, 'sequence'), inPart(sim, 'sequence'), options)
+  yield* compareCounts(inPart(real, 'counted'), inPart(sim, 'counted'), options)
+  yield* compareSets(inPart(real, 'raft'), inPart(sim, 'raft'), options)
+  yield* compareRoleChangeTimes(inPart(real, 'raft'), inPart(sim, 'raft'), machine)
+  const lateMs = loadToleranceMs(recording)
+  const timed = { ...options, lateMs }
   yield* compareTimes(inPart(real, 'counted'), inPart(sim, 'counted'), timed)
   const heals = recording.environment.flatMap((entry) =>
     entry.kind === 'heal' ? [entry.t_ms] : [],
@@ -63,12 +63,12 @@ export function* compareLines(
   )
   const kills = (recording.exitCodes[machine] ?? []).filter(({ signal }) => signal === 'SIGKILL')
   const isLost = ({ atMs }: Line) => kills.some(({ t_ms: killMs }) => isJustBefore(atMs, killMs))
-  const isChance = ({ atMs, text }: Line) =>
-    isOfExpulsion(recording, run.lines, { machine, text, atMs })
+  const isRace = ({ atMs, text }: Line) =>
+    isExplainedByRemovalRace(recording, run.lines, { machine, text, atMs })
   yield* compareSets(inPart(real, 'transport'), inPart(sim, 'transport'), {
-    ...sides,
+    ...options,
     isLost,
-    isChance,
+    isRace: isRace,
   })
 }
 
@@ -76,13 +76,13 @@ function isJustBefore(atMs: number, killMs: number): boolean {
   return atMs <= killMs && atMs > killMs - LOST_BEFORE_KILL_MS
 }
 
-interface Sides {
+interface CompareOptions {
   readonly endMs: number
   readonly machine: string
-  /** Whether the recorder may have lost such a line. */
+  /** Returns true if the recorder may have lost the line. */
   readonly isLost?: (line: Line) => boolean
-  /** Whether chance decided that one side has such a line. */
-  readonly isChance?: (line: Line) => boolean
+  /** Returns true if a race explains why only one run has the line. */
+  readonly isRace?: (line: Line) => boolean
 }
 
 function inPart(lines: readonly Line[], part: Line['part']): readonly Line[] {
@@ -94,17 +94,17 @@ function recordedLine(record: LogRecord): readonly Line[] {
   const isRepeated = repeatedUntil !== undefined
   return level === undefined
     ? rawLine(atMs, msg)
-    : classicLine({ atMs, level, source: pkg, text: msg, isRepeated })
+    : capnslogLine({ atMs, level, source: pkg, text: msg, isRepeated })
 }
 
 function simulatedLine({ atMs, text }: SimLine): readonly Line[] {
-  const [, level, source = '', said = ''] = CLASSIC.exec(text) ?? []
+  const [, level, source = '', message = ''] = CAPNSLOG_LINE.exec(text) ?? []
   return level === undefined
     ? rawLine(atMs, text)
-    : classicLine({ atMs, level, source, text: said, isRepeated: false })
+    : capnslogLine({ atMs, level, source, text: message, isRepeated: false })
 }
 
-function classicLine(line: {
+function capnslogLine(line: {
   readonly atMs: number
   readonly level: string
   readonly source: string
@@ -112,9 +112,9 @@ function classicLine(line: {
   readonly isRepeated: boolean
 }): readonly Line[] {
   const { atMs, level, source, text, isRepeated } = line
-  const part = linePart(source)
+  const part = lineCategory(source)
   if (part === 'none' || !isComparedLine(source, text)) return []
-  return [{ atMs, text: `${level} ${source}: ${normalLine(text)}`, part, isRepeated }]
+  return [{ atMs, text: `${level} ${source}: ${normalizeLine(text)}`, part, isRepeated }]
 }
 
 function rawLine(atMs: number, text: string): readonly Line[] {
@@ -124,7 +124,7 @@ function rawLine(atMs: number, text: string): readonly Line[] {
 function* compareSequence(
   real: readonly Line[],
   sim: readonly Line[],
-  { endMs, machine }: Sides,
+  { endMs, machine }: CompareOptions,
 ): Generator<string> {
   const length = Math.max(real.length, sim.length)
   for (let position = 0; position < length; position += 1) {
@@ -132,19 +132,19 @@ function* compareSequence(
     if (recorded?.text === simulated?.text) continue
     const atMs = Math.min(recorded?.atMs ?? endMs, simulated?.atMs ?? endMs)
     if (atMs > endMs - END_WINDOW_MS) return
-    yield `${machine} line ${position + 1}: ${shown(simulated)}, recorded ${shown(recorded)}`
+    yield `${machine} line ${position + 1}: ${formatLine(simulated)}, recorded ${formatLine(recorded)}`
     return
   }
 }
 
-function shown(line: Line | undefined): string {
+function formatLine(line: Line | undefined): string {
   return line === undefined ? 'none' : `"${line.text}" at ${Math.round(line.atMs)} ms`
 }
 
 function* compareCounts(
   real: readonly Line[],
   sim: readonly Line[],
-  { endMs, machine }: Sides,
+  { endMs, machine }: CompareOptions,
 ): Generator<string> {
   const recorded = byText(real)
   const simulated = byText(sim)
@@ -155,50 +155,51 @@ function* compareCounts(
     const [most, least] = a.length > b.length ? [a, b] : [b, a]
     const surplus = most.slice(least.length)
     if (surplus.every(({ atMs }) => atMs > endMs - END_WINDOW_MS)) continue
-    const times = `${times0(b)}, recorded ${times0(a)}`
+    const times = `${formatTimes(b)}, recorded ${formatTimes(a)}`
     yield `${machine} "${text}": ${b.length} times, recorded ${a.length} times (${times})`
   }
 }
 
-function times0(lines: readonly Line[]): string {
+function formatTimes(lines: readonly Line[]): string {
   return `at ${lines.map(({ atMs }) => Math.round(atMs)).join(' ')} ms`
 }
 
 function* compareSets(
   real: readonly Line[],
   sim: readonly Line[],
-  { endMs, machine, isLost = () => false, isChance = () => false }: Sides,
+  { endMs, machine, isLost = () => false, isRace = () => false }: CompareOptions,
 ): Generator<string> {
   for (const { text, recorded, simulated } of unmatched(real, sim, endMs)) {
-    if ([...recorded, ...simulated].every(isChance)) continue
-    if (simulated.length === 0) yield `${machine} "${text}": never, recorded ${times0(recorded)}`
+    if ([...recorded, ...simulated].every(isRace)) continue
+    if (simulated.length === 0)
+      yield `${machine} "${text}": never, recorded ${formatTimes(recorded)}`
     else if (!simulated.every(isLost)) {
-      yield `${machine} "${text}": ${times0(simulated)}, recorded never`
+      yield `${machine} "${text}": ${formatTimes(simulated)}, recorded never`
     }
   }
 }
 
-/** E14: what both sides say they say at the same time. */
+/** E14: checks that lines present in both runs are logged at about the same time. */
 function* compareTimes(
   real: readonly Line[],
   sim: readonly Line[],
-  { endMs, machine, lateMs }: Sides & { readonly lateMs: number },
+  { endMs, machine, lateMs }: CompareOptions & { readonly lateMs: number },
 ): Generator<string> {
   const recorded = byText(real)
   for (const [text, lines] of byText(sim)) {
-    const toleranceMs = lateMs + (tellsOfSilence(text) ? SILENCE_TOLERANCE_MS : LINE_TOLERANCE_MS)
+    const toleranceMs = lateMs + (isPeerLostLine(text) ? PEER_LOST_TOLERANCE_MS : LINE_TOLERANCE_MS)
     const others = recorded.get(text)
     if (others === undefined || others.some(({ isRepeated }) => isRepeated)) continue
     const alone = [
-      ...aloneAmong(lines, others, toleranceMs),
-      ...aloneAmong(others, lines, toleranceMs),
+      ...withoutCounterpart(lines, others, toleranceMs),
+      ...withoutCounterpart(others, lines, toleranceMs),
     ]
     if (!alone.some(({ atMs }) => atMs <= endMs - toleranceMs - END_WINDOW_MS)) continue
-    yield `${machine} "${text}": ${times0(lines)}, recorded ${times0(others)}`
+    yield `${machine} "${text}": ${formatTimes(lines)}, recorded ${formatTimes(others)}`
   }
 }
 
-function aloneAmong(
+function withoutCounterpart(
   lines: readonly Line[],
   others: readonly Line[],
   toleranceMs: number,
@@ -208,19 +209,21 @@ function aloneAmong(
   )
 }
 
-/** E5, E13: with the recorded timeouts a member stands and steps down at the recorded tick. */
-function* compareTurns(
+/**
+ * E5, E13: with the recorded timeouts, a member must campaign and step down at the recorded tick.
+ */
+function* compareRoleChangeTimes(
   real: readonly Line[],
   sim: readonly Line[],
   machine: string,
 ): Generator<string> {
-  for (const { text, simulatedMs, recordedMs } of untimely(real, sim, MAX_UNTIMELY_MS)) {
+  for (const { text, simulatedMs, recordedMs } of findMistimed(real, sim, MAX_TICK_SHIFT_MS)) {
     const at = `at ${Math.round(simulatedMs)} ms, recorded at ${Math.round(recordedMs)} ms`
     yield `${machine} "${text}": ${at}`
   }
 }
 
-/** A text that only one side has. */
+/** A line that appears in only one of the two runs. */
 interface Unmatched {
   readonly text: string
   readonly recorded: readonly Line[]
@@ -234,36 +237,37 @@ function* unmatched(
 ): Generator<Unmatched> {
   const recorded = byText(real)
   const simulated = byText(sim)
-  const isOrder = (lines: readonly Line[]) => lines.every((line) => isOfOrder(line, real, sim))
+  const isOrder = (lines: readonly Line[]) =>
+    lines.every((line) => isExplainedByMessageOrder(line, real, sim))
   for (const [text, lines] of recorded) {
-    if (simulated.has(text) || isLate(lines, endMs) || isOrder(lines)) continue
+    if (simulated.has(text) || isNearEnd(lines, endMs) || isOrder(lines)) continue
     yield { text, recorded: lines, simulated: [] }
   }
   for (const [text, lines] of simulated) {
-    if (recorded.has(text) || isLate(lines, endMs) || isOrder(lines)) continue
+    if (recorded.has(text) || isNearEnd(lines, endMs) || isOrder(lines)) continue
     yield { text, recorded: [], simulated: lines }
   }
 }
 
-/** Where a run leaves a recording. */
-export interface Astray {
-  /** Infinite when it does not. */
+/** The point at which a replay first diverges from the recording. */
+export interface Divergence {
+  /** Infinity if the replay does not diverge. */
   readonly atMs: number
-  /** Machine that says so first. */
+  /** The machine whose log diverges first. */
   readonly machine: string
 }
 
 /**
- * When what machines say of Raft first differs from the recording.
+ * Finds the first difference in the Raft log lines of any machine.
  *
- * @param toleranceMs How much earlier or later a turn of a member may come.
+ * @param toleranceMs - Allowed difference in the time of a campaign or step-down.
  */
-export function whereAstray(
+export function findDivergence(
   recording: Recording,
-  { run, endMs }: Played,
+  { run, endMs }: ReplayResult,
   toleranceMs: number,
-): Astray {
-  let first: Astray = { atMs: Number.POSITIVE_INFINITY, machine: '' }
+): Divergence {
+  let first: Divergence = { atMs: Number.POSITIVE_INFINITY, machine: '' }
   for (const machine of Object.keys(recording.topology.machines)) {
     const records = recording.logs[machine] ?? []
     const real = records.flatMap(recordedLine).filter(({ atMs }) => atMs <= endMs)
@@ -272,31 +276,34 @@ export function whereAstray(
     const alone = [...unmatched(theirs, ours, endMs)].flatMap(({ recorded, simulated }) => {
       return [...recorded, ...simulated].map((line) => line.atMs)
     })
-    const turns = untimely(theirs, ours, toleranceMs).map(({ atMs }) => atMs)
-    const atMs = Math.min(...alone, ...turns)
+    const mistimed = findMistimed(theirs, ours, toleranceMs).map(({ atMs }) => atMs)
+    const atMs = Math.min(...alone, ...mistimed)
     if (atMs < first.atMs) first = { atMs, machine }
   }
   return first
 }
 
-/** A turn of a member that came at another time than in the recording. */
-interface Untimely {
+/** A campaign or step-down that happened at a different time than recorded. */
+interface MistimedLine {
   readonly text: string
   readonly recordedMs: number
   readonly simulatedMs: number
-  /** The earlier of both. */
+  /** The earlier of the two times. */
   readonly atMs: number
 }
 
-/** Turns that members made by themselves too early or too late, one of a kind after the other. */
-function untimely(
+/**
+ * Finds campaigns and step-downs that came too early or too late. Lines with equal text are paired
+ * in order.
+ */
+function findMistimed(
   real: readonly Line[],
   sim: readonly Line[],
   toleranceMs: number,
-): readonly Untimely[] {
+): readonly MistimedLine[] {
   const recorded = byText(real)
   return [...byText(sim)].flatMap(([text, lines]) => {
-    if (!tellsOfTurn(text)) return []
+    if (!isTickDrivenLine(text)) return []
     const others = recorded.get(text) ?? []
     return lines.flatMap(({ atMs: simulatedMs }, position) => {
       const recordedMs = others[position]?.atMs ?? simulatedMs
@@ -307,7 +314,7 @@ function untimely(
   })
 }
 
-function isLate(lines: readonly Line[], endMs: number): boolean {
+function isNearEnd(lines: readonly Line[], endMs: number): boolean {
   return lines.every(({ atMs }) => atMs > endMs - END_WINDOW_MS)
 }
 

@@ -1,43 +1,46 @@
-import { type Headers, headerOf } from '../../../src/sim/network/http.ts'
+import { getHeader, type Headers } from '../../../src/sim/network/http.ts'
 import type { RecordedHeaders } from './recording.ts'
 import {
   APPENDS_TOLERANCE,
   COMPARED_HEADERS,
   DATE_TOLERANCE_MS,
   EXPIRATION_TOLERANCE_S,
-  MEASURED,
+  MEASURED_FIELDS,
   TTL_TOLERANCE_S,
 } from './rules.ts'
 
-/** An answer of one side. */
-export interface Answer {
+/** An HTTP response of the recorded or the simulated run. */
+export interface ComparedResponse {
   readonly status: number | null
   readonly headers: Headers
-  /** Text. */
+  /** Decoded as UTF-8. */
   readonly body: string
-  /** Milliseconds since 1970 when its request was made. */
+  /** Time of the request, in Unix milliseconds. */
   readonly requestedMs: number
 }
 
-/** How two answers are compared. */
-export interface AnswerRules {
+export interface ResponseRules {
   readonly raftIndexTolerance: number
-  /** Lists of nodes have an order. */
+  /** Whether the order of `nodes` is compared. */
   readonly isSorted: boolean
 }
 
-/** Headers of a recording as the world has them. */
-export function recordedHeaders(headers: RecordedHeaders = {}): Headers {
+/** Converts recorded headers to the simulator's list of pairs. */
+export function toHeaders(headers: RecordedHeaders = {}): Headers {
   return Object.entries(headers).map(([name, value]) => [name, String(value)])
 }
 
-/** The text in the bytes of a simulated body. */
-export function textOf(body: string): string {
+/** Decodes a simulated body, which has one character per byte, as UTF-8. */
+export function decodeBody(body: string): string {
   return Buffer.from(body, 'latin1').toString('utf8')
 }
 
-/** The first difference between two answers; undefined when they are the same. */
-export function compareAnswers(real: Answer, sim: Answer, rules: AnswerRules): string | undefined {
+/** Returns the first difference between two responses, or undefined if they match. */
+export function compareResponses(
+  real: ComparedResponse,
+  sim: ComparedResponse,
+  rules: ResponseRules,
+): string | undefined {
   if (real.status !== sim.status) {
     return `status ${sim.status} ${sim.body.trim()}, recorded ${real.status} ${real.body.trim()}`
   }
@@ -49,52 +52,56 @@ export function compareAnswers(real: Answer, sim: Answer, rules: AnswerRules): s
   )
 }
 
-function compareHeaders(real: Headers, sim: Headers, rules: AnswerRules): string | undefined {
+function compareHeaders(real: Headers, sim: Headers, rules: ResponseRules): string | undefined {
   for (const name of COMPARED_HEADERS) {
-    const recorded = allOf(real, name)
-    const simulated = allOf(sim, name)
+    const recorded = joinedHeader(real, name)
+    const simulated = joinedHeader(sim, name)
     if (recorded !== simulated) return `header ${name}: ${simulated}, recorded ${recorded}`
   }
-  const recorded = headerOf(real, 'X-Raft-Index')
-  const simulated = headerOf(sim, 'X-Raft-Index')
+  const recorded = getHeader(real, 'X-Raft-Index')
+  const simulated = getHeader(sim, 'X-Raft-Index')
   const difference = Math.abs(Number(recorded ?? 0) - Number(simulated ?? 0))
   if (difference <= rules.raftIndexTolerance) return undefined
   return `header X-Raft-Index: ${simulated}, recorded ${recorded}`
 }
 
-/** The clock is pinned. */
-function compareDates(real: Answer, sim: Answer): string | undefined {
-  const [recorded, simulated] = [headerOf(real.headers, 'Date'), headerOf(sim.headers, 'Date')]
+/** Dates are comparable because the simulated clock starts at the recorded time. */
+function compareDates(real: ComparedResponse, sim: ComparedResponse): string | undefined {
+  const [recorded, simulated] = [getHeader(real.headers, 'Date'), getHeader(sim.headers, 'Date')]
   if (recorded === undefined || simulated === undefined) return undefined
   const difference = Date.parse(simulated) - Date.parse(recorded)
   if (Math.abs(difference) <= DATE_TOLERANCE_MS) return undefined
   return `header Date: ${simulated}, recorded ${recorded}`
 }
 
-function checkLength({ headers, body }: Answer): string | undefined {
-  const told = headerOf(headers, 'Content-Length')
+function checkLength({ headers, body }: ComparedResponse): string | undefined {
+  const declared = getHeader(headers, 'Content-Length')
   const length = Buffer.byteLength(body)
-  if (told === undefined || body === '' || Number(told) === length) return undefined
-  return `header Content-Length: ${told}, of a body of ${length} bytes`
+  if (declared === undefined || body === '' || Number(declared) === length) return undefined
+  return `header Content-Length: ${declared}, but the body has ${length} bytes`
 }
 
-/** All values of a header: the recorder's library joined them. */
-function allOf(headers: Headers, name: string): string | undefined {
+/** Joins all values of a header, as the recorder's HTTP library did. */
+function joinedHeader(headers: Headers, name: string): string | undefined {
   const values = headers.filter(([key]) => key.toLowerCase() === name.toLowerCase())
   return values.length === 0 ? undefined : values.map(([, value]) => value).join(', ')
 }
 
-function compareBodies(real: Answer, sim: Answer, rules: AnswerRules): string | undefined {
+function compareBodies(
+  real: ComparedResponse,
+  sim: ComparedResponse,
+  rules: ResponseRules,
+): string | undefined {
   const isSame =
     real.body.endsWith('\n') === sim.body.endsWith('\n') &&
-    sameJson(parsed(real.body), parsed(sim.body), {
+    sameJson(parseJsonOrText(real.body), parseJsonOrText(sim.body), {
       ...rules,
       shiftMs: sim.requestedMs - real.requestedMs,
     })
   return isSame ? undefined : `body ${sim.body.trim()}, recorded ${real.body.trim()}`
 }
 
-function parsed(text: string): unknown {
+function parseJsonOrText(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
@@ -104,13 +111,15 @@ function parsed(text: string): unknown {
 
 interface JsonRules {
   readonly isSorted: boolean
-  /** Added to a recorded time gives a simulated one. */
+  /** Offset from a recorded time to the simulated one. */
   readonly shiftMs: number
 }
 
-/** Whether two JSON values say the same, but for what was measured. */
+/**
+ * Deep equality that ignores measured statistics and allows tolerances for TTLs and append counts.
+ */
 export function sameJson(real: unknown, sim: unknown, rules: JsonRules, key = ''): boolean {
-  if (MEASURED.has(key)) return true
+  if (MEASURED_FIELDS.has(key)) return true
   const tolerance = APPENDS_TOLERANCE.get(key)
   if (tolerance !== undefined) return Math.abs(Number(real) - Number(sim)) <= tolerance
   if (key === 'ttl') return Math.abs(Number(real) - Number(sim)) <= TTL_TOLERANCE_S
@@ -123,7 +132,7 @@ export function sameJson(real: unknown, sim: unknown, rules: JsonRules, key = ''
   if (isObject(real) && isObject(sim)) {
     const keys = new Set([...Object.keys(real), ...Object.keys(sim)])
     return [...keys].every((name) => {
-      return MEASURED.has(name) || sameJson(real[name], sim[name], rules, name)
+      return MEASURED_FIELDS.has(name) || sameJson(real[name], sim[name], rules, name)
     })
   }
   return Object.is(real, sim)

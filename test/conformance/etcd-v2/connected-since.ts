@@ -5,10 +5,10 @@ import { worldTime } from './rules.ts'
 const ACTIVE = /^peer (\w+) became active$/
 
 /**
- * E5: a leader that ends hands over to whom it has been connected longest. Who came first of several
- * that came together is chance, and the recorded lines tell.
+ * E5: sets each peer's `activeSince` from the recorded log. A stopping leader transfers leadership
+ * to its longest-connected peer, and the order of simultaneous connections is a race.
  */
-export function pinConnections(
+export function pinPeerActiveSince(
   { logs }: Recording,
   machine: string,
   { transport }: Server,

@@ -2,16 +2,16 @@ import { compareClients, compareFinalState, compareProbes } from './compare-clie
 import { compareExchanges } from './compare-exchanges.ts'
 import { compareExits } from './compare-exits.ts'
 import { compareLines } from './compare-lines.ts'
-import type { Played } from './played.ts'
 import type { Recording } from './recording.ts'
+import type { ReplayResult } from './replay.ts'
 
-/** All differences between a recording and its simulation, the telling ones first. */
-export function* differences(recording: Recording, played: Played): Generator<string> {
+/** Yields all differences between a recording and its replay, the most informative first. */
+export function* findDifferences(recording: Recording, replay: ReplayResult): Generator<string> {
   const machines = Object.keys(recording.topology.machines)
-  for (const machine of machines) yield* compareExchanges(recording, played, machine)
-  for (const machine of machines) yield* compareExits(recording, played, machine)
-  for (const machine of machines) yield* compareLines(recording, played, machine)
-  yield* compareClients(recording, played)
-  yield* compareProbes(recording, played)
-  yield* compareFinalState(recording, played)
+  for (const machine of machines) yield* compareExchanges(recording, replay, machine)
+  for (const machine of machines) yield* compareExits(recording, replay, machine)
+  for (const machine of machines) yield* compareLines(recording, replay, machine)
+  yield* compareClients(recording, replay)
+  yield* compareProbes(recording, replay)
+  yield* compareFinalState(recording, replay)
 }

@@ -1,61 +1,67 @@
 import type { Disk } from '../../../src/sim/host/disk.ts'
 import type { EnvironmentEntry, Recording } from './recording.ts'
-import { flagIn, startsOf } from './topology.ts'
+import { findFlag, startOperations } from './topology.ts'
 
 type DiskEntry = Extract<EnvironmentEntry, { kind: 'disk' }>
-type Saved = ReadonlyMap<string, { readonly value: object | undefined; records: readonly object[] }>
+type DiskContents = ReadonlyMap<
+  string,
+  { readonly value: object | undefined; records: readonly object[] }
+>
 
-/** A directory in use. */
-interface InUse {
+interface MountedDirectory {
   readonly name: string
   readonly disk: Disk
 }
 
-/** Data directories by machine and name: a process of the world sees one at a time. */
-export class Directories {
+/**
+ * Saves data directories by machine and name. A simulated process has only its own data directory
+ * on disk.
+ */
+export class DataDirectories {
   private readonly recording: Recording
-  private readonly left = new Map<string, Saved>()
-  private readonly inUse = new Map<string, InUse>()
+  private readonly savedByName = new Map<string, DiskContents>()
+  private readonly inUse = new Map<string, MountedDirectory>()
 
   constructor(recording: Recording) {
     this.recording = recording
   }
 
-  /** Lays out the directory that this start finds. */
+  /** Replaces the disk contents with the data directory that this boot found in the recording. */
   prepare(machine: string, boot: number, disk: Disk): void {
-    for (const { name, disk: held } of this.inUse.values()) this.left.set(name, save(held))
+    for (const { name, disk: currentDisk } of this.inUse.values())
+      this.savedByName.set(name, save(currentDisk))
     const name = `${machine} ${this.directoryOf(machine, boot)}`
     this.inUse.set(machine, { name, disk })
     for (const file of disk.files()) disk.remove(file)
-    restore(disk, this.found(machine, boot, name), this.directoryOf(machine, boot))
+    restore(disk, this.findContents(machine, boot, name), this.directoryOf(machine, boot))
   }
 
-  private found(machine: string, boot: number, name: string): Saved | undefined {
+  private findContents(machine: string, boot: number, name: string): DiskContents | undefined {
     const entry = this.recording.environment.find(
-      (one): one is DiskEntry =>
-        one.kind === 'disk' && one.machine === machine && one.boot === boot,
+      (candidate): candidate is DiskEntry =>
+        candidate.kind === 'disk' && candidate.machine === machine && candidate.boot === boot,
     )
     if (entry?.state === 'wiped') return undefined
-    if (entry?.state !== 'copied') return this.left.get(name)
-    return this.left.get(`${entry.source?.machine} ${entry.source?.dir}`)
+    if (entry?.state !== 'copied') return this.savedByName.get(name)
+    return this.savedByName.get(`${entry.source?.machine} ${entry.source?.dir}`)
   }
 
   private directoryOf(machine: string, boot: number): string {
-    const start = startsOf(this.recording).find(
-      (one) => one.machine === machine && one.boot === boot,
+    const start = startOperations(this.recording).find(
+      (candidate) => candidate.machine === machine && candidate.boot === boot,
     )
-    return flagIn(start?.args ?? [], 'data-dir') ?? ''
+    return findFlag(start?.args ?? [], 'data-dir') ?? ''
   }
 }
 
-function save(disk: Disk): Saved {
+function save(disk: Disk): DiskContents {
   return new Map(
     disk.files().map((file) => [file, { value: disk.value(file), records: disk.records(file) }]),
   )
 }
 
-/** A copied directory has the name that its new owner gives it. */
-function restore(disk: Disk, saved: Saved | undefined, directory: string): void {
+/** Writes saved files to the disk, renaming a copied data directory to `directory`. */
+function restore(disk: Disk, saved: DiskContents | undefined, directory: string): void {
   for (const [file, { value, records }] of saved ?? []) {
     const name = file.replace(/^[^/]*\.etcd(?=\/)/, directory)
     if (value === undefined) disk.rewrite(name, records)

@@ -2,7 +2,7 @@ import { type Micros, ms } from '../../../src/base/time.ts'
 import type { HttpRequest } from '../../../src/sim/network/http.ts'
 import type { EnvironmentEntry, Recording, RequestMatch } from './recording.ts'
 
-/** What the endpoint does with a request instead of passing it on at once. */
+/** A fault that the discovery endpoint injects instead of forwarding a request immediately. */
 export type EndpointEffect =
   | { readonly kind: 'hangs' }
   | { readonly kind: 'resets' }
@@ -16,23 +16,23 @@ export type EndpointEffect =
       readonly delayUs: Micros
     }
 
-/** A rule of the endpoint; times are those of the recording. */
+/** A fault rule of the discovery endpoint. Times are relative to the start of the recording. */
 export interface EndpointRule {
   readonly fromUs: Micros
-  /** When an entry removed it; infinite when none did. */
+  /** Infinity if the rule was never removed. */
   readonly untilUs: Micros
   readonly match: RequestMatch
   readonly effect: EndpointEffect
 }
 
-/** All rules that the endpoint ever had, in the order in which they decide. */
+/** Returns all fault rules of a recording, in order of precedence. */
 export function endpointRules({ environment }: Recording): readonly EndpointRule[] {
   return environment.flatMap((entry, position) => {
     const rule = ruleOf(entry)
     if (rule === undefined) return []
     const reset = environment.slice(position + 1).find(isReset)
-    const isLasting = entry.kind !== 'discovery'
-    const untilUs = reset === undefined || isLasting ? Number.POSITIVE_INFINITY : ms(reset.t_ms)
+    const isPermanent = entry.kind !== 'discovery'
+    const untilUs = reset === undefined || isPermanent ? Number.POSITIVE_INFINITY : ms(reset.t_ms)
     return [{ fromUs: ms(entry.t_ms), untilUs, ...rule }]
   })
 }
@@ -77,8 +77,12 @@ function ruleOf(
   }
 }
 
-/** Whether a request meets all conditions of a rule but the count. */
-export function fits(match: RequestMatch, from: string, { method, path }: HttpRequest): boolean {
+/** Returns true if a request meets every condition of a rule except `nth`. */
+export function matchesRequest(
+  match: RequestMatch,
+  from: string,
+  { method, path }: HttpRequest,
+): boolean {
   if (match.from !== undefined && match.from !== from) return false
   if (match.method !== undefined && match.method !== method) return false
   if (match.pathContains?.some((part) => !path.includes(part)) === true) return false

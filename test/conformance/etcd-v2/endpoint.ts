@@ -3,82 +3,87 @@ import { unreachable } from '../../../src/base/unreachable.ts'
 import type { Program, ProgramInput } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../src/sim/network/http.ts'
-import type { Arrival } from './endpoint-arrivals.ts'
-import { type EndpointRule, fits } from './endpoint-rules.ts'
+import type { RegistryArrival } from './endpoint-arrivals.ts'
+import { type EndpointRule, matchesRequest } from './endpoint-rules.ts'
 
-/** What the endpoint of a recording is. */
-export interface EndpointPlan {
+export interface EndpointConfig {
   readonly port: number
-  /** Addresses of the registry's members, asked in turn. */
+  /** Addresses of the registry's members, used round-robin. */
   readonly registry: readonly string[]
-  /** URLs of the public service: a token stands alone in the path. */
+  /** Whether URLs have the form of discovery.etcd.io, where the path is just the token. */
   readonly isPublicShape: boolean
   readonly rules: readonly EndpointRule[]
-  /** When its process ended, in microseconds of the recording: what it served ended, too. */
-  readonly fallsUs?: readonly Micros[]
-  /** Added to a time of the recording gives one of the world. */
-  readonly leadUs: number
-  /** Machine that sent a request. */
+  /** Recording times at which the endpoint's process died, dropping its open requests. */
+  readonly crashTimesUs?: readonly Micros[]
+  /** Offset from recording time to simulation time. */
+  readonly warmUpUs: number
+  /** Returns the machine that sent a request. */
   readonly senderOf: (exchange: ExchangeId) => string
-  /** When the recorded registry took a request; see `endpoint-arrivals.ts`. */
-  readonly arrivalOf?: (from: string, request: HttpRequest, nth: number) => Arrival | undefined
+  /** Looks up when a request reached the recorded registry. See endpoint-arrivals.ts. */
+  readonly arrivalOf?: (
+    from: string,
+    request: HttpRequest,
+    nth: number,
+  ) => RegistryArrival | undefined
 }
 
-/** State of the endpoint. */
 export interface EndpointState {
   readonly counts: number[]
-  /** Requests of each kind so far, by machine, method and path. */
+  /** Number of requests so far, by sender, method and path. */
   readonly seen: Map<string, number>
-  /** Requests that are held back, by their exchange. */
+  /** Requests that are waiting for a timer. */
   readonly held: Map<ExchangeId, { readonly request: HttpRequest; readonly rule: EndpointRule }>
-  /** The client's exchange of each exchange with the registry, and the other way round. */
+  /** Maps an exchange with the registry to the client's exchange. `upstreams` is the inverse. */
   readonly clients: Map<ExchangeId, ExchangeId>
   readonly upstreams: Map<ExchangeId, ExchangeId>
-  turn: number
+  nextTarget: number
 }
 
 const DUE_TIMER = 'due'
-const FALL_TIMER = 'fall'
+const CRASH_TIMER = 'crash'
 const REGISTRY_PATH = '/v2/keys/_etcd/registry'
 const CLIENT_PORT = 2379
 
-/** Stands between the recorded machines and the registry, as the recording proxy did. */
-export function endpointProgram(plan: EndpointPlan): Program<EndpointState> {
+/**
+ * The discovery endpoint: a reverse proxy in front of the registry that injects faults, as the
+ * recorder's proxy did.
+ */
+export function createEndpointProgram(config: EndpointConfig): Program<EndpointState> {
   return {
     name: 'endpoint',
-    timers: [DUE_TIMER, FALL_TIMER],
+    timers: [DUE_TIMER, CRASH_TIMER],
     start(system) {
-      system.listen(plan.port)
-      for (const [key, atUs] of (plan.fallsUs ?? []).entries()) {
-        system.setTimer(FALL_TIMER, key, Math.max(0, atUs + plan.leadUs - system.monotonic()))
+      system.listen(config.port)
+      for (const [key, atUs] of (config.crashTimesUs ?? []).entries()) {
+        system.setTimer(CRASH_TIMER, key, Math.max(0, atUs + config.warmUpUs - system.monotonic()))
       }
       return {
-        counts: plan.rules.map(() => 0),
+        counts: config.rules.map(() => 0),
         seen: new Map(),
         held: new Map(),
         clients: new Map(),
         upstreams: new Map(),
-        turn: 0,
+        nextTarget: 0,
       }
     },
-    handle: (state, input, system) => handle(plan, state, input, system),
+    handle: (state, input, system) => handle(config, state, input, system),
     clone: (state) => state,
   }
 }
 
 function handle(
-  plan: EndpointPlan,
+  config: EndpointConfig,
   state: EndpointState,
   input: ProgramInput,
   system: System,
 ): void {
   switch (input.kind) {
     case 'request':
-      take(plan, state, input.exchange, input.request, system)
+      handleRequest(config, state, input.exchange, input.request, system)
       return
     case 'timer':
-      if (input.timer === FALL_TIMER) fall(state, system)
-      else due(plan, state, input.key, system)
+      if (input.timer === CRASH_TIMER) crash(state, system)
+      else handleDueRequest(config, state, input.key, system)
       return
     case 'aborted': {
       const upstream = state.upstreams.get(input.exchange)
@@ -90,25 +95,25 @@ function handle(
     case 'chunk':
     case 'ended':
     case 'failed':
-      passBack(state, input, system)
+      forwardResponse(state, input, system)
       return
     default:
   }
 }
 
-function take(
-  plan: EndpointPlan,
+function handleRequest(
+  config: EndpointConfig,
   state: EndpointState,
   exchange: ExchangeId,
   request: HttpRequest,
   system: System,
 ): void {
-  const from = plan.senderOf(exchange)
-  const rule = decidingRule(plan, state, from, request, system)
-  const earlyUs = earliness(plan, state, { from, request }, system)
+  const from = config.senderOf(exchange)
+  const rule = findRule(config, state, from, request, system)
+  const earlyUs = holdTimeUs(config, state, { from, request }, system)
   if (rule === undefined) {
-    if (earlyUs === 0) passOn(plan, state, exchange, request, system)
-    else wait(state, exchange, { request, rule: ON_ITS_WAY }, earlyUs, system)
+    if (earlyUs === 0) forwardRequest(config, state, exchange, request, system)
+    else hold(state, exchange, { request, rule: IN_TRANSIT }, earlyUs, system)
     return
   }
   const { effect } = rule
@@ -119,31 +124,34 @@ function take(
       system.drop(exchange)
       return
     case 'cuts':
-      passOn(plan, state, exchange, request, system)
-      wait(state, exchange, { request, rule }, effect.afterUs, system)
+      forwardRequest(config, state, exchange, request, system)
+      hold(state, exchange, { request, rule }, effect.afterUs, system)
       return
     case 'delays':
-      wait(state, exchange, { request, rule }, effect.byUs, system)
+      hold(state, exchange, { request, rule }, effect.byUs, system)
       return
     case 'answers':
-      wait(state, exchange, { request, rule }, effect.delayUs, system)
+      hold(state, exchange, { request, rule }, effect.delayUs, system)
       return
     default:
       unreachable(effect)
   }
 }
 
-/** A request whose way takes longer. */
-const ON_ITS_WAY: EndpointRule = {
+/** Placeholder rule for a request that is held until its recorded arrival time. */
+const IN_TRANSIT: EndpointRule = {
   fromUs: 0,
   untilUs: Number.POSITIVE_INFINITY,
   match: {},
   effect: { kind: 'delays', byUs: 0 },
 }
 
-/** E5: how much earlier than in the recording a request comes, as far as latency explains it. */
-function earliness(
-  plan: EndpointPlan,
+/**
+ * E5: returns how long to hold a request that arrives earlier than recorded, or 0 if latency cannot
+ * explain the difference.
+ */
+function holdTimeUs(
+  config: EndpointConfig,
   state: EndpointState,
   { from, request }: { readonly from: string; readonly request: HttpRequest },
   system: System,
@@ -151,24 +159,28 @@ function earliness(
   const kind = `${from} ${request.method} ${request.path}`
   const nth = (state.seen.get(kind) ?? 0) + 1
   state.seen.set(kind, nth)
-  const arrival = plan.arrivalOf?.(from, request, nth)
+  const arrival = config.arrivalOf?.(from, request, nth)
   if (arrival === undefined) return 0
-  const earlyUs = arrival.atUs + plan.leadUs - system.monotonic()
-  return earlyUs > 0 && earlyUs <= arrival.mostEarlyUs ? earlyUs : 0
+  const earlyUs = arrival.atUs + config.warmUpUs - system.monotonic()
+  return earlyUs > 0 && earlyUs <= arrival.maxHoldUs ? earlyUs : 0
 }
 
-/** The first standing rule that fits; each rule counts what meets its other conditions. */
-function decidingRule(
-  plan: EndpointPlan,
+/**
+ * Returns the first active rule that matches. Every matching rule counts the request towards its
+ * `nth`.
+ */
+function findRule(
+  config: EndpointConfig,
   state: EndpointState,
   from: string,
   request: HttpRequest,
   system: System,
 ): EndpointRule | undefined {
-  const nowUs = system.monotonic() - plan.leadUs
+  const nowUs = system.monotonic() - config.warmUpUs
   let deciding: EndpointRule | undefined
-  for (const [position, rule] of plan.rules.entries()) {
-    if (nowUs < rule.fromUs || nowUs >= rule.untilUs || !fits(rule.match, from, request)) continue
+  for (const [position, rule] of config.rules.entries()) {
+    if (nowUs < rule.fromUs || nowUs >= rule.untilUs || !matchesRequest(rule.match, from, request))
+      continue
     const count = (state.counts[position] ?? 0) + 1
     state.counts[position] = count
     if (rule.match.nth?.includes(count) !== false) deciding ??= rule
@@ -176,7 +188,7 @@ function decidingRule(
   return deciding
 }
 
-function wait(
+function hold(
   state: EndpointState,
   exchange: ExchangeId,
   held: { readonly request: HttpRequest; readonly rule: EndpointRule },
@@ -187,26 +199,31 @@ function wait(
   system.setTimer(DUE_TIMER, exchange, delayUs)
 }
 
-function due(plan: EndpointPlan, state: EndpointState, exchange: ExchangeId, system: System): void {
+function handleDueRequest(
+  config: EndpointConfig,
+  state: EndpointState,
+  exchange: ExchangeId,
+  system: System,
+): void {
   const held = state.held.get(exchange)
   state.held.delete(exchange)
   if (held === undefined) return
   const { effect } = held.rule
-  if (effect.kind === 'delays') passOn(plan, state, exchange, held.request, system)
+  if (effect.kind === 'delays') forwardRequest(config, state, exchange, held.request, system)
   if (effect.kind === 'answers') {
-    system.answer(exchange, { status: effect.status, headers: effect.headers }, effect.body)
+    system.sendResponse(exchange, { status: effect.status, headers: effect.headers }, effect.body)
   }
   if (effect.kind !== 'cuts') return
   const upstream = state.upstreams.get(exchange)
-  // What the registry has answered by now needs no cutting.
+  // The registry has already responded, so there is no connection to reset.
   if (upstream === undefined) return
   system.abort(upstream)
   forget(state, upstream)
   system.drop(exchange)
 }
 
-/** Nobody is left to finish an answer. */
-function fall(state: EndpointState, system: System): void {
+/** Drops all open requests, as when the proxy process dies. */
+function crash(state: EndpointState, system: System): void {
   for (const [upstream, client] of [...state.clients]) {
     system.abort(upstream)
     forget(state, upstream)
@@ -214,30 +231,30 @@ function fall(state: EndpointState, system: System): void {
   }
 }
 
-function passOn(
-  plan: EndpointPlan,
+function forwardRequest(
+  config: EndpointConfig,
   state: EndpointState,
   exchange: ExchangeId,
   request: HttpRequest,
   system: System,
 ): void {
-  const target = plan.registry[state.turn % plan.registry.length] ?? ''
-  state.turn += 1
-  const path = plan.isPublicShape ? `${REGISTRY_PATH}${request.path}` : request.path
+  const target = config.registry[state.nextTarget % config.registry.length] ?? ''
+  state.nextTarget += 1
+  const path = config.isPublicShape ? `${REGISTRY_PATH}${request.path}` : request.path
   const limits = { dial: NEVER, header: NEVER, total: NEVER }
   const upstream = system.request({ host: target, port: CLIENT_PORT }, { ...request, path }, limits)
   state.clients.set(upstream, exchange)
   state.upstreams.set(exchange, upstream)
 }
 
-function passBack(
+function forwardResponse(
   state: EndpointState,
   input: Extract<ProgramInput, { kind: 'head' | 'chunk' | 'ended' | 'failed' }>,
   system: System,
 ): void {
   const client = state.clients.get(input.exchange)
   if (client === undefined) return
-  if (input.kind === 'head') system.respond(client, input.head)
+  if (input.kind === 'head') system.writeHead(client, input.head)
   else if (input.kind === 'chunk') system.write(client, input.body)
   else {
     forget(state, input.exchange)

@@ -1,75 +1,84 @@
 import type { Action } from '../../../src/world/runtime/action.ts'
-import type { PlannedStep } from '../../../src/world/runtime/config.ts'
-import { filterName, type Guess } from './guess.ts'
+import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
+import { findEarlyBlocks } from './early-blocks.ts'
+import { filterKey, type Guess } from './guess.ts'
 import type { EnvironmentEntry, Recording } from './recording.ts'
 import { worldTime } from './rules.ts'
-import { severedBefore } from './severed.ts'
-import { ENDPOINT, endpointOf, hostName, isLoopback } from './topology.ts'
+import { ENDPOINT_HOST, endpointAddress, hostName, isLoopback } from './topology.ts'
 
 type Of<K extends EnvironmentEntry['kind']> = Extract<EnvironmentEntry, { kind: K }>
 
 /**
- * What changed around the processes, as interventions at their times. What a start finds on its
- * disk is laid out when the process begins; rules of the endpoint are the endpoint's own.
+ * Converts the recording's environment changes to scheduled faults. Disk entries are applied at
+ * process start (disks.ts), and discovery faults by the endpoint (endpoint.ts).
  */
-export function environmentSteps(recording: Recording, guess: Guess): readonly PlannedStep[] {
+export function environmentSteps(recording: Recording, guess: Guess): readonly ScheduledStep[] {
   return recording.environment.flatMap((entry) => [
-    ...(entry.kind === 'partition' ? severedSteps(recording, entry) : []),
-    ...(entry.kind === 'partition' ? earlyCuts(recording, entry, guess) : []),
+    ...(entry.kind === 'partition' ? earlyOneWaySteps(recording, entry) : []),
+    ...(entry.kind === 'partition' ? earlyPartitions(recording, entry, guess) : []),
     ...(entry.kind === 'heal' ? earlyHeals(recording, entry, guess) : []),
-    ...stepsFor(recording, entry).map((does) => ({ at: worldTime(entry.t_ms), does })),
+    ...stepsFor(recording, entry).map((action) => ({ at: worldTime(entry.t_ms), action })),
   ])
 }
 
-/** Single directions that were cut before the partition was complete, as members found out. */
-function severedSteps(
+/**
+ * Blocks the directions that, according to the members' logs, failed before the partition was
+ * complete.
+ */
+function earlyOneWaySteps(
   recording: Recording,
   { t_ms: atMs, sides }: Of<'partition'>,
-): readonly PlannedStep[] {
+): readonly ScheduledStep[] {
   const sideOf = (machine: string) =>
     sides.findIndex((side) => side.some((id) => hostName(recording, id) === machine))
-  return severedBefore(recording, atMs)
+  return findEarlyBlocks(recording, atMs)
     .filter(({ from, to }) => sideOf(from) !== sideOf(to))
     .map(({ from, to, atMs: cutMs }) => ({
       at: worldTime(cutMs),
-      does: { kind: 'cut', from, to, id: PARTITION },
+      action: { kind: 'partition-oneway', from, to, id: PARTITION },
     }))
 }
 
-/** Machines that were cut off from the other sides before the partition was complete. */
-function earlyCuts(
+/** Isolates the machines that are guessed to have been partitioned before the recorded step. */
+function earlyPartitions(
   recording: Recording,
   { t_ms: atMs, sides }: Of<'partition'>,
   { leadMs }: Guess,
-): readonly PlannedStep[] {
+): readonly ScheduledStep[] {
   const named = sides.map((side) => side.map((id) => hostName(recording, id)))
   return named.flatMap((side) =>
     side.flatMap((machine) => {
-      const lead = leadMs.get(filterName(atMs, machine))
+      const lead = leadMs.get(filterKey(atMs, machine))
       if (lead === undefined) return []
       const groups = [[machine], named.filter((other) => other !== side).flat()]
       return [
-        { at: worldTime(atMs - lead), does: { kind: 'partition', groups, id: PARTITION } as const },
+        {
+          at: worldTime(atMs - lead),
+          action: { kind: 'partition', groups, id: PARTITION } as const,
+        },
       ]
     }),
   )
 }
 
-/** Machines that reached each other again before the whole partition was lifted. */
+/** Reconnects the machines that are guessed to have been healed before the recorded step. */
 function earlyHeals(
   recording: Recording,
   heal: Of<'heal'>,
   { leadMs }: Guess,
-): readonly PlannedStep[] {
+): readonly ScheduledStep[] {
   const { t_ms: atMs } = heal
   const leads = Object.keys(recording.topology.machines).flatMap((machine) => {
-    const lead = leadMs.get(filterName(atMs, machine))
+    const lead = leadMs.get(filterKey(atMs, machine))
     return lead === undefined ? [] : [{ machine, lead }]
   })
   const times = [...new Set(leads.map(({ lead }) => lead))].sort((a, b) => b - a)
   return times.flatMap((time) => {
     const open = leads.filter(({ lead }) => lead >= time).map(({ machine }) => machine)
-    return healedFor(recording, heal, open).map((does) => ({ at: worldTime(atMs - time), does }))
+    return partialHeal(recording, heal, open).map((action) => ({
+      at: worldTime(atMs - time),
+      action,
+    }))
   })
 }
 
@@ -84,7 +93,7 @@ function stepsFor(recording: Recording, entry: EnvironmentEntry): readonly Actio
       return endpointSteps(recording, entry)
     case 'lose-reply':
     case 'delay-reply':
-      throw new Error(`a ${entry.kind} of the endpoint is not played`)
+      throw new Error(`replaying a ${entry.kind} entry is not supported`)
     case 'path':
       return path(recording, entry)
     case 'partition':
@@ -102,16 +111,19 @@ function hostSteps(recording: Recording, entry: Of<'host'>): readonly Action[] {
 }
 
 function endpointSteps(recording: Recording, { state }: Of<'discovery'>): readonly Action[] {
-  if (endpointOf(recording) === undefined) return []
+  if (endpointAddress(recording) === undefined) return []
   if (state !== 'up' && state !== 'refusing' && state !== 'silent') return []
-  return [{ kind: 'host', host: ENDPOINT, state }]
+  return [{ kind: 'host', host: ENDPOINT_HOST, state }]
 }
 
-/** Name of the faults that are a recorded partition. */
+/** Fault ID shared by all parts of a recorded partition. */
 const PARTITION = 'partition'
 
-/** Lifts the partitions so far between these machines only: what is left of them begins anew. */
-function healedFor(
+/**
+ * Heals the current partitions among the `open` machines only, by healing all of them and
+ * reapplying the rest.
+ */
+function partialHeal(
   recording: Recording,
   heal: Of<'heal'>,
   open: readonly string[],
@@ -119,7 +131,7 @@ function healedFor(
   const { environment } = recording
   const last = environment.findLast((entry) => entry.kind === 'heal' && entry.t_ms < heal.t_ms)
   const closed = (group: readonly string[]) => group.filter((host) => !open.includes(host))
-  const left = environment.flatMap((entry) => {
+  const remaining = environment.flatMap((entry) => {
     if (entry.kind !== 'partition' || entry.t_ms > heal.t_ms) return []
     if (last !== undefined && entry.t_ms < last.t_ms) return []
     const { groups } = partition(recording, entry)
@@ -128,7 +140,7 @@ function healedFor(
       return { kind: 'partition', groups: [closed(group), others], id: PARTITION } as const
     })
   })
-  return [{ kind: 'heal', id: PARTITION }, ...left]
+  return [{ kind: 'heal', id: PARTITION }, ...remaining]
 }
 
 function partition(recording: Recording, { sides }: Of<'partition'>) {
@@ -136,21 +148,23 @@ function partition(recording: Recording, { sides }: Of<'partition'>) {
   return { kind: 'partition', groups, id: PARTITION } as const
 }
 
-/** A path that drops packets from now on, or takes them again: then the faults end that dropped them. */
+/** Blocks a network path, or heals the faults that blocked it when it reopens. */
 function path(recording: Recording, entry: Of<'path'>): readonly Action[] {
   if (entry.state !== 'dropped') {
     const lifted = recording.environment.filter(
       (other) => other.kind === 'path' && other.state === 'dropped' && isLifted(other, entry),
     )
-    return lifted.map((other) => ({ kind: 'heal', id: nameOf(other as Of<'path'>) }))
+    return lifted.map((other) => ({ kind: 'heal', id: faultId(other as Of<'path'>) }))
   }
   const { from, to, port } = entry
-  const id = nameOf(entry)
+  const id = faultId(entry)
   const ends = { from: hostName(recording, from), to: hostName(recording, to), id }
-  return [port === undefined ? { kind: 'cut', ...ends } : { kind: 'block', ...ends, port }]
+  return [
+    port === undefined ? { kind: 'partition-oneway', ...ends } : { kind: 'block', ...ends, port },
+  ]
 }
 
-const nameOf = ({ from, to, port }: Of<'path'>): string => `${from} ${to} ${port}`
+const faultId = ({ from, to, port }: Of<'path'>): string => `${from} ${to} ${port}`
 
 function isLifted(path: Of<'path'>, by: Of<'path'>): boolean {
   const isSamePort = by.port === undefined || by.port === path.port

@@ -1,16 +1,16 @@
 import { ms } from '../../../src/base/time.ts'
 import type { Headers, Method } from '../../../src/sim/network/http.ts'
-import type { PlannedStep } from '../../../src/world/runtime/config.ts'
+import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
 import { type ExchangeRecord, isExchange, type Recording } from './recording.ts'
-import { LIMIT_SLACK_MS, worldTime } from './rules.ts'
+import { TIMEOUT_SLACK_MS, worldTime } from './rules.ts'
 
-/** The exchange at a place of the timeline; undefined when it is a command. */
+/** Returns the exchange at an index of the timeline, or undefined if that entry is a command. */
 export function exchangeAt(recording: Recording, id: number): ExchangeRecord | undefined {
   const entry = recording.timeline[id]
   return entry !== undefined && isExchange(entry) ? entry : undefined
 }
 
-/** What a recorded exchange sent, without its address. */
+/** Extracts the request from a recorded exchange. The caller adds the ID and URL. */
 export function recordedRequest({
   t_ms: atMs,
   method,
@@ -18,37 +18,39 @@ export function recordedRequest({
   body,
   dur_ms: durMs,
 }: ExchangeRecord) {
-  return { atMs, method, headers, body: body ?? '', limitMs: (durMs ?? 0) + LIMIT_SLACK_MS }
+  return { atMs, method, headers, body: body ?? '', timeoutMs: (durMs ?? 0) + TIMEOUT_SLACK_MS }
 }
 
-/** A request of somebody outside. */
-export interface OutsideRequest {
-  /** Names the answer. */
+/** A request from the operator's host. */
+export interface ExternalRequest {
+  /** Key under which the response is collected. */
   readonly id: string
   readonly atMs: number
   readonly method: string
   readonly url: string
   readonly headers?: Readonly<Record<string, string | number>>
   readonly body?: string
-  readonly limitMs: number
+  readonly timeoutMs: number
 }
 
-/** The intervention that makes a request; headers that the client adds itself are left to it. */
-export function requestStep(request: OutsideRequest): PlannedStep {
-  const { id, atMs, method, url, headers = {}, body = '', limitMs } = request
+/**
+ * Returns the step that sends a request. Headers that the simulated client adds itself are removed.
+ */
+export function requestStep(request: ExternalRequest): ScheduledStep {
+  const { id, atMs, method, url, headers = {}, body = '', timeoutMs } = request
   return {
     at: worldTime(atMs),
-    does: {
+    action: {
       kind: 'request',
       id,
-      via: 'operator',
-      // The recordings know no other methods.
+      from: 'operator',
+      // Recordings contain only valid methods.
       method: method as Method,
       url,
-      headers: ownHeaders(headers),
+      headers: explicitHeaders(headers),
       body,
       redirects: 0,
-      timeoutUs: ms(limitMs),
+      timeoutUs: ms(timeoutMs),
     },
   }
 }
@@ -60,7 +62,7 @@ const ADDED_BY_CLIENT: ReadonlySet<string> = new Set([
   'accept-encoding',
 ])
 
-function ownHeaders(headers: Readonly<Record<string, string | number>>): Headers {
+function explicitHeaders(headers: Readonly<Record<string, string | number>>): Headers {
   return Object.entries(headers)
     .filter(([name]) => !ADDED_BY_CLIENT.has(name.toLowerCase()))
     .map(([name, value]) => [name, String(value)])

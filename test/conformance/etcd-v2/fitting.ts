@@ -1,83 +1,90 @@
-import { type Astray, whereAstray } from './compare-lines.ts'
-import { countReads } from './counted-reads.ts'
-import { bootName, drawName, type Guess, NO_GUESS, nextGuesses } from './guess.ts'
-import { type Played, playRecording } from './played.ts'
-import type { MadeDraw } from './recorded-draws.ts'
+import { type Divergence, findDivergence } from './compare-lines.ts'
+import { bootKey, drawKey, type Guess, NO_GUESS, nextGuesses } from './guess.ts'
+import { inferPollReads } from './poll-reads.ts'
+import type { DrawnTimeout } from './recorded-draws.ts'
 import type { Recording, TimeoutDraw } from './recording.ts'
-import { MAX_UNTIMELY_MS, TURN_TOLERANCE_MS } from './rules.ts'
+import { type ReplayResult, replayRecording } from './replay.ts'
+import { MAX_TICK_SHIFT_MS, TICK_TOLERANCE_MS } from './rules.ts'
 
-/** Most simulations of one recording. */
-const MAX_PLAYS = 150
-/** How far beyond the place where a run goes astray others are played to see whether they do not. */
-const AHEAD_MS = 3000
+/** Budget of replays for one recording. */
+const MAX_REPLAYS = 150
+/** How far past the current divergence a candidate guess is replayed. */
+const LOOKAHEAD_MS = 3000
 const TICK_MS = 100
 
-/** A run with what was guessed for it. */
+/** A replay with the guess that produced it. */
 interface Attempt {
   readonly guess: Guess
-  readonly played: Played
-  readonly astray: Astray
-  /** Simulations that it took. */
-  readonly plays: number
+  readonly replay: ReplayResult
+  readonly divergence: Divergence
+  /** Number of replays spent on this attempt. */
+  readonly replays: number
 }
 
 /**
- * Plays a recording with the recorded chance. Where elections then take another course it is played
- * with what chance may have decided besides, until they take the recorded one. What no choice
- * reaches is a difference, and the run that keeps to the recording longest shows it.
+ * Replays a recording with its recorded random values. If the Raft logs diverge, searches for
+ * values of the unrecorded timing (see `Guess`) that make them match. Returns the replay that
+ * matches longest, so any remaining divergence is reported as a difference.
  */
-export function playFitting(recording: Recording): Played {
+export function replayBestFit(recording: Recording): ReplayResult {
   const first = attempt(recording, NO_GUESS)
-  const counted = countReads(recording, first.guess, first.played)
+  const counted = inferPollReads(recording, first.guess, first.replay)
   let best = counted === undefined ? first : attempt(recording, counted)
-  for (let plays = best.plays; plays < MAX_PLAYS && !isOnCourse(best); ) {
-    const { guess, tried } = betterGuess(recording, best, MAX_PLAYS - plays)
-    plays += tried
+  for (let replays = best.replays; replays < MAX_REPLAYS && !matchesRecording(best); ) {
+    const { guess, tried } = betterGuess(recording, best, MAX_REPLAYS - replays)
+    replays += tried
     if (guess === undefined) break
     best = attempt(recording, guess)
-    plays += best.plays
+    replays += best.replays
   }
-  return best.played
+  return best.replay
 }
 
-function isOnCourse({ astray }: Attempt): boolean {
-  return astray.atMs === Number.POSITIVE_INFINITY
+function matchesRecording({ divergence }: Attempt): boolean {
+  return divergence.atMs === Number.POSITIVE_INFINITY
 }
 
-/** Plays with a guess, and again while a member that drew in time stood too early or too late. */
+/**
+ * Replays with a guess, then keeps correcting election timeouts while that postpones the
+ * divergence.
+ */
 function attempt(recording: Recording, guess: Guess, untilMs?: number): Attempt {
-  let best = play(recording, guess, untilMs)
-  for (let plays = 1; ; plays += 1) {
-    const timely = isOnCourse(best) ? undefined : timelyGuess(recording, best)
-    const next = timely === undefined ? undefined : play(recording, timely, untilMs)
-    if (next === undefined || next.astray.atMs <= best.astray.atMs) return { ...best, plays }
+  let best = replayOnce(recording, guess, untilMs)
+  for (let replays = 1; ; replays += 1) {
+    const corrected = matchesRecording(best) ? undefined : correctTimeouts(recording, best)
+    const next = corrected === undefined ? undefined : replayOnce(recording, corrected, untilMs)
+    if (next === undefined || next.divergence.atMs <= best.divergence.atMs)
+      return { ...best, replays: replays }
     best = next
   }
 }
 
-function play(recording: Recording, guess: Guess, untilMs?: number): Attempt {
-  const played = playRecording(recording, guess, untilMs)
-  const loosely = whereAstray(recording, played, MAX_UNTIMELY_MS)
-  // A run that says what the recording says is on course, be it a tick beside it.
+function replayOnce(recording: Recording, guess: Guess, untilMs?: number): Attempt {
+  const replay = replayRecording(recording, guess, untilMs)
+  const loosely = findDivergence(recording, replay, MAX_TICK_SHIFT_MS)
+  // A replay with the same Raft log lines matches, even if it is one tick off.
   const isSame = loosely.atMs === Number.POSITIVE_INFINITY
-  const astray = isSame ? loosely : whereAstray(recording, played, TURN_TOLERANCE_MS)
-  return { guess, played, astray, plays: 1 }
+  const divergence = isSame ? loosely : findDivergence(recording, replay, TICK_TOLERANCE_MS)
+  return { guess, replay, divergence: divergence, replays: 1 }
 }
 
-/** The first guess that leads past the place where a run goes astray, else the one that leads on. */
+/**
+ * Returns the first neighbouring guess that removes the divergence, or else the one that postpones
+ * it most.
+ */
 function betterGuess(
   recording: Recording,
   best: Attempt,
-  mostPlays: number,
+  maxReplays: number,
 ): { readonly guess: Guess | undefined; readonly tried: number } {
-  let furthestMs = best.astray.atMs
+  let furthestMs = best.divergence.atMs
   let guess: Guess | undefined
   let tried = 0
-  for (const next of nextGuesses(recording, best.guess, best.astray)) {
-    if (tried >= mostPlays) break
-    const { astray, plays } = attempt(recording, next, best.astray.atMs + AHEAD_MS)
-    const reachedMs = astray.atMs
-    tried += plays
+  for (const next of nextGuesses(recording, best.guess, best.divergence)) {
+    if (tried >= maxReplays) break
+    const { divergence, replays } = attempt(recording, next, best.divergence.atMs + LOOKAHEAD_MS)
+    const reachedMs = divergence.atMs
+    tried += replays
     if (reachedMs <= furthestMs) continue
     furthestMs = reachedMs
     guess = next
@@ -87,19 +94,21 @@ function betterGuess(
 }
 
 /**
- * Election timeouts that let members stand when they stood. Only draws made in time are corrected:
- * what follows from a wrong one is no error of its own. Undefined when there is none.
+ * Adjusts election timeouts so that members campaign at the recorded times. Only draws made at the
+ * recorded time are adjusted: the others are consequences of an earlier error. Returns undefined if
+ * there is nothing to adjust.
  */
-function timelyGuess(recording: Recording, { guess, played }: Attempt): Guess | undefined {
+function correctTimeouts(recording: Recording, { guess, replay }: Attempt): Guess | undefined {
   const corrected = recording.expectedRandom.boots.flatMap((boot) => {
-    const name = bootName(boot.machine, boot.boot)
-    const drawn = played.drawn.get(name) ?? []
+    const name = bootKey(boot.machine, boot.boot)
+    const drawn = replay.drawn.get(name) ?? []
     return (boot.timeouts ?? []).flatMap((draw, position) => {
-      const made = drawn[position]
-      const ticks = made && timely(draw, made, stoodMs(boot.machine, made, played))
-      return ticks === undefined || ticks === made?.ticks
+      const actual = drawn[position]
+      const ticks =
+        actual && correctedTicks(draw, actual, firstCampaignMs(boot.machine, actual, replay))
+      return ticks === undefined || ticks === actual?.ticks
         ? []
-        : [[drawName(name, position), ticks] as const]
+        : [[drawKey(name, position), ticks] as const]
     })
   })
   return corrected.length === 0
@@ -107,22 +116,26 @@ function timelyGuess(recording: Recording, { guess, played }: Attempt): Guess | 
     : { ...guess, ticks: new Map([...guess.ticks, ...corrected]) }
 }
 
-/** When a member first stood for election after a draw. */
-function stoodMs(machine: string, { atMs: drawnMs }: MadeDraw, { run }: Played) {
-  const stood = run.lines
+/** Returns the time of a member's first campaign after a draw. */
+function firstCampaignMs(machine: string, { atMs: drawnMs }: DrawnTimeout, { run }: ReplayResult) {
+  const campaign = run.lines
     .get(machine)
     ?.find(({ atMs, text }) => atMs >= drawnMs && text.includes(' is starting a new election at '))
-  return stood?.atMs
+  return campaign?.atMs
 }
 
-/** The ticks that a draw should have given; undefined when it was made at another time, or is free. */
-function timely(
-  { t_ms: recordedMs, campaign_ms: wantedMs, timeout_ms: bounds }: TimeoutDraw,
-  { atMs: drawnMs, ticks }: MadeDraw,
+/**
+ * Returns the ticks that a draw should have yielded, or undefined if it was made at another time or
+ * led to no campaign.
+ */
+function correctedTicks(
+  { t_ms: recordedMs, campaign_ms: recordedCampaignMs, timeout_ms: bounds }: TimeoutDraw,
+  { atMs: drawnMs, ticks }: DrawnTimeout,
   atMs: number | undefined,
 ): number | undefined {
   if (Math.abs(drawnMs - recordedMs) > TICK_MS) return undefined
-  if (wantedMs === undefined || atMs === undefined || bounds === undefined) return undefined
-  const wanted = ticks + Math.round((wantedMs - atMs) / TICK_MS)
-  return Math.min(bounds.max / TICK_MS, Math.max(bounds.min / TICK_MS, wanted))
+  if (recordedCampaignMs === undefined || atMs === undefined || bounds === undefined)
+    return undefined
+  const corrected = ticks + Math.round((recordedCampaignMs - atMs) / TICK_MS)
+  return Math.min(bounds.max / TICK_MS, Math.max(bounds.min / TICK_MS, corrected))
 }

@@ -1,20 +1,26 @@
-import type { Astray } from './compare-lines.ts'
+import type { Divergence } from './compare-lines.ts'
+import { findEarlyBlocks } from './early-blocks.ts'
 import type { BootRandom, Recording } from './recording.ts'
-import { severedBefore } from './severed.ts'
 
-/** What chance decided in a recorded run beyond what the recording tells, or between its bounds. */
+/**
+ * Assumed values for timing that the recording omits or only bounds. fitting.ts searches over
+ * these.
+ */
 export interface Guess {
-  /** Ticks of an election timeout, by the draw's name. */
+  /** Election timeouts in ticks, keyed by `drawKey`. */
   readonly ticks: ReadonlyMap<string, number>
-  /** By how much the ticks of a boot come later than its lines tell, by the boot's name. */
+  /** Offset of a boot's Raft ticker from the phase that its log suggests, keyed by `bootKey`. */
   readonly phaseMs: ReadonlyMap<string, number>
-  /** By how much a machine's packet filter changed before the last one did, by its name. */
+  /** How long before the recorded step a machine's packet filter changed, keyed by `filterKey`. */
   readonly leadMs: ReadonlyMap<string, number>
-  /** Reads of a poll that entered the log, by the beginning of one of which no count is recorded. */
+  /**
+   * Number of Raft entries added by a poll without a recorded count, keyed by the poll's start
+   * time.
+   */
   readonly reads: ReadonlyMap<number, number>
 }
 
-/** Nothing but what is recorded. */
+/** Uses only the recorded values. */
 export const NO_GUESS: Guess = {
   ticks: new Map(),
   phaseMs: new Map(),
@@ -22,67 +28,76 @@ export const NO_GUESS: Guess = {
   reads: new Map(),
 }
 
-/** Name of a process among all of a recording. */
-export function bootName(machine: string, boot: number): string {
+export function bootKey(machine: string, boot: number): string {
   return `${machine} ${boot}`
 }
 
-/** Name of a draw of an election timeout, counted from 0 in its boot. */
-export function drawName(boot: string, position: number): string {
+/** Identifies an election timeout draw by its zero-based position within a boot. */
+export function drawKey(boot: string, position: number): string {
   return `${boot} ${position}`
 }
 
-/** Name of the change of a machine's packet filter that was part of a partition, or of its end. */
-export function filterName(atMs: number, machine: string): string {
+/** Identifies one machine's packet filter change in the partition or heal at `atMs`. */
+export function filterKey(atMs: number, machine: string): string {
   return `${atMs} ${machine}`
 }
 
-/** Places within the 100 ms of a tick that are tried. */
+/** Ticker phases to try, within the 100 ms tick interval. */
 const PHASES_MS = [10, 20, 30, 40, 50, 60, 70, 80, 90] as const
-/** By how much all lines about a boot's ticks may have been late. */
+/** Offsets to try when the log shows the phase but may have been delivered late. */
 const DELAYS_MS = [-10, -20, -30] as const
-/** The recorder's packet filters took up to 50 ms to stand. */
+/** Filter lead times to try. The recorder took up to 50 ms to install its packet filters. */
 const LEADS_MS = [15, 30, 45, 60] as const
-/** A partition decides what comes so much later, at most. */
-const REACH_MS = 4000
+/** A partition or heal is assumed to affect events at most this much later. */
+const MAX_EFFECT_DELAY_MS = 4000
 
-/** Guesses next to one, for a run that leaves the recording at a place. */
-export function nextGuesses(recording: Recording, guess: Guess, astray: Astray): readonly Guess[] {
+/** Returns the variations of a guess that might remove a divergence. */
+export function nextGuesses(
+  recording: Recording,
+  guess: Guess,
+  divergence: Divergence,
+): readonly Guess[] {
   const boots = recording.expectedRandom.boots.filter(
-    ({ raftStart_ms: startMs = Number.POSITIVE_INFINITY }) => startMs < astray.atMs,
+    ({ raftStart_ms: startMs = Number.POSITIVE_INFINITY }) => startMs < divergence.atMs,
   )
-  const own = boots.filter(({ machine }) => machine === astray.machine)
-  const others = boots.filter(({ machine }) => machine !== astray.machine)
-  return [...otherPhases([...own, ...others], guess), ...otherLeads(recording, guess, astray)]
+  const own = boots.filter(({ machine }) => machine === divergence.machine)
+  const others = boots.filter(({ machine }) => machine !== divergence.machine)
+  return [
+    ...varyTickerPhases([...own, ...others], guess),
+    ...varyFilterLeads(recording, guess, divergence),
+  ]
 }
 
-function otherLeads(recording: Recording, guess: Guess, astray: Astray): Guess[] {
+function varyFilterLeads(recording: Recording, guess: Guess, divergence: Divergence): Guess[] {
   const { environment, topology } = recording
   const changes = environment.filter(({ kind, t_ms: atMs }) => {
-    // Where members tell when a partition reached them, there is nothing to guess.
-    const isOpen = kind === 'partition' && severedBefore(recording, atMs).length === 0
+    // No guess is needed if the members' logs show when the partition took effect.
+    const isOpen = kind === 'partition' && findEarlyBlocks(recording, atMs).length === 0
     const isFilter = isOpen || kind === 'heal'
-    return isFilter && atMs < astray.atMs && atMs > astray.atMs - REACH_MS
+    return isFilter && atMs < divergence.atMs && atMs > divergence.atMs - MAX_EFFECT_DELAY_MS
   })
   const machines = Object.keys(topology.machines)
-  const others = machines.filter((machine) => machine !== astray.machine)
-  const groups = [[astray.machine], machines, ...others.map((machine) => [machine])]
+  const others = machines.filter((machine) => machine !== divergence.machine)
+  const groups = [[divergence.machine], machines, ...others.map((machine) => [machine])]
   return changes.reverse().flatMap(({ t_ms: atMs }) =>
     groups.flatMap((group) =>
       LEADS_MS.map((leadMs) => {
-        const leads = group.map((machine) => [filterName(atMs, machine), leadMs] as const)
+        const leads = group.map((machine) => [filterKey(atMs, machine), leadMs] as const)
         return { ...guess, leadMs: new Map([...guess.leadMs, ...leads]) }
       }),
     ),
   )
 }
 
-/** Of one that stood, the lines tell the phase, but for their own delay. */
-function otherPhases(boots: readonly BootRandom[], guess: Guess): Guess[] {
+/**
+ * Varies the ticker phase of each boot. If it campaigned, its log gives the phase up to the logging
+ * delay.
+ */
+function varyTickerPhases(boots: readonly BootRandom[], guess: Guess): Guess[] {
   return boots.flatMap(({ machine, boot, timeouts = [] }) => {
-    const hasStood = timeouts.some((draw) => draw.campaign_ms !== undefined)
-    return (hasStood ? DELAYS_MS : PHASES_MS).map((phaseMs) => {
-      const name = bootName(machine, boot)
+    const hasCampaigned = timeouts.some((draw) => draw.campaign_ms !== undefined)
+    return (hasCampaigned ? DELAYS_MS : PHASES_MS).map((phaseMs) => {
+      const name = bootKey(machine, boot)
       return { ...guess, phaseMs: new Map([...guess.phaseMs, [name, phaseMs]]) }
     })
   })

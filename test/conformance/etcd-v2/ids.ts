@@ -1,6 +1,10 @@
-import { addedMemberId, clusterId, foundingMemberId } from '../../../src/etcd/server/ids.ts'
+import {
+  computeAddedMemberId,
+  computeClusterId,
+  computeMemberId,
+} from '../../../src/etcd/server/ids.ts'
 
-/** Ids as the real server computes them; the schema stands in the file itself. */
+/** Member and cluster IDs computed by real etcd. The fixture file documents its own format. */
 export interface IdVectors {
   readonly members: readonly {
     readonly peerURLs: readonly string[]
@@ -11,17 +15,17 @@ export interface IdVectors {
   readonly clusters: readonly { readonly ids: readonly string[]; readonly clusterId: string }[]
 }
 
-/** The ids that come out otherwise. */
+/** Yields a difference for each ID that the simulator computes differently. */
 export function* compareIds({ members, clusters }: IdVectors): Generator<string> {
   for (const { peerURLs, token = '', addedAtUnixSeconds, id } of members) {
     const computed =
       addedAtUnixSeconds === undefined
-        ? foundingMemberId(peerURLs, token)
-        : addedMemberId(peerURLs, addedAtUnixSeconds)
+        ? computeMemberId(peerURLs, token)
+        : computeAddedMemberId(peerURLs, addedAtUnixSeconds)
     if (computed !== id) yield `member ${peerURLs.join(',')}: ${computed}, recorded ${id}`
   }
   for (const { ids, clusterId: recorded } of clusters) {
-    const computed = clusterId(ids)
+    const computed = computeClusterId(ids)
     if (computed !== recorded) yield `cluster ${ids.join(',')}: ${computed}, recorded ${recorded}`
   }
 }

@@ -1,19 +1,19 @@
+import type { SimLine } from './output-collector.ts'
 import type { Recording } from './recording.ts'
 import { ARRIVAL_WINDOW_MS } from './rules.ts'
-import type { SimLine } from './simulated.ts'
 
-const EXPELLED = 'the member has been permanently removed from the cluster'
-const REFUSED = /rejected the stream from peer \w+ since it was removed$/
+const REMOVED = 'the member has been permanently removed from the cluster'
+const STREAM_REJECTED = /rejected the stream from peer \w+ since it was removed$/
 
 /**
- * E14: whether a line about the transport is there, or missing, only for the way in which a removed
- * member learned of its removal: one refusal is enough, whoever comes first; and of the peers that
- * it leaves it calls those inactive whose streams end before it does.
+ * E14: returns true if a race during member removal explains why only one run has this transport
+ * line. Any peer may be the first to reject the removed member's stream, and the member logs
+ * `became inactive` only for streams that close before it exits.
  *
- * @param text With its level and source.
- * @param lines What all simulated machines printed.
+ * @param lines - Log output of all simulated machines.
+ * @param text - The line, including its level and source.
  */
-export function isOfExpulsion(
+export function isExplainedByRemovalRace(
   { logs }: Recording,
   lines: ReadonlyMap<string, readonly SimLine[]>,
   {
@@ -22,15 +22,15 @@ export function isOfExpulsion(
     atMs,
   }: { readonly machine: string; readonly text: string; readonly atMs: number },
 ): boolean {
-  const said = text.replace(/^. \w+: /, '')
-  if (REFUSED.test(text)) {
+  const message = text.replace(/^. \w+: /, '')
+  if (STREAM_REJECTED.test(text)) {
     const isRecorded = Object.values(logs).some((records) =>
-      records.some(({ msg }) => msg === said),
+      records.some(({ msg }) => msg === message),
     )
-    return isRecorded && [...lines.values()].flat().some((line) => line.text.endsWith(said))
+    return isRecorded && [...lines.values()].flat().some((line) => line.text.endsWith(message))
   }
   const isLeaving = (lines.get(machine) ?? []).some(
-    (line) => line.text.endsWith(EXPELLED) && Math.abs(line.atMs - atMs) <= ARRIVAL_WINDOW_MS,
+    (line) => line.text.endsWith(REMOVED) && Math.abs(line.atMs - atMs) <= ARRIVAL_WINDOW_MS,
   )
   return isLeaving && text.includes(' became inactive ')
 }

@@ -1,54 +1,60 @@
 import type { Message } from '../../../src/etcd/raft/message.ts'
-import { busyMs } from './recorded-facts.ts'
+import { loadToleranceMs } from './recorded-facts.ts'
 import type { LogRecord, Recording } from './recording.ts'
 
-/** A message is kept back by less than this, or more on a busy machine: what comes later is no latency. */
-const MAX_LATE_MS = 150
+/**
+ * Maximum time to hold back a message, extended for busy recordings. Latency cannot explain a
+ * larger difference.
+ */
+const MAX_HOLD_MS = 150
 
-/** A line arrives after the message it tells of. */
+/** Delay from a message's arrival to the log line about it. */
 const LINE_DELAY_MS = 2
-/** A vote that its own winner's first word overtook waits for that in the simulation, too. */
+/**
+ * Extra delay for a vote request that was overtaken by the same candidate's first message as
+ * leader.
+ */
 const OVERTAKEN_MS = 20
-/** What crossed the end of its term came at most so long before it. */
+/** A message that was ignored for its stale term is held back by at most this long. */
 const CROSSING_MS = 20
-/** Lines of one millisecond keep their order. */
+/** Keeps lines with the same timestamp in order. */
 const LINE_ORDER_MS = 0.001
 
 const TERM = / became \w+ at term (\d+)$/
 const CANDIDATE = /^(\w+) became (pre-)?candidate at term (\d+)$/
 const VOTE = /Msg(Pre)?Vote (?:message with \w+ term )?(?:from|for) (\w+) \[(?:term: (\d+))?/
-/** Who decides on a vote is in its term by then. */
+/** Matches a vote decision. By then the voter is in the candidate's term. */
 const DECIDED = /(?:cast|rejected) MsgVote (?:from|for) .* at term (\d+)$/
 const LEADER = /^raft\.node: \w+ (?:elected leader|changed leader from \w+ to) (\w+) at term (\d+)$/
-/** What only a leader sends. */
-const LEADS: ReadonlySet<string> = new Set(['app', 'heartbeat', 'snap'])
+const LEADER_MESSAGE_KINDS: ReadonlySet<string> = new Set(['app', 'heartbeat', 'snap'])
 const SENT = / sent Msg/
-/** A message that came when its term was over. */
+/** Matches a message that was ignored for its stale term. */
 const IGNORED = / ignored a Msg(\w+) message with lower term from (\w+) \[term: (\d+)\]$/
 const STARTED = /^newRaft \w+ \[/
 const OVERWRITTEN = /^found conflict at index \d+ \[existing term: \d+, conflicting term: (\d+)\]$/
 
 /**
- * E5: when messages of Raft reached members, as far as it decided anything. A loaded machine reads
- * late: a vote is asked for when the member tells of it, and nobody learns of a term before the
- * recording says so.
+ * E5: reconstructs from the logs when Raft messages reached each member, where that affected the
+ * outcome. The recording machine was loaded and read messages late, so the replay holds them back:
+ * a vote request arrives when its receiver logged it, and no member learns of a term earlier than
+ * recorded.
  */
 export class MessageArrivals {
-  private readonly mostLateMs: number
+  private readonly maxHoldMs: number
   private readonly votes = new Map<string, readonly number[]>()
-  /** When a member first heard a leader in its term. */
+  /** When a member first learned of a leader, keyed by machine, leader and term. */
   private readonly leaders = new Map<string, number>()
-  /** Candidates with their terms. */
-  private readonly asked: ReadonlySet<string>
+  /** Recorded campaigns, keyed by candidate, kind of vote and term. */
+  private readonly campaigns: ReadonlySet<string>
   private readonly terms = new Map<string, readonly TermAt[]>()
-  /** When entries of a term took the place of others. */
+  /** When entries of a term overwrote conflicting entries, by machine. */
   private readonly overwritten = new Map<string, readonly TermAt[]>()
   private readonly starts = new Map<string, readonly number[]>()
   private readonly ignored = new Map<string, readonly number[]>()
 
   constructor(recording: Recording) {
     const { logs } = recording
-    this.mostLateMs = MAX_LATE_MS + busyMs(recording)
+    this.maxHoldMs = MAX_HOLD_MS + loadToleranceMs(recording)
     const lines = Object.entries(logs).flatMap(([machine, records]) =>
       records
         .filter(({ pkg }) => pkg === 'raft')
@@ -57,31 +63,35 @@ export class MessageArrivals {
           return { ...record, machine, dueMs }
         }),
     )
-    const stood = lines.flatMap(({ t_ms: atMs, msg = '' }) => {
+    const candidacies = lines.flatMap(({ t_ms: atMs, msg = '' }) => {
       const [, id, pre = '', term] = CANDIDATE.exec(msg) ?? []
-      // Who asks beforehand asks for the term after its own.
-      const asked = `${Number(term) + (pre === '' ? 0 : 1)}`
-      return id === undefined ? [] : [{ atMs, id, kind: pre === '' ? 'vote' : 'pre-vote', asked }]
+      // A pre-candidate requests votes for its term plus one.
+      const voteTerm = `${Number(term) + (pre === '' ? 0 : 1)}`
+      return id === undefined
+        ? []
+        : [{ atMs, id, kind: pre === '' ? 'vote' : 'pre-vote', voteTerm }]
     })
-    this.asked = new Set(stood.map(({ id, kind, asked }) => `${id} ${kind} ${asked}`))
+    this.campaigns = new Set(
+      candidacies.map(({ id, kind, voteTerm }) => `${id} ${kind} ${voteTerm}`),
+    )
     for (const { machine, t_ms: atMs, dueMs, msg = '' } of lines) {
       const [, leader, term] = LEADER.exec(msg) ?? []
-      const heard = `${machine} ${leader} ${term}`
-      if (leader !== undefined && !this.leaders.has(heard)) this.leaders.set(heard, dueMs)
-      const [, ignored = '', sender, over] = IGNORED.exec(msg) ?? []
+      const leaderKey = `${machine} ${leader} ${term}`
+      if (leader !== undefined && !this.leaders.has(leaderKey)) this.leaders.set(leaderKey, dueMs)
+      const [, ignored = '', sender, staleTerm] = IGNORED.exec(msg) ?? []
       if (sender !== undefined) {
-        const key = `${machine} ${sender} ${kindNamed(ignored)} ${over}`
+        const key = `${machine} ${sender} ${toMessageKind(ignored)} ${staleTerm}`
         this.ignored.set(key, [...(this.ignored.get(key) ?? []), dueMs + LINE_DELAY_MS])
       }
-      const [, pre, from, told] = SENT.test(msg) ? [] : (VOTE.exec(msg) ?? [])
+      const [, pre, from, loggedTerm] = SENT.test(msg) ? [] : (VOTE.exec(msg) ?? [])
       if (from === undefined) continue
       const kind = pre === undefined ? 'vote' : 'pre-vote'
-      const last = stood.findLast((one) => {
-        return one.id === from && one.kind === kind && one.atMs <= atMs + SAME_MS
+      const last = candidacies.findLast((entry) => {
+        return entry.id === from && entry.kind === kind && entry.atMs <= atMs + LOG_SKEW_MS
       })
-      const asked = told ?? DECIDED.exec(msg)?.[1] ?? last?.asked
-      const key = `${machine} ${from} ${kind} ${asked}`
-      const isOvertaken = this.leaders.has(`${machine} ${from} ${asked}`)
+      const voteTerm = loggedTerm ?? DECIDED.exec(msg)?.[1] ?? last?.voteTerm
+      const key = `${machine} ${from} ${kind} ${voteTerm}`
+      const isOvertaken = this.leaders.has(`${machine} ${from} ${voteTerm}`)
       const votedMs = dueMs + (isOvertaken ? OVERTAKEN_MS : 0)
       this.votes.set(key, [...(this.votes.get(key) ?? []), votedMs])
     }
@@ -96,61 +106,68 @@ export class MessageArrivals {
     }
   }
 
-  /** When the next Raft of a machine starts: nobody reads messages before. */
+  /** Returns when Raft next starts on a machine. No messages are read before then. */
   nextStartMs(machine: string, nowMs: number): number {
     return this.starts.get(machine)?.find((startMs) => startMs > nowMs) ?? nowMs
   }
 
   private within(earlyMs: number): number {
-    return earlyMs > 0 && earlyMs < this.mostLateMs ? earlyMs : 0
+    return earlyMs > 0 && earlyMs < this.maxHoldMs ? earlyMs : 0
   }
 
   /**
-   * By how much a message that has come is early, in milliseconds; 0 when it is not. Infinite when it
-   * never came: what was written to a connection that a partition had broken is lost, or is not, by
-   * the timers of the recording machine.
+   * Returns how many milliseconds earlier than recorded a message has arrived, or 0 if it is not
+   * early. Returns Infinity if it never arrived in the recording: whether data written to a
+   * partitioned connection is lost depended on the recording machine's timers.
    */
   earlyMs(machine: string, from: string, message: Message, nowMs: number): number {
     const { kind, term, isRejected } = message
     if (kind === 'vote' || kind === 'pre-vote') {
-      const told = this.votes.get(`${machine} ${from} ${kind} ${term}`)
-      // Rounds of asking beforehand repeat a term.
-      const dueMs = told?.find((atMs) => atMs > nowMs) ?? nowMs
-      if (told !== undefined) return this.within(dueMs - nowMs)
-      return this.asked.has(`${from} ${kind} ${term}`) ? Number.POSITIVE_INFINITY : 0
+      const loggedTimes = this.votes.get(`${machine} ${from} ${kind} ${term}`)
+      // Successive pre-vote rounds use the same term.
+      const dueMs = loggedTimes?.find((atMs) => atMs > nowMs) ?? nowMs
+      if (loggedTimes !== undefined) return this.within(dueMs - nowMs)
+      return this.campaigns.has(`${from} ${kind} ${term}`) ? Number.POSITIVE_INFINITY : 0
     }
-    const overMs = this.ignored
+    const ignoredMs = this.ignored
       .get(`${machine} ${from} ${kind} ${term}`)
       ?.find((atMs) => atMs > nowMs && atMs <= nowMs + CROSSING_MS)
-    if (overMs !== undefined) return overMs - nowMs
-    // Who grants a vote beforehand names the term that nobody is in yet.
+    if (ignoredMs !== undefined) return ignoredMs - nowMs
+    // A granted pre-vote carries a future term and does not advance the receiver's term.
     if (kind === 'pre-vote-resp' && !isRejected) return 0
-    const heardMs = LEADS.has(kind) ? this.leaders.get(`${machine} ${from} ${term}`) : undefined
-    if (heardMs !== undefined) {
+    const leaderKnownMs = LEADER_MESSAGE_KINDS.has(kind)
+      ? this.leaders.get(`${machine} ${from} ${term}`)
+      : undefined
+    if (leaderKnownMs !== undefined) {
       const overwrittenMs = kind === 'app' ? this.overwriteMs(machine, term, nowMs) : nowMs
-      return Math.max(this.within(heardMs - nowMs), this.within(overwrittenMs - nowMs))
+      return Math.max(this.within(leaderKnownMs - nowMs), this.within(overwrittenMs - nowMs))
     }
-    const learnt = this.terms.get(machine)?.find((one) => one.term >= term)
-    const earlyMs = this.within((learnt?.atMs ?? nowMs) - nowMs)
-    return earlyMs > 0 && learnt?.term !== term ? Number.POSITIVE_INFINITY : earlyMs
+    const termChange = this.terms.get(machine)?.find((entry) => entry.term >= term)
+    const earlyMs = this.within((termChange?.atMs ?? nowMs) - nowMs)
+    return earlyMs > 0 && termChange?.term !== term ? Number.POSITIVE_INFINITY : earlyMs
   }
 
-  /** When entries of a term take the place of others; now, if they never do after it. */
+  /**
+   * Returns when entries of a term next overwrite conflicting entries, or `nowMs` if they never do.
+   */
   private overwriteMs(machine: string, term: number, nowMs: number): number {
-    const later = this.overwritten.get(machine)?.find((one) => {
-      return one.term === term && one.atMs > nowMs
+    const later = this.overwritten.get(machine)?.find((entry) => {
+      return entry.term === term && entry.atMs > nowMs
     })
     return later?.atMs ?? nowMs
   }
 }
 
-/** "AppResp" is the kind "app-resp". */
-function kindNamed(name: string): string {
+/** Converts a message type such as "AppResp" to its kind, "app-resp". */
+function toMessageKind(name: string): string {
   return name.replace(/(?<=[a-z])(?=[A-Z])/g, '-').toLowerCase()
 }
 
-/** Lines of two machines about one message may come in either order. */
-const SAME_MS = 20
+/**
+ * Clock slack between two machines' lines about the same message, which may be logged in either
+ * order.
+ */
+const LOG_SKEW_MS = 20
 
 interface TermAt {
   readonly atMs: number

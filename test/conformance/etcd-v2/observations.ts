@@ -1,4 +1,4 @@
-import type { PlannedStep } from '../../../src/world/runtime/config.ts'
+import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
 import { requestStep } from './external-request.ts'
 import type { Guess } from './guess.ts'
 import type { Observation, Recording } from './recording.ts'
@@ -7,8 +7,11 @@ import { registryNodes } from './topology.ts'
 
 type Of<K extends Observation['kind']> = Extract<Observation, { kind: K }>
 
-/** What only watched, and leaves traces in the log or is compared. */
-export function observationSteps(recording: Recording, guess: Guess): readonly PlannedStep[] {
+/**
+ * Converts the recorder's read-only requests to steps. They are replayed because they add Raft
+ * entries or their responses are compared.
+ */
+export function observationSteps(recording: Recording, guess: Guess): readonly ScheduledStep[] {
   return recording.observations.flatMap((observation) => stepsFor(recording, observation, guess))
 }
 
@@ -16,7 +19,7 @@ function stepsFor(
   recording: Recording,
   observation: Observation,
   guess: Guess,
-): readonly PlannedStep[] {
+): readonly ScheduledStep[] {
   switch (observation.kind) {
     case 'poll':
       return observation.replay ? pollSteps(recording, observation, guess) : []
@@ -27,12 +30,15 @@ function stepsFor(
   }
 }
 
-/** E3: as many reads as entered the log, the last of them when the recorded poll was content. */
+/**
+ * E3: sends one read per Raft entry that the poll added, finishing just before the recorded poll
+ * succeeded.
+ */
 function pollSteps(
   recording: Recording,
   poll: Of<'poll'>,
   { reads }: Guess,
-): readonly PlannedStep[] {
+): readonly ScheduledStep[] {
   const { machines, t_ms: beginMs } = poll
   const raftEntries = poll.raftEntries ?? reads.get(beginMs) ?? machines.length
   const firstMs = Math.max(beginMs, poll.until_ms - POLL_LEAD_MS - raftEntries)
@@ -43,20 +49,20 @@ function pollSteps(
       atMs: firstMs + position,
       method: poll.method,
       url: `http://${addressOf(recording, machine)}:2379${poll.path}`,
-      limitMs: poll.timeout_ms,
+      timeoutMs: poll.timeout_ms,
     })
   })
 }
 
-/** Name of the answer to a probe. */
+/** Returns the request ID of a probe. */
 export function probeId(position: number): string {
   return `probe ${position}`
 }
 
-const PROBE_LIMIT_MS = 1500
+const PROBE_TIMEOUT_MS = 1500
 
-/** Of a probe's two reads the one whose answer is compared. */
-function probeSteps(recording: Recording, { ids: [first, last] }: Of<'probes'>): PlannedStep[] {
+/** A recorded probe made two reads. Only the one whose response is compared is replayed. */
+function probeSteps(recording: Recording, { ids: [first, last] }: Of<'probes'>): ScheduledStep[] {
   const probes = (recording.probes ?? []).slice(first, last + 1)
   return probes.map(({ t_ms: atMs, machine }, offset) =>
     requestStep({
@@ -64,17 +70,17 @@ function probeSteps(recording: Recording, { ids: [first, last] }: Of<'probes'>):
       atMs,
       method: 'GET',
       url: `http://${addressOf(recording, machine)}:2379/v2/keys/`,
-      limitMs: PROBE_LIMIT_MS,
+      timeoutMs: PROBE_TIMEOUT_MS,
     }),
   )
 }
 
-/** Name of the answer to one of the last reads. */
+/** Returns the request ID of a final-state read. */
 export function finalId(machine: string, path: string): string {
   return `final ${machine} ${path}`
 }
 
-function finalSteps(recording: Recording, final: Of<'final-state'>): readonly PlannedStep[] {
+function finalSteps(recording: Recording, final: Of<'final-state'>): readonly ScheduledStep[] {
   const reads = final.machines.flatMap((machine) => final.paths.map((path) => ({ machine, path })))
   const firstMs = Math.max(final.t_ms, final.until_ms - FINAL_READS_MS)
   const stepMs = (final.until_ms - firstMs) / (reads.length + 1)
@@ -84,7 +90,7 @@ function finalSteps(recording: Recording, final: Of<'final-state'>): readonly Pl
       atMs: firstMs + Math.floor(position * stepMs * 1000) / 1000,
       method: 'GET',
       url: `http://${addressOf(recording, machine)}:2379${path}`,
-      limitMs: final.timeout_ms,
+      timeoutMs: final.timeout_ms,
     }),
   )
 }

@@ -1,28 +1,29 @@
 import type { LogRecord, Recording } from './recording.ts'
 
 /**
- * E12: by how much the index of Raft may differ at a time: it is exact, but for polls of which nobody counted how
- * often they asked.
+ * E12: returns the allowed difference in the Raft index at a time: 0, or 1 after a poll whose exact
+ * number of reads is uncertain.
  */
 export function raftIndexToleranceAt(recording: Recording, atMs: number): number {
   const isUncounted = recording.observations.some(
-    (one) =>
-      one.kind === 'poll' &&
-      one.replay &&
-      one.t_ms < atMs &&
-      (one.raftEntries === undefined || one.raftEntries > one.machines.length),
+    (observation) =>
+      observation.kind === 'poll' &&
+      observation.replay &&
+      observation.t_ms < atMs &&
+      (observation.raftEntries === undefined ||
+        observation.raftEntries > observation.machines.length),
   )
   return isUncounted ? 1 : 0
 }
 
-/** Usual time from the start of Raft to that of the server, on a machine that had little else to do. */
+/** Typical time from Raft start to server start on an idle recording machine. */
 const USUAL_START_MS = 200
 
 /**
- * E13: by how much a recording may be late, in milliseconds: 0 but for those made on a machine that was busy. A
- * member's start shows it: nothing in it has to wait.
+ * E13: returns the extra timing tolerance (ms) for a recording made on a busy machine, otherwise 0.
+ * Load is estimated from the slowest member start-up, which involves no waiting.
  */
-export function busyMs({ logs }: Recording): number {
+export function loadToleranceMs({ logs }: Recording): number {
   const starts = Object.values(logs).map(slowestStartMs)
   return 2 * Math.max(0, Math.max(0, ...starts) - USUAL_START_MS)
 }

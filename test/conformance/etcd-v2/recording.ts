@@ -1,4 +1,4 @@
-/** A recorded run of real etcd 3.4.23; the schema stands in the README of the recordings' folder. */
+/** A recorded run of real etcd 3.4.23. test/fixtures/etcd-v2/README.md documents the fields. */
 export interface Recording {
   readonly scenario: string
   readonly topology: Topology
@@ -15,7 +15,7 @@ export interface Recording {
 
 export interface Topology {
   readonly machines: Readonly<Record<string, { readonly ip: string; readonly name: string }>>
-  /** Empty in recordings without an endpoint. */
+  /** Empty in recordings without a discovery endpoint. */
   readonly discovery: {
     readonly endpoint?: string
     readonly token?: string
@@ -24,7 +24,7 @@ export interface Topology {
   }
 }
 
-/** One exchange, or one call of a command line. */
+/** An HTTP exchange or an etcdctl invocation. */
 export type TimelineEntry = ExchangeRecord | CommandRecord
 
 export interface ExchangeRecord {
@@ -59,7 +59,7 @@ export interface CommandRecord {
 
 export type RecordedHeaders = Readonly<Record<string, string | number>>
 
-/** A line of the classic logger, of the structured one, or of neither (no level). */
+/** A line from capnslog, from zap, or raw output (which has no level). */
 export interface LogRecord {
   readonly t_ms: number
   readonly level?: string
@@ -83,12 +83,12 @@ export interface ProbeRecord {
   readonly etcdIndex: string
 }
 
-/** Answers by what was asked for. */
+/** A machine's final responses, keyed by a name such as `members` or `health`. */
 export type FinalState = Readonly<
   Record<string, { readonly status?: number | null; readonly body?: unknown } | null>
 >
 
-/** Which requests a rule of the endpoint is about; all conditions hold. */
+/** Selects the requests that an endpoint rule applies to. All conditions must hold. */
 export interface RequestMatch {
   readonly from?: string
   readonly method?: string
@@ -199,14 +199,14 @@ export interface EtcdctlOperation {
   readonly kind: 'etcdctl'
   readonly id: number
   readonly argv: readonly string[]
-  /** HTTP requests of the second version's client. */
+  /** HTTP requests made by the v2 etcdctl. */
   readonly requests?: readonly {
     readonly id?: number
     readonly method: string
     readonly path: string
     readonly target?: 'endpoint' | 'any-member' | 'each-member'
   }[]
-  /** Remote calls of the third version's client. */
+  /** gRPC methods called by the v3 etcdctl. */
   readonly calls?: readonly string[]
 }
 
@@ -288,7 +288,6 @@ export interface ElectionRecord {
   readonly by: 'timeout' | 'transfer'
 }
 
-/** Whether an entry of the timeline is an exchange. */
 export function isExchange(entry: TimelineEntry): entry is ExchangeRecord {
   return 'method' in entry
 }

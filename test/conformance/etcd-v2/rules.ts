@@ -1,43 +1,52 @@
 import { type Micros, ms, seconds } from '../../../src/base/time.ts'
 
 /**
- * How a recorded run becomes comparable with a simulated one. Each rule has its reason; none names a
- * recording. Numbers (E1 ...) refer to docs/internals/conformance.md.
+ * Normalization rules and tolerances for comparing a recorded run with a simulated one. Every rule
+ * applies to all recordings. E1 to E15 refer to docs/internals/conformance.md.
  */
 
-/** E4: the registry was up and had a leader when a recording began: the world begins earlier. */
-export const LEAD_US: Micros = seconds(8)
+/**
+ * E4: the simulation starts this long before the recording, so that the registry already has a
+ * leader.
+ */
+export const WARM_UP_US: Micros = seconds(8)
 
-/** A time of the recording in the world, in microseconds. */
+/** Converts recording time (ms) to simulation time (µs). */
 export function worldTime(recordedMs: number): Micros {
-  return Math.round(ms(recordedMs) + LEAD_US)
+  return Math.round(ms(recordedMs) + WARM_UP_US)
 }
 
-/** A time of the world in the recording, in milliseconds. */
+/** Converts simulation time (µs) to recording time (ms). */
 export function recordingMs(worldUs: Micros): number {
-  return (worldUs - LEAD_US) / 1000
+  return (worldUs - WARM_UP_US) / 1000
 }
 
-/** E5: requests reach the registry in the recorded order: one that comes earlier by less waits. */
-export const ARRIVAL_PIN_US: Micros = ms(100)
+/**
+ * E5: a request that reaches the registry up to this much too early is held, to preserve the
+ * recorded order.
+ */
+export const MAX_ARRIVAL_HOLD_US: Micros = ms(100)
 
-/** E1: a recorded answer may take longer than the limit, which is one of silence. */
-export const LIMIT_SLACK_MS = 2000
+/**
+ * E1: added to a recorded duration to get a request timeout. The recorder used idle timeouts, which
+ * a slow response can outlast.
+ */
+export const TIMEOUT_SLACK_MS = 2000
 
-/** E2: a command line takes this long to begin and again from one request to the next. */
+/** E2: start-up time of etcdctl, and the interval between its requests. */
 export const COMMAND_START_MS = 10
-export const COMMAND_PACE_MS = 8
+export const COMMAND_REQUEST_INTERVAL_MS = 8
 
-/** E15: the last reads were made one after the other right before the end, within this time. */
+/** E15: the final-state reads were made sequentially within this time before the end. */
 export const FINAL_READS_MS = 60
 
-/** E3: the last round of a poll began about this long before the poll was over. */
+/** E3: the last round of a poll started about this long before the poll ended. */
 export const POLL_LEAD_MS = 6
 
-/** The last moments of a recording: what is under way then is on one side of its end or the other. */
+/** Differences this close to the end of the recording are timing noise. */
 export const END_WINDOW_MS = 25
 
-/** E7: headers of answers that are the software's; all others are its library's or the recorder's. */
+/** E7: response headers that etcd sets. The others come from its HTTP library or the recorder. */
 export const COMPARED_HEADERS: readonly string[] = [
   'Content-Type',
   'Allow',
@@ -51,10 +60,12 @@ export const COMPARED_HEADERS: readonly string[] = [
   'X-Raft-Term',
 ]
 
-/** E7: the clock of a simulated machine is the recorded one's, cut to whole seconds. */
+/**
+ * E7: the simulated clock follows the recorded one, and the Date header is truncated to seconds.
+ */
 export const DATE_TOLERANCE_MS = 2000
 
-/** E7: headers of requests to the registry that are the software's. */
+/** E7: headers that etcd sets on requests to the registry. */
 export const COMPARED_REQUEST_HEADERS: readonly string[] = [
   'Host',
   'User-Agent',
@@ -62,8 +73,8 @@ export const COMPARED_REQUEST_HEADERS: readonly string[] = [
   'Content-Type',
 ]
 
-/** E10: members of JSON objects that are measured, not decided. */
-export const MEASURED: ReadonlySet<string> = new Set([
+/** E10: JSON fields that hold measurements and are ignored. */
+export const MEASURED_FIELDS: ReadonlySet<string> = new Set([
   'startTime',
   'uptime',
   'recvPkgRate',
@@ -75,26 +86,31 @@ export const MEASURED: ReadonlySet<string> = new Set([
 ])
 
 /**
- * E10: by how much counts of appends may differ. A leader that is busy sends several entries at once: one follower
- * gets up to five fewer while a cluster begins.
+ * E10: allowed difference in append counts. A busy leader batches entries, so a follower may
+ * receive up to five fewer appends during bootstrap.
  */
 export const APPENDS_TOLERANCE: ReadonlyMap<string, number> = new Map([
   ['recvAppendRequestCnt', 5],
   ['sendAppendRequestCnt', 10],
 ])
 
-/** E11: seconds by which lifetimes may differ: both are cut to whole ones. */
+/** E11: allowed difference in TTLs, which both runs round to whole seconds. */
 export const TTL_TOLERANCE_S = 1
-/** E11: seconds by which times of expiry may differ, counted from the request. */
+/** E11: allowed difference in expiration times, relative to the request. */
 export const EXPIRATION_TOLERANCE_S = 1
 
-/** E13: how much later or earlier a step of a chain may come: latencies of the recording machine. */
+/**
+ * E13: allowed difference in the gap between consecutive requests, due to the recording machine's
+ * latency.
+ */
 export function gapTolerance(gapMs: number): number {
   return 150 + 0.02 * gapMs
 }
 
-/** E14: packages whose lines are compared, and how. */
-export function linePart(source: string): 'sequence' | 'counted' | 'raft' | 'transport' | 'none' {
+/** E14: returns how the lines of a log package are compared, or 'none' if they are ignored. */
+export function lineCategory(
+  source: string,
+): 'sequence' | 'counted' | 'raft' | 'transport' | 'none' {
   if (source === 'discovery' || source === 'etcdmain') return 'sequence'
   if (source === 'raft') return 'raft'
   if (source === 'rafthttp') return 'transport'
@@ -105,10 +121,10 @@ export function linePart(source: string): 'sequence' | 'counted' | 'raft' | 'tra
   return isCounted ? 'counted' : 'none'
 }
 
-/** E14: what a process was about to print when it was killed is lost with its pipe. */
+/** E14: output from this long before a SIGKILL may have been lost in the pipe. */
 export const LOST_BEFORE_KILL_MS = 25
 
-/** E14: lines about the recording machine and the build, and those that a port's opening prints. */
+/** E14: lines about the build, the recording machine and its load, and start-up notices. */
 const IGNORED = [
   /^(etcd Version|Git SHA|Go Version|Go OS\/Arch): /,
   /^setting maximum number of CPUs/,
@@ -119,54 +135,56 @@ const IGNORED = [
   /^server is likely overloaded$/,
 ]
 
-/** E14: of the opening of ports only these lines are compared. */
+/** E14: the only lines of the `embed` package that are compared. */
 const OPENING = /^(listening for peers|ready to serve|serving )/
 
 /**
- * E14: of the transport what says that a peer is there, does not fit, or is no member, and what a member found out
- * by asking. How its own side of a stream ends is chance after a cut, and so is a probe without an answer.
+ * E14: the `rafthttp` lines that are compared: peer status, ID mismatches, removals, stream readers
+ * and failed probes. How a stream writer ends after a partition is a race, as is a probe that gets
+ * no response.
  */
 const TRANSPORT =
   /became (in)?active|mismatch|removed|^established a .* reader\)$|^lost the .* reader\)|^health check for peer \w+ could not connect: (?!<nil>)/
 
-/** Whether a line of a compared package is compared. */
+/** Filters the lines of a compared package. */
 export function isComparedLine(source: string, text: string): boolean {
   if (IGNORED.some((pattern) => pattern.test(text))) return false
   if (source === 'embed') return OPENING.test(text)
   return source !== 'rafthttp' || TRANSPORT.test(text)
 }
 
-/** E14: text of a line without what a clock or an unordered listing decided. */
-export function normalLine(text: string): string {
+/** E14: masks the parts of a line that depend on timing or on map iteration order. */
+export function normalizeLine(text: string): string {
   return (
     text
       .replace(/ \[merged \d+ repeated lines in [\d.]+m?s\]$/, '')
-      // Which peer refuses a removed member, and on which stream, before its process ends: chance, too.
+      // Which peer first rejects a removed member, and on which stream, is a race.
       .replace(
         /^failed to dial \w+ on stream [\w ]+ (?=\(the member has been)/,
         'failed to dial <a peer> on <a stream> ',
       )
-      // Who is connected at one of the looks, 50 ms apart, is the recording machine's doing; so is
-      // whether a restarted member, which reads the others back from its log, has read them by then.
+      // Which variant is logged depends on timing: on the peers connected at a 50 ms poll, and on
+      // whether a restarted member has replayed its membership from the log yet.
       .replace(/ as single-node; fast-forwarding 9 ticks.*$/, ' <some>; fast-forwarding ticks')
       .replace(/ initialized peer connection; fast-forwarding.*$/, ' <some>; fast-forwarding ticks')
-      // What resolves names, and what it says of an unknown one, is the recording machine's.
-      .replace(/(lookup [\w.-]+)( on [\d.:]+)?: .*$/, '$1: <no answer>')
-      // Which of several voters answers first is the network's doing.
+      // The resolver's address and error text are specific to the recording machine.
+      .replace(/(lookup [\w.-]+)( on [\d.:]+)?: .*$/, '$1: <error>')
+      // The order of vote responses depends on network latency.
       .replace(
         /^(\w+) received (Msg(?:Pre)?VoteResp)( rejection)? from (\w+)/,
-        (all, own: string, kind: string, refusal: string | undefined, from: string) =>
-          own === from ? all : `${own} received ${kind}${refusal ?? ''} from <a peer>`,
+        (all, own: string, kind: string, rejection: string | undefined, from: string) =>
+          own === from ? all : `${own} received ${kind}${rejection ?? ''} from <a peer>`,
       )
-      // A vote that its term's leader has already written over: how far the log has grown is latency.
+      // When a vote request arrives after its term's leader has appended entries, the last index
+      // depends on latency.
       .replace(
         /(\[logterm: (\d+), index: )\d+(, vote: \w+\] rejected MsgVote from .* at term \2)$/,
         '$1<some>$3',
       )
-      // A value of two clocks: the instants of heartbeats and ticks are not recorded.
+      // The remaining ticks depend on heartbeat and tick times, which are not recorded.
       .replace(/\(remaining ticks: \d+\)$/, '(remaining ticks: <some>)')
       .replace(/\(took [\d.]+[mµ]?s\)/, '(took <duration>)')
-      // A map of Go's, printed in no order.
+      // Members come from a Go map and are printed in random order.
       .replace(/(?<=Members:\[)&.*(?=\] RemovedMemberIDs:)/, (list) =>
         list
           .split(/ (?=&)/)
@@ -176,27 +194,33 @@ export function normalLine(text: string): string {
   )
 }
 
-/** E14: a line has one of the same text on the other side within this time. */
+/** E14: allowed time difference between matching lines. */
 export const LINE_TOLERANCE_MS = 400
-/** E14: what a silent cut is noticed by: peers say nothing for up to a third of the limit, and that is chance. */
-export const SILENCE_TOLERANCE_MS = 1700
-/** E14: after a heal a dial that the cut has swallowed is sent again a second later; R3: it may come early. */
+/**
+ * E14: allowed time difference for lines about a read timeout. An idle stream carries a heartbeat
+ * only every third of the timeout, in unknown phase.
+ */
+export const PEER_LOST_TOLERANCE_MS = 1700
+/**
+ * E14: transport lines are not timed in this window around a heal. A dropped SYN is retransmitted a
+ * second later, and the heal itself may come early (R3).
+ */
 export const AFTER_HEAL_MS = 1500
 export const BEFORE_HEAL_MS = 100
 
-/** E14: whether a line tells that nothing is heard of a peer. */
-export function tellsOfSilence(text: string): boolean {
+/** E14: returns true for lines that report a lost connection to a peer. */
+export function isPeerLostLine(text: string): boolean {
   return / lost the TCP streaming connection | became inactive /.test(text)
 }
 
-/** E14: messages that come within this time come in any order. */
+/** E14: messages that arrive within this window may be reordered. */
 export const ARRIVAL_WINDOW_MS = 50
 
 /**
- * E14: whether a line of Raft tells of a message as it found the member. Of two
- * that cross, one finds the older term: which one is the network's doing.
+ * E14: returns true for Raft lines that depend on the receiver's state when a message arrived. If
+ * two messages cross, latency decides which one sees the older term.
  */
-export function tellsOfArrival(text: string): boolean {
+export function isMessageArrivalLine(text: string): boolean {
   return ARRIVALS.some((pattern) => pattern.test(text))
 }
 
@@ -207,21 +231,24 @@ const ARRIVALS = [
   / has received \d+ Msg(Pre)?VoteResp votes and \d+ vote rejections$/,
 ]
 
-/** E5: a member turns at a tick of its own; less than this is the recording machine's delay. */
-export const TURN_TOLERANCE_MS = 75
+/**
+ * E5: campaigns and step-downs happen at ticks. A smaller time difference than this is logging
+ * delay.
+ */
+export const TICK_TOLERANCE_MS = 75
 
 /**
- * E13: a heartbeat or the change of a packet filter that came just before a tick in one world and
- * just after it in the other moves a turn by one of them; nothing moves it by more.
+ * E13: maximum time difference of a campaign or step-down. A heartbeat or filter change that falls
+ * on the other side of a tick shifts it by one tick.
  */
-export const MAX_UNTIMELY_MS = 100 + TURN_TOLERANCE_MS
+export const MAX_TICK_SHIFT_MS = 100 + TICK_TOLERANCE_MS
 
-/** E5: whether a line tells of a turn that a member made by itself, at a tick. */
-export function tellsOfTurn(text: string): boolean {
+/** E5: returns true for a line about a campaign or step-down, which a tick triggers. */
+export function isTickDrivenLine(text: string): boolean {
   return / is starting a new election at | stepped down to follower since /.test(text)
 }
 
-/** E14: lines without a level that are compared: why the program did not run at all, or fell. */
+/** E14: returns true for the raw output that is compared: flag errors and panics. */
 export function isComparedRawLine(text: string): boolean {
   return /^(panic: |invalid value |flag |error verifying flags|conflicting )/.test(text)
 }

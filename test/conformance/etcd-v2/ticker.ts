@@ -2,30 +2,36 @@ import type { BootRandom, TimeoutDraw } from './recording.ts'
 
 const TICK_MS = 100
 
-/** A line about a tick is printed at it or later, by less than this. */
+/** Upper bound on the delay from a tick to a log line that it causes. */
 const MAX_LATE_MS = 75
 
 /**
- * When the ticker of a recorded process began, in milliseconds: elections begin at ticks, so the
- * recorded ones give away when those are, and the first of them how many there had been. That is
- * right after Raft's first line, which may have arrived late in the first second of a recording.
+ * Infers when a recorded process started its Raft ticker, in milliseconds. Campaigns start at
+ * ticks, so their times give the phase, and the first one gives the number of elapsed ticks. The
+ * ticker starts right after Raft's first log line, but that line may have been recorded late.
  */
-export function tickerStart(boot: BootRandom, raftStartMs: number): number {
+export function inferTickerStart(boot: BootRandom, raftStartMs: number): number {
   const afterMs = phase(boot, raftStartMs)
   const later = raftStartMs + afterMs
   const earlier = later - TICK_MS
   const nearest = afterMs > TICK_MS - MAX_LATE_MS ? [earlier, later] : [later, earlier]
-  return nearest.find((startMs) => fitsFirst(boot, startMs)) ?? nearest[0] ?? later
+  return nearest.find((startMs) => fitsFirstCampaign(boot, startMs)) ?? nearest[0] ?? later
 }
 
-/** Ticks that come after one time and until another, which is that of a line about a tick. */
+/** Counts the ticks after `fromMs`, up to the tick that caused the line logged at `lineMs`. */
 function ticksBetween(startMs: number, fromMs: number, lineMs: number): number {
   const last = Math.floor((lineMs - startMs + TICK_MS - MAX_LATE_MS) / TICK_MS)
   return last - Math.floor((fromMs - startMs) / TICK_MS)
 }
 
-/** Whether a member that stood before it ever heard of another did so after a timeout as recorded. */
-function fitsFirst({ timeouts = [], fastForward = [] }: BootRandom, startMs: number): boolean {
+/**
+ * Returns true if, with this ticker start, the boot's first campaign is within the recorded timeout
+ * bounds.
+ */
+function fitsFirstCampaign(
+  { timeouts = [], fastForward = [] }: BootRandom,
+  startMs: number,
+): boolean {
   const first = timeouts.findLast(({ t_ms: atMs }) => atMs <= startMs + TICK_MS)
   if (first?.campaign_ms === undefined || first.timeout_ms === undefined) return true
   const { campaign_ms: campaignMs, timeout_ms: bounds } = first
@@ -40,19 +46,25 @@ function isWithin(ticks: number, { min, max }: NonNullable<TimeoutDraw['timeout_
   return ticks >= min / TICK_MS && ticks <= max / TICK_MS
 }
 
-/** From a time to the tick that makes all lines about ticks least late. */
+/**
+ * Returns the tick phase, relative to `startMs`, that minimizes the total logging delay of all
+ * campaigns.
+ */
 function phase({ timeouts = [] }: BootRandom, startMs: number): number {
   const phases = timeouts.flatMap(({ campaign_ms: campaignMs }) =>
     campaignMs === undefined ? [] : [phaseAfter(startMs, campaignMs)],
   )
   const [best = 0] = phases
-    .map((one) => ({ one, late: sum(phases.map((other) => phaseAfter(one, other))) }))
-    .sort((a, b) => a.late - b.late || a.one - b.one)
-    .map(({ one }) => one)
+    .map((candidate) => ({
+      candidate,
+      delay: sum(phases.map((other) => phaseAfter(candidate, other))),
+    }))
+    .sort((a, b) => a.delay - b.delay || a.candidate - b.candidate)
+    .map(({ candidate }) => candidate)
   return best
 }
 
-/** From a time to the next one that is whole ticks away from another. */
+/** Returns `toMs - fromMs` modulo the tick interval. */
 function phaseAfter(fromMs: number, toMs: number): number {
   return (((toMs - fromMs) % TICK_MS) + TICK_MS) % TICK_MS
 }
@@ -62,10 +74,11 @@ function sum(numbers: readonly number[]): number {
 }
 
 /**
- * The election timeout, in ticks, that lets a member stand at the recorded time when it is drawn now
- * and nothing puts the election off; undefined when something did, as a leader does.
+ * Returns the election timeout, in ticks, that makes a member campaign at the recorded time if
+ * drawn now. Returns undefined if that is out of bounds, which means the timer was reset in
+ * between, for example by a heartbeat.
  */
-export function ticksUntilStanding(
+export function ticksUntilCampaign(
   { campaign_ms: campaignMs, timeout_ms: bounds }: TimeoutDraw,
   startMs: number,
   nowMs: number,

@@ -1,25 +1,24 @@
 import type { MachineConfig } from '../../../src/world/runtime/config.ts'
 import type { Recording, StartOperation } from './recording.ts'
 
-/** Host of the endpoint that the recorded machines knew. */
-export const ENDPOINT = 'disc'
+/** Host name of the discovery endpoint. */
+export const ENDPOINT_HOST = 'disc'
 
-/** Hosts of the registry behind the endpoint, as the recordings call them. */
+/** Host names that recordings use for a three-member registry. */
 const REGISTRY_NODES = ['e1', 'e2', 'e3'] as const
 
-/** One member of the registry's own cluster. */
+/** A member of the etcd cluster that stores the discovery registry. */
 export interface RegistryNode {
   readonly name: string
   readonly ip: string
 }
 
-/** All `start` operations in their order. */
-export function startsOf(recording: Recording): readonly StartOperation[] {
+export function startOperations(recording: Recording): readonly StartOperation[] {
   return recording.operations.filter((operation) => operation.kind === 'start')
 }
 
-/** Value of a flag in arguments of either form; undefined when it is not given. */
-export function flagIn(args: readonly string[], name: string): string | undefined {
+/** Returns the value of `--name=value` or `--name value`, or undefined if the flag is absent. */
+export function findFlag(args: readonly string[], name: string): string | undefined {
   for (const [position, argument] of args.entries()) {
     const [, given, value] = /^--?([^=]+)(?:=(.*))?$/s.exec(argument) ?? []
     if (given === name) return value ?? args[position + 1]
@@ -27,8 +26,8 @@ export function flagIn(args: readonly string[], name: string): string | undefine
   return undefined
 }
 
-/** Address and port of the endpoint; undefined for a recording without one. */
-export function endpointOf(
+/** Returns the address of the discovery endpoint, or undefined if the recording has none. */
+export function endpointAddress(
   recording: Recording,
 ): { readonly ip: string; readonly port: number } | undefined {
   const [, ip, port] =
@@ -37,11 +36,11 @@ export function endpointOf(
 }
 
 /**
- * Members of the registry at the addresses that its own log gives: they decide its ids. Without such
- * a log they are next to each other.
+ * Returns the registry's members. Their addresses determine their IDs, so they are taken from the
+ * registry's log if it was recorded. Otherwise they are consecutive.
  */
 export function registryNodes(recording: Recording): readonly RegistryNode[] {
-  if (endpointOf(recording) === undefined) return []
+  if (endpointAddress(recording) === undefined) return []
   const names = (recording.topology.discovery.nodes ?? 1) === 3 ? REGISTRY_NODES : ['registry']
   return names.map((name, position) => ({
     name,
@@ -50,7 +49,7 @@ export function registryNodes(recording: Recording): readonly RegistryNode[] {
 }
 
 function loggedAddress({ logs }: Recording, node: string): string | undefined {
-  const lines = logs[node === 'registry' ? ENDPOINT : node] ?? []
+  const lines = logs[node === 'registry' ? ENDPOINT_HOST : node] ?? []
   for (const { msg = '' } of lines) {
     const ip = /^advertise client URLs = http:\/\/([\d.]+):/.exec(msg)?.[1]
     if (ip !== undefined) return ip
@@ -58,27 +57,30 @@ function loggedAddress({ logs }: Recording, node: string): string | undefined {
   return undefined
 }
 
-/** Host of an id or address of the recording, as the world names it. */
+/** Maps a machine ID or IP address in the recording to its host name in the simulation. */
 export function hostName(recording: Recording, idOrIp: string): string {
   const byIp = Object.entries(recording.topology.machines).find(([, { ip }]) => ip === idOrIp)
   if (byIp !== undefined) return byIp[0]
-  return idOrIp === endpointOf(recording)?.ip ? ENDPOINT : idOrIp
+  return idOrIp === endpointAddress(recording)?.ip ? ENDPOINT_HOST : idOrIp
 }
 
-/** All hosts, bare: machines, the endpoint, the registry, and addresses that only refuse. */
-export function machinesOf(recording: Recording): readonly MachineConfig[] {
-  const endpoint = endpointOf(recording)
+/**
+ * Returns a bare machine for each member, the endpoint, each registry member and each unused
+ * address.
+ */
+export function toMachineConfigs(recording: Recording): readonly MachineConfig[] {
+  const endpoint = endpointAddress(recording)
   const machines = Object.entries(recording.topology.machines)
   return [
     ...machines.map(([name, { ip }]) => bareMachine(name, ip)),
-    ...(endpoint === undefined ? [] : [bareMachine(ENDPOINT, endpoint.ip)]),
+    ...(endpoint === undefined ? [] : [bareMachine(ENDPOINT_HOST, endpoint.ip)]),
     ...registryNodes(recording).map(({ name, ip }) => bareMachine(name, ip)),
-    ...strangers(recording).map((ip) => bareMachine(ip, ip)),
+    ...unusedAddresses(recording).map((ip) => bareMachine(ip, ip)),
   ]
 }
 
-/** Addresses that the environment speaks of although nothing ever starts there. */
-function strangers(recording: Recording): readonly string[] {
+/** Returns the addresses that environment entries mention but on which no process starts. */
+function unusedAddresses(recording: Recording): readonly string[] {
   const named = recording.environment.flatMap((entry) =>
     entry.kind === 'host' && entry.ip !== undefined ? [entry.ip] : [],
   )
@@ -87,7 +89,6 @@ function strangers(recording: Recording): readonly string[] {
     .sort()
 }
 
-/** Whether an address is that of whoever uses it. */
 export function isLoopback(ip: string): boolean {
   return ip.startsWith('127.')
 }
@@ -98,7 +99,7 @@ function bareMachine(name: string, privateIpv4: string): MachineConfig {
     machineId: '0'.repeat(32),
     privateIpv4,
     publicIpv4: null,
-    bootsAt: null,
+    bootAt: null,
     bare: true,
     userData: null,
     userDataFile: null,

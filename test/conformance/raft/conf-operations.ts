@@ -1,5 +1,5 @@
 import type { ConfOperation } from '../../../src/etcd/raft/conf-change.ts'
-import { Refused } from './rejected.ts'
+import { CommandError } from './rejected.ts'
 
 const KINDS: ReadonlyMap<string, ConfOperation['kind']> = new Map([
   ['v', 'add-node'],
@@ -9,9 +9,9 @@ const KINDS: ReadonlyMap<string, ConfOperation['kind']> = new Map([
 ])
 
 /**
- * Operations written as `v1 l2 r3 u4`, one space between two; none for the empty text.
+ * Parses space-separated conf change operations such as `v1 l2 r3 u4`.
  *
- * @throws {Refused} for a token that is no operation.
+ * @throws {CommandError} for an invalid token.
  *
  * Source: etcd-io/raft, raftpb/confchange.go, ConfChangesFromString.
  */
@@ -20,16 +20,16 @@ export function parseOperations(text: string): readonly ConfOperation[] {
 }
 
 function parseOperation(token: string): ConfOperation {
-  if (token.length < 2) throw new Refused(`unknown token ${token}`)
+  if (token.length < 2) throw new CommandError(`unknown token ${token}`)
   const kind = KINDS.get(token.charAt(0))
-  if (kind === undefined) throw new Refused(`unknown input: ${token}`)
+  if (kind === undefined) throw new CommandError(`unknown input: ${token}`)
   return { kind, node: parseId(token.slice(1)) }
 }
 
-/** An id or, as the error, what Go says of a text that is none. */
+/** Parses a node ID. Invalid input fails with the message of Go's `strconv.ParseUint`. */
 function parseId(text: string): number {
   const id = /^\d+$/.test(text) ? Number(text) : Number.NaN
   if (Number.isSafeInteger(id)) return id
-  const why = Number.isNaN(id) ? 'invalid syntax' : 'value out of range'
-  throw new Refused(`strconv.ParseUint: parsing ${JSON.stringify(text)}: ${why}`)
+  const reason = Number.isNaN(id) ? 'invalid syntax' : 'value out of range'
+  throw new CommandError(`strconv.ParseUint: parsing ${JSON.stringify(text)}: ${reason}`)
 }

@@ -1,35 +1,43 @@
-import { fold32, hashText } from '../../../src/base/hash.ts'
+import { hashCombine, hashText } from '../../../src/base/hash.ts'
 
-/** Draws a randomised election timeout in ticks, from `electionTicks` to twice that less one. */
+/** Draws a randomized election timeout in the range [electionTicks, 2 * electionTicks - 1]. */
 export type DrawElectionTimeout = (electionTicks: number) => number
 
-/** A way to draw election timeouts. What a file prints may not depend on it. */
-export interface Draws {
+/** A strategy for drawing election timeouts. The output of a test file must not depend on it. */
+export interface TimeoutStrategy {
   readonly name: string
-  /** The draws of one run. */
+  /** Returns the draw function for one run. */
   start(): DrawElectionTimeout
 }
 
-const LOWEST: Draws = { name: 'always the lowest', start: () => (electionTicks) => electionTicks }
+const LOWEST: TimeoutStrategy = {
+  name: 'always the lowest',
+  start: () => (electionTicks) => electionTicks,
+}
 
-const HIGHEST: Draws = {
+const HIGHEST: TimeoutStrategy = {
   name: 'always the highest',
   start: () => (electionTicks) => 2 * electionTicks - 1,
 }
 
-/** Spread evenly; the same seed draws the same timeouts. */
-export function seededDraws(seed: string): Draws {
+/** Returns a strategy that draws uniformly distributed timeouts, determined by the seed. */
+export function seededStrategy(seed: string): TimeoutStrategy {
   return {
     name: `seed ${seed}`,
     start: () => {
       let hash = hashText(seed)
       return (electionTicks) => {
-        hash = fold32(hash, electionTicks)
+        hash = hashCombine(hash, electionTicks)
         return electionTicks + ((hash >>> 0) % electionTicks)
       }
     },
   }
 }
 
-/** The draws that every file is played with. */
-export const EVERY_DRAWS: readonly Draws[] = [LOWEST, HIGHEST, seededDraws('1'), seededDraws('2')]
+/** Every test file is run once with each of these strategies. */
+export const TIMEOUT_STRATEGIES: readonly TimeoutStrategy[] = [
+  LOWEST,
+  HIGHEST,
+  seededStrategy('1'),
+  seededStrategy('2'),
+]

@@ -1,7 +1,7 @@
-/** A command answers with an error; its text is part of the output. */
-export class Refused extends Error {
+/** An error returned by a datadriven command. Its message is part of the expected output. */
+export class CommandError extends Error {
   constructor(text: string) {
     super(text)
-    this.name = 'Refused'
+    this.name = 'CommandError'
   }
 }

@@ -1,16 +1,16 @@
 import { NEVER } from '../../../src/base/time.ts'
 import type { StartOptions } from '../../../src/sim/host/process.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
-import type { Head, HttpRequest } from '../../../src/sim/network/http.ts'
+import type { HttpRequest, ResponseHead } from '../../../src/sim/network/http.ts'
 import type { WorldSink } from '../../../src/world/runtime/trace-record.ts'
-import type { Heard } from './target-member.ts'
+import type { ReceivedResponse } from './target-member.ts'
 
-/** One request and what was heard of its answer so far. */
-export interface Call extends Heard {
+/** A request and the part of its response received so far. */
+export interface Call extends ReceivedResponse {
   readonly request: HttpRequest
   readonly port: number
-  head: Head | null
-  /** Bytes. */
+  head: ResponseHead | null
+  /** A byte string (one character per byte). */
   body: string
   end: 'none' | 'whole' | 'failed'
 }
@@ -18,8 +18,8 @@ export interface Call extends Heard {
 const TIMEOUTS = { dial: NEVER, header: NEVER, total: NEVER }
 
 /**
- * A client that makes the call whose position `CALL` names, and keeps everything it hears as it
- * comes. Each has a name of its own, so that it can be stopped by itself.
+ * Creates a client program that sends `calls[$CALL]` and stores the response as it arrives. Each
+ * probe has its own program name, so that it can be killed individually.
  */
 export function createProbe(name: string, calls: readonly Call[]): Program<{ call: number }> {
   return {
@@ -27,9 +27,9 @@ export function createProbe(name: string, calls: readonly Call[]): Program<{ cal
     timers: [],
     start: (system, { env }: StartOptions) => {
       const call = Number(env.get('CALL'))
-      const made = calls[call]
-      if (made === undefined) return { call }
-      system.request({ host: '127.0.0.1', port: made.port }, made.request, TIMEOUTS)
+      const pending = calls[call]
+      if (pending === undefined) return { call }
+      system.request({ host: '127.0.0.1', port: pending.port }, pending.request, TIMEOUTS)
       return { call }
     },
     handle: (state, input, system) => {
@@ -46,9 +46,9 @@ export function createProbe(name: string, calls: readonly Call[]): Program<{ cal
   }
 }
 
-/** Hears nothing: the answers tell enough. */
-export const DEAF: WorldSink = {
+/** Discards all trace events. Only the responses are compared. */
+export const NULL_SINK: WorldSink = {
   emit() {},
-  routine() {},
+  emitTransient() {},
   packet() {},
 }

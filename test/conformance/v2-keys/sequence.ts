@@ -1,10 +1,10 @@
-/** One recorded sequence. The README beside the recordings tells what the fields mean. */
+/** One recorded sequence. The README next to the recordings describes the fields. */
 export interface Sequence {
   readonly name: string
   readonly steps: readonly Step[]
-  /** Indexes are the store's own, not counted from the first step. */
+  /** If true, indexes are absolute rather than relative to the first step. */
   readonly absoluteIndexes?: boolean
-  /** A flag that the recorded server was started with besides the usual ones. */
+  /** Additional flags that the recorded server was started with. */
   readonly spawnExtra?: string
 }
 
@@ -36,7 +36,9 @@ interface StepCore {
   readonly id: number
 }
 
-/** `Content-Type`: a form's when there is a body and nothing is said; null for none. */
+/**
+ * A recorded request. With a body, `Content-Type` defaults to form encoding; null omits the header.
+ */
 export interface Request {
   readonly method: string
   readonly path: string
@@ -44,7 +46,7 @@ export interface Request {
   readonly body?: string
 }
 
-/** A recorded answer; a watch's has a head only. */
+/** A recorded response. For a watch, it has only the status and headers. */
 export interface Expected {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>

@@ -1,19 +1,19 @@
 import { loadScenario } from '../../../src/node.ts'
 import type { ServedWorld } from '../../interop/served-world.ts'
 import { WireCall } from '../../interop/wire-call.ts'
-import { bytesOf, headersOf } from './member.ts'
+import { buildHeaders, toByteString } from './member.ts'
 import type { Request } from './sequence.ts'
-import type { AskedMember, MemberNeeds } from './target-member.ts'
+import type { TargetMember, TargetOptions } from './target-member.ts'
 
-/** How long bytes that are on their way over the loopback may take. */
+/** The maximum wait for in-flight data on the loopback interface. */
 const TIMEOUT_MS = 2000
 const BOOT_MS = 5000
 
-/** The story whose member is asked. */
-export const STORY = 'one-member'
+/** The built-in scenario that is served. */
+export const SCENARIO_NAME = 'one-member'
 
-/** The member of a served world in which time passes on wish, asked over HTTP. */
-export class ServedMember implements AskedMember {
+/** A member of `etcdsim serve --speed manual`, accessed over real HTTP. */
+export class ServedMember implements TargetMember {
   readonly clientUrl: string
   readonly peerUrl: string
   nowUs = 0
@@ -27,19 +27,19 @@ export class ServedMember implements AskedMember {
     this.peerUrl = `http://${ip}:2380`
   }
 
-  /** Lets the world begin anew; with flags of its own the member starts once more on an empty disk. */
-  static async begin(world: ServedWorld, { flags }: MemberNeeds): Promise<ServedMember> {
+  /** Resets the simulation. If flags are given, restarts the member with them on an empty disk. */
+  static async reset(world: ServedWorld, { flags }: TargetOptions): Promise<ServedMember> {
     const member = new ServedMember(world)
-    await member.steer('reset', {})
+    await member.control('reset', {})
     if (flags.length > 0) await member.startWith(flags)
     return member
   }
 
   async wait(us: number): Promise<void> {
-    await this.steer('advance', { ms: us / 1000 })
+    await this.control('advance', { ms: us / 1000 })
   }
 
-  async ask(request: Request): Promise<WireCall> {
+  async request(request: Request): Promise<WireCall> {
     const call = this.call(request)
     await call.until(() => call.end !== 'none')
     await this.wait(0)
@@ -54,43 +54,46 @@ export class ServedMember implements AskedMember {
   }
 
   async cancel(name: string): Promise<void> {
-    this.calls.get(name)?.hangUp()
+    this.calls.get(name)?.disconnect()
   }
 
-  async settle(isThere: () => boolean): Promise<void> {
+  async settle(isComplete: () => boolean): Promise<void> {
     await this.wait(0)
-    const timeout = Date.now() + TIMEOUT_MS
-    while (!isThere() && Date.now() < timeout) await new Promise((go) => setTimeout(go, 2))
+    const deadline = Date.now() + TIMEOUT_MS
+    while (!isComplete() && Date.now() < deadline)
+      await new Promise((resolve) => setTimeout(resolve, 2))
   }
 
   private call(request: Request): WireCall {
     const { method, path, body } = request
-    const wire = { method, path, headers: headersOf(request), body: bytesOf(body) }
+    const wire = { method, path, headers: buildHeaders(request), body: toByteString(body) }
     return new WireCall(this.clientUrl, wire)
   }
 
-  /** Asks the control port, and notes what time it is. */
-  private async steer(order: string, body: object): Promise<void> {
-    const url = `${this.world.control}/_sim/${order}`
-    const answer = await fetch(url, { method: 'POST', body: JSON.stringify(body) })
-    const text = await answer.text()
-    if (!answer.ok) throw new Error(`${order} was answered ${answer.status}: ${text}`)
+  /** Sends a command to the control API and updates `nowUs` from the response. */
+  private async control(command: string, body: object): Promise<void> {
+    const url = `${this.world.control}/_sim/${command}`
+    const response = await fetch(url, { method: 'POST', body: JSON.stringify(body) })
+    const text = await response.text()
+    if (!response.ok) throw new Error(`${command} failed with status ${response.status}: ${text}`)
     const { date } = JSON.parse(text) as { readonly date: string }
     this.nowUs = Date.parse(date) * 1000
   }
 
   private async startWith(flags: readonly string[]): Promise<void> {
-    const scenario = loadScenario(`scenarios/${STORY}.yaml`, STORY)
+    const scenario = loadScenario(`scenarios/${SCENARIO_NAME}.yaml`, SCENARIO_NAME)
     const [machine] = scenario.machines
-    const first = scenario.steps.flatMap(({ does }) => does).find(({ kind }) => kind === 'start')
+    const first = scenario.steps
+      .flatMap(({ actions }) => actions)
+      .find(({ kind }) => kind === 'start')
     if (machine === undefined || first?.kind !== 'start')
-      throw new Error(`${STORY} starts no etcd.`)
+      throw new Error(`Scenario ${SCENARIO_NAME} has no step that starts etcd.`)
     const ip = new URL(this.clientUrl).hostname
-    const args = first.args.map((word) => word.replaceAll(machine.privateIpv4, ip))
-    await this.steer('faults', { crash: { machine: machine.name, disk: 'wiped' } })
-    await this.steer('faults', { boot: machine.name })
+    const args = first.args.map((arg) => arg.replaceAll(machine.privateIpv4, ip))
+    await this.control('faults', { crash: { machine: machine.name, disk: 'wiped' } })
+    await this.control('faults', { boot: machine.name })
     await this.wait(BOOT_MS * 1000)
-    await this.steer('faults', { start: { machine: machine.name, args: [...args, ...flags] } })
+    await this.control('faults', { start: { machine: machine.name, args: [...args, ...flags] } })
     await this.wait(BOOT_MS * 1000)
   }
 }

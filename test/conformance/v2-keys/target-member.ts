@@ -1,38 +1,37 @@
-import type { Head } from '../../../src/sim/network/http.ts'
+import type { ResponseHead } from '../../../src/sim/network/http.ts'
 import type { Request } from './sequence.ts'
 
-/** What was heard of an answer so far. */
-export interface Heard {
-  readonly head: Head | null
-  /** Bytes. */
+/** The part of a response received so far. */
+export interface ReceivedResponse {
+  readonly head: ResponseHead | null
+  /** A byte string (one character per byte). */
   readonly body: string
   readonly end: 'none' | 'whole' | 'failed'
 }
 
 /**
- * A fresh cluster of one to which a sequence is played: in this process, or behind a real port. Time
- * passes for it only where it is let pass.
+ * A new single-member cluster to replay a sequence against, either in-process or behind a real
+ * port. Its clock advances only when the test waits.
  */
-export interface AskedMember {
+export interface TargetMember {
   readonly clientUrl: string
   readonly peerUrl: string
-  /** Wall clock of its machine, microseconds since 1970. */
+  /** The machine's wall clock, in microseconds since the Unix epoch. */
   readonly nowUs: number
   wait(us: number): void | Promise<void>
-  /** Makes a request and waits for its whole answer. */
-  ask(request: Request): Heard | Promise<Heard>
-  /** Makes a request and waits for the head of its answer; the rest is heard as it comes. */
-  watch(name: string, request: Request): Heard | Promise<Heard>
-  /** Drops the connection of a watch. */
+  /** Sends a request and waits for the complete response. */
+  request(request: Request): ReceivedResponse | Promise<ReceivedResponse>
+  /** Sends a request and waits for the response headers. The body grows as data arrives. */
+  watch(name: string, request: Request): ReceivedResponse | Promise<ReceivedResponse>
+  /** Closes the connection of a watch. */
   cancel(name: string): void | Promise<void>
-  /** Everything that is on its way arrives. `isThere` tells when all that is expected has come. */
-  settle(isThere: () => boolean): void | Promise<void>
+  /** Waits for in-flight data. `isComplete` returns true once everything expected has arrived. */
+  settle(isComplete: () => boolean): void | Promise<void>
 }
 
-/** What a member is begun with. */
-export interface MemberNeeds {
-  /** Names of the calls that may be cancelled. */
+export interface TargetOptions {
+  /** Names of the watches, which can be cancelled individually. */
   readonly watches: readonly string[]
-  /** Flags besides the usual ones. */
+  /** Additional etcd flags. */
   readonly flags: readonly string[]
 }

@@ -1,75 +1,78 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { threeMembers } from '../../../src/frontends/gateway/default-scenario.ts'
+import { createDefaultScenario } from '../../../src/frontends/gateway/default-scenario.ts'
 import { type Scenario, serializeScenario } from '../../../src/index.ts'
 import { type ServedWorld, serve } from '../../interop/served-world.ts'
 
-/** First three numbers of the members' addresses. */
-const NET = '127.77.9'
-/** The members have elected a leader, and have known each other for less than five seconds. */
-const BEGINS = '3s'
-const SETTLING_MS = 20_000
+/** The first three octets of the members' IP addresses. */
+const IP_PREFIX = '127.77.9'
+/**
+ * At this time the members have elected a leader but have been connected for less than five
+ * seconds.
+ */
+const START_TIME = '3s'
+const SETTLE_TIMEOUT_MS = 20_000
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
-/** What is read of a member's answers; without a header it has answered by an error. */
-interface Told {
+/** The fields used from a JSON gateway response. An error response has no header. */
+interface GatewayResponse {
   readonly header?: { readonly cluster_id: string; readonly member_id: string }
   readonly leader?: string
   readonly members?: readonly { readonly ID: string; readonly name: string }[]
 }
 
-/** Three members behind real ports. */
+/** A simulated three-member cluster that listens on real ports. */
 export class Cluster {
-  readonly net = NET
-  /** Working directory of its clients. */
+  readonly net = IP_PREFIX
+  /** The working directory for etcdctl. */
   readonly folder = mkdtempSync(join(tmpdir(), 'etcdsim-etcdctl-'))
   private readonly world: ServedWorld
-  private readonly story: Scenario
+  private readonly scenario: Scenario
   private running = new Set<string>()
 
-  private constructor(world: ServedWorld, story: Scenario) {
+  private constructor(world: ServedWorld, scenario: Scenario) {
     this.world = world
-    this.story = story
+    this.scenario = scenario
   }
 
-  /** Serves members with further flags. */
+  /** Starts `etcdsim serve` with additional etcd flags. */
   static async serve(flags: readonly string[]): Promise<Cluster> {
-    const folder = mkdtempSync(join(tmpdir(), 'etcdsim-story-'))
-    const story = threeMembers(flags)
-    const file = join(folder, 'story.yaml')
-    writeFileSync(file, serializeScenario(story).yaml)
+    const folder = mkdtempSync(join(tmpdir(), 'etcdsim-scenario-'))
+    const scenario = createDefaultScenario(flags)
+    const file = join(folder, 'scenario.yaml')
+    writeFileSync(file, serializeScenario(scenario).yaml)
     try {
-      return new Cluster(await serve(file, '--base', NET, '--at', BEGINS), story)
+      return new Cluster(await serve(file, '--ip-prefix', IP_PREFIX, '--at', START_TIME), scenario)
     } finally {
       rmSync(folder, { recursive: true })
     }
   }
 
-  /** Lets the members begin anew; all answer then, and m1 leads. */
-  async refresh(): Promise<void> {
+  /** Resets the simulation and waits until all members are healthy and m1 is the leader. */
+  async reset(): Promise<void> {
     rmSync(this.folder, { recursive: true, force: true })
     mkdirSync(this.folder)
-    await this.steer('reset', {})
+    await this.control('reset', {})
     this.running = new Set(['m1', 'm2', 'm3'])
     await this.settle()
-    await this.letLead()
+    await this.moveLeaderToM1()
   }
 
-  /** Ends everything. */
+  /** Stops the server and removes the working directory. */
   async end(): Promise<void> {
     await this.world.stop()
     rmSync(this.folder, { recursive: true, force: true })
   }
 
   addressOf(member: string): string {
-    return `${NET}.1${member.slice(1)}:2379`
+    return `${IP_PREFIX}.1${member.slice(1)}:2379`
   }
 
-  /** Names of the members and of their cluster by their ids. */
+  /** Maps the hex IDs of the members and the cluster to their placeholder names. */
   async names(): Promise<ReadonlyMap<string, string>> {
-    const { header, members = [] } = await this.ask('m1', 'cluster/member/list')
+    const { header, members = [] } = await this.request('m1', 'cluster/member/list')
     const hexadecimal = (id = '0'): string => BigInt(id).toString(16)
     return new Map([
       [hexadecimal(header?.cluster_id), 'cluster'] as const,
@@ -78,54 +81,54 @@ export class Cluster {
   }
 
   async stop(member: string): Promise<void> {
-    await this.steer('faults', { kill: { machine: member, signal: 'SIGTERM' } })
+    await this.control('faults', { kill: { machine: member, signal: 'SIGTERM' } })
     this.running.delete(member)
     await pause(2500)
   }
 
   async start(member: string): Promise<void> {
-    const first = this.story.steps
-      .flatMap(({ does }) => does)
-      .find((does) => does.kind === 'start' && does.machine === member)
+    const first = this.scenario.steps
+      .flatMap(({ actions }) => actions)
+      .find((action) => action.kind === 'start' && action.machine === member)
     const args = first?.kind === 'start' ? first.args : []
-    const moved = args.map((word) => word.replaceAll('10.10.10.', `${NET}.1`))
-    await this.steer('faults', { start: { machine: member, args: moved } })
+    const moved = args.map((arg) => arg.replaceAll('10.10.10.', `${IP_PREFIX}.1`))
+    await this.control('faults', { start: { machine: member, args: moved } })
     this.running.add(member)
   }
 
-  /** Resolves once every running member answers a read that needs a quorum. */
+  /** Waits until every running member serves a linearizable read. */
   async settle(): Promise<void> {
-    const until = Date.now() + SETTLING_MS
+    const deadline = Date.now() + SETTLE_TIMEOUT_MS
     for (const member of this.running) {
-      while ((await this.isDown(member)) && Date.now() < until) await pause(100)
+      while ((await this.isDown(member)) && Date.now() < deadline) await pause(100)
     }
   }
 
   private async isDown(member: string): Promise<boolean> {
-    const answer = await this.ask(member, 'kv/range', { key: 'YQ==' }).catch(() => undefined)
-    return answer?.header === undefined
+    const response = await this.request(member, 'kv/range', { key: 'YQ==' }).catch(() => undefined)
+    return response?.header === undefined
   }
 
-  private async letLead(): Promise<void> {
-    const { header, leader } = await this.ask('m1', 'maintenance/status')
+  private async moveLeaderToM1(): Promise<void> {
+    const { header, leader } = await this.request('m1', 'maintenance/status')
     if (leader === header?.member_id) return
     for (const member of ['m2', 'm3']) {
       const body = { targetID: header?.member_id }
-      await this.ask(member, 'maintenance/transfer-leadership', body)
+      await this.request(member, 'maintenance/transfer-leadership', body)
     }
     await this.settle()
   }
 
-  private async ask(member: string, path: string, body: object = {}): Promise<Told> {
+  private async request(member: string, path: string, body: object = {}): Promise<GatewayResponse> {
     const url = `http://${this.addressOf(member)}/v3/${path}`
     const signal = AbortSignal.timeout(2000)
-    const answer = await fetch(url, { method: 'POST', body: JSON.stringify(body), signal })
-    return (await answer.json()) as Told
+    const response = await fetch(url, { method: 'POST', body: JSON.stringify(body), signal })
+    return (await response.json()) as GatewayResponse
   }
 
-  private async steer(order: 'faults' | 'reset', body: object): Promise<void> {
-    const url = `${this.world.control}/_sim/${order}`
-    const answer = await fetch(url, { method: 'POST', body: JSON.stringify(body) })
-    if (!answer.ok) throw new Error(await answer.text())
+  private async control(command: 'faults' | 'reset', body: object): Promise<void> {
+    const url = `${this.world.control}/_sim/${command}`
+    const response = await fetch(url, { method: 'POST', body: JSON.stringify(body) })
+    if (!response.ok) throw new Error(await response.text())
   }
 }

@@ -1,15 +1,21 @@
+// Conformance driver that runs the real `etcdctl` (v3 API) against `etcdsim serve`.
+//
+// A recording (session.ts) is a sequence of etcdctl commands and JSON gateway requests, with the
+// output they produced against three members of etcd 3.4.23. play.ts repeats them against a
+// simulated cluster (cluster.ts). normal-form.ts replaces IDs, addresses, sizes and durations with
+// placeholders before the comparison.
+
 import { spawnSync } from 'node:child_process'
 import type { ConformanceKind } from '../kind.ts'
 import { Cluster } from './cluster.ts'
 import { playSession } from './play.ts'
 import type { Session } from './session.ts'
 
-/** Whether Debian's `etcd-client` is here. */
-const isEtcdctlHere = (): boolean =>
+const isEtcdctlInstalled = (): boolean =>
   spawnSync('etcdctl', ['version'], { env: { ...process.env, ETCDCTL_API: '3' } }).error ===
   undefined
 
-/** The members that were served last; most sessions need no flags of their own. */
+/** The most recently started cluster. It is reused for sessions with the same flags. */
 let served: { readonly flags: string; readonly cluster: Cluster } | undefined
 
 async function clusterWith(flags: readonly string[]): Promise<Cluster> {
@@ -18,23 +24,24 @@ async function clusterWith(flags: readonly string[]): Promise<Cluster> {
     served = undefined
     served = { flags: flags.join(' '), cluster: await Cluster.serve(flags) }
   }
-  await served.cluster.refresh()
+  await served.cluster.reset()
   return served.cluster
 }
 
-/** Sessions of the real `etcdctl`, played to `etcdsim serve`. */
 export const v3Etcdctl = {
   extension: '.json',
-  lacks: () =>
-    isEtcdctlHere() ? undefined : 'etcdctl is not here. On Debian: apt-get install etcd-client.',
+  skipReason: () =>
+    isEtcdctlInstalled()
+      ? undefined
+      : 'etcdctl is not installed. On Debian: apt-get install etcd-client.',
   async play(text: string): Promise<string | undefined> {
     const session = JSON.parse(text) as Session
     const cluster = await clusterWith(session.flags ?? [])
-    const found: string[] = []
-    for await (const why of playSession(session, cluster)) found.push(why)
-    return found.length === 0 ? undefined : found.join('\n  ')
+    const differences: string[] = []
+    for await (const difference of playSession(session, cluster)) differences.push(difference)
+    return differences.length === 0 ? undefined : differences.join('\n  ')
   },
-  async end(): Promise<void> {
+  async close(): Promise<void> {
     await served?.cluster.end()
     served = undefined
   },

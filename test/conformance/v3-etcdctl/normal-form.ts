@@ -1,18 +1,18 @@
 import type { Expected } from './session.ts'
 
-/** Sizes, terms and indexes, by the names that JSON and `-w fields` give them. */
-const COUNTED =
+/** The names of size, term and index fields in JSON and `-w fields` output. */
+const VARIABLE_FIELDS =
   'raft_?[tT]erm|raftIndex|raftAppliedIndex|dbSize(?:InUse)?|RaftTerm|RaftIndex|RaftAppliedIndex|DBSize(?:InUse)?'
 
 const RULES: readonly (readonly [RegExp, string])[] = [
-  [new RegExp(`"(${COUNTED})"(:| : )"?\\d+"?`, 'g'), '"$1"$2"{{$1}}"'],
+  [new RegExp(`"(${VARIABLE_FIELDS})"(:| : )"?\\d+"?`, 'g'), '"$1"$2"{{$1}}"'],
   [/"ttl":\d+/g, '"ttl":"{{ttl}}"'],
   [/"TTL" : \d+/g, '"TTL" : "{{ttl}}"'],
   [/remaining\(\d+s\)/g, 'remaining({{ttl}}s)'],
   [/\b\d+\.\d+(?:ms|µs|s)/g, '{{time}}'],
   [/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+/gm, '{{date}}'],
   [/\b\d+(?:\.\d+)? [kMG]?B\b/g, '{{size}}'],
-  // What `snapshot status` says.
+  // The output of `snapshot status`.
   [/^[0-9a-f]{1,8}, (\d+), \d+, (?=\{\{size)/gm, '{{hash}}, $1, {{keys}}, '],
   [/(true|false), \d+, \d+, \d+, /g, '$1, {{raftTerm}}, {{raftIndex}}, {{raftIndex}}, '],
   [
@@ -25,19 +25,19 @@ const RULES: readonly (readonly [RegExp, string])[] = [
   ],
 ]
 
-/** What chance has decided in this cluster, by the names that recordings have for it. */
-export class Names {
-  /** First three numbers of the members' addresses. */
+/** Maps between the values that vary from run to run and their placeholders in the recordings. */
+export class Placeholders {
+  /** The first three octets of the members' IP addresses. */
   private readonly net: string
   private readonly ids: Map<string, string>
 
-  /** @param ids Names of the members and their cluster, by their ids in hexadecimal. */
+  /** @param ids - Placeholder names of the members and the cluster, keyed by hex ID. */
   constructor(net: string, ids: ReadonlyMap<string, string>) {
     this.net = net
     this.ids = new Map(ids)
   }
 
-  /** Puts true values in the place of names. */
+  /** Replaces placeholders with the values of this run. */
   fill(text: string): string {
     return text.replace(/\{\{(\w+)\}\}/g, (whole, name: string) => {
       if (name === 'net') return this.net
@@ -46,8 +46,8 @@ export class Names {
     })
   }
 
-  /** Puts names in the place of values. */
-  normal(text: string): string {
+  /** Replaces run-specific values with placeholders. */
+  normalize(text: string): string {
     let normal = text
       .replaceAll(
         new RegExp(`\\b${this.net.replaceAll('.', '\\.')}\\.1([123])\\b`, 'g'),
@@ -73,8 +73,8 @@ export class Names {
   }
 }
 
-/** Parts what a client has said on standard error from what it has logged there. */
-export function partLog(text: string): Pick<Expected, 'stderr' | 'log'> {
+/** Separates the client's JSON log lines from the rest of its stderr. */
+export function splitStderr(text: string): Pick<Expected, 'stderr' | 'log'> {
   const lines = text.split('\n')
   const isLog = (line: string): boolean => line.startsWith('{"level"')
   const log = lines.filter(isLog).map((line) => {
@@ -84,8 +84,8 @@ export function partLog(text: string): Pick<Expected, 'stderr' | 'log'> {
   return { stderr: lines.filter((line) => !isLog(line)).join('\n'), log: [...new Set(log)] }
 }
 
-/** The same text however lists, keys and lines were ordered. */
-export function inOrder(text: string): string {
+/** Sorts JSON arrays and keys, or the lines of other text, for an order-independent comparison. */
+export function sortOutput(text: string): string {
   try {
     return JSON.stringify(sorted(JSON.parse(text)))
   } catch {

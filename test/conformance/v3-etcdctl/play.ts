@@ -1,54 +1,55 @@
 import { request } from 'node:http'
-import { Child, type Ended } from '../../interop/child.ts'
+import { Child, type ProcessResult } from '../../interop/child.ts'
 import type { Cluster } from './cluster.ts'
-import { inOrder, Names, partLog } from './normal-form.ts'
-import type { Expected, Posted, Session, Step, Typed } from './session.ts'
+import { Placeholders, sortOutput, splitStderr } from './normal-form.ts'
+import type { EtcdctlCommand, Expected, GatewayRequest, Session, Step } from './session.ts'
 
-const MAX_MS = 30_000
-const BEGINNING_MS = 900
-const TYPING_MS = 700
-const HEARING_MS = 8000
-const SILENCE_MS = 4000
+const COMMAND_TIMEOUT_MS = 30_000
+const STARTUP_DELAY_MS = 900
+const INPUT_DELAY_MS = 700
+const OUTPUT_TIMEOUT_MS = 8000
+const IDLE_TIMEOUT_MS = 4000
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
-/** A command that goes on, and how much of its output was heard. */
-interface Open {
+/** A background command and the number of stdout characters consumed so far. */
+interface BackgroundCommand {
   readonly child: Child
-  heard: number
+  consumed: number
 }
 
-/** Plays a session to fresh members, and tells what differs from its recording. */
+/** Replays a session against a reset cluster and yields each difference from the recording. */
 export async function* playSession(session: Session, cluster: Cluster): AsyncGenerator<string> {
-  const player = new Player(session, cluster, new Names(cluster.net, await cluster.names()))
+  const player = new Player(session, cluster, new Placeholders(cluster.net, await cluster.names()))
   try {
     for (const [position, step] of session.steps.entries()) {
-      const said = await player.play(step)
-      const why = said === undefined ? undefined : differenceOf(step, said)
-      if (why !== undefined) yield `step ${position + 1} (${titleOf(step)}): ${why}`
+      const output = await player.play(step)
+      const difference = output === undefined ? undefined : compareOutput(step, output)
+      if (difference !== undefined)
+        yield `step ${position + 1} (${describeStep(step)}): ${difference}`
     }
   } finally {
     await player.end()
   }
 }
 
-function titleOf(step: Step): string {
+function describeStep(step: Step): string {
   if ('args' in step) return step.args.join(' ').slice(0, 80)
   return step.does === 'http' ? `${step.path} ${step.body.slice(0, 60)}` : step.does
 }
 
-function differenceOf({ expect = {}, anyOrder, distinct }: Step, said: Expected) {
+function compareOutput({ expect = {}, anyOrder, distinct }: Step, output: Expected) {
   const form = (value: unknown): string => {
     const text = typeof value === 'string' ? value : JSON.stringify(value)
     const lines = distinct === true ? [...new Set(text.split('\n'))].join('\n') : text
-    return anyOrder === true ? inOrder(lines) : lines
+    return anyOrder === true ? sortOutput(lines) : lines
   }
   const fields = ['exit', 'status', 'type', 'isCut', 'stdout', 'body', 'stderr', 'log'] as const
   for (const field of fields) {
     const empty = field === 'log' ? [] : ''
-    const [wanted, got] = [form(expect[field] ?? empty), form(said[field] ?? empty)]
-    if (wanted !== got)
-      return `${field}: ${JSON.stringify(got)} instead of ${JSON.stringify(wanted)}`
+    const [expected, actual] = [form(expect[field] ?? empty), form(output[field] ?? empty)]
+    if (expected !== actual)
+      return `${field}: ${JSON.stringify(actual)} instead of ${JSON.stringify(expected)}`
   }
   return undefined
 }
@@ -56,10 +57,10 @@ function differenceOf({ expect = {}, anyOrder, distinct }: Step, said: Expected)
 class Player {
   private readonly session: Session
   private readonly cluster: Cluster
-  private readonly names: Names
-  private readonly open = new Map<string, Open>()
+  private readonly names: Placeholders
+  private readonly open = new Map<string, BackgroundCommand>()
 
-  constructor(session: Session, cluster: Cluster, names: Names) {
+  constructor(session: Session, cluster: Cluster, names: Placeholders) {
     this.session = session
     this.cluster = cluster
     this.names = names
@@ -69,21 +70,21 @@ class Player {
     await Promise.all([...this.open.values()].map(({ child }) => child.stop('SIGKILL')))
   }
 
-  /** What was said, if anything could be. */
+  /** Executes a step and returns its output, or undefined for a step that has none. */
   async play(step: Step): Promise<Expected | undefined> {
     switch (step.does) {
       case 'run':
         return this.run(step)
       case 'begin':
-        this.open.set(step.name, { child: this.start(step, 'open'), heard: 0 })
-        await pause(BEGINNING_MS)
+        this.open.set(step.name, { child: this.start(step, 'open'), consumed: 0 })
+        await pause(STARTUP_DELAY_MS)
         return undefined
       case 'type':
-        this.find(step.name).child.type(step.text)
-        await pause(TYPING_MS)
+        this.find(step.name).child.write(step.text)
+        await pause(INPUT_DELAY_MS)
         return undefined
       case 'hear':
-        return this.hear(this.find(step.name), step.lines)
+        return this.readLines(this.find(step.name), step.lines)
       case 'end':
         return this.finish(this.find(step.name), step.signal)
       case 'http':
@@ -100,86 +101,95 @@ class Player {
     }
   }
 
-  private find(name: string): Open {
+  private find(name: string): BackgroundCommand {
     const open = this.open.get(name)
-    if (open === undefined) throw new Error(`Nothing called ${name} was begun.`)
+    if (open === undefined) throw new Error(`No background command is named ${name}.`)
     return open
   }
 
-  private start({ args, endpoints, env }: Typed, stdin: string): Child {
+  private start({ args, endpoints, env }: EtcdctlCommand, stdin: string): Child {
     const members = endpoints === undefined ? (this.session.endpoints ?? ['m1']) : endpoints
-    const asked = members?.map((member) => this.cluster.addressOf(member)).join()
-    return new Child(['etcdctl', ...args.map((word) => this.names.fill(word))], {
+    const addresses = members?.map((member) => this.cluster.addressOf(member)).join()
+    return new Child(['etcdctl', ...args.map((arg) => this.names.fill(arg))], {
       cwd: this.cluster.folder,
       stdin,
       env: {
         ETCDCTL_API: '3',
-        ...(asked === undefined ? {} : { ETCDCTL_ENDPOINTS: asked }),
+        ...(addresses === undefined ? {} : { ETCDCTL_ENDPOINTS: addresses }),
         ...env,
       },
     })
   }
 
-  private async run(step: Typed): Promise<Expected> {
-    const { stdin = '', repeat, mostMs = MAX_MS } = step
+  private async run(step: EtcdctlCommand): Promise<Expected> {
+    const { stdin = '', repeat, mostMs = COMMAND_TIMEOUT_MS } = step
     const child = this.start(step, repeat === undefined ? stdin : repeat.text.repeat(repeat.times))
-    let isEndless = false
+    let timedOut = false
     const timer = setTimeout(() => {
-      isEndless = true
+      timedOut = true
       child.kill('SIGKILL')
     }, mostMs)
     const ended = await child.ended
     clearTimeout(timer)
-    const said = this.said(ended, 0)
-    return isEndless ? { ...said, exit: 'endless' } : said
+    const output = this.toOutput(ended, 0)
+    return timedOut ? { ...output, exit: 'endless' } : output
   }
 
-  private said({ code, signal, out, err }: Ended, from: number): Expected {
+  private toOutput({ code, signal, out, err }: ProcessResult, from: number): Expected {
     const { names } = this
-    const stdout = names.normal(out.slice(from))
-    return { exit: signal ?? code ?? '', stdout, ...partLog(names.normal(err)) }
+    const stdout = names.normalize(out.slice(from))
+    return { exit: signal ?? code ?? '', stdout, ...splitStderr(names.normalize(err)) }
   }
 
-  private async hear(open: Open, lines: number): Promise<Expected> {
-    const isThere = (): boolean => open.child.out.slice(open.heard).split('\n').length > lines
-    for (let waited = 0; !isThere() && waited < HEARING_MS; waited += 20) await pause(20)
-    const stdout = this.names.normal(open.child.out.slice(open.heard))
-    open.heard = open.child.out.length
+  private async readLines(open: BackgroundCommand, lines: number): Promise<Expected> {
+    const hasLines = (): boolean => open.child.out.slice(open.consumed).split('\n').length > lines
+    for (let waited = 0; !hasLines() && waited < OUTPUT_TIMEOUT_MS; waited += 20) await pause(20)
+    const stdout = this.names.normalize(open.child.out.slice(open.consumed))
+    open.consumed = open.child.out.length
     return { stdout }
   }
 
-  private async finish({ child, heard }: Open, signal?: NodeJS.Signals): Promise<Expected> {
+  private async finish(
+    { child, consumed }: BackgroundCommand,
+    signal?: NodeJS.Signals,
+  ): Promise<Expected> {
     if (signal !== undefined) child.kill(signal)
-    return this.said(await child.ended, heard)
+    return this.toOutput(await child.ended, consumed)
   }
 
-  private post({ path, body, method = 'POST', headers = {}, lines }: Posted): Promise<Expected> {
+  private post({
+    path,
+    body,
+    method = 'POST',
+    headers = {},
+    lines,
+  }: GatewayRequest): Promise<Expected> {
     const [host, port] = this.cluster.addressOf('m1').split(':')
     return new Promise((resolve, reject) => {
       const length = { 'Content-Length': Buffer.byteLength(body) }
-      const asked = request({ host, port, path, method, headers: { ...length, ...headers } })
-      asked.on('error', reject)
-      asked.on('response', (response) => {
+      const httpRequest = request({ host, port, path, method, headers: { ...length, ...headers } })
+      httpRequest.on('error', reject)
+      httpRequest.on('response', (response) => {
         let text = ''
         const done = (isCut: boolean): void => {
           clearTimeout(timer)
           const { statusCode: status = 0, headers } = response
           const type = headers['content-type'] ?? ''
           const cut = isCut ? { isCut } : {}
-          resolve({ status, type, body: this.names.normal(text), ...cut })
-          asked.destroy()
+          resolve({ status, type, body: this.names.normalize(text), ...cut })
+          httpRequest.destroy()
         }
-        const timer = setTimeout(() => done(true), SILENCE_MS)
+        const timer = setTimeout(() => done(true), IDLE_TIMEOUT_MS)
         response.setEncoding('utf8')
-        response.on('data', (piece: string) => {
-          text += piece
+        response.on('data', (chunk: string) => {
+          text += chunk
           timer.refresh()
           if (lines !== undefined && text.split('\n').length > lines) done(false)
         })
         response.on('error', () => {})
         response.on('end', () => done(false))
       })
-      asked.end(this.names.fill(body))
+      httpRequest.end(this.names.fill(body))
     })
   }
 }

@@ -1,19 +1,19 @@
 import { seconds } from '../../../src/base/time.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
-import { type Headers, methodOf } from '../../../src/sim/network/http.ts'
+import { type Headers, parseHttpMethod } from '../../../src/sim/network/http.ts'
 
-/** What was heard of one call. */
-export interface Heard {
+/** The part of a response received so far. */
+export interface ReceivedResponse {
   status: number | undefined
   headers: Headers
-  /** Bytes. */
+  /** A byte string (one character per byte). */
   body: string
   end: 'none' | 'whole' | 'failed'
 }
 
-/** What a call asks for; bytes. */
-export interface Asked {
+/** An HTTP or gRPC request. The body is a byte string. */
+export interface RawRequest {
   readonly method: string
   readonly path: string
   readonly headers: Headers
@@ -21,7 +21,7 @@ export interface Asked {
   readonly isOpen?: boolean
 }
 
-/** A simulated member: where it is, and what its process is started with. */
+/** The name and addresses of a simulated member. */
 export interface Member {
   readonly name: string
   readonly ip: string
@@ -29,22 +29,22 @@ export interface Member {
   readonly client: string
 }
 
-const memberOf = (name: string, position: number): Member => {
+const createMember = (name: string, position: number): Member => {
   const ip = `10.0.0.${position + 1}`
   return { name, ip, peer: `http://${ip}:2380`, client: `http://${ip}:2379` }
 }
 
-/** Until all members lead, follow, and have been connected for five seconds. */
+/** Long enough for the members to elect a leader and be connected for five seconds. */
 const BOOT_US = seconds(12)
-const MAX_US = seconds(40)
-/** A client takes a moment for its next request, in which the disk gets done. */
+const DEFAULT_TIMEOUT_US = seconds(40)
+/** The client's delay between requests, during which pending disk writes complete. */
 const PAUSE_US = seconds(0.008)
 
-/** A simulated cluster, and a client beside it. Time passes only where it is let pass. */
+/** A simulated cluster with one client. The clock advances only when the test waits. */
 export class Cluster {
   readonly members: readonly Member[]
   private readonly run: Simulation
-  private readonly heard = new Map<string, Heard>()
+  private readonly responses = new Map<string, ReceivedResponse>()
   private readonly flags: readonly string[]
   private calls = 0
 
@@ -54,50 +54,50 @@ export class Cluster {
       ...Array.from({ length: count }, (_, position) => `m${position + 1}`),
       ...(joins > 0 ? ['j1'] : []),
     ]
-    this.members = names.map(memberOf)
+    this.members = names.map(createMember)
     const machines = this.members.map(({ name, ip }) => {
       return { name, 'private-ipv4': ip, bare: true }
     })
-    const story = scenario({
-      title: 'Version 3',
-      edition: '3.4',
+    const definition = scenario({
+      title: 'v3 API conformance',
+      'etcd-version': '3.4',
       seed: 'v3-keys',
       machines,
-      ends: '1h',
+      duration: '1h',
     })
-    this.run = Simulation.start(story, { keepSteps: false, keep: 1 })
+    this.run = Simulation.start(definition, { keepSteps: false, retainEvents: 1 })
     this.listen()
-    const founders = this.members.slice(0, count)
-    for (const member of founders) this.start(member, founders, 'new')
+    const initialMembers = this.members.slice(0, count)
+    for (const member of initialMembers) this.start(member, initialMembers, 'new')
     this.wait(BOOT_US)
   }
 
   private listen(): void {
-    const { run, heard } = this
+    const { run, responses } = this
     run.on('client.head', ({ event }) => {
-      const call = heard.get(event.id)
+      const call = responses.get(event.id)
       if (call !== undefined) Object.assign(call, { status: event.status, headers: event.headers })
     })
     run.on('client.chunk', ({ event }) => {
-      const call = heard.get(event.id)
+      const call = responses.get(event.id)
       if (call !== undefined) call.body += event.body
     })
     run.on('client.responded', ({ event }) => {
-      const call = heard.get(event.id)
+      const call = responses.get(event.id)
       if (call !== undefined) call.end = 'whole'
     })
     run.on('client.failed', ({ event }) => {
-      const call = heard.get(event.id)
+      const call = responses.get(event.id)
       if (call !== undefined) call.end = 'failed'
     })
   }
 
-  /** Microseconds since the start of the world. */
+  /** Microseconds since the start of the simulation. */
   get now(): number {
     return this.run.now
   }
 
-  /** Broken invariants, in words. */
+  /** The invariant violations so far, as truncated JSON. */
   get violations(): readonly string[] {
     return this.run.violations().map((violation) => JSON.stringify(violation).slice(0, 300))
   }
@@ -126,46 +126,49 @@ export class Cluster {
     this.run.runUntil(this.run.now + us)
   }
 
-  /** Begins a call; what comes is heard as time passes. */
-  begin(member: Member, asked: Asked): { readonly id: string; readonly heard: Heard } {
+  /** Starts a request. The returned response is filled in as the simulation advances. */
+  begin(
+    member: Member,
+    request: RawRequest,
+  ): { readonly id: string; readonly response: ReceivedResponse } {
     this.calls += 1
     const id = `call-${this.calls}`
-    const heard: Heard = { status: undefined, headers: [], body: '', end: 'none' }
-    this.heard.set(id, heard)
-    const { path, headers, body, isOpen = false } = asked
+    const response: ReceivedResponse = { status: undefined, headers: [], body: '', end: 'none' }
+    this.responses.set(id, response)
+    const { path, headers, body, isOpen = false } = request
     this.run.apply({
-      kind: 'relay',
+      kind: 'raw-request',
       id,
-      via: 'operator',
+      from: 'operator',
       to: { host: member.ip, port: 2379 },
-      method: methodOf(asked.method) ?? 'GET',
+      method: parseHttpMethod(request.method) ?? 'GET',
       path,
       headers,
       body,
       ...(isOpen ? { isOpen } : {}),
     })
-    return { id, heard }
+    return { id, response }
   }
 
   send(id: string, body: string): void {
     this.run.apply({ kind: 'send', id, body })
   }
 
-  hangUp(id: string): void {
-    this.run.apply({ kind: 'hang-up', id })
+  disconnect(id: string): void {
+    this.run.apply({ kind: 'disconnect', id })
     this.wait(seconds(0.01))
   }
 
-  /** Lets time pass until something holds, at most so long. */
-  until(holds: () => boolean, longestUs = MAX_US): void {
-    if (!holds()) this.run.runUntil(holds, { by: this.run.now + longestUs })
+  /** Runs the simulation until a condition holds or the timeout expires. */
+  until(holds: () => boolean, timeoutUs = DEFAULT_TIMEOUT_US): void {
+    if (!holds()) this.run.runUntil(holds, { by: this.run.now + timeoutUs })
   }
 
-  /** Makes a call and waits for its whole answer. */
-  ask(member: Member, asked: Asked): Heard {
-    const { heard } = this.begin(member, asked)
-    this.until(() => heard.end !== 'none')
+  /** Sends a request and waits for the complete response. */
+  request(member: Member, request: RawRequest): ReceivedResponse {
+    const { response } = this.begin(member, request)
+    this.until(() => response.end !== 'none')
     this.wait(PAUSE_US)
-    return heard
+    return response
   }
 }

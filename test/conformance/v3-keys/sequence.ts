@@ -1,4 +1,3 @@
-/** A value of JSON. */
 export type Json =
   | string
   | number
@@ -10,13 +9,16 @@ export type Json =
 /** A request to the JSON gateway. */
 export interface Request {
   readonly path: string
-  /** A text is sent as it is, everything else as JSON; a list begins a stream with several messages. */
+  /**
+   * A string is sent verbatim, anything else as JSON. An array opens a stream with several
+   * messages.
+   */
   readonly body?: Json
   readonly method?: string
   readonly headers?: Readonly<Record<string, string>>
 }
 
-/** What was recorded; only what is there is compared. */
+/** The recorded response. Only the fields that are present are compared. */
 export interface Expected {
   readonly status?: number
   readonly json?: Json
@@ -32,13 +34,12 @@ export interface Expected {
 interface Common {
   readonly id: number
   readonly say?: string
-  /** Who is asked: `m1`, `leader`, `f1`, `f2`, `j1`; the first when left out. */
+  /** The target member: `m1`, `leader`, `f1`, `f2` or `j1`. Default: the first member. */
   readonly at?: string
   readonly ordered?: boolean
   readonly brief?: boolean
 }
 
-/** One step of a sequence. */
 export type Step = Common &
   (
     | { readonly kind: 'request'; readonly request: Request; readonly expect: Expected }
@@ -80,7 +81,7 @@ export type Step = Common &
     | { readonly kind: 'join' }
   )
 
-/** A recorded sequence; see the README beside the recordings. */
+/** One recorded sequence. The README next to the recordings describes the fields. */
 export interface Sequence {
   readonly name: string
   readonly members?: number

@@ -9,7 +9,7 @@ const bytesAsText = fc.uint8Array().map((codes) => Buffer.from(codes).toString('
 const int64 = fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n).map(String)
 const uint64 = fc.bigInt(0n, 2n ** 64n - 1n).map(String)
 
-test('a message comes back as it was, 64 bits and negative numbers included', () => {
+test('round-trips a message, including 64-bit and negative integers', () => {
   const keyValue = fc.record({ key: bytesAsText, mod_revision: int64, lease: int64 })
   const response = fc.record({
     header: fc.record({ cluster_id: uint64, member_id: uint64, revision: int64 }),
@@ -27,26 +27,26 @@ test('a message comes back as it was, 64 bits and negative numbers included', ()
   )
 })
 
-/** Numbers as protobuf's own documentation has them. */
+/** The varint examples are from the protobuf encoding guide. */
 test.each([
   ['150', '9601'],
   ['-2', 'feffffffffffffffff01'],
-])('the lease %s of a put is written as %s', (lease, number) => {
-  const written = toWire('PutRequest', { key: 'YQ==', value: 'Yg==', lease })
+])('encodes lease %s in a put as %s', (lease, number) => {
+  const encoded = toWire('PutRequest', { key: 'YQ==', value: 'Yg==', lease })
 
-  expect(Buffer.from(written, 'latin1').toString('hex')).toBe(`0a016112016218${number}`)
+  expect(Buffer.from(encoded, 'latin1').toString('hex')).toBe(`0a016112016218${number}`)
 })
 
-test('lists of numbers are read packed and one by one; unknown fields are passed over', () => {
+test('decodes packed and unpacked repeated fields, and skips unknown fields', () => {
   const packed = bytes(0x2a, 2, 0, 1, 0x78, 5, 0xa1, 6, 1, 2, 3, 4, 5, 6, 7, 8)
   const single = bytes(0x28, 0, 0x28, 1)
 
-  const read = [packed, single].map((piece) => fromWire('WatchCreateRequest', piece))
+  const decoded = [packed, single].map((input) => fromWire('WatchCreateRequest', input))
 
-  expect(read).toEqual([{ filters: ['NOPUT', 'NODELETE'] }, { filters: ['NOPUT', 'NODELETE'] }])
+  expect(decoded).toEqual([{ filters: ['NOPUT', 'NODELETE'] }, { filters: ['NOPUT', 'NODELETE'] }])
 })
 
-test('any bytes are a message or none, and never an error', () => {
+test('never throws on arbitrary bytes', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (codes) => {
       expect(() => fromWire('TxnRequest', bytes(...codes))).not.toThrow()

@@ -1,9 +1,12 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { readMessage, readMessages } from '../../../src/etcd/api/read-json.ts'
-import { textOf, written } from '../../../src/etcd/api/typed-message.ts'
+import { parseJsonMessage, parseJsonMessages } from '../../../src/etcd/api/read-json.ts'
+import { encodeTypedMessage, typedMessage } from '../../../src/etcd/api/typed-message.ts'
 
-/** Source: github.com/golang/protobuf v1.3.2, jsonpb; most of them recorded in gateway.json. */
+/**
+ * Source: github.com/golang/protobuf v1.3.2, jsonpb. Most of these cases are recorded in
+ * gateway.json.
+ */
 test.each([
   ['{"lease":" 5 "}', undefined],
   ['{"lease":""}', 'unexpected end of JSON input'],
@@ -22,27 +25,27 @@ test.each([
   ['{"key":"YQ=x"}', 'illegal base64 data at input byte 2'],
   ['{"key":"YWJj="}', 'illegal base64 data at input byte 4'],
   ['{"key" "YQ=="}', `invalid character '"' after object key`],
-] as const)('a put of %s', (text, complaint) => {
-  const reading = readMessage('PutRequest', text)
+] as const)('accepts or rejects the PutRequest %s as jsonpb does', (text, error) => {
+  const parsed = parseJsonMessage('PutRequest', text)
 
-  expect(reading.kind === 'refused' ? reading.complaint : undefined).toBe(complaint)
+  expect(parsed.kind === 'invalid' ? parsed.error : undefined).toBe(error)
 })
 
-test('a 64-bit number keeps all its digits', () => {
-  expect(readMessage('LeaseRequest', '{"ID":7587862094072345865}')).toEqual({
+test('keeps the full precision of a 64-bit integer', () => {
+  expect(parseJsonMessage('LeaseRequest', '{"ID":7587862094072345865}')).toEqual({
     kind: 'message',
     message: { id: '7587862094072345865' },
   })
 })
 
-test('a body can hold several messages, until one is broken', () => {
-  const { messages, complaint } = readMessages('LeaseRequest', '{"ID":1} {"ID":"2"}\n{"ID":x}')
+test('decodes consecutive messages up to the first invalid one', () => {
+  const { messages, error } = parseJsonMessages('LeaseRequest', '{"ID":1} {"ID":"2"}\n{"ID":x}')
 
   expect(messages).toEqual([{ id: '1' }, { id: '2' }])
-  expect(complaint).toBe("invalid character 'x' looking for beginning of value")
+  expect(error).toBe("invalid character 'x' looking for beginning of value")
 })
 
-test('what is written is read back', () => {
+test('round-trips a PutRequest through JSON', () => {
   const bytes = fc.string({
     unit: fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code)),
   })
@@ -56,9 +59,9 @@ test('what is written is read back', () => {
   })
   fc.assert(
     fc.property(put, (message) => {
-      const text = textOf(written('PutRequest', message))
+      const text = encodeTypedMessage(typedMessage('PutRequest', message))
 
-      expect(readMessage('PutRequest', text)).toEqual({ kind: 'message', message })
+      expect(parseJsonMessage('PutRequest', text)).toEqual({ kind: 'message', message })
     }),
   )
 })
@@ -67,7 +70,7 @@ const nestedTxn = (levels: number, innermost: string): string =>
   `${'{"success":[{"request_txn":'.repeat(levels)}${innermost}${'}]}'.repeat(levels)}`
 
 test('reads transactions nested as deeply as etcd allows', () => {
-  expect(readMessage('TxnRequest', nestedTxn(128, '{}')).kind).toBe('message')
+  expect(parseJsonMessage('TxnRequest', nestedTxn(128, '{}')).kind).toBe('message')
 })
 
 test.each([
@@ -75,6 +78,6 @@ test.each([
   ["invalid character 'x' looking for beginning of value", nestedTxn(3000, 'x')],
   ['unexpected EOF', '{"a":'.repeat(9999)],
   ["invalid character '[' exceeded max depth", '['.repeat(100_000)],
-])('rejects extreme nesting with "%s" instead of overflowing the stack', (complaint, text) => {
-  expect(readMessage('TxnRequest', text)).toEqual({ kind: 'refused', complaint })
+])('rejects extreme nesting with "%s" instead of overflowing the stack', (error, text) => {
+  expect(parseJsonMessage('TxnRequest', text)).toEqual({ kind: 'invalid', error })
 })

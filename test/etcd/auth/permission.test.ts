@@ -6,11 +6,11 @@ import {
   grantPermission,
   grantRole,
 } from '../../../src/etcd/auth/admin.ts'
-import { NOBODY, refuseAccess } from '../../../src/etcd/auth/permission.ts'
-import { createUsers, PERMISSION, type Users } from '../../../src/etcd/auth/store.ts'
+import { ANONYMOUS, checkKeyPermission } from '../../../src/etcd/auth/permission.ts'
+import { type AuthStore, createAuthStore, PERMISSION } from '../../../src/etcd/auth/store.ts'
 
-function withAnn(): Users {
-  const auth = createUsers()
+function createStoreWithUser(): AuthStore {
+  const auth = createAuthStore()
   addUser(auth, 'root', 'r')
   grantRole(auth, 'root', 'root')
   addUser(auth, 'ann', 'a')
@@ -33,22 +33,22 @@ test.each([
   ['write', 'b', '', 'permission-denied'],
   ['write', 'c', 'd', undefined],
   ['read', 'a', '\0', 'permission-denied'],
-] as const)('may ann %s %s to %j', (kind, key, rangeEnd, refusal) => {
-  const auth = withAnn()
+] as const)('checks %s permission for the range from %s to %j', (kind, key, rangeEnd, expected) => {
+  const auth = createStoreWithUser()
 
-  const asked = refuseAccess(
+  const error = checkKeyPermission(
     auth,
     { user: 'ann', revision: auth.revision },
     { kind, key, rangeEnd },
   )
 
-  expect(asked).toBe(refusal)
+  expect(error).toBe(expected)
 })
 
-test('whoever has not said a name is refused by name, and an old token by its age', () => {
-  const auth = withAnn()
+test('rejects an anonymous request and an outdated auth revision', () => {
+  const auth = createStoreWithUser()
   const access = { kind: 'read', key: 'a', rangeEnd: '' } as const
 
-  expect(refuseAccess(auth, NOBODY, access)).toBe('user-name-empty')
-  expect(refuseAccess(auth, { user: 'root', revision: 1 }, access)).toBe('old-auth-revision')
+  expect(checkKeyPermission(auth, ANONYMOUS, access)).toBe('user-name-empty')
+  expect(checkKeyPermission(auth, { user: 'root', revision: 1 }, access)).toBe('old-auth-revision')
 })

@@ -17,7 +17,7 @@ const LEADER = JSON.stringify({ id: '1', name: 'm1', peerURLs: [`http://${SERVER
 
 type Replies = ReadonlyMap<string, readonly [status: number, body: string]>
 
-/** Answers by path; what it does not know is 204. */
+/** A stub API that responds by path, with 204 for unknown paths. */
 const api: Program<Replies, Replies> = {
   name: 'api',
   timers: [],
@@ -29,7 +29,7 @@ const api: Program<Replies, Replies> = {
   handle(replies, input, system) {
     if (input.kind !== 'request') return
     const [status, body] = replies.get(input.request.path) ?? [204, '']
-    system.answer(input.exchange, { status, headers: [] }, body)
+    system.sendResponse(input.exchange, { status, headers: [] }, body)
   },
   clone: (replies) => replies,
 }
@@ -45,41 +45,46 @@ function change(what: MemberChange, list: readonly [number, string] = [200, LIST
   lab.start('10.10.10.9', memberCommand, options)
   lab.run(seconds(10))
   const wire = lab.wire.map(({ request }) => `${request.method} ${request.path} ${request.body}`)
-  return { wire, told: lab.events.map(({ event }) => event), code: lab.exits[0]?.code }
+  return { wire, events: lab.events.map(({ event }) => event), code: lab.exits[0]?.code }
 }
 
-const called = (method: string, url: string) => ({ kind: 'client.requested', id: 'r1', method, url })
-const answered = (status: number) => ({ kind: 'client.responded', id: 'r1', status })
+const requested = (method: string, url: string) => ({
+  kind: 'client.requested',
+  id: 'r1',
+  method,
+  url,
+})
+const responded = (status: number) => ({ kind: 'client.responded', id: 'r1', status })
 
 const M4 = { member: 'm4', hosts: ['10.10.10.4', '203.0.113.4'] }
 
-describe('a change of members', () => {
-  test('adds by the peer URL, and asks nothing before', () => {
+describe('memberCommand', () => {
+  test('adds a member by peer URL without a prior query', () => {
     const peerUrls = ['http://10.10.10.4:2380']
 
-    const { wire, told } = change({ kind: 'add', member: 'm4', peerUrls })
+    const { wire, events } = change({ kind: 'add', member: 'm4', peerUrls })
 
     expect(wire).toEqual(['POST /v2/members {"peerURLs":["http://10.10.10.4:2380"]}'])
-    expect(told).toMatchObject([called('POST', `${ENDPOINT}/v2/members`), answered(200)])
+    expect(events).toMatchObject([requested('POST', `${ENDPOINT}/v2/members`), responded(200)])
   })
 
-  test('removes by the id that stands beside one of the machine addresses', () => {
-    const { wire, told, code } = change({ kind: 'remove', ...M4 })
+  test('removes the member whose peer URL matches an address of the machine', () => {
+    const { wire, events, code } = change({ kind: 'remove', ...M4 })
 
     expect(wire).toEqual(['GET /v2/members ', 'DELETE /v2/members/2b964826bb135db1 '])
     const url = `${ENDPOINT}/v2/members/2b964826bb135db1`
-    expect(told).toMatchObject([called('DELETE', url), answered(204)])
+    expect(events).toMatchObject([requested('DELETE', url), responded(204)])
     expect(code).toBe(0)
   })
 
-  test('updates the peer URLs under the id', () => {
+  test('updates the peer URLs of a member by ID', () => {
     const { wire } = change({ kind: 'update', ...M4, peerUrls: ['http://10.10.10.4:2380'] })
 
     expect(wire[1]).toBe('PUT /v2/members/2b964826bb135db1 {"peerURLs":["http://10.10.10.4:2380"]}')
   })
 
-  test('promotes through the peer port of the leader, by the id as a decimal number', () => {
-    const { wire, told } = change({ kind: 'promote', ...M4 })
+  test('promotes through the peer port of the leader, with a decimal ID', () => {
+    const { wire, events } = change({ kind: 'promote', ...M4 })
 
     expect(wire).toEqual([
       'GET /v2/members ',
@@ -87,19 +92,19 @@ describe('a change of members', () => {
       'POST /members/promote/3140777121322065329 ',
     ])
     const url = `http://${SERVER}:2380/members/promote/3140777121322065329`
-    expect(told[0]).toMatchObject(called('POST', url))
+    expect(events[0]).toMatchObject(requested('POST', url))
   })
 
-  test('asks for a machine that is on no list by its name', () => {
+  test('sends the machine name as the ID if the member is not listed', () => {
     const { wire } = change({ kind: 'remove', member: 'm5', hosts: ['10.10.10.5'] })
 
     expect(wire[1]).toBe('DELETE /v2/members/m5 ')
   })
 
-  test('ends with the answer to its question when that is no good one', () => {
-    const { wire, told } = change({ kind: 'remove', ...M4 }, [503, '{}'])
+  test('reports the response of a failed member list query and stops', () => {
+    const { wire, events } = change({ kind: 'remove', ...M4 }, [503, '{}'])
 
     expect(wire).toEqual(['GET /v2/members '])
-    expect(told).toMatchObject([called('GET', `${ENDPOINT}/v2/members`), answered(503)])
+    expect(events).toMatchObject([requested('GET', `${ENDPOINT}/v2/members`), responded(503)])
   })
 })

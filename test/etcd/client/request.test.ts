@@ -14,11 +14,11 @@ interface Reply {
   readonly status: number
   readonly location?: string
   readonly body?: string
-  /** The answer stays open after its body. */
+  /** Keep the response open after the body. */
   readonly isOpen?: boolean
 }
 
-/** Gives one reply after the other; none when they run out. */
+/** A stub server that sends the replies in order, then stops responding. */
 const replying: Program<Reply[], readonly Reply[]> = {
   name: 'replying',
   timers: [],
@@ -33,10 +33,10 @@ const replying: Program<Reply[], readonly Reply[]> = {
     const { status, location, body = '', isOpen = false } = reply
     const headers: Headers = location === undefined ? [] : [['Location', location]]
     if (!isOpen) {
-      system.answer(input.exchange, { status, headers }, body)
+      system.sendResponse(input.exchange, { status, headers }, body)
       return
     }
-    system.respond(input.exchange, { status, headers })
+    system.writeHead(input.exchange, { status, headers })
     system.write(input.exchange, body)
   },
   clone: (rest) => [...rest],
@@ -50,8 +50,8 @@ function call(replies: readonly Reply[], fields: Partial<CurlFields> = {}, lab =
   return { lab, events: lab.events.map(({ event }) => event), exits: lab.exits }
 }
 
-const called = { kind: 'client.requested', id: 'r1', method: 'GET', url: URL, body: '' }
-const answered = (status: number, body = '', headers: Headers = []) => ({
+const requested = { kind: 'client.requested', id: 'r1', method: 'GET', url: URL, body: '' }
+const responded = (status: number, body = '', headers: Headers = []) => ({
   kind: 'client.responded',
   id: 'r1',
   status,
@@ -60,10 +60,10 @@ const answered = (status: number, body = '', headers: Headers = []) => ({
 })
 const failed = (failure: string) => ({ kind: 'client.failed', id: 'r1', failure })
 
-test('one request, one answer, exit code 0', () => {
+test('emits the request and the response, and exits with 0', () => {
   const { lab, events, exits } = call([{ status: 200, body: 'yes' }])
 
-  expect(events).toEqual([called, answered(200, 'yes')])
+  expect(events).toEqual([requested, responded(200, 'yes')])
   expect(exits).toEqual([{ t: ms(1), ip: '10.10.10.2', code: 0 }])
   expect(lab.wire[0]?.request).toEqual({
     method: 'GET',
@@ -77,7 +77,7 @@ test('one request, one answer, exit code 0', () => {
   })
 })
 
-test('a body goes with its length and type, after headers that were asked for', () => {
+test('sends Content-Length and Content-Type after the user headers', () => {
   const { lab } = call([{ status: 201 }], { body: 'value=1', headers: [['X-A', 'b']] })
 
   expect(lab.wire[0]?.request.headers.slice(3)).toEqual([
@@ -90,10 +90,10 @@ test('a body goes with its length and type, after headers that were asked for', 
 describe('redirects', () => {
   const moved = (location: string): Reply => ({ status: 307, location })
 
-  test('are shown, not followed, when none are allowed', () => {
+  test('are returned as the response when the limit is 0', () => {
     const { events, exits } = call([moved('/b')])
 
-    expect(events).toEqual([called, answered(307, '', [['Location', '/b']])])
+    expect(events).toEqual([requested, responded(307, '', [['Location', '/b']])])
     expect(exits[0]?.code).toBe(0)
   })
 
@@ -106,7 +106,7 @@ describe('redirects', () => {
       },
     )
 
-    expect(events.at(-1)).toEqual(answered(200))
+    expect(events.at(-1)).toEqual(responded(200))
     expect(lab.wire.map(({ request }) => [request.method, request.path, request.body])).toEqual([
       ['PUT', '/v2/keys/a', 'value=1'],
       ['PUT', '/b', 'value=1'],
@@ -114,34 +114,34 @@ describe('redirects', () => {
     ])
   })
 
-  test('end in exit code 47 when there are too many', () => {
+  test('cause exit code 47 when they exceed the limit', () => {
     const { events, exits } = call([moved('/b'), moved('/c'), moved('/d')], { redirects: 2 })
 
-    expect(events.at(-1)).toEqual(answered(307, '', [['Location', '/d']]))
+    expect(events.at(-1)).toEqual(responded(307, '', [['Location', '/d']]))
     expect(exits[0]?.code).toBe(47)
   })
 
-  test('count against the one time limit', () => {
+  test('share one timeout', () => {
     const { exits } = call([moved('/b'), moved('/c')], { redirects: 5, timeoutUs: ms(10) })
 
     expect(exits).toEqual([{ t: ms(10), ip: '10.10.10.2', code: 28 }])
   })
 })
 
-describe('failures end as with curl', () => {
-  test('refused: 7', () => {
+describe('curl exit codes', () => {
+  test('7 when the connection is refused', () => {
     const { events, exits } = call([], { url: `http://${SERVER}:7001/` })
     expect(events[1]).toEqual(failed('refused'))
     expect(exits[0]?.code).toBe(7)
   })
 
-  test('no answer within the limit: 28', () => {
+  test('28 when the response times out', () => {
     const { events, exits } = call([], { timeoutUs: seconds(3) })
     expect(events[1]).toEqual(failed('total-timeout'))
     expect(exits).toEqual([{ t: seconds(3), ip: '10.10.10.2', code: 28 }])
   })
 
-  test('a silent host, without a limit: 28 after 127 s', () => {
+  test('28 after 127 s when the host drops packets and no timeout is set', () => {
     const lab = new Lab()
     lab.reach.set(SERVER, 'silent')
     const { events, exits } = call([], { timeoutUs: Number.POSITIVE_INFINITY }, lab)
@@ -149,13 +149,13 @@ describe('failures end as with curl', () => {
     expect(exits).toEqual([{ t: seconds(127), ip: '10.10.10.2', code: 28 }])
   })
 
-  test('unknown host: 6', () => {
-    const { events, exits } = call([], { url: 'http://nobody/' })
+  test('6 for an unknown host', () => {
+    const { events, exits } = call([], { url: 'http://no-such-host/' })
     expect(events[1]).toEqual(failed('unknown-host'))
     expect(exits[0]?.code).toBe(6)
   })
 
-  test('a server that dies: 56', () => {
+  test('56 when the server is killed', () => {
     const lab = new Lab()
     lab.at(ms(2), () => lab.kill(SERVER))
     const { events, exits } = call([], {}, lab)
@@ -163,18 +163,18 @@ describe('failures end as with curl', () => {
     expect(exits[0]?.code).toBe(56)
   })
 
-  test('a URL that leads nowhere: 3', () => {
+  test('3 for an invalid URL', () => {
     const { events, exits } = call([], { url: 'nonsense' })
     expect(events[1]).toEqual(failed('unknown-host'))
     expect(exits[0]?.code).toBe(3)
   })
 })
 
-test('a watch reports at its limit what has arrived', () => {
+test('reports the partial body of a watch that times out', () => {
   const { events, exits } = call([{ status: 200, body: '{"a":1}', isOpen: true }], {
     timeoutUs: seconds(2),
   })
 
-  expect(events).toEqual([called, answered(200, '{"a":1}')])
+  expect(events).toEqual([requested, responded(200, '{"a":1}')])
   expect(exits).toEqual([{ t: seconds(2), ip: '10.10.10.2', code: 28 }])
 })

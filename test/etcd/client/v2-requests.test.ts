@@ -12,7 +12,7 @@ const at = { endpoint: 'http://10.10.10.1:4001' }
 const FORM = [['Content-Type', 'application/x-www-form-urlencoded']]
 const LIMITS = { redirects: 10, timeoutUs: seconds(5) }
 
-test('a write carries value and lifetime in its form, conditions in its query', () => {
+test('a PUT sends value and ttl in the form, and conditions in the query', () => {
   expect(putRequest({ ...at, key: '/a', value: '1' })).toEqual({
     method: 'PUT',
     url: 'http://10.10.10.1:4001/v2/keys/a',
@@ -32,14 +32,14 @@ test('a write carries value and lifetime in its form, conditions in its query', 
   })
 })
 
-test('a key is escaped where it could end the path', () => {
+test('percent-encodes special characters in a key', () => {
   expect(getRequest({ ...at, key: '/a b/c?d' }).url).toBe(
     'http://10.10.10.1:4001/v2/keys/a%20b/c%3Fd',
   )
   expect(getRequest({ ...at, key: '/' }).url).toBe('http://10.10.10.1:4001/v2/keys/')
 })
 
-test('reads, removals and watches say what they want in the query', () => {
+test('gets, deletes and watches send their options in the query', () => {
   expect(getRequest({ ...at, key: '/a', recursive: true, sorted: true, quorum: false })).toEqual({
     method: 'GET',
     url: 'http://10.10.10.1:4001/v2/keys/a?recursive=true&sorted=true&quorum=false',
@@ -61,7 +61,7 @@ test('reads, removals and watches say what they want in the query', () => {
   })
 })
 
-test('any request: a body alone makes it a PUT of a form', () => {
+test('curlRequest defaults to a form-encoded PUT when there is a body', () => {
   const url = 'http://10.10.10.1:7001/v2/admin/config'
   expect(curlRequest({ url })).toEqual({ method: 'GET', url, headers: [], body: '', ...LIMITS })
   expect(curlRequest({ url, body: '{}', redirects: 0 })).toEqual({

@@ -1,21 +1,25 @@
 import { expect, test } from 'vitest'
 import {
-  discoveryPlace,
+  createStateUrl,
   discoveryToken,
-  listUrl,
+  listPeersUrl,
+  parseDiscoveryUrl,
   registrationUrl,
-  stateUrl,
 } from '../../../src/etcd/discovery/discovery-url.ts'
-import { encodeForm, resolveLocation, targetOf } from '../../../src/sim/network/request-url.ts'
+import {
+  encodeForm,
+  parseRequestTarget,
+  resolveLocation,
+} from '../../../src/sim/network/request-url.ts'
 
 function urlsOf(url: string) {
-  const result = discoveryPlace(url)
-  if (result.kind === 'unreadable') return result.error
-  const { place } = result
-  return [registrationUrl(place, 'n'), stateUrl(place), listUrl(place)]
+  const result = parseDiscoveryUrl(url)
+  if (result.kind === 'invalid') return result.error
+  const parsed = result.url
+  return [registrationUrl(parsed, 'n'), createStateUrl(parsed), listPeersUrl(parsed)]
 }
 
-test('the public form gets a doubled slash, the keys form does not', () => {
+test('doubles the leading slash for a public URL but not for a /v2/keys URL', () => {
   const query = '?consistent=true&recursive=true&sorted=false'
   expect(urlsOf('https://discovery.etcd.io/t')).toEqual([
     'https://discovery.etcd.io//t/n',
@@ -29,7 +33,7 @@ test('the public form gets a doubled slash, the keys form does not', () => {
   ])
 })
 
-test('a URL without a path is asked for keys of the root', () => {
+test('uses the root directory when the URL has no path', () => {
   expect(urlsOf('http://h')).toEqual([
     'http://h//n',
     'http://h//_state?prevExist=false',
@@ -37,7 +41,7 @@ test('a URL without a path is asked for keys of the root', () => {
   ])
 })
 
-test('an unreadable URL gives the words of Go', () => {
+test('returns the Go parse error for an invalid URL', () => {
   expect(urlsOf('http://h:port/t')).toBe('parse "http://h:port/t": invalid port ":port" after host')
 })
 
@@ -46,7 +50,7 @@ test('the token is the last segment of the path', () => {
   expect(urls.map(discoveryToken)).toEqual(['t', 't', '', ''])
 })
 
-test('ports default to 80 and 443; what cannot be dialled has no target', () => {
+test('defaults to ports 80 and 443, and returns no target for a URL that cannot be dialed', () => {
   const urls = [
     'http://a/x?y',
     'https://a',
@@ -56,7 +60,7 @@ test('ports default to 80 and 443; what cannot be dialled has no target', () => 
     'http://a:0',
     'http:',
   ]
-  expect(urls.map((url) => targetOf(url)?.endpoint)).toEqual([
+  expect(urls.map((url) => parseRequestTarget(url)?.endpoint)).toEqual([
     { host: 'a', port: 80 },
     { host: 'a', port: 443 },
     { host: 'a', port: 8080 },
@@ -65,7 +69,7 @@ test('ports default to 80 and 443; what cannot be dialled has no target', () => 
     undefined,
     undefined,
   ])
-  expect(targetOf('http://a:81/x?y=z')).toEqual({
+  expect(parseRequestTarget('http://a:81/x?y=z')).toEqual({
     base: 'http://a:81',
     authority: 'a:81',
     endpoint: { host: 'a', port: 81 },
@@ -73,7 +77,7 @@ test('ports default to 80 and 443; what cannot be dialled has no target', () => 
   })
 })
 
-test('a Location is absolute, rooted or relative to the last segment', () => {
+test('resolves absolute, root-relative and relative Location headers', () => {
   const locations = ['http://b:1/c', '//b/c', '/c?d', 'c', '']
   expect(locations.map((location) => resolveLocation('http://a/x/y?q', location))).toEqual([
     'http://b:1/c',
@@ -84,7 +88,7 @@ test('a Location is absolute, rooted or relative to the last segment', () => {
   ])
 })
 
-test('a form is escaped as Go escapes it', () => {
+test('escapes form values as Go does', () => {
   expect(
     encodeForm([
       ['ttl', '604800'],

@@ -7,18 +7,18 @@ import type {
   ConnectionFailure,
   Endpoint,
   ExchangeId,
-  Head,
   HttpRequest,
+  ResponseHead,
   Timeouts,
 } from '../../../src/sim/network/http.ts'
 
-/** One way, between any two hosts of the lab. */
+/** One-way latency between any two hosts. */
 const LATENCY_US = ms(0.5)
 
-/** How a host of the lab meets a dial. */
-export type Reach = 'up' | 'silent' | 'refusing'
+/** How a host responds to a dial: it accepts, drops the packets, or refuses the connection. */
+export type Reachability = 'up' | 'silent' | 'refusing'
 
-/** One request as it left its client, with what became of it. */
+/** A request as sent, with its response status (null if there was no response). */
 export interface WireEntry {
   readonly t: Micros
   readonly from: string
@@ -32,19 +32,19 @@ interface Process {
   readonly ip: string
   readonly inbox: (input: ProgramInput) => void
   readonly ports: Set<number>
-  isGone: boolean
+  hasExited: boolean
 }
 
 interface Exchange {
   readonly client: Process
   server: Process | null
   readonly entry: WireEntry
-  isOver: boolean
+  isClosed: boolean
 }
 
 /**
- * A handful of hosts with one virtual clock: just enough of a world to run programs against each
- * other. Latency is fixed, nothing is drawn but what `draws` gives.
+ * A minimal simulator for running programs against each other: a few hosts, one virtual clock and a
+ * fixed latency. Random values come only from `draws`.
  */
 export class Lab {
   now: Micros = 0
@@ -53,40 +53,45 @@ export class Lab {
   readonly events: { t: Micros; ip: string; event: DomainEvent }[] = []
   readonly exits: { t: Micros; ip: string; code: number }[] = []
   readonly names = new Map<string, string>()
-  readonly reach = new Map<string, Reach>()
-  /** Answers that get lost: asked once for each answer, after the request was executed. */
-  loses: (entry: WireEntry) => boolean = () => false
-  /** Numbers that `draw` gives in order; 0 when they run out. */
+  readonly reach = new Map<string, Reachability>()
+  /**
+   * Returns true to drop a response. Called once per response, after the server has executed the
+   * request.
+   */
+  dropsResponse: (entry: WireEntry) => boolean = () => false
+  /** Values that `randomInt` returns, in order; 0 once they run out. */
   readonly draws: number[] = []
   readonly #queue: { at: Micros; order: number; run: () => void }[] = []
   readonly #exchanges = new Map<ExchangeId, Exchange>()
   readonly #processes: Process[] = []
   #count = 0
 
-  /** Starts a program on a host; gives its state. */
+  /** Starts a program on a host and returns its state. */
   start<S, O>(ip: string, program: Program<S, O>, options: O): S {
     const timers = new Map<string, number>()
     let state: S | undefined
     const inbox = (input: ProgramInput) => {
-      if (process.isGone) return
+      if (process.hasExited) return
       if (state !== undefined) program.handle(state, input, system)
     }
-    const process: Process = { ip, inbox, ports: new Set(), isGone: false }
-    const system = this.#hostOf(process, timers)
+    const process: Process = { ip, inbox, ports: new Set(), hasExited: false }
+    const system = this.#createSystem(process, timers)
     this.#processes.push(process)
     state = program.start(system, options)
     return state
   }
 
-  /** Ends all programs of a host at once: its open connections are reset. */
+  /** Kills all programs on a host and resets their open connections. */
   kill(ip: string): void {
-    for (const process of this.#processes) if (process.ip === ip) process.isGone = true
+    for (const process of this.#processes) if (process.ip === ip) process.hasExited = true
     for (const [id, exchange] of this.#exchanges) {
       if (exchange.server?.ip === ip) this.#fail(id, 'reset', LATENCY_US)
     }
   }
 
-  /** Runs until nothing is left or the time is reached; the clock then stands at that time. */
+  /**
+   * Runs until the queue is empty or `until` is reached. If `until` is given, the clock ends there.
+   */
   run(until: Micros = 1e15): void {
     for (let handled = 0; handled < 100_000; handled += 1) {
       const next = this.#queue[0]
@@ -98,14 +103,14 @@ export class Lab {
     if (until < 1e15) this.now = until
   }
 
-  /** Lines of the journal of one host. */
+  /** Returns a host's journal lines. */
   lines(ip: string): string[] {
     return this.journal.filter((line) => line.ip === ip).map((line) => line.text)
   }
 
-  /** Runs something at a moment. */
-  at(moment: Micros, run: () => void): void {
-    this.#after(moment - this.now, run)
+  /** Schedules a callback at an absolute time. */
+  at(time: Micros, run: () => void): void {
+    this.#after(time - this.now, run)
   }
 
   #after(delay: Micros, run: () => void): void {
@@ -114,9 +119,9 @@ export class Lab {
     this.#queue.sort((a, b) => a.at - b.at || a.order - b.order)
   }
 
-  #hostOf(process: Process, timers: Map<string, number>): System {
+  #createSystem(process: Process, timers: Map<string, number>): System {
     const { ip } = process
-    const refuse = (): never => {
+    const unsupported = (): never => {
       throw new Error('the lab has no disk')
     }
     return {
@@ -135,42 +140,42 @@ export class Lab {
       clearTimer: (timer, key) => void timers.delete(`${timer} ${key}`),
       request: (target, request, timeouts) => this.#request(process, target, request, timeouts),
       abort: (id) => this.#abort(id),
-      send: refuse,
-      closeSend: refuse,
+      send: unsupported,
+      closeSend: unsupported,
       hasAddress: () => true,
       listen: (port) => {
         process.ports.add(port)
         return 'listening'
       },
-      respond: (id, head) => this.#toClient(id, { kind: 'head', exchange: id, head }),
+      writeHead: (id, head) => this.#toClient(id, { kind: 'head', exchange: id, head }),
       write: (id, body) => this.#toClient(id, { kind: 'chunk', exchange: id, body }),
       end: (id) => this.#toClient(id, { kind: 'ended', exchange: id }),
-      answer: (id, head, body) => this.#answer(id, head, body),
+      sendResponse: (id, head, body) => this.#sendResponse(id, head, body),
       drop: (id) => this.#fail(id, 'reset', LATENCY_US),
       disk: {
-        append: refuse,
-        lock: refuse,
+        append: unsupported,
+        lock: unsupported,
         isFull: false,
-        truncate: refuse,
-        replace: refuse,
-        rewrite: refuse,
-        flush: refuse,
-        sync: refuse,
-        records: refuse,
-        value: refuse,
-        remove: refuse,
-        files: refuse,
+        truncate: unsupported,
+        replace: unsupported,
+        rewrite: unsupported,
+        flush: unsupported,
+        sync: unsupported,
+        records: unsupported,
+        value: unsupported,
+        remove: unsupported,
+        files: unsupported,
       },
-      draw: () => this.draws.shift() ?? 0,
+      randomInt: () => this.draws.shift() ?? 0,
       log: (text) => void this.journal.push({ t: this.now, ip, text }),
       emit: (event) => void this.events.push({ t: this.now, ip, event }),
       emitTransient: () => undefined,
       notifyReady: () => undefined,
       exit: (code) => {
-        process.isGone = true
+        process.hasExited = true
         this.exits.push({ t: this.now, ip, code })
       },
-      exitBySignal: refuse,
+      exitBySignal: unsupported,
     }
   }
 
@@ -185,7 +190,7 @@ export class Lab {
     const to = ip ?? target.host
     const entry = { t: this.now, from: client.ip, to, port: target.port, request, status: null }
     if (ip !== client.ip) this.wire.push(entry)
-    const exchange: Exchange = { client, server: null, entry, isOver: false }
+    const exchange: Exchange = { client, server: null, entry, isClosed: false }
     this.#exchanges.set(id, exchange)
     if (timeouts.total !== NEVER) this.#fail(id, 'total-timeout', timeouts.total)
     if (ip === undefined) this.#fail(id, 'unknown-host', 0)
@@ -199,19 +204,19 @@ export class Lab {
   }
 
   #deliver(id: ExchangeId, exchange: Exchange, ip: string, port: number): void {
-    if (exchange.isOver) return
-    const server = this.#processes.find((p) => p.ip === ip && !p.isGone && p.ports.has(port))
+    if (exchange.isClosed) return
+    const server = this.#processes.find((p) => p.ip === ip && !p.hasExited && p.ports.has(port))
     if (server === undefined || this.reach.get(ip) === 'refusing') {
       this.#fail(id, 'refused', LATENCY_US)
       return
     }
     exchange.server = server
     const { entry, client } = exchange
-    const asked = { exchange: id, request: entry.request, port, client: client.ip }
-    server.inbox({ kind: 'request', ...asked })
+    const incoming = { exchange: id, request: entry.request, port, client: client.ip }
+    server.inbox({ kind: 'request', ...incoming })
   }
 
-  #answer(id: ExchangeId, head: Head, body: Body): void {
+  #sendResponse(id: ExchangeId, head: ResponseHead, body: Body): void {
     this.#toClient(id, { kind: 'head', exchange: id, head })
     this.#toClient(id, { kind: 'chunk', exchange: id, body })
     this.#toClient(id, { kind: 'ended', exchange: id })
@@ -219,15 +224,15 @@ export class Lab {
 
   #toClient(id: ExchangeId, input: ProgramInput): void {
     const exchange = this.#exchanges.get(id)
-    if (exchange === undefined || exchange.isOver) return
-    if (input.kind === 'head' && this.loses(exchange.entry)) {
+    if (exchange === undefined || exchange.isClosed) return
+    if (input.kind === 'head' && this.dropsResponse(exchange.entry)) {
       this.#fail(id, 'reset', LATENCY_US)
       return
     }
     this.#after(LATENCY_US, () => {
-      if (exchange.isOver) return
+      if (exchange.isClosed) return
       if (input.kind === 'head') exchange.entry.status = input.head.status
-      if (input.kind === 'ended') exchange.isOver = true
+      if (input.kind === 'ended') exchange.isClosed = true
       exchange.client.inbox(input)
     })
   }
@@ -235,22 +240,22 @@ export class Lab {
   #fail(id: ExchangeId, failure: ConnectionFailure, delay: Micros): void {
     const exchange = this.#exchanges.get(id)
     this.#after(delay, () => {
-      if (exchange === undefined || exchange.isOver) return
-      exchange.isOver = true
+      if (exchange === undefined || exchange.isClosed) return
+      exchange.isClosed = true
       exchange.client.inbox({ kind: 'failed', exchange: id, failure })
-      // A client that has waited long enough hangs up.
-      if (failure === 'total-timeout') this.#hangUp(id, exchange)
+      // A client that times out closes the connection.
+      if (failure === 'total-timeout') this.#disconnect(id, exchange)
     })
   }
 
   #abort(id: ExchangeId): void {
     const exchange = this.#exchanges.get(id)
-    if (exchange === undefined || exchange.isOver) return
-    exchange.isOver = true
-    this.#hangUp(id, exchange)
+    if (exchange === undefined || exchange.isClosed) return
+    exchange.isClosed = true
+    this.#disconnect(id, exchange)
   }
 
-  #hangUp(id: ExchangeId, { server }: Exchange): void {
+  #disconnect(id: ExchangeId, { server }: Exchange): void {
     if (server === null) return
     this.#after(LATENCY_US, () => server.inbox({ kind: 'aborted', exchange: id }))
   }

@@ -1,27 +1,27 @@
 import type {
   DiscoveryClient,
+  DiscoveryLogger,
   DiscoveryOptions,
   DiscoveryOutcome,
-  Say,
 } from '../../../src/etcd/discovery/v04-client.ts'
 import {
   advanceDiscovery,
-  beginDiscovery,
   cloneDiscoveryClient,
   DISCOVERY_TIMERS,
   isDiscoveryInput,
+  startDiscovery,
 } from '../../../src/etcd/discovery/v04-client.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 
-/** A program that does nothing but discover, and notes what it came to. */
+/** State of a test program that only runs 0.4 discovery and records its outcomes. */
 export interface Discoverer {
   readonly client: DiscoveryClient
   outcomes: DiscoveryOutcome[]
 }
 
-const sayTo =
-  (system: System): Say =>
+const createLogger =
+  (system: System): DiscoveryLogger =>
   (priority, text) =>
     system.log(`${priority.padEnd(9)} | ${text}`)
 
@@ -29,14 +29,14 @@ export const discoverer: Program<Discoverer, DiscoveryOptions> = {
   name: 'discoverer',
   timers: DISCOVERY_TIMERS,
   start: (system, options) => ({
-    client: beginDiscovery(options, system, sayTo(system)),
+    client: startDiscovery(options, system, createLogger(system)),
     outcomes: [],
   }),
   handle(state, input, system) {
-    // The copy goes on in place of the original: a clone that shares anything mutable would show.
+    // Continue with a clone on every input, so that every test also exercises cloning.
     const client = cloneDiscoveryClient(state.client)
     if (!isDiscoveryInput(client, input)) return
-    const outcome = advanceDiscovery(client, input, system, sayTo(system))
+    const outcome = advanceDiscovery(client, input, system, createLogger(system))
     Object.assign(state, { client })
     if (outcome !== undefined) state.outcomes.push(outcome)
   },

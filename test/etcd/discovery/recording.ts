@@ -43,8 +43,8 @@ export function readRecording(name: string): Recording {
   return recording
 }
 
-/** Answers request after request as recorded; an exchange without status ends without an answer. */
-export const recorded: Program<RecordedExchange[], readonly RecordedExchange[]> = {
+/** Replays recorded responses in order. An exchange with no status drops the connection. */
+export const replayServer: Program<RecordedExchange[], readonly RecordedExchange[]> = {
   name: 'recorded',
   timers: [],
   start(system, exchanges) {
@@ -57,7 +57,7 @@ export const recorded: Program<RecordedExchange[], readonly RecordedExchange[]> 
     if (next === undefined || next.status === null) system.drop(input.exchange)
     else {
       const headers: Headers = Object.entries(next.responseHeaders ?? {})
-      system.answer(input.exchange, { status: next.status, headers }, next.responseBody ?? '')
+      system.sendResponse(input.exchange, { status: next.status, headers }, next.responseBody ?? '')
     }
   },
   clone: (rest) => [...rest],

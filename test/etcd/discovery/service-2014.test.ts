@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import { curl } from '../../../src/etcd/client/request.ts'
-import { discoveryFront } from '../../../src/etcd/discovery/service-2014.ts'
+import { discoveryService2014 } from '../../../src/etcd/discovery/service-2014.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { Headers, Method } from '../../../src/sim/network/http.ts'
 import { Lab } from './lab.ts'
@@ -12,15 +12,18 @@ const TOKEN = '506f6c1bc729377252232a0121247119'
 const SERVICE = '10.10.10.200'
 const NO_OPTIONS = { env: new Map<string, string>(), args: [] }
 
-/** A service, with a storage unless told otherwise; `ask` gives the answer of one request. */
-function service({ isStored = true } = {}) {
+/**
+ * Starts a service, by default with a backing etcd. `send` makes a request and returns the
+ * response.
+ */
+function service({ hasBackend = true } = {}) {
   const lab = new Lab()
-  const kept = isStored ? lab.start(SERVICE, storage, { port: 4001 }) : undefined
-  const front = lab.start(SERVICE, discoveryFront, NO_OPTIONS)
-  const ask = (method: Method, path: string, body = '', timeoutUs = seconds(5)) => {
+  const backend = hasBackend ? lab.start(SERVICE, storage, { port: 4001 }) : undefined
+  const state = lab.start(SERVICE, discoveryService2014, NO_OPTIONS)
+  const send = (method: Method, path: string, body = '', timeoutUs = seconds(5)) => {
     const url = `http://${SERVICE}${path}`
     const request = { method, url, headers: [], body, redirects: 0, timeoutUs }
-    lab.start('10.10.10.9', curl, { id: 'asked', request })
+    lab.start('10.10.10.9', curl, { id: 'request', request })
     lab.run(lab.now + seconds(6))
     const { event } = lab.events.at(-1) ?? {}
     if (event?.kind === 'client.failed') return { failed: Reflect.get(event, 'failure') }
@@ -30,19 +33,19 @@ function service({ isStored = true } = {}) {
       body: Reflect.get(event ?? {}, 'body'),
     }
   }
-  return { lab, kept, front, ask }
+  return { lab, backend, state, send }
 }
 
 const withoutDate = (headers: Headers) => headers.filter(([name]) => name !== 'Date')
 
 describe('/new', () => {
-  test('mints a token, creates its directory and answers as the recorded service', () => {
-    const { lab, kept, ask } = service()
+  test('creates a token and its directory, and matches the recorded response', () => {
+    const { lab, backend, send } = service()
     lab.draws.push(0x506f, 0x6c1b, 0xc729, 0x3772, 0x5223, 0x2a01, 0x2124, 0x7119)
     const recorded = readRecording('three-machine-timeline').timeline[0]
     const token = recorded?.responseBody?.split('/').pop() ?? ''
 
-    expect(ask('GET', '/new')).toEqual({
+    expect(send('GET', '/new')).toEqual({
       status: recorded?.status,
       headers: [
         ['Content-Length', recorded?.responseHeaders?.['Content-Length']],
@@ -50,11 +53,13 @@ describe('/new', () => {
       ],
       body: recorded?.responseBody?.replace(token, TOKEN),
     })
-    expect(kept?.asked).toEqual([`PUT /v2/keys/_etcd/registry/${TOKEN}?dir=true&prevExist=false`])
+    expect(backend?.requests).toEqual([
+      `PUT /v2/keys/_etcd/registry/${TOKEN}?dir=true&prevExist=false`,
+    ])
   })
 
-  test('answers 400 without storage', () => {
-    expect(service({ isStored: false }).ask('GET', '/new')).toMatchObject({
+  test('returns 400 when the backing etcd is down', () => {
+    expect(service({ hasBackend: false }).send('GET', '/new')).toMatchObject({
       status: 400,
       body: 'Unable to generate token\n',
     })
@@ -62,10 +67,10 @@ describe('/new', () => {
 })
 
 describe('token routes', () => {
-  test('method, query, headers and body go to the storage; its answer comes back as it is', () => {
-    const { kept, ask } = service()
+  test('forwards the request to the backing etcd and relays its response unchanged', () => {
+    const { backend, send } = service()
 
-    expect(ask('PUT', `/${TOKEN}/name1?prevExist=false`, 'value=a')).toEqual({
+    expect(send('PUT', `/${TOKEN}/name1?prevExist=false`, 'value=a')).toEqual({
       status: 201,
       headers: [
         ['Content-Type', 'application/json'],
@@ -73,10 +78,10 @@ describe('token routes', () => {
       ],
       body: `{"action":"set","node":{"key":"/_etcd/registry/${TOKEN}/name1","value":"a"}}`,
     })
-    expect(ask('PUT', `/${TOKEN}/name1?prevExist=false`, 'value=a')).toMatchObject({ status: 412 })
-    expect(ask('GET', `/${TOKEN}/name2`)).toMatchObject({ status: 404 })
-    expect(ask('DELETE', `/${TOKEN}/name1`)).toMatchObject({ status: 200 })
-    expect(kept?.asked).toEqual([
+    expect(send('PUT', `/${TOKEN}/name1?prevExist=false`, 'value=a')).toMatchObject({ status: 412 })
+    expect(send('GET', `/${TOKEN}/name2`)).toMatchObject({ status: 404 })
+    expect(send('DELETE', `/${TOKEN}/name1`)).toMatchObject({ status: 200 })
+    expect(backend?.requests).toEqual([
       `PUT /v2/keys/_etcd/registry/${TOKEN}/name1?prevExist=false`,
       `PUT /v2/keys/_etcd/registry/${TOKEN}/name1?prevExist=false`,
       `GET /v2/keys/_etcd/registry/${TOKEN}/name2`,
@@ -84,51 +89,51 @@ describe('token routes', () => {
     ])
   })
 
-  test('a trailing slash is dropped and a doubled leading one counts as one', () => {
-    const { kept, ask } = service()
-    ask('GET', `/${TOKEN}/?recursive=true`)
-    ask('GET', `//${TOKEN}`)
+  test('drops a trailing slash and collapses a doubled leading slash', () => {
+    const { backend, send } = service()
+    send('GET', `/${TOKEN}/?recursive=true`)
+    send('GET', `//${TOKEN}`)
 
-    expect(kept?.asked).toEqual([
+    expect(backend?.requests).toEqual([
       `GET /v2/keys/_etcd/registry/${TOKEN}?recursive=true`,
       `GET /v2/keys/_etcd/registry/${TOKEN}`,
     ])
   })
 
-  test('what no route takes is not found', () => {
-    const { kept, ask } = service()
+  test('returns 404 for unknown paths and methods', () => {
+    const { backend, send } = service()
     const notFound = { status: 404, body: '404 page not found\n' }
 
-    expect(ask('GET', '/my-token')).toMatchObject(notFound)
-    expect(ask('GET', `/${TOKEN}0`)).toMatchObject(notFound)
-    expect(ask('GET', `/${TOKEN.toUpperCase()}`)).toMatchObject(notFound)
-    expect(ask('GET', `/${TOKEN}/a/b`)).toMatchObject(notFound)
-    expect(ask('DELETE', `/${TOKEN}`)).toMatchObject(notFound)
-    expect(ask('POST', `/${TOKEN}/a`, 'value=1')).toMatchObject(notFound)
-    expect(kept?.asked).toEqual([])
+    expect(send('GET', '/my-token')).toMatchObject(notFound)
+    expect(send('GET', `/${TOKEN}0`)).toMatchObject(notFound)
+    expect(send('GET', `/${TOKEN.toUpperCase()}`)).toMatchObject(notFound)
+    expect(send('GET', `/${TOKEN}/a/b`)).toMatchObject(notFound)
+    expect(send('DELETE', `/${TOKEN}`)).toMatchObject(notFound)
+    expect(send('POST', `/${TOKEN}/a`, 'value=1')).toMatchObject(notFound)
+    expect(backend?.requests).toEqual([])
   })
 
-  test('without storage the connection closes and there is no answer', () => {
-    expect(service({ isStored: false }).ask('GET', `/${TOKEN}`)).toEqual({ failed: 'reset' })
+  test('closes the connection without a response when the backing etcd is down', () => {
+    expect(service({ hasBackend: false }).send('GET', `/${TOKEN}`)).toEqual({ failed: 'reset' })
   })
 
-  test('a wait is passed on piece by piece, and given up when its client goes', () => {
-    const { lab, kept, front, ask } = service()
+  test('streams a watch and aborts it when the client disconnects', () => {
+    const { lab, backend, state, send } = service()
 
-    expect(ask('GET', `/${TOKEN}?wait=true`, '', seconds(2))).toMatchObject({
+    expect(send('GET', `/${TOKEN}?wait=true`, '', seconds(2))).toMatchObject({
       status: 200,
       body: '{"action":"set"}',
     })
     expect(lab.exits.at(-1)?.code).toBe(28)
-    expect(kept?.asked).toEqual([`GET /v2/keys/_etcd/registry/${TOKEN}?wait=true`, 'aborted'])
-    expect(front.pending.size).toBe(0)
+    expect(backend?.requests).toEqual([`GET /v2/keys/_etcd/registry/${TOKEN}?wait=true`, 'aborted'])
+    expect(state.pending.size).toBe(0)
   })
 
-  test('a redirected write moves the service to the new storage, for at most 11 requests', () => {
+  test('switches to the new leader after a redirected write, and gives up after 11 requests', () => {
     const lab = new Lab()
     const follower = lab.start(SERVICE, redirecting, { to: 'http://10.10.10.210:4001' })
     const leader = lab.start('10.10.10.210', storage, { port: 4001 })
-    const front = lab.start(SERVICE, discoveryFront, NO_OPTIONS)
+    const state = lab.start(SERVICE, discoveryService2014, NO_OPTIONS)
     const put = () => {
       const url = `http://${SERVICE}/${TOKEN}/a`
       const limits = { redirects: 0, timeoutUs: seconds(5) }
@@ -141,8 +146,8 @@ describe('token routes', () => {
     put()
 
     expect(follower.count).toBe(1)
-    expect(leader.asked.length).toBe(2)
-    expect(front.storage).toEqual({ host: '10.10.10.210', port: 4001 })
+    expect(leader.requests.length).toBe(2)
+    expect(state.storage).toEqual({ host: '10.10.10.210', port: 4001 })
 
     lab.kill('10.10.10.210')
     const circle = lab.start('10.10.10.210', redirecting, { to: 'http://10.10.10.210:4001' })
@@ -154,43 +159,43 @@ describe('token routes', () => {
 
 describe('other routes', () => {
   test('/health creates and deletes a token', () => {
-    const { kept, ask } = service()
+    const { backend, send } = service()
 
-    expect(ask('GET', '/health')).toMatchObject({ status: 200, body: 'OK' })
-    expect(kept?.asked).toEqual([
+    expect(send('GET', '/health')).toMatchObject({ status: 200, body: 'OK' })
+    expect(backend?.requests).toEqual([
       `PUT /v2/keys/_etcd/registry/${'0'.repeat(32)}?dir=true&prevExist=false`,
       `DELETE /v2/keys/_etcd/registry/${'0'.repeat(32)}?recursive=true`,
     ])
-    expect(kept?.values.size).toBe(0)
-    expect(service({ isStored: false }).ask('GET', '/health')).toMatchObject({ status: 400 })
+    expect(backend?.values.size).toBe(0)
+    expect(service({ hasBackend: false }).send('GET', '/health')).toMatchObject({ status: 400 })
   })
 
-  test('/ leads to the documentation', () => {
-    expect(service().ask('GET', '/')).toMatchObject({ status: 301 })
+  test('/ redirects to the documentation', () => {
+    expect(service().send('GET', '/')).toMatchObject({ status: 301 })
   })
 })
 
-test('a copy of the service goes on by itself', () => {
-  const { front } = service()
+test('a clone of the service shares no mutable state with the original', () => {
+  const { state } = service()
   const waiting = {
     client: 1,
-    purpose: { kind: 'forward', streams: false },
+    continuation: { kind: 'forward', streams: false },
     request: { method: 'GET', path: '/', headers: [], body: '' },
     redirects: 0,
     head: null,
     body: '',
   } as const
-  front.pending.set(7, { ...waiting })
+  state.pending.set(7, { ...waiting })
 
-  const copy = discoveryFront.clone(front)
-  expect(copy).toEqual(front)
+  const copy = discoveryService2014.clone(state)
+  expect(copy).toEqual(state)
 
   const inCopy = copy.pending.get(7)
   if (inCopy !== undefined) inCopy.body = 'more'
-  expect(front.pending.get(7)?.body).toBe('')
+  expect(state.pending.get(7)?.body).toBe('')
 })
 
-/** Sends every request elsewhere, and counts them. */
+/** Redirects and counts every request. */
 const redirecting: Program<{ count: number; to: string }, { to: string }> = {
   name: 'redirecting',
   timers: [],
@@ -202,7 +207,7 @@ const redirecting: Program<{ count: number; to: string }, { to: string }> = {
     if (input.kind !== 'request') return
     state.count += 1
     const headers: Headers = [['Location', state.to + input.request.path]]
-    system.answer(input.exchange, { status: 307, headers }, '')
+    system.sendResponse(input.exchange, { status: 307, headers }, '')
   },
   clone: (state) => ({ ...state }),
 }

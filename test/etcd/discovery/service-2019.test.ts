@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { minutes } from '../../../src/base/time.ts'
-import { isCollected, publicAnswer } from '../../../src/etcd/discovery/service-2019-response.ts'
-import { readNewSize, routeService2019 } from '../../../src/etcd/discovery/service-2019-route.ts'
-import { headerOf } from '../../../src/sim/network/http.ts'
+import {
+  shouldCollectToken,
+  toClientResponse,
+} from '../../../src/etcd/discovery/service-2019-response.ts'
+import { parseTokenSize, routeService2019 } from '../../../src/etcd/discovery/service-2019-route.ts'
+import { getHeader } from '../../../src/sim/network/http.ts'
 import { createService } from './service-world.ts'
 
 const TOKEN = '6a28e078895c5ec737174db2419bb2f3'
@@ -29,7 +32,7 @@ describe('routes', () => {
     expect(routeService2019(method, path).kind).toBe(kind)
   })
 
-  test('whatever the value of wait, it waits from the index on that is asked for', () => {
+  test('treats any non-empty wait parameter as a watch that starts at waitIndex', () => {
     const wait = { kind: 'wait', key: `/${TOKEN}`, isRecursive: true }
 
     expect(routeService2019('GET', `/${TOKEN}?recursive=true&wait=no&waitIndex=7`)).toEqual({
@@ -44,18 +47,18 @@ describe('routes', () => {
   })
 })
 
-test('a size is three when left out, and any whole number', () => {
-  expect(['', '1', '0', '-7', '+5', '007'].map(readNewSize)).toEqual(
+test('the size defaults to 3 and may be any int64', () => {
+  expect(['', '1', '0', '-7', '+5', '007'].map(parseTokenSize)).toEqual(
     ['3', '1', '0', '-7', '5', '7'].map((size) => ({ kind: 'size', size })),
   )
-  expect(['abc', '3 ', '9223372036854775808'].map(readNewSize)).toEqual([
-    { kind: 'refused', why: 'strconv.Atoi: parsing "abc": invalid syntax' },
-    { kind: 'refused', why: 'strconv.Atoi: parsing "3 ": invalid syntax' },
-    { kind: 'refused', why: 'strconv.Atoi: parsing "9223372036854775808": value out of range' },
+  expect(['abc', '3 ', '9223372036854775808'].map(parseTokenSize)).toEqual([
+    { kind: 'invalid', error: 'strconv.Atoi: parsing "abc": invalid syntax' },
+    { kind: 'invalid', error: 'strconv.Atoi: parsing "3 ": invalid syntax' },
+    { kind: 'invalid', error: 'strconv.Atoi: parsing "9223372036854775808": value out of range' },
   ])
 })
 
-test('keys begin at the token, however deep they stand', () => {
+test('strips the registry prefix from keys at every depth', () => {
   const key = `/_etcd/registry/${TOKEN}`
   const body = JSON.stringify({
     action: 'get',
@@ -63,7 +66,7 @@ test('keys begin at the token, however deep they stand', () => {
   })
   const head = { status: 201, headers: [['X-Etcd-Index', '7']] } as const
 
-  expect(publicAnswer('GET', head, body)).toEqual({
+  expect(toClientResponse('GET', head, body)).toEqual({
     status: 200,
     headers: [
       ['Content-Type', 'application/json'],
@@ -71,29 +74,29 @@ test('keys begin at the token, however deep they stand', () => {
     ],
     body: body.replaceAll('/_etcd/registry', ''),
   })
-  expect(publicAnswer('PUT', { status: 403, headers: [] }, '{}')).toMatchObject({
+  expect(toClientResponse('PUT', { status: 403, headers: [] }, '{}')).toMatchObject({
     status: 400,
     body: 'unable to PUT token\n',
   })
 })
 
-test('tokens are collected from seven days on and until seventy-seven', () => {
-  expect([167.9, 168, 1847.9, 1848].map(isCollected)).toEqual([false, true, true, false])
+test('garbage-collects tokens that are between 7 and 77 days old', () => {
+  expect([167.9, 168, 1847.9, 1848].map(shouldCollectToken)).toEqual([false, true, true, false])
 })
 
-describe('a service', () => {
-  const begin = () => createService({ kind: 'public-2019' }, { tokens: [TOKEN], size: 2 })
+describe('the 2019 discovery service', () => {
+  const setUp = () => createService({ kind: 'public-2019' }, { tokens: [TOKEN], size: 2 })
 
-  test('reads, sets and deletes below a token, always with 200', () => {
-    const { ask } = begin()
+  test('reads, sets and deletes keys under a token, returning 200 for every success', () => {
+    const { send } = setUp()
     const entry = `{"key":"/${TOKEN}/a1","value":"m1=http://a"`
 
-    expect(ask('GET', `${URL}/_config/size`)).toMatchObject({
+    expect(send('GET', `${URL}/_config/size`)).toMatchObject({
       status: 200,
       body: expect.stringContaining(`{"key":"/${TOKEN}/_config/size","value":"2"`),
     })
     for (const action of [1, 2]) {
-      const { status, body, headers } = ask(
+      const { status, body, headers } = send(
         'PUT',
         `${URL}/a1?prevExist=false`,
         'value=m1%3Dhttp%3A%2F%2Fa',
@@ -101,62 +104,62 @@ describe('a service', () => {
 
       expect([action, status]).toEqual([action, 200])
       expect(body).toContain(`{"action":"set","node":${entry}`)
-      expect(headerOf(headers, 'X-Etcd-Index')).toMatch(/^\d+$/)
+      expect(getHeader(headers, 'X-Etcd-Index')).toMatch(/^\d+$/)
     }
-    expect(ask('GET', `${URL}/`).body).toContain(`"nodes":[${entry}`)
-    expect(ask('DELETE', `${URL}/a1`).body).toContain('"action":"delete"')
-    expect(ask('GET', `${URL}/a1`)).toMatchObject({ status: 400, body: 'unable to GET token\n' })
-    expect(ask('GET', `http://10.10.10.200/${TOKEN.replace('6', '7')}`).status).toBe(400)
+    expect(send('GET', `${URL}/`).body).toContain(`"nodes":[${entry}`)
+    expect(send('DELETE', `${URL}/a1`).body).toContain('"action":"delete"')
+    expect(send('GET', `${URL}/a1`)).toMatchObject({ status: 400, body: 'unable to GET token\n' })
+    expect(send('GET', `http://10.10.10.200/${TOKEN.replace('6', '7')}`).status).toBe(400)
   })
 
-  test('mints tokens of any size, and refuses what is no number', () => {
-    const { ask } = begin()
-    const minted = ask('GET', 'http://10.10.10.200/new?size=5')
+  test('creates tokens of any size and rejects a non-numeric size', () => {
+    const { send } = setUp()
+    const created = send('GET', 'http://10.10.10.200/new?size=5')
 
-    expect(minted.body).toMatch(/^https:\/\/discovery\.etcd\.io\/[0-9a-f]{32}$/)
-    const size = `http://10.10.10.200/${minted.body.slice(-32)}/_config/size`
-    expect(ask('GET', size).body).toContain('"value":"5"')
-    expect(ask('GET', 'http://10.10.10.200/new?size=many')).toMatchObject({
+    expect(created.body).toMatch(/^https:\/\/discovery\.etcd\.io\/[0-9a-f]{32}$/)
+    const size = `http://10.10.10.200/${created.body.slice(-32)}/_config/size`
+    expect(send('GET', size).body).toContain('"value":"5"')
+    expect(send('GET', 'http://10.10.10.200/new?size=many')).toMatchObject({
       status: 400,
       body: 'strconv.Atoi: parsing "many": invalid syntax\n',
     })
-    expect(ask('GET', 'http://10.10.10.200/health')).toMatchObject({ status: 200, body: 'OK' })
-    expect(ask('GET', 'http://10.10.10.200/other').status).toBe(404)
+    expect(send('GET', 'http://10.10.10.200/health')).toMatchObject({ status: 200, body: 'OK' })
+    expect(send('GET', 'http://10.10.10.200/other').status).toBe(404)
   })
 
-  test('gives up on a wait after a minute, with nothing', () => {
-    const { ask, world } = begin()
+  test('ends a watch with an empty response after one minute', () => {
+    const { send, world } = setUp()
     const from = world.now
-    const { status, body } = ask('GET', `${URL}?recursive=true&wait=true&waitIndex=999`)
+    const { status, body } = send('GET', `${URL}?recursive=true&wait=true&waitIndex=999`)
 
     expect([status, body]).toEqual([200, ''])
     expect(Math.floor((world.now - from) / minutes(1))).toBe(1)
   })
 
-  test('says that it cannot when its storage is down', () => {
-    const { ask, world } = begin()
+  test('returns 400 when the backing etcd is down', () => {
+    const { send, world } = setUp()
     world.apply({ kind: 'discovery', state: 'storage-down' })
 
-    expect(ask('GET', URL)).toMatchObject({ status: 400, body: 'unable to GET token\n' })
-    expect(ask('GET', 'http://10.10.10.200/new')).toMatchObject({
+    expect(send('GET', URL)).toMatchObject({ status: 400, body: 'unable to GET token\n' })
+    expect(send('GET', 'http://10.10.10.200/new')).toMatchObject({
       status: 400,
       body: 'unable to generate token\n',
     })
   })
 
-  test('forgets tokens that are a week old, as its records say', () => {
-    const { ask, world } = begin()
+  test('deletes tokens whose garbage collection record is a week old', () => {
+    const { send, world } = setUp()
     const other = TOKEN.replace('6', '7')
     const storage = 'http://10.10.10.200:2379/v2/keys/_etcd'
-    ask('PUT', `${storage}/registry/${other}/_config/size`, 'value=3')
-    ask('PUT', `${storage}/gc/2019-09-20T00:00:00Z/${TOKEN}`, 'value=')
-    ask('PUT', `${storage}/gc/2019-09-26T00:00:00Z/${other}`, 'value=')
+    send('PUT', `${storage}/registry/${other}/_config/size`, 'value=3')
+    send('PUT', `${storage}/gc/2019-09-20T00:00:00Z/${TOKEN}`, 'value=')
+    send('PUT', `${storage}/gc/2019-09-26T00:00:00Z/${other}`, 'value=')
     const statuses = () =>
-      [TOKEN, other].map((token) => ask('GET', `http://10.10.10.200/${token}`).status)
+      [TOKEN, other].map((token) => send('GET', `http://10.10.10.200/${token}`).status)
 
     expect(statuses()).toEqual([200, 200])
     world.runUntil(minutes(6))
     expect(statuses()).toEqual([400, 200])
-    expect(ask('GET', `${storage}/gc?recursive=true`).body).not.toContain(TOKEN)
+    expect(send('GET', `${storage}/gc?recursive=true`).body).not.toContain(TOKEN)
   })
 })

@@ -1,18 +1,17 @@
 import { minutes, seconds } from '../../../src/base/time.ts'
+import type { DomainEvent } from '../../../src/sim/host/event.ts'
 import type { Headers, Method } from '../../../src/sim/network/http.ts'
 import {
-  type WorldConfig,
   DEFAULT_NETWORK,
   type DiscoveryConfig,
   type DiscoveryService,
   type MachineConfig,
+  type WorldConfig,
 } from '../../../src/world/runtime/config.ts'
-import type { StampedEvent, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceRecord, WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import type { Recorded } from '../../../src/world/trace/event.ts'
 
-/** An answer as an onlooker hears it. */
-export interface Heard {
+export interface ClientResponse {
   readonly status: number
   readonly headers: Headers
   readonly body: string
@@ -20,42 +19,42 @@ export interface Heard {
 
 const FORM: Headers = [['Content-Type', 'application/x-www-form-urlencoded']]
 
-class Ear implements WorldSink {
-  readonly events: Recorded['event'][] = []
-  emit({ event }: StampedEvent): void {
-    this.events.push(event as Recorded['event'])
+class EventRecorder implements WorldSink {
+  readonly events: TraceRecord['event'][] = []
+  emit({ event }: TraceRecord<DomainEvent>): void {
+    this.events.push(event as TraceRecord['event'])
   }
-  routine(): void {}
+  emitTransient(): void {}
   packet(): void {}
 }
 
-/** A world with a discovery service that is ready, and with bare machines m1 to m4. */
+/** Creates a world with a running discovery service and bare machines m1 to m4. */
 export function createService(
   service: DiscoveryService,
-  more: Pick<DiscoveryConfig, 'tokens' | 'size' | 'members'>,
+  options: Pick<DiscoveryConfig, 'tokens' | 'size' | 'members'>,
 ) {
-  const ear = new Ear()
-  const discovery = { ip: '10.10.10.200', names: [], service, ...more }
-  const world = World.create(worldConfig(discovery), ear)
+  const recorder = new EventRecorder()
+  const discovery = { ip: '10.10.10.200', names: [], service, ...options }
+  const world = World.create(worldConfig(discovery), recorder)
   world.runUntil(seconds(5))
-  const ask = (method: Method, url: string, body = ''): Heard => {
-    const id = `asked ${ear.events.length}`
+  const send = (method: Method, url: string, body = ''): ClientResponse => {
+    const id = `request ${recorder.events.length}`
     const timeoutUs = minutes(2)
     const request = { method, url, headers: FORM, body, redirects: 0, timeoutUs }
-    world.apply({ kind: 'request', id, via: 'operator', ...request })
-    const answer = () =>
-      ear.events.find((event) => event.kind === 'client.responded' && event.id === id)
-    world.runUntil(() => answer() !== undefined, { by: world.now + timeoutUs })
-    const heard = answer()
-    if (heard?.kind !== 'client.responded') throw new Error(`no answer to ${method} ${url}`)
-    return heard
+    world.apply({ kind: 'request', id, from: 'operator', ...request })
+    const findResponse = () =>
+      recorder.events.find((event) => event.kind === 'client.responded' && event.id === id)
+    world.runUntil(() => findResponse() !== undefined, { by: world.now + timeoutUs })
+    const response = findResponse()
+    if (response?.kind !== 'client.responded') throw new Error(`no response to ${method} ${url}`)
+    return response
   }
-  return { world, ask, events: ear.events }
+  return { world, send, events: recorder.events }
 }
 
 function worldConfig(discovery: DiscoveryConfig): WorldConfig {
   return {
-    edition: '3.4',
+    etcdVersion: '3.4',
     seed: '1',
     startUs: Date.UTC(2019, 9, 1) * 1000,
     network: DEFAULT_NETWORK,
@@ -72,7 +71,7 @@ function machine(number: number): MachineConfig {
     machineId: String(number).repeat(32),
     privateIpv4: `10.10.10.${number}`,
     publicIpv4: null,
-    bootsAt: null,
+    bootAt: null,
     bare: true,
     userData: null,
     userDataFile: null,

@@ -1,41 +1,49 @@
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { Headers } from '../../../src/sim/network/http.ts'
 
-/** What the lab's storage keeps: values by key, and one counter. */
+/** State of the fake etcd: values by key, and the store index. */
 export interface Storage {
   readonly values: Map<string, string>
   index: number
-  /** Requests that reached it, as `METHOD path`. */
-  readonly asked: string[]
+  /** Received requests, as `METHOD path`. */
+  readonly requests: string[]
 }
 
 /**
- * The part of an etcd that the discovery service needs: create, set, list and delete keys. It has
- * one extra: `wait=true` answers in two pieces, and never ends.
+ * A fake etcd with just what the discovery service needs: create, set, list and delete. A watch
+ * (`wait=true`) gets headers and one event, and then stays open.
  */
 export const storage: Program<Storage, { port: number }> = {
   name: 'storage',
   timers: [],
   start(system, { port }) {
     system.listen(port)
-    return { values: new Map(), index: 2, asked: [] }
+    return { values: new Map(), index: 2, requests: [] }
   },
   handle(state, input, system) {
-    if (input.kind === 'aborted') state.asked.push('aborted')
+    if (input.kind === 'aborted') state.requests.push('aborted')
     if (input.kind !== 'request') return
     const { method, path, body } = input.request
-    state.asked.push(`${method} ${path}`)
+    state.requests.push(`${method} ${path}`)
     const [target = '', query = ''] = path.split('?')
     const key = target.slice('/v2/keys'.length)
     if (query.includes('wait=true')) {
-      system.respond(input.exchange, { status: 200, headers: headersOf(state) })
+      system.writeHead(input.exchange, { status: 200, headers: headersOf(state) })
       system.write(input.exchange, '{"action":"set"}')
       return
     }
-    const [status, answer] = execute(state, method, key, query, String(body))
-    system.answer(input.exchange, { status, headers: headersOf(state) }, JSON.stringify(answer))
+    const [status, response] = execute(state, method, key, query, String(body))
+    system.sendResponse(
+      input.exchange,
+      { status, headers: headersOf(state) },
+      JSON.stringify(response),
+    )
   },
-  clone: ({ values, index, asked }) => ({ values: new Map(values), index, asked: [...asked] }),
+  clone: ({ values, index, requests }) => ({
+    values: new Map(values),
+    index,
+    requests: [...requests],
+  }),
 }
 
 const headersOf = (state: Storage): Headers => [
@@ -54,22 +62,22 @@ function execute(
     status,
     { errorCode, message, cause: key, index: state.index },
   ]
-  const had = state.values.has(key)
+  const existed = state.values.has(key)
   if (method === 'PUT') {
-    if (had && query.includes('prevExist=false')) return fail(412, 105, 'Key already exists')
+    if (existed && query.includes('prevExist=false')) return fail(412, 105, 'Key already exists')
     state.index += 1
     const value = decodeURIComponent(/(?:^|&)value=([^&]*)/.exec(form)?.[1] ?? '')
     state.values.set(key, value)
-    return [had ? 200 : 201, { action: 'set', node: { key, value } }]
+    return [existed ? 200 : 201, { action: 'set', node: { key, value } }]
   }
-  const below = [...state.values].filter(([one]) => one.startsWith(`${key}/`))
-  if (!had && below.length === 0) return fail(404, 100, 'Key not found')
+  const children = [...state.values].filter(([childKey]) => childKey.startsWith(`${key}/`))
+  if (!existed && children.length === 0) return fail(404, 100, 'Key not found')
   if (method === 'DELETE') {
-    for (const [one] of [...below, [key]]) state.values.delete(String(one))
+    for (const [childKey] of [...children, [key]]) state.values.delete(String(childKey))
     return [200, { action: 'delete', node: { key } }]
   }
-  const nodes = below
-    .filter(([one]) => !one.includes('/_state'))
-    .map(([one, value]) => ({ key: one, value }))
+  const nodes = children
+    .filter(([childKey]) => !childKey.includes('/_state'))
+    .map(([childKey, value]) => ({ key: childKey, value }))
   return [200, { action: 'get', node: { key, value: state.values.get(key), nodes } }]
 }

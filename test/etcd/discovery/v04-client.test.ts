@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { days, ms, seconds } from '../../../src/base/time.ts'
-import { discoveryFront } from '../../../src/etcd/discovery/service-2014.ts'
-import { HEARTBEAT_INTERVAL_US } from '../../../src/etcd/discovery/v04-client.ts'
+import { discoveryService2014 } from '../../../src/etcd/discovery/service-2014.ts'
+import { DISCOVERY_HEARTBEAT_INTERVAL_US } from '../../../src/etcd/discovery/v04-client.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import { Lab } from './lab.ts'
 import { discoverer } from './machine.ts'
@@ -12,13 +12,16 @@ const SERVICE = '10.10.10.200'
 const UNREACHABLE =
   '501: All the given peers are not reachable (Tried to connect to each peer twice and failed) [0]'
 
-/** A lab with a service and its storage; `boot` discovers on 10.10.10.`n`. */
+/**
+ * Creates a lab with a discovery service and its backing etcd. `boot(n)` starts discovery on
+ * 10.10.10.n.
+ */
 function labWithService() {
   const lab = new Lab()
   lab.names.set('discovery.etcd.io', SERVICE)
-  const kept = lab.start(SERVICE, storage, { port: 4001 })
-  lab.start(SERVICE, discoveryFront, { env: new Map(), args: [] })
-  return { lab, kept, boot: (n: number, url?: string) => bootOn(lab, n, url) }
+  const backend = lab.start(SERVICE, storage, { port: 4001 })
+  lab.start(SERVICE, discoveryService2014, { env: new Map(), args: [] })
+  return { lab, backend, boot: (n: number, url?: string) => bootOn(lab, n, url) }
 }
 
 function bootOn(lab: Lab, n: number, url = `https://discovery.etcd.io/${TOKEN}`) {
@@ -26,9 +29,9 @@ function bootOn(lab: Lab, n: number, url = `https://discovery.etcd.io/${TOKEN}`)
   return lab.start(`10.10.10.${n}`, discoverer, { url, name: `name${n}`, peerUrl })
 }
 
-/** Answers every request with one status, and drops those of status 0. */
-const answering = (statuses: readonly number[], body = ''): Program<number[], object> => ({
-  name: 'answering',
+/** A server that responds with the given statuses in order. Status 0 drops the connection. */
+const statusServer = (statuses: readonly number[], body = ''): Program<number[], object> => ({
+  name: 'status-server',
   timers: [],
   start(system) {
     system.listen(80)
@@ -39,13 +42,13 @@ const answering = (statuses: readonly number[], body = ''): Program<number[], ob
     const status = rest.shift() ?? 0
     const headers = [['Location', '/elsewhere']] as const
     if (status === 0) system.drop(input.exchange)
-    else system.answer(input.exchange, { status, headers }, body)
+    else system.sendResponse(input.exchange, { status, headers }, body)
   },
   clone: (rest) => [...rest],
 })
 
-describe('a sequence that works', () => {
-  test('the first machine registers, creates _state and never reads the list', () => {
+describe('successful discovery', () => {
+  test('the first machine registers and creates _state without listing peers', () => {
     const { lab, boot } = labWithService()
 
     const first = boot(1)
@@ -66,7 +69,7 @@ describe('a sequence that works', () => {
     ])
   })
 
-  test('later machines get the others in the order of the answer, without themselves', () => {
+  test('a later machine gets the other machines in response order', () => {
     const { lab, boot } = labWithService()
 
     boot(1)
@@ -90,7 +93,7 @@ describe('a sequence that works', () => {
     ])
   })
 
-  test('of two machines that race, exactly one founds', () => {
+  test('exactly one of two racing machines bootstraps', () => {
     const { lab, boot } = labWithService()
 
     const both = [boot(1), boot(2)]
@@ -102,7 +105,7 @@ describe('a sequence that works', () => {
     ])
   })
 
-  test('an own endpoint below /v2/keys is asked without a doubled slash, at its own port', () => {
+  test('a self-hosted /v2/keys URL uses its own port and no doubled slash', () => {
     const lab = new Lab()
     lab.start('10.10.10.12', storage, { port: 4001 })
 
@@ -121,7 +124,7 @@ describe('a sequence that works', () => {
     )
   })
 
-  test('query, trailing slash and doubled slashes of the URL do not reach the wire', () => {
+  test('strips the query and trailing slash of the discovery URL from requests', () => {
     const { lab, boot } = labWithService()
 
     boot(1, `http://${SERVICE}/${TOKEN}/?size=3`)
@@ -137,22 +140,22 @@ describe('a sequence that works', () => {
   })
 })
 
-describe('a sequence that fails', () => {
+describe('failed discovery', () => {
   const failure = (lab: Lab, started: ReturnType<typeof bootOn>) => ({
     outcomes: started.outcomes,
-    tries: lab.wire.map(({ t }) => t),
+    attempts: lab.wire.map(({ t }) => t),
     failedAt: lab.journal.at(-1)?.t,
   })
   const unreachable = { kind: 'failed', error: UNREACHABLE, reason: 'service-unreachable' }
 
-  test('a refusing service costs two tries and 0.40 s', () => {
+  test('fails after two attempts and 0.4 s when the connection is refused', () => {
     const lab = new Lab()
     const machine = bootOn(lab, 1, `http://${SERVICE}/${TOKEN}`)
     lab.run(seconds(9))
 
     expect(failure(lab, machine)).toEqual({
       outcomes: [unreachable],
-      tries: [0, ms(201)],
+      attempts: [0, ms(201)],
       failedAt: ms(402),
     })
     expect(lab.lines('10.10.10.1').slice(1)).toEqual([
@@ -160,7 +163,7 @@ describe('a sequence that fails', () => {
     ])
   })
 
-  test('a silent service costs two tries and 2.40 s', () => {
+  test('fails after two attempts and 2.4 s when the dial times out', () => {
     const lab = new Lab()
     lab.reach.set(SERVICE, 'silent')
     const machine = bootOn(lab, 1, `http://${SERVICE}/${TOKEN}`)
@@ -168,26 +171,26 @@ describe('a sequence that fails', () => {
 
     expect(failure(lab, machine)).toEqual({
       outcomes: [unreachable],
-      tries: [0, ms(1200)],
+      attempts: [0, ms(1200)],
       failedAt: ms(2400),
     })
   })
 
-  test('an unknown host costs two tries and 0.40 s', () => {
+  test('fails after two attempts and 0.4 s when the host name does not resolve', () => {
     const lab = new Lab()
     const machine = bootOn(lab, 1, `http://no-such-host.invalid/${TOKEN}`)
     lab.run(seconds(9))
 
     expect(failure(lab, machine)).toEqual({
       outcomes: [unreachable],
-      tries: [0, ms(200)],
+      attempts: [0, ms(200)],
       failedAt: ms(400),
     })
   })
 
-  test('a service without its storage closes twice: 0.40 s', () => {
+  test('fails after two closed connections when the backing etcd is down', () => {
     const lab = new Lab()
-    lab.start(SERVICE, discoveryFront, { env: new Map(), args: [] })
+    lab.start(SERVICE, discoveryService2014, { env: new Map(), args: [] })
     const machine = bootOn(lab, 1, `http://${SERVICE}/${TOKEN}`)
     lab.run(seconds(9))
 
@@ -198,9 +201,9 @@ describe('a sequence that fails', () => {
     ])
   })
 
-  test('a service that accepts and never answers blocks for ever', () => {
+  test('blocks forever when the service accepts the connection but never responds', () => {
     const lab = new Lab()
-    lab.start(SERVICE, { ...answering([]), handle: () => undefined }, {})
+    lab.start(SERVICE, { ...statusServer([]), handle: () => undefined }, {})
     const machine = bootOn(lab, 1, `http://${SERVICE}/${TOKEN}`)
     lab.run(days(2))
 
@@ -208,10 +211,10 @@ describe('a sequence that fails', () => {
     expect(lab.wire.length).toBe(1)
   })
 
-  test('status 500 is tried again after 200 ms, other odd statuses at once', () => {
+  test('retries status 500 after 200 ms, and other unexpected statuses immediately', () => {
     const times = (statuses: number[]) => {
       const lab = new Lab()
-      lab.start(SERVICE, answering(statuses), {})
+      lab.start(SERVICE, statusServer(statuses), {})
       const machine = bootOn(lab, 1, `http://${SERVICE}/${TOKEN}`)
       lab.run(seconds(9))
       return failure(lab, machine)
@@ -219,19 +222,19 @@ describe('a sequence that fails', () => {
 
     expect(times([500, 500])).toEqual({
       outcomes: [unreachable],
-      tries: [0, ms(201)],
+      attempts: [0, ms(201)],
       failedAt: ms(402),
     })
     expect(times([503, 502])).toEqual({
       outcomes: [unreachable],
-      tries: [0, ms(1)],
+      attempts: [0, ms(1)],
       failedAt: ms(2),
     })
   })
 
-  test('an endless row of redirects is one failed try of ten requests', () => {
+  test('counts a redirect loop as one failed attempt of ten requests', () => {
     const lab = new Lab()
-    lab.start(SERVICE, answering(Array(40).fill(307)), {})
+    lab.start(SERVICE, statusServer(Array(40).fill(307)), {})
     const machine = bootOn(lab, 1, `http://${SERVICE}/${TOKEN}`)
     lab.run(seconds(9))
 
@@ -243,15 +246,19 @@ describe('a sequence that fails', () => {
     ])
   })
 
-  test('a URL without a scheme cannot be asked: two tries that reach nobody', () => {
+  test('fails without sending a request when the URL has no scheme', () => {
     const lab = new Lab()
     const machine = bootOn(lab, 1, `discovery.etcd.io/${TOKEN}`)
     lab.run(seconds(9))
 
-    expect(failure(lab, machine)).toEqual({ outcomes: [unreachable], tries: [], failedAt: ms(400) })
+    expect(failure(lab, machine)).toEqual({
+      outcomes: [unreachable],
+      attempts: [],
+      failedAt: ms(400),
+    })
   })
 
-  test('a URL that Go cannot read fails at once, without a word about where it leads', () => {
+  test('fails immediately on an invalid URL and logs only the parse error', () => {
     const lab = new Lab()
     const machine = bootOn(lab, 1, ':foo')
     lab.run(seconds(9))
@@ -263,7 +270,7 @@ describe('a sequence that fails', () => {
     ])
   })
 
-  test('a token that the service does not know by its form is an error of the service', () => {
+  test('reports a malformed token as a service error', () => {
     const { lab, boot } = labWithService()
     const machine = boot(1, `http://${SERVICE}/my-own-word`)
     lab.run(seconds(1))
@@ -272,9 +279,9 @@ describe('a sequence that fails', () => {
     expect(machine.outcomes).toEqual([{ kind: 'failed', error, reason: 'service-error' }])
   })
 
-  test('_state without other machines: refused, and registered all the same', () => {
-    const { lab, kept, boot } = labWithService()
-    kept.values.set(`/_etcd/registry/${TOKEN}/_state`, 'started')
+  test('fails but stays registered when _state exists and no peer is listed', () => {
+    const { lab, backend, boot } = labWithService()
+    backend.values.set(`/_etcd/registry/${TOKEN}/_state`, 'started')
     const machine = boot(1)
     lab.run(seconds(1))
 
@@ -285,18 +292,18 @@ describe('a sequence that fails', () => {
         reason: 'no-peer-listed',
       },
     ])
-    expect([...kept.values.keys()]).toEqual([
+    expect([...backend.values.keys()]).toEqual([
       `/_etcd/registry/${TOKEN}/_state`,
       `/_etcd/registry/${TOKEN}/name1`,
     ])
   })
 
-  test('a lost reply to the claim burns the token: its founder thinks itself a latecomer', () => {
+  test('no machine bootstraps when the response to creating _state is lost', () => {
     const { lab, boot } = labWithService()
     let isLost = false
-    lab.loses = ({ request, to }) => {
+    lab.dropsResponse = ({ request, to }) => {
       if (isLost || to !== SERVICE || !request.path.includes('_state')) return false
-      // Only the answer to the machine, not the one that the storage gives to the service.
+      // Drop only the response to the machine, not the backing etcd's response to the service.
       isLost = request.path.startsWith('//')
       return isLost
     }
@@ -311,24 +318,24 @@ describe('a sequence that fails', () => {
   })
 })
 
-describe('the entry is kept alive', () => {
-  test('every 21 hours the machine registers again, for the life of the process', () => {
+describe('registration heartbeat', () => {
+  test('refreshes the registration every 21 hours', () => {
     const { lab, boot } = labWithService()
     boot(1)
     lab.run(days(3))
 
-    const beats = lab.wire.filter(({ request }) => request.path === `//${TOKEN}/name1`)
-    const first = beats[0]?.t ?? 0
-    expect(HEARTBEAT_INTERVAL_US).toBe(seconds(75_600))
-    expect(beats.map(({ t }) => Math.round((t - first) / HEARTBEAT_INTERVAL_US))).toEqual([
-      0, 1, 2, 3,
-    ])
+    const heartbeats = lab.wire.filter(({ request }) => request.path === `//${TOKEN}/name1`)
+    const first = heartbeats[0]?.t ?? 0
+    expect(DISCOVERY_HEARTBEAT_INTERVAL_US).toBe(seconds(75_600))
+    expect(
+      heartbeats.map(({ t }) => Math.round((t - first) / DISCOVERY_HEARTBEAT_INTERVAL_US)),
+    ).toEqual([0, 1, 2, 3])
     expect(lab.events.filter(({ event }) => event.kind === 'discovery.heartbeat-sent').length).toBe(
       3,
     )
   })
 
-  test('a beat that fails is a warning, and the next one comes no sooner', () => {
+  test('logs a warning when a refresh fails and does not retry before the next interval', () => {
     const { lab, boot } = labWithService()
     boot(1)
     lab.run(seconds(1))
@@ -341,7 +348,7 @@ describe('the entry is kept alive', () => {
     ])
   })
 
-  test('a machine whose first registration failed never tries again', () => {
+  test('does not start when the first registration failed', () => {
     const { lab, boot } = labWithService()
     lab.reach.set(SERVICE, 'refusing')
     boot(1)

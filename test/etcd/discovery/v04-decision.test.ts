@@ -1,52 +1,54 @@
 import { describe, expect, test } from 'vitest'
 import {
-  decideClaim,
-  decideList,
+  decideCreateState,
+  decidePeerList,
   decideRegistration,
-  NO_PEER_LISTED,
+  NO_PEERS_ERROR,
   withoutScheme,
 } from '../../../src/etcd/discovery/v04-decision.ts'
 
-const REFUSED_412 =
+const KEY_EXISTS_412 =
   '{"errorCode":105,"message":"Key already exists","cause":"/_etcd/registry/t/_state","index":6}\n'
 const MISSING_404 =
   '{"errorCode":100,"message":"Key not found","cause":"/_etcd/registry/t","index":3}\n'
 
-describe('the registration', () => {
-  test('stands with 201 and with 200', () => {
+describe('registration', () => {
+  test('succeeds on status 200 or 201', () => {
     const body = '{"action":"set","node":{"key":"/t/a"}}'
     expect(decideRegistration({ status: 201, body })).toEqual({ kind: 'registered' })
     expect(decideRegistration({ status: 200, body })).toEqual({ kind: 'registered' })
   })
 
-  test('is refused with the error as go-etcd prints it', () => {
+  test('fails with the error text of go-etcd', () => {
     expect(decideRegistration({ status: 404, body: MISSING_404 })).toEqual({
-      kind: 'refused',
+      kind: 'error',
       error: '100: Key not found (/_etcd/registry/t) [3]',
     })
   })
 })
 
-describe('the claim', () => {
-  test('founds with a created key of value started', () => {
+describe('creating _state', () => {
+  test('succeeds when the response has the value "started"', () => {
     const body = '{"action":"create","node":{"key":"/t/_state","value":"started"}}'
-    expect(decideClaim({ status: 201, body })).toEqual({ kind: 'created' })
+    expect(decideCreateState({ status: 201, body })).toEqual({ kind: 'created' })
   })
 
-  test('finds another founder by error 105, whatever the status', () => {
-    expect(decideClaim({ status: 412, body: REFUSED_412 })).toEqual({ kind: 'found' })
-    expect(decideClaim({ status: 400, body: REFUSED_412 })).toEqual({ kind: 'found' })
+  test('treats error 105 as an existing _state, regardless of the status', () => {
+    expect(decideCreateState({ status: 412, body: KEY_EXISTS_412 })).toEqual({ kind: 'exists' })
+    expect(decideCreateState({ status: 400, body: KEY_EXISTS_412 })).toEqual({ kind: 'exists' })
   })
 
-  test('ends with any other error', () => {
-    expect(decideClaim({ status: 403, body: '{"errorCode":102,"message":"Not a file"}' })).toEqual({
-      kind: 'refused',
+  test('fails on any other error', () => {
+    expect(
+      decideCreateState({ status: 403, body: '{"errorCode":102,"message":"Not a file"}' }),
+    ).toEqual({
+      kind: 'error',
       error: '102: Not a file () [0]',
     })
   })
 })
 
-describe('the list', () => {
+describe('listing peers', () => {
   const entry = (name: string, ip: string) =>
     `{"key":"/_etcd/registry/t/${name}","value":"http://${ip}:7001"}`
   const list = (...entries: string[]) => ({
@@ -54,29 +56,31 @@ describe('the list', () => {
     body: `{"action":"get","node":{"key":"/_etcd/registry/t","dir":true,"nodes":[${entries}]}}`,
   })
 
-  test('keeps the order of the answer and skips the own entry', () => {
-    const answer = list(entry('c', '10.0.0.3'), entry('a', '10.0.0.1'), entry('b', '10.0.0.2'))
-    expect(decideList(answer, 'a', '/t')).toEqual({
+  test('keeps the response order and skips this machine', () => {
+    const response = list(entry('c', '10.0.0.3'), entry('a', '10.0.0.1'), entry('b', '10.0.0.2'))
+    expect(decidePeerList(response, 'a', '/t')).toEqual({
       kind: 'peers',
       urls: ['http://10.0.0.3:7001', 'http://10.0.0.2:7001'],
     })
   })
 
-  test('does not take another name that ends alike for its own', () => {
-    expect(decideList(list(entry('ba', '10.0.0.2')), 'a', '/t')).toMatchObject({ kind: 'peers' })
+  test('keeps a peer whose name merely ends with the name of this machine', () => {
+    expect(decidePeerList(list(entry('ba', '10.0.0.2')), 'a', '/t')).toMatchObject({
+      kind: 'peers',
+    })
   })
 
-  test('without others is refused: nothing was probed', () => {
-    const alone = { kind: 'alone', error: NO_PEER_LISTED }
-    expect(decideList(list(entry('a', '10.0.0.1')), 'a', '/t')).toEqual(alone)
-    expect(decideList({ status: 200, body: '{"action":"get","node":{}}' }, 'a', '/t')).toEqual(
-      alone,
+  test('reports no peers when no other machine is registered', () => {
+    const noPeers = { kind: 'no-peers', error: NO_PEERS_ERROR }
+    expect(decidePeerList(list(entry('a', '10.0.0.1')), 'a', '/t')).toEqual(noPeers)
+    expect(decidePeerList({ status: 200, body: '{"action":"get","node":{}}' }, 'a', '/t')).toEqual(
+      noPeers,
     )
   })
 
-  test('without a node is refused, naming the prefix', () => {
-    expect(decideList({ status: 200, body: '{"action":"get"}' }, 'a', '/t')).toEqual({
-      kind: 'refused',
+  test('fails with the prefix in the error when the response has no node', () => {
+    expect(decidePeerList({ status: 200, body: '{"action":"get"}' }, 'a', '/t')).toEqual({
+      kind: 'error',
       error: "/t key doesn't exist.",
     })
   })
@@ -86,11 +90,11 @@ test.each([
   ['404 page not found\n', "invalid character 'p' after top-level value"],
   ['<html>', "invalid character '<' looking for beginning of value"],
   ['', 'unexpected end of JSON input'],
-])('the body %j is complained about as Go does', (body, error) => {
-  expect(decideClaim({ status: 404, body })).toEqual({ kind: 'refused', error })
+])('reports the Go JSON error for body %j', (body, error) => {
+  expect(decideCreateState({ status: 404, body })).toEqual({ kind: 'error', error })
 })
 
-test('a peer URL loses its scheme, and anything behind the host', () => {
+test('withoutScheme strips the scheme and path of a peer URL', () => {
   expect(['http://10.0.0.1:7001', 'https://a:1/x', '10.0.0.1:7001'].map(withoutScheme)).toEqual([
     '10.0.0.1:7001',
     'a:1',

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { discoveryPlace } from '../../../src/etcd/discovery/discovery-url.ts'
-import { targetOf } from '../../../src/sim/network/request-url.ts'
+import { parseDiscoveryUrl } from '../../../src/etcd/discovery/discovery-url.ts'
+import { parseRequestTarget } from '../../../src/sim/network/request-url.ts'
 import { Lab } from './lab.ts'
 import { discoverer } from './machine.ts'
 import type { RecordedExchange, RecordedStart, Recording } from './recording.ts'
-import { readRecording, recorded } from './recording.ts'
+import { readRecording, replayServer } from './recording.ts'
 
 const NAMES = readdirSync(new URL('../../fixtures/etcd-0.4/', import.meta.url))
   .filter((file) => file.endsWith('.json'))
@@ -14,12 +14,12 @@ const NAMES = readdirSync(new URL('../../fixtures/etcd-0.4/', import.meta.url))
 const ADDRESSES = new Map([['discovery', '10.10.10.200']])
 for (let number = 1; number <= 12; number += 1) ADDRESSES.set(`m${number}`, `10.10.10.${number}`)
 
-/** What one start of a machine asked and printed about discovery, in the recording. */
+/** The recorded discovery requests and log lines of one boot of a machine. */
 interface Boot {
   readonly start: RecordedStart
   readonly exchanges: readonly RecordedExchange[]
-  readonly refusals: number
-  readonly silences: number
+  readonly refusedDials: number
+  readonly timedOutDials: number
   readonly lines: readonly string[]
 }
 
@@ -28,7 +28,7 @@ function bootsOf(recording: Recording): Boot[] {
   return (
     starts
       .map((start) => {
-        const next = starts.find((one) => one.machine === start.machine && one.boot > start.boot)
+        const next = starts.find((item) => item.machine === start.machine && item.boot > start.boot)
         const isWithin = (t: number) => t >= start.t_ms && t < (next?.t_ms ?? Infinity)
         const failures = recording.connectionFailures
           .filter((failure) => failure.from === start.machine && failure.to === 'discovery')
@@ -36,63 +36,63 @@ function bootsOf(recording: Recording): Boot[] {
         return {
           start,
           exchanges: recording.timeline.filter(
-            (one) =>
-              one.from === start.machine &&
-              (one.path.startsWith('//') || one.path.startsWith('/v2/keys/_etcd/registry')) &&
-              isWithin(one.t_ms),
+            (item) =>
+              item.from === start.machine &&
+              (item.path.startsWith('//') || item.path.startsWith('/v2/keys/_etcd/registry')) &&
+              isWithin(item.t_ms),
           ),
-          refusals: failures.filter((result) => result.includes('refused')).length,
-          silences: failures.filter((result) => result.includes('no answer')).length,
+          refusedDials: failures.filter((result) => result.includes('refused')).length,
+          timedOutDials: failures.filter((result) => result.includes('no answer')).length,
           lines: (recording.logs[start.machine] ?? [])
             .filter((line) => line.boot === start.boot)
             .map((line) => line.line.replace(/^\[etcd\] .{19} /, ''))
             .filter((line) => / \| Discovery /.test(line)),
         }
       })
-      // A standby with data, or a start that ends before, never comes to discovery.
+      // Skip boots that never reach discovery: a restarted standby, or an early exit.
       .filter((boot) => boot.lines.length > 0)
   )
 }
 
-/** Runs the client against what the service answered in the recording. */
+/** Runs the client against the recorded responses. */
 function replay(boot: Boot) {
   const { env } = boot.start
   const url = env.ETCD_DISCOVERY ?? ''
   const lab = new Lab()
   for (const [machine, ip] of ADDRESSES) {
-    const answers = boot.exchanges.filter((exchange) => exchange.to === machine)
-    if (answers.length > 0) lab.start(ip, recorded, answers)
+    const responses = boot.exchanges.filter((exchange) => exchange.to === machine)
+    if (responses.length > 0) lab.start(ip, replayServer, responses)
   }
-  const asked = targetOf(url)?.endpoint.host ?? ''
-  if (boot.refusals > 0) lab.reach.set(asked, 'refusing')
-  if (boot.silences > 0) lab.reach.set(asked, 'silent')
-  const me = '10.10.10.99'
+  const serviceHost = parseRequestTarget(url)?.endpoint.host ?? ''
+  if (boot.refusedDials > 0) lab.reach.set(serviceHost, 'refusing')
+  if (boot.timedOutDials > 0) lab.reach.set(serviceHost, 'silent')
+  const clientIp = '10.10.10.99'
   const options = { url, name: env.ETCD_NAME ?? '', peerUrl: `http://${env.ETCD_PEER_ADDR}` }
-  const state = lab.start(me, discoverer, options)
+  const state = lab.start(clientIp, discoverer, options)
   lab.run(10_000_000)
-  return { lab, me, state }
+  return { lab, me: clientIp, state }
 }
 
-const expectedOf = (one: RecordedExchange) => ({
-  to: ADDRESSES.get(one.to),
-  method: one.method,
-  path: one.path,
-  headers: Object.entries(one.requestHeaders),
-  body: one.body ?? '',
-  status: one.status,
+const toExpected = (item: RecordedExchange) => ({
+  to: ADDRESSES.get(item.to),
+  method: item.method,
+  path: item.path,
+  headers: Object.entries(item.requestHeaders),
+  body: item.body ?? '',
+  status: item.status,
 })
 
-/** Recordings in which somebody asked a discovery service. */
-const ASKING = NAMES.filter((name) => bootsOf(readRecording(name)).length > 0)
+/** Recordings that use a discovery service. */
+const WITH_DISCOVERY = NAMES.filter((name) => bootsOf(readRecording(name)).length > 0)
 
-describe.each(ASKING)('in %s', (name) => {
+describe.each(WITH_DISCOVERY)('recording %s', (name) => {
   const boots = bootsOf(readRecording(name))
 
-  test('requests and lines are those of real etcd', () => {
+  test('requests and log lines match real etcd', () => {
     for (const boot of boots) {
-      const { lab, me } = replay(boot)
+      const { lab, me: clientIp } = replay(boot)
 
-      const asked = lab.wire.map(({ to, request, status }) => ({
+      const requests = lab.wire.map(({ to, request, status }) => ({
         to,
         method: request.method,
         path: request.path,
@@ -100,19 +100,19 @@ describe.each(ASKING)('in %s', (name) => {
         body: request.body,
         status,
       }))
-      if (boot.refusals + boot.silences > 0) {
-        expect(asked.map((one) => one.status)).toEqual([null, null])
-        expect(boot.refusals + boot.silences).toBe(2)
-      } else if (boot.exchanges.length > 0) expect(asked).toEqual(boot.exchanges.map(expectedOf))
-      expect(lab.lines(me)).toEqual(boot.lines)
+      if (boot.refusedDials + boot.timedOutDials > 0) {
+        expect(requests.map((item) => item.status)).toEqual([null, null])
+        expect(boot.refusedDials + boot.timedOutDials).toBe(2)
+      } else if (boot.exchanges.length > 0) expect(requests).toEqual(boot.exchanges.map(toExpected))
+      expect(lab.lines(clientIp)).toEqual(boot.lines)
     }
   })
 
-  test('the URL is taken apart as in the log', () => {
+  test('parses the discovery URL into the logged base and prefix', () => {
     for (const boot of boots) {
-      const result = discoveryPlace(boot.start.env.ETCD_DISCOVERY ?? '')
-      if (result.kind !== 'place') throw new Error('a recorded URL cannot be read')
-      const { base, prefix } = result.place
+      const result = parseDiscoveryUrl(boot.start.env.ETCD_DISCOVERY ?? '')
+      if (result.kind !== 'parsed') throw new Error('invalid discovery URL in the recording')
+      const { base, prefix } = result.url
       expect(boot.lines[0]).toBe(`INFO      | Discovery via ${base} using prefix ${prefix}.`)
     }
   })

@@ -1,67 +1,73 @@
 import { type Micros, seconds } from '../../../src/base/time.ts'
 import {
-  advanceSized,
-  cloneSized,
-  isSizedInput,
-  SIZED_TIMERS,
-  startSized,
+  advanceV2Discovery,
+  cloneV2Discovery,
+  isV2DiscoveryInput,
+  startV2Discovery,
+  V2_DISCOVERY_TIMERS,
 } from '../../../src/etcd/discovery/v2-client.ts'
-import type { SizedOutcome, SizedTools } from '../../../src/etcd/discovery/v2-outcome.ts'
-import type { SizedClient, SizedOptions } from '../../../src/etcd/discovery/v2-request.ts'
+import type {
+  V2DiscoveryContext,
+  V2DiscoveryOutcome,
+} from '../../../src/etcd/discovery/v2-outcome.ts'
+import type {
+  V2DiscoveryClient,
+  V2DiscoveryOptions,
+} from '../../../src/etcd/discovery/v2-request.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 import type { Headers } from '../../../src/sim/network/http.ts'
 import { Lab } from './lab.ts'
 
-/** A program that does nothing but sized discovery, and notes what it came to. */
-export interface SizedDiscoverer {
-  readonly client: SizedClient
-  readonly outcomes: SizedOutcome[]
+/** State of a test program that only runs v2 discovery and records its outcome. */
+export interface V2Discoverer {
+  readonly client: V2DiscoveryClient
+  readonly outcomes: V2DiscoveryOutcome[]
 }
 
-/** One answer of a scripted registry. */
-export type Scripted =
+/** One response of the scripted discovery service. */
+export type ScriptedResponse =
   | {
       readonly status: number
       readonly body: string
       readonly headers?: Headers
       readonly afterUs?: Micros
     }
-  /** `hang`: nothing ever comes; `cut`: the head comes, then the connection ends. */
+  /** `drop` resets the connection, `hang` never responds, and `cut` resets it after the headers. */
   | 'drop'
   | 'hang'
   | 'cut'
 
-/** Names in a list of pairs; a value without equals sign cannot be read. */
+/** Counts the distinct names in `name=url` pairs. Returns undefined if a pair is malformed. */
 export function countNames(text: string): number | undefined {
   const pairs = text.split(',').filter((pair) => pair !== '')
   if (pairs.some((pair) => !pair.includes('=http'))) return undefined
   return new Set(pairs.map((pair) => pair.slice(0, pair.indexOf('=')))).size
 }
 
-const toolsOf = (system: System): SizedTools => ({
+const createContext = (system: System): V2DiscoveryContext => ({
   system,
-  say: (level, source, text) => system.log(`${level} | ${source}: ${text}`),
+  log: (level, source, text) => system.log(`${level} | ${source}: ${text}`),
   countNames,
 })
 
-export const sizedDiscoverer: Program<SizedDiscoverer, SizedOptions> = {
-  name: 'sized-discoverer',
-  timers: SIZED_TIMERS,
-  start: (system, options) => ({ client: startSized(options, system), outcomes: [] }),
+export const v2Discoverer: Program<V2Discoverer, V2DiscoveryOptions> = {
+  name: 'v2-discoverer',
+  timers: V2_DISCOVERY_TIMERS,
+  start: (system, options) => ({ client: startV2Discovery(options, system), outcomes: [] }),
   handle(state, input, system) {
-    // The copy goes on in place of the original: a clone that shares anything mutable would show.
-    const client = cloneSized(state.client)
-    if (state.outcomes.length > 0 || !isSizedInput(client, input)) return
-    const outcome = advanceSized(client, input, toolsOf(system))
+    // Continue with a clone on every input, so that every test also exercises cloning.
+    const client = cloneV2Discovery(state.client)
+    if (state.outcomes.length > 0 || !isV2DiscoveryInput(client, input)) return
+    const outcome = advanceV2Discovery(client, input, createContext(system))
     Object.assign(state, { client })
     if (outcome !== undefined) state.outcomes.push(outcome)
   },
-  clone: ({ client, outcomes }) => ({ client: cloneSized(client), outcomes: [...outcomes] }),
+  clone: ({ client, outcomes }) => ({ client: cloneV2Discovery(client), outcomes: [...outcomes] }),
 }
 
-/** Gives one scripted answer after the other; hangs when there are none left. */
-const scriptedRegistry: Program<Scripted[], readonly Scripted[]> = {
+/** Sends the scripted responses in order, and hangs once they run out. */
+const scriptedRegistry: Program<ScriptedResponse[], readonly ScriptedResponse[]> = {
   name: 'scripted-registry',
   timers: ['late'],
   start(system, script) {
@@ -74,42 +80,46 @@ const scriptedRegistry: Program<Scripted[], readonly Scripted[]> = {
     if (next === 'hang') return
     if (next === 'drop') system.drop(input.exchange)
     else if (next === 'cut') {
-      system.respond(input.exchange, { status: 200, headers: [] })
+      system.writeHead(input.exchange, { status: 200, headers: [] })
       system.drop(input.exchange)
     } else
-      system.answer(input.exchange, { status: next.status, headers: next.headers ?? [] }, next.body)
+      system.sendResponse(
+        input.exchange,
+        { status: next.status, headers: next.headers ?? [] },
+        next.body,
+      )
   },
   clone: (rest) => [...rest],
 }
 
-export const REGISTRY = '10.10.10.200'
-export const ME = '10.10.10.1'
+export const REGISTRY_IP = '10.10.10.200'
+export const CLIENT_IP = '10.10.10.1'
 const TOKEN = '/t/abc'
-export const JOINS: SizedOptions = {
-  url: `http://${REGISTRY}${TOKEN}`,
+export const MEMBER_OPTIONS: V2DiscoveryOptions = {
+  url: `http://${REGISTRY_IP}${TOKEN}`,
   purpose: 'join',
   proxy: '',
   memberId: 'a1',
   registration: 'm1=http://10.10.10.1:2380',
 }
-export const LOOKS: SizedOptions = {
-  ...JOINS,
+export const PROXY_OPTIONS: V2DiscoveryOptions = {
+  ...MEMBER_OPTIONS,
   purpose: 'get-cluster',
   proxy: '',
   memberId: '',
   registration: '',
 }
 
-const json = (status: number, value: unknown, index = 0): Scripted => ({
+const json = (status: number, value: unknown, index = 0): ScriptedResponse => ({
   status,
   body: JSON.stringify(value),
   headers: [['X-Etcd-Index', String(index)]],
 })
 
-/** The size, as step 1 and 5 ask for it. */
+/** The response to a size request. */
 export const size = (value: string) => json(200, { node: { key: `${TOKEN}/_config/size`, value } })
 
-/** A listing of `id=value` by created index, as steps 2 and 6 ask for it. */
+/** The response to a listing of the token's directory. */
 export const list = (
   entries: readonly (readonly [id: string, value: string, createdIndex: number])[],
   index = 9,
@@ -123,32 +133,31 @@ export const list = (
   return json(200, { node: { key: TOKEN, dir: true, nodes } }, index)
 }
 
-/** One registration: the answer to the own one, or an event of a wait. */
+/** A single registration: the response to registering, or a watch event. */
 export const entry = (id: string, value: string, index: number) =>
   json(201, {
     node: { key: `${TOKEN}/${id}`, value, createdIndex: index, modifiedIndex: index },
   })
 
-/** An error of the registry. */
-export const refused = (status: number, errorCode: number, message: string) =>
+export const errorResponse = (status: number, errorCode: number, message: string) =>
   json(status, { errorCode, message, cause: TOKEN, index: 7 })
 
-/** Runs one machine against a script. */
+/** Runs v2 discovery on one machine against scripted responses. */
 export function discover(
-  script: readonly Scripted[],
-  options: SizedOptions = JOINS,
+  script: readonly ScriptedResponse[],
+  options: V2DiscoveryOptions = MEMBER_OPTIONS,
   untilUs: Micros = seconds(100),
 ) {
   const lab = new Lab()
-  lab.names.set('registry.example', REGISTRY)
-  lab.start(REGISTRY, scriptedRegistry, script)
-  const state = lab.start(ME, sizedDiscoverer, options)
+  lab.names.set('registry.example', REGISTRY_IP)
+  lab.start(REGISTRY_IP, scriptedRegistry, script)
+  const state = lab.start(CLIENT_IP, v2Discoverer, options)
   lab.run(untilUs)
   return {
     outcome: state.outcomes[0],
-    asked: lab.wire.map(({ request }) => `${request.method} ${request.path}`),
+    requests: lab.wire.map(({ request }) => `${request.method} ${request.path}`),
     atSeconds: lab.wire.map(({ t }) => Math.floor(t / seconds(1))),
-    lines: lab.lines(ME),
+    lines: lab.lines(CLIENT_IP),
     wire: lab.wire,
     lab,
   }

@@ -5,21 +5,21 @@ import { createService } from './service-world.ts'
 
 const TOKEN = '6a28e078895c5ec737174db2419bb2f3'
 const PUBLIC = `http://10.10.10.200/${TOKEN}`
-const OWN = `http://10.10.10.200:2379/v2/keys/mine/${TOKEN}`
+const SELF_HOSTED = `http://10.10.10.200:2379/v2/keys/mine/${TOKEN}`
 
 const SERVICES: readonly [string, DiscoveryService, string][] = [
   ['the public service of 2014', { kind: 'public-2014' }, PUBLIC],
   ['the public service of 2019', { kind: 'public-2019' }, PUBLIC],
-  ['a plain etcd', { kind: 'registry', port: 2379, directory: '/mine' }, OWN],
+  ['a plain etcd', { kind: 'registry', port: 2379, directory: '/mine' }, SELF_HOSTED],
 ]
 
 describe.each(SERVICES)('with %s', (_, service, url) => {
   test.each([1, 3] as const)(
-    'on %i machines two of three found a cluster, the third is refused',
+    'two of three machines bootstrap a size-2 cluster and the third is rejected (%i-member service)',
     (members) => {
-      const { world, ask, events } = createService(service, { tokens: [TOKEN], size: 2, members })
+      const { world, send, events } = createService(service, { tokens: [TOKEN], size: 2, members })
       for (const number of [1, 2, 3]) {
-        const own = `http://10.10.10.${number}`
+        const baseUrl = `http://10.10.10.${number}`
         world.apply({
           kind: 'start',
           machine: `m${number}`,
@@ -30,15 +30,15 @@ describe.each(SERVICES)('with %s', (_, service, url) => {
             '--enable-v2=true',
             `--discovery=${url}`,
             '--discovery-fallback=exit',
-            `--initial-advertise-peer-urls=${own}:2380`,
-            `--listen-peer-urls=${own}:2380`,
-            `--advertise-client-urls=${own}:2379`,
-            `--listen-client-urls=${own}:2379`,
+            `--initial-advertise-peer-urls=${baseUrl}:2380`,
+            `--listen-peer-urls=${baseUrl}:2380`,
+            `--advertise-client-urls=${baseUrl}:2379`,
+            `--listen-client-urls=${baseUrl}:2379`,
           ],
         })
         world.runUntil(world.now + seconds(3))
       }
-      const listed = JSON.parse(ask('GET', 'http://10.10.10.1:2379/v2/members').body)
+      const listed = JSON.parse(send('GET', 'http://10.10.10.1:2379/v2/members').body)
 
       expect(listed.members.map(({ name }: { name: string }) => name).sort()).toEqual(['m1', 'm2'])
       expect(events.filter(({ kind }) => kind === 'discovery.failed')).toEqual([

@@ -3,15 +3,28 @@ import { expect, test } from 'vitest'
 import { startMembers } from '../server/api/v3-world.ts'
 import { Player, type Session } from './sessions.ts'
 
-const sessionOf = (name: string): Session =>
+const loadSession = (name: string): Session =>
   JSON.parse(readFileSync(`test/fixtures/v3-etcdctl/${name}.json`, 'utf8'))
 
 test.each([
-  ...['put-get', 'delete', 'txn', 'watch-plain', 'lease', 'lock', 'compaction', 'members'],
-  ...['endpoints', 'auth-users', 'no-quorum', 'one-member-down', 'quota', 'maintenance', 'usage'],
-])('a recorded session of the real etcdctl goes the same way: %s', (name) => {
-  const session = sessionOf(name)
-  // Its members were younger than ours when it began.
+  'put-get',
+  'delete',
+  'txn',
+  'watch-plain',
+  'lease',
+  'lock',
+  'compaction',
+  'members',
+  'endpoints',
+  'auth-users',
+  'no-quorum',
+  'one-member-down',
+  'quota',
+  'maintenance',
+  'usage',
+])('reproduces a recorded session of real etcdctl: %s', (name) => {
+  const session = loadSession(name)
+  // Skip the first step: the recorded members had started more recently than ours.
   const steps = name === 'members' ? session.steps.slice(1) : session.steps
   const player = new Player(startMembers(3, session.flags), { ...session, steps })
 
@@ -24,10 +37,10 @@ test.each([
   ['mod("a") = 0', 'malformed comparison: mod("a") = 0; got mod("a") = ""'],
   ['create("a")>"0"', 'malformed comparison: create("a")>"0"; got create("a")  ""'],
   ['ver("a") = "x"', 'invalid txn compare request: ver("a") = "x"'],
-])('a comparison is refused in the words of the real etcdctl: %s', (line, complaint) => {
+])('rejects a malformed comparison with the message of real etcdctl: %s', (line, message) => {
   const stdin = `${line}\n\n\n\n`
-  const expected = { exit: 3, stderr: `Error: ${complaint}\n` }
-  const steps = [{ does: 'run', args: ['txn'], stdin, expect: expected }]
+  const expected = { exit: 3, stderr: `Error: ${message}\n` }
+  const steps = [{ action: 'run', args: ['txn'], stdin, expect: expected }]
   const player = new Player(startMembers(1), { steps })
 
   player.play()

@@ -5,11 +5,14 @@ import { startMembers } from '../server/api/v3-world.ts'
 
 /** Runs `etcdctl lease ...` against the only member. */
 function lease(run: Simulation, id: string, ...args: readonly string[]): void {
-  const at = { via: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
+  const at = { from: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
   run.apply({ kind: 'etcdctl', id, args: ['lease', ...args], ...at })
 }
 
-/** Keeps a lease alive; what is printed comes with the seconds since the line before. */
+/**
+ * Grants a lease and keeps it alive. Each output line is prefixed with the seconds since the
+ * previous one.
+ */
 function keepAlive(run: Simulation, ttl: number): readonly string[] {
   const printed: string[] = []
   let id = ''
@@ -29,7 +32,7 @@ function keepAlive(run: Simulation, ttl: number): readonly string[] {
 }
 
 /** Recorded with etcdctl 3.4.23. */
-test('a lease is renewed at the first half second behind a third of its time', () => {
+test('sends a keep-alive at the first 500 ms poll after a third of the TTL', () => {
   const run = startMembers(1)
   const printed = keepAlive(run, 10)
   run.runUntil(run.now + seconds(12))
@@ -37,7 +40,7 @@ test('a lease is renewed at the first half second behind a third of its time', (
   expect(printed.slice(1)).toEqual(Array(3).fill('3.5 lease ID keepalived with TTL(10)'))
 })
 
-test('whoever hears nothing for the time of its lease gives it up', () => {
+test('keep-alive reports the lease as expired after a TTL without responses', () => {
   const run = startMembers(1)
   const printed = keepAlive(run, 6)
   run.runUntil(run.now + seconds(3))
@@ -49,7 +52,7 @@ test('whoever hears nothing for the time of its lease gives it up', () => {
   expect(Math.round((run.now - before) / 1_000_000)).toBeLessThanOrEqual(6)
 })
 
-test('whoever never gets an answer gives up after three seconds', () => {
+test('keep-alive exits after 3 s if the first response never arrives', () => {
   const run = startMembers(1)
   run.apply({ kind: 'crash', machine: 'm1', disk: 'kept' })
   const before = run.now

@@ -10,45 +10,45 @@ test.each([
   ['-- etcdctl get a --prefix', 0, '', ''],
   ['etcdctl lease revoke 5', 1, '', 'lease not found'],
   ['nosuch a', 1, '', 'Error: exec: "nosuch": executable file not found in $PATH\n'],
-])('a command runs under a lock, which goes with it: %s', (command, exit, stdout, stderr) => {
+])('runs a command under a lock and then releases it: %s', (command, exit, stdout, stderr) => {
   const run = startMembers(1)
   const printed: string[] = []
   run.on('etcdctl.exited', ({ event }) => printed.push(`${event.code} ${event.output}`))
   const locked = ['lock', 'l', ...command.split(' ')]
-  for (const [place, args] of [locked, ['get', 'l', '--prefix']].entries()) {
-    const at = { via: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
-    run.apply({ kind: 'etcdctl', id: `c${place}`, args, ...at })
+  for (const [index, args] of [locked, ['get', 'l', '--prefix']].entries()) {
+    const at = { from: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
+    run.apply({ kind: 'etcdctl', id: `c${index}`, args, ...at })
     run.runUntil(run.now + 3_000_000)
   }
 
   expect(printed[0]).toMatch(new RegExp(`^${exit} `))
   expect(printed[0]).toContain(`${stdout}${stderr}`)
-  // Nothing is left of the lock.
+  // The lock key is deleted.
   expect(printed[1]).toBe('0 ')
 })
 
-/** A client has begun a command at a member that is then cut off from the others. */
-function cutOff(...args: readonly string[]) {
+/** Starts a command against m3, then partitions m3 from the other members. */
+function startThenPartition(...args: readonly string[]) {
   const run = startMembers(3)
-  const ask = (id: string, member: string, ...words: readonly string[]): void => {
-    const at = { via: 'operator', endpoints: [`${member}:2379`], input: '', limitUs: null }
-    run.apply({ kind: 'etcdctl', id, args: words, ...at })
+  const etcdctl = (id: string, member: string, ...argv: readonly string[]): void => {
+    const at = { from: 'operator', endpoints: [`${member}:2379`], input: '', limitUs: null }
+    run.apply({ kind: 'etcdctl', id, args: argv, ...at })
     run.runUntil(run.now + seconds(1))
   }
   const ended: string[] = []
   run.on('etcdctl.exited', ({ event }) => {
     ended.push(`${event.id} ${event.code} ${event.output.trimEnd().split('\n').at(-1)}`)
   })
-  ask('holder', '10.0.0.1', 'lock', 'l')
-  ask('cut', '10.0.0.3', ...args)
+  etcdctl('holder', '10.0.0.1', 'lock', 'l')
+  etcdctl('cut', '10.0.0.3', ...args)
   run.apply({ kind: 'partition', groups: [['m1', 'm2'], ['m3']] })
   run.runUntil(run.now + seconds(5))
-  ask('put', '10.0.0.1', 'put', 'k', 'v')
+  etcdctl('put', '10.0.0.1', 'put', 'k', 'v')
   return { run, ended }
 }
 
-test('who watches without a leader is owed no changes', () => {
-  const { run, ended } = cutOff('watch', 'k')
+test('a watch on a partitioned member violates no invariant', () => {
+  const { run, ended } = startThenPartition('watch', 'k')
   run.apply({ kind: 'heal' })
   run.runUntil(run.now + seconds(30))
 
@@ -56,11 +56,11 @@ test('who watches without a leader is owed no changes', () => {
   expect(run.violations()).toEqual([])
 })
 
-test('who waits for a lock looks at its lease when it is its turn', () => {
-  const { run, ended } = cutOff('lock', 'l')
+test('a lock waiter notices its expired session only when its turn comes', () => {
+  const { run, ended } = startThenPartition('lock', 'l')
   run.runUntil(run.now + seconds(90))
   expect(ended).toEqual(['put 0 OK'])
-  run.apply({ kind: 'hang-up', id: 'holder' })
+  run.apply({ kind: 'disconnect', id: 'holder' })
   run.apply({ kind: 'heal' })
   run.runUntil(run.now + seconds(30))
 
@@ -70,22 +70,22 @@ test('who waits for a lock looks at its lease when it is its turn', () => {
 
 /** Recorded with etcdctl 3.4.23. */
 test.each([['lock'], ['elect']])(
-  'who no longer waits leaves a lease behind, but no key: %s',
+  'an interrupted waiter deletes its key but keeps its lease: %s',
   (name) => {
     const run = startMembers(1)
     const ended: string[] = []
     run.on('etcdctl.exited', ({ event }) => ended.push(`${event.code} ${event.output}`))
-    const ask = (id: string, ...args: readonly string[]): void => {
-      const at = { via: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
+    const etcdctl = (id: string, ...args: readonly string[]): void => {
+      const at = { from: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
       run.apply({ kind: 'etcdctl', id, args, ...at })
       run.runUntil(run.now + seconds(1))
     }
-    const words = name === 'elect' ? ['l', 'v'] : ['l']
-    ask('holder', name, ...words)
-    ask('waiter', name, ...words)
-    run.apply({ kind: 'hang-up', id: 'waiter' })
-    ask('keys', 'get', 'l', '--prefix', '--keys-only')
-    ask('leases', 'lease', 'list')
+    const argv = name === 'elect' ? ['l', 'v'] : ['l']
+    etcdctl('holder', name, ...argv)
+    etcdctl('waiter', name, ...argv)
+    run.apply({ kind: 'disconnect', id: 'waiter' })
+    etcdctl('keys', 'get', 'l', '--prefix', '--keys-only')
+    etcdctl('leases', 'lease', 'list')
 
     expect(ended).toEqual([
       '1 Error: context canceled\n',

@@ -3,7 +3,7 @@ import type { Simulation } from '../../../src/index.ts'
 
 /** One step of a recorded session; see test/fixtures/v3-etcdctl/README.md. */
 export interface SessionStep {
-  readonly does: string
+  readonly action: string
   readonly args?: readonly string[]
   readonly name?: string
   readonly stdin?: string
@@ -24,25 +24,27 @@ export interface SessionStep {
 /** A recorded session of the real `etcdctl`. */
 export interface Session {
   readonly endpoints?: readonly string[]
-  /** Of all members. */
+  /** The etcd flags of every member. */
   readonly flags?: readonly string[]
   readonly steps: readonly SessionStep[]
 }
 
-/** What is not simulated: other formats, files, and the client's own options. */
-const isBeside = ({ args = [], env, endpoints }: SessionStep): boolean =>
-  args.some((word) => /^(-w|snapshot|version)$|^127\.0\.0\.1|^https:|--endpoints/.test(word)) ||
+/**
+ * Returns true for steps that are not simulated: other output formats, files and client options.
+ */
+const isUnsupported = ({ args = [], env, endpoints }: SessionStep): boolean =>
+  args.some((arg) => /^(-w|snapshot|version)$|^127\.0\.0\.1|^https:|--endpoints/.test(arg)) ||
   env !== undefined ||
   endpoints === null ||
   args.includes('sh') ||
   (args[0] === 'lock' && args.length > 2)
 
-/** Plays a session; gives each answer that differs, with what was recorded. */
+/** Replays a session and collects the outputs that differ from the recording. */
 export class Player {
-  readonly differences: { step: string; wanted: string; got: string }[] = []
+  readonly differences: { step: string; expected: string; actual: string }[] = []
   compared = 0
   private readonly names = new Map<string, string>([['net', '10.0.0']])
-  private readonly heard = new Map<string, number>()
+  private readonly outputOffsets = new Map<string, number>()
   private readonly ids = new Map<string, string>()
   private count = 0
   private readonly run: Simulation
@@ -55,39 +57,39 @@ export class Player {
   }
 
   play(): void {
-    this.runToEnd({ does: 'run', args: ['move-leader', '$m1'], endpoints: ['m1', 'm2', 'm3'] })
+    this.runToEnd({ action: 'run', args: ['move-leader', '$m1'], endpoints: ['m1', 'm2', 'm3'] })
     this.compared = 0
     this.differences.length = 0
-    for (const step of this.session.steps) this.take(step)
+    for (const step of this.session.steps) this.playStep(step)
   }
 
-  private take(step: SessionStep): void {
-    const { does, name = '', ms = 0, member = '', signal = '' } = step
+  private playStep(step: SessionStep): void {
+    const { action, name = '', ms = 0, member = '', signal = '' } = step
     const { run } = this
-    if (does === 'run') this.runToEnd(step)
-    else if (does === 'begin') {
-      if (!isBeside(step)) this.ids.set(name, this.begin(step))
+    if (action === 'run') this.runToEnd(step)
+    else if (action === 'begin') {
+      if (!isUnsupported(step)) this.ids.set(name, this.begin(step))
       run.runUntil(run.now + seconds(0.9))
-    } else if (does === 'hear') this.hear(step)
-    else if (does === 'end') {
+    } else if (action === 'hear') this.checkOutput(step)
+    else if (action === 'end') {
       const id = this.ids.get(name)
       if (id === undefined) return
-      if (signal !== '') run.apply({ kind: 'hang-up', id })
+      if (signal !== '') run.apply({ kind: 'disconnect', id })
       run.runUntil(run.now + seconds(0.5))
-      this.hear(step)
-    } else if (does === 'pause') run.runUntil(run.now + ms * 1000)
-    else if (does === 'stop') {
+      this.checkOutput(step)
+    } else if (action === 'pause') run.runUntil(run.now + ms * 1000)
+    else if (action === 'stop') {
       run.apply({ kind: 'kill', machine: member, program: 'etcd', signal: 'SIGTERM' })
       run.runUntil(run.now + seconds(2.5))
-    } else if (does === 'start') this.startAgain(member)
-    else if (does === 'settle') run.runUntil(run.now + seconds(5))
+    } else if (action === 'start') this.restart(member)
+    else if (action === 'settle') run.runUntil(run.now + seconds(5))
   }
 
-  private startAgain(member: string): void {
+  private restart(member: string): void {
     for (const { event } of this.run.trace) {
-      if (event.kind !== 'action.applied' || event.does.kind !== 'start') continue
-      if (event.does.machine !== member) continue
-      this.run.apply(event.does)
+      if (event.kind !== 'action.applied' || event.action.kind !== 'start') continue
+      if (event.action.machine !== member) continue
+      this.run.apply(event.action)
       return
     }
   }
@@ -96,88 +98,89 @@ export class Player {
     this.count += 1
     const id = `c${this.count}`
     const input = stdin ?? (repeat === undefined ? '' : repeat.text.repeat(repeat.times))
-    const asked = endpoints ?? this.session.endpoints ?? ['m1']
-    const urls = asked.map((name) => `http://10.0.0.${name.slice(1)}:2379`)
-    const words = args.filter((word, at) => word !== '-w' && args[at - 1] !== '-w')
-    const filled = words.map((word) =>
-      word.replace(/\{\{([\w.]+)\}\}/g, (_, name: string) => this.names.get(name) ?? name),
+    const members = endpoints ?? this.session.endpoints ?? ['m1']
+    const urls = members.map((name) => `http://10.0.0.${name.slice(1)}:2379`)
+    const argv = args.filter((arg, at) => arg !== '-w' && args[at - 1] !== '-w')
+    const filled = argv.map((arg) =>
+      arg.replace(/\{\{([\w.]+)\}\}/g, (_, name: string) => this.names.get(name) ?? name),
     )
-    const typed = { args: filled, input, endpoints: urls, limitUs: null }
-    this.run.apply({ kind: 'etcdctl', id, via: 'operator', ...typed })
+    const command = { args: filled, input, endpoints: urls, limitUs: null }
+    this.run.apply({ kind: 'etcdctl', id, from: 'operator', ...command })
     return id
   }
 
   private runToEnd(step: SessionStep): void {
-    if (isBeside(step) && !step.args?.includes('-w')) return
+    if (isUnsupported(step) && !step.args?.includes('-w')) return
     const { run } = this
     const id = this.begin(step)
     let end: { code: number; output: string } | undefined
-    const take = ({ event }: { event: { id: string; code: number; output: string } }): void => {
+    const onExit = ({ event }: { event: { id: string; code: number; output: string } }): void => {
       if (event.id === id) end = event
     }
-    run.on('etcdctl.exited', take)
+    run.on('etcdctl.exited', onExit)
     run.runUntil(() => end !== undefined, { by: run.now + seconds(30) })
-    run.off('etcdctl.exited', take)
-    if (isBeside(step)) return
+    run.off('etcdctl.exited', onExit)
+    if (isUnsupported(step)) return
     const { anyOrder = false } = step
     const { exit = 0, stdout = '', stderr = '' } = step.expect ?? {}
-    const got = end === undefined ? 'endless' : `${end.code}\n${end.output}`
+    const actual = end === undefined ? 'endless' : `${end.code}\n${end.output}`
     this.compare(
       step,
       exit === 'endless' ? 'endless' : `${exit}\n${stdout}${anyOrder ? '\n' : ''}${stderr}`,
-      got,
+      actual,
     )
   }
 
-  private hear(step: SessionStep): void {
+  private checkOutput(step: SessionStep): void {
     const id = this.ids.get(step.name ?? '')
     if (id === undefined) return
-    let said = ''
+    let output = ''
     for (const { event } of this.run.trace) {
-      if (event.kind === 'etcdctl.output' && event.id === id) said += event.text
+      if (event.kind === 'etcdctl.output' && event.id === id) output += event.text
     }
-    const from = this.heard.get(id) ?? 0
-    this.heard.set(id, said.length)
-    this.compare(step, step.expect?.stdout ?? '', said.slice(from))
+    const from = this.outputOffsets.get(id) ?? 0
+    this.outputOffsets.set(id, output.length)
+    this.compare(step, step.expect?.stdout ?? '', output.slice(from))
   }
 
-  private compare(step: SessionStep, wanted: string, got: string): void {
+  private compare(step: SessionStep, expected: string, actual: string): void {
     this.compared += 1
-    // In the recording they are sorted, and no id is short and filled up with blanks.
-    const sorted = got
+    // In the recording, the initial cluster is sorted and no ID is short enough to be padded.
+    const sorted = actual
       .replace(/(?<=INITIAL_CLUSTER=")[^"]*/, (list) => list.split(',').sort().join())
       .replace(/(Member|cluster) {2,}/g, '$1 ')
     const isSame = step.anyOrder
-      ? this.matchLines(wanted.split('\n'), sorted.split('\n'))
-      : this.matches(wanted, sorted)
-    if (!isSame) this.differences.push({ step: (step.args ?? [step.does]).join(' '), wanted, got })
+      ? this.matchLines(expected.split('\n'), sorted.split('\n'))
+      : this.matches(expected, sorted)
+    if (!isSame)
+      this.differences.push({ step: (step.args ?? [step.action]).join(' '), expected, actual })
   }
 
-  private matchLines(wanted: readonly string[], got: readonly string[]): boolean {
-    const rest = got.filter((line) => line !== '')
-    for (const line of wanted.filter((one) => one !== '')) {
-      const at = rest.findIndex((one) => this.matches(line, one))
+  private matchLines(expected: readonly string[], actual: readonly string[]): boolean {
+    const rest = actual.filter((line) => line !== '')
+    for (const line of expected.filter((candidate) => candidate !== '')) {
+      const at = rest.findIndex((candidate) => this.matches(line, candidate))
       if (at < 0) return false
       rest.splice(at, 1)
     }
     return rest.length === 0
   }
 
-  /** Names in the recording take the value that they first meet. */
-  private matches(wanted: string, got: string): boolean {
-    const met: string[] = []
-    const source = wanted.split(/(\{\{[\w.]+\}\})/).map((part) => {
+  /** A `{{name}}` placeholder in the recording is bound to the first value that it matches. */
+  private matches(expected: string, actual: string): boolean {
+    const captured: string[] = []
+    const source = expected.split(/(\{\{[\w.]+\}\})/).map((part) => {
       const [, name] = /^\{\{([\w.]+)\}\}$/.exec(part) ?? []
       if (name === undefined) return part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
       const known = this.names.get(name)
       if (known !== undefined) return known.replaceAll('.', '\\.')
       if (!/^(id\d|m\d|cluster)/.test(name)) return '[^,\\n]+?'
-      if (met.includes(name)) return `\\${met.indexOf(name) + 1}`
-      met.push(name)
+      if (captured.includes(name)) return `\\${captured.indexOf(name) + 1}`
+      captured.push(name)
       return name.endsWith('.dec') ? '(\\d{15,20})' : '([0-9a-f]{13,16})'
     })
-    const found = new RegExp(`^${source.join('')}$`).exec(got)
-    for (const [at, name] of met.entries())
+    const found = new RegExp(`^${source.join('')}$`).exec(actual)
+    for (const [at, name] of captured.entries())
       if (found !== null) this.names.set(name, found[at + 1] ?? '')
     return found !== null
   }

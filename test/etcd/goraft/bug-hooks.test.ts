@@ -74,7 +74,7 @@ describe('logMatches', () => {
 })
 
 describe('committableIndex', () => {
-  test('is the highest index held by a quorum, once a quorum is synced', () => {
+  test('is the highest index held by a quorum, once a quorum holds an entry of the current term', () => {
     const count = { matchIndexes: [9, 4, 7], syncedCount: 2, quorum: 2 }
 
     expect(rules.committableIndex(count)).toBe(7)

@@ -1,4 +1,4 @@
-import { fold32 } from '../../../src/base/hash.ts'
+import { hashCombine } from '../../../src/base/hash.ts'
 import { REAL_GORAFT_RULES } from '../../../src/etcd/goraft/bug-hooks.ts'
 import type { Effect } from '../../../src/etcd/goraft/effect.ts'
 import type { RaftInput } from '../../../src/etcd/goraft/input.ts'
@@ -35,7 +35,7 @@ export interface TestCommand extends Command {
 
 export function command(name: string, member = ''): TestCommand {
   let digest = name.length
-  for (const char of name + member) digest = fold32(digest, char.charCodeAt(0))
+  for (const char of name + member) digest = hashCombine(digest, char.charCodeAt(0))
   return { name, digest, member }
 }
 
@@ -348,7 +348,7 @@ export class Cluster {
 
   private armElection(name: string): void {
     this.draws += 1
-    const bits = fold32(fold32(this.seed, this.draws), name.charCodeAt(1)) >>> 0
+    const bits = hashCombine(hashCombine(this.seed, this.draws), name.charCodeAt(1)) >>> 0
     this.elections.set(name, this.nowUs + ELECTION_US + (bits % ELECTION_US))
   }
 }

@@ -10,14 +10,14 @@ import {
   saveMvcc,
 } from '../../../src/etcd/mvcc/mvcc.ts'
 import { keysAt, readRange } from '../../../src/etcd/mvcc/range.ts'
-import { PLAIN_RANGE } from '../../../src/etcd/mvcc/request.ts'
-import { historyFrom } from '../../../src/etcd/mvcc/watch.ts'
-import { beginWriting, deleteKeys, endWriting, putKey } from '../../../src/etcd/mvcc/write.ts'
+import { DEFAULT_RANGE_REQUEST } from '../../../src/etcd/mvcc/request.ts'
+import { readChangeBatch } from '../../../src/etcd/mvcc/watch.ts'
+import { beginWriteTxn, deleteKeys, endWriteTxn, putKey } from '../../../src/etcd/mvcc/write.ts'
 
 const ALL = { key: '\0', rangeEnd: '\0' }
 const KEYS = ['a', 'ab', 'b', 'c'] as const
 
-/** One transaction: keys that are put, or deleted with all behind them. */
+/** One write in a transaction: puts a key, or deletes it and all greater keys. */
 const write = fc.record({
   key: fc.constantFrom(...KEYS),
   value: fc.constantFrom('', '1', '2'),
@@ -27,24 +27,24 @@ const history = fc.array(fc.array(write, { minLength: 1, maxLength: 3 }), { maxL
 
 type Content = Readonly<Record<string, string>>
 
-/** Carries out transactions; gives what all keys held after each revision. */
-function live(store: Mvcc, transactions: readonly (readonly Write[])[]): Content[] {
+/** Applies the transactions and returns the expected contents at each revision. */
+function applyAll(store: Mvcc, transactions: readonly (readonly Write[])[]): Content[] {
   const contents: Content[] = [{}, {}]
-  const held = new Map<string, string>()
+  const model = new Map<string, string>()
   for (const writes of transactions) {
     const before = store.revision
-    const writing = beginWriting(store)
+    const txn = beginWriteTxn(store)
     for (const { key, value, isDelete } of writes) {
       if (!isDelete) {
-        putKey(writing, { key, value, lease: '0' })
-        held.set(key, value)
+        putKey(txn, { key, value, lease: '0' })
+        model.set(key, value)
         continue
       }
-      deleteKeys(writing, { key, rangeEnd: '\0' })
-      for (const other of [...held.keys()]) if (other >= key) held.delete(other)
+      deleteKeys(txn, { key, rangeEnd: '\0' })
+      for (const other of [...model.keys()]) if (other >= key) model.delete(other)
     }
-    endWriting(writing)
-    if (store.revision > before) contents.push(contentOf(held))
+    endWriteTxn(txn)
+    if (store.revision > before) contents.push(contentOf(model))
   }
   return contents
 }
@@ -55,17 +55,17 @@ interface Write {
   readonly isDelete: boolean
 }
 
-const contentOf = (held: ReadonlyMap<string, string>): Content =>
-  Object.fromEntries([...held].sort(([one], [other]) => (one < other ? -1 : 1)))
+const contentOf = (model: ReadonlyMap<string, string>): Content =>
+  Object.fromEntries([...model].sort(([one], [other]) => (one < other ? -1 : 1)))
 
 const readAll = (store: Mvcc, revision: number): Content =>
   Object.fromEntries(keysAt(store, ALL, revision).map(({ key, value }) => [key, value]))
 
-test('every revision can be read as it was, until it is compacted', () => {
+test('every revision stays readable until it is compacted', () => {
   fc.assert(
     fc.property(history, fc.nat(), (transactions, pick) => {
       const store = createMvcc()
-      const contents = live(store, transactions)
+      const contents = applyAll(store, transactions)
       const compacted = 1 + (pick % store.revision)
 
       compactTo(store, compacted)
@@ -73,17 +73,17 @@ test('every revision can be read as it was, until it is compacted', () => {
       for (let revision = compacted; revision <= store.revision; revision += 1) {
         expect(readAll(store, revision)).toEqual(contents[revision])
       }
-      const old = readRange(store, { ...PLAIN_RANGE, ...ALL, revision: compacted - 1 })
-      if (compacted > 1) expect(old).toEqual({ refused: 'compacted' })
+      const old = readRange(store, { ...DEFAULT_RANGE_REQUEST, ...ALL, revision: compacted - 1 })
+      if (compacted > 1) expect(old).toEqual({ error: 'compacted' })
     }),
   )
 })
 
-test('a compaction leaves the hash that it foretold, and so do a copy and a snapshot', () => {
+test('a clone and a restored snapshot have the same hash as the compacted store', () => {
   fc.assert(
     fc.property(history, fc.nat(), (transactions, pick) => {
       const store = createMvcc()
-      live(store, transactions)
+      applyAll(store, transactions)
       compactTo(store, 1 + (pick % store.revision))
       const copy = cloneMvcc(store)
       const saved = recoverMvcc(JSON.parse(JSON.stringify(saveMvcc(store))))
@@ -97,36 +97,36 @@ test('a compaction leaves the hash that it foretold, and so do a copy and a snap
   )
 })
 
-test('whoever comes late hears of each change once, in its order, however it is cut', () => {
+test('an unsynced watcher receives each change once and in order, for any batch size', () => {
   fc.assert(
-    fc.property(history, fc.integer({ min: 1, max: 4 }), (transactions, mostRevisions) => {
+    fc.property(history, fc.integer({ min: 1, max: 4 }), (transactions, maxRevisions) => {
       const store = createMvcc()
-      live(store, transactions)
-      const heard = []
+      applyAll(store, transactions)
+      const received = []
 
       for (let from = 1; from <= store.revision; ) {
-        const { changes, next } = historyFrom(store, ALL, { from, mostRevisions })
-        heard.push(...changes)
+        const { changes, next } = readChangeBatch(store, ALL, { from, maxRevisions })
+        received.push(...changes)
         from = next
       }
 
-      expect(heard).toEqual(store.changes)
+      expect(received).toEqual(store.changes)
     }),
   )
 })
 
-test('versions count within one life of a key', () => {
+test('the version of a key restarts at 1 after a delete', () => {
   const store = createMvcc()
   const put = (value: string): void => {
-    const writing = beginWriting(store)
-    putKey(writing, { key: 'a', value, lease: '0' })
-    endWriting(writing)
+    const txn = beginWriteTxn(store)
+    putKey(txn, { key: 'a', value, lease: '0' })
+    endWriteTxn(txn)
   }
   put('1')
   put('2')
-  const writing = beginWriting(store)
-  deleteKeys(writing, { key: 'a', rangeEnd: '' })
-  endWriting(writing)
+  const txn = beginWriteTxn(store)
+  deleteKeys(txn, { key: 'a', rangeEnd: '' })
+  endWriteTxn(txn)
   put('3')
 
   const [found] = keysAt(store, { key: 'a', rangeEnd: '' }, store.revision)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { RequestOp } from '../../../src/etcd/mvcc/request.ts'
-import { malformedTransaction } from '../../../src/etcd/mvcc/validate.ts'
+import { validateTxnRequest } from '../../../src/etcd/mvcc/validate.ts'
 
 const put = (key: string): RequestOp => ({
   requestPut: {
@@ -23,13 +23,21 @@ const nested = (...success: RequestOp[]): RequestOp => ({
 test.each([
   ['two puts of one key', [put('a'), put('a')], 'duplicate-key'],
   ['a put in a range that is deleted', [remove('a', 'c'), put('b')], 'duplicate-key'],
-  ['the same with an open range', [remove('a', '\0'), put('b')], undefined],
+  ['a put in an open-ended range that is deleted', [remove('a', '\0'), put('b')], undefined],
   ['two deletes', [remove('a'), remove('a')], undefined],
   ['a nested put, then a nested delete', [nested(put('a')), nested(remove('a'))], undefined],
-  ['the other order', [nested(remove('a')), nested(put('a'))], 'duplicate-key'],
-  ['an operation without content', [{}], 'key-not-found'],
-  ['more than are allowed', [put('a'), put('b'), put('c'), put('d')], 'too-many-operations'],
-  ['what a nested one has left', [nested(put('a'), put('b'), put('c'))], 'too-many-operations'],
-] as const)('%s', (_, success, refusal) => {
-  expect(malformedTransaction({ compare: [], success, failure: [] }, 3)).toBe(refusal)
+  ['a nested delete, then a nested put', [nested(remove('a')), nested(put('a'))], 'duplicate-key'],
+  ['an empty operation', [{}], 'key-not-found'],
+  [
+    'more operations than the limit',
+    [put('a'), put('b'), put('c'), put('d')],
+    'too-many-operations',
+  ],
+  [
+    'a nested transaction over the remaining limit',
+    [nested(put('a'), put('b'), put('c'))],
+    'too-many-operations',
+  ],
+] as const)('validates %s', (_, success, expected) => {
+  expect(validateTxnRequest({ compare: [], success, failure: [] }, 3)).toBe(expected)
 })

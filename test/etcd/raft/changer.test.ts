@@ -24,16 +24,16 @@ const operation: fc.Arbitrary<ConfOperation> = fc.record({
   node: fc.integer({ min: 1, max: 6 }),
 })
 
-function taken(result: Members | ConfChangeError): Members {
+function unwrap(result: Members | ConfChangeError): Members {
   if (typeof result === 'string') throw new Error(result)
   return result
 }
 
-/** One simple change each; undefined when one of them is refused. */
-function oneByOne(from: Members, operations: readonly ConfOperation[]): Members | undefined {
+/** Applies each operation as a simple change. Returns undefined if any is rejected. */
+function applyOneByOne(from: Members, operations: readonly ConfOperation[]): Members | undefined {
   let members = from
-  for (const wanted of operations) {
-    const result = simpleChange(members, [wanted], SETTINGS)
+  for (const next of operations) {
+    const result = simpleChange(members, [next], SETTINGS)
     if (typeof result === 'string') return undefined
     members = result
   }
@@ -49,17 +49,17 @@ function joint(
 }
 
 const add = (node: number): ConfOperation => ({ kind: 'add-node', node })
-const learn = (node: number): ConfOperation => ({ kind: 'add-learner-node', node })
+const addLearner = (node: number): ConfOperation => ({ kind: 'add-learner-node', node })
 const remove = (node: number): ConfOperation => ({ kind: 'remove-node', node })
 
 // Source: confchange/confchange.go, TestConfChangeQuick.
-test('entering and leaving a joint configuration gives what single changes give', () => {
+test('entering and leaving a joint configuration equals applying the changes one at a time', () => {
   fc.assert(
     fc.property(fc.array(operation, { minLength: 1, maxLength: 6 }), (operations) => {
       const before = restoreMembership(confStateOf([1, 2, 3], [4]), SETTINGS)
-      const simple = oneByOne(before, operations)
+      const simple = applyOneByOne(before, operations)
       fc.pre(simple !== undefined)
-      const left = taken(leaveJoint(taken(joint(operations)), SETTINGS))
+      const left = unwrap(leaveJoint(unwrap(joint(operations)), SETTINGS))
 
       expect(left.configuration).toEqual(simple?.configuration)
       expect(left.all.map(({ id }) => id)).toEqual(simple?.all.map(({ id }) => id))
@@ -67,14 +67,14 @@ test('entering and leaving a joint configuration gives what single changes give'
   )
 })
 
-test('what is stored of any configuration restores it', () => {
+test('any configuration can be restored from its ConfState', () => {
   fc.assert(
     fc.property(fc.array(operation, { maxLength: 6 }), fc.boolean(), (operations, autoLeave) => {
       const entered = joint(operations, autoLeave)
       fc.pre(typeof entered !== 'string')
       for (const { configuration } of [
-        taken(entered),
-        taken(leaveJoint(taken(entered), SETTINGS)),
+        unwrap(entered),
+        unwrap(leaveJoint(unwrap(entered), SETTINGS)),
       ]) {
         const restored = restoreMembership(configuration, SETTINGS)
         expect(restored.configuration).toEqual(configuration)
@@ -83,18 +83,18 @@ test('what is stored of any configuration restores it', () => {
   )
 })
 
-test('a change leaves the membership before it as it was', () => {
+test('a change does not mutate the previous membership', () => {
   const before = restoreMembership(confStateOf([1, 2], [3]), SETTINGS)
   const copy = structuredClone(before)
   simpleChange(before, [add(3)], SETTINGS)
-  joint([remove(1), learn(2), add(3)], true, before)
+  joint([remove(1), addLearner(2), add(3)], true, before)
 
   expect(before).toEqual(copy)
 })
 
 describe('a joint configuration', () => {
-  test('keeps who leaves, and who becomes a learner later, among its outgoing voters', () => {
-    const { configuration, all } = taken(joint([remove(1), learn(2), add(4)], true))
+  test('keeps removed and demoted voters in votersOutgoing', () => {
+    const { configuration, all } = unwrap(joint([remove(1), addLearner(2), add(4)], true))
 
     expect(configuration).toEqual({
       voters: [3, 4],
@@ -106,9 +106,9 @@ describe('a joint configuration', () => {
     expect(all.map(({ isLearner }) => isLearner)).toEqual([false, false, false, false])
   })
 
-  test('ends with its incoming half and the learners to be', () => {
-    const entered = taken(joint([remove(1), learn(2), add(4)], true))
-    const { configuration, all } = taken(leaveJoint(entered, SETTINGS))
+  test('leaves only the incoming voters and turns learnersNext into learners', () => {
+    const entered = unwrap(joint([remove(1), addLearner(2), add(4)], true))
+    const { configuration, all } = unwrap(leaveJoint(entered, SETTINGS))
 
     expect(configuration).toEqual({
       voters: [3, 4],
@@ -125,25 +125,25 @@ describe('a joint configuration', () => {
   })
 })
 
-describe('a change is refused', () => {
-  const plain = restoreMembership(confStateOf([1, 2, 3]), SETTINGS)
-  const entered = taken(joint([add(5)]))
+describe('a configuration change is rejected with', () => {
+  const nonJoint = restoreMembership(confStateOf([1, 2, 3]), SETTINGS)
+  const entered = unwrap(joint([add(5)]))
   const empty = restoreMembership(confStateOf([]), SETTINGS)
 
   test.each<[string, Members | ConfChangeError]>([
     ['simple-in-joint', simpleChange(entered, [add(6)], SETTINGS)],
     ['already-joint', joint([add(6)], false, entered)],
     ['zero-voter-joint', joint([add(6)], false, empty)],
-    ['not-joint', leaveJoint(plain, SETTINGS)],
-    ['more-than-one-voter', simpleChange(plain, [add(4), add(5)], SETTINGS)],
-    ['removed-all-voters', simpleChange(plain, [remove(1), remove(2), remove(3)], SETTINGS)],
+    ['not-joint', leaveJoint(nonJoint, SETTINGS)],
+    ['more-than-one-voter', simpleChange(nonJoint, [add(4), add(5)], SETTINGS)],
+    ['removed-all-voters', simpleChange(nonJoint, [remove(1), remove(2), remove(3)], SETTINGS)],
   ])('%s', (reason, result) => {
     expect(result).toBe(reason)
   })
 })
 
-test('a new peer is probed from the end of the log and counts as active', () => {
-  const { all } = taken(
+test('a new peer is probed from the end of the log and marked recently active', () => {
+  const { all } = unwrap(
     simpleChange(restoreMembership(confStateOf([1]), SETTINGS), [add(2)], SETTINGS),
   )
 
@@ -155,20 +155,20 @@ test('a new peer is probed from the end of the log and counts as active', () => 
   })
 })
 
-test('node 0 is skipped and unknown nodes are not missed', () => {
+test('node 0 and the removal of an unknown node are ignored', () => {
   const before = restoreMembership(confStateOf([1, 2]), SETTINGS)
 
-  expect(taken(simpleChange(before, [add(0), remove(9)], SETTINGS)).configuration).toEqual(
+  expect(unwrap(simpleChange(before, [add(0), remove(9)], SETTINGS)).configuration).toEqual(
     before.configuration,
   )
 })
 
 test.each<[string, Partial<ConfState>]>([
   ['a voter that is a learner', { voters: [1, 2], learners: [2] }],
-  ['learners to be that are not joint', { voters: [1], learnersNext: [2] }],
-  ['something to leave that is not joint', { voters: [1], autoLeave: true }],
+  ['learnersNext outside a joint configuration', { voters: [1], learnersNext: [2] }],
+  ['autoLeave outside a joint configuration', { voters: [1], autoLeave: true }],
   ['no voters', { learners: [1] }],
-])('a stored configuration with %s breaks a promise', (_, fields) => {
+])('restoring a configuration with %s fails an assertion', (_, fields) => {
   expect(() => restoreMembership({ ...confStateOf([]), ...fields }, SETTINGS)).toThrow(
     AssertionError,
   )

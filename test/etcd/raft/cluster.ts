@@ -1,3 +1,7 @@
+// Test harness for src/etcd/raft. `Cluster` connects `Member`s (member.ts) through a manually driven
+// network, and `SafetyChecker` (safety-checker.ts) observes them. schedule.ts runs command lists for
+// the property tests, liveness.ts checks recovery, and single-node.ts drives one member on its own.
+
 import type { ConfChange } from '../../../src/etcd/raft/conf-change.ts'
 import type { RaftConfig } from '../../../src/etcd/raft/config.ts'
 import type { EntryKind } from '../../../src/etcd/raft/log/entry.ts'
@@ -15,54 +19,65 @@ import {
 import { RaftPanic } from '../../../src/etcd/raft/panic.ts'
 import type { Raft } from '../../../src/etcd/raft/raft.ts'
 import type { StepError } from '../../../src/etcd/raft/ready.ts'
-import { Ledger } from './ledger.ts'
-import { confStateOf, foundedStorage, Member, PLAIN } from './member.ts'
+import { BASE_RAFT_CONFIG, confStateOf, createStorage, Member } from './member.ts'
+import { SafetyChecker } from './safety-checker.ts'
 
-const MANY_DELIVERIES = 5000
-const MAX_FLIGHTS = 400
+const MAX_DELIVERIES = 5000
+const MAX_IN_FLIGHT = 400
 
-/** How a cluster begins. */
-export interface Founding {
+export interface ClusterOptions {
   readonly voters: readonly number[]
   readonly learners?: readonly number[]
-  /** Members that run without knowing any configuration, to be added later. */
-  readonly blanks?: readonly number[]
+  /** Members that start with empty storage and can be added to the cluster later. */
+  readonly spares?: readonly number[]
   readonly options?: Partial<RaftConfig>
-  /** Ready is handled on command only. */
+  /** If true, a Ready is handled only when the test calls `settle`. */
   readonly isLazy?: boolean
 }
 
 /**
- * A few members and everything that is on its way between them, in the hands of a test: nothing
- * arrives, no tick passes unless the test says so.
+ * A Raft cluster with a manually driven network and clock: messages are delivered and ticks advance
+ * only when the test requests it.
  */
 export class Cluster {
   readonly members = new Map<number, Member>()
-  readonly ledger = new Ledger(() => this.members.values())
-  /** Members that nothing leaves or reaches. */
-  readonly cut = new Set<number>()
-  /** Messages on their way, in sending order. */
-  flights: Message[] = []
+  readonly checker = new SafetyChecker(() => this.members.values())
+  /** IDs of partitioned members. Messages to and from them are dropped. */
+  readonly isolated = new Set<number>()
+  /** Undelivered messages, in the order they were sent. */
+  inFlight: Message[] = []
   isLazy: boolean
 
-  constructor({ voters, learners = [], blanks = [], options = {}, isLazy = false }: Founding) {
+  constructor({
+    voters,
+    learners = [],
+    spares = [],
+    options = {},
+    isLazy = false,
+  }: ClusterOptions) {
     this.isLazy = isLazy
-    const add = (id: number, storage: ReturnType<typeof foundedStorage>) => {
-      this.members.set(id, new Member({ ...PLAIN, ...options, id }, storage, this.ledger))
+    const add = (id: number, storage: ReturnType<typeof createStorage>) => {
+      this.members.set(
+        id,
+        new Member({ ...BASE_RAFT_CONFIG, ...options, id }, storage, this.checker),
+      )
     }
     for (const id of [...voters, ...learners]) {
-      add(id, foundedStorage(confStateOf(voters, learners)))
+      add(id, createStorage(confStateOf(voters, learners)))
     }
-    for (const id of blanks) add(id, foundedStorage(confStateOf([])))
+    for (const id of spares) add(id, createStorage(confStateOf([])))
   }
 
   member(id: number): Member {
     const member = this.members.get(id)
-    if (member === undefined) throw new Error(`no member ${id}`)
+    if (member === undefined) throw new Error(`Unknown member ${id}.`)
     return member
   }
 
-  /** Gives a member something to do; a member that is down does nothing, and one that panics is down then. */
+  /**
+   * Calls `act` on a member's Raft node. Does nothing if the member is down. An expected panic
+   * crashes the member.
+   */
   input<Result>(id: number, act: (raft: Raft) => Result): Result | undefined {
     const member = this.member(id)
     if (!member.isUp) return undefined
@@ -71,74 +86,74 @@ export class Cluster {
       if (!this.isLazy) this.settle(id)
       return result
     } catch (error) {
-      if (!isLawful(error)) throw error
+      if (!isExpectedPanic(error)) throw error
       member.crash(0)
       return undefined
     }
   }
 
-  /** Lets a member work off everything it has to do. */
+  /** Processes all pending work of a member and queues the messages it sends. */
   settle(id: number): void {
     const member = this.member(id)
     if (member.isUp) this.send(member.settle())
   }
 
   send(messages: readonly Message[]): void {
-    for (const message of messages) this.flights.push(message)
-    while (this.flights.length > MAX_FLIGHTS) this.drop(0)
+    for (const message of messages) this.inFlight.push(message)
+    while (this.inFlight.length > MAX_IN_FLIGHT) this.drop(0)
   }
 
-  /** Hands over one message; `isKept` leaves a copy on its way. */
-  deliver(position: number, isKept = false): void {
-    const message = this.flights[position]
+  /** Delivers one message. With `duplicate`, a copy stays in flight. */
+  deliver(position: number, duplicate = false): void {
+    const message = this.inFlight[position]
     if (message === undefined) return
-    if (!this.reaches(message)) {
+    if (!this.isDeliverable(message)) {
       this.drop(position)
       return
     }
-    if (!isKept) this.flights.splice(position, 1)
+    if (!duplicate) this.inFlight.splice(position, 1)
     this.input(message.to, (raft) => step(raft, message))
-    if (message.kind === 'snap') this.tellFate(message, 'finished')
+    if (message.kind === 'snap') this.reportSnapshotStatus(message, 'finished')
   }
 
-  /** Delivers those messages that are on their way now and that `violationExpected` picks. */
-  deliverWhere(violationExpected: (message: Message) => boolean): void {
-    for (const message of this.flights.filter(violationExpected)) {
-      const position = this.flights.indexOf(message)
+  /** Delivers those messages that are on their way now and that `predicate` picks. */
+  deliverWhere(predicate: (message: Message) => boolean): void {
+    for (const message of this.inFlight.filter(predicate)) {
+      const position = this.inFlight.indexOf(message)
       if (position >= 0) this.deliver(position)
     }
   }
 
-  /** Loses one message; whoever sent a snapshot hears of it. */
+  /** Drops one message. The sender of a dropped snapshot is notified of the failure. */
   drop(position: number): void {
-    const [message] = this.flights.splice(position, 1)
-    if (message?.kind === 'snap') this.tellFate(message, 'failed')
+    const [message] = this.inFlight.splice(position, 1)
+    if (message?.kind === 'snap') this.reportSnapshotStatus(message, 'failed')
   }
 
-  /** Loses every message on its way that `isDoomed` picks. */
-  dropAll(isDoomed: (message: Message) => boolean): void {
-    for (const message of this.flights.filter(isDoomed)) {
-      this.drop(this.flights.indexOf(message))
+  dropAll(predicate: (message: Message) => boolean): void {
+    for (const message of this.inFlight.filter(predicate)) {
+      this.drop(this.inFlight.indexOf(message))
     }
   }
 
-  /** Delivers in sending order until nothing is on its way, or `limit` messages were. */
-  deliverAll(limit = MANY_DELIVERIES): void {
-    for (let count = 0; count < limit && this.flights.length > 0; count += 1) this.deliver(0)
-    if (limit === MANY_DELIVERIES && this.flights.length > 0) throw new Error('endless talk')
+  /** Delivers messages in order until none is in flight or `limit` have been delivered. */
+  deliverAll(limit = MAX_DELIVERIES): void {
+    for (let count = 0; count < limit && this.inFlight.length > 0; count += 1) this.deliver(0)
+    if (limit === MAX_DELIVERIES && this.inFlight.length > 0)
+      throw new Error('Messages are still in flight after the delivery limit.')
   }
 
-  /** Lets `count` ticks pass at one member, which handles what comes due on the way. */
+  /** Advances one member's clock by `count` ticks, handling each timeout as it fires. */
   tick(id: number, count: number): void {
-    for (let left = count; left > 0; ) {
+    for (let remaining = count; remaining > 0; ) {
       const raft = this.member(id).raft
-      const step = Math.min(left, ticksUntilDue(raft))
+      const step = Math.min(remaining, ticksUntilDue(raft))
       this.input(id, () => tick(raft, step))
-      left -= step
+      remaining -= step
     }
   }
 
-  /** Lets ticks pass everywhere, one by one, with everything delivered in between. */
+  /** Advances all members one tick at a time, delivering all messages after each tick. */
   run(ticks: number): void {
     for (let passed = 0; passed < ticks; passed += 1) {
       for (const id of this.members.keys()) {
@@ -148,7 +163,7 @@ export class Cluster {
     }
   }
 
-  /** Makes a member campaign and delivers everything. */
+  /** Starts a campaign on a member and delivers all messages. */
   elect(id: number): void {
     this.input(id, campaign)
     this.deliverAll()
@@ -158,7 +173,7 @@ export class Cluster {
     return this.input(id, (raft) => propose(raft, data))
   }
 
-  change(
+  proposeConfChange(
     id: number,
     change: ConfChange,
     kind: Exclude<EntryKind, 'normal'> = 'conf-change-v2',
@@ -166,28 +181,28 @@ export class Cluster {
     return this.input(id, (raft) => proposeConfChange(raft, kind, change))
   }
 
-  /** Asks a member for a read; the ledger judges the answer. */
+  /** Starts a ReadIndex request. The checker validates the resulting index. */
   read(id: number, token: string): void {
-    this.ledger.asked(token)
+    this.checker.recordReadStart(token)
     this.input(id, (raft) => readIndex(raft, token))
   }
 
-  private reaches({ from, to }: Message): boolean {
-    return !this.cut.has(from) && !this.cut.has(to) && this.members.get(to)?.isUp === true
+  private isDeliverable({ from, to }: Message): boolean {
+    return !this.isolated.has(from) && !this.isolated.has(to) && this.members.get(to)?.isUp === true
   }
 
-  private tellFate({ from, to }: Message, fate: 'finished' | 'failed'): void {
-    if (this.members.has(from)) this.input(from, (raft) => reportSnapshot(raft, to, fate))
+  private reportSnapshotStatus({ from, to }: Message, status: 'finished' | 'failed'): void {
+    if (this.members.has(from)) this.input(from, (raft) => reportSnapshot(raft, to, status))
   }
 }
 
-/** Whether etcd 3.4 panics without anything having gone wrong before. */
-function isLawful(error: unknown): boolean {
+/** Returns true for panics that etcd 3.4 can raise in a correct cluster. */
+function isExpectedPanic(error: unknown): boolean {
   return error instanceof RaftPanic && error.reason.kind !== 'commit-beyond-log'
 }
 
-/** The leader of the highest term among those that are up. */
-export function leaderOf(cluster: Cluster): Member | undefined {
+/** Returns the running leader with the highest term. */
+export function findLeader(cluster: Cluster): Member | undefined {
   let best: Member | undefined
   for (const member of cluster.members.values()) {
     const isLeading = member.isUp && member.isLeader()

@@ -5,112 +5,112 @@ import { Cluster } from './cluster.ts'
 import { confStateOf, type Member } from './member.ts'
 import {
   acknowledge,
+  type createLeader,
+  createMember,
   entriesOf,
-  hand,
-  lone,
-  type loneLeader,
-  sketch,
+  formatMessages,
+  receive,
   stepOnly,
 } from './single-node.ts'
 
-function say(member: Member, ...payloads: readonly string[]): string[] {
+function proposeAll(member: Member, ...payloads: readonly string[]): string[] {
   for (const data of payloads) propose(member.raft, data)
-  return sketch(member.settle())
+  return formatMessages(member.settle())
 }
 
-/** A leader of 1 and 2 whose peer replicates; its log ends at 3. */
-function pair(options: Parameters<typeof loneLeader>[0] = {}): Member {
-  const member = lone({ confState: confStateOf([1, 2]), options })
-  const leader = elected(member)
+/** Returns the leader of voters 1 and 2, with its last index at 3 and peer 2 in replicate state. */
+function createTwoNodeLeader(options: Parameters<typeof createLeader>[0] = {}): Member {
+  const member = createMember({ confState: confStateOf([1, 2]), options })
+  const leader = elect(member)
   acknowledge(leader, 3, [2])
   return leader
 }
 
-function elected(member: Member): Member {
-  hand(member, { kind: 'timeout-now', from: 2, term: 1 })
-  hand(member, { kind: 'vote-resp', from: 2, term: 2 })
+function elect(member: Member): Member {
+  receive(member, { kind: 'timeout-now', from: 2, term: 1 })
+  receive(member, { kind: 'vote-resp', from: 2, term: 2 })
   return member
 }
 
-describe('a probed peer', () => {
-  test('gets one append, and the next after a heartbeat response', () => {
-    const member = elected(lone({ confState: confStateOf([1, 2]) }))
+describe('a peer in probe state', () => {
+  test('gets one append per heartbeat response', () => {
+    const member = elect(createMember({ confState: confStateOf([1, 2]) }))
 
-    expect(say(member, 'a')).toEqual([])
-    expect(sketch(hand(member, { kind: 'heartbeat-resp', from: 2, term: 2 }))).toEqual([
+    expect(proposeAll(member, 'a')).toEqual([])
+    expect(formatMessages(receive(member, { kind: 'heartbeat-resp', from: 2, term: 2 }))).toEqual([
       '1>2 app t2 1/2 [2/3 2/4] c2',
     ])
-    expect(say(member, 'b')).toEqual([])
+    expect(proposeAll(member, 'b')).toEqual([])
   })
 
-  test('is replicated to once it accepts', () => {
-    const member = elected(lone({ confState: confStateOf([1, 2]) }))
-    say(member, 'a')
+  test('moves to replicate state once it accepts an append', () => {
+    const member = elect(createMember({ confState: confStateOf([1, 2]) }))
+    proposeAll(member, 'a')
 
-    expect(sketch(acknowledge(member, 3, [2]))).toContain('1>2 app t2 2/3 [2/4] c3')
+    expect(formatMessages(acknowledge(member, 3, [2]))).toContain('1>2 app t2 2/3 [2/4] c3')
   })
 })
 
-describe('a probed peer that has everything', () => {
+describe('an up-to-date peer in probe state', () => {
   test.each([
     [
-      'is asked by an empty append, and replicated to again',
+      'is sent an empty append and returns to replicate state',
       RAFT_LATEST,
       ['1>2 app t2 2/3 c3'],
       'replicate',
     ],
-    ['is left alone by etcd 3.4', RAFT_3_4, [], 'probe'],
-  ])('%s', (_, version, asked, state) => {
-    const member = pair({ version })
+    ['stays in probe state in etcd 3.4', RAFT_3_4, [], 'probe'],
+  ])('%s', (_, version, expected, state) => {
+    const member = createTwoNodeLeader({ version })
     reportUnreachable(member.raft, 2)
 
-    const sent = hand(member, { kind: 'heartbeat-resp', from: 2, term: 2 })
+    const sent = receive(member, { kind: 'heartbeat-resp', from: 2, term: 2 })
     acknowledge(member, 3, [2])
 
-    expect(sketch(sent)).toEqual(asked)
+    expect(formatMessages(sent)).toEqual(expected)
     expect(member.raft.members.all[1]?.flow.state).toBe(state)
   })
 })
 
-describe('the window', () => {
+describe('the in-flight window', () => {
   test('holds maxInflightMessages appends', () => {
-    const member = pair({ maxInflightMessages: 2, maxSizePerMessage: 0 })
+    const member = createTwoNodeLeader({ maxInflightMessages: 2, maxSizePerMessage: 0 })
 
-    expect(say(member, 'a')).toEqual(['1>2 app t2 2/3 [2/4] c3'])
-    expect(say(member, 'b')).toEqual(['1>2 app t2 2/4 [2/5] c3'])
-    expect(say(member, 'c')).toEqual([])
-    expect(sketch(acknowledge(member, 4, [2]))).toEqual(['1>2 app t2 2/5 [2/6] c4'])
+    expect(proposeAll(member, 'a')).toEqual(['1>2 app t2 2/3 [2/4] c3'])
+    expect(proposeAll(member, 'b')).toEqual(['1>2 app t2 2/4 [2/5] c3'])
+    expect(proposeAll(member, 'c')).toEqual([])
+    expect(formatMessages(acknowledge(member, 4, [2]))).toEqual(['1>2 app t2 2/5 [2/6] c4'])
   })
 
-  test('holds maxInflightBytes of payload; the append that crosses it still goes', () => {
-    const member = pair({ maxInflightBytes: 10, maxSizePerMessage: 10 })
+  test('holds maxInflightBytes of payload, plus the append that crosses the limit', () => {
+    const member = createTwoNodeLeader({ maxInflightBytes: 10, maxSizePerMessage: 10 })
 
-    expect(say(member, '1234')).toHaveLength(1)
-    expect(say(member, '12345678')).toHaveLength(1)
-    expect(say(member, '1')).toEqual([])
-    expect(sketch(acknowledge(member, 5, [2]))).toContain('1>2 app t2 2/5 [2/6] c5')
+    expect(proposeAll(member, '1234')).toHaveLength(1)
+    expect(proposeAll(member, '12345678')).toHaveLength(1)
+    expect(proposeAll(member, '1')).toEqual([])
+    expect(formatMessages(acknowledge(member, 5, [2]))).toContain('1>2 app t2 2/5 [2/6] c5')
   })
 
-  test('that is full is probed by an empty append after a heartbeat response', () => {
-    const member = pair({ maxInflightMessages: 1, maxSizePerMessage: 0 })
-    say(member, 'a', 'b')
+  test('allows an empty append after a heartbeat response when full', () => {
+    const member = createTwoNodeLeader({ maxInflightMessages: 1, maxSizePerMessage: 0 })
+    proposeAll(member, 'a', 'b')
 
-    expect(sketch(hand(member, { kind: 'heartbeat-resp', from: 2, term: 2 }))).toEqual([
+    expect(formatMessages(receive(member, { kind: 'heartbeat-resp', from: 2, term: 2 }))).toEqual([
       '1>2 app t2 2/4 c3',
     ])
   })
 
-  test('is forgotten when the peer is unreachable, which is probed from what it acknowledged', () => {
-    const member = pair()
-    say(member, 'a', 'b')
+  test('is reset when the peer is unreachable, and probing resumes from the match index', () => {
+    const member = createTwoNodeLeader()
+    proposeAll(member, 'a', 'b')
 
     reportUnreachable(member.raft, 2)
-    const probe = hand(member, { kind: 'heartbeat-resp', from: 2, term: 2 })
+    const probe = receive(member, { kind: 'heartbeat-resp', from: 2, term: 2 })
 
-    expect(sketch(probe)).toEqual(['1>2 app t2 2/3 [2/4 2/5] c3'])
+    expect(formatMessages(probe)).toEqual(['1>2 app t2 2/3 [2/4 2/5] c3'])
   })
 
-  test('lost appends are found by the refusal of the next', () => {
+  test('recovers from a lost append when the next one is rejected', () => {
     const cluster = new Cluster({ voters: [1, 2, 3] })
     cluster.elect(1)
     cluster.propose(1, 'lost')
@@ -122,45 +122,45 @@ describe('the window', () => {
   })
 })
 
-// Encoded size of an entry: protobuf of kind, term, index and data.
+// An entry's size is that of its protobuf encoding: type, term, index and data.
 describe('maxSizePerMessage', () => {
-  const bulk = 'x'.repeat(100)
+  const payload = 'x'.repeat(100)
 
   test('0 sends one entry per message', () => {
-    const member = elected(
-      lone({ confState: confStateOf([1, 2]), options: { maxSizePerMessage: 0 } }),
+    const member = elect(
+      createMember({ confState: confStateOf([1, 2]), options: { maxSizePerMessage: 0 } }),
     )
-    say(member, 'a', 'b')
+    proposeAll(member, 'a', 'b')
 
-    expect(sketch(acknowledge(member, 3, [2]))).toEqual([
+    expect(formatMessages(acknowledge(member, 3, [2]))).toEqual([
       '1>2 app t2 2/3 [2/4] c3',
       '1>2 app t2 2/4 [2/5] c3',
     ])
   })
 
   test('splits appends by the encoded size of whole entries', () => {
-    const member = elected(
-      lone({ confState: confStateOf([1, 2]), options: { maxSizePerMessage: 250 } }),
+    const member = elect(
+      createMember({ confState: confStateOf([1, 2]), options: { maxSizePerMessage: 250 } }),
     )
-    say(member, bulk, bulk, bulk)
+    proposeAll(member, payload, payload, payload)
 
-    expect(sketch(acknowledge(member, 3, [2]))).toEqual([
+    expect(formatMessages(acknowledge(member, 3, [2]))).toEqual([
       '1>2 app t2 2/3 [2/4 2/5] c3',
       '1>2 app t2 2/5 [2/6] c3',
     ])
   })
 
-  test('lets an entry pass that is larger', () => {
-    const member = pair({ maxSizePerMessage: 50 })
+  test('allows a single entry that exceeds the limit', () => {
+    const member = createTwoNodeLeader({ maxSizePerMessage: 50 })
 
-    expect(say(member, bulk)).toEqual(['1>2 app t2 2/3 [2/4] c3'])
+    expect(proposeAll(member, payload)).toEqual(['1>2 app t2 2/3 [2/4] c3'])
   })
 })
 
 // Source: raft.go, increaseUncommittedSize.
 describe('maxUncommittedSize', () => {
-  test('refuses what exceeds it, until the tail is applied', () => {
-    const member = pair({ maxUncommittedSize: 10 })
+  test('drops proposals over the limit until earlier entries are applied', () => {
+    const member = createTwoNodeLeader({ maxUncommittedSize: 10 })
 
     expect(propose(member.raft, '123456')).toBeUndefined()
     expect(propose(member.raft, '12345')).toBe('proposal-dropped')
@@ -170,28 +170,28 @@ describe('maxUncommittedSize', () => {
     expect(propose(member.raft, '1234567890')).toBeUndefined()
   })
 
-  test('lets one proposal of any size pass on an empty tail, and empty ones always', () => {
-    const member = pair({ maxUncommittedSize: 10 })
+  test('allows any proposal when nothing is uncommitted, and always allows empty ones', () => {
+    const member = createTwoNodeLeader({ maxUncommittedSize: 10 })
 
     expect(propose(member.raft, 'x'.repeat(50))).toBeUndefined()
     expect(propose(member.raft, 'x')).toBe('proposal-dropped')
     expect(propose(member.raft, '')).toBeUndefined()
   })
 
-  test('starts over with a new term', () => {
-    const member = pair({ maxUncommittedSize: 10 })
+  test('resets its count in a new term', () => {
+    const member = createTwoNodeLeader({ maxUncommittedSize: 10 })
     propose(member.raft, '1234567890')
     member.settle()
-    hand(member, { kind: 'heartbeat', from: 2, term: 3 })
-    hand(member, { kind: 'timeout-now', from: 2, term: 3 })
-    hand(member, { kind: 'vote-resp', from: 2, term: 4 })
+    receive(member, { kind: 'heartbeat', from: 2, term: 3 })
+    receive(member, { kind: 'timeout-now', from: 2, term: 3 })
+    receive(member, { kind: 'vote-resp', from: 2, term: 4 })
 
     expect(member.isLeader()).toBe(true)
     expect(propose(member.raft, '12345')).toBeUndefined()
   })
 
-  test('0 is no limit', () => {
-    const member = pair({ maxUncommittedSize: 0 })
+  test('0 means no limit', () => {
+    const member = createTwoNodeLeader({ maxUncommittedSize: 0 })
 
     for (let count = 0; count < 50; count += 1) {
       expect(propose(member.raft, 'x'.repeat(100))).toBeUndefined()
@@ -204,12 +204,12 @@ describe('maxCommittedSizePerReady', () => {
   const entries = entriesOf(3, [2, 2, 2, 2, 2], 'x'.repeat(100))
   const app = { kind: 'app', from: 2, term: 2, index: 2, logTerm: 1, entries, commit: 7 } as const
 
-  function pages(asyncStorageWrites: boolean, limit: number): number[] {
-    const member = lone({
+  function countApplied(asyncStorageWrites: boolean, limit: number): number[] {
+    const member = createMember({
       options: { maxCommittedSizePerReady: limit, asyncStorageWrites },
     })
     const counts: number[] = []
-    hand(member, app)
+    receive(member, app)
     let before = 0
     for (const { index } of member.applied) {
       if (index <= before) throw new Error('applied twice')
@@ -219,30 +219,30 @@ describe('maxCommittedSizePerReady', () => {
     return counts
   }
 
-  test('loses and repeats nothing, synchronously or not', () => {
+  test('applies each entry exactly once, with synchronous or asynchronous writes', () => {
     for (const limit of [1, 150, 250, 10_000]) {
-      expect([pages(false, limit), pages(true, limit)]).toEqual([[5], [5]])
+      expect([countApplied(false, limit), countApplied(true, limit)]).toEqual([[5], [5]])
     }
   })
 
-  test('splits what is handed out for application', () => {
-    const member = lone({ options: { maxCommittedSizePerReady: 250 } })
+  test('splits committed entries across several Readys', () => {
+    const member = createMember({ options: { maxCommittedSizePerReady: 250 } })
     const batches: number[] = []
-    member.watcher = {
-      sawReady: (_, ready) => batches.push(ready.committedEntries.length),
+    member.observer = {
+      onReady: (_, ready) => batches.push(ready.committedEntries.length),
       applied: () => {},
       restored: () => {},
       started: () => {},
     }
 
-    hand(member, app)
+    receive(member, app)
 
     expect(batches.filter((count) => count > 0)).toEqual([2, 2, 1])
   })
 
-  test('counts what was handed out and not applied yet in asynchronous mode', () => {
+  test('counts entries still queued for the apply thread with asynchronous writes', () => {
     const options = { maxCommittedSizePerReady: 250, asyncStorageWrites: true }
-    const member = lone({ options })
+    const member = createMember({ options })
     stepApp(member)
 
     while (member.hasReady() || member.appendWork.length > 0) {

@@ -1,4 +1,4 @@
-import { fold32, foldNumber, hashText } from '../../../src/base/hash.ts'
+import { foldNumber, hashCombine, hashText } from '../../../src/base/hash.ts'
 import { CORRECT_RAFT_HOOKS } from '../../../src/etcd/raft/bug-hooks.ts'
 import type { ConfState } from '../../../src/etcd/raft/conf-change.ts'
 import type { RaftConfig } from '../../../src/etcd/raft/config.ts'
@@ -19,15 +19,15 @@ import type { HardState, ReadState, Ready, SoftState } from '../../../src/etcd/r
 import type { RaftEvent } from '../../../src/etcd/raft/trace-events.ts'
 import { RAFT_LATEST } from '../../../src/etcd/raft/version.ts'
 
-/** Where the logs of founded clusters begin: a snapshot of this index and term 1 names the voters. */
-export const FOUNDING_INDEX = 2
-export const FOUNDING_TERM = 1
+/** Index and term of the snapshot that holds a bootstrapped cluster's initial configuration. */
+export const BOOTSTRAP_INDEX = 2
+export const BOOTSTRAP_TERM = 1
 
-const MANY_READYS = 1000
-const IDLE: SoftState = { leader: 0, role: 'follower' }
+const MAX_ITERATIONS = 1000
+const INITIAL_SOFT_STATE: SoftState = { leader: 0, role: 'follower' }
 
-/** Options that ask for nothing special: ten ticks of patience, no limits, no extras. */
-export const PLAIN: Omit<RaftConfig, 'id'> = {
+/** An election timeout of ten ticks, no size limits, and all optional features off. */
+export const BASE_RAFT_CONFIG: Omit<RaftConfig, 'id'> = {
   electionTicks: 10,
   heartbeatTicks: 1,
   maxSizePerMessage: Number.POSITIVE_INFINITY,
@@ -47,7 +47,7 @@ export const PLAIN: Omit<RaftConfig, 'id'> = {
   hooks: CORRECT_RAFT_HOOKS,
 }
 
-/** A configuration of voters and learners that is not joint. */
+/** Returns a non-joint configuration. */
 export function confStateOf(
   voters: readonly number[],
   learners: readonly number[] = [],
@@ -55,60 +55,66 @@ export function confStateOf(
   return { voters, learners, votersOutgoing: [], learnersNext: [], autoLeave: false }
 }
 
-/** A storage as after founding a cluster; without voters and learners: a blank one. */
-export function foundedStorage(confState: ConfState): MemoryStorage {
+/**
+ * Returns the storage of a newly bootstrapped member, or empty storage if `confState` has no
+ * members.
+ */
+export function createStorage(confState: ConfState): MemoryStorage {
   const storage = new MemoryStorage()
   if (confState.voters.length + confState.learners.length === 0) return storage
-  storage.applySnapshot({ index: FOUNDING_INDEX, term: FOUNDING_TERM, confState, data: '0' })
-  storage.setHardState({ term: FOUNDING_TERM, vote: 0, commit: FOUNDING_INDEX })
+  storage.applySnapshot({ index: BOOTSTRAP_INDEX, term: BOOTSTRAP_TERM, confState, data: '0' })
+  storage.setHardState({ term: BOOTSTRAP_TERM, vote: 0, commit: BOOTSTRAP_INDEX })
   return storage
 }
 
-/** Sees what members do, to judge it. */
-export interface Watcher {
-  /** A Ready was taken and nothing of it carried out yet. */
-  sawReady(member: Member, ready: Ready): void
+/** Callbacks through which a checker observes a member. */
+export interface MemberObserver {
+  /** Called before any part of the Ready is processed. */
+  onReady(member: Member, ready: Ready): void
   applied(member: Member, entry: Entry): void
   restored(member: Member, snapshot: Snapshot): void
   started(member: Member): void
 }
 
-/** How far the work of a Ready gets before its member dies. */
-export type Stage = 'nothing' | 'write' | 'send'
+/** The last step of Ready handling that completes before the member crashes. */
+export type ReadyStage = 'nothing' | 'write' | 'send'
 
-/** One node with its storage, storage threads and application. */
+/** A Raft node with its storage, its append and apply threads, and a minimal state machine. */
 export class Member {
   readonly id: number
   readonly config: RaftConfig
   storage: MemoryStorage
-  readonly observations: RaftEvent[] = []
+  readonly events: RaftEvent[] = []
   readonly applied: Entry[] = []
   readonly reads: ReadState[] = []
-  /** Election timeouts to come; when used up, `electionTicks` and one tick more per id. */
+  /**
+   * Upcoming election timeouts, in ticks. When empty, `draw` is used, or else `electionTicks` plus
+   * the member ID.
+   */
   readonly timeouts: number[] = []
   raft: Raft
   confState: ConfState
-  softState: SoftState = IDLE
+  softState: SoftState = INITIAL_SOFT_STATE
   appliedIndex = 0
   appliedTerm = 0
-  /** Of everything applied since the founding; same history, same digest. */
+  /** Hash of all entries applied since bootstrap. */
   digest = 0
   isUp = true
   isObserved = false
   isSnapshotAvailable = true
-  watcher: Watcher | undefined
+  observer: MemberObserver | undefined
   draw: ((electionTicks: number) => number) | undefined
   appendWork: Message[] = []
   applyWork: Message[] = []
   private synced: HardState
 
-  constructor(config: RaftConfig, storage: MemoryStorage, watcher?: Watcher) {
+  constructor(config: RaftConfig, storage: MemoryStorage, observer?: MemberObserver) {
     this.id = config.id
     this.config = config
     this.storage = storage
     this.synced = storage.hardState
     this.confState = storage.confState
-    this.watcher = watcher
+    this.observer = observer
     this.raft = this.start(config.applied)
   }
 
@@ -116,38 +122,38 @@ export class Member {
     return hasReady(this.raft)
   }
 
-  /** As the last Ready told. */
+  /** Returns the role reported by the last Ready. */
   isLeader(): boolean {
     return this.softState.role === 'leader'
   }
 
-  /** Carries out one Ready and gives what it sends; ends early if `stage` says so. */
-  handleReady(stage?: Stage): Message[] {
+  /** Handles one Ready and returns the messages to send. Stops after `stage` if it is given. */
+  handleReady(stage?: ReadyStage): Message[] {
     const ready = takeReady(this.raft)
     if (stage === 'nothing') return []
-    this.watcher?.sawReady(this, ready)
+    this.observer?.onReady(this, ready)
     if (ready.softState) this.softState = ready.softState
     this.reads.push(...ready.readStates)
-    if (this.config.asyncStorageWrites) return this.sortMessages(ready)
+    if (this.config.asyncStorageWrites) return this.routeMessages(ready)
     this.write(ready)
     const sent = [...ready.messages]
     if (stage === undefined) this.applyAndAdvance(ready)
     return stage === 'write' ? [] : sent
   }
 
-  /** Works off everything there is to do and gives what was sent to others. */
+  /** Processes all pending work and returns the messages sent to peers. */
   settle(): Message[] {
     const sent: Message[] = []
-    for (let count = 0; count < MANY_READYS; count += 1) {
+    for (let count = 0; count < MAX_ITERATIONS; count += 1) {
       if (hasReady(this.raft)) sent.push(...this.handleReady())
       else if (this.appendWork.length > 0) sent.push(...this.processAppend())
       else if (this.applyWork.length > 0) this.processApply()
       else return sent
     }
-    throw new Error(`member ${this.id} never comes to rest`)
+    throw new Error(`member ${this.id} still has work after ${MAX_ITERATIONS} iterations`)
   }
 
-  /** The append thread does one piece of work; gives the responses to others. */
+  /** Processes one message on the append thread and returns the responses addressed to peers. */
   processAppend(): Message[] {
     const work = this.appendWork.shift()
     if (work === undefined) return []
@@ -156,7 +162,7 @@ export class Member {
     return work.responses.filter((response) => response.to !== this.id)
   }
 
-  /** The apply thread does one piece of work. */
+  /** Processes one message on the apply thread. */
   processApply(): void {
     const work = this.applyWork.shift()
     if (work === undefined) return
@@ -165,8 +171,8 @@ export class Member {
   }
 
   /**
-   * Stops. Of the writes that were not synced, all are lost, or those up to `keptWrites` of the
-   * append thread's work are there after the restart, though nobody was told.
+   * Crashes the member. If `keptWrites` is 0, all unsynced writes are lost. Otherwise the first
+   * `keptWrites` pending writes of the append thread reach storage without being acknowledged.
    */
   crash(keptWrites: number): void {
     this.isUp = false
@@ -176,43 +182,52 @@ export class Member {
     this.applyWork = []
   }
 
-  /** Starts again from storage; the application begins at the stored snapshot. */
+  /** Restarts from storage. The state machine resumes from the stored snapshot. */
   restart(): void {
     this.isUp = true
     this.synced = this.storage.hardState
     this.raft = this.start(this.storage.snapshot()?.index ?? 0)
   }
 
-  /** Takes a snapshot of the application and drops the log up to `keptEntries` before it. */
+  /**
+   * Snapshots the state machine and compacts the log, keeping `keptEntries` entries before the
+   * snapshot index.
+   */
   compact(keptEntries: number): void {
-    const known = this.storage.snapshot()?.index ?? 0
+    const snapshotIndex = this.storage.snapshot()?.index ?? 0
     const index = this.appliedIndex
-    if (index <= known || index > this.storage.lastIndex) return
+    if (index <= snapshotIndex || index > this.storage.lastIndex) return
     this.storage.createSnapshot(index, this.confState, String(this.digest))
-    // A snapshot must not outlive the commit index that covers it.
+    // Sync the HardState, so that a crash cannot leave the commit index behind the snapshot.
     this.synced = this.storage.hardState
     const upTo = index - keptEntries
     if (upTo >= this.storage.firstIndex) this.storage.compact(upTo)
   }
 
-  /** Observations of one kind, in order; `isObserved` must have been set before. */
-  seen<Kind extends RaftEvent['kind']>(kind: Kind): Extract<RaftEvent, { kind: Kind }>[] {
-    return this.observations.filter(
-      (told): told is Extract<RaftEvent, { kind: Kind }> => told.kind === kind,
+  /**
+   * Returns the recorded events of one kind, in order. Events are recorded only while `isObserved`
+   * is set.
+   */
+  eventsOfKind<Kind extends RaftEvent['kind']>(kind: Kind): Extract<RaftEvent, { kind: Kind }>[] {
+    return this.events.filter(
+      (event): event is Extract<RaftEvent, { kind: Kind }> => event.kind === kind,
     )
   }
 
-  /** Term of an entry in the node's own log as of `ready`, durable or not. */
+  /** Returns the term of an entry as of `ready`, including unstable entries. */
   logTerm(index: number, ready: Ready): number {
-    const isHere = (entries: readonly Entry[]) =>
-      entries.length > 0 && (entries[0]?.index ?? 0) <= index && index <= lastOf(entries)
+    const containsIndex = (entries: readonly Entry[]) =>
+      entries.length > 0 && (entries[0]?.index ?? 0) <= index && index <= lastIndexOf(entries)
     const pending = this.appendWork.map((work) => work.entries).reverse()
-    const holder = [ready.entries, ...pending].find(isHere)
-    if (holder !== undefined) return holder[index - (holder[0]?.index ?? 0)]?.term ?? 0
+    const batch = [ready.entries, ...pending].find(containsIndex)
+    if (batch !== undefined) return batch[index - (batch[0]?.index ?? 0)]?.term ?? 0
     return this.storage.term(index)
   }
 
-  /** The application as it is now; undefined while the test wants none to be had. */
+  /**
+   * Returns a snapshot of the state machine, or undefined if nothing is applied or
+   * `isSnapshotAvailable` is false.
+   */
   snapshot(): Snapshot | undefined {
     if (!this.isSnapshotAvailable || this.appliedIndex === 0) return undefined
     const { appliedIndex: index, appliedTerm: term, confState } = this
@@ -224,22 +239,22 @@ export class Member {
     this.appliedIndex = Math.max(snapshot?.index ?? 0, applied)
     this.digest = Number(snapshot?.data ?? 0)
     this.appliedTerm = snapshot?.term ?? 0
-    this.softState = IDLE
+    this.softState = INITIAL_SOFT_STATE
     this.confState = this.storage.confState
-    const raft = createRaft({ ...this.config, applied }, storageOf(this), {
+    const raft = createRaft({ ...this.config, applied }, createStorageView(this), {
       drawElectionTimeout: (electionTicks) =>
         this.timeouts.shift() ??
         this.draw?.(electionTicks) ??
         electionTicks + (this.id % electionTicks),
-      observe: (told) => {
-        if (this.isObserved) this.observations.push(told)
+      observe: (event) => {
+        if (this.isObserved) this.events.push(event)
       },
     })
-    this.watcher?.started(this)
+    this.observer?.started(this)
     return raft
   }
 
-  private sortMessages(ready: Ready): Message[] {
+  private routeMessages(ready: Ready): Message[] {
     for (const message of ready.messages) {
       if (message.to === APPEND_THREAD) this.appendWork.push(message)
       if (message.to === APPLY_THREAD) this.applyWork.push(message)
@@ -269,7 +284,7 @@ export class Member {
     this.appliedTerm = snapshot.term
     this.digest = Number(snapshot.data)
     this.confState = snapshot.confState
-    this.watcher?.restored(this, snapshot)
+    this.observer?.restored(this, snapshot)
   }
 
   private applyAndAdvance(ready: Ready): void {
@@ -280,15 +295,15 @@ export class Member {
   private applyEntry(entry: Entry): void {
     this.appliedIndex = entry.index
     this.appliedTerm = entry.term
-    this.digest = foldEntry(this.digest, entry)
+    this.digest = hashEntry(this.digest, entry)
     this.applied.push(entry)
     if (entry.change !== undefined) this.confState = applyConfChange(this.raft, entry.change)
-    this.watcher?.applied(this, entry)
+    this.observer?.applied(this, entry)
   }
 }
 
-/** What the node sees: the log as written, and a snapshot made when it is asked for. */
-function storageOf(member: Member): Storage {
+/** Returns a view of the member's storage that creates snapshots on demand. */
+function createStorageView(member: Member): Storage {
   const { storage } = member
   return {
     get hardState() {
@@ -309,11 +324,10 @@ function storageOf(member: Member): Storage {
   }
 }
 
-function lastOf(entries: readonly Entry[]): number {
+function lastIndexOf(entries: readonly Entry[]): number {
   return entries.at(-1)?.index ?? 0
 }
 
-/** Folds an applied entry into the digest of a history. */
-function foldEntry(digest: number, entry: Entry): number {
-  return fold32(foldNumber(foldNumber(digest, entry.index), entry.term), hashText(entry.data))
+function hashEntry(digest: number, entry: Entry): number {
+  return hashCombine(foldNumber(foldNumber(digest, entry.index), entry.term), hashText(entry.data))
 }

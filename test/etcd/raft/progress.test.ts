@@ -23,7 +23,9 @@ function probed(fields: Partial<Progress> = {}): Progress {
   return Object.assign(peer, { match: 5 }, fields)
 }
 
-/** That follower in replicate state, with `appends` appends of two entries in flight. */
+/**
+ * The follower from `probed`, in replicate state with `appends` appends of two entries in flight.
+ */
 function pipelined(appends = 0): Progress {
   const peer = probed()
   startPipeline(peer)
@@ -60,7 +62,7 @@ describe('sending', () => {
     expect(sendAllowance(peer)).toBe('none')
   })
 
-  test('an empty append takes no room in the window', () => {
+  test('does not count an empty append against the window', () => {
     const peer = pipelined()
     recordAppend(peer, 0, 0, 0)
 

@@ -13,7 +13,7 @@ function majorityIndex(indexes: readonly number[], floor = 0): number {
 
 type Vote = boolean | undefined
 
-function resultOf(incoming: readonly Vote[], outgoing: readonly Vote[] = []) {
+function tally(incoming: readonly Vote[], outgoing: readonly Vote[] = []) {
   return voteResult({ incoming, outgoing }, CORRECT_RAFT_HOOKS, (vote) => vote)
 }
 
@@ -25,28 +25,27 @@ test('the quorum index is never below the floor', () => {
   )
 })
 
-test('a majority has acknowledged the index, and none has a higher one', () => {
+test('the quorum index is the highest index that a majority has acknowledged', () => {
   fc.assert(
     fc.property(INDEXES, (indexes) => {
       const index = majorityIndex(indexes)
-      const countOf = (least: number) => indexes.filter((own) => own >= least).length
+      const countAtLeast = (min: number) => indexes.filter((match) => match >= min).length
 
-      expect(countOf(index) * 2).toBeGreaterThan(indexes.length)
-      expect(countOf(index + 1) * 2).toBeLessThanOrEqual(indexes.length)
+      expect(countAtLeast(index) * 2).toBeGreaterThan(indexes.length)
+      expect(countAtLeast(index + 1) * 2).toBeLessThanOrEqual(indexes.length)
     }),
   )
 })
 
-test('without voters everything is acknowledged and every vote is won', () => {
+test('with no voters, every index is committed and every vote is won', () => {
   expect(majorityIndex([])).toBe(Number.POSITIVE_INFINITY)
-  expect(resultOf([])).toBe('won')
+  expect(tally([])).toBe('won')
 })
 
-test('a vote is pending as long as it can turn out either way', () => {
+test('a vote is pending while the missing votes can change the result', () => {
   fc.assert(
     fc.property(VOTES, (votes) => {
-      const resultIf = (missing: boolean | undefined) =>
-        resultOf(votes.map((vote) => vote ?? missing))
+      const resultIf = (missing: boolean | undefined) => tally(votes.map((vote) => vote ?? missing))
       const [best, worst] = [resultIf(true), resultIf(false)]
 
       expect([best, worst]).not.toContain('pending')
@@ -62,8 +61,11 @@ test.each([
   ['pending', 'lost', 'lost'],
   ['lost', 'won', 'lost'],
   ['lost', 'lost', 'lost'],
-] as const)('%s in one half and %s in the other is %s', (one, other, both) => {
-  const votes = { won: [true], lost: [false], pending: [undefined] }
+] as const)(
+  'a joint vote that is %s in one half and %s in the other is %s',
+  (first, second, both) => {
+    const votes = { won: [true], lost: [false], pending: [undefined] }
 
-  expect(resultOf(votes[one], votes[other])).toBe(both)
-})
+    expect(tally(votes[first], votes[second])).toBe(both)
+  },
+)

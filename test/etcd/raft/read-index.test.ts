@@ -4,42 +4,42 @@ import { campaign, readIndex, step } from '../../../src/etcd/raft/node.ts'
 import { RAFT_3_4 } from '../../../src/etcd/raft/version.ts'
 import { Cluster } from './cluster.ts'
 import { confStateOf, type Member } from './member.ts'
-import { acknowledge, hand, lone, loneLeader, sketch } from './single-node.ts'
+import { acknowledge, createLeader, createMember, formatMessages, receive } from './single-node.ts'
 
-function ask(member: Member, token: string) {
+function requestRead(member: Member, token: string) {
   readIndex(member.raft, token)
   return member.settle()
 }
 
-/** A leader that has committed in its term. */
-function settledLeader(options: Parameters<typeof loneLeader>[0] = {}): Member {
-  const member = loneLeader(options)
+/** Returns a leader that has committed an entry in its term. */
+function settledLeader(options: Parameters<typeof createLeader>[0] = {}): Member {
+  const member = createLeader(options)
   acknowledge(member, 3, [2, 3])
   return member
 }
 
-/** What a peer answers to a heartbeat. */
+/** Steps a heartbeat response that echoes `context`. */
 function echo(member: Member, from: number, context: string) {
-  return hand(member, { kind: 'heartbeat-resp', from, term: 2, context })
+  return receive(member, { kind: 'heartbeat-resp', from, term: 2, context })
 }
 
 // Source: read_only.go.
 describe('a safe read', () => {
-  test('is answered with the commit index of its time once a majority confirms the leader', () => {
+  test('returns the commit index once a quorum confirms leadership', () => {
     const member = settledLeader()
-    const beats = ask(member, 'r1')
-    const context = beats[0]?.context ?? ''
+    const heartbeats = requestRead(member, 'r1')
+    const context = heartbeats[0]?.context ?? ''
 
-    expect(sketch(beats)).toEqual(['1>2 heartbeat t2 c3', '1>3 heartbeat t2 c3'])
+    expect(formatMessages(heartbeats)).toEqual(['1>2 heartbeat t2 c3', '1>3 heartbeat t2 c3'])
     expect(context).toBe('\x01\0\0\0\0\0\0\0')
     expect(member.reads).toEqual([])
     echo(member, 2, context)
     expect(member.reads).toEqual([{ index: 3, token: 'r1' }])
   })
 
-  test('is not confirmed by answers to earlier heartbeats', () => {
+  test('is not confirmed by responses to earlier heartbeats', () => {
     const member = settledLeader()
-    ask(member, 'r1')
+    requestRead(member, 'r1')
 
     echo(member, 2, '')
     echo(member, 3, '')
@@ -47,38 +47,40 @@ describe('a safe read', () => {
     expect(member.reads).toEqual([])
   })
 
-  test('of an earlier leadership is forgotten', () => {
+  test('is dropped if it is left over from an earlier term as leader', () => {
     const member = settledLeader()
-    ask(member, 'r1')
-    hand(member, { kind: 'heartbeat', from: 2, term: 3 })
+    requestRead(member, 'r1')
+    receive(member, { kind: 'heartbeat', from: 2, term: 3 })
     campaign(member.raft)
     member.settle()
-    hand(member, { kind: 'vote-resp', from: 2, term: 4 })
+    receive(member, { kind: 'vote-resp', from: 2, term: 4 })
     acknowledge(member, 4, [2, 3])
 
-    const context = ask(member, 'r2')[0]?.context ?? ''
-    hand(member, { kind: 'heartbeat-resp', from: 2, term: 4, context })
+    const context = requestRead(member, 'r2')[0]?.context ?? ''
+    receive(member, { kind: 'heartbeat-resp', from: 2, term: 4, context })
 
     expect(member.reads).toEqual([{ index: 4, token: 'r2' }])
   })
 
   test('is not confirmed by learners', () => {
-    const member = loneLeader({}, { confState: confStateOf([1, 2, 3], [4, 5]) })
+    const member = createLeader({}, { confState: confStateOf([1, 2, 3], [4, 5]) })
     acknowledge(member, 3, [2, 3])
-    const context = ask(member, 'r1')[0]?.context ?? ''
+    const context = requestRead(member, 'r1')[0]?.context ?? ''
 
     for (const from of [4, 5]) echo(member, from, context)
 
     expect(member.reads).toEqual([])
   })
 
-  test('needs both halves of a joint configuration', () => {
-    const member = lone({ confState: { ...confStateOf([1, 4, 5]), votersOutgoing: [1, 2, 3] } })
+  test('needs a quorum in both halves of a joint configuration', () => {
+    const member = createMember({
+      confState: { ...confStateOf([1, 4, 5]), votersOutgoing: [1, 2, 3] },
+    })
     campaign(member.raft)
     member.settle()
-    for (const from of [2, 4]) hand(member, { kind: 'vote-resp', from, term: 2 })
+    for (const from of [2, 4]) receive(member, { kind: 'vote-resp', from, term: 2 })
     acknowledge(member, 3, [2, 3, 4, 5])
-    const context = ask(member, 'r1')[0]?.context ?? ''
+    const context = requestRead(member, 'r1')[0]?.context ?? ''
 
     for (const from of [4, 5]) echo(member, from, context)
     expect(member.reads).toEqual([])
@@ -86,11 +88,11 @@ describe('a safe read', () => {
     expect(member.reads).toHaveLength(1)
   })
 
-  test('is confirmed together with all reads before it, in order', () => {
+  test('also confirms all earlier reads, in order', () => {
     const member = settledLeader()
-    ask(member, 'r1')
-    const later = ask(member, 'r2')[0]?.context ?? ''
-    ask(member, 'r3')
+    requestRead(member, 'r1')
+    const later = requestRead(member, 'r2')[0]?.context ?? ''
+    requestRead(member, 'r3')
 
     echo(member, 3, later)
 
@@ -100,10 +102,10 @@ describe('a safe read', () => {
     ])
   })
 
-  test('keeps the index of its time, whatever was committed since', () => {
+  test('returns the commit index at the time of the request, even after later commits', () => {
     const member = settledLeader()
-    const context = ask(member, 'r1')[0]?.context ?? ''
-    hand(member, { kind: 'prop', from: 2, entries: [proposal('a')] })
+    const context = requestRead(member, 'r1')[0]?.context ?? ''
+    receive(member, { kind: 'prop', from: 2, entries: [proposal('a')] })
     acknowledge(member, 4, [2, 3])
 
     echo(member, 2, context)
@@ -112,45 +114,44 @@ describe('a safe read', () => {
   })
 
   test('waits for the first commit of the term', () => {
-    const member = loneLeader()
+    const member = createLeader()
 
-    expect(ask(member, 'r1')).toEqual([])
+    expect(requestRead(member, 'r1')).toEqual([])
     const context = acknowledge(member, 3, [2]).find(({ kind }) => kind === 'heartbeat')?.context
     expect(member.reads).toEqual([])
     echo(member, 3, context ?? '')
     expect(member.reads).toEqual([{ index: 3, token: 'r1' }])
   })
 
-  test('at a sole voter is answered at once', () => {
-    const member = lone({ confState: confStateOf([1], [2]) })
+  test('completes immediately on a single voter', () => {
+    const member = createMember({ confState: confStateOf([1], [2]) })
     campaign(member.raft)
     member.settle()
 
-    ask(member, 'r1')
+    requestRead(member, 'r1')
 
     expect(member.reads).toEqual([{ index: 3, token: 'r1' }])
   })
 
-  test('is forgotten with the term', () => {
+  test('is dropped when the term changes', () => {
     const member = settledLeader()
-    const context = ask(member, 'r1')[0]?.context ?? ''
-    hand(member, { kind: 'heartbeat', from: 2, term: 3 })
+    const context = requestRead(member, 'r1')[0]?.context ?? ''
+    receive(member, { kind: 'heartbeat', from: 2, term: 3 })
     echo(member, 3, context)
 
     expect(member.reads).toEqual([])
   })
 
-  test('is repeated by every heartbeat while it is unconfirmed', () => {
+  test('sends the latest read position as the heartbeat context', () => {
     const member = settledLeader()
-    const context = ask(member, 'r1')[0]?.context
-    hand(member, { kind: 'heartbeat-resp', from: 2, term: 2 })
-    const cluster = member
+    const context = requestRead(member, 'r1')[0]?.context
+    receive(member, { kind: 'heartbeat-resp', from: 2, term: 2 })
     step(
-      cluster.raft,
+      member.raft,
       createMessage({ kind: 'read-index', from: 3, to: 1, entries: [proposal('r2')] }),
     )
 
-    const contexts = member.settle().map((told) => told.context)
+    const contexts = member.settle().map((message) => message.context)
 
     expect(contexts).toEqual(['\x02\0\0\0\0\0\0\0', '\x02\0\0\0\0\0\0\0'])
     expect(context).toBe('\x01\0\0\0\0\0\0\0')
@@ -158,12 +159,12 @@ describe('a safe read', () => {
 })
 
 describe('a forwarded read', () => {
-  test('goes to the leader at no term, and its answer comes back', () => {
-    const member = lone()
-    hand(member, { kind: 'heartbeat', from: 2, term: 3 })
+  test('is sent to the leader with term 0 and completes on its response', () => {
+    const member = createMember()
+    receive(member, { kind: 'heartbeat', from: 2, term: 3 })
 
-    expect(sketch(ask(member, 'r1'))).toEqual(['1>2 read-index t0 [0/0]'])
-    hand(member, {
+    expect(formatMessages(requestRead(member, 'r1'))).toEqual(['1>2 read-index t0 [0/0]'])
+    receive(member, {
       kind: 'read-index-resp',
       from: 2,
       term: 3,
@@ -174,16 +175,16 @@ describe('a forwarded read', () => {
   })
 
   test('is dropped without a leader', () => {
-    expect(ask(lone(), 'r1')).toEqual([])
+    expect(requestRead(createMember(), 'r1')).toEqual([])
   })
 
-  test('is answered to whoever forwarded it', () => {
+  test('gets a response addressed to the forwarding member', () => {
     const member = settledLeader()
-    const beats = hand(member, { kind: 'read-index', from: 3, entries: [proposal('r1')] })
+    const heartbeats = receive(member, { kind: 'read-index', from: 3, entries: [proposal('r1')] })
 
-    const sent = echo(member, 2, beats[0]?.context ?? '')
+    const sent = echo(member, 2, heartbeats[0]?.context ?? '')
 
-    expect(sketch(sent)).toEqual(['1>3 read-index-resp t2 0/3 [0/0]'])
+    expect(formatMessages(sent)).toEqual(['1>3 read-index-resp t2 0/3 [0/0]'])
     expect(sent[0]?.entries[0]?.data).toBe('r1')
     expect(member.reads).toEqual([])
   })
@@ -200,13 +201,13 @@ describe('a forwarded read', () => {
     expect([1, 2, 3, 4].map((id) => cluster.member(id).reads)).toEqual(
       [1, 2, 3, 4].map((id) => [{ index: 4, token: `r${id}` }]),
     )
-    expect(cluster.ledger.violations).toEqual([])
+    expect(cluster.checker.violations).toEqual([])
   })
 
-  test('to a deposed leader that does not know it yet is never answered', () => {
+  test('never completes on a partitioned stale leader', () => {
     const cluster = new Cluster({ voters: [1, 2, 3] })
     cluster.elect(1)
-    cluster.cut.add(1)
+    cluster.isolated.add(1)
     cluster.elect(2)
     cluster.propose(2, 'a')
     cluster.deliverAll()
@@ -222,28 +223,28 @@ describe('a forwarded read', () => {
 describe('a lease-based read', () => {
   const options = { readOnly: 'lease-based', checkQuorum: true } as const
 
-  test('is answered at once', () => {
+  test('completes immediately', () => {
     const member = settledLeader(options)
 
-    expect(ask(member, 'r1')).toEqual([])
+    expect(requestRead(member, 'r1')).toEqual([])
     expect(member.reads).toEqual([{ index: 3, token: 'r1' }])
   })
 
   test('waits for the first commit of the term', () => {
-    const member = loneLeader(options)
+    const member = createLeader(options)
 
-    ask(member, 'r1')
+    requestRead(member, 'r1')
     expect(member.reads).toEqual([])
     acknowledge(member, 3, [2])
     expect(member.reads).toEqual([{ index: 3, token: 'r1' }])
   })
 
-  test('of a follower is answered to it', () => {
+  test('from a follower gets an immediate response', () => {
     const member = settledLeader(options)
 
-    const sent = hand(member, { kind: 'read-index', from: 3, entries: [proposal('r1')] })
+    const sent = receive(member, { kind: 'read-index', from: 3, entries: [proposal('r1')] })
 
-    expect(sketch(sent)).toEqual(['1>3 read-index-resp t2 0/3 [0/0]'])
+    expect(formatMessages(sent)).toEqual(['1>3 read-index-resp t2 0/3 [0/0]'])
   })
 })
 
@@ -252,26 +253,26 @@ function proposal(data: string) {
 }
 
 // Source: etcd v3.4.23, raft/read_only.go.
-describe('a safe read by token', () => {
-  test('is confirmed with all before it, and not with those behind it', () => {
+describe('a safe read in etcd 3.4, identified by its token', () => {
+  test('also confirms earlier reads, but not later ones', () => {
     const member = settledLeader({ version: RAFT_3_4 })
-    const asked = ['r1', 'r2', 'r3'].map((token) => ask(member, token)[0]?.context)
+    const contexts = ['r1', 'r2', 'r3'].map((token) => requestRead(member, token)[0]?.context)
 
     echo(member, 3, 'r2')
 
-    expect(asked).toEqual(['r1', 'r2', 'r3'])
+    expect(contexts).toEqual(['r1', 'r2', 'r3'])
     expect(member.reads.map(({ token }) => token)).toEqual(['r1', 'r2'])
   })
 
-  test('does not add up answers to other tokens', () => {
-    const member = lone({
+  test('does not combine acknowledgements of different tokens', () => {
+    const member = createMember({
       confState: confStateOf([1, 2, 3, 4, 5]),
       options: { version: RAFT_3_4 },
     })
     campaign(member.raft)
-    for (const from of [2, 3]) hand(member, { kind: 'vote-resp', from, term: 2 })
+    for (const from of [2, 3]) receive(member, { kind: 'vote-resp', from, term: 2 })
     acknowledge(member, 3, [2, 3])
-    for (const token of ['r1', 'r2']) ask(member, token)
+    for (const token of ['r1', 'r2']) requestRead(member, token)
 
     echo(member, 2, 'r1')
     echo(member, 3, 'r2')
@@ -281,9 +282,9 @@ describe('a safe read by token', () => {
     expect(member.reads.map(({ token }) => token)).toEqual(['r1', 'r2'])
   })
 
-  test('keeps its place and its index when it is asked for again', () => {
+  test('keeps its queue position and index when it is requested again', () => {
     const member = settledLeader({ version: RAFT_3_4 })
-    for (const token of ['r1', 'r2', 'r1']) ask(member, token)
+    for (const token of ['r1', 'r2', 'r1']) requestRead(member, token)
 
     echo(member, 2, 'r1')
 

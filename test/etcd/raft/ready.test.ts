@@ -3,15 +3,23 @@ import { createRaft } from '../../../src/etcd/raft/create.ts'
 import { createMessage, type MessageKind } from '../../../src/etcd/raft/message.ts'
 import { bootstrap, campaign, propose, readIndex, step } from '../../../src/etcd/raft/node.ts'
 import { advance, hasReady, ready } from '../../../src/etcd/raft/raw-node.ts'
-import { confStateOf, foundedStorage, PLAIN } from './member.ts'
-import { acknowledge, entriesOf, hand, lone, loneLeader, sketch, stepOnly } from './single-node.ts'
+import { BASE_RAFT_CONFIG, confStateOf, createStorage } from './member.ts'
+import {
+  acknowledge,
+  createLeader,
+  createMember,
+  entriesOf,
+  formatMessages,
+  receive,
+  stepOnly,
+} from './single-node.ts'
 
 const PEERS = [1, 2, 3].map((id) => ({ id, context: '' }))
 
 // Source: rawnode.go.
 describe('a Ready', () => {
-  test('that an owner keeps never changes, even if it was empty', () => {
-    const member = lone({ confState: confStateOf([1]) })
+  test('is not mutated after it is returned, even if it is empty', () => {
+    const member = createMember({ confState: confStateOf([1]) })
     campaign(member.raft)
     member.settle()
     const kept = ready(member.raft)
@@ -24,8 +32,8 @@ describe('a Ready', () => {
     expect(ready(member.raft).readStates).toEqual([{ index: 3, token: 'token' }])
   })
 
-  test('tells a new leader, then what to write, then what to apply', () => {
-    const member = lone({ confState: confStateOf([1]) })
+  test('reports the vote, then the entries to write, then the entries to apply', () => {
+    const member = createMember({ confState: confStateOf([1]) })
     campaign(member.raft)
 
     const vote = ready(member.raft)
@@ -66,17 +74,20 @@ describe('a Ready', () => {
     })
   })
 
-  test('sends what may leave at once first, then what must be written before', () => {
-    const member = lone()
-    hand(member, { kind: 'heartbeat', from: 2, term: 2 })
+  test('orders immediate messages before those that depend on the write', () => {
+    const member = createMember()
+    receive(member, { kind: 'heartbeat', from: 2, term: 2 })
     stepOnly(member, { kind: 'vote', from: 3, term: 2, index: 2, logTerm: 1 })
     stepOnly(member, { kind: 'heartbeat', from: 2, term: 2 })
 
-    expect(sketch(member.settle())).toEqual(['1>2 heartbeat-resp t2', '1>3 vote-resp t2 no 0'])
+    expect(formatMessages(member.settle())).toEqual([
+      '1>2 heartbeat-resp t2',
+      '1>3 vote-resp t2 no 0',
+    ])
   })
 
-  test('is not there when nothing happened', () => {
-    const member = lone()
+  test('is available only after a state change', () => {
+    const member = createMember()
 
     expect(hasReady(member.raft)).toBe(false)
     stepOnly(member, { kind: 'heartbeat', from: 2, term: 1 })
@@ -86,15 +97,15 @@ describe('a Ready', () => {
   })
 
   test('may not be taken twice without advance', () => {
-    const member = lone()
+    const member = createMember()
     campaign(member.raft)
     ready(member.raft)
 
-    expect(() => ready(member.raft)).toThrow('Broken promise')
+    expect(() => ready(member.raft)).toThrow('Assertion failed')
   })
 
-  test('tells reads once', () => {
-    const member = lone({ confState: confStateOf([1]) })
+  test('reports each read state once', () => {
+    const member = createMember({ confState: confStateOf([1]) })
     campaign(member.raft)
     member.settle()
     readIndex(member.raft, 'r1')
@@ -104,8 +115,8 @@ describe('a Ready', () => {
     expect(hasReady(member.raft)).toBe(false)
   })
 
-  test('needs no sync for a commit alone', () => {
-    const member = lone({ terms: [1] })
+  test('does not set mustSync when only the commit index changes', () => {
+    const member = createMember({ terms: [1] })
     stepOnly(member, { kind: 'heartbeat', from: 2, term: 1, commit: 3 })
 
     const { hardState, mustSync, committedEntries } = ready(member.raft)
@@ -117,8 +128,8 @@ describe('a Ready', () => {
     expect(committedEntries).toEqual(entriesOf(3, [1]))
   })
 
-  test('needs a sync for a vote in a term that is known already', () => {
-    const member = lone()
+  test('sets mustSync for a vote in the current term', () => {
+    const member = createMember()
     stepOnly(member, { kind: 'vote', from: 2, term: 1, index: 2, logTerm: 1 })
 
     const { hardState, mustSync } = ready(member.raft)
@@ -129,25 +140,25 @@ describe('a Ready', () => {
     })
   })
 
-  test('never holds a snapshot together with entries to apply', () => {
-    const member = lone({ terms: [1, 1] })
+  test('never contains both a snapshot and committed entries', () => {
+    const member = createMember({ terms: [1, 1] })
     stepOnly(member, { kind: 'heartbeat', from: 2, term: 1, commit: 3 })
     const snapshot = { index: 9, term: 1, confState: confStateOf([1, 2, 3]), data: '0' }
     stepOnly(member, { kind: 'snap', from: 2, term: 1, snapshot })
 
-    const told = ready(member.raft)
+    const result = ready(member.raft)
 
-    expect([told.snapshot, told.committedEntries, told.entries]).toEqual([snapshot, [], []])
+    expect([result.snapshot, result.committedEntries, result.entries]).toEqual([snapshot, [], []])
   })
 
-  test('stays as it is while the node goes on', () => {
-    const member = lone()
+  test('is not mutated by later steps', () => {
+    const member = createMember()
     campaign(member.raft)
     const first = ready(member.raft)
     const before = structuredClone(first)
     member.storage.setHardState({ term: 2, vote: 1, commit: 2 })
     advance(member.raft)
-    hand(member, { kind: 'vote-resp', from: 2, term: 2 })
+    receive(member, { kind: 'vote-resp', from: 2, term: 2 })
     propose(member.raft, 'a')
     member.settle()
 
@@ -176,8 +187,8 @@ describe('step', () => {
     'pre-vote-resp',
   ]
 
-  test.each(local)('refuses %s from another member', (kind) => {
-    const member = lone()
+  test.each(local)('rejects the local message %s from a peer', (kind) => {
+    const member = createMember()
 
     expect(step(member.raft, createMessage({ kind, from: 2, to: 1, term: 1 }))).toBe(
       'local-message',
@@ -185,8 +196,8 @@ describe('step', () => {
     expect(hasReady(member.raft)).toBe(false)
   })
 
-  test.each(responses)('refuses %s from a stranger', (kind) => {
-    const member = lone()
+  test.each(responses)('rejects %s from an unknown peer', (kind) => {
+    const member = createMember()
 
     expect(step(member.raft, createMessage({ kind, from: 9, to: 1, term: 5 }))).toBe(
       'peer-not-found',
@@ -194,18 +205,21 @@ describe('step', () => {
     expect(hasReady(member.raft)).toBe(false)
   })
 
-  test('takes requests from strangers: they may be members that are not known yet', () => {
-    const member = lone()
+  test('accepts requests from unknown peers, which may be newly added members', () => {
+    const member = createMember()
 
-    const sent = hand(member, { kind: 'vote', from: 9, term: 5, index: 2, logTerm: 1 })
+    const sent = receive(member, { kind: 'vote', from: 9, term: 5, index: 2, logTerm: 1 })
 
-    expect(sketch(sent)).toEqual(['1>9 vote-resp t5'])
+    expect(formatMessages(sent)).toEqual(['1>9 vote-resp t5'])
   })
 })
 
 describe('a new cluster', () => {
-  test('may be bootstrapped by a log of configuration changes that are committed', () => {
-    const member = lone({ confState: confStateOf([]), hardState: { term: 0, vote: 0, commit: 0 } })
+  test('is bootstrapped with a committed configuration change for each peer', () => {
+    const member = createMember({
+      confState: confStateOf([]),
+      hardState: { term: 0, vote: 0, commit: 0 },
+    })
     bootstrap(member.raft, PEERS)
     member.settle()
 
@@ -215,13 +229,13 @@ describe('a new cluster', () => {
     expect(member.storage.hardState).toEqual({ term: 1, vote: 0, commit: 3 })
     expect(member.confState).toEqual(confStateOf([1, 2, 3]))
     campaign(member.raft)
-    expect(sketch(member.settle())).toEqual(['1>2 vote t2 1/3', '1>3 vote t2 1/3'])
+    expect(formatMessages(member.settle())).toEqual(['1>2 vote t2 1/3', '1>3 vote t2 1/3'])
   })
 
-  test('knows its members at once when bootstrapped, before anything is applied', () => {
-    const storage = foundedStorage(confStateOf([]))
-    const surroundings = { drawElectionTimeout: (ticks: number) => ticks, observe: undefined }
-    const raft = createRaft({ ...PLAIN, id: 1 }, storage, surroundings)
+  test('returns the bootstrap entries as committed in its first Ready', () => {
+    const storage = createStorage(confStateOf([]))
+    const context = { drawElectionTimeout: (ticks: number) => ticks, observe: undefined }
+    const raft = createRaft({ ...BASE_RAFT_CONFIG, id: 1 }, storage, context)
     bootstrap(raft, PEERS)
 
     expect(ready(raft).committedEntries).toHaveLength(3)
@@ -229,7 +243,7 @@ describe('a new cluster', () => {
 })
 
 test('every acknowledged proposal is applied once, in order', () => {
-  const member = loneLeader()
+  const member = createLeader()
   for (const data of ['a', 'b', 'c']) propose(member.raft, data)
   member.settle()
   acknowledge(member, 6, [2, 3])

@@ -1,4 +1,4 @@
-import { fold32 } from '../../../src/base/hash.ts'
+import { hashCombine } from '../../../src/base/hash.ts'
 import type { RaftHooks } from '../../../src/etcd/raft/bug-hooks.ts'
 import type {
   ConfChange,
@@ -15,53 +15,64 @@ import {
   transferLeader,
 } from '../../../src/etcd/raft/node.ts'
 import { RAFT_3_4, RAFT_LATEST } from '../../../src/etcd/raft/version.ts'
-import { Cluster, leaderOf } from './cluster.ts'
-import type { Member, Stage } from './member.ts'
+import { Cluster, findLeader } from './cluster.ts'
+import type { Member, ReadyStage } from './member.ts'
 
-/** Members that may be added to a cluster later. */
-const SPARES = 2
+/** Number of extra members that can be added to the cluster. */
+const SPARE_MEMBERS = 2
 const ELECTION_TICKS = 4
-/** Requests and answers of pre-votes and votes. */
+/** Message rounds in an election: a request and a response each for pre-vote and vote. */
 const ELECTION_ROUNDS = 4
-const VOTES: ReadonlySet<MessageKind> = new Set(['vote', 'vote-resp', 'pre-vote', 'pre-vote-resp'])
-/** How many messages a round of `flush` delivers at most. */
-const ROUND = 12
-const STAGES: readonly Stage[] = ['nothing', 'write', 'send']
+const VOTE_KINDS: ReadonlySet<MessageKind> = new Set([
+  'vote',
+  'vote-resp',
+  'pre-vote',
+  'pre-vote-resp',
+])
+/** Maximum number of messages delivered in one round of `flush`. */
+const MAX_MESSAGES_PER_ROUND = 12
+const STAGES: readonly ReadyStage[] = ['nothing', 'write', 'send']
 
-/** What a schedule may turn on. */
-export type Trait =
+/** An optional feature that a schedule can enable. */
+export type Feature =
   | 'pre-vote'
   | 'check-quorum'
   | 'async'
-  /** Ready is handled on command only. */
+  /** A Ready is handled only by an explicit command. */
   | 'lazy'
   | 'limits'
   /** One entry per append. */
   | 'one-by-one'
   | 'step-down'
-  /** Heartbeats every third tick only. */
-  | 'slow-beat'
+  /** One heartbeat every three ticks. */
+  | 'slow-heartbeat'
   | '3.4'
 
-/** A history to play: how many voters, with which traits, and what happens, as short commands. */
+/**
+ * A Raft test case: the cluster size, the enabled features and a list of commands such as `propose
+ * 0 1`.
+ */
 export interface Schedule {
   readonly voters: number
-  readonly traits: readonly Trait[]
+  readonly features: readonly Feature[]
   readonly seed: number
   readonly commands: readonly string[]
 }
 
-/** A word, then up to two numbers that choose among what is there, modulo its count. */
+/**
+ * A command name and up to two arguments. An argument that selects a member or message wraps
+ * around.
+ */
 interface Command {
-  readonly word: string
+  readonly name: string
   readonly first: number
   readonly second: number
 }
 
-function optionsOf(traits: readonly Trait[]): Partial<RaftConfig> {
-  const isAsync = traits.includes('async')
-  const isOld = traits.includes('3.4') && !isAsync
-  const limits: Partial<RaftConfig> = traits.includes('limits')
+function toRaftOptions(features: readonly Feature[]): Partial<RaftConfig> {
+  const isAsync = features.includes('async')
+  const isEtcd34 = features.includes('3.4') && !isAsync
+  const limits: Partial<RaftConfig> = features.includes('limits')
     ? {
         maxSizePerMessage: 40,
         maxInflightMessages: 2,
@@ -72,190 +83,192 @@ function optionsOf(traits: readonly Trait[]): Partial<RaftConfig> {
     : {}
   return {
     electionTicks: ELECTION_TICKS,
-    heartbeatTicks: traits.includes('slow-beat') ? ELECTION_TICKS - 1 : 1,
-    preVote: traits.includes('pre-vote'),
-    checkQuorum: traits.includes('check-quorum'),
+    heartbeatTicks: features.includes('slow-heartbeat') ? ELECTION_TICKS - 1 : 1,
+    preVote: features.includes('pre-vote'),
+    checkQuorum: features.includes('check-quorum'),
     asyncStorageWrites: isAsync,
-    stepDownOnRemoval: traits.includes('step-down'),
-    version: isOld ? RAFT_3_4 : RAFT_LATEST,
+    stepDownOnRemoval: features.includes('step-down'),
+    version: isEtcd34 ? RAFT_3_4 : RAFT_LATEST,
     ...limits,
-    // Without a limit of its own, application would inherit the 0 and stop, as in etcd.
-    ...(traits.includes('one-by-one') && {
+    // As in etcd, this limit defaults to maxSizePerMessage, and 0 would stop entries from being
+    // applied.
+    ...(features.includes('one-by-one') && {
       maxSizePerMessage: 0,
       maxCommittedSizePerReady: limits.maxCommittedSizePerReady ?? Number.POSITIVE_INFINITY,
     }),
   }
 }
 
-/** The cluster of a schedule before its first command. */
-export function beginSchedule(schedule: Schedule, hooks?: RaftHooks): Cluster {
-  const { voters, traits, seed } = schedule
-  const options = { ...optionsOf(traits), ...(hooks && { hooks, version: RAFT_LATEST }) }
-  const ids = Array.from({ length: voters + SPARES }, (_, position) => position + 1)
+/** Creates the cluster for a schedule without running any command. */
+export function createScheduleCluster(schedule: Schedule, hooks?: RaftHooks): Cluster {
+  const { voters, features, seed } = schedule
+  const options = { ...toRaftOptions(features), ...(hooks && { hooks, version: RAFT_LATEST }) }
+  const ids = Array.from({ length: voters + SPARE_MEMBERS }, (_, position) => position + 1)
   const cluster = new Cluster({
     voters: ids.slice(0, voters),
-    blanks: ids.slice(voters),
+    spares: ids.slice(voters),
     options,
-    isLazy: traits.includes('lazy'),
+    isLazy: features.includes('lazy'),
   })
   let draws = 0
   for (const member of cluster.members.values()) {
     member.draw = (electionTicks) => {
       draws += 1
-      return electionTicks + ((fold32(fold32(seed, member.id), draws) >>> 0) % electionTicks)
+      return (
+        electionTicks + ((hashCombine(hashCombine(seed, member.id), draws) >>> 0) % electionTicks)
+      )
     }
   }
   return cluster
 }
 
-/** Plays all commands of a schedule; the ledger of the cluster has judged them. */
-export function play(schedule: Schedule, hooks?: RaftHooks): Cluster {
-  const cluster = beginSchedule(schedule, hooks)
+/** Runs a schedule up to its first violation. The result is in the cluster's `checker`. */
+export function runSchedule(schedule: Schedule, hooks?: RaftHooks): Cluster {
+  const cluster = createScheduleCluster(schedule, hooks)
   for (const [position, text] of schedule.commands.entries()) {
-    perform(cluster, text, position)
-    if (cluster.ledger.violations.length > 0) break
+    runCommand(cluster, text, position)
+    if (cluster.checker.violations.length > 0) break
   }
-  cluster.ledger.finish()
+  cluster.checker.finish()
   return cluster
 }
 
-type Deed = (cluster: Cluster, command: Command, position: number) => void
+type CommandHandler = (cluster: Cluster, command: Command, position: number) => void
 
-const DEEDS: Record<string, Deed> = {
-  deliver: (cluster, { first }) => cluster.deliver(pick(first, cluster.flights.length)),
-  repeat: (cluster, { first }) => cluster.deliver(pick(first, cluster.flights.length), true),
-  lose: (cluster, { first }) => cluster.drop(pick(first, cluster.flights.length)),
+const COMMAND_HANDLERS: Record<string, CommandHandler> = {
+  deliver: (cluster, { first }) => cluster.deliver(pick(first, cluster.inFlight.length)),
+  duplicate: (cluster, { first }) => cluster.deliver(pick(first, cluster.inFlight.length), true),
+  drop: (cluster, { first }) => cluster.drop(pick(first, cluster.inFlight.length)),
   flush: (cluster, { first }) => {
     for (let round = 0; round < first; round += 1) {
       if (cluster.isLazy) for (const id of cluster.members.keys()) cluster.settle(id)
-      cluster.deliverAll(Math.min(ROUND, cluster.flights.length))
+      cluster.deliverAll(Math.min(MAX_MESSAGES_PER_ROUND, cluster.inFlight.length))
     }
   },
   tick: (cluster, { first, second }) => {
-    const member = memberAt(cluster, first)
+    const member = selectMember(cluster, first)
     if (member.isUp) cluster.tick(member.id, 1 + second)
   },
   wait: (cluster, { first }) => {
-    const member = memberAt(cluster, first)
+    const member = selectMember(cluster, first)
     const ticks = ticksUntilDue(member.raft)
     if (member.isUp && Number.isFinite(ticks)) cluster.tick(member.id, ticks)
   },
   campaign: (cluster, { first }) => {
-    cluster.input(memberAt(cluster, first).id, campaign)
+    cluster.input(selectMember(cluster, first).id, campaign)
   },
   elect: (cluster, { first }) => {
-    const { id } = memberAt(cluster, first)
+    const { id } = selectMember(cluster, first)
     cluster.input(id, campaign)
     for (let round = 0; round < ELECTION_ROUNDS; round += 1) {
       if (cluster.isLazy) for (const voter of cluster.members.keys()) cluster.settle(voter)
-      cluster.deliverWhere(({ kind }) => VOTES.has(kind))
+      cluster.deliverWhere(({ kind }) => VOTE_KINDS.has(kind))
     }
   },
-  talk: (cluster, { first, second }) => {
-    const ends = [memberAt(cluster, first).id, memberAt(cluster, second).id]
+  exchange: (cluster, { first, second }) => {
+    const pair = [selectMember(cluster, first).id, selectMember(cluster, second).id]
     if (cluster.isLazy) {
-      handleReady(cluster, memberAt(cluster, first))
-      cluster.settle(memberAt(cluster, second).id)
+      handleReady(cluster, selectMember(cluster, first))
+      cluster.settle(selectMember(cluster, second).id)
     }
-    cluster.deliverWhere(({ from, to }) => ends.includes(from) && ends.includes(to))
+    cluster.deliverWhere(({ from, to }) => pair.includes(from) && pair.includes(to))
   },
-  hush: (cluster) => cluster.dropAll(() => true),
+  'drop-all': (cluster) => cluster.dropAll(() => true),
   propose: (cluster, { first, second }, position) => {
-    cluster.propose(memberAt(cluster, first).id, `p${position}`.padEnd(second * 10, '.'))
+    cluster.propose(selectMember(cluster, first).id, `p${position}`.padEnd(second * 10, '.'))
   },
   read: (cluster, { first }, position) => {
-    cluster.read(memberAt(cluster, first).id, `r${position}`)
+    cluster.read(selectMember(cluster, first).id, `r${position}`)
   },
   change: (cluster, { first, second }) => {
-    const member = memberAt(cluster, first)
-    cluster.change(member.id, changeOf(second, cluster.members.size))
+    const member = selectMember(cluster, first)
+    cluster.proposeConfChange(member.id, toConfChange(second, cluster.members.size))
   },
   transfer: (cluster, { first, second }) => {
-    const target = memberAt(cluster, second).id
-    cluster.input(memberAt(cluster, first).id, (raft) => transferLeader(raft, target))
+    const target = selectMember(cluster, second).id
+    cluster.input(selectMember(cluster, first).id, (raft) => transferLeader(raft, target))
   },
   forget: (cluster, { first }) => {
-    cluster.input(memberAt(cluster, first).id, forgetLeader)
+    cluster.input(selectMember(cluster, first).id, forgetLeader)
   },
   unreachable: (cluster, { first, second }) => {
-    const peer = memberAt(cluster, second).id
-    cluster.input(memberAt(cluster, first).id, (raft) => reportUnreachable(raft, peer))
+    const peer = selectMember(cluster, second).id
+    cluster.input(selectMember(cluster, first).id, (raft) => reportUnreachable(raft, peer))
   },
   compact: (cluster, { first, second }) => {
-    const member = memberAt(cluster, first)
+    const member = selectMember(cluster, first)
     if (member.isUp) member.compact(second)
   },
   crash: (cluster, { first, second }) => {
-    const member = memberAt(cluster, first)
+    const member = selectMember(cluster, first)
     if (member.isUp) member.crash(second)
   },
-  die: (cluster, { first, second }) => die(cluster, memberAt(cluster, first), second),
+  'crash-in-ready': (cluster, { first, second }) =>
+    crashDuringReady(cluster, selectMember(cluster, first), second),
   restart: (cluster, { first }) => {
     const down = [...cluster.members.values()].filter(({ isUp }) => !isUp)
     const member = down[pick(first, down.length)]
-    if (member !== undefined) restart(cluster, member)
+    if (member !== undefined) restartMember(cluster, member)
   },
-  cut: (cluster, { first }) => {
-    cluster.cut.add(memberAt(cluster, first).id)
+  isolate: (cluster, { first }) => {
+    cluster.isolated.add(selectMember(cluster, first).id)
   },
-  mend: (cluster) => cluster.cut.clear(),
+  heal: (cluster) => cluster.isolated.clear(),
   ready: (cluster, { first }) => {
-    const member = memberAt(cluster, first)
+    const member = selectMember(cluster, first)
     if (member.isUp) cluster.settle(member.id)
   },
   append: (cluster, { first }) => {
-    const member = memberAt(cluster, first)
+    const member = selectMember(cluster, first)
     if (member.isUp) cluster.send(member.processAppend())
   },
   apply: (cluster, { first }) => {
-    const member = memberAt(cluster, first)
+    const member = selectMember(cluster, first)
     while (member.isUp && member.applyWork.length > 0) member.processApply()
   },
-  handle: (cluster, { first }) => handleReady(cluster, memberAt(cluster, first)),
+  handle: (cluster, { first }) => handleReady(cluster, selectMember(cluster, first)),
 }
 
-/** Carries out one command; `position` tells payloads and reads apart. */
-export function perform(cluster: Cluster, text: string, position: number): void {
-  const [word = '', first = '0', second = '0'] = text.split(' ')
-  const deed = DEEDS[word]
-  if (deed === undefined) throw new Error(`no command ${word}`)
-  deed(cluster, { word, first: Number(first), second: Number(second) }, position)
+/** Runs one command. `position` makes proposal payloads and read tokens unique. */
+export function runCommand(cluster: Cluster, text: string, position: number): void {
+  const [name = '', first = '0', second = '0'] = text.split(' ')
+  const handler = COMMAND_HANDLERS[name]
+  if (handler === undefined) throw new Error(`Unknown command "${name}".`)
+  handler(cluster, { name, first: Number(first), second: Number(second) }, position)
 }
 
 function pick(choice: number, count: number): number {
   return count === 0 ? 0 : choice % count
 }
 
-/** 0 chooses the leader, if there is one; other numbers choose by id. */
-function memberAt(cluster: Cluster, choice: number): Member {
-  const leader = choice === 0 ? leaderOf(cluster) : undefined
+/** Selects the leader for 0, if there is one, and otherwise a member by ID. */
+function selectMember(cluster: Cluster, choice: number): Member {
+  const leader = choice === 0 ? findLeader(cluster) : undefined
   if (leader !== undefined) return leader
   return cluster.member(1 + ((choice + cluster.members.size - 1) % cluster.members.size))
 }
 
-/** A member handles one Ready; its storage threads do nothing yet. */
+/** Handles one Ready without running the storage threads. */
 function handleReady(cluster: Cluster, member: Member): void {
   if (member.isUp && member.hasReady()) cluster.send(member.handleReady())
 }
 
-/** A member dies while it handles a Ready. */
-function die(cluster: Cluster, member: Member, choice: number): void {
+function crashDuringReady(cluster: Cluster, member: Member, choice: number): void {
   if (!member.isUp) return
   if (member.hasReady()) cluster.send(member.handleReady(STAGES[choice % STAGES.length]))
   member.crash(0)
 }
 
-/** Brings a member back. */
-export function restart(cluster: Cluster, member: Member): void {
+export function restartMember(cluster: Cluster, member: Member): void {
   member.restart()
   if (!cluster.isLazy) cluster.settle(member.id)
 }
 
 /**
- * A change of the configuration that is valid in every cluster: the first member always stays a
- * voter. An eighth of the choices leaves a joint configuration.
+ * Maps a number to a configuration change that is valid in any cluster, because member 1 always
+ * remains a voter. One choice in eight leaves a joint configuration.
  */
-function changeOf(choice: number, members: number): ConfChange {
+function toConfChange(choice: number, members: number): ConfChange {
   const others = Math.max(1, members - 1)
   const operation = (number: number): ConfOperation => ({
     kind: (['add-node', 'remove-node', 'add-learner-node'] as const)[number % 3] ?? 'update-node',

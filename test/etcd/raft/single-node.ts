@@ -4,38 +4,38 @@ import type { Entry } from '../../../src/etcd/raft/log/entry.ts'
 import { createMessage, type Message } from '../../../src/etcd/raft/message.ts'
 import { campaign, step } from '../../../src/etcd/raft/node.ts'
 import type { HardState } from '../../../src/etcd/raft/ready.ts'
-import { confStateOf, FOUNDING_INDEX, foundedStorage, Member, PLAIN } from './member.ts'
+import { BASE_RAFT_CONFIG, BOOTSTRAP_INDEX, confStateOf, createStorage, Member } from './member.ts'
 
-/** One member whose peers are played by the test. */
-export interface Lone {
+/** Initial state of a single member. The test plays the role of its peers. */
+export interface MemberSetup {
   readonly id?: number
-  /** Voters 1, 2 and 3 if not given. */
+  /** Default: voters 1, 2 and 3. */
   readonly confState?: ConfState
-  /** Terms of the entries behind the founding snapshot, from index 3. */
+  /** Terms of the entries after the bootstrap snapshot, starting at index 3. */
   readonly terms?: readonly number[]
   readonly hardState?: HardState
   readonly options?: Partial<RaftConfig>
 }
 
-/** Starts a member and lets it work off what it finds in its storage. */
-export function lone({
+/** Starts a member and processes any work pending in its storage. */
+export function createMember({
   id = 1,
   confState,
   terms = [],
   hardState,
   options = {},
-}: Lone = {}): Member {
-  const storage = foundedStorage(confState ?? confStateOf([1, 2, 3]))
-  if (terms.length > 0) storage.append(entriesOf(FOUNDING_INDEX + 1, terms))
+}: MemberSetup = {}): Member {
+  const storage = createStorage(confState ?? confStateOf([1, 2, 3]))
+  if (terms.length > 0) storage.append(entriesOf(BOOTSTRAP_INDEX + 1, terms))
   const last = terms.at(-1) ?? 1
-  storage.setHardState(hardState ?? { term: last, vote: 0, commit: FOUNDING_INDEX })
-  const member = new Member({ ...PLAIN, ...options, id }, storage)
+  storage.setHardState(hardState ?? { term: last, vote: 0, commit: BOOTSTRAP_INDEX })
+  const member = new Member({ ...BASE_RAFT_CONFIG, ...options, id }, storage)
   member.isObserved = true
   member.settle()
   return member
 }
 
-/** Normal entries with consecutive indexes; the payload is one letter unless given. */
+/** Returns normal entries with consecutive indexes, starting at `first`. */
 export function entriesOf(first: number, terms: readonly number[], data = 'x'): Entry[] {
   return terms.map((term, position) => ({
     kind: 'normal',
@@ -46,8 +46,8 @@ export function entriesOf(first: number, terms: readonly number[], data = 'x'): 
   }))
 }
 
-/** Hands a message to a member, which works off everything; gives what it sent. */
-export function hand(
+/** Steps a message, processes all resulting work and returns the messages sent. */
+export function receive(
   member: Member,
   fields: Partial<Message> & Pick<Message, 'kind' | 'from'>,
 ): Message[] {
@@ -55,45 +55,51 @@ export function hand(
   return member.settle()
 }
 
-/** A leader at term 2 of voters 1, 2 and 3, whose empty entry 3 is not acknowledged yet. */
-export function loneLeader(options: Partial<RaftConfig> = {}, founding: Lone = {}): Member {
-  const member = lone({ ...founding, options })
+/**
+ * Creates a leader. By default it leads voters 1, 2 and 3 in term 2, and its empty entry at index 3
+ * is not yet acknowledged.
+ */
+export function createLeader(options: Partial<RaftConfig> = {}, setup: MemberSetup = {}): Member {
+  const member = createMember({ ...setup, options })
   campaign(member.raft)
   member.settle()
   const { term } = member.storage.hardState
   for (const id of [2, 3]) {
-    if (options.preVote) hand(member, { kind: 'pre-vote-resp', from: id, term: term + 1 })
+    if (options.preVote) receive(member, { kind: 'pre-vote-resp', from: id, term: term + 1 })
   }
   const electionTerm = member.storage.hardState.term
   for (const id of [2, 3]) {
-    if (!member.isLeader()) hand(member, { kind: 'vote-resp', from: id, term: electionTerm })
+    if (!member.isLeader()) receive(member, { kind: 'vote-resp', from: id, term: electionTerm })
   }
-  if (!member.isLeader()) throw new Error('the lone member does not lead')
+  if (!member.isLeader()) throw new Error('The member did not become leader.')
   return member
 }
 
-/** Peers acknowledge everything up to an index. */
+/** Steps an append response for `index` from each peer and returns the messages sent. */
 export function acknowledge(member: Member, index: number, peers: readonly number[]): Message[] {
   const { term } = member.storage.hardState
-  return peers.flatMap((from) => hand(member, { kind: 'app-resp', from, term, index }))
+  return peers.flatMap((from) => receive(member, { kind: 'app-resp', from, term, index }))
 }
 
-/** Messages as short texts: who, what, term, (log term/index), entries, commit, answer. */
-export function sketch(messages: readonly Message[]): string[] {
-  return messages.map((told) => {
-    const parts = [`${told.from}>${told.to} ${told.kind} t${told.term}`]
-    if (told.logTerm > 0 || told.index > 0) parts.push(`${told.logTerm}/${told.index}`)
-    if (told.entries.length > 0) {
-      parts.push(`[${told.entries.map(({ term, index }) => `${term}/${index}`).join(' ')}]`)
+/**
+ * Formats each message as `from>to kind t<term> logTerm/index [entries] c<commit> no <rejectHint>
+ * s<snapshot>`, omitting empty parts. Entries and snapshots are shown as `term/index`.
+ */
+export function formatMessages(messages: readonly Message[]): string[] {
+  return messages.map((message) => {
+    const parts = [`${message.from}>${message.to} ${message.kind} t${message.term}`]
+    if (message.logTerm > 0 || message.index > 0) parts.push(`${message.logTerm}/${message.index}`)
+    if (message.entries.length > 0) {
+      parts.push(`[${message.entries.map(({ term, index }) => `${term}/${index}`).join(' ')}]`)
     }
-    if (told.commit > 0) parts.push(`c${told.commit}`)
-    if (told.isRejected) parts.push(`no ${told.rejectHint}`)
-    if (told.snapshot) parts.push(`s${told.snapshot.term}/${told.snapshot.index}`)
+    if (message.commit > 0) parts.push(`c${message.commit}`)
+    if (message.isRejected) parts.push(`no ${message.rejectHint}`)
+    if (message.snapshot) parts.push(`s${message.snapshot.term}/${message.snapshot.index}`)
     return parts.join(' ')
   })
 }
 
-/** Hands a message to a member, which handles nothing yet. */
+/** Steps a message without handling the resulting Ready. */
 export function stepOnly(
   member: Member,
   fields: Partial<Message> & Pick<Message, 'kind' | 'from'>,

@@ -9,15 +9,26 @@ import {
 } from '../../../src/etcd/raft/node.ts'
 import { Cluster } from './cluster.ts'
 import { confStateOf, type Member } from './member.ts'
-import { acknowledge, entriesOf, hand, lone, loneLeader, sketch, stepOnly } from './single-node.ts'
+import {
+  acknowledge,
+  createLeader,
+  createMember,
+  entriesOf,
+  formatMessages,
+  receive,
+  stepOnly,
+} from './single-node.ts'
 
 function snapshotAt(index: number, term: number, confState = confStateOf([1, 2, 3])): Snapshot {
   return { index, term, confState, data: '7' }
 }
 
-/** A leader whose log starts at 6, with peer 2 up to date and peer 3 silent since its election. */
-function compactedLeader(options: Parameters<typeof loneLeader>[0] = {}): Member {
-  const member = loneLeader(options)
+/**
+ * Returns a leader whose log starts at index 6. Peer 2 is up to date, and peer 3 has not responded
+ * since the election.
+ */
+function compactedLeader(options: Parameters<typeof createLeader>[0] = {}): Member {
+  const member = createLeader(options)
   propose(member.raft, 'a')
   propose(member.raft, 'b')
   member.settle()
@@ -26,20 +37,20 @@ function compactedLeader(options: Parameters<typeof loneLeader>[0] = {}): Member
   return member
 }
 
-const refusal = { kind: 'app-resp', from: 3, term: 2, index: 2, isRejected: true } as const
+const rejection = { kind: 'app-resp', from: 3, term: 2, index: 2, isRejected: true } as const
 
 // Source: raft.go, maybeSendSnapshot.
 describe('a leader', () => {
   test('sends a snapshot to an active peer that needs compacted entries', () => {
     const member = compactedLeader()
 
-    const sent = hand(member, { ...refusal, rejectHint: 0 })
+    const sent = receive(member, { ...rejection, rejectHint: 0 })
 
-    expect(sketch(sent)).toEqual(['1>3 snap t2 s2/5'])
+    expect(formatMessages(sent)).toEqual(['1>3 snap t2 s2/5'])
   })
 
-  test('sends none to a peer it did not hear of since the last check of the quorum', () => {
-    const member = loneLeader({ checkQuorum: true })
+  test('does not send a snapshot to a peer that is not recently active', () => {
+    const member = createLeader({ checkQuorum: true })
     acknowledge(member, 3, [2, 3])
     propose(member.raft, 'a')
     member.settle()
@@ -50,59 +61,61 @@ describe('a leader', () => {
     reportUnreachable(member.raft, 3)
     propose(member.raft, 'b')
 
-    expect(sketch(member.settle())).toEqual(['1>2 app t2 2/4 [2/5] c4'])
-    expect(member.seen('snapshot-held-back')).not.toEqual([])
-    const answer = hand(member, { kind: 'heartbeat-resp', from: 3, term: 2 })
-    expect(sketch(answer)).toEqual(['1>3 snap t2 s2/4'])
+    expect(formatMessages(member.settle())).toEqual(['1>2 app t2 2/4 [2/5] c4'])
+    expect(member.eventsOfKind('snapshot-held-back')).not.toEqual([])
+    const sent = receive(member, { kind: 'heartbeat-resp', from: 3, term: 2 })
+    expect(formatMessages(sent)).toEqual(['1>3 snap t2 s2/4'])
   })
 
-  test('tries again later while no snapshot can be had', () => {
+  test('retries later if the snapshot is temporarily unavailable', () => {
     const member = compactedLeader()
     member.isSnapshotAvailable = false
 
-    expect(hand(member, { ...refusal, rejectHint: 0 })).toEqual([])
+    expect(receive(member, { ...rejection, rejectHint: 0 })).toEqual([])
     member.isSnapshotAvailable = true
-    expect(sketch(hand(member, { kind: 'heartbeat-resp', from: 3, term: 2 }))).toEqual([
+    expect(formatMessages(receive(member, { kind: 'heartbeat-resp', from: 3, term: 2 }))).toEqual([
       '1>3 snap t2 s2/5',
     ])
   })
 
-  test('sends nothing more until the fate of the snapshot is known', () => {
+  test('pauses replication to a peer while its snapshot is in flight', () => {
     const member = compactedLeader()
-    hand(member, { ...refusal, rejectHint: 0 })
+    receive(member, { ...rejection, rejectHint: 0 })
     propose(member.raft, 'c')
 
-    expect(sketch(member.settle())).toEqual(['1>2 app t2 2/5 [2/6] c5'])
-    expect(sketch(hand(member, { kind: 'heartbeat-resp', from: 3, term: 2 }))).toEqual([])
+    expect(formatMessages(member.settle())).toEqual(['1>2 app t2 2/5 [2/6] c5'])
+    expect(formatMessages(receive(member, { kind: 'heartbeat-resp', from: 3, term: 2 }))).toEqual(
+      [],
+    )
   })
 
-  test('goes on behind a snapshot that arrived, after the next heartbeat response', () => {
+  test('resumes appends after a delivered snapshot on the next heartbeat response', () => {
     const member = compactedLeader()
-    hand(member, { ...refusal, rejectHint: 0 })
+    receive(member, { ...rejection, rejectHint: 0 })
     propose(member.raft, 'c')
     member.settle()
 
     reportSnapshot(member.raft, 3, 'finished')
     propose(member.raft, 'd')
-    expect(sketch(member.settle())).toEqual(['1>2 app t2 2/6 [2/7] c5'])
-    expect(sketch(hand(member, { kind: 'heartbeat-resp', from: 3, term: 2 }))).toEqual([
+    expect(formatMessages(member.settle())).toEqual(['1>2 app t2 2/6 [2/7] c5'])
+    expect(formatMessages(receive(member, { kind: 'heartbeat-resp', from: 3, term: 2 }))).toEqual([
       '1>3 app t2 2/5 [2/6 2/7] c5',
     ])
   })
 
-  test('sends a snapshot that failed again, after the next heartbeat response', () => {
+  test('resends a failed snapshot on the next heartbeat response', () => {
     const member = compactedLeader()
-    hand(member, { ...refusal, rejectHint: 0 })
+    receive(member, { ...rejection, rejectHint: 0 })
 
     reportSnapshot(member.raft, 3, 'failed')
     propose(member.raft, 'c')
-    expect(sketch(member.settle())).toEqual(['1>2 app t2 2/5 [2/6] c5'])
-    expect(sketch(hand(member, { kind: 'heartbeat-resp', from: 3, term: 2 }))).toEqual([
+    expect(formatMessages(member.settle())).toEqual(['1>2 app t2 2/5 [2/6] c5'])
+    expect(formatMessages(receive(member, { kind: 'heartbeat-resp', from: 3, term: 2 }))).toEqual([
       '1>3 snap t2 s2/5',
     ])
   })
 
-  test('ignores reports on peers that were sent none', () => {
+  test('ignores a snapshot report for a peer with no snapshot in flight', () => {
     const member = compactedLeader()
     propose(member.raft, 'c')
     member.settle()
@@ -110,21 +123,21 @@ describe('a leader', () => {
     reportSnapshot(member.raft, 2, 'failed')
     propose(member.raft, 'd')
 
-    expect(sketch(member.settle())).toContain('1>2 app t2 2/6 [2/7] c5')
+    expect(formatMessages(member.settle())).toContain('1>2 app t2 2/6 [2/7] c5')
   })
 
-  test('replicates again once the peer holds what its own log begins with', () => {
+  test('resumes replication once the peer acknowledges the snapshot index', () => {
     const member = compactedLeader()
-    hand(member, { ...refusal, rejectHint: 0 })
+    receive(member, { ...rejection, rejectHint: 0 })
     propose(member.raft, 'c')
     member.settle()
 
-    expect(sketch(acknowledge(member, 5, [3]))).toEqual(['1>3 app t2 2/5 [2/6] c5'])
+    expect(formatMessages(acknowledge(member, 5, [3]))).toEqual(['1>3 app t2 2/5 [2/6] c5'])
   })
 
-  test('keeps waiting for a peer that acknowledges less', () => {
+  test('keeps waiting if the peer acknowledges an index below the snapshot', () => {
     const member = compactedLeader()
-    hand(member, { ...refusal, rejectHint: 0 })
+    receive(member, { ...rejection, rejectHint: 0 })
 
     expect(acknowledge(member, 3, [3])).toEqual([])
   })
@@ -134,68 +147,68 @@ describe('a leader', () => {
 describe('a follower', () => {
   const snap = { kind: 'snap', from: 2, term: 2 } as const
 
-  test('starts over from a snapshot, configuration included', () => {
-    const member = lone({ terms: [1, 1] })
+  test('restores its log and configuration from a snapshot', () => {
+    const member = createMember({ terms: [1, 1] })
     const confState = confStateOf([1, 2, 4], [3])
 
-    const sent = hand(member, { ...snap, snapshot: snapshotAt(9, 2, confState) })
+    const sent = receive(member, { ...snap, snapshot: snapshotAt(9, 2, confState) })
 
-    expect(sketch(sent)).toEqual(['1>2 app-resp t2 0/9'])
+    expect(formatMessages(sent)).toEqual(['1>2 app-resp t2 0/9'])
     expect([member.storage.firstIndex, member.storage.lastIndex]).toEqual([10, 9])
     expect(member.storage.hardState).toEqual({ term: 2, vote: 0, commit: 9 })
     campaign(member.raft)
-    expect(sketch(member.settle())).toEqual(['1>2 vote t3 2/9', '1>4 vote t3 2/9'])
+    expect(formatMessages(member.settle())).toEqual(['1>2 vote t3 2/9', '1>4 vote t3 2/9'])
   })
 
-  test('answers a snapshot it does not need with its commit index', () => {
-    const member = lone({ terms: [1, 1], hardState: { term: 1, vote: 0, commit: 4 } })
+  test('responds to a stale snapshot with its commit index', () => {
+    const member = createMember({ terms: [1, 1], hardState: { term: 1, vote: 0, commit: 4 } })
 
-    const sent = hand(member, { ...snap, snapshot: snapshotAt(3, 1) })
+    const sent = receive(member, { ...snap, snapshot: snapshotAt(3, 1) })
 
-    expect(sketch(sent)).toEqual(['1>2 app-resp t2 0/4'])
+    expect(formatMessages(sent)).toEqual(['1>2 app-resp t2 0/4'])
     expect(member.storage.firstIndex).toBe(3)
   })
 
-  test('only commits when its log holds the end of the snapshot', () => {
-    const member = lone({ terms: [1, 1, 1] })
+  test('only advances its commit index if its log contains the last entry of the snapshot', () => {
+    const member = createMember({ terms: [1, 1, 1] })
 
-    const sent = hand(member, { ...snap, snapshot: snapshotAt(4, 1) })
+    const sent = receive(member, { ...snap, snapshot: snapshotAt(4, 1) })
 
-    expect(sketch(sent)).toEqual(['1>2 app-resp t2 0/4'])
+    expect(formatMessages(sent)).toEqual(['1>2 app-resp t2 0/4'])
     expect([member.storage.firstIndex, member.storage.lastIndex]).toEqual([3, 5])
     expect(member.storage.hardState.commit).toBe(4)
   })
 
-  test('takes no snapshot of a cluster it is not in', () => {
-    const member = lone()
+  test('ignores a snapshot whose configuration does not include it', () => {
+    const member = createMember()
 
-    const sent = hand(member, { ...snap, snapshot: snapshotAt(9, 2, confStateOf([2, 3])) })
+    const sent = receive(member, { ...snap, snapshot: snapshotAt(9, 2, confStateOf([2, 3])) })
 
-    expect(sketch(sent)).toEqual(['1>2 app-resp t2 0/2'])
-    expect(member.seen('snapshot-without-self')).toHaveLength(1)
+    expect(formatMessages(sent)).toEqual(['1>2 app-resp t2 0/2'])
+    expect(member.eventsOfKind('snapshot-without-self')).toHaveLength(1)
   })
 
   test.each([
     ['a learner', confStateOf([2, 3], [1])],
     ['an outgoing voter', { ...confStateOf([2, 3]), votersOutgoing: [1, 2] }],
-  ])('takes a snapshot that lists it as %s', (_, confState) => {
-    const member = lone()
+  ])('accepts a snapshot that lists it as %s', (_, confState) => {
+    const member = createMember()
 
-    const sent = hand(member, { ...snap, snapshot: snapshotAt(9, 2, confState) })
+    const sent = receive(member, { ...snap, snapshot: snapshotAt(9, 2, confState) })
 
-    expect(sketch(sent)).toEqual(['1>2 app-resp t2 0/9'])
+    expect(formatMessages(sent)).toEqual(['1>2 app-resp t2 0/9'])
     expect(member.confState).toEqual(confState)
   })
 
-  test('neither applies nor campaigns while a snapshot is not written', () => {
-    const member = lone({ options: { asyncStorageWrites: true } })
+  test('neither applies entries nor campaigns until the snapshot is written', () => {
+    const member = createMember({ options: { asyncStorageWrites: true } })
     stepOnly(member, { ...snap, snapshot: snapshotAt(9, 2) })
     const entries = entriesOf(10, [2])
     stepOnly(member, { kind: 'app', from: 2, term: 2, index: 9, logTerm: 2, entries, commit: 10 })
     member.handleReady()
 
     campaign(member.raft)
-    expect(member.seen('unpromotable')).toHaveLength(1)
+    expect(member.eventsOfKind('unpromotable')).toHaveLength(1)
     expect(member.applyWork).toEqual([])
     member.settle()
     expect(member.appliedIndex).toBe(10)
@@ -205,23 +218,23 @@ describe('a follower', () => {
 })
 
 describe('a member that fell behind', () => {
-  test('catches up by a snapshot, with the same state', () => {
+  test('catches up from a snapshot and reaches the same state as the leader', () => {
     const cluster = new Cluster({ voters: [1, 2, 3] })
     cluster.elect(1)
-    cluster.cut.add(3)
+    cluster.isolated.add(3)
     for (const data of ['a', 'b', 'c']) {
       cluster.propose(1, data)
       cluster.deliverAll()
     }
     cluster.member(1).compact(0)
-    cluster.cut.clear()
+    cluster.isolated.clear()
     cluster.propose(1, 'd')
     cluster.deliverAll()
     cluster.run(3)
 
-    const [leader, late] = [cluster.member(1), cluster.member(3)]
-    expect(late.applied.map(({ data }) => data)).not.toContain('b')
-    expect([late.appliedIndex, late.digest]).toEqual([leader.appliedIndex, leader.digest])
-    expect(cluster.ledger.violations).toEqual([])
+    const [leader, follower] = [cluster.member(1), cluster.member(3)]
+    expect(follower.applied.map(({ data }) => data)).not.toContain('b')
+    expect([follower.appliedIndex, follower.digest]).toEqual([leader.appliedIndex, leader.digest])
+    expect(cluster.checker.violations).toEqual([])
   })
 })

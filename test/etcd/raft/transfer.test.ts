@@ -3,35 +3,35 @@ import { forgetLeader, propose, tick, transferLeader } from '../../../src/etcd/r
 import { RAFT_3_4 } from '../../../src/etcd/raft/version.ts'
 import { Cluster } from './cluster.ts'
 import { confStateOf, type Member } from './member.ts'
-import { acknowledge, hand, lone, loneLeader, sketch } from './single-node.ts'
+import { acknowledge, createLeader, createMember, formatMessages, receive } from './single-node.ts'
 
 function transfer(member: Member, target: number): string[] {
   transferLeader(member.raft, target)
-  return sketch(member.settle())
+  return formatMessages(member.settle())
 }
 
-function settledLeader(options: Parameters<typeof loneLeader>[0] = {}): Member {
-  const member = loneLeader(options)
+function settledLeader(options: Parameters<typeof createLeader>[0] = {}): Member {
+  const member = createLeader(options)
   acknowledge(member, 3, [2, 3])
   return member
 }
 
 // Source: raft.go, MsgTransferLeader.
-describe('a transfer', () => {
-  test('tells a target that is up to date to campaign at once', () => {
+describe('a leadership transfer', () => {
+  test('sends timeout-now immediately to an up-to-date target', () => {
     expect(transfer(settledLeader(), 2)).toEqual(['1>2 timeout-now t2'])
   })
 
-  test('first lets a target catch up', () => {
+  test('waits for a lagging target to catch up', () => {
     const member = settledLeader()
     propose(member.raft, 'a')
     member.settle()
 
     expect(transfer(member, 2)).toEqual(['1>2 app t2 2/4 c3'])
-    expect(sketch(acknowledge(member, 4, [2]))).toContain('1>2 timeout-now t2')
+    expect(formatMessages(acknowledge(member, 4, [2]))).toContain('1>2 timeout-now t2')
   })
 
-  test('drops proposals until it is over', () => {
+  test('drops proposals while it is in progress', () => {
     const member = settledLeader()
     transfer(member, 2)
 
@@ -41,7 +41,7 @@ describe('a transfer', () => {
     expect(propose(member.raft, 'a')).toBeUndefined()
   })
 
-  test('gets a whole election timeout', () => {
+  test('is aborted after one full election timeout', () => {
     const member = settledLeader()
     for (let passed = 0; passed < 9; passed += 1) tick(member.raft, 1)
     transfer(member, 2)
@@ -52,15 +52,15 @@ describe('a transfer', () => {
     expect(propose(member.raft, 'a')).toBeUndefined()
   })
 
-  test('to the leader itself, a learner or a stranger is ignored', () => {
-    const member = loneLeader({}, { confState: confStateOf([1, 2, 3], [4]) })
+  test('to the leader itself, a learner or an unknown peer is ignored', () => {
+    const member = createLeader({}, { confState: confStateOf([1, 2, 3], [4]) })
     acknowledge(member, 3, [2, 3, 4])
 
     expect([1, 4, 9].map((target) => transfer(member, target))).toEqual([[], [], []])
     expect(propose(member.raft, 'a')).toBeUndefined()
   })
 
-  test('asked for again is not started over, to another target it is', () => {
+  test('is restarted for a different target, but not for the same one', () => {
     const member = settledLeader()
     transfer(member, 2)
 
@@ -68,59 +68,59 @@ describe('a transfer', () => {
     expect(transfer(member, 3)).toEqual(['1>3 timeout-now t2'])
   })
 
-  test('asked of a follower goes to its leader, in the name of the target', () => {
-    const member = lone()
-    hand(member, { kind: 'heartbeat', from: 2, term: 2 })
+  test('requested on a follower is forwarded to the leader with the target as sender', () => {
+    const member = createMember()
+    receive(member, { kind: 'heartbeat', from: 2, term: 2 })
 
     expect(transfer(member, 3)).toEqual(['3>2 transfer-leader t2'])
   })
 
-  test('asked of a follower without leader is dropped', () => {
-    expect(transfer(lone(), 3)).toEqual([])
+  test('requested on a follower without a leader is dropped', () => {
+    expect(transfer(createMember(), 3)).toEqual([])
   })
 
-  test('makes the target campaign for real, with the mark that overrides leases', () => {
-    const member = lone({ options: { preVote: true, checkQuorum: true } })
-    hand(member, { kind: 'heartbeat', from: 2, term: 2 })
+  test('makes the target skip pre-vote and campaign with the CampaignTransfer context', () => {
+    const member = createMember({ options: { preVote: true, checkQuorum: true } })
+    receive(member, { kind: 'heartbeat', from: 2, term: 2 })
 
-    const sent = hand(member, { kind: 'timeout-now', from: 2, term: 2 })
+    const sent = receive(member, { kind: 'timeout-now', from: 2, term: 2 })
 
-    expect(sketch(sent)).toEqual(['1>2 vote t3 1/2', '1>3 vote t3 1/2'])
+    expect(formatMessages(sent)).toEqual(['1>2 vote t3 1/2', '1>3 vote t3 1/2'])
     expect(sent.map(({ context }) => context)).toEqual(['CampaignTransfer', 'CampaignTransfer'])
   })
 
   test('is ignored by a target that is a learner', () => {
-    const member = lone({ id: 4, confState: confStateOf([1, 2, 3], [4]) })
+    const member = createMember({ id: 4, confState: confStateOf([1, 2, 3], [4]) })
 
-    expect(hand(member, { kind: 'timeout-now', from: 2, term: 2 })).toEqual([])
+    expect(receive(member, { kind: 'timeout-now', from: 2, term: 2 })).toEqual([])
   })
 
   test.each([
-    ['removed', 'remove-node', {}, []],
-    ['demoted', 'add-learner-node', {}, []],
+    ['removed, by aborting', 'remove-node', {}, []],
+    ['demoted, by aborting', 'add-learner-node', {}, []],
     [
-      'demoted, which etcd 3.4 overlooks',
+      'demoted in etcd 3.4, which does not abort the transfer',
       'add-learner-node',
       { version: RAFT_3_4 },
       ['proposal-dropped'],
     ],
-  ] as const)('ends when its target is %s', (_, kind, options, refusals) => {
+  ] as const)('handles a target that is %s', (_, kind, options, expectedErrors) => {
     const cluster = new Cluster({ voters: [1, 2, 3, 4], options })
     cluster.elect(1)
-    cluster.cut.add(2)
+    cluster.isolated.add(2)
     const operations = [{ kind, node: 2 }]
-    cluster.change(1, { transition: 'auto', operations, context: '' })
-    // The target is behind, so that the transfer waits for it.
+    cluster.proposeConfChange(1, { transition: 'auto', operations, context: '' })
+    // The target lags, so the transfer stays pending.
     cluster.input(1, (raft) => transferLeader(raft, 2))
     expect(cluster.propose(1, 'a')).toBe('proposal-dropped')
 
     cluster.deliverAll()
 
-    const refusal = cluster.propose(1, 'b')
-    expect(refusal === undefined ? [] : [refusal]).toEqual(refusals)
+    const error = cluster.propose(1, 'b')
+    expect(error === undefined ? [] : [error]).toEqual(expectedErrors)
   })
 
-  test('changes hands within one round', () => {
+  test('completes without any ticks', () => {
     const cluster = new Cluster({ voters: [1, 2, 3] })
     cluster.elect(1)
     cluster.input(2, (raft) => transferLeader(raft, 3))
@@ -135,32 +135,32 @@ describe('a transfer', () => {
 })
 
 // Source: raft.go, MsgForgetLeader.
-describe('forgetting the leader', () => {
-  test('frees the vote, keeps term and timeout, and ends with the next heartbeat', () => {
-    const member = lone()
-    hand(member, { kind: 'heartbeat', from: 2, term: 2 })
+describe('forgetLeader', () => {
+  test('clears the leader and keeps the term, until the next heartbeat', () => {
+    const member = createMember()
+    receive(member, { kind: 'heartbeat', from: 2, term: 2 })
     forgetLeader(member.raft)
     member.settle()
 
     expect(member.softState).toEqual({ leader: 0, role: 'follower' })
     expect(member.storage.hardState.term).toBe(2)
-    hand(member, { kind: 'heartbeat', from: 2, term: 2 })
+    receive(member, { kind: 'heartbeat', from: 2, term: 2 })
     expect(member.softState.leader).toBe(2)
   })
 
-  test('frees a voter from its lease', () => {
-    const member = lone({ options: { checkQuorum: true } })
-    hand(member, { kind: 'heartbeat', from: 2, term: 2 })
+  test('lets a follower grant pre-votes during the leader lease', () => {
+    const member = createMember({ options: { checkQuorum: true } })
+    receive(member, { kind: 'heartbeat', from: 2, term: 2 })
     const request = { kind: 'pre-vote', from: 3, term: 3, index: 2, logTerm: 1 } as const
 
-    expect(hand(member, request)).toEqual([])
+    expect(receive(member, request)).toEqual([])
     forgetLeader(member.raft)
-    expect(sketch(hand(member, request))).toEqual(['1>3 pre-vote-resp t3'])
+    expect(formatMessages(receive(member, request))).toEqual(['1>3 pre-vote-resp t3'])
   })
 
-  test('is refused with lease-based reads, and by leaders', () => {
-    const member = lone({ options: { checkQuorum: true, readOnly: 'lease-based' } })
-    hand(member, { kind: 'heartbeat', from: 2, term: 2 })
+  test('is ignored with lease-based reads and on a leader', () => {
+    const member = createMember({ options: { checkQuorum: true, readOnly: 'lease-based' } })
+    receive(member, { kind: 'heartbeat', from: 2, term: 2 })
     const leader = settledLeader()
     forgetLeader(member.raft)
     forgetLeader(leader.raft)

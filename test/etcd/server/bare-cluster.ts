@@ -5,10 +5,12 @@ type Step = Steps[number]
 
 const addressOf = (name: string): string => `10.10.10.${name.slice(1)}`
 
-/** What starts one of the machines m1, m2, ... as a member of the cluster of those that are listed. */
+/**
+ * Returns the action that starts a machine (m1, m2, ...) as a member of the listed initial cluster.
+ */
 export function start(
   machine: string,
-  listed: readonly string[],
+  initialMembers: readonly string[],
   options: {
     readonly env?: Readonly<Record<string, string>>
     readonly args?: readonly string[]
@@ -17,7 +19,7 @@ export function start(
   const peer = (name: string): string => `http://${addressOf(name)}:2380`
   const env = {
     ETCD_ENABLE_V2: 'true',
-    ETCD_INITIAL_CLUSTER: listed.map((name) => `${name}=${peer(name)}`).join(','),
+    ETCD_INITIAL_CLUSTER: initialMembers.map((name) => `${name}=${peer(name)}`).join(','),
     ETCD_INITIAL_ADVERTISE_PEER_URLS: peer(machine),
     ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2380',
     ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2379',
@@ -28,13 +30,13 @@ export function start(
   return { start: { machine, env, args } }
 }
 
-/** Runs steps on bare machines of edition 3.4; what is expected and all invariants decide. */
-export function play(
+/** Runs a scenario on bare machines with etcd 3.4, checking its expectations and all invariants. */
+export function runOnBareMachines(
   machines: readonly string[],
-  parts: Pick<ScenarioInput, 'steps' | 'expect' | 'ends'> & Partial<ScenarioInput>,
+  parts: Pick<ScenarioInput, 'steps' | 'expect' | 'duration'> & Partial<ScenarioInput>,
 ): Run {
   const all = machines.map((name) => ({ name, 'private-ipv4': addressOf(name), bare: true }))
   return runScenario(
-    scenario({ title: 'Bare machines', edition: '3.4', seed: '1', machines: all, ...parts }),
+    scenario({ title: 'Bare machines', 'etcd-version': '3.4', seed: '1', machines: all, ...parts }),
   )
 }

@@ -1,9 +1,9 @@
 import { ms, seconds } from '../../../src/base/time.ts'
 import { createMessage, type MessageKind } from '../../../src/etcd/raft/message.ts'
-import { raftIdOf } from '../../../src/etcd/server/ids.ts'
+import { toRaftId } from '../../../src/etcd/server/ids.ts'
 import { serveRaftRequest } from '../../../src/etcd/server/transport/handlers.ts'
-import { introduce } from '../../../src/etcd/server/transport/request.ts'
-import { sendMessages } from '../../../src/etcd/server/transport/send.ts'
+import { createIdentityHeaders } from '../../../src/etcd/server/transport/request.ts'
+import { sendToPeers } from '../../../src/etcd/server/transport/send.ts'
 import {
   cloneTransport,
   createTransport,
@@ -14,22 +14,22 @@ import {
 import {
   activeSince,
   addPeer,
+  handleTransportInput,
   isTransportInput,
   removePeer,
   stopTransport,
   TRANSPORT_TIMERS,
-  takeTransportInput,
 } from '../../../src/etcd/server/transport/transport.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 import type { Action } from '../../../src/world/runtime/action.ts'
-import { type WorldConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
-import { erase } from '../../../src/world/runtime/programs.ts'
+import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/runtime/config.ts'
+import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
 import type { WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import { Tape, toyMachine } from '../../world/runtime/toy.ts'
+import { RecordingSink, toyMachine } from '../../world/runtime/toy.ts'
 
-/** Members by machine: `a` is `aaaa` at 10.0.0.1. */
+/** The test members. Machine `a` has ID `aaaa` and address 10.0.0.1, and so on. */
 const MEMBERS = [
   { machine: 'a', id: 'aaaa', ip: '10.0.0.1' },
   { machine: 'b', id: 'bbbb', ip: '10.0.0.2' },
@@ -40,25 +40,31 @@ type MachineName = (typeof MEMBERS)[number]['machine']
 
 const urlOf = (ip: string) => `http://${ip}:2380`
 
-interface Talker {
+interface SenderState {
   readonly transport: Transport
   readonly peers: readonly string[]
   readonly removed: Set<string>
   readonly kind: MessageKind
-  said: number
+  sent: number
 }
 
-/** What a talker tells of a message or another report. */
-export type Heard = { readonly kind: 'toy.heard'; readonly from: string; readonly index: number }
+/** The event emitted for each received Raft message. */
+export type ReceivedEvent = {
+  readonly kind: 'toy.received'
+  readonly from: string
+  readonly index: number
+}
 
 /**
- * Sends every peer a message every 100 ms, numbered from 1, and tells what it hears.
+ * A program that uses only the transport. Every 100 ms it sends each peer a message, numbered from
+ * 1, and it emits an event for everything it receives. SIGINT removes its last peer.
  *
- * Environment: ID, IP, CLUSTER, PEERS (machine names), REMOVED (ids it takes for removed), KIND.
+ * Environment: ID, IP, CLUSTER, PEERS (machine names), REMOVED (IDs of removed members), KIND
+ * (message type).
  */
-const talker: Program<Talker> = {
-  name: 'talker',
-  timers: ['say', ...TRANSPORT_TIMERS],
+const sender: Program<SenderState> = {
+  name: 'sender',
+  timers: ['send', ...TRANSPORT_TIMERS],
   handlesSignals: true,
   start(system, { env }) {
     const removed = new Set((env.get('REMOVED') ?? '').split(','))
@@ -67,37 +73,37 @@ const talker: Program<Talker> = {
       clusterId: env.get('CLUSTER') ?? '',
       peerUrls: [urlOf(env.get('IP') ?? '')],
     }
-    const introduction = introduce(self)
-    const view: TransportView = { ...self, dialLimitUs: seconds(2), removed, introduction }
+    const identityHeaders = createIdentityHeaders(self)
+    const view: TransportView = { ...self, dialTimeoutUs: seconds(2), removed, identityHeaders }
     const transport = createTransport(view)
     system.listen(2380)
     const names = (env.get('PEERS') ?? '').split(',')
     const peers = MEMBERS.filter(({ machine }) => names.includes(machine))
     for (const { id, ip } of peers) {
-      addPeer(transport, { id, raftId: raftIdOf(id), urls: [urlOf(ip)] }, system)
+      addPeer(transport, { id, raftId: toRaftId(id), urls: [urlOf(ip)] }, system)
     }
-    system.setTimer('say', 0, ms(100))
+    system.setTimer('send', 0, ms(100))
     const kind = env.get('KIND') === 'app' ? 'app' : 'heartbeat'
-    return { transport, peers: peers.map(({ id }) => id), removed, kind, said: 0 }
+    return { transport, peers: peers.map(({ id }) => id), removed, kind, sent: 0 }
   },
   handle(state, input, system) {
     const { transport } = state
-    if (input.kind === 'timer' && input.timer === 'say') talk(state, system)
+    if (input.kind === 'timer' && input.timer === 'send') sendRound(state, system)
     else if (input.kind === 'request') {
       const { exchange, request } = input
-      tell(serveRaftRequest(transport, exchange, request, system), system)
+      emitReports(serveRaftRequest(transport, exchange, request, system), system)
     } else if (input.kind === 'signal') {
       if (input.signal === 'SIGINT') {
         for (const id of state.peers.slice(-1)) {
           state.removed.add(id)
-          removePeer(transport, raftIdOf(id), system)
+          removePeer(transport, toRaftId(id), system)
         }
         return
       }
       stopTransport(transport, system)
       system.exit(0)
     } else if (isTransportInput(transport, input)) {
-      tell(takeTransportInput(transport, input, system), system)
+      emitReports(handleTransportInput(transport, input, system), system)
     }
   },
   clone(state) {
@@ -110,54 +116,55 @@ const talker: Program<Talker> = {
   },
 }
 
-function talk(state: Talker, system: System): void {
+function sendRound(state: SenderState, system: System): void {
   const { transport, kind } = state
-  state.said += 1
-  system.setTimer('say', 0, ms(100))
+  state.sent += 1
+  system.setTimer('send', 0, ms(100))
   const messages = state.peers.map((id) =>
     createMessage({
       kind,
-      from: raftIdOf(transport.view.localId),
-      to: raftIdOf(id),
-      index: state.said,
+      from: toRaftId(transport.view.localId),
+      to: toRaftId(id),
+      index: state.sent,
     }),
   )
-  tell(sendMessages(transport, messages, system), system)
-  const active = state.peers.filter((id) => activeSince(transport, raftIdOf(id)) !== null)
-  // With all links, so that a copy which goes another way shows in the fingerprint at once.
+  emitReports(sendToPeers(transport, messages, system), system)
+  const active = state.peers.filter((id) => activeSince(transport, toRaftId(id)) !== null)
+  // Include the link state, so that any divergence in a fork changes the fingerprint immediately.
   const { nextLink, calls, peers, remotes } = transport
   const links = JSON.stringify([nextLink, calls.size, peers.values(), remotes.values()])
   system.emit({ kind: 'toy.active', active: active.join(' '), links })
 }
 
-function tell(reports: readonly TransportReport[], system: System): void {
+function emitReports(reports: readonly TransportReport[], system: System): void {
   for (const report of reports) {
     if (report.kind === 'message') {
       const { from, index } = report.message
-      const id = MEMBERS.find((member) => raftIdOf(member.id) === from)?.id ?? '?'
-      system.emit({ kind: 'toy.heard', from: id, index } satisfies Heard)
+      const id = MEMBERS.find((member) => toRaftId(member.id) === from)?.id ?? '?'
+      system.emit({ kind: 'toy.received', from: id, index } satisfies ReceivedEvent)
     } else system.emit({ kind: 'toy.reported', report })
   }
 }
 
-/** Three machines on which talkers are started. */
-export class TalkingWorld {
-  readonly tape: Tape
+/** A world of three machines that run the transport test program. */
+export class TransportWorld {
+  readonly tape: RecordingSink
   readonly world: World
 
-  constructor(seed = 'talking', world?: World, tape = new Tape()) {
+  constructor(seed = 'talking', world?: World, tape = new RecordingSink()) {
     this.tape = tape
-    this.world = world ?? World.create(worldConfig(seed), tape, { programs: [erase(talker)] })
+    this.world =
+      world ?? World.create(worldConfig(seed), tape, { programs: [eraseProgramTypes(sender)] })
   }
 
-  /** Starts talkers that know each other. */
+  /** Starts the program on each machine, with the other two as its peers. */
   start(machines: readonly MachineName[], env: Readonly<Record<string, string>> = {}): this {
     for (const { machine, id, ip } of MEMBERS) {
       if (!machines.includes(machine)) continue
       const peers = MEMBERS.filter((other) => other.machine !== machine)
       const PEERS = peers.map((other) => other.machine).join(',')
-      const own = { ID: id, IP: ip, CLUSTER: 'c1', PEERS, ...env }
-      this.do({ kind: 'start', machine, program: 'talker', env: own, args: [] })
+      const memberEnv = { ID: id, IP: ip, CLUSTER: 'c1', PEERS, ...env }
+      this.do({ kind: 'start', machine, program: 'sender', env: memberEnv, args: [] })
     }
     return this
   }
@@ -168,7 +175,7 @@ export class TalkingWorld {
   }
 
   signal(machine: MachineName, signal: 'SIGTERM' | 'SIGINT' | 'SIGKILL'): this {
-    return this.do({ kind: 'kill', machine, program: 'talker', signal })
+    return this.do({ kind: 'kill', machine, program: 'sender', signal })
   }
 
   run(us: number): this {
@@ -176,19 +183,21 @@ export class TalkingWorld {
     return this
   }
 
-  /** A copy that goes its own way; what it tells goes to the sink. */
+  /** Returns an independent copy of the world that emits to `sink`. */
   fork(sink: WorldSink): World {
     return this.world.fork(sink)
   }
 
-  /** Numbers of the messages that a machine has heard of a member, in order of arrival. */
-  heard(machine: MachineName, from: string): readonly number[] {
+  /**
+   * Returns the numbers of the messages that a machine received from a member, in order of arrival.
+   */
+  received(machine: MachineName, from: string): readonly number[] {
     return this.of(machine).flatMap((event) =>
-      isHeard(event) && event.from === from ? [event.index] : [],
+      isReceivedEvent(event) && event.from === from ? [event.index] : [],
     )
   }
 
-  /** Lines of a machine's journal that match, without their stamps. */
+  /** Returns the matching lines of a machine's journal, without timestamps. */
   lines(machine: MachineName, pattern: RegExp): readonly string[] {
     return this.of(machine).flatMap((event) => {
       const text = 'text' in event && typeof event.text === 'string' ? event.text : ''
@@ -196,38 +205,38 @@ export class TalkingWorld {
     })
   }
 
-  /** What else was reported on a machine. */
+  /** Returns a machine's transport reports other than received messages. */
   reports(machine: MachineName): readonly unknown[] {
     return this.of(machine).flatMap((event) => ('report' in event ? [event.report] : []))
   }
 
-  /** Peers that count as active there, as told last. */
+  /** Returns the peers that a machine most recently reported as active. */
   active(machine: MachineName): string {
-    const told = this.of(machine).flatMap((event) =>
+    const record = this.of(machine).flatMap((event) =>
       'active' in event && typeof event.active === 'string' ? [event.active] : [],
     )
-    return told.at(-1) ?? ''
+    return record.at(-1) ?? ''
   }
 
-  /** Forgets what was told. */
-  forget(): this {
+  /** Clears the recorded events and the packet count. */
+  clearEvents(): this {
     this.tape.events.length = 0
     this.tape.packets = 0
     return this
   }
 
   private of(machine: MachineName): readonly object[] {
-    return this.tape.events.filter((told) => told.machine === machine).map(({ event }) => event)
+    return this.tape.events.filter((record) => record.machine === machine).map(({ event }) => event)
   }
 }
 
-function isHeard(event: object): event is Heard {
-  return 'kind' in event && event.kind === 'toy.heard'
+function isReceivedEvent(event: object): event is ReceivedEvent {
+  return 'kind' in event && event.kind === 'toy.received'
 }
 
 function worldConfig(seed: string): WorldConfig {
   return {
-    edition: '3.4',
+    etcdVersion: '3.4',
     seed,
     startUs: 0,
     network: DEFAULT_NETWORK,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { MACHINES, SmallCluster } from '../../property/etcd-34-world.ts'
+import { MACHINES, SmallCluster } from '../../property/etcd-34-cluster.ts'
 
 interface Followers {
   readonly followers: Readonly<
@@ -7,17 +7,17 @@ interface Followers {
   >
 }
 
-test('a leader counts the appends to its peers and times the writing of each', () => {
-  const cluster = SmallCluster.found('statistics', MACHINES)
-  const ask = () =>
+test('/v2/stats/leader reports append counts and latencies for each follower', () => {
+  const cluster = SmallCluster.bootstrap('statistics', MACHINES)
+  const requestStats = () =>
     MACHINES.map((machine) =>
-      cluster.ask(machine, { method: 'GET', path: '/v2/stats/leader', body: '', port: 2379 }),
+      cluster.request(machine, { method: 'GET', path: '/v2/stats/leader', body: '', port: 2379 }),
     )
 
-  const answers = ask()
+  const responses = requestStats()
 
-  expect(answers.map((answer) => answer?.status).sort()).toEqual([200, 403, 403])
-  const body = answers.find((answer) => answer?.status === 200)?.body ?? '{}'
+  expect(responses.map((response) => response?.status).sort()).toEqual([200, 403, 403])
+  const body = responses.find((response) => response?.status === 200)?.body ?? '{}'
   const peers = Object.values((JSON.parse(body) as Followers).followers)
   expect(peers).toHaveLength(2)
   for (const { latency, counts } of peers) {

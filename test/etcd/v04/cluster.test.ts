@@ -2,14 +2,14 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { REAL_DISCOVERY_RULES } from '../../../src/etcd/discovery/bug-hooks.ts'
 import type { InjectedBug } from '../../../src/world/runtime/bug-hooks.ts'
-import { Lab, Notes, nameOf } from './lab.ts'
+import { EventRecorder, Lab, nameOf } from './lab.ts'
 
-test('the first machine founds, the second joins, and both say what etcd 0.4.9 says', () => {
+test('the first machine bootstraps and the second joins, with the log output of etcd 0.4.9', () => {
   const lab = new Lab()
 
   lab.cluster(2)
 
-  expect(lab.notes.journal('m1')).toMatchInlineSnapshot(`
+  expect(lab.recorder.journal('m1')).toMatchInlineSnapshot(`
     [
       "INFO      | Discovery via https://discovery.etcd.io using prefix /506f6c1bc729377252232a0121247119.",
       "INFO      | Discovery _state was empty, so this machine is the initial leader.",
@@ -24,7 +24,7 @@ test('the first machine founds, the second joins, and both say what etcd 0.4.9 s
       "INFO      | <m1>: peer added: '<m2>'",
     ]
   `)
-  expect(lab.notes.journal('m2')).toMatchInlineSnapshot(`
+  expect(lab.recorder.journal('m2')).toMatchInlineSnapshot(`
     [
       "INFO      | Discovery via https://discovery.etcd.io using prefix /506f6c1bc729377252232a0121247119.",
       "INFO      | Discovery found peers [http://10.10.10.1:7001]",
@@ -40,7 +40,7 @@ test('the first machine founds, the second joins, and both say what etcd 0.4.9 s
   `)
 })
 
-test('three members agree on lineage, registry and log', () => {
+test('three members agree on the cluster ID, member list and store index', () => {
   const lab = new Lab()
 
   lab.cluster(3)
@@ -55,7 +55,7 @@ test('three members agree on lineage, registry and log', () => {
   expect(new Set(views.map(({ storeIndex }) => storeIndex))).toEqual(new Set([4]))
 })
 
-test('a leader that is killed is replaced within a second and a half', () => {
+test('elects a new leader within 1.5 s after the leader is killed', () => {
   for (const seed of ['a', 'b', 'c', 'd', 'e']) {
     const lab = new Lab({ seed })
     lab.cluster(3)
@@ -71,23 +71,23 @@ test('a leader that is killed is replaced within a second and a half', () => {
   }
 })
 
-test('a leader cut off goes on leading; its write is lost when the others come back', () => {
+test('a partitioned leader does not step down, and its write fails once the partition heals', () => {
   const lab = new Lab()
   lab.cluster(3)
-  lab.does({ kind: 'partition', groups: [['m1'], ['m2', 'm3']] })
+  lab.action({ kind: 'partition', groups: [['m1'], ['m2', 'm3']] })
   lab.wait(seconds(1))
 
-  lab.ask('lost', 1, 'PUT', '/v2/keys/a', 'value=1')
+  lab.send('lost', 1, 'PUT', '/v2/keys/a', 'value=1')
   lab.wait(seconds(1))
   const roles = [1, 2, 3].map((number) => lab.member(number).role)
-  const pending = lab.notes.answer('lost')
-  lab.does({ kind: 'heal' })
+  const pending = lab.recorder.response('lost')
+  lab.action({ kind: 'heal' })
   lab.wait(seconds(2))
 
   expect(roles[0]).toBe('leader')
   expect(roles.filter((role) => role === 'leader')).toHaveLength(2)
   expect(pending).toBeUndefined()
-  expect(lab.notes.answer('lost')).toEqual({
+  expect(lab.recorder.response('lost')).toEqual({
     status: 500,
     body: 'command failed to be committed due to node failure\n',
     indexes: ['nosniff'],
@@ -96,15 +96,15 @@ test('a leader cut off goes on leading; its write is lost when the others come b
   expect(lab.member(1).term).toBe(1)
 })
 
-test('a follower cut off answers as one without a leader, and raises its term in vain', () => {
+test('a partitioned follower reports no leader and keeps incrementing its term', () => {
   const lab = new Lab()
   lab.cluster(3)
-  lab.does({ kind: 'partition', groups: [['m3'], ['m1', 'm2']] })
+  lab.action({ kind: 'partition', groups: [['m3'], ['m1', 'm2']] })
   lab.wait(seconds(2))
 
-  const write = lab.answerTo(3, 'PUT', '/v2/keys/a', 'value=1')
-  const leader = lab.answerTo(3, 'GET', '/v2/leader')
-  const read = lab.answerTo(3, 'GET', '/v2/keys/a?consistent=true')
+  const write = lab.request(3, 'PUT', '/v2/keys/a', 'value=1')
+  const leader = lab.request(3, 'GET', '/v2/leader')
+  const read = lab.request(3, 'GET', '/v2/keys/a?consistent=true')
 
   expect(write).toEqual({
     status: 500,
@@ -120,10 +120,10 @@ test('a follower cut off answers as one without a leader, and raises its term in
   expect(lab.member(3).term).toBeGreaterThan(4)
 })
 
-test('a cluster restarted as a whole comes back from its logs, one term later', () => {
+test('a fully restarted cluster recovers from its logs in the next term', () => {
   const lab = new Lab()
   lab.cluster(3)
-  lab.answerTo(1, 'PUT', '/v2/keys/a', 'value=1')
+  lab.request(1, 'PUT', '/v2/keys/a', 'value=1')
   lab.wait(seconds(1))
   for (const number of [1, 2, 3]) lab.kill(number)
   lab.wait(seconds(1))
@@ -134,48 +134,48 @@ test('a cluster restarted as a whole comes back from its logs, one term later', 
   expect(lab.leader()).toBeGreaterThan(0)
   for (const number of [1, 2, 3]) {
     const view = lab.member(number)
-    expect({ term: view.term, value: view.valueOf('/a') }).toEqual({ term: 1, value: '1' })
+    expect({ term: view.term, value: view.getV2('/a') }).toEqual({ term: 1, value: '1' })
     expect(view.clusterId).toBe(lab.member(1).clusterId)
   }
 })
 
-test('a power loss loses nothing that was answered', () => {
+test('an acknowledged write survives a power loss', () => {
   const lab = new Lab()
   lab.cluster(1)
-  lab.ask('w', 1, 'PUT', '/v2/keys/a', 'value=1')
-  lab.world.runUntil(() => lab.notes.answer('w') !== undefined)
+  lab.send('w', 1, 'PUT', '/v2/keys/a', 'value=1')
+  lab.world.runUntil(() => lab.recorder.response('w') !== undefined)
 
-  lab.does({ kind: 'crash', machine: 'm1', disk: 'torn' })
-  lab.does({ kind: 'boot', machine: 'm1' })
+  lab.action({ kind: 'crash', machine: 'm1', disk: 'torn' })
+  lab.action({ kind: 'boot', machine: 'm1' })
   lab.wait(seconds(3))
   lab.start(1)
   lab.wait(seconds(2))
 
-  expect(lab.member(1).valueOf('/a')).toBe('1')
+  expect(lab.member(1).getV2('/a')).toBe('1')
 })
 
-test('a second machine that the first cannot reach freezes the cluster', () => {
+test('the cluster loses quorum when the leader cannot reach the second member', () => {
   const lab = new Lab()
-  lab.does({ kind: 'block', from: 'm1', to: 'm2', port: 7001 })
+  lab.action({ kind: 'block', from: 'm1', to: 'm2', port: 7001 })
   lab.cluster(2)
 
-  const write = lab.answerTo(1, 'PUT', '/v2/keys/a', 'value=1')
+  const write = lab.request(1, 'PUT', '/v2/keys/a', 'value=1')
   lab.wait(seconds(15))
 
   expect(write).toBeUndefined()
   expect(lab.member(1).role).toBe('leader')
   expect(lab.member(2).lastIndex).toBe(0)
-  // Measured 1, 40, 118, 275; the real attempts take about a millisecond longer than their limit.
-  const counts = lab.notes.all('raft.peer-unreachable').map(({ event }) => event.missed)
-  const surplus = [1, 40, 118, 275].map((measured, position) => (counts[position] ?? 0) - measured)
+  // Real etcd reports 1, 40, 118 and 275; its attempts overrun their timeout by about 1 ms.
+  const counts = lab.recorder.all('raft.peer-unreachable').map(({ event }) => event.missed)
+  const deviations = [1, 40, 118, 275].map((measured, index) => (counts[index] ?? 0) - measured)
   expect(counts).toHaveLength(4)
-  expect(Math.max(...surplus.map(Math.abs))).toBeLessThanOrEqual(3)
-  expect(lab.notes.journal('m1').at(-1)).toMatch(
+  expect(Math.max(...deviations.map(Math.abs))).toBeLessThanOrEqual(3)
+  expect(lab.recorder.journal('m1').at(-1)).toMatch(
     /^INFO {6}\| <m1>: warning: heartbeat time out peer="<m2>" missed=\d+ backoff="15s"$/,
   )
 })
 
-test('a name that changed under its old address is refused on restart', () => {
+test('a member that restarts with a new name at its old address exits', () => {
   const lab = new Lab()
   lab.cluster(2)
   lab.kill(2)
@@ -183,42 +183,42 @@ test('a name that changed under its old address is refused on restart', () => {
   lab.start(2, { ETCD_NAME: nameOf(9) })
   lab.wait(seconds(1))
 
-  expect(lab.notes.journal('m2').at(-1)).toBe(
+  expect(lab.recorder.journal('m2').at(-1)).toBe(
     'CRITICAL  | <m9> is not allowed to join the cluster with existing URL http://10.10.10.2:7001',
   )
   expect(lab.world.machines()[1]?.exits.at(-1)).toMatchObject({ code: 1 })
 })
 
-test('a reinstalled machine with a new name is refused in three rounds, on every member', () => {
+test('every member rejects a wiped machine that rejoins with a new name at its old address', () => {
   const lab = new Lab()
   lab.cluster(3)
   lab.kill(2)
-  lab.does({ kind: 'wipe', machine: 'm2' })
+  lab.action({ kind: 'wipe', machine: 'm2' })
 
   lab.start(2, { ETCD_NAME: nameOf(9) })
   lab.wait(seconds(15))
 
-  const warnings = lab.notes.journal('m3').filter((line) => line.includes('tries to join'))
-  const refusals = lab.notes.all('discovery.failed').map(({ event }) => event.reason)
+  const warnings = lab.recorder.journal('m3').filter((line) => line.includes('tries to join'))
+  const reasons = lab.recorder.all('discovery.failed').map(({ event }) => event.reason)
   expect(new Set(warnings)).toEqual(
     new Set([
       'WARNING   | <m9> tries to join the cluster with existing URL http://10.10.10.2:4001',
     ]),
   )
   expect(warnings.length).toBeGreaterThanOrEqual(6)
-  expect(refusals).toEqual(['address-taken'])
+  expect(reasons).toEqual(['address-taken'])
 })
 
-test('a fork halfway goes on exactly as the original does', () => {
+test('a fork taken mid-run ends with the same fingerprint as the original', () => {
   for (const at of [ms(5), ms(1005), ms(2500), ms(3300), ms(4100)]) {
     const lab = new Lab({ seed: 'f' })
     lab.start(1)
-    lab.world.plan(seconds(1), startOf(2))
-    lab.world.plan(seconds(2), startOf(3))
-    lab.world.plan(seconds(3), { kind: 'partition', groups: [['m1'], ['m2', 'm3']] })
-    lab.world.plan(seconds(4), { kind: 'heal' })
+    lab.world.schedule(seconds(1), startAction(2))
+    lab.world.schedule(seconds(2), startAction(3))
+    lab.world.schedule(seconds(3), { kind: 'partition', groups: [['m1'], ['m2', 'm3']] })
+    lab.world.schedule(seconds(4), { kind: 'heal' })
     lab.world.runUntil(at)
-    const fork = lab.world.fork(new Notes())
+    const fork = lab.world.fork(new EventRecorder())
 
     lab.world.runUntil(seconds(6))
     fork.runUntil(seconds(6))
@@ -227,27 +227,27 @@ test('a fork halfway goes on exactly as the original does', () => {
   }
 })
 
-test('silence founds nothing, unless the rule that says so is replaced', () => {
+test('unreachable peers cause a second bootstrap only with the injected bug', () => {
   const bug: InjectedBug = {
-    name: 'founds-on-silence',
-    replaces: 'discovery.mayFound',
-    plant: (rules) => ({
+    name: 'bootstrap-when-unreachable',
+    replaces: 'discovery.mayBootstrap',
+    inject: (rules) => ({
       ...rules,
       discovery: {
         ...REAL_DISCOVERY_RULES,
-        mayFound: (seen) => seen.stateCreated || seen.peersAnswering === 0,
+        mayBootstrap: (evidence) => evidence.stateCreated || evidence.peersResponding === 0,
       },
     }),
-    story: 'A machine that nobody answers founds a cluster.',
+    description: 'A machine bootstraps a new cluster when no peer responds.',
   }
   const outcomes = [[], [bug]].map((bugs) => {
     const lab = new Lab({ bugs })
     lab.cluster(2)
-    lab.does({ kind: 'partition', groups: [['m3'], ['m1', 'm2']] })
+    lab.action({ kind: 'partition', groups: [['m3'], ['m1', 'm2']] })
     lab.start(3)
     lab.wait(seconds(20))
     return {
-      founders: lab.notes
+      bootstrapped: lab.recorder
         .all('cluster.created')
         .map(({ machine }) => machine)
         .filter((machine) => machine !== 'discovery'),
@@ -256,32 +256,32 @@ test('silence founds nothing, unless the rule that says so is replaced', () => {
   })
 
   expect(outcomes).toEqual([
-    { founders: ['m1'], role: 'stopped' },
-    { founders: ['m1', 'm3'], role: 'leader' },
+    { bootstrapped: ['m1'], role: 'stopped' },
+    { bootstrapped: ['m1', 'm3'], role: 'leader' },
   ])
 })
 
-test('an idle cluster tells its clock entries to the checks only', () => {
+test('an idle cluster emits SYNC entries only as transient events', () => {
   const lab = new Lab()
   lab.cluster(3)
   lab.wait(seconds(2))
-  const before = lab.notes.told.length
-  const routinesBefore = lab.notes.routines.length
+  const before = lab.recorder.records.length
+  const transientBefore = lab.recorder.transientEvents.length
 
   lab.wait(seconds(10))
 
-  const kinds = new Set(lab.notes.routines.slice(routinesBefore).map(({ kind }) => kind))
-  expect(lab.notes.told.length).toBe(before)
+  const kinds = new Set(lab.recorder.transientEvents.slice(transientBefore).map(({ kind }) => kind))
+  expect(lab.recorder.records.length).toBe(before)
   expect(kinds).toEqual(new Set(['raft.appended', 'raft.applied']))
 })
 
-test('snapshots shorten the log, and a member comes back from one', () => {
+test('a member takes periodic snapshots and restarts from the latest', () => {
   const lab = new Lab()
   lab.start(1, {}, ['-snapshot-count', '250'])
   lab.wait(seconds(140))
-  lab.answerTo(1, 'PUT', '/v2/keys/a', 'value=1')
+  lab.request(1, 'PUT', '/v2/keys/a', 'value=1')
   lab.wait(seconds(120))
-  const lines = lab.notes.journal('m1').filter((line) => line.includes('snapshot'))
+  const lines = lab.recorder.journal('m1').filter((line) => line.includes('snapshot'))
   const before = lab.member(1)
   lab.kill(1)
 
@@ -291,10 +291,10 @@ test('snapshots shorten the log, and a member comes back from one', () => {
   expect(lines[0]).toMatch(/^INFO {6}\| <m1>: snapshot of 25\d events at index 25\d completed$/)
   expect(lines.length).toBe(2)
   expect(lab.member(1)).toMatchObject({ role: 'leader', term: 1, clusterId: before.clusterId })
-  expect(lab.member(1).valueOf('/a')).toBe('1')
+  expect(lab.member(1).getV2('/a')).toBe('1')
 })
 
-function startOf(number: number) {
+function startAction(number: number) {
   const ip = `10.10.10.${number}`
   return {
     kind: 'start',

@@ -1,27 +1,31 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { goDuration } from '../../../src/base/go/duration.ts'
+import { formatGoDuration } from '../../../src/base/go/duration.ts'
 import { parseForm } from '../../../src/etcd/shared/form.ts'
-import { readDeletion, readPost, readPut } from '../../../src/etcd/v04/api/keys-write.ts'
+import {
+  parseDeleteRequest,
+  parsePostRequest,
+  parsePutRequest,
+} from '../../../src/etcd/v04/api/keys-write.ts'
 import {
   type BootFacts,
   planAfterDiscovery,
   planBoot,
 } from '../../../src/etcd/v04/boot/boot-decision.ts'
-import { retrySeconds, retryText } from '../../../src/etcd/v04/boot/join.ts'
+import { formatRetryInterval, retryDelaySeconds } from '../../../src/etcd/v04/boot/join.ts'
 import {
-  encodeIndex,
-  readJoinRequest,
+  encodeCommitIndex,
+  parseJoinRequest,
   renderJoinRequest,
 } from '../../../src/etcd/v04/boot/join-codec.ts'
 import {
   decideConfig,
-  decideFailure,
+  decideConnectionFailure,
   decideJoin,
   decideVersion,
 } from '../../../src/etcd/v04/boot/join-decision.ts'
-import { dateLine } from '../../../src/etcd/v04/log.ts'
-import { nextTick } from '../../../src/etcd/v04/raft/transporter.ts'
+import { formatLogPrefix } from '../../../src/etcd/v04/log.ts'
+import { nextTickTime } from '../../../src/etcd/v04/raft/transporter.ts'
 
 const FIRST: BootFacts = {
   boot: 'first',
@@ -33,7 +37,7 @@ const FIRST: BootFacts = {
   isRemoved: false,
 }
 
-test('a first boot goes to discovery, to its peers, or founds', () => {
+test('a first boot uses discovery, else joins -peers, else bootstraps', () => {
   const peers = ['b:1']
 
   expect(planBoot({ ...FIRST, peers })).toEqual({ kind: 'discover' })
@@ -42,10 +46,10 @@ test('a first boot goes to discovery, to its peers, or founds', () => {
     peers,
     rounds: 3,
   })
-  expect(planBoot({ ...FIRST, discoveryUrl: '' })).toEqual({ kind: 'found' })
+  expect(planBoot({ ...FIRST, discoveryUrl: '' })).toEqual({ kind: 'bootstrap' })
 })
 
-test('what discovery found replaces the given peers; only its failure makes them count', () => {
+test('discovered peers replace -peers, which are used only if discovery fails', () => {
   const facts = { ...FIRST, peers: ['given:1'] }
   const failed = { kind: 'failed', error: 'x', reason: 'service-unreachable' } as const
 
@@ -54,19 +58,19 @@ test('what discovery found replaces the given peers; only its failure makes them
     peers: ['b:1'],
     rounds: 3,
   })
-  expect(planAfterDiscovery(facts, { kind: 'initial-leader' }, true)).toEqual({ kind: 'found' })
+  expect(planAfterDiscovery(facts, { kind: 'initial-leader' }, true)).toEqual({ kind: 'bootstrap' })
   expect(planAfterDiscovery(facts, failed, false)).toEqual({
     kind: 'join',
     peers: ['given:1'],
     rounds: 3,
   })
   expect(planAfterDiscovery(FIRST, failed, false)).toEqual({
-    kind: 'give-up',
+    kind: 'fail',
     reason: 'service-unreachable',
   })
 })
 
-test('a returning member asks log, discovery and flags once, doubles included, itself not', () => {
+test('a restarting member tries peers from its log, discovery and -peers once, keeping duplicates', () => {
   const facts: BootFacts = {
     ...FIRST,
     boot: 'restart',
@@ -85,40 +89,43 @@ test('a returning member asks log, discovery and flags once, doubles included, i
   })
 })
 
-test('answers to a joiner are judged as etcd does', () => {
-  const answer = (status: number, body: string) => ({ status, body })
-  const config = answer(200, '{"activeSize":9,"removeDelay":1800,"syncInterval":5}\n')
+test('a joining member handles version, config and join responses as etcd does', () => {
+  const response = (status: number, body: string) => ({ status, body })
+  const config = response(200, '{"activeSize":9,"removeDelay":1800,"syncInterval":5}\n')
 
-  expect(decideVersion(answer(200, '2'))).toEqual({ kind: 'go-on' })
-  expect(decideVersion(answer(200, '1'))).toEqual({ kind: 'rejected', reason: 'version-mismatch' })
-  expect(decideVersion(answer(404, '404 page not found\n')).kind).toBe('failed')
-  expect(decideConfig(config, { isListed: false, memberCount: 8 })).toEqual({ kind: 'go-on' })
-  expect(decideConfig(config, { isListed: true, memberCount: 9 })).toEqual({ kind: 'go-on' })
+  expect(decideVersion(response(200, '2'))).toEqual({ kind: 'continue' })
+  expect(decideVersion(response(200, '1'))).toEqual({
+    kind: 'rejected',
+    reason: 'version-mismatch',
+  })
+  expect(decideVersion(response(404, '404 page not found\n')).kind).toBe('failed')
+  expect(decideConfig(config, { isListed: false, memberCount: 8 })).toEqual({ kind: 'continue' })
+  expect(decideConfig(config, { isListed: true, memberCount: 9 })).toEqual({ kind: 'continue' })
   expect(decideConfig(config, { isListed: false, memberCount: 9 })).toEqual({
     kind: 'rejected',
     reason: 'cluster-full',
   })
-  expect(decideJoin(answer(200, '\xac\x02\0\0\0\0\0\0'))).toEqual({ kind: 'joined', index: 300 })
+  expect(decideJoin(response(200, '\xac\x02\0\0\0\0\0\0'))).toEqual({ kind: 'joined', index: 300 })
   expect(
-    decideJoin(answer(400, '{"errorCode":109,"message":"Peer address has existed","cause":"u"}')),
+    decideJoin(response(400, '{"errorCode":109,"message":"Peer address has existed","cause":"u"}')),
   ).toEqual({
     kind: 'failed',
     error: 'fail on join request: Peer address has existed (u)',
     isAddressTaken: true,
   })
   expect(
-    decideJoin(answer(500, '{"errorCode":300,"message":"Raft Internal Error"}')),
+    decideJoin(response(500, '{"errorCode":300,"message":"Raft Internal Error"}')),
   ).toMatchObject({ error: 'fail on join request: Raft Internal Error ()' })
-  expect(decideJoin(answer(400, '{"errorCode":103}'))).toEqual({
+  expect(decideJoin(response(400, '{"errorCode":103}'))).toEqual({
     kind: 'rejected',
     reason: 'cluster-full',
   })
 })
 
-test('connection failures are told in the words of the recordings', () => {
+test('formats connection failures as in the recordings', () => {
   const url = 'http://10.10.10.1:7001/version'
   const texts = (['refused', 'dial-timeout', 'header-timeout', 'reset'] as const).map((failure) => {
-    const decision = decideFailure('version', url, failure)
+    const decision = decideConnectionFailure('version', url, failure)
     return decision.kind === 'failed' ? decision.error : ''
   })
 
@@ -132,45 +139,47 @@ test('connection failures are told in the words of the recordings', () => {
   `)
 })
 
-test('the index of a join fits eight bytes and comes back', () => {
+test('the commit index of a join round-trips through eight bytes', () => {
   fc.assert(
     fc.property(fc.nat(), (index) => {
-      const body = encodeIndex(index)
+      const body = encodeCommitIndex(index)
 
       expect(body).toHaveLength(8)
       expect(decideJoin({ status: 200, body })).toEqual({ kind: 'joined', index })
     }),
   )
-  expect(encodeIndex(19)).toBe('\x13\0\0\0\0\0\0\0')
+  expect(encodeCommitIndex(19)).toBe('\x13\0\0\0\0\0\0\0')
 })
 
-test('a join request survives the wire, and an empty one joins a machine without a name', () => {
+test('a join request round-trips, and an empty body joins a member with an empty name', () => {
   const request = { member: 'm', peerUrl: 'http://p', clientUrl: 'http://c' }
 
   expect(renderJoinRequest(request)).toBe(
     '{"minVersion":2,"maxVersion":2,"name":"m","raftURL":"http://p","etcdURL":"http://c"}',
   )
-  expect(readJoinRequest(renderJoinRequest(request))).toMatchObject({
+  expect(parseJoinRequest(renderJoinRequest(request))).toMatchObject({
     kind: 'command',
     command: { name: 'etcd:join', ...request, clusterId: null },
   })
-  expect(readJoinRequest('')).toMatchObject({ kind: 'command', command: { member: '' } })
-  expect(readJoinRequest('{bad')).toEqual({
+  expect(parseJoinRequest('')).toMatchObject({ kind: 'command', command: { member: '' } })
+  expect(parseJoinRequest('{bad')).toEqual({
     kind: 'malformed',
     error: "invalid character 'b' looking for beginning of object key string",
   })
 })
 
-test('pauses print one decimal as Go does and sleep whole seconds', () => {
-  const printed = [50, 59, 60, 65, 79, 85, 95, 99].map((units) => retryText(null, units))
+test('logs the retry interval with Go rounding and sleeps only whole seconds', () => {
+  const printed = [50, 59, 60, 65, 79, 85, 95, 99].map((units) => formatRetryInterval(null, units))
 
   expect(printed).toEqual(['2.5', '3.0', '3.0', '3.2', '4.0', '4.2', '4.8', '5.0'])
-  expect([50, 59, 60, 79, 99].map((units) => retrySeconds(null, units))).toEqual([2, 2, 3, 3, 4])
-  expect(retryText(10, 0)).toBe('10.0')
+  expect([50, 59, 60, 79, 99].map((units) => retryDelaySeconds(null, units))).toEqual([
+    2, 2, 3, 3, 4,
+  ])
+  expect(formatRetryInterval(10, 0)).toBe('10.0')
 })
 
-test('PUT asks for the kind of write that its parameters make, the TTL judged first', () => {
-  const put = (text: string) => readPut('/k', parseForm(text), 1_000_000)
+test('PUT parameters select the command, and the TTL is validated first', () => {
+  const put = (text: string) => parsePutRequest('/k', parseForm(text), 1_000_000)
   const kinds = [
     'value=1',
     'value=1&prevExist=false',
@@ -178,8 +187,8 @@ test('PUT asks for the kind of write that its parameters make, the TTL judged fi
     'value=1&prevExist=true&prevIndex=3',
     'value=1&prevValue=0',
   ].map((text) => {
-    const reading = put(text)
-    return reading.kind === 'command' ? reading.command.name : reading.code
+    const parsed = put(text)
+    return parsed.kind === 'command' ? parsed.command.name : parsed.code
   })
 
   expect(kinds).toEqual([
@@ -191,26 +200,28 @@ test('PUT asks for the kind of write that its parameters make, the TTL judged fi
   ])
   expect(put('value=1&ttl=2')).toMatchObject({ command: { expirationUs: 3_000_000 } })
   expect(put('value=1&ttl=x&prevIndex=y')).toEqual({
-    kind: 'refused',
+    kind: 'invalid',
     code: 202,
     cause: 'Update',
   })
   expect(put('prevIndex=y&prevValue=')).toEqual({
-    kind: 'refused',
+    kind: 'invalid',
     code: 203,
     cause: 'CompareAndSwap',
   })
   expect(put('prevValue=')).toMatchObject({ code: 201 })
   expect(put('prevExist=true')).toMatchObject({ code: 204 })
-  expect(readPost('/q', parseForm('value=1'), 0)).toMatchObject({ command: { isInOrder: true } })
-  expect(readDeletion('/k', parseForm('prevIndex='))).toEqual({
-    kind: 'refused',
+  expect(parsePostRequest('/q', parseForm('value=1'), 0)).toMatchObject({
+    command: { isInOrder: true },
+  })
+  expect(parseDeleteRequest('/k', parseForm('prevIndex='))).toEqual({
+    kind: 'invalid',
     code: 203,
     cause: 'CompareAndDelete',
   })
 })
 
-test('a form is read as Go does: first the plus, then the escapes, broken pairs dropped', () => {
+test('parses forms as Go does: decodes plus signs and escapes, and drops malformed pairs', () => {
   const form = parseForm('a=1+2&b=%41%zz&c&a=3&d=%26')
 
   expect([...form]).toEqual([
@@ -220,11 +231,11 @@ test('a form is read as Go does: first the plus, then the escapes, broken pairs 
   ])
 })
 
-test('log lines and durations have the shape of go-log and Go', () => {
+test('formats log prefixes and durations as go-log and Go do', () => {
   const nowUs = 1_407_628_800_123_456
 
-  expect(dateLine(nowUs)).toBe('[etcd] Aug 10 00:00:00.123 ')
-  expect([0, 17, 163_113, 2_108_645, 90_500_000, 1_800_000_000].map(goDuration)).toEqual([
+  expect(formatLogPrefix(nowUs)).toBe('[etcd] Aug 10 00:00:00.123 ')
+  expect([0, 17, 163_113, 2_108_645, 90_500_000, 1_800_000_000].map(formatGoDuration)).toEqual([
     '0s',
     '17µs',
     '163.113ms',
@@ -234,14 +245,14 @@ test('log lines and durations have the shape of go-log and Go', () => {
   ])
 })
 
-test('a ticker keeps its grid and drops what it slept through', () => {
+test('a ticker stays on its schedule and drops missed ticks', () => {
   fc.assert(
     fc.property(
       fc.nat(1_000_000),
       fc.integer({ min: 1, max: 10_000 }),
       fc.nat(99_999),
       (at, interval, late) => {
-        const next = nextTick(at, interval, at + late)
+        const next = nextTickTime(at, interval, at + late)
 
         expect((next - at) % interval).toBe(0)
         expect(next).toBeGreaterThan(at + late)

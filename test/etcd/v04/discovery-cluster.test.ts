@@ -2,11 +2,11 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { Lab } from './lab.ts'
 
-// The discovery service's own cluster of three.
+// A discovery service backed by a three-member etcd cluster.
 
 const STORAGES = ['discovery', 'discovery-2', 'discovery-3']
 
-test('three storages form a cluster before anybody asks', () => {
+test('the three backing members form a cluster before the first request', () => {
   const lab = new Lab({ storages: 3 })
 
   lab.wait(ms(800))
@@ -14,14 +14,14 @@ test('three storages form a cluster before anybody asks', () => {
   expect(lab.world.discoveryStorage()?.members.map(({ name }) => name)).toEqual(STORAGES)
 })
 
-test('the application follows the storage to its new leader', () => {
+test('the service follows its backing cluster to a new leader', () => {
   const lab = new Lab({ storages: 3 })
   lab.start(1)
   lab.wait(seconds(1))
 
-  lab.does({ kind: 'partition', groups: [['discovery'], ['discovery-2', 'discovery-3']] })
+  lab.action({ kind: 'partition', groups: [['discovery'], ['discovery-2', 'discovery-3']] })
   lab.wait(seconds(2))
-  lab.does({ kind: 'heal' })
+  lab.action({ kind: 'heal' })
   lab.wait(seconds(2))
   lab.start(2)
   lab.wait(seconds(2))
@@ -31,18 +31,18 @@ test('the application follows the storage to its new leader', () => {
   expect(lab.leader()).toBe(1)
 })
 
-test('without a quorum of storages a first boot gets no answer, and goes on once they are back', () => {
+test('a first boot blocks while the backing cluster has no quorum, and continues once it recovers', () => {
   const lab = new Lab({ storages: 3 })
   lab.wait(seconds(1))
   for (const machine of STORAGES.slice(1)) {
-    lab.does({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' })
+    lab.action({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' })
   }
 
   lab.start(1)
   lab.wait(seconds(10))
   expect(lab.member(1).role).toBe('discovering')
 
-  lab.does({ kind: 'discovery', state: 'up' })
+  lab.action({ kind: 'discovery', state: 'up' })
   lab.wait(seconds(5))
   expect(lab.leader()).toBe(1)
 })

@@ -1,52 +1,53 @@
 import { ms, seconds } from '../../../src/base/time.ts'
 import { inspectEtcd04 } from '../../../src/etcd/v04/inspect.ts'
-import type { JournalLine } from '../../../src/sim/host/event.ts'
+import type { DomainEvent, JournalLine } from '../../../src/sim/host/event.ts'
 import type { MemberView } from '../../../src/sim/host/member-view.ts'
 import type { Method } from '../../../src/sim/network/http.ts'
 import type { Action } from '../../../src/world/runtime/action.ts'
 import type { InjectedBug } from '../../../src/world/runtime/bug-hooks.ts'
 import {
-  type WorldConfig,
   DEFAULT_NETWORK,
-  type PlannedStep,
+  type ScheduledStep,
+  type WorldConfig,
 } from '../../../src/world/runtime/config.ts'
-import type { StampedEvent, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import type { TraceEvent } from '../../../src/world/trace/event.ts'
 
 const TOKEN = '506f6c1bc729377252232a0121247119'
 
-/** Name of the nth etcd (from 1), as 32 digits. */
+/** Returns the 32-digit name of the nth etcd, counting from 1. */
 export function nameOf(number: number): string {
   return String(number).repeat(32).slice(0, 32)
 }
 
-/** Keeps everything a world tells. */
-export class Notes implements WorldSink {
-  readonly told: {
+/** Records every event that a world emits. */
+export class EventRecorder implements WorldSink {
+  readonly records: {
     readonly machine: string | null
     readonly t: number
     readonly event: TraceEvent
   }[] = []
-  readonly routines: TraceEvent[] = []
+  readonly transientEvents: TraceEvent[] = []
 
-  emit(stamped: StampedEvent): void {
-    // A world emits nothing but events of the trace.
-    const event = stamped.event as TraceEvent
-    this.told.push({ machine: stamped.machine, t: stamped.t, event })
+  emit(record: TraceRecord<DomainEvent>): void {
+    // A world emits only trace events.
+    const event = record.event as TraceEvent
+    this.records.push({ machine: record.machine, t: record.t, event })
   }
 
-  routine(stamped: StampedEvent): void {
-    this.routines.push({ ...(stamped.event as TraceEvent) })
+  emitTransient(record: TraceRecord<DomainEvent>): void {
+    this.transientEvents.push({ ...(record.event as TraceEvent) })
   }
 
   packet(): void {}
 
-  /** What etcd printed on a machine, without dates; names as `<m1>`. */
+  /**
+   * Returns etcd's log lines on a machine, without timestamps and with names shortened to `<m1>`.
+   */
   journal(machine: string): readonly string[] {
     return this.all('journal.line')
-      .filter((noted) => noted.machine === machine && noted.event.source === 'etcd')
-      .map((noted) => shorten((noted.event as JournalLine).text))
+      .filter((record) => record.machine === machine && record.event.source === 'etcd')
+      .map((record) => shorten((record.event as JournalLine).text))
   }
 
   all<K extends TraceEvent['kind']>(
@@ -54,15 +55,17 @@ export class Notes implements WorldSink {
   ): { machine: string | null; t: number; event: Extract<TraceEvent, { kind: K }> }[] {
     const found: { machine: string | null; t: number; event: Extract<TraceEvent, { kind: K }> }[] =
       []
-    for (const { machine, t, event } of this.told) {
+    for (const { machine, t, event } of this.records) {
       if (isOfKind(event, kind)) found.push({ machine, t, event })
     }
     return found
   }
 
-  /** Status, body and `X-` headers of the answer to a request; undefined when there was none. */
-  answer(id: string): { status: number; body: string; indexes: readonly string[] } | undefined {
-    const event = this.all('client.responded').find((noted) => noted.event.id === id)?.event
+  /**
+   * Returns the status, body and `X-` header values of a response, or undefined if none arrived.
+   */
+  response(id: string): { status: number; body: string; indexes: readonly string[] } | undefined {
+    const event = this.all('client.responded').find((record) => record.event.id === id)?.event
     if (event === undefined) return undefined
     const { status, body, headers } = event
     const indexes = headers.filter(([name]) => name.startsWith('X-')).map(([, value]) => value)
@@ -77,14 +80,14 @@ function isOfKind<K extends TraceEvent['kind']>(
   return event.kind === kind
 }
 
-/** Replaces names and dates by what a reader can compare. */
+/** Strips the timestamp and shortens member names to `<m1>`. */
 function shorten(text: string): string {
   return text.replace(/^\[etcd\] \w{3} [ \d]\d [\d:.]{12} /, '').replace(/\b(\d)\1{31}\b/g, '<m$1>')
 }
 
-/** Bare machines with an etcd each, and a discovery service with one token. */
+/** A world of bare machines for running etcd 0.4, and a discovery service with one token. */
 export class Lab {
-  readonly notes = new Notes()
+  readonly recorder = new EventRecorder()
   readonly world: World
 
   constructor(
@@ -96,13 +99,13 @@ export class Lab {
     } = {},
   ) {
     const { seed = 's', machines = 3, bugs = [], storages = 1 } = options
-    const names = Array.from({ length: machines }, (_, position) => `m${position + 1}`)
-    const plan = worldConfig(seed, names, bugs)
-    const discovery = plan.discovery && { ...plan.discovery, members: storages }
-    this.world = World.create({ ...plan, discovery }, this.notes, { bugs })
+    const names = Array.from({ length: machines }, (_, index) => `m${index + 1}`)
+    const config = worldConfig(seed, names, bugs)
+    const discovery = config.discovery && { ...config.discovery, members: storages }
+    this.world = World.create({ ...config, discovery }, this.recorder, { bugs })
   }
 
-  /** Starts an etcd; settings are added to, or replace, those of the document. */
+  /** Starts etcd on a machine. `settings` add to or override the default environment variables. */
   start(
     number: number,
     settings: Readonly<Record<string, string>> = {},
@@ -116,14 +119,14 @@ export class Lab {
       ETCD_DISCOVERY: `https://discovery.etcd.io/${TOKEN}`,
       ...settings,
     }
-    this.does({ kind: 'start', machine: `m${number}`, program: 'etcd', env, args })
+    this.action({ kind: 'start', machine: `m${number}`, program: 'etcd', env, args })
   }
 
   kill(number: number): void {
-    this.does({ kind: 'kill', machine: `m${number}`, program: 'etcd', signal: 'SIGKILL' })
+    this.action({ kind: 'kill', machine: `m${number}`, program: 'etcd', signal: 'SIGKILL' })
   }
 
-  does(action: Action): void {
+  action(action: Action): void {
     this.world.apply(action)
   }
 
@@ -131,13 +134,13 @@ export class Lab {
     this.world.runUntil(this.world.now + us)
   }
 
-  /** Makes a request on the nth machine to itself, with a form if there is a body. */
-  ask(id: string, number: number, method: Method, path: string, body = ''): void {
+  /** Sends a request from the nth machine to its own etcd. A body is sent as a form. */
+  send(id: string, number: number, method: Method, path: string, body = ''): void {
     const port = path.startsWith('/v2/admin') || path.startsWith('/join') ? 7001 : 4001
-    this.does({
+    this.action({
       kind: 'request',
       id,
-      via: `m${number}`,
+      from: `m${number}`,
       method,
       url: `http://10.10.10.${number}:${port}${path}`,
       headers: body === '' ? [] : [['Content-Type', 'application/x-www-form-urlencoded']],
@@ -147,15 +150,20 @@ export class Lab {
     })
   }
 
-  /** Asks, waits a moment and gives the answer. */
-  answerTo(number: number, method: Method, path: string, body = ''): ReturnType<Notes['answer']> {
+  /** Sends a request, runs for 200 ms and returns the response. */
+  request(
+    number: number,
+    method: Method,
+    path: string,
+    body = '',
+  ): ReturnType<EventRecorder['response']> {
     const id = `${this.world.now} ${method} ${path}`
-    this.ask(id, number, method, path, body)
+    this.send(id, number, method, path, body)
     this.wait(ms(200))
-    return this.notes.answer(id)
+    return this.recorder.response(id)
   }
 
-  /** Boots machines one after the other, with a second between them. */
+  /** Starts `count` machines, one second apart. */
   cluster(count: number): void {
     for (let number = 1; number <= count; number += 1) {
       this.start(number)
@@ -168,27 +176,31 @@ export class Lab {
     return found?.view ?? inspectEtcd04({ server: null })
   }
 
-  /** Number of the leader; 0 without exactly one. */
+  /** Returns the leader's machine number, or 0 unless there is exactly one leader. */
   leader(): number {
     const leaders = this.world.members().filter(({ view }) => view.role === 'leader')
     return leaders.length === 1 ? Number(leaders[0]?.machine.slice(1)) : 0
   }
 }
 
-function worldConfig(seed: string, names: readonly string[], bugs: readonly InjectedBug[]): WorldConfig {
-  const steps: readonly PlannedStep[] = []
+function worldConfig(
+  seed: string,
+  names: readonly string[],
+  bugs: readonly InjectedBug[],
+): WorldConfig {
+  const steps: readonly ScheduledStep[] = []
   return {
-    edition: '0.4',
+    etcdVersion: '0.4',
     seed,
     startUs: 1_407_628_800_000_000,
     network: DEFAULT_NETWORK,
     discovery: { ip: '10.10.10.200', names: ['discovery.etcd.io'], tokens: [TOKEN] },
-    machines: names.map((name, position) => ({
+    machines: names.map((name, index) => ({
       name,
-      machineId: nameOf(position + 1),
-      privateIpv4: `10.10.10.${position + 1}`,
+      machineId: nameOf(index + 1),
+      privateIpv4: `10.10.10.${index + 1}`,
       publicIpv4: null,
-      bootsAt: null,
+      bootAt: null,
       bare: true,
       userData: null,
       userDataFile: null,

@@ -3,38 +3,38 @@ import { seconds } from '../../../src/base/time.ts'
 import type { Method } from '../../../src/sim/network/http.ts'
 import { Lab } from './lab.ts'
 
-// Requests that hardly anybody makes, answered as etcd 0.4.9 itself answered them.
+// Edge cases of the API. The expected responses are those of real etcd 0.4.9.
 
 const lab = new Lab()
 lab.cluster(1)
 
-const put = (path: string, body: string) => lab.answerTo(1, 'PUT', path, body)?.body
+const put = (path: string, body: string) => lab.request(1, 'PUT', path, body)?.body
 
 test.each([
   ['9223372036', '"ttl":9223372036,'],
   ['9223372037', undefined],
   ['9999999999999', '"ttl":1864712049,'],
   ['18446744074', '"ttl":1,'],
-])('a lifetime of %s s turns over after 2^63 ns', (ttl, shown) => {
-  expect(put(`/v2/keys/${ttl}`, `value=1&ttl=${ttl}`)?.match(/"ttl":\d+,/)?.[0]).toBe(shown)
+])('a TTL of %s s is converted to int64 nanoseconds with wraparound', (ttl, expected) => {
+  expect(put(`/v2/keys/${ttl}`, `value=1&ttl=${ttl}`)?.match(/"ttl":\d+,/)?.[0]).toBe(expected)
 })
 
-test('a lifetime that does not fit into 64 bits is none', () => {
+test('rejects a TTL that does not fit in an int64', () => {
   expect(put('/v2/keys/edge', 'value=1&ttl=9223372036854775808')).toContain('"errorCode":202')
 })
 
-/** Status and headers, but for those that every answer has. */
+/** Returns the status and the header names, except those common to all responses. */
 function headOf(method: Method, url: string) {
   const id = `${method} ${url}`
-  const client = { via: 'm1', headers: [], body: '', redirects: 0, timeoutUs: seconds(1) }
-  lab.does({ kind: 'request', id, method, url: `http://10.10.10.1:${url}`, ...client })
+  const client = { from: 'm1', headers: [], body: '', redirects: 0, timeoutUs: seconds(1) }
+  lab.action({ kind: 'request', id, method, url: `http://10.10.10.1:${url}`, ...client })
   lab.wait(seconds(1))
-  const answer = lab.notes.all('client.responded').find(({ event }) => event.id === id)?.event
-  const names = answer?.headers.map(([name]) => name) ?? []
-  return [answer?.status, ...names.filter((name) => !/^(Date|Transfer-Encoding)$/.test(name))]
+  const response = lab.recorder.all('client.responded').find(({ event }) => event.id === id)?.event
+  const names = response?.headers.map(([name]) => name) ?? []
+  return [response?.status, ...names.filter((name) => !/^(Date|Transfer-Encoding)$/.test(name))]
 }
 
-test('HEAD of a key has no headers of etcd, unless there is none; OPTIONS are never told', () => {
+test('HEAD of a key has etcd headers only on a 404, and OPTIONS always returns an empty 200', () => {
   put('/v2/keys/there', 'value=1')
 
   expect(headOf('HEAD', '4001/v2/keys/there')).toEqual([200])
@@ -54,16 +54,16 @@ test.each([
   ['{"activeSize" 4}', "invalid character '4' after object key"],
   ['null', '{"activeSize":9,"removeDelay":1800,"syncInterval":5}'],
   ['{"activeSize":4} # four', '{"activeSize":4,"removeDelay":1800,"syncInterval":5}'],
-])('settings are one JSON value, and what follows does not count: %s', (body, answer) => {
-  expect(put('/v2/admin/config', body)).toBe(`${answer}\n`)
+])('parses only the first JSON value of a cluster config body: %s', (body, response) => {
+  expect(put('/v2/admin/config', body)).toBe(`${response}\n`)
 })
 
-test('where the leader is stays known when its key is gone', () => {
+test("still returns the leader's cached URLs after its registry key is deleted", () => {
   const key = `/v2/keys/_etcd/machines/${'1'.repeat(32)}`
 
-  lab.answerTo(1, 'DELETE', key)
+  lab.request(1, 'DELETE', key)
 
-  const get = (path: string) => lab.answerTo(1, 'GET', path)?.body
+  const get = (path: string) => lab.request(1, 'GET', path)?.body
   expect(get('/v2/leader')).toBe('http://10.10.10.1:7001')
   expect(get('/v2/machines')).toBe('http://10.10.10.1:4001')
   expect(get('/v2/admin/machines')).toBe('[]\n')

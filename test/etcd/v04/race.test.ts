@@ -4,30 +4,30 @@ import { Lab } from './lab.ts'
 
 // A machine loses the bootstrap race while the winner is not yet listening.
 
-test('of machines that start at the same time one founds; losers may be refused once, and join', () => {
-  let refusedOnce = 0
+test('one of three simultaneous machines bootstraps, and the others join by their second round', () => {
+  let runsWithRetry = 0
   for (let seed = 1; seed <= 25; seed += 1) {
     const lab = new Lab({ seed: String(seed) })
     for (const number of [1, 2, 3]) lab.start(number)
 
     lab.wait(seconds(12))
 
-    const founders = lab.notes
+    const bootstraps = lab.recorder
       .all('cluster.created')
       .filter(({ machine }) => machine !== 'discovery')
-    const lines = [1, 2, 3].flatMap((number) => lab.notes.journal(`m${number}`))
-    expect(founders).toHaveLength(1)
+    const lines = [1, 2, 3].flatMap((number) => lab.recorder.journal(`m${number}`))
+    expect(bootstraps).toHaveLength(1)
     expect(lab.world.members().map(({ view }) => view.members.length)).toEqual([3, 3, 3])
     expect(lines.filter((line) => line.includes('at 1th time'))).toEqual([])
-    if (lines.some((line) => line.includes('at 0th time'))) refusedOnce += 1
+    if (lines.some((line) => line.includes('at 0th time'))) runsWithRetry += 1
   }
-  expect(refusedOnce).toBeGreaterThan(0)
+  expect(runsWithRetry).toBeGreaterThan(0)
 })
 
-test('the answer to the claim that is lost burns the token: its founder and all others exit', () => {
+test('all machines exit when the response to creating _state is lost', () => {
   const lab = new Lab()
-  lab.does({
-    kind: 'tamper-reply',
+  lab.action({
+    kind: 'tamper-response',
     from: 'm1',
     method: 'PUT',
     path: '*/_state',
@@ -37,11 +37,11 @@ test('the answer to the claim that is lost burns the token: its founder and all 
   lab.cluster(2)
   lab.wait(seconds(15))
 
-  expect(lab.notes.journal('m1').slice(-2)).toEqual([
+  expect(lab.recorder.journal('m1').slice(-2)).toEqual([
     expect.stringContaining('Discovery found an initialized cluster but no reachable peers'),
     'CRITICAL  | <m1>, the new instance, must register itself to discovery service as required',
   ])
-  expect(lab.notes.journal('m2').at(-1)).toBe(
+  expect(lab.recorder.journal('m2').at(-1)).toBe(
     'CRITICAL  | fail joining the cluster via given peers after 3 retries',
   )
   expect(

@@ -2,17 +2,17 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { Lab, nameOf } from './lab.ts'
 
-test('a returning member reads its log, names its peers, registers, joins once and starts', () => {
+test('a restarting member replays its log, runs discovery, rejoins once and enters peer mode', () => {
   const lab = new Lab()
   lab.cluster(3)
   lab.kill(3)
   lab.wait(seconds(1))
-  const before = lab.notes.journal('m3').length
+  const before = lab.recorder.journal('m3').length
 
   lab.start(3)
   lab.wait(seconds(2))
 
-  const lines = lab.notes.journal('m3').slice(before)
+  const lines = lab.recorder.journal('m3').slice(before)
   expect(
     lines.map((line) => line.replace(/\(http.*\)/, '(...)').replace(/\[[^n].*\]/, '[...]')),
   ).toEqual([
@@ -31,7 +31,7 @@ test('a returning member reads its log, names its peers, registers, joins once a
   ])
 })
 
-test('reading the log takes 2 to 80 ms, during which nobody is asked and nothing listens', () => {
+test('log replay takes 2 to 80 ms', () => {
   const lab = new Lab()
   lab.cluster(2)
   lab.kill(2)
@@ -40,15 +40,15 @@ test('reading the log takes 2 to 80 ms, during which nobody is asked and nothing
   lab.start(2)
   lab.wait(seconds(1))
 
-  const told = lab.notes.all('journal.line').filter(({ machine }) => machine === 'm2')
-  const added = told.findLast(({ event }) => event.text.includes('peer added'))
-  const asking = told.findLast(({ event }) => event.text.includes('Peer URLs in log'))
-  const tookUs = (asking?.t ?? 0) - (added?.t ?? 0)
+  const lines = lab.recorder.all('journal.line').filter(({ machine }) => machine === 'm2')
+  const added = lines.findLast(({ event }) => event.text.includes('peer added'))
+  const replayed = lines.findLast(({ event }) => event.text.includes('Peer URLs in log'))
+  const tookUs = (replayed?.t ?? 0) - (added?.t ?? 0)
   expect(tookUs).toBeGreaterThanOrEqual(ms(2))
   expect(tookUs).toBeLessThanOrEqual(ms(80))
 })
 
-test('the same name at a new address rejoins: only its peer URL changes', () => {
+test('rejoining with the same name at a new address updates only the peer URL', () => {
   const lab = new Lab()
   lab.cluster(3)
   lab.kill(2)
@@ -62,7 +62,7 @@ test('the same name at a new address rejoins: only its peer URL changes', () => 
     peerUrl: 'http://10.10.10.2:7002',
     clientUrl: 'http://10.10.10.2:4001',
   })
-  expect(lab.notes.journal('m1')).toContain(
+  expect(lab.recorder.journal('m1')).toContain(
     'INFO      | Rejoin with http://10.10.10.2:7002 instead of http://10.10.10.2:7001 from <m2>',
   )
   expect(lab.member(2).commitIndex).toBe(lab.member(1).commitIndex)

@@ -4,7 +4,7 @@ import { compareAndDelete, expireKeys, removeKey } from '../../../src/etcd/v2sto
 import type { Store } from '../../../src/etcd/v2store/store.ts'
 import { compareAndSwap, createKey, setKey, updateKey } from '../../../src/etcd/v2store/write.ts'
 
-/** One change of a generated history. */
+/** One store operation in a generated history. */
 export interface Command {
   readonly kind: 'set' | 'create' | 'update' | 'swap' | 'swap-delete' | 'remove' | 'expire'
   readonly path: string
@@ -13,16 +13,16 @@ export interface Command {
   readonly isDirectory: boolean
   readonly isRecursive: boolean
   readonly isInOrder: boolean
-  /** Seconds after the start; null: for ever. */
+  /** Seconds after `START_US`; null for no TTL. */
   readonly ttl: number | null
-  /** Seconds after the start at which an expiry happens. */
+  /** The cutoff of an `expire` command, in seconds after `START_US`. */
   readonly at: number
 }
 
 /** 2014-08-10T00:00:00Z. */
 export const START_US = 1_407_628_800_000_000
 
-/** Few paths, values and times: most commands meet what others did. */
+/** Uses few paths, values and times, so that most commands interact. */
 export const command: fc.Arbitrary<Command> = fc.record({
   kind: fc.constantFrom('set', 'create', 'update', 'swap', 'swap-delete', 'remove', 'expire'),
   path: fc.constantFrom('/', '/a', '/b', '/a/b', '/a/_h', '/a/b/c', '/d', '/d/e', '/_x'),
@@ -35,33 +35,33 @@ export const command: fc.Arbitrary<Command> = fc.record({
   at: fc.nat({ max: 4 }),
 })
 
-/** Carries a command out; an expiry gives its events. */
-export function apply(store: Store, given: Command): StoreResult | readonly StoreEvent[] {
+/** Applies a command. Returns a list of events for `expire`, otherwise a `StoreResult`. */
+export function apply(store: Store, cmd: Command): StoreResult | readonly StoreEvent[] {
   const nowUs = START_US
-  const { path, value, prevValue, isDirectory, isRecursive, isInOrder, ttl } = given
+  const { path, value, prevValue, isDirectory, isRecursive, isInOrder, ttl } = cmd
   const expirationUs = ttl === null ? null : START_US + ttl * 1_000_000
-  const written = { value, expirationUs, nowUs }
+  const writeOptions = { value, expirationUs, nowUs }
   const prevIndex = 0
-  switch (given.kind) {
+  switch (cmd.kind) {
     case 'set':
-      return setKey(store, path, { ...written, isDirectory })
+      return setKey(store, path, { ...writeOptions, isDirectory })
     case 'create':
-      return createKey(store, path, { ...written, isDirectory, isInOrder })
+      return createKey(store, path, { ...writeOptions, isDirectory, isInOrder })
     case 'update':
-      return updateKey(store, path, written)
+      return updateKey(store, path, writeOptions)
     case 'swap':
-      return compareAndSwap(store, path, { ...written, prevValue, prevIndex })
+      return compareAndSwap(store, path, { ...writeOptions, prevValue, prevIndex })
     case 'swap-delete':
       return compareAndDelete(store, path, { prevValue, prevIndex, nowUs })
     case 'remove':
       return removeKey(store, path, { isDirectory, isRecursive, nowUs })
     default:
-      return expireKeys(store, { cutoffUs: START_US + given.at * 1_000_000, nowUs })
+      return expireKeys(store, { cutoffUs: START_US + cmd.at * 1_000_000, nowUs })
   }
 }
 
-/** The events of an outcome; none for an error. */
-export function eventsIn(outcome: StoreResult | readonly StoreEvent[]): readonly StoreEvent[] {
+/** Returns the events of an outcome; none for an error. */
+export function outcomeEvents(outcome: StoreResult | readonly StoreEvent[]): readonly StoreEvent[] {
   if (!('kind' in outcome)) return outcome
   return outcome.kind === 'event' ? [outcome.event] : []
 }

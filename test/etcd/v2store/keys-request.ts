@@ -6,23 +6,23 @@ import { watchKey } from '../../../src/etcd/v2store/watch.ts'
 import type { WatchResult } from '../../../src/etcd/v2store/watcher-hub.ts'
 import { compareAndSwap, createKey, setKey, updateKey } from '../../../src/etcd/v2store/write.ts'
 
-/** A well-formed request to the keys API, as far as the store understands it. */
+/** The parts of a valid v2 keys request that matter to the store. */
 export interface KeysRequest {
   readonly method: string
-  /** Path from the root of the store; bytes. */
+  /** Absolute path, as a byte string. */
   readonly key: string
   readonly parameters: ReadonlyMap<string, string>
 }
 
-/** When a request is carried out. */
-export interface Moment {
+/** The times with which a request is applied. */
+export interface RequestTimes {
   readonly nowUs: number
-  /** Expiration of a write with a `ttl`, as the log entry would carry it. */
+  /** Expiration of a write with a `ttl`, as recorded in its log entry. */
   readonly expirationUs: number | null
 }
 
-/** Reads path and form of a request; the form's values come first, as in upstream. */
-export function readRequest(method: string, target: string, body: string | null): KeysRequest {
+/** Parses a request. As upstream, form values take precedence over the query. */
+export function parseKeysRequest(method: string, target: string, body: string | null): KeysRequest {
   const [path = '', query = ''] = target.split('?', 2)
   const key = unescapeBytes(path.replace('/v2/keys', ''))
   const parameters = new Map<string, string>()
@@ -35,60 +35,63 @@ export function readRequest(method: string, target: string, body: string | null)
   return { method, key: key === '' ? '/' : key, parameters }
 }
 
-/** Begins the watch that a request asks for. */
 export function beginWatch(store: Store, key: string, request: KeysRequest): WatchResult {
   return watchKey(store, {
     path: key,
-    isRecursive: isOn(request, 'recursive'),
-    isStream: isOn(request, 'stream'),
+    isRecursive: isParameterTrue(request, 'recursive'),
+    isStream: isParameterTrue(request, 'stream'),
     sinceIndex: Number(request.parameters.get('waitIndex') ?? '0'),
   })
 }
 
-/** Carries out any other request. */
-export function carryOut(
+/** Applies any request other than a watch. */
+export function applyRequest(
   store: Store,
   key: string,
-  { request, moment }: { readonly request: KeysRequest; readonly moment: Moment },
+  { request, times }: { readonly request: KeysRequest; readonly times: RequestTimes },
 ): StoreResult {
-  const { nowUs } = moment
+  const { nowUs } = times
   switch (request.method) {
     case 'GET':
     case 'HEAD':
       return getKey(store, key, {
         nowUs,
-        isRecursive: isOn(request, 'recursive'),
-        isSorted: isOn(request, 'sorted'),
+        isRecursive: isParameterTrue(request, 'recursive'),
+        isSorted: isParameterTrue(request, 'sorted'),
         draw: (low) => low,
       })
     case 'POST':
-      return createKey(store, key, { ...written(request, moment), isInOrder: true })
+      return createKey(store, key, { ...toWriteOptions(request, times), isInOrder: true })
     case 'DELETE':
-      return carryOutRemoval(store, key, { request, nowUs })
+      return applyDelete(store, key, { request, nowUs })
     default:
-      return carryOutPut(store, key, { request, moment })
+      return applyPut(store, key, { request, times })
   }
 }
 
-function carryOutRemoval(
+function applyDelete(
   store: Store,
   key: string,
   { request, nowUs }: { readonly request: KeysRequest; readonly nowUs: number },
 ): StoreResult {
-  const comparison = readComparison(request)
+  const comparison = parseComparison(request)
   if (comparison !== null) return compareAndDelete(store, key, { ...comparison, nowUs })
-  const isDirectory = isOn(request, 'dir')
-  return removeKey(store, key, { isDirectory, isRecursive: isOn(request, 'recursive'), nowUs })
+  const isDirectory = isParameterTrue(request, 'dir')
+  return removeKey(store, key, {
+    isDirectory,
+    isRecursive: isParameterTrue(request, 'recursive'),
+    nowUs,
+  })
 }
 
-function carryOutPut(
+function applyPut(
   store: Store,
   key: string,
-  { request, moment }: { readonly request: KeysRequest; readonly moment: Moment },
+  { request, times }: { readonly request: KeysRequest; readonly times: RequestTimes },
 ): StoreResult {
-  const options = written(request, moment)
+  const options = toWriteOptions(request, times)
   const mustExist = request.parameters.get('prevExist')
-  const comparison = readComparison(request)
+  const comparison = parseComparison(request)
   if (mustExist !== undefined && !TRUE.has(mustExist)) {
     return createKey(store, key, { ...options, isInOrder: false })
   }
@@ -97,15 +100,15 @@ function carryOutPut(
   return setKey(store, key, options)
 }
 
-function written(request: KeysRequest, { nowUs, expirationUs }: Moment) {
+function toWriteOptions(request: KeysRequest, { nowUs, expirationUs }: RequestTimes) {
   const value = request.parameters.get('value') ?? ''
-  const isDirectory = isOn(request, 'dir')
+  const isDirectory = isParameterTrue(request, 'dir')
   const hasTtl = (request.parameters.get('ttl') ?? '') !== ''
-  const isRefresh = isOn(request, 'refresh') && request.method === 'PUT'
+  const isRefresh = isParameterTrue(request, 'refresh') && request.method === 'PUT'
   return { value, isDirectory, expirationUs: hasTtl ? expirationUs : null, nowUs, isRefresh }
 }
 
-function readComparison(request: KeysRequest) {
+function parseComparison(request: KeysRequest) {
   const prevValue = request.parameters.get('prevValue') ?? ''
   const index = request.parameters.get('prevIndex') ?? '0'
   const prevIndex = Number.isSafeInteger(Number(index)) ? Number(index) : index
@@ -114,8 +117,7 @@ function readComparison(request: KeysRequest) {
 
 const TRUE = new Set(['1', 't', 'T', 'TRUE', 'true', 'True'])
 
-/** Whether a yes-or-no parameter says yes. */
-export function isOn(request: KeysRequest, name: string): boolean {
+export function isParameterTrue(request: KeysRequest, name: string): boolean {
   return TRUE.has(request.parameters.get(name) ?? '')
 }
 

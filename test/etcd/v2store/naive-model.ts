@@ -9,80 +9,79 @@ export interface ModelNode {
   readonly expirationUs: number | null
 }
 
-/** A key space as a flat map of paths: slow, and simple enough to be right. */
+/** A reference model of the v2 store: a flat map of paths, slow but simple. */
 export interface Model {
-  readonly edition: StoreProfile
+  readonly etcdVersion: StoreProfile
   index: number
   readonly nodes: Map<string, ModelNode>
 }
 
-/** What the model says happens: the changed keys in order, or an error code. */
+/** The changed keys in order, or an error code. */
 export type ModelOutcome = { readonly keys: readonly string[] } | { readonly code: number }
 
-/** Carries a command out on the model. */
-export function applyToModel(model: Model, given: Command): ModelOutcome {
-  const key = keyOf(model, given)
-  if (given.kind === 'expire') return expire(model, START_US + given.at * 1_000_000)
-  const refusal = refuse(model, given, key)
-  if (refusal !== null) return { code: refusal }
+export function applyToModel(model: Model, cmd: Command): ModelOutcome {
+  const key = keyOf(model, cmd)
+  if (cmd.kind === 'expire') return expire(model, START_US + cmd.at * 1_000_000)
+  const errorCode = findErrorCode(model, cmd, key)
+  if (errorCode !== null) return { code: errorCode }
   model.index += 1
-  switch (given.kind) {
+  switch (cmd.kind) {
     case 'remove':
     case 'swap-delete':
       removeSubtree(model, key)
       break
     case 'set':
     case 'create':
-      put(model, given, key)
+      put(model, cmd, key)
       break
     default:
-      change(model, given, key)
+      change(model, cmd, key)
   }
   return { keys: [key] }
 }
 
-function keyOf(model: Model, given: Command): string {
-  if (given.kind !== 'create' || !given.isInOrder) return given.path
-  const name = String(model.index + 1).padStart(model.edition === '0.4' ? 1 : 20, '0')
-  return `${given.path === '/' ? '' : given.path}/${name}`
+function keyOf(model: Model, cmd: Command): string {
+  if (cmd.kind !== 'create' || !cmd.isInOrder) return cmd.path
+  const name = String(model.index + 1).padStart(model.etcdVersion === '0.4' ? 1 : 20, '0')
+  return `${cmd.path === '/' ? '' : cmd.path}/${name}`
 }
 
-function refuse(model: Model, given: Command, key: string): number | null {
+function findErrorCode(model: Model, cmd: Command, key: string): number | null {
   const node = model.nodes.get(key)
   const isDirectory = key === '/' || node?.value === null
-  if (key === '/' && given.kind !== 'swap-delete') return 107
+  if (key === '/' && cmd.kind !== 'swap-delete') return 107
   const above = ancestorsOf(key).find((path) => typeof model.nodes.get(path)?.value === 'string')
   if (above !== undefined) return 104
-  if (given.kind === 'set') return isDirectory ? 102 : null
-  if (given.kind === 'create') return node === undefined ? null : 105
+  if (cmd.kind === 'set') return isDirectory ? 102 : null
+  if (cmd.kind === 'create') return node === undefined ? null : 105
   if (node === undefined && key !== '/') return 100
-  if (given.kind === 'remove') {
-    if (!isDirectory || given.isRecursive) return null
-    if (!given.isDirectory) return 102
+  if (cmd.kind === 'remove') {
+    if (!isDirectory || cmd.isRecursive) return null
+    if (!cmd.isDirectory) return 102
     return [...model.nodes.keys()].some((path) => path.startsWith(`${key}/`)) ? 108 : null
   }
-  if (given.kind === 'update') return isDirectory && given.value !== '' ? 102 : null
+  if (cmd.kind === 'update') return isDirectory && cmd.value !== '' ? 102 : null
   if (isDirectory) return 102
-  return node?.value === given.prevValue ? null : 101
+  return node?.value === cmd.prevValue ? null : 101
 }
 
-function put(model: Model, given: Command, key: string): void {
+function put(model: Model, cmd: Command, key: string): void {
   const indexes = { createdIndex: model.index, modifiedIndex: model.index }
   for (const path of ancestorsOf(key)) {
     if (!model.nodes.has(path)) {
       model.nodes.set(path, { value: null, expirationUs: null, ...indexes })
     }
   }
-  const value = given.isDirectory ? null : given.value
-  model.nodes.set(key, { value, expirationUs: expirationOf(given), ...indexes })
+  const value = cmd.isDirectory ? null : cmd.value
+  model.nodes.set(key, { value, expirationUs: expirationOf(cmd), ...indexes })
 }
 
-function change(model: Model, given: Command, key: string): void {
+function change(model: Model, cmd: Command, key: string): void {
   const node = model.nodes.get(key)
   if (node === undefined) return
-  const expirationUs = expirationOf(given)
-  const written = { value: given.value, modifiedIndex: model.index }
-  model.nodes.set(key, { ...node, expirationUs, ...(node.value === null ? {} : written) })
+  const expirationUs = expirationOf(cmd)
+  const update = { value: cmd.value, modifiedIndex: model.index }
+  model.nodes.set(key, { ...node, expirationUs, ...(node.value === null ? {} : update) })
 }
 
 function expire(model: Model, cutoffUs: number): ModelOutcome {
@@ -90,7 +89,7 @@ function expire(model: Model, cutoffUs: number): ModelOutcome {
   for (;;) {
     const due = [...model.nodes]
       .filter(([, node]) => (node.expirationUs ?? Infinity) <= cutoffUs)
-      .sort(([a, x], [b, y]) => compareDue(model.edition, { a, x, b, y }))[0]
+      .sort(([a, x], [b, y]) => compareDue(model.etcdVersion, { a, x, b, y }))[0]
     if (due === undefined) return { keys }
     model.index += 1
     removeSubtree(model, due[0])
@@ -105,9 +104,9 @@ interface Pair {
   readonly y: ModelNode
 }
 
-function compareDue(edition: StoreProfile, { a, x, b, y }: Pair): number {
+function compareDue(etcdVersion: StoreProfile, { a, x, b, y }: Pair): number {
   const sooner = (x.expirationUs ?? 0) - (y.expirationUs ?? 0)
-  const older = edition === '3.4' ? x.modifiedIndex - y.modifiedIndex : 0
+  const older = etcdVersion === '3.4' ? x.modifiedIndex - y.modifiedIndex : 0
   return sooner || older || (a < b ? -1 : 1)
 }
 
@@ -117,8 +116,8 @@ function removeSubtree(model: Model, key: string): void {
   }
 }
 
-function expirationOf(given: Command): number | null {
-  return given.ttl === null ? null : START_US + given.ttl * 1_000_000
+function expirationOf(cmd: Command): number | null {
+  return cmd.ttl === null ? null : START_US + cmd.ttl * 1_000_000
 }
 
 function ancestorsOf(key: string): string[] {

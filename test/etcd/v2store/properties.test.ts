@@ -3,13 +3,13 @@ import { expect, test } from 'vitest'
 import { recoverStore, saveStore } from '../../../src/etcd/v2store/snapshot.ts'
 import { cloneStore, createStore, digestStore } from '../../../src/etcd/v2store/store.ts'
 import { takeNotifications, watchKey } from '../../../src/etcd/v2store/watch.ts'
-import { apply, type Command, command, eventsIn } from './command.ts'
+import { apply, type Command, command, outcomeEvents } from './command.ts'
 import { applyToModel, type Model } from './naive-model.ts'
 
 const commands = fc.array(command, { maxLength: 30 })
-const edition = fc.constantFrom('0.4' as const, '3.4' as const)
+const etcdVersion = fc.constantFrom('0.4' as const, '3.4' as const)
 
-function play(store: ReturnType<typeof createStore>, history: readonly Command[]) {
+function applyAll(store: ReturnType<typeof createStore>, history: readonly Command[]) {
   for (const each of history) apply(store, each)
   takeNotifications(store)
   return store
@@ -17,19 +17,19 @@ function play(store: ReturnType<typeof createStore>, history: readonly Command[]
 
 function newModel(store: ReturnType<typeof createStore>): Model {
   const nodes = saveStore(store).nodes.map(({ path, ...node }) => [path, node] as const)
-  return { edition: store.edition, index: 0, nodes: new Map(nodes) }
+  return { etcdVersion: store.etcdVersion, index: 0, nodes: new Map(nodes) }
 }
 
-test('any history leaves what a naive model leaves, with the same outcomes', () => {
+test('matches the reference model in results and final state for any history', () => {
   fc.assert(
-    fc.property(edition, commands, (which, history) => {
-      const store = createStore(which)
+    fc.property(etcdVersion, commands, (version, history) => {
+      const store = createStore(version)
       const model = newModel(store)
 
       for (const each of history) {
         const outcome = apply(store, each)
         const expected = applyToModel(model, each)
-        const keys = eventsIn(outcome).map(({ node }) => node.key)
+        const keys = outcomeEvents(outcome).map(({ node }) => node.key)
         const isError = 'kind' in outcome && outcome.kind === 'error'
         expect(isError ? { code: outcome.error.code } : { keys }).toEqual(expected)
       }
@@ -44,13 +44,13 @@ test('any history leaves what a naive model leaves, with the same outcomes', () 
   )
 })
 
-test('every change takes the next index, and no refusal takes any', () => {
+test('increments the index on every write and never on an error', () => {
   fc.assert(
-    fc.property(edition, commands, (which, history) => {
-      const store = createStore(which)
+    fc.property(etcdVersion, commands, (version, history) => {
+      const store = createStore(version)
 
       const indexes = history
-        .flatMap((each) => eventsIn(apply(store, each)))
+        .flatMap((each) => outcomeEvents(apply(store, each)))
         .map(({ node }) => node.modifiedIndex)
 
       expect(indexes).toEqual(indexes.map((_, position) => position + 1))
@@ -59,39 +59,47 @@ test('every change takes the next index, and no refusal takes any', () => {
   )
 })
 
-test('a clone and its original go their own ways as if they had never met', () => {
+test('a clone and its original are independent', () => {
   fc.assert(
-    fc.property(edition, fc.tuple(commands, commands, commands), (which, [before, one, other]) => {
-      const original = play(createStore(which), before)
-      const clone = cloneStore(original)
-      const third = cloneStore(clone)
+    fc.property(
+      etcdVersion,
+      fc.tuple(commands, commands, commands),
+      (version, [before, first, second]) => {
+        const original = applyAll(createStore(version), before)
+        const clone = cloneStore(original)
+        const third = cloneStore(clone)
 
-      play(original, one)
-      play(clone, other)
+        applyAll(original, first)
+        applyAll(clone, second)
 
-      expect(saveStore(original)).toEqual(saveStore(play(createStore(which), [...before, ...one])))
-      expect(saveStore(clone)).toEqual(saveStore(play(createStore(which), [...before, ...other])))
-      expect(saveStore(third)).toEqual(saveStore(play(createStore(which), before)))
-      expect(third).toEqual(play(createStore(which), before))
-    }),
+        expect(saveStore(original)).toEqual(
+          saveStore(applyAll(createStore(version), [...before, ...first])),
+        )
+        expect(saveStore(clone)).toEqual(
+          saveStore(applyAll(createStore(version), [...before, ...second])),
+        )
+        expect(saveStore(third)).toEqual(saveStore(applyAll(createStore(version), before)))
+        expect(third).toEqual(applyAll(createStore(version), before))
+      },
+    ),
   )
 })
 
-test('the digest kept along the way is the digest of what is there', () => {
+test('the incremental digest equals one computed from scratch', () => {
   fc.assert(
-    fc.property(edition, commands, (which, history) => {
-      const store = play(createStore(which), history)
+    fc.property(etcdVersion, commands, (version, history) => {
+      const store = applyAll(createStore(version), history)
 
       expect(digestStore(recoverStore(saveStore(store)))).toBe(digestStore(store))
     }),
   )
 })
 
-test('digests differ as soon as one value, index or lifetime differs', () => {
+test('digests differ exactly when a value, index or TTL differs', () => {
   fc.assert(
-    fc.property(commands, commands, (one, other) => {
-      const left = play(createStore('0.4'), one)
-      const right = play(createStore('0.4'), other)
+    fc.property(commands, commands, (first, second) => {
+      const left = applyAll(createStore('0.4'), first)
+      const right = applyAll(createStore('0.4'), second)
       const contentOf = (store: typeof left) => ({
         ...saveStore(store),
         events: [],
@@ -105,16 +113,17 @@ test('digests differ as soon as one value, index or lifetime differs', () => {
   )
 })
 
-test('a recovered store goes on like the one that was saved', () => {
+test('a store restored from a snapshot behaves like the original', () => {
   fc.assert(
-    fc.property(edition, commands, commands, (which, before, after) => {
-      const store = play(createStore(which), before)
-      // Upstream's history points at living nodes, and loses that on its way through JSON.
+    fc.property(etcdVersion, commands, commands, (version, before, after) => {
+      const store = applyAll(createStore(version), before)
+      // Events are excluded: upstream's history points at live nodes, and a JSON snapshot loses
+      // those pointers.
       const contentOf = (each: typeof store) => ({ ...saveStore(each), events: [] })
 
       const recovered = recoverStore(saveStore(store))
-      play(recovered, after)
-      play(store, after)
+      applyAll(recovered, after)
+      applyAll(store, after)
 
       expect(contentOf(recovered)).toEqual(contentOf(store))
       expect(digestStore(recovered)).toBe(digestStore(store))
@@ -122,26 +131,26 @@ test('a recovered store goes on like the one that was saved', () => {
   )
 })
 
-test('a recursive stream on the root hears of every change that is not hidden, once, in order', () => {
+test('a recursive stream on the root receives every non-hidden change once, in order', () => {
   fc.assert(
-    fc.property(edition, commands, (which, history) => {
-      const store = createStore(which)
+    fc.property(etcdVersion, commands, (version, history) => {
+      const store = createStore(version)
       watchKey(store, { path: '/', isRecursive: true, isStream: true, sinceIndex: 0 })
 
-      const events = history.flatMap((each) => eventsIn(apply(store, each)))
+      const events = history.flatMap((each) => outcomeEvents(apply(store, each)))
 
-      const heard = takeNotifications(store).map(({ event }) => event)
-      expect(heard).toEqual(events.filter(({ node }) => !node.key.includes('/_')))
+      const received = takeNotifications(store).map(({ event }) => event)
+      expect(received).toEqual(events.filter(({ node }) => !node.key.includes('/_')))
     }),
   )
 })
 
-test('following with wait indexes misses nothing and repeats nothing', () => {
+test('polling with waitIndex neither misses nor repeats an event', () => {
   fc.assert(
-    fc.property(edition, commands, (which, history) => {
-      const store = createStore(which)
+    fc.property(etcdVersion, commands, (version, history) => {
+      const store = createStore(version)
       const keys = history
-        .flatMap((each) => eventsIn(apply(store, each)))
+        .flatMap((each) => outcomeEvents(apply(store, each)))
         .map(({ node }) => node.key)
 
       const followed: string[] = []

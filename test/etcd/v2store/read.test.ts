@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { childrenOf, getKey, lookUp } from '../../../src/etcd/v2store/read.ts'
+import { getKey, listChildren, peekNode } from '../../../src/etcd/v2store/read.ts'
 import { removeKey } from '../../../src/etcd/v2store/remove.ts'
 import { createStore, type Store } from '../../../src/etcd/v2store/store.ts'
 import { setKey } from '../../../src/etcd/v2store/write.ts'
@@ -14,24 +14,24 @@ function remove(store: Store, path: string): void {
   removeKey(store, path, { isDirectory: false, isRecursive: true, nowUs: 0 })
 }
 
-/** Names listed when chance gives these numbers, and the bounds it was asked for. */
+/** Lists a directory with stubbed random numbers. Returns the names and the bounds of each draw. */
 function list(store: Store, path: string, drawn: readonly number[]) {
-  const asked: [number, number][] = []
+  const bounds: [number, number][] = []
   const numbers = [...drawn]
   const draw = (low: number, high: number) => {
-    asked.push([low, high])
+    bounds.push([low, high])
     return numbers.shift() ?? low
   }
   const result = getKey(store, path, { isRecursive: true, isSorted: false, nowUs: 0, draw })
   const nodes = result.kind === 'event' ? result.event.node.nodes : null
-  return { names: (nodes ?? []).map(({ key }) => key.slice(path.length + 1)), asked }
+  return { names: (nodes ?? []).map(({ key }) => key.slice(path.length + 1)), bounds }
 }
 
 function listFrom(store: Store, path: string, slot: number): string {
   return list(store, path, [slot]).names.join(' ')
 }
 
-test('a listing of up to eight children is rotated to begin at the drawn slot', () => {
+test('lists up to eight children in slot order, starting at a random slot', () => {
   const store = createStore('0.4')
   put(store, '/t/m1', '/t/_state', '/t/m2', '/t/m3')
 
@@ -49,7 +49,7 @@ test('a listing of up to eight children is rotated to begin at the drawn slot', 
   ])
 })
 
-test('a key set again keeps its slot, a removed one leaves it to the next that comes', () => {
+test('an overwritten key keeps its slot, and a new key reuses the slot of a deleted one', () => {
   const store = createStore('0.4')
   put(store, '/t/a', '/t/b', '/t/c', '/t/a', '/t/b')
   const before = listFrom(store, '/t', 0)
@@ -61,7 +61,7 @@ test('a key set again keeps its slot, a removed one leaves it to the next that c
   expect([before, ...gap, listFrom(store, '/t', 0)]).toEqual(['a b c', 'a c', 'c a', 'a d c'])
 })
 
-test('a key set again moves into a free slot before its own', () => {
+test('an overwritten key moves to an earlier free slot', () => {
   const store = createStore('0.4')
   put(store, '/t/a', '/t/b', '/t/c')
   remove(store, '/t/a')
@@ -71,26 +71,26 @@ test('a key set again moves into a free slot before its own', () => {
   expect(listFrom(store, '/t', 0)).toBe('c b')
 })
 
-test('nine children and more come in any order, one draw per child but one', () => {
+test('shuffles nine or more children with n - 1 random draws', () => {
   const store = createStore('0.4')
   put(store, ...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((number) => `/t/${number}`))
 
-  const { names, asked } = list(store, '/t', [8, 0, 6, 0, 0, 0, 0, 1])
+  const { names, bounds } = list(store, '/t', [8, 0, 6, 0, 0, 0, 0, 1])
 
   expect(names.join('')).toBe('918234576')
-  expect(asked.map(([, high]) => high)).toEqual([8, 7, 6, 5, 4, 3, 2, 1])
+  expect(bounds.map(([, high]) => high)).toEqual([8, 7, 6, 5, 4, 3, 2, 1])
 })
 
-test('a directory draws before the directories in it, an empty one not at all', () => {
+test('draws the order of a directory before its subdirectories, and never for an empty one', () => {
   const store = createStore('0.4')
   put(store, '/t/a/x', '/t/b/y', '/t/b/z')
   setKey(store, '/t/c', { value: '', isDirectory: true, expirationUs: null, nowUs: 0 })
 
-  const { names, asked } = list(store, '/t', [1])
+  const { names, bounds } = list(store, '/t', [1])
 
-  expect({ names, asked }).toEqual({
+  expect({ names, bounds }).toEqual({
     names: ['b', 'c', 'a'],
-    asked: [
+    bounds: [
       [0, 7],
       [0, 7],
       [0, 7],
@@ -98,14 +98,14 @@ test('a directory draws before the directories in it, an empty one not at all', 
   })
 })
 
-test('what the server looks up for itself includes hidden keys and counts nowhere', () => {
+test('internal reads include hidden keys and do not affect the statistics', () => {
   const store = createStore('0.4')
   put(store, '/t/b', '/t/_a')
 
-  const children = childrenOf(store, '/t').map(({ path }) => path)
+  const children = listChildren(store, '/t').map(({ path }) => path)
 
   expect(children).toEqual(['/t/_a', '/t/b'])
-  expect([childrenOf(store, '/t/b'), childrenOf(store, '/none')]).toEqual([[], []])
-  expect([lookUp(store, 't//b/')?.path, lookUp(store, '/none')]).toEqual(['/t/b', undefined])
+  expect([listChildren(store, '/t/b'), listChildren(store, '/none')]).toEqual([[], []])
+  expect([peekNode(store, 't//b/')?.path, peekNode(store, '/none')]).toEqual(['/t/b', undefined])
   expect([store.counters.getsSuccess, store.counters.getsFail]).toEqual([0, 0])
 })

@@ -1,13 +1,19 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { renderError, statusOfError } from '../../../src/etcd/v2store/error.ts'
+import { renderStoreError, storeErrorStatus } from '../../../src/etcd/v2store/error.ts'
 import { isCreation, type StoreEvent } from '../../../src/etcd/v2store/event.ts'
 import { expireKeys } from '../../../src/etcd/v2store/remove.ts'
-import { renderEvent } from '../../../src/etcd/v2store/render.ts'
+import { renderStoreEvent } from '../../../src/etcd/v2store/render.ts'
 import { createStore, type Store } from '../../../src/etcd/v2store/store.ts'
 import { removeWatcher, takeNotifications } from '../../../src/etcd/v2store/watch.ts'
 import { createKey } from '../../../src/etcd/v2store/write.ts'
-import { beginWatch, carryOut, isOn, type KeysRequest, readRequest } from './keys-request.ts'
+import {
+  applyRequest,
+  beginWatch,
+  isParameterTrue,
+  type KeysRequest,
+  parseKeysRequest,
+} from './keys-request.ts'
 
 interface Step {
   readonly id: number
@@ -38,7 +44,7 @@ interface Waiting {
   isEnded: boolean
 }
 
-/** A store under replay, and how far the replay has come. */
+/** The state of a replay. */
 interface Replay {
   readonly store: Store
   readonly base: number
@@ -48,7 +54,7 @@ interface Replay {
 
 const NAMESPACE = '/1'
 const FOLDER = new URL('../../fixtures/v2-keys/', import.meta.url)
-const SWEEP_US = 500_000
+const SYNC_INTERVAL_US = 500_000
 
 function readSequences(): readonly Sequence[] {
   const names = readdirSync(FOLDER).filter((name) => name.endsWith('.json'))
@@ -66,10 +72,10 @@ function beginReplay(sequence: Sequence): Replay {
   return { store, base: sequence.bootIndex, nowUs, waiting: new Map() }
 }
 
-/** Whether the store, and not the HTTP side, decides what the answer is. */
-function isForTheStore(step: Step): boolean {
+/** Returns true if the store, rather than the HTTP layer, determines the response. */
+function reachesStore(step: Step): boolean {
   const code = errorCodeOf(step)
-  // A wait with a quorum is an ordinary read: nothing to wait for here.
+  // With `quorum`, a wait is an ordinary read and registers no watcher.
   if (step.kind === 'watch' && step.request?.path.includes('quorum')) return false
   if (code !== null) return code < 200 || code === 401
   return step.expect.json !== undefined || step.kind === 'watch'
@@ -81,7 +87,7 @@ function errorCodeOf(step: Step): number | null {
   return Number(json.errorCode)
 }
 
-/** Puts true numbers in the place of the recording's placeholders. */
+/** Replaces the recording's placeholders with actual numbers. */
 function fill(text: string, base: number, count = 0): string {
   return text
     .replace(/\{\{i\+(\d+)\}\}/g, (_, offset) => String(base + Number(offset)))
@@ -98,7 +104,9 @@ function expectedJson(value: unknown, base: number): unknown {
   )
 }
 
-/** Whole seconds from now, as the recording has it; far ones only by presence. */
+/**
+ * Converts expirations to whole seconds from now, as in the recording. Distant ones become `far`.
+ */
 function normalise(value: unknown, nowUs: number): unknown {
   if (Array.isArray(value)) {
     const items = value.map((item) => normalise(item, nowUs))
@@ -120,7 +128,7 @@ function offsetOf(expiration: string, nowUs: number): number | 'far' {
   return Math.abs(offset) >= 100_000 ? 'far' : offset
 }
 
-/** Expirations may differ by a second, lifetimes may not. */
+/** Expirations may differ by one second; TTLs must be equal. */
 function expectSame(actual: unknown, expected: unknown, hint: string): void {
   const near = (text: string) =>
     JSON.parse(text, (name, value) => (name === 'expiration' ? typeof value : value))
@@ -148,23 +156,26 @@ function deliver(replay: Replay): void {
   for (const { watcherId, event, isLast } of takeNotifications(replay.store)) {
     for (const waiting of replay.waiting.values()) {
       if (waiting.watcherId !== watcherId) continue
-      waiting.lines.push(renderEvent(event, NAMESPACE))
+      waiting.lines.push(renderStoreEvent(event, NAMESPACE))
       if (isLast) waiting.isEnded = true
     }
   }
 }
 
-function letPass(replay: Replay, ms: number): void {
+function advanceTime(replay: Replay, ms: number): void {
   const endUs = replay.nowUs + ms * 1000
   while (replay.nowUs < endUs) {
-    replay.nowUs = Math.min(endUs, (Math.floor(replay.nowUs / SWEEP_US) + 1) * SWEEP_US)
-    if (replay.nowUs % SWEEP_US !== 0) continue
+    replay.nowUs = Math.min(
+      endUs,
+      (Math.floor(replay.nowUs / SYNC_INTERVAL_US) + 1) * SYNC_INTERVAL_US,
+    )
+    if (replay.nowUs % SYNC_INTERVAL_US !== 0) continue
     expireKeys(replay.store, { cutoffUs: replay.nowUs, nowUs: replay.nowUs })
     deliver(replay)
   }
 }
 
-/** Expiration of a `ttl`: nanoseconds in 64 bits, which wrap around. */
+/** Computes the expiration of a `ttl` with Go's int64 nanoseconds, including overflow. */
 function expirationUsOf(request: KeysRequest, nowUs: number): number | null {
   const ttl = request.parameters.get('ttl') ?? ''
   if (ttl === '') return null
@@ -175,33 +186,35 @@ function playRequest(replay: Replay, step: Step, count: number): void {
   const { method = '', path = '', body = '' } = step.request ?? {}
   const { store, base } = replay
   replay.nowUs += 1000
-  const request = readRequest(method, fill(path, base, count), fill(body, base, count))
+  const request = parseKeysRequest(method, fill(path, base, count), fill(body, base, count))
   const key = `${NAMESPACE}${request.key}`
-  const moment = { nowUs: replay.nowUs, expirationUs: expirationUsOf(request, replay.nowUs) }
+  const times = { nowUs: replay.nowUs, expirationUs: expirationUsOf(request, replay.nowUs) }
   if (errorCodeOf(step) === 401) {
     const watch = beginWatch(store, key, request)
-    expect(watch.kind === 'error' && JSON.parse(renderError(watch.error))).toEqual(
+    expect(watch.kind === 'error' && JSON.parse(renderStoreError(watch.error))).toEqual(
       expectedJson(step.expect.json, base),
     )
     return
   }
-  const result = carryOut(store, key, { request, moment })
+  const result = applyRequest(store, key, { request, times })
   deliver(replay)
   if (step.times !== undefined && count < step.times) return
   const hint = `step ${step.id}`
   if (result.kind === 'error') {
     const { error } = result
     const cause = error.code === 101 ? error.cause : withoutNamespace(error.cause)
-    const answer = {
-      status: statusOfError(error),
-      json: JSON.parse(toText(renderError({ ...error, cause }))),
+    const response = {
+      status: storeErrorStatus(error),
+      json: JSON.parse(toText(renderStoreError({ ...error, cause }))),
     }
-    expect(answer, hint).toEqual(expectedAnswer(step, base))
+    expect(response, hint).toEqual(expectedResponse(step, base))
     return
   }
-  const shown = JSON.parse(toText(renderEvent(result.event, NAMESPACE)))
-  const json = isOn(request, 'noValueOnSuccess') ? withoutNodes(shown, result.event) : shown
-  const expected = expectedAnswer(step, base)
+  const shown = JSON.parse(toText(renderStoreEvent(result.event, NAMESPACE)))
+  const json = isParameterTrue(request, 'noValueOnSuccess')
+    ? withoutNodes(shown, result.event)
+    : shown
+  const expected = expectedResponse(step, base)
   expect(isCreation(result.event) ? 201 : 200, hint).toBe(expected.status)
   expectSame(normalise(json, replay.nowUs), normalise(expected.json, replay.nowUs), hint)
 }
@@ -210,7 +223,7 @@ function withoutNodes(shown: unknown, { action }: StoreEvent): unknown {
   return action === 'get' || /delete/i.test(action) ? shown : { action }
 }
 
-function expectedAnswer(step: Step, base: number) {
+function expectedResponse(step: Step, base: number) {
   return { status: step.expect.status, json: expectedJson(step.expect.json, base) }
 }
 
@@ -220,14 +233,14 @@ function withoutNamespace(cause: string): string {
 
 function playWatch(replay: Replay, step: Step): void {
   const { method = '', path = '' } = step.request ?? {}
-  const request = readRequest(method, fill(path, replay.base), null)
+  const request = parseKeysRequest(method, fill(path, replay.base), null)
   const result = beginWatch(replay.store, `${NAMESPACE}${request.key}`, request)
   const isStream = request.parameters.has('stream')
   if (result.kind === 'waiting') {
     replay.waiting.set(step.name ?? '', { ...result, lines: [], isEnded: false })
   } else {
     expect(result.kind, `step ${step.id}`).toBe('event')
-    const lines = result.kind === 'event' ? [renderEvent(result.event, NAMESPACE)] : []
+    const lines = result.kind === 'event' ? [renderStoreEvent(result.event, NAMESPACE)] : []
     replay.waiting.set(step.name ?? '', { watcherId: 0, lines, isEnded: !isStream })
   }
 }
@@ -257,24 +270,24 @@ function playStep(replay: Replay, step: Step): void {
       if (waiting !== undefined) playAwait(replay, step)
       break
     case 'pending':
-      letPass(replay, step.ms ?? 0)
+      advanceTime(replay, step.ms ?? 0)
       expect(waiting?.lines ?? [], `step ${step.id}`).toEqual([])
       break
     case 'cancel':
       removeWatcher(replay.store, waiting?.watcherId ?? 0)
       break
     default:
-      letPass(replay, step.ms ?? 0)
+      advanceTime(replay, step.ms ?? 0)
   }
 }
 
 test.each(readSequences().map((sequence) => [sequence.name, sequence] as const))(
-  'the key space of etcd 3.4 answers sequence %s as recorded',
+  'the 3.4 store reproduces the recorded sequence %s',
   (_, sequence) => {
     const replay = beginReplay(sequence)
 
     for (const step of sequence.steps) {
-      if (step.request === undefined || isForTheStore(step)) playStep(replay, step)
+      if (step.request === undefined || reachesStore(step)) playStep(replay, step)
     }
 
     expect(replay.store.index).toBeGreaterThanOrEqual(sequence.bootIndex)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { expireKeys, removeKey } from '../../../src/etcd/v2store/remove.ts'
-import { renderEvent } from '../../../src/etcd/v2store/render.ts'
+import { renderStoreEvent } from '../../../src/etcd/v2store/render.ts'
 import {
   cloneStore,
   createStore,
@@ -16,12 +16,12 @@ import {
 import { setKey, updateKey } from '../../../src/etcd/v2store/write.ts'
 
 const NOW_US = 1_407_628_800_000_000
-const FOR_EVER = { isDirectory: false, expirationUs: null, nowUs: NOW_US }
+const NO_TTL = { isDirectory: false, expirationUs: null, nowUs: NOW_US }
 const ALL = { isDirectory: false, isRecursive: true, nowUs: NOW_US }
 
 function put(store: Store, path: string, ttlSeconds?: number): void {
   const expirationUs = ttlSeconds === undefined ? null : NOW_US + ttlSeconds * 1_000_000
-  setKey(store, path, { ...FOR_EVER, value: '1', expirationUs })
+  setKey(store, path, { ...NO_TTL, value: '1', expirationUs })
 }
 
 function watch(store: Store, path: string, options: { recursive?: true; stream?: true } = {}) {
@@ -29,14 +29,14 @@ function watch(store: Store, path: string, options: { recursive?: true; stream?:
   return watchKey(store, { path, isRecursive: recursive, isStream: stream, sinceIndex: 0 })
 }
 
-function heard(store: Store): string[] {
+function notified(store: Store): string[] {
   return takeNotifications(store).map(
     ({ watcherId, event, isLast }) =>
       `${watcherId} ${event.action} ${event.node.key}${isLast ? '' : ' ...'}`,
   )
 }
 
-test('a watch hears of its own key, a recursive one of keys below, from the root down', () => {
+test('notifies watchers of the key and recursive watchers of its ancestors, from the root down', () => {
   const store = createStore('0.4')
   watch(store, '/a/b')
   watch(store, '/a')
@@ -45,11 +45,11 @@ test('a watch hears of its own key, a recursive one of keys below, from the root
 
   put(store, '/a/b')
 
-  expect(heard(store)).toEqual(['3 set /a/b', '4 set /a/b', '1 set /a/b'])
+  expect(notified(store)).toEqual(['3 set /a/b', '4 set /a/b', '1 set /a/b'])
   expect(storeStatistics(store).watchers).toBe(1)
 })
 
-test('hidden keys wake only who watches them or stands beside them', () => {
+test('a hidden key notifies only watchers at or below the hidden component', () => {
   const store = createStore('0.4')
   watch(store, '/', { recursive: true })
   watch(store, '/a', { recursive: true })
@@ -58,10 +58,10 @@ test('hidden keys wake only who watches them or stands beside them', () => {
 
   put(store, '/a/_h/k')
 
-  expect(heard(store)).toEqual(['3 set /a/_h/k', '4 set /a/_h/k'])
+  expect(notified(store)).toEqual(['3 set /a/_h/k', '4 set /a/_h/k'])
 })
 
-test('the removal of a directory wakes watches on the keys that go with it', () => {
+test('deleting a directory notifies the watchers of the keys in it', () => {
   const store = createStore('0.4')
   put(store, '/d/e/k')
   watch(store, '/d/e/k')
@@ -70,32 +70,32 @@ test('the removal of a directory wakes watches on the keys that go with it', () 
 
   removeKey(store, '/d', ALL)
 
-  expect(heard(store)).toEqual(['1 delete /d', '3 delete /d'])
+  expect(notified(store)).toEqual(['1 delete /d', '3 delete /d'])
 })
 
-test('a stream goes on hearing, and hears twice of its own key being removed', () => {
+test('a stream stays registered and receives the deletion of its own key twice', () => {
   const store = createStore('0.4')
   watch(store, '/k', { stream: true })
 
   put(store, '/k')
   removeKey(store, '/k', ALL)
 
-  expect(heard(store)).toEqual(['1 set /k ...', '1 delete /k ...', '1 delete /k ...'])
+  expect(notified(store)).toEqual(['1 set /k ...', '1 delete /k ...', '1 delete /k ...'])
 })
 
-test('a watch for a later index sleeps through earlier changes', () => {
+test('a watch with a future waitIndex ignores earlier changes', () => {
   const store = createStore('0.4')
   watchKey(store, { path: '/k', isRecursive: false, isStream: false, sinceIndex: 3 })
 
   put(store, '/k')
   put(store, '/k')
-  const early = heard(store)
+  const early = notified(store)
   put(store, '/k')
 
-  expect([early, heard(store)]).toEqual([[], ['1 set /k']])
+  expect([early, notified(store)]).toEqual([[], ['1 set /k']])
 })
 
-test('an index older than the last thousand events is refused with its bounds', () => {
+test('rejects a waitIndex older than the last 1000 events with error 401', () => {
   const store = createStore('0.4')
   for (let count = 0; count < 1005; count += 1) put(store, `/k${count % 3}`)
 
@@ -114,7 +114,7 @@ test('an index older than the last thousand events is refused with its bounds', 
   expect(oldest.kind === 'event' && oldest.event.node.modifiedIndex).toBe(7)
 })
 
-test('a watcher is gone once removed, and a clone keeps its own', () => {
+test('removing a watcher is idempotent and does not affect a clone', () => {
   const store = createStore('0.4')
   watch(store, '/k')
   const clone = cloneStore(store)
@@ -124,11 +124,11 @@ test('a watcher is gone once removed, and a clone keeps its own', () => {
   put(store, '/k')
   put(clone, '/k')
 
-  expect([heard(store), heard(clone)]).toEqual([[], ['1 set /k']])
+  expect([notified(store), notified(clone)]).toEqual([[], ['1 set /k']])
   expect([store, clone].map((each) => storeStatistics(each).watchers)).toEqual([0, 0])
 })
 
-test('before a recovery all watchers are told that they are cleared', () => {
+test('clearWatchers cancels every watcher with error 400', () => {
   const store = createStore('0.4')
   watch(store, '/b')
   watch(store, '/a')
@@ -142,10 +142,10 @@ test('before a recovery all watchers are told that they are cleared', () => {
     { watcherId: 1, error },
     { watcherId: 2, error },
   ])
-  expect(heard(store)).toEqual([])
+  expect(notified(store)).toEqual([])
 })
 
-test('keys that are due together expire by path, a directory with what is in it', () => {
+test('expires simultaneous keys in path order, and a directory with its contents', () => {
   const store = createStore('0.4')
   put(store, '/b', 1)
   put(store, '/d/k', 1)
@@ -157,7 +157,7 @@ test('keys that are due together expire by path, a directory with what is in it'
   const early = expireKeys(store, { cutoffUs: cutoffUs - 1, nowUs: cutoffUs })
   const events = expireKeys(store, { cutoffUs, nowUs: NOW_US + 3_500_000 })
 
-  const shown = events.map((event) => renderEvent(event))
+  const shown = events.map((event) => renderStoreEvent(event))
   expect(early).toEqual([])
   expect(shown).toEqual([
     '{"action":"expire","node":{"key":"/a","modifiedIndex":6,"createdIndex":4},"prevNode":{"key":"/a","value":"1","expiration":"2014-08-10T00:00:01Z","ttl":-2,"modifiedIndex":4,"createdIndex":4}}',
@@ -166,17 +166,19 @@ test('keys that are due together expire by path, a directory with what is in it'
   ])
 })
 
-test('in 0.4 a changed lifetime shows up in prevNode and in the history, in 3.4 it does not', () => {
-  const [old, recent] = (['0.4', '3.4'] as const).map((edition) => {
-    const store = createStore(edition)
+test('a TTL update alters prevNode and the history in 0.4 but not in 3.4', () => {
+  const [old, recent] = (['0.4', '3.4'] as const).map((etcdVersion) => {
+    const store = createStore(etcdVersion)
     put(store, '/k', 100)
     const options = { value: '1', expirationUs: NOW_US + 50_000_000, nowUs: NOW_US }
     const changed = updateKey(store, '/k', options)
     updateKey(store, '/k', { ...options, expirationUs: null })
     const first = { path: '/k', isRecursive: false, isStream: false, sinceIndex: 1 }
-    const remembered = watchKey(store, first)
-    const dates = [changed, remembered].map((result) =>
-      result.kind === 'event' ? renderEvent(result.event).match(/201\d[^"]+|0001[^"]+/g) : null,
+    const fromHistory = watchKey(store, first)
+    const dates = [changed, fromHistory].map((result) =>
+      result.kind === 'event'
+        ? renderStoreEvent(result.event).match(/201\d[^"]+|0001[^"]+/g)
+        : null,
     )
     return dates
   })

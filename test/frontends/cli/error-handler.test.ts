@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import type { Issue } from '../../../src/base/errors.ts'
-import { explainFailure } from '../../../src/frontends/cli/error-handler.ts'
+import { handleCommandError } from '../../../src/frontends/cli/error-handler.ts'
 import { SimError } from '../../../src/index.ts'
 
-/** What is said of a failure, and how the command ends. */
-function explained(thrown: unknown) {
+/** Calls the error handler and captures its exit code and stderr. */
+function handle(thrown: unknown) {
   let err = ''
-  const code = explainFailure(thrown, {
+  const code = handleCommandError(thrown, {
     name: 'etcdsim',
     out: () => undefined,
     err: (text) => {
@@ -20,24 +20,24 @@ function explained(thrown: unknown) {
   return { code, err }
 }
 
-test('a defect of our own ends with 3, says that it is one and where it happened', () => {
-  const { code, err } = explained(new Error('a promise is broken'))
+test('an internal error exits with 3 and prints a stack trace', () => {
+  const { code, err } = handle(new Error('assertion failed'))
 
   expect(code).toBe(3)
-  expect(err).toMatch(/^Error: a promise is broken\n +at /)
+  expect(err).toMatch(/^Error: assertion failed\n +at /)
   expect(err).toMatch(
-    /This is a defect of etcdsim: please report it with the command you gave\.\n$/,
+    /This is a bug in etcdsim. Please report it, including the command that you ran\.\n$/,
   )
 })
 
-test('what is thrown and no error at all is a defect, too', () => {
-  expect(explained('odd')).toEqual({
+test('treats a thrown non-Error value as an internal error', () => {
+  expect(handle('odd')).toEqual({
     code: 3,
-    err: 'odd\nThis is a defect of etcdsim: please report it with the command you gave.\n',
+    err: 'odd\nThis is a bug in etcdsim. Please report it, including the command that you ran.\n',
   })
 })
 
-test('a mistake ends with 2 and no stack', () => {
+test('invalid input exits with 2 and prints no stack trace', () => {
   const issue: Issue = {
     severity: 'error',
     code: 'A_B',
@@ -45,11 +45,11 @@ test('a mistake ends with 2 and no stack', () => {
     line: 1,
     column: 2,
     message: 'Wrong.',
-    hint: 'Mend.',
+    hint: 'Fix it.',
   }
 
-  expect(explained(new SimError([issue]))).toEqual({
+  expect(handle(new SimError([issue]))).toEqual({
     code: 2,
-    err: 'a.yaml:1:2: Wrong. Mend. [A_B]\n',
+    err: 'a.yaml:1:2: Wrong. Fix it. [A_B]\n',
   })
 })

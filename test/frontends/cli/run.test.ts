@@ -1,18 +1,19 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { etcdsim, fileOf, LONELY, session, steady } from './session.ts'
+import { longTest } from '../../support/long-suite.ts'
+import { etcdsim, IDLE_MACHINE, normalizeOutput, runCli, writeTempFile } from './run-cli.ts'
 
-const good = fileOf('good.yaml', LONELY)
-const bad = fileOf('bad.yaml', `${LONELY}expect: [{ by: 3s, leader: m1 }]\n`)
-const odd = fileOf('odd.yaml', LONELY.replace('One machine', 'Odd <&"> #1'))
+const good = writeTempFile('good.yaml', IDLE_MACHINE)
+const bad = writeTempFile('bad.yaml', `${IDLE_MACHINE}expect: [{ by: 3s, leader: m1 }]\n`)
+const odd = writeTempFile('odd.yaml', IDLE_MACHINE.replace('One machine', 'Odd <&"> #1'))
 
 describe('reporters', () => {
-  test('tap', async () => {
+  test('tap writes a test point per run', async () => {
     const { code, out } = await etcdsim('run', good, bad, '--reporter', 'tap')
 
     expect(code).toBe(1)
-    expect(steady(out)).toMatchInlineSnapshot(`
+    expect(normalizeOutput(out)).toMatchInlineSnapshot(`
       "TAP version 14
       # etcdsim X, Node Y
       1..2
@@ -20,21 +21,21 @@ describe('reporters', () => {
       not ok 2 - bad seed 1
         ---
         severity: fail
-        message: "bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd runs."
+        message: "bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running."
         reasons:
-          - "bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd runs."
-        fingerprint: "83ef3ed53c7796ae"
-        repeat: "etcdsim run bad.yaml --seed 1"
+          - "bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running."
+        fingerprint: "3c25fa600a3fa57f"
+        reproduce: "etcdsim run bad.yaml --seed 1"
         ...
       "
     `)
   })
 
-  test('junit', async () => {
+  test('junit writes a test suite per scenario', async () => {
     const { code, out } = await etcdsim('run', odd, bad, '--reporter', 'junit')
 
     expect(code).toBe(1)
-    expect(steady(out)).toMatchInlineSnapshot(`
+    expect(normalizeOutput(out)).toMatchInlineSnapshot(`
       "<?xml version="1.0" encoding="UTF-8"?>
       <testsuites name="etcdsim" tests="2" failures="1" errors="0" skipped="0" time="T">
         <testsuite name="odd" tests="1" failures="0" errors="0" skipped="0" time="T">
@@ -44,8 +45,8 @@ describe('reporters', () => {
           </properties>
           <testcase classname="odd" name="seed 1" file="odd.yaml" time="T">
             <properties>
-              <property name="fingerprint" value="83ef3ed53c7796ae"/>
-              <property name="history" value="538716dd6428acfd"/>
+              <property name="fingerprint" value="3c25fa600a3fa57f"/>
+              <property name="trace-hash" value="606bafc06373005a"/>
             </properties>
           </testcase>
         </testsuite>
@@ -56,12 +57,12 @@ describe('reporters', () => {
           </properties>
           <testcase classname="bad" name="seed 1" file="bad.yaml" time="T">
             <properties>
-              <property name="fingerprint" value="83ef3ed53c7796ae"/>
-              <property name="history" value="538716dd6428acfd"/>
+              <property name="fingerprint" value="3c25fa600a3fa57f"/>
+              <property name="trace-hash" value="606bafc06373005a"/>
             </properties>
-            <failure message="bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd runs." type="failed">seed 1  5s  2 events  83ef3ed53c7796ae
-      bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd runs.
-      Repeat it: etcdsim run bad.yaml --seed 1</failure>
+            <failure message="bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running." type="failed">seed 1  5s  2 events  3c25fa600a3fa57f
+      bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
+      Reproduce: etcdsim run bad.yaml --seed 1</failure>
           </testcase>
         </testsuite>
       </testsuites>
@@ -69,21 +70,21 @@ describe('reporters', () => {
     `)
   })
 
-  test('github', async () => {
+  test('github annotates the failing line', async () => {
     const { out } = await etcdsim('run', bad, '--reporter', 'github')
 
-    expect(steady(out)).toMatchInlineSnapshot(`
+    expect(normalizeOutput(out)).toMatchInlineSnapshot(`
       "etcdsim X, Node Y
-      FAILED  bad                    seed 1  5s  2 events  83ef3ed53c7796ae
-        bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd runs.
-        Repeat it: etcdsim run bad.yaml --seed 1
-      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::Expected { by: 3s, leader: m1 }, but no etcd runs.%0ARepeat it: etcdsim run bad.yaml --seed 1
+      FAILED  bad                    seed 1  5s  2 events  3c25fa600a3fa57f
+        bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
+        Reproduce: etcdsim run bad.yaml --seed 1
+      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::Expected { by: 3s, leader: m1 }, but no etcd is running.%0AReproduce: etcdsim run bad.yaml --seed 1
       0 passed, 1 failed
       "
     `)
   })
 
-  test('json', async () => {
+  test('json writes one object for the job', async () => {
     const { out } = await etcdsim('run', good, '--seeds', '1..2', '--reporter', 'json')
 
     expect(JSON.parse(out)).toMatchObject({
@@ -96,14 +97,14 @@ describe('reporters', () => {
     })
   })
 
-  test('an unknown one is refused', async () => {
+  test('rejects an unknown reporter', async () => {
     const { code, err } = await etcdsim('run', good, '--reporter', 'xml')
 
     expect({ code, err }).toMatchInlineSnapshot(`
       {
         "code": 2,
-        "err": "error: option '--reporter <NAME[=FILE]>' argument 'xml' is invalid. Write one of pretty, tap, junit, github, json, ndjson, with a file if wanted: junit=out/junit.xml. [CLI_BAD_COMMAND]
-      Write it as in \`etcdsim run scenarios\`; \`etcdsim run --help\` tells all.
+        "err": "error: option '--reporter <NAME[=FILE]>' argument 'xml' is invalid. Expected one of pretty, tap, junit, github, json, ndjson, optionally with a file: junit=out/junit.xml. [CLI_BAD_COMMAND]
+      Example: \`etcdsim run scenarios\`. See \`etcdsim run --help\` for all options.
       ",
       }
     `)
@@ -111,30 +112,33 @@ describe('reporters', () => {
 })
 
 describe('reports', () => {
-  const broken = fileOf('broken.yaml', LONELY.replace('ends: 5s', 'ends: soon\nsteps: 3'))
+  const invalid = writeTempFile(
+    'invalid.yaml',
+    IDLE_MACHINE.replace('duration: 5s', 'duration: soon\nsteps: 3'),
+  )
 
-  test('a broken file keeps no other from being run, and stands in every report', async () => {
-    const [junit, json] = [fileOf('junit.xml', ''), fileOf('run.json', '')]
+  test('runs the other files when one is invalid, and lists it in every report', async () => {
+    const [junit, json] = [writeTempFile('junit.xml', ''), writeTempFile('run.json', '')]
     const files = ['--reporter', `junit=${junit}`, '--reporter', `json=${json}`]
-    const { code, out, err } = await etcdsim('run', broken, good, '--reporter', 'github', ...files)
+    const { code, out, err } = await etcdsim('run', invalid, good, '--reporter', 'github', ...files)
 
     expect(code).toBe(2)
     expect(err).toContain('[SCENARIO_BAD_DURATION]')
-    expect(steady(out)).toMatchInlineSnapshot(`
+    expect(normalizeOutput(out)).toMatchInlineSnapshot(`
       "etcdsim X, Node Y
-      ok      good                   seed 1  5s  2 events  83ef3ed53c7796ae
-      ::error file=broken.yaml,line=5,col=7,title=broken.yaml::"soon" is not a span of time. Write a number and its unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
-      ::error file=broken.yaml,line=6,col=8,title=broken.yaml::Found the number 3 where a list is expected. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]
-      1 passed, 0 failed, 1 file with mistakes
+      ok      good                   seed 1  5s  2 events  3c25fa600a3fa57f
+      ::error file=invalid.yaml,line=5,col=11,title=invalid.yaml::Invalid duration "soon". Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
+      ::error file=invalid.yaml,line=6,col=8,title=invalid.yaml::Expected a list, but found the number 3. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]
+      1 passed, 0 failed, 1 invalid file
       "
     `)
-    expect(steady(readFileSync(junit, 'utf8'))).toMatchInlineSnapshot(`
+    expect(normalizeOutput(readFileSync(junit, 'utf8'))).toMatchInlineSnapshot(`
       "<?xml version="1.0" encoding="UTF-8"?>
       <testsuites name="etcdsim" tests="2" failures="0" errors="1" skipped="0" time="T">
-        <testsuite name="broken.yaml" tests="1" failures="0" errors="1" skipped="0" time="T">
-          <testcase classname="broken.yaml" name="can be read" file="broken.yaml">
-            <error message="broken.yaml:5:7: &quot;soon&quot; is not a span of time. Write a number and its unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]" type="mistake">broken.yaml:5:7: &quot;soon&quot; is not a span of time. Write a number and its unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
-      broken.yaml:6:8: Found the number 3 where a list is expected. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]</error>
+        <testsuite name="invalid.yaml" tests="1" failures="0" errors="1" skipped="0" time="T">
+          <testcase classname="invalid.yaml" name="load" file="invalid.yaml">
+            <error message="invalid.yaml:5:11: Invalid duration &quot;soon&quot;. Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]" type="invalid-file">invalid.yaml:5:11: Invalid duration &quot;soon&quot;. Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
+      invalid.yaml:6:8: Expected a list, but found the number 3. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]</error>
           </testcase>
         </testsuite>
         <testsuite name="good" tests="1" failures="0" errors="0" skipped="0" time="T">
@@ -144,8 +148,8 @@ describe('reports', () => {
           </properties>
           <testcase classname="good" name="seed 1" file="good.yaml" time="T">
             <properties>
-              <property name="fingerprint" value="83ef3ed53c7796ae"/>
-              <property name="history" value="538716dd6428acfd"/>
+              <property name="fingerprint" value="3c25fa600a3fa57f"/>
+              <property name="trace-hash" value="606bafc06373005a"/>
             </properties>
           </testcase>
         </testsuite>
@@ -154,29 +158,29 @@ describe('reports', () => {
     `)
     expect(JSON.parse(readFileSync(json, 'utf8'))).toMatchObject({
       passed: 1,
-      broken: [{ issues: [{ line: 5 }, { line: 6 }] }],
+      invalidFiles: [{ issues: [{ line: 5 }, { line: 6 }] }],
     })
   })
 
-  test('two cannot both have standard output', async () => {
+  test('rejects two reporters on stdout', async () => {
     const { code, err } = await etcdsim('run', good, '--reporter', 'github', '--reporter', 'junit')
 
     expect({ code, err }).toMatchInlineSnapshot(`
       {
         "code": 2,
-        "err": "Two reports want standard output: github and junit. Give one of them a file, such as \`--reporter junit=out/report\`. [CLI_TWO_REPORTS]
+        "err": "Only one reporter can write to standard output, but got github and junit. Send one to a file, as in \`--reporter junit=out/report\`. [CLI_REPORTER_CONFLICT]
       ",
       }
     `)
   })
 
-  test('GitHub hears of each line once, from the root of the repository, and of each scenario first', async () => {
-    const two = `${LONELY}expect:\n  - { by: 3s, leader: m1 }\n  - { by: 4s, leader: m1 }\n`
-    const file = fileOf('two.yaml', two)
-    const page = fileOf('page.md', '')
+  test('github annotates each line once, with workspace-relative paths, alternating between scenarios', async () => {
+    const two = `${IDLE_MACHINE}expect:\n  - { by: 3s, leader: m1 }\n  - { by: 4s, leader: m1 }\n`
+    const file = writeTempFile('two.yaml', two)
+    const page = writeTempFile('page.md', '')
     const env = { GITHUB_WORKSPACE: dirname(dirname(file)), GITHUB_STEP_SUMMARY: page }
-    const words = ['run', file, bad, '--seeds', '1..4', '--reporter', 'github']
-    const { out } = await session(words, { env })
+    const args = ['run', file, bad, '--seeds', '1..4', '--reporter', 'github']
+    const { out } = await runCli(args, { env })
     const lines = out
       .match(/^::error .*?::/gm)
       ?.map((line) => line.replace(/etcdsim-cli-\w+/, 'REPO'))
@@ -188,57 +192,57 @@ describe('reports', () => {
         "::error file=REPO/two.yaml,line=8,col=5,title=two%2C with 4 of 4 seeds%3A 1-4::",
       ]
     `)
-    expect(steady(readFileSync(page, 'utf8'))).toMatchInlineSnapshot(`
+    expect(normalizeOutput(readFileSync(page, 'utf8'))).toMatchInlineSnapshot(`
       "0 passed, 8 failed (etcdsim X, Node Y)
 
-      | scenario | seeds | reason | repeat it |
+      | scenario | seeds | reason | reproduce |
       | --- | --- | --- | --- |
-      | two | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd runs. | \`etcdsim run two.yaml --seed 1\` |
-      | bad | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd runs. | \`etcdsim run bad.yaml --seed 1\` |
-      | two | with 4 of 4 seeds: 1-4 | Expected { by: 4s, leader: m1 }, but no etcd runs. | \`etcdsim run two.yaml --seed 1\` |
+      | two | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd is running. | \`etcdsim run two.yaml --seed 1\` |
+      | bad | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd is running. | \`etcdsim run bad.yaml --seed 1\` |
+      | two | with 4 of 4 seeds: 1-4 | Expected { by: 4s, leader: m1 }, but no etcd is running. | \`etcdsim run two.yaml --seed 1\` |
 
       "
     `)
   })
 
-  test('failing seeds are named, all of them', async () => {
+  test('lists all failing seeds', async () => {
     const { out } = await etcdsim('run', bad, '--seeds', '9007199254740980..9007199254740991')
 
     expect(out).toContain('failed with 12 of 12 seeds: 9007199254740980-9007199254740991')
   })
 })
 
-describe('a part of the runs', () => {
-  const runsIn = async (...words: readonly string[]): Promise<readonly string[]> => {
-    const { out } = await etcdsim('run', ...words, '--reporter', 'ndjson')
+describe('selecting and limiting runs', () => {
+  const listRuns = async (...args: readonly string[]): Promise<readonly string[]> => {
+    const { out } = await etcdsim('run', ...args, '--reporter', 'ndjson')
     const reports = out.split('\n').slice(0, -1)
     return reports.map((line) => JSON.parse(line)).map(({ name, seed }) => `${name} ${seed}`)
   }
 
-  test('all shards together have each run once, and equally many', async () => {
+  test('splits runs evenly across shards, each exactly once', async () => {
     const files = [good, odd, bad]
     const parts = await Promise.all(
-      [1, 2, 3, 4].map((part) => runsIn(...files, '--seeds', '1..3', '--shard', `${part}/4`)),
+      [1, 2, 3, 4].map((part) => listRuns(...files, '--seeds', '1..3', '--shard', `${part}/4`)),
     )
 
     expect(parts.map(({ length }) => length)).toEqual([3, 2, 2, 2])
     expect(parts.flat().sort()).toEqual(
-      await runsIn(...files.toReversed(), '--seeds', '1..3').then((all) => [...all].sort()),
+      await listRuns(...files.toReversed(), '--seeds', '1..3').then((all) => [...all].sort()),
     )
   })
 
-  test('--bail ends after so many failures, --for after a time, and both say so', async () => {
+  test('--bail and --max-time stop the job early and report it', async () => {
     const bailed = await etcdsim('run', bad, '--seeds', '1..9', '--bail', '2')
-    const timed = await etcdsim('run', good, '--seeds', '1..9', '--for', '0s')
+    const timed = await etcdsim('run', good, '--seeds', '1..9', '--max-time', '0s')
 
-    // Who has run nothing has tested nothing.
+    // A job that ran nothing must not pass.
     expect([bailed.code, timed.code]).toEqual([1, 1])
     expect(bailed.out).toMatch(/stopped after 2 of 9 runs\n$/)
     expect(timed.out).toMatch(/stopped after 0 of 9 runs\n$/)
   })
 
-  test('with --for, every story has had some seeds before one has had all', async () => {
-    const { out } = await etcdsim('run', good, odd, '--seeds', '1..60', '--for', '1h')
+  test('--max-time runs seeds in rounds across scenarios', async () => {
+    const { out } = await etcdsim('run', good, odd, '--seeds', '1..60', '--max-time', '1h')
 
     expect(
       out.match(/(good|odd) .*(?= {2}\d+ of)/g)?.map((line) => line.replace(/ +/g, ' ')),
@@ -252,101 +256,103 @@ describe('a part of the runs', () => {
     ])
   })
 
-  test('who is stopped from outside tells what is finished, and is not green', async () => {
+  test('an interrupted job reports its finished runs and exits with 1', async () => {
     const interrupted = () => Promise.resolve()
-    const words = ['run', good, '--seeds', '1..9', '--reporter', 'junit']
-    const { code, out } = await session(words, { interrupted })
+    const args = ['run', good, '--seeds', '1..9', '--reporter', 'junit']
+    const { code, out } = await runCli(args, { interrupted })
 
     expect(code).toBe(1)
     expect(out).toMatch(/<\/testsuites>\n<!-- stopped after \d of 9 runs -->\n$/)
   })
 
-  test('--failed runs again what an earlier report has as failed', async () => {
-    const report = fileOf('earlier.json', '')
-    const mended = fileOf('mended.yaml', 'title: Nothing else\n')
-    await etcdsim('run', good, bad, mended, '--seeds', '1..2', '--reporter', `json=${report}`)
-    fileOf('mended.yaml', LONELY)
+  test('--failed reruns the failures of an earlier report', async () => {
+    const report = writeTempFile('earlier.json', '')
+    const repaired = writeTempFile('repaired.yaml', 'title: Nothing else\n')
+    await etcdsim('run', good, bad, repaired, '--seeds', '1..2', '--reporter', `json=${report}`)
+    writeTempFile('repaired.yaml', IDLE_MACHINE)
 
-    expect(await runsIn('--failed', report)).toEqual(['mended 1', 'bad 1', 'bad 2'])
+    expect(await listRuns('--failed', report)).toEqual(['repaired 1', 'bad 1', 'bad 2'])
   })
 
-  test('a story that is true of its own seed only runs once', async () => {
-    const own = fileOf('own.yaml', `${LONELY}any-seed: false\n`)
-    const { out } = await etcdsim('run', own, '--seeds', '5..9')
+  test('ignores --seeds for a scenario with a fixed seed', async () => {
+    const fixedSeed = writeTempFile('own.yaml', `${IDLE_MACHINE}fixed-seed: true\n`)
+    const { out } = await etcdsim('run', fixedSeed, '--seeds', '5..9')
 
-    expect(out).toMatch(/^ok {6}own .* seed 1 .*\(any-seed: false, so its own seed only\)$/m)
+    expect(out).toMatch(/^ok {6}own .* seed 1 .*\(fixed-seed: true, so --seeds is ignored\)$/m)
   })
 })
 
-test('what is known to fail is no failure, and red when it passes', async () => {
-  const known = fileOf(
+test('an expected failure succeeds when it fails and fails when it passes', async () => {
+  const expected = writeTempFile(
     'known.yaml',
-    `${LONELY}fails: issue 123\nexpect: [{ by: 3s, leader: m1 }]\n`,
+    `${IDLE_MACHINE}fails: issue 123\nexpect: [{ by: 3s, leader: m1 }]\n`,
   )
-  const fixed = fileOf('fixed.yaml', `${LONELY}fails: issue 123\n`)
-  const one = await etcdsim('run', known, '--reporter', 'junit')
-  const other = await etcdsim('run', fixed)
+  const fixed = writeTempFile('fixed.yaml', `${IDLE_MACHINE}fails: issue 123\n`)
+  const first = await etcdsim('run', expected, '--reporter', 'junit')
+  const second = await etcdsim('run', fixed)
 
-  expect([one.code, other.code]).toEqual([0, 1])
-  expect(one.out).toContain('<skipped message="Known to fail: issue 123.">')
-  expect(other.out).toContain('It passes, and the file says that it fails (issue 123).')
+  expect([first.code, second.code]).toEqual([0, 1])
+  expect(first.out).toContain('<skipped message="Expected failure: issue 123.">')
+  expect(second.out).toContain(
+    'The scenario passed, but is marked as an expected failure (issue 123).',
+  )
 })
 
 describe('traces', () => {
-  test('of an earlier version tell what has changed since', async () => {
+  test('--baseline reports new and changed traces', async () => {
     const traces = join(dirname(good), 'before')
     await etcdsim('run', good, bad, '--trace', traces)
     const path = join(traces, 'bad-1.ndjson')
     writeFileSync(path, readFileSync(path, 'utf8').replace('"boot":1', '"boot":2'))
-    const { code, out } = await etcdsim('run', good, odd, bad, '--against', traces)
+    const { code, out } = await etcdsim('run', good, odd, bad, '--baseline', traces)
 
     expect(code).toBe(1)
-    expect(steady(out).replace(/\d+\.\d+\.\d+/g, 'X')).toMatchInlineSnapshot(`
+    expect(normalizeOutput(out).replace(/\d+\.\d+\.\d+/g, 'X')).toMatchInlineSnapshot(`
       "etcdsim X, Node Y
-      ok      good                   seed 1  5s  2 events  83ef3ed53c7796ae
-      ok      odd                    seed 1  5s  2 events  83ef3ed53c7796ae
-      new      odd  seed 1   there is no trace of it
-      FAILED  bad                    seed 1  5s  2 events  83ef3ed53c7796ae
-        bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd runs.
-        Repeat it: etcdsim run bad.yaml --seed 1
-      changed  bad  seed 1   at 0s: m1 machine.powered-on with boot 1, where X had 2
-      2 stories compared with etcdsim X: 1 tell the same, 1 another. 2 passed, 1 failed
+      ok      good                   seed 1  5s  2 events  3c25fa600a3fa57f
+      ok      odd                    seed 1  5s  2 events  3c25fa600a3fa57f
+      new      odd  seed 1   no baseline trace
+      FAILED  bad                    seed 1  5s  2 events  3c25fa600a3fa57f
+        bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
+        Reproduce: etcdsim run bad.yaml --seed 1
+      changed  bad  seed 1   at 0s: m1 machine.powered-on with boot 1, but X had 2
+      2 runs compared with etcdsim X: 1 unchanged, 1 changed. 2 passed, 1 failed
       "
     `)
   })
 
-  test('are kept of failures only, if wanted', async () => {
+  test('--trace-on failed writes traces of failed runs only', async () => {
     const traces = join(dirname(good), 'failed')
-    await etcdsim('run', good, bad, '--trace', traces, '--trace-of', 'failed')
+    await etcdsim('run', good, bad, '--trace', traces, '--trace-on', 'failed')
 
     expect(readdirSync(traces)).toEqual(['bad-1.ndjson'])
   })
 })
 
-test('what is hardly meant is told, and runs', async () => {
-  const odd = `${LONELY}expect: [{ never: { journal: "became.*leader" } }]\n`
-  const { code, err } = await etcdsim('run', fileOf('pattern.yaml', odd))
+test('prints warnings and still runs the scenario', async () => {
+  const odd = `${IDLE_MACHINE}expect: [{ never: { journal: "became.*leader" } }]\n`
+  const { code, err } = await etcdsim('run', writeTempFile('pattern.yaml', odd))
 
-  expect({ code, err: steady(err).split('\n')[0] }).toMatchInlineSnapshot(`
+  expect({ code, err: normalizeOutput(err).split('\n')[0] }).toMatchInlineSnapshot(`
     {
       "code": 0,
-      "err": "warning: pattern.yaml:6:30: "became.*leader" is looked for as it stands, with its dots and stars. Write \`journal: { matches: "became.*leader" }\` for a pattern. [SCENARIO_PLAIN_PATTERN]",
+      "err": "warning: pattern.yaml:6:30: "became.*leader" is matched literally, not as a regular expression. For a regular expression, write \`journal: { matches: "became.*leader" }\`. [SCENARIO_PLAIN_PATTERN]",
     }
   `)
 })
 
-describe('folders', () => {
-  test('have those in them, too, but for user-data', async () => {
+describe('directories', () => {
+  test('are searched recursively, except for user-data', async () => {
     const folder = mkdtempSync(join(dirname(good), 'deep-'))
-    for (const below of ['', 'inner', 'user-data']) {
-      mkdirSync(join(folder, below), { recursive: true })
-      writeFileSync(join(folder, below, 'a.yaml'), LONELY)
+    for (const subdirectory of ['', 'inner', 'user-data']) {
+      mkdirSync(join(folder, subdirectory), { recursive: true })
+      writeFileSync(join(folder, subdirectory, 'a.yaml'), IDLE_MACHINE)
     }
 
     expect((await etcdsim('run', folder)).out).toContain('2 passed, 0 failed')
   })
 
-  test('that are missing are not replaced by the stories of the package', async () => {
+  test('a missing "scenarios" directory does not fall back to the built-in scenarios', async () => {
     const before = process.cwd()
     process.chdir(dirname(good))
     const { code, err } = await etcdsim('run', 'scenarios').finally(() => process.chdir(before))
@@ -354,69 +360,101 @@ describe('folders', () => {
     expect({ code, err }).toMatchInlineSnapshot(`
       {
         "code": 2,
-        "err": "There is no folder "scenarios" here. The stories that come with etcdsim are run by --packaged. [CLI_NO_FOLDER]
+        "err": "The directory "scenarios" does not exist. Use --builtin to run the built-in scenarios. [CLI_NO_FOLDER]
       ",
       }
     `)
   })
 })
 
-describe('several processes', () => {
-  test('give the same text as one', async () => {
-    const words = ['run', bad, '--seeds', '1..4']
-    const again = [process.execPath, '--import', 'tsx', resolve('src/frontends/cli/main.ts')]
-    const alone = await session(words)
-    const together = await session([...words, '--jobs', '2'], { again })
+describe('worker processes', () => {
+  longTest(
+    'produce the same output as a single process',
+    async () => {
+      const args = ['run', bad, '--seeds', '1..4']
+      const selfCommand = [
+        process.execPath,
+        '--import',
+        'tsx',
+        resolve('src/frontends/cli/main.ts'),
+      ]
+      const single = await runCli(args)
+      const parallel = await runCli([...args, '--jobs', '2'], { selfCommand })
 
-    expect(together).toEqual(alone)
-    expect(together.out).toContain('0 passed, 4 failed')
-  }, 60_000)
+      // stderr is left out: progress lines appear there when a run takes long enough.
+      expect([parallel.code, parallel.out]).toEqual([single.code, single.out])
+      expect(parallel.out).toContain('0 passed, 4 failed')
+    },
+    60_000,
+  )
 
-  test('one that dies is a failure of each run it has not told', async () => {
-    const dying = [process.execPath, '-e', 'process.kill(process.pid, "SIGKILL")', '--']
-    const { code, out } = await session(['run', good, '--jobs', '2'], { again: dying })
+  test('a crashed worker fails each run that it has not reported', async () => {
+    const crashing = [process.execPath, '-e', 'process.kill(process.pid, "SIGKILL")', '--']
+    const { code, out } = await runCli(['run', good, '--jobs', '2'], { selfCommand: crashing })
 
-    expect({ code, out: steady(out) }).toMatchInlineSnapshot(`
+    expect({ code, out: normalizeOutput(out) }).toMatchInlineSnapshot(`
       {
         "code": 1,
         "out": "etcdsim X, Node Y
       FAILED  good                   seed 1
-        The process that should have run this was ended by SIGKILL before it had told how it went.
-        Repeat it: etcdsim run good.yaml --seed 1
+        No result for this run: the worker process was killed by SIGKILL.
+        Reproduce: etcdsim run good.yaml --seed 1
       0 passed, 1 failed
       ",
       }
     `)
   })
 
-  test('one that cannot be started is told, too', async () => {
-    const { out } = await session(['run', good, '--jobs', '2'], { again: ['/nowhere/node'] })
+  test('reports a worker that cannot be started', async () => {
+    const { out } = await runCli(['run', good, '--jobs', '2'], { selfCommand: ['/nowhere/node'] })
 
     expect(out).toContain('could not be started (spawn /nowhere/node ENOENT)')
   })
 })
 
-test('--twice tells of a scenario that repeats nothing more', async () => {
-  const { code, out } = await etcdsim('run', good, '--twice')
+describe('fuzz', () => {
+  const reportOf = async (...args: readonly string[]) => {
+    const { out } = await etcdsim(...args, '--seed', '3', '--reporter', 'ndjson')
+    const { reproCommand, stats } = JSON.parse(out)
+    return { reproCommand, fingerprint: stats.fingerprint }
+  }
+
+  test('gives the same run as the fuzz scenario in its reproduce command', async () => {
+    const report = await reportOf('fuzz', '--etcd-version', '0.4', '--allow-quorum-loss')
+
+    expect(report.reproCommand).toBe('etcdsim run fuzz:0.4:allow-quorum-loss --seed 3')
+    expect(await reportOf('run', 'fuzz:0.4:allow-quorum-loss')).toEqual(report)
+  })
+
+  test('rejects an unsupported etcd version', async () => {
+    const { code, err } = await etcdsim('fuzz', '--etcd-version', '2.3')
+
+    expect(code).toBe(2)
+    expect(err).toContain('Allowed choices are 3.4, 0.4.')
+  })
+})
+
+test('--check-determinism passes for a deterministic scenario', async () => {
+  const { code, out } = await etcdsim('run', good, '--check-determinism')
 
   expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('1 passed, 0 failed') })
 })
 
-test('schema prints a JSON Schema with every word of a scenario', async () => {
+test('schema prints the JSON Schema of scenario files', async () => {
   const { code, out } = await etcdsim('schema')
   const schema = JSON.parse(out)
 
   expect(code).toBe(0)
   expect(Object.keys(schema.properties)).toContain('machines')
-  expect(schema.required).toEqual(['title', 'edition', 'seed', 'machines', 'ends'])
+  expect(schema.required).toEqual(['title', 'etcd-version', 'seed', 'machines', 'duration'])
 })
 
-test('a folder without traces is refused before any run, by one process and by several', async () => {
-  const words = ['run', good, bad, '--against', dirname(dirname(good))]
-  const one = await session(words)
-  const several = await session([...words, '--jobs', '2'], { again: ['/nowhere/node'] })
+test('rejects a baseline directory without traces before any run, with or without workers', async () => {
+  const args = ['run', good, bad, '--baseline', dirname(dirname(good))]
+  const first = await runCli(args)
+  const several = await runCli([...args, '--jobs', '2'], { selfCommand: ['/nowhere/node'] })
 
-  expect(one).toMatchObject({ code: 2, out: '' })
-  expect(one.err).toContain('[CLI_NO_TRACES]')
-  expect(several).toEqual(one)
+  expect(first).toMatchObject({ code: 2, out: '' })
+  expect(first.err).toContain('[CLI_NO_TRACES]')
+  expect(several).toEqual(first)
 })

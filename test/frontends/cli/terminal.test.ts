@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import {
-  type ColorWish,
+  type ColorMode,
+  resolveOutputWidth,
+  shouldUseAscii,
+  shouldUseColor,
   type Terminal,
-  wantsAscii,
-  wantsColor,
-  widthOf,
 } from '../../../src/frontends/cli/terminal.ts'
 
 function terminal(env: Terminal['env'], isTerminal = true, columns?: number): Terminal {
@@ -19,8 +19,8 @@ function terminal(env: Terminal['env'], isTerminal = true, columns?: number): Te
   }
 }
 
-describe('colour', () => {
-  test.each<[Terminal['env'], boolean, ColorWish, boolean]>([
+describe('shouldUseColor', () => {
+  test.each<[Terminal['env'], boolean, ColorMode, boolean]>([
     [{}, true, 'auto', true],
     [{}, false, 'auto', false],
     [{ TERM: 'dumb' }, true, 'auto', false],
@@ -31,30 +31,30 @@ describe('colour', () => {
     [{ FORCE_COLOR: '0' }, true, 'auto', false],
     [{ NO_COLOR: '1' }, false, 'always', true],
     [{ FORCE_COLOR: '1' }, true, 'never', false],
-  ])('%j, terminal %s, wish %s: %s', (env, isTerminal, wish, paints) => {
-    expect(wantsColor(terminal(env, isTerminal), wish)).toBe(paints)
+  ])('env %j, TTY %s, --color %s: %s', (env, isTerminal, mode, expected) => {
+    expect(shouldUseColor(terminal(env, isTerminal), mode)).toBe(expected)
   })
 })
 
-test('the width is the wish, else COLUMNS, else the terminal, else 80', () => {
+test('takes the width from --width, then COLUMNS, then the terminal, then 80', () => {
   expect([
-    widthOf(terminal({}, true, 120), 70),
-    widthOf(terminal({}, true, 120), undefined),
-    widthOf(terminal({}, false), undefined),
-    widthOf(terminal({}, true, 3), undefined),
-    widthOf(terminal({ COLUMNS: '60' }, false), undefined),
-    widthOf(terminal({ COLUMNS: '60' }, true, 120), undefined),
-    widthOf(terminal({ COLUMNS: '60' }, true, 120), 70),
-    widthOf(terminal({ COLUMNS: 'wide' }, true, 120), undefined),
+    resolveOutputWidth(terminal({}, true, 120), 70),
+    resolveOutputWidth(terminal({}, true, 120), undefined),
+    resolveOutputWidth(terminal({}, false), undefined),
+    resolveOutputWidth(terminal({}, true, 3), undefined),
+    resolveOutputWidth(terminal({ COLUMNS: '60' }, false), undefined),
+    resolveOutputWidth(terminal({ COLUMNS: '60' }, true, 120), undefined),
+    resolveOutputWidth(terminal({ COLUMNS: '60' }, true, 120), 70),
+    resolveOutputWidth(terminal({ COLUMNS: 'wide' }, true, 120), undefined),
   ]).toEqual([70, 120, 80, 20, 60, 60, 70, 120])
 })
 
-test('ASCII is kept to on wish, and on a terminal whose locale is not UTF-8', () => {
+test('uses ASCII with --ascii or on a TTY whose locale is not UTF-8', () => {
   expect([
-    wantsAscii(terminal({ LANG: 'en_US.UTF-8' }), false),
-    wantsAscii(terminal({ LANG: 'C' }), false),
-    wantsAscii(terminal({ LC_ALL: 'C.utf8', LANG: 'C' }), false),
-    wantsAscii(terminal({ LANG: 'C' }, false), false),
-    wantsAscii(terminal({ LANG: 'en_US.UTF-8' }), true),
+    shouldUseAscii(terminal({ LANG: 'en_US.UTF-8' }), false),
+    shouldUseAscii(terminal({ LANG: 'C' }), false),
+    shouldUseAscii(terminal({ LC_ALL: 'C.utf8', LANG: 'C' }), false),
+    shouldUseAscii(terminal({ LANG: 'C' }, false), false),
+    shouldUseAscii(terminal({ LANG: 'en_US.UTF-8' }), true),
   ]).toEqual([false, true, false, false, true])
 })

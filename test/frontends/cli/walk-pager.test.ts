@@ -1,55 +1,58 @@
 import { expect, test } from 'vitest'
 import type { Keyboard } from '../../../src/frontends/cli/terminal.ts'
-import { keysOf } from '../../../src/frontends/cli/walk/pager-cursor.ts'
-import { etcdsim, type Outcome, session } from './session.ts'
+import { splitKeys } from '../../../src/frontends/cli/walk/pager-cursor.ts'
+import { etcdsim, type Outcome, runCli } from './run-cli.ts'
 
-/** Walks through a story by keys; gives what was printed, and whether the keyboard was let go. */
-async function walkBy(
+/**
+ * Runs the pager with the given key presses. Returns the output and whether the keyboard was
+ * released.
+ */
+async function walkWithKeys(
   name: string,
   ...keys: readonly string[]
-): Promise<Outcome & { isLetGo: boolean }> {
-  let isLetGo = false
+): Promise<Outcome & { isReleased: boolean }> {
+  let isReleased = false
   const keyboard: Keyboard = {
     open(onKey) {
       setImmediate(() => {
         for (const key of keys) onKey(key)
       })
       return () => {
-        isLetGo = true
+        isReleased = true
       }
     },
   }
-  const place = { isTerminal: true, columns: 80, rows: 16, keyboard, env: { NO_COLOR: '1' } }
-  return { ...(await session(['walk', name], place)), isLetGo }
+  const terminal = { isTerminal: true, columns: 80, rows: 16, keyboard, env: { NO_COLOR: '1' } }
+  return { ...(await runCli(['walk', name], terminal)), isReleased }
 }
 
-/** The screens that were drawn, without what moves the cursor. */
-const screensOf = ({ out }: Outcome): readonly string[] =>
+/** Splits the output into frames and strips the cursor control sequences. */
+const splitScreens = ({ out }: Outcome): readonly string[] =>
   out
     .split('\u001b[H')
     .slice(1)
     .map((screen) => screen.split('\u001b[J')[0] ?? '')
     .map((screen) => screen.replaceAll('\u001b[K', '').replaceAll('\r', ''))
 
-test('Enter shows the next step, and q ends', async () => {
-  const outcome = await walkBy('new-cluster', '\r', '\r', 'q')
-  const screens = screensOf(outcome)
+test('Enter shows the next step and q quits', async () => {
+  const outcome = await walkWithKeys('new-cluster', '\r', '\r', 'q')
+  const screens = splitScreens(outcome)
 
-  expect(outcome).toMatchObject({ code: 0, err: '', isLetGo: true })
+  expect(outcome).toMatchObject({ code: 0, err: '', isReleased: true })
   expect(screens).toHaveLength(3)
   expect(screens[2]).toMatchInlineSnapshot(`
-    "Three machines find each other and become one cluster
+    "Three machines bootstrap a cluster through a discovery URL
     etcd 0.4 · seed 1 · 7 steps
              discovery         m1 .1           m2 .2           m3 .3
        1.032s    │               ● up            ┊               ┊
        1.033s    │◀─── PUT .1 ───│               ┊               ┊
-       1.036s    │─── stored ───▶│               ┊               ┊
-     3  Then it tries to set the mark _state, which works only once per token. m1
-        succeeds, so it starts the cluster and leads it. This is term 0. Each
-        election begins a new term.
+       1.036s    │─ registered ─▶│               ┊               ┊
+     3  Then it tries to create the _state key, which succeeds only once per token.
+        m1 succeeds, so it bootstraps the cluster and becomes the leader. This is
+        term 0. Each election starts a new term.
        1.036s    │◀─ PUT _state ─│               ┊               ┊
-       1.039s    │── mark set ──▶│               ┊               ┊
-       1.039s    │               ● starts the cluster            ┊
+       1.039s    │─── created ──▶│               ┊               ┊
+       1.039s    │               ● bootstraps cluster            ┊
        1.041s    │               ○ FOLLOWER term 0               ┊
        1.041s    │               ◆ LEADER term 0 ┊               ┊
     -- step 3 of 7: m1 leader, m2 off, m3 off --
@@ -57,66 +60,71 @@ test('Enter shows the next step, and q ends', async () => {
   `)
 })
 
-test('b goes back to the very screen before, k one line', async () => {
-  const screens = screensOf(await walkBy('new-cluster', '\r', '\r', 'b', 'j', 'k', 'q'))
+test('b goes back one step and k goes back one line', async () => {
+  const screens = splitScreens(await walkWithKeys('new-cluster', '\r', '\r', 'b', 'j', 'k', 'q'))
 
   expect(screens[3]).toBe(screens[1])
   expect(screens[5]).toBe(screens[1])
 })
 
-test('i shows the machines as they are at that moment', async () => {
-  const screens = screensOf(await walkBy('new-cluster', '\r', '\r', '\r', 'i', 'b', 'q'))
+test('i shows the state of each machine at the current step', async () => {
+  const screens = splitScreens(await walkWithKeys('new-cluster', '\r', '\r', '\r', 'i', 'b', 'q'))
 
   expect(screens[4]?.split('\n').slice(-5)).toMatchInlineSnapshot(`
     [
-      "   m1 10.10.10.1  on, boot 1, runs init, etcd, fleetd; leader in term 0, log to ",
-      "   m2 10.10.10.2  on, boot 1, runs init, etcd, fleetd; joining in term 0, log to",
-      "   m3 10.10.10.3  off, boot 0, nothing runs",
+      "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; leader in term 0, last",
+      "   m2 10.10.10.2  on, boot 1, running init, etcd, fleetd; joining in term 0, las",
+      "   m3 10.10.10.3  off, boot 0, no processes",
       "-- step 4 of 7 --",
       "Enter next step  b back  j/k one line  o all lines  i machines  q quit",
     ]
   `)
   expect(screens[5]?.split('\n').slice(-5)).toMatchInlineSnapshot(`
     [
-      "   m1 10.10.10.1  on, boot 1, runs init, etcd, fleetd; leader in term 0, log to ",
-      "   m2 10.10.10.2  off, boot 0, nothing runs",
-      "   m3 10.10.10.3  off, boot 0, nothing runs",
+      "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; leader in term 0, last",
+      "   m2 10.10.10.2  off, boot 0, no processes",
+      "   m3 10.10.10.3  off, boot 0, no processes",
       "-- step 3 of 7 --",
       "Enter next step  b back  j/k one line  o all lines  i machines  q quit",
     ]
   `)
 })
 
-test('at the end what came of it stays on the screen', async () => {
-  const { out } = await walkBy('new-cluster', ...Array.from({ length: 20 }, () => ' '), '\u0003')
+test('prints the summary after quitting at the last step', async () => {
+  const { out } = await walkWithKeys(
+    'new-cluster',
+    ...Array.from({ length: 20 }, () => ' '),
+    '\u0003',
+  )
 
-  expect(out.split('\n').slice(-7)).toEqual([
+  expect(out.split('\n').slice(-8)).toEqual([
     expect.stringContaining(' fingerprint '),
     ' try next     etcdsim walk racing-for-a-token',
-    '              etcdsim play new-cluster --seed 1',
+    '              etcdsim playground new-cluster --seed 1',
     '',
-    ' remember     The list is needed only to meet. The machine that sets the mark',
-    '              leads, all others join.',
+    ' takeaway     The discovery URL only introduces the peers. The machine that',
+    '              creates the _state key is the first leader, and the others join',
+    '              it.',
     '',
   ])
 })
 
-test('o opens a known beginning where the story stands, and closes it again', async () => {
-  const screens = screensOf(await walkBy('quorum-lost', '\r', 'o', 'o', 'q'))
+test('o expands and collapses the bootstrap without changing the step', async () => {
+  const screens = splitScreens(await walkWithKeys('quorum-lost', '\r', 'o', 'o', 'q'))
 
-  expect(screens[1]).toContain('… m1 to m3 become a cluster, and m1 leads (33 lines: o)')
-  expect(screens[2]).not.toContain('become a cluster')
-  expect(screens[2]).toContain('writes /lease: mine, for 10s')
+  expect(screens[1]).toContain('… m1 to m3 bootstrap a cluster with m1 as leader (33 lines: o)')
+  expect(screens[2]).not.toContain('bootstrap a cluster')
+  expect(screens[2]).toContain('writes /lease: mine, TTL 10s')
   expect(screens[2]?.split('\n').at(-2)).toBe(screens[1]?.split('\n').at(-2))
   expect(screens[3]).toBe(screens[1])
 })
 
-test('keys that came at once are taken one by one', () => {
-  expect(keysOf('jj\u001b[Bq')).toEqual(['j', 'j', '\u001b[B', 'q'])
-  expect(keysOf('\u001b[A\u001b[Ck')).toEqual(['\u001b[A', '\u001b[C', 'k'])
+test('splits buffered input into individual keys', () => {
+  expect(splitKeys('jj\u001b[Bq')).toEqual(['j', 'j', '\u001b[B', 'q'])
+  expect(splitKeys('\u001b[A\u001b[Ck')).toEqual(['\u001b[A', '\u001b[C', 'k'])
 })
 
-test('a recording has virtual times, markers for steps, and is the same every time', async () => {
+test('--cast writes a deterministic recording with virtual times and step markers', async () => {
   const first = await etcdsim('walk', 'metadata-late', '--cast', '-')
   const second = await etcdsim('walk', 'metadata-late', '--cast', '-')
   const [header, ...events] = first.out
@@ -132,9 +140,9 @@ test('a recording has virtual times, markers for steps, and is the same every ti
   expect(events.filter(([, kind]) => kind === 'm').length).toBeGreaterThan(2)
 })
 
-test('a recording that cannot be written is told', async () => {
+test('--cast reports an unwritable path', async () => {
   const { code, err } = await etcdsim('walk', 'new-cluster', '--cast', '/nowhere/a.cast')
 
   expect(code).toBe(2)
-  expect(err).toContain('Name a file in a folder that exists')
+  expect(err).toContain('Use a path in an existing directory')
 })

@@ -1,12 +1,12 @@
 import { once } from 'node:events'
 import { afterEach, describe, expect, test } from 'vitest'
-import type { ControlFace } from '../../../src/frontends/gateway/control.ts'
+import type { ControlTarget } from '../../../src/frontends/gateway/control.ts'
 import type { SimTime } from '../../../src/index.ts'
-import { ManualGateway, type Opened, open } from './control-harness.ts'
+import { type ControlHarness, ManualGateway, startControlServer } from './control-harness.ts'
 
-const opened: Opened[] = []
-const start = async (gateway?: ControlFace): Promise<Opened> => {
-  const control = await open(gateway)
+const opened: ControlHarness[] = []
+const start = async (gateway?: ControlTarget): Promise<ControlHarness> => {
+  const control = await startControlServer(gateway)
   opened.push(control)
   return control
 }
@@ -26,7 +26,7 @@ const at = (second: number): object => ({
 })
 
 describe('advance', () => {
-  test('time passes by a span or until a date, with everything due in it', async () => {
+  test('advances by a duration or to a timestamp and runs the due events', async () => {
     const { gateway, post } = await start()
 
     expect(await post('/_sim/advance', seconds(10))).toEqual({ status: 200, body: at(10) })
@@ -37,22 +37,22 @@ describe('advance', () => {
     expect(gateway.session.run.members().map(({ view }) => view.role)).toEqual(['leader'])
   })
 
-  test('a long time that passes in stretches leaves the same history', async () => {
+  test('a long advance in slices gives the same fingerprint as a single run', async () => {
     const { gateway, post } = await start()
-    const whole = new ManualGateway().session.run
+    const reference = new ManualGateway().session.run
 
     await post('/_sim/advance', '{"ms": 5000000}')
-    whole.runUntil(5_000_000_000)
+    reference.runUntil(5_000_000_000)
 
-    expect(gateway.session.run.fingerprint).toBe(whole.fingerprint)
+    expect(gateway.session.run.fingerprint).toBe(reference.fingerprint)
   })
 
-  test('advances that come together are done one after the other', async () => {
+  test('runs concurrent advances one at a time', async () => {
     const { post } = await start()
 
-    const answers = await Promise.all([1, 2, 3, 4].map(() => post('/_sim/advance', seconds(5))))
+    const responses = await Promise.all([1, 2, 3, 4].map(() => post('/_sim/advance', seconds(5))))
 
-    const times = answers.map(({ body }) => (body as { time: number }).time / 1_000_000)
+    const times = responses.map(({ body }) => (body as { time: number }).time / 1_000_000)
     expect(times.sort((a, b) => a - b)).toEqual([5, 10, 15, 20])
   })
 
@@ -67,16 +67,16 @@ describe('advance', () => {
     '[5]',
     '{"until": "tomorrow"}',
     '{"until": "2014-08-09T00:00:00Z"}',
-  ])('a body that makes no sense is refused with a remedy: %s', async (body) => {
+  ])('rejects an invalid body with a hint: %s', async (body) => {
     const { gateway, post } = await start()
 
-    const answer = await post('/_sim/advance', body)
+    const response = await post('/_sim/advance', body)
 
-    expect(answer).toMatchSnapshot()
+    expect(response).toMatchSnapshot()
     expect(gateway.session.run.now).toBe(0)
   })
 
-  test('time that passes by itself is not pushed on', async () => {
+  test('responds with 409 unless the speed is manual', async () => {
     const { gateway, post } = await start(new ManualGateway({ kind: 'scaled', factor: 1 }))
 
     expect(await post('/_sim/advance', seconds(1))).toMatchSnapshot()
@@ -85,7 +85,7 @@ describe('advance', () => {
 })
 
 describe('state', () => {
-  test('shows everything in a fixed order, for people and jq', async () => {
+  test('returns the whole state as formatted JSON in a fixed order', async () => {
     const { url, post } = await start()
     await post('/_sim/advance', seconds(10))
     await post('/_sim/faults', '{"kill": "m1"}')
@@ -99,7 +99,7 @@ describe('state', () => {
 })
 
 describe('faults', () => {
-  test('a step of the scenario language is done at once, in JSON or YAML', async () => {
+  test('applies scenario steps immediately, given as JSON or YAML', async () => {
     const { gateway, post } = await start()
 
     const steps = [{ kind: 'partition', groups: [['m1'], ['m2', 'm3']] }]
@@ -107,19 +107,19 @@ describe('faults', () => {
       status: 200,
       body: { time: 1, date: '2014-08-10T00:00:00.000001Z', steps },
     })
-    const yaml = '- heal\n- do: { get: { key: /a, via: m1 } }\n  as: a-look\n'
+    const yaml = '- heal\n- do: { get: { key: /a, from: m1 } }\n  as: first-read\n'
     expect(await post('/_sim/faults', yaml)).toMatchObject({
       status: 200,
-      body: { time: 2, steps: [{ kind: 'heal' }, { kind: 'request', id: 'a-look' }] },
+      body: { time: 2, steps: [{ kind: 'heal' }, { kind: 'request', id: 'first-read' }] },
     })
-    expect(gateway.session.run.actions.map(({ at, does }) => [at, does.kind])).toEqual([
+    expect(gateway.session.run.actions.map(({ at, action }) => [at, action.kind])).toEqual([
       [1, 'partition'],
       [2, 'heal'],
       [2, 'request'],
     ])
   })
 
-  test('all mistakes come at once, and nothing is done', async () => {
+  test('reports all errors in a list of steps and applies none', async () => {
     const { gateway, post } = await start()
 
     const body = '[{"heal": true},\n {"kil": "m1"},\n {"kill": "m9"}]'
@@ -127,14 +127,14 @@ describe('faults', () => {
     expect(gateway.session.run.actions).toEqual([])
   })
 
-  test('no step takes the name of a request from outside', async () => {
+  test('rejects a name that is reserved for external requests', async () => {
     const { post } = await start()
 
-    const body = 'do: { get: { key: /, via: m1 } }\nas: outside-7'
+    const body = 'do: { get: { key: /, from: m1 } }\nas: outside-7'
     expect(await post('/_sim/faults', body)).toMatchSnapshot()
   })
 
-  test('a list is done whole or not at all, also when only the world refuses a step', async () => {
+  test('applies no step of a list if the simulation rejects one', async () => {
     const { gateway, post } = await start()
 
     const body = '[{"heal": true}, {"start": {"machine": "m1", "program": "emacs"}}]'
@@ -143,18 +143,18 @@ describe('faults', () => {
   })
 })
 
-describe('copies and resets', () => {
-  test('the world goes back to a copy, or to its beginning, and repeats itself', async () => {
+describe('fork and reset', () => {
+  test('repeats the same history after restoring a fork or restarting', async () => {
     const { gateway, post } = await start()
-    const look = '{"get": {"key": "/", "via": "m1"}}'
+    const getStep = '{"get": {"key": "/", "from": "m1"}}'
     const history = async (): Promise<string> => {
-      await post('/_sim/faults', look)
+      await post('/_sim/faults', getStep)
       await post('/_sim/advance', seconds(10))
       return gateway.session.run.fingerprint
     }
 
     const first = await history()
-    expect(await post('/_sim/fork')).toEqual({ status: 200, body: { copy: 1 } })
+    expect(await post('/_sim/fork')).toEqual({ status: 200, body: { fork: 1 } })
     const second = await history()
 
     expect(await post('/_sim/reset', '{"to": 1}')).toMatchObject({ body: { time: 10_000_001 } })
@@ -163,7 +163,7 @@ describe('copies and resets', () => {
     expect(await history()).toBe(first)
   })
 
-  test('a copy that nobody made is refused', async () => {
+  test('rejects an unknown fork', async () => {
     const { post } = await start()
 
     expect(await post('/_sim/reset', '{"to": 1}')).toMatchSnapshot()
@@ -171,62 +171,62 @@ describe('copies and resets', () => {
     expect(await post('/_sim/reset', '{"to": "1"}')).toMatchSnapshot()
   })
 
-  test('a reset ends the advances before it and does not touch those after it', async () => {
-    const gateway = new HeldGateway()
+  test('a reset aborts earlier advances but not later ones', async () => {
+    const gateway = new BlockingGateway()
     const control = await start(gateway)
 
     const running = await send(control, '/_sim/advance', seconds(30_000))
     const waiting = await send(control, '/_sim/advance', seconds(5))
     const reset = await send(control, '/_sim/reset', '')
     const after = await send(control, '/_sim/advance', seconds(5))
-    gateway.goOn()
+    gateway.release()
 
-    expect(await running.answer).toMatchSnapshot()
-    expect((await waiting.answer).status).toBe(409)
-    expect(await reset.answer).toEqual({ status: 200, body: at(0) })
-    expect(await after.answer).toEqual({ status: 200, body: at(5) })
+    expect(await running.response).toMatchSnapshot()
+    expect((await waiting.response).status).toBe(409)
+    expect(await reset.response).toEqual({ status: 200, body: at(0) })
+    expect(await after.response).toEqual({ status: 200, body: at(5) })
   })
 
-  test('time stops soon when the caller of an advance has gone', async () => {
-    const gateway = new HeldGateway()
+  test('stops advancing when the client disconnects', async () => {
+    const gateway = new BlockingGateway()
     const { url, server, post } = await start(gateway)
     const caller = new AbortController()
-    const hasGone = new Promise((resolve) => {
+    const disconnected = new Promise((resolve) => {
       server.once('request', (request, response) => {
         request.once('end', () => caller.abort())
         response.once('close', resolve)
       })
     })
 
-    const order = { method: 'POST', body: seconds(30_000), signal: caller.signal }
-    await expect(fetch(`${url}/_sim/advance`, order)).rejects.toThrow('aborted')
-    await hasGone
-    gateway.goOn()
+    const init = { method: 'POST', body: seconds(30_000), signal: caller.signal }
+    await expect(fetch(`${url}/_sim/advance`, init)).rejects.toThrow('aborted')
+    await disconnected
+    gateway.release()
 
     const { body } = await post('/_sim/advance', '{"ms": 0}')
     expect((body as { time: number }).time).toBe(1_000_000)
   })
 })
 
-/** A gateway in which no time passes before it is let go on. */
-class HeldGateway extends ManualGateway {
-  goOn: () => void = () => undefined
-  private readonly isHeld = new Promise<void>((resolve) => {
-    this.goOn = resolve
+/** A gateway whose `advance` blocks until `release` is called. */
+class BlockingGateway extends ManualGateway {
+  release: () => void = () => undefined
+  private readonly released = new Promise<void>((resolve) => {
+    this.release = resolve
   })
 
   override async advance(toUs: SimTime): Promise<void> {
-    await this.isHeld
+    await this.released
     return super.advance(toUs)
   }
 }
 
-/** Sends a request, and waits until it has been taken up but not for its answer. */
-async function send({ server, post }: Opened, path: string, body: string) {
-  const isTaken = new Promise((resolve) => {
+/** Sends a request and waits until the server has received it, without waiting for the response. */
+async function send({ server, post }: ControlHarness, path: string, body: string) {
+  const received = new Promise((resolve) => {
     server.once('request', (request) => request.once('end', () => setImmediate(resolve)))
   })
-  const answer = post(path, body)
-  await isTaken
-  return { answer }
+  const response = post(path, body)
+  await received
+  return { response }
 }

@@ -2,35 +2,35 @@ import { request } from 'node:http'
 import { connect } from 'node:net'
 import { afterEach, describe, expect, test } from 'vitest'
 import {
+  type RunningServer,
   type ServeOptions,
-  type Serving,
   serveScenario,
 } from '../../../src/frontends/gateway/serve.ts'
 import { loadScenario, seconds } from '../../../src/node.ts'
-import { ownAddresses } from './own-addresses.ts'
+import { allocateIpPrefix } from './ip-prefix.ts'
 
-/** Each test has a block of its own: fetch keeps connections of the last one. */
-let base = ''
+/** Each test uses its own IP prefix, because fetch keeps the previous test's connections alive. */
+let ipPrefix = ''
 let [M1, M2] = ['', '']
 const FORM = { 'Content-Type': 'application/x-www-form-urlencoded' }
 
-let serving: Serving | undefined
+let serving: RunningServer | undefined
 
 afterEach(() => {
   serving?.close()
   serving = undefined
 })
 
-async function serve(options: Partial<ServeOptions> = {}): Promise<Serving> {
-  base = ownAddresses()
-  M1 = `http://${base}.11:2379`
-  M2 = `http://${base}.12:2379`
+async function serve(options: Partial<ServeOptions> = {}): Promise<RunningServer> {
+  ipPrefix = allocateIpPrefix()
+  M1 = `http://${ipPrefix}.11:2379`
+  M2 = `http://${ipPrefix}.12:2379`
   serving = await serveScenario(loadScenario('scenarios/new-cluster-v2-discovery.yaml'), {
-    pace: { kind: 'manual' },
-    base,
+    speed: { kind: 'manual' },
+    ipPrefix,
     control: 0,
     isRecording: false,
-    onTrouble: (trouble) => expect.fail(trouble.message),
+    onError: (error) => expect.fail(error.message),
     ...options,
   })
   return serving
@@ -40,11 +40,11 @@ const put = (url: string, value: string): Promise<Response> =>
   fetch(url, { method: 'PUT', body: `value=${value}`, headers: FORM })
 
 describe.each([
-  ['without a clock', { kind: 'manual' }],
+  ['at manual speed', { kind: 'manual' }],
   ['in real time', { kind: 'scaled', factor: 1 }],
-] as const)('%s', (_, pace) => {
-  test('what is written at one member is read at another', async () => {
-    await serve({ pace })
+] as const)('%s', (_, speed) => {
+  test('a value written to one member can be read from another', async () => {
+    await serve({ speed })
 
     const written = await put(`${M1}/v2/keys/colour`, 'green')
     const read = await fetch(`${M2}/v2/keys/colour?quorum=true`)
@@ -53,8 +53,8 @@ describe.each([
     expect(await read.json()).toMatchObject({ node: { key: '/colour', value: 'green' } })
   })
 
-  test('who waits hears of the change, and of nothing before it', async () => {
-    await serve({ pace })
+  test('a watch receives only the change to its key', async () => {
+    await serve({ speed })
 
     const waiting = await fetch(`${M2}/v2/keys/colour?wait=true`)
     await put(`${M1}/v2/keys/other`, '1')
@@ -64,7 +64,7 @@ describe.each([
   })
 })
 
-test('time passes on wish, and keys with it', async () => {
+test('a key expires when time is advanced past its TTL', async () => {
   const { gateway } = await serve()
   await fetch(`${M1}/v2/keys/short`, { method: 'PUT', body: 'value=1&ttl=5', headers: FORM })
 
@@ -76,10 +76,10 @@ test('time passes on wish, and keys with it', async () => {
   expect([before.status, after.status]).toEqual([200, 404])
 })
 
-test('the port of a process that was killed refuses, and opens again with the next one', async () => {
+test('refuses connections while etcd is down and accepts them after it restarts', async () => {
   const { gateway } = await serve()
 
-  gateway.session.act({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
+  gateway.session.apply({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
   gateway.kick()
   const refused = await fetch(`${M1}/health`).catch((error: Error) => error.cause)
   await gateway.advance(gateway.session.run.now + seconds(30))
@@ -89,13 +89,13 @@ test('the port of a process that was killed refuses, and opens again with the ne
   expect(await again.json()).toEqual({ health: 'true' })
 })
 
-test('a client that hangs up leaves nothing behind', async () => {
+test('removes the watcher of a client that disconnects', async () => {
   const { gateway } = await serve()
   const before = gateway.session.run.machines().length
 
   await new Promise<void>((resolve) => {
-    const waiting = request(`${M1}/v2/keys/never?wait=true`, (answer) => {
-      answer.on('error', () => undefined)
+    const waiting = request(`${M1}/v2/keys/never?wait=true`, (response) => {
+      response.on('error', () => undefined)
       waiting.destroy()
       resolve()
     })
@@ -109,7 +109,7 @@ test('a client that hangs up leaves nothing behind', async () => {
   expect(gateway.session.run.machines().length).toBe(before)
 })
 
-test('a new beginning forgets what was written, and cuts off who waits', async () => {
+test('a reset discards written keys and aborts open watches', async () => {
   const { gateway } = await serve()
   await put(`${M1}/v2/keys/colour`, 'green')
   const waiting = await fetch(`${M2}/v2/keys/colour?wait=true`)
@@ -121,33 +121,33 @@ test('a new beginning forgets what was written, and cuts off who waits', async (
   await expect(waiting.text()).rejects.toThrow()
 })
 
-test('what is no HTTP is refused in the words of the real servers', async () => {
+test("rejects malformed HTTP with the same response as Go's server", async () => {
   await serve()
 
-  const said = await new Promise<string>((resolve) => {
-    const socket = connect(2380, `${base}.11`, () => socket.write('nonsense\r\n\r\n'))
+  const response = await new Promise<string>((resolve) => {
+    const socket = connect(2380, `${ipPrefix}.11`, () => socket.write('nonsense\r\n\r\n'))
     let text = ''
-    socket.on('data', (piece) => {
-      text += piece
+    socket.on('data', (chunk) => {
+      text += chunk
     })
     socket.on('close', () => resolve(text))
   })
 
-  expect(said).toBe(
+  expect(response).toBe(
     'HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n400 Bad Request',
   )
 })
 
-test('a port that is taken is told with a remedy, and nothing stays open', async () => {
+test('fails to start if an address is already in use', async () => {
   await serve()
 
   const second = serveScenario(loadScenario('scenarios/new-cluster-v2-discovery.yaml'), {
-    pace: { kind: 'manual' },
-    base,
+    speed: { kind: 'manual' },
+    ipPrefix,
     control: 0,
     isRecording: false,
-    onTrouble: () => undefined,
+    onError: () => undefined,
   })
 
-  await expect(second).rejects.toThrow(/Another program listens on 127\.\d+\.\d+\.\d+:\d+/)
+  await expect(second).rejects.toThrow(/Address 127\.\d+\.\d+\.\d+:\d+ is already in use/)
 })

@@ -1,32 +1,32 @@
 import { createServer } from 'node:net'
 import { setTimeout as after } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { Doors } from '../../../src/frontends/gateway/ports.ts'
-import { ownAddresses } from './own-addresses.ts'
+import { PortListeners } from '../../../src/frontends/gateway/ports.ts'
+import { allocateIpPrefix } from './ip-prefix.ts'
 
-test('a port that another program has is tried again, and told of once', async () => {
-  const address = `${ownAddresses()}.11`
+test('retries a port that is in use and reports the error once', async () => {
+  const address = `${allocateIpPrefix()}.11`
   const other = createServer().listen(0, address)
   await new Promise((resolve) => other.once('listening', resolve))
   const port = (other.address() as { readonly port: number }).port
-  const told: string[] = []
-  const doors = new Doors({
-    answerAt: () => (_, response) => void response.end(),
-    callsAt: () => undefined,
-    onTrouble: ({ message }) => void told.push(message),
+  const errors: string[] = []
+  const listeners = new PortListeners({
+    createHttpHandler: () => (_, response) => void response.end(),
+    createGrpcHandler: () => undefined,
+    onError: ({ message }) => void errors.push(message),
   })
   const wanted = [{ host: 'm1', addresses: [address], port, mode: 'up' }] as const
 
-  await doors.match(wanted)
-  const before = doors.places.length
+  await listeners.sync(wanted)
+  const openBefore = listeners.ports.length
   await new Promise((resolve) => other.close(resolve))
-  for (let tries = 0; tries < 40 && doors.places.length === 0; tries += 1) {
+  for (let tries = 0; tries < 40 && listeners.ports.length === 0; tries += 1) {
     await after(50)
-    await doors.match(wanted)
+    await listeners.sync(wanted)
   }
-  const { length: behind } = doors.places
-  doors.closeAll()
+  const { length: openAfter } = listeners.ports
+  listeners.closeAll()
 
-  expect([before, behind]).toEqual([0, 1])
-  expect(told).toEqual([expect.stringContaining('Another program listens on')])
+  expect([openBefore, openAfter]).toEqual([0, 1])
+  expect(errors).toEqual([expect.stringContaining('is already in use')])
 })

@@ -6,32 +6,32 @@ import { type Fault, simulate, type World } from '../../../src/frontends/testing
 import { runScenario, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 
-const STORY = '.etcdsim/two-clients.yaml'
+const SAVED_SCENARIO = '.etcdsim/two-clients.yaml'
 
-afterAll(() => rmSync(STORY, { force: true }))
+afterAll(() => rmSync(SAVED_SCENARIO, { force: true }))
 
-const off = (machine: string, kind: 'stop' | 'crash', at: number, lasts: number): Fault => ({
+const outage = (machine: string, kind: 'stop' | 'crash', at: number, duration: number): Fault => ({
   at: seconds(at),
-  lasts: seconds(lasts),
-  does: kind === 'stop' ? { kind, machine } : { kind, machine, disk: 'kept' },
+  duration: seconds(duration),
+  action: kind === 'stop' ? { kind, machine } : { kind, machine, disk: 'kept' },
 })
 
-/** Why a call fails. */
-async function whyNot(call: () => unknown): Promise<string> {
+/** Returns the error of a call as a string, or "ok". */
+async function errorOf(call: () => unknown): Promise<string> {
   try {
     await call()
-    return 'it went well'
+    return 'ok'
   } catch (error) {
     return error instanceof Error ? `${error.constructor.name}: ${error.message}` : String(error)
   }
 }
 
-test('the npm client does in virtual time what it does elsewhere', async () => {
+test('etcd3 runs watches, transactions, leases, locks and elections in virtual time', async () => {
   const seen: unknown[] = []
 
   await simulate(3, { seed: 7 }, (world) =>
-    world.live(
-      async (me) => {
+    world.runApp(
+      async (machine) => {
         const etcd = new Etcd3(world.etcd3())
         const watcher = await etcd.watch().prefix('colour/').create()
         watcher.on('put', ({ key, value }) => seen.push(`${key} is ${value}`))
@@ -44,7 +44,7 @@ test('the npm client does in virtual time what it does elsewhere', async () => {
         await etcd.delete().key('colour/sky')
 
         const lease = etcd.lease(3)
-        await lease.put('here').value(me)
+        await lease.put('here').value(machine)
         await sleep(20_000)
         seen.push(await etcd.get('here').string())
         lease.release()
@@ -52,12 +52,12 @@ test('the npm client does in virtual time what it does elsewhere', async () => {
         seen.push(await etcd.get('here').string())
 
         const lock = await etcd.lock('door').acquire()
-        seen.push(await whyNot(() => etcd.lock('door').acquire()))
+        seen.push(await errorOf(() => etcd.lock('door').acquire()))
         await lock.release()
-        const campaign = etcd.election('chair').campaign(me)
+        const campaign = etcd.election('chair').campaign(machine)
         await new Promise<void>((elected) => campaign.on('elected', () => elected()))
         seen.push(await etcd.election('chair').leader())
-        seen.push(await whyNot(() => etcd.put('a').value(1).lease('5')))
+        seen.push(await errorOf(() => etcd.put('a').value(1).lease('5')))
         etcd.close()
       },
       { on: ['m1'] },
@@ -77,54 +77,60 @@ test('the npm client does in virtual time what it does elsewhere', async () => {
   ])
 })
 
-/** Writes 1 to 25, one each second, and gives what a watch has heard of them. */
-async function countOn(world: World, own: Partial<IOptions>): Promise<readonly number[]> {
-  const heard: number[] = []
+/** Writes the values 1 to 25, one per second, and returns those that a watch received. */
+async function watchCounter(world: World, options: Partial<IOptions>): Promise<readonly number[]> {
+  const received: number[] = []
   const code = async () => {
-    const etcd = new Etcd3(world.etcd3(own))
+    const etcd = new Etcd3(world.etcd3(options))
     const watcher = await etcd.watch().key('count').create()
-    watcher.on('put', ({ value }) => heard.push(Number(value.toString())))
+    watcher.on('put', ({ value }) => received.push(Number(value.toString())))
     for (let count = 1; count <= 25; count += 1) {
       await etcd.put('count').value(count)
       await sleep(1000)
     }
   }
-  await world.live(code, { on: ['operator'], lasts: seconds(300) })
-  return heard
+  await world.runApp(code, { on: ['operator'], duration: seconds(300) })
+  return received
 }
 
-test('a watch goes on at another member when its own ends, and misses nothing', async () => {
-  const faults = [off('m1', 'stop', 2, 3), off('m2', 'stop', 10, 3), off('m3', 'stop', 18, 3)]
+test('a watch resumes on another member without missing events when its member stops', async () => {
+  const faults = [
+    outage('m1', 'stop', 2, 3),
+    outage('m2', 'stop', 10, 3),
+    outage('m3', 'stop', 18, 3),
+  ]
 
-  const heard = await simulate(3, { seed: 7, faults }, async (world) => {
-    const heard = await countOn(world, {})
+  const received = await simulate(3, { seed: 7, faults }, async (world) => {
+    const received = await watchCounter(world, {})
     expect(world.linearizability()).toMatchObject({ kind: 'linearizable', operations: 25 })
-    return heard
+    return received
   })
 
-  expect(heard).toEqual(Array.from({ length: 25 }, (_, place) => place + 1))
+  expect(received).toEqual(Array.from({ length: 25 }, (_, index) => index + 1))
 })
 
-test('nobody tells a client that the power of its member is cut, unless it asks by keep-alives', async () => {
-  const faults = ['m1', 'm2', 'm3'].map((machine, place) => off(machine, 'crash', 2 + 8 * place, 4))
+test('a client notices that its member lost power only if keepalive is enabled', async () => {
+  const faults = ['m1', 'm2', 'm3'].map((machine, index) =>
+    outage(machine, 'crash', 2 + 8 * index, 4),
+  )
   const keepalive = { 'grpc.keepalive_time_ms': 1000, 'grpc.keepalive_timeout_ms': 1000 }
-  const count = (own: Partial<IOptions>) =>
-    simulate(3, { seed: 7, faults }, (world) => countOn(world, own))
+  const count = (options: Partial<IOptions>) =>
+    simulate(3, { seed: 7, faults }, (world) => watchCounter(world, options))
 
   expect((await count({})).length).toBeLessThan(25)
   expect((await count({ grpcOptions: keepalive })).at(-1)).toBe(25)
 })
 
-test('a keep-alive finds out that a member has started anew and knows nothing of the watch', async () => {
-  const heard: string[] = []
+test('a keepalive ping detects that a restarted member has lost the watch', async () => {
+  const received: string[] = []
 
-  await simulate(3, { seed: 0, faults: [off('m1', 'crash', 0.004, 1)] }, (world) =>
-    world.live(
+  await simulate(3, { seed: 0, faults: [outage('m1', 'crash', 0.004, 1)] }, (world) =>
+    world.runApp(
       async () => {
         const grpcOptions = { 'grpc.keepalive_time_ms': 5000 }
         const etcd = new Etcd3(world.etcd3({ grpcOptions }))
         const watcher = await etcd.watch().key('colour').create()
-        watcher.on('put', ({ value }) => heard.push(value.toString()))
+        watcher.on('put', ({ value }) => received.push(value.toString()))
         for (const colour of ['red', 'green', 'blue']) await etcd.put('colour').value(colour)
         await sleep(10_000)
       },
@@ -132,31 +138,37 @@ test('a keep-alive finds out that a member has started anew and knows nothing of
     ),
   )
 
-  expect(heard).toEqual(['red', 'green', 'blue'])
+  expect(received).toEqual(['red', 'green', 'blue'])
 })
 
-test('passwords, deadlines and members that are not there have their own errors', async () => {
+test('reports auth failures, unavailable members and deadlines as distinct etcd3 errors', async () => {
   const seen: string[] = []
   const commands = [
-    ...['user add root:secret', 'role add root', 'user grant-role root root', 'user add ann:pw'],
+    'user add root:secret',
+    'role add root',
+    'user grant-role root root',
+    'user add ann:pw',
     'auth enable',
   ]
 
   await simulate(3, { seed: 8 }, async (world) => {
-    for (const command of commands) expect(world.ask({ etcdctl: command }).code).toBe(0)
-    await world.live(
+    for (const command of commands) expect(world.request({ etcdctl: command }).code).toBe(0)
+    await world.runApp(
       async () => {
         const as = (username: string, password: string) =>
           new Etcd3(world.etcd3({ auth: { username, password } }))
         const root = as('root', 'secret')
-        seen.push(await whyNot(() => root.put('a').value(1)))
-        seen.push(await whyNot(() => as('ann', 'pw').put('a').value(1)))
-        seen.push(await whyNot(() => as('ann', 'wrong').get('a')))
-        world.run.apply({ kind: 'kill', machine: 'm2', program: 'etcd', signal: 'SIGKILL' })
-        const lone = new Etcd3({ ...world.etcd3(), hosts: world.url('m2') })
-        seen.push(await whyNot(() => lone.get('a')))
-        world.run.apply({ kind: 'partition', groups: [['m1'], ['m2'], ['m3'], ['operator']] })
-        seen.push(await whyNot(() => root.get('a').options({ deadline: Date.now() + 2000 })))
+        seen.push(await errorOf(() => root.put('a').value(1)))
+        seen.push(await errorOf(() => as('ann', 'pw').put('a').value(1)))
+        seen.push(await errorOf(() => as('ann', 'wrong').get('a')))
+        world.simulation.apply({ kind: 'kill', machine: 'm2', program: 'etcd', signal: 'SIGKILL' })
+        const m2Client = new Etcd3({ ...world.etcd3(), hosts: world.url('m2') })
+        seen.push(await errorOf(() => m2Client.get('a')))
+        world.simulation.apply({
+          kind: 'partition',
+          groups: [['m1'], ['m2'], ['m3'], ['operator']],
+        })
+        seen.push(await errorOf(() => root.get('a').options({ deadline: Date.now() + 2000 })))
       },
       { on: ['operator'] },
     )
@@ -164,7 +176,7 @@ test('passwords, deadlines and members that are not there have their own errors'
 
   expect(seen.map((text) => text.replace(/after .*/, ''))).toMatchInlineSnapshot(`
     [
-      "it went well",
+      "ok",
       "EtcdPermissionDeniedError: 7 PERMISSION_DENIED: etcdserver: permission denied",
       "EtcdAuthenticationFailedError: 3 INVALID_ARGUMENT: etcdserver: authentication failed, invalid user ID or password",
       "GRPCUnavailableError: 14 UNAVAILABLE: No connection established. Last error: Error: connect ECONNREFUSED 10.10.10.2:2379. Resolution note: ",
@@ -173,22 +185,29 @@ test('passwords, deadlines and members that are not there have their own errors'
   `)
 })
 
-test('the state of a channel follows its member, which is dialled less and less often', async () => {
+test('a channel reconnects with exponential backoff and reports its connectivity state', async () => {
   const states: string[] = []
 
   await simulate(3, { seed: 7 }, (world) =>
-    world.live(
+    world.runApp(
       async () => {
         const { channelFactoryOverride } = world.etcd3().grpcOptions
         const channel = channelFactoryOverride('dns:10.10.10.2:2379', null, {})
-        world.run.apply({ kind: 'host', host: 'm2', state: 'refusing', lastsUs: seconds(5) })
-        const begun = performance.now()
+        world.simulation.apply({
+          kind: 'host',
+          host: 'm2',
+          state: 'refusing',
+          durationUs: seconds(5),
+        })
+        const startedAt = performance.now()
         for (let state = channel.getConnectivityState(true); state !== 2; ) {
           const deadline = Date.now() + 60_000
           await new Promise((changed) => channel.watchConnectivityState(state, deadline, changed))
           state = channel.getConnectivityState(true)
-          const passed = (performance.now() - begun) / 1000
-          states.push(`${passed.toFixed(1)}s: ${['idle', 'connecting', 'ready', 'failing'][state]}`)
+          const elapsed = (performance.now() - startedAt) / 1000
+          states.push(
+            `${elapsed.toFixed(1)}s: ${['idle', 'connecting', 'ready', 'failing'][state]}`,
+          )
         }
       },
       { on: ['m1'] },
@@ -209,32 +228,32 @@ test('the state of a channel follows its member, which is dialled less and less 
   `)
 })
 
-test('a failure leaves a story that repeats all calls without the code', async () => {
+test('a failed test saves a scenario that replays its gRPC calls without the application', async () => {
   const run = (): Promise<string> => {
     let fingerprint = ''
-    const faults = [off('leader', 'crash', 1, 4)]
+    const faults = [outage('leader', 'crash', 1, 4)]
     const failing = simulate(3, { seed: 4, faults, name: 'two clients' }, async (world) => {
-      await world.live(
-        async (me) => {
+      await world.runApp(
+        async (machine) => {
           const lease = new Etcd3(world.etcd3()).lease(4)
-          await lease.put(me).value('here')
-          const news = await world.v3(me).watch('m', { prefix: true })
-          for await (const { key, type } of news) if (key !== me && type === 'delete') break
+          await lease.put(machine).value('here')
+          const events = await world.v3(machine).watch('m', { prefix: true })
+          for await (const { key, type } of events) if (key !== machine && type === 'delete') break
         },
-        { lasts: seconds(12) },
+        { duration: seconds(12) },
       )
-      world.run.runUntil(world.run.now + 1)
-      fingerprint = world.run.fingerprint
-      throw new Error('It is over.')
+      world.simulation.runUntil(world.simulation.now + 1)
+      fingerprint = world.simulation.fingerprint
+      throw new Error('Deliberate failure.')
     })
     return failing.catch((error: Error) => {
-      expect(error.message).toContain('See all of it')
+      expect(error.message).toContain('Full run')
       return fingerprint
     })
   }
 
   const fingerprint = await run()
 
-  expect(runScenario(loadScenario(STORY)).fingerprint).toBe(fingerprint)
+  expect(runScenario(loadScenario(SAVED_SCENARIO)).fingerprint).toBe(fingerprint)
   expect(await run()).toBe(fingerprint)
 })

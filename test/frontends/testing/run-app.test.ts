@@ -8,13 +8,13 @@ import { describe, expect, test } from 'vitest'
 import { faults } from '../../../src/frontends/testing/fast-check.ts'
 import { type App, type Fault, simulate } from '../../../src/frontends/testing/testing.ts'
 import { seconds } from '../../../src/index.ts'
-import { doEverything } from './mixture.ts'
+import { runMixedApp } from './mixed-app.ts'
 
-test('a world repeats itself, whatever its code does at once', async () => {
+test('concurrent application code is deterministic for the same seed and faults', async () => {
   const run = (seed: number, faults: readonly Fault[]) =>
     simulate(3, { seed, faults }, async (world) => {
-      const seen = await doEverything(world)
-      return [...seen, world.run.fingerprint]
+      const seen = await runMixedApp(world)
+      return [...seen, world.simulation.fingerprint]
     })
   const property = fc.asyncProperty(
     fc.nat(),
@@ -27,13 +27,13 @@ test('a world repeats itself, whatever its code does at once', async () => {
   await fc.assert(property, { numRuns: 2 })
 })
 
-test('after a power cut code begins anew, and its old promises never settle', async () => {
+test('restarts the application after a crash and never settles its old promises', async () => {
   const seen: string[] = []
   const crash = { kind: 'crash', machine: 'm2', disk: 'kept' } as const
-  const faults = [{ at: seconds(1), lasts: seconds(2), does: crash }]
+  const faults = [{ at: seconds(1), duration: seconds(2), action: crash }]
 
   await simulate(3, { seed: 1, faults }, (world) =>
-    world.live(
+    world.runApp(
       async (_, { signal }) => {
         signal.addEventListener('abort', () => seen.push('over'))
         seen.push('begins')
@@ -47,19 +47,19 @@ test('after a power cut code begins anew, and its old promises never settle', as
   expect(seen).toEqual(['begins', 'over', 'begins', 'ends', 'over'])
 })
 
-test('code on a machine that stands still does nothing, and goes on afterwards', async () => {
+test('suspends the application while its machine is paused', async () => {
   const times: number[] = []
   const faults = [
-    { at: seconds(1), lasts: seconds(7), does: { kind: 'pause', machine: 'm1' } as const },
+    { at: seconds(1), duration: seconds(7), action: { kind: 'pause', machine: 'm1' } as const },
   ]
 
   await simulate(3, { seed: 1, faults }, (world) =>
-    world.live(
+    world.runApp(
       async (_, { now, sleep }) => {
-        const begun = now()
+        const startedAt = now()
         for (let turn = 0; turn < 3; turn += 1) {
           await sleep(seconds(2))
-          times.push(Math.round((now() - begun) / 1000))
+          times.push(Math.round((now() - startedAt) / 1000))
         }
       },
       { on: ['m1'] },
@@ -69,35 +69,43 @@ test('code on a machine that stands still does nothing, and goes on afterwards',
   expect(times).toEqual([8, 10, 12])
 })
 
-describe('code fails its test when', () => {
+describe('fails the test when the application', () => {
   const CASES: readonly (readonly [string, App, RegExp])[] = [
-    ['it waits for nothing', never, /waits for something outside of the simulation: no timer/],
-    ['it opens a socket', () => once(net.connect(9, '127.0.0.1')), /it opens a connection/],
-    ['it looks up a name', () => dns.promises.lookup('etcd.io'), /it looks up a name/],
-    ['it starts a process', () => once(execFile('true')), /it starts a process/],
-    ['it starts a thread', () => once(new Worker('', { eval: true })), /it starts a thread/],
-    ['it asks by https', () => fetch('https://10.10.10.1:2379/'), /fetch failed/],
-    ['a timer of it throws', () => setTimeout(fail, 5) && never(), /of its own/],
-    ['a promise of it is rejected and nobody hears', () => lose(), /own/],
-    ['it reads the clock until it is late', spin, /Let it wait by a timer/],
+    [
+      'waits on a promise that cannot settle',
+      never,
+      /waiting for something outside the simulation: it has no pending timer/,
+    ],
+    ['opens a socket', () => once(net.connect(9, '127.0.0.1')), /opened a connection/],
+    ['performs a DNS lookup', () => dns.promises.lookup('etcd.io'), /performed a DNS lookup/],
+    ['spawns a process', () => once(execFile('true')), /spawned a process/],
+    [
+      'starts a worker thread',
+      () => once(new Worker('', { eval: true })),
+      /started a worker thread/,
+    ],
+    ['fetches an https URL', () => fetch('https://10.10.10.1:2379/'), /fetch failed/],
+    ['throws in a timer callback', () => setTimeout(fail, 5) && never(), /Application error/],
+    ['has an unhandled rejection', () => rejectUnhandled(), /Application error/],
+    ['busy-waits on the clock', spin, /busy-waiting on the clock/],
   ]
 
   test.each(CASES)('%s', async (_, app, message) => {
-    const live = simulate(1, { seed: 1 }, (world) => world.live(app))
+    const result = simulate(1, { seed: 1 }, (world) => world.runApp(app))
 
-    await expect(live).rejects.toThrow(message)
+    await expect(result).rejects.toThrow(message)
   })
 })
 
 const never = () => new Promise(() => undefined)
 
-function lose(): Promise<unknown> {
+function rejectUnhandled(): Promise<unknown> {
   void sleep(5).then(fail)
   return never()
 }
 
 function fail(): never {
-  throw new Error('A mistake of its own.')
+  throw new Error('Application error.')
 }
 
 const once = (emitter: { on(event: 'error' | 'exit', listener: () => void): unknown }) =>
@@ -111,24 +119,24 @@ function spin(): void {
   while (Date.now() < end);
 }
 
-test('all other code keeps its own time, and two worlds at once do not meet', async () => {
-  const begun = Date.now()
+test('leaves the real clock alone and isolates concurrent simulations', async () => {
+  const startedAt = Date.now()
   const run = (seed: number) =>
     simulate(1, { seed }, async (world) => {
       const times: number[] = []
-      await world.live(
+      await world.runApp(
         async () => {
           await sleep(60_000 * seed)
-          times.push(new Date().getUTCFullYear(), performance.now() - world.run.now / 1000)
+          times.push(new Date().getUTCFullYear(), performance.now() - world.simulation.now / 1000)
         },
-        { lasts: seconds(1000) },
+        { duration: seconds(1000) },
       )
-      return [...times, Math.floor(world.run.now / seconds(60))]
+      return [...times, Math.floor(world.simulation.now / seconds(60))]
     })
 
   expect(await Promise.all([run(3), run(5)])).toEqual([
     [2014, 0, 3],
     [2014, 0, 5],
   ])
-  expect(Date.now() - begun).toBeLessThan(60_000)
+  expect(Date.now() - startedAt).toBeLessThan(60_000)
 })

@@ -1,12 +1,12 @@
 import { readFileSync, rmSync } from 'node:fs'
 import fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
-import { boots, faults, requests } from '../../../src/frontends/testing/fast-check.ts'
-import { simulate, tally } from '../../../src/frontends/testing/testing.ts'
+import { bootTimes, faults, v2Workload } from '../../../src/frontends/testing/fast-check.ts'
+import { coverage, simulate } from '../../../src/frontends/testing/testing.ts'
 import { type Program, runScenario, type Scenario, scenario, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 
-const FILES = ['.etcdsim/own-claim.yaml', '.etcdsim/broken.yaml', '.etcdsim/own-program.ndjson']
+const FILES = ['.etcdsim/assertion.yaml', '.etcdsim/broken.yaml', '.etcdsim/custom-program.ndjson']
 
 afterAll(() => {
   for (const file of FILES) rmSync(file, { force: true })
@@ -14,91 +14,93 @@ afterAll(() => {
 
 const CRASH = { kind: 'crash', machine: 'leader', disk: 'kept' } as const
 
-test('a cluster answers, loses its leader, and settles', async () => {
-  const answers = await simulate(
+test('a write survives a leader crash and is readable after healAndWait', async () => {
+  const results = await simulate(
     3,
-    { seed: 1, faults: [{ at: seconds(1), lasts: seconds(600), does: CRASH }] },
+    { seed: 1, faults: [{ at: seconds(1), duration: seconds(600), action: CRASH }] },
     (world) => {
-      const write = world.ask({ put: { key: '/a', value: '1', via: 'leader' } })
-      world.pass(seconds(2))
-      const off = world.run.machines().filter(({ power }) => power === 'off')
-      world.settle()
-      const read = world.ask({ get: { key: '/a', via: off[0]?.name ?? '' } })
+      const write = world.request({ put: { key: '/a', value: '1', from: 'leader' } })
+      world.advance(seconds(2))
+      const off = world.simulation.machines().filter(({ power }) => power === 'off')
+      world.healAndWait()
+      const read = world.request({ get: { key: '/a', from: off[0]?.name ?? '' } })
       return [write.status, off.length, JSON.parse(read.body).node?.value]
     },
   )
 
-  expect(answers).toEqual([201, 1, '1'])
+  expect(results).toEqual([201, 1, '1'])
 })
 
-test('what cannot settle is told, with who stands how', async () => {
-  const told = simulate(3, { seed: 1, name: 'own claim' }, (world) => {
-    world.run.plan(world.run.now + seconds(1), {
+test('healAndWait reports the state of each machine if the cluster does not recover', async () => {
+  const result = simulate(3, { seed: 1, name: 'assertion' }, (world) => {
+    world.simulation.schedule(world.simulation.now + seconds(1), {
       kind: 'partition',
       groups: [['m1'], ['m2'], ['m3']],
     })
-    world.settle(seconds(8))
+    world.healAndWait(seconds(8))
   })
 
-  await expect(told).rejects.toThrow(/has not recovered after 8s: m1 .*, m2 .*, m3 /)
+  await expect(result).rejects.toThrow(/did not recover within 8s: m1 .*, m2 .*, m3 /)
 })
 
-describe('a failure leaves a story', () => {
+describe('a failed test saves', () => {
   const failure = async (run: Promise<unknown>): Promise<string> =>
     run.then(
       () => 'it passed',
       (error: Error) => error.message,
     )
 
-  test('that repeats the same events without the test', async () => {
+  test('a scenario that replays with the same fingerprint', async () => {
     let fingerprint = ''
     const message = await failure(
-      simulate(3, { seed: 4, name: 'own claim' }, async (world) => {
-        await world.live((me) => fetch(`${world.url(me)}/v2/keys/${me}`), { on: ['m1', 'm3'] })
-        world.run.runUntil(world.run.now)
-        fingerprint = world.run.fingerprint
+      simulate(3, { seed: 4, name: 'assertion' }, async (world) => {
+        await world.runApp((machine) => fetch(`${world.url(machine)}/v2/keys/${machine}`), {
+          on: ['m1', 'm3'],
+        })
+        world.simulation.runUntil(world.simulation.now)
+        fingerprint = world.simulation.fingerprint
         expect(fingerprint).toBe('')
       }),
     )
 
     expect(message).toMatch(/^expected .*\n +discovery +m1 .1 +m2 .2 +m3 .3\n/)
-    expect(message).toContain('· reads /m3: no such key')
-    expect(message).toMatch(/See all of it: npx etcdsim walk \.etcdsim\/own-claim\.yaml$/)
-    const story = loadScenario('.etcdsim/own-claim.yaml')
-    expect(story.story.why).toContain('does not check what the test claims')
-    expect(runScenario(story).fingerprint).toBe(fingerprint)
+    expect(message).toContain('reads /m3: key not found ·')
+    expect(message).toMatch(/Full run: npx etcdsim walk \.etcdsim\/assertion\.yaml$/)
+    const saved = loadScenario('.etcdsim/assertion.yaml')
+    expect(saved.narration.description).toContain("does not include the test's assertions")
+    expect(runScenario(saved).fingerprint).toBe(fingerprint)
   })
 
-  test('that fails for the same broken invariant', async () => {
-    const options = { seed: 3, edition: '0.4', bugs: ['assume-dead-means-new'] } as const
+  test('a scenario that violates the same invariant', async () => {
+    const options = { seed: 3, etcdVersion: '0.4', bugs: ['assume-dead-means-new'] } as const
     const broken = simulate(splitBrain(), { ...options, name: 'broken' }, (world) => {
-      world.pass(seconds(60))
+      world.advance(seconds(60))
     })
 
-    expect(await failure(broken)).toMatch(/^one-(cluster|founder)-per-token: /)
+    expect(await failure(broken)).toMatch(/^one-(cluster|bootstrap)-per-token: /)
     const { verdict } = runScenario(loadScenario('.etcdsim/broken.yaml'))
-    expect(JSON.stringify(verdict)).toMatch(/The invariant one-bootstrap-per-token is broken/)
+    expect(JSON.stringify(verdict)).toMatch(/Invariant one-bootstrap-per-token was violated/)
   })
 
-  test('as a trace, when it needs programs that only the test has', async () => {
+  test('a trace if the run uses custom programs', async () => {
     const bare = scenario({
-      title: 'A machine of my own',
-      edition: '3.4',
+      title: 'A bare machine',
+      'etcd-version': '3.4',
       seed: '1',
       machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', bare: true }],
-      ends: '1h',
+      duration: '1h',
     })
     const message = await failure(
-      simulate(bare, { programs: [echo], name: 'own program' }, (world) => {
-        world.run.apply({ kind: 'start', machine: 'm1', program: 'echo', env: {}, args: [] })
-        world.pass(seconds(1))
-        const { body } = world.ask({ curl: { url: 'http://10.0.0.1:8000/hello' } })
+      simulate(bare, { programs: [echo], name: 'custom program' }, (world) => {
+        world.simulation.apply({ kind: 'start', machine: 'm1', program: 'echo', env: {}, args: [] })
+        world.advance(seconds(1))
+        const { body } = world.request({ curl: { url: 'http://10.0.0.1:8000/hello' } })
         expect(body).toBe('/bye')
       }),
     )
 
     expect(message).toContain("expected '/hello' to be '/bye'")
-    expect(readFileSync('.etcdsim/own-program.ndjson', 'utf8')).toContain('/hello')
+    expect(readFileSync('.etcdsim/custom-program.ndjson', 'utf8')).toContain('/hello')
   })
 })
 
@@ -111,7 +113,7 @@ const echo: Program<null> = {
   },
   handle(_, input, system) {
     if (input.kind !== 'request') return
-    system.answer(input.exchange, { status: 200, headers: [] }, input.request.path)
+    system.sendResponse(input.exchange, { status: 200, headers: [] }, input.request.path)
   },
   clone: () => null,
 }
@@ -120,15 +122,15 @@ function splitBrain(): Scenario {
   return { ...loadScenario('scenarios/split-brain.yaml'), bugs: [], expect: [] }
 }
 
-test('mistakes are told with a remedy', async () => {
+test('reports API misuse with a hint', async () => {
   const all = [
     simulate(0, {}, () => 0),
-    simulate(3, { allow: ['one-leader-per-trem'] }, () => 0),
+    simulate(3, { allowViolations: ['election-safty'] }, () => 0),
     simulate(1, {}, (world) => world.url('m2')),
     simulate(1, {}, async (world) => {
       await Promise.all([
-        world.live(() => new Promise((done) => setTimeout(done, 9))),
-        world.pass(1),
+        world.runApp(() => new Promise((done) => setTimeout(done, 9))),
+        world.advance(1),
       ])
     }),
   ]
@@ -139,75 +141,84 @@ test('mistakes are told with a remedy', async () => {
     messages.map((end) => (end.status === 'rejected' ? end.reason.message.split('\n')[0] : '')),
   ).toMatchInlineSnapshot(`
     [
-      "A cluster cannot have 0 members. Give a whole number from 1 to 9, such as 3, or a scenario of your own. [TESTING_BAD_SIZE]",
-      "No invariant is called "one-leader-per-trem". Did you mean "election-safety"? Use one of election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable. [TESTING_UNKNOWN_INVARIANT]",
-      "No machine is called "m2". Use one of m1. [TESTING_UNKNOWN_MACHINE]",
-      "world.pass() lets time pass, while code runs on the machines. Use fetch and timers in the code, or await live() first. [TESTING_LIVE_CODE]",
+      "A cluster cannot have 0 members. Use an integer from 1 to 9, such as 3, or pass a scenario. [TESTING_BAD_SIZE]",
+      "Unknown invariant "election-safty". Did you mean "election-safety"? Use one of election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable. [TESTING_UNKNOWN_INVARIANT]",
+      "Unknown machine "m2". Use one of m1. [TESTING_UNKNOWN_MACHINE]",
+      "world.advance() advances virtual time and cannot be called while an application is running. Await world.runApp() first, or use fetch and timers inside the application. [TESTING_APP_RUNNING]",
     ]
   `)
 })
 
-test('a tally fails for what happened too rarely', () => {
-  const seen = tally()
-  for (const leaders of [1, 3, 1, 1]) seen.mark('the leader changed', leaders > 1)
+test('coverage fails for conditions that occurred too rarely', () => {
+  const seen = coverage()
+  for (const leaders of [1, 3, 1, 1]) seen.record('the leader changed', leaders > 1)
 
   seen.atLeast({ 'the leader changed': 0.25 })
 
   expect(() =>
     seen.atLeast({ 'the leader changed': 0.5, 'a lock was lost': 0.1 }),
   ).toThrowErrorMatchingInlineSnapshot(`
-    [Error: "the leader changed" happened in 1 of 4 runs, which is less than 0.5.
-    "a lock was lost" happened in 0 of 0 runs, which is less than 0.1.]
+    [Error: "the leader changed" occurred in 1 of 4 runs; expected a rate of at least 0.5.
+    "a lock was lost" occurred in 0 of 0 runs; expected a rate of at least 0.1.]
   `)
 })
 
 describe('faults', () => {
   const sample = <T>(arbitrary: fc.Arbitrary<T>, numRuns = 200) => fc.sample(arbitrary, { numRuns })
 
-  test('print in a few words', () => {
-    const kinds = ['partition', 'crash', 'slow', 'member', 'skew', 'lose', 'cut', 'wipe'] as const
-    const words = kinds.map((kind) => {
+  test('print compactly in counterexamples', () => {
+    const kinds = [
+      'partition',
+      'crash',
+      'delay',
+      'remove-member',
+      'clock-skew',
+      'packet-loss',
+      'partition-oneway',
+      'wipe',
+    ] as const
+    const printed = kinds.map((kind) => {
       const [one] = sample(faults(['m3'], { kinds: [kind], max: 1 })).filter(
         ({ length }) => length > 0,
       )
       return fc.stringify(one).replace(/\d+(\.\d+)?/g, '0')
     })
 
-    expect(words).toMatchInlineSnapshot(`
+    expect(printed).toMatchInlineSnapshot(`
       [
         "[0s for 0s: partition m0 | *]",
         "[0s for 0s: crash m0 kept]",
-        "[0s for 0s: slow m0 by 0s]",
-        "[0s for 0s: remove member m0]",
-        "[0s for 0s: skew m0 by 0s]",
-        "[0s for 0s: lose 0 % from m0]",
-        "[0s for 0s: cut all from m0]",
+        "[0s for 0s: delay m0 by 0s]",
+        "[0s for 0s: remove-member m0]",
+        "[0s for 0s: clock-skew m0 by 0s]",
+        "[0s for 0s: packet-loss 0% from m0]",
+        "[0s for 0s: partition-oneway from m0]",
         "[0s for 0s: crash m0 wiped]",
       ]
     `)
   })
 
-  test('shrink to the one that matters, in few worlds', () => {
-    let worlds = 0
+  test('shrink to the one relevant fault in fewer than 25 runs', () => {
+    let runs = 0
     const property = fc.property(faults(3), (list) => {
-      worlds += 1
-      const isBad = ({ lasts, does }: (typeof list)[number]) =>
-        does.kind === 'pause' && lasts >= seconds(5)
+      runs += 1
+      const isBad = ({ duration, action }: (typeof list)[number]) =>
+        action.kind === 'pause' && duration >= seconds(5)
       return !list.some(isBad)
     })
     const { counterexample, numRuns } = fc.check(property, { seed: 1 })
 
-    const [found = []] = counterexample ?? []
-    expect(found).toMatchObject([{ at: 0, lasts: seconds(5), does: { kind: 'pause' } }])
-    expect(worlds - numRuns).toBeLessThan(25)
+    const [shrunk = []] = counterexample ?? []
+    expect(shrunk).toMatchObject([{ at: 0, duration: seconds(5), action: { kind: 'pause' } }])
+    expect(runs - numRuns).toBeLessThan(25)
   })
 
-  test('leave a majority alone when they are to', () => {
-    const at = (time: number, list: readonly { at: number; lasts: number; does: object }[]) =>
+  test('leave a majority unaffected with keepQuorum', () => {
+    const at = (time: number, list: readonly { at: number; duration: number; action: object }[]) =>
       new Set(
         list
-          .filter(({ at, lasts }) => at <= time && time < at + lasts)
-          .map(({ does }) => ('machine' in does ? does.machine : '')),
+          .filter(({ at, duration }) => at <= time && time < at + duration)
+          .map(({ action }) => ('machine' in action ? action.machine : '')),
       )
     const kinds = ['crash', 'pause'] as const
 
@@ -216,25 +227,25 @@ describe('faults', () => {
     }
   })
 
-  test('strike nobody who cannot be struck', () => {
-    expect(() => faults(['discovery'], { kinds: ['crash'] })).toThrow(/TESTING_NO_FAULT/)
+  test('never apply machine faults to the discovery service', () => {
+    expect(() => faults(['discovery'], { kinds: ['crash'] })).toThrow(/TESTING_NO_APPLICABLE_FAULT/)
     expect(
       sample(faults(['discovery']))
         .flat()
-        .some(({ does }) => does.kind === 'pause'),
+        .some(({ action }) => action.kind === 'pause'),
     ).toBe(false)
   })
 })
 
-test('clients at random are answered as by one key space, whenever machines boot', async () => {
+test('random v2 workloads are linearizable for any boot times and faults', async () => {
   const property = fc.asyncProperty(
     fc.nat(),
-    boots(3),
+    bootTimes(3),
     faults(3),
-    requests(),
-    (seed, boots, faults, requests) =>
-      simulate(3, { seed, boots, faults }, async (world) => {
-        await world.play(requests)
+    v2Workload(),
+    (seed, bootTimes, faults, workload) =>
+      simulate(3, { seed, bootTimes, faults }, async (world) => {
+        await world.runWorkload(workload)
         expect(world.linearizability({ staleReads: true }).kind).toBe('linearizable')
       }),
   )

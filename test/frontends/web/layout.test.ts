@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type Point, planStage, wayOf } from '../../../src/frontends/web/layout.ts'
+import { layoutStage, type Point, routeMessage } from '../../../src/frontends/web/layout.ts'
 
 const namesOf = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, position) => `m${position + 1}`)
@@ -8,23 +8,23 @@ const namesOf = (count: number): readonly string[] =>
 const stages = fc.record({
   width: fc.integer({ min: 360, max: 1600 }),
   count: fc.integer({ min: 1, max: 30 }),
-  hasList: fc.boolean(),
+  hasRegistry: fc.boolean(),
 })
 
-test('marks stand apart, within the stage and below the list', () => {
+test('places machines inside the stage, below the registry and without overlap', () => {
   fc.assert(
-    fc.property(stages, ({ width, count, hasList }) => {
+    fc.property(stages, ({ width, count, hasRegistry }) => {
       const machines = namesOf(count)
-      const rows = hasList ? count + 1 : null
+      const rows = hasRegistry ? count + 1 : null
 
-      const { at, box, sheet } = planStage({ width, height: 560, machines, rows })
+      const { at, box, card } = layoutStage({ width, height: 560, machines, rows })
 
-      const places = [...at.values()]
-      for (const [position, { x, y }] of places.entries()) {
+      const centres = [...at.values()]
+      for (const [position, { x, y }] of centres.entries()) {
         expect(x - box / 2).toBeGreaterThanOrEqual(0)
         expect(x + box / 2).toBeLessThanOrEqual(width)
-        expect(y - box / 2).toBeGreaterThan(sheet === null ? 0 : sheet.y + sheet.height)
-        for (const other of places.slice(position + 1)) {
+        expect(y - box / 2).toBeGreaterThan(card === null ? 0 : card.y + card.height)
+        for (const other of centres.slice(position + 1)) {
           expect(Math.max(Math.abs(other.x - x), Math.abs(other.y - y))).toBeGreaterThan(box)
         }
       }
@@ -32,33 +32,33 @@ test('marks stand apart, within the stage and below the list', () => {
   )
 })
 
-/** Whether a straight piece of a way runs through the inside of a mark. */
-function crosses(a: Point, b: Point, mark: Point, box: number): boolean {
+/** Whether the segment from `a` to `b` crosses a machine's box. */
+function crosses(a: Point, b: Point, centre: Point, box: number): boolean {
   const half = box / 2 - 1
   return (
-    Math.max(a.x, b.x) > mark.x - half &&
-    Math.min(a.x, b.x) < mark.x + half &&
-    Math.max(a.y, b.y) > mark.y - half &&
-    Math.min(a.y, b.y) < mark.y + half
+    Math.max(a.x, b.x) > centre.x - half &&
+    Math.min(a.x, b.x) < centre.x + half &&
+    Math.max(a.y, b.y) > centre.y - half &&
+    Math.min(a.y, b.y) < centre.y + half
   )
 }
 
-test('no message runs through a machine', () => {
+test('never routes a message through a machine', () => {
   fc.assert(
-    fc.property(stages, fc.nat(), fc.nat(), fc.boolean(), (stage, one, other, isQuestion) => {
+    fc.property(stages, fc.nat(), fc.nat(), fc.boolean(), (stage, one, other, isRequest) => {
       const machines = namesOf(stage.count)
-      const rows = stage.hasList ? stage.count + 1 : null
-      const plan = planStage({ width: stage.width, height: 560, machines, rows })
+      const rows = stage.hasRegistry ? stage.count + 1 : null
+      const layout = layoutStage({ width: stage.width, height: 560, machines, rows })
       const from = machines[one % machines.length] ?? ''
       const to = [...machines, 'discovery'][other % (machines.length + 1)] ?? ''
       fc.pre(from !== to)
 
-      const { points = [] } = wayOf(plan, { from, to }, isQuestion) ?? {}
+      const { points = [] } = routeMessage(layout, { from, to }, isRequest) ?? {}
 
       for (const [position, point] of points.slice(1).entries()) {
         const before = points[position] ?? point
-        for (const mark of plan.at.values()) {
-          expect(crosses(before, point, mark, plan.box)).toBe(false)
+        for (const centre of layout.at.values()) {
+          expect(crosses(before, point, centre, layout.box)).toBe(false)
         }
       }
     }),

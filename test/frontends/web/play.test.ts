@@ -1,58 +1,64 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { hearingsOf } from '../../../src/frontends/web/contact-intervals.ts'
-import { type Fault, readFaults, writeFaults } from '../../../src/frontends/web/fault.ts'
-import { type Ask, look, play, type Reel, runOf } from '../../../src/frontends/web/play.ts'
-import { writeRun } from '../../../src/frontends/web/save.ts'
+import { computeContactIntervals } from '../../../src/frontends/web/contact-intervals.ts'
+import { type Fault, parseFaults, serializeFaults } from '../../../src/frontends/web/fault.ts'
+import {
+  lintFile,
+  type PlaygroundRun,
+  play,
+  type RunSpec,
+  simulate,
+} from '../../../src/frontends/web/play.ts'
+import { exportRun } from '../../../src/frontends/web/save.ts'
 import { parseScenario, runScenario, serializeTrace } from '../../../src/index.ts'
 
-const STORY = 'new-cluster'
+const NAME = 'new-cluster'
 const CONFIG = 'user-data/new-cluster.cloud-config.yaml'
-const text = readFileSync(`scenarios/${STORY}.yaml`, 'utf8')
+const text = readFileSync(`scenarios/${NAME}.yaml`, 'utf8')
 const library = {
-  stories: { [STORY]: text },
+  scenarios: { [NAME]: text },
   files: { [CONFIG]: readFileSync(`scenarios/${CONFIG}`, 'utf8') },
   version: '1.2.3',
 }
 
-function played(ask: Partial<Ask>): Reel {
-  const result = play({ story: STORY, faults: [], edits: {}, ...ask }, library)
-  if (result.kind !== 'reel') throw new Error(JSON.stringify(result.issues))
-  return result.reel
+function playValid(spec: Partial<RunSpec>): PlaygroundRun {
+  const result = play({ scenarioName: NAME, faults: [], edits: {}, ...spec }, library)
+  if (result.kind !== 'run') throw new Error(JSON.stringify(result.issues))
+  return result.run
 }
 
-const POWER_CUT: Fault = { at: 12_000_000, does: 'off', who: 'm1' }
+const POWER_CUT: Fault = { at: 12_000_000, action: 'crash', target: 'm1' }
 
-test('what was broken runs in a terminal, too, with the same fingerprint', () => {
+test('exports injected faults as a scenario with the same fingerprint and trace', () => {
   const faults: readonly Fault[] = [
     POWER_CUT,
-    { at: 13_000_000, does: 'link', who: 'm2~m3' },
-    { at: 14_000_000, does: 'mend', who: 'm3~m2' },
-    { at: 15_000_000, does: 'way', who: 'm3~m2' },
+    { at: 13_000_000, action: 'partition', target: 'm2~m3' },
+    { at: 14_000_000, action: 'heal-link', target: 'm3~m2' },
+    { at: 15_000_000, action: 'partition-oneway', target: 'm3~m2' },
   ]
-  const ask = { story: STORY, faults, edits: {} }
-  const saved = writeRun(ask, library, 'yaml')
+  const spec = { scenarioName: NAME, faults, edits: {} }
+  const saved = exportRun(spec, library, 'yaml')
 
   const run = runScenario(parseScenario(saved, { file: 'own.yaml', read: () => undefined }))
 
-  expect(run.fingerprint).toBe(played({ faults }).fingerprint)
+  expect(run.fingerprint).toBe(playValid({ faults }).fingerprint)
   const events = [...serializeTrace(run, { version: '1.2.3' })].slice(1)
-  expect(writeRun(ask, library, 'ndjson').trimEnd().split('\n').slice(1)).toEqual(events)
+  expect(exportRun(spec, library, 'ndjson').trimEnd().split('\n').slice(1)).toEqual(events)
 })
 
-test('a recording begins with what it is, and ends with the run', () => {
-  const lines = writeRun({ story: STORY, faults: [], edits: {} }, library, 'cast').trimEnd()
+test('exports an asciinema recording that starts with a header and ends with the fingerprint', () => {
+  const lines = exportRun({ scenarioName: NAME, faults: [], edits: {} }, library, 'cast').trimEnd()
   const [header = '', ...frames] = lines.split('\n')
 
   expect(JSON.parse(header)).toMatchObject({ version: 2, width: 80 })
-  expect(frames.at(-1)).toContain(played({}).fingerprint)
+  expect(frames.at(-1)).toContain(playValid({}).fingerprint)
 })
 
-test('what is typed is done in the story, and the answer stands in the journal', () => {
-  const typed = (who: string): Fault => ({ at: 18_000_000, does: 'type', who })
+test('runs a typed command and shows its response in the journal', () => {
+  const typed = (target: string): Fault => ({ at: 18_000_000, action: 'command', target })
   const url = 'http://127.0.0.1:4001/v2/keys/color'
 
-  const { playback, answered, fingerprint } = played({
+  const { playback, lastResponseSeq, fingerprint } = playValid({
     faults: [typed(`m2 curl -L ${url} -XPUT -d value=blue`)],
   })
 
@@ -61,60 +67,66 @@ test('what is typed is done in the story, and the answer stands in the journal',
     ['m2', '$ curl -L http:/'],
     ['m2', '{"action":"set",'],
   ])
-  expect(rows.at(-1)?.seq).toBe(answered)
-  expect(playback.stops).toHaveLength(played({}).playback.stops.length)
-  expect(fingerprint).not.toBe(played({}).fingerprint)
-  expect(play({ story: STORY, faults: [typed('m2 rm -rf /')], edits: {} }, library)).toMatchObject({
+  expect(rows.at(-1)?.seq).toBe(lastResponseSeq)
+  expect(playback.stops).toHaveLength(playValid({}).playback.stops.length)
+  expect(fingerprint).not.toBe(playValid({}).fingerprint)
+  expect(
+    play({ scenarioName: NAME, faults: [typed('m2 rm -rf /')], edits: {} }, library),
+  ).toMatchObject({
     kind: 'invalid',
     issues: [{ file: 'command' }],
   })
 })
 
-test('up to the fault the film is the same, and from there on it tells what happens', () => {
-  const [before, after] = [played({}).playback, played({ faults: [POWER_CUT] }).playback]
-  const upTo = ({ pictures }: typeof before) => pictures.filter(({ t }) => t <= POWER_CUT.at)
+test('keeps the frames before a fault and generates captions after it', () => {
+  const [before, after] = [playValid({}).playback, playValid({ faults: [POWER_CUT] }).playback]
+  const upTo = ({ frames }: typeof before) => frames.filter(({ t }) => t <= POWER_CUT.at)
 
   expect(upTo(after)).toEqual(upTo(before))
-  expect(after.stops.slice(7, 9).map(({ say }) => say)).toEqual([
+  expect(after.stops.slice(7, 9).map(({ text }) => text)).toEqual([
     'm1 loses power.',
-    'm3 hears from no leader. It asks for votes, gets enough and leads.',
+    'm3 receives no heartbeat. It requests votes, wins a quorum and becomes leader.',
   ])
 })
 
-test('a machine hears from its leader until it is cut off, and from no other follower', () => {
+test('records contact with the leader until it is partitioned, and none between followers', () => {
   const at = 12_000_000
-  const cut: Fault = { at, does: 'cut', who: 'm1' }
-  const { m2 = [] } = hearingsOf(runOf({ story: STORY, faults: [cut], edits: {} }, library))
+  const cut: Fault = { at, action: 'isolate', target: 'm1' }
+  const { m2 = [] } = computeContactIntervals(
+    simulate({ scenarioName: NAME, faults: [cut], edits: {} }, library),
+  )
 
-  const lastOf = (name: string) => m2.filter(({ who, from }) => who === name && from <= at).at(-1)
+  const lastOf = (name: string) => m2.filter(({ peer, from }) => peer === name && from <= at).at(-1)
   expect(Math.abs((lastOf('m1')?.to ?? 0) - at)).toBeLessThan(100_000)
   expect(lastOf('m3')?.to ?? 0).toBeLessThan(10_000_000)
-  // After the election they speak.
-  expect(m2.some(({ who, to }) => who === 'm3' && to > 40_000_000)).toBe(true)
+  // m3 wins the election and starts sending heartbeats to m2.
+  expect(m2.some(({ peer, to }) => peer === 'm3' && to > 40_000_000)).toBe(true)
 })
 
-test('a mistake in the story is told at its line, and keeps it from being played', () => {
-  const story = text.replace('machine: m2, path', 'machine: m9, path')
+test('reports a scenario error with its line number and does not run the scenario', () => {
+  const scenario = text.replace('machine: m2, path', 'machine: m9, path')
   const line = 1 + text.split('\n').findIndex((row) => row.includes('machine: m2, path'))
-  const issue = { line, message: 'No machine is called "m9".', severity: 'error' }
+  const issue = { line, message: 'Unknown machine "m9".', severity: 'error' }
 
-  expect(look('story', story, library)).toMatchObject([issue])
-  expect(play({ story: STORY, faults: [], edits: { story } }, library)).toMatchObject({
+  expect(lintFile('scenario', scenario, library)).toMatchObject([issue])
+  expect(play({ scenarioName: NAME, faults: [], edits: { scenario } }, library)).toMatchObject({
     kind: 'invalid',
     issues: [issue],
   })
 })
 
-test('an address holds all faults', () => {
+test('round-trips faults through the URL and skips invalid entries', () => {
   const faults: readonly Fault[] = [
     POWER_CUT,
-    { at: 13_000_001, does: 'link', who: 'm2~m3' },
-    { at: 13_000_002, does: 'mend', who: 'm3~m2' },
-    { at: 14_000_000, does: 'week', who: '' },
-    { at: 15_000_000, does: 'type', who: 'm1 curl a.b, -d "100%"' },
+    { at: 13_000_001, action: 'partition', target: 'm2~m3' },
+    { at: 13_000_002, action: 'heal-link', target: 'm3~m2' },
+    { at: 14_000_000, action: 'skip-week', target: '' },
+    { at: 15_000_000, action: 'command', target: 'm1 curl a.b, -d "100%"' },
   ]
 
-  expect(readFaults(writeFaults(faults))).toEqual(faults)
-  expect(readFaults('')).toEqual([])
-  expect(readFaults('x.off.m1,5.explode.m1,5.off.m1')).toEqual([{ at: 5, does: 'off', who: 'm1' }])
+  expect(parseFaults(serializeFaults(faults))).toEqual(faults)
+  expect(parseFaults('')).toEqual([])
+  expect(parseFaults('x.crash.m1,5.explode.m1,5.crash.m1')).toEqual([
+    { at: 5, action: 'crash', target: 'm1' },
+  ])
 })

@@ -1,48 +1,59 @@
 import { expect, test } from 'vitest'
-import { flawIn } from '../../../src/harness/explore/known-upstream-bugs.ts'
-import { stormOf } from '../../../src/harness/fuzz/generate.ts'
-import { readStormWord, stormWord } from '../../../src/harness/fuzz/names.ts'
+import { findKnownUpstreamBug } from '../../../src/harness/explore/known-upstream-bugs.ts'
+import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
+import { formatFuzzName, parseFuzzName } from '../../../src/harness/fuzz/names.ts'
 import { runScenario } from '../../../src/harness/run/run.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { serializeScenario } from '../../../src/harness/scenario/write.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
 
-const STORMS = { edition: '3.4', isBeyond: false } as const
+const OPTIONS = { etcdVersion: '3.4', allowQuorumLoss: false } as const
 
-test.each(['3.4', '0.4'] as const)('a few storms of etcd %s break nothing, and heal', (edition) => {
-  const story = stormOf({ edition, isBeyond: false }, '1')
+test.each(['3.4', '0.4'] as const)(
+  'sample fuzz runs of etcd %s pass and recover',
+  (etcdVersion) => {
+    const scenario = generateFuzzScenario({ etcdVersion, allowQuorumLoss: false }, '1')
 
-  // In 1066 a snapshot takes the place of entries that were never committed.
-  const verdicts = ['2', '3', '4', '1066'].map((seed) => runScenario(story, { seed }).verdict)
+    // With seed 1066, a snapshot replaces entries that were never committed.
+    const verdicts = ['2', '3', '4', '1066'].map((seed) => runScenario(scenario, { seed }).verdict)
 
-  expect(verdicts).toEqual(verdicts.map(() => ({ kind: 'passed' })))
+    expect(verdicts).toEqual(verdicts.map(() => ({ kind: 'passed' })))
+  },
+)
+
+test('generates the same scenario from the same seed, and a different one from another', () => {
+  const [first, same, other] = [
+    generateFuzzScenario(OPTIONS, '1'),
+    generateFuzzScenario(OPTIONS, '1'),
+    generateFuzzScenario(OPTIONS, '2'),
+  ]
+
+  expect(same).toEqual(first)
+  expect(other.steps).not.toEqual(first.steps)
+  expect(Simulation.start(first, { seed: '2' }).scenario).toEqual(other)
 })
 
-test('another seed is another storm, the same seed the same', () => {
-  const [one, same, other] = [stormOf(STORMS, '1'), stormOf(STORMS, '1'), stormOf(STORMS, '2')]
+test('a fuzz run saved as a scenario file replays with the same fingerprint', () => {
+  const original = Simulation.start(generateFuzzScenario(OPTIONS, '3'))
+  original.runUntil(original.scenario.endsAt)
+  const { yaml, files } = serializeScenario(original.toScenario())
 
-  expect(same).toEqual(one)
-  expect(other.steps).not.toEqual(one.steps)
-  expect(Simulation.start(one, { seed: '2' }).scenario).toEqual(other)
-})
-
-test('a storm can be written as a story, which is the same history', () => {
-  const storm = Simulation.start(stormOf(STORMS, '3'))
-  storm.runUntil(storm.scenario.endsAt)
-  const { yaml, files } = serializeScenario(storm.recorded())
-
-  const read = parseScenario(yaml, { file: 'storm.yaml', read: (file) => files.get(file) })
+  const read = parseScenario(yaml, { file: 'fuzz.yaml', read: (file) => files.get(file) })
   const again = Simulation.start(read)
   again.runUntil(read.endsAt)
 
-  expect(again.fingerprint).toBe(storm.fingerprint)
+  expect(again.fingerprint).toBe(original.fingerprint)
 })
 
-test('storms of etcd 3.4 have clients of both versions, and now and then a guest', () => {
-  const storms = Array.from({ length: 40 }, (_, seed) => stormOf(STORMS, `${seed + 1}`))
-  const paths = storms.flatMap(({ steps }) =>
-    steps.flatMap(({ does: [does] }) =>
-      does?.kind === 'request' ? [new URL(does.url).pathname.split('/').slice(1, 3).join('/')] : [],
+test('fuzz runs of etcd 3.4 use the v2 and v3 APIs, and sometimes add a member', () => {
+  const scenarios = Array.from({ length: 40 }, (_, seed) =>
+    generateFuzzScenario(OPTIONS, `${seed + 1}`),
+  )
+  const paths = scenarios.flatMap(({ steps }) =>
+    steps.flatMap(({ actions: [action] }) =>
+      action?.kind === 'request'
+        ? [new URL(action.url).pathname.split('/').slice(1, 3).join('/')]
+        : [],
     ),
   )
 
@@ -54,25 +65,24 @@ test('storms of etcd 3.4 have clients of both versions, and now and then a guest
     'v3/watch',
   ])
   expect(
-    storms.filter(({ machines }) => machines.some(({ name }) => name === 'guest')),
+    scenarios.filter(({ machines }) => machines.some(({ name }) => name === 'guest')),
   ).not.toEqual([])
 })
 
-test('a word names a kind of storm, and nothing else', () => {
-  const kinds = ['storm:3.4', 'storm:0.4:beyond', 'storm:2.3', 'storm', 'new-cluster']
+test('parses and formats fuzz scenario names, and rejects other names', () => {
+  const names = ['fuzz:3.4', 'fuzz:0.4:allow-quorum-loss', 'fuzz:2.3', 'fuzz', 'new-cluster']
 
-  expect(kinds.map((word) => readStormWord(word)).map((wish) => wish && stormWord(wish))).toEqual([
-    'storm:3.4',
-    'storm:0.4:beyond',
-    undefined,
-    undefined,
-    undefined,
-  ])
+  expect(
+    names.map((name) => parseFuzzName(name)).map((options) => options && formatFuzzName(options)),
+  ).toEqual(['fuzz:3.4', 'fuzz:0.4:allow-quorum-loss', undefined, undefined, undefined])
 })
 
-test('a flaw that etcd 0.4 has in reality is known by its name', () => {
-  const run = runScenario(stormOf({ edition: '0.4', isBeyond: false }, '33330'), { seed: '33330' })
+test('recognizes a known upstream bug of etcd 0.4', () => {
+  const run = runScenario(
+    generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '33330'),
+    { seed: '33330' },
+  )
 
   expect(run.verdict.kind).toBe('failed')
-  expect(flawIn(run)).toContain('removed')
+  expect(findKnownUpstreamBug(run)).toContain('removed')
 })

@@ -1,28 +1,29 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
-import { STRIKES } from '../../../src/harness/fuzz/generators.ts'
+import { FAULT_GENERATORS } from '../../../src/harness/fuzz/generators.ts'
 import { FuzzRandom } from '../../../src/harness/fuzz/prng-streams.ts'
-import { planStorm } from '../../../src/harness/fuzz/schedule.ts'
+import { generateFaultSchedule } from '../../../src/harness/fuzz/schedule.ts'
 
-const place = {
-  edition: '3.4',
+const options = {
+  etcdVersion: '3.4',
   machines: ['m1', 'm2', 'm3', 'm4', 'm5'],
   from: seconds(10),
   until: seconds(30),
-  isBeyond: false,
-  isQuick: false,
+  allowQuorumLoss: false,
+  hasFastElections: false,
 } as const
 
-const planOf = (seed: number) => planStorm(new FuzzRandom(`${seed}`), place).steps
+const scheduleFor = (seed: number) =>
+  generateFaultSchedule(new FuzzRandom(`${seed}`), options).steps
 
-test('every fault of a storm has an end of its own, not later than that of the storm', () => {
+test('every fault has a duration and ends within the fault phase', () => {
   fc.assert(
     fc.property(fc.nat(), (seed) => {
-      const late = planOf(seed).filter(({ at, does }) => {
-        const isMomentary = does.kind === 'find' || does.kind === 'kill'
-        const lastsUs = 'lastsUs' in does ? does.lastsUs : undefined
-        return !isMomentary && (lastsUs === undefined || at + lastsUs > place.until)
+      const late = scheduleFor(seed).filter(({ at, action }) => {
+        const isInstant = action.kind === 'select' || action.kind === 'kill'
+        const durationUs = 'durationUs' in action ? action.durationUs : undefined
+        return !isInstant && (durationUs === undefined || at + durationUs > options.until)
       })
 
       expect(late).toEqual([])
@@ -30,54 +31,72 @@ test('every fault of a storm has an end of its own, not later than that of the s
   )
 })
 
-test('a majority is never off, and no majority is cut off, unless a storm goes beyond', () => {
-  const mostOff = (isBeyond: boolean): number =>
+test('never takes down a majority unless allowQuorumLoss is set', () => {
+  const maxDown = (allowQuorumLoss: boolean): number =>
     Math.max(
       ...Array.from({ length: 200 }, (_, seed) => {
-        const { steps } = planStorm(new FuzzRandom(`${seed}`), { ...place, isBeyond })
-        const offs = steps.flatMap(({ at, does }) =>
-          does.kind === 'crash' || does.kind === 'stop' || does.kind === 'pause'
-            ? [{ at, until: at + (does.lastsUs ?? 0) }]
+        const { steps } = generateFaultSchedule(new FuzzRandom(`${seed}`), {
+          ...options,
+          allowQuorumLoss,
+        })
+        const outages = steps.flatMap(({ at, action }) =>
+          action.kind === 'crash' || action.kind === 'stop' || action.kind === 'pause'
+            ? [{ at, until: at + (action.durationUs ?? 0) }]
             : [],
         )
         return Math.max(
           0,
-          ...offs.map(({ at }) => offs.filter((one) => one.at <= at && one.until > at).length),
+          ...outages.map(
+            ({ at }) => outages.filter((outage) => outage.at <= at && outage.until > at).length,
+          ),
         )
       }),
     )
 
-  expect(mostOff(false)).toBeLessThanOrEqual(2)
-  expect(mostOff(true)).toBeGreaterThan(2)
+  expect(maxDown(false)).toBeLessThanOrEqual(2)
+  expect(maxDown(true)).toBeGreaterThan(2)
 })
 
-test('two hundred storms have every kind of fault, and each has its own few', () => {
-  const kindsOf = (seed: number) => new Set(planOf(seed).map(({ does }) => does.kind))
+test('200 schedules cover the fault kinds with varied mixes', () => {
+  const kindsOf = (seed: number) => new Set(scheduleFor(seed).map(({ action }) => action.kind))
   const all = Array.from({ length: 200 }, (_, seed) => kindsOf(seed))
 
   expect(new Set(all.flatMap((kinds) => [...kinds])).size).toBeGreaterThanOrEqual(13)
   expect(new Set(all.map((kinds) => [...kinds].sort().join())).size).toBeGreaterThan(100)
-  expect(STRIKES.size).toBe(21)
+  expect(FAULT_GENERATORS.size).toBe(21)
 })
 
-test('an election is struck only among three, and all are started again', () => {
-  const starting = (machine: string) =>
+test('crash-after-vote occurs in three-member clusters and restarts every member', () => {
+  const startAction = (machine: string) =>
     ({ kind: 'start', machine, program: 'etcd', env: {}, args: [] }) as const
-  const three = { ...place, machines: ['m1', 'm2', 'm3'], starting, kinds: ['second-vote'] }
-  const plans = Array.from({ length: 40 }, (_, seed) => planStorm(new FuzzRandom(`${seed}`), three).steps)
-  const isStruck = (steps: (typeof plans)[number]) =>
-    steps.some(({ does }) => does.kind === 'crash' && does.lastsUs === 1000)
+  const three = {
+    ...options,
+    machines: ['m1', 'm2', 'm3'],
+    startAction,
+    kinds: ['crash-after-vote'],
+  }
+  const plans = Array.from(
+    { length: 40 },
+    (_, seed) => generateFaultSchedule(new FuzzRandom(`${seed}`), three).steps,
+  )
+  const hasCrashAfterVote = (steps: (typeof plans)[number]) =>
+    steps.some(({ action }) => action.kind === 'crash' && action.durationUs === 1000)
 
-  const struck = plans.filter(isStruck)
-  const last = struck.map((steps) =>
+  const matching = plans.filter(hasCrashAfterVote)
+  const last = matching.map((steps) =>
     three.machines.map((machine) =>
-      steps.findLast(({ does }) => 'machine' in does && does.machine === machine && isOfLife(does)),
+      steps.findLast(
+        ({ action }) =>
+          'machine' in action && action.machine === machine && isLifecycleAction(action),
+      ),
     ),
   )
 
-  expect(struck.length).toBeGreaterThan(5)
-  expect(last.flat().filter((step) => step !== undefined && step.does.kind !== 'start')).toEqual([])
+  expect(matching.length).toBeGreaterThan(5)
+  expect(last.flat().filter((step) => step !== undefined && step.action.kind !== 'start')).toEqual(
+    [],
+  )
 })
 
-const isOfLife = ({ kind }: { readonly kind: string }): boolean =>
+const isLifecycleAction = ({ kind }: { readonly kind: string }): boolean =>
   ['start', 'kill', 'crash', 'stop'].includes(kind)

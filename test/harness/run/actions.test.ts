@@ -4,15 +4,15 @@ import { type Action, runScenario, Simulation, seconds } from '../../../src/inde
 import { threeMachines } from './small-scenario.ts'
 
 const CRASH = { kind: 'crash', machine: 'm3', disk: 'kept' } as const
-const begin = (until = seconds(10)): Simulation => {
+const startRun = (until = seconds(10)): Simulation => {
   const run = Simulation.start(threeMachines())
   run.runUntil(until)
   return run
 }
 
-describe('what is applied', () => {
-  test('has happened when the call returns, in the next microsecond; several share a moment', () => {
-    const run = begin()
+describe('Simulation.apply', () => {
+  test('takes effect in the next microsecond before returning, and consecutive calls share a timestamp', () => {
+    const run = startRun()
 
     run.apply({ kind: 'partition', groups: [['m1'], ['m2']] })
     run.apply(CRASH)
@@ -22,27 +22,27 @@ describe('what is applied', () => {
     expect(run.now).toBe(seconds(10) + 1)
   })
 
-  test('leaves the time that was asked for a time to run to and to plan for', () => {
-    const run = begin()
+  test('still accepts the last requested time in runUntil and schedule', () => {
+    const run = startRun()
 
     run.apply(CRASH)
     run.runUntil(seconds(10))
     run.apply({ kind: 'boot', machine: 'm3' })
-    run.plan(seconds(10), { kind: 'heal' })
+    run.schedule(seconds(10), { kind: 'heal' })
 
     expect(run.actions.map(({ at }) => at - run.now)).toEqual([0, 0, 0])
   })
 
-  test('in a listener is done after the event, which the listener cannot pass', () => {
-    const run = begin(0)
+  test('is deferred inside a listener, which cannot advance time', () => {
+    const run = startRun(0)
     const seen: (string | undefined)[] = []
-    const look = () => seen.push(run.machines()[0]?.power)
+    const recordPower = () => seen.push(run.machines()[0]?.power)
     run.once('cluster.created', () => {
       run.apply({ ...CRASH, machine: 'm1' })
-      look()
+      recordPower()
     })
     run.runUntil(seconds(3))
-    look()
+    recordPower()
     run.once('*', () => {
       run.runUntil(seconds(9))
     })
@@ -51,9 +51,9 @@ describe('what is applied', () => {
     expect(seen).toEqual(['on', 'off'])
   })
 
-  test('is refused with every number that no story could hold, and nothing is done', () => {
-    const run = begin(0)
-    const does: Action = {
+  test('rejects every out-of-range number and applies nothing', () => {
+    const run = startRun(0)
+    const action: Action = {
       kind: 'reorder',
       from: 'm1',
       to: 'm2',
@@ -61,38 +61,38 @@ describe('what is applied', () => {
       byUs: 0.5,
     }
 
-    expect(() => run.apply(does)).toThrowErrorMatchingInlineSnapshot(`
-      [SimError: "perMillion" of reorder is 2000000: no whole number from 0 to 1000000. Write one, such as 50_000 for 5 %. [WORLD_BAD_NUMBER]
-      "byUs" of reorder is 0.5: no whole number from 0 to 3153600000000000. Write one, such as ms(50). [WORLD_BAD_NUMBER]]
+    expect(() => run.apply(action)).toThrowErrorMatchingInlineSnapshot(`
+      [SimError: "perMillion" of reorder must be an integer from 0 to 1000000, but is 2000000. Use a value such as 50_000 for 5 %. [WORLD_BAD_NUMBER]
+      "byUs" of reorder must be an integer from 0 to 3153600000000000, but is 0.5. Use a value such as ms(50). [WORLD_BAD_NUMBER]]
     `)
     expect(run.actions).toEqual([])
   })
 })
 
-describe('a run becomes a story', () => {
-  test('that repeats what was applied and planned, and leaves out what is to come', () => {
-    const run = begin()
+describe('Simulation.toScenario', () => {
+  test('reproduces applied and scheduled actions and omits future ones', () => {
+    const run = startRun()
     run.apply(CRASH)
-    run.plan(seconds(11), { kind: 'boot', machine: 'm3' })
-    run.plan(seconds(30), { kind: 'heal' })
+    run.schedule(seconds(11), { kind: 'boot', machine: 'm3' })
+    run.schedule(seconds(30), { kind: 'heal' })
     run.runUntil(seconds(12))
 
-    const again = runScenario(run.recorded())
+    const again = runScenario(run.toScenario())
 
     expect(again.scenario.steps.map(({ at }) => at)).toEqual([seconds(10) + 1, seconds(11)])
     expect(again.fingerprint).toBe(run.fingerprint)
   })
 
-  test('unless something was done for which stories have no word', () => {
-    const pinned = begin()
-    pinned.stubRandom('boot-time m2', [1_000_000])
-    const other = begin().fork({ seed: 'other' })
-    const forgetful = Simulation.start(threeMachines(), { keepSteps: false })
-    forgetful.apply(CRASH)
+  test('throws if the run cannot be expressed as a scenario', () => {
+    const stubbed = startRun()
+    stubbed.stubRandom('boot-time m2', [1_000_000])
+    const other = startRun().fork({ seed: 'other' })
+    const withoutSteps = Simulation.start(threeMachines(), { keepSteps: false })
+    withoutSteps.apply(CRASH)
 
-    const messages = [pinned, other, forgetful].map((run) => {
+    const messages = [stubbed, other, withoutSteps].map((run) => {
       try {
-        return run.recorded().title
+        return run.toScenario().title
       } catch (thrown) {
         return String(thrown)
       }
@@ -100,38 +100,38 @@ describe('a run becomes a story', () => {
 
     expect(messages).toMatchInlineSnapshot(`
       [
-        "SimError: This run cannot be told as a story: its chance "boot-time m2" was pinned. Repeat it by the same calls, or leave this out. [RUN_NOT_SERIALIZABLE]",
-        "SimError: This run cannot be told as a story: it has another seed since 10s. Repeat it by the same calls, or leave this out. [RUN_NOT_SERIALIZABLE]",
-        "SimError: This run cannot be told as a story: its steps are not kept (\`keepSteps\`). Repeat it by the same calls, or leave this out. [RUN_NOT_SERIALIZABLE]",
+        "SimError: This run cannot be converted to a scenario: its PRNG stream "boot-time m2" was stubbed. Reproduce it with the same API calls, or avoid the feature named here. [RUN_NOT_SERIALIZABLE]",
+        "SimError: This run cannot be converted to a scenario: its seed was changed at 10s. Reproduce it with the same API calls, or avoid the feature named here. [RUN_NOT_SERIALIZABLE]",
+        "SimError: This run cannot be converted to a scenario: its steps were not retained (\`keepSteps\` is false). Reproduce it with the same API calls, or avoid the feature named here. [RUN_NOT_SERIALIZABLE]",
       ]
     `)
   })
 
-  test('and its command says so', () => {
-    const run = begin()
-    const commandOf = (): string => evaluateRun(run, run.runUntil(run.now)).command
+  test('appears in reproCommand after an external action', () => {
+    const run = startRun()
+    const reproCommand = (): string => evaluateRun(run, run.runUntil(run.now)).reproCommand
 
-    const before = commandOf()
+    const before = reproCommand()
     run.apply(CRASH)
 
-    expect([before, commandOf()]).toEqual([
+    expect([before, reproCommand()]).toEqual([
       'runScenario(scenario, {"seed":"1"})',
-      'runScenario(simulation.recorded())',
+      'runScenario(simulation.toScenario())',
     ])
   })
 })
 
-test('a fork with another seed has the same past and another future', () => {
-  const run = begin()
+test('a fork with a different seed shares the history and then diverges', () => {
+  const run = startRun()
 
   const [same, other] = [run.fork({ seed: run.seed }), run.fork({ seed: 'other' })]
-  const isAlike = other.fingerprint === run.fingerprint
+  const isSameBefore = other.fingerprint === run.fingerprint
   for (const each of [run, same, other]) {
     each.apply({ ...CRASH, machine: 'm1' })
     each.runUntil(seconds(15))
   }
 
-  expect(isAlike).toBe(true)
+  expect(isSameBefore).toBe(true)
   expect(same.fingerprint).toBe(run.fingerprint)
   expect(other.fingerprint).not.toBe(run.fingerprint)
   expect(other.seed).toBe('other')

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import { documentIssues } from '../../../src/harness/scenario/user-data-issues.ts'
+import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
 import { runScenario, type ScenarioInput, SimError, scenario } from '../../../src/index.ts'
 import { threeMachines } from './small-scenario.ts'
 
 const CLUSTER = '--initial-cluster=m1=http://10.10.10.1:2380'
-const GOOD = [
+const VALID_ARGS = [
   '--name=m1',
   CLUSTER,
   '--initial-advertise-peer-urls=http://10.10.10.1:2380',
@@ -13,29 +13,29 @@ const GOOD = [
   '--advertise-client-urls=http://10.10.10.1:2379',
 ]
 
-/** One machine on which etcd 3.4 is started by hand. */
-const alone = (more: Partial<ScenarioInput>, args = GOOD) =>
+/** A scenario with one machine on which etcd 3.4 is started manually. */
+const singleMember = (more: Partial<ScenarioInput>, args = VALID_ARGS) =>
   scenario({
     title: 'One member',
-    edition: '3.4',
+    'etcd-version': '3.4',
     seed: '1',
     machines: [{ name: 'm1', 'private-ipv4': '10.10.10.1', bare: true }],
     steps: [{ at: '1s', do: { start: { machine: 'm1', args } } }],
-    ends: '10s',
+    duration: '10s',
     ...more,
   })
 
 type Expect = NonNullable<ScenarioInput['expect']>
 
-/** Why a run of such a machine is red; empty when it is green. */
+/** Returns the failure reasons of a single-member run; empty if it passes. */
 function reasonsOf(expect: Expect, more: Partial<ScenarioInput> = {}, args?: string[]) {
-  const { verdict } = runScenario(alone({ expect, ...more }, args))
+  const { verdict } = runScenario(singleMember({ expect, ...more }, args))
   return verdict.kind === 'passed' ? [] : verdict.reasons
 }
 
 function codesOf(expect: Expect): readonly string[] {
   try {
-    alone({ expect })
+    singleMember({ expect })
     return []
   } catch (thrown) {
     if (thrown instanceof SimError) return thrown.issues.map(({ code }) => code)
@@ -43,51 +43,51 @@ function codesOf(expect: Expect): readonly string[] {
   }
 }
 
-describe('what never happens', () => {
-  test('an exit without a program is that of the etcd of the edition', () => {
+describe('never and always expectations', () => {
+  test("an exit code without a program refers to the scenario's etcd", () => {
     expect(
-      reasonsOf([{ never: { on: 'm1', exit: 1 } }], {}, ['--name=m1', CLUSTER]),
+      reasonsOf([{ never: { on: 'm1', 'exit-code': 1 } }], {}, ['--name=m1', CLUSTER]),
     ).toMatchInlineSnapshot(`
       [
-        "Expected { never: { on: m1, exit: 1 } }, but etcd on m1 ended with code 1 at 1.004s.",
+        "Expected { never: { on: m1, exit-code: 1 } }, but etcd on m1 exited with code 1 at 1.004s.",
       ]
     `)
   })
 
-  test('a program that nothing starts is a mistake', () => {
-    expect(codesOf([{ never: { exit: 1, program: 'fleetd' } }])).toEqual([
+  test('rejects a program that is never started', () => {
+    expect(codesOf([{ never: { 'exit-code': 1, program: 'fleetd' } }])).toEqual([
       'SCENARIO_UNKNOWN_PROGRAM',
     ])
   })
 
-  test('a source that never wrote makes it fail, and the others are named', () => {
+  test('fails if the journal source wrote nothing, and lists the existing sources', () => {
     expect(
       reasonsOf([{ never: { source: 'etdc', journal: 'became leader' } }]),
     ).toMatchInlineSnapshot(`
       [
-        "Expected { never: { source: etdc, journal: became leader } }, but nothing called "etdc" wrote here; there are etcd.",
+        "Expected { never: { source: etdc, journal: became leader } }, but no journal line has the source "etdc"; the sources are etcd.",
       ]
     `)
   })
 
-  test('nor is there a line that such a source should have written', () => {
+  test('reports a missing journal source for an at expectation too', () => {
     expect(reasonsOf([{ at: '9s', source: 'etdc', journal: 'became leader' }])).toEqual([
-      'Expected { at: 9s, source: etdc, journal: became leader }, but nothing called "etdc" wrote here; there are etcd.',
+      'Expected { at: 9s, source: etdc, journal: became leader }, but no journal line has the source "etdc"; the sources are etcd.',
     ])
   })
 
-  test('a line can be wanted by a pattern; a plain text that looks like one gives a warning', () => {
+  test('matches journal lines by regular expression, and warns about a literal that looks like one', () => {
     const never = { journal: { matches: 'became.*leader' } }
     const yaml =
-      'title: a\nedition: "3.4"\nseed: 1\nmachines: [{ name: m1, private-ipv4: 10.0.0.1 }]\n'
-    const findings = documentIssues(
+      'title: a\netcd-version: "3.4"\nseed: 1\nmachines: [{ name: m1, private-ipv4: 10.0.0.1 }]\n'
+    const findings = lintDocument(
       'a.yaml',
-      `${yaml}expect: [{ never: { journal: a.*b } }]\nends: 1s\n`,
+      `${yaml}expect: [{ never: { journal: a.*b } }]\nduration: 1s\n`,
     )
 
     expect(reasonsOf([{ never }])).toMatchInlineSnapshot(`
       [
-        "Expected { never: { journal: { matches: became.*leader } } }, but there is such a line at 1.754s.",
+        "Expected { never: { journal: { matches: became.*leader } } }, but a journal line matched at 1.754s.",
       ]
     `)
     expect(
@@ -97,39 +97,41 @@ describe('what never happens', () => {
         [
           "warning",
           4,
-          "m1 is never switched on.",
+          "m1 is never powered on.",
         ],
         [
           "warning",
           5,
-          ""a.*b" is looked for as it stands, with its dots and stars.",
+          ""a.*b" is matched literally, not as a regular expression.",
         ],
       ]
     `)
   })
 
-  test('what happens once cannot always hold', () => {
-    expect(codesOf([{ always: { journal: 'became leader' } }])).toEqual(['SCENARIO_ALWAYS_ONCE'])
+  test('rejects always with a one-off event', () => {
+    expect(codesOf([{ always: { journal: 'became leader' } }])).toEqual([
+      'SCENARIO_ALWAYS_WITH_EVENT',
+    ])
     expect(codesOf([{ always: { event: { kind: 'machine.paused' }, count: 0 } }])).toEqual([])
   })
 })
 
-describe('whoever leads', () => {
+describe('a step that targets the leader', () => {
   const steps = [
     { at: '12s', do: { crash: 'leader' }, as: 'old' },
-    { at: '14s', do: { put: { key: '/a', value: 'b', via: 'follower' } }, as: 'write' },
+    { at: '14s', do: { put: { key: '/a', value: 'b', from: 'follower' } }, as: 'write' },
     { at: '16s', do: { boot: 'old' } },
   ]
 
-  test('is found when the step happens, and has a name for later', () => {
+  test('resolves the leader when the step runs and names it for later steps', () => {
     const run = runScenario(threeMachines({ steps, expect: [{ by: '11s', leader: 'any' }] }))
     const done = [...run.trace].flatMap(({ event }) =>
-      event.kind === 'action.applied' && event.does.kind !== 'boot' ? [event.does] : [],
+      event.kind === 'action.applied' && event.action.kind !== 'boot' ? [event.action] : [],
     )
 
     expect(run.verdict).toEqual({ kind: 'passed' })
     expect(done.slice(0, 2)).toEqual([
-      { kind: 'find', role: 'leader', name: 'old', machine: 'm1' },
+      { kind: 'select', role: 'leader', name: 'old', machine: 'm1' },
       { kind: 'crash', machine: 'm1', disk: 'kept', id: 'old' },
     ])
     expect(run.trace.at(run.trace.length)).toBeDefined()
@@ -140,37 +142,37 @@ describe('whoever leads', () => {
     ).toBe(true)
   })
 
-  test('the run fails when there is nobody', () => {
+  test('fails the run if there is no leader', () => {
     expect(
       reasonsOf([], { steps: [{ at: '5s', do: { crash: 'leader' } }] }),
     ).toMatchInlineSnapshot(`
       [
-        "At 5s there was no leader: what a step wants of it was not done.",
+        "A step at 5s was skipped because there was no leader.",
       ]
     `)
   })
 })
 
-describe('what was found instead', () => {
-  const get = (key: string) => ({ at: '5s', do: { get: { key, via: 'm1' } }, as: 'read' })
-  const start = { at: '1s', do: { start: { machine: 'm1', args: GOOD } } }
+describe('the message of a failed expectation', () => {
+  const get = (key: string) => ({ at: '5s', do: { get: { key, from: 'm1' } }, as: 'read' })
+  const start = { at: '1s', do: { start: { machine: 'm1', args: VALID_ARGS } } }
 
-  test('of a response: its status and body, or why there is none', () => {
+  test('shows the response status and body, or the connection failure', () => {
     const expect201: Expect = [{ at: '9s', response: 'read', status: 200 }]
 
     expect(reasonsOf(expect201, { steps: [start, get('/gone')] })).toMatchInlineSnapshot(`
       [
-        "Expected { at: 9s, response: read, status: 200 }, but "read" was answered 404 at 5s: 404 page not found.",
+        "Expected { at: 9s, response: read, status: 200 }, but "read" returned 404 at 5s: 404 page not found.",
       ]
     `)
     expect(reasonsOf(expect201, { steps: [get('/gone')] })).toMatchInlineSnapshot(`
       [
-        "Expected { at: 9s, response: read, status: 200 }, but "read" had no answer: refused at 5s.",
+        "Expected { at: 9s, response: read, status: 200 }, but "read" got no response: refused at 5s.",
       ]
     `)
   })
 
-  test('of a request without an answer: how long it waited, or that nobody asked', () => {
+  test('shows the timeout of a request, and whether its sender is powered off', () => {
     const machines = [
       { name: 'm1', 'private-ipv4': '10.10.10.1', bare: true },
       { name: 'm2', 'private-ipv4': '10.10.10.2' },
@@ -178,7 +180,7 @@ describe('what was found instead', () => {
     const steps: ScenarioInput['steps'] = [
       { at: '1s', do: { host: { host: 'm1', state: 'silent' } } },
       { at: '2s', do: { curl: { url: 'http://10.10.10.1:2379/' } }, as: 'late' },
-      { at: '2s', do: { get: { key: '/a', via: 'm2', to: 'm1' } }, as: 'dark' },
+      { at: '2s', do: { get: { key: '/a', from: 'm2', to: 'm1' } }, as: 'dark' },
     ]
     const expected: Expect = [
       { at: '9s', response: 'late', status: 200 },
@@ -187,31 +189,31 @@ describe('what was found instead', () => {
 
     expect(reasonsOf(expected, { machines, steps })).toMatchInlineSnapshot(`
       [
-        "Expected { at: 9s, response: late, status: 200 }, but "late" had no answer: dial-timeout at 7s, after the 5s that hold when \`timeout\` is left out.",
-        "Expected { at: 9s, response: dark, status: 200 }, but "dark" had no answer: dial-timeout at 7s, after the 5s that hold when \`timeout\` is left out; m2, where it was asked for, is off.",
+        "Expected { at: 9s, response: late, status: 200 }, but "late" got no response: dial-timeout at 7s, after the default \`timeout\` of 5s.",
+        "Expected { at: 9s, response: dark, status: 200 }, but "dark" got no response: dial-timeout at 7s, after the default \`timeout\` of 5s; m2, which sends it, is powered off.",
       ]
     `)
   })
 
-  test('of a leader that should not be: since when', () => {
+  test('shows since when an unexpected leader has been leader', () => {
     expect(reasonsOf([{ never: { leader: 'm1' } }])).toMatchInlineSnapshot(`
       [
-        "Expected { never: { leader: m1 } }, but m1 led from 1.754s on.",
+        "Expected { never: { leader: m1 } }, but m1 was leader since 1.754s.",
       ]
     `)
     expect(reasonsOf([{ always: { leader: 'none' } }])).toMatchInlineSnapshot(`
       [
-        "Expected { always: { leader: none } }, but m1 led from 1.754s on.",
+        "Expected { always: { leader: none } }, but m1 was leader since 1.754s.",
       ]
     `)
   })
 
-  test('of an etcd that only printed its usage: that it ended', () => {
-    const found = reasonsOf([{ by: '9s', leader: 'm1' }], {}, ['--name m1', CLUSTER])
+  test('shows the exit code and error of an etcd that rejected its flags', () => {
+    const reasons = reasonsOf([{ by: '9s', leader: 'm1' }], {}, ['--name m1', CLUSTER])
 
-    expect(found).toMatchInlineSnapshot(`
+    expect(reasons).toMatchInlineSnapshot(`
       [
-        "Expected { by: 9s, leader: m1 }, but no etcd runs: etcd on m1 ended with code 2 at 1.004s ("flag provided but not defined: -name m1").",
+        "Expected { by: 9s, leader: m1 }, but no etcd is running: etcd on m1 exited with code 2 at 1.004s ("flag provided but not defined: -name m1").",
       ]
     `)
   })

@@ -5,9 +5,9 @@ import { evaluateRun, runScenario } from '../../../src/harness/run/run.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { loadScenario } from '../../../src/node.ts'
 
-const story = loadScenario('scenarios/new-cluster.yaml')
+const newCluster = loadScenario('scenarios/new-cluster.yaml')
 
-/** A runner into which something from outside leaks: how often it was called. */
+/** A nondeterministic runner: its call count leaks into the run. */
 function leakyRunner(): typeof runScenario {
   let calls = 0
   return (scenario, options) => {
@@ -18,20 +18,20 @@ function leakyRunner(): typeof runScenario {
   }
 }
 
-test('a run that repeats itself is the same', () => {
-  expect(checkDeterminism(runScenario(story), {})).toEqual({ kind: 'same' })
+test('reports a deterministic run as the same', () => {
+  expect(checkDeterminism(runScenario(newCluster), {})).toEqual({ kind: 'same' })
 })
 
-test('a leak shows at the first event that differs', () => {
+test('reports the first event at which a nondeterministic run diverges', () => {
   const run = leakyRunner()
-  const repetition = checkDeterminism(run(story, {}), {}, run)
+  const result = checkDeterminism(run(newCluster, {}), {}, run)
 
-  expect(repetition.kind).toBe('diverged')
-  if (repetition.kind !== 'diverged') return
+  expect(result.kind).toBe('diverged')
+  if (result.kind !== 'diverged') return
   const names = { left: 'first', right: 'second' }
-  expect(renderDivergence(repetition.divergence, names)).toMatchInlineSnapshot(`
+  expect(renderDivergence(result.divergence, names)).toMatchInlineSnapshot(`
     [
-      "The runs differ first at event 101.",
+      "The runs first differ at event 101.",
       "  both    {"seq":100,"t":4000000,"machine":"m2","kind":"machine.powered-on","cause":99,"boot":1,"machineId":"c72c63ffce6680737ea2b670456aaacd"}",
       "  first   {"seq":101,"t":5000001,"machine":"m2","kind":"process.started","cause":100,"process":7,"program":"init"}",
       "  second  {"seq":101,"t":5000002,"machine":"m2","kind":"process.started","cause":100,"process":7,"program":"init"}",
@@ -39,12 +39,12 @@ test('a leak shows at the first event that differs', () => {
   `)
 })
 
-test('a difference that no event tells of shows in the fingerprints', () => {
-  const run = runScenario(story)
+test('reports different fingerprints when the traces are equal', () => {
+  const run = runScenario(newCluster)
   const other = (): typeof run => ({ ...run, fingerprint: '0' })
 
   expect(checkDeterminism(run, {}, other)).toEqual({
-    kind: 'unseen',
+    kind: 'fingerprint-mismatch',
     first: run.fingerprint,
     second: '0',
   })

@@ -6,15 +6,15 @@ import { Simulation } from '../../../src/harness/run/simulation.ts'
 
 const { scenario } = bareCluster(3)
 
-test('a run may last for years: what is leapt over does not count as lived through', () => {
+test('fast-forwarded events do not count towards maxEvents', () => {
   const run = Simulation.start(scenario)
 
   expect(run.runUntil(days(400), { maxEvents: 200_000 })).toMatchObject({ kind: 'time-reached' })
 
-  expect(run.events).toBeGreaterThan(1_000_000_000)
+  expect(run.eventCount).toBeGreaterThan(1_000_000_000)
 })
 
-test('packets of a quiet time are kept by a run that is told to, and else it says when it had them', () => {
+test('retains the packets of idle periods only with packets: all, and otherwise lists the periods', () => {
   const run = Simulation.start(scenario)
   const complete = Simulation.start(scenario, { packets: 'all' })
 
@@ -22,14 +22,14 @@ test('packets of a quiet time are kept by a run that is told to, and else it say
   complete.runUntil(hours(1))
 
   expect(complete.fingerprint).toBe(run.fingerprint)
-  expect(complete.packets.quiet).toEqual([])
-  const { quiet } = run.packets
-  const isLeaptOver = (at: number) => quiet.some(({ from, to }) => at > from && at <= to)
-  expect(quiet.length).toBeGreaterThan(0)
-  expect([...run.packets]).toEqual([...complete.packets].filter(({ at }) => !isLeaptOver(at)))
+  expect(complete.packets.idlePeriods).toEqual([])
+  const { idlePeriods } = run.packets
+  const isFastForwarded = (at: number) => idlePeriods.some(({ from, to }) => at > from && at <= to)
+  expect(idlePeriods.length).toBeGreaterThan(0)
+  expect([...run.packets]).toEqual([...complete.packets].filter(({ at }) => !isFastForwarded(at)))
 })
 
-test('a scenario can be looked at after a month, and at its beginning again', () => {
+test('a replay can seek forwards by a month and back again', () => {
   const replay = new Replay(scenario)
   replay.seek(minutes(1))
   const early = replay.machines()

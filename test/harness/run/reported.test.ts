@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest'
 import { runScenario, scenario } from '../../../src/index.ts'
 
-// Troubles that people reported in public from 2014 to 2016, and what their etcd did.
+// Problems that users reported publicly from 2014 to 2016, with the etcd behaviour that they saw.
 
-type Story = Parameters<typeof scenario>[0]
-type Steps = NonNullable<Story['steps']>
+type Input = Parameters<typeof scenario>[0]
+type Steps = NonNullable<Input['steps']>
 
-const OLD = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
-const SIZED = 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3'
+const V04_URL = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
+const V2_URL = 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3'
 
-/** How a run ends; "passed" when all expectations hold and no invariant is broken. */
-const verdictOf = (story: Omit<Story, 'title' | 'seed'>): string =>
-  runScenario(scenario({ title: 'Reported', seed: '1', ...story })).verdict.kind
+/** Returns "passed" if all expectations hold and no invariant is violated. */
+const verdictOf = (input: Omit<Input, 'title' | 'seed'>): string =>
+  runScenario(scenario({ title: 'Reported', seed: '1', ...input })).verdict.kind
 
 const bare = [1, 2, 3].map((number) => ({
   name: `m${number}`,
@@ -19,15 +19,15 @@ const bare = [1, 2, 3].map((number) => ({
   bare: true,
 }))
 
-/** Machines five seconds apart, with these lines below `etcd`. */
-const booted = (count: number, lines: string): Story['machines'] =>
+/** Machines that boot five seconds apart, with `lines` in the `etcd` section of their user-data. */
+const booted = (count: number, lines: string): Input['machines'] =>
   bare.slice(0, count).map(({ bare: _, ...machine }, position) => ({
     ...machine,
-    boots: `${position * 5}s`,
+    'boot-at': `${position * 5}s`,
     'user-data': `#cloud-config
 coreos:
   etcd:
-    discovery: ${OLD}
+    discovery: ${V04_URL}
 ${lines}
   units: [{ name: etcd.service, command: start }]
 `,
@@ -35,92 +35,99 @@ ${lines}
 
 const ADDRESSES = '    addr: $private_ipv4:4001\n    peer-addr: $private_ipv4:7001'
 
-test('without --initial-advertise-peer-urls all machines are one member to the service', () => {
+test('without --initial-advertise-peer-urls, all machines register under the same member ID', () => {
   const steps: Steps = bare.map(({ name, 'private-ipv4': ip }, position) => ({
     at: `${position + 1}s`,
     do: {
       start: {
         machine: name,
-        args: [`--name=${name}`, `--listen-peer-urls=http://${ip}:2380`, `--discovery=${SIZED}`],
+        args: [`--name=${name}`, `--listen-peer-urls=http://${ip}:2380`, `--discovery=${V2_URL}`],
       },
     },
   }))
-  const discovery = { url: SIZED, size: 3 }
+  const discovery = { url: V2_URL, size: 3 }
   const journal = 'member "m2" has previously registered with discovery service token'
-  const wanted = [
-    { at: '20s', exit: 1, on: 'm2' },
+  const expectations = [
+    { at: '20s', 'exit-code': 1, on: 'm2' },
     { at: '20s', journal, on: 'm2' },
-    // Stories of former times give the edition with the name.
-    { at: '20s', exit: 1, program: 'etcd-3.4', on: 'm3' },
+    // Older scenarios include the etcd version in the program name.
+    { at: '20s', 'exit-code': 1, program: 'etcd-3.4', on: 'm3' },
   ]
 
   expect(
-    verdictOf({ edition: '3.4', discovery, machines: bare, steps, expect: wanted, ends: '20s' }),
+    verdictOf({
+      'etcd-version': '3.4',
+      discovery,
+      machines: bare,
+      steps,
+      expect: expectations,
+      duration: '20s',
+    }),
   ).toBe('passed')
 })
 
 test.each([
   ['one name for all', `    name: node\n${ADDRESSES}`, 'no reachable peers are registered'],
   ['no addresses', '    verbose: true', 'fail joining the cluster via given peers'],
-])('%s: the second machine never gets in', (_, lines, journal) => {
-  const wanted = [
+])('%s: the second machine never joins', (_, lines, journal) => {
+  const expectations = [
     { at: '30s', journal, on: 'm2' },
-    { at: '30s', exit: 1, on: 'm2' },
+    { at: '30s', 'exit-code': 1, on: 'm2' },
   ]
 
   expect(
     verdictOf({
-      edition: '0.4',
-      discovery: { url: OLD },
+      'etcd-version': '0.4',
+      discovery: { url: V04_URL },
       machines: booted(2, lines),
-      expect: wanted,
-      ends: '30s',
+      expect: expectations,
+      duration: '30s',
     }),
   ).toBe('passed')
 })
 
-test('of two members one loses its disk: it is not let in again, and writes hang', () => {
+test('when one of two members loses its disk, it cannot rejoin and writes time out', () => {
   const steps: Steps = [
     { at: '15s', do: { crash: { machine: 'm2', disk: 'wiped' } } },
     { at: '20s', do: { boot: 'm2' } },
-    { at: '60s', do: { put: { key: '/a', value: '1', via: 'm1', timeout: '5s' } }, as: 'write' },
+    { at: '60s', do: { put: { key: '/a', value: '1', from: 'm1', timeout: '5s' } }, as: 'write' },
   ]
-  const wanted = [
+  const expectations = [
     { at: '70s', response: 'write', failure: 'total-timeout' },
-    { at: '70s', exit: 1, on: 'm2' },
+    { at: '70s', 'exit-code': 1, on: 'm2' },
   ]
 
   expect(
     verdictOf({
-      edition: '0.4',
-      discovery: { url: OLD },
+      'etcd-version': '0.4',
+      discovery: { url: V04_URL },
       machines: booted(2, ADDRESSES),
       steps,
-      expect: wanted,
-      ends: '70s',
+      expect: expectations,
+      duration: '70s',
     }),
   ).toBe('passed')
 })
 
-test('a member that is taken off the list comes back by itself, and no invariant cries', () => {
+test('a removed etcd 0.4 member rejoins automatically without violating an invariant', () => {
   const start: Steps = bare.map(({ name, 'private-ipv4': ip }, position) => {
     const peers = position === 0 ? {} : { ETCD_PEERS: '10.10.10.1:7001' }
     const env = { ETCD_NAME: name, ETCD_ADDR: `${ip}:4001`, ETCD_PEER_ADDR: `${ip}:7001`, ...peers }
     return { at: `${position + 1}s`, do: { start: { machine: name, env } } }
   })
   const url = 'http://10.10.10.1:7001/v2/admin/machines/m3'
-  const removal = { at: '10s', do: { curl: { url, method: 'DELETE', via: 'm1' } } } as const
+  const removal = { at: '10s', do: { curl: { url, method: 'DELETE', from: 'm1' } } } as const
 
   expect(
     verdictOf({
-      edition: '0.4',
+      'etcd-version': '0.4',
       machines: bare,
       steps: [...start, removal],
       expect: [
         { at: '14s', members: ['m1', 'm2'], on: 'm1' },
         { at: '19s', members: ['m1', 'm2', 'm3'], on: 'm1' },
       ],
-      ends: '20s',
+      duration: '20s',
     }),
   ).toBe('passed')
 })

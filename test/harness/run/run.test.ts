@@ -7,37 +7,37 @@ import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
 import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
 
-/** Two machines that become a cluster within four seconds. */
+/** Two machines that form a cluster within four seconds. */
 function input(more: Partial<ScenarioInput> = {}): ScenarioInput {
   const machine = (number: number, boots: string) => ({
     name: `m${number}`,
     'private-ipv4': `10.10.10.${number}`,
-    boots,
+    'boot-at': boots,
     'user-data': USER_DATA,
   })
   return {
     title: 'Two machines',
-    edition: '0.4',
+    'etcd-version': '0.4',
     seed: '1',
     discovery: { url: `https://discovery.etcd.io/${TOKEN}` },
     machines: [machine(1, '0s'), machine(2, '2s')],
-    ends: '10s',
+    duration: '10s',
     ...more,
   }
 }
 
 type Line = NonNullable<ScenarioInput['expect']>[number]
 
-/** Whether one expectation holds, when it was decided, and what was found instead. */
-function judged(line: Line, steps: ScenarioInput['steps'] = []): string {
+/** Runs one expectation and returns "holds" or the failure description. */
+function evaluate(line: Line, steps: ScenarioInput['steps'] = []): string {
   const { expectations } = runScenario(scenario(input({ expect: [line], steps })))
   const [result] = expectations
   if (result === undefined) return 'no result'
-  return result.holds ? 'holds' : `fails: ${result.found}`
+  return result.holds ? 'holds' : `fails: ${result.actual}`
 }
 
 describe('an expectation', () => {
-  test('with `by` holds at the first moment at which all its claims are true', () => {
+  test('with `by` holds as soon as all its assertions are true', () => {
     const line = { by: '9s', leader: 'm1', followers: ['m2'] }
     const run = runScenario(scenario(input({ expect: [line] })))
     const joined = [...run.trace].find(
@@ -50,37 +50,61 @@ describe('an expectation', () => {
   })
 
   test.each<[string, Line, string]>([
-    ['is too early', { by: '1s', leader: 'm1' }, 'fails: no etcd runs'],
+    ['is too early', { by: '1s', leader: 'm1' }, 'fails: no etcd is running'],
     [
       'names another leader',
       { by: '9s', leader: 'm2' },
-      'fails: m1 leader in term 0, m2 follower in term 0',
+      'fails: m1 is leader in term 0, m2 is follower in term 0',
     ],
-    ['is exactly then', { at: '9s', leader: 'm1' }, 'holds'],
-    ['is exactly then, and too early', { at: '500ms', leader: 'm1' }, 'fails: no etcd runs'],
+    ['with `at` is checked at that time', { at: '9s', leader: 'm1' }, 'holds'],
+    [
+      'with `at` fails before the leader is elected',
+      { at: '500ms', leader: 'm1' },
+      'fails: no etcd is running',
+    ],
     ['finds no leader before the first boot', { at: '500ms', leader: 'none' }, 'holds'],
     ['lists leaders', { at: '9s', leaders: ['m1'] }, 'holds'],
     ['lists members', { at: '9s', members: ['m2', 'm1'], on: 'm2' }, 'holds'],
-    ['misses a member', { at: '9s', members: ['m1'] }, 'fails: members m1, m2'],
-    ['lists the registry', { at: '9s', registry: ['m1', 'm2'], state: 'started' }, 'holds'],
-    ['finds the registry longer', { at: '9s', registry: ['m1'] }, 'fails: listed are m1, m2'],
-    ['finds no mark before', { at: '500ms', state: 'started' }, 'fails: there is no _state'],
+    ['misses a member', { at: '9s', members: ['m1'] }, 'fails: the members are m1, m2'],
+    [
+      'lists the registry',
+      { at: '9s', registry: ['m1', 'm2'], 'discovery-state': 'started' },
+      'holds',
+    ],
+    [
+      'finds the registry longer',
+      { at: '9s', registry: ['m1'] },
+      'fails: the registry lists m1, m2',
+    ],
+    [
+      'finds no _state before bootstrap',
+      { at: '500ms', 'discovery-state': 'started' },
+      'fails: _state does not exist',
+    ],
     ['finds a journal line', { by: '9s', journal: 'initial leader', on: 'm1' }, 'holds'],
     [
-      'looks on one machine only',
+      'searches the journal of one machine only',
       { by: '9s', journal: 'initial leader', on: 'm2' },
-      'fails: no such line',
+      'fails: no journal line matched',
     ],
-    ['keeps an invariant', { always: 'election-safety' }, 'holds'],
+    ['checks an invariant', { always: 'election-safety' }, 'holds'],
     [
-      'waits for a violation in vain',
+      'expects a violation that does not occur',
       { by: '9s', violated: 'log-matching' },
-      'fails: log-matching was kept',
+      'fails: log-matching was not violated',
     ],
     ['never sees a candidate', { never: { event: { kind: 'raft.became-candidate' } } }, 'holds'],
-    ['never sees what it sees', { never: { leader: 'm1' } }, 'fails: m1 led from 1.041s on'],
-    ['holds from then on', { always: { leader: 'm1' }, from: '3s' }, 'holds'],
-    ['does not hold all the time', { always: { leader: 'm1' } }, 'fails: nobody led at 0s'],
+    [
+      'with `never` fails once it is true',
+      { never: { leader: 'm1' } },
+      'fails: m1 was leader since 1.041s',
+    ],
+    ['with `always` starts at `from`', { always: { leader: 'm1' }, from: '3s' }, 'holds'],
+    [
+      'does not hold all the time',
+      { always: { leader: 'm1' } },
+      'fails: there was no leader at 0s',
+    ],
     [
       'counts events',
       { at: '9s', event: { kind: 'cluster.created', machine: 'm1' }, count: 1 },
@@ -89,97 +113,97 @@ describe('an expectation', () => {
     [
       'counts other events',
       { at: '9s', event: { kind: 'unit.started' }, count: 1 },
-      'fails: 2 of unit.started',
+      'fails: the count of unit.started was 2',
     ],
-    ['has no diagnosis', { at: '9s', diagnosis: 'stale-token' }, 'fails: no diagnosis'],
+    ['has no diagnosis', { at: '9s', diagnosis: 'stale-token' }, 'fails: there was no diagnosis'],
   ])('%s', (_, line, outcome) => {
-    expect(judged(line)).toBe(outcome)
+    expect(evaluate(line)).toBe(outcome)
   })
 
-  test('about a response waits for the answer', () => {
+  test('on a response waits for the response', () => {
     const steps: ScenarioInput['steps'] = [
-      { at: '5s', do: { put: { key: '/a', value: 'b', via: 'm2' } }, as: 'write' },
+      { at: '5s', do: { put: { key: '/a', value: 'b', from: 'm2' } }, as: 'write' },
     ]
 
     expect([
-      judged({ by: '6s', response: 'write', status: 201, body: '"value":"b"' }, steps),
-      judged({ at: '5s', response: 'write', status: 201 }, steps),
-      judged({ by: '6s', response: 'write', failure: 'refused' }, steps),
-      judged({ by: '9s', store: { '/a': 'b', '/c': null }, on: 'm1' }, steps),
-      judged({ at: '4s', store: { '/a': 'b' }, on: 'm1' }, steps),
+      evaluate({ by: '6s', response: 'write', status: 201, body: '"value":"b"' }, steps),
+      evaluate({ at: '5s', response: 'write', status: 201 }, steps),
+      evaluate({ by: '6s', response: 'write', failure: 'refused' }, steps),
+      evaluate({ by: '9s', store: { '/a': 'b', '/c': null }, on: 'm1' }, steps),
+      evaluate({ at: '4s', store: { '/a': 'b' }, on: 'm1' }, steps),
     ]).toEqual([
       'holds',
-      'fails: "write", asked at 5s, had no answer yet',
-      expect.stringContaining('"write" was answered 201 at 5.038s: {"action":"set"'),
+      'fails: "write", sent at 5s, had no response yet',
+      expect.stringContaining('"write" returned 201 at 5.038s: {"action":"set"'),
       'holds',
       'fails: m1 has no /a',
     ])
   })
 
-  test('about a failed request names the failure', () => {
+  test('on a failed request matches the kind of failure', () => {
     const steps: ScenarioInput['steps'] = [
       { at: '5s', do: { curl: { url: 'http://10.10.10.9/', timeout: '1s' } }, as: 'a' },
       { at: '5s', do: { curl: { url: 'http://10.10.10.1:4002/version' } }, as: 'b' },
     ]
 
-    expect(judged({ by: '9s', response: 'b', failure: 'refused' }, steps)).toBe('holds')
-    expect(judged({ by: '9s', response: 'a', failure: 'dial-timeout' }, steps)).toBe('holds')
+    expect(evaluate({ by: '9s', response: 'b', failure: 'refused' }, steps)).toBe('holds')
+    expect(evaluate({ by: '9s', response: 'a', failure: 'dial-timeout' }, steps)).toBe('holds')
   })
 })
 
 describe('a verdict', () => {
-  test('fails with reasons in whole sentences: expectations, story, invariants', () => {
+  test('lists failed expectations and unmatched narration steps as reasons', () => {
     const line = { by: '1s', leader: 'm1' }
-    const step = { step: 1, say: 'Nothing.', when: { kind: 'machine.wiped' } }
-    const run = runScenario(scenario(input({ expect: [line], story: [step] })))
+    const step = { step: 1, text: 'Nothing.', when: { kind: 'machine.wiped' } }
+    const run = runScenario(scenario(input({ expect: [line], narration: [step] })))
 
     expect(run.verdict).toEqual({
       kind: 'failed',
       reasons: [
-        'Expected { by: 1s, leader: m1 }, but no etcd runs.',
-        'Story step 1 ("Nothing.") never happened: no event machine.wiped fits it.',
+        'Expected { by: 1s, leader: m1 }, but no etcd is running.',
+        'Narration step 1 ("Nothing.") never happened: no machine.wiped event matches it.',
       ],
     })
   })
 
-  test('fails when the events are used up, and what is open did not hold', () => {
+  test('fails at maxEvents and counts pending expectations as failed', () => {
     const line = { by: '9s', leader: 'm1' }
     const run = runScenario(scenario(input({ expect: [line] })), { maxEvents: 20 })
 
-    expect(run.end).toEqual({ kind: 'budget-spent', at: run.end.at, events: 20 })
+    expect(run.end).toEqual({ kind: 'max-events', at: run.end.at, events: 20 })
     expect(run.verdict).toEqual({
       kind: 'failed',
       reasons: [
-        'The run used up its 20 events before it ended.',
-        'Expected { by: 9s, leader: m1 }, but the run ended before; m1 discovering in term 0.',
+        'The run reached its limit of 20 events before the scenario ended.',
+        'Expected { by: 9s, leader: m1 }, but the run ended first; m1 is discovering in term 0.',
       ],
     })
   })
 
-  test('gives the command that repeats the run, quoted for a shell', () => {
+  test('comes with a shell-quoted command that reproduces the run', () => {
     const built = scenario(input())
     const options = { seed: "it's", bugs: ['assume-dead-means-new'], maxEvents: 1 }
 
-    expect(runScenario({ ...built, file: 'my two.yaml' }, options).command).toBe(
+    expect(runScenario({ ...built, file: 'my two.yaml' }, options).reproCommand).toBe(
       "etcdsim run 'my two.yaml' --seed 'it'\\''s' --bug assume-dead-means-new",
     )
-    expect(runScenario(built, options).command).toBe(
+    expect(runScenario(built, options).reproCommand).toBe(
       `runScenario(scenario, {"seed":"it's","bugs":["assume-dead-means-new"]})`,
     )
   })
 
-  test('an unknown bug is refused by name', () => {
+  test('is not reached with an unknown bug name, which throws', () => {
     const start = () => runScenario(scenario(input()), { bugs: ['assume-dead-mean-new'] })
 
     expect(start).toThrow(SimError)
     expect(start).toThrowErrorMatchingInlineSnapshot(
-      `[SimError: No bug is called "assume-dead-mean-new". Did you mean "assume-dead-means-new"? Use one of vote-not-persisted, torn-vote-record, term-reset-on-restart, ack-before-fsync, single-node-early-ack, rejoin-empty-directory, local-leader-read, applied-index-ahead, stale-term-ignored, watch-gap, discovery-over-admission, ttl-uses-local-clock, short-log-elected, half-is-a-majority, assume-dead-means-new, read-without-index, lease-not-refreshed-on-promote, watch-skips-history, txn-compare-before-apply, entry-applied-twice, snapshot-without-leases, compaction-drops-latest, learner-counts, removed-member-counts, key-keeps-old-lease, two-changes-at-once. [BUG_UNKNOWN]]`,
+      `[SimError: Unknown bug "assume-dead-mean-new". Did you mean "assume-dead-means-new"? Use one of vote-not-persisted, torn-vote-record, term-reset-on-restart, ack-before-fsync, single-node-early-ack, rejoin-empty-directory, local-leader-read, applied-index-ahead, stale-term-ignored, watch-gap, discovery-over-admission, ttl-uses-local-clock, short-log-elected, half-is-a-majority, assume-dead-means-new, read-without-index, lease-not-refreshed-on-promote, watch-skips-history, txn-compare-before-apply, entry-applied-twice, snapshot-without-leases, compaction-drops-latest, learner-counts, removed-member-counts, key-keeps-old-lease, two-changes-at-once. [BUG_UNKNOWN]]`,
     )
   })
 })
 
 describe('a simulation', () => {
-  test('runs to a predicate, is looked into, acted upon and forked', () => {
+  test('can run until a predicate holds, be inspected, apply actions and fork', () => {
     const simulation = Simulation.start(scenario(input()))
     const end = simulation.runUntil((run) =>
       run.members().some(({ view }) => view.role === 'follower'),
@@ -193,13 +217,13 @@ describe('a simulation', () => {
     expect(end.kind).toBe('condition-met')
     expect(simulation.members().map(({ machine }) => machine)).toEqual(['m1'])
     expect(fork.members().map(({ machine }) => machine)).toEqual(['m1', 'm2'])
-    expect(fork.fingerprint).toBe(runScenario(scenario(input({ ends: '8s' }))).fingerprint)
+    expect(fork.fingerprint).toBe(runScenario(scenario(input({ duration: '8s' }))).fingerprint)
     const listed = { key: expect.any(String), name: expect.any(String) }
     expect(fork.registry()).toEqual({
       token: TOKEN,
       directory: `/_etcd/registry/${TOKEN}`,
       size: null,
-      isFounded: true,
+      hasState: true,
       entries: [
         { ...listed, url: 'http://10.10.10.1:7001', ttlSeconds: 604_794 },
         { ...listed, url: 'http://10.10.10.2:7001', ttlSeconds: 604_795 },
@@ -207,7 +231,7 @@ describe('a simulation', () => {
     })
   })
 
-  test('tells listeners what they asked for; what one throws comes out, and changes nothing', () => {
+  test('calls listeners by event kind and rethrows their errors without affecting the run', () => {
     const simulation = Simulation.start(scenario(input()))
     const leaders: string[] = []
     simulation.on('raft.became-leader', ({ machine }) => leaders.push(machine ?? ''))
@@ -216,14 +240,14 @@ describe('a simulation', () => {
     })
 
     expect(() => simulation.runUntil(seconds(10))).toThrow('I will not listen')
-    expect(simulation.events).toBe(1)
+    expect(simulation.eventCount).toBe(1)
     simulation.runUntil(seconds(10))
 
     expect(leaders).toEqual(['discovery', 'm1'])
     expect(simulation.fingerprint).toBe(runScenario(scenario(input())).fingerprint)
   })
 
-  test('runs in pieces as it runs in one', () => {
+  test('gives the same result when run in increments', () => {
     const line = { at: '5s', leader: 'm1' }
     const built = scenario(input({ expect: [line] }))
     const simulation = Simulation.start(built)
@@ -235,15 +259,15 @@ describe('a simulation', () => {
     expect(simulation.expectations()).toEqual(run.expectations)
   })
 
-  test('that keeps its last events is judged by all of them, and says what cannot be told', () => {
+  test('with retainEvents still checks all events, and reports what needs the full trace', () => {
     const expectations: readonly Line[] = [
       { at: '9s', event: { kind: 'machine.powered-on', machine: 'm1' } },
       { at: '9s', registry: ['m1', 'm2'] },
       { at: '9s', diagnosis: 'stale-token' },
     ]
-    const step = { step: 1, say: 'It boots.', when: { kind: 'machine.powered-on' } }
-    const built = scenario(input({ expect: [...expectations], story: [step] }))
-    const [whole, short] = [{}, { keep: 100 }].map((options) => {
+    const step = { step: 1, text: 'It boots.', when: { kind: 'machine.powered-on' } }
+    const built = scenario(input({ expect: [...expectations], narration: [step] }))
+    const [whole, short] = [{}, { retainEvents: 100 }].map((options) => {
       const simulation = Simulation.start(built, options)
       simulation.runUntil(seconds(8))
       for (let count = 0; count < 2000; count += 1) simulation.apply({ kind: 'heal' })
@@ -252,21 +276,23 @@ describe('a simulation', () => {
 
     expect(short?.fingerprint).toBe(whole?.fingerprint)
     expect(short?.registry).toEqual(whole?.registry)
-    expect([short?.diagnoses, short?.story]).toEqual([null, null])
+    expect([short?.diagnoses, short?.narration]).toEqual([null, null])
     expect(() => [...(short?.trace ?? [])]).toThrow('TRACE_NOT_RETAINED')
     expect(short?.verdict).toEqual({
       kind: 'failed',
       reasons: [
-        'Expected { at: 9s, diagnosis: stale-token }, but nothing can be told, for the first events of the run are not kept.',
-        'Its story cannot be told: the first events are not kept. Run it without `keep`.',
+        'Expected { at: 9s, diagnosis: stale-token }, but it cannot be checked, because the start of the trace was not retained.',
+        'The narration needs the start of the trace, which was not retained. Run without `retainEvents`.',
       ],
     })
-    expect(() => Simulation.start(built, { keep: -1 })).toThrow('SIMULATION_BAD_KEEP')
+    expect(() => Simulation.start(built, { retainEvents: -1 })).toThrow(
+      'SIMULATION_BAD_RETAIN_EVENTS',
+    )
   })
 
-  test('can be planned and pinned', () => {
+  test('can schedule actions and stub random draws', () => {
     const simulation = Simulation.start(scenario(input()))
-    simulation.plan(seconds(5), { kind: 'stop', machine: 'm2' })
+    simulation.schedule(seconds(5), { kind: 'stop', machine: 'm2' })
     simulation.stubRandom('token discovery', [1])
 
     simulation.runUntil(seconds(9))
@@ -277,47 +303,47 @@ describe('a simulation', () => {
     ])
   })
 
-  test('goes on as if nothing had been after a predicate that throws', () => {
+  test('resumes unaffected after a predicate throws', () => {
     const built = scenario(input())
     const simulation = Simulation.start(built)
-    const broken = () => {
+    const throwing = () => {
       throw new Error('mine')
     }
 
-    expect(() => simulation.runUntil(broken)).toThrow('mine')
-    expect(() => simulation.runUntil(broken)).toThrow('mine')
+    expect(() => simulation.runUntil(throwing)).toThrow('mine')
+    expect(() => simulation.runUntil(throwing)).toThrow('mine')
     simulation.runUntil(seconds(10))
 
     expect(simulation.fingerprint).toBe(runScenario(built).fingerprint)
   })
 
   test.each([[seconds(1)], [2_500_000.5], [Number.NaN], [Number.POSITIVE_INFINITY]])(
-    'refuses the time %d, which is none to come',
+    'rejects the past or non-integer time %d',
     (time) => {
       const simulation = Simulation.start(scenario(input()))
       simulation.runUntil(seconds(2))
 
       expect(() => simulation.runUntil(time)).toThrow(/SIMULATION_BAD_TIME/)
-      expect(() => simulation.plan(time, { kind: 'heal' })).toThrow(/SIMULATION_BAD_TIME/)
+      expect(() => simulation.schedule(time, { kind: 'heal' })).toThrow(/SIMULATION_BAD_TIME/)
     },
   )
 })
 
-test('mistakes of a scenario built in TypeScript name their place', () => {
+test('errors in a scenario built in TypeScript include their path', () => {
   const build = () =>
     scenario(
       input({
-        ends: 'soon',
+        duration: 'soon',
         steps: [{ at: '1s', do: { stop: 'm9' } }],
         expect: [{ by: '1s', store: { a: 'b' } }],
       }),
     )
 
   expect(build).toThrowErrorMatchingInlineSnapshot(`
-    [SimError: ends: "soon" is not a span of time. Write a number and its unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
-    steps[0].do.stop: No machine is called "m9". Did you mean "m1"? Use one of m1, m2, or declare "m9" under machines. [SCENARIO_UNKNOWN_MACHINE]
-    expect[0]: The key "on" is missing. Add it, for example \`on: m1\`. [SCENARIO_MISSING_KEY]
-    expect[0].store.a: "a" is not a key of the store. Begin it with a slash, such as /message. [SCENARIO_BAD_KEY]]
+    [SimError: duration: Invalid duration "soon". Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
+    steps[0].do.stop: Unknown machine "m9". Did you mean "m1"? Use one of m1, m2, or declare "m9" under "machines". [SCENARIO_UNKNOWN_MACHINE]
+    expect[0]: Missing key "on". Add it, for example \`on: m1\`. [SCENARIO_MISSING_KEY]
+    expect[0].store.a: Invalid etcd key "a". Start it with a slash, such as /message. [SCENARIO_BAD_KEY]]
   `)
 })
 
@@ -325,30 +351,30 @@ describe('a block step', () => {
   const blockedRun = { block: { from: 'm2', to: 'm1', port: 7001 } }
   const diagnosed = { at: '10s', diagnosis: 'firewall', on: 'm2' }
 
-  test('is diagnosed as the firewall that it is', () => {
-    expect(judged(diagnosed, [{ at: '1s', do: blockedRun }])).toBe('holds')
+  test('is diagnosed as a firewall', () => {
+    expect(evaluate(diagnosed, [{ at: '1s', do: blockedRun }])).toBe('holds')
   })
 
-  test('of another port, of the other direction or healed again is no diagnosis', () => {
-    const found = [
+  test('is not diagnosed for another port, for the opposite direction or after healing', () => {
+    const outcomes = [
       [{ at: '1s', do: { block: { from: 'm2', to: 'm1', port: 7002 } } }],
       [{ at: '1s', do: { block: { from: 'm1', to: 'm2', port: 7001 } } }],
       [
         { at: '1s', do: blockedRun },
         { at: '1500ms', do: 'heal' as const },
       ],
-    ].map((steps) => judged(diagnosed, steps))
+    ].map((steps) => evaluate(diagnosed, steps))
 
-    expect(found).toEqual([
-      'fails: no diagnosis',
+    expect(outcomes).toEqual([
+      'fails: there was no diagnosis',
       expect.not.stringContaining('firewall on m2'),
-      'fails: no diagnosis',
+      'fails: there was no diagnosis',
     ])
   })
 
-  test('is told again when it comes again', () => {
+  test('emits dial.blocked again when it is repeated', () => {
     const steps = ['1s', '9s'].map((at) => ({ at, do: blockedRun }))
-    const run = runScenario(scenario(input({ ends: '30s', steps })))
+    const run = runScenario(scenario(input({ duration: '30s', steps })))
     const blocked = [...run.trace].filter(({ event }) => event.kind === 'dial.blocked')
 
     expect(blocked.map(({ machine }) => machine)).toEqual(['m2', 'm2'])
@@ -369,7 +395,7 @@ describe('a second etcd on a machine', () => {
   }
   const steps = [{ at: '5s', do: start }]
 
-  test('counts as its machine in claims about lists and members', () => {
+  test('counts as its machine in registry and membership assertions', () => {
     const lines: readonly Line[] = [
       { at: '9s', registry: ['m1', 'm2'] },
       { at: '9s', members: ['m1', 'm2'] },
@@ -378,22 +404,24 @@ describe('a second etcd on a machine', () => {
       { at: '9s', event: { kind: 'member.added', member: 'second', machine: 'm1' } },
     ]
 
-    expect(lines.map((line) => judged(line, steps))).toEqual(lines.map(() => 'holds'))
+    expect(lines.map((line) => evaluate(line, steps))).toEqual(lines.map(() => 'holds'))
   })
 
-  test('is known by its machine after its end, too', () => {
+  test('still maps to its machine after a crash', () => {
     const gone = [...steps, { at: '8s', do: { crash: 'm1' } }]
 
-    expect(judged({ at: '9s', registry: ['m1', 'm2'] }, gone)).toBe('holds')
+    expect(evaluate({ at: '9s', registry: ['m1', 'm2'] }, gone)).toBe('holds')
   })
 
-  test('leaves claims to the one that serves where it finds the ports taken', () => {
+  test('does not affect assertions if it exits because its ports are in use', () => {
     const env = { ...start.start.env, ETCD_ADDR: '10.10.10.1:4001', ETCD_DISCOVERY: '' }
     const clash = { start: { machine: 'm1', env, args: ['-peer-addr', '10.10.10.1:7001'] } }
     const taken = 'Failed to create listener: listen tcp :4001: bind: address already in use'
     const steps = [{ at: '5s', do: clash }]
 
-    expect(judged({ by: '9s', journal: taken, exit: 1, on: 'm1' }, steps)).toBe('holds')
-    expect(judged({ always: { members: ['m1', 'm2'], on: 'm1' }, from: '4s' }, steps)).toBe('holds')
+    expect(evaluate({ by: '9s', journal: taken, 'exit-code': 1, on: 'm1' }, steps)).toBe('holds')
+    expect(evaluate({ always: { members: ['m1', 'm2'], on: 'm1' }, from: '4s' }, steps)).toBe(
+      'holds',
+    )
   })
 })

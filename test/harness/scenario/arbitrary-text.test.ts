@@ -5,31 +5,39 @@ import { SimError } from '../../../src/base/errors.ts'
 import { compile } from '../../../src/harness/run/compile.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { scenarioJsonSchema } from '../../../src/harness/scenario/schema.ts'
+import { propertyRuns } from '../../support/long-suite.ts'
 
-const STORIES = ['new-cluster', 'leader-partition', 'stale-token-refused', 'split-brain'].map(
-  (name) => readFileSync(new URL(`../../../scenarios/${name}.yaml`, import.meta.url), 'utf8'),
-)
+const SCENARIO_TEXTS = [
+  'new-cluster',
+  'leader-partition',
+  'stale-token-refused',
+  'split-brain',
+].map((name) => readFileSync(new URL(`../../../scenarios/${name}.yaml`, import.meta.url), 'utf8'))
 
-/** Parses; a text that is refused must be refused by mistakes with a place and a remedy. */
-function parseOrRefuse(text: string): void {
+/**
+ * Asserts that the text either parses, or is rejected with issues that have a message and a hint.
+ */
+function expectParsedOrRejected(text: string): void {
   try {
     compile(parseScenario(text, { file: 'a.yaml', read: () => '#cloud-config\n' }))
-  } catch (thrown) {
-    if (!(thrown instanceof SimError)) throw thrown
-    expect(thrown.issues.length).toBeGreaterThan(0)
-    for (const { hint, message } of thrown.issues) {
+  } catch (error) {
+    if (!(error instanceof SimError)) throw error
+    expect(error.issues.length).toBeGreaterThan(0)
+    for (const { hint, message } of error.issues) {
       expect(message).not.toContain('undefined')
       expect(hint).toMatch(/\.$|\?$/)
     }
   }
 }
 
-test('any text is a scenario or is refused by mistakes', () => {
-  fc.assert(fc.property(fc.string({ unit: 'binary' }), parseOrRefuse), { numRuns: 300 })
+test('parses arbitrary text or rejects it with a SimError', () => {
+  fc.assert(fc.property(fc.string({ unit: 'binary' }), expectParsedOrRejected), {
+    numRuns: propertyRuns(300),
+  })
 })
 
-test('a story with some text put in, taken out or repeated is a scenario or is refused', () => {
-  const piece = fc.oneof(
+test('parses or cleanly rejects a scenario with random insertions and deletions', () => {
+  const fragment = fc.oneof(
     fc.constantFrom(
       '\t',
       ' ',
@@ -50,45 +58,45 @@ test('a story with some text put in, taken out or repeated is a scenario or is r
     fc.string({ unit: 'binary', maxLength: 5 }),
     fc.constantFrom('m9', '1e400', '-1s', 'null', 'true', '99999999999999d', '""', '[]', '{}'),
   )
-  const edit = fc.record({ at: fc.nat(4000), drop: fc.nat(12), put: piece })
+  const edit = fc.record({ at: fc.nat(4000), drop: fc.nat(12), put: fragment })
 
   fc.assert(
     fc.property(
-      fc.constantFrom(...STORIES),
+      fc.constantFrom(...SCENARIO_TEXTS),
       fc.array(edit, { minLength: 1, maxLength: 3 }),
-      (story, edits) => {
-        let text = story
+      (original, edits) => {
+        let text = original
         for (const { at, drop, put } of edits) {
           const from = at % text.length
           text = text.slice(0, from) + put + text.slice(from + drop)
         }
 
-        parseOrRefuse(text)
+        expectParsedOrRejected(text)
       },
     ),
-    { numRuns: 600 },
+    { numRuns: propertyRuns(600) },
   )
 })
 
-test('a story whose value is replaced by any other value is a scenario or is refused', () => {
-  const line = fc.tuple(fc.constantFrom(...STORIES), fc.nat(200), fc.json({ maxDepth: 2 }))
+test('parses or cleanly rejects a scenario with one value replaced by arbitrary JSON', () => {
+  const line = fc.tuple(fc.constantFrom(...SCENARIO_TEXTS), fc.nat(200), fc.json({ maxDepth: 2 }))
 
   fc.assert(
-    fc.property(line, ([story, number, value]) => {
-      const lines = story.split('\n')
-      const position = number % lines.length
-      lines[position] = (lines[position] ?? '').replace(/: .*$/, `: ${value}`)
+    fc.property(line, ([original, number, value]) => {
+      const lines = original.split('\n')
+      const index = number % lines.length
+      lines[index] = (lines[index] ?? '').replace(/: .*$/, `: ${value}`)
 
-      parseOrRefuse(lines.join('\n'))
+      expectParsedOrRejected(lines.join('\n'))
     }),
-    { numRuns: 400 },
+    { numRuns: propertyRuns(400) },
   )
 })
 
-test('the JSON Schema for editors knows every top-level key', () => {
+test('the JSON Schema lists the required top-level keys and forbids unknown ones', () => {
   expect(scenarioJsonSchema()).toMatchObject({
     type: 'object',
     additionalProperties: false,
-    required: ['title', 'edition', 'seed', 'machines', 'ends'],
+    required: ['title', 'etcd-version', 'seed', 'machines', 'duration'],
   })
 })

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import { splitWords } from '../../../src/etcd/etcdctl/shell-split.ts'
+import { shellSplit } from '../../../src/etcd/etcdctl/shell-split.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
 
 const OPTIONS = { file: 'a.yaml', read: () => undefined }
 
-const storyOf = (steps: string, edition = '3.4', expectations = '[]') => `title: a
-edition: "${edition}"
+const scenarioText = (steps: string, etcdVersion = '3.4', expectations = '[]') => `title: a
+etcd-version: "${etcdVersion}"
 seed: 1
 machines:
   - { name: m1, private-ipv4: 10.0.0.1, bare: true }
@@ -15,10 +15,10 @@ steps:
   - { at: 0s, do: { start: { machine: m1, args: [--listen-peer-urls, &p "http://10.0.0.1:2380", --initial-advertise-peer-urls, *p, --initial-cluster, "default=http://10.0.0.1:2380", --listen-client-urls, &c "http://10.0.0.1:2379", --advertise-client-urls, *c] } } }
 ${steps}
 expect: ${expectations}
-ends: 20s
+duration: 20s
 `
 
-function issuesOf(text: string): readonly string[] {
+function collectIssues(text: string): readonly string[] {
   try {
     parseScenario(text, OPTIONS)
     return []
@@ -28,7 +28,7 @@ function issuesOf(text: string): readonly string[] {
   }
 }
 
-test('a mistake in a command comes with its place and a remedy', () => {
+test('reports each invalid command with its location and a hint', () => {
   const steps = [
     'putt /a 1',
     'lease grand 10',
@@ -39,40 +39,40 @@ test('a mistake in a command comes with its place and a remedy', () => {
     'get /a --limit',
   ].map((line) => `  - { at: 1s, do: { etcdctl: ${JSON.stringify(line)} } }`)
 
-  expect(issuesOf(storyOf(steps.join('\n')))).toMatchInlineSnapshot(`
+  expect(collectIssues(scenarioText(steps.join('\n')))).toMatchInlineSnapshot(`
     [
-      "a.yaml:8:30: "etcdctl" has no command "putt" here. Did you mean "put"? Use one of put, get, del, watch, compaction, txn, lease grant, lease revoke, lease timetolive, lease list, lease keep-alive, member list, member add, member remove, member update, member promote, endpoint health, endpoint status, endpoint hashkv, defrag, alarm list, alarm disarm, move-leader, lock, elect, auth enable, auth disable, user add, user delete, user get, user list, user passwd, user grant-role, user revoke-role, role add, role delete, role get, role list, role grant-permission, role revoke-permission. [SCENARIO_UNKNOWN_COMMAND]",
-      "a.yaml:9:30: "etcdctl" has no command "lease grand" here. Did you mean "lease grant"? Use one of lease grant, lease revoke, lease timetolive, lease list, lease keep-alive. [SCENARIO_UNKNOWN_COMMAND]",
-      "a.yaml:10:30: "etcdctl put" has no flag --prefx here. Use one of --ignore-lease, --ignore-value, --lease, --prev-kv, --command-timeout, --endpoints, --hex, --password, --user, --write-out; write \`--\` before a value with a dash. [SCENARIO_UNKNOWN_FLAG]",
-      "a.yaml:11:30: "etcdctl" does not print the format "json" here. Leave out -w: answers come in the simple format. [SCENARIO_OTHER_FORMAT]",
-      "a.yaml:12:30: A quote is not closed in "put /a 'b". Close it, or write the words as a list: \`[put, /a, "it's 1"]\`. [SCENARIO_OPEN_QUOTE]",
-      "a.yaml:13:30: "$worker" names neither a machine nor a step that runs etcdctl. Use one of m1, step-2, step-3, step-4, step-5, step-7, step-8: the id of a member, or of the lease of a step. [SCENARIO_UNKNOWN_ID]",
-      "a.yaml:14:30: Nothing stands behind the flag --limit. Write its value: \`--limit=...\`. [SCENARIO_EMPTY_FLAG]",
+      "a.yaml:8:30: Unknown or unsupported etcdctl command "putt". Did you mean "put"? Use one of put, get, del, watch, compaction, txn, lease grant, lease revoke, lease timetolive, lease list, lease keep-alive, member list, member add, member remove, member update, member promote, endpoint health, endpoint status, endpoint hashkv, defrag, alarm list, alarm disarm, move-leader, lock, elect, auth enable, auth disable, user add, user delete, user get, user list, user passwd, user grant-role, user revoke-role, role add, role delete, role get, role list, role grant-permission, role revoke-permission. [SCENARIO_UNKNOWN_COMMAND]",
+      "a.yaml:9:30: Unknown or unsupported etcdctl command "lease grand". Did you mean "lease grant"? Use one of lease grant, lease revoke, lease timetolive, lease list, lease keep-alive. [SCENARIO_UNKNOWN_COMMAND]",
+      "a.yaml:10:30: Unknown or unsupported flag --prefx for "etcdctl put". Use one of --ignore-lease, --ignore-value, --lease, --prev-kv, --command-timeout, --endpoints, --hex, --password, --user, --write-out. Put \`--\` before a value that starts with a dash. [SCENARIO_UNKNOWN_FLAG]",
+      "a.yaml:11:30: Unsupported etcdctl output format "json". Remove -w to use the simple format. [SCENARIO_UNSUPPORTED_FORMAT]",
+      "a.yaml:12:30: Unclosed quote in "put /a 'b". Close it, or write the arguments as a list: \`[put, /a, "it's 1"]\`. [SCENARIO_UNCLOSED_QUOTE]",
+      "a.yaml:13:30: "$worker" refers to neither a machine nor an etcdctl step. Use one of m1, step-2, step-3, step-4, step-5, step-7, step-8. A machine name expands to its member ID, and a step name to its lease ID. [SCENARIO_UNKNOWN_ID]",
+      "a.yaml:14:30: The flag --limit requires a value. Write \`--limit=...\`. [SCENARIO_EMPTY_FLAG]",
     ]
   `)
 })
 
-test('edition 0.4 has no version 3', () => {
-  const found = issuesOf(storyOf('  - { at: 1s, do: { etcdctl: put /a 1 } }', '0.4'))
+test('rejects etcdctl steps with etcd 0.4', () => {
+  const issues = collectIssues(scenarioText('  - { at: 1s, do: { etcdctl: put /a 1 } }', '0.4'))
 
-  expect(found.join()).toContain('SCENARIO_NO_VERSION_3')
+  expect(issues.join()).toContain('SCENARIO_NO_V3_API')
 })
 
-test('a command is a text, a list, or says more, and expectations know its end', () => {
+test('accepts a command as a string, list or mapping, and checks its output and exit code', () => {
   const steps = `  - { at: 5s, do: { etcdctl: lease grant 60 }, as: mine }
   - { at: 6s, do: { etcdctl: [put, /a, "two words", --lease=$mine] }, as: put }
-  - { at: 7s, do: { etcdctl: { run: get /a, via: m1, timeout: 2s } }, as: get }
+  - { at: 7s, do: { etcdctl: { run: get /a, from: m1, timeout: 2s } }, as: get }
   - { at: 8s, do: { etcdctl: get /b }, as: nothing }`
   const expectations = `
-  - { at: 7s, response: put, exit: 0, output: OK }
+  - { at: 7s, response: put, exit-code: 0, output: OK }
   - { at: 8s, response: get, output: "/a\\ntwo words\\n" }
-  - { at: 9s, response: nothing, exit: 0, output: "" }
+  - { at: 9s, response: nothing, exit-code: 0, output: "" }
   - { at: 9s, response: get }
-  - { at: 9s, response: get, exit: 1 }`
-  const run = runScenario(parseScenario(storyOf(steps, '3.4', expectations), OPTIONS))
+  - { at: 9s, response: get, exit-code: 1 }`
+  const run = runScenario(parseScenario(scenarioText(steps, '3.4', expectations), OPTIONS))
 
   expect(run.expectations.map(({ holds }) => holds)).toEqual([true, true, true, true, false])
-  expect(run.expectations.at(-1)?.found).toContain('"get" ended with 0 at')
+  expect(run.expectations.at(-1)?.actual).toContain('"get" exited with code 0 at')
 })
 
 test.each([
@@ -83,6 +83,6 @@ test.each([
   ['"\\$\\"\\\\" a\\\nb', ['$"\\', 'ab']],
   ['  ', []],
   ['put "a', undefined],
-])('words are split as a shell does: %s', (text, words) => {
-  expect(splitWords(text)).toEqual(words)
+])('splits arguments like a shell: %s', (text, args) => {
+  expect(shellSplit(text)).toEqual(args)
 })

@@ -5,76 +5,76 @@ import { parse } from 'yaml'
 import { scenarioJsonSchema } from '../../../src/harness/scenario/schema.ts'
 import { builtinScenarios, parseScenario, scenario } from '../../../src/node.ts'
 
-const fits = new Ajv2020({ strict: false, allErrors: true }).compile(scenarioJsonSchema())
+const validate = new Ajv2020({ strict: false, allErrors: true }).compile(scenarioJsonSchema())
 
-/** Places at which an editor shows a mistake. */
-function wrongIn(yaml: string): readonly string[] {
-  fits(parse(yaml))
-  const places = (fits.errors ?? []).map(({ instancePath }) => instancePath)
-  // Of an alternative that fits nowhere, each way is told, and the whole.
-  return [...new Set(places)].sort()
+/** Returns the paths at which the JSON Schema reports an error. */
+function findInvalidPaths(yaml: string): readonly string[] {
+  validate(parse(yaml))
+  const paths = (validate.errors ?? []).map(({ instancePath }) => instancePath)
+  // When no branch of a union matches, Ajv reports each branch and the union itself.
+  return [...new Set(paths)].sort()
 }
 
-test.each(builtinScenarios())('an editor has nothing against %s', (name) => {
+test.each(builtinScenarios())('the JSON Schema accepts %s', (name) => {
   const file = new URL(`../../../scenarios/${name}.yaml`, import.meta.url)
 
-  expect(wrongIn(readFileSync(file, 'utf8'))).toEqual([])
+  expect(findInvalidPaths(readFileSync(file, 'utf8'))).toEqual([])
 })
 
-const HEAD = `title: a
-edition: "3.4"
+const HEADER = `title: a
+etcd-version: "3.4"
 seed: 1
-ends: 9s
+duration: 9s
 `
 
-test('an editor finds wrong names, spans and addresses', () => {
-  const wrong = wrongIn(`title: a
-edition: "3.5"
+test('the JSON Schema rejects invalid names, durations and addresses', () => {
+  const invalid = findInvalidPaths(`title: a
+etcd-version: "3.5"
 seed: 1
-ends: soon
+duration: soon
 bugs: [none]
 network: { latency: 1ms...2ms }
-machines: [{ name: m1, private-ipv4: 10.0.0.300, boots: 5 }]
+machines: [{ name: m1, private-ipv4: 10.0.0.300, boot-at: 5 }]
 expect:
-  - { at: 1s, kept: nothing }
+  - { at: 1s, holds: nothing }
   - { at: 1s, diagnosis: nothing }
   - { at: 1s, response: a, failure: nothing }
   - { at: 1s, event: { kind: nothing } }
   - { always: nothing }
 `)
 
-  expect(wrong).toEqual([
+  expect(invalid).toEqual([
     '/bugs/0',
-    '/edition',
-    '/ends',
-    '/expect/0/kept',
+    '/duration',
+    '/etcd-version',
+    '/expect/0/holds',
     '/expect/1/diagnosis',
     '/expect/2/failure',
     '/expect/3/event/kind',
     '/expect/4/always',
-    '/machines/0/boots',
+    '/machines/0/boot-at',
     '/machines/0/private-ipv4',
     '/network/latency',
   ])
 })
 
-test('keys of another map can be added by <<, and own ones count first', () => {
+test('YAML merge keys are supported, and explicit keys take precedence', () => {
   const machines = `machines:
-  - &m { name: m1, private-ipv4: 10.0.0.1, region: eu, boots: 0s }
+  - &m { name: m1, private-ipv4: 10.0.0.1, region: eu, boot-at: 0s }
   - { <<: *m, name: m2, private-ipv4: 10.0.0.2 }
 `
-  const read = parseScenario(HEAD + machines, { file: 'a.yaml', read: () => undefined })
-  const written = scenario({
+  const parsed = parseScenario(HEADER + machines, { file: 'a.yaml', read: () => undefined })
+  const built = scenario({
     title: 'a',
-    edition: '3.4',
+    'etcd-version': '3.4',
     seed: 1,
-    ends: '9s',
+    duration: '9s',
     machines: [
-      { name: 'm1', 'private-ipv4': '10.0.0.1', region: 'eu', boots: '0s' },
-      { name: 'm2', 'private-ipv4': '10.0.0.2', region: 'eu', boots: '0s' },
+      { name: 'm1', 'private-ipv4': '10.0.0.1', region: 'eu', 'boot-at': '0s' },
+      { name: 'm2', 'private-ipv4': '10.0.0.2', region: 'eu', 'boot-at': '0s' },
     ],
   })
 
-  expect(read.machines).toEqual(written.machines)
-  expect(wrongIn(HEAD + machines)).toEqual([])
+  expect(parsed.machines).toEqual(built.machines)
+  expect(findInvalidPaths(HEADER + machines)).toEqual([])
 })

@@ -1,33 +1,35 @@
 import { expect, test } from 'vitest'
-import { LESSONS, SHORT_WAY, storyAfter } from '../../../src/harness/scenario/lessons.ts'
-import { loadScenario, builtinScenarios } from '../../../src/node.ts'
+import { findNextScenario, LESSONS, QUICK_TOUR } from '../../../src/harness/scenario/lessons.ts'
+import { builtinScenarios, loadScenario } from '../../../src/node.ts'
 
-const way = LESSONS.flatMap(({ stories }) => stories)
+const lessonScenarios = LESSONS.flatMap(({ scenarios }) => scenarios)
 
-/** They are for people who serve a cluster, and for people who build etcd. */
-const BESIDE_THE_WAY = ['vote-lost-on-restart', 'one-member']
+/** These are for `etcdsim serve` users and etcd developers rather than learners. */
+const OUTSIDE_LESSONS = ['one-member', 'vote-lost-on-restart']
 
-test('the way leads through packaged stories, each once', () => {
-  expect(way.filter((name) => !builtinScenarios().includes(name))).toEqual([])
-  expect(new Set(way).size).toBe(way.length)
-  expect(SHORT_WAY.filter((name) => !way.includes(name))).toEqual([])
+test('the lessons contain only built-in scenarios, each once', () => {
+  expect(lessonScenarios.filter((name) => !builtinScenarios().includes(name))).toEqual([])
+  expect(new Set(lessonScenarios).size).toBe(lessonScenarios.length)
+  expect(QUICK_TOUR.filter((name) => !lessonScenarios.includes(name))).toEqual([])
 })
 
-test('every other story leads back to the way, but for two', () => {
-  const others = builtinScenarios().filter((name) => !way.includes(name))
+test('every other built-in scenario, except two, links to a lesson scenario', () => {
+  const others = builtinScenarios().filter((name) => !lessonScenarios.includes(name))
 
-  expect(others.filter((name) => storyAfter(name) === undefined)).toEqual(BESIDE_THE_WAY)
-  expect(others.filter((name) => !way.includes(storyAfter(name) ?? 'new-cluster'))).toEqual([])
+  expect(others.filter((name) => findNextScenario(name) === undefined)).toEqual(OUTSIDE_LESSONS)
+  expect(
+    others.filter((name) => !lessonScenarios.includes(findNextScenario(name) ?? 'new-cluster')),
+  ).toEqual([])
 })
 
-test('after a story comes the next, across lessons, and nothing after the last', () => {
-  expect(storyAfter('own-discovery-service')).toBe('one-write')
-  expect(storyAfter(way.at(-1) ?? '')).toBeUndefined()
-  expect(storyAfter('my-own')).toBeUndefined()
+test('the next scenario crosses lesson boundaries and is undefined after the last', () => {
+  expect(findNextScenario('own-discovery-service')).toBe('one-write')
+  expect(findNextScenario(lessonScenarios.at(-1) ?? '')).toBeUndefined()
+  expect(findNextScenario('my-own')).toBeUndefined()
 })
 
-test.each(builtinScenarios())('%s says why, and what should stay', (name) => {
-  const { why, remember } = loadScenario(`scenarios/${name}.yaml`).story
+test.each(builtinScenarios())('%s has a description and a takeaway', (name) => {
+  const { description, takeaway } = loadScenario(`scenarios/${name}.yaml`).narration
 
-  expect([why, remember]).not.toContain('')
+  expect([description, takeaway]).not.toContain('')
 })

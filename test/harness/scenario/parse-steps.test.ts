@@ -1,20 +1,20 @@
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
-import { parse, withLines, withStep } from './texts.ts'
+import { parse, withLines, withStep } from './scenario-texts.ts'
 
-const SCENARIO = parse(withStep('{ at: 1s, do: { get: { key: /a, via: m1 } }, as: control-2 }'))
+const SCENARIO = parse(withStep('{ at: 1s, do: { get: { key: /a, from: m1 } }, as: control-2 }'))
 
-const read = (text: string, taken: readonly string[] = []) =>
-  parseSteps(text, SCENARIO, { file: 'body', taken: new Set(taken), prefix: 'control' })
+const read = (text: string, usedNames: readonly string[] = []) =>
+  parseSteps(text, SCENARIO, { file: 'body', usedNames: new Set(usedNames), prefix: 'control' })
 
-function issuesOf(text: string, taken: readonly string[] = []): string {
+function formatIssues(text: string, usedNames: readonly string[] = []): string {
   try {
-    read(text, taken)
-    return 'no mistake'
-  } catch (thrown) {
-    if (thrown instanceof SimError) return thrown.message
-    throw thrown
+    read(text, usedNames)
+    return 'no issues'
+  } catch (error) {
+    if (error instanceof SimError) return error.message
+    throw error
   }
 }
 
@@ -25,16 +25,16 @@ test.each([
   '[{"kill": "m1"}]',
   '- do: { kill: m1 }',
   '\ufeff{ "do": { "kill": { "machine": "m1" } } }',
-])('a step reads the same in every spelling: %s', (text) => {
+])('parses equivalent YAML and JSON forms of a step: %s', (text) => {
   const kill = { kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' }
 
   expect(read(text)).toEqual([kill])
 })
 
-test('a step means what it means in the scenario', () => {
+test('resolves steps to the same actions as a scenario file does', () => {
   const steps = [
     'partition: [[m1, discovery], [m2]]',
-    'put: { key: /a, value: ü, via: m1, to: m2 }',
+    'put: { key: /a, value: ü, from: m1, to: m2 }',
     'crash: [m1, m2]',
     'heal: true',
     'discovery: new-token',
@@ -47,34 +47,38 @@ test('a step means what it means in the scenario', () => {
     ),
   )
 
-  const own = inScenario.steps.flatMap(({ does }) => does)
-  const named = own.map((done) => ('id' in done ? { ...done, id: expect.any(String) } : done))
-  expect(read(steps.map((step) => `- ${step}`).join('\n'))).toEqual(named)
+  const scenarioActions = inScenario.steps.flatMap(({ actions }) => actions)
+  const expected = scenarioActions.map((action) =>
+    'id' in action ? { ...action, id: expect.any(String) } : action,
+  )
+  expect(read(steps.map((step) => `- ${step}`).join('\n'))).toEqual(expected)
 })
 
-describe('the name of a response', () => {
-  const look = '{ get: { key: /a, via: m1 } }'
-  const idsOf = (text: string, taken?: readonly string[]) =>
-    read(text, taken).map((does) => ('id' in does ? does.id : null))
+describe('response names', () => {
+  const getStep = '{ get: { key: /a, from: m1 } }'
+  const parseIds = (text: string, usedNames?: readonly string[]) =>
+    read(text, usedNames).map((action) => ('id' in action ? action.id : null))
 
-  test('is given by the step, or is one that nobody has', () => {
-    expect(idsOf(`[${look}, heal, { do: ${look}, as: mine }, ${look}]`)).toEqual([
+  test('come from `as`, or are generated without collisions', () => {
+    expect(parseIds(`[${getStep}, heal, { do: ${getStep}, as: mine }, ${getStep}]`)).toEqual([
       'control-1',
       null,
       'mine',
       'control-4',
     ])
-    expect(idsOf(look, ['control-1', 'control-3'])).toEqual(['control-4'])
+    expect(parseIds(getStep, ['control-1', 'control-3'])).toEqual(['control-4'])
   })
 
-  test('is given once', () => {
-    const text = ['control-2', 'old', 'new', 'new'].map((name) => `- { do: ${look}, as: ${name} }`)
+  test('must be unique', () => {
+    const text = ['control-2', 'old', 'new', 'new'].map(
+      (name) => `- { do: ${getStep}, as: ${name} }`,
+    )
 
-    expect(issuesOf(text.join('\n'), ['old'])).toMatchSnapshot()
+    expect(formatIssues(text.join('\n'), ['old'])).toMatchSnapshot()
   })
 })
 
-test('all mistakes come at once, in the words of scenario files, at their places', () => {
+test('reports all errors at once, with their locations', () => {
   const text = [
     '- kil: m1',
     '- kill: m3',
@@ -88,36 +92,43 @@ test('all mistakes come at once, in the words of scenario files, at their places
     '-',
   ].join('\n')
 
-  expect(issuesOf(text)).toMatchSnapshot()
+  expect(formatIssues(text)).toMatchSnapshot()
 })
 
 test.each(['', 'heel', '4', '{"kill": ', '{"kill": "m9"}', '{"partition": [["m1"]]}'])(
-  'a single step has its mistakes at their places too: %s',
+  'reports the location of an error in a single step: %s',
   (text) => {
-    expect(issuesOf(text)).toMatchSnapshot()
+    expect(formatIssues(text)).toMatchSnapshot()
   },
 )
 
-test('only the first of endless mistakes are told', () => {
+test('reports at most 20 errors', () => {
   const text = `[${Array(10_000).fill('{"kill": "m9"}').join(', ')}]`
 
-  expect(issuesOf(text).split('\n')).toHaveLength(20)
+  expect(formatIssues(text).split('\n')).toHaveLength(20)
 })
 
-test('a fault has an end and a name, by which a later step heals it', () => {
-  const slow = '{ do: { slow: { from: m1, to: m2, by: 50ms } }, lasts: 5s, as: far }'
-  const fault = { kind: 'slow', from: 'm1', to: 'm2', byUs: 50_000, id: 'far', lastsUs: 5_000_000 }
+test('a fault accepts a duration and a name that heal can refer to', () => {
+  const delay = '{ do: { delay: { from: m1, to: m2, by: 50ms } }, duration: 5s, as: far }'
+  const fault = {
+    kind: 'delay',
+    from: 'm1',
+    to: 'm2',
+    byUs: 50_000,
+    id: 'far',
+    durationUs: 5_000_000,
+  }
 
-  expect(read(`[${slow}, { heal: far }]`)).toEqual([fault, { kind: 'heal', id: 'far' }])
+  expect(read(`[${delay}, { heal: far }]`)).toEqual([fault, { kind: 'heal', id: 'far' }])
   expect(read('heal: far', ['far'])).toEqual([{ kind: 'heal', id: 'far' }])
-  expect(issuesOf('heal: far')).toContain('No fault is named "far".')
+  expect(formatIssues('heal: far')).toContain('Unknown fault "far".')
 })
 
-test('a step can be about whoever leads, and gives the machine a name for later ones', () => {
+test('a step can target the leader and define an alias for later steps', () => {
   const steps = read('[{ do: { kill: leader }, as: old }, { boot: old }]')
 
   expect(steps).toEqual([
-    { kind: 'find', role: 'leader', name: 'old' },
+    { kind: 'select', role: 'leader', name: 'old' },
     { kind: 'kill', machine: 'old', program: 'etcd', signal: 'SIGKILL' },
     { kind: 'boot', machine: 'old' },
   ])

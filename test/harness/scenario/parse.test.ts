@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import { parse, withLines, withStep } from './texts.ts'
+import { parse, withLines, withStep } from './scenario-texts.ts'
 
-describe('a good file', () => {
-  test('gives the scenario with defaults filled in', () => {
+describe('a valid scenario file', () => {
+  test('is parsed with defaults applied', () => {
     expect(parse(withLines())).toMatchInlineSnapshot(`
       {
-        "anySeed": true,
         "bugs": [],
         "discovery": {
           "ip": "10.10.10.200",
@@ -16,15 +15,16 @@ describe('a good file', () => {
             "506f6c1bc729377252232a0121247119",
           ],
         },
-        "edition": "0.4",
         "endsAt": 60000000,
+        "etcdVersion": "0.4",
         "expect": [],
-        "fails": null,
+        "expectedFailure": null,
         "file": "a.yaml",
+        "fixedSeed": false,
         "machines": [
           {
             "bare": false,
-            "bootsAt": 0,
+            "bootAt": 0,
             "machineId": "86d8dbce002b88755a59334b926a1eb7",
             "name": "m1",
             "privateIpv4": "10.10.10.1",
@@ -35,7 +35,7 @@ describe('a good file', () => {
           },
           {
             "bare": true,
-            "bootsAt": null,
+            "bootAt": null,
             "machineId": "b92734b4d4736919c5ee8800f9e19569",
             "name": "m2",
             "privateIpv4": "10.10.10.2",
@@ -45,16 +45,27 @@ describe('a good file', () => {
           },
         ],
         "name": "a",
+        "narration": {
+          "description": "",
+          "source": "",
+          "steps": [],
+          "takeaway": "",
+          "title": "A",
+        },
         "network": {
-          "betweenRegions": {
-            "from": 40000,
-            "to": 45000,
-          },
           "bootTime": {
             "from": 900000,
             "to": 1400000,
           },
           "firewall": [],
+          "fsyncLatency": {
+            "from": 500,
+            "to": 4000,
+          },
+          "interRegionLatency": {
+            "from": 40000,
+            "to": 45000,
+          },
           "latency": {
             "from": 200,
             "to": 1500,
@@ -72,35 +83,24 @@ describe('a good file', () => {
             "from": 2000,
             "to": 12000,
           },
-          "syncTime": {
-            "from": 500,
-            "to": 4000,
-          },
         },
         "seed": "1",
         "source": null,
         "startUs": 1407628800000000,
         "steps": [],
-        "story": {
-          "remember": "",
-          "source": "",
-          "steps": [],
-          "title": "A",
-          "why": "",
-        },
         "title": "A",
         "token": "506f6c1bc729377252232a0121247119",
       }
     `)
   })
 
-  test('may leave the quotes of a seed and an edition out', () => {
-    const { seed, edition } = parse(withLines().replaceAll('"', ''))
+  test('may have an unquoted seed and etcd version', () => {
+    const { seed, etcdVersion } = parse(withLines().replaceAll('"', ''))
 
-    expect({ seed, edition }).toEqual({ seed: '1', edition: '0.4' })
+    expect({ seed, etcdVersion }).toEqual({ seed: '1', etcdVersion: '0.4' })
   })
 
-  test('orders steps by time, and leaves those of one time as they stand', () => {
+  test('has its steps sorted by time, with ties in file order', () => {
     const { steps } = parse(
       withLines(
         'steps:',
@@ -113,18 +113,18 @@ describe('a good file', () => {
     expect(steps).toEqual([
       {
         at: 5_000_000,
-        does: [
+        actions: [
           { kind: 'stop', machine: 'm1' },
           { kind: 'stop', machine: 'm2' },
         ],
       },
-      { at: 5_000_000, does: [{ kind: 'boot', machine: 'm1' }] },
-      { at: 9_000_000, does: [{ kind: 'heal' }] },
+      { at: 5_000_000, actions: [{ kind: 'boot', machine: 'm1' }] },
+      { at: 9_000_000, actions: [{ kind: 'heal' }] },
     ])
   })
 })
 
-describe('every kind of step has its intervention', () => {
+describe('each step type resolves to its action', () => {
   test.each([
     ['{ crash: m1 }', { kind: 'crash', machine: 'm1', disk: 'kept' }],
     ['{ crash: { machine: m1, disk: torn } }', { kind: 'crash', machine: 'm1', disk: 'torn' }],
@@ -135,7 +135,7 @@ describe('every kind of step has its intervention', () => {
       { kind: 'reboot', machine: 'm1', change: { privateIpv4: '10.10.10.9' } },
     ],
     ['{ wipe: m1 }', { kind: 'wipe', machine: 'm1' }],
-    ['{ copy-disk: m1 }', { kind: 'copy-disk', machine: 'm1' }],
+    ['{ backup-disk: m1 }', { kind: 'backup-disk', machine: 'm1' }],
     ['{ pause: m1 }', { kind: 'pause', machine: 'm1' }],
     ['{ resume: m1 }', { kind: 'resume', machine: 'm1' }],
     [
@@ -146,17 +146,23 @@ describe('every kind of step has its intervention', () => {
       '{ partition: [[m1, discovery], [m2]] }',
       { kind: 'partition', groups: [['m1', 'discovery'], ['m2']] },
     ],
-    ['{ cut: { from: m1, to: "*" } }', { kind: 'cut', from: 'm1', to: '*' }],
+    [
+      '{ partition-oneway: { from: m1, to: "*" } }',
+      { kind: 'partition-oneway', from: 'm1', to: '*' },
+    ],
     [
       '{ block: { from: m1, to: m2, port: 7001 } }',
       { kind: 'block', from: 'm1', to: 'm2', port: 7001 },
     ],
     ['heal', { kind: 'heal' }],
     ['{ heal }', { kind: 'heal' }],
-    ['{ slow: { from: m1, to: m2, by: 5ms } }', { kind: 'slow', from: 'm1', to: 'm2', byUs: 5000 }],
     [
-      '{ lose: { from: m1, to: m2, rate: 12.5% } }',
-      { kind: 'lose', from: 'm1', to: 'm2', perMillion: 125_000 },
+      '{ delay: { from: m1, to: m2, by: 5ms } }',
+      { kind: 'delay', from: 'm1', to: 'm2', byUs: 5000 },
+    ],
+    [
+      '{ packet-loss: { from: m1, to: m2, rate: 12.5% } }',
+      { kind: 'packet-loss', from: 'm1', to: 'm2', perMillion: 125_000 },
     ],
     [
       '{ duplicate: { from: m1, to: m2, rate: 100% } }',
@@ -168,15 +174,15 @@ describe('every kind of step has its intervention', () => {
     ],
     ['{ host: { host: m1, state: refusing } }', { kind: 'host', host: 'm1', state: 'refusing' }],
     [
-      '{ skew: { machine: m1, by: -3s, drift: 100 } }',
-      { kind: 'skew', machine: 'm1', byUs: -3_000_000, driftPpm: 100 },
+      '{ clock-skew: { machine: m1, by: -3s, drift: 100 } }',
+      { kind: 'clock-skew', machine: 'm1', byUs: -3_000_000, driftPpm: 100 },
     ],
     ['{ discovery: storage-down }', { kind: 'discovery', state: 'storage-down' }],
     ['{ bug: assume-dead-means-new }', { kind: 'bug', name: 'assume-dead-means-new' }],
     [
-      '{ lose-reply: { from: m1, method: PUT, path: "*/_state" } }',
+      '{ drop-response: { from: m1, method: PUT, path: "*/_state" } }',
       {
-        kind: 'tamper-reply',
+        kind: 'tamper-response',
         from: 'm1',
         method: 'PUT',
         path: '*/_state',
@@ -185,9 +191,9 @@ describe('every kind of step has its intervention', () => {
       },
     ],
     [
-      '{ delay-reply: { from: m1, method: GET, path: /a, nth: 2, by: 3s } }',
+      '{ delay-response: { from: m1, method: GET, path: /a, nth: 2, by: 3s } }',
       {
-        kind: 'tamper-reply',
+        kind: 'tamper-response',
         from: 'm1',
         method: 'GET',
         path: '/a',
@@ -196,11 +202,11 @@ describe('every kind of step has its intervention', () => {
       },
     ],
     [
-      '{ put: { key: /a b, value: "ü&=", ttl: 5, prev-exist: false, via: m1 } }',
+      '{ put: { key: /a b, value: "ü&=", ttl: 5, prev-exist: false, from: m1 } }',
       {
         kind: 'request',
         id: 'step-1',
-        via: 'm1',
+        from: 'm1',
         method: 'PUT',
         url: 'http://10.10.10.1:4001/v2/keys/a%20b?prevExist=false',
         headers: [['Content-Type', 'application/x-www-form-urlencoded']],
@@ -210,11 +216,11 @@ describe('every kind of step has its intervention', () => {
       },
     ],
     [
-      '{ watch: { key: /a, via: m1, to: m2, recursive: true, after: 7 } }',
+      '{ watch: { key: /a, from: m1, to: m2, recursive: true, wait-index: 7 } }',
       {
         kind: 'request',
         id: 'step-1',
-        via: 'm1',
+        from: 'm1',
         method: 'GET',
         url: 'http://10.10.10.2:4001/v2/keys/a?wait=true&recursive=true&waitIndex=7',
         headers: [],
@@ -228,7 +234,7 @@ describe('every kind of step has its intervention', () => {
       {
         kind: 'request',
         id: 'step-1',
-        via: 'm2',
+        from: 'm2',
         method: 'DELETE',
         url: 'http://10.10.10.2:4001/v2/keys/a?prevValue=x',
         headers: [],
@@ -242,7 +248,7 @@ describe('every kind of step has its intervention', () => {
       {
         kind: 'request',
         id: 'step-1',
-        via: 'operator',
+        from: 'operator',
         method: 'GET',
         url: 'http://10.10.10.1:7001/version',
         headers: [['Accept', 'x']],
@@ -254,6 +260,6 @@ describe('every kind of step has its intervention', () => {
   ])('%s', (step, action) => {
     const { steps } = parse(withStep(`{ at: 1s, do: ${step} }`))
 
-    expect(steps).toEqual([{ at: 1_000_000, does: [action] }])
+    expect(steps).toEqual([{ at: 1_000_000, actions: [action] }])
   })
 })

@@ -1,23 +1,26 @@
 import { expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import { readTyped } from '../../../src/harness/scenario/shell-command.ts'
+import { parseShellCommand } from '../../../src/harness/scenario/shell-command.ts'
 import { loadScenario } from '../../../src/node.ts'
 
-const read = (story: string, line: string) =>
-  readTyped({ line, machine: 'm1', id: 'typed' }, loadScenario(`scenarios/${story}.yaml`))
+const read = (scenarioName: string, line: string) =>
+  parseShellCommand(
+    { line, machine: 'm1', id: 'typed' },
+    loadScenario(`scenarios/${scenarioName}.yaml`),
+  )
 
-function codeOf(story: string, line: string): string | undefined {
+function getErrorCode(scenarioName: string, line: string): string | undefined {
   try {
-    read(story, line)
+    read(scenarioName, line)
     return undefined
-  } catch (thrown) {
-    return thrown instanceof SimError ? thrown.issues[0]?.code : String(thrown)
+  } catch (error) {
+    return error instanceof SimError ? error.issues[0]?.code : String(error)
   }
 }
 
-test('curl is understood as people call it', () => {
+test('parses common curl invocations', () => {
   const url = 'http://127.0.0.1:4001/v2/keys/color'
-  const put = { kind: 'request', id: 'typed', via: 'm1', method: 'PUT', url, body: 'value=a b' }
+  const put = { kind: 'request', id: 'typed', from: 'm1', method: 'PUT', url, body: 'value=a b' }
 
   expect(read('new-cluster', `curl -sL ${url} -XPUT -d value="a b"`)).toMatchObject([put])
   expect(read('new-cluster', `curl -X PUT --data 'value=a b' ${url}`)).toMatchObject([put])
@@ -26,9 +29,9 @@ test('curl is understood as people call it', () => {
   ])
 })
 
-test('etcdctl is typed on its machine', () => {
+test('runs etcdctl on the given machine', () => {
   expect(read('database-full', 'etcdctl put color "light blue"')).toMatchObject([
-    { kind: 'etcdctl', id: 'typed', via: 'm1', args: ['put', 'color', 'light blue'] },
+    { kind: 'etcdctl', id: 'typed', from: 'm1', args: ['put', 'color', 'light blue'] },
   ])
 })
 
@@ -38,8 +41,8 @@ test.each([
   ['new-cluster', 'curl --proxy x y', 'COMMAND_UNKNOWN_FLAG'],
   ['new-cluster', 'etcdctl put a b', 'COMMAND_UNKNOWN'],
   ['database-full', 'etcdctl', 'COMMAND_UNKNOWN'],
-  ['database-full', 'etcdctl put "a', 'SCENARIO_OPEN_QUOTE'],
+  ['database-full', 'etcdctl put "a', 'SCENARIO_UNCLOSED_QUOTE'],
   ['database-full', 'etcdctl pat a b', 'SCENARIO_UNKNOWN_COMMAND'],
-])('%s: `%s` is refused with %s', (story, line, code) => {
-  expect(codeOf(story, line)).toBe(code)
+])('%s: rejects `%s` with %s', (scenarioName, line, code) => {
+  expect(getErrorCode(scenarioName, line)).toBe(code)
 })

@@ -1,16 +1,19 @@
 import { describe, expect, test } from 'vitest'
 import {
-  callingUnitCommand,
+  formatUnitCommandCall,
+  formatUnitCommandResult,
   type ProvisionInput,
   provision,
-  resultOfUnitCommand,
 } from '../../../src/machine/cloudinit/apply-user-data.ts'
 import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
 import { planUnits } from '../../../src/machine/cloudinit/unit-plan.ts'
 import { loadUnit } from '../../../src/machine/systemd/unit.ts'
-import { MACHINE, SEED } from './seed.ts'
+import { EXAMPLE_CLOUD_CONFIG, MACHINE } from './example-config.ts'
 
-const inputOf = (userData: string | null, parts: Partial<ProvisionInput> = {}): ProvisionInput => ({
+const createInput = (
+  userData: string | null,
+  parts: Partial<ProvisionInput> = {},
+): ProvisionInput => ({
   userData,
   datasource: 'ec2-metadata-service',
   privateIpv4: '10.10.10.1',
@@ -22,12 +25,12 @@ const inputOf = (userData: string | null, parts: Partial<ProvisionInput> = {}): 
   ...parts,
 })
 
-const textsOf = (input: ProvisionInput): string[] =>
+const journalLines = (input: ProvisionInput): string[] =>
   provision(input).journal.map((line) => line.text)
 
-describe('the document of the seed (spec 11)', () => {
-  test('becomes a drop-in with address, discovery URL and peer address, in this order', () => {
-    const provisioned = provision(inputOf(SEED))
+describe('the example cloud-config (spec 11)', () => {
+  test('generates a drop-in with the address, discovery URL and peer address, in that order', () => {
+    const provisioned = provision(createInput(EXAMPLE_CLOUD_CONFIG))
 
     expect(provisioned).toEqual({
       outcome: 'applied',
@@ -75,8 +78,8 @@ Environment="ETCD_PEER_ADDR=10.10.10.1:7001"
     })
   })
 
-  test('reaches etcd as environment, with the machine id as its name', () => {
-    const { files } = provision(inputOf(SEED))
+  test('passes the options to etcd as environment variables, with the machine ID as its name', () => {
+    const { files } = provision(createInput(EXAMPLE_CLOUD_CONFIG))
     const contents = new Map(files.map((file) => [file.path, file.content]))
 
     const unit = loadUnit('etcd.service', contents, MACHINE)
@@ -114,19 +117,23 @@ Environment="ETCD_PEER_ADDR=10.10.10.1:7001"
     })
   })
 
-  test('gets its deprecation warning from the last validator only', () => {
+  test('logs a deprecation warning only with the validator of the last release', () => {
     const warning =
       '2014/08/10 14:00:01 line 4: warning: deprecated key "etcd" (etcd is no longer shipped in Container Linux)'
 
-    expect(textsOf(inputOf(SEED, { validator: 'last' }))).toContain(warning)
-    expect(textsOf(inputOf(SEED))).not.toContain(warning)
+    expect(journalLines(createInput(EXAMPLE_CLOUD_CONFIG, { validator: 'last' }))).toContain(
+      warning,
+    )
+    expect(journalLines(createInput(EXAMPLE_CLOUD_CONFIG))).not.toContain(warning)
   })
 
-  test('takes its address from the environment when the datasource has none, else an empty one', () => {
+  test('falls back to the environment, then to an empty string, if the datasource has no address', () => {
     const environment = new Map([['COREOS_PRIVATE_IPV4', '10.0.0.9']])
 
-    const fallback = provision(inputOf(SEED, { privateIpv4: null, environment }))
-    const empty = provision(inputOf(SEED, { privateIpv4: null }))
+    const fallback = provision(
+      createInput(EXAMPLE_CLOUD_CONFIG, { privateIpv4: null, environment }),
+    )
+    const empty = provision(createInput(EXAMPLE_CLOUD_CONFIG, { privateIpv4: null }))
 
     expect(fallback.files.at(-1)?.content).toContain('"ETCD_ADDR=10.0.0.9:4001"')
     expect(empty.files.at(-1)?.content).toContain('"ETCD_ADDR=:4001"')
@@ -134,14 +141,16 @@ Environment="ETCD_PEER_ADDR=10.10.10.1:7001"
   })
 })
 
-describe('a broken document (spec 4.6)', () => {
-  test('with one blank too many applies nothing and names the line, counted from zero', () => {
-    const provisioned = provision(inputOf(SEED.replace('  units:', '   units:')))
+describe('an invalid cloud-config (spec 4.6)', () => {
+  test('is rejected for one extra space, with a 0-based line number in the error', () => {
+    const provisioned = provision(
+      createInput(EXAMPLE_CLOUD_CONFIG.replace('  units:', '   units:')),
+    )
 
     expect(provisioned).toMatchObject({
       outcome: 'rejected',
       exitCode: 1,
-      mistake: { line: 10, message: 'YAML error: line 9: did not find expected key' },
+      rejection: { line: 10, message: 'YAML error: line 9: did not find expected key' },
       commands: [],
     })
     expect(provisioned.files.map((file) => file.path)).toEqual(['/etc/environment'])
@@ -154,9 +163,9 @@ describe('a broken document (spec 4.6)', () => {
     ])
   })
 
-  test('runs the commands before one that systemd does not know, and no later one', () => {
+  test('runs the unit commands only up to the first unsupported one', () => {
     const provisioned = provision(
-      inputOf(`#cloud-config
+      createInput(`#cloud-config
 coreos:
   units:
     - { name: a.service, command: start }
@@ -169,7 +178,7 @@ coreos:
       outcome: 'applied',
       exitCode: 1,
       commands: [{ unit: 'a.service', command: 'start' }],
-      refusedCommand: { unit: 'b.service', command: 'strat' },
+      unsupportedCommand: { unit: 'b.service', command: 'strat' },
       failure: 'Failed to apply cloud-config: Unsupported systemd command "strat"',
     })
   })
@@ -183,21 +192,24 @@ test.each([
   ['\x1f\x8b junk', 'nothing', 1],
   ['hello', 'rejected', 1],
   ['#cloud-config', 'applied', 0],
-])('user-data %j end as %s with exit code %i', (userData, outcome, exitCode) => {
-  expect(provision(inputOf(userData))).toMatchObject({ outcome, exitCode, commands: [] })
+])('user-data %j has outcome %s and exit code %i', (userData, outcome, exitCode) => {
+  expect(provision(createInput(userData))).toMatchObject({ outcome, exitCode, commands: [] })
 })
 
-test('the wordings around a unit command quote both names', () => {
+test('quotes the command and the unit name in log lines', () => {
   const command = { unit: 'etcd.service', command: 'start' } as const
 
-  expect(callingUnitCommand(command)).toBe('Calling unit command "start" on "etcd.service"')
-  expect(resultOfUnitCommand(command, 'done')).toBe('Result of "start" on "etcd.service": done')
+  expect(formatUnitCommandCall(command)).toBe('Calling unit command "start" on "etcd.service"')
+  expect(formatUnitCommandResult(command, 'done')).toBe('Result of "start" on "etcd.service": done')
 })
 
-test('known addresses replace old ones in /etc/environment in their places', () => {
+test('updates the addresses in /etc/environment in place', () => {
   const provisionWith = (text: string) =>
     provision(
-      inputOf(null, { files: new Map([['/etc/environment', text]]), publicIpv4: '203.0.113.1' }),
+      createInput(null, {
+        files: new Map([['/etc/environment', text]]),
+        publicIpv4: '203.0.113.1',
+      }),
     ).files
   const content =
     'COREOS_PRIVATE_IPV4=10.10.10.1\n# mine\nOTHER=x\nCOREOS_PUBLIC_IPV4=203.0.113.1\n'
@@ -208,14 +220,14 @@ test('known addresses replace old ones in /etc/environment in their places', () 
   expect(provisionWith(content)).toEqual([])
 })
 
-test('of the units that the program adds itself, update-engine alone is no runtime unit', () => {
+test('makes every generated unit a runtime unit except update-engine', () => {
   const units = '  units: [{ name: update-engine.service, mask: true }]\n'
   const update = '  update: { reboot-strategy: etcd-lock, group: edge }\n'
   const result = parseCloudConfig(`#cloud-config\ncoreos:\n${update}${units}`)
-  const nothing = { log: [], files: [], present: new Map() }
+  const output = { log: [], files: [], existingFiles: new Map() }
   const runtime = (name: string) => `unmask /run/systemd/system/${name}.service`
 
-  expect(result.kind === 'parsed' && planUnits(result.config, nothing).actions).toEqual([
+  expect(result.kind === 'parsed' && planUnits(result.config, output).actions).toEqual([
     'mask /etc/systemd/system/update-engine.service',
     ...['etcd', 'etcd2', 'fleet', 'locksmithd', 'locksmithd'].map(runtime),
     'restart locksmithd.service',

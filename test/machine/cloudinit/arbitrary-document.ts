@@ -1,8 +1,8 @@
 import fc from 'fast-check'
-import { SEED } from './seed.ts'
+import { EXAMPLE_CLOUD_CONFIG } from './example-config.ts'
 
-/** Pieces that mean something in YAML. */
-export const PIECES = [
+/** Fragments that are significant in YAML. */
+export const YAML_FRAGMENTS = [
   ' ',
   '  ',
   '\t',
@@ -39,14 +39,17 @@ export const PIECES = [
 ]
 
 const edit = fc.record({
-  at: fc.nat({ max: SEED.length }),
+  at: fc.nat({ max: EXAMPLE_CLOUD_CONFIG.length }),
   cut: fc.nat({ max: 4 }),
-  put: fc.constantFrom('', ...PIECES),
+  put: fc.constantFrom('', ...YAML_FRAGMENTS),
 })
 
-/** The document of the seed with a few pieces cut out and put in. */
-export const mutatedSeed = fc
+/** The example cloud-config with a few random deletions and insertions. */
+export const mutatedCloudConfig = fc
   .array(edit, { minLength: 1, maxLength: 4 })
   .map((edits) =>
-    edits.reduce((text, { at, cut, put }) => text.slice(0, at) + put + text.slice(at + cut), SEED),
+    edits.reduce(
+      (text, { at, cut, put }) => text.slice(0, at) + put + text.slice(at + cut),
+      EXAMPLE_CLOUD_CONFIG,
+    ),
   )

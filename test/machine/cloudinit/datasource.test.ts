@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
 import {
+  cloudinitUnitName,
   INSTALLED_USER_DATA,
   PROVIDER_NAMES,
-  unitOfProvider,
 } from '../../../src/machine/cloudinit/datasource.ts'
 import { loadUnit } from '../../../src/machine/systemd/unit.ts'
-import { MACHINE } from './seed.ts'
+import { MACHINE } from './example-config.ts'
 
-test('each provider has its unit; metadata services share that of the OEM image', () => {
-  const names = PROVIDER_NAMES.map((name) => [name, unitOfProvider(name, INSTALLED_USER_DATA)])
+test('maps each provider to its unit; metadata services share the OEM unit', () => {
+  const names = PROVIDER_NAMES.map((name) => [name, cloudinitUnitName(name, INSTALLED_USER_DATA)])
 
   expect(Object.fromEntries(names)).toEqual({
     ec2: 'oem-cloudinit.service',
@@ -30,15 +30,18 @@ test.each([
   ['/usr/share/oem', 'usr-share-oem'],
   ['/.hidden/a b', '\\x2ehidden-a\\x20b'],
   ['/', '-'],
-])('a file at %s has the instance %s, and its unit knows the path', (path, instance) => {
-  const unit = unitOfProvider('file', path)
+])(
+  'escapes the path %s as the instance %s and restores it in the description',
+  (path, instance) => {
+    const unit = cloudinitUnitName('file', path)
 
-  expect(unit).toBe(`user-cloudinit@${instance}.service`)
-  expect(loadUnit(unit, new Map(), MACHINE)?.description).toBe(`Load cloud-config from ${path}`)
-})
+    expect(unit).toBe(`user-cloudinit@${instance}.service`)
+    expect(loadUnit(unit, new Map(), MACHINE)?.description).toBe(`Load cloud-config from ${path}`)
+  },
+)
 
-test('the config drive alone waits, and for the metadata service alone', () => {
-  const units = [...new Set(PROVIDER_NAMES.map((name) => unitOfProvider(name, '/a')))]
+test('orders only the config drive unit, after the OEM unit', () => {
+  const units = [...new Set(PROVIDER_NAMES.map((name) => cloudinitUnitName(name, '/a')))]
   const waits = units.map((unit) => [unit, loadUnit(unit, new Map(), MACHINE)?.after])
 
   expect(waits.filter(([, after]) => after?.length !== 0)).toEqual([

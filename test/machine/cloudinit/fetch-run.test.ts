@@ -1,16 +1,28 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ms, NEVER, seconds } from '../../../src/base/time.ts'
-import { CHECKING, type FetchStage, stepFetch } from '../../../src/machine/cloudinit/fetch-run.ts'
-import type { Fetch, UserDataSource } from '../../../src/machine/cloudinit/user-data-source.ts'
+import {
+  type FetchStage,
+  INITIAL_FETCH_STAGE,
+  stepFetch,
+} from '../../../src/machine/cloudinit/fetch-run.ts'
+import type {
+  FetchEndpoint,
+  UserDataSource,
+} from '../../../src/machine/cloudinit/user-data-source.ts'
 
-const FETCH: Fetch = { url: 'http://s/', answer: 200, recoversAtUs: NEVER, mayBeMissing: true }
+const FETCH: FetchEndpoint = {
+  url: 'http://s/',
+  status: 200,
+  recoversAtUs: NEVER,
+  mayBeMissing: true,
+}
 
 const SOURCE: UserDataSource = {
   unit: 'oem-cloudinit.service',
   type: 'ec2-metadata-service',
   userData: '#cloud-config\n',
-  flaws: [],
+  warnings: [],
   privateIpv4: '10.0.0.1',
   publicIpv4: null,
   availableFromUs: 0,
@@ -19,10 +31,13 @@ const SOURCE: UserDataSource = {
   metaDataFetch: FETCH,
 }
 
-/** A run until it has everything or is over: what it logs, with the moments, and how long it takes. */
-function runOf(...sources: readonly UserDataSource[]) {
+/**
+ * Runs the fetch phase to its end. Returns the log with times in seconds, the final stage and the
+ * elapsed time.
+ */
+function runFetch(...sources: readonly UserDataSource[]) {
   const log: string[] = []
-  let stage: FetchStage = CHECKING
+  let stage: FetchStage = INITIAL_FETCH_STAGE
   let now = 0
   let steps = 0
   while (stage.kind !== 'fetched' && stage.kind !== 'ended') {
@@ -35,8 +50,8 @@ function runOf(...sources: readonly UserDataSource[]) {
   return { log, stage, now, steps }
 }
 
-test('a datasource that is there gives everything at once', () => {
-  const { log, stage, now } = runOf(SOURCE)
+test('fetches everything immediately from an available datasource', () => {
+  const { log, stage, now } = runFetch(SOURCE)
 
   expect(log).toEqual([
     '0 Checking availability of "ec2-metadata-service"',
@@ -55,23 +70,23 @@ test('a datasource that is there gives everything at once', () => {
   })
 })
 
-test('a late one is found at the next look, which comes later and later', () => {
-  const { log, now } = runOf({ ...SOURCE, availableFromUs: seconds(20) })
+test('polls a late datasource with exponential backoff', () => {
+  const { log, now } = runFetch({ ...SOURCE, availableFromUs: seconds(20) })
 
   expect(now).toBe(seconds(25.5))
   expect(log.filter((line) => line.includes('Checking'))).toHaveLength(9)
 })
 
-test('one that is never there is given up after five minutes and 18 looks', () => {
-  const { log, stage, now } = runOf({ ...SOURCE, availableFromUs: NEVER })
+test('gives up on an unavailable datasource after 5 minutes and 18 checks', () => {
+  const { log, stage, now } = runFetch({ ...SOURCE, availableFromUs: NEVER })
 
   expect(log.filter((line) => line.includes('Checking'))).toHaveLength(18)
   expect(log.at(-1)).toBe('300 No datasources available in time')
   expect({ stage, now }).toEqual({ stage: { kind: 'ended', code: 1 }, now: seconds(300) })
 })
 
-test('one that cannot become available later is asked once', () => {
-  const { log, now } = runOf({ ...SOURCE, availableFromUs: 1, availabilityChanges: false })
+test('checks only once if the availability cannot change', () => {
+  const { log, now } = runFetch({ ...SOURCE, availableFromUs: 1, availabilityChanges: false })
 
   expect(log).toEqual([
     '0 Checking availability of "ec2-metadata-service"',
@@ -80,20 +95,20 @@ test('one that cannot become available later is asked once', () => {
   expect(now).toBe(0)
 })
 
-test('of several the first that is there is taken, by their order at the same look', () => {
+test('uses the first datasource to become available, with ties broken by order', () => {
   const packet = { ...SOURCE, type: 'packet-metadata-service' }
   const both = { availableFromUs: ms(250) }
 
-  expect(runOf({ ...SOURCE, availableFromUs: seconds(1) }, packet).stage).toMatchObject({
+  expect(runFetch({ ...SOURCE, availableFromUs: seconds(1) }, packet).stage).toMatchObject({
     source: packet,
   })
-  expect(runOf({ ...packet, ...both }, { ...SOURCE, ...both }).stage).toMatchObject({
+  expect(runFetch({ ...packet, ...both }, { ...SOURCE, ...both }).stage).toMatchObject({
     source: { type: 'packet-metadata-service' },
   })
 })
 
-test('user-data that cannot be fetched are missing, but all else goes on', () => {
-  const { log, stage, now } = runOf({ ...SOURCE, userDataFetch: { ...FETCH, answer: 500 } })
+test('continues without user-data if fetching it fails', () => {
+  const { log, stage, now } = runFetch({ ...SOURCE, userDataFetch: { ...FETCH, status: 500 } })
 
   expect(log.slice(-2)).toEqual([
     '51.3 Failed fetching user-data from datasource: Unable to fetch data. Maximum retries reached: 15. Continuing...',
@@ -105,9 +120,9 @@ test('user-data that cannot be fetched are missing, but all else goes on', () =>
   })
 })
 
-test('meta-data that cannot be fetched end the run; where there are none, addresses are missing', () => {
-  const failed = runOf({ ...SOURCE, metaDataFetch: { ...FETCH, answer: 'unreachable' } })
-  const missing = runOf({ ...SOURCE, metaDataFetch: { ...FETCH, answer: 404 } })
+test('exits if fetching the meta-data fails, and continues without addresses on a 404', () => {
+  const failed = runFetch({ ...SOURCE, metaDataFetch: { ...FETCH, status: 'unreachable' } })
+  const missing = runFetch({ ...SOURCE, metaDataFetch: { ...FETCH, status: 404 } })
 
   expect(failed.log.at(-1)).toBe(
     '51.3 Failed fetching meta-data from datasource: Unable to fetch data. Maximum retries reached: 15',
@@ -116,14 +131,14 @@ test('meta-data that cannot be fetched end the run; where there are none, addres
   expect(missing.stage).toMatchObject({ kind: 'fetched', hasAddresses: false, code: 0 })
 })
 
-test('every run is over within 6 min 42.6 s', () => {
-  const moment = fc.oneof(fc.nat(seconds(320)), fc.constant(NEVER))
-  const answer = fc.constantFrom<Fetch['answer']>(200, 304, 404, 503, 'unreachable')
+test('always finishes within 6 min 42.6 s', () => {
+  const time = fc.oneof(fc.nat(seconds(320)), fc.constant(NEVER))
+  const status = fc.constantFrom<FetchEndpoint['status']>(200, 304, 404, 503, 'unreachable')
   const fetch = fc.option(
     fc.record({
       url: fc.constant('http://s/'),
-      answer,
-      recoversAtUs: moment,
+      status,
+      recoversAtUs: time,
       mayBeMissing: fc.boolean(),
     }),
   )
@@ -131,10 +146,10 @@ test('every run is over within 6 min 42.6 s', () => {
     unit: fc.constant(SOURCE.unit),
     type: fc.constantFrom('a', 'b'),
     userData: fc.option(fc.constant('#cloud-config\n')),
-    flaws: fc.constant([]),
+    warnings: fc.constant([]),
     privateIpv4: fc.constant(null),
     publicIpv4: fc.constant(null),
-    availableFromUs: moment,
+    availableFromUs: time,
     availabilityChanges: fc.boolean(),
     userDataFetch: fetch,
     metaDataFetch: fetch,
@@ -142,7 +157,7 @@ test('every run is over within 6 min 42.6 s', () => {
 
   fc.assert(
     fc.property(fc.array(source, { minLength: 1, maxLength: 3 }), (sources) => {
-      const { log, stage, now, steps } = runOf(...sources)
+      const { log, stage, now, steps } = runFetch(...sources)
 
       expect(['fetched', 'ended']).toContain(stage.kind)
       expect(now).toBeLessThanOrEqual(seconds(402.6))

@@ -3,33 +3,33 @@ import { seconds } from '../../../src/base/time.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
 import { type DatasourceConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import { Notes } from '../../etcd/v04/lab.ts'
+import { EventRecorder } from '../../etcd/v04/lab.ts'
 import { USER_DATA } from '../../support/seed-document.ts'
 
 const NO_DOCUMENT = { userData: null, userDataFile: null }
 
-/** A document that writes a file with the address it was given for a name. */
-const WRITING = {
+/** A cloud-config that writes a file whose name contains the substituted address. */
+const WRITES_ADDRESS_FILE = {
   userData: '#cloud-config\nwrite_files:\n  - path: /etc/a-$private_ipv4\n',
   userDataFile: null,
 }
 
-/** One machine that boots at once and has these datasources; nothing is random about its boot. */
+/** Boots one machine with these datasources and a fixed boot time of 1 s. */
 function boot(...datasources: readonly DatasourceConfig[]) {
-  const notes = new Notes()
+  const notes = new EventRecorder()
   const machine = {
     name: 'm1',
     machineId: '0d79b4791be9688332cc05367366551e',
     privateIpv4: '10.10.10.1',
     publicIpv4: null,
-    bootsAt: 0,
+    bootAt: 0,
     bare: false,
     ...NO_DOCUMENT,
     datasources,
   }
   const network = { ...DEFAULT_NETWORK, bootTime: { from: seconds(1), to: seconds(1) } }
   const worldConfig = {
-    edition: '0.4',
+    etcdVersion: '0.4',
     seed: 's',
     startUs: 1_407_628_800_000_000,
     network,
@@ -45,8 +45,11 @@ function boot(...datasources: readonly DatasourceConfig[]) {
   return { world: World.create(worldConfig, notes), notes }
 }
 
-/** Lines of a source with their seconds, coreos-cloudinit's without the log time. */
-function journal(notes: Notes, source = 'coreos-cloudinit'): readonly string[] {
+/**
+ * Returns the journal lines of a source, prefixed by the time in seconds instead of Go's log
+ * timestamp.
+ */
+function journal(notes: EventRecorder, source = 'coreos-cloudinit'): readonly string[] {
   return notes
     .all('journal.line')
     .filter(({ event }) => event.source === source)
@@ -56,11 +59,12 @@ function journal(notes: Notes, source = 'coreos-cloudinit'): readonly string[] {
     })
 }
 
-const written = (notes: Notes) =>
+const fileWrites = (notes: EventRecorder) =>
   journal(notes).filter((line) => /Wrote file \/|Updated/.test(line))
-const asked = (notes: Notes) => journal(notes).filter((line) => line.includes('user-data from'))
+const userDataFetches = (notes: EventRecorder) =>
+  journal(notes).filter((line) => line.includes('user-data from'))
 
-test('the units start together, in the order of their names; the config drive waits for one', () => {
+test('starts the units together in name order, except that the config drive waits for the OEM unit', () => {
   const { world, notes } = boot(
     { provider: 'config-drive', ...NO_DOCUMENT },
     { provider: 'file', ...NO_DOCUMENT },
@@ -70,7 +74,7 @@ test('the units start together, in the order of their names; the config drive wa
 
   world.runUntil(seconds(10))
 
-  expect(asked(notes)).toEqual([
+  expect(userDataFetches(notes)).toEqual([
     '1 Fetching user-data from datasource of type "proc-cmdline"',
     '1 Fetching user-data from datasource of type "local-file"',
     '4.1 Fetching user-data from datasource of type "gce-metadata-service"',
@@ -88,15 +92,15 @@ test('the units start together, in the order of their names; the config drive wa
   ])
 })
 
-test('a config drive has the address that the metadata service before it left behind', () => {
+test('gives a config drive the address that the metadata service wrote to /etc/environment', () => {
   const { world, notes } = boot(
     { provider: 'ec2', ...NO_DOCUMENT },
-    { provider: 'config-drive', ...WRITING },
+    { provider: 'config-drive', ...WRITES_ADDRESS_FILE },
   )
 
   world.runUntil(seconds(2))
 
-  expect(written(notes)).toEqual([
+  expect(fileWrites(notes)).toEqual([
     '1 Updated /etc/environment',
     '1 Wrote file /etc/a-10.10.10.1 to filesystem',
     '1 Updated /etc/environment',
@@ -104,17 +108,17 @@ test('a config drive has the address that the metadata service before it left be
   expect(notes.all('config.warning')).toEqual([])
 })
 
-test('a file is read beside the metadata service: its address comes with the second boot', () => {
+test('runs a file datasource in parallel with the metadata service, so it has no address until the second boot', () => {
   const { world, notes } = boot(
     { provider: 'ec2', ...NO_DOCUMENT },
-    { provider: 'file', ...WRITING },
+    { provider: 'file', ...WRITES_ADDRESS_FILE },
   )
 
   world.runUntil(seconds(2))
   world.apply({ kind: 'reboot', machine: 'm1' })
   world.runUntil(seconds(5))
 
-  expect(written(notes)).toEqual([
+  expect(fileWrites(notes)).toEqual([
     '1 Updated /etc/environment',
     '1 Wrote file /etc/a- to filesystem',
     '3 Updated /etc/environment',
@@ -123,10 +127,10 @@ test('a file is read beside the metadata service: its address comes with the sec
   ])
 })
 
-test('a metadata service that is never there fails its unit; the others are served', () => {
+test('fails only the unit whose metadata service is never available', () => {
   const { world, notes } = boot(
     { provider: 'ec2', userData: USER_DATA, userDataFile: null, availableAt: null },
-    { provider: 'config-drive', ...WRITING },
+    { provider: 'config-drive', ...WRITES_ADDRESS_FILE },
   )
 
   world.runUntil(seconds(400))
@@ -140,46 +144,48 @@ test('a metadata service that is never there fails its unit; the others are serv
     {
       kind: 'datasource.failed',
       unit: 'oem-cloudinit.service',
-      why: 'No datasources available in time',
+      reason: 'No datasources available in time',
     },
   ])
-  expect(asked(notes)).toEqual(['301 Fetching user-data from datasource of type "cloud-drive"'])
+  expect(userDataFetches(notes)).toEqual([
+    '301 Fetching user-data from datasource of type "cloud-drive"',
+  ])
   expect(world.machines()[0]).toMatchObject({ power: 'on', programs: ['init'] })
 })
 
-test('without meta-data nothing at all is applied; without user-data the addresses are', () => {
-  const noMetaData = boot({ provider: 'packet', ...WRITING, metaDataAnswers: 500 })
-  const noUserData = boot({ provider: 'packet', ...WRITING, answers: 500 })
+test('applies nothing if the meta-data fetch fails, and only the addresses if the user-data fetch fails', () => {
+  const noMetaData = boot({ provider: 'packet', ...WRITES_ADDRESS_FILE, metadataStatus: 500 })
+  const noUserData = boot({ provider: 'packet', ...WRITES_ADDRESS_FILE, status: 500 })
 
   for (const { world } of [noMetaData, noUserData]) world.runUntil(seconds(60))
 
-  expect(written(noMetaData.notes)).toEqual([])
+  expect(fileWrites(noMetaData.notes)).toEqual([])
   expect(noMetaData.notes.all('config.applied')).toEqual([])
-  expect(written(noUserData.notes)).toEqual(['52.3 Updated /etc/environment'])
+  expect(fileWrites(noUserData.notes)).toEqual(['52.3 Updated /etc/environment'])
   for (const { notes } of [noMetaData, noUserData]) {
     expect(journal(notes, 'systemd')[0]).toMatch(/^52\.3 oem-cloudinit.*status=1\/FAILURE$/)
   }
 })
 
-test('a 404 is no user-data and no mistake', () => {
-  const { world, notes } = boot({ provider: 'ec2', ...WRITING, answers: 404 })
+test('treats HTTP 404 as empty user-data, not as an error', () => {
+  const { world, notes } = boot({ provider: 'ec2', ...WRITES_ADDRESS_FILE, status: 404 })
 
   world.runUntil(seconds(2))
 
-  expect(written(notes)).toEqual(['1 Updated /etc/environment'])
+  expect(fileWrites(notes)).toEqual(['1 Updated /etc/environment'])
   expect(notes.all('config.applied').map(({ event }) => event.format)).toEqual(['none'])
   expect(journal(notes, 'systemd')).toEqual([])
 })
 
-test('a document that is rejected leaves the address behind, and only its unit fails', () => {
+test('still writes the address if the user-data is rejected, and fails only that unit', () => {
   const { world, notes } = boot(
     { provider: 'ec2', userData: '#cloud-config\na: [\n', userDataFile: null },
-    { provider: 'config-drive', ...WRITING },
+    { provider: 'config-drive', ...WRITES_ADDRESS_FILE },
   )
 
   world.runUntil(seconds(2))
 
-  expect(written(notes)).toEqual([
+  expect(fileWrites(notes)).toEqual([
     '1 Updated /etc/environment',
     '1 Wrote file /etc/a-10.10.10.1 to filesystem',
     '1 Updated /etc/environment',
@@ -191,7 +197,7 @@ test('a document that is rejected leaves the address behind, and only its unit f
   ])
 })
 
-test('each unit has a process of its own', () => {
+test('runs each unit in its own process', () => {
   const { world, notes } = boot(
     { provider: 'ec2', userData: USER_DATA, userDataFile: null },
     { provider: 'file', ...NO_DOCUMENT },
@@ -209,7 +215,7 @@ test('each unit has a process of its own', () => {
   ])
 })
 
-test('what a second run writes for a running unit holds from its next start on', () => {
+test("applies a second run's drop-in to a running unit only after that unit restarts", () => {
   const other = USER_DATA.replaceAll('$private_ipv4:4001', '$private_ipv4:4002')
   const { world, notes } = boot(
     { provider: 'ec2', userData: USER_DATA, userDataFile: null },
@@ -227,7 +233,7 @@ test('what a second run writes for a running unit holds from its next start on',
   ])
 })
 
-test('a machine that is switched off while it waits goes off at once, and waits again', () => {
+test('shuts down immediately while waiting for a datasource, and waits again after the reboot', () => {
   const { world, notes } = boot({ provider: 'ec2', ...NO_DOCUMENT, availableAt: null })
   world.runUntil(seconds(100))
 
@@ -238,18 +244,18 @@ test('a machine that is switched off while it waits goes off at once, and waits 
   expect(notes.all('datasource.failed').map(({ t }) => t)).toEqual([seconds(401)])
 })
 
-test('a world that is forked while a machine waits goes the same way', () => {
-  const late = { availableAt: seconds(40), answers: 503, recoversAt: seconds(70) }
-  const { world, notes } = boot({ provider: 'ec2', ...WRITING, ...late })
+test('continues identically in a world forked while waiting for a datasource', () => {
+  const late = { availableAt: seconds(40), status: 503, recoversAt: seconds(70) }
+  const { world, notes } = boot({ provider: 'ec2', ...WRITES_ADDRESS_FILE, ...late })
   world.runUntil(seconds(20))
-  const forkNotes = new Notes()
+  const forkNotes = new EventRecorder()
 
   const fork = world.fork(forkNotes)
   fork.runUntil(seconds(100))
-  const before = notes.told.length
+  const before = notes.records.length
   world.runUntil(seconds(100))
 
-  expect(notes.told.slice(before)).toEqual(forkNotes.told)
+  expect(notes.records.slice(before)).toEqual(forkNotes.records)
   expect(fork.fingerprint).toBe(world.fingerprint)
-  expect(written(forkNotes)).toHaveLength(2)
+  expect(fileWrites(forkNotes)).toHaveLength(2)
 })

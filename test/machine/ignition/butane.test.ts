@@ -5,35 +5,38 @@ import { DATASOURCES } from '../../../src/machine/cloudinit/datasource.ts'
 import { runButane, translateButane } from '../../../src/machine/ignition/butane.ts'
 import { ignitionFiles } from '../../../src/machine/ignition/files.ts'
 import { lintButane } from '../../../src/machine/lint/butane.ts'
-import { BUTANE_SEED } from './butane-seed.ts'
+import { propertyRuns } from '../../support/long-suite.ts'
+import { EXAMPLE_BUTANE } from './example-butane.ts'
 
 const HEAD = 'variant: flatcar\nversion: 1.0.0\n'
-const said = (text: string): string[] => runButane(text).stderr.split('\n').slice(0, -1)
-const made = (text: string): unknown => JSON.parse(runButane(text).stdout)
+const stderrLines = (text: string): string[] => runButane(text).stderr.split('\n').slice(0, -1)
+const translated = (text: string): unknown => JSON.parse(runButane(text).stdout)
 
-describe('a document for Flatcar (spec 7)', () => {
-  test('scalars fit by the rules of the third release: octal modes, words for booleans, null as nothing', () => {
+describe('translating a Butane config for Flatcar (spec 7)', () => {
+  test('decodes scalars as go-yaml v3 does: octal modes, "off" as false, null as unset', () => {
     const text = `${HEAD}storage:\n  files:\n    - {path: /a, mode: 0644, overwrite: off, user: {name: ~}}\n`
 
-    expect(made(text)).toEqual({
+    expect(translated(text)).toEqual({
       ignition: { version: '3.3.0' },
       storage: { files: [{ path: '/a', mode: 420, overwrite: false }] },
     })
   })
 
-  test('a merge key fills in what is not given, and counts as unknown', () => {
+  test('applies a merge key and also reports it as unused', () => {
     const text = `${HEAD}systemd:\n  units:\n    - &a {name: a.service, enabled: true}\n    - <<: *a\n      name: b.service\n`
 
-    expect(said(text)).toEqual(['warning at $.systemd.units.1.<<, line 6 col 7: Unused key <<'])
-    expect(made(text)).toMatchObject({
+    expect(stderrLines(text)).toEqual([
+      'warning at $.systemd.units.1.<<, line 6 col 7: Unused key <<',
+    ])
+    expect(translated(text)).toMatchObject({
       systemd: { units: [{ name: 'a.service' }, { enabled: true, name: 'b.service' }] },
     })
   })
 
-  test('every value that does not fit is told, and nothing else', () => {
+  test('reports every type mismatch and nothing else', () => {
     const text = `${HEAD}systemd: foo\npasswd:\n  users:\n    name: core\n  groups: [{gid: many}]\n`
 
-    expect(said(text)).toEqual([
+    expect(stderrLines(text)).toEqual([
       'Error translating config: yaml: unmarshal errors:',
       '  line 3: cannot unmarshal !!str `foo` into v0_4.Systemd',
       '  line 6: cannot unmarshal !!map into []v0_4.PasswdUser',
@@ -42,27 +45,27 @@ describe('a document for Flatcar (spec 7)', () => {
   })
 
   test.each([
-    // The scanner is two pieces ahead of the parser, so that its complaint comes before the indentation's.
-    // Differs from Butane, which looks ahead: "line 6: mapping values are not allowed in this context".
+    // Differs from Butane, whose scanner runs two tokens ahead of the parser and so reports "line
+    // 6: mapping values are not allowed in this context" first.
     ['a:\n  b: 1\n c\n d: 2\n', 'line 4: did not find expected key'],
     ['a:\n  - b: 1\n   @c: 2\n', 'line 5: found character that cannot start any token'],
     ['a:\n  - b: 1\n   c: 2\n', "line 3: did not find expected '-' indicator"],
     ['a: |0\n', 'line 3: found an indentation indicator equal to 0'],
     ['a: [b?c]\n', "line 2: did not find expected ',' or ']'"],
     ['a:\n# b\n\t# c\n  d: [\n', 'line 6: did not find expected node content'],
-  ])('%j is no YAML to the third release', (text, problem) => {
-    expect(said(HEAD + text)).toEqual([
+  ])('rejects %j as go-yaml v3 does', (text, problem) => {
+    expect(stderrLines(HEAD + text)).toEqual([
       `Error translating config: Error unmarshaling yaml: yaml: ${problem}`,
     ])
   })
 
-  test('an alias means the last node of its name before it; a long text is cut by its bytes', () => {
+  test('resolves an alias to the latest preceding anchor, and truncates long values by bytes', () => {
     const text = `${HEAD}a: &a x\npasswd: {users: [{name: *a}, {name: &a y}]}\nsystemd: äääää long\n`
 
-    expect(said(text).slice(-1)).toEqual([
+    expect(stderrLines(text).slice(-1)).toEqual([
       '  line 5: cannot unmarshal !!str `äää\ufffd...` into v0_4.Systemd',
     ])
-    expect(made(text.replace(/systemd.*\n/, ''))).toMatchObject({
+    expect(translated(text.replace(/systemd.*\n/, ''))).toMatchObject({
       passwd: { users: [{ name: 'x' }, { name: 'y' }] },
     })
   })
@@ -73,59 +76,59 @@ describe('a document for Flatcar (spec 7)', () => {
     ['data:text/plain', 'incomplete media type'],
     ['data:hello', 'missing media type slash'],
     ['data:,%4', 'rfc2396: unexpected end of unescape sequence'],
-  ])('the source %j is refused', (source, problem) => {
+  ])('rejects the source %j', (source, problem) => {
     const text = `${HEAD}storage:\n  files:\n    - path: /a\n      contents: {source: "${source}"}\n`
 
-    expect(said(text)[0]).toBe(
+    expect(stderrLines(text)[0]).toBe(
       `error at $.storage.files.0.contents.source, line 6 col 26: ${problem}`,
     )
   })
 
-  test('a mode without its leading zero is odd in two ways before 1.1.0', () => {
+  test('warns twice about a decimal mode before version 1.1.0, and once from then on', () => {
     const text = `${HEAD}storage: {files: [{path: /a, mode: 644}]}\n`
 
-    expect(said(text).map((line) => line.replace(/^.*col \d+: /, ''))).toEqual([
+    expect(stderrLines(text).map((line) => line.replace(/^.*col \d+: /, ''))).toEqual([
       'unreasonable mode would be reasonable if specified in octal; remember to add a leading zero',
       'setuid/setgid/sticky bits are not supported in spec versions older than 3.4.0',
     ])
-    expect(said(text.replace('1.0.0', '1.1.0'))).toHaveLength(1)
+    expect(stderrLines(text.replace('1.0.0', '1.1.0'))).toHaveLength(1)
   })
 
-  test('keys that came with 1.1.0 are unknown to 1.0.0', () => {
+  test('reports keys added in 1.1.0 as unused in 1.0.0', () => {
     const luks = 'storage:\n  luks:\n    - {name: d, device: /dev/sdb, discard: true}\n'
 
-    expect(said(HEAD + luks)).toEqual([
+    expect(stderrLines(HEAD + luks)).toEqual([
       'warning at $.storage.luks.0.discard, line 5 col 35: Unused key discard',
     ])
-    expect(said(HEAD.replace('1.0.0', '1.1.0') + luks)).toEqual([])
+    expect(stderrLines(HEAD.replace('1.0.0', '1.1.0') + luks)).toEqual([])
   })
 
-  test('a filesystem with a mount unit becomes one, before the units of the document', () => {
+  test('generates a mount unit for with_mount_unit and lists it before the declared units', () => {
     const text = `${HEAD}storage:\n  filesystems:\n    - {device: /dev/disk/by-label/etcd, path: /var/lib/etcd, format: ext4, with_mount_unit: true}\nsystemd:\n  units:\n    - name: a\n`
 
-    expect(said(text)).toEqual([
+    expect(stderrLines(text)).toEqual([
       'error at $.systemd.units.0.name, line 8 col 13: invalid systemd unit extension',
       'Error translating config: config generated was invalid',
     ])
-    expect(made(text.replace('name: a', 'name: a.service'))).toMatchObject({
+    expect(translated(text.replace('name: a', 'name: a.service'))).toMatchObject({
       systemd: { units: [{ name: 'var-lib-etcd.mount', enabled: true }, { name: 'a.service' }] },
     })
   })
 
-  test('a flow collection keeps a colon inside a word', () => {
+  test('keeps a colon inside a plain scalar in a flow collection', () => {
     const text = `${HEAD}ignition: {proxy: {no_proxy: [a:b, "c"]}}\n`
 
-    expect(made(text)).toEqual({
+    expect(translated(text)).toEqual({
       ignition: { proxy: { noProxy: ['a:b', 'c'] }, version: '3.3.0' },
     })
   })
 
-  test('a long text is packed, and Ignition writes it as it was', () => {
+  test('compresses long inline content, and Ignition restores it', () => {
     const inline = 'net.ipv4.conf.all.forwarding = 1\n'.repeat(9)
     const text = `${HEAD}storage:\n  files:\n    - path: /x\n      contents:\n        inline: ${JSON.stringify(inline)}\n`
     const { result } = translateButane(text)
 
-    expect(made(text)).toMatchObject({
+    expect(translated(text)).toMatchObject({
       storage: {
         files: [
           {
@@ -143,84 +146,96 @@ describe('a document for Flatcar (spec 7)', () => {
     ['local: x', 'error', 'local file paths are relative to a files directory'],
     ['source: nowhere', 'error', 'invalid url scheme'],
     ['source: https://e.org/x, verification: {hash: md5-1}', 'error', 'unrecognized hash function'],
-  ])('contents with %s are refused', (contents, kind, message) => {
+  ])('rejects contents with %s', (contents, kind, message) => {
     const text = `${HEAD}storage:\n  files:\n    - path: /x\n      contents: {${contents}}\n`
 
-    expect(said(text)[0]).toMatch(new RegExp(`^${kind} at .*: ${message}`))
+    expect(stderrLines(text)[0]).toMatch(new RegExp(`^${kind} at .*: ${message}`))
   })
 })
 
-describe('looking through a document', () => {
-  const found = (text: string): string[] =>
+describe('linting a Butane config', () => {
+  const lint = (text: string): string[] =>
     lintButane('x.bu', text).map(
       (issue) => `${issue.severity} ${issue.line}:${issue.column} ${issue.code}`,
     )
 
-  test('the document of the seed with a token has nothing to be said about', () => {
-    expect(found(BUTANE_SEED)).toEqual([])
+  test('finds no issues in the example config', () => {
+    expect(lint(EXAMPLE_BUTANE)).toEqual([])
   })
 
-  test('mistakes of all stages are found in one go', () => {
-    const broken = BUTANE_SEED.replace('version: 1.0.0', 'version 1.0.0')
+  test('reports the issues of all stages in one run', () => {
+    const broken = EXAMPLE_BUTANE.replace('version: 1.0.0', 'version 1.0.0')
       .replace('enabled: true', 'enable: true\n      mask: perhaps')
       .replace('$ETCD_OPTS \\', '$ETCD_OPTS \\ ')
       .replace('20-clct-etcd-member.conf', '20-clct-etcd-member')
 
-    expect(found(broken)).toEqual([
+    expect(lint(broken)).toEqual([
       'error 2:14 BUTANE_COLON',
       'warning 5:7 BUTANE_NEVER_STARTED',
       'warning 6:7 BUTANE_UNKNOWN_KEY',
       'error 7:13 BUTANE_WRONG_TYPE',
       'error 9:17 BUTANE_DROP_IN_SUFFIX',
-      'warning 15:13 BUTANE_METADATA_UNWRITTEN',
-      'warning 17:13 BUTANE_BLANK_BEHIND_BACKSLASH',
+      'warning 15:13 BUTANE_MISSING_METADATA_DEPENDENCY',
+      'warning 17:13 BUTANE_SPACE_AFTER_BACKSLASH',
       'warning 18:15 BUTANE_IGNORED_LINE',
     ])
   })
 
-  test('a flag beside its variable, and a unit that nothing starts, are told', () => {
-    const text = BUTANE_SEED.replace('--discovery', '--data-dir=/x --discovery').replace(
+  test('reports a flag that conflicts with its variable, and a unit that is never started', () => {
+    const text = EXAMPLE_BUTANE.replace('--discovery', '--data-dir=/x --discovery').replace(
       '      enabled: true\n',
       '',
     )
 
     expect(lintButane('x.bu', text).map((issue) => formatIssue(issue))).toEqual([
-      'x.bu:5:7: The flag --data-dir and the variable ETCD_DATA_DIR are both set: etcd does not start. Remove the flag, and set ETCD_DATA_DIR alone. [BUTANE_FLAG_AND_VARIABLE]',
-      'x.bu:5:7: The drop-ins of etcd-member.service are written, but nothing starts it. Add "enabled: true" to the unit. [BUTANE_NEVER_STARTED]',
+      'x.bu:5:7: The flag --data-dir and the environment variable ETCD_DATA_DIR are both set. etcd fails to start. Remove the flag and set only ETCD_DATA_DIR. [BUTANE_FLAG_AND_VARIABLE]',
+      'x.bu:5:7: etcd-member.service has drop-ins but is never started. Add "enabled: true" to the unit. [BUTANE_NEVER_STARTED]',
     ])
   })
 
-  test('variables that a platform does not set are told, unless a site sets them itself', () => {
-    const told = (text: string) =>
+  test('reports variables that the platform does not set, unless a custom metadata agent is used', () => {
+    const lintOnEc2 = (text: string) =>
       lintButane('x.bu', text, { datasource: DATASOURCES.get('ec2') }).map((issue) =>
         formatIssue(issue),
       )
-    const own = `    - name: coreos-metadata.service\n      dropins:\n        - name: a.conf\n          contents: |\n            [Service]\n            ExecStart=\n            ExecStart=/opt/bin/site\n`
+    const customAgent = `    - name: coreos-metadata.service\n      dropins:\n        - name: a.conf\n          contents: |\n            [Service]\n            ExecStart=\n            ExecStart=/opt/bin/site\n`
 
-    expect(told(BUTANE_SEED)).toEqual([
-      'x.bu:17:15: Nobody sets COREOS_CUSTOM_PRIVATE_IPV4 on this platform: it becomes empty. Use one of COREOS_EC2_IPV4_LOCAL, COREOS_EC2_IPV4_PUBLIC, COREOS_EC2_HOSTNAME. [BUTANE_UNKNOWN_VARIABLE]',
+    expect(lintOnEc2(EXAMPLE_BUTANE)).toEqual([
+      'x.bu:17:15: COREOS_CUSTOM_PRIVATE_IPV4 is not set on this platform and expands to an empty string. Use one of COREOS_EC2_IPV4_LOCAL, COREOS_EC2_IPV4_PUBLIC, COREOS_EC2_HOSTNAME. [BUTANE_UNKNOWN_VARIABLE]',
     ])
-    expect(told(BUTANE_SEED + own)).toEqual([])
+    expect(lintOnEc2(EXAMPLE_BUTANE + customAgent)).toEqual([])
   })
 
-  test('nothing that Butane refuses goes by without an error, and no text makes either throw', () => {
-    const pieces = fc.constantFrom('\t', '- ', ':', '"', 'x', '\n', '    ', '*a', '&a ', '{', ']')
+  test('reports an error exactly when Butane rejects the config, and never throws', () => {
+    const fragments = fc.constantFrom(
+      '\t',
+      '- ',
+      ':',
+      '"',
+      'x',
+      '\n',
+      '    ',
+      '*a',
+      '&a ',
+      '{',
+      ']',
+    )
     const broken = fc
-      .array(fc.tuple(fc.nat({ max: BUTANE_SEED.length }), pieces), { maxLength: 3 })
+      .array(fc.tuple(fc.nat({ max: EXAMPLE_BUTANE.length }), fragments), { maxLength: 3 })
       .map((changes) =>
         changes.reduce(
-          (text, [at, piece]) => text.slice(0, at) + piece + text.slice(at),
-          BUTANE_SEED,
+          (text, [at, fragment]) => text.slice(0, at) + fragment + text.slice(at),
+          EXAMPLE_BUTANE,
         ),
       )
     fc.assert(
       fc.property(broken, (text) => {
-        const isRefused = runButane(text).exitCode !== 0
+        const isRejected = runButane(text).exitCode !== 0
         const hasError = lintButane('x.bu', text).some(({ severity }) => severity === 'error')
 
-        expect(hasError).toBe(isRefused)
+        expect(hasError).toBe(isRejected)
       }),
-      { numRuns: 200 },
+      { numRuns: propertyRuns(200) },
     )
   })
 })

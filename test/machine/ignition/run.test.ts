@@ -5,13 +5,13 @@ import type { JournalLine } from '../../../src/sim/host/event.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { Action } from '../../../src/world/runtime/action.ts'
 import { type DatasourceConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
-import { erase } from '../../../src/world/runtime/programs.ts'
+import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import { Notes } from '../../etcd/v04/lab.ts'
-import { BUTANE_SEED } from './butane-seed.ts'
+import { EventRecorder } from '../../etcd/v04/lab.ts'
+import { EXAMPLE_BUTANE } from './example-butane.ts'
 
-const ON_EC2 = BUTANE_SEED.replaceAll('COREOS_CUSTOM_PRIVATE_IPV4', 'COREOS_EC2_IPV4_LOCAL')
-const SITE = `${BUTANE_SEED}    - name: coreos-metadata.service
+const ON_EC2 = EXAMPLE_BUTANE.replaceAll('COREOS_CUSTOM_PRIVATE_IPV4', 'COREOS_EC2_IPV4_LOCAL')
+const WITH_CUSTOM_AGENT = `${EXAMPLE_BUTANE}    - name: coreos-metadata.service
       dropins:
         - name: 10-site.conf
           contents: |
@@ -20,10 +20,13 @@ const SITE = `${BUTANE_SEED}    - name: coreos-metadata.service
             ExecStart=/opt/bin/site-metadata
 `
 
-/** Stands in for etcd: prints what it was called with, and is up at once unless its address is empty. */
-const STAND_IN: Program<{ readonly kind: 'up' }> = {
+/**
+ * A fake etcd that logs its arguments and reports readiness immediately, or exits if its peer
+ * address is empty.
+ */
+const FAKE_ETCD: Program<{ readonly kind: 'up' }> = {
   name: 'etcd',
-  edition: '3.4',
+  etcdVersion: '3.4',
   timers: [],
   start(system, { args, env }) {
     for (const arg of args) system.log(arg)
@@ -38,15 +41,15 @@ const STAND_IN: Program<{ readonly kind: 'up' }> = {
 
 interface Boot {
   readonly source?: Partial<DatasourceConfig>
-  readonly steps?: readonly { readonly at: number; readonly does: Action }[]
+  readonly steps?: readonly { readonly at: number; readonly action: Action }[]
 }
 
 function boot(userData: string, { source = {}, steps = [] }: Boot = {}) {
-  const notes = new Notes()
+  const notes = new EventRecorder()
   const datasource = { provider: 'ec2', userData, userDataFile: 'config.bu', ...source }
   const world = World.create(
     {
-      edition: '3.4',
+      etcdVersion: '3.4',
       seed: 's',
       startUs: 1_700_000_000_000_000,
       network: DEFAULT_NETWORK,
@@ -57,7 +60,7 @@ function boot(userData: string, { source = {}, steps = [] }: Boot = {}) {
           machineId: '0d79b4791be9688332cc05367366551e',
           privateIpv4: '10.0.0.7',
           publicIpv4: null,
-          bootsAt: 0,
+          bootAt: 0,
           bare: false,
           userData: null,
           userDataFile: null,
@@ -68,7 +71,7 @@ function boot(userData: string, { source = {}, steps = [] }: Boot = {}) {
       bugs: [],
     },
     notes,
-    { programs: [erase(STAND_IN)] },
+    { programs: [eraseProgramTypes(FAKE_ETCD)] },
   )
   const lines = (source: string): string[] =>
     notes
@@ -78,8 +81,8 @@ function boot(userData: string, { source = {}, steps = [] }: Boot = {}) {
   return { world, notes, lines }
 }
 
-describe('a machine that Ignition sets up', () => {
-  test('starts etcd by the seed document: metadata first, variables filled in, READY awaited', () => {
+describe('a machine provisioned by Ignition', () => {
+  test('runs the metadata agent, then starts etcd with expanded variables and waits for readiness', () => {
     const { world, notes, lines } = boot(ON_EC2)
 
     world.runUntil(seconds(10))
@@ -104,7 +107,7 @@ describe('a machine that Ignition sets up', () => {
     ])
   })
 
-  test('starts the same by what Butane has made of that document', () => {
+  test('starts etcd identically from the Ignition JSON that Butane produces', () => {
     const json = runButane(ON_EC2).stdout
     const fromJson = boot(json)
     const fromButane = boot(ON_EC2)
@@ -116,7 +119,7 @@ describe('a machine that Ignition sets up', () => {
     expect(fromJson.notes.all('config.warning')).toEqual([])
   })
 
-  test('stops for JSON that Ignition refuses, and tells where', () => {
+  test('stops the boot on invalid Ignition JSON and logs the location', () => {
     const json = runButane(ON_EC2).stdout.replace('"enabled":true', '"enabled":"true"')
     const { world, notes, lines } = boot(json)
 
@@ -129,9 +132,9 @@ describe('a machine that Ignition sets up', () => {
     expect(notes.all('config.rejected')).toHaveLength(1)
   })
 
-  test('keeps what was written over a reboot, and asks for nothing again', () => {
+  test('keeps its files across a reboot and does not fetch the config again', () => {
     const { world, lines } = boot(ON_EC2, {
-      steps: [{ at: seconds(10), does: { kind: 'reboot', machine: 'm1' } }],
+      steps: [{ at: seconds(10), action: { kind: 'reboot', machine: 'm1' } }],
     })
 
     world.runUntil(seconds(30))
@@ -140,7 +143,7 @@ describe('a machine that Ignition sets up', () => {
     expect(lines('systemd').filter((line) => line.startsWith('Started etcd'))).toHaveLength(2)
   })
 
-  test('takes the name variable away from a command with a name', () => {
+  test('unsets ETCD_NAME if the command has a --name flag', () => {
     const { world, lines } = boot(ON_EC2.replace('$ETCD_OPTS', '--name=a'))
 
     world.runUntil(seconds(10))
@@ -148,8 +151,8 @@ describe('a machine that Ignition sets up', () => {
     expect(lines('etcd-wrapper')).toContain('ETCD_NAME=undefined')
   })
 
-  test('gives no address under the names of a site of its own, and etcd is restarted every 10 s', () => {
-    const { world, lines } = boot(BUTANE_SEED)
+  test('leaves COREOS_CUSTOM_* variables empty on EC2, so etcd fails and is restarted', () => {
+    const { world, lines } = boot(EXAMPLE_BUTANE)
 
     world.runUntil(seconds(25))
 
@@ -163,16 +166,16 @@ describe('a machine that Ignition sets up', () => {
     ])
   })
 
-  test("lets a site's own program write those names", () => {
-    const { world, lines } = boot(SITE)
+  test('lets a custom metadata agent set the COREOS_CUSTOM_* variables', () => {
+    const { world, lines } = boot(WITH_CUSTOM_AGENT)
 
     world.runUntil(seconds(10))
 
     expect(lines('etcd-wrapper')[0]).toBe('--listen-peer-urls=http://10.0.0.7:2380')
   })
 
-  test('does not start etcd when the metadata come late: its job fails, and nothing tries again', () => {
-    const late = { metaDataAnswers: 503, recoversAt: seconds(55) }
+  test('never starts etcd if its dependency on the metadata agent fails once', () => {
+    const late = { metadataStatus: 503, recoversAt: seconds(55) }
     const { world, lines } = boot(ON_EC2, { source: late })
 
     world.runUntil(seconds(120))
@@ -191,7 +194,7 @@ describe('a machine that Ignition sets up', () => {
     ])
   })
 
-  test('misses the file of a platform that the agent does not know, at each attempt', () => {
+  test('fails to load the environment file on a platform that the metadata agent does not support', () => {
     const { world, lines } = boot(ON_EC2, { source: { provider: 'vmware' } })
 
     world.runUntil(seconds(15))
@@ -207,7 +210,7 @@ describe('a machine that Ignition sets up', () => {
     ])
   })
 
-  test('starts nothing that is not enabled, and says nothing about it', () => {
+  test('silently skips a unit that is not enabled', () => {
     const { world, lines } = boot(ON_EC2.replace('      enabled: true\n', ''))
 
     world.runUntil(seconds(20))
@@ -215,7 +218,7 @@ describe('a machine that Ignition sets up', () => {
     expect(lines('systemd')).toEqual([])
   })
 
-  test('refuses a unit with two commands for good', () => {
+  test('never starts a unit that has two ExecStart commands', () => {
     const { world, lines } = boot(ON_EC2.replace('            ExecStart=\n', ''))
 
     world.runUntil(seconds(30))
@@ -226,7 +229,7 @@ describe('a machine that Ignition sets up', () => {
     ])
   })
 
-  test('stops in the emergency shell when its document is refused', () => {
+  test('enters emergency mode if the config is rejected', () => {
     const { world, notes, lines } = boot(
       ON_EC2.replace('- name: etcd-member.service', '- name: etcd'),
     )
@@ -243,7 +246,7 @@ describe('a machine that Ignition sets up', () => {
     ])
   })
 
-  test('asks for its document until the service answers', () => {
+  test('retries fetching the config until the metadata service responds', () => {
     const { world, lines } = boot(ON_EC2, { source: { availableAt: seconds(9) } })
 
     world.runUntil(seconds(30))
@@ -252,16 +255,16 @@ describe('a machine that Ignition sets up', () => {
     expect(lines('systemd').at(-1)).toBe('Started etcd (System Application Container).')
   })
 
-  test('goes on alike in a fork', () => {
-    const { world, notes } = boot(BUTANE_SEED)
+  test('continues identically in a forked world', () => {
+    const { world, notes } = boot(EXAMPLE_BUTANE)
     world.runUntil(seconds(6))
-    const forked = new Notes()
+    const forked = new EventRecorder()
     const fork = world.fork(forked)
 
     world.runUntil(seconds(40))
     fork.runUntil(seconds(40))
 
     expect(fork.fingerprint).toEqual(world.fingerprint)
-    expect(forked.told).toEqual(notes.told.slice(-forked.told.length))
+    expect(forked.records).toEqual(notes.records.slice(-forked.records.length))
   })
 })

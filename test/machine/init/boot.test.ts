@@ -3,7 +3,7 @@ import { days, seconds } from '../../../src/base/time.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
 import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import { Notes } from '../../etcd/v04/lab.ts'
+import { EventRecorder } from '../../etcd/v04/lab.ts'
 
 const MACHINE_ID = '0d79b4791be9688332cc05367366551e'
 
@@ -20,12 +20,15 @@ coreos:
       command: start
 `
 
-/** One machine that boots at once with this user-data; a discovery service if it is asked for. */
+/**
+ * Boots one machine with this user-data. The discovery service resolves unless `hasDiscovery` is
+ * false.
+ */
 function boot(userData: string, options: { hasDiscovery?: boolean } = {}) {
-  const notes = new Notes()
+  const notes = new EventRecorder()
   const world = World.create(
     {
-      edition: '0.4',
+      etcdVersion: '0.4',
       seed: 's',
       startUs: 1_407_628_800_000_000,
       network: DEFAULT_NETWORK,
@@ -40,7 +43,7 @@ function boot(userData: string, options: { hasDiscovery?: boolean } = {}) {
           machineId: MACHINE_ID,
           privateIpv4: '10.10.10.1',
           publicIpv4: null,
-          bootsAt: 0,
+          bootAt: 0,
           bare: false,
           userData,
           userDataFile: 'user-data',
@@ -51,23 +54,23 @@ function boot(userData: string, options: { hasDiscovery?: boolean } = {}) {
     },
     notes,
   )
-  return { world, notes, said: (source: string) => journalOf(notes, source) }
+  return { world, notes, journal: (source: string) => journalOf(notes, source) }
 }
 
-function journalOf(notes: Notes, source: string): readonly string[] {
+function journalOf(notes: EventRecorder, source: string): readonly string[] {
   return notes
     .all('journal.line')
     .filter(({ machine, event }) => machine === 'm1' && event.source === source)
     .map(({ event }) => (event as JournalLine).text.replace(/^\d{4}\/\S+ \S+ /, ''))
 }
 
-test('units are started by command, in order, each after the job of the one before', () => {
-  const { world, notes, said } = boot(GOOD)
+test('runs unit commands in order, each after the previous job completes', () => {
+  const { world, notes, journal } = boot(GOOD)
 
   world.runUntil(seconds(10))
 
   expect(
-    said('coreos-cloudinit').filter(
+    journal('coreos-cloudinit').filter(
       (line) => line.includes('unit command') || line.startsWith('Result'),
     ),
   ).toEqual([
@@ -82,7 +85,7 @@ test('units are started by command, in order, each after the job of the one befo
   ])
 })
 
-test('addresses are substituted, options come by the drop-in, the name is the machine id', () => {
+test('starts etcd with substituted addresses and the machine ID as its name', () => {
   const { world } = boot(GOOD)
 
   world.runUntil(seconds(10))
@@ -93,19 +96,19 @@ test('addresses are substituted, options come by the drop-in, the name is the ma
   ])
 })
 
-test('one blank too many: nothing of the file is applied, and the machine runs on', () => {
-  const { world, notes, said } = boot(GOOD.replace('    addr:', '     addr:'))
+test('applies none of a cloud-config with an indentation error, and keeps the machine running', () => {
+  const { world, notes, journal } = boot(GOOD.replace('    addr:', '     addr:'))
 
   world.runUntil(seconds(30))
 
   expect(notes.all('config.rejected').map(({ event }) => event.line)).toEqual([5])
   expect(notes.all('unit.started')).toEqual([])
-  expect(said('coreos-cloudinit').join('\n')).toMatch(/YAML error: line \d+: /)
+  expect(journal('coreos-cloudinit').join('\n')).toMatch(/YAML error: line \d+: /)
   expect(world.machines()[0]).toMatchObject({ power: 'on', programs: ['init'] })
 })
 
-test('an etcd that ends with 1 is started again 10 s after its end, for ever', () => {
-  const { world, notes, said } = boot(GOOD, { hasDiscovery: false })
+test('restarts etcd 10 s after every exit with status 1', () => {
+  const { world, notes, journal } = boot(GOOD, { hasDiscovery: false })
 
   world.runUntil(seconds(60))
 
@@ -122,7 +125,7 @@ test('an etcd that ends with 1 is started again 10 s after its end, for ever', (
     expect(waited).toBeLessThan(seconds(10.1))
   }
   expect(
-    said('systemd')
+    journal('systemd')
       .filter((line) => line.startsWith('etcd.service:'))
       .slice(0, 3),
   ).toEqual([
@@ -132,20 +135,20 @@ test('an etcd that ends with 1 is started again 10 s after its end, for ever', (
   ])
 })
 
-test('an end by SIGTERM is no failure, but Restart=always starts it again', () => {
-  const { world, notes, said } = boot(GOOD)
+test('does not treat SIGTERM as a failure, but restarts the unit because of Restart=always', () => {
+  const { world, notes, journal } = boot(GOOD)
   world.runUntil(seconds(5))
 
   world.apply({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGTERM' })
   world.runUntil(seconds(20))
 
-  expect(said('systemd').filter((line) => line.startsWith('etcd.service:'))).toEqual([
+  expect(journal('systemd').filter((line) => line.startsWith('etcd.service:'))).toEqual([
     'etcd.service: Scheduled restart job, restart counter is at 1.',
   ])
   expect(notes.all('unit.exited').map(({ event }) => event.restartInUs)).toEqual([seconds(10)])
 })
 
-test('a restart command starts the unit again at once', () => {
+test('restarts a unit immediately on a restart command', () => {
   const { world, notes } = boot(
     GOOD.replace(
       '    - name: fleet.service\n      command: start',
@@ -162,21 +165,21 @@ test('a restart command starts the unit again at once', () => {
   expect(notes.all('unit.exited').map(({ event }) => event.restartInUs)).toEqual([null])
 })
 
-test('a reboot applies the user-data again; the member restarts from its log', () => {
-  const { world, notes, said } = boot(GOOD)
+test('applies the user-data again after a reboot, and the member restarts from its log', () => {
+  const { world, notes, journal } = boot(GOOD)
   world.runUntil(seconds(5))
 
   world.apply({ kind: 'reboot', machine: 'm1' })
   world.runUntil(seconds(30))
 
   expect(notes.all('config.applied')).toHaveLength(2)
-  expect(said('etcd').some((line) => line.includes(`Peer URLs in log:  / ${MACHINE_ID}`))).toBe(
+  expect(journal('etcd').some((line) => line.includes(`Peer URLs in log:  / ${MACHINE_ID}`))).toBe(
     true,
   )
   expect(world.members()[0]?.view).toMatchObject({ role: 'leader', term: 1 })
 })
 
-test('the registration is renewed every 21 hours as long as the process lives', () => {
+test('refreshes the discovery registration after 21 hours', () => {
   const { world, notes } = boot(GOOD)
 
   world.runUntil(days(1))

@@ -5,14 +5,14 @@ import { TORN_RECORD } from '../../../src/sim/host/disk.ts'
 
 const record = (number: number): object => ({ number })
 
-/** All that a disk shows. */
+/** Returns the full contents of a disk. */
 const contentOf = (disk: StoredDisk) =>
   disk.names().map((name) => [name, disk.records(name), disk.value(name)])
 
-test('a copy that loses its unsynced writes does not hear of what the original writes on', () => {
+test('keeps a clone independent of the original when both lose unsynced writes', () => {
   const disk = new StoredDisk()
   disk.append('log', record(1))
-  disk.markDurable(disk.last)
+  disk.markDurable(disk.lastWriteId)
   disk.rewrite('log', [])
   const copy = disk.clone()
 
@@ -24,35 +24,35 @@ test('a copy that loses its unsynced writes does not hear of what the original w
   expect(copy.records('log')).toEqual([record(1)])
 })
 
-test('what was on its way to the disk when its process ended arrives there', () => {
+test('completes a pending fsync when its process exits', () => {
   const disk = new StoredDisk()
   disk.append('log', record(1))
   disk.beginSync(1)
   disk.append('log', record(2))
 
-  disk.leave(1)
+  disk.releaseProcess(1)
   disk.crash('unsynced-lost')
 
   expect(disk.records('log')).toEqual([record(1)])
 })
 
-test('of two processes on one disk each waits for its own syncs', () => {
+test('tracks pending fsyncs separately for each process', () => {
   const disk = new StoredDisk()
   disk.append('log', record(1))
   disk.beginSync(1)
 
   const before = [disk.isSyncing(1), disk.isSyncing(2)]
   disk.beginSync(2)
-  disk.leave(1)
+  disk.releaseProcess(1)
 
   expect(before).toEqual([true, false])
   expect([disk.isSyncing(1), disk.isSyncing(2)]).toEqual([false, false])
 })
 
-test('a torn write leaves half of the oldest record that was not synced', () => {
+test('leaves a torn record in place of the oldest unsynced append', () => {
   const disk = new StoredDisk()
   disk.append('log', record(1))
-  disk.markDurable(disk.last)
+  disk.markDurable(disk.lastWriteId)
   disk.append('log', record(2))
   disk.append('log', record(3))
 
@@ -88,12 +88,12 @@ const write: fc.Arbitrary<Write> = fc.oneof(
   ),
 )
 
-test('a crash that loses what was not synced gives back what was there at the last sync', () => {
+test('restores the state of the last fsync when a crash loses unsynced writes', () => {
   fc.assert(
     fc.property(fc.array(write), fc.array(write), (synced, unsynced) => {
       const disk = new StoredDisk()
       for (const [number, act] of synced.entries()) act(disk, number)
-      disk.markDurable(disk.last)
+      disk.markDurable(disk.lastWriteId)
       const before = sorted(contentOf(disk))
 
       for (const [number, act] of unsynced.entries()) act(disk, 100 + number)
@@ -104,7 +104,10 @@ test('a crash that loses what was not synced gives back what was there at the la
   )
 })
 
-/** Taking a removal back puts the file behind the others; files that hold nothing do not count. */
+/**
+ * Normalizes disk contents: reverting a removal changes the file order, and empty files do not
+ * matter.
+ */
 function sorted(content: ReturnType<typeof contentOf>) {
   return content
     .filter(([, records, value]) => value !== undefined || String(records) !== '')

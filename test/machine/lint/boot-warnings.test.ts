@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { documentFlaws } from '../../../src/machine/lint/boot-warnings.ts'
+import { findBootWarnings } from '../../../src/machine/lint/boot-warnings.ts'
 import { lintUserData } from '../../../src/machine/lint/lint.ts'
 import { describeWarning } from '../../../src/machine/lint/messages.ts'
 
@@ -14,35 +14,35 @@ coreos:
       command: start
 `
 
-const found = (userData: string) =>
-  documentFlaws('ec2-metadata-service', userData).map(({ code, line, variable }) => [
+const warnings = (userData: string) =>
+  findBootWarnings('ec2-metadata-service', userData).map(({ code, line, variable }) => [
     code,
     line,
     variable,
   ])
 
-test('a document that says what is meant has flaws only where its addresses are missing', () => {
-  expect(found(GOOD)).toEqual([['CLOUD_CONFIG_EMPTY_ADDRESS', 5, 'private_ipv4']])
-  expect(found(GOOD.replace('private', 'public'))).toEqual([
+test('warns only about possibly empty address variables in a correct cloud-config', () => {
+  expect(warnings(GOOD)).toEqual([['CLOUD_CONFIG_EMPTY_ADDRESS', 5, 'private_ipv4']])
+  expect(warnings(GOOD.replace('private', 'public'))).toEqual([
     ['CLOUD_CONFIG_EMPTY_ADDRESS', 5, 'public_ipv4'],
   ])
-  expect(found(GOOD.replace('$private_ipv4', '10.0.0.1'))).toEqual([])
+  expect(warnings(GOOD.replace('$private_ipv4', '10.0.0.1'))).toEqual([])
 })
 
-test('a key that is left out is a flaw with its line, in a Butane document, too', () => {
+test('warns about an unknown key, with its line, in cloud-config and in Butane', () => {
   const butane = 'variant: flatcar\nversion: 1.0.0\nsystemd:\n  unit: []\n'
 
-  expect(found(GOOD.replace('addr: $private_ipv4:4001', 'adr: 10.0.0.1:4001'))).toEqual([
+  expect(warnings(GOOD.replace('addr: $private_ipv4:4001', 'adr: 10.0.0.1:4001'))).toEqual([
     ['CLOUD_CONFIG_LOOPBACK_ADDRESS', 4, null],
     ['CLOUD_CONFIG_UNKNOWN_KEY', 5, null],
   ])
-  expect(found(butane)).toEqual([['BUTANE_UNKNOWN_KEY', 4, null]])
+  expect(warnings(butane)).toEqual([['BUTANE_UNKNOWN_KEY', 4, null]])
 })
 
 test('the text of a warning is reproduced from the code and data of its event', () => {
   const text = GOOD.replace('addr: $private_ipv4:4001', 'adr: 10.0.0.1:4001')
 
-  expect(documentFlaws('ec2-metadata-service', text).map(describeWarning)).toEqual(
+  expect(findBootWarnings('ec2-metadata-service', text).map(describeWarning)).toEqual(
     lintUserData('user-data', text).map(({ message, hint }) => ({ message, hint })),
   )
 })

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { formatIssue } from '../../../src/base/errors.ts'
-import { documentIssues } from '../../../src/harness/scenario/user-data-issues.ts'
+import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
 
-const told = (text: string): readonly string[] =>
-  documentIssues('a.yaml', text).map((issue) => formatIssue(issue))
+const lint = (text: string): readonly string[] =>
+  lintDocument('a.yaml', text).map((issue) => formatIssue(issue))
 
-/** Settings of the member's unit follow. */
+/** A Butane config up to the content of an etcd-member.service drop-in. */
 const DROP_IN = `variant: flatcar
 version: 1.0.0
 systemd:
@@ -17,7 +17,7 @@ systemd:
           contents: |
 `
 
-test('of a document for the older transpiler only that is said', () => {
+test('reports a Container Linux Config as a single issue', () => {
   const text = `etcd:
   discovery: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3
   listen_peer_urls: "http://10.0.0.1:2380"
@@ -27,27 +27,27 @@ systemd:
       enable: true
 `
 
-  expect(told(text)).toMatchInlineSnapshot(`
+  expect(lint(text)).toMatchInlineSnapshot(`
     [
-      "a.yaml:1:1: This is a Container Linux Config, for the transpiler \`ct\`: Butane has no section "etcd". Begin with "variant: flatcar" and "version: 1.0.0", write a drop-in of etcd-member.service with "ExecStart=" and "ExecStart=/usr/lib/flatcar/etcd-wrapper --discovery=https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3 --listen-peer-urls=http://10.0.0.1:2380", and "enabled" for "enable". [BUTANE_OLDER_TRANSPILER]",
+      "a.yaml:1:1: This is a Container Linux Config (for the \`ct\` transpiler), not a Butane config. Butane has no "etcd" section. Start with "variant: flatcar" and "version: 1.0.0", then add a drop-in for etcd-member.service with "ExecStart=" and "ExecStart=/usr/lib/flatcar/etcd-wrapper --discovery=https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3 --listen-peer-urls=http://10.0.0.1:2380". Rename "enable" to "enabled". [BUTANE_CONTAINER_LINUX_CONFIG]",
     ]
   `)
 })
 
-test('a file of metadata is read only behind the service that writes it', () => {
+test('warns if a unit reads the metadata file without depending on the metadata service', () => {
   const unit = (lines: string) => `${DROP_IN}            [Unit]
             ${lines}
             [Service]
             EnvironmentFile=/run/metadata/flatcar
 `
 
-  expect(told(unit('Description=etcd'))).toMatchInlineSnapshot(`
+  expect(lint(unit('Description=etcd'))).toMatchInlineSnapshot(`
     [
-      "a.yaml:13:13: coreos-metadata.service writes /run/metadata/flatcar, and nothing makes it do so before etcd-member.service starts. Write "Requires=coreos-metadata.service" and "After=coreos-metadata.service" in the section [Unit]. [BUTANE_METADATA_UNWRITTEN]",
+      "a.yaml:13:13: etcd-member.service reads /run/metadata/flatcar, but may start before coreos-metadata.service has written it. Add "Requires=coreos-metadata.service" and "After=coreos-metadata.service" to the [Unit] section. [BUTANE_MISSING_METADATA_DEPENDENCY]",
     ]
   `)
   expect(
-    told(unit('Requires=coreos-metadata.service\n            After=coreos-metadata.service')),
+    lint(unit('Requires=coreos-metadata.service\n            After=coreos-metadata.service')),
   ).toEqual([])
 })
 
@@ -55,75 +55,75 @@ test.each([
   ['', ['SCENARIO_V2_OFF']],
   [', env: { ETCD_ENABLE_V2: "true" }', []],
   [', args: [--enable-v2]', []],
-])('a story of a write says that the v2 API is off, unless it is on: %s', (options, codes) => {
+])('warns about a v2 write unless the v2 API is enabled: %s', (options, codes) => {
   const text = `title: A write
-edition: "3.4"
+etcd-version: "3.4"
 seed: "1"
 machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]
 steps:
   - { at: 0s, do: { start: { machine: m1${options} } } }
-  - { at: 5s, do: { put: { key: /a, value: "1", via: m1 } } }
-ends: 10s
+  - { at: 5s, do: { put: { key: /a, value: "1", from: m1 } } }
+duration: 10s
 `
 
-  expect(documentIssues('a.yaml', text).map((issue) => issue.code)).toEqual(codes)
+  expect(lintDocument('a.yaml', text).map((issue) => issue.code)).toEqual(codes)
 })
 
-test('flags that etcd does not know, and peer addresses that lead nowhere, are told at their line', () => {
+test('reports unknown etcd flags and loopback peer URLs on their lines', () => {
   const unit = (flags: string) => `${DROP_IN}            [Service]
             ExecStart=
             ExecStart=/usr/lib/flatcar/etcd-wrapper --name=m1 \\
               ${flags}
 `
 
-  expect(told(unit('--listen-client-url=http://0.0.0.0:2379'))).toMatchInlineSnapshot(`
+  expect(lint(unit('--listen-client-url=http://0.0.0.0:2379'))).toMatchInlineSnapshot(`
     [
-      "a.yaml:13:15: etcd knows no flag --listen-client-url: it does not start. Write --listen-client-urls. [BUTANE_UNKNOWN_FLAG]",
+      "a.yaml:13:15: Unknown flag --listen-client-url. etcd fails to start. Did you mean --listen-client-urls? [BUTANE_UNKNOWN_FLAG]",
     ]
   `)
   expect(
-    told(unit('--discovery=https://discovery.etcd.io/x --listen-peer-urls=http://127.0.0.1:2380')),
+    lint(unit('--discovery=https://discovery.etcd.io/x --listen-peer-urls=http://127.0.0.1:2380')),
   ).toMatchInlineSnapshot(`
     [
-      "a.yaml:13:15: etcd listens for the other members on http://127.0.0.1:2380, where only its own machine can call it. Write http://0.0.0.0:2380, or the address of the machine. [BUTANE_LOOPBACK_ADDRESS]",
+      "a.yaml:13:15: etcd listens for peers on the loopback address http://127.0.0.1:2380, so other machines cannot connect. Use http://0.0.0.0:2380 or the IP address of the machine. [BUTANE_LOOPBACK_ADDRESS]",
     ]
   `)
   const settings = `discovery: https://discovery.etcd.io/${'0'.repeat(32)}
     initial-advertise-peer-urls: http://127.0.0.1:2380`
   const units = '  units:\n    - name: etcd2.service\n      command: start\n'
   expect(
-    told(`#cloud-config\ncoreos:\n  etcd2:\n    ${settings}\n${units}`),
+    lint(`#cloud-config\ncoreos:\n  etcd2:\n    ${settings}\n${units}`),
   ).toMatchInlineSnapshot(`
     [
-      "a.yaml:5:34: Other machines are told to find this one at "http://127.0.0.1:2380", which leads each of them to itself. Write \`initial-advertise-peer-urls: http://$private_ipv4:2380\`. [CLOUD_CONFIG_LOOPBACK_ADDRESS]",
+      "a.yaml:5:34: etcd advertises "http://127.0.0.1:2380", so other machines connect to themselves instead of to this one. Write \`initial-advertise-peer-urls: http://$private_ipv4:2380\`. [CLOUD_CONFIG_LOOPBACK_ADDRESS]",
     ]
   `)
-  // One member alone needs to be heard by nobody.
-  expect(told(unit('--listen-peer-urls=http://127.0.0.1:2380'))).toEqual([])
+  // A single member has no peers, so a loopback URL is fine.
+  expect(lint(unit('--listen-peer-urls=http://127.0.0.1:2380'))).toEqual([])
 })
 
-test('a story whose user-data name a discovery service is told that it has none', () => {
-  const story = (discovery: string) => `title: Three machines
-edition: "3.4"
+test('warns if the user-data uses a discovery service that the scenario does not define', () => {
+  const scenarioText = (discovery: string) => `title: Three machines
+etcd-version: "3.4"
 seed: "1"
 ${discovery}machines:
   - name: m1
     private-ipv4: 10.10.10.1
-    boots: 0s
+    boot-at: 0s
     user-data: |
       #cloud-config
       coreos:
         etcd2:
           # discovery: https://discovery.example.com/x
           discovery: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3
-ends: 10s
+duration: 10s
 `
   const url = 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3'
 
-  expect(told(story(''))).toMatchInlineSnapshot(`
+  expect(lint(scenarioText(''))).toMatchInlineSnapshot(`
     [
-      "a.yaml: The user-data of m1 name the discovery service discovery.etcd.io, which this story does not have: nobody will answer. Add \`discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3 }\`. [SCENARIO_NO_SERVICE]",
+      "a.yaml: The user-data of m1 refers to the discovery service discovery.etcd.io, which this scenario does not define, so discovery will fail. Add \`discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3 }\`. [SCENARIO_NO_SERVICE]",
     ]
   `)
-  expect(told(story(`discovery: { url: ${url} }\n`))).toEqual([])
+  expect(lint(scenarioText(`discovery: { url: ${url} }\n`))).toEqual([])
 })

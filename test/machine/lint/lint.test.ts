@@ -5,38 +5,38 @@ import { formatIssue } from '../../../src/base/errors.ts'
 import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
 import { DATASOURCES } from '../../../src/machine/cloudinit/datasource.ts'
 import { lintUserData } from '../../../src/machine/lint/lint.ts'
-import { inputOf, type Vector } from '../../conformance/cloud-config/vector.ts'
-import { mutatedSeed } from '../cloudinit/arbitrary-document.ts'
-import { SEED } from '../cloudinit/seed.ts'
+import { decodeUserData, type Vector } from '../../conformance/cloud-config/vector.ts'
+import { mutatedCloudConfig } from '../cloudinit/arbitrary-document.ts'
+import { EXAMPLE_CLOUD_CONFIG } from '../cloudinit/example-config.ts'
 
 const VECTORS = new URL('../../fixtures/cloud-config/', import.meta.url)
 
-const said = (text: string): string[] =>
+const lint = (text: string): string[] =>
   lintUserData('user-data', text).map((issue) => `${issue.severity} ${formatIssue(issue)}`)
 
-test('the document of the seed, its token filled in, has nothing to be said about', () => {
-  expect(said(SEED)).toEqual([])
+test('finds no issues in the example cloud-config', () => {
+  expect(lint(EXAMPLE_CLOUD_CONFIG)).toEqual([])
 })
 
-test('what is found in every recorded document reads like this', async () => {
-  const told = readdirSync(VECTORS)
+test('matches the golden output for every recorded document', async () => {
+  const report = readdirSync(VECTORS)
     .filter((file) => file.endsWith('.json'))
     .sort()
     .flatMap((file) => {
       const vector = JSON.parse(readFileSync(new URL(file, VECTORS), 'utf8')) as Vector
-      return [`# ${vector.name}`, ...said(inputOf(vector))]
+      return [`# ${vector.name}`, ...lint(decodeUserData(vector))]
     })
 
-  await expect(`${told.join('\n')}\n`).toMatchFileSnapshot('../../golden/lint.txt')
+  await expect(`${report.join('\n')}\n`).toMatchFileSnapshot('../../golden/lint.txt')
 })
 
-test('every mistake of the YAML is found in one go, and those of the content behind them', () => {
-  const broken = SEED.replace('  etcd:', '\tetcd:')
+test('reports all YAML errors and the issues after them in one run', () => {
+  const broken = EXAMPLE_CLOUD_CONFIG.replace('  etcd:', '\tetcd:')
     .replace('peer-addr: $private', 'peer-addr $private')
     .replace('command: start', 'comand: start')
 
   expect(
-    said(broken).map((line) => line.replace(/^(\S+) user-data:(\d+).*\[(.*)\]$/, '$2 $1 $3')),
+    lint(broken).map((line) => line.replace(/^(\S+) user-data:(\d+).*\[(.*)\]$/, '$2 $1 $3')),
   ).toMatchInlineSnapshot(`
     [
       "4 error CLOUD_CONFIG_TAB",
@@ -53,7 +53,7 @@ test.each([
   ],
   ['ssh_authorized_keys: [a:b]\n', ['2:23 CLOUD_CONFIG_COLON']],
   ['hostname: {{ name }}\n', ['2:1 CLOUD_CONFIG_WRONG_TYPE']],
-])('%j is told in one go: %j', (text, expected) => {
+])('reports a single issue for %j: %j', (text, expected) => {
   const issues = lintUserData('user-data', `#cloud-config\n${text}`)
 
   expect(issues.map(({ line, column, code }) => `${line}:${column} ${code}`)).toEqual(expected)
@@ -65,8 +65,8 @@ test.each([
   ['addr: 127.0.0.1:4001', 'LOOPBACK_ADDRESS'],
   ['peer-addr: 0.0.0.0:7001', 'LOOPBACK_ADDRESS'],
   ['peer-addr:', 'LOOPBACK_ADDRESS'],
-])('etcd listens where it likes, and must be found from elsewhere: %s', (line, code) => {
-  const text = SEED.replace('  units:', `    ${line}\n  units:`)
+])('allows any bind host but requires reachable advertised addresses: %s', (line, code) => {
+  const text = EXAMPLE_CLOUD_CONFIG.replace('  units:', `    ${line}\n  units:`)
 
   const codes = lintUserData('user-data', text).map((issue) => issue.code)
 
@@ -75,28 +75,30 @@ test.each([
   )
 })
 
-test('the JSON of Ignition is looked through like the document it is made of', () => {
+test('lints Ignition JSON with the same rules as Butane', () => {
   const json = '{"ignition":{"version":"3.3.0"},\n"systemd":{"units":[{"name":"a","oops":1}]}}'
 
   expect(
-    said(json).map((line) => line.replace(/^(\S+) user-data:(\S+): .*\[(.*)\]$/, '$2 $3')),
+    lint(json).map((line) => line.replace(/^(\S+) user-data:(\S+): .*\[(.*)\]$/, '$2 $3')),
   ).toEqual(['2:29 IGNITION_UNIT_SUFFIX', '2:33 IGNITION_UNKNOWN_KEY'])
-  expect(said(json.slice(0, -1))[0]).toContain('unexpected end of JSON input')
+  expect(lint(json.slice(0, -1))[0]).toContain('unexpected end of JSON input')
 })
 
-test('a datasource that knows no addresses leaves the variables empty, and each is told', () => {
+test('warns about each address variable if the datasource supplies no addresses', () => {
   const datasource = DATASOURCES.get('config-drive')
 
-  const codes = lintUserData('user-data', SEED, datasource === undefined ? {} : { datasource }).map(
-    (issue) => `${issue.line} ${issue.code}`,
-  )
+  const codes = lintUserData(
+    'user-data',
+    EXAMPLE_CLOUD_CONFIG,
+    datasource === undefined ? {} : { datasource },
+  ).map((issue) => `${issue.line} ${issue.code}`)
 
   expect(codes).toEqual(['8 CLOUD_CONFIG_EMPTY_ADDRESS', '9 CLOUD_CONFIG_EMPTY_ADDRESS'])
 })
 
-test('a document is told to be rejected exactly when it is, findings come in order, within the text', () => {
+test('reports an error for every rejected document, with issues in order and within the text', () => {
   fc.assert(
-    fc.property(mutatedSeed, (text) => {
+    fc.property(mutatedCloudConfig, (text) => {
       const issues = lintUserData('user-data', text)
 
       const isRejected =

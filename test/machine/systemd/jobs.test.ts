@@ -3,7 +3,7 @@ import { seconds } from '../../../src/base/time.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
 import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import { Notes } from '../../etcd/v04/lab.ts'
+import { EventRecorder } from '../../etcd/v04/lab.ts'
 
 // The expected lines are what systemd 252 logged for the same units and commands, without
 // "Stopping" and "Stopped" lines, and without "Starting" for simple services.
@@ -30,7 +30,7 @@ function journalOf(
   })
   // JSON is valid YAML.
   const userData = `#cloud-config\n${JSON.stringify({ coreos: { units: [...written, ...called] } })}`
-  const notes = new Notes()
+  const notes = new EventRecorder()
   const machine = {
     name: 'm1',
     machineId: '0'.repeat(32),
@@ -39,12 +39,12 @@ function journalOf(
   }
   const world = World.create(
     {
-      edition: '0.4',
+      etcdVersion: '0.4',
       seed: 's',
       startUs: 1_407_628_800_000_000,
       network: DEFAULT_NETWORK,
       discovery: null,
-      machines: [{ ...machine, bootsAt: 0, bare: false, userData, userDataFile: null }],
+      machines: [{ ...machine, bootAt: 0, bare: false, userData, userDataFile: null }],
       steps: [],
       bugs: [],
     },
@@ -144,9 +144,12 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     },
     ['start bound', 'start pause', 'start bound'],
     [
-      ...['Started base.service.', 'Started bound.service.'],
-      ...['Starting pause.service...', 'Finished pause.service.'],
-      ...['Started base.service.', 'Started bound.service.'],
+      'Started base.service.',
+      'Started bound.service.',
+      'Starting pause.service...',
+      'Finished pause.service.',
+      'Started base.service.',
+      'Started bound.service.',
     ],
   ],
   [
@@ -158,8 +161,10 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     },
     ['start web', 'start pause', 'start web'],
     [
-      ...['Started base.service.', 'Started web.service.'],
-      ...['Starting pause.service...', 'Finished pause.service.'],
+      'Started base.service.',
+      'Started web.service.',
+      'Starting pause.service...',
+      'Finished pause.service.',
       'Started base.service.',
     ],
   ],
@@ -168,8 +173,11 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
     { base: SLEEP, web: needs('Requires After', 'base'), rival: needs('Conflicts', 'base') },
     ['start web', 'start rival', 'start web'],
     [
-      ...['Started base.service.', 'Started web.service.', 'Started rival.service.'],
-      ...['Started base.service.', 'Started web.service.'],
+      'Started base.service.',
+      'Started web.service.',
+      'Started rival.service.',
+      'Started base.service.',
+      'Started web.service.',
     ],
   ],
   [
@@ -223,7 +231,9 @@ test.each<[string, Units, readonly string[], readonly string[]]>([
       'c.service: Found dependency on b.service/start',
       'c.service: Found dependency on c.service/start',
       'a.service: Job a.service/start deleted to break ordering cycle starting with c.service/start',
-      ...['Started abc.service.', 'Started c.service.', 'Started b.service.'],
+      'Started abc.service.',
+      'Started c.service.',
+      'Started b.service.',
     ],
   ],
 ])('%s', (_, units, commands, expected) => {

@@ -3,7 +3,7 @@ import { expandCommand } from '../../../src/machine/systemd/commands.ts'
 import { parseEnvironmentFile } from '../../../src/machine/systemd/environment-file.ts'
 import { enableUnit, loadUnit } from '../../../src/machine/systemd/unit.ts'
 import { expandWord, parseTimeSpan, splitWords } from '../../../src/machine/systemd/words.ts'
-import { MACHINE } from '../cloudinit/seed.ts'
+import { MACHINE } from '../cloudinit/example-config.ts'
 
 const load = (name: string, files: Readonly<Record<string, string>>) =>
   loadUnit(name, new Map(Object.entries(files)), MACHINE)

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { MUTATIONS } from '../../../scripts/mutate/mutations.ts'
 
-test('each mutation finds the one place that it breaks', () => {
+test('the text that each mutation replaces occurs exactly once', () => {
   const misplaced = MUTATIONS.filter(({ file, find }) => {
     const text = readFileSync(new URL(`../../../src/etcd/raft/${file}`, import.meta.url), 'utf8')
     return text.split(find).length !== 2
@@ -11,7 +11,7 @@ test('each mutation finds the one place that it breaks', () => {
   expect(misplaced).toEqual([])
 })
 
-test('each mutation has a name of its own and changes something', () => {
+test('each mutation has a unique name and changes the code', () => {
   const names = new Set(MUTATIONS.map(({ name }) => name))
 
   expect(names.size).toBe(MUTATIONS.length)

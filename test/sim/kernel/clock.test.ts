@@ -2,23 +2,27 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { days, hours, seconds } from '../../../src/base/time.ts'
 import {
+  adjustClock,
   type MachineClock,
   monotonicAt,
-  monotonicDelay,
-  skew,
   TRUE_CLOCK,
-  trueDelay,
+  toMonotonicDelay,
+  toTrueDelay,
   wallClockAt,
 } from '../../../src/sim/kernel/clock.ts'
 
 const TEN_YEARS = days(3653)
 const drift = fc.oneof(fc.constant(0), fc.integer({ min: -100_000, max: 100_000 }))
-const span = fc.oneof(fc.nat({ max: 20 }), fc.nat({ max: 5_000_000 }), fc.nat({ max: TEN_YEARS }))
-const clockWith = (driftPpm: number): MachineClock => skew(TRUE_CLOCK, 0, 0, driftPpm)
-/** Timers take notice of whole thousandths. */
-const thousandths = (driftPpm: number): number => Math.trunc(driftPpm / 1000) * 1000
+const duration = fc.oneof(
+  fc.nat({ max: 20 }),
+  fc.nat({ max: 5_000_000 }),
+  fc.nat({ max: TEN_YEARS }),
+)
+const clockWith = (driftPpm: number): MachineClock => adjustClock(TRUE_CLOCK, 0, 0, driftPpm)
+/** Timer drift is truncated to multiples of 1000 ppm. */
+const timerDrift = (driftPpm: number): number => Math.trunc(driftPpm / 1000) * 1000
 
-/** The same in integers of any length: what the clock shows after a span. */
+/** Reference implementation of a drifting clock, using BigInt. */
 function exactAdvance(us: number, driftPpm: number): number {
   const product = BigInt(us) * BigInt(1_000_000 + driftPpm)
   return Number(product / 1_000_000n)
@@ -29,22 +33,22 @@ function exactTrueDelay(us: number, driftPpm: number): number {
   return Number((BigInt(us) * 1_000_000n + rate - 1n) / rate)
 }
 
-describe('a clock', () => {
-  test('that is true shows true time', () => {
+describe('a machine clock', () => {
+  test('shows true time without skew or drift', () => {
     const start = 1_407_679_200_000_000
 
     expect(monotonicAt(TRUE_CLOCK, seconds(5))).toBe(seconds(5))
     expect(wallClockAt(TRUE_CLOCK, seconds(5), start)).toBe(start + seconds(5))
-    expect(trueDelay(TRUE_CLOCK, seconds(5))).toBe(seconds(5))
+    expect(toTrueDelay(TRUE_CLOCK, seconds(5))).toBe(seconds(5))
   })
 
-  test('advances exactly, to the microsecond, over ten years of any drift', () => {
+  test('is exact to the microsecond over ten years at any drift', () => {
     fc.assert(
-      fc.property(drift, span, (driftPpm, us) => {
+      fc.property(drift, duration, (driftPpm, us) => {
         const clock = clockWith(driftPpm)
 
         expect(wallClockAt(clock, us, 0)).toBe(exactAdvance(us, driftPpm))
-        expect(monotonicAt(clock, us)).toBe(exactAdvance(us, thousandths(driftPpm)))
+        expect(monotonicAt(clock, us)).toBe(exactAdvance(us, timerDrift(driftPpm)))
       }),
       { numRuns: 1000 },
     )
@@ -52,7 +56,7 @@ describe('a clock', () => {
 
   test('never runs backwards', () => {
     fc.assert(
-      fc.property(drift, span, fc.nat({ max: 30 }), (driftPpm, us, more) => {
+      fc.property(drift, duration, fc.nat({ max: 30 }), (driftPpm, us, more) => {
         const clock = clockWith(driftPpm)
 
         expect(monotonicAt(clock, us + more)).toBeGreaterThanOrEqual(monotonicAt(clock, us))
@@ -60,12 +64,12 @@ describe('a clock', () => {
     )
   })
 
-  test('keeps its monotonic time when it is set, and its wall clock jumps by what was asked', () => {
+  test('steps the wall clock but not the monotonic clock when skewed', () => {
     fc.assert(
-      fc.property(drift, drift, span, fc.integer(), (before, after, us, byUs) => {
+      fc.property(drift, drift, duration, fc.integer(), (before, after, us, byUs) => {
         const clock = clockWith(before)
 
-        const set = skew(clock, us, byUs, after)
+        const set = adjustClock(clock, us, byUs, after)
 
         expect(monotonicAt(set, us)).toBe(monotonicAt(clock, us))
         expect(wallClockAt(set, us, 0) - wallClockAt(clock, us, 0)).toBe(byUs)
@@ -73,40 +77,40 @@ describe('a clock', () => {
           1_000_000 + after,
         )
         expect(monotonicAt(set, us + 1_000_000) - monotonicAt(set, us)).toBe(
-          1_000_000 + thousandths(after),
+          1_000_000 + timerDrift(after),
         )
       }),
     )
   })
 
-  test('that is a tenth fast gains six minutes in an hour', () => {
+  test('gains six minutes per hour at 10% drift', () => {
     expect(monotonicAt(clockWith(100_000), hours(1))).toBe(seconds(3960))
   })
 
-  test('refuses a drift beyond a tenth or in fractions, and to be read in its past', () => {
+  test('rejects a fractional or excessive drift, and reads before the last adjustment', () => {
     for (const driftPpm of [100_001, -100_001, 0.5, Number.NaN]) {
-      expect(() => skew(TRUE_CLOCK, 0, 0, driftPpm)).toThrow('Broken promise')
+      expect(() => adjustClock(TRUE_CLOCK, 0, 0, driftPpm)).toThrow('Assertion failed')
     }
-    expect(() => monotonicAt(skew(TRUE_CLOCK, 10, 0, 5), 9)).toThrow('Broken promise')
+    expect(() => monotonicAt(adjustClock(TRUE_CLOCK, 10, 0, 5), 9)).toThrow('Assertion failed')
   })
 })
 
-describe('a delay', () => {
-  test('lasts exactly as long as the drift makes it, rounded up', () => {
+describe('toTrueDelay', () => {
+  test('scales a delay by the drift, rounding up', () => {
     fc.assert(
-      fc.property(drift, span, (driftPpm, us) => {
-        expect(trueDelay(clockWith(driftPpm), us)).toBe(exactTrueDelay(us, thousandths(driftPpm)))
+      fc.property(drift, duration, (driftPpm, us) => {
+        expect(toTrueDelay(clockWith(driftPpm), us)).toBe(exactTrueDelay(us, timerDrift(driftPpm)))
       }),
       { numRuns: 1000 },
     )
   })
 
-  test('that is over has passed on the machine as well, whenever it began', () => {
+  test('never lets a timer fire early on the monotonic clock', () => {
     fc.assert(
-      fc.property(drift, span, span, (driftPpm, us, delay) => {
+      fc.property(drift, duration, duration, (driftPpm, us, delay) => {
         const clock = clockWith(driftPpm)
 
-        const end = us + trueDelay(clock, delay)
+        const end = us + toTrueDelay(clock, delay)
 
         expect(monotonicAt(clock, end) - monotonicAt(clock, us)).toBeGreaterThanOrEqual(delay)
       }),
@@ -114,23 +118,23 @@ describe('a delay', () => {
     )
   })
 
-  test('that is longer never lasts shorter, and a negative one is over at once', () => {
+  test('is monotonic and clamps negative delays to 0', () => {
     fc.assert(
-      fc.property(drift, span, fc.nat({ max: 30 }), (driftPpm, delay, more) => {
+      fc.property(drift, duration, fc.nat({ max: 30 }), (driftPpm, delay, more) => {
         const clock = clockWith(driftPpm)
 
-        expect(trueDelay(clock, delay + more)).toBeGreaterThanOrEqual(trueDelay(clock, delay))
-        expect(trueDelay(clock, -delay)).toBe(0)
+        expect(toTrueDelay(clock, delay + more)).toBeGreaterThanOrEqual(toTrueDelay(clock, delay))
+        expect(toTrueDelay(clock, -delay)).toBe(0)
       }),
     )
   })
 
-  test('and its true length lead back to each other within a microsecond', () => {
+  test('round-trips through toMonotonicDelay within a microsecond', () => {
     fc.assert(
-      fc.property(drift, span, (driftPpm, delay) => {
+      fc.property(drift, duration, (driftPpm, delay) => {
         const clock = clockWith(driftPpm)
 
-        const back = monotonicDelay(clock, trueDelay(clock, delay))
+        const back = toMonotonicDelay(clock, toTrueDelay(clock, delay))
 
         expect([delay, delay + 1]).toContain(back)
       }),

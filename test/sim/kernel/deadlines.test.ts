@@ -2,9 +2,10 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Deadlines } from '../../../src/sim/kernel/deadlines.ts'
 import { EventQueue } from '../../../src/sim/kernel/event-queue.ts'
-import { compare, type NaiveEvent, NaiveQueue } from './naive-queue.ts'
+import { propertyRuns } from '../../support/long-suite.ts'
+import { compareEvents, type NaiveEvent, NaiveQueue } from './naive-queue.ts'
 
-/** Deadlines and the loop that serves them, as a world has it. */
+/** A minimal event loop that fires deadlines. */
 class Loop {
   queue: EventQueue<string>
   deadlines: Deadlines<string>
@@ -14,7 +15,7 @@ class Loop {
     this.deadlines = from?.deadlines.clone(this.queue) ?? new Deadlines(this.queue, 'due')
   }
 
-  /** The next deadline that is due; undefined when none is armed. */
+  /** Fires the next deadline; undefined if none is armed. */
   next(): NaiveEvent | undefined {
     const now = this.queue.at
     while (this.queue.pop()) {
@@ -35,7 +36,7 @@ class Loop {
 
 type Action =
   | { readonly kind: 'arm'; readonly rank: number; readonly serial: number; readonly after: number }
-  | { readonly kind: 'disarm' | 'rest'; readonly rank: number; readonly serial: number }
+  | { readonly kind: 'disarm' | 'suspend'; readonly rank: number; readonly serial: number }
   | { readonly kind: 'drop' | 'rearm'; readonly rank: number }
   | { readonly kind: 'next' }
 
@@ -44,7 +45,7 @@ const serial = fc.nat({ max: 30 })
 const after = fc.oneof(fc.nat({ max: 3 }), fc.nat({ max: 9000 }), fc.nat({ max: 1e9 }))
 const action: fc.Arbitrary<Action> = fc.oneof(
   { weight: 8, arbitrary: fc.record({ kind: fc.constant('arm' as const), rank, serial, after }) },
-  { weight: 2, arbitrary: fc.record({ kind: fc.constantFrom('disarm', 'rest'), rank, serial }) },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constantFrom('disarm', 'suspend'), rank, serial }) },
   { weight: 4, arbitrary: fc.constant({ kind: 'next' as const }) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom('drop', 'rearm'), rank }) },
 )
@@ -54,16 +55,16 @@ function later(now: number, at: number): number {
   return now + 2 * (at - now)
 }
 
-function actNaively(naive: NaiveQueue, action: Action, turn: number): NaiveEvent | undefined {
+function applyToModel(naive: NaiveQueue, action: Action, step: number): NaiveEvent | undefined {
   switch (action.kind) {
     case 'arm': {
       const { rank, serial } = action
       naive.pending = naive.pending.filter((e) => e.rank !== rank || e.serial !== serial)
-      naive.push({ at: naive.at + action.after, rank, serial, payload: 'due', cause: turn })
+      naive.push({ at: naive.at + action.after, rank, serial, payload: 'due', cause: step })
       return undefined
     }
     case 'disarm':
-    case 'rest':
+    case 'suspend':
       naive.pending = naive.pending.filter(
         (e) => e.rank !== action.rank || e.serial !== action.serial,
       )
@@ -81,20 +82,25 @@ function actNaively(naive: NaiveQueue, action: Action, turn: number): NaiveEvent
   }
 }
 
-function act(loop: Loop, action: Action, turn: number, now: number): NaiveEvent | undefined {
+function applyToLoop(
+  loop: Loop,
+  action: Action,
+  step: number,
+  now: number,
+): NaiveEvent | undefined {
   const { deadlines } = loop
   switch (action.kind) {
     case 'arm':
-      deadlines.arm(action.rank, action.serial, now + action.after, turn)
+      deadlines.arm(action.rank, action.serial, now + action.after, step)
       return undefined
     case 'disarm':
       deadlines.disarm(action.rank, action.serial)
       return undefined
-    case 'rest':
-      deadlines.rest(action.rank, action.serial)
+    case 'suspend':
+      deadlines.suspend(action.rank, action.serial)
       return undefined
     case 'drop':
-      deadlines.drop(action.rank)
+      deadlines.disarmAll(action.rank)
       return undefined
     case 'rearm':
       deadlines.rearm(action.rank, (at) => later(now, at))
@@ -105,68 +111,68 @@ function act(loop: Loop, action: Action, turn: number, now: number): NaiveEvent 
 }
 
 describe('deadlines', () => {
-  test('fire like a queue in which every change moves the entry', () => {
+  test('fire in the same order as with eager rescheduling', () => {
     fc.assert(
       fc.property(script, (actions) => {
         const loop = new Loop()
         const naive = new NaiveQueue()
 
-        for (const [turn, action] of actions.entries()) {
-          const fired = act(loop, action, turn, naive.at)
-          expect(fired).toEqual(actNaively(naive, action, turn))
+        for (const [step, action] of actions.entries()) {
+          const fired = applyToLoop(loop, action, step, naive.at)
+          expect(fired).toEqual(applyToModel(naive, action, step))
           expect(loop.queue.size).toBe(loop.deadlines.size)
-          // Besides the armed ones there are those at rest.
+          // The size also counts suspended deadlines.
           expect(loop.deadlines.size).toBeGreaterThanOrEqual(naive.pending.length)
         }
 
-        expect(loop.all()).toEqual([...naive.pending].sort(compare))
+        expect(loop.all()).toEqual([...naive.pending].sort(compareEvents))
         expect([loop.queue.size, loop.deadlines.size]).toEqual([0, 0])
       }),
-      { numRuns: 400 },
+      { numRuns: propertyRuns(400) },
     )
   })
 
-  test('go on alike in a clone, and neither disturbs the other', () => {
+  test('are independent in a clone', () => {
     fc.assert(
       fc.property(script, script, (before, rest) => {
         const loop = new Loop()
         const naive = new NaiveQueue()
-        for (const [turn, action] of before.entries()) {
-          act(loop, action, turn, naive.at)
-          actNaively(naive, action, turn)
+        for (const [step, action] of before.entries()) {
+          applyToLoop(loop, action, step, naive.at)
+          applyToModel(naive, action, step)
         }
-        const expected = [...naive.pending].sort(compare)
+        const expected = [...naive.pending].sort(compareEvents)
 
         const copy = new Loop(loop)
-        for (const [turn, action] of rest.entries()) {
+        for (const [step, action] of rest.entries()) {
           const now = naive.at
-          expect(act(copy, action, turn, now)).toEqual(actNaively(naive, action, turn))
+          expect(applyToLoop(copy, action, step, now)).toEqual(applyToModel(naive, action, step))
         }
 
         expect(loop.all()).toEqual(expected)
-        expect(copy.all()).toEqual([...naive.pending].sort(compare))
+        expect(copy.all()).toEqual([...naive.pending].sort(compareEvents))
       }),
-      { numRuns: 100 },
+      { numRuns: propertyRuns(100) },
     )
   })
 
-  test('that are put off again and again keep one entry, and wake once', () => {
+  test('keep one queue entry and are requeued once when postponed repeatedly', () => {
     const { queue, deadlines } = new Loop()
-    for (let turn = 0; turn < 1000; turn += 1) deadlines.arm(1, 2, 1000 + turn, turn)
+    for (let step = 0; step < 1000; step += 1) deadlines.arm(1, 2, 1000 + step, step)
 
     const entries = queue.size
-    const woke: [number, boolean][] = []
-    while (queue.pop()) woke.push([queue.at, deadlines.isDue(queue.rank, queue.serial)])
+    const popped: [number, boolean][] = []
+    while (queue.pop()) popped.push([queue.at, deadlines.isDue(queue.rank, queue.serial)])
 
     expect(entries).toBe(1)
-    expect(woke).toEqual([
+    expect(popped).toEqual([
       [1000, false],
       [1999, true],
     ])
     expect(deadlines.cause).toBe(999)
   })
 
-  test('say when they are due', () => {
+  test('report their latest time through dueAt', () => {
     const { deadlines } = new Loop()
     deadlines.arm(1, 2, 50, 0)
     deadlines.arm(1, 2, 70, 0)
@@ -176,7 +182,7 @@ describe('deadlines', () => {
     expect(deadlines.dueAt(1, 2)).toBeUndefined()
   })
 
-  test('leave nothing in the queue when they are disarmed', () => {
+  test('leave no queue entry when disarmed', () => {
     const { queue, deadlines } = new Loop()
     for (let request = 0; request < 5000; request += 1) {
       deadlines.arm(1, request, 1_000_000 + request, 0)
@@ -186,12 +192,12 @@ describe('deadlines', () => {
     expect([queue.size, deadlines.size]).toEqual([0, 0])
   })
 
-  test('that rest wake once and are gone', () => {
+  test('are removed without firing when suspended', () => {
     const { queue, deadlines } = new Loop()
     deadlines.arm(1, 1, 50, 0)
-    deadlines.rest(1, 1)
+    deadlines.suspend(1, 1)
     deadlines.arm(1, 1, 80, 0)
-    deadlines.rest(1, 1)
+    deadlines.suspend(1, 1)
 
     expect([queue.size, deadlines.dueAt(1, 1)]).toEqual([1, undefined])
     queue.pop()
@@ -199,15 +205,15 @@ describe('deadlines', () => {
     expect([queue.size, deadlines.size]).toEqual([0, 0])
   })
 
-  test('lie neither in the past nor at the end of time', () => {
+  test('reject past and non-finite times', () => {
     const { queue, deadlines } = new Loop()
     queue.push(10, 0, 0, 'x', 0)
     queue.pop()
     deadlines.arm(1, 1, 20, 0)
 
     for (const at of [9, Number.POSITIVE_INFINITY, Number.NaN]) {
-      expect(() => deadlines.arm(1, 1, at, 0)).toThrow('Broken promise')
-      expect(() => deadlines.arm(2, 2, at, 0)).toThrow('Broken promise')
+      expect(() => deadlines.arm(1, 1, at, 0)).toThrow('Assertion failed')
+      expect(() => deadlines.arm(2, 2, at, 0)).toThrow('Assertion failed')
     }
     expect(deadlines.dueAt(1, 1)).toBe(20)
   })

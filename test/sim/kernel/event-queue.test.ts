@@ -2,9 +2,10 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { NEVER } from '../../../src/base/time.ts'
 import { EventQueue } from '../../../src/sim/kernel/event-queue.ts'
-import { compare, type NaiveEvent, NaiveQueue } from './naive-queue.ts'
+import { propertyRuns } from '../../support/long-suite.ts'
+import { compareEvents, type NaiveEvent, NaiveQueue } from './naive-queue.ts'
 
-const MOST = 2 ** 31 - 1
+const MAX_INT32 = 2 ** 31 - 1
 
 type Action =
   | {
@@ -17,7 +18,7 @@ type Action =
   | { readonly kind: 'pop' }
   | { readonly kind: 'clone' }
 
-/** Few distinct times, and every distance that lands on another level of the wheel. */
+/** Generates many ties, and delays for every level of the timing wheel. */
 const delay = fc.oneof(
   fc.nat({ max: 3 }),
   fc.nat({ max: 600 }),
@@ -25,7 +26,7 @@ const delay = fc.oneof(
   fc.nat({ max: 40 }).map((bits) => 2 ** bits),
   fc.nat({ max: 1e15 }),
 )
-const number = fc.oneof({ weight: 9, arbitrary: fc.nat({ max: 4 }) }, fc.constant(MOST))
+const number = fc.oneof({ weight: 9, arbitrary: fc.nat({ max: 4 }) }, fc.constant(MAX_INT32))
 const push = fc.record({
   kind: fc.constant('push' as const),
   after: delay,
@@ -52,21 +53,21 @@ interface Pair {
   readonly handles: Map<NaiveEvent, number>
 }
 
-function queued(queue: EventQueue<string>): NaiveEvent {
+function lastPopped(queue: EventQueue<string>): NaiveEvent {
   const { at, rank, serial, payload, cause } = queue
   return { at, rank, serial, payload, cause }
 }
 
-function act(pair: Pair, action: Action, turn: number): void {
+function act(pair: Pair, action: Action, step: number): void {
   const { queue, naive, handles } = pair
   switch (action.kind) {
     case 'push': {
       const { rank, serial } = action
       const at = naive.at + action.after
       if (at > Number.MAX_SAFE_INTEGER || naive.has(at, rank, serial)) return
-      const event = { at, rank, serial, payload: `p${turn}`, cause: turn }
+      const event = { at, rank, serial, payload: `p${step}`, cause: step }
       naive.push(event)
-      handles.set(event, queue.push(at, rank, serial, event.payload, turn))
+      handles.set(event, queue.push(at, rank, serial, event.payload, step))
       return
     }
     case 'cancel': {
@@ -79,7 +80,7 @@ function act(pair: Pair, action: Action, turn: number): void {
     case 'pop': {
       const event = naive.pop()
       expect(queue.pop()).toBe(event !== undefined)
-      if (event !== undefined) expect(queued(queue)).toEqual(event)
+      if (event !== undefined) expect(lastPopped(queue)).toEqual(event)
       return
     }
     case 'clone':
@@ -87,10 +88,10 @@ function act(pair: Pair, action: Action, turn: number): void {
   }
 }
 
-function playAgainstNaive(script: readonly Action[]): void {
+function checkAgainstModel(script: readonly Action[]): void {
   const pair: Pair = { queue: new EventQueue(), naive: new NaiveQueue(), handles: new Map() }
-  for (const [turn, action] of script.entries()) {
-    act(pair, action, turn)
+  for (const [step, action] of script.entries()) {
+    act(pair, action, step)
     expect(pair.queue.size).toBe(pair.naive.pending.length)
     expect(pair.queue.nextAt()).toBe(pair.naive.nextAt())
   }
@@ -100,7 +101,7 @@ function playAgainstNaive(script: readonly Action[]): void {
 
 function popAll(queue: EventQueue<string>): NaiveEvent[] {
   const popped: NaiveEvent[] = []
-  while (queue.pop()) popped.push(queued(queue))
+  while (queue.pop()) popped.push(lastPopped(queue))
   return popped
 }
 
@@ -113,19 +114,21 @@ function fill(events: readonly NaiveEvent[]): EventQueue<string> {
 }
 
 describe('order', () => {
-  test('a short queue agrees with the naive one', () => {
-    fc.assert(fc.property(actions({ push: 5, pop: 4 }), playAgainstNaive), { numRuns: 300 })
+  test('matches the reference queue while small', () => {
+    fc.assert(fc.property(actions({ push: 5, pop: 4 }), checkAgainstModel), {
+      numRuns: propertyRuns(300),
+    })
   })
 
-  test('a queue that grows and shrinks across the wheel agrees with the naive one', () => {
+  test('matches the reference queue while switching to and from the timing wheel', () => {
     const script = fc
       .tuple(actions({ push: 12, pop: 2 }), actions({ push: 2, pop: 8 }))
       .map(([up, down]) => [...up, ...down])
 
-    fc.assert(fc.property(script, playAgainstNaive), { numRuns: 300 })
+    fc.assert(fc.property(script, checkAgainstModel), { numRuns: propertyRuns(300) })
   })
 
-  test('simultaneous events come out by rank and serial, however they were queued', () => {
+  test('pops simultaneous events by rank and serial, regardless of insertion order', () => {
     const event = fc.record({
       at: fc.nat({ max: 3 }),
       rank: fc.nat({ max: 9 }),
@@ -143,16 +146,16 @@ describe('order', () => {
     )
 
     fc.assert(
-      fc.property(shuffled, ([one, other]) => {
-        const expected = [...one].sort(compare)
+      fc.property(shuffled, ([original, reordered]) => {
+        const expected = [...original].sort(compareEvents)
 
-        expect(popAll(fill(one))).toEqual(expected)
-        expect(popAll(fill(other))).toEqual(expected)
+        expect(popAll(fill(original))).toEqual(expected)
+        expect(popAll(fill(reordered))).toEqual(expected)
       }),
     )
   })
 
-  test('an event pushed at the time being handled takes its place among what is still pending', () => {
+  test('orders an event pushed at the current time among the pending ones', () => {
     for (const others of [0, 100]) {
       const queue = new EventQueue<string>()
       for (let serial = 0; serial < others; serial += 1) queue.push(900, 9, serial, 'other', 0)
@@ -169,7 +172,7 @@ describe('order', () => {
     }
   })
 
-  test('a hundred thousand events of one microsecond come out in order', () => {
+  test('pops 100,000 simultaneous events in order', () => {
     const count = 100_000
     const queue = new EventQueue<number>()
     for (let position = 0; position < count; position += 1) {
@@ -186,7 +189,7 @@ describe('order', () => {
     expect(queue.size).toBe(0)
   })
 
-  test('the last representable microsecond can be reached from the first', () => {
+  test('handles an event at Number.MAX_SAFE_INTEGER', () => {
     for (const others of [0, 50]) {
       const queue = new EventQueue<string>()
       queue.push(Number.MAX_SAFE_INTEGER, 0, 0, 'end', 0)
@@ -199,8 +202,8 @@ describe('order', () => {
   })
 })
 
-describe('handles and promises', () => {
-  test('an empty queue has no next time and pops nothing', () => {
+describe('handles and preconditions', () => {
+  test('an empty queue returns NEVER from nextAt and false from pop', () => {
     const queue = new EventQueue<string>()
 
     expect(queue.nextAt()).toBe(NEVER)
@@ -208,7 +211,7 @@ describe('handles and promises', () => {
     expect(queue.at).toBe(0)
   })
 
-  test('looking at the next time of a long queue moves nothing: earlier events can still be pushed', () => {
+  test('nextAt does not advance time, so earlier events can still be pushed', () => {
     const queue = new EventQueue<string>()
     for (let serial = 0; serial < 60; serial += 1) queue.push(1_000_000 + serial, 1, serial, '', 0)
 
@@ -220,22 +223,22 @@ describe('handles and promises', () => {
     expect(queue.payload).toBe('early')
   })
 
-  test('the past, fractions, eternity and wide numbers are refused', () => {
+  test('rejects invalid times, ranks and serials', () => {
     const queue = new EventQueue<string>()
     queue.push(10, 0, 0, '', 0)
     queue.pop()
 
     for (const at of [9, 10.5, NEVER, Number.NaN, 2 ** 53]) {
-      expect(() => queue.push(at, 0, 0, '', 0)).toThrow('Broken promise')
+      expect(() => queue.push(at, 0, 0, '', 0)).toThrow('Assertion failed')
     }
-    for (const wide of [-1, 2 ** 31, 0.5]) {
-      expect(() => queue.push(10, wide, 0, '', 0)).toThrow('Broken promise')
-      expect(() => queue.push(10, 0, wide, '', 0)).toThrow('Broken promise')
+    for (const invalid of [-1, 2 ** 31, 0.5]) {
+      expect(() => queue.push(10, invalid, 0, '', 0)).toThrow('Assertion failed')
+      expect(() => queue.push(10, 0, invalid, '', 0)).toThrow('Assertion failed')
     }
     expect(queue.size).toBe(0)
   })
 
-  test('an event of the present can be cancelled and queued again', () => {
+  test('an event at the current time can be cancelled and pushed again', () => {
     const queue = new EventQueue<string>()
     for (let serial = 0; serial < 50; serial += 1) queue.push(90, 1, serial, '', 0)
     queue.push(1, 0, 0, '', 0)
@@ -251,7 +254,7 @@ describe('handles and promises', () => {
     expect(names.length).toBe(54)
   })
 
-  test('a handle is void once its event has left', () => {
+  test('a handle is invalid after its event is popped or cancelled', () => {
     for (const others of [0, 50]) {
       const queue = new EventQueue<string>()
       for (let serial = 0; serial < others; serial += 1) queue.push(90, 1, serial, '', 0)
@@ -263,13 +266,13 @@ describe('handles and promises', () => {
       queue.cancel(due)
 
       for (const handle of [popped, cancelled, due]) {
-        expect(() => queue.cancel(handle)).toThrow('a handle names a pending event')
+        expect(() => queue.cancel(handle)).toThrow('the handle must refer to a pending event')
       }
       expect(queue.size).toBe(others)
     }
   })
 
-  test('two pending events with one identity are a broken promise', () => {
+  test('rejects two pending events with the same time, rank and serial', () => {
     const queue = new EventQueue<string>()
     queue.push(1, 2, 3, '', 0)
 
@@ -278,7 +281,7 @@ describe('handles and promises', () => {
 })
 
 describe('clone', () => {
-  test('a clone goes on like its origin, and neither disturbs the other', () => {
+  test('a clone pops the same events and is independent of the original', () => {
     fc.assert(
       fc.property(actions({ push: 8, pop: 3 }), actions({ push: 4, pop: 4 }), (before, after) => {
         const origin: Pair = {
@@ -286,7 +289,7 @@ describe('clone', () => {
           naive: new NaiveQueue(),
           handles: new Map(),
         }
-        for (const [turn, action] of before.entries()) act(origin, action, turn)
+        for (const [step, action] of before.entries()) act(origin, action, step)
         const copy: Pair = {
           queue: origin.queue.clone(),
           naive: new NaiveQueue(),
@@ -295,13 +298,13 @@ describe('clone', () => {
         copy.naive.at = origin.naive.at
         copy.naive.pending = [...origin.naive.pending]
 
-        for (const [turn, action] of after.entries()) act(copy, action, before.length + turn)
+        for (const [step, action] of after.entries()) act(copy, action, before.length + step)
 
-        const expected = [...origin.naive.pending].sort(compare)
+        const expected = [...origin.naive.pending].sort(compareEvents)
         expect(popAll(origin.queue)).toEqual(expected)
-        expect(popAll(copy.queue)).toEqual([...copy.naive.pending].sort(compare))
+        expect(popAll(copy.queue)).toEqual([...copy.naive.pending].sort(compareEvents))
       }),
-      { numRuns: 100 },
+      { numRuns: propertyRuns(100) },
     )
   })
 })

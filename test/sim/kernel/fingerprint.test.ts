@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Fingerprint } from '../../../src/sim/kernel/fingerprint.ts'
+import { longTest, propertyRuns } from '../../support/long-suite.ts'
 
 type Fold = readonly [at: number, rank: number, kind: number, digest: number, draws: number]
 
@@ -12,51 +13,55 @@ const fold: fc.Arbitrary<Fold> = fc.tuple(
   fc.nat({ max: 1000 }),
 )
 
-function textOf(folds: readonly Fold[], fingerprint = new Fingerprint()): string {
-  for (const one of folds) fingerprint.fold(...one)
+function hashEvents(folds: readonly Fold[], fingerprint = new Fingerprint()): string {
+  for (const event of folds) fingerprint.fold(...event)
   return fingerprint.text
 }
 
-test('a fingerprint is sixteen hexadecimal digits, and the same for the same events', () => {
+test('is 16 hexadecimal digits and equal for equal events', () => {
   fc.assert(
     fc.property(fc.array(fold), (folds) => {
-      expect(textOf(folds)).toMatch(/^[0-9a-f]{16}$/)
-      expect(textOf(folds)).toBe(textOf(folds))
+      expect(hashEvents(folds)).toMatch(/^[0-9a-f]{16}$/)
+      expect(hashEvents(folds)).toBe(hashEvents(folds))
     }),
   )
 })
 
-test('each of the five values counts, in each event', () => {
+test('changes when any value of any event changes', () => {
   const events = fc.array(fold, { minLength: 1 })
 
   fc.assert(
     fc.property(events, fc.nat(), fc.nat({ max: 4 }), (folds, which, part) => {
-      const place = which % folds.length
-      const changed = folds.map((one, position) =>
-        position === place ? one.map((value, index) => (index === part ? value + 1 : value)) : one,
+      const target = which % folds.length
+      const changed = folds.map((event, position) =>
+        position === target
+          ? event.map((value, index) => (index === part ? value + 1 : value))
+          : event,
       )
 
-      expect(textOf(changed as unknown as Fold[])).not.toBe(textOf(folds))
+      expect(hashEvents(changed as unknown as Fold[])).not.toBe(hashEvents(folds))
     }),
-    { numRuns: 500 },
+    { numRuns: propertyRuns(500) },
   )
 })
 
-test('the order of events counts', () => {
+test('depends on the order of events', () => {
   fc.assert(
-    fc.property(fc.array(fold), fold, fold, (before, one, other) => {
-      fc.pre(String(one) !== String(other))
+    fc.property(fc.array(fold), fold, fold, (before, event, otherEvent) => {
+      fc.pre(String(event) !== String(otherEvent))
 
-      expect(textOf([...before, one, other])).not.toBe(textOf([...before, other, one]))
+      expect(hashEvents([...before, event, otherEvent])).not.toBe(
+        hashEvents([...before, otherEvent, event]),
+      )
     }),
   )
 })
 
-test('times that differ by whole multiples of 2^32 microseconds are told apart', () => {
-  expect(textOf([[1, 0, 0, 0, 0]])).not.toBe(textOf([[1 + 2 ** 32, 0, 0, 0, 0]]))
+test('distinguishes times that differ by 2^32 microseconds', () => {
+  expect(hashEvents([[1, 0, 0, 0, 0]])).not.toBe(hashEvents([[1 + 2 ** 32, 0, 0, 0, 0]]))
 })
 
-test('a clone goes on like its origin, and leaves it alone', () => {
+test('a clone continues the hash without affecting the original', () => {
   const origin = new Fingerprint()
   origin.fold(1, 2, 3, 4, 5)
   const before = origin.text
@@ -66,18 +71,18 @@ test('a clone goes on like its origin, and leaves it alone', () => {
 
   expect(origin.text).toBe(before)
   expect(copy.text).toBe(
-    textOf([
+    hashEvents([
       [1, 2, 3, 4, 5],
       [6, 7, 8, 9, 10],
     ]),
   )
 })
 
-test('two hundred thousand short histories have different fingerprints', () => {
-  const texts = new Set<string>()
+longTest('has no collisions among 200,000 single-event runs', () => {
+  const hashes = new Set<string>()
   for (let serial = 0; serial < 200_000; serial += 1) {
-    texts.add(textOf([[serial % 100, serial % 7, 1, serial, 0]]))
+    hashes.add(hashEvents([[serial % 100, serial % 7, 1, serial, 0]]))
   }
 
-  expect(texts.size).toBe(200_000)
+  expect(hashes.size).toBe(200_000)
 })

@@ -1,4 +1,3 @@
-/** An event as the reference keeps it. */
 export interface NaiveEvent {
   readonly at: number
   readonly rank: number
@@ -7,7 +6,7 @@ export interface NaiveEvent {
   readonly cause: number
 }
 
-/** The obvious queue: a list, searched for its least element. */
+/** The reference model for `EventQueue`: an array that is sorted on every pop. */
 export class NaiveQueue {
   at = 0
   pending: NaiveEvent[] = []
@@ -29,7 +28,7 @@ export class NaiveQueue {
   }
 
   pop(): NaiveEvent | undefined {
-    const first = [...this.pending].sort(compare)[0]
+    const first = [...this.pending].sort(compareEvents)[0]
     if (first === undefined) return undefined
     this.cancel(first)
     this.at = first.at
@@ -37,7 +36,7 @@ export class NaiveQueue {
   }
 }
 
-/** By time, then rank, then serial. */
-export function compare(a: NaiveEvent, b: NaiveEvent): number {
+/** Orders by time, then rank, then serial. */
+export function compareEvents(a: NaiveEvent, b: NaiveEvent): number {
   return a.at - b.at || a.rank - b.rank || a.serial - b.serial
 }

@@ -11,12 +11,12 @@ const name = fc.constantFrom(
   'peer-order m3',
 )
 
-function drawMany(chance: Prng, stream: string, count: number): number[] {
-  const number = chance.stream(stream)
-  return Array.from({ length: count }, () => chance.next32(number))
+function drawMany(prng: Prng, stream: string, count: number): number[] {
+  const number = prng.stream(stream)
+  return Array.from({ length: count }, () => prng.next32(number))
 }
 
-function codeOf(run: () => unknown): string {
+function errorMessage(run: () => unknown): string {
   try {
     run()
   } catch (error) {
@@ -27,28 +27,28 @@ function codeOf(run: () => unknown): string {
 }
 
 describe('a stream', () => {
-  test('draws the same from the same seed and name, and else different numbers', () => {
+  test('is determined by the seed and its name', () => {
     fc.assert(
-      fc.property(seed, seed, name, name, (one, other, left, right) => {
-        const drawn = drawMany(new Prng(one), left, 4)
+      fc.property(seed, seed, name, name, (first, other, left, right) => {
+        const drawn = drawMany(new Prng(first), left, 4)
 
-        expect(drawMany(new Prng(one), left, 4)).toEqual(drawn)
-        if (one !== other) expect(drawMany(new Prng(other), left, 4)).not.toEqual(drawn)
-        if (left !== right) expect(drawMany(new Prng(one), right, 4)).not.toEqual(drawn)
+        expect(drawMany(new Prng(first), left, 4)).toEqual(drawn)
+        if (first !== other) expect(drawMany(new Prng(other), left, 4)).not.toEqual(drawn)
+        if (left !== right) expect(drawMany(new Prng(first), right, 4)).not.toEqual(drawn)
       }),
     )
   })
 
-  test('does not notice what other streams draw, nor in which order they were first used', () => {
+  test('is independent of other streams and of their creation order', () => {
     const draws = fc.array(fc.tuple(name, fc.boolean()), { maxLength: 60 })
 
     fc.assert(
       fc.property(seed, draws, (text, list) => {
-        const chance = new Prng(text)
+        const prng = new Prng(text)
         const drawn = new Map<string, number[]>()
         for (const [stream, isNarrow] of list) {
-          const number = chance.stream(stream)
-          const value = isNarrow ? chance.between(number, 0, 9) : chance.next32(number)
+          const number = prng.stream(stream)
+          const value = isNarrow ? prng.between(number, 0, 9) : prng.next32(number)
           drawn.set(stream, [...(drawn.get(stream) ?? []), value])
         }
 
@@ -61,15 +61,15 @@ describe('a stream', () => {
           )
           expect(again).toEqual(values)
         }
-        expect(chance.draws).toBe(list.length)
+        expect(prng.draws).toBe(list.length)
       }),
     )
   })
 
-  test('can be one of thousands', () => {
-    const chance = new Prng('many')
+  test('stays independent among thousands of streams', () => {
+    const prng = new Prng('many')
     const names = Array.from({ length: 3000 }, (_, position) => `stream ${position}`)
-    const first = names.map((stream) => chance.next32(chance.stream(stream)))
+    const first = names.map((stream) => prng.next32(prng.stream(stream)))
 
     const alone = names.map((stream) => drawMany(new Prng('many'), stream, 1)[0])
 
@@ -77,16 +77,16 @@ describe('a stream', () => {
     expect(new Set(first).size).toBeGreaterThan(2990)
   })
 
-  test('keeps what it draws from version to version', () => {
-    const chance = new Prng('1')
-    const stream = chance.stream('latency m1->m2')
-    const wide = chance.stream('retry-interval m1')
+  test('produces the same values in every release', () => {
+    const prng = new Prng('1')
+    const stream = prng.stream('latency m1->m2')
+    const wide = prng.stream('retry-interval m1')
 
     const drawn = [
-      chance.next32(stream),
-      chance.between(stream, 200, 1500),
-      chance.between(stream, 1, 1_000_000),
-      chance.between(wide, 0, 2 ** 53 - 1),
+      prng.next32(stream),
+      prng.between(stream, 200, 1500),
+      prng.between(stream, 1, 1_000_000),
+      prng.between(wide, 0, 2 ** 53 - 1),
     ]
 
     expect(drawn).toMatchInlineSnapshot(`
@@ -100,8 +100,8 @@ describe('a stream', () => {
   })
 })
 
-describe('a range', () => {
-  test('holds every value drawn from it, whatever its width', () => {
+describe('between', () => {
+  test('stays within a range of any size', () => {
     const bound = fc.oneof(
       fc.integer({ min: -3, max: 3 }),
       fc.integer({ min: -(2 ** 21), max: 2 ** 21 }),
@@ -109,36 +109,36 @@ describe('a range', () => {
     )
 
     fc.assert(
-      fc.property(seed, bound, bound, (text, one, other) => {
-        const chance = new Prng(text)
-        const low = Math.min(one, other)
-        const high = Math.max(one, other)
-        const stream = chance.stream('s')
+      fc.property(seed, bound, bound, (text, first, other) => {
+        const prng = new Prng(text)
+        const low = Math.min(first, other)
+        const high = Math.max(first, other)
+        const stream = prng.stream('s')
 
-        for (let turn = 0; turn < 20; turn += 1) {
-          const value = chance.between(stream, low, high)
+        for (let i = 0; i < 20; i += 1) {
+          const value = prng.between(stream, low, high)
           expect(Number.isSafeInteger(value) && value >= low && value <= high).toBe(true)
         }
       }),
     )
   })
 
-  test('of one value gives it, and still counts', () => {
-    const chance = new Prng('x')
+  test('counts a draw from a single-value range', () => {
+    const prng = new Prng('x')
 
-    expect(chance.between(chance.stream('s'), 7, 7)).toBe(7)
-    expect(chance.draws).toBe(1)
+    expect(prng.between(prng.stream('s'), 7, 7)).toBe(7)
+    expect(prng.draws).toBe(1)
   })
 
-  test('is drawn from evenly: chi-square, narrow, middling and wide', () => {
-    for (const span of [2, 10, 256, 2 ** 17, 2 ** 40]) {
-      const chance = new Prng(`chi ${span}`)
-      const stream = chance.stream('s')
-      const bins = Math.min(span, 256)
+  test('passes a chi-square test for small, medium and large ranges', () => {
+    for (const size of [2, 10, 256, 2 ** 17, 2 ** 40]) {
+      const prng = new Prng(`chi ${size}`)
+      const stream = prng.stream('s')
+      const bins = Math.min(size, 256)
       const counts = new Array<number>(bins).fill(0)
       const draws = 100_000
-      for (let turn = 0; turn < draws; turn += 1) {
-        const bin = Math.floor((chance.between(stream, 0, span - 1) * bins) / span)
+      for (let i = 0; i < draws; i += 1) {
+        const bin = Math.floor((prng.between(stream, 0, size - 1) * bins) / size)
         counts[bin] = (counts[bin] ?? 0) + 1
       }
 
@@ -151,25 +151,25 @@ describe('a range', () => {
     }
   })
 
-  test('that is empty, too wide or no range is a broken promise', () => {
-    const chance = new Prng('x')
-    const stream = chance.stream('s')
+  test('rejects an empty, oversized or NaN range', () => {
+    const prng = new Prng('x')
+    const stream = prng.stream('s')
 
     for (const [low, high] of [
       [1, 0],
       [0, 2 ** 54],
       [Number.NaN, 1],
     ] as const) {
-      expect(() => chance.between(stream, low, high)).toThrow('Broken promise')
+      expect(() => prng.between(stream, low, high)).toThrow('Assertion failed')
     }
   })
 
-  test('neighbouring seeds, streams and draws are not correlated', () => {
-    const chance = new Prng('7')
+  test('shows no correlation between adjacent seeds, streams or draws', () => {
+    const prng = new Prng('7')
     const other = new Prng('8')
-    const left = drawMany(chance, 'latency m1->m2', 20_000)
+    const left = drawMany(prng, 'latency m1->m2', 20_000)
     const pairs = [
-      [left, drawMany(chance, 'latency m1->m3', 20_000)],
+      [left, drawMany(prng, 'latency m1->m3', 20_000)],
       [left, drawMany(other, 'latency m1->m2', 20_000)],
       [left.slice(1), left.slice(0, -1)],
     ] as const
@@ -184,45 +184,45 @@ describe('a range', () => {
   })
 })
 
-describe('pins', () => {
-  test('are handed out one after the other, and drawing goes on where it would have been', () => {
-    const free = new Prng('s')
-    const freely = free.stream('a')
-    const drawn = [0, 1, 2, 3, 4].map(() => free.between(freely, 0, 1_000_000))
+describe('stubbed values', () => {
+  test('are returned in order and do not shift later draws', () => {
+    const unstubbed = new Prng('s')
+    const unstubbedStream = unstubbed.stream('a')
+    const drawn = [0, 1, 2, 3, 4].map(() => unstubbed.between(unstubbedStream, 0, 1_000_000))
 
-    const chance = new Prng('s')
-    chance.pin('a', [11, 22])
-    chance.pin('a', [33])
-    const stream = chance.stream('a')
-    const got = [0, 1, 2, 3, 4].map(() => chance.between(stream, 0, 1_000_000))
+    const prng = new Prng('s')
+    prng.stub('a', [11, 22])
+    prng.stub('a', [33])
+    const stream = prng.stream('a')
+    const got = [0, 1, 2, 3, 4].map(() => prng.between(stream, 0, 1_000_000))
 
     expect(got).toEqual([11, 22, 33, ...drawn.slice(3)])
-    expect(chance.draws).toBe(5)
+    expect(prng.draws).toBe(5)
   })
 
-  test('touch no other stream, and add up when some are used already', () => {
-    const chance = new Prng('s')
-    const free = new Prng('s')
-    const [a, b] = [chance.stream('a'), chance.stream('b')]
-    chance.pin('a', [1, 2])
+  test('do not affect other streams, and can be appended to', () => {
+    const prng = new Prng('s')
+    const unstubbed = new Prng('s')
+    const [a, b] = [prng.stream('a'), prng.stream('b')]
+    prng.stub('a', [1, 2])
 
-    expect(chance.between(a, 0, 9)).toBe(1)
-    chance.pin('a', [3])
+    expect(prng.between(a, 0, 9)).toBe(1)
+    prng.stub('a', [3])
 
-    expect(chance.next32(b)).toBe(free.next32(free.stream('b')))
-    expect([chance.between(a, 0, 9), chance.between(a, 0, 9)]).toEqual([2, 3])
+    expect(prng.next32(b)).toBe(unstubbed.next32(unstubbed.stream('b')))
+    expect([prng.between(a, 0, 9), prng.between(a, 0, 9)]).toEqual([2, 3])
   })
 
-  test('outside the range drawn from are a mistake that names the stream', () => {
+  test('throw an error naming the stream when out of range', () => {
     for (const value of [-1, 10, 0.5, Number.NaN]) {
-      const chance = new Prng('s')
-      chance.pin('latency m1->m2', [value])
+      const prng = new Prng('s')
+      prng.stub('latency m1->m2', [value])
 
-      const said = codeOf(() => chance.between(chance.stream('latency m1->m2'), 0, 9))
+      const message = errorMessage(() => prng.between(prng.stream('latency m1->m2'), 0, 9))
 
-      expect(said).toBe(
-        `The stream "latency m1->m2" is pinned to ${value}, but here it draws from 0 to 9. ` +
-          'Pin "latency m1->m2" to a whole number from 0 to 9, for example 0. ' +
+      expect(message).toBe(
+        `The stubbed value ${value} for stream "latency m1->m2" is outside the range 0 to 9. ` +
+          'Use an integer from 0 to 9, for example 0. ' +
           '[PRNG_STUB_OUT_OF_RANGE]',
       )
     }
@@ -230,42 +230,44 @@ describe('pins', () => {
 })
 
 describe('a seed', () => {
-  test('that is empty is a mistake', () => {
-    expect(codeOf(() => new Prng(''))).toBe(
-      'The seed is empty. Give any other text, for example seed: "1". [PRNG_MISSING_SEED]',
+  test('must not be empty', () => {
+    expect(errorMessage(() => new Prng(''))).toBe(
+      'The seed is empty. Use a non-empty string, for example seed: "1". [PRNG_MISSING_SEED]',
     )
   })
 })
 
 describe('a clone', () => {
-  test('draws as its origin would have, with its pins, and neither disturbs the other', () => {
+  test('draws the same values as the original, including stubs, independently of it', () => {
     fc.assert(
-      fc.property(seed, fc.nat({ max: 5 }), fc.array(name), (text, pinned, before) => {
-        const chance = new Prng(text)
-        chance.pin('a', [1, 2, 3, 4, 5].slice(0, pinned))
-        for (const stream of before) chance.next32(chance.stream(stream))
-        chance.between(chance.stream('a'), 0, 9)
+      fc.property(seed, fc.nat({ max: 5 }), fc.array(name), (text, stubCount, before) => {
+        const prng = new Prng(text)
+        prng.stub('a', [1, 2, 3, 4, 5].slice(0, stubCount))
+        for (const stream of before) prng.next32(prng.stream(stream))
+        prng.between(prng.stream('a'), 0, 9)
 
-        const copy = chance.clone()
+        const copy = prng.clone()
         const late = ['a', 'new in the copy', 'latency m1->m2']
         const fromCopy = late.map((stream) => copy.between(copy.stream(stream), 0, 9))
-        chance.stream('new in the origin')
-        const fromOrigin = late.map((stream) => chance.between(chance.stream(stream), 0, 9))
+        prng.stream('new in the origin')
+        const fromOrigin = late.map((stream) => prng.between(prng.stream(stream), 0, 9))
 
         expect(fromCopy).toEqual(fromOrigin)
-        expect(copy.draws).toBe(chance.draws)
+        expect(copy.draws).toBe(prng.draws)
       }),
     )
   })
 
-  test('may be pinned without its origin', () => {
-    const chance = new Prng('s')
-    const copy = chance.clone()
-    const free = new Prng('s')
+  test('can be stubbed without affecting the original', () => {
+    const prng = new Prng('s')
+    const copy = prng.clone()
+    const unstubbed = new Prng('s')
 
-    copy.pin('a', [5])
+    copy.stub('a', [5])
 
     expect(copy.between(copy.stream('a'), 0, 9)).toBe(5)
-    expect(chance.between(chance.stream('a'), 0, 9)).toBe(free.between(free.stream('a'), 0, 9))
+    expect(prng.between(prng.stream('a'), 0, 9)).toBe(
+      unstubbed.between(unstubbed.stream('a'), 0, 9),
+    )
   })
 })

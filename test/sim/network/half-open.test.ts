@@ -1,121 +1,122 @@
 import { expect, test } from 'vitest'
 import { minutes, ms, seconds } from '../../../src/base/time.ts'
-import { AskingWorld } from './request-world.ts'
+import { longTest } from '../../support/long-suite.ts'
+import { RequestWorld } from './request-world.ts'
 
-const CUT = { kind: 'partition', groups: [['a'], ['b']] } as const
+const PARTITION = { kind: 'partition', groups: [['a'], ['b']] } as const
 const HEAL = { kind: 'heal' } as const
 
-test('the refusal of a dial that was lost is said again after a second', () => {
-  const asking = new AskingWorld().asking('10.0.0.1', 'patient').do({ ...ONE_WAY })
+test('retransmits a lost connection refusal after one second', () => {
+  const sim = new RequestWorld().startClient('10.0.0.1', 'no-timeout').do({ ...ONE_WAY })
 
-  asking.run(ms(600))
-  const asked = asking.do(HEAL).run(seconds(5))
+  sim.run(ms(600))
+  const results = sim.do(HEAL).run(seconds(5))
 
-  expect(asked.map(({ outcome }) => outcome)).toEqual(['refused'])
-  expect(asked[0]?.tookUs).toBeGreaterThan(seconds(1))
-  expect(asked[0]?.tookUs).toBeLessThan(ms(1005))
+  expect(results.map(({ outcome }) => outcome)).toEqual(['refused'])
+  expect(results[0]?.tookUs).toBeGreaterThan(seconds(1))
+  expect(results[0]?.tookUs).toBeLessThan(ms(1005))
 })
 
-test('the acceptance of a dial that was lost is said again after a second', () => {
-  const asking = new AskingWorld()
-    .answering()
-    .asking('10.0.0.1', 'patient')
+test('retransmits a lost SYN-ACK after one second', () => {
+  const sim = new RequestWorld()
+    .startServer()
+    .startClient('10.0.0.1', 'no-timeout')
     .do({ ...ONE_WAY })
 
-  asking.run(ms(600))
-  const asked = asking.do(HEAL).run(seconds(5))
+  sim.run(ms(600))
+  const results = sim.do(HEAL).run(seconds(5))
 
-  expect(asked.map(({ outcome }) => outcome)).toEqual(['answered'])
-  expect(asked[0]?.tookUs).toBeGreaterThan(seconds(1))
-  expect(asked[0]?.tookUs).toBeLessThan(ms(1010))
+  expect(results.map(({ outcome }) => outcome)).toEqual(['ok'])
+  expect(results[0]?.tookUs).toBeGreaterThan(seconds(1))
+  expect(results[0]?.tookUs).toBeLessThan(ms(1010))
 })
 
-const ONE_WAY = { kind: 'cut', from: 'a', to: 'b' } as const
+const ONE_WAY = { kind: 'partition-oneway', from: 'a', to: 'b' } as const
 
-test('a server that dies behind a cut is reported dead after it, though pieces before are lost', () => {
-  const asking = new AskingWorld().answering('streaming').asking('10.0.0.1', 'patient')
-  asking.run(ms(400))
-  asking.do(CUT).run(ms(120))
-  asking.do({ kind: 'kill', machine: 'a', program: 'answerer', signal: 'SIGKILL' }).run(seconds(1))
+test('resets the client after healing if the server died during a partition, despite lost chunks', () => {
+  const sim = new RequestWorld().startServer('streaming').startClient('10.0.0.1', 'no-timeout')
+  sim.run(ms(400))
+  sim.do(PARTITION).run(ms(120))
+  sim.do({ kind: 'kill', machine: 'a', program: 'test-server', signal: 'SIGKILL' }).run(seconds(1))
 
-  const asked = asking.do(HEAL).run(seconds(10))
+  const results = sim.do(HEAL).run(seconds(10))
 
-  expect(asked.map(({ outcome }) => outcome)).toEqual(['reset'])
+  expect(results.map(({ outcome }) => outcome)).toEqual(['reset'])
 })
 
-test('a client that gave up behind a cut leaves nothing open at the server', () => {
-  const asking = new AskingWorld().answering().asking()
-  asking.run(ms(1050))
-  asking.do(CUT).run(seconds(3))
-  asking.do({ kind: 'kill', machine: 'b', program: 'asker', signal: 'SIGKILL' }, HEAL)
+test('leaks no connection when the client times out during a partition', () => {
+  const sim = new RequestWorld().startServer().startClient()
+  sim.run(ms(1050))
+  sim.do(PARTITION).run(seconds(3))
+  sim.do({ kind: 'kill', machine: 'b', program: 'test-client', signal: 'SIGKILL' }, HEAL)
 
-  asking.run(minutes(20))
+  sim.run(minutes(20))
 
-  expect(asking.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
+  expect(sim.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
 })
 
-test('a client that lost its power with idle connections leaves nothing open at the server', () => {
-  const asking = new AskingWorld().answering().asking()
-  asking.run(seconds(1))
+test('leaks no connection when a client with idle connections loses power', () => {
+  const sim = new RequestWorld().startServer().startClient()
+  sim.run(seconds(1))
 
-  asking.do({ kind: 'crash', machine: 'b', disk: 'kept' }).run(minutes(20))
+  sim.do({ kind: 'crash', machine: 'b', disk: 'kept' }).run(minutes(20))
 
-  expect(asking.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
+  expect(sim.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
 })
 
-test('a server that streams to a dark client learns of it after fifteen tries', () => {
-  const asking = new AskingWorld().answering('streaming').asking('10.0.0.1', 'patient')
-  asking.run(ms(400))
-  asking.do({ kind: 'crash', machine: 'b', disk: 'kept' })
+longTest('aborts a stream to a powered-off client after 15 retransmissions', () => {
+  const sim = new RequestWorld().startServer('streaming').startClient('10.0.0.1', 'no-timeout')
+  sim.run(ms(400))
+  sim.do({ kind: 'crash', machine: 'b', disk: 'kept' })
 
-  asking.run(minutes(13))
-  const tooEarly = asking.count('toy.aborted')
-  asking.run(minutes(4))
+  sim.run(minutes(13))
+  const tooEarly = sim.count('toy.aborted')
+  sim.run(minutes(4))
 
-  expect([tooEarly, asking.count('toy.aborted')]).toEqual([0, 1])
-  expect(asking.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
+  expect([tooEarly, sim.count('toy.aborted')]).toEqual([0, 1])
+  expect(sim.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
 })
 
-test('a server that streams to a client that has rebooted is reset by the next piece', () => {
-  const asking = new AskingWorld().answering('streaming').asking('10.0.0.1', 'patient')
-  asking.run(ms(400))
-  asking.do({ kind: 'crash', machine: 'b', disk: 'kept' }, { kind: 'boot', machine: 'b' })
+test('resets a stream to a rebooted client on the next chunk', () => {
+  const sim = new RequestWorld().startServer('streaming').startClient('10.0.0.1', 'no-timeout')
+  sim.run(ms(400))
+  sim.do({ kind: 'crash', machine: 'b', disk: 'kept' }, { kind: 'boot', machine: 'b' })
 
-  asking.run(ms(60))
+  sim.run(ms(60))
 
-  expect(asking.count('toy.aborted')).toBe(1)
-  expect(asking.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
+  expect(sim.count('toy.aborted')).toBe(1)
+  expect(sim.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
 })
 
-test('a request on its way when its client loses power is executed; its answer meets nobody', () => {
-  const asking = new AskingWorld().answering().asking('10.0.0.1', 'patient')
-  asking.world.runUntil(() => asking.count('http.requested') === 1)
-  const before = asking.count('toy.request-heard')
+test('delivers a request in flight when its client loses power, and leaks no connection', () => {
+  const sim = new RequestWorld().startServer().startClient('10.0.0.1', 'no-timeout')
+  sim.world.runUntil(() => sim.count('http.requested') === 1)
+  const before = sim.count('toy.request-received')
 
-  asking.do({ kind: 'crash', machine: 'b', disk: 'kept' }).run(minutes(20))
+  sim.do({ kind: 'crash', machine: 'b', disk: 'kept' }).run(minutes(20))
 
-  expect([before, asking.count('toy.request-heard')]).toEqual([0, 1])
-  expect(asking.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
+  expect([before, sim.count('toy.request-received')]).toEqual([0, 1])
+  expect(sim.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
 })
 
-test('what is written after a cut takes with it all that the cut kept at its sender', () => {
-  const asking = new AskingWorld().answering('streaming').asking('10.0.0.1', 'patient')
-  asking.run(ms(400))
-  asking.do(CUT).run(ms(120))
-  asking.do({ kind: 'kill', machine: 'b', program: 'asker', signal: 'SIGKILL' })
-  asking.run(ms(3100))
+test('the first write after a partition heals flushes the send buffer', () => {
+  const sim = new RequestWorld().startServer('streaming').startClient('10.0.0.1', 'no-timeout')
+  sim.run(ms(400))
+  sim.do(PARTITION).run(ms(120))
+  sim.do({ kind: 'kill', machine: 'b', program: 'test-client', signal: 'SIGKILL' })
+  sim.run(ms(3100))
 
-  // The end of the connection itself is said again 6.2 s after the first time.
-  asking.do(HEAL).run(ms(100))
+  // The FIN itself is not retransmitted until 6.2 s after it was first sent.
+  sim.do(HEAL).run(ms(100))
 
-  expect(asking.count('toy.aborted')).toBe(1)
+  expect(sim.count('toy.aborted')).toBe(1)
 })
 
-test('an empty piece finds out that the server has rebooted, and means nothing to one that has not', () => {
+test('an empty chunk detects a rebooted server and is ignored by a running one', () => {
   const to = { host: '10.0.0.1', port: 9000 }
   const call = {
     id: 'call',
-    via: 'b',
+    from: 'b',
     to,
     method: 'GET',
     path: '/',
@@ -123,17 +124,17 @@ test('an empty piece finds out that the server has rebooted, and means nothing t
     body: '',
   } as const
   const ping = { kind: 'send', id: 'call', body: '' } as const
-  const asking = new AskingWorld().answering('mute')
-  asking.run(ms(100))
-  asking.do({ kind: 'relay', ...call }).run(ms(100))
-  asking.do(ping).run(ms(100))
-  const before = asking.count('client.failed')
+  const sim = new RequestWorld().startServer('hanging')
+  sim.run(ms(100))
+  sim.do({ kind: 'raw-request', ...call }).run(ms(100))
+  sim.do(ping).run(ms(100))
+  const before = sim.count('client.failed')
 
-  asking.do({ kind: 'crash', machine: 'a', disk: 'kept' }, { kind: 'boot', machine: 'a' })
-  asking.run(ms(100))
-  const unasked = asking.count('client.failed')
-  asking.do(ping).run(ms(100))
+  sim.do({ kind: 'crash', machine: 'a', disk: 'kept' }, { kind: 'boot', machine: 'a' })
+  sim.run(ms(100))
+  const beforePing = sim.count('client.failed')
+  sim.do(ping).run(ms(100))
 
-  expect([before, unasked, asking.count('client.failed')]).toEqual([0, 0, 1])
-  expect(asking.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
+  expect([before, beforePing, sim.count('client.failed')]).toEqual([0, 0, 1])
+  expect(sim.world.load()).toMatchObject({ connections: 0, exchanges: 0, pending: 0 })
 })

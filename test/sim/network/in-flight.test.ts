@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { InFlight } from '../../../src/sim/network/in-flight.ts'
+import { InFlightMap } from '../../../src/sim/network/in-flight.ts'
 
-/** What happens to exchanges: the next one begins, or the one begun `back` before it ends. */
-const happenings = fc.array(
+/** Operations on the map: add the next ID, or delete the ID that is `back` before it. */
+const operations = fc.array(
   fc.oneof(
     fc.record({ kind: fc.constant('begin' as const) }),
     fc.record({ kind: fc.constant('end' as const), back: fc.nat(90) }),
@@ -11,21 +11,21 @@ const happenings = fc.array(
   { maxLength: 300 },
 )
 
-describe('exchanges under way', () => {
-  test('are found like those of a map', () => {
+describe('InFlightMap', () => {
+  test('behaves like a Map', () => {
     fc.assert(
-      fc.property(happenings, (list) => {
-        const inFlight = new InFlight<string>()
+      fc.property(operations, (list) => {
+        const inFlight = new InFlightMap<string>()
         const map = new Map<number, string>()
         let next = 1
-        for (const happening of list) {
-          if (happening.kind === 'begin') {
+        for (const operation of list) {
+          if (operation.kind === 'begin') {
             inFlight.set(next, `value ${next}`)
             map.set(next, `value ${next}`)
             next += 1
           } else {
-            inFlight.delete(next - happening.back)
-            map.delete(next - happening.back)
+            inFlight.delete(next - operation.back)
+            map.delete(next - operation.back)
           }
         }
 
@@ -36,8 +36,8 @@ describe('exchanges under way', () => {
     )
   })
 
-  test('outlast any number of later ones', () => {
-    const inFlight = new InFlight<string>()
+  test('keeps a long-lived entry while many others are added and deleted', () => {
+    const inFlight = new InFlightMap<string>()
 
     inFlight.set(3, 'a long poll')
     for (let id = 4; id < 5000; id += 1) {
@@ -51,8 +51,8 @@ describe('exchanges under way', () => {
     expect(inFlight.keys()).toEqual([])
   })
 
-  test('go on apart in a clone', () => {
-    const inFlight = new InFlight<{ readonly tries: number }>()
+  test('clones its entries independently', () => {
+    const inFlight = new InFlightMap<{ readonly tries: number }>()
     for (let id = 1; id < 50; id += 1) inFlight.set(id, { tries: id })
 
     const copy = inFlight.clone(({ tries }) => ({ tries: -tries }))
@@ -63,8 +63,8 @@ describe('exchanges under way', () => {
     expect(inFlight.get(8)).toEqual({ tries: 8 })
   })
 
-  test('number 0 is no exchange unless it was set', () => {
-    const inFlight = new InFlight<string>()
+  test('has no entry for ID 0 unless it was set', () => {
+    const inFlight = new InFlightMap<string>()
 
     expect(inFlight.get(0)).toBeUndefined()
     inFlight.delete(0)

@@ -2,90 +2,95 @@ import { ms, NEVER } from '../../../src/base/time.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { ConnectionFailure, ExchangeId } from '../../../src/sim/network/http.ts'
 import type { Action } from '../../../src/world/runtime/action.ts'
-import { type WorldConfig, DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
-import { erase } from '../../../src/world/runtime/programs.ts'
+import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/runtime/config.ts'
+import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import { Tape, toyMachine } from '../../world/runtime/toy.ts'
+import { RecordingSink, toyMachine } from '../../world/runtime/toy.ts'
 
-/** What one question came to, and how long it took in microseconds. */
-export interface Asked {
-  readonly kind: 'toy.asked'
-  readonly outcome: 'answered' | ConnectionFailure
+/** The outcome and duration of one request. */
+export interface RequestResult {
+  readonly kind: 'toy.request-finished'
+  readonly outcome: 'ok' | ConnectionFailure
   readonly tookUs: number
 }
 
-interface Asker {
+interface ClientState {
   readonly target: string
-  readonly isPatient: boolean
-  readonly begun: Map<ExchangeId, number>
+  readonly hasNoTimeout: boolean
+  readonly startTimes: Map<ExchangeId, number>
 }
 
 /**
- * Asks its first argument every 100 ms, with 1 s to dial and 350 ms for an answer; with "patient" as
- * the second one it asks once, and without limits.
+ * Sends a request to the host in its first argument every 100 ms, with a 1 s dial timeout and a 350
+ * ms header timeout. If the second argument is "no-timeout", sends one request without timeouts.
  */
-const asker: Program<Asker> = {
-  name: 'asker',
-  timers: ['ask'],
+const client: Program<ClientState> = {
+  name: 'test-client',
+  timers: ['request'],
   start(system, { args }) {
-    system.setTimer('ask', 0, ms(100))
-    return { target: args[0] ?? '', isPatient: args[1] === 'patient', begun: new Map() }
+    system.setTimer('request', 0, ms(100))
+    return { target: args[0] ?? '', hasNoTimeout: args[1] === 'no-timeout', startTimes: new Map() }
   },
   handle(state, input, system) {
     if (input.kind === 'timer') {
-      if (!state.isPatient) system.setTimer('ask', 0, ms(100))
+      if (!state.hasNoTimeout) system.setTimer('request', 0, ms(100))
       const request = { method: 'GET', path: '/', headers: [], body: '' } as const
-      const timeouts = state.isPatient
+      const timeouts = state.hasNoTimeout
         ? { dial: NEVER, header: NEVER, total: NEVER }
         : { dial: ms(1000), header: ms(350), total: NEVER }
       const id = system.request({ host: state.target, port: 9000 }, request, timeouts)
-      state.begun.set(id, system.monotonic())
+      state.startTimes.set(id, system.monotonic())
     } else if (input.kind === 'ended' || input.kind === 'failed') {
-      const tookUs = system.monotonic() - (state.begun.get(input.exchange) ?? 0)
-      const outcome = input.kind === 'ended' ? 'answered' : input.failure
-      system.emit({ kind: 'toy.asked', outcome, tookUs } satisfies Asked)
-      state.begun.delete(input.exchange)
+      const tookUs = system.monotonic() - (state.startTimes.get(input.exchange) ?? 0)
+      const outcome = input.kind === 'ended' ? 'ok' : input.failure
+      system.emit({ kind: 'toy.request-finished', outcome, tookUs } satisfies RequestResult)
+      state.startTimes.delete(input.exchange)
     }
   },
-  clone: (state) => ({ ...state, begun: new Map(state.begun) }),
+  clone: (state) => ({ ...state, startTimes: new Map(state.startTimes) }),
 }
 
-/** How it answers: "ok" at once, never, or with a piece every 50 ms for ever. */
-export type Manner = 'prompt' | 'mute' | 'streaming'
+/**
+ * How the server responds: immediately, never, or with an endless stream of one chunk every 50 ms.
+ */
+export type ServerMode = 'immediate' | 'hanging' | 'streaming'
 
-const answerer: Program<{ readonly manner: string | undefined }> = {
-  name: 'answerer',
-  timers: ['piece'],
+const server: Program<{ readonly mode: string | undefined }> = {
+  name: 'test-server',
+  timers: ['chunk'],
   start(system, { args }) {
     system.listen(9000)
-    return { manner: args[0] }
+    return { mode: args[0] }
   },
-  handle({ manner }, input, system) {
+  handle({ mode }, input, system) {
     if (input.kind === 'aborted') {
       system.emit({ kind: 'toy.aborted' })
-      system.clearTimer('piece', input.exchange)
+      system.clearTimer('chunk', input.exchange)
     } else if (input.kind === 'timer') {
       system.write(input.key, 'ok')
-      system.setTimer('piece', input.key, ms(50))
+      system.setTimer('chunk', input.key, ms(50))
     } else if (input.kind === 'request') {
-      system.emit({ kind: 'toy.request-heard' })
-      if (manner === 'prompt') system.answer(input.exchange, { status: 200, headers: [] }, 'ok')
-      if (manner !== 'streaming') return
-      system.respond(input.exchange, { status: 200, headers: [] })
-      system.setTimer('piece', input.exchange, ms(50))
+      system.emit({ kind: 'toy.request-received' })
+      if (mode === 'immediate')
+        system.sendResponse(input.exchange, { status: 200, headers: [] }, 'ok')
+      if (mode !== 'streaming') return
+      system.writeHead(input.exchange, { status: 200, headers: [] })
+      system.setTimer('chunk', input.exchange, ms(50))
     }
   },
   clone: (state) => state,
 }
 
-/** A world in which b asks a; both are up, nothing runs yet. */
-export class AskingWorld {
-  readonly tape = new Tape()
+/**
+ * A world with a server machine `a` and a client machine `b`. Both are up, with no processes yet.
+ */
+export class RequestWorld {
+  readonly tape = new RecordingSink()
   readonly world: World
 
   constructor(seed = 'asking') {
     const worldConfig: WorldConfig = {
-      edition: '0.4',
+      etcdVersion: '0.4',
       seed,
       startUs: 0,
       network: DEFAULT_NETWORK,
@@ -94,7 +99,7 @@ export class AskingWorld {
       steps: [],
       bugs: [],
     }
-    const programs = [erase(asker), erase(answerer)]
+    const programs = [eraseProgramTypes(client), eraseProgramTypes(server)]
     this.world = World.create(worldConfig, this.tape, { programs })
   }
 
@@ -103,33 +108,33 @@ export class AskingWorld {
     return this
   }
 
-  answering(manner: Manner = 'prompt'): this {
-    const args = [manner]
-    return this.do({ kind: 'start', machine: 'a', program: 'answerer', env: {}, args })
+  startServer(mode: ServerMode = 'immediate'): this {
+    const args = [mode]
+    return this.do({ kind: 'start', machine: 'a', program: 'test-server', env: {}, args })
   }
 
-  asking(target = '10.0.0.1', timeout: 'patient' | '' = ''): this {
+  startClient(target = '10.0.0.1', timeout: 'no-timeout' | '' = ''): this {
     const args = [target, timeout]
-    return this.do({ kind: 'start', machine: 'b', program: 'asker', env: {}, args })
+    return this.do({ kind: 'start', machine: 'b', program: 'test-client', env: {}, args })
   }
 
-  /** How often something was told so far. */
+  /** Counts the events of a kind emitted so far. */
   count(kind: string): number {
     return this.tape.events.filter(({ event }) => event.kind === kind).length
   }
 
-  /** Runs on for a time and gives what was heard in it. */
-  run(us: number): readonly Asked[] {
-    const before = this.asked().length
+  /** Advances time by `us` and returns the requests that finished meanwhile. */
+  run(us: number): readonly RequestResult[] {
+    const before = this.results().length
     this.world.runUntil(this.world.now + us)
-    return this.asked().slice(before)
+    return this.results().slice(before)
   }
 
-  private asked(): readonly Asked[] {
-    return this.tape.events.flatMap(({ event }) => (isAsked(event) ? [event] : []))
+  private results(): readonly RequestResult[] {
+    return this.tape.events.flatMap(({ event }) => (isRequestResult(event) ? [event] : []))
   }
 }
 
-function isAsked(event: { readonly kind: string }): event is Asked {
-  return event.kind === 'toy.asked'
+function isRequestResult(event: { readonly kind: string }): event is RequestResult {
+  return event.kind === 'toy.request-finished'
 }

@@ -1,20 +1,17 @@
 import { expect, test } from 'vitest'
-import { violationsOf, runOut, sayRule } from '../../../src/harness/explore/failure.ts'
-import { decisionsIn } from '../../../src/harness/explore/scenario-size.ts'
+import { formatCheckId, listFailures, runToEnd } from '../../../src/harness/explore/failure.ts'
+import { scenarioSize } from '../../../src/harness/explore/scenario-size.ts'
 import { loadScenario } from '../../../src/load-scenario.ts'
 import { BUG_NAMES } from '../../../src/world/bugs/registry.ts'
 
-test.each(BUG_NAMES)(
-  '%s breaks a rule in its story, and its twin without the bug does not',
-  (name) => {
-    const story = loadScenario(`scenarios/bugs/${name}.yaml`)
+test.each(BUG_NAMES)('%s: its scenario fails with the bug and passes without it', (name) => {
+  const scenario = loadScenario(`scenarios/bugs/${name}.yaml`)
 
-    const broken = violationsOf(runOut(story, [])).map(({ rule }) => sayRule(rule))
-    const twin = violationsOf(runOut({ ...story, bugs: [] }, []))
+  const failedChecks = listFailures(runToEnd(scenario, [])).map(({ check }) => formatCheckId(check))
+  const controlFailures = listFailures(runToEnd({ ...scenario, bugs: [] }, []))
 
-    expect(story.bugs).toEqual([name])
-    expect(broken).toContain(story.fails)
-    expect(twin).toEqual([])
-    expect(decisionsIn(story)).toBeLessThanOrEqual(12)
-  },
-)
+  expect(scenario.bugs).toEqual([name])
+  expect(failedChecks).toContain(scenario.expectedFailure)
+  expect(controlFailures).toEqual([])
+  expect(scenarioSize(scenario)).toBeLessThanOrEqual(12)
+})

@@ -3,64 +3,65 @@ import { describe, expect, test } from 'vitest'
 import { IDLE_34 } from '../../../scripts/bench/idle-34.ts'
 import { minutes, ms, seconds } from '../../../src/base/time.ts'
 import { wallClockAt } from '../../../src/sim/kernel/clock.ts'
-import type { Fault, Action } from '../../../src/world/runtime/action.ts'
-import { hostsOf, intervene } from '../../../src/world/runtime/actions/registry.ts'
-import { REAL_RULES } from '../../../src/world/runtime/bug-hooks.ts'
+import type { Action, Fault } from '../../../src/world/runtime/action.ts'
+import { applyAction, referencedHosts } from '../../../src/world/runtime/actions/registry.ts'
+import { CORRECT_HOOKS } from '../../../src/world/runtime/bug-hooks.ts'
 import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
 import { Core } from '../../../src/world/runtime/core.ts'
 import { handleNext } from '../../../src/world/runtime/dispatch.ts'
-import { connect } from '../../../src/world/runtime/power.ts'
+import { connectMachine } from '../../../src/world/runtime/power.ts'
 import { ProcessHost } from '../../../src/world/runtime/process-host.ts'
-import { programTable } from '../../../src/world/runtime/programs.ts'
+import { createProgramTable } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import { AskingWorld } from '../../sim/network/request-world.ts'
-import { DEAF, Tape, toyMachine } from './toy.ts'
+import { RequestWorld } from '../../sim/network/request-world.ts'
+import { propertyRuns } from '../../support/long-suite.ts'
+import { NULL_SINK, RecordingSink, toyMachine } from './toy.ts'
 
 const HOSTS = ['a', 'b', 'c'] as const
 
-/** Three bare hosts on which nothing runs: only faults make events. */
-class Ground {
+/** Three bare hosts without programs, so that only faults produce events. */
+class FaultWorld {
   readonly core: Core
 
   constructor() {
     const worldConfig = {
-      edition: '3.4',
+      etcdVersion: '3.4',
       seed: 'faults',
       startUs: 0,
       network: DEFAULT_NETWORK,
       discovery: null,
-      machines: HOSTS.map((name, place) => toyMachine(name, `10.0.0.${place + 1}`)),
+      machines: HOSTS.map((name, index) => toyMachine(name, `10.0.0.${index + 1}`)),
       steps: [],
       bugs: [],
     } as const
-    this.core = new Core(worldConfig, DEAF, {
-      programs: programTable(REAL_RULES, []),
-      makeHost: (core, process, row) => new ProcessHost(core, process, row),
+    this.core = new Core(worldConfig, NULL_SINK, {
+      programs: createProgramTable(CORRECT_HOOKS, []),
+      makeHost: (core, process, entry) => new ProcessHost(core, process, entry),
     })
-    for (const name of HOSTS) connect(this.core, this.core.machineNamed(name))
+    for (const name of HOSTS) connectMachine(this.core, this.core.machineByName(name))
   }
 
-  /** Lets all happen that is due by a time. */
-  pass(until: number): void {
+  /** Handles all events up to a time. */
+  advance(until: number): void {
     while (this.core.queue.nextAt() <= until) handleNext(this.core, () => {})
-    this.core.moveTo(until)
+    this.core.advanceTo(until)
   }
 
   do(...actions: readonly Action[]): void {
-    for (const does of actions) intervene(this.core, does)
+    for (const action of actions) applyAction(this.core, action)
   }
 
-  /** All that faults change, but for what clocks show. */
+  /** All state that faults affect, except clock readings. */
   get state() {
     const { network, machines } = this.core
     const links = network.links.flat().flatMap((link) => {
       const { label, cut, blockedPorts, slowUs, losePerMillion, duplicatePerMillion } = link
       const { reorderPerMillion, reorderUs } = link
-      const chances = { losePerMillion, duplicatePerMillion, reorderPerMillion, reorderUs }
-      const isHealthy = !cut && slowUs + Object.values(chances).reduce((a, b) => a + b) === 0
+      const rates = { losePerMillion, duplicatePerMillion, reorderPerMillion, reorderUs }
+      const isHealthy = !cut && slowUs + Object.values(rates).reduce((a, b) => a + b) === 0
       return isHealthy && blockedPorts === 'none'
         ? []
-        : [{ label, cut, blockedPorts, slowUs, ...chances }]
+        : [{ label, cut, blockedPorts, slowUs, ...rates }]
     })
     return {
       links: links.sort((one, other) => (one.label < other.label ? -1 : 1)),
@@ -71,7 +72,7 @@ class Ground {
         drift: clock.driftPpm,
       })),
       firewall: network.firewall,
-      tampers: network.tampers.map(({ path, remaining }) => ({ path, remaining })),
+      tampers: network.responseFaults.map(({ path, remaining }) => ({ path, remaining })),
     }
   }
 }
@@ -83,14 +84,14 @@ const byUs = fc.nat({ max: 1_000_000 })
 const ends = { from: anyHost, to: anyHost }
 const one = <K extends string>(kind: K) => fc.constant(kind)
 
-/** Every kind of fault, the compiler sees to it; the service of `discovery` stands in a test of its own. */
+/** Every fault kind, as enforced by the type. `discovery` is tested separately. */
 const KINDS: {
   readonly [K in Exclude<Fault['kind'], 'discovery'>]: fc.Arbitrary<Extract<Fault, { kind: K }>>
 } = {
-  cut: fc.record({ kind: one('cut'), ...ends }),
+  'partition-oneway': fc.record({ kind: one('partition-oneway'), ...ends }),
   block: fc.record({ kind: one('block'), ...ends, port: fc.constantFrom(1, 2) }),
-  slow: fc.record({ kind: one('slow'), ...ends, byUs }),
-  lose: fc.record({ kind: one('lose'), ...ends, perMillion }),
+  delay: fc.record({ kind: one('delay'), ...ends, byUs }),
+  'packet-loss': fc.record({ kind: one('packet-loss'), ...ends, perMillion }),
   duplicate: fc.record({ kind: one('duplicate'), ...ends, perMillion }),
   reorder: fc.record({ kind: one('reorder'), ...ends, perMillion, byUs }),
   partition: host.map((alone) => {
@@ -100,10 +101,10 @@ const KINDS: {
     kind: one('firewall'),
     ...ends,
     port: fc.constantFrom(null, 1),
-    action: fc.constantFrom('silent', 'open'),
+    action: fc.constantFrom('drop', 'accept'),
   }),
-  'tamper-reply': fc.record({
-    kind: one('tamper-reply'),
+  'tamper-response': fc.record({
+    kind: one('tamper-response'),
     from: host,
     method: fc.constant('GET'),
     path: fc.constantFrom('/a', '/b'),
@@ -116,186 +117,192 @@ const KINDS: {
   pause: fc.record({ kind: one('pause'), machine: host }),
   'slow-disk': fc.record({ kind: one('slow-disk'), machine: host, byUs }),
   'full-disk': fc.record({ kind: one('full-disk'), machine: host }),
-  skew: fc.record({
-    kind: one('skew'),
+  'clock-skew': fc.record({
+    kind: one('clock-skew'),
     machine: host,
     byUs: fc.integer({ min: -1_000_000, max: 1_000_000 }),
     driftPpm: fc.constantFrom(-60_000, 200, 60_000),
   }),
 }
 
-/** Few distinct times: ends that meet are where sums go wrong. */
-const moment = fc.nat({ max: 9 }).map(seconds)
+/** Uses few distinct times, because bugs are most likely when faults end simultaneously. */
+const time = fc.nat({ max: 9 }).map(seconds)
 const name = fc.constantFrom(undefined, 'x', 'y')
-const act: fc.Arbitrary<Action> = fc.oneof(
+const instantAction: fc.Arbitrary<Action> = fc.oneof(
   fc.constant({ kind: 'heal' } as const),
   fc.constantFrom('x', 'y').map((id) => ({ kind: 'heal', id }) as const),
   fc.record({ kind: fc.constantFrom('boot', 'resume', 'reboot'), machine: host } as const),
 )
 
 /**
- * A world after faults of a few kinds and other interventions.
+ * Generates a world to which faults of one or two kinds and other actions have been applied.
  *
- * @param lastsUs How long a fault lasts; for ever when undefined.
+ * @param durationUs The duration of each fault, or undefined for no limit.
  */
-const worldAfter = (lastsUs: fc.Arbitrary<number | undefined>) =>
+const worldAfter = (durationUs: fc.Arbitrary<number | undefined>) =>
   fc
     .uniqueArray(fc.constantFrom(...Object.values(KINDS)), { minLength: 1, maxLength: 2 })
     .chain((kinds) => {
       const fault = fc
-        .tuple(fc.oneof(...kinds), lastsUs, name)
-        .map(([does, span, id]) => ({ ...does, ...(span && { lastsUs: span }), ...(id && { id }) }))
-      const does = fc.oneof({ weight: 4, arbitrary: fault }, act)
-      return fc.array(fc.record({ at: moment, does }), { maxLength: 12, size: 'max' })
+        .tuple(fc.oneof(...kinds), durationUs, name)
+        .map(([action, duration, id]) => ({
+          ...action,
+          ...(duration && { durationUs: duration }),
+          ...(id && { id }),
+        }))
+      const action = fc.oneof({ weight: 4, arbitrary: fault }, instantAction)
+      return fc.array(fc.record({ at: time, action }), { maxLength: 12, size: 'max' })
     })
     .map((steps) => {
-      const ground = new Ground()
-      for (const { at, does } of steps.sort((one, other) => one.at - other.at)) {
-        ground.pass(at)
-        ground.do(does)
+      const world = new FaultWorld()
+      for (const { at, action } of steps.sort((one, other) => one.at - other.at)) {
+        world.advance(at)
+        world.do(action)
       }
-      return ground
+      return world
     })
 
-describe('faults that overlap', () => {
-  test('leave a healthy world when all have ended', () => {
+describe('overlapping faults', () => {
+  test('leave the world healthy once all have expired', () => {
     fc.assert(
-      fc.property(worldAfter(fc.integer({ min: 1, max: 9 }).map(seconds)), (ground) => {
-        ground.pass(minutes(1))
+      fc.property(worldAfter(fc.integer({ min: 1, max: 9 }).map(seconds)), (world) => {
+        world.advance(minutes(1))
 
-        const { core } = ground
+        const { core } = world
         const clocks = core.machines.map(({ clock }) => wallClockAt(clock, core.now, 0))
-        expect(ground.state).toEqual(new Ground().state)
+        expect(world.state).toEqual(new FaultWorld().state)
         expect(new Set(clocks)).toEqual(new Set([core.now]))
         expect([core.faults, core.deadlines.size, core.queue.size]).toEqual([[], 0, 0])
       }),
-      { numRuns: 500 },
+      { numRuns: propertyRuns(500) },
     )
   })
 
-  test('are at every moment the sum of those in force', () => {
+  test('always produce the same state as applying only the active faults', () => {
     fc.assert(
-      fc.property(worldAfter(fc.option(moment, { nil: undefined })), (ground) => {
-        const { faults, machines } = ground.core
-        const fresh = new Ground()
-        for (const [number, { clockAsSet }] of machines.entries()) {
-          Object.assign(fresh.core.machine(number), { clock: clockAsSet, clockAsSet })
+      fc.property(worldAfter(fc.option(time, { nil: undefined })), (world) => {
+        const { faults, machines } = world.core
+        const fresh = new FaultWorld()
+        for (const [number, { baseClock }] of machines.entries()) {
+          Object.assign(fresh.core.machine(number), { clock: baseClock, baseClock })
         }
-        fresh.core.moveTo(ground.core.now)
-        fresh.do(...faults.map(({ does }) => does))
+        fresh.core.advanceTo(world.core.now)
+        fresh.do(...faults.map(({ action }) => action))
 
-        expect(ground.state).toEqual(fresh.state)
+        expect(world.state).toEqual(fresh.state)
       }),
-      { numRuns: 500 },
+      { numRuns: propertyRuns(500) },
     )
   })
 
-  test('take back from a clock what each has done to it, its drift included', () => {
-    const ground = new Ground()
-    const skew = { kind: 'skew', machine: 'a' } as const
-    ground.do({ ...skew, byUs: seconds(-5), driftPpm: 50_000, lastsUs: seconds(10) })
-    ground.do({ ...skew, byUs: seconds(3), driftPpm: 10_000, lastsUs: seconds(20) })
-    const showsAt = (at: number): number => {
-      ground.pass(at)
-      return wallClockAt(ground.core.machineNamed('a').clock, at, 0)
+  test('each undo their own clock offset and accumulated drift', () => {
+    const world = new FaultWorld()
+    const skew = { kind: 'clock-skew', machine: 'a' } as const
+    world.do({ ...skew, byUs: seconds(-5), driftPpm: 50_000, durationUs: seconds(10) })
+    world.do({ ...skew, byUs: seconds(3), driftPpm: 10_000, durationUs: seconds(20) })
+    const wallClockReading = (at: number): number => {
+      world.advance(at)
+      return wallClockAt(world.core.machineByName('a').clock, at, 0)
     }
 
-    expect(showsAt(seconds(9))).toBe(seconds(7) + ms(9 * 60))
-    expect(showsAt(seconds(15))).toBe(seconds(18) + ms(15 * 10))
-    expect(showsAt(seconds(25))).toBe(seconds(25))
+    expect(wallClockReading(seconds(9))).toBe(seconds(7) + ms(9 * 60))
+    expect(wallClockReading(seconds(15))).toBe(seconds(18) + ms(15 * 10))
+    expect(wallClockReading(seconds(25))).toBe(seconds(25))
   })
 })
 
-describe('of two faults of a machine', () => {
-  /** What can be seen when a second has passed, when two, and when three. */
-  const eachSecond = (look: (core: Core) => unknown, ...faults: readonly Fault[]) => {
-    const ground = new Ground()
-    ground.do(...faults)
+describe('two faults on one machine', () => {
+  /** Samples the world just before 1 s, 2 s and 3 s. */
+  const eachSecond = (sample: (core: Core) => unknown, ...faults: readonly Fault[]) => {
+    const world = new FaultWorld()
+    world.do(...faults)
     return [1, 2, 3].map((second) => {
-      ground.pass(seconds(second) - 1)
-      return look(ground.core)
+      world.advance(seconds(second) - 1)
+      return sample(world.core)
     })
   }
-  const [brief, long] = [{ lastsUs: seconds(1) }, { lastsUs: seconds(2) }]
+  const [brief, long] = [{ durationUs: seconds(1) }, { durationUs: seconds(2) }]
   const crash = { kind: 'crash', machine: 'a', disk: 'kept' } as const
 
-  test('each keeps it without power', () => {
-    const power = (core: Core) => core.machineNamed('a').power
+  test('keep it powered off until the last one ends', () => {
+    const power = (core: Core) => core.machineByName('a').power
 
     const seen = eachSecond(power, { ...crash, ...long }, { ...crash, ...brief })
     expect(seen).toEqual(['off', 'off', 'on'])
   })
 
-  test('the latest that lasts says how it treats packets', () => {
-    const mode = (core: Core) => core.network.hosts[core.machineNamed('a').number]?.mode
+  test('set its host state according to the latest active fault', () => {
+    const mode = (core: Core) => core.network.hosts[core.machineByName('a').number]?.mode
     const silent = { kind: 'host', host: 'a', state: 'silent', ...long } as const
 
     const seen = eachSecond(mode, silent, { ...silent, state: 'refusing', ...brief })
     expect(seen).toEqual(['refusing', 'silent', 'up'])
   })
 
-  test('neither boots it when it was off before', () => {
-    const ground = new Ground()
-    ground.core.machineNamed('a').power = 'off'
-    ground.do({ ...crash, ...brief }, { kind: 'stop', machine: 'a', ...long })
-    ground.pass(seconds(3))
+  test('do not boot it if it was already off', () => {
+    const world = new FaultWorld()
+    world.core.machineByName('a').power = 'off'
+    world.do({ ...crash, ...brief }, { kind: 'stop', machine: 'a', ...long })
+    world.advance(seconds(3))
 
-    expect(ground.core.machineNamed('a').power).toBe('off')
+    expect(world.core.machineByName('a').power).toBe('off')
   })
 })
 
-describe('on a link with two faults', () => {
-  const slowly = (by: number, more: object = {}): Fault =>
-    ({ kind: 'slow', from: 'b', to: 'a', byUs: ms(by), ...more }) as const
-  /** Milliseconds that the last answer took, in whole tens. */
-  const taken = (run: AskingWorld, us: number) =>
+describe('two faults on one link', () => {
+  const delayFault = (by: number, more: object = {}): Fault =>
+    ({ kind: 'delay', from: 'b', to: 'a', byUs: ms(by), ...more }) as const
+  /** Runs the world and returns the latency of the last response, rounded down to 10 ms. */
+  const latencyMs = (run: RequestWorld, us: number) =>
     Math.floor((run.run(us).at(-1)?.tookUs ?? 0) / ms(10)) * 10
 
-  test('both slow it down, and one ends without the other', () => {
-    const run = new AskingWorld().answering().asking()
-    run.do(slowly(100, { lastsUs: seconds(2) }), slowly(30, { lastsUs: seconds(4) }))
+  test('add their delays and expire independently', () => {
+    const run = new RequestWorld().startServer().startClient()
+    run.do(delayFault(100, { durationUs: seconds(2) }), delayFault(30, { durationUs: seconds(4) }))
 
-    expect([taken(run, seconds(1.9)), taken(run, seconds(2)), taken(run, seconds(2))]).toEqual([
-      130, 30, 0,
-    ])
+    expect([
+      latencyMs(run, seconds(1.9)),
+      latencyMs(run, seconds(2)),
+      latencyMs(run, seconds(2)),
+    ]).toEqual([130, 30, 0])
   })
 
-  test('healing one by its name leaves the other', () => {
-    const run = new AskingWorld().answering().asking()
-    const apart = { kind: 'partition', groups: [['a'], ['b']], id: 'apart' } as const
-    run.do(slowly(50), apart)
+  test('can be healed separately by ID', () => {
+    const run = new RequestWorld().startServer().startClient()
+    const partition = { kind: 'partition', groups: [['a'], ['b']], id: 'apart' } as const
+    run.do(delayFault(50), partition)
 
-    expect(run.run(seconds(3)).every(({ outcome }) => outcome !== 'answered')).toBe(true)
+    expect(run.run(seconds(3)).every(({ outcome }) => outcome !== 'ok')).toBe(true)
     run.do({ kind: 'heal', id: 'apart' })
     run.run(seconds(5))
-    expect(taken(run, seconds(1))).toBe(50)
+    expect(latencyMs(run, seconds(1))).toBe(50)
     run.do({ kind: 'heal' })
-    expect(taken(run, seconds(1))).toBe(0)
+    expect(latencyMs(run, seconds(1))).toBe(0)
   })
 })
 
-test('every fault names the hosts that it is about', () => {
+test('referencedHosts returns only host names for every fault kind', () => {
   fc.assert(
-    fc.property(fc.oneof(...Object.values(KINDS)), (does) => {
-      expect([...HOSTS, '*']).toEqual(expect.arrayContaining([...hostsOf(does)]))
+    fc.property(fc.oneof(...Object.values(KINDS)), (action) => {
+      expect([...HOSTS, '*']).toEqual(expect.arrayContaining([...referencedHosts(action)]))
     }),
   )
 })
 
-test('a fault ends at its time, also when quiet times are leapt over', () => {
-  const slow = { kind: 'slow', from: 'm1', to: '*', byUs: ms(5), lastsUs: minutes(8) } as const
-  const live = (isComplete: boolean) => {
-    const tape = new Tape()
+test('a fault expires on time even when idle periods are fast-forwarded', () => {
+  const slow = { kind: 'delay', from: 'm1', to: '*', byUs: ms(5), durationUs: minutes(8) } as const
+  const simulate = (isComplete: boolean) => {
+    const tape = new RecordingSink()
     const world = World.create(IDLE_34, tape)
-    world.plan(minutes(3), slow)
+    world.schedule(minutes(3), slow)
     world.runUntil(minutes(12), { isComplete })
     const ends = tape.events.filter(({ event }) => event.kind === 'fault.healed')
     return { packets: tape.packets, history: [world.fingerprint, ends] }
   }
 
-  const [leapt, lived] = [live(false), live(true)]
+  const [skipped, executed] = [simulate(false), simulate(true)]
 
-  expect(leapt.packets).toBeLessThan(lived.packets)
-  expect(leapt.history).toEqual(lived.history)
-  expect(leapt.history[1]).toMatchObject([{ t: minutes(11), event: { does: slow } }])
+  expect(skipped.packets).toBeLessThan(executed.packets)
+  expect(skipped.history).toEqual(executed.history)
+  expect(skipped.history[1]).toMatchObject([{ t: minutes(11), event: { action: slow } }])
 })

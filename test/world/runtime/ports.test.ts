@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
-import { erase } from '../../../src/world/runtime/programs.ts'
+import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
-import { Tape, TOYS, told, toyWorldConfig } from './toy.ts'
+import { eventsOfKind, RecordingSink, TOYS, toyWorldConfig } from './toy.ts'
 
-/** Opens the ports of its arguments one after the other, and tells what came of it. */
+/** Listens on each port in its arguments and emits the results. */
 const opener: Program<{ readonly count: number }> = {
   name: 'opener',
   timers: [],
@@ -19,16 +19,18 @@ const opener: Program<{ readonly count: number }> = {
 }
 
 class Ports {
-  private readonly tape = new Tape()
+  private readonly tape = new RecordingSink()
   private readonly world = World.create(toyWorldConfig('s'), this.tape, {
-    programs: [...TOYS, erase(opener)],
+    programs: [...TOYS, eraseProgramTypes(opener)],
   })
 
-  /** Runs an opener on a machine for a second; gives what each port came to. */
+  /** Runs `opener` on a machine for a second and returns the result for each port. */
   open(machine: string, ...args: string[]): readonly string[] {
     this.world.apply({ kind: 'start', machine, program: 'opener', env: {}, args })
     this.world.runUntil(this.world.now + seconds(1))
-    const last = told(this.tape, 'toy.opened').at(-1) as { results: readonly string[] } | undefined
+    const last = eventsOfKind(this.tape, 'toy.opened').at(-1) as
+      | { results: readonly string[] }
+      | undefined
     return last?.results ?? []
   }
 
@@ -38,7 +40,7 @@ class Ports {
   }
 }
 
-test('a port belongs to the process that opened it first, on its machine only', () => {
+test('a port can be bound only once per machine', () => {
   const ports = new Ports()
 
   expect(ports.open('a', '80', '80')).toEqual(['listening', 'address-in-use'])
@@ -46,7 +48,7 @@ test('a port belongs to the process that opened it first, on its machine only', 
   expect(ports.open('b', '80')).toEqual(['listening'])
 })
 
-test('ports are free again when their process or their machine has ended', () => {
+test('a port is released when its process is killed or its machine crashes', () => {
   const ports = new Ports()
   ports.open('a', '80')
 

@@ -1,72 +1,73 @@
 import { expect, test } from 'vitest'
 import { hours, ms, seconds } from '../../../src/base/time.ts'
-import { AskingWorld } from '../../sim/network/request-world.ts'
-import { Tape, told, toyWorld } from './toy.ts'
+import { RequestWorld } from '../../sim/network/request-world.ts'
+import { eventsOfKind, RecordingSink, toyWorld } from './toy.ts'
 
-test('a machine that is paused for long holds no more than its open connections need', () => {
-  const asking = new AskingWorld().answering().asking()
-  asking.run(seconds(1))
+test('a long pause keeps the number of deferred packets bounded', () => {
+  const sim = new RequestWorld().startServer().startClient()
+  sim.run(seconds(1))
 
-  asking.do({ kind: 'pause', machine: 'a' }).run(hours(1))
-  const { deferred, connections } = asking.world.load()
-  const after = asking.do({ kind: 'resume', machine: 'a' }).run(seconds(2))
+  sim.do({ kind: 'pause', machine: 'a' }).run(hours(1))
+  const { deferred, connections } = sim.world.load()
+  const after = sim.do({ kind: 'resume', machine: 'a' }).run(seconds(2))
 
   expect(deferred).toBeLessThan(2048)
   expect(connections).toBeLessThan(30)
-  expect(after.at(-1)?.outcome).toBe('answered')
+  expect(after.at(-1)?.outcome).toBe('ok')
 })
 
-test('what waits for a paused machine is sent again when it loses its power instead', () => {
-  const asking = new AskingWorld().answering().asking('10.0.0.1', 'patient')
-  asking.do({ kind: 'pause', machine: 'a' }).run(ms(500))
+test('packets deferred by a pause are retransmitted if the machine crashes', () => {
+  const sim = new RequestWorld().startServer().startClient('10.0.0.1', 'no-timeout')
+  sim.do({ kind: 'pause', machine: 'a' }).run(ms(500))
 
-  asking.do({ kind: 'crash', machine: 'a', disk: 'kept' }).run(ms(600))
-  const asked = asking.answering().run(seconds(10))
+  sim.do({ kind: 'crash', machine: 'a', disk: 'kept' }).run(ms(500))
+  // The server is listening again before the SYN is retransmitted at about 1.1 s.
+  const results = sim.startServer().run(seconds(10))
 
-  expect(asked.map(({ outcome }) => outcome)).toEqual(['answered'])
+  expect(results.map(({ outcome }) => outcome)).toEqual(['ok'])
 })
 
-test('a paused machine is told to end when it goes on, but can be killed at once', () => {
-  const asking = new AskingWorld().answering().do({ kind: 'pause', machine: 'a' })
+test('a paused machine defers SIGTERM until it resumes, but not SIGKILL', () => {
+  const sim = new RequestWorld().startServer().do({ kind: 'pause', machine: 'a' })
   const signal = (name: 'SIGTERM' | 'SIGKILL') =>
-    ({ kind: 'kill', machine: 'a', program: 'answerer', signal: name }) as const
-  const running = () => asking.world.machines()[0]?.programs
+    ({ kind: 'kill', machine: 'a', program: 'test-server', signal: name }) as const
+  const running = () => sim.world.machines()[0]?.programs
 
-  asking.run(ms(100))
-  asking.do({ kind: 'resume', machine: 'a' }).run(ms(100))
-  asking.do({ kind: 'pause', machine: 'a' }, signal('SIGTERM'), signal('SIGTERM')).run(ms(100))
+  sim.run(ms(100))
+  sim.do({ kind: 'resume', machine: 'a' }).run(ms(100))
+  sim.do({ kind: 'pause', machine: 'a' }, signal('SIGTERM'), signal('SIGTERM')).run(ms(100))
   const paused = running()
-  asking.do({ kind: 'resume', machine: 'a' }).run(ms(100))
+  sim.do({ kind: 'resume', machine: 'a' }).run(ms(100))
   const resumed = running()
-  asking.answering().run(ms(100))
-  asking.do({ kind: 'pause', machine: 'a' }, signal('SIGKILL')).run(ms(100))
+  sim.startServer().run(ms(100))
+  sim.do({ kind: 'pause', machine: 'a' }, signal('SIGKILL')).run(ms(100))
 
-  expect([paused, resumed, running()]).toEqual([['answerer'], [], []])
+  expect([paused, resumed, running()]).toEqual([['test-server'], [], []])
 })
 
-test("limits of exchanges run on the client's own clock", () => {
-  const asking = new AskingWorld().answering('mute')
-  asking.do({ kind: 'skew', machine: 'b', byUs: 0, driftPpm: 100_000 }).asking()
+test("request timeouts run on the client's drifting clock", () => {
+  const sim = new RequestWorld().startServer('hanging')
+  sim.do({ kind: 'clock-skew', machine: 'b', byUs: 0, driftPpm: 100_000 }).startClient()
 
-  const asked = asking.run(seconds(2))
+  const results = sim.run(seconds(2))
 
-  const took = asked.map(({ tookUs }) => tookUs)
+  const took = results.map(({ tookUs }) => tookUs)
   expect(Math.min(...took)).toBeGreaterThan(ms(349))
   expect(Math.max(...took)).toBeLessThan(ms(360))
 })
 
-test('the drift moves monotonic and wall clock, the jump the wall clock only', () => {
-  const tape = new Tape()
+test('drift affects both clocks, and an offset affects only the wall clock', () => {
+  const tape = new RecordingSink()
   const world = toyWorld('s', tape)
   world.runUntil(seconds(1))
-  world.apply({ kind: 'skew', machine: 'c', byUs: -seconds(100), driftPpm: -100_000 })
-  const before = told(tape, 'toy.counted').length
+  world.apply({ kind: 'clock-skew', machine: 'c', byUs: -seconds(100), driftPpm: -100_000 })
+  const before = eventsOfKind(tape, 'toy.counted').length
 
   world.runUntil(seconds(11))
 
-  const counted = told(tape, 'toy.counted')
+  const counted = eventsOfKind(tape, 'toy.counted')
   const wall = (counted.at(-1) as { wall?: number }).wall ?? 0
-  // Ten seconds show as nine: 900 counts instead of 1000, though the wall clock went back.
+  // At -10% drift, 10 s yield 900 ticks instead of 1000, regardless of the wall-clock offset.
   expect(counted.length - before).toBeGreaterThan(890)
   expect(counted.length - before).toBeLessThan(910)
   expect(wall - (1_407_628_800_000_000 + seconds(1 + 9 - 100))).toBeLessThan(ms(10))

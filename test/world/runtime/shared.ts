@@ -1,18 +1,15 @@
-import { GrowingList } from '../../../src/base/append-only-list.ts'
+import { AppendOnlyList } from '../../../src/base/append-only-list.ts'
 
-/**
- * Everything that can be reached from both: objects, lists, maps, typed arrays, functions' own
- * objects not included.
- */
+/** Returns the objects reachable from both roots. Does not look inside functions. */
 export function sharedBetween(a: object, b: object): readonly object[] {
   const ofA = reachable(a)
   return [...reachable(b)].filter((object) => ofA.has(object))
 }
 
 /**
- * Makes every later change of these objects throw.
+ * Makes any later mutation of these objects throw.
  *
- * @throws {Error} when one of them cannot be protected: a typed array is never immutable.
+ * @throws {Error} For a typed array, which cannot be frozen.
  */
 export function freezeAll(objects: ReadonlySet<object>): void {
   for (const object of objects) {
@@ -34,8 +31,8 @@ function forbidChanges(collection: object): void {
 }
 
 /**
- * Names of streams are shared by all copies of one chance, and only ever added to: which number a
- * name gets decides nothing.
+ * The stream-name table is shared by all clones of a PRNG. That is safe: it is append-only, and the
+ * number assigned to a name does not affect the values drawn.
  */
 const isStreamNames = (object: object): boolean => 'seedLeft' in object && 'names' in object
 
@@ -48,8 +45,8 @@ function reachable(root: object): Set<object> {
     if (isStreamNames(value)) continue
     seen.add(value)
     if (ArrayBuffer.isView(value)) continue
-    // Copies share its array and only ever add to it; what is in it must not change.
-    if (value instanceof GrowingList)
+    // Clones share the append-only backing array, so only its items must be immutable.
+    if (value instanceof AppendOnlyList)
       stack.push(...value.slice(value.next - value.length, value.next))
     else if (value instanceof Map) stack.push(...value.keys(), ...value.values())
     else if (value instanceof Set) stack.push(...value)

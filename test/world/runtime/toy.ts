@@ -1,40 +1,41 @@
 import { ms, seconds } from '../../../src/base/time.ts'
+import type { DomainEvent } from '../../../src/sim/host/event.ts'
 import type { Program, ProgramInput } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 import type { ExchangeId } from '../../../src/sim/network/http.ts'
 import {
-  type WorldConfig,
   DEFAULT_NETWORK,
   type MachineConfig,
+  type WorldConfig,
 } from '../../../src/world/runtime/config.ts'
-import { erase } from '../../../src/world/runtime/programs.ts'
-import type { StampedEvent, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
+import type { TraceRecord, WorldSink } from '../../../src/world/runtime/trace-record.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 
-/** Remembers everything a world tells. */
-export class Tape implements WorldSink {
-  readonly events: StampedEvent[] = []
+/** A sink that stores all events and counts packets. */
+export class RecordingSink implements WorldSink {
+  readonly events: TraceRecord<DomainEvent>[] = []
   packets = 0
-  /** Of all bodies together. */
+  /** Total size of all packet bodies. */
   bytes = 0
-  emit(event: StampedEvent): void {
+  emit(event: TraceRecord<DomainEvent>): void {
     this.events.push(event)
   }
-  routine(): void {}
+  emitTransient(): void {}
   packet(...packet: Parameters<WorldSink['packet']>): void {
     this.packets += 1
     this.bytes += packet[6]
   }
 }
 
-/** Hears nothing. */
-export const DEAF: WorldSink = { emit() {}, routine() {}, packet() {} }
+/** A sink that discards everything. */
+export const NULL_SINK: WorldSink = { emit() {}, emitTransient() {}, packet() {} }
 
 interface Echo {
   readonly streams: Map<ExchangeId, { readonly text: string; position: number }>
 }
 
-/** Answers each request by streaming its body back, one character every 5 ms. */
+/** Responds to each request by streaming its body back, one character every 5 ms. */
 const echo: Program<Echo> = {
   name: 'echo',
   timers: ['next'],
@@ -45,7 +46,10 @@ const echo: Program<Echo> = {
   handle(state, input, system) {
     if (input.kind === 'request') {
       const text = String(input.request.body)
-      system.respond(input.exchange, { status: 200, headers: [['X-Length', String(text.length)]] })
+      system.writeHead(input.exchange, {
+        status: 200,
+        headers: [['X-Length', String(text.length)]],
+      })
       state.streams.set(input.exchange, { text, position: 0 })
       system.setTimer('next', input.exchange, ms(5))
     } else if (input.kind === 'aborted') {
@@ -74,17 +78,17 @@ function sendNext(state: Echo, exchange: ExchangeId, system: System): void {
 
 interface Pinger {
   sent: number
-  heard: string
+  received: string
   exchange: ExchangeId
 }
 
-/** Sends its counter to the echo of 10.0.0.1 and tells what came back. */
+/** Sends a counter to the echo server at 10.0.0.1 and emits each response. */
 const pinger: Program<Pinger> = {
   name: 'pinger',
   timers: ['ping'],
   start(system) {
-    system.setTimer('ping', 0, system.draw('first-ping', 1, 1000))
-    return { sent: 0, heard: '', exchange: 0 }
+    system.setTimer('ping', 0, system.randomInt('first-ping', 1, 1000))
+    return { sent: 0, received: '', exchange: 0 }
   },
   handle(state, input, system) {
     handlePing(state, input, system)
@@ -96,17 +100,17 @@ function handlePing(state: Pinger, input: ProgramInput, system: System): void {
   switch (input.kind) {
     case 'timer': {
       state.sent += 1
-      state.heard = ''
+      state.received = ''
       const request = { method: 'POST', path: '/', headers: [], body: `n${state.sent}` } as const
       const timeouts = { dial: seconds(1), header: seconds(1), total: seconds(2) }
       state.exchange = system.request({ host: '10.0.0.1', port: 9000 }, request, timeouts)
       return
     }
     case 'chunk':
-      state.heard += String(input.body)
+      state.received += String(input.body)
       return
     case 'ended':
-      system.emit({ kind: 'toy.echoed', heard: state.heard })
+      system.emit({ kind: 'toy.echoed', received: state.received })
       system.setTimer('ping', 0, ms(100))
       return
     case 'failed':
@@ -122,7 +126,7 @@ interface Counter {
   durable: number
 }
 
-/** Writes a count every 10 ms and tells at its start what the disk still had. */
+/** Appends a record every 10 ms. At start-up, emits the records that are on disk. */
 const counter: Program<Counter> = {
   name: 'counter',
   timers: ['count'],
@@ -133,7 +137,7 @@ const counter: Program<Counter> = {
     return { count: records.length, durable: records.length }
   },
   handle(state, input, system) {
-    if (input.kind === 'written') {
+    if (input.kind === 'synced') {
       state.durable = Math.max(state.durable, input.upTo)
       system.emit({ kind: 'toy.counted', upTo: input.upTo, wall: system.wallClock() })
     } else if (input.kind === 'timer') {
@@ -146,7 +150,7 @@ const counter: Program<Counter> = {
   clone: (state) => ({ ...state }),
 }
 
-/** A program that breaks the rules: its pauses come from outside the simulation. */
+/** A non-deterministic program, whose timer delays come from outside the simulation. */
 export const leaky = (readOutside: () => number): Program<{ readonly leaks: true }> => ({
   name: 'leaky',
   timers: ['leak'],
@@ -160,29 +164,27 @@ export const leaky = (readOutside: () => number): Program<{ readonly leaks: true
   clone: (state) => state,
 })
 
-/** The programs of the toy world. */
-export const TOYS = [erase(echo), erase(pinger), erase(counter)]
+export const TOYS = [eraseProgramTypes(echo), eraseProgramTypes(pinger), eraseProgramTypes(counter)]
 
-/** A bare host of a toy world. */
 export function toyMachine(name: string, ip: string): MachineConfig {
   return {
     name,
     machineId: '0'.repeat(32),
     privateIpv4: ip,
     publicIpv4: null,
-    bootsAt: null,
+    bootAt: null,
     bare: true,
     userData: null,
     userDataFile: null,
   }
 }
 
-/** Three hosts: an echo, a pinger over a flaky link, a counter. */
+/** Three hosts: an echo server, a pinger on a flaky link, and a counter. */
 export function toyWorldConfig(seed: string): WorldConfig {
   const start = (machine: string, program: string) =>
-    ({ at: 0, does: { kind: 'start', machine, program, env: {}, args: [] } }) as const
+    ({ at: 0, action: { kind: 'start', machine, program, env: {}, args: [] } }) as const
   return {
-    edition: '0.4',
+    etcdVersion: '0.4',
     seed,
     startUs: 1_407_628_800_000_000,
     network: DEFAULT_NETWORK,
@@ -196,28 +198,29 @@ export function toyWorldConfig(seed: string): WorldConfig {
       start('a', 'echo'),
       start('b', 'pinger'),
       start('c', 'counter'),
-      { at: seconds(1), does: { kind: 'lose', from: 'b', to: 'a', perMillion: 200_000 } },
-      { at: seconds(1), does: { kind: 'duplicate', from: 'a', to: 'b', perMillion: 200_000 } },
+      { at: seconds(1), action: { kind: 'packet-loss', from: 'b', to: 'a', perMillion: 200_000 } },
+      { at: seconds(1), action: { kind: 'duplicate', from: 'a', to: 'b', perMillion: 200_000 } },
       {
         at: seconds(1),
-        does: { kind: 'reorder', from: 'a', to: 'b', perMillion: 300_000, byUs: ms(20) },
+        action: { kind: 'reorder', from: 'a', to: 'b', perMillion: 300_000, byUs: ms(20) },
       },
-      { at: seconds(4), does: { kind: 'heal' } },
+      { at: seconds(4), action: { kind: 'heal' } },
     ],
     bugs: [],
   }
 }
 
-/** The toy world. */
 export function toyWorld(
   seed: string,
   sink: WorldSink,
   extra: readonly Program<never>[] = [],
 ): World {
-  return World.create(toyWorldConfig(seed), sink, { programs: [...TOYS, ...extra.map(erase)] })
+  return World.create(toyWorldConfig(seed), sink, {
+    programs: [...TOYS, ...extra.map(eraseProgramTypes)],
+  })
 }
 
-/** Events of a kind, without their stamps. */
-export function told(tape: Tape, kind: string): readonly object[] {
+/** Returns the recorded events of one kind. */
+export function eventsOfKind(tape: RecordingSink, kind: string): readonly object[] {
   return tape.events.filter(({ event }) => event.kind === kind).map(({ event }) => event)
 }

@@ -1,7 +1,11 @@
 import fc from 'fast-check'
 import type { Action } from '../../../src/world/runtime/action.ts'
-import type { Recorded, TraceEvent } from '../../../src/world/trace/event.ts'
-import { EVENT_KINDS, type FieldType, fieldsOf } from '../../../src/world/trace/event-schema.ts'
+import type { TraceEvent, TraceRecord } from '../../../src/world/runtime/trace-record.ts'
+import {
+  EVENT_KINDS,
+  eventFieldsOf,
+  type FieldType,
+} from '../../../src/world/trace/event-schema.ts'
 
 const machines = ['m1', 'm2', 'm3', 'discovery', 'operator'] as const
 
@@ -19,7 +23,7 @@ const actions: readonly Action[] = [
   {
     kind: 'request',
     id: 'r',
-    via: 'm1',
+    from: 'm1',
     method: 'PUT',
     url: 'http://10.10.10.1:4001/v2/keys/a',
     headers: [['Accept', '*/*']],
@@ -54,28 +58,33 @@ function fieldArbitrary(field: string, type: FieldType): fc.Arbitrary<unknown> {
   }
 }
 
-/** Fields whose texts come from a closed set; `reason` has two sets, by kind. */
+/** String fields with a fixed set of values. `reason` depends on the kind and is handled below. */
 const closedChoices: ReadonlyMap<string, fc.Arbitrary<unknown>> = new Map([
   ['failure', fc.constantFrom('refused', 'dial-timeout', 'unknown-host', 'reset', 'total-timeout')],
 ])
 
-const refusals = fc.constantFrom('no-peer-listed', 'no-peer-answers', 'service-unreachable')
+const discoveryFailures = fc.constantFrom(
+  'no-peer-listed',
+  'no-peer-answers',
+  'service-unreachable',
+)
 
-/** Any event of any kind with any content. */
 const anyEvent: fc.Arbitrary<TraceEvent> = fc
   .constantFrom(...EVENT_KINDS)
   .chain((kind) => {
-    const fields = [...(fieldsOf(kind) ?? [])].map(([field, type]) => {
-      const isRefusal = kind === 'discovery.failed' && field === 'reason'
-      return [field, isRefusal ? refusals : fieldArbitrary(field, type)] as const
+    const fields = [...(eventFieldsOf(kind) ?? [])].map(([field, type]) => {
+      const isDiscoveryFailure = kind === 'discovery.failed' && field === 'reason'
+      return [field, isDiscoveryFailure ? discoveryFailures : fieldArbitrary(field, type)] as const
     })
     return fc.record(Object.fromEntries(fields)).map((payload) => ({ kind, ...payload }))
   })
-  // The record was built field by field from the table that the compiler keeps equal to TraceEvent.
+  // The fields come from the event schema, which the compiler checks against TraceEvent.
   .map((event) => event as unknown as TraceEvent)
 
-/** Any run: numbered densely, time never falls, causes lie before. */
-export const anyRun: fc.Arbitrary<readonly Recorded[]> = fc
+/**
+ * An arbitrary valid trace: consecutive numbers, non-decreasing times, and causes before effects.
+ */
+export const anyRun: fc.Arbitrary<readonly TraceRecord[]> = fc
   .array(
     fc.tuple(
       fc.oneof(fc.nat({ max: 3 }), fc.nat({ max: 700_000_000_000 })),
@@ -85,10 +94,10 @@ export const anyRun: fc.Arbitrary<readonly Recorded[]> = fc
     ),
     { maxLength: 25 },
   )
-  .map((told) => {
+  .map((entries) => {
     let t = 0
-    return told.map(([step, machine, cause, event], position) => {
+    return entries.map(([step, machine, cause, event], index) => {
       t += step
-      return { seq: position + 1, t, machine, cause: cause % (position + 1), event }
+      return { seq: index + 1, t, machine, cause: cause % (index + 1), event }
     })
   })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import type { TraceRecord } from '../../../src/world/runtime/trace-record.ts'
 import { RunEvents } from '../../../src/world/trace/emitter.ts'
-import type { Recorded } from '../../../src/world/trace/event.ts'
 import { FanOut } from '../../../src/world/trace/fan-out.ts'
 import { runOf } from './run-builder.ts'
 
@@ -10,46 +10,46 @@ const RUN = runOf(
   [3, 'm2', { kind: 'machine.paused' }],
 )
 
-function play(events: RunEvents): void {
-  for (const recorded of RUN) new FanOut([events], events).emit(recorded)
+function emitRun(events: RunEvents): void {
+  for (const record of RUN) new FanOut([events], events).emit(record)
 }
 
-test('listeners hear their kind in order, and * hears everything', () => {
-  const heard: string[] = []
+test('calls listeners for their kind in registration order, then the * listeners', () => {
+  const received: string[] = []
   const events = new RunEvents()
-    .on('*', ({ seq }) => heard.push(`* ${seq}`))
-    .on('machine.paused', ({ seq }) => heard.push(`paused ${seq}`))
-    .once('machine.paused', ({ seq }) => heard.push(`once ${seq}`))
+    .on('*', ({ seq }) => received.push(`* ${seq}`))
+    .on('machine.paused', ({ seq }) => received.push(`paused ${seq}`))
+    .once('machine.paused', ({ seq }) => received.push(`once ${seq}`))
 
-  play(events)
+  emitRun(events)
 
-  expect(heard).toEqual(['paused 1', 'once 1', '* 1', '* 2', 'paused 3', '* 3'])
+  expect(received).toEqual(['paused 1', 'once 1', '* 1', '* 2', 'paused 3', '* 3'])
 })
 
-test('off ends one registration, and only wanted kinds are fed', () => {
-  const heard: number[] = []
-  const listener = ({ seq }: Recorded): void => void heard.push(seq)
+test('off removes one registration, and hasListener reports subscribed kinds', () => {
+  const received: number[] = []
+  const listener = ({ seq }: TraceRecord): void => void received.push(seq)
   const events = new RunEvents().on('machine.paused', listener).on('machine.paused', listener)
 
-  const before = [events.wants('machine.paused'), events.wants('machine.resumed')]
+  const before = [events.hasListener('machine.paused'), events.hasListener('machine.resumed')]
   events.off('machine.paused', listener).off('machine.resumed', listener)
-  play(events)
+  emitRun(events)
 
   expect(before).toEqual([true, false])
-  expect(heard).toEqual([1, 3])
+  expect(received).toEqual([1, 3])
 })
 
-test('what a listener throws is handed on once, and the others still hear', () => {
-  const heard: number[] = []
+test('rethrows the first listener exception once, and still calls the other listeners', () => {
+  const received: number[] = []
   const events = new RunEvents()
     .on('*', ({ seq }) => {
       throw new Error(`no ${seq}`)
     })
-    .on('*', ({ seq }) => heard.push(seq))
+    .on('*', ({ seq }) => received.push(seq))
 
-  play(events)
+  emitRun(events)
 
-  expect(heard).toEqual([1, 2, 3])
+  expect(received).toEqual([1, 2, 3])
   expect(() => events.rethrow()).toThrow('no 1')
   expect(() => events.rethrow()).not.toThrow()
 })

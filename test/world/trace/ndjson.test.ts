@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import type { Recorded } from '../../../src/world/trace/event.ts'
+import type { TraceRecord } from '../../../src/world/runtime/trace-record.ts'
 import {
-  historyOf,
-  lines,
+  hashEvents,
+  serializeTraceLines,
   TRACE_SCHEMA,
   type TraceHeader,
 } from '../../../src/world/trace/ndjson.ts'
@@ -25,7 +25,8 @@ const FOOTER = {
   end: { kind: 'time-reached', at: 7 },
 }
 
-const textOf = (events: Iterable<Recorded>): string => [...lines(HEADER, events, FOOTER)].join('\n')
+const textOf = (events: Iterable<TraceRecord>): string =>
+  [...serializeTraceLines(HEADER, events, FOOTER)].join('\n')
 
 function issuesOf(text: string): readonly string[] {
   try {
@@ -39,7 +40,7 @@ function issuesOf(text: string): readonly string[] {
   return []
 }
 
-test('a run comes back from its file as it was written', () => {
+test('round-trips any trace through NDJSON', () => {
   fc.assert(
     fc.property(anyRun, (events) => {
       const file = readTrace(`${textOf(events)}\n`, 'run.ndjson')
@@ -47,7 +48,7 @@ test('a run comes back from its file as it was written', () => {
       expect(file).toEqual({
         header: HEADER,
         events,
-        footer: { kind: 'end', events: events.length, history: historyOf(events), ...FOOTER },
+        footer: { kind: 'end', events: events.length, eventsHash: hashEvents(events), ...FOOTER },
       })
     }),
   )
@@ -56,20 +57,20 @@ test('a run comes back from its file as it was written', () => {
 const RUN = runOf(
   [1, 'm1', { kind: 'machine.powered-on', boot: 1, machineId: 'a' }],
   [2, 'm1', { kind: 'unit.started', unit: 'etcd.service', process: 4 }],
-  [2, null, { kind: 'action.applied', does: { kind: 'heal' } }],
+  [2, null, { kind: 'action.applied', action: { kind: 'heal' } }],
 )
 
-test('one event is one line: its place first, then its payload', () => {
-  expect([...lines(HEADER, RUN, FOOTER)]).toEqual([
-    '{"kind":"etcdsim-trace","schema":1,"version":"0.1.0","seed":"1","scenario":{"title":"A scenario","steps":[1,null,true]}}',
+test('writes one event per line, with the common fields first', () => {
+  expect([...serializeTraceLines(HEADER, RUN, FOOTER)]).toEqual([
+    '{"kind":"etcdsim-trace","schema":2,"version":"0.1.0","seed":"1","scenario":{"title":"A scenario","steps":[1,null,true]}}',
     '{"seq":1,"t":1,"machine":"m1","kind":"machine.powered-on","cause":0,"boot":1,"machineId":"a"}',
     '{"seq":2,"t":2,"machine":"m1","kind":"unit.started","cause":1,"unit":"etcd.service","process":4}',
-    '{"seq":3,"t":2,"machine":null,"kind":"action.applied","cause":2,"does":{"kind":"heal"}}',
-    '{"kind":"end","events":3,"fingerprint":"abc","history":"7102b9b8183fb128","verdicts":[{"name":"log-matching","holds":true}],"end":{"kind":"time-reached","at":7}}',
+    '{"seq":3,"t":2,"machine":null,"kind":"action.applied","cause":2,"action":{"kind":"heal"}}',
+    '{"kind":"end","events":3,"fingerprint":"abc","eventsHash":"82a6f8de04203acd","verdicts":[{"name":"log-matching","holds":true}],"end":{"kind":"time-reached","at":7}}',
   ])
 })
 
-test('a damaged file is rejected with every mistake in the order of its lines', () => {
+test('reports every issue of a corrupt file in line order', () => {
   const damaged = textOf(RUN)
     .replace('"boot":1', '"boot":"1","boots":2')
     .replace('unit.started', 'unit.startet')
@@ -78,21 +79,21 @@ test('a damaged file is rejected with every mistake in the order of its lines', 
   expect(issuesOf(damaged)).toEqual([
     '2 TRACE_BAD_FIELD',
     '3 TRACE_UNKNOWN_KIND',
-    '4 TRACE_BAD_PLACE',
+    '4 TRACE_BAD_RECORD',
   ])
 })
 
-test('files that are cut short, shortened, foreign or empty are rejected', () => {
+test('rejects files that are truncated, lack events, have another schema or are empty', () => {
   const rows = textOf(RUN).split('\n')
 
   expect(issuesOf(rows.slice(0, -1).join('\n'))).toEqual(['4 TRACE_NO_END'])
-  expect(issuesOf(rows.filter((_, position) => position !== 2).join('\n'))).toEqual([
-    '3 TRACE_BAD_PLACE',
+  expect(issuesOf(rows.filter((_, index) => index !== 2).join('\n'))).toEqual([
+    '3 TRACE_BAD_RECORD',
   ])
-  expect(issuesOf(rows.filter((_, position) => position !== 3).join('\n'))).toEqual([
+  expect(issuesOf(rows.filter((_, index) => index !== 3).join('\n'))).toEqual([
     '4 TRACE_LOST_EVENTS',
   ])
-  expect(issuesOf(textOf(RUN).replace('"schema":1', '"schema":2'))).toEqual([
+  expect(issuesOf(textOf(RUN).replace('"schema":2', '"schema":1'))).toEqual([
     '1 TRACE_OTHER_SCHEMA',
   ])
   expect(issuesOf('')).toEqual(['1 TRACE_NOT_JSON'])

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type Packet, Packets } from '../../../src/world/trace/packets.ts'
+import { type Packet, PacketLog } from '../../../src/world/trace/packets.ts'
 
 const packet: fc.Arbitrary<Packet> = fc.record({
   at: fc.nat({ max: 2 ** 53 - 1 }).map((at) => at),
@@ -12,16 +12,16 @@ const packet: fc.Arbitrary<Packet> = fc.record({
   outcome: fc.nat({ max: 255 }),
 })
 
-function record(packets: Packets, { at, from, to, kind, exchange, outcome, size }: Packet): void {
+function record(packets: PacketLog, { at, from, to, kind, exchange, outcome, size }: Packet): void {
   packets.record(at, from, to, kind, exchange, outcome, size)
 }
 
-test('a packet comes back as it was recorded', () => {
+test('returns packets as they were recorded', () => {
   fc.assert(
     fc.property(fc.array(packet, { maxLength: 50 }), (recorded) => {
-      const packets = new Packets()
+      const packets = new PacketLog()
 
-      for (const one of recorded) record(packets, one)
+      for (const entry of recorded) record(packets, entry)
 
       expect([...packets]).toEqual(recorded)
       expect([packets.length, packets.total]).toEqual([recorded.length, recorded.length])
@@ -29,8 +29,8 @@ test('a packet comes back as it was recorded', () => {
   )
 })
 
-test('the last 2^20 packets are kept, and the oldest go first', () => {
-  const packets = new Packets()
+test('retains the last 2^20 packets and evicts the oldest first', () => {
+  const packets = new PacketLog()
   const count = 2 ** 20 + 20_000
 
   for (let at = 0; at < count; at += 1) packets.record(at, 1, 2, 3, 4, 0)
@@ -43,8 +43,8 @@ test('the last 2^20 packets are kept, and the oldest go first', () => {
   expect([packets.at(-1), packets.at(packets.length)]).toEqual([undefined, undefined])
 })
 
-test('a fork keeps its packets while the other goes round the ring', () => {
-  const packets = new Packets()
+test('a fork keeps its packets while the original reuses blocks', () => {
+  const packets = new PacketLog()
   for (let at = 0; at < 6000; at += 1) packets.packet(at, 1, 2, 3, 4, 0, 0)
   const fork = packets.fork()
   const before = [...fork]
@@ -64,8 +64,8 @@ test('a fork keeps its packets while the other goes round the ring', () => {
   })
 })
 
-test('the full level keeps every packet, in forks as well', () => {
-  const packets = new Packets('all')
+test('level "all" retains every packet, also in forks', () => {
+  const packets = new PacketLog('all')
   const count = 2 ** 20 + 20_000
 
   for (let at = 0; at < count; at += 1) packets.record(at, 1, 2, 3, 4, 0)

@@ -1,15 +1,23 @@
-import type { Recorded, TraceEvent } from '../../../src/world/trace/event.ts'
+import type { TraceEvent, TraceRecord } from '../../../src/world/runtime/trace-record.ts'
 
-/** One event of a hand-written run: whole microseconds, machine, payload, and its cause if not the one before. */
-export type Told = readonly [t: number, machine: string | null, event: TraceEvent, cause?: number]
+/**
+ * One event of a handwritten trace. `t` is in microseconds, and `cause` defaults to the previous
+ * event.
+ */
+export type EventSpec = readonly [
+  t: number,
+  machine: string | null,
+  event: TraceEvent,
+  cause?: number,
+]
 
-/** Numbers hand-written events as a world would. */
-export function runOf(...told: readonly Told[]): readonly Recorded[] {
-  return told.map(([t, machine, event, cause], position) => ({
-    seq: position + 1,
+/** Builds trace records from handwritten events. */
+export function runOf(...events: readonly EventSpec[]): readonly TraceRecord[] {
+  return events.map(([t, machine, event, cause], index) => ({
+    seq: index + 1,
     t,
     machine,
-    cause: cause ?? position,
+    cause: cause ?? index,
     event,
   }))
 }

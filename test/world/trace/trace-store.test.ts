@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Recorded } from '../../../src/world/trace/event.ts'
+import type { TraceRecord } from '../../../src/world/runtime/trace-record.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { anyRun } from './arbitrary-event.ts'
 
-const recordedAt = (seq: number): Recorded => ({
+const recordAt = (seq: number): TraceRecord => ({
   seq,
   t: seq * 10,
   machine: 'm1',
@@ -14,11 +14,11 @@ const recordedAt = (seq: number): Recorded => ({
 
 function traceOf(count: number, atLeast?: number): TraceStore {
   const trace = new TraceStore(atLeast)
-  for (let seq = 1; seq <= count; seq += 1) trace.emit(recordedAt(seq))
+  for (let seq = 1; seq <= count; seq += 1) trace.emit(recordAt(seq))
   return trace
 }
 
-test('a chronicle gives back what it was handed, across chunks', () => {
+test('returns the stored events across chunk boundaries', () => {
   const trace = traceOf(10_000)
 
   expect(trace.length).toBe(10_000)
@@ -27,102 +27,102 @@ test('a chronicle gives back what it was handed, across chunks', () => {
   ])
   expect([0, 10_001, -1].map((seq) => trace.at(seq))).toEqual([undefined, undefined, undefined])
   expect([...trace].map(({ seq }) => seq)).toEqual(
-    Array.from({ length: 10_000 }, (_, position) => position + 1),
+    Array.from({ length: 10_000 }, (_, index) => index + 1),
   )
   expect([...trace.from(9_998)].map(({ seq }) => seq)).toEqual([9_998, 9_999, 10_000])
 })
 
-test('large values give way before their number is reached', () => {
+test('discards events with large bodies before the count limit is reached', () => {
   const trace = new TraceStore(1000)
   for (let seq = 1; seq <= 40; seq += 1) {
     const body = `${seq}`.padEnd(4_000_000, 'x')
     const event = { kind: 'client.chunk', id: 'r', body } as const
-    trace.emit({ ...recordedAt(seq), event })
+    trace.emit({ ...recordAt(seq), event })
   }
 
   expect(trace.first).toBeGreaterThan(10)
   expect(trace.at(40)?.event).toMatchObject({ kind: 'client.chunk' })
 })
 
-test('a fork goes on by itself', () => {
+test('a fork is independent of the original', () => {
   const trace = traceOf(5000)
   const fork = trace.fork()
-  const other = { ...recordedAt(5001), machine: 'm2' }
+  const other = { ...recordAt(5001), machine: 'm2' }
 
   fork.emit(other)
-  trace.emit(recordedAt(5001))
+  trace.emit(recordAt(5001))
 
   expect([fork.at(5001)?.machine, trace.at(5001)?.machine]).toEqual(['m2', 'm1'])
   expect(fork.at(17)).toEqual(trace.at(17))
 })
 
-test('routine events and packets leave no trace, and a gap in the numbers is a defect', () => {
+test('ignores transient events and packets, and asserts that seq has no gaps', () => {
   const trace = traceOf(3)
 
-  trace.routine(recordedAt(3))
+  trace.emitTransient(recordAt(3))
   trace.packet()
 
   expect(trace.length).toBe(3)
-  expect(() => trace.emit(recordedAt(5))).toThrow('numbered densely')
+  expect(() => trace.emit(recordAt(5))).toThrow('numbered consecutively')
 })
 
-test('a full chunk gives back events with all that their fields hold', () => {
+test('preserves nested fields when packing a chunk', () => {
   const headers = [
     ['Content-Type', 'text/plain'],
     ['X-Etcd-Index', '7'],
   ] as const
-  const does = { kind: 'partition', groups: [['m1', 'm2'], ['m3']] } as const
-  const events: readonly Recorded['event'][] = [
+  const action = { kind: 'partition', groups: [['m1', 'm2'], ['m3']] } as const
+  const events: readonly TraceRecord['event'][] = [
     { kind: 'client.head', id: 'w', status: 200, headers },
     { kind: 'client.responded', id: 'w', status: 200, headers, body: 'b' },
     { kind: 'client.head', id: 'w', status: 200, headers: [] },
-    { kind: 'action.applied', does },
+    { kind: 'action.applied', action },
     { kind: 'unit.exited', unit: 'etcd', code: null, signal: 'SIGKILL', restartInUs: 2 ** 40 },
     { kind: 'raft.applied', name: 'n', clusterId: 'l', index: 1, term: 2, digest: -5, store: 7 },
   ]
-  const recorded = Array.from({ length: 5000 }, (_, position): Recorded => {
-    const event = events[position % events.length] ?? { kind: 'machine.paused' }
-    return { seq: position + 1, t: 2 ** 33 + position, machine: null, cause: position, event }
+  const recorded = Array.from({ length: 5000 }, (_, index): TraceRecord => {
+    const event = events[index % events.length] ?? { kind: 'machine.paused' }
+    return { seq: index + 1, t: 2 ** 33 + index, machine: null, cause: index, event }
   })
   const trace = new TraceStore()
 
-  for (const one of recorded) trace.emit(one)
+  for (const record of recorded) trace.emit(record)
 
   expect([...trace]).toEqual(recorded)
 })
 
-test('whatever is told is read back, at once and later, also when forks were made in between', () => {
+test('returns any event both immediately and later, also across forks', () => {
   fc.assert(
-    fc.property(anyRun, fc.nat({ max: 5 }), (told, forkEach) => {
+    fc.property(anyRun, fc.nat({ max: 5 }), (records, forkEach) => {
       const trace = new TraceStore()
 
-      const readAtOnce = told.map((recorded) => {
+      const readAtOnce = records.map((recorded) => {
         trace.emit(recorded)
         const last = trace.at(recorded.seq)
         if (forkEach > 0 && recorded.seq % forkEach === 0) trace.fork()
         return last
       })
 
-      expect(readAtOnce).toEqual(told)
-      expect([...trace]).toEqual(told)
+      expect(readAtOnce).toEqual(records)
+      expect([...trace]).toEqual(records)
     }),
   )
 })
 
-test('a chronicle that keeps its last events refuses whoever needs others', () => {
+test('throws TRACE_NOT_RETAINED when reading discarded events', () => {
   const trace = traceOf(10_000, 2000)
   const { first } = trace
-  const refusal = 'TRACE_NOT_RETAINED'
+  const code = 'TRACE_NOT_RETAINED'
 
   expect(10_000 - first).toBeGreaterThanOrEqual(1999)
   expect(10_000 - first).toBeLessThan(4000)
   expect([...trace.from(first)].map(({ seq }) => seq)[0]).toBe(first)
   expect(trace.at(10_001)).toBeUndefined()
-  expect(() => trace.at(first - 1)).toThrow(refusal)
-  expect(() => [...trace]).toThrow(refusal)
-  expect(() => [...trace.of(new Set(['raft.applied']))]).toThrow(refusal)
-  expect(() => [...trace.unrepeated()]).toThrow(refusal)
+  expect(() => trace.at(first - 1)).toThrow(code)
+  expect(() => [...trace]).toThrow(code)
+  expect(() => [...trace.of(new Set(['raft.applied']))]).toThrow(code)
+  expect(() => [...trace.unrepeated()]).toThrow(code)
   expect(() => [...trace.fork()]).toThrow(
-    'Event 1 is needed here, but the run has kept only those from number 7169 on.',
+    'Event 1 has been discarded: the run retains only events from 7169 on.',
   )
 })

@@ -11,10 +11,10 @@ export const watchersConverge = (watch: typeof watchKey) => async (world: World)
   const watcher = (machine: string) =>
     watch(world.url(machine), '/setting', (value) => lastSeen.set(machine, value))
   await Promise.all([
-    world.live(watcher, { lasts: WATCH_DURATION_US }),
-    world.live(() => writeValues(`${world.url('m2')}/v2/keys/setting`), { on: ['operator'] }),
+    world.runApp(watcher, { duration: WATCH_DURATION_US }),
+    world.runApp(() => writeValues(`${world.url('m2')}/v2/keys/setting`), { on: ['operator'] }),
   ])
-  const { body } = world.ask({ get: { key: '/setting', via: 'm1', quorum: true } })
+  const { body } = world.request({ get: { key: '/setting', from: 'm1', quorum: true } })
   const value: string | undefined = JSON.parse(body).node?.value
   if (value === undefined) return
   expect(Object.fromEntries(lastSeen), 'stale watcher').toEqual({ m1: value, m2: value, m3: value })

@@ -7,7 +7,7 @@ import { watchersConverge } from './property.ts'
 
 const underFaults = (implementation: typeof watchKey) =>
   fc.asyncProperty(
-    faults(3, { kinds: ['slow', 'cut', 'partition', 'crash'] }),
+    faults(3, { kinds: ['delay', 'partition-oneway', 'partition', 'crash'] }),
     fc.nat(),
     (faults, seed) => simulate(3, { seed, faults }, watchersConverge(implementation)),
   )

@@ -6,7 +6,7 @@ import type { issueTicket } from '../src/tickets.ts'
 /** Every machine issues two tickets. No number may be issued twice. */
 export const ticketsAreUnique = (issue: typeof issueTicket) => async (world: World) => {
   const issued: number[] = []
-  await world.live(async (machine) => {
+  await world.runApp(async (machine) => {
     const etcd = new Etcd3({ ...world.etcd3(), hosts: world.url(machine) })
     for (let attempt = 0; attempt < 2; attempt += 1) {
       const number = await issue(etcd)

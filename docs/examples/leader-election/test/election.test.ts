@@ -7,7 +7,7 @@ import { atMostOneLeader } from './property.ts'
 
 const underFaults = (implementation: typeof campaign) =>
   fc.asyncProperty(
-    faults(3, { kinds: ['slow', 'cut', 'partition', 'crash'] }),
+    faults(3, { kinds: ['delay', 'partition-oneway', 'partition', 'crash'] }),
     fc.nat(),
     (faults, seed) => simulate(3, { seed, faults }, atMostOneLeader(implementation)),
   )

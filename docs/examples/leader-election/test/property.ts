@@ -5,7 +5,7 @@ import type { campaign } from '../src/election.ts'
 /** Every machine campaigns. At no time may two of them consider themselves the leader. */
 export const atMostOneLeader = (run: typeof campaign) => async (world: World) => {
   const leaders = new Set<string>()
-  await world.live((machine, { signal }) => {
+  await world.runApp((machine, { signal }) => {
     // The signal aborts when the machine crashes.
     signal.addEventListener('abort', () => leaders.delete(machine))
     return run(world.url(machine), machine, {

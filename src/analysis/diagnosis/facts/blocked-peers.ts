@@ -1,48 +1,48 @@
 import type { DialBlocked } from '../../../sim/network/event.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 
-/** A machine dialled the peer address of another one and had no way to it. */
+/** A dial to another machine's peer address that a firewall or a missing route blocked. */
 export interface BlockedPeer {
-  /** Who dialled. */
+  /** The machine that dialled. */
   readonly machine: string
-  /** Whose address it is. */
+  /** The machine that has the address. */
   readonly owner: string
   /** `host:port`. */
   readonly address: string
-  readonly why: DialBlocked['why']
-  /** Numbers of the events that show it, rising: the address was given out, then dialled. */
+  readonly reason: DialBlocked['reason']
+  /** Sequence numbers of the events in which the address was advertised and then dialled. */
   readonly evidence: readonly number[]
 }
 
-/** Every dial to a peer address that cannot be reached from where it was dialled, in order. */
-export function blockedPeers(events: readonly Recorded[]): readonly BlockedPeer[] {
-  const givenOut = new Map<string, number>()
+/** Returns every blocked dial to an advertised peer address, in trace order. */
+export function findBlockedPeers(events: readonly TraceRecord[]): readonly BlockedPeer[] {
+  const advertisedAt = new Map<string, number>()
   const blocked: BlockedPeer[] = []
   for (const { machine, seq, event } of events) {
     for (const address of peerAddressesIn(event)) {
-      if (!givenOut.has(address)) givenOut.set(address, seq)
+      if (!advertisedAt.has(address)) advertisedAt.set(address, seq)
     }
     if (event.kind !== 'dial.blocked' || machine === null) continue
-    const since = givenOut.get(event.address)
+    const since = advertisedAt.get(event.address)
     if (since === undefined) continue
-    const { to: owner, why } = event
-    blocked.push({ machine, owner, address: event.address, why, evidence: [since, seq] })
+    const { to: owner, reason } = event
+    blocked.push({ machine, owner, address: event.address, reason, evidence: [since, seq] })
   }
   return blocked
 }
 
-function peerAddressesIn(event: Recorded['event']): readonly string[] {
+function peerAddressesIn(event: TraceRecord['event']): readonly string[] {
   switch (event.kind) {
     case 'etcd.configured':
-      return event.cluster.split(',').map((pair) => placeOf(pair.replace(/^[^=]*=/, '')))
+      return event.cluster.split(',').map((pair) => stripScheme(pair.replace(/^[^=]*=/, '')))
     case 'discovery.registered':
-      return [placeOf(event.url)]
+      return [stripScheme(event.url)]
     case 'server.listening':
     case 'member.added':
-      return [placeOf(event.peerUrl)]
+      return [stripScheme(event.peerUrl)]
     default:
       return []
   }
 }
 
-const placeOf = (url: string): string => url.replace(/^https?:\/\//, '')
+const stripScheme = (url: string): string => url.replace(/^https?:\/\//, '')

@@ -1,210 +1,217 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
-import type { TraceEvent } from '../../../world/trace/event.ts'
+import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
 import type {
+  AlteredDisk,
   ClientRequest,
-  End,
+  EtcdExit,
+  EtcdStart,
   Fact,
   FailedCommand,
   Leadership,
-  Listed,
-  OddDisk,
+  MemberEntry,
   RunFacts,
-  StandIn,
-  Start,
-  StartStep,
+  StartAction,
+  StubUnit,
 } from './facts.ts'
 
-/** The event of a kind. */
 export type EventOf<K extends TraceEvent['kind']> = Extract<TraceEvent, { readonly kind: K }>
 
-/** When and where an event was told; no machine is the empty text. */
+/** The time and machine of an event. `machine` is empty if the event has none. */
 export interface MachineFact extends Fact {
   readonly machine: string
 }
 
-/** Takes an event of a kind into account. */
+/** Updates the builder with one kind of event. */
 export type Handler<K extends TraceEvent['kind']> = (
   builder: FactsBuilder,
   event: EventOf<K>,
   origin: MachineFact,
 ) => void
 
-/** What an etcd process has said that matters most so far. */
-interface Voice {
-  words: string
-  weight: number
+/** The most severe line that an etcd process has logged so far. */
+interface ErrorLine {
+  errorMessage: string
+  severity: number
 }
 
 interface EtcdProcess {
-  readonly begun: number
-  readonly byHand: StartStep | null
-  readonly voice: Voice
-  /** Null until it has read its settings. */
-  start: Start | null
+  readonly launchSeq: number
+  readonly startAction: StartAction | null
+  readonly errorLine: ErrorLine
+  /** Null until the process has loaded its configuration. */
+  start: EtcdStart | null
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 type List<T> = T extends readonly (infer E)[] ? E[] : never
 
-/** A situation in the making, with what only its making needs. */
+/** The mutable form of `RunFacts`, plus bookkeeping needed only while reading the trace. */
 export interface FactsBuilder {
-  readonly edition: EtcdVersion
-  readonly starts: Start[]
+  readonly etcdVersion: EtcdVersion
+  readonly starts: EtcdStart[]
   readonly startupFailures: List<RunFacts['startupFailures']>
-  readonly lists: Map<string, Map<string, Listed>>
+  readonly memberLists: Map<string, Map<string, MemberEntry>>
   readonly leaders: Map<string, Leadership>
   readonly lostDisks: MachineFact[]
   readonly down: Map<string, Fact & { readonly how: 'off' | 'paused' }>
-  readonly cut: Map<string, Fact>
+  readonly partitionedLinks: Map<string, Fact>
   faults: RunFacts['faults']
-  readonly planted: string[]
+  readonly injectedBugs: string[]
   readonly skews: Map<string, Fact & { readonly byUs: number }>
-  touchedAt: number
-  refusals: readonly ClientRequest[]
+  lastActionAt: number
+  failedRequests: readonly ClientRequest[]
   failedCommands: readonly FailedCommand[]
-  /** Commands of etcdctl that have not ended. */
-  readonly typed: Map<string, FailedCommand>
+  /** Running etcdctl commands, by ID. */
+  readonly runningCommands: Map<string, FailedCommand>
   readonly learners: Set<string>
-  /** `v2 /a`: keys that clients have written, and by which API. */
-  readonly written: Map<string, string>
-  readonly odd: Map<string, OddDisk>
+  /** Values that clients have written, keyed by API version and key: `v2 /a`. */
+  readonly writtenKeys: Map<string, string>
+  readonly alteredDisks: Map<string, AlteredDisk>
   readonly failures: List<RunFacts['failures']>
-  readonly wanted: Map<string, Fact>
-  readonly unprepared: Map<string, Fact>
-  readonly shortLived: List<RunFacts['shortLived']>
+  readonly expectsEtcd: Map<string, Fact>
+  readonly userDataFailures: Map<string, Fact>
+  readonly earlyExpiries: List<RunFacts['earlyExpiries']>
   readonly unitErrors: Map<string, readonly (Fact & { readonly text: string })[]>
-  readonly standIns: Map<string, StandIn>
-  readonly flaws: List<RunFacts['flaws']>
+  readonly stubUnits: Map<string, StubUnit>
+  readonly warnings: List<RunFacts['warnings']>
   slowWrite: RunFacts['slowWrite']
-  wroteAt: SimTime
-  readonly blocked: Map<string, ReadonlyMap<string, Fact & { readonly why: BlockReason }>>
+  lastWriteAt: SimTime
+  readonly blocked: Map<string, ReadonlyMap<string, Fact & { readonly reason: BlockReason }>>
   readonly overloaded: Map<string, Fact>
-  /** By machine: when it went on after its last pause. */
+  /** When each machine last resumed from a pause. */
   readonly resumed: Map<string, SimTime>
-  /** Addresses of machines that have got others. */
+  /** The new addresses of machines that booted with different ones. */
   readonly moved: Map<string, readonly string[]>
-  /** By machine and lineage: the name of a cluster that shares its id with another one. */
-  readonly alone: Map<string, string>
-  /** By machine, newest last. */
-  readonly running: Map<string, readonly Start[]>
-  /** Starts that are to end, so that their end is no trouble. */
-  readonly toEnd: Set<Start>
-  /** Steps whose process has not been told yet. */
-  readonly byHand: Map<string, readonly StartStep[]>
+  /**
+   * Substitute IDs for unrelated clusters that share a cluster ID, keyed by machine and original
+   * ID.
+   */
+  readonly clusterIdOverrides: Map<string, string>
+  /** The running etcd processes of each machine, newest last. */
+  readonly running: Map<string, readonly EtcdStart[]>
+  /** Processes that an action is stopping, so that their exit is expected. */
+  readonly stopping: Set<EtcdStart>
+  /** `start` actions whose `process.started` event has not been seen yet, by machine. */
+  readonly startAction: Map<string, readonly StartAction[]>
   readonly processes: Map<number, EtcdProcess>
   readonly lastProcess: Map<string, number>
-  /** Units named after etcd, by process, with the number of their start. */
+  /**
+   * Units whose name starts with "etcd", by process, with the sequence number of `unit.started`.
+   */
   readonly units: Map<number, { readonly unit: string; readonly seq: number }>
   readonly pending: Map<string, Mutable<ClientRequest>>
-  /** Keys with a lifetime: since when, and for how long. */
-  readonly lifetimes: Map<string, { readonly at: number; readonly ttlSeconds: number }>
+  /** The write time and TTL of each v2 key that has a TTL. */
+  readonly ttls: Map<string, { readonly at: number; readonly ttlSeconds: number }>
 }
 
-/** Nothing has happened yet. */
-export function createFactsBuilder(edition: EtcdVersion): FactsBuilder {
+export function createFactsBuilder(etcdVersion: EtcdVersion): FactsBuilder {
   return {
-    edition,
+    etcdVersion,
     starts: [],
     startupFailures: [],
-    lists: new Map(),
+    memberLists: new Map(),
     leaders: new Map(),
     lostDisks: [],
     down: new Map(),
-    cut: new Map(),
+    partitionedLinks: new Map(),
     faults: [],
-    planted: [],
+    injectedBugs: [],
     skews: new Map(),
-    touchedAt: 0,
-    refusals: [],
+    lastActionAt: 0,
+    failedRequests: [],
     failedCommands: [],
-    typed: new Map(),
+    runningCommands: new Map(),
     learners: new Set(),
-    written: new Map(),
-    odd: new Map(),
+    writtenKeys: new Map(),
+    alteredDisks: new Map(),
     failures: [],
-    wanted: new Map(),
-    unprepared: new Map(),
-    shortLived: [],
+    expectsEtcd: new Map(),
+    userDataFailures: new Map(),
+    earlyExpiries: [],
     unitErrors: new Map(),
-    standIns: new Map(),
-    flaws: [],
+    stubUnits: new Map(),
+    warnings: [],
     slowWrite: null,
-    wroteAt: 0,
+    lastWriteAt: 0,
     blocked: new Map(),
     overloaded: new Map(),
     resumed: new Map(),
     moved: new Map(),
-    alone: new Map(),
+    clusterIdOverrides: new Map(),
     running: new Map(),
-    toEnd: new Set(),
-    byHand: new Map(),
+    stopping: new Set(),
+    startAction: new Map(),
     processes: new Map(),
     lastProcess: new Map(),
     units: new Map(),
     pending: new Map(),
-    lifetimes: new Map(),
+    ttls: new Map(),
   }
 }
 
-/** The running etcd of a name on a machine; the newest one when the name says nothing. */
-export function memberOn(
+/** Returns the running etcd with this name on a machine, or the newest one if no name matches. */
+export function findRunningMember(
   { running }: FactsBuilder,
   machine: string,
   name: string,
-): Start | undefined {
+): EtcdStart | undefined {
   const own = running.get(machine)
   if (own === undefined || own.length < 2) return own?.[0]
   return own.findLast(({ config }) => config.name === name) ?? own.at(-1)
 }
 
-/** Notes the end of an etcd, once. */
-export function endStart(builder: FactsBuilder, start: Start, end: End): void {
-  start.end ??= end
+/** Records that an etcd exited. Only the first exit is kept. */
+export function recordExit(builder: FactsBuilder, start: EtcdStart, exit: EtcdExit): void {
+  start.exit ??= exit
   const { machine, clusterId } = start
-  const others = (builder.running.get(machine) ?? []).filter((one) => one !== start)
+  const others = (builder.running.get(machine) ?? []).filter((other) => other !== start)
   builder.running.set(machine, others)
   const known = builder.leaders.get(clusterId)
   if (known?.machine !== machine) return
-  builder.leaders.set(clusterId, { ...known, at: end.at, seq: end.seq, machine: null })
+  builder.leaders.set(clusterId, { ...known, at: exit.at, seq: exit.seq, machine: null })
 }
 
-/** Puts a member on the list of the cluster that a member tells of. */
-export function takeOn(
+/** Adds a member to the member list of the cluster that the reporting etcd belongs to. */
+export function recordMemberAdded(
   builder: FactsBuilder,
-  { clusterId, machine, id: ownId }: Start,
+  { clusterId, machine, id: ownId }: EtcdStart,
   fact: Fact,
   [id, url]: readonly [string, string],
 ): void {
   if (clusterId === '') return
-  const list = builder.lists.get(clusterId) ?? new Map<string, Listed>()
-  builder.lists.set(clusterId, list)
+  const list = builder.memberLists.get(clusterId) ?? new Map<string, MemberEntry>()
+  builder.memberLists.set(clusterId, list)
   const known = list.get(id)
-  // A log that is read again tells all its changes again. Ids of 3.4 never return; names of 0.4 do,
-  // and the leader is the first to know.
-  const isBack = builder.edition === '0.4' && builder.leaders.get(clusterId)?.machine === machine
+  // Replaying the log repeats every membership change. etcd 3.4 never reuses a member ID. In 0.4 a
+  // removed name can rejoin, and the leader applies that change first.
+  const isBack =
+    builder.etcdVersion === '0.4' && builder.leaders.get(clusterId)?.machine === machine
   if (known === undefined || (known.removed !== null && isBack)) {
     list.set(id, { ...fact, id, url, removed: null })
-  } else if (builder.edition === '0.4' && id === ownId && url !== '') known.url = url
+  } else if (builder.etcdVersion === '0.4' && id === ownId && url !== '') known.url = url
 }
 
-/** Takes a member off the list. A running one that an operator removes is to end. */
-export function takeOff(
+/**
+ * Marks a member as removed. Its exit is then expected, unless `--force-new-cluster` removed it.
+ */
+export function recordMemberRemoved(
   builder: FactsBuilder,
   id: string,
   { at, seq, machine }: MachineFact,
   name: string,
 ): void {
-  const own = memberOn(builder, machine, name)
-  const listed = builder.lists.get(own?.clusterId ?? '')?.get(id)
+  const own = findRunningMember(builder, machine, name)
+  const listed = builder.memberLists.get(own?.clusterId ?? '')?.get(id)
   if (own === undefined || listed === undefined || listed.removed !== null) return
-  if (builder.edition === '0.4' && builder.leaders.get(own.clusterId)?.machine !== machine) return
+  if (builder.etcdVersion === '0.4' && builder.leaders.get(own.clusterId)?.machine !== machine)
+    return
   listed.removed = { at, seq, by: machine }
-  if (own.config.traits.includes('forced')) return
+  if (own.config.traits.includes('force-new-cluster')) return
   for (const starts of builder.running.values()) {
     for (const start of starts) {
-      if (start.id === id && start.clusterId === own.clusterId) builder.toEnd.add(start)
+      if (start.id === id && start.clusterId === own.clusterId) builder.stopping.add(start)
     }
   }
 }

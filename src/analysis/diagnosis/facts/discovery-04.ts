@@ -1,42 +1,45 @@
-import type { RefusalReason } from '../../../etcd/discovery/event.ts'
+import type { DiscoveryFailureReason } from '../../../etcd/discovery/event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
 
-/** One vain attempt of a machine to get into a cluster, with what only an onlooker knows. */
-export interface RefusedAttempt {
+/** A failed etcd 0.4 discovery attempt, with global knowledge that the machine itself lacks. */
+export interface FailedDiscovery {
   readonly machine: string
   readonly token: string
-  readonly reason: RefusalReason
+  readonly reason: DiscoveryFailureReason
   readonly listed: readonly ListedPeer[]
-  /** Null when nobody is known to have founded a cluster under the token. */
-  readonly founder: { readonly machine: string; readonly isAlive: boolean } | null
-  /** True: somebody's creation of `_state` under the token was carried out, but not answered. */
+  /** The machine that bootstrapped the token's cluster, or null if the trace shows none. */
+  readonly bootstrapper: { readonly machine: string; readonly isAlive: boolean } | null
+  /**
+   * Whether a request to create the token's `_state` key may have been applied without its response
+   * arriving.
+   */
   readonly isStateReplyLost: boolean
-  /** Numbers of the events that make up the attempt, rising. */
+  /** Sequence numbers of the attempt's events, in ascending order. */
   readonly evidence: readonly number[]
 }
 
-/** An address that the machine read back, and whose it is. */
+/** A peer address read from the discovery registry. */
 export interface ListedPeer {
   /** `host:port`. */
   readonly address: string
-  /** Null when no machine of this run has registered it. */
+  /** The machine that registered the address, or null if no machine in this run did. */
   readonly owner: string | null
-  /** True when the owner has ever been a member of the cluster under the token. */
+  /** Whether the owner was ever a member of the token's cluster. */
   readonly wasMember: boolean
-  /** True when the owner runs as a member of some cluster at the moment of the refusal. */
+  /** Whether the owner is a running member of any cluster when the attempt fails. */
   readonly isAlive: boolean
 }
 
-/** Failures that say nothing about whether the request was carried out. */
-const MAY_BE_DONE: ReadonlySet<ConnectionFailure> = new Set([
+/** Connection failures after which the request may or may not have been applied. */
+const AMBIGUOUS_FAILURES: ReadonlySet<ConnectionFailure> = new Set([
   'reset',
   'header-timeout',
   'total-timeout',
 ])
 
-/** What an attempt has come to so far. */
+/** A discovery attempt in progress. */
 interface Attempt {
   readonly token: string
   readonly evidence: number[]
@@ -45,44 +48,46 @@ interface Attempt {
 
 interface AttemptTracker {
   readonly attempts: Map<string, Attempt>
-  /** Owner by address; the last one that registered it. */
+  /** The machine that last registered each address. */
   readonly owners: Map<string, string>
-  readonly founders: Map<string, string>
-  /** By token: machines that were ever members. */
+  readonly initialMembers: Map<string, string>
+  /** The machines that were ever members, by token. */
   readonly members: Map<string, Set<string>>
   readonly alive: Set<string>
-  /** Path of each creation of `_state` under way, by exchange. */
+  /** The path of each in-flight `_state` creation, by HTTP exchange. */
   readonly creating: Map<number, string>
-  /** Paths of creations that were not answered. */
+  /** The paths of `_state` creations that got no response. */
   readonly lost: string[]
 }
 
-/** All refusals of a run in their order, each as an onlooker knows it at that moment. */
-export function refusedAttempts(events: readonly Recorded[]): readonly RefusedAttempt[] {
+/**
+ * Returns the failed discovery attempts in trace order, each with the cluster's state at that time.
+ */
+export function findFailedDiscoveries(events: readonly TraceRecord[]): readonly FailedDiscovery[] {
   const tracker: AttemptTracker = {
     attempts: new Map(),
     owners: new Map(),
-    founders: new Map(),
+    initialMembers: new Map(),
     members: new Map(),
     alive: new Set(),
     creating: new Map(),
     lost: [],
   }
-  const refused: RefusedAttempt[] = []
+  const failed: FailedDiscovery[] = []
   for (const recorded of events) {
     const { machine, event } = recorded
-    lookAtWire(tracker, recorded)
+    trackStateRequests(tracker, recorded)
     if (machine === null) continue
-    lookAtCluster(tracker, machine, recorded)
-    const attempt = lookAtAttempt(tracker, machine, recorded)
+    trackMembers(tracker, machine, recorded)
+    const attempt = trackAttempt(tracker, machine, recorded)
     if (event.kind !== 'discovery.failed' || attempt === undefined) continue
-    refused.push(judge(tracker, { machine, attempt, reason: event.reason }))
+    failed.push(toFailedDiscovery(tracker, { machine, attempt, reason: event.reason }))
     tracker.attempts.delete(machine)
   }
-  return refused
+  return failed
 }
 
-function lookAtWire(tracker: AttemptTracker, { event }: Recorded): void {
+function trackStateRequests(tracker: AttemptTracker, { event }: TraceRecord): void {
   switch (event.kind) {
     case 'http.requested':
       if (event.method === 'PUT' && event.path.includes('/_state')) {
@@ -95,8 +100,8 @@ function lookAtWire(tracker: AttemptTracker, { event }: Recorded): void {
     case 'http.failed': {
       const path = tracker.creating.get(event.exchange)
       tracker.creating.delete(event.exchange)
-      // Only a failure after the request was on its way may hide that it was carried out.
-      if (path !== undefined && MAY_BE_DONE.has(event.failure)) tracker.lost.push(path)
+      // The request can only have been applied if the connection failed after it was sent.
+      if (path !== undefined && AMBIGUOUS_FAILURES.has(event.failure)) tracker.lost.push(path)
       return
     }
     default:
@@ -104,19 +109,19 @@ function lookAtWire(tracker: AttemptTracker, { event }: Recorded): void {
   }
 }
 
-function lookAtCluster(tracker: AttemptTracker, machine: string, { event }: Recorded): void {
+function trackMembers(tracker: AttemptTracker, machine: string, { event }: TraceRecord): void {
   switch (event.kind) {
     case 'discovery.state-created':
-      if (!tracker.founders.has(event.token)) tracker.founders.set(event.token, machine)
+      if (!tracker.initialMembers.has(event.token)) tracker.initialMembers.set(event.token, machine)
       return
     case 'cluster.created':
     case 'cluster.join-accepted':
     case 'cluster.id-learned':
       tracker.alive.add(machine)
       if (event.token === null) return
-      noteMember(tracker, event.token, machine)
-      if (event.kind === 'cluster.created' && !tracker.founders.has(event.token)) {
-        tracker.founders.set(event.token, machine)
+      recordMember(tracker, event.token, machine)
+      if (event.kind === 'cluster.created' && !tracker.initialMembers.has(event.token)) {
+        tracker.initialMembers.set(event.token, machine)
       }
       return
     case 'process.exited':
@@ -131,27 +136,27 @@ function lookAtCluster(tracker: AttemptTracker, machine: string, { event }: Reco
   }
 }
 
-function noteMember(tracker: AttemptTracker, token: string, machine: string): void {
+function recordMember(tracker: AttemptTracker, token: string, machine: string): void {
   const members = tracker.members.get(token) ?? new Set()
   members.add(machine)
   tracker.members.set(token, members)
 }
 
-function lookAtAttempt(
+function trackAttempt(
   tracker: AttemptTracker,
   machine: string,
-  { event, seq }: Recorded,
+  { event, seq }: TraceRecord,
 ): Attempt | undefined {
   const attempt = tracker.attempts.get(machine)
   switch (event.kind) {
     case 'discovery.registered': {
-      tracker.owners.set(addressOf(event.url), machine)
-      const begun = { token: event.token, evidence: [seq], peers: [] }
-      tracker.attempts.set(machine, begun)
-      return begun
+      tracker.owners.set(toHostPort(event.url), machine)
+      const started = { token: event.token, evidence: [seq], peers: [] }
+      tracker.attempts.set(machine, started)
+      return started
     }
     case 'discovery.peers-listed':
-      if (attempt !== undefined) attempt.peers = event.peers.map(addressOf)
+      if (attempt !== undefined) attempt.peers = event.peers.map(toHostPort)
       attempt?.evidence.push(seq)
       return attempt
     case 'discovery.state-found':
@@ -159,37 +164,42 @@ function lookAtAttempt(
       attempt?.evidence.push(seq)
       return attempt
     case 'discovery.failed': {
-      const refused = attempt ?? { token: event.token, evidence: [], peers: [] }
-      refused.evidence.push(seq)
-      return refused
+      const failed = attempt ?? { token: event.token, evidence: [], peers: [] }
+      failed.evidence.push(seq)
+      return failed
     }
     default:
       return attempt
   }
 }
 
-interface Refused {
+interface AttemptFailure {
   readonly machine: string
   readonly attempt: Attempt
-  readonly reason: RefusalReason
+  readonly reason: DiscoveryFailureReason
 }
 
-function judge(tracker: AttemptTracker, { machine, attempt, reason }: Refused): RefusedAttempt {
+function toFailedDiscovery(
+  tracker: AttemptTracker,
+  { machine, attempt, reason }: AttemptFailure,
+): FailedDiscovery {
   const { token, peers, evidence } = attempt
-  const founder = tracker.founders.get(token)
+  const bootstrapper = tracker.initialMembers.get(token)
   return {
     machine,
     token,
     reason,
-    listed: peers.map((address) => listedPeer(tracker, token, address)),
-    founder:
-      founder === undefined ? null : { machine: founder, isAlive: tracker.alive.has(founder) },
+    listed: peers.map((address) => toListedPeer(tracker, token, address)),
+    bootstrapper:
+      bootstrapper === undefined
+        ? null
+        : { machine: bootstrapper, isAlive: tracker.alive.has(bootstrapper) },
     isStateReplyLost: tracker.lost.some((path) => path.includes(token)),
     evidence: [...evidence],
   }
 }
 
-function listedPeer(tracker: AttemptTracker, token: string, address: string): ListedPeer {
+function toListedPeer(tracker: AttemptTracker, token: string, address: string): ListedPeer {
   const owner = tracker.owners.get(address) ?? null
   return {
     address,
@@ -199,7 +209,7 @@ function listedPeer(tracker: AttemptTracker, token: string, address: string): Li
   }
 }
 
-/** `host:port` of a peer URL or of an address that is one already. */
-function addressOf(url: string): string {
+/** Returns the `host:port` of a peer URL. Also accepts a bare `host:port`. */
+function toHostPort(url: string): string {
   return url.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '')
 }

@@ -1,85 +1,95 @@
+// The facts that diagnosis rules read.
+//
+// `collect.ts` folds the trace into a `FactsBuilder` (`builder.ts`); `observe-clients.ts` and
+// `observe-etcdctl.ts` handle client events. `RunFacts` is the read-only result. Its central type
+// is `EtcdStart`: one etcd process, from loading its configuration to its exit. The other files are
+// queries over the facts or the trace, such as quorum, peer reachability and failed discovery
+// attempts.
+
 import type { Issue } from '../../../base/errors.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { EtcdConfigured } from '../../../etcd/shared/event.ts'
-import type { ConfigFlawed } from '../../../machine/cloudinit/event.ts'
+import type { ConfigWarning } from '../../../machine/cloudinit/event.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
-import type { Fault, Action } from '../../../world/runtime/action.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { Action, Fault } from '../../../world/runtime/action.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 
-/** Something at its time, with the number of the event that shows it. */
+/** The time and sequence number of the trace record that shows a fact. */
 export interface Fact {
   readonly at: SimTime
   readonly seq: number
 }
 
-/** What the events of a run do not say of themselves. */
+/** Information about a run that is not in its trace. */
 export interface DiagnosisContext {
-  readonly edition: EtcdVersion
-  /** By machine: all its addresses, the private one first, then the names that lead to it. */
+  readonly etcdVersion: EtcdVersion
+  /** Each machine's IP addresses, private first, followed by its host names. */
   readonly addresses: ReadonlyMap<string, readonly string[]>
-  /** By machine: its user-data at first, without those that have none. */
-  readonly documents: ReadonlyMap<string, string>
-  /** What `validate` says first of a machine's user-data that are refused; undefined when they are not. */
-  readonly mistakeIn: (machine: string) => Issue | undefined
-  /** Tokens that the discovery service knows from the start. */
+  /** Each machine's initial user-data. Machines without user-data are omitted. */
+  readonly userData: ReadonlyMap<string, string>
+  /** Returns the first validation error in a machine's user-data, or undefined if there is none. */
+  readonly findUserDataError: (machine: string) => Issue | undefined
+  /** The tokens that exist on the discovery service when the run starts. */
   readonly tokens: readonly string[]
-  /** Names and address under which the discovery service is found; empty when the story has none. */
-  readonly service: readonly string[]
-  /** Flags that etcd knows, without dashes. */
+  /**
+   * The discovery service's host names and IP address. Empty if the scenario has no discovery
+   * service.
+   */
+  readonly discoveryHosts: readonly string[]
+  /** The flags that etcd accepts, without leading dashes. */
   readonly flags: readonly string[]
-  /** Names of bugs that are planted from the start. */
+  /** The names of the bugs injected at the start of the run. */
   readonly bugs: readonly string[]
-  /** How long a disk takes for a write at most. */
-  readonly syncUs: Micros
-  /** How long a packet takes from one machine to another at most, without faults. */
+  /** The maximum fsync latency. */
+  readonly fsyncUs: Micros
+  /** Returns the maximum one-way latency between two machines, excluding faults. */
   readonly latencyUs: (from: string, to: string) => Micros
-  /** How far the run has come: nothing may have happened for long. */
+  /** The current virtual time, which may be long after the last event. */
   readonly now: SimTime
-  /** Invariants that are broken and were not meant to be. */
+  /** Invariant violations that the scenario does not expect. */
   readonly violated: readonly (Fact & { readonly invariant: string })[]
 }
 
-/** A program as a step started it. */
-export type StartStep = Extract<Action, { readonly kind: 'start' }>
+/** A scenario action that starts a program directly, without systemd. */
+export type StartAction = Extract<Action, { readonly kind: 'start' }>
 
-/** One start of an etcd, and what has become of it. */
-export interface Start extends Fact {
+/** One etcd process, from loading its configuration to its exit. */
+export interface EtcdStart extends Fact {
   readonly machine: string
   readonly config: EtcdConfigured
-  /** Number of the event with which its process began. */
-  readonly begun: number
-  /** Null: its unit has started it. */
-  readonly byHand: StartStep | null
-  /** On its cluster's list: 3.4 a number, 0.4 a name; empty while it has none. */
+  /** Sequence number of the event that started the process or its unit. */
+  readonly launchSeq: number
+  /** The action that started the process, or null if systemd did. */
+  readonly startAction: StartAction | null
+  /** The member ID: hexadecimal in 3.4, the member name in 0.4. Empty until known. */
   id: string
-  /** Empty while it is in no cluster. */
+  /** Empty until the process belongs to a cluster. */
   clusterId: string
-  /** Whether it founded the cluster that it is in. */
-  founded: boolean
-  /** Since when it has served clients; null: never. */
-  serving: SimTime | null
-  end: End | null
-  /** The line that tells most about its end, without time and level. */
-  words: string
+  /** Whether the process bootstrapped its cluster, as opposed to joining or restarting. */
+  bootstrapped: boolean
+  /** When the process began serving clients, or null if it never did. */
+  servingSince: SimTime | null
+  exit: EtcdExit | null
+  /** The log line that best explains the exit, without timestamp and level. */
+  errorMessage: string
 }
 
-/** How an etcd ended. */
-export interface End extends Fact {
+export interface EtcdExit extends Fact {
   readonly code: number | null
-  /** Whether a step, its unit or a signal wanted it. */
-  readonly violationExpected: boolean
+  /** Whether the exit was deliberate: caused by a scenario step, systemd or a signal. */
+  readonly isExpected: boolean
 }
 
-/** An etcd that ended before it had read its settings. */
+/** An etcd process that exited before loading its configuration. */
 export interface StartupFailure extends Fact {
   readonly machine: string
-  readonly byHand: StartStep | null
-  readonly words: string
+  readonly startAction: StartAction | null
+  readonly errorMessage: string
 }
 
-/** A place on a cluster's list. */
-export interface Listed extends Fact {
+/** An entry in a cluster's member list. */
+export interface MemberEntry extends Fact {
   readonly id: string
   /** Peer URL. */
   url: string
@@ -92,98 +102,104 @@ export interface ClientRequest extends Fact {
   readonly via: string
   readonly method: string
   readonly url: string
-  /** What was sent. */
-  readonly sent: string
-  /** Null when there was no answer. */
+  /** The request body. */
+  readonly requestBody: string
+  /** Null if there was no response. */
   readonly status: number | null
   readonly failure: string | null
   readonly body: string
 }
 
-/** A command of etcdctl that failed; none with the same aim has succeeded since. */
+/** A failed etcdctl command. It is discarded when a later command of the same type succeeds. */
 export interface FailedCommand extends Fact {
   readonly id: string
   readonly via: string
-  /** The words behind `etcdctl`. */
+  /** The arguments after `etcdctl`. */
   readonly args: readonly string[]
-  /** Client URLs of the members that were asked. */
+  /** The client URLs that the command was sent to. */
   readonly endpoints: readonly string[]
   readonly output: string
 }
 
-/** A disk with other files than its machine has written. */
-export interface OddDisk extends Fact {
-  /** Whose copy it is, which may be an older one of its own; null: it is damaged. */
+/** A disk that was restored from a backup or corrupted. */
+export interface AlteredDisk extends Fact {
+  /** The machine whose backup was restored, possibly this one. Null if the disk was corrupted. */
   readonly of: string | null
 }
 
-/** A key with a lifetime that was gone too early. */
-export interface ShortLived extends Fact {
+/** A key that expired before its TTL had elapsed. */
+export interface EarlyExpiry extends Fact {
   readonly key: string
   readonly ttlSeconds: number
   readonly livedUs: Micros
 }
 
-/** A unit named after etcd that starts another program. */
-export interface StandIn extends Fact {
+/** An etcd unit that starts a program other than etcd. */
+export interface StubUnit extends Fact {
   readonly unit: string
   readonly program: string
 }
 
-/** Who leads a cluster now, and how often that has changed. */
+/** A cluster's current leader and recent elections. */
 export interface Leadership extends Fact {
-  /** Null: nobody since `at`. */
+  /** Null if the cluster has had no leader since `at`. */
   readonly machine: string | null
-  /** When somebody stood for election, newest last; the last twenty. */
+  /** The start times of the last 20 campaigns, newest last. */
   readonly elections: readonly SimTime[]
 }
 
-/** What is known of a run: one fold over its events. */
+/** Everything that the rules know about a run, collected in one pass over its trace. */
 export interface RunFacts extends DiagnosisContext {
-  readonly events: readonly Recorded[]
-  readonly starts: readonly Start[]
+  readonly events: readonly TraceRecord[]
+  readonly starts: readonly EtcdStart[]
   readonly startupFailures: readonly StartupFailure[]
-  /** By lineage, then by id. Removed places stay on it. */
-  readonly lists: ReadonlyMap<string, ReadonlyMap<string, Listed>>
+  /** Member lists by cluster ID, then by member ID. Includes removed members. */
+  readonly memberLists: ReadonlyMap<string, ReadonlyMap<string, MemberEntry>>
   readonly leaders: ReadonlyMap<string, Leadership>
   readonly lostDisks: readonly (Fact & { readonly machine: string })[]
-  /** Machines that do not run now. */
+  /** Machines that are powered off or paused. */
   readonly down: ReadonlyMap<string, Fact & { readonly how: 'off' | 'paused' }>
-  /** `m1>m2`: links on which a fault drops packets now. */
-  readonly cut: ReadonlyMap<string, Fact>
-  readonly faults: readonly (Fact & { readonly does: Fault })[]
-  /** Names of bugs that a step has planted. */
-  readonly planted: readonly string[]
+  /** Links that are currently partitioned, keyed as `m1>m2`. */
+  readonly partitionedLinks: ReadonlyMap<string, Fact>
+  readonly faults: readonly (Fact & { readonly action: Fault })[]
+  /** The names of the bugs injected by scenario steps. */
+  readonly injectedBugs: readonly string[]
   readonly skews: ReadonlyMap<string, Fact & { readonly byUs: Micros }>
-  /** When something other than a read or a write of keys was done from outside last. */
-  readonly touchedAt: SimTime
-  /** Refused calls, 404s without a page and refused changes of members, unless it went well later. */
-  readonly refusals: readonly ClientRequest[]
+  /** The time of the last external action other than a key read or write. */
+  readonly lastActionAt: SimTime
+  /**
+   * Connection failures, 404s from the wrong API and rejected membership changes, unless a retry
+   * succeeded.
+   */
+  readonly failedRequests: readonly ClientRequest[]
   readonly failedCommands: readonly FailedCommand[]
-  /** Peer URLs of members that do not vote yet. */
+  /** The peer URLs of the learners. */
   readonly learners: ReadonlySet<string>
-  /** `v2 /a`: values of keys that clients have written, and by which API. */
-  readonly written: ReadonlyMap<string, string>
-  /** By machine, until the disk is emptied. */
-  readonly odd: ReadonlyMap<string, OddDisk>
-  /** Calls that came to nothing. */
+  /** Values that clients have written, keyed by API version and key: `v2 /a`. */
+  readonly writtenKeys: ReadonlyMap<string, string>
+  /** By machine. An entry is removed when the disk is wiped. */
+  readonly alteredDisks: ReadonlyMap<string, AlteredDisk>
+  /** Client requests that timed out, failed to connect or got a 5xx response. */
   readonly failures: readonly (Fact & { readonly id: string; readonly url: string })[]
-  /** Machines whose user-data say that an etcd is to be started. */
-  readonly wanted: ReadonlyMap<string, Fact>
-  /** Machines whose user-data were refused or never came. */
-  readonly unprepared: ReadonlyMap<string, Fact>
-  readonly shortLived: readonly ShortLived[]
-  /** By machine: what systemd said about units that fail. */
+  /** Machines whose applied user-data has an etcd unit. */
+  readonly expectsEtcd: ReadonlyMap<string, Fact>
+  /** Machines whose user-data was rejected or could not be fetched. */
+  readonly userDataFailures: ReadonlyMap<string, Fact>
+  readonly earlyExpiries: readonly EarlyExpiry[]
+  /** Unit failure messages from systemd and coreos-cloudinit, by machine. */
   readonly unitErrors: ReadonlyMap<string, readonly (Fact & { readonly text: string })[]>
-  readonly standIns: ReadonlyMap<string, StandIn>
-  /** What `validate` knows of the user-data that a machine has applied. */
-  readonly flaws: readonly (Fact & ConfigFlawed & { readonly machine: string })[]
-  /** The last write that was answered, when it took longer than half a second. */
-  readonly slowWrite: (Fact & { readonly via: string; readonly tookUs: Micros }) | null
-  /** When a client was told of a write last; 0 before the first. */
-  readonly wroteAt: SimTime
-  /** By machine: what it has dialled first that no packet of its own can reach; `host:port`. */
-  readonly blocked: ReadonlyMap<string, ReadonlyMap<string, Fact & { readonly why: BlockReason }>>
-  /** By machine: the first warning that its disk or its processor is too slow. */
+  readonly stubUnits: ReadonlyMap<string, StubUnit>
+  /** Validation warnings about the user-data that machines have applied. */
+  readonly warnings: readonly (Fact & ConfigWarning & { readonly machine: string })[]
+  /** The last acknowledged write, if it took at least 500 ms. */
+  readonly slowWrite: (Fact & { readonly via: string; readonly durationUs: Micros }) | null
+  /** When a write was last acknowledged to a client; 0 before the first. */
+  readonly lastWriteAt: SimTime
+  /** The first blocked dial to each address, by dialling machine and then by `host:port`. */
+  readonly blocked: ReadonlyMap<
+    string,
+    ReadonlyMap<string, Fact & { readonly reason: BlockReason }>
+  >
+  /** Each machine's first warning about a slow disk or an overloaded CPU. */
   readonly overloaded: ReadonlyMap<string, Fact>
 }

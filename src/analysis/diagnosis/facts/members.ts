@@ -1,69 +1,75 @@
-import type { DiagnosisContext, Listed, RunFacts, Start } from './facts.ts'
+import type { DiagnosisContext, EtcdStart, MemberEntry, RunFacts } from './facts.ts'
 
-/** The start of the etcd that runs on a machine now; of several the newest. */
-export const runningOn = ({ starts }: RunFacts, machine: string): Start | undefined =>
-  starts.findLast((start) => start.machine === machine && start.end === null)
+/** Returns the newest etcd process that is running on a machine. */
+export const runningEtcdOn = ({ starts }: RunFacts, machine: string): EtcdStart | undefined =>
+  starts.findLast((start) => start.machine === machine && start.exit === null)
 
-/** The last etcd that was started on a machine. */
-export const lastOn = ({ starts }: RunFacts, machine: string): Start | undefined =>
+/** Returns the most recently started etcd process on a machine, running or not. */
+export const lastEtcdOn = ({ starts }: RunFacts, machine: string): EtcdStart | undefined =>
   starts.findLast((start) => start.machine === machine)
 
-/** Who is on a cluster's list now; nobody for an unknown one. */
-export const membersOf = ({ lists }: RunFacts, clusterId: string): readonly Listed[] =>
-  [...(lists.get(clusterId)?.values() ?? [])].filter(({ removed }) => removed === null)
+/** Returns a cluster's current member list, or an empty array if the cluster is unknown. */
+export const membersOf = ({ memberLists }: RunFacts, clusterId: string): readonly MemberEntry[] =>
+  [...(memberLists.get(clusterId)?.values() ?? [])].filter(({ removed }) => removed === null)
 
-/** The cluster in which most machines have served; of equal ones the first, empty without any. */
+/**
+ * Returns the ID of the cluster in which the most machines have served clients. Ties go to the
+ * first; empty if there is none.
+ */
 export function mainClusterId({ starts }: RunFacts): string {
   const served = new Map<string, Set<string>>()
-  for (const { clusterId, machine, serving } of starts) {
-    if (clusterId === '' || serving === null) continue
+  for (const { clusterId, machine, servingSince } of starts) {
+    if (clusterId === '' || servingSince === null) continue
     served.set(clusterId, (served.get(clusterId) ?? new Set()).add(machine))
   }
   const sizes = [...served].map(([clusterId, machines]) => ({ clusterId, size: machines.size }))
   return sizes.reduce((a, b) => (b.size > a.size ? b : a), { clusterId: '', size: 0 }).clusterId
 }
 
-/** Whether a cluster has ever had a leader: then somebody may have written to it. */
+/** Whether a cluster has ever served clients, and so may hold data. */
 export const hasFormed = ({ starts }: RunFacts, clusterId: string): boolean =>
-  starts.some((start) => start.clusterId === clusterId && start.serving !== null)
+  starts.some((start) => start.clusterId === clusterId && start.servingSince !== null)
 
-/** `host:port` of a URL, or of what is that already. */
-export const placeOf = (url: string): string => url.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '')
+/** Returns the `host:port` of a URL. Also accepts a bare `host:port`. */
+export const hostPortOf = (url: string): string =>
+  url.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '')
 
-/** The host of a URL. */
-export const hostOf = (url: string): string => placeOf(url).replace(/:\d+$/, '')
+export const hostOf = (url: string): string => hostPortOf(url).replace(/:\d+$/, '')
 
-/** The port of a URL or a place, as text; empty without one. */
-export const portOf = (url: string): string => /:(\d+)$/.exec(placeOf(url))?.[1] ?? ''
+/** Returns the port of a URL or `host:port`, or an empty string if it has none. */
+export const portOf = (url: string): string => /:(\d+)$/.exec(hostPortOf(url))?.[1] ?? ''
 
-/** Whether an address leads back to whoever dials it. */
+/** Whether dialling this address reaches the dialling machine itself. Includes 0.0.0.0. */
 export const isLoopback = (url: string): boolean =>
-  /^(?:127\.0\.0\.1|localhost|\[::1\]|0\.0\.0\.0)(?::|$)/.test(placeOf(url))
+  /^(?:127\.0\.0\.1|localhost|\[::1\]|0\.0\.0\.0)(?::|$)/.test(hostPortOf(url))
 
-/** The machine that a URL leads to; undefined for a loopback address and one that is nobody's. */
-export function ownerOf({ addresses }: DiagnosisContext, url: string): string | undefined {
+/** Returns the machine that has a URL's host, or undefined for a loopback or unknown address. */
+export function findMachineByUrl({ addresses }: DiagnosisContext, url: string): string | undefined {
   const host = hostOf(url)
   for (const [machine, own] of addresses) if (own.includes(host)) return machine
   return undefined
 }
 
-/** The address under which others reach a machine. */
+/** Returns a machine's private IP address. */
 export const addressOf = ({ addresses }: DiagnosisContext, machine: string): string =>
   addresses.get(machine)?.[0] ?? ''
 
-/** Peer URLs in `--initial-cluster`, in their order. */
-export const urlsIn = (cluster: string): readonly string[] =>
+/** Returns the peer URLs in an `--initial-cluster` value, in order. */
+export const parseInitialClusterUrls = (cluster: string): readonly string[] =>
   cluster === '' ? [] : cluster.split(',').map((pair) => pair.slice(pair.indexOf('=') + 1))
 
-export const runningIn = ({ starts }: RunFacts, clusterId: string): readonly Start[] =>
-  starts.filter((start) => start.clusterId === clusterId && start.end === null)
+export const runningEtcdsIn = ({ starts }: RunFacts, clusterId: string): readonly EtcdStart[] =>
+  starts.filter((start) => start.clusterId === clusterId && start.exit === null)
 
 /** The machines on which an etcd has been started. */
 export const etcdMachines = ({ starts }: RunFacts): readonly string[] => [
   ...new Set(starts.map(({ machine }) => machine)),
 ]
 
-/** A machine, those whose events are in the evidence, and those that were blocked from dialling it. */
+/**
+ * Returns a machine, the machines that emitted the evidence events, and the machines whose dials to
+ * it were blocked.
+ */
 export function involvedMachines(
   { events }: RunFacts,
   machine: string,

@@ -3,90 +3,97 @@ import { isOneOf } from '../one-of.ts'
 import type { FactsBuilder, Handler, MachineFact } from './builder.ts'
 import type { ClientRequest } from './facts.ts'
 
-/** What clients ask and get, as far as it tells of trouble. What trials of cures ask does not. */
-export const observeClient: {
+/** Event handlers that track client requests. They ignore the requests made by fix verification. */
+export const clientHandlers: {
   readonly 'client.requested': Handler<'client.requested'>
   readonly 'client.responded': Handler<'client.responded'>
   readonly 'client.failed': Handler<'client.failed'>
   readonly 'store.expired': Handler<'store.expired'>
 } = {
-  'client.requested': (builder, { id, method, url, body: sent }, { at, seq, machine: via }) => {
-    if (id.startsWith('cure:')) return
+  'client.requested': (
+    builder,
+    { id, method, url, body: requestBody },
+    { at, seq, machine: via },
+  ) => {
+    if (id.startsWith('fix:')) return
     const open = { status: null, failure: null, body: '' }
-    builder.pending.set(id, { at, seq, id, via, method, url, sent, ...open })
+    builder.pending.set(id, { at, seq, id, via, method, url, requestBody, ...open })
   },
   'client.responded': (builder, { id, status, body }, { at, seq }) => {
-    const asked = builder.pending.get(id)
-    if (asked === undefined) return
+    const request = builder.pending.get(id)
+    if (request === undefined) return
     builder.pending.delete(id)
-    Object.assign(asked, { status, body: body.slice(0, 40) })
-    if (status >= 500) builder.failures.push({ at, seq, id, url: asked.url })
-    if (status < 300) noteWrite(builder, asked, at)
-    const isChange = asked.method !== 'GET' && /\/v2\/members/.test(asked.url)
-    const isRefused = body.startsWith('404 page not found') || (isChange && status >= 500)
-    const key = keyIn(asked.url)
-    const isElsewhere = asked.method === 'GET' && status === 404 && builder.written.has(`v3 ${key}`)
-    if (isRefused || isElsewhere) refuse(builder, asked)
-    else if (status < 500) settle(builder, asked)
+    Object.assign(request, { status, body: body.slice(0, 40) })
+    if (status >= 500) builder.failures.push({ at, seq, id, url: request.url })
+    if (status < 300) recordWrite(builder, request, at)
+    const isChange = request.method !== 'GET' && /\/v2\/members/.test(request.url)
+    const isRejected = body.startsWith('404 page not found') || (isChange && status >= 500)
+    const key = keyIn(request.url)
+    const isV3OnlyKey =
+      request.method === 'GET' && status === 404 && builder.writtenKeys.has(`v3 ${key}`)
+    if (isRejected || isV3OnlyKey) recordFailedRequest(builder, request)
+    else if (status < 500) clearFailedRequests(builder, request)
   },
   'client.failed': (builder, { id, failure }, { at, seq }) => {
-    const asked = builder.pending.get(id)
-    if (asked === undefined) return
+    const request = builder.pending.get(id)
+    if (request === undefined) return
     builder.pending.delete(id)
-    builder.failures.push({ at, seq, id, url: asked.url })
+    builder.failures.push({ at, seq, id, url: request.url })
     if (isOneOf(failure, 'refused', 'dial-timeout', 'no-route'))
-      refuse(builder, Object.assign(asked, { failure }))
+      recordFailedRequest(builder, Object.assign(request, { failure }))
   },
-  'store.expired': expire,
+  'store.expired': handleExpired,
 }
 
-/** Same client, same server, same part of its API. */
-const lineOf = ({ via, url }: ClientRequest): string =>
+/** Requests with the same client, server and API prefix count as retries of each other. */
+const retryKey = ({ via, url }: ClientRequest): string =>
   `${via} ${/^[a-z]+:\/\/[^/]*(?:\/[^/?]*){0,2}/.exec(url)?.[0] ?? url}`
 
-/** Notes a refusal; of several alike the first. */
-export function refuse(builder: FactsBuilder, asked: ClientRequest): void {
-  if (builder.refusals.some((one) => lineOf(one) === lineOf(asked))) return
-  builder.refusals = [...builder.refusals, asked]
+/** Records a failed request, unless an equivalent one is already recorded. */
+export function recordFailedRequest(builder: FactsBuilder, request: ClientRequest): void {
+  if (builder.failedRequests.some((other) => retryKey(other) === retryKey(request))) return
+  builder.failedRequests = [...builder.failedRequests, request]
 }
 
-/** Forgets what was refused before it went well. */
-export function settle(builder: FactsBuilder, asked: ClientRequest): void {
-  if (builder.refusals.length === 0) return
-  builder.refusals = builder.refusals.filter((one) => lineOf(one) !== lineOf(asked))
+/** Discards earlier failures of a request that has now succeeded. */
+export function clearFailedRequests(builder: FactsBuilder, request: ClientRequest): void {
+  if (builder.failedRequests.length === 0) return
+  builder.failedRequests = builder.failedRequests.filter(
+    (other) => retryKey(other) !== retryKey(request),
+  )
 }
 
 const keyIn = (url: string): string => /\/v2\/keys(\/[^?]*)/.exec(url)?.[1] ?? ''
 
-/** Longer than any write of a calm cluster. */
-const SLOW_US = seconds(0.5)
+/** Longer than any write takes in a healthy cluster. */
+const SLOW_WRITE_US = seconds(0.5)
 
-function noteWrite(builder: FactsBuilder, asked: ClientRequest, answeredAt: number): void {
-  const { method, url, sent, at, seq, via } = asked
+function recordWrite(builder: FactsBuilder, request: ClientRequest, respondedAt: number): void {
+  const { method, url, requestBody, at, seq, via } = request
   const key = keyIn(url)
   if (method === 'GET' || key === '') return
-  builder.written.set(`v2 ${key}`, /(?:^|&)value=([^&]*)/.exec(sent)?.[1] ?? '')
-  builder.wroteAt = answeredAt
-  const tookUs = answeredAt - at
-  builder.slowWrite = tookUs < SLOW_US ? null : { at, seq, via, tookUs }
-  const ttl = /(?:^|[&?])ttl=(\d+)/.exec(`${sent}&${url}`)?.[1]
-  if (ttl === undefined) builder.lifetimes.delete(key)
-  else builder.lifetimes.set(key, { at, ttlSeconds: Number(ttl) })
+  builder.writtenKeys.set(`v2 ${key}`, /(?:^|&)value=([^&]*)/.exec(requestBody)?.[1] ?? '')
+  builder.lastWriteAt = respondedAt
+  const durationUs = respondedAt - at
+  builder.slowWrite = durationUs < SLOW_WRITE_US ? null : { at, seq, via, durationUs }
+  const ttl = /(?:^|[&?])ttl=(\d+)/.exec(`${requestBody}&${url}`)?.[1]
+  if (ttl === undefined) builder.ttls.delete(key)
+  else builder.ttls.set(key, { at, ttlSeconds: Number(ttl) })
 }
 
-/** An expiry is as punctual as the leader's clock, which looks twice a second. */
+/** The leader checks TTLs every 500 ms, so expiry times are approximate. */
 const TOLERANCE_US = seconds(1.5)
 
-function expire(
+function handleExpired(
   builder: FactsBuilder,
   { key }: { readonly key: string },
   { at, seq }: MachineFact,
 ): void {
-  const written = builder.lifetimes.get(key)
-  if (written === undefined) return
-  builder.lifetimes.delete(key)
-  const { ttlSeconds } = written
-  const livedUs = at - written.at
+  const write = builder.ttls.get(key)
+  if (write === undefined) return
+  builder.ttls.delete(key)
+  const { ttlSeconds } = write
+  const livedUs = at - write.at
   if (seconds(ttlSeconds) - livedUs < TOLERANCE_US) return
-  builder.shortLived.push({ at, seq, key, ttlSeconds, livedUs })
+  builder.earlyExpiries.push({ at, seq, key, ttlSeconds, livedUs })
 }

@@ -1,118 +1,130 @@
 import { seconds } from '../../../base/time.ts'
-import type { Fact, Listed, RunFacts, Start } from './facts.ts'
-import { lastOn, membersOf, ownerOf } from './members.ts'
-import { isHeard } from './reachability.ts'
+import type { EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
+import { findMachineByUrl, lastEtcdOn, membersOf } from './members.ts'
+import { isPeerReachable } from './reachability.ts'
 
-/** A listed member that cannot agree to anything now. */
-export interface Missing extends Fact {
-  readonly listed: Listed
-  /** Undefined when its address is nobody's. */
+/** A voting member that does not currently count towards quorum. */
+export interface MissingMember extends Fact {
+  readonly listed: MemberEntry
+  /** Undefined if no machine has the member's peer address. */
   readonly machine: string | undefined
-  /** `not-begun`: it stands on the list with which the cluster was founded, and has never run. */
-  readonly why:
-    | 'not-begun'
+  /**
+   * `never-bootstrapped` is an initial member that has never run. `never-started` is a member that
+   * was added later and has never run.
+   */
+  readonly reason:
+    | 'never-bootstrapped'
     | 'never-started'
     | 'off'
     | 'stopped'
     | 'paused'
     | 'partitioned'
-    /** Nobody finds it at the address on the list. */
+    /** The member is not reachable at its peer URL in the member list. */
     | 'moved'
     | 'disk-lost'
-    /** Taken off the list, and its etcd has ended with that. */
+    /** The member was removed from the cluster, so its etcd exited. */
     | 'removed'
 }
 
-/** Who of a cluster can agree now, and who is missing. */
+/** The voting members of a cluster, split into available and missing ones. */
 export interface Quorum {
   readonly needed: number
-  readonly members: readonly Listed[]
-  readonly present: readonly Start[]
-  /** In the order in which they went. */
-  readonly missing: readonly Missing[]
+  readonly members: readonly MemberEntry[]
+  readonly present: readonly EtcdStart[]
+  /** Ordered by when they became unavailable. */
+  readonly missing: readonly MissingMember[]
 }
 
 /**
- * Counts who of a cluster's members can agree: who runs with a listed id and reaches the others. It is counted
- * and not heard, as a leader of 0.4 never steps down.
+ * Finds the largest connected group of running voters.
+ *
+ * Quorum is computed instead of being inferred from the leader, because an etcd 0.4 leader does not
+ * step down when it loses quorum.
  */
-export function quorumOf(facts: RunFacts, clusterId: string): Quorum {
-  const { starts, down, cut, learners, edition } = facts
+export function computeQuorum(facts: RunFacts, clusterId: string): Quorum {
+  const { starts, down, partitionedLinks, learners, etcdVersion } = facts
   const members = membersOf(facts, clusterId).filter(({ url }) => !learners.has(url))
   const alive = starts.filter(
     (start) =>
-      start.end === null &&
+      start.exit === null &&
       start.clusterId === clusterId &&
       members.some(({ id }) => id === start.id) &&
       !down.has(start.machine),
   )
-  // Connections are used both ways: one of two has to find the other.
+  // Peer streams carry traffic both ways, so two members communicate if either can dial the other.
   const lost = new Set(
     alive.filter((start) => {
       const listed = members.find(({ id }) => id === start.id)
-      return edition === '3.4' && listed !== undefined && !isHeard(facts, listed, start)
+      return etcdVersion === '3.4' && listed !== undefined && !isPeerReachable(facts, listed, start)
     }),
   )
-  const isCut = (a: Start, b: Start): boolean =>
-    cut.has(`${a.machine}>${b.machine}`) ||
-    cut.has(`${b.machine}>${a.machine}`) ||
+  const isCut = (a: EtcdStart, b: EtcdStart): boolean =>
+    partitionedLinks.has(`${a.machine}>${b.machine}`) ||
+    partitionedLinks.has(`${b.machine}>${a.machine}`) ||
     (a !== b && lost.has(a) && lost.has(b))
   const groups =
-    cut.size === 0 && lost.size < 2
+    partitionedLinks.size === 0 && lost.size < 2
       ? [alive]
-      : alive.map((one) => alive.filter((other) => !isCut(one, other)))
+      : alive.map((start) => alive.filter((other) => !isCut(start, other)))
   const present = groups.reduce((a, b) => (b.length > a.length ? b : a), [])
   const missing = members
     .filter(({ id }) => !present.some((start) => start.id === id))
-    .map((listed) => missingOf(facts, clusterId, listed))
+    .map((listed) => toMissingMember(facts, clusterId, listed))
     .sort((a, b) => a.at - b.at || ((a.machine ?? '') < (b.machine ?? '') ? -1 : 1))
   return { needed: Math.floor(members.length / 2) + 1, members, present, missing }
 }
 
-/** Etcds of machines that were added, and that go on in a cluster of their own. */
-export const strangers = (
+/**
+ * Returns the etcd processes on machines that were added to this cluster but are serving a
+ * different one.
+ */
+export const findMembersInOtherClusters = (
   { starts }: RunFacts,
   { missing }: Pick<Quorum, 'missing'>,
-): readonly Start[] =>
+): readonly EtcdStart[] =>
   starts.filter(
     (start) =>
-      start.end === null &&
-      start.serving !== null &&
+      start.exit === null &&
+      start.servingSince !== null &&
       start.clusterId !== '' &&
-      missing.some(({ why, machine }) => why === 'never-started' && machine === start.machine),
+      missing.some(
+        ({ reason, machine }) => reason === 'never-started' && machine === start.machine,
+      ),
   )
 
-/** Former members of a cluster of 3.4, on whose machines no etcd runs any more. */
-export function removedFrom(facts: RunFacts, clusterId: string): readonly Missing[] {
-  const { lists, starts, edition } = facts
-  if (edition !== '3.4') return []
-  return [...(lists.get(clusterId)?.values() ?? [])].flatMap((listed): readonly Missing[] => {
-    const { removed, id } = listed
-    const was = starts.findLast((start) => start.id === id && start.clusterId === clusterId)
-    if (removed === null || was === undefined || lastOn(facts, was.machine) !== was) return []
-    const { at, seq } = removed
-    return was.end === null ? [] : [{ listed, machine: was.machine, at, seq, why: 'removed' }]
-  })
+/** Returns the removed members of an etcd 3.4 cluster whose machines no longer run etcd. */
+export function findRemovedMembers(facts: RunFacts, clusterId: string): readonly MissingMember[] {
+  const { memberLists, starts, etcdVersion } = facts
+  if (etcdVersion !== '3.4') return []
+  return [...(memberLists.get(clusterId)?.values() ?? [])].flatMap(
+    (listed): readonly MissingMember[] => {
+      const { removed, id } = listed
+      const was = starts.findLast((start) => start.id === id && start.clusterId === clusterId)
+      if (removed === null || was === undefined || lastEtcdOn(facts, was.machine) !== was) return []
+      const { at, seq } = removed
+      return was.exit === null ? [] : [{ listed, machine: was.machine, at, seq, reason: 'removed' }]
+    },
+  )
 }
 
-function missingOf(facts: RunFacts, clusterId: string, listed: Listed): Missing {
-  const { starts, down, cut, lostDisks } = facts
+function toMissingMember(facts: RunFacts, clusterId: string, listed: MemberEntry): MissingMember {
+  const { starts, down, partitionedLinks, lostDisks } = facts
   const was = starts.findLast((start) => start.id === listed.id && start.clusterId === clusterId)
-  const machine = was?.machine ?? ownerOf(facts, listed.url)
-  const because = (why: Missing['why'], { at, seq }: Fact): Missing => {
-    return { listed, machine, at, seq, why }
+  const machine = was?.machine ?? findMachineByUrl(facts, listed.url)
+  const because = (reason: MissingMember['reason'], { at, seq }: Fact): MissingMember => {
+    return { listed, machine, at, seq, reason }
   }
   if (was === undefined) {
-    const founder = starts.find((start) => start.clusterId === clusterId && start.founded)
-    const isFirst = founder !== undefined && listed.at - founder.at < seconds(1)
-    return because(isFirst ? 'not-begun' : 'never-started', listed)
+    const bootstrapper = starts.find((start) => start.clusterId === clusterId && start.bootstrapped)
+    const isFirst = bootstrapper !== undefined && listed.at - bootstrapper.at < seconds(1)
+    return because(isFirst ? 'never-bootstrapped' : 'never-started', listed)
   }
   const lost = lostDisks.find((disk) => disk.machine === machine && disk.at >= was.at)
   if (lost !== undefined) return because('disk-lost', lost)
   const off = down.get(was.machine)
   if (off !== undefined) return because(off.how, off)
-  if (was.end !== null) return because('stopped', was.end)
-  const faults = [...cut].filter(([pair]) => pair.split('>').includes(was.machine))
+  if (was.exit !== null) return because('stopped', was.exit)
+  const faults = [...partitionedLinks].filter(([pair]) => pair.split('>').includes(was.machine))
   const first = faults.map(([, fact]) => fact).sort((a, b) => a.at - b.at)[0]
   return first === undefined ? because('moved', was) : because('partitioned', first)
 }

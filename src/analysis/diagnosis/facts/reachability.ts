@@ -1,69 +1,100 @@
 import { seconds } from '../../../base/time.ts'
-import type { ClientRequest, Fact, Listed, RunFacts, Start } from './facts.ts'
-import { hostOf, isLoopback, membersOf, ownerOf, placeOf, portOf, runningOn } from './members.ts'
+import type { ClientRequest, EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
+import {
+  findMachineByUrl,
+  hostOf,
+  hostPortOf,
+  isLoopback,
+  membersOf,
+  portOf,
+  runningEtcdOn,
+} from './members.ts'
 
-/** Whether only its own machine reaches what listens there. */
-export const isHidden = (place: string): boolean => /^(?:127\.0\.0\.1|localhost)(?::|$)/.test(place)
+/** Whether a listen address accepts connections only from the same machine. */
+export const isLoopbackListener = (address: string): boolean =>
+  /^(?:127\.0\.0\.1|localhost)(?::|$)/.test(address)
 
-/** Whether another machine reaches a member at the address on the list. */
-export function isFound(
+/** Whether other machines can reach a member at its peer URL in the member list. */
+export function isRemotelyReachable(
   { addresses }: RunFacts,
-  { url }: Pick<Listed, 'url'>,
-  { machine, config }: Start,
+  { url }: Pick<MemberEntry, 'url'>,
+  { machine, config }: EtcdStart,
 ): boolean {
-  const places = config.peerListen.filter((place) => portOf(place) === portOf(url))
+  const listenAddresses = config.peerListen.filter((address) => portOf(address) === portOf(url))
   const isOwn = addresses.get(machine)?.includes(hostOf(url)) === true
-  return !isLoopback(url) && isOwn && places.some((place) => !isHidden(place))
+  return (
+    !isLoopback(url) && isOwn && listenAddresses.some((address) => !isLoopbackListener(address))
+  )
 }
 
-/** The same where other machines are in its cluster; alone it only has to listen there. */
-export function isHeard(facts: RunFacts, listed: Pick<Listed, 'url'>, start: Start): boolean {
+/**
+ * Whether a member is reachable by its peers. If no other machine is in its cluster, it only has to
+ * listen on the right port.
+ */
+export function isPeerReachable(
+  facts: RunFacts,
+  listed: Pick<MemberEntry, 'url'>,
+  start: EtcdStart,
+): boolean {
   const { machine, clusterId, config } = start
-  const others = facts.starts.some((one) => one.clusterId === clusterId && one.machine !== machine)
-  if (others) return isFound(facts, listed, start)
-  return config.peerListen.some((place) => portOf(place) === portOf(listed.url))
+  const others = facts.starts.some(
+    (other) => other.clusterId === clusterId && other.machine !== machine,
+  )
+  if (others) return isRemotelyReachable(facts, listed, start)
+  return config.peerListen.some((address) => portOf(address) === portOf(listed.url))
 }
 
-/** A firewall keeps two members from each other in one direction: it works, and their journals are full of it. */
-export function blockedIn(
+/**
+ * Returns pairs of serving members with a firewall in one direction. The cluster works, but logs
+ * connection errors constantly.
+ */
+export function findFirewalledPeers(
   facts: RunFacts,
   clusterId: string,
 ): readonly (Fact & { readonly machine: string; readonly to: string })[] {
   const isServing = (machine: string): boolean =>
-    (runningOn(facts, machine)?.serving ?? null) !== null
+    (runningEtcdOn(facts, machine)?.servingSince ?? null) !== null
   return membersOf(facts, clusterId).flatMap(({ url }) =>
-    [...facts.blocked].flatMap(([machine, places]) => {
-      const bar = places.get(placeOf(url))
-      const to = ownerOf(facts, url)
-      if (bar?.why !== 'firewall' || to === undefined) return []
+    [...facts.blocked].flatMap(([machine, listenAddresses]) => {
+      const block = listenAddresses.get(hostPortOf(url))
+      const to = findMachineByUrl(facts, url)
+      if (block?.reason !== 'firewall' || to === undefined) return []
       if (!isServing(machine) || !isServing(to)) return []
-      return [{ at: bar.at, seq: bar.seq, machine, to }]
+      return [{ at: block.at, seq: block.seq, machine, to }]
     }),
   )
 }
 
-/** It was too late for its cluster and passes requests on, and no member of it runs any more. */
-export function isProxyOfNobody({ edition, starts, now, down }: RunFacts, start: Start): boolean {
-  const { end, serving, clusterId, config, machine } = start
-  const isProxy = serving !== null && clusterId === '' && config.discovery !== ''
-  if (edition !== '3.4' || !isProxy || end !== null || down.has(machine)) return false
-  if (now - serving < seconds(25)) return false
+/**
+ * Whether etcd fell back to proxy mode because the cluster was full, and every member of that
+ * cluster has since exited.
+ */
+export function isOrphanedProxy(
+  { etcdVersion, starts, now, down }: RunFacts,
+  start: EtcdStart,
+): boolean {
+  const { exit, servingSince, clusterId, config, machine } = start
+  const isProxy = servingSince !== null && clusterId === '' && config.discovery !== ''
+  if (etcdVersion !== '3.4' || !isProxy || exit !== null || down.has(machine)) return false
+  if (now - servingSince < seconds(25)) return false
   const members = starts.filter(
-    (one) => one.clusterId !== '' && one.config.discovery === config.discovery,
+    (other) => other.clusterId !== '' && other.config.discovery === config.discovery,
   )
-  return members.length > 0 && members.every((one) => one.end !== null)
+  return members.length > 0 && members.every((other) => other.exit !== null)
 }
 
 /**
- * Where a call could not get to, `host:port`; undefined when nothing barred it. A member of 0.4 sends clients on to the
- * leader, and that one may be out of reach.
+ * Returns the `host:port` that a request was blocked from reaching, if any. An etcd 0.4 follower
+ * redirects clients to the leader, so this may be the leader's address.
  */
-export function blockedPlace(
-  { blocked, edition }: RunFacts,
+export function findBlockedAddress(
+  { blocked, etcdVersion }: RunFacts,
   { via, url }: ClientRequest,
 ): string | undefined {
-  const places = [...(blocked.get(via)?.keys() ?? [])]
-  const place = placeOf(url)
-  if (places.includes(place)) return place
-  return edition === '0.4' ? places.find((one) => portOf(one) === portOf(place)) : undefined
+  const listenAddresses = [...(blocked.get(via)?.keys() ?? [])]
+  const address = hostPortOf(url)
+  if (listenAddresses.includes(address)) return address
+  return etcdVersion === '0.4'
+    ? listenAddresses.find((other) => portOf(other) === portOf(address))
+    : undefined
 }

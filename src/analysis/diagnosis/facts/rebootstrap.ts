@@ -1,37 +1,40 @@
-import type { Fact, RunFacts, Start } from './facts.ts'
+import type { EtcdStart, Fact, RunFacts } from './facts.ts'
 import { membersOf } from './members.ts'
 
-/** A member that has founded its old cluster once more. */
-export interface FoundedAgain {
-  readonly start: Start
-  /** When its disk was lost. */
+/** A member that lost its disk and bootstrapped its old cluster again. */
+export interface Rebootstrap {
+  readonly start: EtcdStart
+  /** When the disk was lost. */
   readonly disk: Fact
-  /** Who is in the same cluster, runs, and still has its disk: of several the one that was away least. */
-  readonly witness: Start | undefined
-  /** Whether it is the only member of its cluster, and was before. */
+  /** The longest-running member of the same cluster that still has its data. */
+  readonly survivor: EtcdStart | undefined
+  /** Whether the cluster has only this member. */
   readonly isAlone: boolean
 }
 
-/** Members that lost their disks and were started as at first, while nobody told them that they are known. */
-export function foundedAgain(facts: RunFacts): readonly FoundedAgain[] {
+/**
+ * Finds members that lost their disk and then bootstrapped again, because no peer reported them as
+ * already bootstrapped.
+ */
+export function findRebootstraps(facts: RunFacts): readonly Rebootstrap[] {
   const { starts, lostDisks } = facts
   if (lostDisks.length === 0) return []
-  return starts.flatMap((start): readonly FoundedAgain[] => {
-    const { machine, at, clusterId, founded } = start
-    const disk = lostDisks.findLast((one) => one.machine === machine && one.at < at)
-    if (!founded || disk === undefined) return []
-    if (!starts.some((one) => one.clusterId === clusterId && one.at < disk.at)) return []
-    const isWhole = (one: Start): boolean =>
-      one.clusterId === clusterId &&
-      one.end === null &&
-      !lostDisks.some((lost) => lost.machine === one.machine) &&
-      starts.some((first) => first.machine === one.machine && first.at < disk.at)
+  return starts.flatMap((start): readonly Rebootstrap[] => {
+    const { machine, at, clusterId, bootstrapped } = start
+    const disk = lostDisks.findLast((wiped) => wiped.machine === machine && wiped.at < at)
+    if (!bootstrapped || disk === undefined) return []
+    if (!starts.some((other) => other.clusterId === clusterId && other.at < disk.at)) return []
+    const hasData = (other: EtcdStart): boolean =>
+      other.clusterId === clusterId &&
+      other.exit === null &&
+      !lostDisks.some((lost) => lost.machine === other.machine) &&
+      starts.some((first) => first.machine === other.machine && first.at < disk.at)
     const isAlone = membersOf(facts, clusterId).length < 2
-    const witness = isAlone
+    const survivor = isAlone
       ? undefined
       : starts
-          .filter(isWhole)
-          .reduce<Start | undefined>((a, b) => (a && a.at <= b.at ? a : b), undefined)
-    return [{ start, disk, witness, isAlone }]
+          .filter(hasData)
+          .reduce<EtcdStart | undefined>((a, b) => (a && a.at <= b.at ? a : b), undefined)
+    return [{ start, disk, survivor, isAlone }]
   })
 }

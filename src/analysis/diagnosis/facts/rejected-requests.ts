@@ -1,69 +1,97 @@
 import type { ClientRequest, Fact, FailedCommand, RunFacts } from './facts.ts'
-import { mainClusterId, membersOf, ownerOf, placeOf, portOf, runningOn } from './members.ts'
-import { quorumOf } from './quorum.ts'
-import { isHidden } from './reachability.ts'
+import {
+  findMachineByUrl,
+  hostPortOf,
+  mainClusterId,
+  membersOf,
+  portOf,
+  runningEtcdOn,
+} from './members.ts'
+import { computeQuorum } from './quorum.ts'
+import { isLoopbackListener } from './reachability.ts'
 
-/** etcdctl says no more than this when nobody answers. */
-export const SILENCE = /context deadline exceeded/
+/** The only error that etcdctl prints when no endpoint responds. */
+export const ETCDCTL_TIMEOUT = /context deadline exceeded/
 
-/** A command as it was typed, cut short. */
-export const commandOf = ({ args }: Pick<FailedCommand, 'args'>): string => {
+/** Formats an etcdctl command line, truncating the arguments to 40 characters. */
+export const formatCommand = ({ args }: Pick<FailedCommand, 'args'>): string => {
   const text = args.join(' ')
   return `etcdctl ${text.length > 40 ? `${text.slice(0, 39)}…` : text}`
 }
 
-/** Complaints that say what is wrong, each with the machine that was asked. */
-export const rejected = (
+/**
+ * Returns the etcdctl commands that failed with a specific error, each with the machine that it was
+ * sent to.
+ */
+export const findCommandErrors = (
   facts: RunFacts,
 ): readonly (Fact & { readonly machine: string; readonly command: FailedCommand })[] =>
   facts.failedCommands
-    .filter(({ output }) => !SILENCE.test(output))
+    .filter(({ output }) => !ETCDCTL_TIMEOUT.test(output))
     .map((command) => {
       const { at, seq, endpoints, via } = command
-      return { at, seq, machine: ownerOf(facts, endpoints[0] ?? '') ?? via, command }
+      return { at, seq, machine: findMachineByUrl(facts, endpoints[0] ?? '') ?? via, command }
     })
 
-/** Commands to which nobody answered, as the machine that was asked does not listen there. */
-export const deafened = (facts: RunFacts): readonly ClientRequest[] =>
+/**
+ * Converts etcdctl timeouts into failed requests, where the endpoint was blocked or nothing
+ * listened on it.
+ */
+export const findUnreachableCommands = (facts: RunFacts): readonly ClientRequest[] =>
   facts.failedCommands.flatMap((command): readonly ClientRequest[] => {
     const { at, seq, id, via, output, endpoints } = command
     const [url = ''] = endpoints
-    const machine = ownerOf(facts, url) ?? via
-    const start = runningOn(facts, machine)
+    const machine = findMachineByUrl(facts, url) ?? via
+    const start = runningEtcdOn(facts, machine)
     const isOpen = start?.config.clientListen.some(
-      (place) => portOf(place) === portOf(url) && (via === machine || !isHidden(place)),
+      (address) =>
+        portOf(address) === portOf(url) && (via === machine || !isLoopbackListener(address)),
     )
-    const isBlocked = facts.blocked.get(via)?.has(placeOf(url)) === true
-    if (SILENCE.test(output) && isBlocked) {
-      const answer = { status: null, failure: 'dial-timeout', body: '' }
-      return [{ at, seq, id, via, method: 'GET', url, sent: '', ...answer }]
+    const isBlocked = facts.blocked.get(via)?.has(hostPortOf(url)) === true
+    if (ETCDCTL_TIMEOUT.test(output) && isBlocked) {
+      const response = { status: null, failure: 'dial-timeout', body: '' }
+      return [{ at, seq, id, via, method: 'GET', url, requestBody: '', ...response }]
     }
-    const isKnown = facts.starts.some((one) => one.machine === machine)
-    if (!SILENCE.test(output) || isOpen === true) return []
+    const isKnown = facts.starts.some((other) => other.machine === machine)
+    if (!ETCDCTL_TIMEOUT.test(output) || isOpen === true) return []
     if (start === undefined && isKnown) return []
-    const answer = { status: null, failure: 'refused', body: '' }
-    return [{ at, seq, id, via, method: 'GET', url, sent: '', ...answer }]
+    const response = { status: null, failure: 'refused', body: '' }
+    return [{ at, seq, id, via, method: 'GET', url, requestBody: '', ...response }]
   })
 
-/** The peer URL that somebody wanted to add to the list; undefined for other requests. */
-export const newcomerIn = ({ method, url, sent }: ClientRequest): string | undefined =>
-  method === 'POST' && /\/v2\/members$/.test(url) ? /"(http[^"]+)"/.exec(sent)?.[1] : undefined
+/** Returns the peer URL in a member-add request, or undefined for other requests. */
+export const parseAddedPeerUrl = ({
+  method,
+  url,
+  requestBody,
+}: ClientRequest): string | undefined =>
+  method === 'POST' && /\/v2\/members$/.test(url)
+    ? /"(http[^"]+)"/.exec(requestBody)?.[1]
+    : undefined
 
-/** The id of the member, or its machine as `$m2`, that somebody wanted to take off the list. */
-export const leaverIn = ({ method, url }: ClientRequest): string | undefined =>
+/** Returns the member ID, or a reference such as `$m2`, in a member-remove request. */
+export const parseRemovedMember = ({ method, url }: ClientRequest): string | undefined =>
   method === 'DELETE' ? /\/v2\/members\/([^/]+)$/.exec(url)?.[1] : undefined
 
-/** The machine that a cluster with a majority did not let in or out, although nothing has changed since. */
-export function refusedChange(facts: RunFacts, asked: ClientRequest): string | undefined {
-  const url = newcomerIn(asked)
+/**
+ * Returns the machine whose addition or removal was rejected, if the cluster has quorum and the
+ * change is still outstanding.
+ */
+export function findRejectedChangeTarget(
+  facts: RunFacts,
+  request: ClientRequest,
+): string | undefined {
+  const url = parseAddedPeerUrl(request)
   const clusterId = mainClusterId(facts)
-  const { present, needed } = quorumOf(facts, clusterId)
-  const leaver = leaverIn(asked)
-  if (leaver !== undefined && present.length >= needed) {
-    const listed = membersOf(facts, clusterId).find(({ id }) => id === leaver)
-    return leaver.startsWith('$') ? leaver.slice(1) : ownerOf(facts, listed?.url ?? '')
+  const { present, needed } = computeQuorum(facts, clusterId)
+  const removedId = parseRemovedMember(request)
+  if (removedId !== undefined && present.length >= needed) {
+    const listed = membersOf(facts, clusterId).find(({ id }) => id === removedId)
+    return removedId.startsWith('$')
+      ? removedId.slice(1)
+      : findMachineByUrl(facts, listed?.url ?? '')
   }
   const isIn = membersOf(facts, clusterId).some((listed) => listed.url === url)
   if (url === undefined || isIn || present.length < needed) return undefined
-  return ownerOf(facts, url) ?? asked.via
+  return findMachineByUrl(facts, url) ?? request.via
 }

@@ -1,84 +1,105 @@
+// Fixes as data, so that `harness/run/fixes` can verify them on a fork of the run.
+//
+// A `Fix` is either a list of timed actions (`FixStep`) or a list of configuration changes
+// (`ConfigChange`) to reprovision machines with. This file has the types and the basic builders:
+// stop or restart etcd, change the member list, replace the discovery token. The other files
+// compose these into the recovery procedures that several rules share.
+
 import { type Micros, seconds } from '../../../base/time.ts'
 import type { MemberChange } from '../../../etcd/client/member-change.ts'
 import type { Action } from '../../../world/runtime/action.ts'
-import type { Listed, RunFacts, Start, StartStep } from '../facts/facts.ts'
-import { addressOf, hostOf, membersOf, ownerOf, portOf, runningOn } from '../facts/members.ts'
-import { quorumOf } from '../facts/quorum.ts'
+import type { EtcdStart, MemberEntry, RunFacts, StartAction } from '../facts/facts.ts'
+import {
+  addressOf,
+  findMachineByUrl,
+  hostOf,
+  membersOf,
+  portOf,
+  runningEtcdOn,
+} from '../facts/members.ts'
+import { computeQuorum } from '../facts/quorum.ts'
 
-/** One move of a cure, at its time after the first one. */
+/** One action of a fix. `afterUs` is relative to the start of the fix. */
 export interface FixStep {
   readonly afterUs: number
-  readonly does: Action
+  readonly action: Action
 }
 
-/** A remedy as data: it can be tried. */
 export type Fix =
-  /** On the cluster as it stands. */
+  /** Actions to apply to the cluster in its current state. */
   | {
       readonly kind: 'now'
-      readonly moves: readonly FixStep[]
-      /** How long it may take at most after the last move; a minute when left out. */
+      readonly steps: readonly FixStep[]
+      /** How long recovery may take after the last step. Default: 60 s. */
       readonly timeoutUs?: Micros
     }
-  /** What should have been done before the cause; it is tried a second before it. */
-  | { readonly kind: 'earlier'; readonly moves: readonly FixStep[] }
-  /** Machines made anew with other settings. */
-  | { readonly kind: 'rebuild'; readonly changes: readonly Change[] }
+  /**
+   * Actions that would have prevented the problem. Verification applies them one second before the
+   * cause.
+   */
+  | { readonly kind: 'earlier'; readonly steps: readonly FixStep[] }
+  /** Reprovisions machines with a changed configuration. */
+  | { readonly kind: 'rebuild'; readonly changes: readonly ConfigChange[] }
 
-/** One setting in place of another. */
-export type Change =
-  /** Flags of a machine's starts by hand from a time on; null takes one away. */
+/** A change to a scenario's configuration. */
+export type ConfigChange =
+  /**
+   * Sets etcd flags in a machine's `start` actions from time `from` on, or in its user-data if it
+   * has no such action.
+   */
   | {
       readonly kind: 'flags'
       readonly machine: string
       readonly from: number
-      readonly flags: Flags
+      readonly flags: EtcdFlags
     }
-  /** One text of the user-data in place of another, wherever it stands; `*`: of every machine. */
+  /**
+   * Replaces every occurrence of a string in a machine's user-data. Machine `*` means all machines.
+   */
   | {
       readonly kind: 'user-data'
       readonly machine: string
       readonly find: string
       readonly put: string
     }
-  /** The user-data as they were meant: with the mistakes mended that `validate` finds. */
+  /** Applies the validator's automatic fixes to a machine's user-data. */
   | { readonly kind: 'autofix'; readonly machine: string }
-  /** A discovery service in a story without one. */
+  /** Adds a discovery service to a scenario that has none. */
   | { readonly kind: 'service'; readonly url: string; readonly size: number }
-  /** Each token wants another number of machines. */
+  /** Changes the cluster size of every discovery token. */
   | { readonly kind: 'token-size'; readonly size: number }
 
-/** By name without dashes; null takes a flag away. */
-export type Flags = Readonly<Record<string, string | null>>
+/** Flag values by name, without leading dashes. Null removes a flag. */
+export type EtcdFlags = Readonly<Record<string, string | null>>
 
 /**
- * A start with other flags. Where a variable says the same, it goes: etcd 3.4 refuses a flag beside its
- * variable.
+ * Returns a `start` action with changed flags. Also removes the matching environment variables,
+ * because etcd 3.4 rejects a flag whose variable is set too.
  */
-export function withFlags(step: StartStep, flags: Flags): StartStep {
+export function withFlags(step: StartAction, flags: EtcdFlags): StartAction {
   const env = { ...step.env }
   let args = [...step.args]
   for (const [flag, value] of Object.entries(flags)) {
-    const place = args.findIndex((arg) => arg.replace(/^--?/, '').split('=')[0] === flag)
-    const next = args[place + 1]
-    const isPair = !args[place]?.includes('=') && next !== undefined && !next.startsWith('-')
-    if (place >= 0) args = args.toSpliced(place, isPair ? 2 : 1)
+    const index = args.findIndex((arg) => arg.replace(/^--?/, '').split('=')[0] === flag)
+    const next = args[index + 1]
+    const isPair = !args[index]?.includes('=') && next !== undefined && !next.startsWith('-')
+    if (index >= 0) args = args.toSpliced(index, isPair ? 2 : 1)
     delete env[`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`]
     if (value !== null) args.push(`--${flag}=${value}`)
   }
   return { ...step, env, args }
 }
 
-/** A token that nobody has used: 32 digits, as the public service hands them out. */
+/** An unused discovery token: 32 hex digits, like those from discovery.etcd.io. */
 export const FRESH_TOKEN = 'c0ffee00c0ffee00c0ffee00c0ffee00'
 
-/** Gives these machines another token instead of theirs. */
+/** Returns the changes that replace these machines' discovery token. */
 export const withToken = (
   { starts }: RunFacts,
   machines: readonly string[],
   token = FRESH_TOKEN,
-): readonly Change[] =>
-  machines.flatMap((machine): readonly Change[] => {
+): readonly ConfigChange[] =>
+  machines.flatMap((machine): readonly ConfigChange[] => {
     const url = starts.find((start) => start.machine === machine)?.config.discovery ?? ''
     const old = /([^/]+)\/*$/.exec(url)?.[1]
     if (old === undefined || old === token) return []
@@ -88,35 +109,40 @@ export const withToken = (
     ]
   })
 
-/** Moves in a row, each group two seconds after the one before. */
-export const inTurn = (
+/** Builds a fix that applies groups of actions two seconds apart. */
+export const fixFromSequence = (
   groups: readonly (readonly Action[])[],
 ): Extract<Fix, { readonly kind: 'now' }> => ({
   kind: 'now',
-  moves: groups.flatMap((some, turn) => some.map((does) => ({ afterUs: turn * seconds(2), does }))),
+  steps: groups.flatMap((some, position) =>
+    some.map((action) => ({ afterUs: position * seconds(2), action })),
+  ),
 })
 
-/** Ends an etcd in good order. */
-export const stopEtcd = ({ machine, byHand }: Start): Action => ({
+/** Stops etcd gracefully, with SIGTERM. */
+export const stopEtcd = ({ machine, startAction }: EtcdStart): Action => ({
   kind: 'kill',
   machine,
-  program: byHand?.program ?? 'etcd',
+  program: startAction?.program ?? 'etcd',
   signal: 'SIGTERM',
 })
 
-/** Starts an etcd as it was started last but with other flags; without any by its unit, if it has one. */
-export function startAgain(start: Start, flags: Flags = {}): Action {
-  const { machine, byHand } = start
-  if (byHand !== null) return withFlags(byHand, flags)
+/**
+ * Starts etcd as before, with `flags` overridden. If systemd started it and there are no overrides,
+ * reboots the machine instead.
+ */
+export function startEtcdAgain(start: EtcdStart, flags: EtcdFlags = {}): Action {
+  const { machine, startAction } = start
+  if (startAction !== null) return withFlags(startAction, flags)
   return Object.keys(flags).length === 0
     ? { kind: 'reboot', machine }
-    : withFlags(asStep(start), flags)
+    : withFlags(toStartAction(start), flags)
 }
 
-/** What a unit has started, as a step that starts the same by hand. */
-function asStep({ machine, config }: Start): StartStep {
-  const urls = (places: readonly string[]): string =>
-    places.map((place) => `http://${place}`).join(',')
+/** Builds a `start` action equivalent to the configuration that systemd started etcd with. */
+function toStartAction({ machine, config }: EtcdStart): StartAction {
+  const urls = (listenAddresses: readonly string[]): string =>
+    listenAddresses.map((address) => `http://${address}`).join(',')
   const args = [
     `--name=${config.name}`,
     `--data-dir=${config.dataDir}`,
@@ -132,29 +158,34 @@ function asStep({ machine, config }: Start): StartStep {
   return { kind: 'start', machine, program: 'etcd', env: {}, args }
 }
 
-/** The peer URL under which others find a machine. */
-const peerUrlOf = (facts: RunFacts, { machine, config }: Start): string => {
+/**
+ * Returns the advertised peer URL, with the host corrected if it does not belong to the machine.
+ */
+const peerUrlOf = (facts: RunFacts, { machine, config }: EtcdStart): string => {
   const [url = ''] = config.peerUrls
-  const isOwn = ownerOf(facts, url) === machine
+  const isOwn = findMachineByUrl(facts, url) === machine
   return isOwn ? url : `http://${addressOf(facts, machine)}:${portOf(url)}`
 }
 
-/** Founders made anew as one cluster: with one list, in which each stands as it gives itself out. */
-export function foundTogether(
+/**
+ * Builds a fix that bootstraps these members again with one cluster token and one
+ * `--initial-cluster`, which has each member's actual peer URL.
+ */
+export function bootstrapTogetherFix(
   facts: RunFacts,
-  founders: readonly Start[],
+  initialMembers: readonly EtcdStart[],
 ): { readonly list: string; readonly fix: Fix } {
   const pairs = new Map(
-    founders.flatMap(({ config }) =>
+    initialMembers.flatMap(({ config }) =>
       config.cluster.split(',').map((pair): readonly [string, string] => {
         const [name = '', url = ''] = pair.split('=')
         return [name, url]
       }),
     ),
   )
-  for (const start of founders) pairs.set(start.config.name, peerUrlOf(facts, start))
+  for (const start of initialMembers) pairs.set(start.config.name, peerUrlOf(facts, start))
   const list = [...pairs].map((pair) => pair.join('=')).join(',')
-  const changes = founders.map((start): Change => {
+  const changes = initialMembers.map((start): ConfigChange => {
     const flags = {
       'initial-cluster-token': 'one',
       'initial-cluster': list,
@@ -165,44 +196,57 @@ export function foundTogether(
   return { list, fix: { kind: 'rebuild', changes } }
 }
 
-/** `name=url` of all members of a cluster with some more, as `member add` prints it. */
-export function clusterText(facts: RunFacts, clusterId: string, ...more: readonly Start[]): string {
+/**
+ * Formats an `--initial-cluster` value, as `member add` prints it, from the member list plus the
+ * given joining members.
+ */
+export function formatInitialCluster(
+  facts: RunFacts,
+  clusterId: string,
+  ...more: readonly EtcdStart[]
+): string {
   const own = more.flatMap(({ config }) => config.peerUrls)
   const pairs = membersOf(facts, clusterId)
     .filter(({ url }) => !own.includes(url))
     .map(({ id, url }) => {
-      // Of two with one id, one has the disk of the other.
+      // Two machines share a member ID if one has a copy of the other's disk.
       const all = facts.starts.filter((start) => start.id === id)
-      const owner = all.findLast(({ machine }) => machine === ownerOf(facts, url)) ?? all.at(-1)
-      return `${owner?.config.name ?? ownerOf(facts, url) ?? id}=${url}`
+      const owner =
+        all.findLast(({ machine }) => machine === findMachineByUrl(facts, url)) ?? all.at(-1)
+      return `${owner?.config.name ?? findMachineByUrl(facts, url) ?? id}=${url}`
     })
   return [...pairs, ...more.map(({ config }) => `${config.name}=${config.peerUrls[0]}`)].join(',')
 }
 
-/** A change of the list, asked for on a member that runs, by the API that every etcd 3.4 has. */
-export function memberMove(facts: RunFacts, clusterId: string, change: MemberChange): Action {
+/**
+ * Builds an `etcdctl member` command for a running member, preferably not the one being changed.
+ * Uses the v3 API because v2 may be disabled.
+ */
+export function memberCommand(facts: RunFacts, clusterId: string, change: MemberChange): Action {
   const members = membersOf(facts, clusterId)
-  const isAsked = (start: Start | undefined): start is Start =>
+  const isTarget = (start: EtcdStart | undefined): start is EtcdStart =>
     start !== undefined &&
     start.machine !== change.member &&
-    runningOn(facts, start.machine) === start
+    runningEtcdOn(facts, start.machine) === start
   const running = members.map(({ id }) =>
-    facts.starts.findLast((start) => start.id === id && start.end === null),
+    facts.starts.findLast((start) => start.id === id && start.exit === null),
   )
-  const asked = running.find(isAsked) ?? running.find((start) => start !== undefined)
+  const target = running.find(isTarget) ?? running.find((start) => start !== undefined)
   return {
     kind: 'etcdctl',
-    id: `cure:${change.kind}-${change.member}`,
-    via: asked?.machine ?? facts.starts[0]?.machine ?? '',
-    args: wordsOf(members, change),
+    id: `fix:${change.kind}-${change.member}`,
+    from: target?.machine ?? facts.starts[0]?.machine ?? '',
+    args: memberCommandArgs(members, change),
     input: '',
-    endpoints: asked?.config.clientUrls.slice(0, 1) ?? [],
+    endpoints: target?.config.clientUrls.slice(0, 1) ?? [],
     limitUs: null,
   }
 }
 
-/** The same as one types it behind `etcdctl`. */
-function wordsOf(members: readonly Listed[], change: MemberChange): readonly string[] {
+function memberCommandArgs(
+  members: readonly MemberEntry[],
+  change: MemberChange,
+): readonly string[] {
   const { kind, member } = change
   const urls =
     kind === 'add' || kind === 'update' ? [`--peer-urls=${change.peerUrls.join(',')}`] : []
@@ -211,66 +255,80 @@ function wordsOf(members: readonly Listed[], change: MemberChange): readonly str
   return ['member', kind, listed?.id ?? member, ...urls]
 }
 
-/** How a machine that is to join afresh stands on the list now. */
-type Standing = 'as-itself' | 'anew' | 'not-at-all'
+/**
+ * How a rejoining machine appears in the member list: with its old member ID, added again with a
+ * new ID, or not at all.
+ */
+type MembershipState = 'old-id' | 're-added' | 'absent'
 
-/** Takes a machine off the list, puts it on again, and starts it with an empty disk as a newcomer. */
-export function rejoinEmpty(
+/**
+ * Builds a fix that wipes a machine's disk, removes and re-adds its member as needed, and starts it
+ * as a joining member.
+ */
+export function rejoinWithEmptyDisk(
   facts: RunFacts,
   clusterId: string,
-  start: Start,
-  standing: Standing,
-  before: readonly Start[] = [],
+  start: EtcdStart,
+  membership: MembershipState,
+  before: readonly EtcdStart[] = [],
 ): Extract<Fix, { readonly kind: 'now' }> {
   const { machine, config } = start
   const { peerUrls } = config
   const hosts = facts.addresses.get(machine) ?? []
   const isOff = facts.down.get(machine)?.how === 'off'
-  // Nobody new is taken while one whose disk is lost stands on the list.
-  const { present, missing, needed } = quorumOf(facts, clusterId)
-  const lost = missing.filter((one) => one.why === 'disk-lost' && one.machine !== machine)
-  const striking = present.length < needed || standing === 'anew' ? [] : lost
-  const list = clusterText(facts, clusterId, ...before, start)
+  // The strict reconfiguration check rejects `member add` while a member is down, so first remove
+  // other members that lost their disk.
+  const { present, missing, needed } = computeQuorum(facts, clusterId)
+  const lost = missing.filter(
+    (member) => member.reason === 'disk-lost' && member.machine !== machine,
+  )
+  const toRemove = present.length < needed || membership === 're-added' ? [] : lost
+  const list = formatInitialCluster(facts, clusterId, ...before, start)
     .split(',')
-    .filter((pair) => !striking.some(({ listed }) => pair.endsWith(`=${listed.url}`)))
+    .filter((pair) => !toRemove.some(({ listed }) => pair.endsWith(`=${listed.url}`)))
   const flags = {
     'initial-cluster-state': 'existing',
     'initial-cluster': list.join(','),
     'force-new-cluster': null,
     discovery: null,
   }
-  const remove = memberMove(facts, clusterId, { kind: 'remove', member: machine, hosts })
-  const add = memberMove(facts, clusterId, { kind: 'add', member: machine, peerUrls })
-  return inTurn([
-    ...(runningOn(facts, machine) === undefined ? [] : [[stopEtcd(start)]]),
+  const remove = memberCommand(facts, clusterId, { kind: 'remove', member: machine, hosts })
+  const add = memberCommand(facts, clusterId, { kind: 'add', member: machine, peerUrls })
+  return fixFromSequence([
+    ...(runningEtcdOn(facts, machine) === undefined ? [] : [[stopEtcd(start)]]),
     [{ kind: 'wipe', machine }, ...(isOff ? [{ kind: 'boot', machine } as const] : [])],
-    ...(standing === 'as-itself' ? [[remove]] : []),
-    ...striking.map((one) => {
-      const own = { member: one.machine ?? one.listed.id, hosts: [hostOf(one.listed.url)] }
-      return [memberMove(facts, clusterId, { kind: 'remove', ...own })]
+    ...(membership === 'old-id' ? [[remove]] : []),
+    ...toRemove.map((member) => {
+      const own = { member: member.machine ?? member.listed.id, hosts: [hostOf(member.listed.url)] }
+      return [memberCommand(facts, clusterId, { kind: 'remove', ...own })]
     }),
-    ...(standing === 'anew' ? [] : [[add]]),
-    [startAgain(start, flags)],
+    ...(membership === 're-added' ? [] : [[add]]),
+    [startEtcdAgain(start, flags)],
   ])
 }
 
-/** Flags by which an etcd is reached from everywhere on a port. */
-export const clientFlags = (facts: RunFacts, machine: string, port = '2379'): Flags => ({
+/**
+ * Returns flags that listen for clients on all interfaces and advertise the machine's private
+ * address.
+ */
+export const clientFlags = (facts: RunFacts, machine: string, port = '2379'): EtcdFlags => ({
   'listen-client-urls': `http://0.0.0.0:${port}`,
   'advertise-client-urls': `http://${addressOf(facts, machine)}:${port}`,
 })
 
-export const userDataChange = (machine: string, find: string, put: string): Change => ({
+export const userDataChange = (machine: string, find: string, put: string): ConfigChange => ({
   kind: 'user-data',
   machine,
   find,
   put,
 })
 
-/** Rebuilds the machines that the changes concern. */
-export const rebuildWith = (...changes: readonly Change[]): Fix => ({ kind: 'rebuild', changes })
+export const rebuildWith = (...changes: readonly ConfigChange[]): Fix => ({
+  kind: 'rebuild',
+  changes,
+})
 
 /** Heals the network and opens every firewall. */
-export const OPEN_FIREWALLS: Fix = inTurn([
-  [{ kind: 'heal' }, { kind: 'firewall', from: '*', to: '*', port: null, action: 'open' }],
+export const OPEN_FIREWALLS: Fix = fixFromSequence([
+  [{ kind: 'heal' }, { kind: 'firewall', from: '*', to: '*', port: null, action: 'accept' }],
 ])

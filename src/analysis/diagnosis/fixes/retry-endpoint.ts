@@ -1,39 +1,44 @@
 import { seconds } from '../../../base/time.ts'
 import type { ClientRequest, RunFacts } from '../facts/facts.ts'
-import { placeOf } from '../facts/members.ts'
-import { type Fix, inTurn } from './fix.ts'
+import { hostPortOf } from '../facts/members.ts'
+import { type Fix, fixFromSequence } from './fix.ts'
 
-/** What a body like `value=1` is called. */
-export const FORM = [['Content-Type', 'application/x-www-form-urlencoded']] as const
+export const FORM_HEADERS = [['Content-Type', 'application/x-www-form-urlencoded']] as const
 
 const METHODS = ['GET', 'PUT', 'POST', 'DELETE'] as const
 
-/** Asks the same at another client URL; the trial looks for its answer. */
-export function elsewhere(
+/** Builds a fix that sends a failed request again, to another client URL. */
+export function retryAtEndpoint(
   facts: RunFacts,
-  asked: ClientRequest,
+  request: ClientRequest,
   clientUrl: string,
 ): readonly Fix[] {
-  const { id, via, method, url, sent } = asked
-  const again = `cure:again-${id}`
-  const typed = facts.failedCommands.find((one) => one.id === id)
-  if (typed !== undefined) {
-    const args = typed.args.filter((arg) => !arg.startsWith('--endpoints='))
+  const { id, via, method, url, requestBody } = request
+  const again = `fix:again-${id}`
+  const command = facts.failedCommands.find((other) => other.id === id)
+  if (command !== undefined) {
+    const args = command.args.filter((arg) => !arg.startsWith('--endpoints='))
     const endpoints = [clientUrl]
-    const action = { kind: 'etcdctl', id: again, via, args, input: '', endpoints } as const
-    return [inTurn([[{ ...action, limitUs: null }]])]
+    const action = { kind: 'etcdctl', id: again, from: via, args, input: '', endpoints } as const
+    return [fixFromSequence([[{ ...action, limitUs: null }]])]
   }
-  const known = METHODS.find((one) => one === method)
+  const known = METHODS.find((name) => name === method)
   if (known === undefined) return []
-  const target = url.replace(placeOf(url), placeOf(clientUrl))
-  const request = { kind: 'request', id: again, via, url: target, headers: FORM } as const
+  const target = url.replace(hostPortOf(url), hostPortOf(clientUrl))
+  const retry = {
+    kind: 'request',
+    id: again,
+    from: via,
+    url: target,
+    headers: FORM_HEADERS,
+  } as const
   return [
-    inTurn([
+    fixFromSequence([
       [
         {
-          ...request,
+          ...retry,
           method: known,
-          body: sent,
+          body: requestBody,
           redirects: 1,
           timeoutUs: seconds(5),
         },

@@ -1,148 +1,170 @@
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { seconds } from '../../../base/time.ts'
 import type { MemberChange } from '../../../etcd/client/member-change.ts'
-import type { Listed, RunFacts, Start } from '../facts/facts.ts'
+import type { EtcdStart, MemberEntry, RunFacts } from '../facts/facts.ts'
 import { addressOf, hasFormed, hostOf, membersOf, portOf } from '../facts/members.ts'
-import { isFound, isHidden } from '../facts/reachability.ts'
+import { isLoopbackListener, isRemotelyReachable } from '../facts/reachability.ts'
 import type { Finding } from '../rule.ts'
 import {
-  clusterText,
+  bootstrapTogetherFix,
   type FixStep,
-  foundTogether,
-  inTurn,
-  memberMove,
-  rejoinEmpty,
-  startAgain,
+  fixFromSequence,
+  formatInitialCluster,
+  memberCommand,
+  rejoinWithEmptyDisk,
+  startEtcdAgain,
   stopEtcd,
 } from './fix.ts'
 
-/** Whether a cluster's list has one of the peer URLs that a start gives out. */
-export const isListed = (facts: RunFacts, clusterId: string, { config }: Start): boolean =>
+/** Whether a cluster's member list has one of the peer URLs that this etcd advertises. */
+export const isListed = (facts: RunFacts, clusterId: string, { config }: EtcdStart): boolean =>
   membersOf(facts, clusterId).some(({ url }) => config.peerUrls.includes(url))
 
-/** Moves by which machines join a cluster with empty disks, one after the other; for each its own. */
-export function joinInTurn(
+/**
+ * Returns the steps for each machine to join a cluster with an empty disk, timed so that they join
+ * one at a time.
+ */
+export function sequentialJoinSteps(
   facts: RunFacts,
   clusterId: string,
-  starts: readonly Start[],
+  starts: readonly EtcdStart[],
 ): readonly (readonly FixStep[])[] {
   let after = 0
-  return starts.map((start, place) => {
-    const standing = isListed(facts, clusterId, start) ? 'anew' : 'not-at-all'
-    const join = rejoinEmpty(facts, clusterId, start, standing, starts.slice(0, place))
-    const moves = join.moves.map((move) => ({ ...move, afterUs: move.afterUs + after }))
-    // A leader takes no further member until all have been connected for five seconds.
-    after = (moves.at(-1)?.afterUs ?? 0) + seconds(7)
-    return moves
+  return starts.map((start, index) => {
+    const membership = isListed(facts, clusterId, start) ? 're-added' : 'absent'
+    const join = rejoinWithEmptyDisk(facts, clusterId, start, membership, starts.slice(0, index))
+    const steps = join.steps.map((move) => ({ ...move, afterUs: move.afterUs + after }))
+    // The leader rejects `member add` until all members have been connected for 5 s.
+    after = (steps.at(-1)?.afterUs ?? 0) + seconds(7)
+    return steps
   })
 }
 
 type Update = Extract<MemberChange, { readonly kind: 'update' }>
 
-/** Mends a list where it has another address for one of these, and gives the changes that do so. */
-function updatesOf(
+/**
+ * Returns the `member update` changes for members that are listed with the wrong peer URL, and
+ * applies them to `list`.
+ */
+function planPeerUrlUpdates(
   { addresses }: RunFacts,
-  list: Map<string, Listed>,
-  starts: readonly Start[],
+  list: Map<string, MemberEntry>,
+  starts: readonly EtcdStart[],
 ): readonly Update[] {
   return starts.flatMap(({ machine, config: { peerUrls } }): readonly Update[] => {
     const hosts = [...(addresses.get(machine) ?? []), ...peerUrls.map(hostOf)]
-    const places = [...list.values()].filter(
+    const entries = [...list.values()].filter(
       ({ url, removed }) => removed === null && hosts.includes(hostOf(url)),
     )
-    const [place] = places
+    const [entry] = entries
     const [url] = peerUrls
-    if (place === undefined || url === undefined) return []
-    if (places.some((one) => peerUrls.includes(one.url))) return []
-    list.set(place.id, { ...place, url })
-    return [{ kind: 'update', member: machine, hosts: [hostOf(place.url)], peerUrls }]
+    if (entry === undefined || url === undefined) return []
+    if (entries.some((member) => peerUrls.includes(member.url))) return []
+    list.set(entry.id, { ...entry, url })
+    return [{ kind: 'update', member: machine, hosts: [hostOf(entry.url)], peerUrls }]
   })
 }
 
 /**
- * Founders of clusters of their own join the one that others have formed, which keeps its keys. Where its list has
- * another address for one of them, that place is mended first.
+ * Builds a fix that joins separately bootstrapped members to the working cluster, which keeps its
+ * data. Wrong peer URLs in its member list are updated first.
  */
-export function joinFormed(
+export function joinExistingClusterFix(
   facts: RunFacts,
   clusterId: string,
-  apart: readonly Start[],
-): Pick<Finding, 'remedy' | 'fixes'> {
-  const list = new Map(facts.lists.get(clusterId))
-  const updates = updatesOf(facts, list, apart)
-  const corrected = { ...facts, lists: new Map([...facts.lists, [clusterId, list]]) }
-  const asking = inTurn(updates.map((change) => [memberMove(facts, clusterId, change)])).moves
+  apart: readonly EtcdStart[],
+): Pick<Finding, 'fixText' | 'fixes'> {
+  const list = new Map(facts.memberLists.get(clusterId))
+  const updates = planPeerUrlUpdates(facts, list, apart)
+  const corrected = { ...facts, memberLists: new Map([...facts.memberLists, [clusterId, list]]) }
+  const memberCommands = fixFromSequence(
+    updates.map((change) => [memberCommand(facts, clusterId, change)]),
+  ).steps
   const after = seconds(2 * updates.length)
-  const joins = joinInTurn(corrected, clusterId, apart).flat()
-  const moves = [...asking, ...joins.map((one) => ({ ...one, afterUs: one.afterUs + after }))]
+  const joins = sequentialJoinSteps(corrected, clusterId, apart).flat()
+  const steps = [
+    ...memberCommands,
+    ...joins.map((step) => ({ ...step, afterUs: step.afterUs + after })),
+  ]
   const names = formatNameList(apart.map(({ machine }) => machine))
   const [directory, them] =
     apart.length === 1
       ? ['its data directory', 'it']
-      : ['their data directories', 'them one by one']
-  const places = apart.map(({ config }) => config.dataDir).join(', ')
+      : ['their data directories', 'them one at a time']
+  const entries = apart.map(({ config }) => config.dataDir).join(', ')
   const text = [
     ...updates.map(({ member, peerUrls }) => {
-      return `"member update" the place of ${member} to ${peerUrls.join(',')}, then`
+      return `Use "member update" to set the peer URL of ${member} to ${peerUrls.join(',')}.`
     }),
-    `${updates.length === 0 ? 'Stop' : 'stop'} ${names}, empty ${directory} (${places}), and start ${them} with --initial-cluster-state=existing and --initial-cluster=${clusterText(corrected, clusterId, ...apart)}.`,
+    `${updates.length === 0 ? 'Stop' : 'Then stop'} ${names}, clear ${directory} (${entries}), and start ${them} with --initial-cluster-state=existing and --initial-cluster=${formatInitialCluster(corrected, clusterId, ...apart)}.`,
   ].join(' ')
   const others = formatNameList(membersServing(facts, clusterId))
   return {
-    remedy: `${text} The cluster of ${others} keeps its keys.`,
-    fixes: [{ kind: 'now', moves }],
+    fixText: `${text} The cluster on ${others} keeps its data.`,
+    fixes: [{ kind: 'now', steps }],
   }
 }
 
 const membersServing = ({ starts }: RunFacts, clusterId: string): readonly string[] => [
   ...new Set(
-    starts.filter((one) => one.clusterId === clusterId && one.end === null).map((one) => one.machine),
+    starts
+      .filter((start) => start.clusterId === clusterId && start.exit === null)
+      .map((start) => start.machine),
   ),
 ]
 
-/** One member goes on alone with what it has, and the others join it with empty disks. */
-export function beginWithOne(
+/**
+ * Builds a fix that restarts one member with `--force-new-cluster` and has the others join it with
+ * empty disks.
+ */
+export function forceNewClusterFix(
   facts: RunFacts,
-  survivor: Start,
-  others: readonly Start[],
-): Pick<Finding, 'remedy' | 'fixes'> {
+  survivor: EtcdStart,
+  others: readonly EtcdStart[],
+): Pick<Finding, 'fixText' | 'fixes'> {
   const { machine, clusterId, id, config } = survivor
-  const running = others.filter(({ end }) => end === null)
-  const names = formatNameList([survivor, ...running].map((one) => one.machine))
+  const running = others.filter(({ exit }) => exit === null)
+  const names = formatNameList([survivor, ...running].map((start) => start.machine))
   if (!hasFormed(facts, clusterId)) {
-    const { list, fix } = foundTogether(facts, [survivor, ...others])
+    const { list, fix } = bootstrapTogetherFix(facts, [survivor, ...others])
     return {
-      remedy: `The cluster has never had a leader, so nothing is lost: stop ${names}, empty their data directories, and start all with addresses that lead to them: --initial-cluster=${list}.`,
+      fixText: `The cluster has never elected a leader, so there is no data to lose. Stop ${names}, clear their data directories, and start all members with reachable peer URLs: --initial-cluster=${list}.`,
       fixes: [fix],
     }
   }
-  const listed = membersOf(facts, clusterId).find((one) => one.id === id)
+  const listed = membersOf(facts, clusterId).find((member) => member.id === id)
   const own = addressOf(facts, machine)
-  const isMoved = listed !== undefined && !isFound(facts, listed, survivor)
+  const isMoved = listed !== undefined && !isRemotelyReachable(facts, listed, survivor)
   const port = portOf(config.peerListen[0] ?? '')
-  const listen = config.peerListen.every(isHidden)
+  const listen = config.peerListen.every(isLoopbackListener)
     ? { 'listen-peer-urls': `http://0.0.0.0:${port}` }
     : {}
   const url = isMoved ? `http://${own}:${port}` : (listed?.url ?? '')
-  const place = { at: survivor.at, seq: survivor.seq, id, url, removed: null }
-  const alone = { ...facts, lists: new Map([[clusterId, new Map([[id, place]])]]) }
+  const entry = { at: survivor.at, seq: survivor.seq, id, url, removed: null }
+  const singleMemberFacts = {
+    ...facts,
+    memberLists: new Map([[clusterId, new Map([[id, entry]])]]),
+  }
   const hosts = [own, hostOf(listed?.url ?? '')]
   const update: MemberChange = { kind: 'update', member: machine, hosts, peerUrls: [url] }
-  const forced = inTurn([
+  const forced = fixFromSequence([
     [...running.map(stopEtcd), stopEtcd(survivor)],
-    [startAgain(survivor, { 'force-new-cluster': 'true', ...listen })],
+    [startEtcdAgain(survivor, { 'force-new-cluster': 'true', ...listen })],
     [],
-    ...(isMoved ? [[memberMove(alone, clusterId, update)]] : []),
-  ]).moves
-  const joins = joinInTurn(alone, clusterId, others).flat()
-  const begun = others.length === 0 ? 0 : seconds(10)
-  const moved = isMoved ? `, "member update" it to ${url},` : ','
+    ...(isMoved ? [[memberCommand(singleMemberFacts, clusterId, update)]] : []),
+  ]).steps
+  const joins = sequentialJoinSteps(singleMemberFacts, clusterId, others).flat()
+  const joinDelayUs = others.length === 0 ? 0 : seconds(10)
+  const moved = isMoved ? `, set its peer URL to ${url} with "member update",` : ','
   return {
-    remedy: `Stop ${names}, start ${running.length === 0 ? 'it' : machine} once with --force-new-cluster${moved} and then add the others one by one with empty disks.`,
+    fixText: `Stop ${names}, start ${running.length === 0 ? 'it' : machine} once with --force-new-cluster${moved} and then add the other members one at a time with empty data directories.`,
     fixes: [
       {
         kind: 'now',
-        moves: [...forced, ...joins.map((one) => ({ ...one, afterUs: one.afterUs + begun }))],
+        steps: [
+          ...forced,
+          ...joins.map((step) => ({ ...step, afterUs: step.afterUs + joinDelayUs })),
+        ],
       },
     ],
   }

@@ -1,31 +1,37 @@
-import type { RunFacts, Start } from '../facts/facts.ts'
+import type { EtcdStart, RunFacts } from '../facts/facts.ts'
 import { addressOf } from '../facts/members.ts'
 import type { Finding } from '../rule.ts'
-import { clusterText, inTurn, startAgain, withFlags } from './fix.ts'
+import { fixFromSequence, formatInitialCluster, startEtcdAgain, withFlags } from './fix.ts'
 
-/** Starts the etcd of a machine that is on the list and has never come, as another member was started. */
-export function startNewcomer(
+/**
+ * Builds a fix that starts a member that was added but never started, copying the other flags from
+ * a running member.
+ */
+export function startAddedMemberFix(
   facts: RunFacts,
   clusterId: string,
-  survivor: Start,
+  survivor: EtcdStart,
   { url, machine }: { readonly url: string; readonly machine: string },
-): Pick<Finding, 'remedy' | 'fixes'> {
+): Pick<Finding, 'fixText' | 'fixes'> {
   const host = addressOf(facts, machine)
-  const pattern = startAgain(survivor, { 'initial-cluster-state': 'existing' })
+  const pattern = startEtcdAgain(survivor, { 'initial-cluster-state': 'existing' })
   const flags = {
     name: machine,
     'data-dir': `${machine}.etcd`,
-    'initial-cluster': clusterText(facts, clusterId),
+    'initial-cluster': formatInitialCluster(facts, clusterId),
     'listen-peer-urls': url,
     'initial-advertise-peer-urls': url,
     'listen-client-urls': `http://${host}:2379`,
     'advertise-client-urls': `http://${host}:2379`,
   }
   return {
-    remedy: `${formatStartAdvice(machine, url)} Another address: "member update", afterwards.`,
-    fixes: pattern.kind === 'start' ? [inTurn([[withFlags({ ...pattern, machine }, flags)]])] : [],
+    fixText: `${formatStartAdvice(machine, url)} To use a different peer URL, run "member update" afterwards.`,
+    fixes:
+      pattern.kind === 'start'
+        ? [fixFromSequence([[withFlags({ ...pattern, machine }, flags)]])]
+        : [],
   }
 }
 
 export const formatStartAdvice = (machine: string, url: string): string =>
-  `Start an etcd on ${machine} that listens on exactly ${url}, with --initial-cluster-state=existing.`
+  `Start etcd on ${machine} with --initial-cluster-state=existing, listening on exactly ${url}.`

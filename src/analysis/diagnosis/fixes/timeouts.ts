@@ -1,26 +1,35 @@
 import { type Micros, ms, seconds } from '../../../base/time.ts'
-import type { RunFacts, Start } from '../facts/facts.ts'
-import { type Fix, type Flags, startAgain, stopEtcd } from './fix.ts'
+import type { EtcdStart, RunFacts } from '../facts/facts.ts'
+import { type EtcdFlags, type Fix, startEtcdAgain, stopEtcd } from './fix.ts'
 
-/** Heartbeats as slow as they have to be, and elections after ten of them. */
-export function timeoutFlags({ edition }: RunFacts, leastUs: Micros): readonly [string, Flags] {
-  const heartbeat = Math.min(5_000, Math.ceil(leastUs / ms(50)) * 50)
-  const prefix = edition === '0.4' ? 'peer-' : ''
+/**
+ * Returns a heartbeat interval of at least `minUs`, capped at 5 s, and an election timeout of ten
+ * intervals: as text and as flags.
+ */
+export function timeoutFlags(
+  { etcdVersion }: RunFacts,
+  minUs: Micros,
+): readonly [string, EtcdFlags] {
+  const heartbeat = Math.min(5_000, Math.ceil(minUs / ms(50)) * 50)
+  const prefix = etcdVersion === '0.4' ? 'peer-' : ''
   const flags = {
     [`${prefix}heartbeat-interval`]: `${heartbeat}`,
     [`${prefix}election-timeout`]: `${heartbeat * 10}`,
   }
-  const written = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
-  return [written.join(' and '), flags]
+  const formatted = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
+  return [formatted.join(' and '), flags]
 }
 
-/** Starts all members again with other flags: a leader takes its time to hand over before it ends. */
-export const restartWithTimeouts = (members: readonly Start[], flags: Flags): Fix => ({
+/**
+ * Restarts the members with changed flags. Waits 8 s, because a leader transfers leadership before
+ * it exits.
+ */
+export const restartWithTimeouts = (members: readonly EtcdStart[], flags: EtcdFlags): Fix => ({
   kind: 'now',
-  // Elections take as many times longer, and some of them end without a leader.
+  // Elections take longer with the new timeouts, and some end in a split vote.
   timeoutUs: seconds(150),
-  moves: [
-    ...members.map((start) => ({ afterUs: 0, does: stopEtcd(start) })),
-    ...members.map((start) => ({ afterUs: seconds(8), does: startAgain(start, flags) })),
+  steps: [
+    ...members.map((start) => ({ afterUs: 0, action: stopEtcd(start) })),
+    ...members.map((start) => ({ afterUs: seconds(8), action: startEtcdAgain(start, flags) })),
   ],
 })

@@ -1,41 +1,46 @@
 import type { DiagnosisRule, Finding } from '../rule.ts'
 import type { Symptom } from '../symptom.ts'
 
-/** The beginning says what was done, and the end what came of it. */
-const shortened = (text: string): string =>
+/** Elides the middle of a long error: Go errors start with the operation and end with the cause. */
+const elide = (text: string): string =>
   text.length <= 200 ? text : `${text.slice(0, 70)} … ${text.slice(-100)}`
 
-const UNKNOWN_REMEDY =
-  'etcdsim knows no cause for it: read the lines before with "etcdsim journal".'
+const UNKNOWN_CAUSE_FIX =
+  'etcdsim cannot identify the cause. Read the preceding log lines with "etcdsim journal".'
 
-function silent(symptom: Extract<Symptom, { readonly kind: 'waits' }>): Finding {
+function describeWaiting(symptom: Extract<Symptom, { readonly kind: 'waiting' }>): Finding {
   const { machine, at, seq } = symptom
-  const sentence = `The etcd of ${machine} runs, and has found no cluster yet.`
-  const common = { name: 'unexplained', machine, at, seq, sentence, remedy: UNKNOWN_REMEDY }
+  const causeText = `etcd on ${machine} is running but has not joined a cluster yet.`
+  const common = { name: 'unexplained', machine, at, seq, causeText, fixText: UNKNOWN_CAUSE_FIX }
   return { ...common, explains: [symptom], fixes: [] }
 }
 
-/** Nobody knows why: the last words of the program, and no guess. */
+/** The fallback for symptoms that no rule explains. Quotes etcd's error instead of guessing. */
 export const unexplained: DiagnosisRule = {
   names: ['unexplained'],
   detect: ({ starts, startupFailures }, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       const { machine, at, seq } = symptom
-      if (symptom.kind === 'waits') return [silent(symptom)]
-      if (symptom.kind !== 'ended' && symptom.kind !== 'not-started') return []
-      const words = shortened(symptom.kind === 'ended' ? symptom.start.words : symptom.words)
-      const ends = [...starts.filter(({ end }) => end !== null && !end.violationExpected), ...startupFailures]
-      const times = ends.filter((one) => one.machine === machine).length
-      const what =
-        times === 0 ? `No etcd runs on ${machine}` : `The etcd of ${machine} ended by itself`
+      if (symptom.kind === 'waiting') return [describeWaiting(symptom)]
+      if (symptom.kind !== 'exited' && symptom.kind !== 'not-started') return []
+      const errorMessage = elide(
+        symptom.kind === 'exited' ? symptom.start.errorMessage : symptom.errorMessage,
+      )
+      const exitTimes = [
+        ...starts.filter(({ exit }) => exit !== null && !exit.isExpected),
+        ...startupFailures,
+      ]
+      const times = exitTimes.filter((candidate) => candidate.machine === machine).length
+      const summary =
+        times === 0 ? `etcd is not running on ${machine}` : `etcd on ${machine} exited unexpectedly`
       return [
         {
           name: 'unexplained',
           machine,
           at,
           seq,
-          sentence: `${what}${times > 1 ? ` ${times} times` : ''}.${words === '' ? '' : ` Its last words: "${words}".`}`,
-          remedy: UNKNOWN_REMEDY,
+          causeText: `${summary}${times > 1 ? ` ${times} times` : ''}.${errorMessage === '' ? '' : ` Last error: "${errorMessage}".`}`,
+          fixText: UNKNOWN_CAUSE_FIX,
           explains: [symptom],
           fixes: [],
         },

@@ -1,16 +1,25 @@
-import type { Recorded } from '../../../world/trace/event.ts'
+// Exporters to the formats of other tools. `jepsen.ts` writes client operations as a Jepsen
+// history, using
+// `register-call.ts` to classify requests. `perfetto.ts` and `shiviz.ts` convert trace records to
+// timelines.
+// `plantuml.ts` and `svg.ts` draw walkthrough rows as sequence diagrams. `exportRun` in
+// `harness/run/view`
+// selects the exporter.
+
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { formatAction } from '../format-action.ts'
-import { keyCallOf, type RegisterCall, textOf } from './register-call.ts'
+import { decodeBase64Text, parseKeyCall, type RegisterCall } from './register-call.ts'
 
 /**
- * What clients asked of registers, and faults, as a history of Jepsen in EDN, an entry in each line: writes,
- * compare-and-swaps and reads by a quorum, of both versions' keys. Keys that end, or that are used as more than a
- * register, are left out. `etcdsim check` reads it again. A process whose answer is unknown never comes back.
+ * Renders register operations and faults as a Jepsen history in EDN, one entry per line. It
+ * includes writes, compare-and-swaps and quorum reads from both the v2 and v3 APIs. Keys that
+ * expire, are deleted or are otherwise not used as plain registers are omitted. As in Jepsen, a
+ * process is not reused after an indeterminate result. `etcdsim check-history` reads this format.
  *
  * Source: jepsen.history.
  */
-export function* renderJepsen(events: Iterable<Recorded>): Generator<string> {
-  const others = noRegisters(events)
+export function* renderJepsen(events: Iterable<TraceRecord>): Generator<string> {
+  const excludedKeys = findNonRegisterKeys(events)
   const open = new Map<string, { readonly call: RegisterCall; readonly process: number }>()
   const free: number[] = []
   let processes = 0
@@ -22,29 +31,29 @@ export function* renderJepsen(events: Iterable<Recorded>): Generator<string> {
   }
   for (const { t, event } of events) {
     if (event.kind === 'action.applied') {
-      const { kind } = event.does
-      if (kind === 'request' || kind === 'find') continue
-      const value = JSON.stringify(formatAction(event.does))
+      const { kind } = event.action
+      if (kind === 'request' || kind === 'select') continue
+      const value = JSON.stringify(formatAction(event.action))
       yield entry(t, ':nemesis', `:type :info, :f :${kind}, :value ${value}`)
     } else if (event.kind === 'client.requested') {
-      const call = keyCallOf(event)?.register
-      if (call === undefined || others.has(call.key)) continue
+      const call = parseKeyCall(event)?.register
+      if (call === undefined || excludedKeys.has(call.key)) continue
       const process = free.shift() ?? processes++
       open.set(event.id, { call, process })
-      yield entry(t, `${process}`, sayEntry('invoke', call, call.value))
+      yield entry(t, `${process}`, formatOperation('invoke', call, call.value))
     } else if (event.kind === 'client.responded' || event.kind === 'client.failed') {
-      const begun = open.get(event.id)
-      if (begun === undefined) continue
+      const pending = open.get(event.id)
+      if (pending === undefined) continue
       open.delete(event.id)
-      const { call, process } = begun
-      const { type, value } = event.kind === 'client.responded' ? outcomeOf(call, event) : UNKNOWN
+      const { call, process } = pending
+      const { type, value } = event.kind === 'client.responded' ? toOutcome(call, event) : UNKNOWN
       if (type !== 'info') free.push(process)
-      yield entry(t, `${process}`, sayEntry(type, call, value ?? call.value))
+      yield entry(t, `${process}`, formatOperation(type, call, value ?? call.value))
     }
   }
 }
 
-const sayEntry = (type: string, { f, key }: RegisterCall, value: string): string =>
+const formatOperation = (type: string, { f, key }: RegisterCall, value: string): string =>
   `:type :${type}, :f :${f}, :value [${JSON.stringify(key)} ${value}]`
 
 interface Outcome {
@@ -54,12 +63,12 @@ interface Outcome {
 
 const UNKNOWN: Outcome = { type: 'info' }
 
-function outcomeOf(
+function toOutcome(
   { f, key }: RegisterCall,
   { status, body }: { readonly status: number; readonly body: string },
 ): Outcome {
   if (status >= 500) return UNKNOWN
-  if (!key.startsWith('/')) return keysOutcome(f, status, body)
+  if (!key.startsWith('/')) return toV3Outcome(f, status, body)
   if (f !== 'read') return { type: status < 300 ? 'ok' : 'fail' }
   if (status === 404) return { type: 'ok', value: 'nil' }
   const { node } = JSON.parse(body) as { readonly node?: { readonly value?: string } }
@@ -68,8 +77,8 @@ function outcomeOf(
     : { type: 'ok', value: JSON.stringify(node.value) }
 }
 
-/** An answer of version 3 through the JSON gateway. */
-function keysOutcome(f: RegisterCall['f'], status: number, body: string): Outcome {
+/** Interprets a v3 response from the JSON gateway. */
+function toV3Outcome(f: RegisterCall['f'], status: number, body: string): Outcome {
   if (status !== 200) return { type: 'fail' }
   const { kvs = [], succeeded = false } = JSON.parse(body) as {
     readonly kvs?: readonly { readonly value?: string }[]
@@ -78,15 +87,18 @@ function keysOutcome(f: RegisterCall['f'], status: number, body: string): Outcom
   if (f === 'cas') return { type: succeeded ? 'ok' : 'fail' }
   if (f === 'write') return { type: 'ok' }
   const [found] = kvs
-  return { type: 'ok', value: found === undefined ? 'nil' : JSON.stringify(textOf(found.value)) }
+  return {
+    type: 'ok',
+    value: found === undefined ? 'nil' : JSON.stringify(decodeBase64Text(found.value)),
+  }
 }
 
-/** Keys to which something happened that no register knows. */
-function noRegisters(events: Iterable<Recorded>): ReadonlySet<string> {
+/** Returns the keys targeted by any operation that the register model does not support. */
+function findNonRegisterKeys(events: Iterable<TraceRecord>): ReadonlySet<string> {
   const keys = new Set<string>()
   for (const { event } of events) {
     if (event.kind !== 'client.requested') continue
-    const call = keyCallOf(event)
+    const call = parseKeyCall(event)
     if (call !== undefined && call.register === undefined) keys.add(call.key)
   }
   return keys

@@ -1,22 +1,24 @@
-import { textOfBytes } from '../../../base/text/utf8.ts'
+import { decodeUtf8Lossless } from '../../../base/text/utf8.ts'
 
-/** What a request is to a register. */
+/** A request, interpreted as a register operation. */
 export interface RegisterCall {
   readonly f: 'read' | 'write' | 'cas'
-  /** Those of version 3 do not begin with a slash: the two key spaces are apart. */
+  /** v2 keys start with a slash and v3 keys do not, which keeps the two keyspaces apart. */
   readonly key: string
-  /** In EDN; `nil` for none. */
+  /** An EDN value; `nil` for none. */
   readonly value: string
 }
 
-/** A request for one key: as a register, or as something that a register does not know, such as its end. */
-export interface KeyCall {
+/**
+ * A request on a single key. `register` is undefined if the register model does not support the
+ * operation, e.g. a delete.
+ */
+export interface SingleKeyRequest {
   readonly key: string
   readonly register: RegisterCall | undefined
 }
 
-/** A request as clients make it, by its address. */
-export interface Called {
+export interface ClientRequest {
   readonly method: string
   readonly url: string
   readonly body: string
@@ -25,19 +27,19 @@ export interface Called {
 const V2_KEYS = /^\w+:\/\/[^/]+\/v2\/keys(\/[^?]*)(?:\?(.*))?$/
 const V3_KEYS = /^\w+:\/\/[^/]+\/v3\/kv\/(put|range|txn|deleterange)$/
 
-/** What a request does to a key; undefined when it names none, or only reads what may be behind. */
-export function keyCallOf(called: Called): KeyCall | undefined {
-  const [, operation] = V3_KEYS.exec(called.url) ?? []
-  return operation === undefined ? v2CallOf(called) : v3CallOf(operation, called.body)
+/** Classifies a request. Returns undefined if it targets no key or is a read that may be stale. */
+export function parseKeyCall(request: ClientRequest): SingleKeyRequest | undefined {
+  const [, operation] = V3_KEYS.exec(request.url) ?? []
+  return operation === undefined ? parseV2Call(request) : parseV3Call(operation, request.body)
 }
 
-function v2CallOf({ method, url, body }: Called): KeyCall | undefined {
+function parseV2Call({ method, url, body }: ClientRequest): SingleKeyRequest | undefined {
   const [, key, query = ''] = V2_KEYS.exec(url) ?? []
   const form = new URLSearchParams([query, body].filter((part) => part !== '').join('&'))
   const names = [...form.keys()].sort().join()
   if (key === undefined) return undefined
   const as = (f: RegisterCall['f'], value: string) => ({ key, register: { f, key, value } })
-  // A read of one member's own store may be behind: it is none of a register.
+  // A non-quorum read may be stale, so it is not a register operation.
   if (method === 'GET') return names === 'quorum' ? as('read', 'nil') : undefined
   const value = JSON.stringify(form.get('value') ?? '')
   if (method === 'PUT' && names === 'value') return as('write', value)
@@ -47,13 +49,13 @@ function v2CallOf({ method, url, body }: Called): KeyCall | undefined {
   return { key, register: undefined }
 }
 
-/** The parts of a request of version 3 that matter here, in the words of the JSON gateway. */
-interface KeysRequest {
+/** The relevant fields of a v3 request, as named by the JSON gateway. */
+interface V3Request {
   readonly key?: string
   readonly value?: string
   readonly serializable?: boolean
   readonly compare?: readonly Comparison[]
-  readonly success?: readonly { readonly request_put?: KeysRequest }[]
+  readonly success?: readonly { readonly request_put?: V3Request }[]
 }
 
 interface Comparison {
@@ -62,52 +64,55 @@ interface Comparison {
   readonly value?: string
 }
 
-function v3CallOf(operation: string, body: string): KeyCall | undefined {
+function parseV3Call(operation: string, body: string): SingleKeyRequest | undefined {
   const request = readRequest(body)
   const put = request.success?.[0]?.request_put
-  const key = textOf(request.key ?? request.compare?.[0]?.key ?? put?.key)
-  const names = namesIn(request)
+  const key = decodeBase64Text(request.key ?? request.compare?.[0]?.key ?? put?.key)
+  const names = fieldNames(request)
   const as = (f: RegisterCall['f'], value: string) => ({ key, register: { f, key, value } })
   if (operation === 'range') return names === 'key' ? as('read', 'nil') : undefined
   if (operation === 'put' && names === 'key,value') return as('write', quoted(request.value))
-  const before = operation === 'txn' ? comparedTo(request) : undefined
-  if (before === undefined || namesIn(put) !== 'key,value') return { key, register: undefined }
+  const before = operation === 'txn' ? getExpectedValue(request) : undefined
+  if (before === undefined || fieldNames(put) !== 'key,value') return { key, register: undefined }
   return as('cas', `[${before} ${quoted(put?.value)}]`)
 }
 
-/** What a transaction expects of the one key that it then writes; undefined for all other transactions. */
-function comparedTo({ compare = [], success = [] }: KeysRequest): string | undefined {
+/**
+ * For a transaction that compares and then writes a single key, returns the expected value. Returns
+ * undefined for any other transaction.
+ */
+function getExpectedValue({ compare = [], success = [] }: V3Request): string | undefined {
   const [compared] = compare
   if (compared === undefined || compare.length + success.length !== 2) return undefined
   if (success[0]?.request_put?.key !== compared.key) return undefined
-  const names = namesIn(compared)
+  const names = fieldNames(compared)
   if (names === 'key,target,value') return quoted(compared.value)
-  // No version and no revision of its creation: there is no such key.
+  // Comparing the version or create revision with 0 tests that the key does not exist.
   const isAbsent = names === 'key' || (names === 'key,target' && compared.target === 'CREATE')
   return isAbsent ? 'nil' : undefined
 }
 
-const namesIn = (fields: object | undefined): string =>
+const fieldNames = (fields: object | undefined): string =>
   Object.keys(fields ?? {})
     .sort()
     .join()
 
-function readRequest(body: string): KeysRequest {
+function readRequest(body: string): V3Request {
   try {
     const request: unknown = JSON.parse(body)
     return typeof request === 'object' && request !== null ? request : {}
   } catch {
-    // Clients may send anything.
+    // Clients may send invalid JSON.
     return {}
   }
 }
 
-const quoted = (base64: string | undefined): string => JSON.stringify(textOf(base64))
+const quoted = (base64: string | undefined): string => JSON.stringify(decodeBase64Text(base64))
 
-/** A value of version 3 as people read it; what is not base64 stays as it is. */
-export function textOf(base64 = ''): string {
+/** Decodes a base64 v3 key or value. Invalid base64 is returned unchanged. */
+export function decodeBase64Text(base64 = ''): string {
   try {
-    return textOfBytes(Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0)))
+    return decodeUtf8Lossless(Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0)))
   } catch {
     return base64
   }

@@ -1,92 +1,94 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
-import { notesOf } from '../doc-discrepancies.ts'
-import { type BoundStep, bindStory, type Story } from '../narration.ts'
-import { sayTogether, type Turn } from './key-events.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { collectStepNotes } from '../doc-discrepancies.ts'
+import { type BoundStep, bindNarration, type Narration } from '../narration.ts'
+import { joinKeyEvents, type KeyEvent } from './key-events.ts'
 
-/** A sentence of the film, with the event that begins it. */
-export interface Told {
+/** A playback caption. `seq` is the event at which it appears. */
+export interface Caption {
   readonly seq: number
-  readonly say: string
-  /** What the real software does besides; empty for nothing. */
+  readonly text: string
+  /** How etcd differs from its documentation at this step; may be empty. */
   readonly note: string
-  /** Parts that have a moment of their own, in order. */
-  readonly clauses: readonly Clause[]
-  /** True: it tells what other stories have shown, so nobody wants to wait for it. */
-  readonly isKnown: boolean
+  /** Parts of the text that are each tied to a separate event, in order. */
+  readonly clauses: readonly CaptionClause[]
+  /**
+   * True for a collapsed step, which repeats what other scenarios show and need not be played in
+   * full.
+   */
+  readonly isCollapsed: boolean
 }
 
-/** A part of a sentence, and the event from which on it is what happens now. */
-export interface Clause {
+/** A part of a caption, which becomes current at event `seq`. */
+export interface CaptionClause {
   readonly text: string
   readonly seq: number
 }
 
-/** What a film tells, and from where on. */
-export interface Telling {
-  readonly story: Story
-  readonly turns: readonly Turn[]
-  /** From when on the story is not true any more; null for never. */
+export interface CaptionSource {
+  readonly narration: Narration
+  readonly keyEvents: readonly KeyEvent[]
+  /** The time at which the run departs from its narration, or null if it never does. */
   readonly changedAt: SimTime | null
 }
 
-/** The sentences of a film: the story's steps while they are true, then the turning points. */
-export function tell(
-  events: readonly Recorded[],
-  { story, turns, changedAt }: Telling,
-): readonly Told[] {
-  const hasStory = story.steps.length > 0
+/** Creates the captions: narration steps until the run departs from them, then key events. */
+export function createCaptions(
+  events: readonly TraceRecord[],
+  { narration, keyEvents, changedAt }: CaptionSource,
+): readonly Caption[] {
+  const hasNarration = narration.steps.length > 0
   const end = changedAt === null ? undefined : events.find(({ t }) => t >= changedAt)?.seq
-  const isTrue = ({ seq }: { readonly seq: number }): boolean =>
-    hasStory && (end === undefined || seq < end)
-  const steps = bindStory(story, events).bound.filter(isTrue)
-  const notes = notesOf(story, steps, events)
-  const rest = turns.filter((turn) => turn.tells !== 'cause' && !isTrue(turn))
+  const isNarrated = ({ seq }: { readonly seq: number }): boolean =>
+    hasNarration && (end === undefined || seq < end)
+  const steps = bindNarration(narration, events).bound.filter(isNarrated)
+  const notes = collectStepNotes(narration, steps, events)
+  const rest = keyEvents.filter((keyEvent) => keyEvent.shownAs !== 'cause' && !isNarrated(keyEvent))
   return [
     ...steps.map((step) => ({
       seq: step.seq,
-      say: step.say,
+      text: step.text,
       note: shortNote(notes.get(step.seq)?.find(({ isCorrection }) => isCorrection)?.text ?? ''),
-      clauses: clausesOf(step),
-      isKnown: step.known === true,
+      clauses: toCaptionClauses(step),
+      isCollapsed: step.collapse === true,
     })),
-    ...joined(rest),
+    ...mergeIntoCaptions(rest),
   ]
 }
 
-/** Only what fits on a line below the sentence. */
+/** Drops a note that does not fit on one line under the caption. */
 const shortNote = (text: string): string => (text.length > 90 ? '' : text)
 
-function clausesOf({ clauses = [], clauseSeqs }: BoundStep): readonly Clause[] {
-  // After a fault some may never come true: then nobody knows which ones did.
+function toCaptionClauses({ clauses = [], clauseSeqs }: BoundStep): readonly CaptionClause[] {
+  // After a fault, some clauses may never match, and `clauseSeqs` does not record which.
   if (clauses.length !== clauseSeqs.length) return []
   return clauses.map(({ text }, position) => ({ text, seq: clauseSeqs[position] ?? 0 }))
 }
 
-/** Steps at most after a change: beyond, several turns share one. */
-const MAX_TURNS = 9
+/** Target number of captions for key events. Beyond it, several events share a caption. */
+const MAX_CAPTIONS = 9
 
-/** Turns that follow each other closely become one step, and more of them where there are many. */
-function joined(turns: readonly Turn[]): readonly Told[] {
-  let steps = turns.map((turn) => [turn])
-  for (let within = 200_000; steps.length > MAX_TURNS && within < 1e13; within *= 4) {
-    steps = groupsWithin(turns, within)
+/** Creates captions from key events, merging those that are close in time if there are too many. */
+function mergeIntoCaptions(keyEvents: readonly KeyEvent[]): readonly Caption[] {
+  let steps = keyEvents.map((keyEvent) => [keyEvent])
+  for (let within = 200_000; steps.length > MAX_CAPTIONS && within < 1e13; within *= 4) {
+    steps = groupsWithin(keyEvents, within)
   }
   return steps.map((group) => ({
     seq: group[0]?.seq ?? 0,
-    say: sayTogether(group),
+    text: joinKeyEvents(group),
     note: '',
     clauses: [],
-    isKnown: false,
+    isCollapsed: false,
   }))
 }
 
-function groupsWithin(turns: readonly Turn[], within: number): Turn[][] {
-  const groups: Turn[][] = []
-  for (const turn of turns) {
+function groupsWithin(keyEvents: readonly KeyEvent[], within: number): KeyEvent[][] {
+  const groups: KeyEvent[][] = []
+  for (const keyEvent of keyEvents) {
     const open = groups.at(-1)
-    if (open !== undefined && turn.t - (open.at(-1)?.t ?? 0) <= within) open.push(turn)
-    else groups.push([turn])
+    if (open !== undefined && keyEvent.t - (open.at(-1)?.t ?? 0) <= within) open.push(keyEvent)
+    else groups.push([keyEvent])
   }
   return groups
 }

@@ -1,103 +1,117 @@
-import type { Recorded } from '../../../world/trace/event.ts'
-import type { Cast } from './messages.ts'
-import { islandsOf } from './partitions.ts'
-import { Director, type Scene } from './scene.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { PlaybackMachine } from './messages.ts'
+import { findIsolatedGroups } from './partitions.ts'
+import { type Scene, SceneBuilder } from './scene.ts'
 
-/** A moment worth stopping at: all that changes in one instant, or under one message. */
-export interface Picture extends Scene {
-  /** The last event of this moment. */
+/** One playback frame: all changes that happen at the same instant or during one message. */
+export interface Frame extends Scene {
+  /** Sequence number of the last event in this frame. */
   readonly seq: number
-  /** The machine that it is about; its journal is shown. */
+  /** The machine whose journal is shown. */
   readonly focus: string
-  /** Machines that are cut off, by group. */
-  readonly islands: readonly (readonly string[])[]
+  /** Groups of machines that are partitioned from the main side. */
+  readonly isolatedGroups: readonly (readonly string[])[]
 }
 
 /**
- * The moments of a run in order; the first one is before anything has happened.
+ * Builds the frames of a run. The first frame shows the state before any event.
  *
- * @param begins Numbers of events that begin a picture of their own, whatever is seen.
+ * @param boundaries - Sequence numbers of events that start a new frame even if nothing visible
+ *   changes.
  */
-export function picturesOf(
-  events: Iterable<Recorded>,
-  cast: readonly Cast[],
-  begins: ReadonlySet<number>,
-): readonly Picture[] {
-  const director = new Director(cast)
-  const names = new Set(cast.map(({ name }) => name))
-  let scene = Director.first(cast)
-  let acting = cast[0]?.name ?? ''
-  let last = pictureOf(scene, 0, acting, [])
-  const pictures = [last]
+export function buildFrames(
+  events: Iterable<TraceRecord>,
+  machines: readonly PlaybackMachine[],
+  boundaries: ReadonlySet<number>,
+): readonly Frame[] {
+  const builder = new SceneBuilder(machines)
+  const names = new Set(machines.map(({ name }) => name))
+  let scene = SceneBuilder.first(machines)
+  let acting = machines[0]?.name ?? ''
+  let last = createFrame(scene, 0, acting, [])
+  const frames = [last]
   for (const recorded of events) {
     const { seq, t, machine } = recorded
     if (machine !== null && names.has(machine)) acting = machine
     const before = scene
-    scene = director.next(before, recorded)
-    const isNew = begins.has(seq)
+    scene = builder.next(before, recorded)
+    const isNew = boundaries.has(seq)
     if (scene === before && !isNew) {
-      if (last.t === t && last.seq > 0) last = replaceLast(pictures, { ...last, seq })
+      if (last.t === t && last.seq > 0) last = replaceLast(frames, { ...last, seq })
       continue
     }
-    // Who joins two sides may have been switched off.
-    const isSameSea = scene.cuts === before.cuts && scene.actors === before.actors
-    const islands = isSameSea ? last.islands : islandsOf(scene.cuts, scene.actors)
-    const next = pictureOf({ ...scene, t }, seq, acting, islands)
-    const isSame = last.seq > 0 && !isNew && isOneMoment(last, next)
+    // Also recompute when a machine changes: one that bridged two sides may have been powered off.
+    const isSameTopology = scene.partitions === before.partitions && scene.actors === before.actors
+    const isolatedGroups = isSameTopology
+      ? last.isolatedGroups
+      : findIsolatedGroups(scene.partitions, scene.actors)
+    const next = createFrame({ ...scene, t }, seq, acting, isolatedGroups)
+    const isSame = last.seq > 0 && !isNew && canMergeFrames(last, next)
     last = next
-    if (isSame) replaceLast(pictures, next)
-    else pictures.push(next)
+    if (isSame) replaceLast(frames, next)
+    else frames.push(next)
   }
-  return pictures
+  return frames
 }
 
-function replaceLast(pictures: Picture[], picture: Picture): Picture {
-  pictures[pictures.length - 1] = picture
-  return picture
+function replaceLast(frames: Frame[], frame: Frame): Frame {
+  frames[frames.length - 1] = frame
+  return frame
 }
 
-function pictureOf(
-  { t, actors, talk, list, cuts }: Scene,
+function createFrame(
+  { t, actors, message, registry, partitions }: Scene,
   seq: number,
   acting: string,
-  islands: Picture['islands'],
-): Picture {
-  const speaker = talk === null ? acting : talk.question === null ? talk.from : talk.to
-  return { t, seq, actors, talk, list, cuts, islands, focus: speaker in actors ? speaker : acting }
+  isolatedGroups: Frame['isolatedGroups'],
+): Frame {
+  const requester = message === null ? acting : message.request === null ? message.from : message.to
+  return {
+    t,
+    seq,
+    actors,
+    message,
+    registry,
+    partitions,
+    isolatedGroups,
+    focus: requester in actors ? requester : acting,
+  }
 }
 
-function isOneMoment(last: Picture, next: Picture): boolean {
-  if (last.cuts !== next.cuts) return false
-  const isSameTalk =
-    last.talk === next.talk ||
-    (last.t === next.t && last.talk?.from === next.talk?.from && last.talk?.to === next.talk?.to)
-  return isSameTalk && (last.t === next.t || last.actors === next.actors)
+function canMergeFrames(last: Frame, next: Frame): boolean {
+  if (last.partitions !== next.partitions) return false
+  const isSameMessage =
+    last.message === next.message ||
+    (last.t === next.t &&
+      last.message?.from === next.message?.from &&
+      last.message?.to === next.message?.to)
+  return isSameMessage && (last.t === next.t || last.actors === next.actors)
 }
 
-/** A stretch of time in which a machine is the same. */
-export interface Span {
-  readonly mark: Scene['actors'][string]['mark']
-  readonly word: string
+/** A range of frames in which a machine's state does not change. */
+export interface LaneSegment {
+  readonly state: Scene['actors'][string]['state']
+  readonly status: string
   readonly term: number | null
-  /** First picture, and the one after the last. */
+  /** Frame indexes; `to` is exclusive. */
   readonly from: number
   readonly to: number
 }
 
-/** What a machine was from picture to picture. */
-export function laneOf(name: string, pictures: readonly Picture[]): readonly Span[] {
-  const spans: Span[] = []
-  for (const [at, { actors }] of pictures.entries()) {
+/** Builds a machine's timeline lane. */
+export function buildLane(name: string, frames: readonly Frame[]): readonly LaneSegment[] {
+  const segments: LaneSegment[] = []
+  for (const [at, { actors }] of frames.entries()) {
     const actor = actors[name]
-    const open = spans.at(-1)
+    const open = segments.at(-1)
     if (actor === undefined) continue
-    const goesOn =
+    const continues =
       open !== undefined &&
-      open.mark === actor.mark &&
-      (open.term === actor.term || actor.mark !== 'leader') &&
-      (open.word === 'off') === (actor.word === 'off')
-    if (goesOn) spans[spans.length - 1] = { ...open, to: at + 1 }
-    else spans.push({ ...actor, from: at, to: at + 1 })
+      open.state === actor.state &&
+      (open.term === actor.term || actor.state !== 'leader') &&
+      (open.status === 'off') === (actor.status === 'off')
+    if (continues) segments[segments.length - 1] = { ...open, to: at + 1 }
+    else segments.push({ ...actor, from: at, to: at + 1 })
   }
-  return spans
+  return segments
 }

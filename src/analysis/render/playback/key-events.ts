@@ -1,234 +1,265 @@
 import { formatElapsed } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
-import { sayFaultEnd, formatAction } from '../format-action.ts'
-import { sayExit, sayFailure, sayRefusal } from '../format-event.ts'
-import { type Call, callOf, sayAnswered, sayFailed } from '../format-http.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { formatAction, formatHealedFault } from '../format-action.ts'
+import {
+  formatConnectionFailure,
+  formatDiscoveryFailure,
+  formatExitStatus,
+} from '../format-event.ts'
+import {
+  type ClientCall,
+  describeClientCall,
+  formatCompletedCall,
+  formatFailedCall,
+} from '../format-http.ts'
 
-/** Something after which the run goes another way, in a sentence. */
-export interface Turn {
+/** An event that changes the course of a run, with a one-sentence description. */
+export interface KeyEvent {
   readonly seq: number
   readonly t: SimTime
   readonly machine: string | null
-  readonly say: string
-  /** The Raft role that `machine` takes, if that is what happens. */
+  readonly text: string
+  /** The Raft role that `machine` assumes, if this is a role change. */
   readonly role?: 'leader' | 'follower'
-  /** Whether it is a step of a film, part of how a rule came to be broken, or both. */
-  readonly tells: 'step' | 'cause' | 'both'
+  /**
+   * Where the event is shown: as a caption (`step`), in a violation's timeline (`cause`), or both.
+   */
+  readonly shownAs: 'step' | 'cause' | 'both'
 }
 
-interface Telling {
-  /** Since when a machine asks for votes. */
-  readonly asks: Map<string, Recorded>
-  /** Sentences that have been told since the outside last did something. */
-  readonly told: Set<string>
-  readonly calls: Map<string, Call>
-  /** Machines by the names and ids of their etcds. */
+interface ScanState {
+  /** For each current candidate, the event at which it started campaigning. */
+  readonly campaigns: Map<string, TraceRecord>
+  /** Sentences already emitted since the last action. */
+  readonly emitted: Set<string>
+  readonly calls: Map<string, ClientCall>
+  /** Machine names, keyed by member name and member ID. */
   readonly hosts: Map<string, string>
 }
 
 /**
- * The turning points of a run, in order: what a film without a story tells. What is repeated is told once, until
- * something is done from outside again.
+ * Finds the key events of a run, in order. They serve as captions where there is no narration.
+ * Repeated sentences are suppressed until the next action other than a client request.
  */
-export function turnsOf(
-  events: Iterable<Recorded>,
+export function findKeyEvents(
+  events: Iterable<TraceRecord>,
   machines: ReadonlySet<string>,
-): readonly Turn[] {
-  const turns: Turn[] = []
-  const telling: Telling = { asks: new Map(), told: new Set(), calls: new Map(), hosts: new Map() }
+): readonly KeyEvent[] {
+  const keyEvents: KeyEvent[] = []
+  const state: ScanState = {
+    campaigns: new Map(),
+    emitted: new Set(),
+    calls: new Map(),
+    hosts: new Map(),
+  }
   for (const recorded of events) {
     const { seq, t, machine, event } = recorded
     if (machine !== null && !machines.has(machine)) continue
-    if (event.kind === 'action.applied' && event.does.kind !== 'request') telling.told.clear()
-    if (machine !== null && 'name' in event) telling.hosts.set(event.name, machine)
+    if (event.kind === 'action.applied' && event.action.kind !== 'request') state.emitted.clear()
+    if (machine !== null && 'name' in event) state.hosts.set(event.name, machine)
     if (machine !== null && event.kind === 'cluster.bootstrapped') {
-      telling.hosts.set(event.id, machine)
+      state.hosts.set(event.id, machine)
     }
-    const since = machine === null ? undefined : telling.asks.get(machine)
-    const cause = sayCause(telling, recorded)
-    if (cause !== undefined) turns.push({ seq, t, machine, say: cause, tells: 'cause' })
-    const say = sayTurn(telling, recorded)
-    if (say === undefined || telling.told.has(say)) continue
-    telling.told.add(say)
+    const since = machine === null ? undefined : state.campaigns.get(machine)
+    const cause = describeElectionEvent(state, recorded)
+    if (cause !== undefined) keyEvents.push({ seq, t, machine, text: cause, shownAs: 'cause' })
+    const text = describeKeyEvent(state, recorded)
+    if (text === undefined || state.emitted.has(text)) continue
+    state.emitted.add(text)
     const begin = event.kind === 'raft.became-leader' ? (since ?? recorded) : recorded
-    const tells = isStepOnly(event) ? 'step' : 'both'
-    turns.push({ seq: begin.seq, t: begin.t, machine, say, tells, ...roleIn(event) })
+    const shownAs = isStepOnly(event) ? 'step' : 'both'
+    keyEvents.push({ seq: begin.seq, t: begin.t, machine, text, shownAs, ...roleIn(event) })
   }
-  for (const [machine, { seq, t }] of telling.asks) {
-    const say = `${machine} hears from no leader. It asks for votes, and does not get enough.`
-    turns.push({ seq, t, machine, say, tells: 'step' })
+  for (const [machine, { seq, t }] of state.campaigns) {
+    const text = `${machine} receives no heartbeat. It requests votes, but does not reach a quorum.`
+    keyEvents.push({ seq, t, machine, text, shownAs: 'step' })
   }
-  return turns.sort((a, b) => a.seq - b.seq)
+  return keyEvents.sort((a, b) => a.seq - b.seq)
 }
 
-function roleIn({ kind }: Recorded['event']): Pick<Turn, 'role'> {
+function roleIn({ kind }: TraceRecord['event']): Pick<KeyEvent, 'role'> {
   if (kind === 'raft.became-leader') return { role: 'leader' }
   return kind === 'raft.became-follower' ? { role: 'follower' } : {}
 }
 
-/** Votes tell more of a broken rule than roles do, and clocks less than people think. */
-const isStepOnly = (event: Recorded['event']): boolean =>
+/**
+ * Role changes, client requests and clock skew are left out of violation timelines, where votes
+ * explain more.
+ */
+const isStepOnly = (event: TraceRecord['event']): boolean =>
   event.kind.startsWith('raft.') ||
   event.kind.startsWith('client.') ||
-  (event.kind === 'action.applied' && event.does.kind === 'skew')
+  (event.kind === 'action.applied' && event.action.kind === 'clock-skew')
 
-/** What elections are decided by, vote by vote. */
-function sayCause({ hosts }: Telling, { machine, event }: Recorded): string | undefined {
-  if (event.kind === 'raft.became-leader') return `${machine} leads term ${event.term}.`
+/** Describes votes and election results for violation timelines. */
+function describeElectionEvent(
+  { hosts }: ScanState,
+  { machine, event }: TraceRecord,
+): string | undefined {
+  if (event.kind === 'raft.became-leader') return `${machine} becomes leader in term ${event.term}.`
   if (event.kind !== 'raft.voted' || event.candidate === event.name) return undefined
   const candidate = hosts.get(event.candidate) ?? event.candidate
   return candidate === machine
     ? undefined
-    : `${machine} gives ${candidate} its vote for term ${event.term}.`
+    : `${machine} votes for ${candidate} in term ${event.term}.`
 }
 
-function sayTurn(telling: Telling, recorded: Recorded): string | undefined {
+function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | undefined {
   const { machine, event } = recorded
-  if (event.kind === 'action.applied') return sayDeed(telling, event.does)
-  if (event.kind === 'fault.healed') return sentence(sayFaultEnd(event.does))
+  if (event.kind === 'action.applied') return handleAction(state, event.action)
+  if (event.kind === 'fault.healed') return toSentence(formatHealedFault(event.action))
   if (machine === null) return undefined
-  const asked = telling.asks.get(machine)
+  const campaign = state.campaigns.get(machine)
   switch (event.kind) {
     case 'raft.became-candidate':
-      if (asked === undefined) telling.asks.set(machine, recorded)
+      if (campaign === undefined) state.campaigns.set(machine, recorded)
       return undefined
     case 'raft.became-leader':
-      telling.asks.delete(machine)
-      return asked === undefined
-        ? `${machine} leads.`
-        : `${machine} hears from no leader. It asks for votes, gets enough and leads.`
+      state.campaigns.delete(machine)
+      return campaign === undefined
+        ? `${machine} becomes leader.`
+        : `${machine} receives no heartbeat. It requests votes, wins a quorum and becomes leader.`
     case 'raft.became-follower':
-      telling.asks.delete(machine)
-      return `${machine} follows.`
+      state.campaigns.delete(machine)
+      return `${machine} becomes a follower.`
     case 'machine.crashed':
     case 'machine.powered-off':
     case 'machine.paused':
-      telling.asks.delete(machine)
+      state.campaigns.delete(machine)
       return undefined
     default:
-      return sayMembership(telling, machine, event)
+      return describeMemberEvent(state, machine, event)
   }
 }
 
-function sayMembership(
-  telling: Telling,
+function describeMemberEvent(
+  state: ScanState,
   machine: string,
-  event: Recorded['event'],
+  event: TraceRecord['event'],
 ): string | undefined {
   switch (event.kind) {
     case 'process.exited':
-      telling.asks.delete(machine)
+      state.campaigns.delete(machine)
       if (!event.program.startsWith('etcd') || !event.code) return undefined
-      return `The etcd of ${machine} ends: ${sayExit(event)}.`
+      return `etcd on ${machine} exits (${formatExitStatus(event)}).`
     case 'config.rejected':
-      return `The configuration of ${machine} is refused${sayPlace(event)}.`
+      return `The user-data of ${machine} is rejected${formatErrorLocation(event)}.`
     case 'discovery.failed':
       if (event.reason === 'no-peer-listed') {
-        return `The list says "started", but has no other address. The token is dead, and ${machine} is not let in.`
+        return `The token is stale: _state is "started", but no other peer address is registered. ${machine} cannot join.`
       }
-      return `${machine} is not let in: ${sayRefusal(event.reason)}.`
+      return `${machine} fails discovery: ${formatDiscoveryFailure(event.reason)}.`
     case 'cluster.created':
-      return `${machine} starts a cluster.`
+      return `${machine} bootstraps a cluster.`
     case 'cluster.join-accepted':
-      return `${machine} is let in.`
+      return `${machine} joins the cluster.`
     case 'standby.started':
-      return `${machine} stands by: there is no free place.`
+      return `${machine} becomes a standby because the cluster is full.`
     case 'client.requested':
-      telling.calls.set(event.id, callOf(event))
+      state.calls.set(event.id, describeClientCall(event))
       return undefined
     case 'client.responded': {
-      const call = telling.calls.get(event.id)
-      return call && `Through ${machine}, a client ${sayAnswered(call, event)}.`
+      const call = state.calls.get(event.id)
+      return call && `Through ${machine}, a client ${formatCompletedCall(call, event)}.`
     }
     case 'client.failed': {
-      const call = telling.calls.get(event.id)
-      return call && `Through ${machine}, a client ${sayFailed(call, sayFailure(event.failure))}.`
+      const call = state.calls.get(event.id)
+      return (
+        call &&
+        `Through ${machine}, a client ${formatFailedCall(call, formatConnectionFailure(event.failure))}.`
+      )
     }
     default:
       return undefined
   }
 }
 
-/** The YAML library of that time counts lines from 0: then the journal seems to speak of another one. */
-function sayPlace({ line, message }: ConfigRejected): string {
+/**
+ * The YAML parser in coreos-cloudinit counts lines from 0, so the journal may report a different
+ * line number.
+ */
+function formatErrorLocation({ line, message }: ConfigRejected): string {
   if (line === 0) return ''
   const isFromZero = message.includes(`line ${line - 1}:`)
-  return ` at line ${line}${isFromZero ? `, which its journal calls ${line - 1}` : ''}`
+  return ` at line ${line}${isFromZero ? ` (line ${line - 1} in its journal)` : ''}`
 }
 
-type Deed = Extract<Recorded['event'], { readonly kind: 'action.applied' }>['does']
+type AppliedAction = Extract<TraceRecord['event'], { readonly kind: 'action.applied' }>['action']
 
-function sayDeed(telling: Telling, does: Deed): string | undefined {
-  if (does.kind === 'stop' || does.kind === 'crash') telling.asks.delete(does.machine)
-  return does.kind === 'request' ? undefined : sayFault(does)
+function handleAction(state: ScanState, action: AppliedAction): string | undefined {
+  if (action.kind === 'stop' || action.kind === 'crash') state.campaigns.delete(action.machine)
+  return action.kind === 'request' ? undefined : describeAction(action)
 }
 
-/** What somebody does to the world, as a sentence for people who watch. */
-function sayFault(does: Deed): string {
-  switch (does.kind) {
+/** Describes an action as a caption sentence. */
+function describeAction(action: AppliedAction): string {
+  switch (action.kind) {
     case 'crash':
-      return `${does.machine} loses power${lasting(does.lastsUs)}.`
+      return `${action.machine} loses power${formatDurationSuffix(action.durationUs)}.`
     case 'boot':
-      return `${does.machine} is switched on.`
+      return `${action.machine} is powered on.`
     case 'wipe':
-      return `${does.machine} gets an empty disk.`
+      return `The disk of ${action.machine} is wiped.`
     case 'bug':
-      return does.name === 'assume-dead-means-new'
-        ? 'From now on silence is taken for death.'
-        : sentence(formatAction(does))
+      return action.name === 'assume-dead-means-new'
+        ? 'Injected bug: if no peer responds, etcd now bootstraps a new cluster.'
+        : toSentence(formatAction(action))
     case 'stop':
-      return `${does.machine} is switched off${lasting(does.lastsUs)}.`
+      return `${action.machine} is powered off${formatDurationSuffix(action.durationUs)}.`
     case 'kill':
-      return `The ${does.program} of ${does.machine} is killed.`
+      return `${action.program} is killed on ${action.machine}.`
     case 'start':
-      return `${does.program} is started on ${does.machine}.`
+      return `${action.program} is started on ${action.machine}.`
     case 'heal':
-      return does.id === undefined ? 'The network works again.' : sentence(formatAction(does))
-    case 'cut':
-      return `Nothing from ${does.from} reaches ${does.to}${lasting(does.lastsUs)}.`.replace(
+      return action.id === undefined ? 'The network heals.' : toSentence(formatAction(action))
+    case 'partition-oneway':
+      return `Packets from ${action.from} to ${action.to} are dropped${formatDurationSuffix(action.durationUs)}.`.replace(
         '*',
-        'the others',
+        'all other hosts',
       )
     case 'discovery':
-      return does.state === 'up'
-        ? 'The list can be reached again.'
-        : `The list cannot be reached${lasting(does.lastsUs)}.`
+      return action.state === 'up'
+        ? 'The discovery service is available again.'
+        : `The discovery service is unavailable${formatDurationSuffix(action.durationUs)}.`
     case 'partition': {
-      const [first = [], second = []] = does.groups
-      if (does.groups.length === 2 && first.length + second.length === 2) {
-        return `${first[0]} and ${second[0]} lose each other${lasting(does.lastsUs)}.`
+      const [first = [], second = []] = action.groups
+      if (action.groups.length === 2 && first.length + second.length === 2) {
+        return `${first[0]} and ${second[0]} are partitioned from each other${formatDurationSuffix(action.durationUs)}.`
       }
-      if (does.groups.length === 2 && first.length === 1) {
-        return `${first[0]} is cut off${lasting(does.lastsUs)}.`
+      if (action.groups.length === 2 && first.length === 1) {
+        return `${first[0]} is partitioned from the others${formatDurationSuffix(action.durationUs)}.`
       }
-      const parts = does.groups.map((group) => group.filter((host) => host !== 'discovery'))
-      return `The network splits: ${parts.map((part) => part.join(', ')).join(' | ')}.`
+      const parts = action.groups.map((group) => group.filter((host) => host !== 'discovery'))
+      return `The network is partitioned: ${parts.map((part) => part.join(', ')).join(' | ')}.`
     }
     default:
-      return sentence(formatAction(does))
+      return toSentence(formatAction(action))
   }
 }
 
-const lasting = (span: number | undefined): string =>
-  span === undefined ? '' : ` for ${formatElapsed(span)}`
+const formatDurationSuffix = (durationUs: number | undefined): string =>
+  durationUs === undefined ? '' : ` for ${formatElapsed(durationUs)}`
 
-const sentence = (words: string): string => `${words.charAt(0).toUpperCase()}${words.slice(1)}.`
+const toSentence = (phrase: string): string =>
+  `${phrase.charAt(0).toUpperCase()}${phrase.slice(1)}.`
 
-/** Sentences in a row, as long as there is room; machines that do the same share one. */
-export function sayTogether(turns: readonly Turn[]): string {
-  const leader = turns.findLast(({ role }) => role === 'leader')?.machine
-  const shown = turns.filter(({ role, machine }) => role !== 'follower' || machine !== leader)
+/** Joins sentences up to a length limit. Machines that become followers share one sentence. */
+export function joinKeyEvents(keyEvents: readonly KeyEvent[]): string {
+  const leader = keyEvents.findLast(({ role }) => role === 'leader')?.machine
+  const shown = keyEvents.filter(({ role, machine }) => role !== 'follower' || machine !== leader)
   const followers = shown.filter(({ role }) => role === 'follower')
   const names = followers.map(({ machine }) => machine)
-  const together = `${names.slice(0, -1).join(', ')} and ${names.at(-1)} follow.`
+  const together = `${names.slice(0, -1).join(', ')} and ${names.at(-1)} become followers.`
   return shown
-    .flatMap((turn) => {
-      if (turn.role !== 'follower' || followers.length < 2) return [turn.say]
-      return turn === followers.at(-1) ? [together] : []
+    .flatMap((keyEvent) => {
+      if (keyEvent.role !== 'follower' || followers.length < 2) return [keyEvent.text]
+      return keyEvent === followers.at(-1) ? [together] : []
     })
-    .reduce((text, say) => (text.length + say.length > MAX_LETTERS ? text : `${text} ${say}`))
+    .reduce((text, next) =>
+      text.length + next.length > MAX_CAPTION_LENGTH ? text : `${text} ${next}`,
+    )
 }
 
-const MAX_LETTERS = 150
+const MAX_CAPTION_LENGTH = 180

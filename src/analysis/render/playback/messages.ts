@@ -1,85 +1,93 @@
-import type { ClientAnswered, ClientEvent } from '../../../etcd/client/event.ts'
+import type { ClientEvent, ClientResponded } from '../../../etcd/client/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
-import { sayFailure } from '../format-event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { formatConnectionFailure } from '../format-event.ts'
 import {
-  type Call,
-  callOf,
+  type ClientCall,
+  classifyExchange,
+  createRequestLabel,
+  createResponseLabel,
+  describeClientCall,
+  formatCompletedCall,
   hostOf,
-  sayAnswer,
-  sayAnswered,
-  sayRequest,
-  topicOf,
 } from '../format-http.ts'
-import { rpcDeedOf } from '../format-rpc.ts'
+import { describeRpc } from '../format-rpc.ts'
 import type { Label } from '../label.ts'
 
-/** A machine of a film. */
-export interface Cast {
+export interface PlaybackMachine {
   readonly name: string
   readonly ip: string
 }
 
-/** A message between two hosts. Who is no machine of the film and no discovery service is a client. */
-export interface Talk {
-  /** Number of the event that tells of it. */
+/**
+ * A message between two hosts. An endpoint that is neither a scenario machine nor the discovery
+ * service is a client.
+ */
+export interface PlaybackMessage {
+  /** Sequence number of the corresponding event. */
   readonly seq: number
   readonly from: string
   readonly to: string
   readonly label: Label
-  /** What was asked, for an answer. */
-  readonly question: Label | null
-  /** True: it does not arrive. */
+  /** For a response, the label of its request; null for a request. */
+  readonly request: Label | null
   readonly isLost: boolean
 }
 
-/** Who speaks for programs that use the cluster. */
+/** The participant name used for local clients. */
 const CLIENT = 'client'
 
-/** Finds out who speaks to whom. */
-export class TalkTeller {
+/** Derives the messages to draw from trace events. */
+export class MessageTracker {
   private readonly names: ReadonlyMap<string, string>
-  private readonly asked = new Map<number, HttpRequested>()
-  /** Calls of clients on the machine that they ask, by their names. */
-  private readonly calls = new Map<string, Call>()
-  /** Machines by the names and ids of their etcds. */
+  private readonly requests = new Map<number, HttpRequested>()
+  /** Requests that clients sent to their own machine, by request ID. */
+  private readonly calls = new Map<string, ClientCall>()
+  /** Machine names, keyed by member name and member ID. */
   private readonly hosts = new Map<string, string>()
-  /** Who leads, by lineage and term. */
+  /** Leaders, keyed by cluster ID and term. */
   private readonly leaders = new Map<string, string>()
 
-  constructor(cast: readonly Cast[]) {
-    this.names = new Map(cast.map(({ name, ip }) => [ip, name]))
+  constructor(machines: readonly PlaybackMachine[]) {
+    this.names = new Map(machines.map(({ name, ip }) => [ip, name]))
   }
 
-  /** The message that an event is; undefined for other events. */
-  next(recorded: Recorded, isFollower: boolean): Talk | undefined {
-    const said = this.say(recorded, isFollower)
-    return said && { seq: recorded.seq, ...said }
+  /** Returns the message that an event represents, if any. */
+  next(recorded: TraceRecord, isFollower: boolean): PlaybackMessage | undefined {
+    const message = this.toMessage(recorded, isFollower)
+    return message && { seq: recorded.seq, ...message }
   }
 
-  private say({ machine, event }: Recorded, isFollower: boolean): Said | undefined {
+  private toMessage(
+    { machine, event }: TraceRecord,
+    isFollower: boolean,
+  ): MessageFields | undefined {
     if (machine === null) return undefined
     if ('name' in event) this.hosts.set(event.name, machine)
     if (event.kind === 'cluster.bootstrapped') this.hosts.set(event.id, machine)
     switch (event.kind) {
       case 'http.requested':
-        this.asked.set(event.exchange, event)
-        if (topicOf(event) === 'peer-question') return undefined
-        return talk(machine, event.to, sayAsked(event))
+        this.requests.set(event.exchange, event)
+        if (classifyExchange(event) === 'peer-query') return undefined
+        return createMessage(machine, event.to, labelRequest(event))
       case 'http.responded': {
-        const asked = this.asked.get(event.exchange)
-        if (asked === undefined || topicOf(asked) === 'peer-question') return undefined
-        return talk(event.from, machine, sayAnswer(asked, event), { question: sayAsked(asked) })
+        const request = this.requests.get(event.exchange)
+        if (request === undefined || classifyExchange(request) === 'peer-query') return undefined
+        return createMessage(event.from, machine, createResponseLabel(request, event), {
+          request: labelRequest(request),
+        })
       }
       case 'http.failed':
-        return talk(machine, event.to, [sayFailure(event.failure)], { isLost: true })
+        return createMessage(machine, event.to, [formatConnectionFailure(event.failure)], {
+          isLost: true,
+        })
       case 'client.requested':
       case 'client.responded':
       case 'client.failed':
         return this.client(machine, event)
-      // Calls between Raft peers are in no chronicle: what they led to tells who must have spoken.
+      // Raft messages are not recorded in the trace, so infer them from their effects.
       case 'raft.voted':
-        return talk(machine, this.hosts.get(event.candidate) ?? event.candidate, [
+        return createMessage(machine, this.hosts.get(event.candidate) ?? event.candidate, [
           `vote for term ${event.term}`,
           'vote',
         ])
@@ -89,43 +97,57 @@ export class TalkTeller {
       case 'raft.appended': {
         const leader = this.leaders.get(`${event.clusterId} ${event.term}`)
         if (leader === undefined || !isFollower) return undefined
-        return talk(leader, machine, [`copy of entry ${event.index}`, `entry ${event.index}`])
+        return createMessage(leader, machine, [
+          `append entry ${event.index}`,
+          `entry ${event.index}`,
+        ])
       }
       default:
         return undefined
     }
   }
 
-  /** What a client on the machine itself asks it: calls of other hosts are exchanges of the network. */
-  private client(machine: string, event: ClientEvent): Said | undefined {
+  /**
+   * Handles a client's request to its own machine. Requests to other hosts appear as HTTP
+   * exchanges.
+   */
+  private client(machine: string, event: ClientEvent): MessageFields | undefined {
     if (event.kind === 'client.requested') {
       if (this.names.get(hostOf(event.url)) !== machine) return undefined
-      const call = callOf(event)
+      const call = describeClientCall(event)
       this.calls.set(event.id, call)
-      return talk(CLIENT, machine, [call.deed])
+      return createMessage(CLIENT, machine, [call.description])
     }
     const call = this.calls.get(event.id)
     if (call === undefined) return undefined
-    const question: Label = [call.deed]
+    const request: Label = [call.description]
     if (event.kind === 'client.failed') {
-      return talk(machine, CLIENT, [sayFailure(event.failure)], { question, isLost: true })
+      return createMessage(machine, CLIENT, [formatConnectionFailure(event.failure)], {
+        request,
+        isLost: true,
+      })
     }
     if (event.kind !== 'client.responded') return undefined
-    return talk(machine, CLIENT, [withoutDeed(call, event)], { question })
+    return createMessage(machine, CLIENT, [formatResult(call, event)], { request })
   }
 }
 
-function sayAsked(request: HttpRequested): Label {
-  const call = rpcDeedOf(request.path, request.body)
-  return call === undefined ? sayRequest(request) : [call.deed, call.short]
+function labelRequest(request: HttpRequested): Label {
+  const call = describeRpc(request.path, request.body)
+  return call === undefined ? createRequestLabel(request) : [call.description, call.short]
 }
 
-type Said = Omit<Talk, 'seq'>
+type MessageFields = Omit<PlaybackMessage, 'seq'>
 
-function talk(from: string, to: string, label: Label, more: Partial<Said> = {}): Said | undefined {
-  return from === to ? undefined : { from, to, label, question: null, isLost: false, ...more }
+function createMessage(
+  from: string,
+  to: string,
+  label: Label,
+  more: Partial<MessageFields> = {},
+): MessageFields | undefined {
+  return from === to ? undefined : { from, to, label, request: null, isLost: false, ...more }
 }
 
-/** What was written or read, or what went wrong. */
-const withoutDeed = (call: Call, answer: ClientAnswered): string =>
-  sayAnswered(call, answer).replace(`${call.deed}: `, '')
+/** Formats only the result of a request: the value or the error. */
+const formatResult = (call: ClientCall, response: ClientResponded): string =>
+  formatCompletedCall(call, response).replace(`${call.description}: `, '')

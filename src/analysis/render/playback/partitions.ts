@@ -1,76 +1,95 @@
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 
-/** Links on which nothing passes while one fault is in force. */
-export interface Cut {
-  /** Its name, for `heal`. */
+/** An active network partition. */
+export interface ActivePartition {
+  /** The fault ID, as used by `heal`. */
   readonly id: string | undefined
-  /** Hosts of different groups do not reach each other; `*` stands for all that have no group. */
+  /**
+   * Hosts in different groups cannot reach each other. `*` matches all hosts that are in no other
+   * group.
+   */
   readonly groups: readonly (readonly string[])[]
-  /** True: only what the first group sends to the second one is lost. */
+  /** If true, only packets from the first group to the second are dropped. */
   readonly isOneWay: boolean
 }
 
-type Event = Recorded['event']
-type Deed = Extract<Event, { readonly kind: 'action.applied' | 'fault.healed' }>['does']
+type Event = TraceRecord['event']
+type AppliedAction = Extract<Event, { readonly kind: 'action.applied' | 'fault.healed' }>['action']
 
-/** The cuts in force after an event; the very same list when it is about none. */
-export function cutsAfter(cuts: readonly Cut[], event: Event): readonly Cut[] {
-  if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') return cuts
-  const { does } = event
-  if (does.kind === 'heal' && cuts.length > 0) {
-    return does.id === undefined ? [] : cuts.filter(({ id }) => id !== does.id)
+/**
+ * Returns the partitions that are active after an event. Events that cannot affect them return the
+ * same array.
+ */
+export function updatePartitions(
+  partitions: readonly ActivePartition[],
+  event: Event,
+): readonly ActivePartition[] {
+  if (event.kind !== 'action.applied' && event.kind !== 'fault.healed') return partitions
+  const { action } = event
+  if (action.kind === 'heal' && partitions.length > 0) {
+    return action.id === undefined ? [] : partitions.filter(({ id }) => id !== action.id)
   }
-  const cut = cutOf(does)
-  if (cut === undefined) return cuts
-  if (event.kind === 'action.applied') return [...cuts, cut]
-  const over = cuts.findIndex((one) => JSON.stringify(one) === JSON.stringify(cut))
-  return cuts.filter((_, position) => position !== over)
+  const partition = toPartition(action)
+  if (partition === undefined) return partitions
+  if (event.kind === 'action.applied') return [...partitions, partition]
+  const healedIndex = partitions.findIndex(
+    (one) => JSON.stringify(one) === JSON.stringify(partition),
+  )
+  return partitions.filter((_, position) => position !== healedIndex)
 }
 
-function cutOf(does: Deed): Cut | undefined {
-  if (does.kind === 'partition') return { id: does.id, groups: does.groups, isOneWay: false }
-  if (does.kind !== 'cut') return undefined
-  return { id: does.id, groups: [[does.from], [does.to]], isOneWay: true }
+function toPartition(action: AppliedAction): ActivePartition | undefined {
+  if (action.kind === 'partition') return { id: action.id, groups: action.groups, isOneWay: false }
+  if (action.kind !== 'partition-oneway') return undefined
+  return { id: action.id, groups: [[action.from], [action.to]], isOneWay: true }
 }
 
-/** The first cut that keeps what one host sends from another; undefined when it arrives. */
-export const cutBetween = (cuts: readonly Cut[], from: string, to: string): Cut | undefined =>
-  cuts.find((cut) => {
-    const [here, there] = [groupOf(cut, from), groupOf(cut, to)]
-    if (cut.isOneWay) return here === 0 && there === 1
+/** Returns the first partition that drops packets from `from` to `to`, if any. */
+export const findPartitionBetween = (
+  partitions: readonly ActivePartition[],
+  from: string,
+  to: string,
+): ActivePartition | undefined =>
+  partitions.find((partition) => {
+    const [here, there] = [groupOf(partition, from), groupOf(partition, to)]
+    if (partition.isOneWay) return here === 0 && there === 1
     return here >= 0 && there >= 0 && here !== there
   })
 
-function groupOf({ groups }: Cut, host: string): number {
+function groupOf({ groups }: ActivePartition, host: string): number {
   const named = groups.findIndex((group) => group.includes(host))
   return named < 0 ? groups.findIndex((group) => group.includes('*')) : named
 }
 
 /**
- * Machines that are cut off, by group. Who reaches the discovery service is on the mainland, or else the largest
- * group. A machine that still reaches both sides joins them if it is a member: then there is no island.
+ * Returns the groups of machines that are partitioned from the main side: the side that reaches the
+ * discovery service, or else the largest. A member that still reaches two groups merges them.
  *
- * @param actors All machines, in the scenario's order, with their terms; null for who is no member.
+ * @param actors - All machines in scenario order, with their terms; null for non-members.
  */
-export function islandsOf(
-  cuts: readonly Cut[],
+export function findIsolatedGroups(
+  partitions: readonly ActivePartition[],
   actors: Readonly<Record<string, { readonly term: number | null }>>,
 ): readonly (readonly string[])[] {
-  if (cuts.length === 0) return []
+  if (partitions.length === 0) return []
   const names = Object.keys(actors)
-  // Nobody can talk over a link that works one way only.
-  const isApart = (one: string, other: string): boolean =>
-    (cutBetween(cuts, one, other) ?? cutBetween(cuts, other, one)) !== undefined
+  // A link that is blocked in either direction counts as partitioned.
+  const isPartitioned = (one: string, other: string): boolean =>
+    (findPartitionBetween(partitions, one, other) ??
+      findPartitionBetween(partitions, other, one)) !== undefined
   let groups: (readonly string[])[] = []
   for (const name of names) {
-    if (actors[name]?.term === null && !names.some((other) => isApart(name, other))) continue
-    const isNear = (group: readonly string[]): boolean =>
-      group.some((other) => !isApart(name, other))
-    groups = [...groups.filter((group) => !isNear(group)), [...groups.filter(isNear).flat(), name]]
+    if (actors[name]?.term === null && !names.some((other) => isPartitioned(name, other))) continue
+    const isConnected = (group: readonly string[]): boolean =>
+      group.some((other) => !isPartitioned(name, other))
+    groups = [
+      ...groups.filter((group) => !isConnected(group)),
+      [...groups.filter(isConnected).flat(), name],
+    ]
   }
   const weightOf = (group: readonly string[]): number =>
-    group.length + (group.some((name) => !isApart(name, 'discovery')) ? names.length : 0)
-  const most = Math.max(...groups.map(weightOf))
-  const main = groups.find((group) => weightOf(group) === most)
+    group.length + (group.some((name) => !isPartitioned(name, 'discovery')) ? names.length : 0)
+  const maxWeight = Math.max(...groups.map(weightOf))
+  const main = groups.find((group) => weightOf(group) === maxWeight)
   return groups.filter((group) => group !== main)
 }

@@ -1,42 +1,52 @@
+// Converts a trace into the data that the playground animates. `createPlayback` returns a
+// `Playback`: frames,
+// captioned steps, one timeline lane per machine, journal lines and violations.
+//
+// `scene.ts` folds events into the visible state, using `messages.ts`, `partitions.ts` and
+// `registry-state.ts`.
+// `frames.ts` groups those states into frames. `captions.ts` takes captions from the scenario's
+// narration, or
+// from `key-events.ts` once the user has changed the run.
+
 import type { SimTime } from '../../../base/time.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
-import { isShown } from '../journal-match.ts'
-import { unitsOf } from '../journal-units.ts'
-import type { Story } from '../narration.ts'
-import { type Told, tell } from './captions.ts'
-import { laneOf, type Picture, picturesOf, type Span } from './frames.ts'
-import { type Turn, turnsOf } from './key-events.ts'
-import type { Cast } from './messages.ts'
-import { type PlaybackViolation, violationsOf } from './violations.ts'
+import { matchesJournalFilter } from '../journal-match.ts'
+import { collectJournalUnits } from '../journal-units.ts'
+import type { Narration } from '../narration.ts'
+import { type Caption, createCaptions } from './captions.ts'
+import { buildFrames, buildLane, type Frame, type LaneSegment } from './frames.ts'
+import { findKeyEvents, type KeyEvent } from './key-events.ts'
+import type { PlaybackMachine } from './messages.ts'
+import { type PlaybackViolation, toPlaybackViolations } from './violations.ts'
 
 /**
- * A run as a film: plain data that can be saved and sent. A place in it is the position of a picture, from 0.
+ * A run prepared for the playground, as serializable data. Positions are zero-based frame indexes.
  */
 export interface Playback {
-  readonly pictures: readonly Picture[]
-  readonly stops: readonly Stop[]
-  /** By machine, in the order of the scenario. */
-  readonly lanes: Readonly<Record<string, readonly Span[]>>
-  /** By machine: when it is switched on. */
+  readonly frames: readonly Frame[]
+  readonly stops: readonly PlaybackStep[]
+  /** Timeline lanes by machine name, in scenario order. */
+  readonly lanes: Readonly<Record<string, readonly LaneSegment[]>>
+  /** Power-on times by machine name. */
   readonly boots: Readonly<Record<string, readonly SimTime[]>>
-  /** True when there is more than one term: only then terms say something. */
+  /** True if there are leaders in more than one term. Otherwise terms are not worth showing. */
   readonly hasTerms: boolean
   readonly journal: readonly JournalRow[]
-  /** The unit that runs etcd, as after `journalctl -u`. */
+  /** The unit that runs etcd, as passed to `journalctl -u`. */
   readonly unit: string
   readonly violations: readonly PlaybackViolation[]
 }
 
-/** A step of the film: a sentence and its pictures. */
-export interface Stop extends Omit<Told, 'seq'> {
+/** A playback step: a caption and its range of frames. */
+export interface PlaybackStep extends Omit<Caption, 'seq'> {
   readonly step: number
   readonly first: number
-  /** Never before `first`. */
+  /** Inclusive; never less than `first`. */
   readonly last: number
 }
 
-/** A line of a machine's journal, without the prefix that repeats date and level. */
+/** A journal line without its date and level prefix. */
 export interface JournalRow {
   readonly seq: number
   readonly t: SimTime
@@ -44,94 +54,106 @@ export interface JournalRow {
   readonly text: string
 }
 
-/** What a film is made of. */
 export interface PlaybackSource {
-  readonly events: Iterable<Recorded>
-  readonly cast: readonly Cast[]
-  readonly story: Story
+  readonly events: Iterable<TraceRecord>
+  readonly machines: readonly PlaybackMachine[]
+  readonly narration: Narration
   readonly violations: readonly Violation[]
   /**
-   * From when on the story is not true any more, because something was done besides; null for never. The turning
-   * points are told from there on.
+   * The time at which a user action made the run depart from its narration, or null. From then on,
+   * captions come from key events.
    */
   readonly changedAt: SimTime | null
-  /** When time was let pass: no event tells. */
+  /** Times at which the user skipped ahead seven days. The trace has no event for this. */
   readonly pauses: readonly SimTime[]
-  /** Numbers of events that are moments of their own, whatever is seen. */
-  readonly moments: readonly number[]
+  /** Sequence numbers of events that start a new frame even if nothing visible changes. */
+  readonly frameStarts: readonly number[]
 }
 
-/** Makes the film of a run. */
-export function playbackOf(source: PlaybackSource): Playback {
-  const { events, cast, story, violations, changedAt, pauses, moments } = source
+export function createPlayback(source: PlaybackSource): Playback {
+  const { events, machines, narration, violations, changedAt, pauses, frameStarts } = source
   const all = [...events]
-  const names = new Set(cast.map(({ name }) => name))
-  const turns = [...turnsOf(all, names), ...pauses.flatMap((t) => pauseAt(all, t))].sort(
-    (one, other) => one.seq - other.seq,
-  )
-  const told = tell(all, { story, turns, changedAt })
-  const begins = new Set([...moments, ...[...told, ...violations].map(({ seq }) => seq)])
-  const pictures = picturesOf(all, cast, begins)
-  const lanes = Object.fromEntries(cast.map(({ name }) => [name, laneOf(name, pictures)]))
+  const names = new Set(machines.map(({ name }) => name))
+  const keyEvents = [
+    ...findKeyEvents(all, names),
+    ...pauses.flatMap((t) => createSkipEvent(all, t)),
+  ].sort((a, b) => a.seq - b.seq)
+  const captions = createCaptions(all, { narration, keyEvents, changedAt })
+  const boundaries = new Set([
+    ...frameStarts,
+    ...[...captions, ...violations].map(({ seq }) => seq),
+  ])
+  const frames = buildFrames(all, machines, boundaries)
+  const lanes = Object.fromEntries(machines.map(({ name }) => [name, buildLane(name, frames)]))
   const leading = Object.values(lanes).flatMap((lane) =>
-    lane.flatMap(({ mark, term }) => (mark === 'leader' ? [term] : [])),
+    lane.flatMap(({ state, term }) => (state === 'leader' ? [term] : [])),
   )
   return {
-    pictures,
-    stops: stopsOf(told, pictures),
+    frames,
+    stops: createSteps(captions, frames),
     lanes,
-    boots: bootsOf(all, cast),
+    boots: collectBootTimes(all, machines),
     hasTerms: new Set(leading).size > 1,
-    journal: journalOf(all, names),
-    unit: unitOf(all),
-    violations: violationsOf(violations, all, turns),
+    journal: collectJournal(all, names),
+    unit: findEtcdUnit(all),
+    violations: toPlaybackViolations(violations, all, keyEvents),
   }
 }
 
-function pauseAt(events: readonly Recorded[], from: SimTime): readonly Turn[] {
+function createSkipEvent(events: readonly TraceRecord[], from: SimTime): readonly KeyEvent[] {
   const next = events.find(({ t }) => t > from)
   if (next === undefined) return []
-  return [{ seq: next.seq, t: next.t, machine: null, say: 'Seven days pass.', tells: 'both' }]
+  return [{ seq: next.seq, t: next.t, machine: null, text: 'Seven days pass.', shownAs: 'both' }]
 }
 
-/** The first step begins with the first picture: before anything has happened. */
-function stopsOf(told: readonly Told[], pictures: readonly Picture[]): readonly Stop[] {
+/** The first step always starts at frame 0, before any event. */
+function createSteps(
+  captions: readonly Caption[],
+  frames: readonly Frame[],
+): readonly PlaybackStep[] {
   let from = 0
-  const starts = told.map(({ seq }, position) => {
-    while (from < pictures.length - 1 && (pictures[from]?.seq ?? 0) < seq) from += 1
+  const starts = captions.map(({ seq }, position) => {
+    while (from < frames.length - 1 && (frames[from]?.seq ?? 0) < seq) from += 1
     return position === 0 ? 0 : from
   })
-  return told.map(({ seq: _, ...sentence }, position) => {
+  return captions.map(({ seq: _, ...caption }, position) => {
     const first = starts[position] ?? 0
-    const last = Math.max(first, (starts[position + 1] ?? pictures.length) - 1)
-    return { step: position + 1, ...sentence, first, last }
+    const last = Math.max(first, (starts[position + 1] ?? frames.length) - 1)
+    return { step: position + 1, ...caption, first, last }
   })
 }
 
-function bootsOf(events: readonly Recorded[], cast: readonly Cast[]): Playback['boots'] {
-  const boots = new Map<string, SimTime[]>(cast.map(({ name }) => [name, []]))
+function collectBootTimes(
+  events: readonly TraceRecord[],
+  machines: readonly PlaybackMachine[],
+): Playback['boots'] {
+  const boots = new Map<string, SimTime[]>(machines.map(({ name }) => [name, []]))
   for (const { t, machine, event } of events) {
     if (event.kind === 'machine.powered-on') boots.get(machine ?? '')?.push(t)
   }
   return Object.fromEntries(boots)
 }
 
-function unitOf(events: readonly Recorded[]): string {
+function findEtcdUnit(events: readonly TraceRecord[]): string {
   const units = events.flatMap(({ event }) => (event.kind === 'unit.started' ? [event.unit] : []))
   return units.find((unit) => unit.startsWith('etcd'))?.replace(/\.service$/, '') ?? 'etcd'
 }
 
 const ETCD = { units: ['etcd', 'etcd2', 'etcd-member'], identifiers: [], executables: [], pids: [] }
 
-function journalOf(events: readonly Recorded[], names: ReadonlySet<string>): readonly JournalRow[] {
-  const units = unitsOf(events)
+function collectJournal(
+  events: readonly TraceRecord[],
+  names: ReadonlySet<string>,
+): readonly JournalRow[] {
+  const units = collectJournalUnits(events)
   return events.flatMap(({ seq, t, machine, event }) => {
     if (event.kind !== 'journal.line' || machine === null || !names.has(machine)) return []
     const { source, pid, text } = event
     const isShownHere =
       source.startsWith('etcd') ||
-      isShown(ETCD, { source, pid, text, units: units.get(machine) }) ||
-      (/^(coreos-cloudinit|ignition)$/.test(source) && /line \d+|[Ff]ail|[Ee]rror/.test(text))
+      matchesJournalFilter(ETCD, { source, pid, text, units: units.get(machine) }) ||
+      ((source === 'coreos-cloudinit' || source === 'ignition') &&
+        /line \d+|[Ff]ail|[Ee]rror/.test(text))
     return isShownHere ? [{ seq, t, machine, text: withoutPrefix(text) }] : []
   })
 }

@@ -1,49 +1,50 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 
-/** One row of what stands under a token. */
-export interface ListRow {
-  /** As it was written: a URL, or `name=url`; empty for the mark that the cluster was started. */
+/** One key in the discovery registry. */
+export interface RegistryRow {
+  /** The stored value, a URL or `name=url`; empty for `_state`. */
   readonly value: string
-  /** When it leaves the list; null for never. */
+  /** The time at which the TTL expires, or null if there is no TTL. */
   readonly until: SimTime | null
-  /** Of the write that made it, in the key space of whoever keeps the list. */
+  /** The store index of the last write, in the cluster that hosts the registry. */
   readonly index: number
 }
 
-type List = Readonly<Record<string, ListRow>>
+type Registry = Readonly<Record<string, RegistryRow>>
 
 const UNDER_TOKEN = /(\/[0-9a-f]{32}\/([^/]+))$/
 
 /**
- * Follows the list of a token. `store.changed` says which key has changed, not what is in it: that is taken from
- * the request that asked for it. Any host may keep the list: the service, or a cluster of one's own.
+ * Tracks the discovery registry. `store.changed` events carry no value, so values are taken from
+ * the preceding PUT request. The registry may be on the public discovery service or on a
+ * self-hosted cluster.
  */
-export class ListTeller {
-  /** Bodies of the last requests that wrote, by key from the token on. */
+export class RegistryTracker {
+  /** The body of the latest PUT for each key, by path starting at the token. */
   private readonly written = new Map<string, string>()
 
-  /** The list after one more event; the very same object when nothing has changed. */
-  next(list: List, { t, event }: Recorded): List {
+  /** Returns the registry after an event, or the same object if it is unchanged. */
+  next(registry: Registry, { t, event }: TraceRecord): Registry {
     if (event.kind === 'http.requested' && event.method === 'PUT') {
       const [, path] = UNDER_TOKEN.exec(event.path.split('?')[0] ?? '') ?? []
       if (path !== undefined) this.written.set(path, event.body)
-      return list
+      return registry
     }
-    if (event.kind !== 'store.changed' && event.kind !== 'store.expired') return list
+    if (event.kind !== 'store.changed' && event.kind !== 'store.expired') return registry
     const [, path, name] = UNDER_TOKEN.exec(event.key) ?? []
-    if (path === undefined || name === undefined) return list
+    if (path === undefined || name === undefined) return registry
     if (event.kind === 'store.expired' || event.action === 'delete') {
-      if (!(name in list)) return list
-      return Object.fromEntries(Object.entries(list).filter(([key]) => key !== name))
+      if (!(name in registry)) return registry
+      return Object.fromEntries(Object.entries(registry).filter(([key]) => key !== name))
     }
-    // Each member of a cluster that keeps the list tells of the same write.
+    // Every member of the hosting cluster emits an event for the same write.
     const { index } = event
-    if (name === '_config' || list[name]?.index === index) return list
-    if (name === '_state') return { _state: { value: '', until: null, index }, ...list }
+    if (name === '_config' || registry[name]?.index === index) return registry
+    if (name === '_state') return { _state: { value: '', until: null, index }, ...registry }
     const form = new URLSearchParams(this.written.get(path) ?? '')
     const ttl = form.get('ttl')
     const until = ttl === null ? null : t + Number(ttl) * 1_000_000
-    return { ...list, [name]: { value: form.get('value') ?? '', until, index } }
+    return { ...registry, [name]: { value: form.get('value') ?? '', until, index } }
   }
 }

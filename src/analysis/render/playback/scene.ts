@@ -1,163 +1,177 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
-import { sayRefusal } from '../format-event.ts'
-import { type Cast, type Talk, TalkTeller } from './messages.ts'
-import { type Cut, cutsAfter } from './partitions.ts'
-import { type ListRow, ListTeller } from './registry-state.ts'
+import { formatDiscoveryFailure } from '../format-event.ts'
+import { MessageTracker, type PlaybackMachine, type PlaybackMessage } from './messages.ts'
+import { type ActivePartition, updatePartitions } from './partitions.ts'
+import { type RegistryRow, RegistryTracker } from './registry-state.ts'
 
-/** How a machine is drawn; one line means the same on the stage and on the time line. */
-export type ActorMark =
-  /** Off, booting, or without a running etcd. */
+/** Determines the line style of a machine, both in the diagram and on the timeline. */
+export type ParticipantState =
+  /** Powered off, booting, or not running etcd. */
   | 'off'
-  /** Its etcd runs and is no member. */
-  | 'runs'
-  /** Asks for votes. */
-  | 'asks'
+  /** etcd is running but is not a member. */
+  | 'running'
+  /** A candidate requesting votes. */
+  | 'candidate'
   | 'follower'
   | 'leader'
 
-/** A machine in a picture. */
-export interface Actor {
-  readonly mark: ActorMark
-  /** What it is or does, in a word or two. */
-  readonly word: string
-  /** Null for who is no member. */
+/** The visible state of a machine in one frame. */
+export interface Participant {
+  readonly state: ParticipantState
+  /** A short status text. */
+  readonly status: string
+  /** Null for non-members. */
   readonly term: number | null
 }
 
-/** All that can be seen after an event. What has not changed is the same object as before. */
+/** The visible state after an event. Unchanged fields keep their object identity. */
 export interface Scene {
   readonly t: SimTime
-  readonly actors: Readonly<Record<string, Actor>>
-  /** The last message; null when it is long over. */
-  readonly talk: Talk | null
-  /** What stands under the token, by key. */
-  readonly list: Readonly<Record<string, ListRow>>
-  /** Links on which nothing passes. */
-  readonly cuts: readonly Cut[]
+  readonly actors: Readonly<Record<string, Participant>>
+  /** The latest message, or null if it is no longer recent. */
+  readonly message: PlaybackMessage | null
+  /** The discovery registry, by key. */
+  readonly registry: Readonly<Record<string, RegistryRow>>
+  readonly partitions: readonly ActivePartition[]
 }
 
-/** A machine that has no etcd of its own. */
+/** The status of a machine that runs only clients. */
 const CLIENT = 'client'
-const OFF: Actor = { mark: 'off', word: 'off', term: null }
-/** A message is no news any more when something else happens this much later; microseconds. */
+const OFF: Participant = { state: 'off', status: 'off', term: null }
+/** A message is hidden once the scene changes more than this long after it. */
 const STALE_US = 100_000
 
-/** Makes the next scene out of the last one and an event; remembers what no scene shows. */
-export class Director {
-  private readonly talks: TalkTeller
-  private readonly lists = new ListTeller()
-  /** What machines were before they stood still. */
-  private readonly paused = new Map<string, Actor>()
-  /** What a client says while etcdctl waits, and once it has printed something; by the names of the commands. */
-  private readonly claims = new Map<string, readonly [string, string]>()
+/** Folds trace events into scenes. */
+export class SceneBuilder {
+  private readonly messages: MessageTracker
+  private readonly registryTracker = new RegistryTracker()
+  /** The state of each paused machine before the pause. */
+  private readonly paused = new Map<string, Participant>()
+  /** The statuses to show before and after a lock or election is won, by etcdctl command ID. */
+  private readonly lockStatuses = new Map<string, readonly [string, string]>()
 
-  constructor(cast: readonly Cast[]) {
-    this.talks = new TalkTeller(cast)
+  constructor(machines: readonly PlaybackMachine[]) {
+    this.messages = new MessageTracker(machines)
   }
 
-  /** The scene before the first event: all machines are off. */
-  static first(cast: readonly Cast[]): Scene {
-    const actors = Object.fromEntries(cast.map(({ name }) => [name, OFF]))
-    return { t: 0, actors, talk: null, list: {}, cuts: [] }
+  /** Returns the scene before the first event, with all machines off. */
+  static first(machines: readonly PlaybackMachine[]): Scene {
+    const actors = Object.fromEntries(machines.map(({ name }) => [name, OFF]))
+    return { t: 0, actors, message: null, registry: {}, partitions: [] }
   }
 
-  /** The scene after one more event; the very same object when there is nothing new to see. */
-  next(before: Scene, recorded: Recorded): Scene {
+  /** Returns the scene after an event, or the same object if nothing visible changed. */
+  next(before: Scene, recorded: TraceRecord): Scene {
     const { t, machine } = recorded
     const actor = machine === null ? undefined : before.actors[machine]
-    const talk = this.talks.next(recorded, actor?.mark === 'follower')
-    const acts = actor && machine !== null ? this.act(machine, actor, recorded) : actor
-    const list = this.lists.next(before.list, recorded)
-    const cuts = cutsAfter(before.cuts, recorded.event)
-    const isSame = acts === actor && list === before.list && cuts === before.cuts
-    if (isSame && talk === undefined) return before
-    const kept = t - before.t > STALE_US ? null : before.talk
+    const message = this.messages.next(recorded, actor?.state === 'follower')
+    const updated =
+      actor && machine !== null ? this.updateParticipant(machine, actor, recorded) : actor
+    const registry = this.registryTracker.next(before.registry, recorded)
+    const partitions = updatePartitions(before.partitions, recorded.event)
+    const isSame =
+      updated === actor && registry === before.registry && partitions === before.partitions
+    if (isSame && message === undefined) return before
+    const kept = t - before.t > STALE_US ? null : before.message
     const actors =
-      machine === null || acts === undefined || acts === actor
+      machine === null || updated === undefined || updated === actor
         ? before.actors
-        : { ...before.actors, [machine]: acts }
-    return { t, actors, list, cuts, talk: talk ?? kept }
+        : { ...before.actors, [machine]: updated }
+    return { t, actors, registry, partitions, message: message ?? kept }
   }
 
-  private act(machine: string, now: Actor, { event }: Recorded): Actor {
+  private updateParticipant(
+    machine: string,
+    current: Participant,
+    { event }: TraceRecord,
+  ): Participant {
     switch (event.kind) {
       case 'machine.paused':
-        this.paused.set(machine, now)
-        return same(now, { mark: 'off', word: 'stands still', term: null })
+        this.paused.set(machine, current)
+        return reuseIfEqual(current, { state: 'off', status: 'paused', term: null })
       case 'machine.resumed':
-        return this.paused.get(machine) ?? now
+        return this.paused.get(machine) ?? current
       case 'etcdctl.started':
       case 'etcdctl.output':
       case 'etcdctl.exited':
-        return same(now, this.claimed(now, event))
+        return reuseIfEqual(current, this.updateLockStatus(current, event))
       default:
-        return same(now, actorAfter(now, event))
+        return reuseIfEqual(current, applyEvent(current, event))
     }
   }
 
-  /** A client that wants or has something as long as its command runs. */
-  private claimed(now: Actor, event: EtcdctlEvent): Actor {
-    const begun = event.kind === 'etcdctl.started' ? CLAIMS.get(event.args[0] ?? '') : undefined
-    if (begun !== undefined) this.claims.set(event.id, begun)
-    const claim = this.claims.get(event.id)
-    if (claim === undefined || now.mark !== 'runs') return now
-    const [wants, has] = claim
-    if (event.kind === 'etcdctl.exited') return { ...now, word: CLIENT }
-    return { ...now, word: begun === undefined ? has : wants }
+  /** Updates a client's status as its `etcdctl lock` or `etcdctl elect` progresses. */
+  private updateLockStatus(current: Participant, event: EtcdctlEvent): Participant {
+    const begun =
+      event.kind === 'etcdctl.started' ? LOCK_STATUSES.get(event.args[0] ?? '') : undefined
+    if (begun !== undefined) this.lockStatuses.set(event.id, begun)
+    const statuses = this.lockStatuses.get(event.id)
+    if (statuses === undefined || current.state !== 'running') return current
+    const [wants, has] = statuses
+    if (event.kind === 'etcdctl.exited') return { ...current, status: CLIENT }
+    return { ...current, status: begun === undefined ? has : wants }
   }
 }
 
-/** Commands that hold something until they end. */
-const CLAIMS: ReadonlyMap<string, readonly [string, string]> = new Map([
-  ['lock', ['wants the lock', 'has the lock']],
-  ['elect', ['wants to be elected', 'is elected']],
+/**
+ * Commands that hold a lock or leadership until they exit, with their waiting and holding statuses.
+ */
+const LOCK_STATUSES: ReadonlyMap<string, readonly [string, string]> = new Map([
+  ['lock', ['waits for lock', 'holds lock']],
+  ['elect', ['campaigning', 'elected']],
 ])
 
-function same(now: Actor, next: Actor): Actor {
-  const isSame = now.mark === next.mark && now.word === next.word && now.term === next.term
-  return isSame ? now : next
+function reuseIfEqual(current: Participant, next: Participant): Participant {
+  const isSame =
+    current.state === next.state && current.status === next.status && current.term === next.term
+  return isSame ? current : next
 }
 
-function actorAfter(now: Actor, event: Recorded['event']): Actor {
-  const runs = (word: string): Actor => ({ mark: 'runs', word, term: null })
-  const off = (word: string): Actor => ({ mark: 'off', word, term: null })
+function applyEvent(current: Participant, event: TraceRecord['event']): Participant {
+  const runs = (status: string): Participant => ({ state: 'running', status, term: null })
+  const off = (status: string): Participant => ({ state: 'off', status, term: null })
   switch (event.kind) {
     case 'machine.powered-on':
-      return off('boots')
+      return off('booting')
     case 'machine.powered-off':
     case 'machine.crashed':
       return OFF
     case 'config.rejected':
-      return off('config refused')
+      return off('config rejected')
     case 'process.started':
-      if (isEtcd(event.program)) return runs('starts')
-      // A machine that never has an etcd of its own.
-      return event.program === 'etcdctl' && /^(off|boots)$/.test(now.word) ? runs(CLIENT) : now
+      if (isEtcd(event.program)) return runs('starting')
+      // A client-only machine.
+      return event.program === 'etcdctl' &&
+        (current.status === 'off' || current.status === 'booting')
+        ? runs(CLIENT)
+        : current
     case 'process.exited':
-      return isEtcd(event.program) ? off('etcd ended') : now
+      return isEtcd(event.program) ? off('etcd exited') : current
     case 'discovery.failed':
-      return runs(sayRefusal(event.reason))
+      return runs(formatDiscoveryFailure(event.reason))
     case 'http.requested':
-      return now.word === 'starts' && event.to.startsWith('discovery')
-        ? runs('looks for peers')
-        : now
+      return current.status === 'starting' && event.to.startsWith('discovery')
+        ? runs('discovering peers')
+        : current
     case 'journal.line':
-      // No event tells when a machine of 3.4 becomes a proxy: only its journal does.
-      return now.mark === 'runs' && event.text.includes('this proxy supports') ? runs('proxy') : now
+      // In etcd 3.4, the fallback to proxy mode is visible only in the journal.
+      return current.state === 'running' && event.text.includes('this proxy supports')
+        ? runs('proxy')
+        : current
     case 'standby.started':
       return runs('standby')
     case 'raft.became-follower':
-      return { mark: 'follower', word: 'follower', term: event.term }
+      return { state: 'follower', status: 'follower', term: event.term }
     case 'raft.became-candidate':
-      return { mark: 'asks', word: 'candidate', term: event.term }
+      return { state: 'candidate', status: 'candidate', term: event.term }
     case 'raft.became-leader':
-      return { mark: 'leader', word: 'leader', term: event.term }
+      return { state: 'leader', status: 'leader', term: event.term }
     case 'raft.term-started':
-      return now.term === null ? now : { ...now, term: event.term }
+      return current.term === null ? current : { ...current, term: event.term }
     default:
-      return now
+      return current
   }
 }

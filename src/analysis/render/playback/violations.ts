@@ -1,72 +1,74 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
-import type { Turn } from './key-events.ts'
+import type { KeyEvent } from './key-events.ts'
 
-/** A broken rule, and how it came to this. */
+/** An invariant violation, with the events that led to it. */
 export interface PlaybackViolation {
   readonly seq: number
   readonly t: SimTime
-  /** Name of the invariant. */
-  readonly rule: string
-  /** A whole sentence. */
-  readonly claim: string
-  /** The same in some five words. */
+  /** The invariant's name. */
+  readonly invariant: string
+  /** A full sentence. */
+  readonly message: string
+  /** A summary of about five words. */
   readonly short: string
-  /** Machines that break it. */
+  /** The machines involved. */
   readonly machines: readonly string[]
-  /** The turning points that led there, in order; the last one shows it. */
-  readonly causes: readonly { readonly t: SimTime; readonly say: string }[]
+  /** The key events leading up to the violation, in order. */
+  readonly causes: readonly { readonly t: SimTime; readonly text: string }[]
 }
 
 const MAX_CAUSES = 8
 
-/** The first breach of each rule, in order. */
-export function violationsOf(
+/** Returns the first violation of each invariant, in order. */
+export function toPlaybackViolations(
   violations: readonly Violation[],
-  events: readonly Recorded[],
-  turns: readonly Turn[],
+  events: readonly TraceRecord[],
+  keyEvents: readonly KeyEvent[],
 ): readonly PlaybackViolation[] {
   const bySeq = new Map(events.map((recorded) => [recorded.seq, recorded]))
   const seen = new Set<string>()
-  return violations.flatMap(({ invariant, claim, summary, at, seq, causes }) => {
+  return violations.flatMap(({ invariant, message, summary, at, seq, causes }) => {
     if (seen.has(invariant)) return []
     seen.add(invariant)
     const shown = causes.flatMap((cause) => bySeq.get(cause) ?? [])
     const machines = [...new Set(shown.flatMap(({ machine }) => machine ?? []))]
-    const involved = turns.filter((turn) => turn.seq <= seq && turn.tells !== 'step')
+    const involved = keyEvents.filter(
+      (keyEvent) => keyEvent.seq <= seq && keyEvent.shownAs !== 'step',
+    )
     return [
       {
         seq,
         t: at,
-        rule: invariant,
-        claim: summary ?? claim,
-        short: shorten(invariant, shown),
+        invariant,
+        message: summary ?? message,
+        short: summarize(invariant, shown),
         machines,
-        causes: involved.slice(-MAX_CAUSES).map(({ t, say }) => ({ t, say })),
+        causes: involved.slice(-MAX_CAUSES).map(({ t, text }) => ({ t, text })),
       },
     ]
   })
 }
 
-/** What is wrong, by rule. */
-const SHORT: Readonly<Record<string, string>> = {
-  'log-matching': 'two logs that differ',
-  'committed-entries-durable': 'a stored entry is gone',
-  'one-bootstrap-per-token': 'two founders under one token',
-  'one-cluster-per-token': 'two clusters under one token',
-  'discovery-size-respected': 'not as many members as wanted',
-  'membership-agrees': 'members know different members',
-  'state-machine-safety': 'two members with different data',
-  'indexes-increase': 'an index goes back',
-  'ttl-never-early': 'a key ends too early',
-  'v2-watch-reliable': 'a watch misses a change',
+/** Short summaries by invariant name. */
+const SUMMARIES: Readonly<Record<string, string>> = {
+  'log-matching': 'two logs diverge',
+  'committed-entries-durable': 'a committed entry is lost',
+  'one-bootstrap-per-token': 'one token bootstrapped twice',
+  'one-cluster-per-token': 'split-brain: two clusters, one token',
+  'discovery-size-respected': 'wrong cluster size',
+  'membership-agrees': 'member lists disagree',
+  'state-machine-safety': 'members applied different entries',
+  'indexes-increase': 'an index decreases',
+  'ttl-never-early': 'a key expires before its TTL',
+  'v2-watch-reliable': 'a watch misses an event',
 }
 
-function shorten(rule: string, shown: readonly Recorded[]): string {
-  if (rule === 'election-safety') {
+function summarize(invariant: string, shown: readonly TraceRecord[]): string {
+  if (invariant === 'election-safety') {
     const led = shown.flatMap(({ event }) => (event.kind === 'raft.became-leader' ? [event] : []))
     return `two leaders in term ${led.at(-1)?.term ?? ''}`.trim()
   }
-  return SHORT[rule] ?? rule.replaceAll('-', ' ')
+  return SUMMARIES[invariant] ?? invariant.replaceAll('-', ' ')
 }

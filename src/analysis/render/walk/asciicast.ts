@@ -1,63 +1,62 @@
-import { stripPaint } from '../ansi.ts'
-import type { WalkPieces } from './walk.ts'
+import { stripAnsi } from '../ansi.ts'
+import type { WalkSections } from './walk.ts'
 
-/** A walkthrough before it is recorded. */
-export interface CastPlan {
+export interface AsciicastOptions {
   readonly title: string
-  /** The command that shows the same. */
+  /** The command that prints the same walkthrough. */
   readonly command: string
-  /** Columns. */
+  /** Terminal width in columns. */
   readonly width: number
 }
 
-/** Rows of the terminal. */
+/** Terminal height in rows. */
 const HEIGHT = 30
 
-/** Longest pause between two lines, in seconds: seven days of silence are no film. */
-const LONGEST_IDLE = 2
-/** A heading stands for this long before what it tells goes on, in seconds. */
-const READING = 1
+/** Longer pauses between two lines are shortened to this. */
+const MAX_IDLE_SECONDS = 2
+/** Time allowed for reading a step heading. */
+const READING_SECONDS = 1
 
 /**
- * A recording of a walkthrough in asciicast, version 2: a header, then one event a line. Its times
- * are those of the run, pauses shortened to two seconds, and each step of the story is a marker; so
- * the file is the same at every recording.
+ * Renders a walkthrough as an asciicast v2 recording: a header, then one event per line. Timestamps
+ * follow virtual time with pauses capped at two seconds, so the output is deterministic. Each
+ * narration step becomes a marker.
  *
  * Source: docs.asciinema.org, "asciicast v2".
  */
-export function* castLines(
-  pieces: WalkPieces,
-  { title, command, width }: CastPlan,
+export function* renderAsciicast(
+  sections: WalkSections,
+  { title, command, width }: AsciicastOptions,
 ): Generator<string> {
   const header = {
     version: 2,
     width,
     height: HEIGHT,
-    idle_time_limit: LONGEST_IDLE,
+    idle_time_limit: MAX_IDLE_SECONDS,
     command,
     title,
   }
   yield JSON.stringify({ ...header, env: { TERM: 'xterm-256color' } })
-  const say = (at: number, kind: 'o' | 'm', text: string): string =>
+  const formatEvent = (at: number, kind: 'o' | 'm', text: string): string =>
     JSON.stringify([Math.round(at * 1_000_000) / 1_000_000, kind, text])
-  const sayLines = (at: number, lines: readonly string[]): string =>
-    say(at, 'o', lines.map((line) => `${line}\r\n`).join(''))
-  yield sayLines(0, [...pieces.title, ...pieces.why, ...pieces.names])
+  const formatOutput = (at: number, lines: readonly string[]): string =>
+    formatEvent(at, 'o', lines.map((line) => `${line}\r\n`).join(''))
+  yield formatOutput(0, [...sections.title, ...sections.description, ...sections.names])
   let at = 0
   let before = 0
-  for (const { kind, t, lines } of pieces.body) {
-    // Violations and steps are told beside their events, which may lie a little earlier.
-    at += Math.min(LONGEST_IDLE, Math.max(0, t - before) / 1_000_000)
+  for (const { kind, t, lines } of sections.body) {
+    // Time may go backwards slightly, because steps and violations are placed next to their events.
+    at += Math.min(MAX_IDLE_SECONDS, Math.max(0, t - before) / 1_000_000)
     before = Math.max(before, t)
     if (kind === 'step') {
-      at += READING
-      yield say(at, 'm', markerOf(lines))
+      at += READING_SECONDS
+      yield formatEvent(at, 'm', toMarkerText(lines))
     }
-    yield sayLines(at, lines)
+    yield formatOutput(at, lines)
   }
-  yield sayLines(at + READING, pieces.foot)
+  yield formatOutput(at + READING_SECONDS, sections.footer)
 }
 
-/** A heading without colours, in one line. */
-const markerOf = (lines: readonly string[]): string =>
-  stripPaint(lines.join(' ')).replace(/\s+/g, ' ').trim()
+/** Reduces a heading to one line of plain text. */
+const toMarkerText = (lines: readonly string[]): string =>
+  stripAnsi(lines.join(' ')).replace(/\s+/g, ' ').trim()

@@ -1,46 +1,49 @@
-import { momentWidth, formatTime } from '../../../base/text/format-time.ts'
+import { formatTime, timeColumnWidth } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { widthOf } from '../display-width.ts'
-import { fitted, fitting, type Label } from '../label.ts'
-import { Line, type LineLook } from '../line.ts'
+import { displayWidth } from '../display-width.ts'
+import { findFittingLabel, fitLabel, type Label } from '../label.ts'
+import { Line, type LineLayout } from '../line.ts'
 import type { WalkMachine } from './options.ts'
-import { type ArrowRow, DISCOVERY, type MarkRow } from './row.ts'
+import { type ArrowRow, DISCOVERY, type MarkerRow } from './row.ts'
 
-/** Lanes stop growing here. */
-const WIDEST = 100
-/** Below this many columns there is one line per event. */
-const LEAST_WIDTH = 60
+/** Lanes do not spread beyond this column. */
+const MAX_WIDTH = 100
+/** Narrower terminals get one line of text per event instead of lanes. */
+const MIN_WIDTH = 60
 const MAX_MACHINES = 6
-/** Lanes closer than this have no room for a word. */
-const LEAST_SPACING = 10
+/** Minimum distance between lanes that leaves room for a label. */
+const MIN_SPACING = 10
 
-/** Where everything stands in the picture. */
+/** The layout of a lane diagram. */
 export interface Lanes {
-  readonly look: LineLook
-  /** Columns by name of the lane, from left to right. */
+  readonly layout: LineLayout
+  /** The column of each lane by name, left to right. */
   readonly columns: ReadonlyMap<string, number>
   readonly labels: ReadonlyMap<string, string>
-  /** Lanes end before this column. */
+  /** Exclusive right edge of the diagram. */
   readonly end: number
-  readonly longest: SimTime
-  /** Lanes of hosts that have power; they are drawn as a full line. */
+  readonly maxTime: SimTime
+  /** Hosts whose lane is currently solid rather than dotted. */
   readonly powered: Set<string>
 }
 
-/** Plans the lanes; undefined when there is no room, and each event gets a line instead. */
+/**
+ * Lays out the lanes. Returns undefined if they do not fit; the caller then prints one line per
+ * event.
+ */
 export function planLanes(
-  look: LineLook,
-  { machines, discovery, longest }: LanePlan,
+  layout: LineLayout,
+  { machines, discovery, maxTime }: LanePlan,
 ): Lanes | undefined {
-  if (look.width < LEAST_WIDTH || machines.length > MAX_MACHINES) return undefined
+  if (layout.width < MIN_WIDTH || machines.length > MAX_MACHINES) return undefined
   const names = [...(discovery ? [DISCOVERY] : []), ...machines.map(({ name }) => name)]
   if (names.length === 0) return undefined
-  const left = momentWidth(longest) + 5
-  const end = Math.min(look.width, WIDEST)
+  const left = timeColumnWidth(maxTime) + 5
+  const end = Math.min(layout.width, MAX_WIDTH)
   const spacing = Math.floor((end - left) / names.length)
-  if (spacing < LEAST_SPACING) return undefined
+  if (spacing < MIN_SPACING) return undefined
   return {
-    look,
+    layout,
     columns: new Map(names.map((name, position) => [name, left + position * spacing])),
     labels: new Map([
       ...(discovery ? [[DISCOVERY, DISCOVERY] as const] : []),
@@ -53,78 +56,77 @@ export function planLanes(
       ),
     ]),
     end,
-    longest,
+    maxTime,
     powered: new Set(names.filter((name) => name.startsWith(DISCOVERY))),
   }
 }
 
-/** What the plan depends on. */
 export interface LanePlan {
   readonly machines: readonly WalkMachine[]
   readonly discovery: boolean
-  readonly longest: SimTime
+  readonly maxTime: SimTime
 }
 
-/** The names above the lanes. */
-export function laneHead(lanes: Lanes): string {
-  const line = new Line(lanes.look)
+export function renderLaneHeader(lanes: Lanes): string {
+  const line = new Line(lanes.layout)
   let free = 0
   for (const [name, column] of lanes.columns) {
     const label = lanes.labels.get(name) ?? name
-    const begin = Math.max(free, column - Math.floor(widthOf(label, lanes.look.ascii) / 2))
+    const begin = Math.max(free, column - Math.floor(displayWidth(label, lanes.layout.ascii) / 2))
     free = line.put(begin, label, 'plain', lanes.end) + 1
   }
   return line.finish()
 }
 
-/** One row with all lanes. */
-export function laneRow(lanes: Lanes, row: MarkRow | ArrowRow): string {
-  const line = new Line(lanes.look)
-  const moment = formatTime(row.t, lanes.longest)
-  line.put(1 + momentWidth(lanes.longest) - moment.length, moment)
-  notePower(lanes, row)
+export function renderLaneRow(lanes: Lanes, row: MarkerRow | ArrowRow): string {
+  const line = new Line(lanes.layout)
+  const time = formatTime(row.t, lanes.maxTime)
+  line.put(1 + timeColumnWidth(lanes.maxTime) - time.length, time)
+  updateLanePower(lanes, row)
   for (const [name, column] of lanes.columns) {
     const isPowered = lanes.powered.has(name)
     line.put(column, isPowered ? '│' : '┊', isPowered ? 'plain' : 'not-yet')
   }
-  if (row.kind === 'mark') putMark(lanes, line, row)
+  if (row.kind === 'marker') putMarker(lanes, line, row)
   else putArrow(lanes, line, row)
   return line.finish()
 }
 
-/** Draws the lane of the row's machine as full from here on if it begins with the row, and dotted if it ends. */
-export function notePower({ powered }: Lanes, row: MarkRow | ArrowRow): void {
-  if (row.kind === 'mark' && row.lane === 'begins') powered.add(row.actor)
-  if (row.kind === 'mark' && row.lane === 'ends') powered.delete(row.actor)
+/** Switches the machine's lane to solid or dotted if the row's marker requests it. */
+export function updateLanePower({ powered }: Lanes, row: MarkerRow | ArrowRow): void {
+  if (row.kind === 'marker' && row.lane === 'start') powered.add(row.actor)
+  if (row.kind === 'marker' && row.lane === 'end') powered.delete(row.actor)
 }
 
-function putMark(lanes: Lanes, line: Line, { actor, sign, label, style }: MarkRow): void {
+function putMarker(lanes: Lanes, line: Line, { actor, sign, label, style }: MarkerRow): void {
   const column = lanes.columns.get(actor)
   if (column === undefined) {
-    line.put(momentWidth(lanes.longest) + 3, `${actor}: ${sign} ${label[0]}`, style)
+    line.put(timeColumnWidth(lanes.maxTime) + 3, `${actor}: ${sign} ${label[0]}`, style)
     return
   }
   line.put(column, sign, style)
-  const own = fitting(label, endOfRoom(lanes, column) - column - 2, line.ascii)
+  const own = findFittingLabel(label, endOfRoom(lanes, column) - column - 2, line.ascii)
   if (own !== undefined) {
     line.put(column + 2, own, style)
     return
   }
-  // What has no short form is written over other lanes: to the right if it fits there, else to the left.
-  const right = lanes.look.width - column - 2
-  const left = column - momentWidth(lanes.longest) - 4
+  // A label that does not fit overlaps other lanes: to the right if there is room, otherwise on the
+  // wider side.
+  const right = lanes.layout.width - column - 2
+  const left = column - timeColumnWidth(lanes.maxTime) - 4
   const before =
-    fitting(label, right, line.ascii) === undefined && left > right
-      ? fitted(label, left, line.ascii)
+    findFittingLabel(label, right, line.ascii) === undefined && left > right
+      ? fitLabel(label, left, line.ascii)
       : undefined
-  if (before !== undefined) line.put(column - 2 - widthOf(before, line.ascii), ` ${before} `, style)
-  else line.put(column + 2, `${fitted(label, right, line.ascii)} `, style)
+  if (before !== undefined)
+    line.put(column - 2 - displayWidth(before, line.ascii), ` ${before} `, style)
+  else line.put(column + 2, `${fitLabel(label, right, line.ascii)} `, style)
 }
 
-/** Where the next lane begins, less one blank. */
+/** Returns the column just before the next lane, or the line width for the last lane. */
 function endOfRoom(lanes: Lanes, column: number): number {
   for (const next of lanes.columns.values()) if (next > column) return next - 1
-  return lanes.look.width
+  return lanes.layout.width
 }
 
 function putArrow(lanes: Lanes, line: Line, row: ArrowRow): void {
@@ -134,32 +136,32 @@ function putArrow(lanes: Lanes, line: Line, row: ArrowRow): void {
     putBetween(line, { from, to, row })
     return
   }
-  // One end is no lane of the picture: the other one tells.
-  const sign = row.isBroken ? '✗' : from === undefined ? '◀' : '▶'
+  // One endpoint has no lane, so draw a marker on the other.
+  const sign = row.isFailed ? '✗' : from === undefined ? '◀' : '▶'
   const other = from === undefined ? row.from : row.to
   const actor = from === undefined ? row.to : row.from
   const label: Label = [`${row.label[0]} ${other}`]
-  putMark(lanes, line, { kind: 'mark', t: row.t, actor, sign, label, style: row.style })
+  putMarker(lanes, line, { kind: 'marker', t: row.t, actor, sign, label, style: row.style })
 }
 
-interface Span {
+interface ArrowPlacement {
   readonly from: number
   readonly to: number
   readonly row: ArrowRow
 }
 
-function putBetween(line: Line, { from, to, row }: Span): void {
+function putBetween(line: Line, { from, to, row }: ArrowPlacement): void {
   const left = Math.min(from, to)
   const right = Math.max(from, to)
   line.fill(left + 1, right, '─', row.style)
-  const head = row.isBroken ? '✗' : from < to ? '▶' : '◀'
+  const head = row.isFailed ? '✗' : from < to ? '▶' : '◀'
   line.put(from < to ? right - 1 : left + 1, head, row.style)
-  // Two dashes and two blanks if there is room for them, so that the line is seen.
+  // Prefer a wording that leaves a dash on each side, so that the arrow stays visible.
   const room = right - left - 4
   if (room < 1) return
   const { label } = row
-  const text = fitting(label, room - 2, line.ascii) ?? fitted(label, room, line.ascii)
-  const slack = room - widthOf(text, line.ascii)
+  const text = findFittingLabel(label, room - 2, line.ascii) ?? fitLabel(label, room, line.ascii)
+  const slack = room - displayWidth(text, line.ascii)
   const begin = left + 1 + (from < to ? 0 : 1) + Math.ceil(slack / 2)
   line.put(begin, ` ${text} `, row.style)
 }

@@ -1,68 +1,66 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { Violation } from '../../invariants/invariant.ts'
-import type { SaidTrouble } from '../format-diagnosis.ts'
+import type { DiagnosisText } from '../format-diagnosis.ts'
 
-/** How a walkthrough looks. A pure value: the command line reads the terminal, not the renderer. */
+/** Rendering options. The CLI detects the terminal's capabilities; the renderer does no I/O. */
 export interface WalkOptions {
-  /** Columns; lines are never longer. At least 20. */
+  /** Maximum line width in columns; at least 20. */
   readonly width: number
-  /** True: ASCII characters only. */
+  /** Use only ASCII characters. */
   readonly ascii: boolean
-  /** True: with the 16 named colours; without them the text is the same. */
+  /** Use the 16 named ANSI colours. The text is the same either way. */
   readonly color: boolean
   /**
-   * True: each step says which statement of the document it is, and what real etcd does. Of a run without steps
-   * only the troubles are told, or that there are none.
+   * Annotate each step with the documented and the actual behaviour. For a run without narration,
+   * print only the diagnoses.
    */
   readonly explain: boolean
-  /** What a person says or presses to see the lines of a known beginning; null shows them. */
-  readonly opener: string | null
-  /** One lane each, in this order, behind the lane of the discovery service. */
+  /** The flag or key that expands collapsed rows, shown as a hint. Null disables collapsing. */
+  readonly expandHint: string | null
+  /** One lane per machine, in this order, after the discovery lane. */
   readonly machines: readonly WalkMachine[]
-  /** False: the world has no discovery service and the picture no lane for it. */
+  /** Whether to draw a lane for the discovery service. */
   readonly discovery: boolean
-  /** Shown at the right end of the title line. */
-  readonly edition: string
+  /** Shown at the right of the title line. */
+  readonly etcdVersion: string
   readonly seed: string
   readonly summary: WalkSummary
 }
 
-/** A machine as its lane shows it. */
 export interface WalkMachine {
   readonly name: string
   readonly ip: string
 }
 
-/** What stands below the picture. */
+/** The data shown in the footer. */
 export interface WalkSummary {
   /** Virtual time at which the run ended. */
   readonly endedAt: SimTime
   readonly checks: readonly WalkCheck[]
-  /** Shown in the picture where they happened. */
+  /** Shown in the diagram at the point where they occurred. */
   readonly violations: readonly Violation[]
-  /** How it came to the first of them, in sentences; empty when it is not to be told. */
-  readonly course: readonly string[]
-  /** Null when there is no token to show. */
+  /** Sentences describing the events that led to the first violation; empty to omit them. */
+  readonly timeline: readonly string[]
+  /** Null if the scenario has no discovery token. */
   readonly registry: WalkRegistry | null
   readonly fingerprint: string
-  /** Why the run did not go as its scenario says, a sentence each; empty when it did. */
+  /** One sentence per reason why the run failed; empty if it passed. */
   readonly failures: readonly string[]
-  /** What went wrong, by time. */
-  readonly troubles: readonly SaidTrouble[]
-  /** Commands that lead on: one line each. */
+  /** In chronological order. */
+  readonly diagnoses: readonly DiagnosisText[]
+  /** Suggested commands, one per line. */
   readonly next: readonly string[]
 }
 
-/** One check: the claim in a few words and whether it held. */
 export interface WalkCheck {
   readonly name: string
   readonly holds: boolean
 }
 
-/** The token's list at the end of the run. */
+/** The discovery registry at the end of the run. */
 export interface WalkRegistry {
   readonly token: string
-  /** True when `_state` stands there. */
+  /** True if `_state` exists. */
   readonly started: boolean
   readonly entries: readonly { readonly url: string; readonly ttlSeconds: number | null }[]
 }

@@ -1,44 +1,44 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { Style } from '../ansi.ts'
 import type { Label } from '../label.ts'
-import type { Mark } from '../lane-marker.ts'
+import type { LaneMarker } from '../lane-marker.ts'
 import type { BoundStep } from '../narration.ts'
 
-/** Name of the discovery service's host, and of its lane. */
+/** The name of the discovery service's host and lane. */
 export const DISCOVERY = 'discovery'
 
-/** Whom requests from outside all machines come from. */
+/** The host that sends requests from outside the scenario's machines. */
 export const OPERATOR = 'operator'
 
-/** One row of a walkthrough, before it is laid out. */
+/** One row of a walkthrough, before layout. */
 export type WalkRow =
   | { readonly kind: 'step'; readonly step: BoundStep }
-  | MarkRow
+  | MarkerRow
   | ArrowRow
   | NoteRow
-  | KnownRow
+  | CollapsedRow
 
-/** Something that happens on one lane. */
-export interface MarkRow extends Mark {
-  readonly kind: 'mark'
+/** An event on a single lane. */
+export interface MarkerRow extends LaneMarker {
+  readonly kind: 'marker'
   readonly t: SimTime
-  /** The machine on whose lane it stands. */
+  /** The machine whose lane shows the marker. */
   readonly actor: string
-  /** True: a client on that machine tells it. */
+  /** True if the row describes a client on that machine. */
   readonly isClient?: boolean
 }
 
-/** How a cluster came to be, in one line. */
-export interface KnownRow {
-  readonly kind: 'known'
-  /** When the last of it happened. */
+/** A one-line summary that replaces a cluster's bootstrap rows. */
+export interface CollapsedRow {
+  readonly kind: 'collapsed'
+  /** The time of the last hidden row. */
   readonly t: SimTime
   readonly text: string
-  /** What is not shown. */
-  readonly rows: readonly (MarkRow | ArrowRow)[]
+  /** The hidden rows. */
+  readonly rows: readonly (MarkerRow | ArrowRow)[]
 }
 
-/** Something about the whole world. */
+/** A full-width row that belongs to no lane. */
 export interface NoteRow {
   readonly kind: 'note'
   readonly t: SimTime
@@ -46,18 +46,18 @@ export interface NoteRow {
   readonly style: Style
 }
 
-/** Something that goes from one lane to another; one of them may be no lane of the picture. */
+/** A message between two hosts. One of them may have no lane. */
 export interface ArrowRow {
   readonly kind: 'arrow'
   readonly t: SimTime
-  /** The machine whose request it belongs to. */
+  /** The machine that sent the request. */
   readonly actor: string
   readonly from: string
   readonly to: string
   readonly label: Label
   readonly style: Style
-  /** True: a machine hands in its address. */
+  /** True if the request registers a peer address at the discovery URL. */
   readonly isRegistration?: boolean
-  /** True: it does not arrive. */
-  readonly isBroken: boolean
+  /** True if the request failed or the message was lost. */
+  readonly isFailed: boolean
 }

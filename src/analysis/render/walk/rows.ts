@@ -1,91 +1,103 @@
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
-import { isShownAsNote, sayFaultEnd, formatAction } from '../format-action.ts'
-import { type Command, commandOf, rpcOf, sayEnded, sayPrinted } from '../format-etcdctl.ts'
-import { sayFailure } from '../format-event.ts'
+import { formatAction, formatHealedFault, isShownAsNote } from '../format-action.ts'
 import {
-  type Call,
-  callOf,
-  isTrouble,
-  sayAnswer,
-  sayAnswered,
-  sayFailed,
-  sayRequest,
-  sayWaiting,
-  topicOf,
+  describeEtcdctlCall,
+  type EtcdctlCall,
+  formatEtcdctlExit,
+  formatEtcdctlOutput,
+  getRpcLabel,
+} from '../format-etcdctl.ts'
+import { formatConnectionFailure } from '../format-event.ts'
+import {
+  type ClientCall,
+  classifyExchange,
+  createRequestLabel,
+  createResponseLabel,
+  describeClientCall,
+  formatCompletedCall,
+  formatFailedCall,
+  formatPendingCall,
+  isErrorResponse,
 } from '../format-http.ts'
 import type { Label } from '../label.ts'
-import { markOf, sayTold } from '../lane-marker.ts'
+import { formatNarratedEvent, toLaneMarker } from '../lane-marker.ts'
 import type { BoundStep } from '../narration.ts'
-import { withoutRepeats } from '../repeated-attempts.ts'
-import { slowCalls } from '../slow-calls.ts'
-import { type ArrowRow, DISCOVERY, type MarkRow, OPERATOR, type WalkRow } from './row.ts'
+import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
+import { findSlowCalls } from '../slow-calls.ts'
+import { type ArrowRow, DISCOVERY, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
 
-/** What is looked at while rows are made. */
-interface Telling {
-  /** Requests under way that were or may be shown, by exchange. */
+/** State carried between events while building rows. */
+interface RowState {
+  /** In-flight HTTP requests, by exchange ID. */
   readonly requests: Map<number, HttpRequested>
-  /** What clients wait for, by the names of their calls. */
-  readonly calls: Map<string, Call>
-  /** Commands of etcdctl that go on, by their names. */
-  readonly commands: Map<string, Command>
-  /** Those of them that keep a lease alive. */
+  /** Pending client requests, by request ID. */
+  readonly calls: Map<string, ClientCall>
+  /** Running etcdctl commands, by ID. */
+  readonly commands: Map<string, EtcdctlCall>
+  /** IDs of `lease keep-alive` commands whose first renewal has been shown. */
   readonly renewing: Set<string>
-  /** Names of the calls that are worth a row before their outcome. */
+  /** IDs of requests that get a "pending" row before their result. */
   readonly slow: ReadonlySet<string>
-  /** Where calls of clients outside are made, by their names. */
+  /** The machine from which each external client's request is sent, by request ID. */
   readonly callers: Map<string, string>
-  /** Machines by the names under which they are registered. */
+  /** Machine names, keyed by registered name or member ID. */
   readonly owners: Map<string, string>
-  /** Members whose removal was told: each member carries it out. */
+  /**
+   * Members whose removal has been shown. Every member applies the removal, but one row is enough.
+   */
   readonly removed: Set<string>
-  /** True: the discovery service is a cluster, and its machines have lanes like others. */
+  /**
+   * True if the discovery service is a multi-member cluster, whose machines get their own lanes.
+   */
   readonly isServiceShown: boolean
-  /** Text of the last mark of each lane: repeated ones are left out. */
-  readonly lastMarks: Map<string, string>
+  /** The last marker on each lane, used to suppress repeats. */
+  readonly lastMarkers: Map<string, string>
 }
 
-/** Rows kept at most: beyond, a walkthrough tells no one anything. */
+/** Further rows are only counted. */
 const MAX_ROWS = 2000
 
 /**
- * What a walkthrough shows of a run, in order: the steps of the story each before the event that
- * shows it, and a violation behind the event at which it shows.
+ * Builds the rows of a walkthrough. Each narration step precedes the event that it matched, and
+ * each violation follows the event at which it was detected.
  */
-export function walkRows(
-  events: readonly Recorded[],
+export function buildWalkRows(
+  events: readonly TraceRecord[],
   steps: readonly BoundStep[],
   violations: readonly Violation[],
 ): readonly WalkRow[] {
   const rows: WalkRow[] = []
-  const telling: Telling = {
+  const state: RowState = {
     requests: new Map(),
     calls: new Map(),
     callers: new Map(),
     commands: new Map(),
     renewing: new Set(),
-    slow: slowCalls(events),
+    slow: findSlowCalls(events),
     owners: new Map(),
     removed: new Set(),
     isServiceShown: events.some(({ machine }) => machine === `${DISCOVERY}-2`),
-    lastMarks: new Map(),
+    lastMarkers: new Map(),
   }
   const stepsBySeq = groupBySeq(steps)
-  const told = new Set(steps.flatMap(({ seq, clauseSeqs }) => [seq, ...clauseSeqs]))
+  const narrated = new Set(steps.flatMap(({ seq, clauseSeqs }) => [seq, ...clauseSeqs]))
   const violationsBySeq = groupBySeq(violations)
-  let left = 0
+  let omitted = 0
   for (const recorded of events) {
     for (const step of stepsBySeq.get(recorded.seq) ?? []) rows.push({ kind: 'step', step })
-    const row = rowOf(telling, recorded) ?? (told.has(recorded.seq) ? toldRow(recorded) : undefined)
+    const row =
+      toRow(state, recorded) ?? (narrated.has(recorded.seq) ? narratedRow(recorded) : undefined)
     if (row !== undefined && rows.length < MAX_ROWS) rows.push(row)
-    else if (row !== undefined) left += 1
-    for (const violation of violationsBySeq.get(recorded.seq) ?? []) rows.push(noteOf(violation))
+    else if (row !== undefined) omitted += 1
+    for (const violation of violationsBySeq.get(recorded.seq) ?? [])
+      rows.push(violationRow(violation))
   }
-  if (left > 0) rows.push(noteOfRest(rows, left))
-  return withoutRepeats(rows)
+  if (omitted > 0) rows.push(overflowRow(rows, omitted))
+  return collapseRepeatedAttempts(rows)
 }
 
 function groupBySeq<T extends { readonly seq: number }>(items: readonly T[]): Map<number, T[]> {
@@ -98,97 +110,103 @@ function groupBySeq<T extends { readonly seq: number }>(items: readonly T[]): Ma
   return groups
 }
 
-function noteOf({ at, invariant, claim }: Violation): WalkRow {
-  const text = `✗ ${invariant} is violated: ${claim}`
+function violationRow({ at, invariant, message }: Violation): WalkRow {
+  const text = `✗ ${invariant} is violated: ${message}`
   return { kind: 'note', t: at, text, style: 'fault' }
 }
 
-function noteOfRest(rows: readonly WalkRow[], left: number): WalkRow {
+function overflowRow(rows: readonly WalkRow[], omitted: number): WalkRow {
   const last = rows.findLast((row) => row.kind !== 'step')
-  const text = `… and ${left} more; "etcdsim trace" tells them all`
+  const text = `… and ${omitted} more; run "etcdsim trace" to see all events`
   return { kind: 'note', t: last?.t ?? 0, text, style: 'plain' }
 }
 
-function rowOf(telling: Telling, recorded: Recorded): WalkRow | undefined {
+function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
   const { t, event } = recorded
   switch (event.kind) {
     case 'http.requested':
     case 'http.responded':
     case 'http.failed':
-      return arrowOf(telling, recorded)
+      return toArrowRow(state, recorded)
     case 'discovery.registered':
-      if (recorded.machine !== null) telling.owners.set(event.name, recorded.machine)
+      if (recorded.machine !== null) state.owners.set(event.name, recorded.machine)
       return undefined
     case 'member.removed':
-      return removalRow(telling, recorded, event.member)
+      return removalRow(state, recorded, event.member)
     case 'client.requested': {
-      if (telling.calls.has(event.id)) return undefined
-      const call = callOf({ ...event, url: withNames(telling, event.url) })
-      telling.calls.set(event.id, call)
-      if (!telling.slow.has(event.id)) return undefined
-      return clientMark(recorded, { text: sayWaiting(call), isFault: false })
+      if (state.calls.has(event.id)) return undefined
+      const call = describeClientCall({ ...event, url: withNames(state, event.url) })
+      state.calls.set(event.id, call)
+      if (!state.slow.has(event.id)) return undefined
+      return clientMarker(recorded, { text: formatPendingCall(call), isFault: false })
     }
     case 'client.responded':
     case 'client.failed':
-      return unlessTold(telling, event.id, clientRow(telling, recorded))
+      return unlessRepeated(state, event.id, clientRow(state, recorded))
     case 'etcdctl.started':
     case 'etcdctl.output':
     case 'etcdctl.exited':
-      return commandRow(telling, recorded, event)
+      return commandRow(state, recorded, event)
     case 'action.applied':
-      if (event.does.kind === 'member') {
-        const { kind, member } = event.does.change
-        telling.calls.set(event.does.id, { deed: `${kind} ${member}`, value: '' })
+      if (event.action.kind === 'member') {
+        const { kind, member } = event.action.change
+        state.calls.set(event.action.id, { description: `${kind} ${member}`, value: '' })
       }
-      if (event.does.kind === 'relay') telling.callers.set(event.does.id, event.does.via)
-      if (event.does.kind === 'hang-up') {
-        return unlessTold(telling, event.does.id, givenUp(telling, t, event.does.id))
+      if (event.action.kind === 'raw-request') state.callers.set(event.action.id, event.action.from)
+      if (event.action.kind === 'disconnect') {
+        return unlessRepeated(state, event.action.id, cancelledRow(state, t, event.action.id))
       }
-      if (!isShownAsNote(event.does)) return undefined
-      return { kind: 'note', t, text: `! ${formatAction(event.does)}`, style: 'plain' }
+      if (!isShownAsNote(event.action)) return undefined
+      return { kind: 'note', t, text: `! ${formatAction(event.action)}`, style: 'plain' }
     case 'fault.healed':
-      if (!isShownAsNote(event.does)) return undefined
-      return { kind: 'note', t, text: `! ${sayFaultEnd(event.does)}`, style: 'plain' }
+      if (!isShownAsNote(event.action)) return undefined
+      return { kind: 'note', t, text: `! ${formatHealedFault(event.action)}`, style: 'plain' }
     case 'invariant.violated':
-      return { kind: 'note', t, text: `✗ ${event.invariant}: ${event.claim}`, style: 'fault' }
+      return { kind: 'note', t, text: `✗ ${event.invariant}: ${event.message}`, style: 'fault' }
     default:
-      return markRowOf(telling, recorded)
+      return toMarkerRow(state, recorded)
   }
 }
 
-function arrowOf(telling: Telling, recorded: Recorded): ArrowRow | undefined {
+function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefined {
   const { t, machine, event } = recorded
-  // What a person asks from outside has a row of its own.
+  // Operator requests are shown as client markers instead.
   if (machine === null || machine === OPERATOR) return undefined
   switch (event.kind) {
     case 'http.requested': {
-      telling.requests.set(event.exchange, event)
-      const called = rpcOf(event)
-      if (called === '' || topicOf(event) === 'peer-question' || event.to === machine) {
+      state.requests.set(event.exchange, event)
+      const rpcLabel = getRpcLabel(event)
+      if (rpcLabel === '' || classifyExchange(event) === 'peer-query' || event.to === machine) {
         return undefined
       }
-      const course = { t, actor: machine, from: machine, to: event.to }
-      const isRegistration = topicOf(event) === 'register'
-      if (called !== undefined) return arrow(course, [called])
-      return { ...arrow(course, sayRequest(event)), isRegistration }
+      const route = { t, actor: machine, from: machine, to: event.to }
+      const isRegistration = classifyExchange(event) === 'register'
+      if (rpcLabel !== undefined) return arrow(route, [rpcLabel])
+      return { ...arrow(route, createRequestLabel(event)), isRegistration }
     }
     case 'http.responded': {
-      const request = telling.requests.get(event.exchange)
-      telling.requests.delete(event.exchange)
+      const request = state.requests.get(event.exchange)
+      state.requests.delete(event.exchange)
       if (request === undefined || event.from === machine) return undefined
-      // Its command says what came of it.
-      if (rpcOf(request) !== undefined) return undefined
-      if (topicOf(request) === 'peer-question' && (event.status < 400 || event.status === 404)) {
+      // The etcdctl command's own row shows the result.
+      if (getRpcLabel(request) !== undefined) return undefined
+      if (
+        classifyExchange(request) === 'peer-query' &&
+        (event.status < 400 || event.status === 404)
+      ) {
         return undefined
       }
-      return arrow({ t, actor: machine, from: request.to, to: machine }, sayAnswer(request, event))
+      return arrow(
+        { t, actor: machine, from: request.to, to: machine },
+        createResponseLabel(request, event),
+      )
     }
     case 'http.failed': {
-      telling.requests.delete(event.exchange)
+      state.requests.delete(event.exchange)
       if (event.to === machine) return undefined
       return arrow(
         { t, actor: machine, from: machine, to: event.to },
-        sayFailureShortly(event.failure),
+        failureLabel(event.failure),
         true,
       )
     }
@@ -198,133 +216,143 @@ function arrowOf(telling: Telling, recorded: Recorded): ArrowRow | undefined {
 }
 
 function arrow(
-  course: Pick<ArrowRow, 't' | 'actor' | 'from' | 'to'>,
+  route: Pick<ArrowRow, 't' | 'actor' | 'from' | 'to'>,
   label: Label,
   isBroken = false,
 ): ArrowRow {
-  const isRegistry = course.from.startsWith(DISCOVERY) || course.to.startsWith(DISCOVERY)
+  const isRegistry = route.from.startsWith(DISCOVERY) || route.to.startsWith(DISCOVERY)
   const style = isBroken ? 'fault' : isRegistry ? 'registry' : 'plain'
-  return { kind: 'arrow', ...course, label, style, isBroken }
+  return { kind: 'arrow', ...route, label, style, isFailed: isBroken }
 }
 
-/** What a command of etcdctl does and prints, on the lane of the machine where it was typed. */
+/** Creates the row for an etcdctl event, on the lane of the machine that runs the command. */
 function commandRow(
-  { commands, renewing, slow }: Telling,
-  recorded: Recorded,
+  { commands, renewing, slow }: RowState,
+  recorded: TraceRecord,
   event: EtcdctlEvent,
-): MarkRow | undefined {
+): MarkerRow | undefined {
   if (event.kind === 'etcdctl.started') {
-    const command = commandOf(event)
+    const command = describeEtcdctlCall(event)
     commands.set(event.id, command)
     if (!slow.has(event.id)) return undefined
-    return clientMark(recorded, { text: sayWaiting(command), isFault: false })
+    return clientMarker(recorded, { text: formatPendingCall(command), isFault: false })
   }
   const command = commands.get(event.id)
   if (command === undefined) return undefined
   if (event.kind === 'etcdctl.output') {
-    // A lease is renewed again and again: once is enough to know.
+    // Show only the first lease renewal.
     if (renewing.has(event.id)) return undefined
     if (command.name === 'lease') renewing.add(event.id)
-    return clientMark(recorded, { text: sayPrinted(command, event.text), isFault: false })
+    return clientMarker(recorded, {
+      text: formatEtcdctlOutput(command, event.text),
+      isFault: false,
+    })
   }
   commands.delete(event.id)
-  return clientMark(recorded, { text: sayEnded(command, event), isFault: event.code !== 0 })
+  return clientMarker(recorded, {
+    text: formatEtcdctlExit(command, event),
+    isFault: event.code !== 0,
+  })
 }
 
-/** What a client's call came to, on the lane of the machine where it was made. */
-function clientRow(telling: Telling, recorded: Recorded): MarkRow | undefined {
+/** Creates the row for the result of a client request, on the lane of the machine that sent it. */
+function clientRow(state: RowState, recorded: TraceRecord): MarkerRow | undefined {
   const { event } = recorded
   if (event.kind !== 'client.failed' && event.kind !== 'client.responded') return undefined
-  const call = telling.calls.get(event.id) ?? { deed: 'client', value: '' }
-  telling.calls.delete(event.id)
+  const call = state.calls.get(event.id) ?? { description: 'client', value: '' }
+  state.calls.delete(event.id)
   if (event.kind === 'client.responded') {
-    const isFault = isTrouble(call, event)
-    return clientMark(recorded, { text: sayAnswered(call, event), isFault })
+    const isFault = isErrorResponse(call, event)
+    return clientMarker(recorded, { text: formatCompletedCall(call, event), isFault })
   }
-  const [why] = sayFailureShortly(event.failure)
-  return clientMark(recorded, { text: sayFailed(call, why), isFault: true })
+  const [reason] = failureLabel(event.failure)
+  return clientMarker(recorded, { text: formatFailedCall(call, reason), isFault: true })
 }
 
-function clientMark(
-  { t, machine }: Recorded,
+function clientMarker(
+  { t, machine }: TraceRecord,
   { text, isFault }: { readonly text: string; readonly isFault: boolean },
-): MarkRow | undefined {
+): MarkerRow | undefined {
   if (machine === null || machine === DISCOVERY) return undefined
   const [sign, style] = isFault ? (['✗', 'fault'] as const) : (['·', 'plain'] as const)
-  return { kind: 'mark', t, actor: machine, sign, label: [text], style, isClient: true }
+  return { kind: 'marker', t, actor: machine, sign, label: [text], style, isClient: true }
 }
 
-/** A URL with the names of machines in place of those under which they are registered. */
-const withNames = ({ owners }: Telling, url: string): string =>
+/** Replaces a registered name at the end of a URL with the machine's name. */
+const withNames = ({ owners }: RowState, url: string): string =>
   url.replace(/[0-9a-f]{32}$/, (id) => owners.get(id) ?? id)
 
-/** Short enough for every lane, so that a thing has one word at every width. */
-function sayFailureShortly(failure: ConnectionFailure): Label {
+/** Timeouts have a short form that fits between any two lanes. */
+function failureLabel(failure: ConnectionFailure): Label {
   switch (failure) {
     case 'dial-timeout':
-      return ['silent']
+      return ['dial timeout', 'timeout']
     case 'header-timeout':
     case 'total-timeout':
       return ['timeout']
     default:
-      return [sayFailure(failure)]
+      return [formatConnectionFailure(failure)]
   }
 }
 
-/** Clients outside ask the same again and again: it is shown until they hear something else. */
-function unlessTold(telling: Telling, id: string, row: MarkRow | undefined): MarkRow | undefined {
-  if (row === undefined || !telling.callers.has(id)) return row
+/** External clients often poll, so their rows are suppressed until the result changes. */
+function unlessRepeated(
+  state: RowState,
+  id: string,
+  row: MarkerRow | undefined,
+): MarkerRow | undefined {
+  if (row === undefined || !state.callers.has(id)) return row
   const lane = `client on ${row.actor}`
-  if (telling.lastMarks.get(lane) === row.label[0]) return undefined
-  telling.lastMarks.set(lane, row.label[0])
+  if (state.lastMarkers.get(lane) === row.label[0]) return undefined
+  state.lastMarkers.set(lane, row.label[0])
   return row
 }
 
-/** A client outside has waited long enough; nothing when it has its answer. */
-function givenUp(telling: Telling, t: number, id: string): MarkRow | undefined {
-  const [call, actor] = [telling.calls.get(id), telling.callers.get(id)]
+/** Creates the row for an external client that disconnects while its request is still pending. */
+function cancelledRow(state: RowState, t: number, id: string): MarkerRow | undefined {
+  const [call, actor] = [state.calls.get(id), state.callers.get(id)]
   if (call === undefined || actor === undefined) return undefined
-  telling.calls.delete(id)
-  const label: Label = [sayFailed(call, 'given up')]
-  return { kind: 'mark', t, actor, sign: '✗', label, style: 'fault', isClient: true }
+  state.calls.delete(id)
+  const label: Label = [formatFailedCall(call, 'cancelled')]
+  return { kind: 'marker', t, actor, sign: '✗', label, style: 'fault', isClient: true }
 }
 
-/** The first time that a member carries out the removal of another. */
+/** Creates a row the first time that any member applies a member's removal. */
 function removalRow(
-  { owners, removed }: Telling,
-  { t, machine }: Recorded,
+  { owners, removed }: RowState,
+  { t, machine }: TraceRecord,
   member: string,
-): MarkRow | undefined {
+): MarkerRow | undefined {
   if (machine === null || removed.has(member)) return undefined
   removed.add(member)
   const label: Label = [`removes ${owners.get(member) ?? 'a member'}`]
-  return { kind: 'mark', t, actor: machine, sign: '✗', label, style: 'fault' }
+  return { kind: 'marker', t, actor: machine, sign: '✗', label, style: 'fault' }
 }
 
-/** A row for what a step tells of and rows otherwise leave out. */
-function toldRow({ t, machine, event }: Recorded): MarkRow | undefined {
-  const text = sayTold(event)
+/** Creates a row for an event that is normally hidden but that a narration step refers to. */
+function narratedRow({ t, machine, event }: TraceRecord): MarkerRow | undefined {
+  const text = formatNarratedEvent(event)
   if (machine === null || text === undefined) return undefined
-  return { kind: 'mark', t, actor: machine, sign: '·', label: [text], style: 'plain' }
+  return { kind: 'marker', t, actor: machine, sign: '·', label: [text], style: 'plain' }
 }
 
-function markRowOf(telling: Telling, recorded: Recorded): MarkRow | undefined {
+function toMarkerRow(state: RowState, recorded: TraceRecord): MarkerRow | undefined {
   const { t, machine, event } = recorded
-  const mark = markOf(event)
-  if (mark === undefined || machine === null) return undefined
-  // The service's own cluster of one is not what a walkthrough is about: only its entries are.
-  const isHidden = machine === DISCOVERY && !telling.isServiceShown
+  const marker = toLaneMarker(event)
+  if (marker === undefined || machine === null) return undefined
+  // Hide the internals of a single-member discovery service, except for TTL expiry.
+  const isHidden = machine === DISCOVERY && !state.isServiceShown
   if (isHidden && event.kind !== 'store.expired') return undefined
-  if (event.kind === 'cluster.bootstrapped') telling.owners.set(event.id, machine)
-  const key = mark.repeats ?? `${mark.sign} ${mark.label[0]}`
-  if (mark.repeats !== undefined && telling.lastMarks.get(machine) === key) return undefined
-  telling.lastMarks.set(machine, key)
-  const label = event.kind === 'store.expired' ? sayExpired(telling, event.key) : mark.label
-  return { kind: 'mark', t, actor: machine, ...mark, label }
+  if (event.kind === 'cluster.bootstrapped') state.owners.set(event.id, machine)
+  const key = marker.repeats ?? `${marker.sign} ${marker.label[0]}`
+  if (marker.repeats !== undefined && state.lastMarkers.get(machine) === key) return undefined
+  state.lastMarkers.set(machine, key)
+  const label = event.kind === 'store.expired' ? expiryLabel(state, event.key) : marker.label
+  return { kind: 'marker', t, actor: machine, ...marker, label }
 }
 
-/** Whose entry under a token, if a machine of this run has registered it. */
-function sayExpired(telling: Telling, key: string): Label {
-  const owner = telling.owners.get(key.slice(key.lastIndexOf('/') + 1))
-  return [owner === undefined ? `${key} ends` : `${owner}'s address ends`]
+/** Labels an expired key, naming the machine if the key is its discovery registration. */
+function expiryLabel(state: RowState, key: string): Label {
+  const owner = state.owners.get(key.slice(key.lastIndexOf('/') + 1))
+  return [owner === undefined ? `${key} expires` : `${owner}'s TTL expires`]
 }

@@ -1,43 +1,44 @@
-import { widthOf } from '../display-width.ts'
-import { Line, type LineLook, wrapped } from '../line.ts'
-import type { Story } from '../narration.ts'
+import { displayWidth } from '../display-width.ts'
+import { Line, type LineLayout, wrapText } from '../line.ts'
+import type { Narration } from '../narration.ts'
 import type { WalkOptions } from './options.ts'
 
-/** Narrower than this nothing can be told. */
-const LEAST_WIDTH = 20
+const MIN_WIDTH = 20
 
-/** The columns that a walkthrough fills when it is asked for so many. */
-export function tellableWidth(width: number): number {
-  return Math.max(LEAST_WIDTH, width)
+export function clampWalkWidth(width: number): number {
+  return Math.max(MIN_WIDTH, width)
 }
 
 /**
- * The first lines of a walkthrough: the title on the left, what identifies the run on the right if
- * there is room, else below. They depend on nothing that happens in the run.
+ * Renders the title, with the etcd version, seed and step count on the right if they fit, otherwise
+ * below. The result does not depend on the run's events.
  */
-export function titleLines(
-  look: LineLook,
-  story: Story,
-  options: Pick<WalkOptions, 'edition' | 'seed'>,
+export function renderTitle(
+  layout: LineLayout,
+  narration: Narration,
+  options: Pick<WalkOptions, 'etcdVersion' | 'seed'>,
 ): readonly string[] {
-  const count = new Set(story.steps.map(({ step }) => step)).size
+  const count = new Set(narration.steps.map(({ step }) => step)).size
   const steps = count === 0 ? '' : ` · ${count} ${count === 1 ? 'step' : 'steps'}`
-  const facts = `etcd ${options.edition} · seed ${options.seed}${steps}`
-  const factsWidth = widthOf(facts, look.ascii)
-  const right = look.width - factsWidth
-  if (widthOf(story.title, look.ascii) + 2 <= right) {
-    const line = new Line(look)
-    line.put(0, story.title, 'heading')
+  const facts = `etcd ${options.etcdVersion} · seed ${options.seed}${steps}`
+  const factsWidth = displayWidth(facts, layout.ascii)
+  const right = layout.width - factsWidth
+  if (displayWidth(narration.title, layout.ascii) + 2 <= right) {
+    const line = new Line(layout)
+    line.put(0, narration.title, 'heading')
     line.put(right, facts)
     return [line.finish()]
   }
   return [
-    ...wrapped(look, { text: story.title, style: 'heading' }),
-    ...wrapped(look, { text: facts }),
+    ...wrapText(layout, { text: narration.title, style: 'heading' }),
+    ...wrapText(layout, { text: facts }),
   ]
 }
 
-/** What is at stake, below the title; nothing for a story that does not say. */
-export function whyLines(look: LineLook, { why }: Story): readonly string[] {
-  return why === '' ? [] : ['', ...wrapped(look, { text: why }), '']
+/** Renders the narration's description, if it has one. */
+export function renderDescription(
+  layout: LineLayout,
+  { description }: Narration,
+): readonly string[] {
+  return description === '' ? [] : ['', ...wrapText(layout, { text: description }), '']
 }

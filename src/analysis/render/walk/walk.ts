@@ -1,132 +1,149 @@
+// Renders a trace as a walkthrough: a text sequence diagram with one lane per machine and the
+// scenario's
+// narration as headings.
+//
+// `rows.ts` turns trace events into `WalkRow`s, which the Mermaid, PlantUML and SVG exporters also
+// use.
+// `lanes.ts` draws them, or `text-rows.ts` if the lanes do not fit. `title.ts` and `footer.ts` add
+// the rest.
+//
+// The parent folder holds the shared parts (`format-*.ts` for wording, `line.ts` for terminal
+// layout) and the
+// journal, state and reachability views. All renderers are pure functions; `harness/run/view`
+// supplies their input.
+
 import type { SimTime } from '../../../base/time.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
-import { withoutKnown } from '../collapse-bootstrap.ts'
-import { notesOf, type StepNote } from '../doc-discrepancies.ts'
-import { type LineLook, wrapped } from '../line.ts'
-import { type BoundStep, bindStory, type Story } from '../narration.ts'
-import { calmFooter, troubleFooter, walkFooter } from './footer.ts'
-import { type Lanes, laneHead, laneRow, notePower, planLanes } from './lanes.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { collapseBootstrap } from '../collapse-bootstrap.ts'
+import { collectStepNotes, type StepNote } from '../doc-discrepancies.ts'
+import { type LineLayout, wrapText } from '../line.ts'
+import { type BoundStep, bindNarration, type Narration } from '../narration.ts'
+import { renderDiagnosisFooter, renderFooter, renderNoDiagnosisFooter } from './footer.ts'
+import { type Lanes, planLanes, renderLaneHeader, renderLaneRow, updateLanePower } from './lanes.ts'
 import type { WalkOptions } from './options.ts'
-import { listRow, noteLines } from './registry-rows.ts'
 import type { WalkRow } from './row.ts'
-import { walkRows } from './rows.ts'
-import { tellableWidth, titleLines, whyLines } from './title.ts'
+import { buildWalkRows } from './rows.ts'
+import { renderNoteRow, renderTextRow } from './text-rows.ts'
+import { clampWalkWidth, renderDescription, renderTitle } from './title.ts'
 
 const STEP_INDENT = 4
 
-/** A walkthrough in pieces, for whoever shows it bit by bit. Lines have no line ends. */
-export interface WalkPieces {
+/** A walkthrough split into sections, for incremental display. Lines have no trailing newline. */
+export interface WalkSections {
   readonly title: readonly string[]
-  /** What is at stake. */
-  readonly why: readonly string[]
-  /** The names above the lanes. */
+  readonly description: readonly string[]
+  /** The lane headers. */
   readonly names: readonly string[]
-  /** What happens, in order. */
-  readonly body: readonly WalkPiece[]
-  /** What came of it. */
-  readonly foot: readonly string[]
+  /** Steps and rows, in order. */
+  readonly body: readonly WalkthroughBlock[]
+  readonly footer: readonly string[]
 }
 
-/** A step's heading, or one thing that happens. */
-export interface WalkPiece {
+/** The lines of one step heading or row. */
+export interface WalkthroughBlock {
   readonly kind: 'step' | 'row'
-  /** When it happens; a step at its event's time. */
+  /** For a step, the time of the event that it matched. */
   readonly t: SimTime
   readonly lines: readonly string[]
 }
 
 /**
- * Tells a run as a walkthrough: title, lanes (or one line per event), the story's steps as headings,
- * and what came of it. Lines have no line ends and are never longer than `options.width` (taken as
- * 20 when it is less).
+ * Renders a walkthrough: title, diagram with narration steps as headings, and footer. Lines have no
+ * trailing newline and are at most `options.width` columns wide (minimum 20).
  */
 export function renderWalk(
-  events: Iterable<Recorded>,
-  story: Story,
+  events: Iterable<TraceRecord>,
+  narration: Narration,
   options: WalkOptions,
 ): readonly string[] {
-  const { title, why, names, body, foot } = walkPieces(events, story, options)
-  return [...title, ...why, ...names, ...body.flatMap(({ lines }) => lines), ...foot]
+  const { title, description, names, body, footer } = renderWalkSections(events, narration, options)
+  return [...title, ...description, ...names, ...body.flatMap(({ lines }) => lines), ...footer]
 }
 
-/** Like `renderWalk`, in pieces. */
-export function walkPieces(
-  events: Iterable<Recorded>,
-  story: Story,
+/** Like `renderWalk`, but returns the sections separately. */
+export function renderWalkSections(
+  events: Iterable<TraceRecord>,
+  narration: Narration,
   options: WalkOptions,
-): WalkPieces {
+): WalkSections {
   const { ascii, color, summary } = options
-  const look = { width: tellableWidth(options.width), ascii, color }
-  const isUnclear = summary.troubles.length === 0 && summary.violations.length > 0
-  if (options.explain && story.steps.length === 0 && !isUnclear) {
-    const title = titleLines(look, story, options)
-    const isWell = summary.troubles.length === 0
-    const foot = isWell ? calmFooter(look, summary) : troubleFooter(look, summary)
-    return { title, why: [], names: [], body: [], foot }
+  const layout = { width: clampWalkWidth(options.width), ascii, color }
+  const hasUndiagnosedViolation = summary.diagnoses.length === 0 && summary.violations.length > 0
+  if (options.explain && narration.steps.length === 0 && !hasUndiagnosedViolation) {
+    const title = renderTitle(layout, narration, options)
+    const hasNoDiagnosis = summary.diagnoses.length === 0
+    const footer = hasNoDiagnosis
+      ? renderNoDiagnosisFooter(layout, summary)
+      : renderDiagnosisFooter(layout, summary)
+    return { title, description: [], names: [], body: [], footer }
   }
   const all = [...events]
-  const { bound, unbound } = bindStory(story, all)
-  const longest = Math.max(summary.endedAt, all.at(-1)?.t ?? 0)
+  const { bound, unbound } = bindNarration(narration, all)
+  const maxTime = Math.max(summary.endedAt, all.at(-1)?.t ?? 0)
   const { machines, discovery } = options
-  const lanes = planLanes(look, { machines, discovery, longest })
+  const lanes = planLanes(layout, { machines, discovery, maxTime })
   const timeOf = new Map(all.map(({ seq, t }) => [seq, t]))
-  const drawing = { look, lanes, longest, opener: options.opener }
+  const drawing = { layout, lanes, maxTime, expandHint: options.expandHint }
   const notes = options.explain
-    ? notesOf(story, bound, all)
+    ? collectStepNotes(narration, bound, all)
     : new Map<number, readonly StepNote[]>()
-  const rows = walkRows(all, bound, summary.violations)
-  const body = (options.opener === null ? rows : withoutKnown(rows)).map((row): WalkPiece => {
-    if (row.kind !== 'step') return { kind: 'row', t: row.t, lines: linesOf(drawing, row) }
-    const lines = stepLines(look, row.step, notes.get(row.step.seq) ?? [])
-    return { kind: 'step', t: timeOf.get(row.step.seq) ?? 0, lines }
-  })
+  const rows = buildWalkRows(all, bound, summary.violations)
+  const body = (options.expandHint === null ? rows : collapseBootstrap(rows)).map(
+    (row): WalkthroughBlock => {
+      if (row.kind !== 'step') return { kind: 'row', t: row.t, lines: renderRow(drawing, row) }
+      const lines = stepLines(layout, row.step, notes.get(row.step.seq) ?? [])
+      return { kind: 'step', t: timeOf.get(row.step.seq) ?? 0, lines }
+    },
+  )
   return {
-    title: titleLines(look, story, options),
-    why: whyLines(look, story),
-    names: lanes === undefined ? [] : [laneHead(lanes)],
+    title: renderTitle(layout, narration, options),
+    description: renderDescription(layout, narration),
+    names: lanes === undefined ? [] : [renderLaneHeader(lanes)],
     body,
-    foot: ['', ...walkFooter(look, summary, unbound), ...rememberLines(look, story)],
+    footer: ['', ...renderFooter(layout, summary, unbound), ...renderTakeaway(layout, narration)],
   }
 }
 
 interface Drawing {
-  readonly look: LineLook
-  /** Undefined where each event gets a line of text. */
+  readonly layout: LineLayout
+  /** Undefined if the lanes do not fit and each event is printed as text. */
   readonly lanes: Lanes | undefined
-  readonly longest: SimTime
-  readonly opener: string | null
+  readonly maxTime: SimTime
+  readonly expandHint: string | null
 }
 
-function linesOf(
-  { look, lanes, longest, opener }: Drawing,
+function renderRow(
+  { layout, lanes, maxTime, expandHint }: Drawing,
   row: Exclude<WalkRow, { readonly kind: 'step' }>,
 ): readonly string[] {
-  if (row.kind === 'note') return noteLines(look, row, longest)
-  if (row.kind !== 'known') {
-    return [lanes === undefined ? listRow(look, row, longest) : laneRow(lanes, row)]
+  if (row.kind === 'note') return renderNoteRow(layout, row, maxTime)
+  if (row.kind !== 'collapsed') {
+    return [lanes === undefined ? renderTextRow(layout, row, maxTime) : renderLaneRow(lanes, row)]
   }
-  if (lanes !== undefined) for (const hidden of row.rows) notePower(lanes, hidden)
-  const text = `… ${row.text} (${row.rows.length} lines: ${opener})`
-  return noteLines(look, { kind: 'note', t: row.t, text, style: 'plain' }, longest)
+  if (lanes !== undefined) for (const hidden of row.rows) updateLanePower(lanes, hidden)
+  const text = `… ${row.text} (${row.rows.length} lines: ${expandHint})`
+  return renderNoteRow(layout, { kind: 'note', t: row.t, text, style: 'plain' }, maxTime)
 }
 
-/** The last words of a story. */
-const rememberLines = (look: LineLook, { remember }: Story): readonly string[] =>
-  remember === ''
+const renderTakeaway = (layout: LineLayout, { takeaway }: Narration): readonly string[] =>
+  takeaway === ''
     ? []
-    : ['', ...wrapped(look, { first: ' remember', indent: 14, text: remember, style: 'heading' })]
+    : [
+        '',
+        ...wrapText(layout, { first: ' takeaway', indent: 14, text: takeaway, style: 'heading' }),
+      ]
 
 function stepLines(
-  look: LineLook,
-  { step, say }: BoundStep,
+  layout: LineLayout,
+  { step, text: stepText }: BoundStep,
   notes: readonly StepNote[],
 ): readonly string[] {
   const first = `${String(step).padStart(2)} `
-  const heading = wrapped(look, { first, indent: STEP_INDENT, text: say, style: 'heading' })
+  const heading = wrapText(layout, { first, indent: STEP_INDENT, text: stepText, style: 'heading' })
   return [
     ...heading,
     ...notes.flatMap(({ label, text }) =>
-      wrapped(look, { first: `    ${label}`, indent: STEP_INDENT + 10, text }),
+      wrapText(layout, { first: `    ${label}`, indent: STEP_INDENT + 12, text }),
     ),
   ]
 }

@@ -1,7 +1,7 @@
 import { assert } from '../../../base/assert.ts'
 import type { RaftConfig } from '../config.ts'
 import { type Entry, NO_ENTRIES } from './entry.ts'
-import { encodedSizeOf } from './entry-size.ts'
+import { totalEncodedSize } from './entry-size.ts'
 import { type RaftLog, readEntries } from './log.ts'
 
 /**
@@ -55,7 +55,7 @@ export function deliver(cursor: ApplyCursor, log: RaftLog, config: RaftConfig): 
   if (last === undefined) return entries
   assert(last.index <= log.committed, 'only committed entries are delivered')
   cursor.delivered = last.index
-  cursor.spent += encodedSizeOf(entries)
+  cursor.spent += totalEncodedSize(entries)
   cursor.awaitsRefund = last.index < end
   return entries
 }

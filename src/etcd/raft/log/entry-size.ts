@@ -17,13 +17,13 @@ export function payloadSize({ kind, data, change }: Entry): number {
   return kind === 'conf-change' ? confChangeV1Size(change) : confChangeV2Size(change)
 }
 
-export function encodedSizeOf(entries: readonly Entry[]): number {
+export function totalEncodedSize(entries: readonly Entry[]): number {
   let size = 0
   for (const entry of entries) size += encodedSize(entry)
   return size
 }
 
-export function payloadSizeOf(entries: readonly Entry[]): number {
+export function totalPayloadSize(entries: readonly Entry[]): number {
   let size = 0
   for (const entry of entries) size += payloadSize(entry)
   return size

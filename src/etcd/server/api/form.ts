@@ -1,57 +1,58 @@
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
 import { memoizeLast } from '../../../base/memoize.ts'
-import { type HttpRequest, headerOf } from '../../../sim/network/http.ts'
+import { getHeader, type HttpRequest } from '../../../sim/network/http.ts'
 import { type FormValues, formValue, unescapeBytes } from '../../shared/form.ts'
 
-/** The parameters of a request, or why they are none, in Go's words. */
-export type FormReading =
+/** The parsed form values of a request, or Go's error message. */
+export type ParsedForm =
   | { readonly kind: 'form'; readonly form: FormValues }
   | { readonly kind: 'error'; readonly message: string }
 
 /** Source: Go 1.19, net/http/request.go, parsePostForm, maxFormSize. */
-const LARGEST_BODY = 10 * 1024 * 1024
+const MAX_FORM_BYTES = 10 * 1024 * 1024
 const FORM_TYPE = 'application/x-www-form-urlencoded'
-const WITH_BODY: ReadonlySet<string> = new Set(['PUT', 'POST', 'PATCH'])
+const METHODS_WITH_BODY: ReadonlySet<string> = new Set(['PUT', 'POST', 'PATCH'])
 
 /**
- * Reads body and query; what stands in the body comes first. Unlike in etcd 0.4, anything that
- * cannot be read refuses the whole request; what is wrong with the body is told before what is
- * wrong with the query.
- *
+ * Parses the form body and the query string. Body values and body errors take precedence. Unlike in
+ * etcd 0.4, any parse error rejects the whole request.
  * Source: Go 1.19, net/http/request.go, ParseForm.
  */
-export function readForm(request: HttpRequest, query: string): FormReading {
+export function parseRequestForm(request: HttpRequest, query: string): ParsedForm {
   const form = new Map<string, string[]>()
-  const ofBody = readBody(request, form)
-  const ofQuery = readPairs(query, form)
-  const message = ofBody ?? ofQuery
+  const bodyError = parseBody(request, form)
+  const queryError = parsePairs(query, form)
+  const message = bodyError ?? queryError
   return message === undefined ? { kind: 'form', form } : { kind: 'error', message }
 }
 
-function readBody(
+function parseBody(
   { method, headers, body }: HttpRequest,
   into: Map<string, string[]>,
 ): string | undefined {
-  if (!WITH_BODY.has(method)) return undefined
-  const { type, error } = parseMediaType(headerOf(headers, 'Content-Type') || 'application/none')
+  if (!METHODS_WITH_BODY.has(method)) return undefined
+  const { type, error } = parseMediaType(getHeader(headers, 'Content-Type') || 'application/none')
   if (type !== FORM_TYPE) return error ?? undefined
   const text = typeof body === 'string' ? body : ''
-  if (text.length > LARGEST_BODY) return 'http: POST too large'
-  const wrong = readPairs(text, into)
-  return error ?? wrong
+  if (text.length > MAX_FORM_BYTES) return 'http: POST too large'
+  const pairsError = parsePairs(text, into)
+  return error ?? pairsError
 }
 
-/** What is wrong: the last semicolon, else the first broken escape. Source: net/url, parseQuery. */
-function readPairs(text: string, into: Map<string, string[]>): string | undefined {
+/**
+ * Adds the pairs in `text` to `into` and returns the error, if any. A semicolon error takes
+ * precedence over the first invalid escape. Source: net/url, parseQuery.
+ */
+function parsePairs(text: string, into: Map<string, string[]>): string | undefined {
   if (text === '') return undefined
-  let wrong: string | undefined
+  let error: string | undefined
   for (let from = 0, to = 0; to < text.length; from = to + 1) {
     to = endOfPair(text, from)
     const pair = text.slice(from, to)
     if (pair === '') continue
     if (pair.includes(';')) {
-      wrong = 'invalid semicolon separator in query'
+      error = 'invalid semicolon separator in query'
       continue
     }
     const equals = pair.indexOf('=')
@@ -59,10 +60,10 @@ function readPairs(text: string, into: Map<string, string[]>): string | undefine
     const content = equals === -1 ? '' : pair.slice(equals + 1)
     const name = unescapeBytes(key, 'form')
     const value = unescapeBytes(content, 'form')
-    if (name === undefined || value === undefined) wrong ??= brokenEscape([key, content])
+    if (name === undefined || value === undefined) error ??= formatEscapeError([key, content])
     else addTo(into, name, value)
   }
-  return wrong
+  return error
 }
 
 function endOfPair(text: string, from: number): number {
@@ -71,41 +72,43 @@ function endOfPair(text: string, from: number): number {
 }
 
 function addTo(form: Map<string, string[]>, name: string, value: string): void {
-  const known = form.get(name)
-  if (known === undefined) form.set(name, [value])
-  else known.push(value)
+  const values = form.get(name)
+  if (values === undefined) form.set(name, [value])
+  else values.push(value)
 }
 
-/** Names the first escape that is none, by the at most three bytes it begins with. */
-function brokenEscape(ends: readonly string[]): string {
-  for (const end of ends) {
-    const place = end.search(/%(?![0-9A-Fa-f]{2})/)
-    if (place !== -1) return `invalid URL escape ${goQuote(end.slice(place, place + 3))}`
+/** Formats Go's error for the first invalid percent escape, quoting at most three bytes of it. */
+function formatEscapeError(parts: readonly string[]): string {
+  for (const part of parts) {
+    const index = part.search(/%(?![0-9A-Fa-f]{2})/)
+    if (index !== -1) return `invalid URL escape ${goQuote(part.slice(index, index + 3))}`
   }
   return 'invalid URL escape ""'
 }
 
-/** False when it is not given, undefined when it is neither. Source: Go, strconv.ParseBool. */
-export function flagOf(form: FormValues, name: string): boolean | undefined {
+/**
+ * Parses a boolean parameter. Returns false if it is absent and undefined if it is invalid. Source:
+ * Go, strconv.ParseBool.
+ */
+export function parseBoolParam(form: FormValues, name: string): boolean | undefined {
   return form.has(name) ? parseGoBool(formValue(form, name)) : false
 }
 
-const LARGEST = 2n ** 64n - 1n
+const MAX_UINT64 = 2n ** 64n - 1n
 
-/** Zero when it is not given, undefined when it is no unsigned decimal of 64 bits. */
-export function wholeOf(form: FormValues, name: string): bigint | undefined {
+/** Parses a uint64 parameter. Returns 0 if it is absent and undefined if it is invalid. */
+export function parseUint64Param(form: FormValues, name: string): bigint | undefined {
   if (!form.has(name)) return 0n
   const text = formValue(form, name)
   if (!/^\d+$/.test(text)) return undefined
   const value = BigInt(text)
-  return value <= LARGEST ? value : undefined
+  return value <= MAX_UINT64 ? value : undefined
 }
 
 /**
- * A `Content-Type`. With `invalid media parameter` the type was read all the same.
- *
- * - `type`: lower case, without parameters; empty when it could not be read.
- * - `error`: in Go's words; null when all is in order.
+ * A parsed `Content-Type`. After an `invalid media parameter` error, `type` is still set.
+ * - `type`: lower case, without parameters; empty if it could not be parsed.
+ * - `error`: Go's error message, or null.
  */
 interface MediaType {
   readonly type: string
@@ -119,12 +122,12 @@ const parseMediaType = memoizeLast((text: string): MediaType => {
   const semicolon = text.indexOf(';')
   const base = semicolon === -1 ? text : text.slice(0, semicolon)
   const type = base.trim().toLowerCase()
-  const complaint = complaintAbout(type)
-  if (complaint !== undefined) return { type: '', error: `mime: ${complaint}` }
+  const error = validateMediaType(type)
+  if (error !== undefined) return { type: '', error: `mime: ${error}` }
   return checkParameters(type, text.slice(base.length))
 })
 
-function complaintAbout(type: string): string | undefined {
+function validateMediaType(type: string): string | undefined {
   const [first] = TOKEN.exec(type) ?? ['']
   if (first === '') return 'no media type'
   const rest = type.slice(first.length)
@@ -135,7 +138,7 @@ function complaintAbout(type: string): string | undefined {
   return second.length + 1 < rest.length ? 'unexpected content after media subtype' : undefined
 }
 
-/** `; name=token` or `; name="text"`, a backslash before a quote or backslash. */
+/** Matches `; name=token` or `; name="text"`, with backslash escapes inside the quotes. */
 const PARAMETER =
   /^\s*;\s*([!#$%&'*+\-.^_`|~0-9A-Za-z]+)\s*=\s*(?:[!#$%&'*+\-.^_`|~0-9A-Za-z]+|"(?:\\.|[^"\\\r\n])*")/
 
@@ -145,7 +148,7 @@ function checkParameters(type: string, parameters: string): MediaType {
   while (rest !== '') {
     const match = PARAMETER.exec(rest)
     if (match === null) {
-      // One semicolon too many does no harm.
+      // A trailing semicolon is allowed.
       return { type, error: rest.trim() === ';' ? null : 'mime: invalid media parameter' }
     }
     const [whole, name = ''] = match

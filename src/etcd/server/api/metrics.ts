@@ -1,22 +1,20 @@
-import { SYNC_SPANS_MS } from '../raft/metrics.ts'
-import type { Answer } from './responses.ts'
+import { FSYNC_BUCKETS_MS } from '../raft/metrics.ts'
+import type { ApiResponse } from './responses.ts'
 import type { ApiMember } from './state.ts'
 
 type Series = readonly [name: string, type: 'gauge' | 'counter', help: string, value: number]
 
-const SYNC = 'etcd_disk_wal_fsync_duration_seconds'
-/** What a process needs besides its database. */
-const OWN_MEMORY_BYTES = 30_000_000
+const FSYNC_METRIC = 'etcd_disk_wal_fsync_duration_seconds'
+/** Resident memory of the process, excluding the database. */
+const BASE_MEMORY_BYTES = 30_000_000
 
 /**
- * Answers `/metrics` with the series that people watch.
- *
- * Departure: those of Go's runtime, of gRPC and of most rooms of the server are left out.
- *
+ * Handles `/metrics` with the most commonly monitored series.
+ * Departure: Go runtime metrics, gRPC metrics and most server metrics are omitted.
  * Source: etcd v3.4.23, etcdserver/metrics.go, mvcc/metrics.go and wal/metrics.go.
  */
-export function metricsAnswer(server: ApiMember): Answer {
-  const body = [...seriesOf(server).map(renderSeries), renderSyncs(server)].join('')
+export function metricsResponse(server: ApiMember): ApiResponse {
+  const body = [...collectSeries(server).map(renderSeries), renderFsyncHistogram(server)].join('')
   return {
     status: 200,
     headers: [['Content-Type', 'text/plain; version=0.0.4; charset=utf-8']],
@@ -24,11 +22,11 @@ export function metricsAnswer(server: ApiMember): Answer {
   }
 }
 
-function seriesOf({
+function collectSeries({
   raft,
   applied,
   requests,
-  counters,
+  metrics,
   backend,
   calls,
 }: ApiMember): readonly Series[] {
@@ -36,32 +34,72 @@ function seriesOf({
   const proposals = 'etcd_server_proposals'
   const database = 'etcd_mvcc_db_total_size'
   return [
-    [`${database}_in_bytes`, 'gauge', 'Bytes of the database file.', size.file],
-    [`${database}_in_use_in_bytes`, 'gauge', 'Bytes of it that are in use.', size.used],
-    ['etcd_debugging_mvcc_keys_total', 'gauge', 'Keys of version 3.', keys.latest.size],
-    ['etcd_debugging_mvcc_watcher_total', 'gauge', 'Watchers.', calls.watchers.size],
-    ['etcd_server_has_leader', 'gauge', 'Whether a leader is known.', raft.leader === 0 ? 0 : 1],
-    ['etcd_server_is_leader', 'gauge', 'Whether it leads.', raft.role === 'leader' ? 1 : 0],
+    [
+      `${database}_in_bytes`,
+      'gauge',
+      'Total size of the underlying database physically allocated in bytes.',
+      size.file,
+    ],
+    [
+      `${database}_in_use_in_bytes`,
+      'gauge',
+      'Total size of the underlying database logically in use in bytes.',
+      size.used,
+    ],
+    ['etcd_debugging_mvcc_keys_total', 'gauge', 'Total number of keys.', keys.latest.size],
+    [
+      'etcd_debugging_mvcc_watcher_total',
+      'gauge',
+      'Total number of watchers.',
+      calls.watchers.size,
+    ],
+    [
+      'etcd_server_has_leader',
+      'gauge',
+      'Whether or not a leader exists.',
+      raft.leader === 0 ? 0 : 1,
+    ],
+    [
+      'etcd_server_is_leader',
+      'gauge',
+      'Whether or not this member is a leader.',
+      raft.role === 'leader' ? 1 : 0,
+    ],
     [
       'etcd_server_leader_changes_seen_total',
       'counter',
-      'Leaders that followed each other.',
-      counters.leaderChanges,
+      'The number of leader changes seen.',
+      metrics.leaderChanges,
     ],
-    [`${proposals}_applied_total`, 'gauge', 'Entries applied.', applied.index],
-    [`${proposals}_committed_total`, 'gauge', 'Entries committed.', raft.log.committed],
+    [
+      `${proposals}_applied_total`,
+      'gauge',
+      'The total number of consensus proposals applied.',
+      applied.index,
+    ],
+    [
+      `${proposals}_committed_total`,
+      'gauge',
+      'The total number of consensus proposals committed.',
+      raft.log.committed,
+    ],
     [
       `${proposals}_failed_total`,
       'counter',
-      'Requests that came to nothing.',
-      counters.failedProposals,
+      'The total number of failed proposals seen.',
+      metrics.failedProposals,
     ],
-    [`${proposals}_pending`, 'gauge', 'Requests under way.', requests.waiting.size],
+    [
+      `${proposals}_pending`,
+      'gauge',
+      'The current number of pending proposals to commit.',
+      requests.waiting.size,
+    ],
     [
       'process_resident_memory_bytes',
       'gauge',
-      'Memory of the process.',
-      OWN_MEMORY_BYTES + size.used,
+      'Resident memory size in bytes.',
+      BASE_MEMORY_BYTES + size.used,
     ],
   ]
 }
@@ -69,22 +107,27 @@ function seriesOf({
 const renderSeries = ([name, type, help, value]: Series): string =>
   `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${name} ${renderNumber(value)}\n`
 
-/** As Go prints a floating-point number: large ones with an exponent. */
+/** Formats a number as Go formats a float64: large values use an exponent. */
 function renderNumber(value: number): string {
   if (Math.abs(value) < 1e6 || !Number.isInteger(value)) return String(value)
   const [digits = '', exponent = ''] = value.toExponential().split('e+')
   return `${digits}e+${exponent.padStart(2, '0')}`
 }
 
-/** Each span counts those before it, too. */
-function renderSyncs({ counters }: ApiMember): string {
-  const lines = [`# HELP ${SYNC} Time until the log was safe.`, `# TYPE ${SYNC} histogram`]
+/** Formats the WAL fsync histogram. Bucket counts are cumulative. */
+function renderFsyncHistogram({ metrics }: ApiMember): string {
+  const lines = [
+    `# HELP ${FSYNC_METRIC} The latency distributions of fsync called by WAL.`,
+    `# TYPE ${FSYNC_METRIC} histogram`,
+  ]
   let count = 0
-  for (const [span, times] of counters.syncs.entries()) {
-    const end = SYNC_SPANS_MS[span]
-    count += times
-    lines.push(`${SYNC}_bucket{le="${end === undefined ? '+Inf' : end / 1000}"} ${count}`)
+  for (const [bucket, bucketCount] of metrics.syncs.entries()) {
+    const upperBoundMs = FSYNC_BUCKETS_MS[bucket]
+    count += bucketCount
+    lines.push(
+      `${FSYNC_METRIC}_bucket{le="${upperBoundMs === undefined ? '+Inf' : upperBoundMs / 1000}"} ${count}`,
+    )
   }
-  const sum = renderNumber(counters.syncUs / 1_000_000)
-  return [...lines, `${SYNC}_sum ${sum}`, `${SYNC}_count ${count}`, ''].join('\n')
+  const sum = renderNumber(metrics.syncUs / 1_000_000)
+  return [...lines, `${FSYNC_METRIC}_sum ${sum}`, `${FSYNC_METRIC}_count ${count}`, ''].join('\n')
 }

@@ -2,49 +2,48 @@ import { NEVER } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { findMember } from '../../raft/tracker.ts'
-import { CHANGE_REFUSALS, idOf } from '../apply/membership.ts'
-import { decimalId, type HexId, idOfDecimal, raftIdOf } from '../ids.ts'
-import { say } from '../logger.ts'
+import { MEMBER_CHANGE_ERRORS, toMemberId } from '../apply/membership.ts'
+import { formatDecimalId, type HexId, parseDecimalId, toRaftId } from '../ids.ts'
+import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
-import type { Outcome, Waiting } from '../raft/pending-requests.ts'
-import { proposeMemberChange, requestLimitUs } from '../raft/propose.ts'
-import { askMember } from '../transport/request.ts'
-import { renderPeerMembers, reply } from './cluster.ts'
-import { sayMerged } from './merge-logger.ts'
+import type { PendingRequest, RequestOutcome } from '../raft/pending-requests.ts'
+import { proposeMemberChange, requestTimeoutUs } from '../raft/propose.ts'
+import { sendPeerRequest } from '../transport/request.ts'
+import { renderPeerMembersJson, sendWithClusterId } from './cluster.ts'
+import { logMergedError } from './merge-logger.ts'
 import {
-  type Answer,
+  type ApiResponse,
   INTERNAL_ERROR,
-  json,
+  jsonResponse,
   methodNotAllowed,
-  type Recipient,
-  sendAnswer,
+  type ResponseRecipient,
+  sendResponse,
   textError,
 } from './responses.ts'
-import type { AnswersTo, ApiMember, PromotionRelay, Serving } from './state.ts'
-import { refusePromotion } from './strict-reconfig-check.ts'
+import type { ApiMember, CompletionHandlers, PromotionRelay, ServingState } from './state.ts'
+import { validatePromotionQuorum } from './strict-reconfig-check.ts'
 
 const PACKAGE = 'etcdserver/api/etcdhttp'
 const NOT_LEADER = 'etcdserver: not leader'
 const NOT_READY = 'etcdserver: can only promote a learner member which is in sync with leader'
 
-/** How much of the leader's log a learner must have. Source: etcdserver/server.go, readyPercent. */
-const READY_SHARE = 0.9
+/**
+ * Fraction of the leader's log that a learner must have before promotion. Source:
+ * etcdserver/server.go, readyPercent.
+ */
+const READY_FRACTION = 0.9
 
-/** Status of the refusals that are not internal errors. */
-const STATUS: ReadonlyMap<string, number> = new Map([
-  [CHANGE_REFUSALS['id-not-found'], 404],
-  [CHANGE_REFUSALS['not-a-learner'], 412],
+/** HTTP status of each expected error. Any other error is a 500. */
+const STATUS_BY_ERROR: ReadonlyMap<string, number> = new Map([
+  [MEMBER_CHANGE_ERRORS['id-not-found'], 404],
+  [MEMBER_CHANGE_ERRORS['not-a-learner'], 412],
   [NOT_READY, 412],
 ])
 
 /**
- * Answers a request to make a voter of a learner.
- *
- * A member that does not lead passes the request on to the leader.
- *
- * Departure: the leader is asked once at each of its URLs, and only one that is known now; upstream
- * goes on for seven seconds.
- *
+ * Handles a learner promotion request on the peer port. A non-leader forwards it to the leader.
+ * Departure: only the currently known leader is tried, once per URL; upstream retries for seven
+ * seconds.
  * Source: etcd v3.4.23, etcdserver/api/etcdhttp/peer.go, peerMemberPromoteHandler;
  * etcdserver/server.go, PromoteMember.
  */
@@ -54,58 +53,70 @@ export function handlePromotion(
   system: System,
 ): void {
   if (method !== 'POST') {
-    sendAnswer(system, recipient, methodNotAllowed('POST'))
+    sendResponse(system, recipient, methodNotAllowed('POST'))
     return
   }
   const text = path.slice(PROMOTION_PREFIX.length)
-  const id = idOfDecimal(text)
+  const id = parseDecimalId(text)
   if (id === undefined) {
-    reply(server, recipient, textError(404, `member ${text} not found in cluster`), system)
+    sendWithClusterId(
+      server,
+      recipient,
+      textError(404, `member ${text} not found in cluster`),
+      system,
+    )
     return
   }
-  const reason = reasonAgainst(server, id, system)
-  const leader = server.membership.members.get(idOf(server.membership, server.raft.leader))
+  const reason = validatePromotion(server, id, system)
+  const leader = server.membership.members.get(toMemberId(server.membership, server.raft.leader))
   if (reason === NOT_LEADER && leader !== undefined) {
     const { exchange } = recipient
-    const dueUs = system.monotonic() + requestLimitUs(server)
-    const asked = { urls: leader.peerUrls, position: 0, status: 0, body: '' }
-    askLeader(server.serving, { exchange, id, dueUs, ...asked }, system)
-  } else if (reason === undefined) proposePromotion(server, recipient, id, system)
-  else reply(server, recipient, failure(server, { id, reason }, system), system)
+    const deadlineUs = system.monotonic() + requestTimeoutUs(server)
+    const attempt = { urls: leader.peerUrls, urlIndex: 0, status: 0, body: '' }
+    sendToLeader(server.serving, { exchange, id, deadlineUs, ...attempt }, system)
+  } else if (reason === undefined) proposeForPeer(server, recipient, id, system)
+  else
+    sendWithClusterId(server, recipient, logAndBuildError(server, { id, reason }, system), system)
 }
 
-/** A request for a promotion on its way through the peer port. */
 interface PromotionRequest {
-  readonly recipient: Recipient
+  readonly recipient: ResponseRecipient
   readonly method: string
   readonly path: string
 }
 
-/** Why a leader cannot promote a member. Source: etcdserver/server.go, mayPromoteMember, isLearnerReady. */
-export function reasonAgainst(server: ApiMember, id: HexId, system: System): string | undefined {
+/**
+ * Returns the error that prevents this member from promoting the learner, if any. Source:
+ * etcdserver/server.go, mayPromoteMember, isLearnerReady.
+ */
+export function validatePromotion(
+  server: ApiMember,
+  id: HexId,
+  system: System,
+): string | undefined {
   const { raft } = server
   if (raft.role !== 'leader') return NOT_LEADER
-  const progress = findMember(raft.members, raftIdOf(id))
-  const leading = findMember(raft.members, raft.id)?.match ?? 0
-  // Whoever is no member is refused when the entry is applied.
-  if (progress !== undefined && progress.match < leading * READY_SHARE) return NOT_READY
-  return refusePromotion(server, id, system)
+  const progress = findMember(raft.members, toRaftId(id))
+  const leaderMatch = findMember(raft.members, raft.id)?.match ?? 0
+  // An unknown member ID is rejected later, when the entry is applied.
+  if (progress !== undefined && progress.match < leaderMatch * READY_FRACTION) return NOT_READY
+  return validatePromotionQuorum(server, id, system)
 }
 
-function proposePromotion(
+function proposeForPeer(
   server: ApiMember,
-  { exchange }: Recipient,
+  { exchange }: ResponseRecipient,
   id: HexId,
   system: System,
 ): void {
-  proposePromotionFor(server, id, { exchange, purpose: { kind: 'promotion', id } }, system)
+  proposePromotionFor(server, id, { exchange, context: { kind: 'promotion', id } }, system)
 }
 
-/** Puts a promotion into the log, whoever waits for it. */
+/** Proposes the conf change that promotes a learner. Shared by the peer port and the v3 API. */
 export function proposePromotionFor(
   server: ApiMember,
   id: HexId,
-  waiting: Pick<Waiting, 'exchange' | 'purpose'>,
+  waiting: Pick<PendingRequest, 'exchange' | 'context'>,
   system: System,
 ): void {
   const unknown: Member = { id, peerUrls: [], name: '', clientUrls: [], isLearner: false }
@@ -114,56 +125,63 @@ export function proposePromotionFor(
   proposeMemberChange(server, { kind: 'promote', member }, { ...waiting, startedUs }, system)
 }
 
-/** Answers to promotions that this member has proposed. */
-export const PROMOTION_ANSWERS: AnswersTo<'promotion'> = {
-  promotion: (server, { exchange, purpose: { id } }, outcome, system) => {
-    const recipient: Recipient = { exchange, port: 'peer', isHead: false }
-    const reason = reasonIn(outcome)
-    const answer =
+/** Responds when a promotion proposed for the peer port completes. */
+export const PROMOTION_COMPLETIONS: CompletionHandlers<'promotion'> = {
+  promotion: (server, { exchange, context: { id } }, outcome, system) => {
+    const recipient: ResponseRecipient = { exchange, port: 'peer', isHead: false }
+    const reason = errorOf(outcome)
+    const response =
       reason === undefined
-        ? json(`${renderPeerMembers(server)}\n`)
-        : failure(server, { id, reason }, system)
-    reply(server, recipient, answer, system)
+        ? jsonResponse(`${renderPeerMembersJson(server)}\n`)
+        : logAndBuildError(server, { id, reason }, system)
+    sendWithClusterId(server, recipient, response, system)
   },
 }
 
-function reasonIn(outcome: Outcome): string | undefined {
-  if (outcome.kind === 'refused') return CHANGE_REFUSALS[outcome.reason]
+function errorOf(outcome: RequestOutcome): string | undefined {
+  if (outcome.kind === 'rejected') return MEMBER_CHANGE_ERRORS[outcome.reason]
   return outcome.kind === 'timed-out' ? outcome.cause : undefined
 }
 
-function failure(
+function logAndBuildError(
   server: ApiMember,
   { id, reason }: { readonly id: HexId; readonly reason: string },
   system: System,
-): Answer {
-  const status = STATUS.get(reason)
+): ApiResponse {
+  const status = STATUS_BY_ERROR.get(reason)
   if (status === undefined) {
-    sayMerged(server, PACKAGE, `got unexpected response error (${reason})`, system)
+    logMergedError(server, PACKAGE, `got unexpected response error (${reason})`, system)
   }
-  say(system, 'E', PACKAGE, `error promoting member ${id} (${reason})`)
+  logLine(system, 'E', PACKAGE, `error promoting member ${id} (${reason})`)
   return status === undefined ? INTERNAL_ERROR : textError(status, reason)
 }
 
-/** The path at which members ask the leader. The id that follows is decimal. */
+/** Peer endpoint for promotions. The member ID follows in decimal. */
 export const PROMOTION_PREFIX = '/members/promote/'
 
 /** Source: etcd v3.4.23, etcdserver/cluster_util.go, promoteMemberHTTP. */
-function askLeader({ relays }: Serving, relay: PromotionRelay, system: System): void {
-  const total = Math.max(1, relay.dueUs - system.monotonic())
-  const path = `${PROMOTION_PREFIX}${decimalId(relay.id)}`
+function sendToLeader({ relays }: ServingState, relay: PromotionRelay, system: System): void {
+  const total = Math.max(1, relay.deadlineUs - system.monotonic())
+  const path = `${PROMOTION_PREFIX}${formatDecimalId(relay.id)}`
   const request = { method: 'POST', path, body: '' } as const
   const limits = { dial: NEVER, header: NEVER, total }
-  relays.set(askMember(relay.urls[relay.position] ?? '', request, limits, system), relay)
+  relays.set(sendPeerRequest(relay.urls[relay.urlIndex] ?? '', request, limits, system), relay)
 }
 
-/** Whether an input is about one of the relays. */
-export function isRelayInput({ relays }: Serving, input: ProgramInput): boolean {
+/** Whether the input belongs to a promotion that was forwarded to the leader. */
+export function isPromotionRelayInput({ relays }: ServingState, input: ProgramInput): boolean {
   return 'exchange' in input && input.kind !== 'request' && relays.has(input.exchange)
 }
 
-/** Takes an input of a promotion that the leader decides; in the end the request gets its answer. */
-export function takeRelayInput(server: ApiMember, input: ProgramInput, system: System): void {
+/**
+ * Collects the leader's response to a forwarded promotion and relays it to the caller. If the
+ * request fails, tries the leader's next URL.
+ */
+export function handlePromotionRelayInput(
+  server: ApiMember,
+  input: ProgramInput,
+  system: System,
+): void {
   const { relays } = server.serving
   const relay = 'exchange' in input ? relays.get(input.exchange) : undefined
   if (relay === undefined || !('exchange' in input)) return
@@ -175,28 +193,28 @@ export function takeRelayInput(server: ApiMember, input: ProgramInput, system: S
   if (input.kind !== 'ended' && input.kind !== 'failed') return
   relays.delete(input.exchange)
   if (input.kind === 'ended') {
-    answerRelay(server, relay, system)
+    relayResponse(server, relay, system)
     return
   }
-  const next = { ...relay, position: relay.position + 1, status: 0, body: '' }
-  const isOver = next.position >= relay.urls.length || system.monotonic() >= relay.dueUs
-  if (isOver) answerRelay(server, next, system)
-  else askLeader(server.serving, next, system)
+  const next = { ...relay, urlIndex: relay.urlIndex + 1, status: 0, body: '' }
+  const isExhausted = next.urlIndex >= relay.urls.length || system.monotonic() >= relay.deadlineUs
+  if (isExhausted) relayResponse(server, next, system)
+  else sendToLeader(server.serving, next, system)
 }
 
-/** Status 0: none of the leader's URLs answered. */
-function answerRelay(
+/** Relays the leader's response. Status 0 means that none of the leader's URLs responded. */
+function relayResponse(
   server: ApiMember,
   { exchange, id, status, body }: PromotionRelay,
   system: System,
 ): void {
-  const recipient: Recipient = { exchange, port: 'peer', isHead: false }
+  const recipient: ResponseRecipient = { exchange, port: 'peer', isHead: false }
   if (status === 200) {
-    reply(server, recipient, json(body), system)
+    sendWithClusterId(server, recipient, jsonResponse(body), system)
     return
   }
-  const [reason = 'etcdserver: request timed out'] = [...STATUS.keys()].filter((known) =>
-    body.includes(known),
+  const [reason = 'etcdserver: request timed out'] = [...STATUS_BY_ERROR.keys()].filter((message) =>
+    body.includes(message),
   )
-  reply(server, recipient, failure(server, { id, reason }, system), system)
+  sendWithClusterId(server, recipient, logAndBuildError(server, { id, reason }, system), system)
 }

@@ -2,43 +2,45 @@ import { memoizeLast } from '../../../base/memoize.ts'
 import type { Method } from '../../../sim/network/http.ts'
 import { unescapeBytes } from '../../shared/form.ts'
 
-/** What a request is for, taken apart as Go's server does it. */
+/** An HTTP request target, parsed as Go's server parses it. */
 export type RequestTarget =
-  /** `path`: bytes, without escapes. `query`: as it stands, without its question mark. */
+  /** `path` is an unescaped byte string. `query` is raw, without the leading `?`. */
   | { readonly kind: 'target'; readonly path: string; readonly query: string }
-  /** The path has to be asked for in its clean form. */
+  /** The path is not canonical, so the client is redirected to `location`. */
   | { readonly kind: 'moved'; readonly location: string }
-  /** An escape in the path is broken, or a control character stands in the target. */
+  /** The path has an invalid escape, or the target contains a control character. */
   | { readonly kind: 'malformed' }
 
 /**
- * Reads the target of a request line. Empty, `.` and `..` segments, escaped or not, are cut out of
- * the path by a redirect; one slash at the end stays.
- *
- * Source: Go 1.19, net/http/server.go, ServeMux.Handler and normalizeKey.
+ * Parses the target of a request line. Empty, `.` and `..` segments, escaped or not, cause a
+ * redirect to the cleaned path. A trailing slash is kept.
+ * Source: Go 1.19, net/http/server.go, ServeMux.Handler and cleanPath.
  */
-export function readTarget(target: string, method: Method = 'GET'): RequestTarget {
-  return method === 'CONNECT' ? takeApart(target, true) : readOrdinary(target)
+export function parseRequestTarget(target: string, method: Method = 'GET'): RequestTarget {
+  return method === 'CONNECT' ? parseTarget(target, true) : parseTargetCached(target)
 }
 
-const readOrdinary = memoizeLast((target: string) => takeApart(target, false))
+const parseTargetCached = memoizeLast((target: string) => parseTarget(target, false))
 
-function takeApart(target: string, isTunnel: boolean): RequestTarget {
-  const mark = target.indexOf('?')
+function parseTarget(target: string, isConnect: boolean): RequestTarget {
+  const queryStart = target.indexOf('?')
   if (CONTROL.test(target)) return { kind: 'malformed' }
-  const path = unescapeBytes(mark === -1 ? target : target.slice(0, mark), 'path')
+  const path = unescapeBytes(queryStart === -1 ? target : target.slice(0, queryStart), 'path')
   if (path === undefined) return { kind: 'malformed' }
-  const query = mark === -1 ? '' : target.slice(mark + 1)
-  const clean = withoutDots(path)
-  // A tunnel has no path that could be cleaned.
-  if (clean === path || isTunnel) return { kind: 'target', path, query }
+  const query = queryStart === -1 ? '' : target.slice(queryStart + 1)
+  const clean = cleanPath(path)
+  // CONNECT requests are not canonicalized.
+  if (clean === path || isConnect) return { kind: 'target', path, query }
   return { kind: 'moved', location: escapePath(clean) + (query === '' ? '' : `?${query}`) }
 }
 
-/** No URL holds them. Source: Go 1.19, net/url/url.go, stringContainsCTLByte. */
+/**
+ * Matches control characters, which are invalid in a URL. Source: Go 1.19, net/url/url.go,
+ * stringContainsCTLByte.
+ */
 const CONTROL = /[^ -~\x80-\uffff]/
 
-function withoutDots(path: string): string {
+function cleanPath(path: string): string {
   if (path.startsWith('/') && !path.includes('//') && !path.includes('/.')) return path
   const segments: string[] = []
   for (const segment of path.split('/')) {
@@ -49,7 +51,10 @@ function withoutDots(path: string): string {
   return `/${segments.join('/')}${slash}`
 }
 
-/** What a path may hold as it is. Source: Go 1.19, net/url/url.go, shouldEscape, encodePath. */
+/**
+ * Matches the bytes that must be escaped in a path. Source: Go 1.19, net/url/url.go, shouldEscape,
+ * encodePath.
+ */
 const ESCAPED = /[^A-Za-z0-9\-_.~$&+,/:;=@]/g
 
 function escapePath(path: string): string {

@@ -1,32 +1,31 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
 import { dateHeader } from '../../shared/date-header.ts'
-import { renderError, type StoreError, statusOfError } from '../../v2store/error.ts'
+import { renderStoreError, type StoreError, storeErrorStatus } from '../../v2store/error.ts'
 import { quoteJson } from '../../v2store/go-json-quote.ts'
 import { KEYS_NAMESPACE } from '../apply/v2.ts'
 
-/** One whole answer. */
-export interface Answer {
+/** A complete, non-streaming HTTP response. */
+export interface ApiResponse {
   readonly status: number
   readonly headers: Headers
-  /** Bytes. */
+  /** A byte string. */
   readonly body: string
 }
 
-/** Which port answers: the client port's answers carry the cross-origin headers. */
+/** The port that serves a request. Only the client port sends CORS headers. */
 export type PortKind = 'client' | 'peer'
 
-/** Where an answer goes. */
-export interface Recipient {
+/** The HTTP exchange that a response is sent on. */
+export interface ResponseRecipient {
   readonly exchange: ExchangeId
   readonly port: PortKind
-  /** HEAD asked: it gets the head only. */
+  /** True for a HEAD request, whose response has no body. */
   readonly isHead: boolean
 }
 
 /**
- * The headers that stand in every answer of a client port.
- *
+ * Headers sent with every response on the client port.
  * Source: etcd v3.4.23, embed/serve.go, addCORSHeader.
  */
 export const CORS_HEADERS: Headers = [
@@ -41,96 +40,102 @@ const HTML_TYPE = ['Content-Type', 'text/html; charset=utf-8'] as const
 const NO_SNIFF = ['X-Content-Type-Options', 'nosniff'] as const
 const CHUNKED = ['Transfer-Encoding', 'chunked'] as const
 
-/** Longer bodies leave in chunks. Source: Go 1.19, net/http/server.go, bufferBeforeChunkingSize. */
-const LONGEST_BUFFERED = 2048
+/**
+ * Longer bodies use chunked encoding. Source: Go 1.19, net/http/server.go,
+ * bufferBeforeChunkingSize.
+ */
+const MAX_BUFFERED_BYTES = 2048
 
-/** Sends an answer with its date, and its length where Go's server knows it. */
-export function sendAnswer(
+/**
+ * Sends a response, adding `Date` and either `Content-Length` or chunked encoding, as Go's server
+ * does.
+ */
+export function sendResponse(
   system: System,
-  { exchange, port, isHead }: Recipient,
-  answer: Answer,
+  { exchange, port, isHead }: ResponseRecipient,
+  response: ApiResponse,
 ): void {
-  const { status, body } = answer
+  const { status, body } = response
   const origin = port === 'client' ? CORS_HEADERS : []
-  const framing = status === 204 ? [] : isHead ? framingOfHead(body) : [framingOf(body)]
-  const headers = [...origin, ...answer.headers, dateHeader(system), ...framing]
-  system.answer(exchange, { status, headers }, isHead || status === 204 ? '' : body)
+  const framing = status === 204 ? [] : isHead ? headFramingHeaders(body) : [framingHeader(body)]
+  const headers = [...origin, ...response.headers, dateHeader(system), ...framing]
+  system.sendResponse(exchange, { status, headers }, isHead || status === 204 ? '' : body)
 }
 
-function framingOf({ length }: string): Headers[number] {
-  return length > LONGEST_BUFFERED ? CHUNKED : ['Content-Length', String(length)]
+function framingHeader({ length }: string): Headers[number] {
+  return length > MAX_BUFFERED_BYTES ? CHUNKED : ['Content-Length', String(length)]
 }
 
-/** A head alone tells the length of the body that GET would get, if that fits the buffer. */
-function framingOfHead(body: string): Headers {
-  return body === '' || body.length > LONGEST_BUFFERED ? [] : [framingOf(body)]
+/** A HEAD response reports the length of the GET body only if that body fits in the buffer. */
+function headFramingHeaders(body: string): Headers {
+  return body === '' || body.length > MAX_BUFFERED_BYTES ? [] : [framingHeader(body)]
 }
 
 /**
- * Refuses a path with a broken escape: not even the headers of every answer are there, and the
- * connection ends. Source: Go 1.19, net/http/server.go, conn.serve.
+ * Rejects a malformed request target, without CORS or `Date` headers, and closes the connection.
+ * Source: Go 1.19, net/http/server.go, conn.serve.
  */
 export function sendBadRequest(system: System, exchange: ExchangeId): void {
   const headers: Headers = [TEXT_TYPE, ['Connection', 'close']]
-  system.answer(exchange, { status: 400, headers }, '400 Bad Request')
+  system.sendResponse(exchange, { status: 400, headers }, '400 Bad Request')
 }
 
-/** Opens a long answer of the client port: its head goes at once, its body as it comes. */
-export function openAnswer(system: System, exchange: ExchangeId, headers: Headers): void {
+/** Sends the headers of a chunked response on the client port. The caller then streams the body. */
+export function startChunkedResponse(system: System, exchange: ExchangeId, headers: Headers): void {
   const all = [...CORS_HEADERS, ...headers, dateHeader(system), CHUNKED]
-  system.respond(exchange, { status: 200, headers: all })
+  system.writeHead(exchange, { status: 200, headers: all })
 }
 
-/** A JSON body as it is. */
-export function json(body: string, status = 200): Answer {
+export function jsonResponse(body: string, status = 200): ApiResponse {
   return { status, headers: [JSON_TYPE], body }
 }
 
-/** A text body as it is. An empty one has no type: Go guesses it from the bytes. */
-export function text(body: string): Answer {
+/** An empty body gets no `Content-Type`, because Go sniffs the type from the content. */
+export function textResponse(body: string): ApiResponse {
   return { status: 200, headers: body === '' ? [] : [TEXT_TYPE], body }
 }
 
-/** A status and nothing else. */
-export function empty(status: number): Answer {
+export function emptyResponse(status: number): ApiResponse {
   return { status, headers: [], body: '' }
 }
 
-/** The same answer with further headers in front. */
-export function withHeaders(answer: Answer, headers: Headers): Answer {
-  return { ...answer, headers: [...headers, ...answer.headers] }
+/** Returns a copy of the response with `headers` prepended. */
+export function withHeaders(response: ApiResponse, headers: Headers): ApiResponse {
+  return { ...response, headers: [...headers, ...response.headers] }
 }
 
-/** A refusal for people. Source: Go 1.19, net/http/server.go, Error. */
-export function textError(status: number, message: string): Answer {
+/** Builds a plain-text error response. Source: Go 1.19, net/http/server.go, Error. */
+export function textError(status: number, message: string): ApiResponse {
   return { status, headers: [TEXT_TYPE, NO_SNIFF], body: `${message}\n` }
 }
 
-/** What Go's server says about a path that nothing is mounted at. */
-export const NOT_FOUND: Answer = textError(404, '404 page not found')
+/** Go's default response for a path without a handler. */
+export const NOT_FOUND: ApiResponse = textError(404, '404 page not found')
 
-/** A method that a path does not know. `allowed`: as the header lists them. */
-export function methodNotAllowed(allowed: string): Answer {
+/** Builds a 405 response. `allowed` is the value of the `Allow` header. */
+export function methodNotAllowed(allowed: string): ApiResponse {
   return withHeaders(textError(405, 'Method Not Allowed'), [['Allow', allowed]])
 }
 
 /** Source: etcd v3.4.23, etcdserver/api/v2http/httptypes/errors.go, HTTPError.WriteTo. */
-export function jsonError(status: number, message: string): Answer {
-  return json(`{"message":${quoteJson(message)}}`, status)
+export function jsonError(status: number, message: string): ApiResponse {
+  return jsonResponse(`{"message":${quoteJson(message)}}`, status)
 }
 
-/** What a client gets for every failure that has no words of its own. */
-export const INTERNAL_ERROR: Answer = jsonError(500, 'Internal Server Error')
+/** Response to any error that has no specific HTTP mapping. */
+export const INTERNAL_ERROR: ApiResponse = jsonError(500, 'Internal Server Error')
 
-/** What a query may hold and a header may not. Source: net/http/http.go, hexEscapeNonASCII. */
+/**
+ * Escapes a non-ASCII byte, which is allowed in a query but not in a header. Source:
+ * net/http/http.go, hexEscapeNonASCII.
+ */
 const escapeInLowerCase = (byte: string): string => `%${byte.charCodeAt(0).toString(16)}`
 
 /**
- * A permanent redirect; GET gets a page for people with it, HEAD its type.
- *
+ * Builds a 301 redirect. GET also gets an HTML body, and HEAD gets only its `Content-Type`.
  * Source: Go 1.19, net/http/server.go, Redirect.
  */
-export function moved(location: string, method: string): Answer {
+export function redirectResponse(location: string, method: string): ApiResponse {
   const headers: Headers = [['Location', location.replace(/[\x80-\xff]/g, escapeInLowerCase)]]
   if (method === 'HEAD') return { status: 301, headers: [HTML_TYPE, ...headers], body: '' }
   if (method !== 'GET') return { status: 301, headers, body: '' }
@@ -140,14 +145,13 @@ export function moved(location: string, method: string): Answer {
 }
 
 /**
- * An error of the key space: it shows the store's index and nothing of Raft. Clients never see the
- * namespace of their keys.
- *
+ * Builds a v2 keys API error response. It carries `X-Etcd-Index` but no Raft headers, and the
+ * internal key namespace is stripped from the cause.
  * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, trimErrorPrefix; v2error, WriteTo.
  */
-export function keysError(error: StoreError): Answer {
-  const isInside = error.cause.startsWith(KEYS_NAMESPACE)
-  const cause = isInside ? error.cause.slice(KEYS_NAMESPACE.length) : error.cause
+export function keysErrorResponse(error: StoreError): ApiResponse {
+  const hasNamespace = error.cause.startsWith(KEYS_NAMESPACE)
+  const cause = hasNamespace ? error.cause.slice(KEYS_NAMESPACE.length) : error.cause
   const headers: Headers = [JSON_TYPE, ['X-Etcd-Index', String(error.index)]]
-  return { status: statusOfError(error), headers, body: renderError({ ...error, cause }) }
+  return { status: storeErrorStatus(error), headers, body: renderStoreError({ ...error, cause }) }
 }

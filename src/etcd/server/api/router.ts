@@ -1,161 +1,198 @@
+// The HTTP and gRPC API of an etcd 3.4 member.
+//
+// `routeRequest` sends each incoming request to the client port (client.ts), the peer port
+// (peer.ts) or the Raft transport. The v2 API is in v2-keys.ts, v2-members.ts and v2-auth.ts, and
+// the v3 API is in v3/. Handlers never block: a request that needs consensus is proposed with a
+// continuation, and `respondToCompleted` sends the response once the entry is applied or the
+// request times out.
+//
+// `ApiMember` (state.ts) is the member state that handlers work on. responses.ts, form.ts and
+// request-target.ts reproduce the parts of Go's net/http that clients can observe.
+//
+// Upstream: etcd v3.4.23, embed/serve.go and etcdserver/api.
+
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
-import { tell } from '../../shared/emit.ts'
-import { attributesPath, renderAttributes } from '../apply/membership.ts'
-import { logRequest } from '../apply/v2.ts'
-import { say } from '../logger.ts'
-import { boundAddress } from '../options/urls.ts'
-import type { Outcome, Purpose, PurposeKind } from '../raft/pending-requests.ts'
-import { beginReads, proposeRequest } from '../raft/propose.ts'
-import { takeReports } from '../raft/raft-node.ts'
+import { emitEvent } from '../../shared/emit.ts'
+import { encodeMemberAttributes, memberAttributesPath } from '../apply/membership.ts'
+import { createV2LogRequest } from '../apply/v2.ts'
+import { logLine } from '../logger.ts'
+import { formatBoundAddress } from '../options/urls.ts'
+import type {
+  RequestContext,
+  RequestContextKind,
+  RequestOutcome,
+} from '../raft/pending-requests.ts'
+import { proposeV2Request, startPendingReads } from '../raft/propose.ts'
+import { handleTransportReports } from '../raft/raft-node.ts'
 import { serveRaftRequest } from '../transport/handlers.ts'
 import { handleClientRequest } from './client.ts'
-import { HEALTH_ANSWERS } from './health.ts'
+import { HEALTH_COMPLETIONS } from './health.ts'
 import { handlePeerRequest } from './peer.ts'
-import { PROMOTION_ANSWERS } from './promotion.ts'
-import type { AnswersTo, ApiMember, HeldRequest } from './state.ts'
+import { PROMOTION_COMPLETIONS } from './promotion.ts'
+import type { ApiMember, CompletionHandlers, IncomingRequest } from './state.ts'
 import { readAuthFlag } from './v2-auth.ts'
-import { KEYS_ANSWERS } from './v2-keys.ts'
-import { MEMBERS_ANSWERS } from './v2-members.ts'
-import { goOn } from './v3/continuations.ts'
-import { settleCalls } from './v3/serve.ts'
+import { KEYS_COMPLETIONS } from './v2-keys.ts'
+import { MEMBERS_COMPLETIONS } from './v2-members.ts'
+import { runContinuation } from './v3/continuations.ts'
+import { runPostApply } from './v3/serve.ts'
 
-/** Bytes of a request's first line, without its end, that the client port reads to tell protocols apart. */
-const MAX_FIRST_LINE = 4094
+/**
+ * Maximum request line length in bytes, excluding CRLF, that the client port's protocol multiplexer
+ * accepts.
+ */
+const MAX_REQUEST_LINE_BYTES = 4094
 const VERSION = ' HTTP/1.1'
 
 /** Source: cmux v0.1.4, matchers.go, matchHTTP1; measured with etcd 3.4.23. */
 const isTooLong = ({ method, path }: HttpRequest): boolean =>
-  method.length + 1 + path.length + VERSION.length > MAX_FIRST_LINE
+  method.length + 1 + path.length + VERSION.length > MAX_REQUEST_LINE_BYTES
 
-/** Handles a request to either port; one to the client port waits until that is open. */
-export function serve(server: ApiMember, asked: HeldRequest, system: System): void {
+/** Routes a request by port. Client requests are queued until the member is ready to serve them. */
+export function routeRequest(server: ApiMember, incoming: IncomingRequest, system: System): void {
   const { config, serving, transport } = server
-  const { exchange, port, request } = asked
+  const { exchange, port, request } = incoming
   if (config.clientListen.some((address) => address.port === port)) {
     if (isTooLong(request)) {
       system.drop(exchange)
       return
     }
     if (serving.isReady) handleClientRequest(server, exchange, request, system)
-    else serving.held = [...serving.held, asked]
+    else serving.held = [...serving.held, incoming]
   } else if (/^\/raft(\/|\?|$)/.test(request.path)) {
-    takeReports(server, serveRaftRequest(transport, exchange, request, system), system)
+    handleTransportReports(server, serveRaftRequest(transport, exchange, request, system), system)
   } else handlePeerRequest(server, exchange, request, system)
 }
 
-/** What follows when a request is over: each API has its own answers, and so has the member itself. */
-const ANSWERS: AnswersTo<PurposeKind> = {
-  ...KEYS_ANSWERS,
-  ...MEMBERS_ANSWERS,
-  ...PROMOTION_ANSWERS,
-  ...HEALTH_ANSWERS,
-  v3: (server, { purpose }, outcome, system) => goOn(server, purpose.task, outcome, system),
+/**
+ * Completion handlers for every kind of pending request, including the member's internal proposals.
+ */
+const COMPLETION_HANDLERS: CompletionHandlers<RequestContextKind> = {
+  ...KEYS_COMPLETIONS,
+  ...MEMBERS_COMPLETIONS,
+  ...PROMOTION_COMPLETIONS,
+  ...HEALTH_COMPLETIONS,
+  v3: (server, { context }, outcome, system) =>
+    runContinuation(server, context.task, outcome, system),
   publish: (server, _, outcome, system) => {
     if (outcome.kind === 'timed-out') {
-      say(system, 'E', 'etcdserver', 'publish error: etcdserver: request timed out')
-      publish(server, system)
+      logLine(system, 'E', 'etcdserver', 'publish error: etcdserver: request timed out')
+      publishAttributes(server, system)
     } else openClientPort(server, system)
   },
   'cluster-version': () => {},
   'remote-call': (_, { exchange }, { kind }, system) => {
     const isDone = kind === 'done' || kind === 'stored'
-    system.answer(exchange, { status: isDone ? 200 : 503, headers: [] }, '')
+    system.sendResponse(exchange, { status: isDone ? 200 : 503, headers: [] }, '')
   },
 }
 
-/**
- * Answers all requests whose entries were applied, or that have reached their time limits, and tells watchers what has
- * changed.
- */
-export function answerConcluded(server: ApiMember, system: System): void {
+/** Responds to all requests that have been applied or have timed out, then notifies watchers. */
+export function respondToCompleted(server: ApiMember, system: System): void {
   const { requests, driver } = server
   do {
-    answerAll(server, system)
-    if (!driver.isStopped) settleCalls(server, system)
-    // What locks and elections ask then may be answered at once.
-  } while (requests.concluded.length > 0 && !driver.isStopped)
+    drainCompleted(server, system)
+    if (!driver.isStopped) runPostApply(server, system)
+    // Locks and elections may have issued follow-up requests that completed immediately.
+  } while (requests.completed.length > 0 && !driver.isStopped)
 }
 
-function answerAll(server: ApiMember, system: System): void {
+function drainCompleted(server: ApiMember, system: System): void {
   const { requests, driver } = server
-  while (requests.concluded.length > 0 && !driver.isStopped) {
-    const { concluded } = requests
-    requests.concluded = []
-    for (const { waiting, outcome } of concluded) {
-      answerWaiting(server, waiting, outcome, system)
+  while (requests.completed.length > 0 && !driver.isStopped) {
+    const { completed } = requests
+    requests.completed = []
+    for (const { waiting, outcome } of completed) {
+      runCompletionHandler(server, waiting, outcome, system)
     }
-    beginReads(server, system)
+    startPendingReads(server, system)
   }
 }
 
-/** Generic, so that the compiler sees that purpose and answer belong together. */
-function answerWaiting<K extends PurposeKind>(
+/** Generic so that the compiler can match each request kind to its completion handler. */
+function runCompletionHandler<K extends RequestContextKind>(
   server: ApiMember,
-  { exchange, purpose }: { readonly exchange: ExchangeId; readonly purpose: Purpose<K> },
-  outcome: Outcome,
+  { exchange, context }: { readonly exchange: ExchangeId; readonly context: RequestContext<K> },
+  outcome: RequestOutcome,
   system: System,
 ): void {
-  ANSWERS[purpose.kind](server, { exchange, purpose }, outcome, system)
+  COMPLETION_HANDLERS[context.kind](server, { exchange, context }, outcome, system)
 }
 
 /**
- * Writes this member's name and client URLs into the log, again and again until it is applied.
- *
+ * Proposes this member's name and client URLs. The proposal is retried until it is applied.
  * Source: etcd v3.4.23, etcdserver/server.go, publish.
  */
-export function publish(server: ApiMember, system: System): void {
+export function publishAttributes(server: ApiMember, system: System): void {
   const { config, id } = server
-  const value = renderAttributes({ name: config.name, clientUrls: config.advertiseClientUrls })
-  const request = logRequest({ method: 'PUT', path: attributesPath(id), value })
+  const value = encodeMemberAttributes({
+    name: config.name,
+    clientUrls: config.advertiseClientUrls,
+  })
+  const request = createV2LogRequest({ method: 'PUT', path: memberAttributesPath(id), value })
   const startedUs = system.monotonic()
-  proposeRequest(server, request, { exchange: 0, purpose: { kind: 'publish' }, startedUs }, system)
+  proposeV2Request(
+    server,
+    request,
+    { exchange: 0, context: { kind: 'publish' }, startedUs },
+    system,
+  )
 }
 
-/** Most turns of a publication that finds its server stopping; chance ends it long before. */
-const MAX_TURNS = 20
+/**
+ * Bound on publish retries during shutdown. Each retry has probability 1/2, so it is rarely
+ * reached.
+ */
+const MAX_PUBLISH_RETRIES = 20
 
 /**
- * The server stops before its publication was applied. Two things end each try, that its request is
- * cancelled and that the server stops, and Go picks any: only the second one ends the tries. A request
- * that a leader has taken waits for the second alone.
+ * Logs the aborted publish when the server stops before its attributes are applied.
  *
+ * Without a leader, both "request cancelled" and "server stopped" are ready and Go's select picks
+ * one at random; only the latter ends the retry loop. A proposal that a leader has accepted waits
+ * only for "server stopped".
  * Source: etcd v3.4.23, etcdserver/server.go, publish and run; v2_server.go, processRaftRequest.
  */
-export function abortPublication({ serving, raft }: ApiMember, system: System): void {
+export function abortPublish({ serving, raft }: ApiMember, system: System): void {
   if (serving.isReady) return
-  const isCancelled = () => raft.leader === 0 && system.draw('go-select', 0, 1) === 1
-  for (let turn = 0; turn < MAX_TURNS && isCancelled(); turn += 1) {
-    say(system, 'E', 'etcdserver', 'publish error: etcdserver: request cancelled')
+  const isCancelled = () => raft.leader === 0 && system.randomInt('go-select', 0, 1) === 1
+  for (let attempt = 0; attempt < MAX_PUBLISH_RETRIES && isCancelled(); attempt += 1) {
+    logLine(system, 'E', 'etcdserver', 'publish error: etcdserver: request cancelled')
   }
-  say(system, 'I', 'etcdserver', 'aborting publish because server is stopped')
+  logLine(system, 'I', 'etcdserver', 'aborting publish because server is stopped')
 }
 
 /**
- * The publication was applied: the client port opens, and requests that came before are handled. The
- * store counts one failed read by then (measured on etcd 3.4.23).
+ * Starts serving clients once the publish entry is applied, beginning with the queued requests. By
+ * then the store statistics show one failed read (measured on etcd 3.4.23).
  */
 function openClientPort(server: ApiMember, system: System): void {
   const { config, membership, serving } = server
   const urls = config.advertiseClientUrls.join(' ')
-  const what = `{Name:${config.name} ClientURLs:[${urls}]}`
-  say(system, 'I', 'etcdserver', `published ${what} to cluster ${membership.clusterId}`)
+  const attributes = `{Name:${config.name} ClientURLs:[${urls}]}`
+  logLine(system, 'I', 'etcdserver', `published ${attributes} to cluster ${membership.clusterId}`)
   if (serving.isReady) return
   serving.isReady = true
   system.notifyReady()
   readAuthFlag(server, system)
-  say(system, 'I', 'embed', 'ready to serve client requests')
+  logLine(system, 'I', 'embed', 'ready to serve client requests')
   for (const address of config.clientListen) {
-    const where = boundAddress(address)
-    const advice = 'this is strongly discouraged!'
+    const listenAddress = formatBoundAddress(address)
+    const warning = 'this is strongly discouraged!'
     if (/^(?:http|unix)s:/.test(address.url)) {
-      say(system, 'I', 'embed', `serving client requests on ${where}`)
-    } else say(system, 'N', 'embed', `serving insecure client requests on ${where}, ${advice}`)
+      logLine(system, 'I', 'embed', `serving client requests on ${listenAddress}`)
+    } else
+      logLine(
+        system,
+        'N',
+        'embed',
+        `serving insecure client requests on ${listenAddress}, ${warning}`,
+      )
   }
   const clientUrl = config.advertiseClientUrls[0] ?? ''
   const peerUrl = config.advertisePeerUrls[0] ?? ''
-  tell(system, { kind: 'server.listening', name: config.name, clientUrl, peerUrl })
+  emitEvent(system, { kind: 'server.listening', name: config.name, clientUrl, peerUrl })
   const { held } = serving
   serving.held = []
-  for (const request of held) serve(server, request, system)
+  for (const request of held) routeRequest(server, request, system)
 }

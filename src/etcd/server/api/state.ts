@@ -2,81 +2,85 @@ import type { Micros } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
 import type { HexId } from '../ids.ts'
-import type { Outcome, Purpose, PurposeKind } from '../raft/pending-requests.ts'
+import type {
+  RequestContext,
+  RequestContextKind,
+  RequestOutcome,
+} from '../raft/pending-requests.ts'
 import type { RaftMember } from '../raft/state.ts'
-import type { Recipient } from './responses.ts'
-import type { Calls } from './v3/state.ts'
+import type { ResponseRecipient } from './responses.ts'
+import type { V3ApiState } from './v3/state.ts'
 
-/** A member as its APIs see it. */
+/** The member state that API handlers work on. */
 export interface ApiMember extends RaftMember {
-  readonly serving: Serving
-  /** Calls of version 3 that are under way. */
-  readonly calls: Calls
+  readonly serving: ServingState
+  /** In-flight v3 API calls, streams and watchers. */
+  readonly calls: V3ApiState
 }
 
-/** What the APIs keep between two requests. */
-export interface Serving {
-  /** The client port answers: this member has published itself. */
+/** State of the HTTP front end that persists between requests. */
+export interface ServingState {
+  /** True once the member has published its attributes and serves client requests. */
   isReady: boolean
-  /** Requests of clients that came before. */
-  held: readonly HeldRequest[]
-  /** Promotions that the leader was asked for, by the exchange with it. */
+  /** Client requests that arrived before the member was ready. */
+  held: readonly IncomingRequest[]
+  /** Promotions forwarded to the leader, keyed by the exchange with the leader. */
   readonly relays: Map<ExchangeId, PromotionRelay>
-  /** Errors said within the last second or so. */
-  mergedLines: readonly MergedLine[]
-  /** Monotonic clock of the start of the process. */
+  /** Recently logged errors, whose repeats are merged. */
+  mergedLines: readonly RateLimitedLogLine[]
+  /** Monotonic time at which the process started. */
   readonly processStartUs: Micros
 }
 
-/** A request that waits for its port to be served. */
-export interface HeldRequest {
+/** A request as it arrives on a port, before routing. */
+export interface IncomingRequest {
   readonly exchange: ExchangeId
   readonly port: number
   readonly request: HttpRequest
   readonly client: string
 }
 
-/** A promotion that another member asked for and the leader decides. */
+/** A promotion request from a peer that this member has forwarded to the leader. */
 export interface PromotionRelay {
-  /** Who asked. */
+  /** The exchange of the original request. */
   readonly exchange: ExchangeId
-  /** The learner. */
+  /** The learner's member ID. */
   readonly id: HexId
-  /** The leader's, in order. */
+  /** The leader's peer URLs, tried in order. */
   readonly urls: readonly string[]
-  /** Of the URL asked now. */
-  readonly position: number
-  /** Monotonic clock. */
-  readonly dueUs: Micros
+  /** Index in `urls` of the current attempt. */
+  readonly urlIndex: number
+  /** Deadline on the monotonic clock. */
+  readonly deadlineUs: Micros
   readonly status: number
   readonly body: string
 }
 
-/** An error line that is said once a second at most. */
-export interface MergedLine {
+/** An error line that is logged at most once per second. */
+export interface RateLimitedLogLine {
   readonly source: string
   readonly text: string
-  /** Monotonic clock of the line said last. */
+  /** Monotonic time at which the line was last logged. */
   readonly startUs: Micros
-  /** How often it would have been said since. */
+  /** Number of repeats suppressed since then. */
   readonly repeats: number
 }
 
-/** A request whose target is taken apart. */
+/** A request with its parsed path and query. */
 export interface RoutedRequest {
-  readonly recipient: Recipient
+  readonly recipient: ResponseRecipient
   readonly request: HttpRequest
-  /** Bytes, without escapes. */
+  /** An unescaped byte string. */
   readonly path: string
   readonly query: string
 }
 
-/** How an API answers requests whose entries were applied, or that have reached their time limits. */
-export type AnswersTo<K extends PurposeKind> = {
+/** Handlers, by request kind, that respond once a proposal has been applied or has timed out. */
+export type CompletionHandlers<K extends RequestContextKind> = {
   readonly [Kind in K]: (
     server: ApiMember,
-    asked: { readonly exchange: ExchangeId; readonly purpose: Purpose<Kind> },
-    outcome: Outcome,
+    pending: { readonly exchange: ExchangeId; readonly context: RequestContext<Kind> },
+    outcome: RequestOutcome,
     system: System,
   ) => void
 }

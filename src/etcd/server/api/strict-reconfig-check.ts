@@ -1,39 +1,43 @@
 import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { type HexId, raftIdOf } from '../ids.ts'
-import { say } from '../logger.ts'
-import { formatMember, isStarted, type Member } from '../member.ts'
+import { type HexId, toRaftId } from '../ids.ts'
+import { logLine } from '../logger.ts'
+import { formatMember, isMemberStarted, type Member } from '../member.ts'
 import type { RaftMember } from '../raft/state.ts'
 import { activeSince } from '../transport/transport.ts'
 
-const TOO_FEW = 'etcdserver: re-configuration failed due to not enough started members'
+const NOT_ENOUGH_STARTED = 'etcdserver: re-configuration failed due to not enough started members'
 const UNHEALTHY = 'etcdserver: unhealthy cluster'
 
-/** How long a peer must have been connected to count. Source: etcd v3.4.23, HealthInterval. */
-const HEALTHY_US = seconds(5)
+/**
+ * Minimum time that a peer must have been connected to count as healthy. Source: etcd v3.4.23,
+ * HealthInterval.
+ */
+const HEALTH_INTERVAL_US = seconds(5)
 
 /**
- * Why the strict check refuses an addition, in upstream's words, after its lines in the journal;
- * undefined when it does not, or is switched off. A member judges by its own view.
- *
+ * Runs the strict reconfiguration check for a member add, using this member's local view. On
+ * failure, logs the reason and returns etcd's error message. Returns undefined if the check passes
+ * or is disabled.
  * Source: etcd v3.4.23, etcdserver/server.go, checkMembershipOperationPermission and mayAddMember;
  * membership/cluster.go, IsReadyToAddVotingMember.
  */
-export function refuseAddition(
+export function validateMemberAdd(
   server: RaftMember,
   member: Member,
   system: System,
 ): string | undefined {
   if (!server.config.isStrictReconfig) return undefined
   const voters = votersOf(server)
-  const started = voters.filter(isStarted).length
+  const started = voters.filter(isMemberStarted).length
   const count = voters.length + 1
-  // The one member of a cluster may take a second one, though it cannot lose it again.
+  // A single-member cluster may add a second member, even though it has no quorum until that member
+  // starts.
   const isReady = (started === 1 && count === 2) || started >= quorumOf(count)
   if (!member.isLearner && !isReady) {
-    sayCount(system, 'add', { started, count })
+    logQuorumShortfall(system, 'add', { started, count })
     warn(system, `not enough started members, rejecting member add ${formatMember(member)}`)
-    return TOO_FEW
+    return NOT_ENOUGH_STARTED
   }
   if (voters.every(({ id }) => isHealthy(server, id, system))) return undefined
   warn(system, `not healthy for reconfigure, rejecting member add ${formatMember(member)}`)
@@ -41,39 +45,51 @@ export function refuseAddition(
 }
 
 /**
- * The same of a removal.
- *
- * Source: etcd v3.4.23, etcdserver/server.go, mayRemoveMember; cluster.go, IsReadyToRemoveVotingMember.
+ * Runs the strict reconfiguration check for a member removal. Returns etcd's error message on
+ * failure.
+ * Source: etcd v3.4.23, etcdserver/server.go, mayRemoveMember; cluster.go,
+ * IsReadyToRemoveVotingMember.
  */
-export function refuseRemoval(server: RaftMember, id: HexId, system: System): string | undefined {
+export function validateMemberRemove(
+  server: RaftMember,
+  id: HexId,
+  system: System,
+): string | undefined {
   const { config, membership, transport } = server
   if (!config.isStrictReconfig || membership.members.get(id)?.isLearner) return undefined
   const voters = votersOf(server)
   const others = voters.filter((voter) => voter.id !== id)
-  const started = others.filter(isStarted).length
+  const started = others.filter(isMemberStarted).length
   if (started < quorumOf(others.length)) {
-    sayCount(system, 'remove', { started, count: others.length })
+    logQuorumShortfall(system, 'remove', { started, count: others.length })
     warn(system, `not enough started members, rejecting remove member ${id}`)
-    return TOO_FEW
+    return NOT_ENOUGH_STARTED
   }
-  if (id !== server.id && activeSince(transport, raftIdOf(id)) === null) return undefined
+  if (id !== server.id && activeSince(transport, toRaftId(id)) === null) return undefined
   const healthy = voters.filter((voter) => isHealthy(server, voter.id, system)).length
   if (healthy - 1 >= quorumOf(voters.length - 1)) return undefined
   warn(system, `reconfigure breaks active quorum, rejecting remove member ${id}`)
   return UNHEALTHY
 }
 
-/** The same of a promotion. Source: etcd v3.4.23, membership/cluster.go, IsReadyToPromoteMember. */
-export function refusePromotion(server: RaftMember, id: HexId, system: System): string | undefined {
+/**
+ * Runs the strict reconfiguration check for a learner promotion. Returns etcd's error message on
+ * failure. Source: etcd v3.4.23, membership/cluster.go, IsReadyToPromoteMember.
+ */
+export function validatePromotionQuorum(
+  server: RaftMember,
+  id: HexId,
+  system: System,
+): string | undefined {
   if (!server.config.isStrictReconfig) return undefined
   const voters = votersOf(server)
-  // The learner counts as a voter that has started.
-  const started = voters.filter(isStarted).length + 1
+  // The learner counts as a started voter.
+  const started = voters.filter(isMemberStarted).length + 1
   const count = voters.length + 1
   if (started >= quorumOf(count)) return undefined
-  sayCount(system, 'promote', { started, count })
+  logQuorumShortfall(system, 'promote', { started, count })
   warn(system, `not enough started members, rejecting promote member ${id}`)
-  return TOO_FEW
+  return NOT_ENOUGH_STARTED
 }
 
 const quorumOf = (count: number): number => Math.floor(count / 2) + 1
@@ -83,18 +99,18 @@ const votersOf = ({ membership }: RaftMember): readonly Member[] =>
 
 function isHealthy({ id: ownId, transport }: RaftMember, id: HexId, system: System): boolean {
   if (id === ownId) return true
-  const since = activeSince(transport, raftIdOf(id))
-  return since !== null && system.monotonic() - since >= HEALTHY_US
+  const since = activeSince(transport, toRaftId(id))
+  return since !== null && system.monotonic() - since >= HEALTH_INTERVAL_US
 }
 
-function sayCount(
+function logQuorumShortfall(
   system: System,
-  what: 'add' | 'remove' | 'promote',
+  action: 'add' | 'remove' | 'promote',
   { started, count }: { readonly started: number; readonly count: number },
 ): void {
-  const text = `Reject ${what} member request: the number of started member (${started})`
+  const text = `Reject ${action} member request: the number of started member (${started})`
   const rest = `will be less than the quorum number of the cluster (${quorumOf(count)})`
-  say(system, 'W', 'etcdserver/membership', `${text} ${rest}`)
+  logLine(system, 'W', 'etcdserver/membership', `${text} ${rest}`)
 }
 
-const warn = (system: System, text: string): void => say(system, 'W', 'etcdserver', text)
+const warn = (system: System, text: string): void => logLine(system, 'W', 'etcdserver', text)

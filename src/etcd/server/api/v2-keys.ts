@@ -1,100 +1,99 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { Headers } from '../../../sim/network/http.ts'
 import { type FormValues, formValue } from '../../shared/form.ts'
-import { beginWatch } from '../../shared/v2-watch.ts'
-import { type StoreError, type StoreErrorCode, storeError } from '../../v2store/error.ts'
+import { startV2Watch } from '../../shared/v2-watch.ts'
+import { createStoreError, type StoreError, type StoreErrorCode } from '../../v2store/error.ts'
 import { isCreation, type StoreEvent, type StoreResult } from '../../v2store/event.ts'
 import type { ComparedIndex } from '../../v2store/options.ts'
 import { normalizeKey } from '../../v2store/path.ts'
 import { getKey } from '../../v2store/read.ts'
-import { renderEvent } from '../../v2store/render.ts'
+import { renderStoreEvent } from '../../v2store/render.ts'
 import { storeIndex } from '../../v2store/store.ts'
 import {
-  KEYS,
   KEYS_NAMESPACE,
   type KeyOptions,
-  type LogMethod,
-  type LogRequest,
+  V2_KEYS_ADAPTER,
+  type V2LogMethod,
+  type V2LogRequest,
 } from '../apply/v2.ts'
-import { proposeRequest } from '../raft/propose.ts'
-import { clusterHeader, reply } from './cluster.ts'
-import { flagOf, readForm, wholeOf } from './form.ts'
-import { sayMerged } from './merge-logger.ts'
+import { proposeV2Request } from '../raft/propose.ts'
+import { clusterIdHeader, sendWithClusterId } from './cluster.ts'
+import { parseBoolParam, parseRequestForm, parseUint64Param } from './form.ts'
+import { logMergedError } from './merge-logger.ts'
 import {
-  type Answer,
-  keysError,
+  type ApiResponse,
+  keysErrorResponse,
   methodNotAllowed,
-  openAnswer,
-  type Recipient,
-  sendAnswer,
+  type ResponseRecipient,
+  sendResponse,
+  startChunkedResponse,
 } from './responses.ts'
-import type { AnswersTo, ApiMember, RoutedRequest } from './state.ts'
+import type { ApiMember, CompletionHandlers, RoutedRequest } from './state.ts'
 import { readAuthFlag } from './v2-auth.ts'
 
 const METHODS: ReadonlySet<string> = new Set(['HEAD', 'GET', 'PUT', 'POST', 'DELETE'])
 const PREFIX = '/v2/keys'
 
 /**
- * Answers a request for the key space. Reads are answered from this member's own store, which may be
- * behind; with `quorum` a read goes through the log like a write, and then it cannot wait.
- *
+ * Handles `/v2/keys`. Reads are served from the local store and may be stale. With `quorum=true` a
+ * read goes through the Raft log like a write, and `wait` is ignored.
  * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, keysHandler.ServeHTTP;
  * etcdserver/v2_server.go, RequestV2.Handle.
  */
-export function handleKeys(server: ApiMember, asked: RoutedRequest, system: System): void {
-  const { recipient, request, query } = asked
+export function handleV2Keys(server: ApiMember, routed: RoutedRequest, system: System): void {
+  const { recipient, request, query } = routed
   const { method } = request
   if (!METHODS.has(method)) {
-    sendAnswer(system, recipient, methodNotAllowed([...METHODS].join(',')))
+    sendResponse(system, recipient, methodNotAllowed([...METHODS].join(',')))
     return
   }
-  const read = readForm(request, query)
-  const reading: KeysReading =
-    read.kind === 'error'
-      ? { kind: 'refused', code: 210, cause: read.message }
-      : readKeysRequest({ method, form: read.form, nowUs: system.wallClock() })
-  if (reading.kind === 'refused') {
-    refuse(server, recipient, storeError(reading.code, reading.cause, 0), system)
+  const parsedForm = parseRequestForm(request, query)
+  const parsed: ParsedKeysRequest =
+    parsedForm.kind === 'error'
+      ? { kind: 'invalid', code: 210, cause: parsedForm.message }
+      : parseKeysRequest({ method, form: parsedForm.form, nowUs: system.wallClock() })
+  if (parsed.kind === 'invalid') {
+    sendError(server, recipient, createStoreError(parsed.code, parsed.cause, 0), system)
     return
   }
   readAuthFlag(server, system)
-  const wanted = reading.request
-  const path = normalizeKey(KEYS_NAMESPACE + asked.path.slice(PREFIX.length))
+  const options = parsed.request
+  const path = normalizeKey(KEYS_NAMESPACE + routed.path.slice(PREFIX.length))
   const isLocal = method === 'GET' && !server.rules.member.readsThroughLog
-  const logged = isLocal ? undefined : logMethodOf(method, wanted)
-  if (logged !== undefined) proposeKeys(server, { recipient, path, method: logged }, wanted, system)
-  else if (wanted.isWaiting) watch(server, { recipient, path }, wanted, system)
-  else readOwnStore(server, { recipient, path }, wanted, system)
+  const logMethod = isLocal ? undefined : logMethodOf(method, options)
+  if (logMethod !== undefined)
+    proposeKeys(server, { recipient, path, method: logMethod }, options, system)
+  else if (options.isWaiting) watch(server, { recipient, path }, options, system)
+  else readLocalStore(server, { recipient, path }, options, system)
 }
 
-/** A request for the key space whose parameters are all in order. */
+/** The validated parameters of a v2 keys request. */
 export interface KeysRequest extends KeyOptions {
   readonly isQuorum: boolean
   readonly isWaiting: boolean
   readonly isStream: boolean
-  /** 0: whatever comes next. */
+  /** Index to watch from; 0 waits for the next change. */
   readonly waitIndex: number
-  /** The answer to a write that succeeds names its action only. */
+  /** `noValueOnSuccess`: the response to a successful write contains only the action. */
   readonly isSilent: boolean
 }
 
-/** Why a request is refused before anything is done. */
-interface KeysRefusal {
+interface KeysParamError {
   readonly code: StoreErrorCode
   readonly cause: string
 }
 
 /** A request, or the first of its parameters that cannot be read. */
-export type KeysReading =
+/** The parsed request, or the error for its first invalid parameter. */
+export type ParsedKeysRequest =
   | { readonly kind: 'request'; readonly request: KeysRequest }
-  | ({ readonly kind: 'refused' } & KeysRefusal)
+  | ({ readonly kind: 'invalid' } & KeysParamError)
 
 /**
- * Reads the parameters of a request.
- *
- * @param nowUs The server's wall clock, microseconds since 1970: what a TTL counts from.
+ * Parses and validates the parameters of a v2 keys request.
+ * @param nowUs The server's wall clock in Unix microseconds, from which the TTL is counted.
  */
-export function readKeysRequest({
+export function parseKeysRequest({
   method,
   form,
   nowUs,
@@ -102,25 +101,25 @@ export function readKeysRequest({
   readonly method: string
   readonly form: FormValues
   readonly nowUs: number
-}): KeysReading {
-  const refusal = refusalOf(method, form)
-  if (refusal !== undefined) return { kind: 'refused', ...refusal }
-  const isSet = (name: string) => flagOf(form, name) === true
-  const ttl = formValue(form, 'ttl') === '' ? undefined : wholeOf(form, 'ttl')
+}): ParsedKeysRequest {
+  const error = validateParams(method, form)
+  if (error !== undefined) return { kind: 'invalid', ...error }
+  const isSet = (name: string) => parseBoolParam(form, name) === true
+  const ttl = formValue(form, 'ttl') === '' ? undefined : parseUint64Param(form, 'ttl')
   const request: KeysRequest = {
     value: formValue(form, 'value'),
     isDirectory: isSet('dir'),
     prevValue: formValue(form, 'prevValue'),
-    prevIndex: comparedIndex(wholeOf(form, 'prevIndex') ?? 0n),
+    prevIndex: comparedIndex(parseUint64Param(form, 'prevIndex') ?? 0n),
     prevExist: form.has('prevExist') ? isSet('prevExist') : null,
-    expirationUs: ttl === undefined ? null : expirationOf(ttl, nowUs),
+    expirationUs: ttl === undefined ? null : toExpirationUs(ttl, nowUs),
     isRefresh: isSet('refresh'),
     isRecursive: isSet('recursive'),
     isSorted: isSet('sorted'),
     isQuorum: isSet('quorum'),
     isWaiting: isSet('wait'),
     isStream: isSet('stream'),
-    waitIndex: Number(wholeOf(form, 'waitIndex') ?? 0n),
+    waitIndex: Number(parseUint64Param(form, 'waitIndex') ?? 0n),
     isSilent: isSet('noValueOnSuccess'),
   }
   return { kind: 'request', request }
@@ -130,36 +129,35 @@ const NUMBERS = ['prevIndex', 'waitIndex']
 const FLAGS = ['recursive', 'sorted', 'wait', 'dir', 'quorum', 'stream']
 
 /**
- * Looks at the parameters in upstream's order; the first that is wrong decides the answer.
- *
+ * Validates the parameters in upstream's order and returns the first error.
  * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, parseKeyRequest.
  */
-function refusalOf(method: string, form: FormValues): KeysRefusal | undefined {
-  const isBroken = (name: string) => flagOf(form, name) === undefined
-  const number = NUMBERS.find((name) => wholeOf(form, name) === undefined)
+function validateParams(method: string, form: FormValues): KeysParamError | undefined {
+  const isInvalid = (name: string) => parseBoolParam(form, name) === undefined
+  const number = NUMBERS.find((name) => parseUint64Param(form, name) === undefined)
   if (number !== undefined) return { code: 203, cause: `invalid value for "${number}"` }
-  const flag = FLAGS.find(isBroken)
+  const flag = FLAGS.find(isInvalid)
   if (flag !== undefined) return { code: 209, cause: `invalid value for "${flag}"` }
-  if (flagOf(form, 'wait') === true && method !== 'GET') {
+  if (parseBoolParam(form, 'wait') === true && method !== 'GET') {
     return { code: 209, cause: '"wait" can only be used with GET requests' }
   }
   if (form.has('prevValue') && formValue(form, 'prevValue') === '') {
     return { code: 201, cause: '"prevValue" cannot be empty' }
   }
-  if (isBroken('noValueOnSuccess')) {
+  if (isInvalid('noValueOnSuccess')) {
     return { code: 209, cause: 'invalid value for "noValueOnSuccess"' }
   }
-  const isMortal = formValue(form, 'ttl') !== ''
-  if (isMortal && wholeOf(form, 'ttl') === undefined) {
+  const hasTtl = formValue(form, 'ttl') !== ''
+  if (hasTtl && parseUint64Param(form, 'ttl') === undefined) {
     return { code: 202, cause: 'invalid value for "ttl"' }
   }
-  if (isBroken('prevExist')) return { code: 209, cause: 'invalid value for prevExist' }
-  if (isBroken('refresh')) return { code: 209, cause: 'invalid value for refresh' }
-  if (flagOf(form, 'refresh') === false) return undefined
+  if (isInvalid('prevExist')) return { code: 209, cause: 'invalid value for prevExist' }
+  if (isInvalid('refresh')) return { code: 209, cause: 'invalid value for refresh' }
+  if (parseBoolParam(form, 'refresh') === false) return undefined
   if (formValue(form, 'value') !== '') {
     return { code: 211, cause: 'A value was provided on a refresh' }
   }
-  return isMortal ? undefined : { code: 212, cause: 'No TTL value set' }
+  return hasTtl ? undefined : { code: 212, cause: 'No TTL value set' }
 }
 
 function comparedIndex(index: bigint): ComparedIndex {
@@ -168,57 +166,56 @@ function comparedIndex(index: bigint): ComparedIndex {
 }
 
 /**
- * The moment a lifetime ends. It is counted in nanoseconds of 64 bits with a sign, which wrap
- * around: a huge lifetime may end long ago.
+ * Converts a TTL to an expiration time. Upstream computes it in int64 nanoseconds, so a huge TTL
+ * overflows and may expire in the past.
  */
-function expirationOf(ttlSeconds: bigint, nowUs: number): number {
+function toExpirationUs(ttlSeconds: bigint, nowUs: number): number {
   const nanoseconds = BigInt.asIntN(64, BigInt(nowUs) * 1000n + ttlSeconds * 1_000_000_000n)
   const microseconds = nanoseconds / 1000n
-  const isBroken = nanoseconds < 0n && nanoseconds % 1000n !== 0n
-  return Number(isBroken ? microseconds - 1n : microseconds)
+  const needsFloor = nanoseconds < 0n && nanoseconds % 1000n !== 0n
+  return Number(needsFloor ? microseconds - 1n : microseconds)
 }
 
-/** What stands in the log for a request; undefined for a read of this member's own store. */
-function logMethodOf(method: string, { isQuorum }: KeysRequest): LogMethod | undefined {
+/** Returns the method to propose, or undefined for a read from the local store. */
+function logMethodOf(method: string, { isQuorum }: KeysRequest): V2LogMethod | undefined {
   if (method === 'PUT' || method === 'POST' || method === 'DELETE') return method
   return method === 'GET' && isQuorum ? 'QGET' : undefined
 }
 
-/** Where in the store a request leads, and where its answer goes. */
 interface KeysTarget {
-  readonly recipient: Recipient
-  /** Namespace included. */
+  readonly recipient: ResponseRecipient
+  /** The store path, including the namespace. */
   readonly path: string
 }
 
 function proposeKeys(
   server: ApiMember,
-  target: KeysTarget & { readonly method: LogMethod },
-  wanted: KeysRequest,
+  target: KeysTarget & { readonly method: V2LogMethod },
+  options: KeysRequest,
   system: System,
 ): void {
-  const purpose = { kind: 'keys', isSilent: wanted.isSilent } as const
+  const context = { kind: 'keys', isSilent: options.isSilent } as const
   const { exchange } = target.recipient
-  const waiting = { exchange, purpose, startedUs: system.monotonic() }
-  proposeRequest(server, requestFor(target, wanted), waiting, system)
+  const pending = { exchange, context, startedUs: system.monotonic() }
+  proposeV2Request(server, toV2LogRequest(target, options), pending, system)
 }
 
-/** What a client wants, as it stands in the log. */
-export function requestFor(
-  { method, path }: Pick<LogRequest, 'method' | 'path'>,
-  wanted: KeyOptions,
-): LogRequest {
-  // Field by field: every client's write comes by here, and spreading took a tenth of its time.
+/** Builds the Raft log request for a client's v2 request. */
+export function toV2LogRequest(
+  { method, path }: Pick<V2LogRequest, 'method' | 'path'>,
+  options: KeyOptions,
+): V2LogRequest {
+  // Copied field by field: this runs for every write, and a spread cost 10% of the write's time.
   return {
-    value: wanted.value,
-    isDirectory: wanted.isDirectory,
-    prevValue: wanted.prevValue,
-    prevIndex: wanted.prevIndex,
-    prevExist: wanted.prevExist,
-    expirationUs: wanted.expirationUs,
-    isRecursive: wanted.isRecursive,
-    isSorted: wanted.isSorted,
-    isRefresh: wanted.isRefresh,
+    value: options.value,
+    isDirectory: options.isDirectory,
+    prevValue: options.prevValue,
+    prevIndex: options.prevIndex,
+    prevExist: options.prevExist,
+    expirationUs: options.expirationUs,
+    isRecursive: options.isRecursive,
+    isSorted: options.isSorted,
+    isRefresh: options.isRefresh,
     timeUs: 0,
     method,
     path,
@@ -227,96 +224,102 @@ export function requestFor(
 
 const TIMED_OUT = 'etcdserver: request timed out'
 
-/** Answers to requests that went through the log. Source: v2http/client.go, writeKeyError. */
-export const KEYS_ANSWERS: AnswersTo<'keys'> = {
-  keys: (server, { exchange, purpose: { isSilent } }, outcome, system) => {
-    const recipient: Recipient = { exchange, port: 'client', isHead: false }
+/**
+ * Responds to v2 keys requests that went through the Raft log. Source: v2http/client.go,
+ * writeKeyError.
+ */
+export const KEYS_COMPLETIONS: CompletionHandlers<'keys'> = {
+  keys: (server, { exchange, context: { isSilent } }, outcome, system) => {
+    const recipient: ResponseRecipient = { exchange, port: 'client', isHead: false }
     if (outcome.kind === 'stored') {
       const { result, index } = outcome
-      answerResult(server, recipient, { result, index, isSilent }, system)
+      sendResult(server, recipient, { result, index, isSilent }, system)
       return
     }
     const cause = outcome.kind === 'timed-out' ? outcome.cause : TIMED_OUT
     const text = cause === TIMED_OUT ? `got unexpected response error (${cause})` : cause
-    sayMerged(server, 'etcdserver/api/v2http', text, system)
-    refuse(server, recipient, storeError(300, cause, 0), system)
+    logMergedError(server, 'etcdserver/api/v2http', text, system)
+    sendError(server, recipient, createStoreError(300, cause, 0), system)
   },
 }
 
-/** What the store made of an operation. */
 interface KeysResult {
   readonly result: StoreResult
-  /** The store's, when the operation was carried out. */
+  /** The store index at the time of the operation. */
   readonly index: number
-  /** `noValueOnSuccess` asked for the name of the write only. */
+  /** Whether `noValueOnSuccess` was set. */
   readonly isSilent: boolean
 }
 
-function answerResult(
+function sendResult(
   server: ApiMember,
-  recipient: Recipient,
+  recipient: ResponseRecipient,
   { result, index, isSilent }: KeysResult,
   system: System,
 ): void {
-  if (result.kind === 'error') refuse(server, recipient, result.error, system)
-  else sendAnswer(system, recipient, answerFor(server, result.event, { index, isSilent }))
+  if (result.kind === 'error') sendError(server, recipient, result.error, system)
+  else sendResponse(system, recipient, eventResponse(server, result.event, { index, isSilent }))
 }
 
-function refuse(server: ApiMember, recipient: Recipient, error: StoreError, system: System): void {
-  reply(server, recipient, keysError(error), system)
+function sendError(
+  server: ApiMember,
+  recipient: ResponseRecipient,
+  error: StoreError,
+  system: System,
+): void {
+  sendWithClusterId(server, recipient, keysErrorResponse(error), system)
 }
 
-const SILENCED: ReadonlySet<string> = new Set(['set', 'create', 'update', 'compareAndSwap'])
+const NO_VALUE_ACTIONS: ReadonlySet<string> = new Set(['set', 'create', 'update', 'compareAndSwap'])
 
 /** Source: etcd v3.4.23, etcdserver/api/v2http/client.go, writeKeyEvent. */
-function answerFor(
+function eventResponse(
   server: ApiMember,
   event: StoreEvent,
   { index: readAt, isSilent }: Omit<KeysResult, 'result'>,
-): Answer {
+): ApiResponse {
   const { action, node } = event
   const index = action === 'get' ? readAt : node.modifiedIndex
   const body =
-    isSilent && SILENCED.has(action) ? `{"action":"${action}"}` : renderEvent(event, KEYS_NAMESPACE)
+    isSilent && NO_VALUE_ACTIONS.has(action)
+      ? `{"action":"${action}"}`
+      : renderStoreEvent(event, KEYS_NAMESPACE)
   const status = isCreation(event) ? 201 : 200
   return { status, headers: keysHeaders(server, index), body: `${body}\n` }
 }
 
 /**
- * Headers of every answer that is no error: the index that Raft has committed, and the term of the
- * entry that this member applied last, which is not the term it is in.
- *
- * @param index The store's.
- *
+ * Returns the headers of a successful response. `X-Raft-Index` is the commit index, and
+ * `X-Raft-Term` is the term of the last applied entry, not the current term.
+ * @param index The store index.
  * Source: etcd v3.4.23, etcdserver/server.go, CommittedIndex and setTerm.
  */
 function keysHeaders(server: ApiMember, index: number): Headers {
   return [
     ['Content-Type', 'application/json'],
-    clusterHeader(server),
+    clusterIdHeader(server),
     ['X-Etcd-Index', String(index)],
     ['X-Raft-Index', String(server.raft.log.committed)],
     ['X-Raft-Term', String(server.applied.term)],
   ]
 }
 
-function readOwnStore(
+function readLocalStore(
   server: ApiMember,
   { recipient, path }: KeysTarget,
   { isRecursive, isSorted }: KeysRequest,
   system: System,
 ): void {
-  const draw = (low: number, high: number) => system.draw('listing-order', low, high)
+  const draw = (low: number, high: number) => system.randomInt('listing-order', low, high)
   const nowUs = system.wallClock()
   const result = getKey(server.store, path, { isRecursive, isSorted, draw, nowUs })
   const index = storeIndex(server.store)
-  answerResult(server, recipient, { result, index, isSilent: false }, system)
+  sendResult(server, recipient, { result, index, isSilent: false }, system)
 }
 
 /**
- * Waits for a change. The head goes at once and shows the index of this moment. A stream that is
- * answered from the history stays open and hears nothing more.
- *
+ * Starts a v2 watch. The headers are sent immediately, with the current index. A streaming watch
+ * that is served from the event history stays open but receives no more events.
  * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, handleKeyWatch.
  */
 function watch(
@@ -326,15 +329,22 @@ function watch(
   system: System,
 ): void {
   const { exchange } = recipient
-  const hearsFrom = server.rules.member.watchesFrom(waitIndex)
-  const wanted = { path, isRecursive, isStream, sinceIndex: waitIndex, hearsFrom, face: KEYS }
-  const result = beginWatch(server, exchange, wanted, system)
+  const effectiveSinceIndex = server.rules.member.v2WatchStartIndex(waitIndex)
+  const options = {
+    path,
+    isRecursive,
+    isStream,
+    sinceIndex: waitIndex,
+    effectiveSinceIndex,
+    adapter: V2_KEYS_ADAPTER,
+  }
+  const result = startV2Watch(server, exchange, options, system)
   if (result.kind === 'error') {
-    refuse(server, recipient, result.error, system)
+    sendError(server, recipient, result.error, system)
     return
   }
-  openAnswer(system, exchange, keysHeaders(server, storeIndex(server.store)))
+  startChunkedResponse(system, exchange, keysHeaders(server, storeIndex(server.store)))
   if (result.kind === 'waiting') return
-  system.write(exchange, KEYS.render(result.event))
+  system.write(exchange, V2_KEYS_ADAPTER.render(result.event))
   if (!isStream) system.end(exchange)
 }

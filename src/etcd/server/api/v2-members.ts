@@ -1,79 +1,80 @@
-import { jsonComplaint } from '../../../base/go/json-syntax.ts'
+import { validateGoJson } from '../../../base/go/json-syntax.ts'
 import type { System } from '../../../sim/host/system.ts'
 import {
   type Bytes,
-  bytesFromText,
+  decodeUtf8,
   type ExchangeId,
+  encodeUtf8,
+  getHeader,
   type HttpRequest,
-  headerOf,
-  textFromBytes,
 } from '../../../sim/network/http.ts'
-import { CHANGE_REFUSALS, type ChangeRefusal, idOf } from '../apply/membership.ts'
-import { addedMemberId, type HexId, parseId } from '../ids.ts'
-import { say } from '../logger.ts'
+import { MEMBER_CHANGE_ERRORS, type MemberChangeError, toMemberId } from '../apply/membership.ts'
+import { computeAddedMemberId, type HexId, parseHexId } from '../ids.ts'
+import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
-import { readUrls } from '../options/urls.ts'
-import type { Outcome, Purpose } from '../raft/pending-requests.ts'
+import { parseEtcdUrls } from '../options/urls.ts'
+import type { RequestContext, RequestOutcome } from '../raft/pending-requests.ts'
 import { proposeMemberChange } from '../raft/propose.ts'
-import { renderMember, renderMembers, reply } from './cluster.ts'
-import { sayMerged } from './merge-logger.ts'
+import { renderMemberJson, renderMembersJson, sendWithClusterId } from './cluster.ts'
+import { logMergedError } from './merge-logger.ts'
 import {
-  type Answer,
-  empty,
+  type ApiResponse,
+  emptyResponse,
   INTERNAL_ERROR,
-  json,
   jsonError,
+  jsonResponse,
   methodNotAllowed,
-  type Recipient,
-  sendAnswer,
+  type ResponseRecipient,
+  sendResponse,
   textError,
 } from './responses.ts'
-import type { AnswersTo, ApiMember, RoutedRequest } from './state.ts'
-import { refuseAddition, refuseRemoval } from './strict-reconfig-check.ts'
+import type { ApiMember, CompletionHandlers, RoutedRequest } from './state.ts'
+import { validateMemberAdd, validateMemberRemove } from './strict-reconfig-check.ts'
 import { readAuthFlag } from './v2-auth.ts'
 
 const PREFIX = '/v2/members'
 const PACKAGE = 'etcdserver/api/v2http'
 
-/** A change of the membership that a client waits for. */
-type MemberPurpose = Purpose<keyof typeof CHANGES>
+/** A pending member add, update or remove request. */
+type MemberRequestContext = RequestContext<keyof typeof CHANGES>
 
 /**
- * Answers a request about the members.
- *
+ * Handles `/v2/members`.
  * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, membersHandler.ServeHTTP.
  */
-export function handleMembers(server: ApiMember, asked: RoutedRequest, system: System): void {
-  const { recipient, request } = asked
+export function handleV2Members(server: ApiMember, routed: RoutedRequest, system: System): void {
+  const { recipient, request } = routed
   switch (request.method) {
     case 'GET':
-      reply(server, recipient, listing(server, asked.path), system)
+      sendWithClusterId(server, recipient, getResponse(server, routed.path), system)
       return
     case 'POST':
       readAuthFlag(server, system)
-      addMember(server, asked, system)
+      addMember(server, routed, system)
       return
     case 'PUT':
     case 'DELETE':
       readAuthFlag(server, system)
-      changeMember(server, asked, system)
+      changeMember(server, routed, system)
       return
     default:
-      sendAnswer(system, recipient, methodNotAllowed('GET,POST,DELETE,PUT'))
+      sendResponse(system, recipient, methodNotAllowed('GET,POST,DELETE,PUT'))
   }
 }
 
-/** What follows the prefix, one slash in front cut off. */
-const restOf = (path: string): string => path.slice(PREFIX.length).replace(/^\//, '')
+/** Returns the path after `/v2/members`, without its leading slash. */
+const subpathOf = (path: string): string => path.slice(PREFIX.length).replace(/^\//, '')
 
-function listing(server: ApiMember, path: string): Answer {
-  switch (restOf(path)) {
+function getResponse(server: ApiMember, path: string): ApiResponse {
+  switch (subpathOf(path)) {
     case '':
-      return json(`${renderMembers(server)}\n`)
+      return jsonResponse(`${renderMembersJson(server)}\n`)
     case 'leader': {
-      const leader = server.membership.members.get(idOf(server.membership, server.raft.leader))
+      const leader = server.membership.members.get(
+        toMemberId(server.membership, server.raft.leader),
+      )
       if (leader === undefined) return jsonError(503, 'During election')
-      return json(`${renderMember(leader)}\n`)
+      return jsonResponse(`${renderMemberJson(leader)}\n`)
     }
     default:
       return jsonError(404, 'Not found')
@@ -81,17 +82,18 @@ function listing(server: ApiMember, path: string): Answer {
 }
 
 function addMember(server: ApiMember, { recipient, request }: RoutedRequest, system: System): void {
-  const reading = readMembersRequest(request)
-  if (reading.kind === 'refused') {
-    reply(server, recipient, jsonError(reading.status, reading.message), system)
+  const parsed = parseMembersRequest(request)
+  if (parsed.kind === 'invalid') {
+    sendWithClusterId(server, recipient, jsonError(parsed.status, parsed.message), system)
     return
   }
   const unixSeconds = Math.floor(system.wallClock() / 1_000_000)
-  const member = unstarted(addedMemberId(reading.urls, unixSeconds), reading.urls)
-  const refusal = refuseAddition(server, member, system)
-  const purpose = { kind: 'member-add', member } as const
-  if (refusal === undefined) proposeChange(server, recipient, purpose, system)
-  else reply(server, recipient, failure(server, purpose, refusal, system), system)
+  const member = unstartedMember(computeAddedMemberId(parsed.urls, unixSeconds), parsed.urls)
+  const error = validateMemberAdd(server, member, system)
+  const context = { kind: 'member-add', member } as const
+  if (error === undefined) proposeChange(server, recipient, context, system)
+  else
+    sendWithClusterId(server, recipient, logAndBuildError(server, context, error, system), system)
 }
 
 function changeMember(
@@ -99,35 +101,41 @@ function changeMember(
   { recipient, request, path }: RoutedRequest,
   system: System,
 ): void {
-  const text = restOf(path)
+  const text = subpathOf(path)
   if (text === '') {
-    reply(server, recipient, textError(405, 'Method Not Allowed'), system)
+    sendWithClusterId(server, recipient, textError(405, 'Method Not Allowed'), system)
     return
   }
-  const id = parseId(text)
+  const id = parseHexId(text)
   if (id === undefined) {
-    reply(server, recipient, jsonError(404, `No such member: ${text}`), system)
+    sendWithClusterId(server, recipient, jsonError(404, `No such member: ${text}`), system)
     return
   }
   if (request.method === 'DELETE') {
     removeMember(server, recipient, id, system)
     return
   }
-  const reading = readMembersRequest(request)
-  if (reading.kind === 'urls') {
-    const purpose = { kind: 'member-update', member: unstarted(id, reading.urls) } as const
-    proposeChange(server, recipient, purpose, system)
-  } else reply(server, recipient, jsonError(reading.status, reading.message), system)
+  const parsed = parseMembersRequest(request)
+  if (parsed.kind === 'urls') {
+    const context = { kind: 'member-update', member: unstartedMember(id, parsed.urls) } as const
+    proposeChange(server, recipient, context, system)
+  } else sendWithClusterId(server, recipient, jsonError(parsed.status, parsed.message), system)
 }
 
-function removeMember(server: ApiMember, recipient: Recipient, id: HexId, system: System): void {
-  const purpose = { kind: 'member-remove', member: unstarted(id, []) } as const
-  const refusal = refuseRemoval(server, id, system)
-  if (refusal === undefined) proposeChange(server, recipient, purpose, system)
-  else reply(server, recipient, failure(server, purpose, refusal, system), system)
+function removeMember(
+  server: ApiMember,
+  recipient: ResponseRecipient,
+  id: HexId,
+  system: System,
+): void {
+  const context = { kind: 'member-remove', member: unstartedMember(id, []) } as const
+  const error = validateMemberRemove(server, id, system)
+  if (error === undefined) proposeChange(server, recipient, context, system)
+  else
+    sendWithClusterId(server, recipient, logAndBuildError(server, context, error, system), system)
 }
 
-function unstarted(id: HexId, peerUrls: readonly string[]): Member {
+function unstartedMember(id: HexId, peerUrls: readonly string[]): Member {
   return { id, peerUrls, name: '', clientUrls: [], isLearner: false }
 }
 
@@ -139,72 +147,72 @@ const CHANGES = {
 
 function proposeChange(
   server: ApiMember,
-  { exchange }: Recipient,
-  purpose: MemberPurpose,
+  { exchange }: ResponseRecipient,
+  context: MemberRequestContext,
   system: System,
 ): void {
-  const waiting = { exchange, purpose, startedUs: system.monotonic() }
-  const { kind, member } = purpose
-  proposeMemberChange(server, { kind: CHANGES[kind], member }, waiting, system)
+  const pending = { exchange, context, startedUs: system.monotonic() }
+  const { kind, member } = context
+  proposeMemberChange(server, { kind: CHANGES[kind], member }, pending, system)
 }
 
-function answerChange(
+function respondToChange(
   server: ApiMember,
-  { exchange, purpose }: { readonly exchange: ExchangeId; readonly purpose: MemberPurpose },
-  outcome: Outcome,
+  { exchange, context }: { readonly exchange: ExchangeId; readonly context: MemberRequestContext },
+  outcome: RequestOutcome,
   system: System,
 ): void {
-  const recipient: Recipient = { exchange, port: 'client', isHead: false }
-  reply(server, recipient, answerFor(server, purpose, outcome, system), system)
+  const recipient: ResponseRecipient = { exchange, port: 'client', isHead: false }
+  sendWithClusterId(server, recipient, outcomeResponse(server, context, outcome, system), system)
 }
 
-/** Answers to changes of the membership. */
-export const MEMBERS_ANSWERS: AnswersTo<MemberPurpose['kind']> = {
-  'member-add': answerChange,
-  'member-update': answerChange,
-  'member-remove': answerChange,
+/** Responds when a membership change completes. */
+export const MEMBERS_COMPLETIONS: CompletionHandlers<MemberRequestContext['kind']> = {
+  'member-add': respondToChange,
+  'member-update': respondToChange,
+  'member-remove': respondToChange,
 }
 
-function answerFor(
+function outcomeResponse(
   server: ApiMember,
-  purpose: MemberPurpose,
-  outcome: Outcome,
+  context: MemberRequestContext,
+  outcome: RequestOutcome,
   system: System,
-): Answer {
+): ApiResponse {
   switch (outcome.kind) {
     case 'stored':
     case 'done':
     case 'v3':
     case 'readable':
     case 'leader-changed':
-      if (purpose.kind !== 'member-add') return empty(204)
-      return json(`${renderMember(purpose.member)}\n`, 201)
-    case 'refused':
-      return answerRefusal(server, purpose, outcome.reason, system)
+      if (context.kind !== 'member-add') return emptyResponse(204)
+      return jsonResponse(`${renderMemberJson(context.member)}\n`, 201)
+    case 'rejected':
+      return rejectionResponse(server, context, outcome.reason, system)
     case 'timed-out':
-      return failure(server, purpose, outcome.cause, system)
+      return logAndBuildError(server, context, outcome.cause, system)
   }
 }
 
-function answerRefusal(
+function rejectionResponse(
   server: ApiMember,
-  purpose: MemberPurpose,
-  reason: ChangeRefusal,
+  context: MemberRequestContext,
+  reason: MemberChangeError,
   system: System,
-): Answer {
-  const { kind, member } = purpose
+): ApiResponse {
+  const { kind, member } = context
   if (reason === 'peer-url-exists' && kind !== 'member-remove') {
-    return jsonError(409, CHANGE_REFUSALS[reason])
+    return jsonError(409, MEMBER_CHANGE_ERRORS[reason])
   }
   if (reason === 'id-exists' && kind === 'member-add')
-    return jsonError(409, CHANGE_REFUSALS[reason])
+    return jsonError(409, MEMBER_CHANGE_ERRORS[reason])
   if (reason === 'id-not-found' && kind !== 'member-add') {
     return jsonError(404, `No such member: ${member.id}`)
   }
   if (reason === 'id-removed' && kind === 'member-remove') {
     return jsonError(410, `Member permanently removed: ${member.id}`)
   }
-  return failure(server, purpose, CHANGE_REFUSALS[reason], system)
+  return logAndBuildError(server, context, MEMBER_CHANGE_ERRORS[reason], system)
 }
 
 const GERUNDS = {
@@ -213,97 +221,101 @@ const GERUNDS = {
   'member-remove': 'removing',
 } as const
 
-/** Refusals that the second line names as they are. Source: api/etcdhttp/base.go, WriteError. */
-const KNOWN: ReadonlySet<string> = new Set([
+/**
+ * Errors that are logged without the "unexpected response error" wrapper. Source:
+ * api/etcdhttp/base.go, WriteError.
+ */
+const EXPECTED_ERRORS: ReadonlySet<string> = new Set([
   'etcdserver: re-configuration failed due to not enough started members',
   'etcdserver: unhealthy cluster',
   'etcdserver: request timed out, possibly due to previous leader failure',
   'etcdserver: request timed out, possibly due to connection lost',
 ])
 
-/** A failure whose reason stands in the journal only. */
-function failure(
+/** Logs the error and returns a generic 500. The client never sees the reason. */
+function logAndBuildError(
   server: ApiMember,
-  { kind, member }: MemberPurpose,
+  { kind, member }: MemberRequestContext,
   reason: string,
   system: System,
-): Answer {
-  say(system, 'E', PACKAGE, `error ${GERUNDS[kind]} member ${member.id} (${reason})`)
-  const text = KNOWN.has(reason) ? reason : `got unexpected response error (${reason})`
-  sayMerged(server, 'etcdserver/api/etcdhttp', text, system)
+): ApiResponse {
+  logLine(system, 'E', PACKAGE, `error ${GERUNDS[kind]} member ${member.id} (${reason})`)
+  const text = EXPECTED_ERRORS.has(reason) ? reason : `got unexpected response error (${reason})`
+  logMergedError(server, 'etcdserver/api/etcdhttp', text, system)
   return INTERNAL_ERROR
 }
 
-/** The peer URLs that a request names, sorted, or the answer that refuses it. */
-export type MembersReading =
+/** The sorted peer URLs of a request, or the HTTP error for an invalid one. */
+export type ParsedMembersRequest =
   | { readonly kind: 'urls'; readonly urls: readonly string[] }
-  | { readonly kind: 'refused'; readonly status: 400 | 415; readonly message: string }
+  | { readonly kind: 'invalid'; readonly status: 400 | 415; readonly message: string }
 
 const JSON_TYPE = 'application/json'
 
 /**
- * Reads the body of an addition or update: `{"peerURLs":[...]}`.
- *
+ * Parses the body of a member add or update: `{"peerURLs":[...]}`.
  * Source: etcd v3.4.23, etcdserver/api/v2http/client.go, unmarshalRequest; httptypes/member.go,
  * UnmarshalJSON.
  */
-export function readMembersRequest({ headers, body }: HttpRequest): MembersReading {
-  const type = contentType(headerOf(headers, 'Content-Type') ?? '')
+export function parseMembersRequest({ headers, body }: HttpRequest): ParsedMembersRequest {
+  const type = contentType(getHeader(headers, 'Content-Type') ?? '')
   if (type !== JSON_TYPE) {
     const message = `Bad Content-Type ${type}, accept ${JSON_TYPE}`
-    return { kind: 'refused', status: 415, message }
+    return { kind: 'invalid', status: 415, message }
   }
-  const listed = readPeerUrls(typeof body === 'string' ? body : '')
-  const reading = listed.kind === 'error' ? listed : readUrls(listed.texts)
-  if (reading.kind === 'urls') return { kind: 'urls', urls: reading.urls.map(bytesFromText) }
-  return { kind: 'refused', status: 400, message: bytesFromText(reading.message) }
+  const decoded = decodePeerUrls(typeof body === 'string' ? body : '')
+  const parsed = decoded.kind === 'error' ? decoded : parseEtcdUrls(decoded.strings)
+  if (parsed.kind === 'urls') return { kind: 'urls', urls: parsed.urls.map(encodeUtf8) }
+  return { kind: 'invalid', status: 400, message: encodeUtf8(parsed.message) }
 }
 
-/** Only what has parameters is cut and put in lower case. */
-function contentType(given: string): string {
-  const semicolon = given.indexOf(';')
-  return semicolon === -1 ? given : given.slice(0, semicolon).trim().toLowerCase()
+/** Strips any parameters. As upstream, the type is lowercased only if it has parameters. */
+function contentType(header: string): string {
+  const semicolon = header.indexOf(';')
+  return semicolon === -1 ? header : header.slice(0, semicolon).trim().toLowerCase()
 }
 
 type PeerUrlList =
-  | { readonly kind: 'texts'; readonly texts: readonly string[] }
+  | { readonly kind: 'strings'; readonly strings: readonly string[] }
   | { readonly kind: 'error'; readonly message: string }
 
-const TARGET = 'struct { PeerURLs []string "json:\\"peerURLs\\"" }'
+const GO_STRUCT_TYPE = 'struct { PeerURLs []string "json:\\"peerURLs\\"" }'
 
 /**
- * What Go's decoder makes of the text: the name's case does not matter, unknown members are passed
- * over, null leaves things as they are, and the last of equal names wins.
+ * Decodes `peerURLs` as Go's encoding/json does: field names are case-insensitive, unknown fields
+ * are ignored, null is accepted, and the last duplicate wins.
  */
-function readPeerUrls(text: Bytes): PeerUrlList {
-  const complaint = jsonComplaint(text)
-  if (complaint !== undefined) return { kind: 'error', message: complaint }
-  const value: unknown = JSON.parse(textFromBytes(text))
-  if (value === null) return { kind: 'texts', texts: [] }
+function decodePeerUrls(text: Bytes): PeerUrlList {
+  const syntaxError = validateGoJson(text)
+  if (syntaxError !== undefined) return { kind: 'error', message: syntaxError }
+  const value: unknown = JSON.parse(decodeUtf8(text))
+  if (value === null) return { kind: 'strings', strings: [] }
   if (typeof value !== 'object' || Array.isArray(value)) {
-    return mismatch(value, `Go value of type ${TARGET}`)
+    return typeMismatch(value, `Go value of type ${GO_STRUCT_TYPE}`)
   }
-  let listed: PeerUrlList = { kind: 'texts', texts: [] }
+  let decoded: PeerUrlList = { kind: 'strings', strings: [] }
   for (const [name, member] of Object.entries(value)) {
-    if (name.toLowerCase() === 'peerurls' && listed.kind === 'texts') listed = readTexts(member)
+    if (name.toLowerCase() === 'peerurls' && decoded.kind === 'strings')
+      decoded = decodeStrings(member)
   }
-  return listed
+  return decoded
 }
 
-function readTexts(value: unknown): PeerUrlList {
-  if (value === null) return { kind: 'texts', texts: [] }
-  if (!Array.isArray(value)) return mismatch(value, 'Go struct field .peerURLs of type []string')
-  const texts: string[] = []
+function decodeStrings(value: unknown): PeerUrlList {
+  if (value === null) return { kind: 'strings', strings: [] }
+  if (!Array.isArray(value))
+    return typeMismatch(value, 'Go struct field .peerURLs of type []string')
+  const strings: string[] = []
   for (const item of value) {
     if (item !== null && typeof item !== 'string') {
-      return mismatch(item, 'Go struct field .peerURLs of type string')
+      return typeMismatch(item, 'Go struct field .peerURLs of type string')
     }
-    texts.push(item ?? '')
+    strings.push(item ?? '')
   }
-  return { kind: 'texts', texts }
+  return { kind: 'strings', strings }
 }
 
-function mismatch(value: unknown, target: string): PeerUrlList {
+function typeMismatch(value: unknown, target: string): PeerUrlList {
   const kind = typeof value === 'boolean' ? 'bool' : Array.isArray(value) ? 'array' : typeof value
   return { kind: 'error', message: `json: cannot unmarshal ${kind} into ${target}` }
 }

@@ -1,40 +1,47 @@
+// Applies committed Raft entries and snapshots to a member's state machine.
+//
+// entry.ts decodes an entry into a `Command`, and `applyCommand` dispatches it to the v2 store
+// (v2.ts), the v3 backend (v3/) or the membership (conf-change.ts and membership.ts). `Replica`
+// (state-machine.ts) is the state that entries change, and `ApplyResult` is passed to the request
+// that proposed the entry. fatal.ts reproduces the cases where etcd crashes while applying.
+//
+// Upstream: etcd v3.4.23, etcdserver/server.go, apply.go and apply_v2.go.
+
 import type { System } from '../../../sim/host/system.ts'
 import type { Snapshot } from '../../raft/message.ts'
 import { recoverStore, type SavedStore, saveStore } from '../../v2store/snapshot.ts'
 import type { Store } from '../../v2store/store.ts'
-import { raftIdOf } from '../ids.ts'
+import { toRaftId } from '../ids.ts'
 import { addPeer, removePeer } from '../transport/transport.ts'
-import { applyChange } from './conf-change.ts'
-import type { Command } from './entry.ts'
-import { forceVersionCheck, learnNames, recoverMembership } from './membership.ts'
-import type { Applied, Replica } from './state-machine.ts'
-import { applyRequest } from './v2.ts'
+import { applyMemberChange } from './conf-change.ts'
+import type { EntryCommand } from './entry.ts'
+import { forceVersionCheck, recordMemberIds, recoverMembership } from './membership.ts'
+import type { ApplyResult, Replica } from './state-machine.ts'
+import { applyV2Request } from './v2.ts'
 import { applyOperation } from './v3/apply.ts'
 import { type Backend, recoverBackend, type SavedBackend, saveBackend } from './v3/backend.ts'
 
 /**
- * Applies what a committed entry asks for. Each API has its own part of the state.
- *
+ * Applies a committed entry to the part of the state that its API owns.
  * Source: etcd v3.4.23, etcdserver/server.go, apply.
  */
-export function applyCommand(replica: Replica, command: Command, system: System): Applied {
+export function applyCommand(replica: Replica, command: EntryCommand, system: System): ApplyResult {
   switch (command.api) {
     case 'v2':
-      return applyRequest(replica, command.request, system)
+      return applyV2Request(replica, command.request, system)
     case 'v3':
       return applyOperation(replica, command.logged, system)
     case 'members':
-      return applyChange(replica, command, system)
+      return applyMemberChange(replica, command, system)
     case 'none':
-      // A leader's first entry: now it may look after the version of the cluster.
+      // A new leader's empty entry triggers a cluster version check.
       forceVersionCheck(system)
       return { kind: 'done' }
   }
 }
 
 /**
- * Takes over the state in a snapshot that the leader sent.
- *
+ * Replaces the state machine with a snapshot from the leader.
  * Source: etcd v3.4.23, etcdserver/server.go, applySnapshot.
  */
 export function applySnapshot(
@@ -42,52 +49,50 @@ export function applySnapshot(
   { index, term, data }: Snapshot,
   system: System,
 ): void {
-  const saved = decodeState(data)
-  // Clients go on waiting for changes; of those that the snapshot skips they are not told.
+  const saved = decodeSnapshotState(data)
+  // v2 watchers survive, but miss the events that the snapshot skips.
   const { watchers } = replica.store
   replica.store = { ...recoverStore(saved), watchers }
   recoverMembership(replica.membership, saved.nodes)
   recoverBackend(replica.backend, saved.v3)
   replica.applied = { index, term }
-  meetPeers(replica, system)
+  syncPeers(replica, system)
 }
 
 /**
- * Learns the ids of the members in a snapshot that has arrived: Raft tells of them by their numbers
- * before the snapshot is applied.
+ * Records the member IDs in a received snapshot. Raft reports these members by Raft ID before the
+ * snapshot is applied.
  */
-export function learnNamesIn({ membership }: Replica, { data }: Snapshot): void {
-  learnNames(membership, decodeState(data).nodes)
+export function recordSnapshotMemberIds({ membership }: Replica, { data }: Snapshot): void {
+  recordMemberIds(membership, decodeSnapshotState(data).nodes)
 }
 
 /**
- * Connects to the members that a snapshot has brought, and to none that it has not.
- *
- * Departure: etcd closes all connections and opens them anew.
+ * Updates the transport's peers to match the membership after a snapshot.
+ * Departure: etcd closes and reopens all connections.
  */
-function meetPeers({ id: ownId, membership, transport }: Replica, system: System): void {
+function syncPeers({ id: ownId, membership, transport }: Replica, system: System): void {
   const { members } = membership
   for (const { id, raftId } of [...transport.peers.values()]) {
     if (!members.has(id)) removePeer(transport, raftId, system)
   }
   for (const { id, peerUrls: urls } of members.values()) {
-    if (id !== ownId) addPeer(transport, { id, raftId: raftIdOf(id), urls }, system)
+    if (id !== ownId) addPeer(transport, { id, raftId: toRaftId(id), urls }, system)
   }
 }
 
-/** What a snapshot holds: nothing of version 3 as long as nobody has used it. */
-export interface SavedState extends SavedStore {
+/** The contents of a snapshot. `v3` is absent if the v3 API has never been used. */
+export interface SnapshotState extends SavedStore {
   readonly v3?: SavedBackend
 }
 
-/** The state of a member as the payload of a snapshot. */
-export function encodeState(store: Store, backend: Backend): string {
+/** Serializes the state machine as a snapshot payload. */
+export function encodeSnapshotState(store: Store, backend: Backend): string {
   const v3 = saveBackend(backend)
-  const saved: SavedState = saveStore(store)
+  const saved: SnapshotState = saveStore(store)
   return JSON.stringify(v3 === undefined ? saved : { ...saved, v3 })
 }
 
-/** Reads back what `encodeState` wrote. */
-export function decodeState(data: string): SavedState {
-  return JSON.parse(data) as SavedState
+export function decodeSnapshotState(data: string): SnapshotState {
+  return JSON.parse(data) as SnapshotState
 }

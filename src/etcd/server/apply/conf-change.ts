@@ -1,27 +1,27 @@
 import { hashText } from '../../../base/hash.ts'
 import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { bytesFromText, textFromBytes } from '../../../sim/network/http.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { ConfChange, ConfOperation } from '../../raft/conf-change.ts'
 import { applyConfChange } from '../../raft/node.ts'
-import { tell } from '../../shared/emit.ts'
-import { compareIds, raftIdOf } from '../ids.ts'
-import { say } from '../logger.ts'
-import { readUrls } from '../options/urls.ts'
+import { emitEvent } from '../../shared/emit.ts'
+import { compareIds, toRaftId } from '../ids.ts'
+import { logLine } from '../logger.ts'
+import { parseEtcdUrls } from '../options/urls.ts'
 import { addPeer, removePeer, updatePeer } from '../transport/transport.ts'
-import { endBroken } from './fatal.ts'
+import { crashDuringApply } from './fatal.ts'
 import {
   addMember,
   type MemberChange,
-  refusalOf,
   removeMember,
   updateRaftAttributes,
+  validateMemberChange,
 } from './membership.ts'
-import type { Applied, Replica } from './state-machine.ts'
+import type { ApplyResult, Replica } from './state-machine.ts'
 
-/** What a configuration entry carries besides Raft's own operation. */
-export interface ChangeContext {
-  /** Id of the request; empty for a founding member. */
+/** etcd's payload in the `context` field of a Raft conf change. */
+export interface ConfChangeContext {
+  /** The request ID; empty for an initial member. */
   readonly id: string
   readonly change: MemberChange
 }
@@ -33,29 +33,36 @@ const OPERATIONS = {
   update: 'update-node',
 } as const
 
-/** A change of the membership as Raft takes it. @param learnersVote True: a learner is a voter to Raft. */
-export function changeOf({ id, change }: ChangeContext, learnersVote = false): ConfChange {
+/**
+ * Converts a membership change to a Raft conf change.
+ * @param learnersVote If true, Raft treats a learner as a voter.
+ */
+export function toConfChange({ id, change }: ConfChangeContext, learnersVote = false): ConfChange {
   const { kind, member } = change
   const isLearner = kind === 'add' && member.isLearner && !learnersVote
   const operation: ConfOperation = {
     kind: isLearner ? 'add-learner-node' : OPERATIONS[kind],
-    node: raftIdOf(member.id),
+    node: toRaftId(member.id),
   }
-  return { transition: 'auto', operations: [operation], context: contextOf({ id, change }) }
+  return {
+    transition: 'auto',
+    operations: [operation],
+    context: encodeConfChangeContext({ id, change }),
+  }
 }
 
-/** The context of a founding member's entry. */
-export function contextOf(context: ChangeContext): string {
+export function encodeConfChangeContext(context: ConfChangeContext): string {
   return JSON.stringify(context)
 }
 
-/** Reads back what `changeOf` wrote. */
-export function contextIn(change: ConfChange): ChangeContext {
-  return JSON.parse(change.context) as ChangeContext
+export function decodeConfChangeContext(change: ConfChange): ConfChangeContext {
+  return JSON.parse(change.context) as ConfChangeContext
 }
 
-/** The change that Raft makes of a refused one: none, but the entry counts as applied. */
-function nothingOf(change: ConfChange): ConfChange {
+/**
+ * Turns a rejected conf change into a no-op (node ID 0), so that Raft still counts it as applied.
+ */
+function toNoop(change: ConfChange): ConfChange {
   return {
     ...change,
     operations: change.operations.map((operation) => ({ ...operation, node: 0 })),
@@ -65,100 +72,107 @@ function nothingOf(change: ConfChange): ConfChange {
 const PACKAGE = 'etcdserver/membership'
 
 /**
- * Applies a change of the membership: to Raft, to the store and to the connections.
- *
+ * Applies a membership change to Raft, the v2 store and the transport.
  * Source: etcd v3.4.23, etcdserver/server.go, applyConfChange.
  */
-export function applyChange(
+export function applyMemberChange(
   replica: Replica,
-  { change, wanted }: { readonly change: ConfChange; readonly wanted: MemberChange },
+  { change, memberChange }: { readonly change: ConfChange; readonly memberChange: MemberChange },
   system: System,
-): Applied {
-  const reason = refusalOf(replica.membership, wanted)
+): ApplyResult {
+  const reason = validateMemberChange(replica.membership, memberChange)
   if (reason !== undefined) {
-    applyConfChange(replica.raft, nothingOf(change))
-    return { kind: 'refused', reason }
+    applyConfChange(replica.raft, toNoop(change))
+    return { kind: 'rejected', reason }
   }
-  const isTold = wanted.kind !== 'remove' || replica.rules.member.tellsOfRemovals
-  applyConfChange(replica.raft, isTold ? change : nothingOf(change))
-  takeChange(replica, wanted, system)
+  const appliesToRaft = memberChange.kind !== 'remove' || replica.rules.member.appliesRemovalToRaft
+  applyConfChange(replica.raft, appliesToRaft ? change : toNoop(change))
+  updateMembership(replica, memberChange, system)
   const { name } = replica.config
   const { clusterId, members } = replica.membership
   const { index } = replica.applied
   let hash = 0
   for (const id of [...members.keys()].sort(compareIds)) hash = hashText(id, hash)
-  tell(system, { kind: 'membership.applied', name, clusterId, index, members: hash })
+  emitEvent(system, { kind: 'membership.applied', name, clusterId, index, members: hash })
   return { kind: 'done' }
 }
 
-function takeChange(replica: Replica, { kind, member }: MemberChange, system: System): void {
+function updateMembership(replica: Replica, { kind, member }: MemberChange, system: System): void {
   const { membership, store, config } = replica
   const { id, peerUrls } = member
-  const raftId = raftIdOf(id)
+  const raftId = toRaftId(id)
   const peer = { id, raftId, urls: peerUrls }
-  const where = `to cluster ${membership.clusterId}`
+  const suffix = `to cluster ${membership.clusterId}`
   const { name } = config
-  membership.names.set(raftId, id)
+  membership.idsByRaftId.set(raftId, id)
   switch (kind) {
     case 'add':
       addMember(membership, store, member)
-      say(system, 'I', PACKAGE, `added member ${id} [${peerUrls.join(' ')}] ${where}`)
-      tell(system, { kind: 'member.added', name, member: id, peerUrl: peerUrls[0] ?? '' })
+      logLine(system, 'I', PACKAGE, `added member ${id} [${peerUrls.join(' ')}] ${suffix}`)
+      emitEvent(system, { kind: 'member.added', name, member: id, peerUrl: peerUrls[0] ?? '' })
       if (id !== replica.id) addPeer(replica.transport, peer, system)
       return
     case 'promote': {
-      const known = membership.members.get(id) ?? member
-      updateRaftAttributes(membership, store, { ...known, isLearner: false })
-      say(system, 'N', PACKAGE, `promote member ${id} in cluster ${membership.clusterId}`)
+      const existing = membership.members.get(id) ?? member
+      updateRaftAttributes(membership, store, { ...existing, isLearner: false })
+      logLine(system, 'N', PACKAGE, `promote member ${id} in cluster ${membership.clusterId}`)
       return
     }
     case 'update': {
-      const known = membership.members.get(id) ?? member
-      updateRaftAttributes(membership, store, { ...known, peerUrls })
+      const existing = membership.members.get(id) ?? member
+      updateRaftAttributes(membership, store, { ...existing, peerUrls })
       const urls = peerUrls.join(' ')
-      tell(system, { kind: 'member.updated', name, member: id, peerUrl: peerUrls[0] ?? '' })
-      say(system, 'N', PACKAGE, `updated member ${id} [${urls}] in cluster ${membership.clusterId}`)
-      if (id === replica.id || endByUrls(replica, peerUrls, system)) return
+      emitEvent(system, { kind: 'member.updated', name, member: id, peerUrl: peerUrls[0] ?? '' })
+      logLine(
+        system,
+        'N',
+        PACKAGE,
+        `updated member ${id} [${urls}] in cluster ${membership.clusterId}`,
+      )
+      if (id === replica.id || panicOnInvalidUrls(replica, peerUrls, system)) return
       updatePeer(replica.transport, peer, system)
       return
     }
     case 'remove': {
       removeMember(membership, store, id)
-      say(system, 'I', PACKAGE, `removed member ${id} from cluster ${membership.clusterId}`)
-      tell(system, { kind: 'member.removed', name, member: id })
-      if (id === replica.id) beginRemoval(replica, system)
+      logLine(system, 'I', PACKAGE, `removed member ${id} from cluster ${membership.clusterId}`)
+      emitEvent(system, { kind: 'member.removed', name, member: id })
+      if (id === replica.id) scheduleShutdown(replica, system)
       else removePeer(replica.transport, raftId, system)
     }
   }
 }
 
 /**
- * Version 3 takes any text for a peer URL. A member that shall reach another one by such a text ends.
- *
+ * Panics and returns true if a peer URL is invalid. The v3 MemberUpdate accepts any string, and
+ * each other member crashes when it updates its transport.
  * Source: etcd v3.4.23, api/rafthttp/transport.go, UpdatePeer.
  */
-export function endByUrls(
+export function panicOnInvalidUrls(
   replica: Pick<Replica, 'leaving'>,
   urls: readonly string[],
   system: System,
 ): boolean {
-  const reading = readUrls(urls.map(textFromBytes))
-  if (reading.kind === 'urls') return false
-  const what = `newURLs [${urls.join(' ')}] should never fail`
-  const text = `${what}: ${bytesFromText(reading.message)}`
-  endBroken(replica, { kind: 'panic', source: 'rafthttp', text }, system)
+  const parsed = parseEtcdUrls(urls.map(decodeUtf8))
+  if (parsed.kind === 'urls') return false
+  const prefix = `newURLs [${urls.join(' ')}] should never fail`
+  const text = `${prefix}: ${encodeUtf8(parsed.message)}`
+  crashDuringApply(replica, { kind: 'panic', source: 'rafthttp', text }, system)
   return true
 }
 
-/** The timer of an end in good order. */
-export const LEAVING_TIMER = 'leaving'
+/** Timer that drives a graceful shutdown. */
+export const SHUTDOWN_TIMER = 'leaving'
 
-/** How long a removed member still answers. Source: etcd v3.4.23, server.go, applyEntries. */
+/**
+ * Time that a removed member keeps serving before it stops. Source: etcd v3.4.23, server.go,
+ * applyEntries.
+ */
 const REMOVAL_DELAY_US = seconds(1)
 
-/** The log says that this member is removed: it ends in a second. */
-function beginRemoval(replica: Replica, system: System): void {
+/** Schedules this member's shutdown after it has applied its own removal. */
+function scheduleShutdown(replica: Replica, system: System): void {
   if (replica.leaving !== null) return
   replica.leaving = { kind: 'removed' }
-  system.setTimer(LEAVING_TIMER, 0, REMOVAL_DELAY_US)
+  system.setTimer(SHUTDOWN_TIMER, 0, REMOVAL_DELAY_US)
 }

@@ -2,29 +2,33 @@ import { hashText } from '../../../base/hash.ts'
 import { memoize } from '../../../base/memoize.ts'
 import type { ConfChange } from '../../raft/conf-change.ts'
 import type { Entry } from '../../raft/log/entry.ts'
-import { contextIn } from './conf-change.ts'
+import { decodeConfChangeContext } from './conf-change.ts'
 import type { MemberChange } from './membership.ts'
-import { decodeRequest, type LogRequest } from './v2.ts'
-import { decodeOperation, isOperation, type LoggedOperation } from './v3/internal-raft-request.ts'
+import { decodeV2Proposal, type V2LogRequest } from './v2.ts'
+import {
+  decodeOperation,
+  type InternalRaftRequest,
+  isV3Payload,
+} from './v3/internal-raft-request.ts'
 
-/** What an entry asks of a member, by the API whose state it changes. */
-export type Command =
-  /** A leader's first entry. */
+/** The decoded payload of a log entry, tagged with the API whose state it changes. */
+export type EntryCommand =
+  /** The empty entry that a new leader appends. */
   | { readonly api: 'none' }
-  | { readonly api: 'members'; readonly change: ConfChange; readonly wanted: MemberChange }
-  | { readonly api: 'v2'; readonly request: LogRequest }
-  | { readonly api: 'v3'; readonly logged: LoggedOperation }
+  | { readonly api: 'members'; readonly change: ConfChange; readonly memberChange: MemberChange }
+  | { readonly api: 'v2'; readonly request: V2LogRequest }
+  | { readonly api: 'v3'; readonly logged: InternalRaftRequest }
 
-/** An entry as members carry it out and tell of it. */
-export interface EntryView {
-  readonly command: Command
-  /** Of the request, for who waits for it; empty for a founding member and a leader's first entry. */
+/** A decoded log entry, used for applying and tracing. */
+export interface DecodedEntry {
+  readonly command: EntryCommand
+  /** The request ID; empty for an initial member's entry and for a new leader's empty entry. */
   readonly id: string
-  /** Whether it comes again and again in an idle cluster: the leader's clock. */
-  readonly isRoutine: boolean
-  /** What it does, in a word or two: "PUT", "add member", "" for a leader's first entry. */
+  /** True for SYNC entries, which recur even in an idle cluster. */
+  readonly isSync: boolean
+  /** A short label, such as "PUT" or "add member"; empty for a new leader's empty entry. */
   readonly name: string
-  /** 32-bit hash of term and content, equal on all members that hold it. */
+  /** 32-bit hash of the term and payload, identical on all members. */
   readonly digest: number
 }
 
@@ -32,23 +36,23 @@ export interface EntryView {
  * Decodes an entry. Members share entry objects, and each needs the view when it appends the entry
  * and again when it applies it, so recent entries are decoded once for all of them.
  */
-export const viewEntry = memoize(readEntry, { maxEntries: 256 })
+export const decodeEntry = memoize(decodeEntryUncached, { maxEntries: 256 })
 
-function readEntry({ term, data, change }: Entry): EntryView {
+function decodeEntryUncached({ term, data, change }: Entry): DecodedEntry {
   if (change !== undefined) {
-    const { id, change: wanted } = contextIn(change)
+    const { id, change: memberChange } = decodeConfChangeContext(change)
     const digest = hashText(change.context, term)
-    const command = { api: 'members', change, wanted } as const
-    return { command, id, isRoutine: false, name: `${wanted.kind} member`, digest }
+    const command = { api: 'members', change, memberChange } as const
+    return { command, id, isSync: false, name: `${memberChange.kind} member`, digest }
   }
   const digest = hashText(data, term)
-  if (data === '') return { command: { api: 'none' }, id: '', isRoutine: false, name: '', digest }
-  if (isOperation(data)) {
+  if (data === '') return { command: { api: 'none' }, id: '', isSync: false, name: '', digest }
+  if (isV3Payload(data)) {
     const logged = decodeOperation(data)
     const { kind: name } = logged.operation
-    return { command: { api: 'v3', logged }, id: logged.id, isRoutine: false, name, digest }
+    return { command: { api: 'v3', logged }, id: logged.id, isSync: false, name, digest }
   }
-  const { id, request } = decodeRequest(data)
+  const { id, request } = decodeV2Proposal(data)
   const { method: name } = request
-  return { command: { api: 'v2', request }, id, isRoutine: name === 'SYNC', name, digest }
+  return { command: { api: 'v2', request }, id, isSync: name === 'SYNC', name, digest }
 }

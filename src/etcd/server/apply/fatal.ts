@@ -1,29 +1,29 @@
 import type { System } from '../../../sim/host/system.ts'
-import { say } from '../logger.ts'
+import { logLine } from '../logger.ts'
 import type { Replica } from './state-machine.ts'
 
-/** How a process ends that cannot apply an entry. */
-export type Collapse =
-  /** Its logger says why; with a `panic` Go says it again. */
+/** A crash while applying an entry. */
+export type ApplyCrash =
+  /** The logger's `Panicf` or `Fatalf`. After a panic, the Go runtime prints the message again. */
   | { readonly kind: 'panic' | 'fatal'; readonly source: string; readonly text: string }
-  /** Go finds that something is not there. */
-  | { readonly kind: 'nothing-there' }
+  /** A nil pointer dereference. */
+  | { readonly kind: 'nil-dereference' }
 
-const NOTHING_THERE = 'runtime error: invalid memory address or nil pointer dereference'
+const NIL_DEREFERENCE = 'runtime error: invalid memory address or nil pointer dereference'
 
 /**
- * Ends the process in the middle of an entry, as the real one does: and again, whenever it comes to this entry.
- *
+ * Crashes the process partway through an entry. As in real etcd, it crashes again whenever it
+ * replays that entry.
  * Source: coreos/pkg capnslog, pkg_logger.go, Panicf and Fatalf.
  */
-export function endBroken(
+export function crashDuringApply(
   replica: Pick<Replica, 'leaving'>,
-  collapse: Collapse,
+  crash: ApplyCrash,
   system: System,
 ): void {
-  if (collapse.kind !== 'nothing-there') say(system, 'C', collapse.source, collapse.text)
-  const isFatal = collapse.kind === 'fatal'
-  const text = collapse.kind === 'nothing-there' ? NOTHING_THERE : collapse.text
+  if (crash.kind !== 'nil-dereference') logLine(system, 'C', crash.source, crash.text)
+  const isFatal = crash.kind === 'fatal'
+  const text = crash.kind === 'nil-dereference' ? NIL_DEREFERENCE : crash.text
   if (!isFatal) system.log(`panic: ${text}`)
   replica.leaving = { kind: 'broken' }
   system.exit(isFatal ? 1 : 2)

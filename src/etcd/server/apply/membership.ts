@@ -3,53 +3,61 @@ import type { System } from '../../../sim/host/system.ts'
 import { removeKey } from '../../v2store/remove.ts'
 import type { Store } from '../../v2store/store.ts'
 import { createKey, setKey, updateKey } from '../../v2store/write.ts'
-import { type HexId, raftIdOf } from '../ids.ts'
-import { say } from '../logger.ts'
+import { type HexId, toRaftId } from '../ids.ts'
+import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
 
-/** Who belongs to the cluster, as this member has applied it; written to the store below `/0`, too. */
+/** The cluster membership as applied by this member. It is mirrored in the v2 store under `/0`. */
 export interface Membership {
   readonly clusterId: HexId
   members: Map<HexId, Member>
-  /** Members as a first start knows them, before their entries are applied. */
-  listed: readonly Member[]
-  /** Ids that were removed: they never come back. */
+  /** The member list known at first startup, before the conf change entries are applied. */
+  initialMembers: readonly Member[]
+  /** IDs of removed members, which can never rejoin. */
   readonly removed: Set<HexId>
-  /** Ids by their numbers inside Raft; a member that was ever heard of stays. */
-  readonly names: Map<number, HexId>
-  /** "3.4.0"; null until the members have agreed. */
+  /** Maps Raft IDs to member IDs. Entries are never deleted, even for removed members. */
+  readonly idsByRaftId: Map<number, HexId>
+  /** The cluster version, such as "3.4.0"; null until it is decided. */
   version: string | null
 }
 
-/** A cluster of which only the own id is known. */
+/** Creates an empty membership that knows only the local member's ID. */
 export function createMembership(clusterId: HexId, ownId: HexId): Membership {
-  const names = new Map([[raftIdOf(ownId), ownId]])
-  return { clusterId, members: new Map(), listed: [], removed: new Set(), names, version: null }
+  const idsByRaftId = new Map([[toRaftId(ownId), ownId]])
+  return {
+    clusterId,
+    members: new Map(),
+    initialMembers: [],
+    removed: new Set(),
+    idsByRaftId,
+    version: null,
+  }
 }
 
-/** The member's id that a number inside Raft stands for; empty for 0, which is no member. */
-export function idOf({ names }: Membership, raftId: number): HexId {
-  return names.get(raftId) ?? ''
+/** Returns the member ID for a Raft ID, or an empty string for 0 (none) or an unknown ID. */
+export function toMemberId({ idsByRaftId }: Membership, raftId: number): HexId {
+  return idsByRaftId.get(raftId) ?? ''
 }
 
-/** A copy that goes its own way. */
 export function cloneMembership(membership: Membership): Membership {
   return {
     ...membership,
     members: new Map(membership.members),
     removed: new Set(membership.removed),
-    names: new Map(membership.names),
+    idsByRaftId: new Map(membership.idsByRaftId),
   }
 }
 
-/** A change of the membership as it stands in the log. */
+/** A membership change as stored in the Raft log. */
 export interface MemberChange {
   readonly kind: 'add' | 'promote' | 'remove' | 'update'
   readonly member: Member
 }
 
-/** Why a change is refused when it is applied. Source: etcd v3.4.23, membership/errors.go. */
-export const CHANGE_REFUSALS = {
+/**
+ * Errors that reject a membership change at apply time. Source: etcd v3.4.23, membership/errors.go.
+ */
+export const MEMBER_CHANGE_ERRORS = {
   'id-removed': 'membership: ID removed',
   'id-exists': 'membership: ID exists',
   'id-not-found': 'membership: ID not found',
@@ -58,42 +66,40 @@ export const CHANGE_REFUSALS = {
   'not-a-learner': 'membership: can only promote a learner member',
 } as const
 
-/** Names of the reasons. */
-export type ChangeRefusal = keyof typeof CHANGE_REFUSALS
+export type MemberChangeError = keyof typeof MEMBER_CHANGE_ERRORS
 
-/** Learners that a cluster may have. Source: etcd v3.4.23, membership/cluster.go, maxLearners. */
+/** Source: etcd v3.4.23, membership/cluster.go, maxLearners. */
 const MAX_LEARNERS = 1
 
 /**
- * Whether a change may be applied; asked when its entry is applied, by every member alike.
- *
+ * Validates a membership change at apply time, so that all members reach the same result.
  * Source: etcd v3.4.23, etcdserver/api/membership/cluster.go, ValidateConfigurationChange.
  */
-export function refusalOf(
+export function validateMemberChange(
   { members, removed }: Membership,
   { kind, member }: MemberChange,
-): ChangeRefusal | undefined {
+): MemberChangeError | undefined {
   if (removed.has(member.id)) return 'id-removed'
-  const known = members.get(member.id)
+  const existing = members.get(member.id)
   switch (kind) {
     case 'add':
-      if (known !== undefined) return 'id-exists'
-      if (usesUrlOf(members.values(), member)) return 'peer-url-exists'
+      if (existing !== undefined) return 'id-exists'
+      if (hasPeerUrlConflict(members.values(), member)) return 'peer-url-exists'
       return member.isLearner && countLearners(members.values()) >= MAX_LEARNERS
         ? 'too-many-learners'
         : undefined
     case 'promote':
-      if (known === undefined) return 'id-not-found'
-      return known.isLearner ? undefined : 'not-a-learner'
+      if (existing === undefined) return 'id-not-found'
+      return existing.isLearner ? undefined : 'not-a-learner'
     case 'remove':
-      return known === undefined ? 'id-not-found' : undefined
+      return existing === undefined ? 'id-not-found' : undefined
     case 'update':
-      if (known === undefined) return 'id-not-found'
-      return usesUrlOf(members.values(), member) ? 'peer-url-exists' : undefined
+      if (existing === undefined) return 'id-not-found'
+      return hasPeerUrlConflict(members.values(), member) ? 'peer-url-exists' : undefined
   }
 }
 
-function usesUrlOf(members: Iterable<Member>, { id, peerUrls }: Member): boolean {
+function hasPeerUrlConflict(members: Iterable<Member>, { id, peerUrls }: Member): boolean {
   for (const other of members) {
     if (other.id !== id && other.peerUrls.some((url) => peerUrls.includes(url))) return true
   }
@@ -108,13 +114,13 @@ function countLearners(members: Iterable<Member>): number {
 
 const memberPath = (id: HexId): string => `/0/members/${id}`
 
-/** Where a member's name and client URLs stand. */
-export const attributesPath = (id: HexId): string => `${memberPath(id)}/attributes`
+/** Returns the v2 store key that holds a member's name and client URLs. */
+export const memberAttributesPath = (id: HexId): string => `${memberPath(id)}/attributes`
 
-/** Where the version of the cluster stands. */
-export const VERSION_PATH = '/0/version'
+/** The v2 store key that holds the cluster version. */
+export const CLUSTER_VERSION_PATH = '/0/version'
 
-/** Membership entries live for ever and are never shown with a lifetime. */
+/** Write options for a membership key, which never has a TTL. */
 function permanent(value: string) {
   return { value, expirationUs: null, nowUs: 0, isDirectory: false, isInOrder: false }
 }
@@ -129,7 +135,10 @@ export function addMember(membership: Membership, store: Store, member: Member):
   membership.members.set(member.id, member)
 }
 
-/** Counts two changes of the store: the member goes, and its id is remembered. */
+/**
+ * Removes a member. This makes two store writes: one deletes the member and one records its ID as
+ * removed.
+ */
 export function removeMember(membership: Membership, store: Store, id: HexId): void {
   removeKey(store, memberPath(id), { isDirectory: true, isRecursive: true, nowUs: 0 })
   createKey(store, `/0/removed_members/${id}`, permanent(''))
@@ -137,32 +146,34 @@ export function removeMember(membership: Membership, store: Store, id: HexId): v
   membership.removed.add(id)
 }
 
-/** New peer URLs of a member, or its promotion. */
+/** Stores a member's new peer URLs or its promotion. */
 export function updateRaftAttributes(membership: Membership, store: Store, member: Member): void {
   updateKey(store, `${memberPath(member.id)}/raftAttributes`, permanent(raftAttributes(member)))
   membership.members.set(member.id, member)
 }
 
-/** What a member publishes of itself. */
+/** The attributes that a member publishes at startup. */
 interface Attributes {
   readonly name: string
   readonly clientUrls: readonly string[]
 }
 
-/** A published name as the store and the log hold it. */
-export function renderAttributes({ name, clientUrls }: Attributes): string {
+/** Encodes a member's attributes as the JSON stored in the log and the v2 store. */
+export function encodeMemberAttributes({ name, clientUrls }: Attributes): string {
   return JSON.stringify({ ...(name === '' ? {} : { name }), clientURLs: clientUrls })
 }
 
-function readAttributes(value: string): Attributes {
+function parseAttributes(value: string): Attributes {
   const { name = '', clientURLs: clientUrls = [] } = JSON.parse(value)
   return { name, clientUrls }
 }
 
-/** Members publish the same again whenever they start, and each applies it. */
-const attributesIn = memoize(readAttributes)
+/**
+ * Memoized: a member publishes the same attributes at every start, and every member applies them.
+ */
+const parseAttributesCached = memoize(parseAttributes)
 
-/** Takes over what a member published, if it is still there. */
+/** Applies a member's published attributes, unless the member has been removed. */
 export function updateAttributes(
   membership: Membership,
   store: Store,
@@ -171,12 +182,14 @@ export function updateAttributes(
   const member = membership.members.get(id)
   if (member === undefined) return
   const { peerUrls, isLearner } = member
-  const { name, clientUrls } = attributesIn(value)
+  const { name, clientUrls } = parseAttributesCached(value)
   membership.members.set(id, { id, name, peerUrls, clientUrls, isLearner })
-  setKey(store, attributesPath(id), permanent(value))
+  setKey(store, memberAttributesPath(id), permanent(value))
 }
 
-/** Notes the version that the members agreed on. Source: etcd v3.4.23, membership/cluster.go, SetVersion. */
+/**
+ * Stores and logs a new cluster version. Source: etcd v3.4.23, membership/cluster.go, SetVersion.
+ */
 export function setClusterVersion(
   membership: Membership,
   store: Store,
@@ -185,57 +198,62 @@ export function setClusterVersion(
 ): void {
   const { version: before } = membership
   membership.version = version
-  setKey(store, VERSION_PATH, permanent(version))
+  setKey(store, CLUSTER_VERSION_PATH, permanent(version))
   const text =
     before === null
       ? `set the initial cluster version to ${shortVersion(version)}`
       : `updated the cluster version from ${shortVersion(before)} to ${shortVersion(version)}`
-  say(system, 'N', 'etcdserver/membership', text)
-  say(system, 'I', 'etcdserver/api', `enabled capabilities for version ${shortVersion(version)}`)
+  logLine(system, 'N', 'etcdserver/membership', text)
+  logLine(
+    system,
+    'I',
+    'etcdserver/api',
+    `enabled capabilities for version ${shortVersion(version)}`,
+  )
 }
 
-/** "3.4" of "3.4.0". */
+/** Returns the major and minor version: "3.4" for "3.4.0". */
 export const shortVersion = (version: string): string => version.split('.').slice(0, 2).join('.')
 
-/** The timer of the leader's next look at the members' versions. */
-export const VERSION_TIMER = 'version-monitor'
+/** Timer for the leader's next check of the members' versions. */
+export const VERSION_MONITOR_TIMER = 'version-monitor'
 
-/** A leader's first entry is applied: time to look. Every member hears of it, the leader acts. */
+/** Triggers the version monitor immediately. It runs on every member, but only the leader acts. */
 export function forceVersionCheck(system: System): void {
-  system.setTimer(VERSION_TIMER, 0, 0)
+  system.setTimer(VERSION_MONITOR_TIMER, 0, 0)
 }
 
-/** A key as a snapshot holds it; the value of a directory is null. */
+/** A v2 store key in a snapshot. A directory has a null value. */
 interface SavedKey {
   readonly path: string
   readonly value: string | null
 }
 
-/** Learns the ids of all members in a store, of those that were removed, too. */
-export function learnNames({ names }: Membership, entries: readonly SavedKey[]): void {
+/** Records the IDs of all current and removed members found in a saved store. */
+export function recordMemberIds({ idsByRaftId }: Membership, entries: readonly SavedKey[]): void {
   for (const { path } of entries) {
     const [, id] = /^\/0\/(?:removed_)?members\/([0-9a-f]+)$/.exec(path) ?? []
-    if (id !== undefined) names.set(raftIdOf(id), id)
+    if (id !== undefined) idsByRaftId.set(toRaftId(id), id)
   }
 }
 
-/** Reads the membership back from a store, as after a snapshot. */
+/** Rebuilds the membership from a saved store, such as a snapshot. */
 export function recoverMembership(membership: Membership, entries: readonly SavedKey[]): void {
-  learnNames(membership, entries)
+  recordMemberIds(membership, entries)
   const values = new Map<string, string>()
   for (const { path, value } of entries) {
     if (value !== null && path.startsWith('/0/')) values.set(path, value)
   }
   membership.members = new Map()
   membership.removed.clear()
-  membership.version = values.get(VERSION_PATH) ?? null
+  membership.version = values.get(CLUSTER_VERSION_PATH) ?? null
   for (const [path, value] of values) {
     const [, removed] = /^\/0\/removed_members\/([0-9a-f]+)$/.exec(path) ?? []
     if (removed !== undefined) membership.removed.add(removed)
     const [, id] = /^\/0\/members\/([0-9a-f]+)\/raftAttributes$/.exec(path) ?? []
     if (id === undefined) continue
     const { peerURLs: peerUrls, isLearner = false } = JSON.parse(value)
-    const published = readAttributes(values.get(attributesPath(id)) ?? '{}')
+    const published = parseAttributes(values.get(memberAttributesPath(id)) ?? '{}')
     membership.members.set(id, { id, peerUrls, isLearner, ...published })
   }
 }

@@ -1,6 +1,6 @@
 import type { Micros } from '../../../base/time.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
-import type { Result } from '../../api/typed-message.ts'
+import type { RpcResult } from '../../api/typed-message.ts'
 import type { Raft } from '../../raft/raft.ts'
 import type { StoreResult } from '../../v2store/event.ts'
 import type { Store } from '../../v2store/store.ts'
@@ -8,51 +8,56 @@ import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Config } from '../options/config.ts'
 import type { Transport } from '../transport/state.ts'
-import type { ChangeRefusal, Membership } from './membership.ts'
+import type { MemberChangeError, Membership } from './membership.ts'
 import type { Backend } from './v3/backend.ts'
 
-/** The part of a member that entries of the log change, and what they reach. */
+/**
+ * A member's replicated state machine, plus the Raft node and transport that conf changes update.
+ */
 export interface Replica {
   readonly config: Config
   readonly rules: Etcd34Rules
   readonly id: HexId
   raft: Raft
-  /** What version 2 sees. */
+  /** The v2 store. */
   store: Store
-  /** What version 3 sees. */
+  /** The v3 backend. */
   readonly backend: Backend
   readonly membership: Membership
   readonly transport: Transport
-  /** Clients that wait for changes, by the store's watcher number. */
+  /** Open v2 watch requests, keyed by the store's watcher number. */
   readonly watches: Map<number, ExchangeId>
-  /** Index and term of the last entry applied. */
+  /** Index and term of the last applied entry. */
   applied: { readonly index: number; readonly term: number }
-  /** Set while the process ends in good order. */
-  leaving: Leaving | null
+  /** Set once the process is shutting down. */
+  leaving: ShutdownState | null
 }
 
-/** The end of a process in good order. */
-export type Leaving =
+/** The reason for a shutdown in progress. */
+export type ShutdownState =
   | {
       readonly kind: 'transferring'
       readonly to: HexId
       readonly sinceUs: Micros
       readonly signal: 'SIGTERM' | 'SIGINT'
     }
-  /** Removed: a last moment for what is under way. */
+  /** The member applied its own removal, and stops after a short delay. */
   | { readonly kind: 'removed' }
-  /** A peer said that this member was removed: it ends at once. */
-  | { readonly kind: 'expelled'; readonly isTold: boolean }
-  /** Applying an entry has failed halfway. */
+  /** A peer reported that this member has been removed, so it stops immediately. */
+  | { readonly kind: 'removed-by-peer'; readonly isLogged: boolean }
+  /** The process crashed while applying an entry. */
   | { readonly kind: 'broken' }
 
-/** What has come of an entry. */
-export type Applied =
-  /** `index`: the store's after it; others may have been applied since. */
+/** The result of applying an entry. */
+export type ApplyResult =
+  /**
+   * A v2 store operation. `index` is the store index right after it; later entries may already be
+   * applied.
+   */
   | { readonly kind: 'stored'; readonly result: StoreResult; readonly index: number }
-  /** A request of version 3 was applied, or refused by all members alike. */
-  | { readonly kind: 'v3'; readonly result: Result }
-  /** A request about the cluster itself was applied. */
+  /** A v3 request was applied, or rejected identically on all members. */
+  | { readonly kind: 'v3'; readonly result: RpcResult }
+  /** The entry was applied and has no result to return. */
   | { readonly kind: 'done' }
-  /** A change of the membership was refused when it was applied. */
-  | { readonly kind: 'refused'; readonly reason: ChangeRefusal }
+  /** A membership change was rejected at apply time. */
+  | { readonly kind: 'rejected'; readonly reason: MemberChangeError }

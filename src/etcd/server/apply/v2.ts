@@ -1,37 +1,42 @@
 import type { System } from '../../../sim/host/system.ts'
-import { type Face, tellChange, tellExpired } from '../../shared/store-events.ts'
+import { emitExpiredKeys, emitStoreChange, type V2StoreAdapter } from '../../shared/store-events.ts'
 import type { StoreResult } from '../../v2store/event.ts'
 import type { ComparedIndex, ListingDraw } from '../../v2store/options.ts'
 import { getKey } from '../../v2store/read.ts'
 import { compareAndDelete, expireKeys, removeKey } from '../../v2store/remove.ts'
-import { renderEvent } from '../../v2store/render.ts'
+import { renderStoreEvent } from '../../v2store/render.ts'
 import type { Store } from '../../v2store/store.ts'
 import { compareAndSwap, createKey, setKey, updateKey } from '../../v2store/write.ts'
-import { attributesPath, setClusterVersion, updateAttributes, VERSION_PATH } from './membership.ts'
-import type { Applied, Replica } from './state-machine.ts'
+import {
+  CLUSTER_VERSION_PATH,
+  memberAttributesPath,
+  setClusterVersion,
+  updateAttributes,
+} from './membership.ts'
+import type { ApplyResult, Replica } from './state-machine.ts'
 
-/** The namespace of clients' keys in the store: cut from all they see. */
+/** Prefix of client keys in the v2 store. It is stripped from all responses. */
 export const KEYS_NAMESPACE = '/1'
 
-/** Clients see their namespace; each event is a line. */
-export const KEYS: Face = {
+/** Renders v2 events for clients: one JSON line each, with the namespace stripped. */
+export const V2_KEYS_ADAPTER: V2StoreAdapter = {
   namespace: KEYS_NAMESPACE,
-  render: (event) => `${renderEvent(event, KEYS_NAMESPACE)}\n`,
+  render: (event) => `${renderStoreEvent(event, KEYS_NAMESPACE)}\n`,
 }
 
-/** What a request in the log does. */
-export type LogMethod = 'PUT' | 'POST' | 'DELETE' | 'QGET' | 'SYNC'
+/** The method of a v2 request in the Raft log. */
+export type V2LogMethod = 'PUT' | 'POST' | 'DELETE' | 'QGET' | 'SYNC'
 
-/** What a client may ask of a key, as it stands in the log. */
+/** The options of a v2 key request, as stored in the Raft log. */
 export interface KeyOptions {
   readonly value: string
   readonly isDirectory: boolean
-  /** Empty: not compared. */
+  /** Empty means no comparison. */
   readonly prevValue: string
-  /** 0: not compared. */
+  /** 0 means no comparison. */
   readonly prevIndex: ComparedIndex
   readonly prevExist: boolean | null
-  /** Wall clock, microseconds since 1970; null: lives for ever. */
+  /** Wall-clock time in Unix microseconds; null means no TTL. */
   readonly expirationUs: number | null
   readonly isRecursive: boolean
   readonly isSorted: boolean
@@ -39,21 +44,22 @@ export interface KeyOptions {
 }
 
 /**
- * A request of version 2 as it stands in the log: everything a member needs to carry it out, clocks
- * included.
- *
+ * A v2 request in the Raft log. It includes all timestamps, so that every member applies it
+ * identically.
  * Source: etcd v3.4.23, etcdserver/etcdserverpb/etcdserver.proto, Request.
  */
-export interface LogRequest extends KeyOptions {
-  readonly method: LogMethod
-  /** Place in the store, namespace included: `/1/message`. Bytes. */
+export interface V2LogRequest extends KeyOptions {
+  readonly method: V2LogMethod
+  /** The store path as a byte string, including the namespace: `/1/message`. */
   readonly path: string
-  /** SYNC: wall clock of the leader, microseconds since 1970; what is due then goes. */
+  /**
+   * For SYNC, the leader's wall clock in Unix microseconds. Keys that expire by then are deleted.
+   */
   readonly timeUs: number
 }
 
-/** A request that asks for nothing beyond method and path but what is given. */
-export function logRequest({
+/** Creates a v2 log request, with zero values for omitted fields. */
+export function createV2LogRequest({
   method,
   path,
   value = '',
@@ -66,7 +72,7 @@ export function logRequest({
   isSorted = false,
   isRefresh = false,
   timeUs = 0,
-}: Partial<LogRequest> & Pick<LogRequest, 'method' | 'path'>): LogRequest {
+}: Partial<V2LogRequest> & Pick<V2LogRequest, 'method' | 'path'>): V2LogRequest {
   return {
     method,
     path,
@@ -83,100 +89,110 @@ export function logRequest({
   }
 }
 
-/** A request with its name in the log. */
-export interface LoggedRequest {
-  /** Unique within the cluster; who waits for the outcome knows it. */
+/** A v2 request with its request ID. */
+export interface V2Proposal {
+  /** Unique within the cluster. The proposer uses it to match the result to the pending request. */
   readonly id: string
-  readonly request: LogRequest
+  readonly request: V2LogRequest
 }
 
-/** The request as the payload of an entry: what it does not ask for is left out. */
-export function encodeRequest({ id, request }: LoggedRequest): string {
-  const written: { -readonly [Name in keyof LogRequest]?: LogRequest[Name] } & { id: string } = {
+/** Encodes a request as an entry payload, omitting zero values. */
+export function encodeV2Proposal({ id, request }: V2Proposal): string {
+  const fields: { -readonly [Name in keyof V2LogRequest]?: V2LogRequest[Name] } & { id: string } = {
     id,
     method: request.method,
     path: request.path,
   }
-  if (request.value !== '') written.value = request.value
-  if (request.isDirectory) written.isDirectory = true
-  if (request.prevValue !== '') written.prevValue = request.prevValue
-  if (request.prevIndex !== 0) written.prevIndex = request.prevIndex
-  if (request.prevExist !== null) written.prevExist = request.prevExist
-  if (request.expirationUs !== null) written.expirationUs = request.expirationUs
-  if (request.isRecursive) written.isRecursive = true
-  if (request.isSorted) written.isSorted = true
-  if (request.isRefresh) written.isRefresh = true
-  if (request.timeUs !== 0) written.timeUs = request.timeUs
-  return JSON.stringify(written)
+  if (request.value !== '') fields.value = request.value
+  if (request.isDirectory) fields.isDirectory = true
+  if (request.prevValue !== '') fields.prevValue = request.prevValue
+  if (request.prevIndex !== 0) fields.prevIndex = request.prevIndex
+  if (request.prevExist !== null) fields.prevExist = request.prevExist
+  if (request.expirationUs !== null) fields.expirationUs = request.expirationUs
+  if (request.isRecursive) fields.isRecursive = true
+  if (request.isSorted) fields.isSorted = true
+  if (request.isRefresh) fields.isRefresh = true
+  if (request.timeUs !== 0) fields.timeUs = request.timeUs
+  return JSON.stringify(fields)
 }
 
-/** Reads back what `encodeRequest` wrote. */
-export function decodeRequest(data: string): LoggedRequest {
-  const asked = JSON.parse(data)
-  return { id: asked.id, request: logRequest(asked) }
+export function decodeV2Proposal(data: string): V2Proposal {
+  const fields = JSON.parse(data)
+  return { id: fields.id, request: createV2LogRequest(fields) }
 }
 
 /**
- * Applies a request of version 2: a client's, the leader's clock, or what members say of themselves
- * and the cluster.
- *
+ * Applies a v2 request: a client operation, a SYNC, or an update of member attributes or the
+ * cluster version.
  * Source: etcd v3.4.23, etcdserver/apply_v2.go.
  */
-export function applyRequest(replica: Replica, request: LogRequest, system: System): Applied {
+export function applyV2Request(
+  replica: Replica,
+  request: V2LogRequest,
+  system: System,
+): ApplyResult {
   const { store } = replica
   const { method, path } = request
-  if (method === 'SYNC') return expireDue(replica, request, system)
+  if (method === 'SYNC') return applySync(replica, request, system)
   if (method === 'PUT' && path.startsWith('/0/') && applyToCluster(replica, request, system)) {
     return { kind: 'done' }
   }
-  const draw = (low: number, high: number) => system.draw('listing-order', low, high)
+  const draw = (low: number, high: number) => system.randomInt('listing-order', low, high)
   const result = applyToStore(store, request, { nowUs: system.wallClock(), draw })
   const { index } = store
-  if (result.kind === 'event' && method !== 'QGET') tellChange(replica, KEYS, result.event, system)
+  if (result.kind === 'event' && method !== 'QGET')
+    emitStoreChange(replica, V2_KEYS_ADAPTER, result.event, system)
   return { kind: 'stored', result, index }
 }
 
-function expireDue(replica: Replica, { timeUs: loggedUs }: LogRequest, system: System): Applied {
+function applySync(
+  replica: Replica,
+  { timeUs: loggedUs }: V2LogRequest,
+  system: System,
+): ApplyResult {
   const nowUs = system.wallClock()
-  const cutoffUs = replica.rules.expiry.dueBy({ loggedUs, ownUs: nowUs })
+  const cutoffUs = replica.rules.expiry.dueBy({ loggedUs, localUs: nowUs })
   const events = expireKeys(replica.store, { cutoffUs, nowUs })
-  tellExpired(replica, KEYS, { events, clockUs: loggedUs }, system)
+  emitExpiredKeys(replica, V2_KEYS_ADAPTER, { events, clockUs: loggedUs }, system)
   return { kind: 'done' }
 }
 
-/** Gives false for a path that means nothing to the cluster: then it is a key as any other. */
+/**
+ * Applies a write of member attributes or the cluster version. Returns false for any other path,
+ * which is then treated as an ordinary key.
+ */
 function applyToCluster(
   { membership, store }: Replica,
-  { path, value }: LogRequest,
+  { path, value }: V2LogRequest,
   system: System,
 ): boolean {
   const [, id] = /^\/0\/members\/([0-9a-f]+)\/attributes$/.exec(path) ?? []
-  if (id !== undefined && path === attributesPath(id)) {
+  if (id !== undefined && path === memberAttributesPath(id)) {
     updateAttributes(membership, store, { id, value })
     return true
   }
-  if (path !== VERSION_PATH) return false
+  if (path !== CLUSTER_VERSION_PATH) return false
   setClusterVersion(membership, store, value, system)
   return true
 }
 
-/** What the member that carries out a request adds to it. */
-export interface Surroundings {
-  /** Its wall clock, microseconds since 1970; for `ttl` only. */
+/** Member-local inputs for applying a v2 request. */
+export interface V2ApplyContext {
+  /** The local wall clock in Unix microseconds, used only to report `ttl`. */
   readonly nowUs: number
   readonly draw: ListingDraw
 }
 
-/** Carries out a client's request on a key space. Source: etcd v3.4.23, etcdserver/apply_v2.go. */
+/** Applies a client's request to a v2 store. Source: etcd v3.4.23, etcdserver/apply_v2.go. */
 export function applyToStore(
   store: Store,
-  request: LogRequest,
-  { nowUs, draw }: Surroundings,
+  request: V2LogRequest,
+  { nowUs, draw }: V2ApplyContext,
 ): StoreResult {
   const { path, isDirectory, isRecursive, prevValue, prevIndex } = request
   switch (request.method) {
     case 'POST':
-      return createKey(store, path, writtenBy(request, nowUs))
+      return createKey(store, path, toWriteOptions(request, nowUs))
     case 'PUT':
       return put(store, request, nowUs)
     case 'DELETE':
@@ -188,21 +204,21 @@ export function applyToStore(
   }
 }
 
-/** What any of the writes takes from a request. One object for all of them: every write makes three. */
-function writtenBy(request: LogRequest, nowUs: number) {
+/** Builds the options for any kind of write. A single object shape keeps this hot path fast. */
+function toWriteOptions(request: V2LogRequest, nowUs: number) {
   const { value, expirationUs, isRefresh, isDirectory, prevValue, prevIndex, method } = request
   const isInOrder = method === 'POST'
   return { value, expirationUs, isRefresh, nowUs, isDirectory, isInOrder, prevValue, prevIndex }
 }
 
 /** Source: etcd v3.4.23, etcdserver/apply_v2.go, Put. */
-function put(store: Store, request: LogRequest, nowUs: number): StoreResult {
+function put(store: Store, request: V2LogRequest, nowUs: number): StoreResult {
   const { path, prevExist, prevIndex, prevValue } = request
-  const written = writtenBy(request, nowUs)
+  const options = toWriteOptions(request, nowUs)
   const isComparing = prevIndex !== 0 || prevValue !== ''
   if (prevExist !== null) {
-    if (!prevExist) return createKey(store, path, written)
-    if (!isComparing) return updateKey(store, path, written)
+    if (!prevExist) return createKey(store, path, options)
+    if (!isComparing) return updateKey(store, path, options)
   }
-  return isComparing ? compareAndSwap(store, path, written) : setKey(store, path, written)
+  return isComparing ? compareAndSwap(store, path, options) : setKey(store, path, options)
 }

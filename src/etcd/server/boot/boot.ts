@@ -1,128 +1,178 @@
+// Start-up of an etcd 3.4 process, from reading its configuration until Raft or the proxy starts.
+// Upstream: etcdmain/etcd.go, embed/etcd.go and `etcdserver.NewServer`.
+//
+// `startEtcd` runs the synchronous part: it binds the listeners (`listeners.ts`), opens the data
+// directory (`data-dir.ts`) and decides whether to bootstrap, join, restart or proxy
+// (`bootstrap-mode.ts`). Each wait after that is a `BootStep` (`state.ts`) that `handleBootInput`
+// advances: the database lock, v2 discovery, a peer's member list, or the fsyncs that create the
+// WAL (`create-wal.ts`). The result is a `RaftPlan` for `../start-member.ts`.
+//
+// Functions here return undefined after they have made the process exit. `shutdown.ts` handles
+// signals and removal from the cluster.
+
 import { formatUrlFailure, parseUrl } from '../../../base/go/url.ts'
 import { type Micros, seconds } from '../../../base/time.ts'
 import type { ProgramInput, StartOptions } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { advanceSized, isSizedInput, startSized } from '../../discovery/v2-client.ts'
-import type { SizedOutcome } from '../../discovery/v2-outcome.ts'
-import { tell } from '../../shared/emit.ts'
-import type { Etcd34Rules } from '../bug-hooks.ts'
-import { say } from '../logger.ts'
-import { type Config, readConfig } from '../options/config.ts'
-import { configured } from '../options/config-event.ts'
-import { useProxy } from '../options/discovery-proxy.ts'
-import { sayOutput } from '../options/output-line.ts'
-import { countNames, parseUrlsMap } from '../options/urls-map.ts'
-import { greet, startProxy } from '../proxy/proxy.ts'
-import { isLogDamaged, lookAtDirectory } from '../raft/storage.ts'
-import { advanceFetch, beginFetch, type MembersFound } from '../transport/members-fetch.ts'
 import {
-  branchOf,
-  foundersOf,
-  foundingTrouble,
+  advanceV2Discovery,
+  isV2DiscoveryInput,
+  startV2Discovery,
+} from '../../discovery/v2-client.ts'
+import type { V2DiscoveryOutcome } from '../../discovery/v2-outcome.ts'
+import { emitEvent } from '../../shared/emit.ts'
+import type { Etcd34Rules } from '../bug-hooks.ts'
+import { logLine } from '../logger.ts'
+import { type Config, parseEtcdConfig } from '../options/config.ts'
+import { createConfiguredEvent } from '../options/config-event.ts'
+import { resolveDiscoveryProxy } from '../options/discovery-proxy.ts'
+import { printOutputLines } from '../options/output-line.ts'
+import { countMemberNames, parseUrlsMap } from '../options/urls-map.ts'
+import { logProxyBanner, startProxy } from '../proxy/proxy.ts'
+import { inspectDataDir, isWalCorrupt } from '../raft/storage.ts'
+import {
+  advanceMembersFetch,
+  type MembersFetchResult,
+  startMembersFetch,
+} from '../transport/members-fetch.ts'
+import {
+  chooseBootstrapMode,
+  createBootstrapPlan,
+  createInitialMembers,
+  formatUrlsMap,
   hasDuplicateUrl,
-  joiningTrouble,
-  judgeCluster,
-  planOf,
-  remoteUrls,
+  matchExistingCluster,
+  remotePeerUrls,
   type UrlsMap,
-  urlsText,
+  validateBootstrap,
+  validateJoinExisting,
 } from './bootstrap-mode.ts'
-import { clusterTrouble, peerTlsTrouble, retentionTrouble } from './config-errors.ts'
-import { afterInput, START_TIMER, startStep } from './create-wal.ts'
-import { LOCK_TIMER, openDatabase, touchDirectory, warnOfStrangers } from './data-dir.ts'
-import { failDiscovery, failJoin, tellRefusal } from './discovery-failure.ts'
-import { bindPorts } from './listeners.ts'
-import type { Boot, Booted, BootStep, MemberBranch, RaftPlan } from './state.ts'
-
-/** Limits of asking other members. Source: etcd v3.4.23, etcdserver/config.go, bootstrapTimeout. */
-const FOUNDER_LIMIT_US = seconds(1)
-const MEMBERS_LIMIT_US = seconds(10)
+import {
+  validateCompactionRetention,
+  validateInitialCluster,
+  validatePeerTls,
+} from './config-errors.ts'
+import { advanceStartingStep, createStartingStep, RAFT_START_TIMER } from './create-wal.ts'
+import {
+  DATABASE_LOCK_TIMER,
+  ensureDataDir,
+  openDatabase,
+  warnAboutUnknownFiles,
+} from './data-dir.ts'
+import {
+  emitDiscoveryFailed,
+  exitWithDiscoveryError,
+  handleDiscoveryFailure,
+} from './discovery-failure.ts'
+import { bindListeners } from './listeners.ts'
+import type { Boot, BootStep, MemberBootstrapMode, NonMemberPhase, RaftPlan } from './state.ts'
 
 /**
- * Begins a process: configuration, data directory, ports, and then as far as it goes without an answer
- * of others.
+ * Timeouts for fetching the member list from peers.
+ *
+ * Source: etcd v3.4.23, etcdserver/config.go, bootstrapTimeout.
+ */
+const BOOTSTRAP_TIMEOUT_US = seconds(1)
+const FETCH_CLUSTER_TIMEOUT_US = seconds(10)
+
+/**
+ * Starts a process: reads the configuration, inspects the data directory, binds the ports and
+ * continues until the first wait.
  *
  * Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2; embed/etcd.go, StartEtcd.
  */
-export function startEtcd(rules: Etcd34Rules, system: System, options: StartOptions): Booted {
+export function startEtcd(
+  rules: Etcd34Rules,
+  system: System,
+  options: StartOptions,
+): NonMemberPhase {
   return readAndBoot(rules, system, options) ?? { kind: 'ended' }
 }
 
-/** Undefined when the process has ended, here and below. */
 function readAndBoot(
   rules: Etcd34Rules,
   system: System,
   options: StartOptions,
-): Booted | undefined {
-  const reading = readConfig({ ...options, files: (path) => options.files?.get(path) })
-  sayOutput(reading.lines, system)
-  if (reading.kind === 'exits') {
-    system.exit(reading.code)
+): NonMemberPhase | undefined {
+  const parsed = parseEtcdConfig({ ...options, files: (path) => options.files?.get(path) })
+  printOutputLines(parsed.lines, system)
+  if (parsed.kind === 'exits') {
+    system.exit(parsed.code)
     return undefined
   }
-  const { config } = reading
+  const { config } = parsed
   if (options.files?.has(config.dataDir) === true) {
     return fail(system, `error listing data dir: ${config.dataDir}`)
   }
   const files = options.files ?? new Map()
   const paths = [...files.keys(), ...system.disk.files()]
-  warnOfStrangers(config, paths, system)
-  const found = lookAtDirectory(config, paths, system)
-  const branch = branchOf(config, found)
-  if (branch.kind === 'confused') {
+  warnAboutUnknownFiles(config, paths, system)
+  const dataDir = inspectDataDir(config, paths, system)
+  const mode = chooseBootstrapMode(config, dataDir)
+  if (mode.kind === 'invalid-data-dir') {
     return fail(system, 'invalid datadir. Both member and proxy directories exist.')
   }
-  tell(system, configured(config, { branch: branch.kind, onDisk: found.memberId }))
-  if (found.hasMember || found.hasProxy) {
-    const [what, how] = found.hasMember ? ['member', 'etcd member'] : ['proxy', 'proxy']
-    const text = `the server is already initialized as ${what} before, starting as ${how}...`
-    say(system, 'N', 'etcdmain', text)
+  emitEvent(
+    system,
+    createConfiguredEvent(config, { branch: mode.kind, storedMemberId: dataDir.memberId }),
+  )
+  if (dataDir.hasMember || dataDir.hasProxy) {
+    const [dirType, role] = dataDir.hasMember ? ['member', 'etcd member'] : ['proxy', 'proxy']
+    const text = `the server is already initialized as ${dirType} before, starting as ${role}...`
+    logLine(system, 'N', 'etcdmain', text)
   }
-  if (branch.kind !== 'proxy') {
-    const { hasMember } = found
-    return bootMember({ config, rules, hasMember, branch: branch.kind, files }, system)
+  if (mode.kind !== 'proxy') {
+    const { hasMember } = dataDir
+    return bootMember({ config, rules, hasMember, branch: mode.kind, files }, system)
   }
-  const trouble = found.hasProxy ? undefined : proxyTrouble(config, system)
-  if (trouble !== undefined) return fail(system, trouble)
+  const error = dataDir.hasProxy ? undefined : validateProxyConfig(config, system)
+  if (error !== undefined) return fail(system, error)
   return { kind: 'proxy', proxy: startProxy(config, [], system) }
 }
 
-/** Why a new proxy does not know whom to ask. Source: etcdmain/etcd.go, startProxy. */
-function proxyTrouble(config: Config, system: System): string | undefined {
+/**
+ * Returns an error message if a new proxy has neither a valid discovery URL nor a valid initial
+ * cluster.
+ *
+ * Source: etcdmain/etcd.go, startProxy.
+ */
+function validateProxyConfig(config: Config, system: System): string | undefined {
   const parsed = parseUrl(config.discovery)
-  const isBroken = parsed.kind === 'failed'
+  const isInvalid = parsed.kind === 'failed'
   if (
-    !isBroken &&
+    !isInvalid &&
     (config.discovery !== '' || parseUrlsMap(config.initialCluster).kind === 'map')
   ) {
     return undefined
   }
-  greet(system)
-  return isBroken ? formatUrlFailure(parsed.failure, 'quoted') : clusterTrouble(config, system)
+  logProxyBanner(system)
+  return isInvalid
+    ? formatUrlFailure(parsed.failure, 'quoted')
+    : validateInitialCluster(config, system)
 }
 
 interface MemberBoot {
   readonly config: Config
   readonly rules: Etcd34Rules
   readonly hasMember: boolean
-  readonly branch: MemberBranch
+  readonly branch: MemberBootstrapMode
   readonly files: NonNullable<StartOptions['files']>
 }
 
-function bootMember(member: MemberBoot, system: System): Booted | undefined {
+function bootMember(member: MemberBoot, system: System): NonMemberPhase | undefined {
   const { config, rules, hasMember, branch, files } = member
-  // The checks run, and warn, a second time where the server begins.
-  sayOutput(config.logLines, system)
-  const trouble =
-    bindPorts(config, system) ??
-    (branch === 'restart' ? undefined : clusterTrouble(config, system)) ??
-    retentionTrouble(config)
-  if (trouble !== undefined) return fail(system, trouble)
-  saySettings(config, branch === 'restart', system)
-  const missing = peerTlsTrouble(config)
-  if (missing !== undefined) return fail(system, missing)
-  sayOutput(config.notices, system)
-  touchDirectory(config, files, system)
+  // Upstream validates the configuration again in StartEtcd, so its warnings are logged twice.
+  printOutputLines(config.logLines, system)
+  const error =
+    bindListeners(config, system) ??
+    (branch === 'restart' ? undefined : validateInitialCluster(config, system)) ??
+    validateCompactionRetention(config)
+  if (error !== undefined) return fail(system, error)
+  logSettings(config, branch === 'restart', system)
+  const tlsError = validatePeerTls(config)
+  if (tlsError !== undefined) return fail(system, tlsError)
+  printOutputLines(config.notices, system)
+  ensureDataDir(config, files, system)
   const startedUs = system.monotonic()
   const step = openDirectory({ config, branch }, startedUs, system)
   if (step === undefined) return undefined
@@ -130,44 +180,45 @@ function bootMember(member: MemberBoot, system: System): Booted | undefined {
 }
 
 /**
- * Opens the database in the data directory, and goes on from there; waits as long as another process has it.
+ * Opens the backend database and starts the first boot step. Waits while another process holds the
+ * file lock.
  */
 function openDirectory(
   { config, branch }: Pick<MemberBoot, 'config' | 'branch'>,
-  beganUs: Micros | null,
+  waitStartUs: Micros | null,
   system: System,
 ): BootStep | undefined {
-  const opening = openDatabase(config, beganUs, system)
-  if (opening?.kind !== 'open') return opening && { ...opening, branch }
+  const result = openDatabase(config, waitStartUs, system)
+  if (result?.kind !== 'open') return result && { ...result, branch }
   return firstStep({ config, branch }, system)
 }
 
 /**
- * Prints the settings of a member. A member that is there already gets two lines more; the list of
- * members is empty then, for it is not read.
+ * Logs the member's configuration. A restart logs two more lines, in which the initial cluster is
+ * empty because the flag is not parsed.
  *
  * Source: etcd v3.4.23, embed/etcd.go, print.
  */
-function saySettings(config: Config, isRestart: boolean, system: System): void {
-  const tell = (text: string) => say(system, 'I', 'embed', text)
+function logSettings(config: Config, isRestart: boolean, system: System): void {
+  const log = (text: string) => logLine(system, 'I', 'embed', text)
   const { electionTicks, tickUs } = config
   const heartbeat = tickUs / 1000
-  tell(`name = ${config.name}`)
-  if (config.isNewClusterForced) tell('force new cluster')
-  tell(`data dir = ${config.dataDir}`)
-  tell(`member dir = ${config.dataDir}/member`)
-  if (config.walDir !== '') tell(`dedicated WAL dir = ${config.walDir}`)
-  tell(`heartbeat = ${heartbeat}ms`)
-  tell(`election = ${electionTicks * heartbeat}ms`)
-  tell(`snapshot count = ${config.snapshotCount}`)
+  log(`name = ${config.name}`)
+  if (config.isNewClusterForced) log('force new cluster')
+  log(`data dir = ${config.dataDir}`)
+  log(`member dir = ${config.dataDir}/member`)
+  if (config.walDir !== '') log(`dedicated WAL dir = ${config.walDir}`)
+  log(`heartbeat = ${heartbeat}ms`)
+  log(`election = ${electionTicks * heartbeat}ms`)
+  log(`snapshot count = ${config.snapshotCount}`)
   if (config.discovery !== '') {
-    tell(`discovery URL= ${config.discovery}`)
-    if (config.discoveryProxy !== '') tell(`discovery proxy = ${config.discoveryProxy}`)
+    log(`discovery URL= ${config.discovery}`)
+    if (config.discoveryProxy !== '') log(`discovery proxy = ${config.discoveryProxy}`)
   }
-  tell(`advertise client URLs = ${config.advertiseClientUrls.join(',')}`)
+  log(`advertise client URLs = ${config.advertiseClientUrls.join(',')}`)
   if (!isRestart) return
-  tell(`initial advertise peer URLs = ${config.advertisePeerUrls.join(',')}`)
-  tell('initial cluster = ')
+  log(`initial advertise peer URLs = ${config.advertisePeerUrls.join(',')}`)
+  log('initial cluster = ')
 }
 
 function firstStep(
@@ -176,73 +227,84 @@ function firstStep(
 ): BootStep | undefined {
   if (branch === 'restart') {
     if (system.disk.isFull) {
-      const what = 'failed to allocate space when creating new wal file (no space left on device)'
-      say(system, 'E', 'wal', what)
+      const message =
+        'failed to allocate space when creating new wal file (no space left on device)'
+      logLine(system, 'E', 'wal', message)
     }
-    if (isLogDamaged(config, system)) return fail(system, 'walpb: crc mismatch')
+    if (isWalCorrupt(config, system)) return fail(system, 'walpb: crc mismatch')
     if (config.discovery !== '') {
-      const where = JSON.stringify(`${config.dataDir}/member/wal`)
-      const what = 'discovery token ignored since a cluster has already been initialized.'
-      say(system, 'W', 'etcdserver', `${what} Valid log found at ${where}`)
+      const walDir = JSON.stringify(`${config.dataDir}/member/wal`)
+      const message = 'discovery token ignored since a cluster has already been initialized.'
+      logLine(system, 'W', 'etcdserver', `${message} Valid log found at ${walDir}`)
     }
-    return startStep({ kind: 'restart' }, system)
+    return createStartingStep({ kind: 'restart' }, system)
   }
-  const urls = urlsOf(config)
-  const trouble = branch === 'join' ? joiningTrouble(config, urls) : foundingTrouble(config, urls)
-  if (trouble !== undefined) return fail(system, trouble)
-  return branch === 'join' ? joinStep(config, urls, system) : foundStep(config, urls, system)
+  const urls = initialUrlsMap(config)
+  const error =
+    branch === 'join' ? validateJoinExisting(config, urls) : validateBootstrap(config, urls)
+  if (error !== undefined) return fail(system, error)
+  return branch === 'join' ? joinStep(config, urls, system) : bootstrapStep(config, urls, system)
 }
 
-/** With discovery a machine knows of itself alone. */
-function urlsOf(config: Config): UrlsMap {
+/** Returns the initial cluster. With discovery, it contains only the local member. */
+function initialUrlsMap(config: Config): UrlsMap {
   if (config.discovery !== '') return new Map([[config.name, config.advertisePeerUrls]])
   const parsed = parseUrlsMap(config.initialCluster)
   return parsed.kind === 'map' ? parsed.urls : new Map()
 }
 
-const tokenOf = (config: Config): string =>
+const clusterToken = (config: Config): string =>
   config.discovery === '' ? config.initialClusterToken : config.discovery
 
-function foundStep(config: Config, urls: UrlsMap, system: System): BootStep | undefined {
-  const members = foundersOf(urls, tokenOf(config))
-  const plan = planOf(config.name, members)
+function bootstrapStep(config: Config, urls: UrlsMap, system: System): BootStep | undefined {
+  const members = createInitialMembers(urls, clusterToken(config))
+  const plan = createBootstrapPlan(config.name, members)
   if (config.discovery !== '') {
     const parsed = parseUrl(config.discovery)
     if (parsed.kind === 'failed') {
-      failDiscovery(config, formatUrlFailure(parsed.failure, 'quoted'), system)
+      exitWithDiscoveryError(config, formatUrlFailure(parsed.failure, 'quoted'), system)
       return undefined
     }
     const options = {
       url: config.discovery,
       purpose: 'join',
       memberId: plan.id,
-      registration: urlsText(urls),
-      proxy: useProxy(config, system),
+      registration: formatUrlsMap(urls),
+      proxy: resolveDiscoveryProxy(config, system),
     } as const
-    return { kind: 'discovering', id: plan.id, client: startSized(options, system) }
+    return { kind: 'discovering', id: plan.id, client: startV2Discovery(options, system) }
   }
-  const others = remoteUrls(members, config.name)
-  const fetch = beginFetch({ urls: others, limitUs: FOUNDER_LIMIT_US, isTold: false }, system)
-  if (fetch === undefined) return startStep({ kind: 'found', ...plan }, system)
-  return { kind: 'asking-founders', plan, fetch }
+  const others = remotePeerUrls(members, config.name)
+  const fetch = startMembersFetch(
+    { urls: others, timeoutUs: BOOTSTRAP_TIMEOUT_US, logsErrors: false },
+    system,
+  )
+  if (fetch === undefined) return createStartingStep({ kind: 'bootstrap', ...plan }, system)
+  return { kind: 'checking-bootstrapped', plan, fetch }
 }
 
 function joinStep(config: Config, urls: UrlsMap, system: System): BootStep | undefined {
-  const members = foundersOf(urls, tokenOf(config))
-  const others = remoteUrls(members, config.name)
-  const fetch = beginFetch({ urls: others, limitUs: MEMBERS_LIMIT_US, isTold: true }, system)
+  const members = createInitialMembers(urls, clusterToken(config))
+  const others = remotePeerUrls(members, config.name)
+  const fetch = startMembersFetch(
+    { urls: others, timeoutUs: FETCH_CLUSTER_TIMEOUT_US, logsErrors: true },
+    system,
+  )
   if (fetch !== undefined) return { kind: 'fetching-cluster', members, fetch }
-  const why = 'could not retrieve cluster information from the given URLs'
-  return fail(system, `cannot fetch cluster info from peer urls: ${why}`)
+  const reason = 'could not retrieve cluster information from the given URLs'
+  return fail(system, `cannot fetch cluster info from peer urls: ${reason}`)
 }
 
-/** What a booting process becomes: a proxy, or a member as soon as its Raft is started by this plan. */
+/** The outcome of booting: a running proxy, or the plan for starting a member. */
 export type BootResult =
-  | Extract<Booted, { kind: 'proxy' }>
+  | Extract<NonMemberPhase, { kind: 'proxy' }>
   | { readonly kind: 'member'; readonly plan: RaftPlan }
 
-/** Takes an input while a process boots; undefined while it goes on, or when it has ended. */
-export function takeBootInput(
+/**
+ * Handles an input during boot. Returns undefined if the boot is still in progress or the process
+ * has exited.
+ */
+export function handleBootInput(
   boot: Boot,
   input: ProgramInput,
   system: System,
@@ -250,101 +312,117 @@ export function takeBootInput(
   const { step } = boot
   switch (step.kind) {
     case 'locked-out': {
-      if (input.kind !== 'timer' || input.timer !== LOCK_TIMER) return undefined
-      boot.step = openDirectory({ ...boot, ...step }, step.beganUs, system) ?? step
+      if (input.kind !== 'timer' || input.timer !== DATABASE_LOCK_TIMER) return undefined
+      boot.step = openDirectory({ ...boot, ...step }, step.waitStartUs, system) ?? step
       return undefined
     }
-    case 'asking-founders': {
-      const found = advanceFetch(step.fetch, input, system)
-      return found && afterFounders(boot, step, found, system)
+    case 'checking-bootstrapped': {
+      const fetched = advanceMembersFetch(step.fetch, input, system)
+      return fetched && handleBootstrapCheck(boot, step, fetched, system)
     }
     case 'fetching-cluster': {
-      const found = advanceFetch(step.fetch, input, system)
-      return found && afterCluster(boot, found, system)
+      const fetched = advanceMembersFetch(step.fetch, input, system)
+      return fetched && handleFetchedCluster(boot, fetched, system)
     }
     case 'discovering': {
-      if (!isSizedInput(step.client, input)) return undefined
-      const outcome = advanceSized(step.client, input, {
+      if (!isV2DiscoveryInput(step.client, input)) return undefined
+      const outcome = advanceV2Discovery(step.client, input, {
         system,
-        say: (...line) => say(system, ...line),
-        countNames,
+        log: (...line) => logLine(system, ...line),
+        countNames: countMemberNames,
         rules: boot.rules.discovery,
       })
-      return outcome && afterDiscovery(boot, outcome, system)
+      return outcome && handleDiscoveryOutcome(boot, outcome, system)
     }
     case 'starting':
-      if (input.kind === 'timer' && input.timer === START_TIMER) {
+      if (input.kind === 'timer' && input.timer === RAFT_START_TIMER) {
         return { kind: 'member', plan: step.plan }
       }
-      boot.step = afterInput(step, input, system)
+      boot.step = advanceStartingStep(step, input, system)
       return undefined
   }
 }
 
-/** A founder whom another one knows, with client URLs, has been there before. */
-function afterFounders(
+/**
+ * Fails if a peer already lists this member with client URLs, which means that it was bootstrapped
+ * before.
+ */
+function handleBootstrapCheck(
   boot: Boot,
-  { plan }: Extract<BootStep, { kind: 'asking-founders' }>,
-  found: MembersFound,
+  { plan }: Extract<BootStep, { kind: 'checking-bootstrapped' }>,
+  fetched: MembersFetchResult,
   system: System,
 ): undefined {
-  const known =
-    found.kind === 'found' ? found.members.find((member) => member.id === plan.id) : undefined
-  if (known !== undefined && known.clientUrls.length > 0 && !boot.rules.member.foundsAgain) {
+  const listed =
+    fetched.kind === 'found' ? fetched.members.find((member) => member.id === plan.id) : undefined
+  if (
+    listed !== undefined &&
+    listed.clientUrls.length > 0 &&
+    !boot.rules.member.allowsRebootstrap
+  ) {
     return fail(system, `member ${plan.id} has already been bootstrapped`)
   }
-  return begin(boot, { kind: 'found', ...plan }, system)
+  return prepareRaftStart(boot, { kind: 'bootstrap', ...plan }, system)
 }
 
-function afterCluster(boot: Boot, found: MembersFound, system: System): undefined {
+function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: System): undefined {
   const { config } = boot
-  if (found.kind === 'failed') {
-    return fail(system, `cannot fetch cluster info from peer urls: ${found.why}`)
+  if (fetched.kind === 'failed') {
+    return fail(system, `cannot fetch cluster info from peer urls: ${fetched.reason}`)
   }
-  const verdict = judgeCluster(config.name, foundersOf(urlsOf(config), tokenOf(config)), found)
-  if (verdict.kind === 'differs') return fail(system, verdict.why)
-  const { clusterId, members } = found
-  return begin(boot, { kind: 'join', id: verdict.id, clusterId, members }, system)
+  const match = matchExistingCluster(
+    config.name,
+    createInitialMembers(initialUrlsMap(config), clusterToken(config)),
+    fetched,
+  )
+  if (match.kind === 'mismatch') return fail(system, match.reason)
+  const { clusterId, members } = fetched
+  return prepareRaftStart(boot, { kind: 'join', id: match.id, clusterId, members }, system)
 }
 
-function afterDiscovery(boot: Boot, outcome: SizedOutcome, system: System): BootResult | undefined {
+function handleDiscoveryOutcome(
+  boot: Boot,
+  outcome: V2DiscoveryOutcome,
+  system: System,
+): BootResult | undefined {
   const { config } = boot
   switch (outcome.kind) {
     case 'cluster': {
       const parsed = parseUrlsMap(outcome.text)
       const urls: UrlsMap = parsed.kind === 'map' ? parsed.urls : new Map()
       if (hasDuplicateUrl(urls)) {
-        return fail(system, `discovery cluster ${urlsText(urls)} has duplicate url`)
+        return fail(system, `discovery cluster ${formatUrlsMap(urls)} has duplicate url`)
       }
-      const plan = planOf(config.name, foundersOf(urls, config.discovery))
-      return begin(boot, { kind: 'found', ...plan }, system)
+      const plan = createBootstrapPlan(config.name, createInitialMembers(urls, config.discovery))
+      return prepareRaftStart(boot, { kind: 'bootstrap', ...plan }, system)
     }
     case 'full':
-      tellRefusal(config, 'cluster-full', system)
-      // Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2: only an empty directory leaves a choice.
+      emitDiscoveryFailed(config, 'cluster-full', system)
+      // The proxy fallback applies only if there is no member directory.
+      // Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2.
       if (config.discoveryFallback === 'proxy' && !boot.hasMember) {
-        say(system, 'N', 'etcdmain', 'discovery cluster full, falling back to proxy')
+        logLine(system, 'N', 'etcdmain', 'discovery cluster full, falling back to proxy')
         return { kind: 'proxy', proxy: startProxy(config, boot.held, system) }
       }
-      failDiscovery(config, 'discovery: cluster is full', system)
+      exitWithDiscoveryError(config, 'discovery: cluster is full', system)
       return undefined
     case 'panic':
       system.log(outcome.line)
       system.exit(2)
       return undefined
     case 'failed':
-      failJoin(config, outcome, system)
+      handleDiscoveryFailure(config, outcome, system)
       return undefined
   }
 }
 
-function begin(boot: Boot, plan: RaftPlan, system: System): undefined {
-  boot.step = startStep(plan, system)
+function prepareRaftStart(boot: Boot, plan: RaftPlan, system: System): undefined {
+  boot.step = createStartingStep(plan, system)
   return undefined
 }
 
 function fail(system: System, text: string): undefined {
-  say(system, 'C', 'etcdmain', text)
+  logLine(system, 'C', 'etcdmain', text)
   system.exit(1)
   return undefined
 }

@@ -1,38 +1,40 @@
 import { compareBytes } from '../../v2store/path.ts'
-import { clusterId, foundingMemberId, type HexId } from '../ids.ts'
+import { computeClusterId, computeMemberId, type HexId } from '../ids.ts'
 import { formatMember, type Member, sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import type { DataDirectory } from '../raft/storage.ts'
-import type { FoundingPlan } from './state.ts'
+import type { BootstrapPlan } from './state.ts'
 
-/** URLs by name, as `--initial-cluster` lists them. */
+/** Peer URLs by member name, as in `--initial-cluster`. */
 export type UrlsMap = ReadonlyMap<string, readonly string[]>
 
-/** How a process begins, by what its data directory holds. */
-export type BootBranch =
+/** How a process starts, as determined by its data directory and flags. */
+export type BootstrapMode =
   | { readonly kind: 'proxy' }
   | { readonly kind: 'restart' }
-  /** A member that is not founded yet; it may become a proxy instead. */
+  /**
+   * Bootstraps a new cluster. May still fall back to a proxy if discovery finds the cluster full.
+   */
   | { readonly kind: 'new' }
   | { readonly kind: 'join' }
-  /** Both a member's and a proxy's directory are there. */
-  | { readonly kind: 'confused' }
+  /** The data directory contains both `member` and `proxy`, which is a fatal error. */
+  | { readonly kind: 'invalid-data-dir' }
 
 /** Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2; etcdserver/server.go, NewServer. */
-export function branchOf(config: Config, found: DataDirectory): BootBranch {
-  const { hasMember, hasProxy, hasLog } = found
-  if (hasMember && hasProxy) return { kind: 'confused' }
+export function chooseBootstrapMode(config: Config, dataDir: DataDirectory): BootstrapMode {
+  const { hasMember, hasProxy, hasLog } = dataDir
+  if (hasMember && hasProxy) return { kind: 'invalid-data-dir' }
   if (hasProxy || (!hasMember && config.proxy !== 'off')) return { kind: 'proxy' }
   if (hasLog) return { kind: 'restart' }
   return config.initialClusterState === 'existing' ? { kind: 'join' } : { kind: 'new' }
 }
 
-/** The members that a list of URLs makes, with ids, by ascending id. */
-export function foundersOf(urls: UrlsMap, token: string): readonly Member[] {
+/** Creates the initial members from a URL map, in ascending order of ID. */
+export function createInitialMembers(urls: UrlsMap, token: string): readonly Member[] {
   const members = [...urls].map(([name, peerUrls]): Member => {
     const sorted = [...peerUrls].sort(compareBytes)
     return {
-      id: foundingMemberId(sorted, token),
+      id: computeMemberId(sorted, token),
       peerUrls: sorted,
       name,
       clientUrls: [],
@@ -43,67 +45,71 @@ export function foundersOf(urls: UrlsMap, token: string): readonly Member[] {
 }
 
 /**
- * The plan of a founding member. Founders are known by name from the start, members that are added
- * later only when they have published themselves.
+ * Creates the plan for bootstrapping a cluster. Initial members have names from the start, whereas
+ * members added later have none until they publish their attributes.
  *
- * Source: etcd v3.4.23, etcdserver/raft.go, startNode: an entry holds the whole member.
+ * Source: etcd v3.4.23, etcdserver/raft.go, startNode (each entry holds the whole member).
  */
-export function planOf(name: string, members: readonly Member[]): FoundingPlan {
-  const own = members.find((member) => member.name === name)
-  return { id: own?.id ?? '', clusterId: clusterId(members.map(({ id }) => id)), members }
+export function createBootstrapPlan(name: string, members: readonly Member[]): BootstrapPlan {
+  const local = members.find((member) => member.name === name)
+  return { id: local?.id ?? '', clusterId: computeClusterId(members.map(({ id }) => id)), members }
 }
 
-/** Peer URLs of everybody but the named member, sorted. */
-export function remoteUrls(members: readonly Member[], name: string): readonly string[] {
+/** Returns the sorted peer URLs of all members except the named one. */
+export function remotePeerUrls(members: readonly Member[], name: string): readonly string[] {
   const others = members.filter((member) => member.name !== name)
   return others.flatMap(({ peerUrls }) => peerUrls).sort(compareBytes)
 }
 
-/** A list of URLs as upstream prints it: pairs sorted. */
-export function urlsText(urls: UrlsMap): string {
+/** Formats a URL map as sorted `name=url` pairs, like upstream. */
+export function formatUrlsMap(urls: UrlsMap): string {
   const pairs = [...urls].flatMap(([name, list]) => list.map((url) => `${name}=${url}`))
   return pairs.sort(compareBytes).join(',')
 }
 
-/** Whether two members, or one twice, use the same URL. */
+/** Returns true if any URL appears twice, in the same member or in different ones. */
 export function hasDuplicateUrl(urls: UrlsMap): boolean {
   const all = [...urls.values()].flat()
   return new Set(all).size < all.length
 }
 
 /**
- * Why a configuration can not found a cluster; undefined when it can.
+ * Returns an error message if the configuration cannot bootstrap a cluster.
  *
  * Source: etcd v3.4.23, etcdserver/config.go, VerifyBootstrap.
  */
-export function foundingTrouble(config: Config, urls: UrlsMap): string | undefined {
-  const trouble = nameTrouble(config, urls) ?? advertiseTrouble(config, urls)
-  if (trouble !== undefined) return trouble
-  if (hasDuplicateUrl(urls)) return `initial cluster ${urlsText(urls)} has duplicate url`
+export function validateBootstrap(config: Config, urls: UrlsMap): string | undefined {
+  const error = validateLocalName(config, urls) ?? validateAdvertisedUrls(config, urls)
+  if (error !== undefined) return error
+  if (hasDuplicateUrl(urls)) return `initial cluster ${formatUrlsMap(urls)} has duplicate url`
   if (urls.size === 0 && config.discovery === '') {
     return 'initial cluster unset and no discovery URL found'
   }
   return undefined
 }
 
-/** Why a configuration can not join. Source: etcd v3.4.23, etcdserver/config.go, VerifyJoinExisting. */
-export function joiningTrouble(config: Config, urls: UrlsMap): string | undefined {
-  const trouble = nameTrouble(config, urls)
-  if (trouble !== undefined) return trouble
-  if (hasDuplicateUrl(urls)) return `initial cluster ${urlsText(urls)} has duplicate url`
+/**
+ * Returns an error message if the configuration cannot join an existing cluster.
+ *
+ * Source: etcd v3.4.23, etcdserver/config.go, VerifyJoinExisting.
+ */
+export function validateJoinExisting(config: Config, urls: UrlsMap): string | undefined {
+  const error = validateLocalName(config, urls)
+  if (error !== undefined) return error
+  if (hasDuplicateUrl(urls)) return `initial cluster ${formatUrlsMap(urls)} has duplicate url`
   if (config.discovery !== '') {
     return 'discovery URL should not be set when joining existing initial cluster'
   }
   return undefined
 }
 
-function nameTrouble({ name }: Config, urls: UrlsMap): string | undefined {
+function validateLocalName({ name }: Config, urls: UrlsMap): string | undefined {
   if (urls.has(name)) return undefined
   return `couldn't find local name ${JSON.stringify(name)} in the initial cluster configuration`
 }
 
 /** Source: etcd v3.4.23, etcdserver/config.go, advertiseMatchesCluster; pkg/netutil, URLStringsEqual. */
-function advertiseTrouble(config: Config, urls: UrlsMap): string | undefined {
+function validateAdvertisedUrls(config: Config, urls: UrlsMap): string | undefined {
   const { name } = config
   const listed = [...(urls.get(name) ?? [])].sort(compareBytes)
   const advertised = [...config.advertisePeerUrls].sort(compareBytes)
@@ -115,8 +121,9 @@ function advertiseTrouble(config: Config, urls: UrlsMap): string | undefined {
     const flag = `--initial-advertise-peer-urls=${advertised.join(',')}`
     return `--initial-cluster has ${pairs} but missing from ${flag} (${difference})`
   }
-  // Here upstream shows what the flag makes of the cluster, not the cluster itself.
-  const cluster = `--initial-cluster=${urlsText(new Map([[name, advertised]]))}`
+  // Upstream prints a cluster derived from the advertised URLs here, not the actual
+  // `--initial-cluster`.
+  const cluster = `--initial-cluster=${formatUrlsMap(new Map([[name, advertised]]))}`
   const unlisted = [...new Set(advertised.filter((url) => !listed.includes(url)))]
   if (unlisted.length === 0) {
     return `failed to resolve ${advertised.join(',')} to match ${cluster} (${difference})`
@@ -124,60 +131,69 @@ function advertiseTrouble(config: Config, urls: UrlsMap): string | undefined {
   return `--initial-advertise-peer-urls has ${unlisted.join(',')} but missing from ${cluster}`
 }
 
-const goList = (urls: readonly string[]): string =>
+const formatGoList = (urls: readonly string[]): string =>
   `[${urls.map((url) => JSON.stringify(url)).join(' ')}]`
 
 function urlDifference(a: readonly string[], b: readonly string[]): string | undefined {
-  if (a.length !== b.length) return `len(${goList(a)}) != len(${goList(b)})`
+  if (a.length !== b.length) return `len(${formatGoList(a)}) != len(${formatGoList(b)})`
   const at = a.findIndex((url, position) => url !== b[position])
   if (at < 0) return undefined
   return `resolved urls: ${JSON.stringify(a[at])} != ${JSON.stringify(b[at])}`
 }
 
-/** What a joining member makes of the list that the cluster gave it. */
-export type JoinVerdict =
-  | { readonly kind: 'fits'; readonly id: HexId }
-  | { readonly kind: 'differs'; readonly why: string }
+/** The result of matching `--initial-cluster` against the member list of the running cluster. */
+export type ClusterMatch =
+  | { readonly kind: 'match'; readonly id: HexId }
+  | { readonly kind: 'mismatch'; readonly reason: string }
 
 /**
- * Finds the own id in the list of a running cluster: every member must be listed by its URLs.
+ * Finds the local member's ID in a running cluster. Every existing member must match an entry of
+ * `--initial-cluster` by its peer URLs.
  *
- * @param listed What `foundersOf` makes of the own list: its order decides which URLs a refusal names.
+ * @param listed - The members in `--initial-cluster`. Their order determines which URLs the error
+ *   message names.
  *
- * Source: etcd v3.4.23, membership/cluster.go, ValidateClusterAndAssignIDs and Members; recording 08a.
+ * Source: etcd v3.4.23, membership/cluster.go, ValidateClusterAndAssignIDs and Members; recording
+ * 08a.
  */
-export function judgeCluster(
+export function matchExistingCluster(
   name: string,
   listed: readonly Member[],
-  found: { readonly clusterId: HexId; readonly members: readonly Member[] },
-): JoinVerdict {
-  const shown = `error validating peerURLs ${clusterText(found)}: `
-  if (found.members.length !== listed.length) {
-    return { kind: 'differs', why: `${shown}member count is unequal` }
+  existing: { readonly clusterId: HexId; readonly members: readonly Member[] },
+): ClusterMatch {
+  const prefix = `error validating peerURLs ${formatCluster(existing)}: `
+  if (existing.members.length !== listed.length) {
+    return { kind: 'mismatch', reason: `${prefix}member count is unequal` }
   }
-  let own: HexId | undefined
-  for (const { id, peerUrls } of sortedMembers(found.members)) {
-    const match = listed.find((one) => urlsDiffer(peerUrls, one.peerUrls) === undefined)
+  let local: HexId | undefined
+  for (const { id, peerUrls } of sortedMembers(existing.members)) {
+    const match = listed.find(
+      (member) => unorderedUrlDifference(peerUrls, member.peerUrls) === undefined,
+    )
     if (match === undefined) {
-      const difference = urlsDiffer(peerUrls, listed.at(-1)?.peerUrls ?? [])
+      const difference = unorderedUrlDifference(peerUrls, listed.at(-1)?.peerUrls ?? [])
       const missing = `no match found for existing member (${id}, [${peerUrls.join(' ')}])`
-      const why = `${shown}PeerURLs: ${missing}, last resolver error (${difference})`
-      return { kind: 'differs', why }
+      const reason = `${prefix}PeerURLs: ${missing}, last resolver error (${difference})`
+      return { kind: 'mismatch', reason }
     }
-    if (match.name === name) own = id
+    if (match.name === name) local = id
   }
-  return { kind: 'fits', id: own ?? '' }
+  return { kind: 'match', id: local ?? '' }
 }
 
-function urlsDiffer(a: readonly string[], b: readonly string[]): string | undefined {
+function unorderedUrlDifference(a: readonly string[], b: readonly string[]): string | undefined {
   return urlDifference([...a].sort(compareBytes), [...b].sort(compareBytes))
 }
 
-/** A list of members in Go's own words. Source: etcd v3.4.23, membership/cluster.go, String. */
-function clusterText(found: {
+/**
+ * Formats a cluster like upstream's `RaftCluster.String`.
+ *
+ * Source: etcd v3.4.23, membership/cluster.go, String.
+ */
+function formatCluster(existing: {
   readonly clusterId: HexId
   readonly members: readonly Member[]
 }): string {
-  const members = sortedMembers(found.members).map(formatMember)
-  return `{ClusterID:${found.clusterId} Members:[${members.map((text) => `&${text}`).join(' ')}] RemovedMemberIDs:[]}`
+  const members = sortedMembers(existing.members).map(formatMember)
+  return `{ClusterID:${existing.clusterId} Members:[${members.map((text) => `&${text}`).join(' ')}] RemovedMemberIDs:[]}`
 }

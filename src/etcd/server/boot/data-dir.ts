@@ -1,40 +1,42 @@
 import { type Micros, ms, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { compareBytes } from '../../v2store/path.ts'
-import { say } from '../logger.ts'
+import { logLine } from '../logger.ts'
 import type { Config } from '../options/config.ts'
-import { createDatabase, databaseFile, lockDatabase, roomTrouble } from '../raft/storage.ts'
+import { checkDiskSpace, createDatabase, databaseFile, lockDatabase } from '../raft/storage.ts'
 
-/** The timer of the next try to lock the database. */
-export const LOCK_TIMER = 'database-lock'
+/** Timer for the next attempt to lock the backend database. */
+export const DATABASE_LOCK_TIMER = 'database-lock'
 /** Source: bbolt v1.3.6, db.go, flockRetryTimeout. */
-const RETRY_US = ms(50)
-/** After so long a member says what it waits for. */
-const TOLD_AFTER_US = seconds(10)
+const LOCK_RETRY_US = ms(50)
+/** A member logs a warning after waiting this long for the lock. */
+const LOCK_WARNING_DELAY_US = seconds(10)
 
-/** What has come of opening the database. */
-export type Opening =
+export type OpenDatabaseResult =
   | { readonly kind: 'open' }
-  /** Another process has it. `beganUs`: since when this one waits, on the monotonic clock; null when told. */
-  | { readonly kind: 'locked-out'; readonly beganUs: Micros | null }
+  /**
+   * Another process holds the lock. `waitStartUs` is the monotonic time at which the wait began, or
+   * null once the warning has been logged.
+   */
+  | { readonly kind: 'locked-out'; readonly waitStartUs: Micros | null }
 
 /**
- * Opens the database in the data directory, or arms the timer of the next try.
+ * Opens the backend database, or schedules a retry if it is locked.
  *
- * @param beganUs As in `Opening`.
- * @returns Undefined when the process has ended: there is no room on the disk.
+ * @param waitStartUs - See `OpenDatabaseResult`.
+ * @returns Undefined if the disk is full, in which case the process has panicked.
  *
  * Source: etcd v3.4.23, etcdserver/backend.go, openBackend.
  */
 export function openDatabase(
   config: Config,
-  beganUs: Micros | null,
+  waitStartUs: Micros | null,
   system: System,
-): Opening | undefined {
-  const trouble = roomTrouble(config, system)
-  if (trouble !== undefined) {
-    say(system, 'C', trouble.source, trouble.text)
-    system.log(`panic: ${trouble.text}`)
+): OpenDatabaseResult | undefined {
+  const error = checkDiskSpace(config, system)
+  if (error !== undefined) {
+    logLine(system, 'C', error.source, error.text)
+    system.log(`panic: ${error.text}`)
     system.exit(2)
     return undefined
   }
@@ -42,65 +44,67 @@ export function openDatabase(
     createDatabase(config, system)
     return { kind: 'open' }
   }
-  system.setTimer(LOCK_TIMER, 0, RETRY_US)
-  const isTime = beganUs !== null && system.monotonic() - beganUs >= TOLD_AFTER_US
-  if (isTime) sayLockedOut(config, system)
-  return { kind: 'locked-out', beganUs: isTime ? null : beganUs }
+  system.setTimer(DATABASE_LOCK_TIMER, 0, LOCK_RETRY_US)
+  const shouldWarn =
+    waitStartUs !== null && system.monotonic() - waitStartUs >= LOCK_WARNING_DELAY_US
+  if (shouldWarn) logLockWarning(config, system)
+  return { kind: 'locked-out', waitStartUs: shouldWarn ? null : waitStartUs }
 }
 
-function sayLockedOut(config: Config, system: System): void {
+function logLockWarning(config: Config, system: System): void {
   const file = JSON.stringify(databaseFile(config))
-  const what = `another etcd process is using ${file} and holds the file lock`
-  say(system, 'W', 'etcdserver', `${what}, or loading backend file is taking >10 seconds`)
-  say(system, 'W', 'etcdserver', 'waiting for it to exit before starting...')
+  const message = `another etcd process is using ${file} and holds the file lock`
+  logLine(system, 'W', 'etcdserver', `${message}, or loading backend file is taking >10 seconds`)
+  logLine(system, 'W', 'etcdserver', 'waiting for it to exit before starting...')
 }
 
 /**
- * Warns of what lies in the data directory and is no part of it.
+ * Logs a warning for each unexpected entry in the data directory.
  *
- * @param paths Files of the machine; one that ends in a slash is an empty directory.
+ * @param paths - All files on the machine. A path with a trailing slash is an empty directory.
  *
  * Source: etcd v3.4.23, etcdmain/etcd.go, identifyDataDirOrDie.
  */
-export function warnOfStrangers(
+export function warnAboutUnknownFiles(
   { dataDir }: Config,
   paths: readonly string[],
   system: System,
 ): void {
   const below = paths.filter((path) => path.startsWith(`${dataDir}/`))
   const names = below.map((path) => path.slice(dataDir.length + 1).split('/')[0] ?? '')
-  const strangers = names.filter((name) => !['', 'member', 'proxy'].includes(name))
-  for (const name of [...new Set(strangers)].sort(compareBytes)) {
-    const what = `found invalid file/dir ${name} under data dir ${dataDir}`
-    say(system, 'W', 'etcdmain', `${what} (Ignore this if you are upgrading etcd)`)
+  const unknownNames = names.filter((name) => !['', 'member', 'proxy'].includes(name))
+  for (const name of [...new Set(unknownNames)].sort(compareBytes)) {
+    const message = `found invalid file/dir ${name} under data dir ${dataDir}`
+    logLine(system, 'W', 'etcdmain', `${message} (Ignore this if you are upgrading etcd)`)
   }
 }
 
-/** The data directory itself: who has made it decides whether others may read it. */
+/** Permissions of the data directory. It is world-readable unless etcd created it. */
 interface Directory {
   readonly isOpenToOthers: boolean
 }
 
 /**
- * Makes the data directory, and warns when it is there and open to others.
+ * Creates the data directory, or warns if it already exists with permissions that are too open.
  *
- * @param files Of the machine, by path: where one of them lies there, etcd has not made the directory.
+ * @param files - The machine's files by path. If one is inside the data directory, etcd did not
+ *   create the directory.
  *
  * Source: etcd v3.4.23, pkg/fileutil/fileutil.go, TouchDirAll and CheckDirPermission.
  */
-export function touchDirectory(
+export function ensureDataDir(
   { dataDir }: Config,
   files: ReadonlyMap<string, string>,
   system: System,
 ): void {
   const path = `${dataDir}/`
-  const known = system.disk.value(path) as Directory | undefined
+  const existing = system.disk.value(path) as Directory | undefined
   const isOpenToOthers =
-    known?.isOpenToOthers ?? [...files.keys()].some((file) => file.startsWith(path))
-  if (known === undefined) system.disk.replace(path, { isOpenToOthers } satisfies Directory)
+    existing?.isOpenToOthers ?? [...files.keys()].some((file) => file.startsWith(path))
+  if (existing === undefined) system.disk.replace(path, { isOpenToOthers } satisfies Directory)
   if (!isOpenToOthers) return
-  const what = `directory ${JSON.stringify(dataDir)} exist, but the permission is "drwxr-xr-x"`
+  const message = `directory ${JSON.stringify(dataDir)} exist, but the permission is "drwxr-xr-x"`
   const advice = 'The recommended permission is "-rwx------"'
-  const why = 'to prevent possible unprivileged access to the data'
-  say(system, 'W', 'pkg/fileutil', `check file permission: ${what}. ${advice} ${why}.`)
+  const purpose = 'to prevent possible unprivileged access to the data'
+  logLine(system, 'W', 'pkg/fileutil', `check file permission: ${message}. ${advice} ${purpose}.`)
 }

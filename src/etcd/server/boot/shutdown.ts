@@ -1,109 +1,112 @@
 import { ms } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { transferLeader } from '../../raft/node.ts'
-import { abortPublication, answerConcluded } from '../api/router.ts'
+import { abortPublish, respondToCompleted } from '../api/router.ts'
 import type { ApiMember } from '../api/state.ts'
-import { LEAVING_TIMER } from '../apply/conf-change.ts'
-import { type HexId, raftIdOf } from '../ids.ts'
-import { say, sayInterrupted } from '../logger.ts'
-import { requestLimitUs } from '../raft/propose.ts'
-import { askRaft } from '../raft/raft-node.ts'
-import { flushLog } from '../raft/storage.ts'
+import { SHUTDOWN_TIMER } from '../apply/conf-change.ts'
+import { type HexId, toRaftId } from '../ids.ts'
+import { logInterrupt, logLine } from '../logger.ts'
+import { requestTimeoutUs } from '../raft/propose.ts'
+import { runRaftAction } from '../raft/raft-node.ts'
+import { flushWal } from '../raft/storage.ts'
 import { activeSince, stopTransport } from '../transport/transport.ts'
 
-const POLL_US = ms(100)
+const TRANSFER_POLL_US = ms(100)
 
-/** Stopping takes a moment: what is on its way still arrives. Measured, fixtures/etcd-v2. */
-const STOPPING_US = ms(5)
+/**
+ * Time that a shutdown takes, during which in-flight messages still arrive. Measured in
+ * fixtures/etcd-v2.
+ */
+const SHUTDOWN_DELAY_US = ms(5)
 
-/** A peer said that this member was removed: it begins to stop. */
-export function onExpelled(server: ApiMember, system: System): void {
+/** Starts the shutdown after a peer has reported that this member was removed from the cluster. */
+export function handleRemovalByPeer(server: ApiMember, system: System): void {
   const { leaving } = server
-  if (leaving?.kind !== 'expelled' || leaving.isTold) return
-  server.leaving = { kind: 'expelled', isTold: true }
-  tellRemoval(server, system)
-  system.setTimer(LEAVING_TIMER, 0, STOPPING_US)
+  if (leaving?.kind !== 'removed-by-peer' || leaving.isLogged) return
+  server.leaving = { kind: 'removed-by-peer', isLogged: true }
+  reportRemoval(server, system)
+  system.setTimer(SHUTDOWN_TIMER, 0, SHUTDOWN_DELAY_US)
 }
 
-function tellRemoval(server: ApiMember, system: System): void {
-  say(system, 'E', 'etcdserver', 'the member has been permanently removed from the cluster')
-  say(system, 'I', 'etcdserver', 'the data-dir used by this member must be removed.')
-  abortPublication(server, system)
+function reportRemoval(server: ApiMember, system: System): void {
+  logLine(system, 'E', 'etcdserver', 'the member has been permanently removed from the cluster')
+  logLine(system, 'I', 'etcdserver', 'the data-dir used by this member must be removed.')
+  abortPublish(server, system)
 }
 
 /**
- * Calls of version 3 that a removed member has taken are refused when it ends: its Raft takes no entries any more.
- * Gives whether there were any.
+ * Fails the pending v3 requests of a removed member, whose Raft node no longer accepts proposals.
+ * Returns true if there were any.
  *
  * Source: etcd v3.4.23, raft/node.go, run; etcdserver/v3_server.go; measured.
  */
-function refuseWaiting(server: ApiMember, system: System): boolean {
+function rejectPendingRequests(server: ApiMember, system: System): boolean {
   const { requests, reads } = server
-  const reading = [...reads.waiting, ...(reads.round?.waiting ?? [])]
+  const pendingReads = [...reads.waiting, ...(reads.round?.waiting ?? [])]
   for (const waiting of requests.waiting.all()) {
-    if (waiting.purpose.kind !== 'v3') continue
-    requests.concluded.push({ waiting, outcome: { kind: 'timed-out', cause: 'raft: stopped' } })
+    if (waiting.context.kind !== 'v3') continue
+    requests.completed.push({ waiting, outcome: { kind: 'timed-out', cause: 'raft: stopped' } })
   }
-  for (const waiting of reading) {
+  for (const waiting of pendingReads) {
     const cause = 'etcdserver: server stopped'
-    requests.concluded.push({ waiting, outcome: { kind: 'timed-out', cause } })
+    requests.completed.push({ waiting, outcome: { kind: 'timed-out', cause } })
   }
-  if (requests.concluded.length === 0) return false
+  if (requests.completed.length === 0) return false
   requests.waiting.clear()
-  answerConcluded(server, system)
+  respondToCompleted(server, system)
   return true
 }
 
 function stopServer(server: ApiMember, system: System): void {
   server.driver.isStopped = true
-  flushLog(server, system)
+  flushWal(server, system)
   system.disk.flush()
   stopTransport(server.transport, system)
 }
 
 /**
- * SIGTERM or SIGINT: a leader hands over first.
+ * Handles SIGTERM or SIGINT. A leader transfers leadership before it exits.
  *
  * Source: etcd v3.4.23, pkg/osutil, HandleInterrupts; etcdserver/server.go, TransferLeadership.
  */
 export function onSignal(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system: System): void {
-  // Signals are handled from the moment on in which the member serves clients.
+  // etcd installs its signal handler only once the member is ready to serve clients.
   if (!server.serving.isReady) {
     system.exitBySignal(signal)
     return
   }
-  sayInterrupted(signal, system)
+  logInterrupt(signal, system)
   const voters = [...server.membership.members.values()].filter(({ isLearner }) => !isLearner)
-  if (!server.leadership.isOwn) {
-    const what = 'skipped leadership transfer for stopping non-leader member'
-    say(system, 'I', 'etcdserver', what)
+  if (!server.leadership.isLeader) {
+    const message = 'skipped leadership transfer for stopping non-leader member'
+    logLine(system, 'I', 'etcdserver', message)
   } else if (voters.length <= 1) {
-    const what = 'skipped leadership transfer for single voting member cluster'
-    say(system, 'I', 'etcdserver', what)
+    const message = 'skipped leadership transfer for single voting member cluster'
+    logLine(system, 'I', 'etcdserver', message)
   } else {
-    handOver(server, signal, system)
+    transferLeadership(server, signal, system)
     return
   }
-  dieOf(server, signal, system)
+  stopAndExit(server, signal, system)
 }
 
-function handOver(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system: System): void {
+function transferLeadership(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system: System): void {
   const to = longestConnected(server)
   if (to === undefined) {
-    const why = 'etcdserver: unhealthy cluster'
-    say(system, 'W', 'etcdserver', `${server.id} failed to transfer leadership (${why})`)
-    dieOf(server, signal, system)
+    const reason = 'etcdserver: unhealthy cluster'
+    logLine(system, 'W', 'etcdserver', `${server.id} failed to transfer leadership (${reason})`)
+    stopAndExit(server, signal, system)
     return
   }
-  const what = `starts leadership transfer from ${server.id} to ${to}`
-  say(system, 'I', 'etcdserver', `${server.id} ${what}`)
+  const message = `starts leadership transfer from ${server.id} to ${to}`
+  logLine(system, 'I', 'etcdserver', `${server.id} ${message}`)
   server.leaving = { kind: 'transferring', to, sinceUs: system.monotonic(), signal }
-  system.setTimer(LEAVING_TIMER, 0, POLL_US)
-  askRaft(server, () => transferLeader(server.raft, raftIdOf(to)), system)
+  system.setTimer(SHUTDOWN_TIMER, 0, TRANSFER_POLL_US)
+  runRaftAction(server, () => transferLeader(server.raft, toRaftId(to)), system)
 }
 
 /**
- * The voter that has been connected longest; undefined when none is.
+ * Returns the voter that has been connected the longest, or undefined if none is connected.
  *
  * Source: etcd v3.4.23, etcdserver/util.go, longestConnected.
  */
@@ -111,22 +114,22 @@ function longestConnected({ id: ownId, membership, transport }: ApiMember): HexI
   let longest: { readonly id: HexId; readonly since: number } | undefined
   for (const { id, isLearner } of membership.members.values()) {
     if (id === ownId || isLearner) continue
-    const since = activeSince(transport, raftIdOf(id))
+    const since = activeSince(transport, toRaftId(id))
     if (since === null) continue
     if (longest === undefined || since < longest.since) longest = { id, since }
   }
   return longest?.id
 }
 
-/** The leaving timer went off. */
-export function onLeavingTimer(server: ApiMember, system: System): void {
+/** Continues a shutdown: exits after a removal, or polls for the end of a leadership transfer. */
+export function onShutdownTimer(server: ApiMember, system: System): void {
   const { leaving } = server
   if (leaving === null) return
   if (leaving.kind !== 'transferring') {
-    if (leaving.kind === 'removed') tellRemoval(server, system)
-    if (refuseWaiting(server, system) && leaving.kind === 'removed') {
-      server.leaving = { kind: 'expelled', isTold: true }
-      system.setTimer(LEAVING_TIMER, 0, STOPPING_US)
+    if (leaving.kind === 'removed') reportRemoval(server, system)
+    if (rejectPendingRequests(server, system) && leaving.kind === 'removed') {
+      server.leaving = { kind: 'removed-by-peer', isLogged: true }
+      system.setTimer(SHUTDOWN_TIMER, 0, SHUTDOWN_DELAY_US)
       return
     }
     stopServer(server, system)
@@ -134,20 +137,20 @@ export function onLeavingTimer(server: ApiMember, system: System): void {
     return
   }
   const { to, sinceUs, signal } = leaving
-  const passed = system.monotonic() - sinceUs
-  if (server.raft.leader === raftIdOf(to)) {
-    const took = `${passed / 1000}ms`
-    const what = `finished leadership transfer from ${server.id} to ${to} (took ${took})`
-    say(system, 'I', 'etcdserver', `${server.id} ${what}`)
-    dieOf(server, signal, system)
-  } else if (passed >= requestLimitUs(server)) {
-    const why = 'etcdserver: request timed out, leader transfer took too long'
-    say(system, 'W', 'etcdserver', `${server.id} failed to transfer leadership (${why})`)
-    dieOf(server, signal, system)
-  } else system.setTimer(LEAVING_TIMER, 0, POLL_US)
+  const elapsedUs = system.monotonic() - sinceUs
+  if (server.raft.leader === toRaftId(to)) {
+    const took = `${elapsedUs / 1000}ms`
+    const message = `finished leadership transfer from ${server.id} to ${to} (took ${took})`
+    logLine(system, 'I', 'etcdserver', `${server.id} ${message}`)
+    stopAndExit(server, signal, system)
+  } else if (elapsedUs >= requestTimeoutUs(server)) {
+    const reason = 'etcdserver: request timed out, leader transfer took too long'
+    logLine(system, 'W', 'etcdserver', `${server.id} failed to transfer leadership (${reason})`)
+    stopAndExit(server, signal, system)
+  } else system.setTimer(SHUTDOWN_TIMER, 0, TRANSFER_POLL_US)
 }
 
-function dieOf(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system: System): void {
+function stopAndExit(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system: System): void {
   stopServer(server, system)
   system.exitBySignal(signal)
 }

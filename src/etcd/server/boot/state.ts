@@ -1,41 +1,48 @@
 import type { Micros } from '../../../base/time.ts'
-import type { SizedClient } from '../../discovery/v2-request.ts'
-import type { HeldRequest } from '../api/state.ts'
+import type { V2DiscoveryClient } from '../../discovery/v2-request.ts'
+import type { IncomingRequest } from '../api/state.ts'
 import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import type { Proxy34 } from '../proxy/state.ts'
 import type { MembersFetch } from '../transport/members-fetch.ts'
-import type { Opening } from './data-dir.ts'
+import type { OpenDatabaseResult } from './data-dir.ts'
 
-/** What a process is as long as it is no member. */
-export type Booted =
+/** The phases of a process other than running as a member. */
+export type NonMemberPhase =
   | { readonly kind: 'booting'; readonly boot: Boot }
   | { readonly kind: 'proxy'; readonly proxy: Proxy34 }
   | { readonly kind: 'ended' }
 
-/** A process that wants to be a member and has no Raft yet. Its ports are bound and silent. */
+/**
+ * A process that is starting as a member and has no Raft node yet. Its ports are bound, but it
+ * serves no requests.
+ */
 export interface Boot {
   readonly config: Config
   readonly rules: Etcd34Rules
-  /** Monotonic clock. */
+  /** Process start time, on the monotonic clock. */
   readonly startedUs: Micros
-  /** An earlier attempt left its directory: who was a member once becomes no proxy. */
+  /** Whether the member directory already exists, which rules out the proxy fallback. */
   readonly hasMember: boolean
   step: BootStep
-  /** Requests that arrived before their ports are served. */
-  held: readonly HeldRequest[]
+  /** Requests that arrived before the member started serving. */
+  held: readonly IncomingRequest[]
 }
 
-/** What a booting process waits for. */
+/** The operation that a booting process is waiting for. */
 export type BootStep =
-  /** Another process uses the data directory. */
-  | (Extract<Opening, { kind: 'locked-out' }> & { readonly branch: MemberBranch })
-  /** Whether one of the other founders knows this one already. */
-  | { readonly kind: 'asking-founders'; readonly plan: FoundingPlan; readonly fetch: MembersFetch }
-  | { readonly kind: 'discovering'; readonly id: HexId; readonly client: SizedClient }
-  /** Who belongs to the cluster that it was added to. */
+  /** Another process holds the lock on the backend database. */
+  | (Extract<OpenDatabaseResult, { kind: 'locked-out' }> & { readonly branch: MemberBootstrapMode })
+  /** Checks with the other initial members whether this member was already bootstrapped. */
+  | {
+      readonly kind: 'checking-bootstrapped'
+      readonly plan: BootstrapPlan
+      readonly fetch: MembersFetch
+    }
+  | { readonly kind: 'discovering'; readonly id: HexId; readonly client: V2DiscoveryClient }
+  /** Fetches the member list of the cluster that this member was added to. */
   | {
       readonly kind: 'fetching-cluster'
       readonly members: readonly Member[]
@@ -43,26 +50,26 @@ export type BootStep =
     }
   | StartingStep
 
-/** Files are made, one sync after the other; Raft is next. */
+/** The last boot step: a sequence of fsyncs, after which Raft starts. */
 export interface StartingStep {
   readonly kind: 'starting'
   readonly plan: RaftPlan
   readonly syncsLeft: number
 }
 
-/** How a member begins, by what its data directory holds. */
-export type MemberBranch = 'restart' | 'new' | 'join'
+/** The bootstrap modes that start a member rather than a proxy. */
+export type MemberBootstrapMode = 'restart' | 'new' | 'join'
 
-/** Who founds a cluster. */
-export interface FoundingPlan {
+/** The local member ID, the cluster ID and the members that a new member starts with. */
+export interface BootstrapPlan {
   readonly id: HexId
   readonly clusterId: HexId
   readonly members: readonly Member[]
 }
 
-/** How Raft begins. */
+/** How to start the Raft node. */
 export type RaftPlan =
-  | ({ readonly kind: 'found' } & FoundingPlan)
-  /** With an empty log; the leader feeds it. `members` are known to the transport only. */
-  | ({ readonly kind: 'join' } & FoundingPlan)
+  | ({ readonly kind: 'bootstrap' } & BootstrapPlan)
+  /** Starts with an empty log and catches up from the leader. Only the transport uses `members`. */
+  | ({ readonly kind: 'join' } & BootstrapPlan)
   | { readonly kind: 'restart' }

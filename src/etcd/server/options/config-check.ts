@@ -1,55 +1,59 @@
 import { goQuote } from '../../../base/go/quote.ts'
-import { type Settings, settingOf, urlsOf } from './flags.ts'
-import { logLine, type OutputLine } from './output-line.ts'
-import { addressOf } from './urls.ts'
+import { getSetting, getUrlsSetting, type Settings } from './flags.ts'
+import { createLogLine, type OutputLine } from './output-line.ts'
+import { parseUrlAddress } from './urls.ts'
 
 /** Source: etcd v3.4.23, embed/config.go, maxElectionMs. */
 const MAX_ELECTION_MS = 50_000n
 
-/** The one failed check that is followed by an explanation. */
-export const UNSET_ADVERTISE =
+/** The only validation error that etcd follows with a line of advice. */
+export const ERR_UNSET_ADVERTISE_CLIENT_URLS =
   '--advertise-client-urls is required when --listen-client-urls is set explicitly'
 
-/** What the checks cannot see from the settings themselves. */
-interface CheckedContext {
-  /** The default list gives way to discovery. */
+/** Validation inputs that cannot be derived from the settings alone. */
+interface ValidationContext {
+  /** The effective initial cluster. Empty if discovery overrides the default. */
   readonly initialCluster: string
-  /** Client URLs are listened on, and none is advertised. */
+  /** True if `--listen-client-urls` is set without `--advertise-client-urls`. */
   readonly isAdvertiseMissing: boolean
 }
 
 /**
- * The first thing that is wrong with settings which were all readable; undefined when they hold.
+ * Validates parsed settings. Returns the first error message, or undefined if they are valid.
  *
  * Source: etcd v3.4.23, embed/config.go, Validate.
  */
-export function findWrongSetting(
+export function validateSettings(
   settings: Settings,
-  { initialCluster, isAdvertiseMissing }: CheckedContext,
+  { initialCluster, isAdvertiseMissing }: ValidationContext,
 ): string | undefined {
-  const clientUrls = isAdvertiseMissing ? [] : urlsOf(settings, 'advertise-client-urls')
+  const clientUrls = isAdvertiseMissing ? [] : getUrlsSetting(settings, 'advertise-client-urls')
   return (
-    wrongListening(urlsOf(settings, 'listen-peer-urls')) ??
-    wrongListening(urlsOf(settings, 'listen-client-urls')) ??
-    wrongListening(urlsOf(settings, 'listen-metrics-urls')) ??
-    wrongAdvertising(
+    validateListenUrls(getUrlsSetting(settings, 'listen-peer-urls')) ??
+    validateListenUrls(getUrlsSetting(settings, 'listen-client-urls')) ??
+    validateListenUrls(getUrlsSetting(settings, 'listen-metrics-urls')) ??
+    validateAdvertiseUrls(
       'initial-advertise-peer-urls',
-      urlsOf(settings, 'initial-advertise-peer-urls'),
+      getUrlsSetting(settings, 'initial-advertise-peer-urls'),
     ) ??
-    wrongAdvertising('advertise-client-urls', clientUrls) ??
-    wrongBootstrap(settings, initialCluster) ??
-    wrongTimes(settings) ??
-    (isAdvertiseMissing ? UNSET_ADVERTISE : undefined) ??
-    wrongCompaction(settingOf(settings, 'auto-compaction-mode')) ??
-    wrongCheckpoints(settings)
+    validateAdvertiseUrls('advertise-client-urls', clientUrls) ??
+    validateBootstrapFlags(settings, initialCluster) ??
+    validateTimeouts(settings) ??
+    (isAdvertiseMissing ? ERR_UNSET_ADVERTISE_CLIENT_URLS : undefined) ??
+    validateCompactionMode(getSetting(settings, 'auto-compaction-mode')) ??
+    validateCheckpointFlags(settings)
   )
 }
 
-/** A server binds addresses, not names. Source: embed/config.go, checkBindURLs. */
-function wrongListening(urls: readonly string[]): string | undefined {
+/**
+ * A listen URL must contain an IP address or `localhost`.
+ *
+ * Source: embed/config.go, checkBindURLs.
+ */
+function validateListenUrls(urls: readonly string[]): string | undefined {
   for (const url of urls) {
     if (/^unixs?:/.test(url)) continue
-    const host = addressOf(url)?.host ?? ''
+    const host = parseUrlAddress(url)?.host ?? ''
     if (host !== 'localhost' && !isIpAddress(host)) {
       return `expected IP in URL for binding (${url})`
     }
@@ -58,26 +62,26 @@ function wrongListening(urls: readonly string[]): string | undefined {
 }
 
 /** Source: etcd v3.4.23, embed/config.go, checkHostURLs. */
-function wrongAdvertising(flag: string, urls: readonly string[]): string | undefined {
-  const empty = urls.find((url) => addressOf(url)?.host === '')
+function validateAdvertiseUrls(flag: string, urls: readonly string[]): string | undefined {
+  const empty = urls.find((url) => parseUrlAddress(url)?.host === '')
   if (empty === undefined) return undefined
   const list = goQuote(urls.join(','))
   return `--${flag} ${list} must be "host:port" (unexpected empty host (${empty}))`
 }
 
-function wrongBootstrap(settings: Settings, initialCluster: string): string | undefined {
-  const state = settingOf(settings, 'initial-cluster-state')
+function validateBootstrapFlags(settings: Settings, initialCluster: string): string | undefined {
+  const state = getSetting(settings, 'initial-cluster-state')
   if (state !== 'new' && state !== 'existing') return `unexpected clusterState ${goQuote(state)}`
-  const others = [settingOf(settings, 'discovery'), settingOf(settings, 'discovery-srv')]
+  const others = [getSetting(settings, 'discovery'), getSetting(settings, 'discovery-srv')]
   const given = [initialCluster, ...others].filter((text) => text !== '')
   if (given.length < 2) return undefined
   const choice = 'Choose one of "initial-cluster", "discovery" or "discovery-srv"'
   return `multiple discovery or bootstrap flags are set. ${choice}`
 }
 
-function wrongTimes(settings: Settings): string | undefined {
-  const heartbeatMs = BigInt(settingOf(settings, 'heartbeat-interval'))
-  const electionMs = BigInt(settingOf(settings, 'election-timeout'))
+function validateTimeouts(settings: Settings): string | undefined {
+  const heartbeatMs = BigInt(getSetting(settings, 'heartbeat-interval'))
+  const electionMs = BigInt(getSetting(settings, 'election-timeout'))
   if (heartbeatMs === 0n) return '--heartbeat-interval must be >0 (set to 0ms)'
   if (electionMs === 0n) return '--election-timeout must be >0 (set to 0ms)'
   const election = `--election-timeout[${electionMs}ms]`
@@ -90,29 +94,29 @@ function wrongTimes(settings: Settings): string | undefined {
   return undefined
 }
 
-function wrongCompaction(mode: string): string | undefined {
+function validateCompactionMode(mode: string): string | undefined {
   if (mode === '' || mode === 'revision' || mode === 'periodic') return undefined
   return `unknown auto-compaction-mode ${goQuote(mode)}`
 }
 
 const CHECKPOINTS = 'experimental-enable-lease-checkpoint'
-const isOn = (settings: Settings, flag: string): boolean => settingOf(settings, flag) === 'true'
+const isOn = (settings: Settings, flag: string): boolean => getSetting(settings, flag) === 'true'
 
-function wrongCheckpoints(settings: Settings): string | undefined {
+function validateCheckpointFlags(settings: Settings): string | undefined {
   const persists = isOn(settings, `${CHECKPOINTS}-persist`)
-  const isWrong = persists && !isOn(settings, CHECKPOINTS)
-  return isWrong ? `setting ${CHECKPOINTS}-persist requires ${CHECKPOINTS}` : undefined
+  const isInvalid = persists && !isOn(settings, CHECKPOINTS)
+  return isInvalid ? `setting ${CHECKPOINTS}-persist requires ${CHECKPOINTS}` : undefined
 }
 
 /**
- * Whether the process ends because it wants to warn of checkpoints that no restart keeps: it uses a log that is not
- * there with the classic logger. Measured.
+ * Returns true if etcd panics while warning that lease checkpoints are not persisted. The warning
+ * uses the zap logger, which is nil with capnslog. Observed with the real binary.
  *
  * Source: etcd v3.4.23, embed/config.go, Validate.
  */
-export function diesOfWarning(settings: Settings): boolean {
+export function panicsOnCheckpointWarning(settings: Settings): boolean {
   const warns = isOn(settings, CHECKPOINTS) && !isOn(settings, `${CHECKPOINTS}-persist`)
-  return warns && settingOf(settings, 'logger') !== 'zap'
+  return warns && getSetting(settings, 'logger') !== 'zap'
 }
 
 /** Source: Go 1.19, net/ip.go, ParseIP. */
@@ -128,7 +132,7 @@ function isIpv4(text: string): boolean {
 function isIpv6(text: string): boolean {
   const tail = text.slice(text.lastIndexOf(':') + 1)
   if (tail.includes('.') && !isIpv4(tail)) return false
-  // An IPv4 ending stands for the last two groups.
+  // A trailing IPv4 address counts as the last two groups.
   const whole = tail.includes('.') ? `${text.slice(0, -tail.length)}0:0` : text
   const halves = whole.split('::')
   const groups = halves.flatMap((half) => (half === '' ? [] : half.split(':')))
@@ -136,15 +140,15 @@ function isIpv6(text: string): boolean {
   return halves.length === 1 ? groups.length === 8 : halves.length === 2 && groups.length < 8
 }
 
-/** What setting up the log prints, and what is wrong with its settings, if anything. */
-export interface LoggingReading {
+/** The result of setting up logging: the lines printed and the error, if any. */
+export interface LoggingSetup {
   readonly lines: readonly OutputLine[]
-  readonly wrong: string | undefined
-  /** An unknown level ends the process in a panic with this line. */
+  readonly error: string | undefined
+  /** The panic message for an unknown log level. */
   readonly panic: string | undefined
 }
 
-const USUAL = 'default'
+const DEFAULT_OUTPUT = 'default'
 const LEVELS = new Set(['debug', 'info', 'warn', 'error', 'dpanic', 'panic', 'fatal'])
 const DEPRECATED: OutputLine = {
   stream: 'stderr',
@@ -152,95 +156,102 @@ const DEPRECATED: OutputLine = {
 }
 
 /**
- * Reads the settings of the log. A server does it twice: when it reads its configuration, and when it
- * begins.
+ * Validates the logging flags. etcd does this twice: when it parses its configuration and when the
+ * server starts.
  *
- * Departure: `--logger=zap` is taken, but its lines are printed in the form of the classic logger, all
- * levels in one place. Flags that etcd warns about and starts with are taken in silence.
- *
+ * Departure: `--logger=zap` is accepted, but lines are still printed in capnslog format, with all
+ * levels going to one output. Flags that only cause a warning upstream are accepted silently.
  * Source: etcd v3.4.23, embed/config_logging.go, setupLogging.
  */
-export function readLogging(settings: Settings): LoggingReading {
-  const logger = settingOf(settings, 'logger')
+export function setUpLogging(settings: Settings): LoggingSetup {
+  const logger = getSetting(settings, 'logger')
   const outputs = outputsOf(settings, 'log-outputs')
   if (areBothSet(outputsOf(settings, 'log-output'), outputs)) {
-    const wrong = "both '--log-output' and '--log-outputs' are set; only set '--log-outputs'"
-    return { lines: [], wrong, panic: undefined }
+    const error = "both '--log-output' and '--log-outputs' are set; only set '--log-outputs'"
+    return { lines: [], error, panic: undefined }
   }
-  const level = settingOf(settings, 'log-level')
+  const level = getSetting(settings, 'log-level')
   const panic = LEVELS.has(level) ? undefined : `panic: unknown level ${goQuote(level)}`
   if (logger === 'zap') {
-    const wrong = wrongOutputs(outputs)
-    return { lines: [], wrong, panic: wrong === undefined ? panic : undefined }
+    const error = validateZapOutputs(outputs)
+    return { lines: [], error, panic: error === undefined ? panic : undefined }
   }
   if (logger !== 'capnslog') {
-    return { lines: [], wrong: `unknown logger option ${goQuote(logger)}`, panic: undefined }
+    return { lines: [], error: `unknown logger option ${goQuote(logger)}`, panic: undefined }
   }
-  const isDebug = settingOf(settings, 'debug') === 'true'
-  return { lines: [DEPRECATED], wrong: wrongOutput(outputs), panic: isDebug ? undefined : panic }
+  const isDebug = getSetting(settings, 'debug') === 'true'
+  return {
+    lines: [DEPRECATED],
+    error: validateCapnslogOutput(outputs),
+    panic: isDebug ? undefined : panic,
+  }
 }
 
-/** Distinct and in order, as the flag keeps them. */
+/** Returns a flag's outputs sorted and without duplicates, as upstream stores them. */
 function outputsOf(settings: Settings, flag: string): readonly string[] {
-  return [...new Set(settingOf(settings, flag).split(','))].sort()
+  return [...new Set(getSetting(settings, flag).split(','))].sort()
 }
 
-/** The old and the new name of one flag; upstream sees it only where both name as many outputs. */
+/**
+ * Detects that both `--log-output` and `--log-outputs` are set. Upstream notices only if they have
+ * the same length.
+ */
 function areBothSet(older: readonly string[], outputs: readonly string[]): boolean {
   if (older.length !== outputs.length) return false
-  return older.length > 1 || (older[0] === outputs[0] && older[0] !== USUAL)
+  return older.length > 1 || (older[0] === outputs[0] && older[0] !== DEFAULT_OUTPUT)
 }
 
-/** What is wrong with the outputs of the structured logger. */
-function wrongOutputs(outputs: readonly string[]): string | undefined {
-  const alone = outputs.find((output) => output === USUAL || output === 'systemd/journal')
+function validateZapOutputs(outputs: readonly string[]): string | undefined {
+  const alone = outputs.find((output) => output === DEFAULT_OUTPUT || output === 'systemd/journal')
   if (outputs.length === 1 || alone === undefined) return undefined
   return `multi logoutput for ${goQuote(alone)} is not supported yet`
 }
 
-/** What is wrong with the output of the classic logger. */
-function wrongOutput(outputs: readonly string[]): string | undefined {
+function validateCapnslogOutput(outputs: readonly string[]): string | undefined {
   const [output = ''] = outputs
   if (outputs.length > 1) {
     const only = "--logger=capnslog supports only 1 value in '--log-outputs'"
     return `${only}, got [${outputs.map(goQuote).join(' ')}]`
   }
-  if ([USUAL, 'stderr', 'stdout'].includes(output)) return undefined
+  if ([DEFAULT_OUTPUT, 'stderr', 'stdout'].includes(output)) return undefined
   return `unknown log-output ${goQuote(output)} (only supports "default", "stderr", "stdout")`
 }
 
 /** Source: etcd v3.4.23, etcdserver/server.go, DefaultSnapshotCount and recommendedMaxRequestBytes. */
 export const DEFAULT_SNAPSHOT_COUNT = 100_000
-const LARGEST_REQUEST = 10 * 1024 * 1024
+const RECOMMENDED_MAX_REQUEST_BYTES = 10 * 1024 * 1024
 
 /** Source: etcd v3.4.23, etcdserver/quota.go, MaxQuotaBytes. */
-const LARGEST_QUOTA = 8 * 1024 * 1024 * 1024
+const MAX_QUOTA_BYTES = 8 * 1024 * 1024 * 1024
 
-/** What a member says of settings that are taken but unwise, before it opens its data directory. */
-export function noticesOf(settings: Settings): readonly OutputLine[] {
-  const request = settingOf(settings, 'max-request-bytes')
-  if (Number(request) <= LARGEST_REQUEST) return []
-  const limit = `exceeds maximum recommended size ${LARGEST_REQUEST}`
-  return [logLine('W', 'etcdserver', `MaxRequestBytes ${request} ${limit}`)]
+/**
+ * Returns the warnings about valid but unwise settings that are logged before the data directory is
+ * opened.
+ */
+export function createConfigWarnings(settings: Settings): readonly OutputLine[] {
+  const request = getSetting(settings, 'max-request-bytes')
+  if (Number(request) <= RECOMMENDED_MAX_REQUEST_BYTES) return []
+  const limit = `exceeds maximum recommended size ${RECOMMENDED_MAX_REQUEST_BYTES}`
+  return [createLogLine('W', 'etcdserver', `MaxRequestBytes ${request} ${limit}`)]
 }
 
 /**
- * The same, right before its server starts.
+ * Returns the messages about settings that are logged just before the server starts.
  *
  * Source: etcd v3.4.23, etcdserver/quota.go, NewBackendQuota; server.go, start.
  */
-export function serverNoticesOf(settings: Settings): readonly OutputLine[] {
+export function createServerStartNotices(settings: Settings): readonly OutputLine[] {
   const lines: OutputLine[] = []
-  const quota = settingOf(settings, 'quota-backend-bytes')
+  const quota = getSetting(settings, 'quota-backend-bytes')
   if (quota.startsWith('-')) {
-    lines.push(logLine('W', 'etcdserver', 'disabling backend quota'))
-  } else if (Number(quota) > LARGEST_QUOTA) {
-    const limit = `exceeds maximum recommended quota ${LARGEST_QUOTA}`
-    lines.push(logLine('W', 'etcdserver', `backend quota ${quota} ${limit}`))
+    lines.push(createLogLine('W', 'etcdserver', 'disabling backend quota'))
+  } else if (Number(quota) > MAX_QUOTA_BYTES) {
+    const limit = `exceeds maximum recommended quota ${MAX_QUOTA_BYTES}`
+    lines.push(createLogLine('W', 'etcdserver', `backend quota ${quota} ${limit}`))
   }
-  if (settingOf(settings, 'snapshot-count') === '0') {
+  if (getSetting(settings, 'snapshot-count') === '0') {
     const text = `set snapshot count to default ${DEFAULT_SNAPSHOT_COUNT}`
-    lines.push(logLine('I', 'etcdserver', text))
+    lines.push(createLogLine('I', 'etcdserver', text))
   }
   return lines
 }

@@ -1,7 +1,7 @@
 import type { YamlValue } from '../../../base/go/yaml-scalar.ts'
 import { compareBytes } from '../../v2store/path.ts'
 
-/** What the decoder of a configuration file makes of a field. */
+/** The Go type of a configuration file field. */
 type GoType =
   | 'string'
   | '[]string'
@@ -15,30 +15,68 @@ type GoType =
   | 'embed.securityConfig'
 
 const STRINGS = [
-  ...['advertise-client-urls', 'auth-token', 'auto-compaction-mode', 'auto-compaction-retention'],
-  ...['cors', 'data-dir', 'discovery', 'discovery-proxy', 'discovery-srv', 'discovery-srv-name'],
-  ...['experimental-backend-bbolt-freelist-type', 'experimental-enable-v2v3', 'host-whitelist'],
-  ...['initial-advertise-peer-urls', 'initial-cluster', 'initial-cluster-state'],
-  ...['initial-cluster-token', 'listen-client-urls', 'listen-metrics-urls', 'listen-peer-urls'],
-  ...['log-level', 'log-package-levels', 'logger', 'metrics', 'name', 'wal-dir'],
+  'advertise-client-urls',
+  'auth-token',
+  'auto-compaction-mode',
+  'auto-compaction-retention',
+  'cors',
+  'data-dir',
+  'discovery',
+  'discovery-proxy',
+  'discovery-srv',
+  'discovery-srv-name',
+  'experimental-backend-bbolt-freelist-type',
+  'experimental-enable-v2v3',
+  'host-whitelist',
+  'initial-advertise-peer-urls',
+  'initial-cluster',
+  'initial-cluster-state',
+  'initial-cluster-token',
+  'listen-client-urls',
+  'listen-metrics-urls',
+  'listen-peer-urls',
+  'log-level',
+  'log-package-levels',
+  'logger',
+  'metrics',
+  'name',
+  'wal-dir',
 ]
 
-const SWITCHES = [
-  ...['debug', 'enable-grpc-gateway', 'enable-pprof', 'enable-v2', 'force-new-cluster'],
-  ...['experimental-enable-lease-checkpoint', 'experimental-enable-lease-checkpoint-persist'],
+const BOOLEANS = [
+  'debug',
+  'enable-grpc-gateway',
+  'enable-pprof',
+  'enable-v2',
+  'force-new-cluster',
+  'experimental-enable-lease-checkpoint',
+  'experimental-enable-lease-checkpoint-persist',
   'experimental-initial-corrupt-check',
-  ...['initial-election-tick-advance', 'pre-vote', 'strict-reconfig-check', 'unsafe-no-fsync'],
+  'initial-election-tick-advance',
+  'pre-vote',
+  'strict-reconfig-check',
+  'unsafe-no-fsync',
 ]
 
 const UNSIGNED = [
-  ...['auth-token-ttl', 'bcrypt-cost', 'election-timeout', 'heartbeat-interval'],
-  ...['max-request-bytes', 'max-snapshots', 'max-txn-ops', 'max-wals'],
+  'auth-token-ttl',
+  'bcrypt-cost',
+  'election-timeout',
+  'heartbeat-interval',
+  'max-request-bytes',
+  'max-snapshots',
+  'max-txn-ops',
+  'max-wals',
 ]
 
-const SPANS = [
-  ...['backend-batch-interval', 'experimental-corrupt-check-time', 'grpc-keepalive-interval'],
-  ...['experimental-warning-apply-duration', 'experimental-watch-progress-notify-interval'],
-  ...['grpc-keepalive-min-time', 'grpc-keepalive-timeout'],
+const DURATIONS = [
+  'backend-batch-interval',
+  'experimental-corrupt-check-time',
+  'grpc-keepalive-interval',
+  'experimental-warning-apply-duration',
+  'experimental-watch-progress-notify-interval',
+  'grpc-keepalive-min-time',
+  'grpc-keepalive-timeout',
 ]
 
 function fieldsOf(type: GoType, names: readonly string[]): readonly [string, GoType][] {
@@ -46,17 +84,18 @@ function fieldsOf(type: GoType, names: readonly string[]): readonly [string, GoT
 }
 
 /**
- * The keys of a configuration file that a server knows. Not all flags are among them: those about
- * certificates stand in sections of their own.
+ * The server's configuration file keys. They do not match the flags exactly: TLS settings are in
+ * nested sections.
  *
- * Source: etcd v3.4.23, embed/config.go, Config and configJSON; measured with wrong values for each flag.
+ * Source: etcd v3.4.23, embed/config.go, Config and configJSON; verified by giving each flag an
+ * invalid value.
  */
-export const SERVER_FIELDS: ReadonlyMap<string, GoType> = new Map([
+export const SERVER_CONFIG_FIELDS: ReadonlyMap<string, GoType> = new Map([
   ...fieldsOf('string', STRINGS),
   ...fieldsOf('[]string', ['cipher-suites', 'log-output', 'log-outputs']),
-  ...fieldsOf('bool', SWITCHES),
+  ...fieldsOf('bool', BOOLEANS),
   ...fieldsOf('uint', UNSIGNED),
-  ...fieldsOf('time.Duration', SPANS),
+  ...fieldsOf('time.Duration', DURATIONS),
   ...fieldsOf('int', ['backend-batch-limit', 'experimental-compaction-batch-limit']),
   ...fieldsOf('int64', ['quota-backend-bytes']),
   ...fieldsOf('uint32', ['max-concurrent-streams']),
@@ -64,61 +103,70 @@ export const SERVER_FIELDS: ReadonlyMap<string, GoType> = new Map([
   ...fieldsOf('embed.securityConfig', ['client-transport-security', 'peer-transport-security']),
 ])
 
-/** The keys of a section about certificates. Source: embed/config.go, securityConfig. */
+/**
+ * The keys of a TLS section.
+ *
+ * Source: embed/config.go, securityConfig.
+ */
 const SECURITY_FIELDS: ReadonlyMap<string, GoType> = new Map([
   ...fieldsOf('string', ['cert-file', 'key-file', 'trusted-ca-file']),
   ...fieldsOf('bool', ['auto-tls', 'client-cert-auth']),
 ])
 
-/** The keys that are read when a server's are in order. Source: etcdmain/config.go, configProxy. */
-export const PROXY_FIELDS: ReadonlyMap<string, GoType> = new Map([
+/**
+ * The proxy's keys, which are decoded after the server's.
+ *
+ * Source: etcdmain/config.go, configProxy.
+ */
+export const PROXY_CONFIG_FIELDS: ReadonlyMap<string, GoType> = new Map([
   ...fieldsOf('string', ['discovery-fallback', 'proxy']),
   ...fieldsOf('uint', ['proxy-dial-timeout', 'proxy-failure-wait', 'proxy-read-timeout']),
   ...fieldsOf('uint', ['proxy-refresh-interval', 'proxy-write-timeout']),
 ])
 
-/** Fields in their plain form, and the first complaint about one, in Go's words. */
-export interface Decoded {
+/** The decoded fields as flag values, and Go's message for the first decoding error. */
+export interface DecodedFields {
   readonly settings: ReadonlyMap<string, string>
-  readonly complaint: string | undefined
+  readonly error: string | undefined
 }
 
-/** A Go structure that a document is decoded into. */
-export interface Structure {
+/** The Go struct that a document is decoded into. */
+export interface GoStruct {
   readonly name: string
   readonly fields: ReadonlyMap<string, GoType>
-  /** Scalars where a text is wanted are taken for texts. */
+  /** Whether any scalar is accepted for a string field. */
   readonly isLenient: boolean
 }
 
 type Entries = ReadonlyMap<string, YamlValue>
 
 /**
- * Decodes a document as Go decodes its JSON form: keys in byte order, whatever their case; others are
- * passed over. All fields are read, and the first that does not fit is told.
+ * Decodes a YAML document the way Go decodes its JSON form. Keys are visited in byte order and
+ * matched case-insensitively, and unknown keys are ignored. Decoding continues after an error, and
+ * the first error is reported.
  *
  * Source: Go 1.19, encoding/json/decode.go, object and literalStore; sigs.k8s.io/yaml, Unmarshal.
  */
-export function decodeFields(entries: Entries, structure: Structure): Decoded {
+export function decodeFields(entries: Entries, struct: GoStruct): DecodedFields {
   const settings = new Map<string, string>()
-  let complaint: string | undefined
+  let error: string | undefined
   for (const [key, value] of inByteOrder(entries)) {
     const name = key.toLowerCase()
-    const type = structure.fields.get(name)
+    const type = struct.fields.get(name)
     if (type === undefined || value.kind === 'null') continue
     if (type === 'embed.securityConfig' && value.kind === 'map') {
       const fields = { name: 'securityConfig', fields: SECURITY_FIELDS, isLenient: false }
       const inner = decodeFields(value.entries, { ...fields, name: `securityConfig.${name}` })
-      complaint ??= inner.complaint
+      error ??= inner.error
       const prefix = name.startsWith('peer') ? 'peer-' : ''
       for (const [field, text] of inner.settings) settings.set(`${prefix}${field}`, text)
       continue
     }
-    const reading = decode(value, type, structure.isLenient)
-    if (reading.kind === 'text') settings.set(name, reading.text)
-    else complaint ??= mismatch(reading, `struct field ${structure.name}.${name}`)
+    const decoded = decode(value, type, struct.isLenient)
+    if (decoded.kind === 'text') settings.set(name, decoded.text)
+    else error ??= formatUnmarshalError(decoded, `struct field ${struct.name}.${name}`)
   }
-  return { settings, complaint }
+  return { settings, error }
 }
 
 function inByteOrder(entries: Entries): readonly [string, YamlValue][] {
@@ -133,14 +181,17 @@ interface Mismatch {
 
 type DecodedValue = { readonly kind: 'text'; readonly text: string } | Mismatch
 
-/** The complaint of Go's decoder. `where`: `value`, or a field of a structure. */
-export function mismatch({ found, type }: Omit<Mismatch, 'kind'>, where: string): string {
-  const what = `cannot unmarshal ${found} into Go ${where} of type ${type}`
-  return `error unmarshaling JSON: while decoding JSON: json: ${what}`
+/** Formats Go's type mismatch error. `where` is `value` or a struct field. */
+export function formatUnmarshalError(
+  { found, type }: Omit<Mismatch, 'kind'>,
+  where: string,
+): string {
+  const detail = `cannot unmarshal ${found} into Go ${where} of type ${type}`
+  return `error unmarshaling JSON: while decoding JSON: json: ${detail}`
 }
 
-/** What the decoder calls a value. */
-export function nameOfValue(value: YamlValue): string {
+/** Returns the JSON type name that Go's decoder uses for a value. */
+export function jsonTypeName(value: YamlValue): string {
   switch (value.kind) {
     case 'list':
       return 'array'
@@ -155,27 +206,27 @@ export function nameOfValue(value: YamlValue): string {
 }
 
 function decode(value: YamlValue, type: GoType, isLenient: boolean): DecodedValue {
-  const wrong: Mismatch = { kind: 'mismatch', found: nameOfValue(value), type }
+  const typeError: Mismatch = { kind: 'mismatch', found: jsonTypeName(value), type }
   switch (type) {
     case 'string':
       if (value.kind === 'string') return { kind: 'text', text: value.value }
-      if (!isLenient || value.kind === 'list' || value.kind === 'map') return wrong
+      if (!isLenient || value.kind === 'list' || value.kind === 'map') return typeError
       return { kind: 'text', text: 'value' in value ? String(value.value) : '' }
     case '[]string': {
-      if (value.kind !== 'list') return wrong
+      if (value.kind !== 'list') return typeError
       const bad = value.items.find((item) => item.kind !== 'string' && item.kind !== 'null')
-      if (bad !== undefined) return { ...wrong, found: nameOfValue(bad), type: 'string' }
-      const texts = value.items.map((item) => (item.kind === 'string' ? item.value : ''))
-      return { kind: 'text', text: texts.join(',') }
+      if (bad !== undefined) return { ...typeError, found: jsonTypeName(bad), type: 'string' }
+      const strings = value.items.map((item) => (item.kind === 'string' ? item.value : ''))
+      return { kind: 'text', text: strings.join(',') }
     }
     case 'bool':
-      return value.kind === 'bool' ? { kind: 'text', text: String(value.value) } : wrong
+      return value.kind === 'bool' ? { kind: 'text', text: String(value.value) } : typeError
     case 'embed.securityConfig':
-      return wrong
+      return typeError
     default:
-      if (value.kind !== 'int' && value.kind !== 'float') return wrong
+      if (value.kind !== 'int' && value.kind !== 'float') return typeError
       if (fits(value.value, type)) return { kind: 'text', text: BigInt(value.value).toString() }
-      return { ...wrong, found: `number ${value.value}` }
+      return { ...typeError, found: `number ${value.value}` }
   }
 }
 

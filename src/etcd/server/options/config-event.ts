@@ -1,35 +1,38 @@
 import type { EtcdConfigured } from '../../shared/event.ts'
 import type { Config, ListenAddress } from './config.ts'
 
-/** What a process has found out before it does anything. */
-export interface Beginning {
+/** What the process determined from its flags and data directory at start-up. */
+export interface StartupInfo {
   readonly branch: 'proxy' | 'restart' | 'new' | 'join'
-  /** Id of the member whose log lies in the data directory; empty without one. */
-  readonly onDisk: string
+  /** Member ID in the data directory's WAL, or empty if there is no WAL. */
+  readonly storedMemberId: string
 }
 
-/** The settings of a process, as the trace tells them. */
-export function configured(config: Config, { branch, onDisk }: Beginning): EtcdConfigured {
+/** Creates the `etcd.configured` trace event. */
+export function createConfiguredEvent(
+  config: Config,
+  { branch, storedMemberId }: StartupInfo,
+): EtcdConfigured {
   return {
     kind: 'etcd.configured',
     name: config.name,
     dataDir: config.dataDir,
-    onDisk,
-    begins: branch === 'join' ? 'existing' : branch,
+    storedMemberId,
+    bootstrapMode: branch === 'join' ? 'existing' : branch,
     peerUrls: config.advertisePeerUrls,
     clientUrls: config.advertiseClientUrls,
-    peerListen: config.peerListen.map(placeOf),
-    clientListen: config.clientListen.map(placeOf),
+    peerListen: config.peerListen.map(formatListenAddress),
+    clientListen: config.clientListen.map(formatListenAddress),
     cluster: config.initialCluster,
     discovery: config.discovery,
     heartbeatUs: config.tickUs,
     electionUs: config.tickUs * config.electionTicks,
     traits: [
       ...(config.isV2Enabled ? [] : ['v2-off' as const]),
-      ...(config.isNewClusterForced ? ['forced' as const] : []),
+      ...(config.isNewClusterForced ? ['force-new-cluster' as const] : []),
     ],
   }
 }
 
-const placeOf = ({ host, port }: ListenAddress): string =>
+const formatListenAddress = ({ host, port }: ListenAddress): string =>
   `${host === '::' ? '0.0.0.0' : host}:${port}`

@@ -1,88 +1,96 @@
-import { goYaml2Message } from '../../../base/go/yaml-error.ts'
-import { readLibyaml } from '../../../base/go/yaml-parse.ts'
+import { formatGoYamlV2Error } from '../../../base/go/yaml-error.ts'
+import { parseGoYaml } from '../../../base/go/yaml-parse.ts'
 import type { YamlValue } from '../../../base/go/yaml-scalar.ts'
-import { documentValue } from '../../../base/go/yaml-value.ts'
+import { decodeYamlDocument } from '../../../base/go/yaml-value.ts'
 import {
   decodeFields,
-  mismatch,
-  nameOfValue,
-  PROXY_FIELDS,
-  SERVER_FIELDS,
+  formatUnmarshalError,
+  jsonTypeName,
+  PROXY_CONFIG_FIELDS,
+  SERVER_CONFIG_FIELDS,
 } from './config-decoding.ts'
-import { FLAGS } from './flag-table.ts'
+import { ETCD_FLAGS } from './flag-table.ts'
 import type { Settings } from './flags.ts'
 import type { OutputLine } from './output-line.ts'
-import { readUrls } from './urls.ts'
+import { parseEtcdUrls } from './urls.ts'
 
-/** How a process ends over its configuration file. */
-export type FileRefusal =
-  /** Told as a failed check. */
-  | { readonly kind: 'failed'; readonly why: string }
-  /** Ends at once with this line. */
+/** An error in the configuration file that makes the process exit. */
+export type ConfigFileError =
+  /** Reported as "error verifying flags". */
+  | { readonly kind: 'failed'; readonly reason: string }
+  /** The process prints `line` and exits immediately. */
   | { readonly kind: 'exits'; readonly code: number; readonly line: OutputLine }
 
-/** A configuration file's settings, or how the process ends over it. */
-export type FileReading =
+/** The settings in a configuration file, or the error that it causes. */
+export type ConfigFileResult =
   | {
       readonly kind: 'settings'
       readonly settings: Settings
-      /** What is wrong with the settings of a proxy: it shows when a server's were checked. */
-      readonly later: FileRefusal | undefined
+      /**
+       * An error in the proxy settings. It is reported only after the server settings have been
+       * validated.
+       */
+      readonly proxyError: ConfigFileError | undefined
     }
-  | FileRefusal
+  | ConfigFileError
 
 /**
- * Reads a configuration file: its keys are flags' names, but for the sections about certificates.
+ * Parses a configuration file. Its keys are flag names, except in the TLS sections.
  *
- * @param text Undefined: the file is not there.
+ * @param text - The file's contents, or undefined if it does not exist.
  *
  * Source: etcd v3.4.23, embed/config.go, configFromFile; etcdmain/config.go, configFromFile.
  */
-export function readConfigFile(path: string, text: string | undefined): FileReading {
+export function parseConfigFile(path: string, text: string | undefined): ConfigFileResult {
   if (text === undefined) return failed(`open ${path}: no such file or directory`)
-  const document = readLibyaml(text, 'v3')
-  if (document.kind === 'failed') return unreadable(goYaml2Message(document))
-  const result = documentValue(document)
-  if (result.kind === 'failed') return unreadable(`yaml: ${result.problem}`)
+  const document = parseGoYaml(text, 'v3')
+  if (document.kind === 'failed') return yamlError(formatGoYamlV2Error(document))
+  const result = decodeYamlDocument(document)
+  if (result.kind === 'failed') return yamlError(`yaml: ${result.problem}`)
   const { value } = result
-  const endless = endlessNumber(value)
-  if (endless !== undefined) return unreadable(`json: unsupported value: ${endless}`)
+  const nonFinite = findNonFinite(value)
+  if (nonFinite !== undefined) return yamlError(`json: unsupported value: ${nonFinite}`)
   const entries = value.kind === 'null' ? new Map<string, YamlValue>() : entriesOf(value)
   if (entries === undefined) {
-    return failed(mismatch({ found: nameOfValue(value), type: 'embed.configYAML' }, 'value'))
+    return failed(
+      formatUnmarshalError({ found: jsonTypeName(value), type: 'embed.configYAML' }, 'value'),
+    )
   }
-  const server = { name: 'configYAML', fields: SERVER_FIELDS, isLenient: false }
+  const server = { name: 'configYAML', fields: SERVER_CONFIG_FIELDS, isLenient: false }
   const decoded = decodeFields(entries, server)
-  if (decoded.complaint !== undefined) return failed(decoded.complaint)
+  if (decoded.error !== undefined) return failed(decoded.error)
   const settings = new Map(decoded.settings)
-  const wrong = readUrlLists(settings)
-  if (wrong !== undefined) return wrong
-  return { kind: 'settings', settings, later: readProxy(entries, settings) }
+  const error = parseUrlLists(settings)
+  if (error !== undefined) return error
+  return { kind: 'settings', settings, proxyError: decodeProxySettings(entries, settings) }
 }
 
-const failed = (why: string): FileRefusal => ({ kind: 'failed', why })
+const failed = (reason: string): ConfigFileError => ({ kind: 'failed', reason })
 
-const unreadable = (why: string): FileRefusal => failed(`error converting YAML to JSON: ${why}`)
+const yamlError = (reason: string): ConfigFileError =>
+  failed(`error converting YAML to JSON: ${reason}`)
 
 const entriesOf = (value: YamlValue): ReadonlyMap<string, YamlValue> | undefined =>
   value.kind === 'map' ? value.entries : undefined
 
-/** JSON has no word for what is endless or no number: such a value, as Go prints it. */
-function endlessNumber(value: YamlValue): string | undefined {
+/** Finds an infinity or NaN, which JSON cannot represent, and returns it as Go prints it. */
+function findNonFinite(value: YamlValue): string | undefined {
   switch (value.kind) {
     case 'float':
       if (Number.isFinite(value.value)) return undefined
       return Number.isNaN(value.value) ? 'NaN' : value.value > 0 ? '+Inf' : '-Inf'
     case 'list':
-      return value.items.map(endlessNumber).find((found) => found !== undefined)
+      return value.items.map(findNonFinite).find((found) => found !== undefined)
     case 'map':
-      return [...value.entries.values()].map(endlessNumber).find((found) => found !== undefined)
+      return [...value.entries.values()].map(findNonFinite).find((found) => found !== undefined)
     default:
       return undefined
   }
 }
 
-/** In the order in which they are read, with what upstream calls them when they are wrong. */
+/**
+ * The URL list keys in parsing order, each with the name that upstream uses in its error message.
+ */
 const URL_LISTS = [
   ['listen-peer-urls', 'listen-peer-urls'],
   ['listen-client-urls', 'listen-client-urls'],
@@ -91,41 +99,45 @@ const URL_LISTS = [
   ['listen-metrics-urls', 'listen-metrics-urls'],
 ] as const
 
-function readUrlLists(settings: Map<string, string>): FileRefusal | undefined {
-  for (const [name, told] of URL_LISTS) {
+function parseUrlLists(settings: Map<string, string>): ConfigFileError | undefined {
+  for (const [name, label] of URL_LISTS) {
     const text = settings.get(name) ?? ''
     settings.delete(name)
     if (text === '') continue
-    const reading = readUrls(text.split(','))
-    if (reading.kind === 'error') {
-      const why = `unexpected error setting up ${told}: ${reading.message}`
-      return { kind: 'exits', code: 1, line: { stream: 'stderr', text: why } }
+    const parsed = parseEtcdUrls(text.split(','))
+    if (parsed.kind === 'error') {
+      const reason = `unexpected error setting up ${label}: ${parsed.message}`
+      return { kind: 'exits', code: 1, line: { stream: 'stderr', text: reason } }
     }
-    settings.set(name, reading.urls.join(','))
+    settings.set(name, parsed.urls.join(','))
   }
   if (settings.get('initial-cluster-state') === '') settings.delete('initial-cluster-state')
   return undefined
 }
 
-function readProxy(
+function decodeProxySettings(
   entries: ReadonlyMap<string, YamlValue>,
   settings: Map<string, string>,
-): FileRefusal | undefined {
-  const proxy = { name: 'configProxy', fields: PROXY_FIELDS, isLenient: true }
+): ConfigFileError | undefined {
+  const proxy = { name: 'configProxy', fields: PROXY_CONFIG_FIELDS, isLenient: true }
   const decoded = decodeFields(entries, proxy)
-  if (decoded.complaint !== undefined) return failed(decoded.complaint)
+  if (decoded.error !== undefined) return failed(decoded.error)
   for (const [name, text] of decoded.settings) {
     if (text !== '') settings.set(name, text)
   }
-  return wrongChoice(settings, 'discovery-fallback') ?? wrongChoice(settings, 'proxy')
+  return validateChoice(settings, 'discovery-fallback') ?? validateChoice(settings, 'proxy')
 }
 
-/** The line has no package: it comes from another log. */
-function wrongChoice(settings: Settings, name: string): FileRefusal | undefined {
-  const type = FLAGS.get(name)?.type
+/**
+ * Validates an enum setting. The error line has no package name because it comes from a different
+ * logger.
+ */
+function validateChoice(settings: Settings, name: string): ConfigFileError | undefined {
+  const type = ETCD_FLAGS.get(name)?.type
   const text = settings.get(name)
-  if (text === undefined || (type?.kind === 'choice' && type.words.includes(text))) return undefined
-  const what = name === 'proxy' ? 'proxyFlag' : 'discovery-fallback flag'
-  const why = `I | unexpected error setting up ${what}: invalid value`
-  return { kind: 'exits', code: 1, line: { stream: 'stderr', text: why } }
+  if (text === undefined || (type?.kind === 'choice' && type.choices.includes(text)))
+    return undefined
+  const label = name === 'proxy' ? 'proxyFlag' : 'discovery-fallback flag'
+  const reason = `I | unexpected error setting up ${label}: invalid value`
+  return { kind: 'exits', code: 1, line: { stream: 'stderr', text: reason } }
 }

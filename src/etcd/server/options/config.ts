@@ -1,51 +1,71 @@
+// Parses etcd 3.4's flags, `ETCD_*` variables and configuration file into a validated `Config`.
+// Upstream: etcdmain/config.go, embed/config.go and pkg/flags.
+//
+// `flags.ts` (with `flag-table.ts`) and `config-file.ts` (with `config-decoding.ts`) produce
+// `Settings`, a map of flag values. `config-check.ts` validates them, and this file builds the
+// `Config`. Parsing has no side effects: the lines that etcd would print, including its exact error
+// messages, are returned as `OutputLine`s.
+
 import { memoize } from '../../../base/memoize.ts'
 import { type Micros, ms } from '../../../base/time.ts'
 import {
-  diesOfWarning,
-  findWrongSetting,
-  noticesOf,
-  readLogging,
-  serverNoticesOf,
-  UNSET_ADVERTISE,
+  createConfigWarnings,
+  createServerStartNotices,
+  ERR_UNSET_ADVERTISE_CLIENT_URLS,
+  panicsOnCheckpointWarning,
+  setUpLogging,
+  validateSettings,
 } from './config-check.ts'
-import { type FileRefusal, readConfigFile } from './config-file.ts'
-import { FLAGS } from './flag-table.ts'
-import { readEnvironment, readFlags, type Settings, settingOf, urlsOf } from './flags.ts'
-import { linesOn, logLine, type OutputLine, USAGE, VERSION_LINES } from './output-line.ts'
-import { type TlsSettings, type TlsSide, tlsSettingsOf } from './tls.ts'
-import { addressOf } from './urls.ts'
-import { type Version3Settings, version3Of } from './v3-config.ts'
+import { type ConfigFileError, parseConfigFile } from './config-file.ts'
+import { ETCD_FLAGS } from './flag-table.ts'
+import {
+  getSetting,
+  getUrlsSetting,
+  parseEtcdFlags,
+  type Settings,
+  setFlagsFromEnv,
+} from './flags.ts'
+import {
+  createLogLine,
+  ETCD_USAGE,
+  type OutputLine,
+  toOutputLines,
+  VERSION_LINES,
+} from './output-line.ts'
+import { getTlsSettings, type TlsSettings, type TlsSide } from './tls.ts'
+import { parseUrlAddress } from './urls.ts'
+import { parseV3Config, type V3Config } from './v3-config.ts'
 
-/** One address that a server binds. */
+/** An address that the server listens on. */
 export interface ListenAddress {
-  /** As given. */
+  /** The URL as configured. */
   readonly url: string
   readonly host: string
   readonly port: number
 }
 
-/** Everything that flags and environment say, checked. */
+/** The validated configuration of an etcd 3.4 process. */
 export interface Config {
   readonly name: string
   readonly dataDir: string
-  /** Empty: within the data directory. */
+  /** Empty if the WAL is inside the data directory. */
   readonly walDir: string
   readonly tls: Readonly<Record<TlsSide, TlsSettings>>
-  /** Names as given; empty when none is. */
+  /** Cipher suite names as configured, not yet validated. */
   readonly cipherSuites: readonly string[]
-  /** `5`, `1h30m`; not checked. */
+  /** `--auto-compaction-retention`, such as `5` or `1h30m`. Not yet validated. */
   readonly compactionRetention: string
   readonly peerListen: readonly ListenAddress[]
   readonly clientListen: readonly ListenAddress[]
   readonly advertisePeerUrls: readonly string[]
   readonly advertiseClientUrls: readonly string[]
-  /** `name=url,name=url`. */
+  /** Comma-separated `name=url` pairs. */
   readonly initialCluster: string
   readonly initialClusterState: 'new' | 'existing'
   readonly initialClusterToken: string
-  /** Empty: none. */
+  /** Discovery URL, or empty if discovery is not used. */
   readonly discovery: string
-  /** As configured; empty without. */
+  /** HTTP proxy for discovery requests, or empty. */
   readonly discoveryProxy: string
   readonly discoveryFallback: 'proxy' | 'exit'
   readonly proxy: 'off' | 'on' | 'readonly'
@@ -65,130 +85,138 @@ export interface Config {
   readonly isNewClusterForced: boolean
   readonly isInitialElectionTickAdvance: boolean
   readonly isProfiled: boolean
-  readonly v3: Version3Settings
-  /** Domain whose records name the members; empty for none. */
+  readonly v3: V3Config
+  /** Domain for DNS SRV discovery, or empty. */
   readonly discoverySrv: string
   readonly discoverySrvName: string
-  /** What the server says of its settings before it starts Raft. */
+  /** Warnings to log before the data directory is opened. */
   readonly notices: readonly OutputLine[]
-  /** The same, said right before its server starts. */
+  /** Messages to log just before the server starts. */
   readonly serverNotices: readonly OutputLine[]
-  /** What setting up the log prints, each time it is done. */
+  /** Lines that are printed each time logging is set up. */
   readonly logLines: readonly OutputLine[]
 }
 
-/** A configuration, or how the process ends without one; either way with what it printed. */
-export type ConfigReading =
+/** A configuration or an exit code, with the lines printed while parsing. */
+export type ConfigResult =
   | { readonly kind: 'config'; readonly config: Config; readonly lines: readonly OutputLine[] }
   | { readonly kind: 'exits'; readonly code: number; readonly lines: readonly OutputLine[] }
 
-/** What a process is started with. */
+/** The arguments, environment and files that a process starts with. */
 export interface ConfigSources {
   readonly args: readonly string[]
-  /** In the order of the process's environment. */
+  /** Environment variables, in the process's order. */
   readonly env: ReadonlyMap<string, string>
-  /** Text of a file; undefined when it is not there. */
+  /** Returns a file's contents, or undefined if it does not exist. */
   readonly files: (path: string) => string | undefined
 }
 
-/** Flags of a command line, and variables. */
-interface Given {
+/** Parsed command-line flags and the environment. */
+interface CommandLine {
   readonly given: Settings
   readonly env: ReadonlyMap<string, string>
 }
 
-/** A file's settings are all there is; else variables fill what flags leave open. */
+/**
+ * The source of the settings. A configuration file replaces flags and variables entirely; otherwise
+ * variables fill in unset flags.
+ */
 type Origin = 'file' | 'command-line'
 
-const DEFAULT_NAME = FLAGS.get('name')?.initial ?? ''
-const DEFAULT_CLUSTER = FLAGS.get('initial-cluster')?.initial ?? ''
+const DEFAULT_NAME = ETCD_FLAGS.get('name')?.defaultValue ?? ''
+const DEFAULT_CLUSTER = ETCD_FLAGS.get('initial-cluster')?.defaultValue ?? ''
 const SEE_HELP = "See 'etcd --help'."
 const ADVERTISE_ADVICE =
   'When listening on specific address(es), this etcd process must advertise ' +
   'accessible url(s) to each connected client.'
 
-/** Go finds that something is not there. */
-const NOTHING_THERE = `panic: runtime error: invalid memory address or nil pointer dereference
+const NIL_POINTER_PANIC = `panic: runtime error: invalid memory address or nil pointer dereference
 [signal SIGSEGV: segmentation violation code=0x1 addr=0x0 pc=0x74d96a]`
 
-/** Processors of a simulated machine. */
+/** Number of CPUs of a simulated machine. */
 const PROCESSORS = 2
 
 /**
- * Reads flags, variables and the configuration file, up to the moment when etcd looks at its data
- * directory: everything printed until then is among the lines.
+ * Parses the flags, environment and configuration file. The result includes everything that etcd
+ * prints before it inspects its data directory.
  *
  * Source: etcd v3.4.23, etcdmain/config.go, parse; etcdmain/etcd.go, startEtcdOrProxyV2.
  */
-export function readConfig(sources: ConfigSources): ConfigReading {
-  const flags = readFlags(sources.args)
-  const usage = linesOn('stderr', USAGE)
-  // Departure: the list of all flags is left out.
+export function parseEtcdConfig(sources: ConfigSources): ConfigResult {
+  const flags = parseEtcdFlags(sources.args)
+  const usage = toOutputLines('stderr', ETCD_USAGE)
+  // Departure: the help text omits the list of flags.
   if (flags.kind === 'help') return { kind: 'exits', code: 0, lines: [...flags.lines, ...usage] }
   if (flags.kind === 'failed') {
-    const why: OutputLine = { stream: 'stderr', text: flags.why }
-    return { kind: 'exits', code: 2, lines: [...flags.lines, why, ...usage] }
+    const reason: OutputLine = { stream: 'stderr', text: flags.reason }
+    return { kind: 'exits', code: 2, lines: [...flags.lines, reason, ...usage] }
   }
-  const [word] = flags.words
-  if (word !== undefined) return refuse(`'${word}' is not a valid flag`, flags.lines)
-  if (settingOf(flags.settings, 'version') === 'true') {
+  const [extraArgument] = flags.positionals
+  if (extraArgument !== undefined)
+    return flagError(`'${extraArgument}' is not a valid flag`, flags.lines)
+  if (getSetting(flags.settings, 'version') === 'true') {
     const version = VERSION_LINES.map((text): OutputLine => ({ stream: 'stdout', text }))
     return { kind: 'exits', code: 0, lines: [...flags.lines, ...version] }
   }
-  const path = settingOf(flags.settings, 'config-file') || sources.env.get('ETCD_CONFIG_FILE') || ''
-  const reading =
+  const path =
+    getSetting(flags.settings, 'config-file') || sources.env.get('ETCD_CONFIG_FILE') || ''
+  const result =
     path === ''
       ? fromCommandLine({ given: flags.settings, env: sources.env })
       : fromFile(path, sources.files(path))
-  return withLines(flags.lines, reading)
+  return withLines(flags.lines, result)
 }
 
 /** Memoized because members restart many times with the same arguments. */
 const fromCommandLine = memoize(
-  ({ given, env }: Given): ConfigReading => {
-    const reading = readEnvironment(given, env)
-    switch (reading.kind) {
+  ({ given, env }: CommandLine): ConfigResult => {
+    const result = setFlagsFromEnv(given, env)
+    switch (result.kind) {
       case 'conflict':
-        return { kind: 'exits', code: 1, lines: reading.lines }
+        return { kind: 'exits', code: 1, lines: result.lines }
       case 'failed':
-        return refuse(reading.why, reading.lines)
+        return flagError(result.reason, result.lines)
       case 'settings':
-        return withLines(reading.lines, check(reading.settings, 'command-line', []))
+        return withLines(result.lines, validateAndBuild(result.settings, 'command-line', []))
     }
   },
   { key: ({ given, env }) => JSON.stringify([...given, '', ...env]) },
 )
 
-function fromFile(path: string, text: string | undefined): ConfigReading {
-  const file = readConfigFile(path, text)
-  const what = 'Other configuration command line flags and environment variables will be ignored'
-  const loading = `Loading server configuration from "${path}". ${what} if provided.`
-  const lines = [logLine('I', 'etcdmain', loading)]
+function fromFile(path: string, text: string | undefined): ConfigResult {
+  const file = parseConfigFile(path, text)
+  const note = 'Other configuration command line flags and environment variables will be ignored'
+  const loading = `Loading server configuration from "${path}". ${note} if provided.`
+  const lines = [createLogLine('I', 'etcdmain', loading)]
   switch (file.kind) {
     case 'exits':
       return { kind: 'exits', code: file.code, lines: [file.line] }
     case 'failed':
-      return refuse(file.why, lines)
+      return flagError(file.reason, lines)
     case 'settings':
-      return refuseLater(check(file.settings, 'file', lines), file.later, lines)
+      return applyProxyError(validateAndBuild(file.settings, 'file', lines), file.proxyError, lines)
   }
 }
 
-/** A server's settings hold; those of a proxy may still be wrong. */
-function refuseLater(
-  reading: ConfigReading,
-  refusal: FileRefusal | undefined,
+/** Reports an error in the file's proxy settings, provided that the server settings are valid. */
+function applyProxyError(
+  result: ConfigResult,
+  proxyError: ConfigFileError | undefined,
   before: readonly OutputLine[],
-): ConfigReading {
-  if (reading.kind === 'exits' || refusal === undefined) return reading
-  const { logLines } = reading.config
-  if (refusal.kind === 'failed') return refuse(refusal.why, [...logLines, ...before])
-  return { kind: 'exits', code: refusal.code, lines: [...logLines, refusal.line] }
+): ConfigResult {
+  if (result.kind === 'exits' || proxyError === undefined) return result
+  const { logLines } = result.config
+  if (proxyError.kind === 'failed') return flagError(proxyError.reason, [...logLines, ...before])
+  return { kind: 'exits', code: proxyError.code, lines: [...logLines, proxyError.line] }
 }
 
-/** Checks what is readable, and prints what a start prints before it looks at its directory. */
-function check(settings: Settings, origin: Origin, before: readonly OutputLine[]): ConfigReading {
-  const get = (flag: string): string => settingOf(settings, flag)
+/** Validates the parsed settings and builds the configuration with its start-up log lines. */
+function validateAndBuild(
+  settings: Settings,
+  origin: Origin,
+  before: readonly OutputLine[],
+): ConfigResult {
+  const get = (flag: string): string => getSetting(settings, flag)
   const discovers =
     [get('discovery'), get('discovery-srv')].some((text) => text !== '') ||
     (origin === 'command-line' && get('discovery-srv-name') !== '')
@@ -197,36 +225,44 @@ function check(settings: Settings, origin: Origin, before: readonly OutputLine[]
       ? get('initial-cluster') === DEFAULT_CLUSTER
       : !settings.has('initial-cluster')
   const initialCluster = discovers && isClusterDefault ? '' : get('initial-cluster')
-  const logging = readLogging(settings)
+  const logging = setUpLogging(settings)
   const warned = [...logging.lines, ...before]
   if (logging.panic !== undefined) {
     const line: OutputLine = { stream: 'stderr', text: logging.panic }
     return { kind: 'exits', code: 2, lines: [...warned, line] }
   }
-  if (logging.wrong !== undefined) return refuse(logging.wrong, warned)
-  const isAdvertiseMissing = lacksAdvertised(settings, origin)
-  const wrong = findWrongSetting(settings, { initialCluster, isAdvertiseMissing })
-  if (wrong !== undefined) return refuse(wrong, warned)
-  if (diesOfWarning(settings)) {
-    return { kind: 'exits', code: 2, lines: [...warned, ...linesOn('stderr', NOTHING_THERE)] }
+  if (logging.error !== undefined) return flagError(logging.error, warned)
+  const isAdvertiseMissing = lacksAdvertiseClientUrls(settings, origin)
+  const error = validateSettings(settings, { initialCluster, isAdvertiseMissing })
+  if (error !== undefined) return flagError(error, warned)
+  if (panicsOnCheckpointWarning(settings)) {
+    return {
+      kind: 'exits',
+      code: 2,
+      lines: [...warned, ...toOutputLines('stderr', NIL_POINTER_PANIC)],
+    }
   }
-  const config = configOf(settings, initialCluster, logging.lines)
+  const config = buildConfig(settings, initialCluster, logging.lines)
   const lines = [...warned, ...startLines(config, get('data-dir') === '')]
   return { kind: 'config', config, lines }
 }
 
-/** Who names listening addresses has to name advertised ones too, unless it may become a proxy. */
-function lacksAdvertised(settings: Settings, origin: Origin): boolean {
+/**
+ * Setting `--listen-client-urls` requires `--advertise-client-urls`, unless the process may become
+ * a proxy.
+ */
+function lacksAdvertiseClientUrls(settings: Settings, origin: Origin): boolean {
   if (origin === 'file') return false
   const mayFallBack =
-    settingOf(settings, 'discovery') !== '' && settingOf(settings, 'discovery-fallback') === 'proxy'
-  const mayBeProxy = settingOf(settings, 'proxy') !== 'off' || mayFallBack
+    getSetting(settings, 'discovery') !== '' &&
+    getSetting(settings, 'discovery-fallback') === 'proxy'
+  const mayBeProxy = getSetting(settings, 'proxy') !== 'off' || mayFallBack
   const isMissing = settings.has('listen-client-urls') && !settings.has('advertise-client-urls')
   return isMissing && !mayBeProxy
 }
 
 function proxyTimesOf(settings: Settings): Config['proxyTimes'] {
-  const timeOf = (flag: string): Micros => ms(Number(settingOf(settings, flag)))
+  const timeOf = (flag: string): Micros => ms(Number(getSetting(settings, flag)))
   return {
     failureWaitUs: timeOf('proxy-failure-wait'),
     refreshUs: timeOf('proxy-refresh-interval'),
@@ -236,15 +272,15 @@ function proxyTimesOf(settings: Settings): Config['proxyTimes'] {
   }
 }
 
-function configOf(
+function buildConfig(
   settings: Settings,
   initialCluster: string,
   logLines: readonly OutputLine[],
 ): Config {
-  const get = (flag: string): string => settingOf(settings, flag)
+  const get = (flag: string): string => getSetting(settings, flag)
   const isOn = (flag: string): boolean => get(flag) === 'true'
   const name = get('name')
-  const advertisePeerUrls = urlsOf(settings, 'initial-advertise-peer-urls')
+  const advertisePeerUrls = getUrlsSetting(settings, 'initial-advertise-peer-urls')
   const heartbeatMs = Number(get('heartbeat-interval'))
   const proxy = get('proxy')
   const dataDir = get('data-dir') || `${name}.etcd`
@@ -253,16 +289,16 @@ function configOf(
     dataDir,
     walDir: get('wal-dir'),
     tls: {
-      client: tlsSettingsOf(settings, 'client', dataDir),
-      peer: tlsSettingsOf(settings, 'peer', dataDir),
+      client: getTlsSettings(settings, 'client', dataDir),
+      peer: getTlsSettings(settings, 'peer', dataDir),
     },
     cipherSuites: settings.get('cipher-suites')?.split(',') ?? [],
     compactionRetention: get('auto-compaction-retention'),
-    peerListen: urlsOf(settings, 'listen-peer-urls').map(listenAddress),
-    clientListen: urlsOf(settings, 'listen-client-urls').map(listenAddress),
+    peerListen: getUrlsSetting(settings, 'listen-peer-urls').map(listenAddress),
+    clientListen: getUrlsSetting(settings, 'listen-client-urls').map(listenAddress),
     advertisePeerUrls,
-    advertiseClientUrls: urlsOf(settings, 'advertise-client-urls'),
-    initialCluster: followName(initialCluster, name, advertisePeerUrls),
+    advertiseClientUrls: getUrlsSetting(settings, 'advertise-client-urls'),
+    initialCluster: updateDefaultCluster(initialCluster, name, advertisePeerUrls),
     initialClusterState: get('initial-cluster-state') === 'existing' ? 'existing' : 'new',
     initialClusterToken: get('initial-cluster-token'),
     discovery: get('discovery'),
@@ -279,22 +315,22 @@ function configOf(
     isNewClusterForced: isOn('force-new-cluster'),
     isInitialElectionTickAdvance: isOn('initial-election-tick-advance'),
     isProfiled: isOn('enable-pprof'),
-    v3: version3Of(settings),
+    v3: parseV3Config(settings),
     discoverySrv: get('discovery-srv'),
     discoverySrvName: get('discovery-srv-name'),
-    notices: noticesOf(settings),
-    serverNotices: serverNoticesOf(settings),
+    notices: createConfigWarnings(settings),
+    serverNotices: createServerStartNotices(settings),
     logLines,
   }
 }
 
 /**
- * The default list of members follows a name that is given. It does not follow the advertised URLs
- * of a member without a name.
+ * Updates the default initial cluster to use a non-default `--name`. With the default name it stays
+ * unchanged, even if other peer URLs are advertised.
  *
  * Source: etcd v3.4.23, embed/config.go, UpdateDefaultClusterFromName and InitialClusterFromName.
  */
-function followName(cluster: string, name: string, urls: readonly string[]): string {
+function updateDefaultCluster(cluster: string, name: string, urls: readonly string[]): string {
   if (name === DEFAULT_NAME || cluster !== DEFAULT_CLUSTER) return cluster
   const owner = name === '' ? DEFAULT_NAME : name
   return urls.map((url) => `${owner}=${url}`).join(',')
@@ -303,27 +339,34 @@ function followName(cluster: string, name: string, urls: readonly string[]): str
 /** Source: etcdmain/etcd.go, startEtcdOrProxyV2. */
 function startLines({ dataDir }: Config, isDefaultDirectory: boolean): readonly OutputLine[] {
   const processors = `setting maximum number of CPUs to ${PROCESSORS}`
-  const texts = [...VERSION_LINES, `${processors}, total number of available CPUs is ${PROCESSORS}`]
-  const lines = texts.map((text) => logLine('I', 'etcdmain', text))
+  const messages = [
+    ...VERSION_LINES,
+    `${processors}, total number of available CPUs is ${PROCESSORS}`,
+  ]
+  const lines = messages.map((text) => createLogLine('I', 'etcdmain', text))
   if (!isDefaultDirectory) return lines
   const text = `no data-dir provided, using default data-dir ./${dataDir}`
-  return [...lines, logLine('W', 'etcdmain', text)]
+  return [...lines, createLogLine('W', 'etcdmain', text)]
 }
 
-function refuse(
-  why: string,
+function flagError(
+  reason: string,
   before: readonly OutputLine[],
-): Extract<ConfigReading, { kind: 'exits' }> {
-  const lines = [...before, logLine('E', 'etcdmain', `error verifying flags, ${why}. ${SEE_HELP}`)]
-  if (why === UNSET_ADVERTISE) lines.push(logLine('E', 'etcdmain', ADVERTISE_ADVICE))
+): Extract<ConfigResult, { kind: 'exits' }> {
+  const lines = [
+    ...before,
+    createLogLine('E', 'etcdmain', `error verifying flags, ${reason}. ${SEE_HELP}`),
+  ]
+  if (reason === ERR_UNSET_ADVERTISE_CLIENT_URLS)
+    lines.push(createLogLine('E', 'etcdmain', ADVERTISE_ADVICE))
   return { kind: 'exits', code: 1, lines }
 }
 
-const withLines = (before: readonly OutputLine[], reading: ConfigReading): ConfigReading => ({
-  ...reading,
-  lines: [...before, ...reading.lines],
+const withLines = (before: readonly OutputLine[], result: ConfigResult): ConfigResult => ({
+  ...result,
+  lines: [...before, ...result.lines],
 })
 
 function listenAddress(url: string): ListenAddress {
-  return { url, ...(addressOf(url) ?? { host: '', port: 0 }) }
+  return { url, ...(parseUrlAddress(url) ?? { host: '', port: 0 }) }
 }

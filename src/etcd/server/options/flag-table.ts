@@ -1,26 +1,24 @@
-/** What a flag of etcd 3.4.23 takes. */
+/** The value type of an etcd 3.4.23 flag. */
 export type FlagType =
   | { readonly kind: 'text' }
   | { readonly kind: 'switch' }
-  /** A whole number from 0; uint is 64 bits wide too. */
+  /** Go's `uint` or `uint64`. Both are 64 bits wide. */
   | { readonly kind: 'unsigned' }
   | { readonly kind: 'signed' }
-  /** A whole number from 0, of 32 bits, decimal. */
+  /** Go's `uint32`. */
   | { readonly kind: 'unsigned-32' }
-  /** `10m`, `1h30m`. */
+  /** A Go duration, such as `10m` or `1h30m`. */
   | { readonly kind: 'duration' }
   | { readonly kind: 'urls'; readonly exceptions: readonly string[] }
-  | { readonly kind: 'choice'; readonly words: readonly string[] }
-  /** A flag of older releases: taken with a warning, and does nothing. */
+  | { readonly kind: 'choice'; readonly choices: readonly string[] }
+  /** A flag from an older release, which is accepted with a warning and ignored. */
   | { readonly kind: 'ignored' }
 
-/** One flag. */
 export interface FlagSpec {
   readonly name: string
   readonly type: FlagType
-  /** The value that holds when the flag is not given. */
-  readonly initial: string
-  /** The variable that stands for it: `ETCD_DATA_DIR` for `data-dir`. */
+  readonly defaultValue: string
+  /** The equivalent environment variable, such as `ETCD_DATA_DIR` for `data-dir`. */
   readonly variable: string
 }
 
@@ -28,8 +26,12 @@ export interface FlagSpec {
 const DEFAULT_PEER_URL = 'http://localhost:2380'
 const DEFAULT_CLIENT_URL = 'http://localhost:2379'
 
-/** Flags of plain types with their defaults. Source: etcd v3.4.23, etcdmain/config.go, newConfig. */
-const TEXTS: Readonly<Record<string, string>> = {
+/**
+ * Flags and their defaults, grouped by type.
+ *
+ * Source: etcd v3.4.23, etcdmain/config.go, newConfig.
+ */
+const STRINGS: Readonly<Record<string, string>> = {
   'auth-token': 'simple',
   'auto-compaction-mode': 'periodic',
   'auto-compaction-retention': '0',
@@ -66,7 +68,7 @@ const TEXTS: Readonly<Record<string, string>> = {
   'wal-dir': '',
 }
 
-const SWITCHES: Readonly<Record<string, string>> = {
+const BOOLEANS: Readonly<Record<string, string>> = {
   'auto-tls': 'false',
   'client-cert-auth': 'false',
   debug: 'false',
@@ -128,7 +130,7 @@ const URL_LISTS: Readonly<Record<string, string>> = {
   'listen-peer-urls': DEFAULT_PEER_URL,
 }
 
-/** The first word of a choice is its default. */
+/** Enum flags. The first value of each is its default. */
 const CHOICES: Readonly<Record<string, readonly string[]>> = {
   'discovery-fallback': ['proxy', 'exit'],
   'initial-cluster-state': ['new', 'existing'],
@@ -153,35 +155,35 @@ const IGNORED = [
   'vv',
 ] as const
 
-/** Source of the variable's name: etcd v3.4.23, pkg/flags/flag.go, FlagToEnv. */
-function specOf(name: string, type: FlagType, initial: string): FlagSpec {
-  return { name, type, initial, variable: `ETCD_${name.toUpperCase().replaceAll('-', '_')}` }
+/** Derives the environment variable's name like etcd v3.4.23, pkg/flags/flag.go, FlagToEnv. */
+function createSpec(name: string, type: FlagType, defaultValue: string): FlagSpec {
+  return { name, type, defaultValue, variable: `ETCD_${name.toUpperCase().replaceAll('-', '_')}` }
 }
 
-function specsOf(flags: Readonly<Record<string, string>>, type: FlagType): readonly FlagSpec[] {
-  return Object.entries(flags).map(([name, initial]) => specOf(name, type, initial))
+function createSpecs(flags: Readonly<Record<string, string>>, type: FlagType): readonly FlagSpec[] {
+  return Object.entries(flags).map(([name, defaultValue]) => createSpec(name, type, defaultValue))
 }
 
 const ALL: readonly FlagSpec[] = [
-  ...specsOf(TEXTS, { kind: 'text' }),
-  ...specsOf(SWITCHES, { kind: 'switch' }),
-  ...specsOf(UNSIGNED, { kind: 'unsigned' }),
-  ...specsOf({ 'max-concurrent-streams': '4294967295' }, { kind: 'unsigned-32' }),
-  ...specsOf(SIGNED, { kind: 'signed' }),
-  ...specsOf(DURATIONS, { kind: 'duration' }),
-  ...specsOf(URL_LISTS, { kind: 'urls', exceptions: [''] }),
-  specOf('cors', { kind: 'urls', exceptions: ['*'] }, '*'),
-  ...Object.entries(CHOICES).map(([name, words]) =>
-    specOf(name, { kind: 'choice', words }, words[0] ?? ''),
+  ...createSpecs(STRINGS, { kind: 'text' }),
+  ...createSpecs(BOOLEANS, { kind: 'switch' }),
+  ...createSpecs(UNSIGNED, { kind: 'unsigned' }),
+  ...createSpecs({ 'max-concurrent-streams': '4294967295' }, { kind: 'unsigned-32' }),
+  ...createSpecs(SIGNED, { kind: 'signed' }),
+  ...createSpecs(DURATIONS, { kind: 'duration' }),
+  ...createSpecs(URL_LISTS, { kind: 'urls', exceptions: [''] }),
+  createSpec('cors', { kind: 'urls', exceptions: ['*'] }, '*'),
+  ...Object.entries(CHOICES).map(([name, choices]) =>
+    createSpec(name, { kind: 'choice', choices }, choices[0] ?? ''),
   ),
-  ...IGNORED.map((name) => specOf(name, { kind: 'ignored' }, '')),
+  ...IGNORED.map((name) => createSpec(name, { kind: 'ignored' }, '')),
 ]
 
 /**
- * All flags of etcd 3.4.23 by name, in byte order of the names, as Go's flag set visits them.
+ * All etcd 3.4.23 flags by name, in the byte order in which Go's `FlagSet` visits them.
  *
  * Source: etcd v3.4.23, etcdmain/config.go, newConfig; Go, flag/flag.go, VisitAll.
  */
-export const FLAGS: ReadonlyMap<string, FlagSpec> = new Map(
+export const ETCD_FLAGS: ReadonlyMap<string, FlagSpec> = new Map(
   [...ALL].sort((a, b) => (a.name < b.name ? -1 : 1)).map((spec) => [spec.name, spec]),
 )

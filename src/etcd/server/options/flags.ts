@@ -1,103 +1,109 @@
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
-import { FLAGS, type FlagSpec } from './flag-table.ts'
-import { logLine, type OutputLine } from './output-line.ts'
-import { readUrls } from './urls.ts'
+import { ETCD_FLAGS, type FlagSpec } from './flag-table.ts'
+import { createLogLine, type OutputLine } from './output-line.ts'
+import { parseEtcdUrls } from './urls.ts'
 
-/** Values of flags by name: those that are set, in their plain form. */
+/** The normalized values of the flags that are set, by flag name. */
 export type Settings = ReadonlyMap<string, string>
 
-/** What a command line says. */
-export type FlagsReading =
+/** The result of parsing a command line. */
+export type ParsedFlags =
   | {
       readonly kind: 'flags'
       readonly settings: Settings
-      /** Words behind the flags. */
-      readonly words: readonly string[]
+      /** The arguments that follow the flags. */
+      readonly positionals: readonly string[]
       readonly lines: readonly OutputLine[]
     }
   | { readonly kind: 'help'; readonly lines: readonly OutputLine[] }
-  | { readonly kind: 'failed'; readonly why: string; readonly lines: readonly OutputLine[] }
+  | { readonly kind: 'failed'; readonly reason: string; readonly lines: readonly OutputLine[] }
 
-type Word =
+type Argument =
   | { readonly kind: 'flag'; readonly name: string; readonly value: string | undefined }
   | { readonly kind: 'bad-syntax' }
-  /** Flags end here; `--` itself belongs to neither side. */
+  /**
+   * The end of the flags. `isSkipped` is true for `--`, which is not a positional argument either.
+   */
   | { readonly kind: 'end'; readonly isSkipped: boolean }
 
 /**
- * Reads a command line by the rules of Go's flag package: one or two dashes, `-x=v` or `-x v`,
- * switches without a value; `--` or the first word without a dash ends them. A flag that comes
- * twice holds its last value.
+ * Parses a command line like Go's flag package: one or two dashes, `-x=v` or `-x v`, and no
+ * separate value for booleans. Parsing stops at `--` or the first non-flag argument. A repeated
+ * flag keeps its last value.
  *
  * Source: Go 1.19, flag/flag.go, FlagSet.parseOne.
  */
-export function readFlags(args: readonly string[]): FlagsReading {
+export function parseEtcdFlags(args: readonly string[]): ParsedFlags {
   const settings = new Map<string, string>()
   const lines: OutputLine[] = []
   let position = 0
   for (; position < args.length; position += 1) {
     const text = args[position] ?? ''
-    const word = readWord(text)
-    if (word.kind === 'end') {
-      if (word.isSkipped) position += 1
+    const argument = parseArgument(text)
+    if (argument.kind === 'end') {
+      if (argument.isSkipped) position += 1
       break
     }
-    if (word.kind === 'bad-syntax') {
-      return { kind: 'failed', why: `bad flag syntax: ${text}`, lines }
+    if (argument.kind === 'bad-syntax') {
+      return { kind: 'failed', reason: `bad flag syntax: ${text}`, lines }
     }
-    const spec = FLAGS.get(word.name)
-    if (spec === undefined) return unknownFlag(word.name, lines)
-    let value = word.value
-    if (value === undefined && !isSwitchLike(spec)) {
+    const spec = ETCD_FLAGS.get(argument.name)
+    if (spec === undefined) return unknownFlag(argument.name, lines)
+    let value = argument.value
+    if (value === undefined && !isBooleanFlag(spec)) {
       position += 1
       value = args[position]
       if (value === undefined) {
-        return { kind: 'failed', why: `flag needs an argument: -${spec.name}`, lines }
+        return { kind: 'failed', reason: `flag needs an argument: -${spec.name}`, lines }
       }
     }
-    const why = setFlag(settings, lines, { spec, value: value ?? 'true' })
-    if (why !== undefined) {
+    const reason = setFlag(settings, lines, { spec, value: value ?? 'true' })
+    if (reason !== undefined) {
       const quoted = goQuote(value ?? '')
-      const what = isSwitchLike(spec) ? `boolean value ${quoted} for` : `value ${quoted} for flag`
-      return { kind: 'failed', why: `invalid ${what} -${spec.name}: ${why}`, lines }
+      const detail = isBooleanFlag(spec)
+        ? `boolean value ${quoted} for`
+        : `value ${quoted} for flag`
+      return { kind: 'failed', reason: `invalid ${detail} -${spec.name}: ${reason}`, lines }
     }
   }
-  return { kind: 'flags', settings, words: args.slice(position), lines }
+  return { kind: 'flags', settings, positionals: args.slice(position), lines }
 }
 
-/** Sets a flag; undefined when the value fits, else the complaint. Warns about ignored flags. */
+/**
+ * Sets a flag, with a warning if it is obsolete. Returns an error message if the value is invalid.
+ */
 function setFlag(
   settings: Map<string, string>,
   lines: OutputLine[],
   given: { readonly spec: FlagSpec; readonly value: string },
 ): string | undefined {
   const { spec, value } = given
-  const reading = readFlagValue(spec, value, settings.get(spec.name) ?? spec.initial)
-  if (reading.kind === 'wrong') return reading.why
-  settings.set(spec.name, reading.value)
+  const parsed = parseFlagValue(spec, value, settings.get(spec.name) ?? spec.defaultValue)
+  if (parsed.kind === 'invalid') return parsed.reason
+  settings.set(spec.name, parsed.value)
   if (spec.type.kind === 'ignored') {
     const text = `flag "-${spec.name}" is no longer supported - ignoring.`
-    lines.push(logLine('W', 'pkg/flags', text))
+    lines.push(createLogLine('W', 'pkg/flags', text))
   }
   return undefined
 }
 
-/** The value of a flag: the one that is set, else its default. */
-export function settingOf(settings: Settings, flag: string): string {
-  return settings.get(flag) ?? FLAGS.get(flag)?.initial ?? ''
+/** Returns a flag's value, or its default if it is not set. */
+export function getSetting(settings: Settings, flag: string): string {
+  return settings.get(flag) ?? ETCD_FLAGS.get(flag)?.defaultValue ?? ''
 }
 
-/** The URLs that a flag lists. */
-export function urlsOf(settings: Settings, flag: string): readonly string[] {
-  const text = settingOf(settings, flag)
+/** Returns the URLs in a comma-separated flag. */
+export function getUrlsSetting(settings: Settings, flag: string): readonly string[] {
+  const text = getSetting(settings, flag)
   return text === '' ? [] : text.split(',')
 }
 
-const isSwitchLike = ({ type }: FlagSpec): boolean =>
+const isBooleanFlag = ({ type }: FlagSpec): boolean =>
   type.kind === 'switch' || type.kind === 'ignored'
 
-function readWord(text: string): Word {
+function parseArgument(text: string): Argument {
   if (text.length < 2 || !text.startsWith('-')) return { kind: 'end', isSkipped: false }
   if (text === '--') return { kind: 'end', isSkipped: true }
   const bare = text.slice(text.startsWith('--') ? 2 : 1)
@@ -107,31 +113,32 @@ function readWord(text: string): Word {
   return { kind: 'flag', name: bare.slice(0, equals), value: bare.slice(equals + 1) }
 }
 
-function unknownFlag(name: string, lines: readonly OutputLine[]): FlagsReading {
+function unknownFlag(name: string, lines: readonly OutputLine[]): ParsedFlags {
   if (name === 'help' || name === 'h') return { kind: 'help', lines }
-  return { kind: 'failed', why: `flag provided but not defined: -${name}`, lines }
+  return { kind: 'failed', reason: `flag provided but not defined: -${name}`, lines }
 }
 
-/** A value in its plain form, or why it does not fit the flag, in Go's words. */
-type ValueReading =
+/** A normalized flag value, or Go's error message. */
+type ParsedValue =
   | { readonly kind: 'value'; readonly value: string }
-  | { readonly kind: 'wrong'; readonly why: string }
+  | { readonly kind: 'invalid'; readonly reason: string }
 
-const WHOLE =
+const INTEGER =
   /^[+-]?(?:0[xX](?:_?[\da-fA-F])+|0[bB](?:_?[01])+|0[oO]?(?:_?[0-7])+|0|[1-9](?:_?\d)*)$/
 const DURATION = /^[+-]?(?:0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/
 const MAX_UNSIGNED = 2n ** 64n - 1n
 const MAX_SIGNED = 2n ** 63n - 1n
 
 /**
- * Reads the value of a flag. Numbers come out in decimal, switches as `true` or `false`, lists of
- * URLs sorted and joined by commas.
+ * Parses and normalizes a flag value: numbers become decimal, booleans `true` or `false`, and URL
+ * lists are sorted and joined with commas.
  *
- * @param current What the flag holds so far: a list of URLs keeps it when given an exception.
+ * @param current - The flag's current value, which a URL list keeps if `text` is one of its
+ *   exceptions.
  *
  * Source: Go 1.19, flag/flag.go, the Set methods; etcd v3.4.23, pkg/flags/unique_urls.go, Set.
  */
-function readFlagValue(spec: FlagSpec, text: string, current: string): ValueReading {
+function parseFlagValue(spec: FlagSpec, text: string, current: string): ParsedValue {
   const { type } = spec
   switch (type.kind) {
     case 'text':
@@ -139,44 +146,45 @@ function readFlagValue(spec: FlagSpec, text: string, current: string): ValueRead
       return { kind: 'value', value: text }
     case 'switch':
       return parseGoBool(text) === undefined
-        ? wrong('parse error')
+        ? invalid('parse error')
         : { kind: 'value', value: String(parseGoBool(text)) }
     case 'unsigned':
-      if (/^[+-]/.test(text)) return wrong('parse error')
-      return readWhole(text, 0n, MAX_UNSIGNED)
+      if (/^[+-]/.test(text)) return invalid('parse error')
+      return parseInteger(text, 0n, MAX_UNSIGNED)
     case 'signed':
-      return readWhole(text, -MAX_SIGNED - 1n, MAX_SIGNED)
+      return parseInteger(text, -MAX_SIGNED - 1n, MAX_SIGNED)
     case 'unsigned-32':
-      return readUnsigned32(text)
+      return parseUint32(text)
     case 'duration':
-      return DURATION.test(text) && isSpan(text)
+      return DURATION.test(text) && fitsDuration(text)
         ? { kind: 'value', value: text }
-        : wrong('parse error')
+        : invalid('parse error')
     case 'choice':
-      return type.words.includes(text) ? { kind: 'value', value: text } : wrong('invalid value')
+      return type.choices.includes(text) ? { kind: 'value', value: text } : invalid('invalid value')
     case 'urls': {
-      // An exception adds no URL, and one of the URLs that are set already takes none away.
+      // An exception, or a URL that is already in the list, leaves the list unchanged.
       const isKept = type.exceptions.includes(text) || current.split(',').includes(text)
       if (isKept) return { kind: 'value', value: current }
-      const reading = readUrls(text.split(','))
-      if (reading.kind === 'error') return wrong(reading.message)
-      return { kind: 'value', value: reading.urls.join(',') }
+      const parsed = parseEtcdUrls(text.split(','))
+      if (parsed.kind === 'error') return invalid(parsed.message)
+      return { kind: 'value', value: parsed.urls.join(',') }
     }
   }
 }
 
 /** Source: etcd v3.4.23, pkg/flags/uint32.go, Set. */
-function readUnsigned32(text: string): ValueReading {
-  const complaint = (why: string) => wrong(`strconv.ParseUint: parsing ${goQuote(text)}: ${why}`)
-  const reading = /^[+-]/.test(text) ? wrong('') : readWhole(text, 0n, 2n ** 32n - 1n)
-  if (reading.kind === 'value') return reading
-  return complaint(reading.why === 'value out of range' ? reading.why : 'invalid syntax')
+function parseUint32(text: string): ParsedValue {
+  const syntaxError = (reason: string) =>
+    invalid(`strconv.ParseUint: parsing ${goQuote(text)}: ${reason}`)
+  const parsed = /^[+-]/.test(text) ? invalid('') : parseInteger(text, 0n, 2n ** 32n - 1n)
+  if (parsed.kind === 'value') return parsed
+  return syntaxError(parsed.reason === 'value out of range' ? parsed.reason : 'invalid syntax')
 }
 
 const SECONDS: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 1e-3 }
 
-/** Whether a span fits 64 bits of nanoseconds: some 292 years. */
-function isSpan(text: string): boolean {
+/** Returns true if a duration fits in int64 nanoseconds (about 292 years). */
+function fitsDuration(text: string): boolean {
   let total = 0
   for (const [, count = '', unit = ''] of text.matchAll(/([\d.]+)([a-zµμ]+)/g)) {
     total += Number(count) * (SECONDS[unit] ?? 0)
@@ -184,57 +192,60 @@ function isSpan(text: string): boolean {
   return total < Number(MAX_SIGNED) / 1e9
 }
 
-const wrong = (why: string): ValueReading => ({ kind: 'wrong', why })
+const invalid = (reason: string): ParsedValue => ({ kind: 'invalid', reason })
 
-/** Source: Go, strconv, ParseInt with base 0: prefixes and underscores are taken. */
-function readWhole(text: string, least: bigint, most: bigint): ValueReading {
-  if (!WHOLE.test(text)) return wrong('parse error')
+/**
+ * Parses an integer like Go's `strconv.ParseInt` with base 0, which accepts base prefixes and
+ * underscores.
+ */
+function parseInteger(text: string, min: bigint, max: bigint): ParsedValue {
+  if (!INTEGER.test(text)) return invalid('parse error')
   const digits = text.replace(/^[+-]/, '').replaceAll('_', '')
   const octal = /^0(?=[0-7])/.test(digits) ? `0o${digits.slice(1)}` : digits
   const value = text.startsWith('-') ? -BigInt(octal) : BigInt(octal)
-  if (value < least || value > most) return wrong('value out of range')
+  if (value < min || value > max) return invalid('value out of range')
   return { kind: 'value', value: value.toString() }
 }
 
-/** Flags completed by variables. */
-export type EnvironmentReading =
+/** The result of merging environment variables into the flags. */
+export type EnvironmentResult =
   | {
       readonly kind: 'settings'
       readonly settings: Settings
       readonly lines: readonly OutputLine[]
     }
-  /** A variable and a flag say the same thing: the process ends at once. */
+  /** A setting was given as both a flag and a variable, which is fatal. */
   | { readonly kind: 'conflict'; readonly lines: readonly OutputLine[] }
-  | { readonly kind: 'failed'; readonly why: string; readonly lines: readonly OutputLine[] }
+  | { readonly kind: 'failed'; readonly reason: string; readonly lines: readonly OutputLine[] }
 
 /**
- * Sets the flags that the command line leaves open from `ETCD_*` variables, in order of the flags'
- * names. An empty variable counts as none, but conflicts with its flag like any other. Of several
- * values that do not fit, the last one is told.
+ * Sets the flags that are not on the command line from `ETCD_*` variables, in order of flag name.
+ * An empty variable is ignored, but still conflicts with its flag. If several values are invalid,
+ * the last error is reported.
  *
- * @param env In the order of the process's environment, which is the order of the warnings.
+ * @param env - The process's environment. Its order determines the order of the warnings.
  *
  * Source: etcd v3.4.23, pkg/flags/flag.go, SetFlagsFromEnv and verifyEnv.
  */
-export function readEnvironment(
+export function setFlagsFromEnv(
   given: Settings,
   env: ReadonlyMap<string, string>,
-): EnvironmentReading {
+): EnvironmentResult {
   const settings = new Map(given)
   const lines: OutputLine[] = []
   const used = new Set<string>()
-  const flagVariables = new Set([...given.keys()].map((name) => FLAGS.get(name)?.variable))
+  const flagVariables = new Set([...given.keys()].map((name) => ETCD_FLAGS.get(name)?.variable))
   let failure: string | undefined
-  for (const spec of FLAGS.values()) {
+  for (const spec of ETCD_FLAGS.values()) {
     const { variable } = spec
     const value = env.get(variable) ?? ''
     if (value === '' || flagVariables.has(variable)) continue
     used.add(variable)
-    const why = setFlag(settings, lines, { spec, value })
-    if (why !== undefined) failure = `invalid value ${goQuote(value)} for ${variable}: ${why}`
+    const reason = setFlag(settings, lines, { spec, value })
+    if (reason !== undefined) failure = `invalid value ${goQuote(value)} for ${variable}: ${reason}`
     else {
       const text = `recognized and used environment variable ${variable}=${value}`
-      lines.push(logLine('I', 'pkg/flags', text))
+      lines.push(createLogLine('I', 'pkg/flags', text))
     }
   }
   for (const [variable, value] of env) {
@@ -244,15 +255,15 @@ export function readEnvironment(
     }
     if (variable.startsWith('ETCD_')) {
       const text = `unrecognized environment variable ${variable}=${value}`
-      lines.push(logLine('W', 'pkg/flags', text))
+      lines.push(createLogLine('W', 'pkg/flags', text))
     }
   }
-  if (failure !== undefined) return { kind: 'failed', why: failure, lines }
+  if (failure !== undefined) return { kind: 'failed', reason: failure, lines }
   return { kind: 'settings', settings, lines }
 }
 
 function conflictLine(variable: string): OutputLine {
-  const what = `conflicting environment variable ${goQuote(variable)} is shadowed by`
+  const detail = `conflicting environment variable ${goQuote(variable)} is shadowed by`
   const advice = 'either unset environment variable or disable flag'
-  return logLine('C', 'pkg/flags', `${what} corresponding command-line flag (${advice})`)
+  return createLogLine('C', 'pkg/flags', `${detail} corresponding command-line flag (${advice})`)
 }

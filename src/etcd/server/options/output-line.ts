@@ -1,35 +1,37 @@
 import type { System } from '../../../sim/host/system.ts'
-import { type Level, say } from '../logger.ts'
+import { type LogLevel, logLine } from '../logger.ts'
 
-/** What a process prints: bare text on a stream, or a line of the log, which gets its stamp later. */
+/**
+ * A line of process output: raw text on a stream, or a log line that is timestamped when it is
+ * printed.
+ */
 export type OutputLine =
   | { readonly stream: 'stdout' | 'stderr'; readonly text: string }
-  | { readonly level: Level; readonly package: string; readonly text: string }
+  | { readonly level: LogLevel; readonly package: string; readonly text: string }
 
-/** Prints lines to the journal, which takes all streams. */
-export function sayOutput(lines: readonly OutputLine[], system: System): void {
+/** Writes lines to the journal, which receives both stdout and stderr. */
+export function printOutputLines(lines: readonly OutputLine[], system: System): void {
   for (const line of lines) {
-    if ('level' in line) say(system, line.level, line.package, line.text)
+    if ('level' in line) logLine(system, line.level, line.package, line.text)
     else system.log(line.text)
   }
 }
 
-/** The lines of a text on a stream, each without its line feed. */
-export function linesOn(stream: 'stdout' | 'stderr', text: string): readonly OutputLine[] {
+/** Splits a string into raw output lines. */
+export function toOutputLines(stream: 'stdout' | 'stderr', text: string): readonly OutputLine[] {
   return text.split('\n').map((line) => ({ stream, text: line }))
 }
 
-/** A line that etcd's log prints with its package. */
-export function logLine(level: Level, source: string, text: string): OutputLine {
+export function createLogLine(level: LogLevel, source: string, text: string): OutputLine {
   return { level, package: source, text }
 }
 
 /**
- * What a wrong flag and `--help` print to stderr.
+ * The usage text printed to stderr for `--help` or an invalid flag.
  *
  * Source: etcd v3.4.23, etcdmain/help.go, usageline; fixtures/etcd-flags.
  */
-export const USAGE = `Usage:
+export const ETCD_USAGE = `Usage:
 
   etcd [flags]
     Start an etcd server.
@@ -51,7 +53,11 @@ other command line flags and environment variables will be ignored.
     Run the stateless etcd v3 gRPC L7 reverse proxy.
 `
 
-/** The lines of `--version`; a start logs the same ones. Source: etcdmain/config.go, parse. */
+/**
+ * The output of `--version`, which is also logged at start-up.
+ *
+ * Source: etcdmain/config.go, parse.
+ */
 export const VERSION_LINES: readonly string[] = [
   'etcd Version: 3.4.23',
   'Git SHA: Not provided (use ./build instead of go build)',

@@ -1,17 +1,17 @@
-import { readUrls } from './urls.ts'
+import { parseEtcdUrls } from './urls.ts'
 
-/** URLs by member name, or why the list is none, in upstream's words. */
-export type UrlsMapReading =
+/** URLs by member name, or upstream's error message. */
+export type ParsedUrlsMap =
   | { readonly kind: 'map'; readonly urls: ReadonlyMap<string, readonly string[]> }
   | { readonly kind: 'error'; readonly message: string }
 
 /**
- * Reads `name=url,name=url`. A name may come several times; the URLs of each are sorted. An empty
- * text gives an empty map, a name without URL a complaint about the empty one.
+ * Parses `name=url,name=url`. A name may repeat, and each name's URLs are sorted. An empty string
+ * yields an empty map, and a name without a URL is an error.
  *
  * Source: etcd v3.4.23, pkg/types/urlsmap.go, NewURLsMap and parse.
  */
-export function parseUrlsMap(text: string): UrlsMapReading {
+export function parseUrlsMap(text: string): ParsedUrlsMap {
   const listed = new Map<string, string[]>()
   for (const pair of text.split(',')) {
     if (pair === '') continue
@@ -21,16 +21,19 @@ export function parseUrlsMap(text: string): UrlsMapReading {
     listed.set(name, [...(listed.get(name) ?? []), url])
   }
   const urls = new Map<string, readonly string[]>()
-  for (const [name, texts] of listed) {
-    const reading = readUrls(texts)
-    if (reading.kind === 'error') return reading
-    urls.set(name, reading.urls)
+  for (const [name, strings] of listed) {
+    const parsed = parseEtcdUrls(strings)
+    if (parsed.kind === 'error') return parsed
+    urls.set(name, parsed.urls)
   }
   return { kind: 'map', urls }
 }
 
-/** How many names a list of `name=url` pairs has; undefined when it cannot be read. */
-export function countNames(text: string): number | undefined {
+/**
+ * Returns the number of distinct names in a list of `name=url` pairs, or undefined if the list is
+ * invalid.
+ */
+export function countMemberNames(text: string): number | undefined {
   const parsed = parseUrlsMap(text)
   return parsed.kind === 'map' ? parsed.urls.size : undefined
 }

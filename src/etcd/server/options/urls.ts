@@ -2,53 +2,56 @@ import { formatUrlFailure, type ParsedUrl, parseUrl } from '../../../base/go/url
 import { memoize } from '../../../base/memoize.ts'
 import { compareBytes } from '../../v2store/path.ts'
 
-/** URLs in sorted order, or why one of them is none, in upstream's words. */
-export type UrlsReading =
+/** Sorted URLs, or upstream's error message for the first invalid one. */
+export type ParsedEtcdUrls =
   | { readonly kind: 'urls'; readonly urls: readonly string[] }
   | { readonly kind: 'error'; readonly message: string }
 
 const SCHEMES: ReadonlySet<string> = new Set(['http', 'https', 'unix', 'unixs'])
 
 /**
- * Reads the URLs of members and clients: blanks around them are cut off, the result is sorted.
- * Equal URLs stay.
+ * Parses peer or client URLs. Trims whitespace and sorts the result, keeping duplicates.
  *
  * Source: etcd v3.4.23, pkg/types/urls.go, NewURLs.
  */
-export function readUrls(texts: readonly string[]): UrlsReading {
-  if (texts.length === 0) return { kind: 'error', message: 'no valid URLs given' }
+export function parseEtcdUrls(strings: readonly string[]): ParsedEtcdUrls {
+  if (strings.length === 0) return { kind: 'error', message: 'no valid URLs given' }
   const urls: string[] = []
-  for (const text of texts) {
-    const reading = readUrl(text.trim())
-    if (reading.kind === 'error') return reading
-    urls.push(reading.url)
+  for (const text of strings) {
+    const parsed = parseEtcdUrl(text.trim())
+    if (parsed.kind === 'error') return parsed
+    urls.push(parsed.url)
   }
   return { kind: 'urls', urls: urls.sort(compareBytes) }
 }
 
-type UrlReading =
+type ParsedEtcdUrl =
   | { readonly kind: 'url'; readonly url: string }
   | { readonly kind: 'error'; readonly message: string }
 
-/** Remembered: each start of a member reads the URLs of all. */
-const readUrl = memoize((text: string): UrlReading => {
+/** Memoized because every member start parses the URLs of all members. */
+const parseEtcdUrl = memoize((text: string): ParsedEtcdUrl => {
   const parsed = parseUrl(text)
   if (parsed.kind === 'failed') {
     return { kind: 'error', message: formatUrlFailure(parsed.failure, 'quoted') }
   }
-  const message = complaintAbout(parsed.url, text)
+  const message = validateUrl(parsed.url, text)
   if (message !== undefined) return { kind: 'error', message }
   return { kind: 'url', url: formatChecked(parsed.url, text) }
 })
 
-/** A URL without a path as Go prints it. Source: Go 1.19, net/url/url.go, URL.String. */
+/**
+ * Formats a validated URL, which has no path, as Go does.
+ *
+ * Source: Go 1.19, net/url/url.go, URL.String.
+ */
 function formatChecked({ scheme, authority }: ParsedUrl, text: string): string {
   const host = authority.replace(/[\x80-\uffff]+/g, encodeURIComponent)
   const [user = '', rest = ''] = text.slice(scheme.length + '://'.length).split(authority)
   return `${scheme}://${user}${host}${rest === '#' ? '' : rest}`
 }
 
-function complaintAbout(url: ParsedUrl, text: string): string | undefined {
+function validateUrl(url: ParsedUrl, text: string): string | undefined {
   if (!SCHEMES.has(url.scheme)) return `URL scheme must be http, https, unix, or unixs: ${text}`
   if (splitAuthority(url.authority) === undefined) {
     return `URL address does not have the form "host:port": ${text}`
@@ -56,27 +59,30 @@ function complaintAbout(url: ParsedUrl, text: string): string | undefined {
   return url.path === '' ? undefined : `URL must not contain a path: ${text}`
 }
 
-/** Host and port of a checked URL; undefined when the text is none. */
-export function addressOf(url: string): { host: string; port: number } | undefined {
+/** Returns the host and port of a URL, or undefined if it is invalid. */
+export function parseUrlAddress(url: string): { host: string; port: number } | undefined {
   const parsed = parseUrl(url)
   if (parsed.kind === 'failed') return undefined
   const parts = splitAuthority(parsed.url.authority)
   return parts && { host: parts.host, port: Number(parts.port) }
 }
 
-/** Source: Go, net/ipsock.go, SplitHostPort: the port may be missing, not its colon. */
+/**
+ * Splits `host:port` like Go's `net.SplitHostPort`: the port may be empty, but the colon is
+ * required.
+ */
 function splitAuthority(authority: string): { host: string; port: string } | undefined {
   const match = /^(?:\[([^\][]*)\]|([^:\][]*)):([^:\][]*)$/.exec(authority)
   return match === null ? undefined : { host: match[1] ?? match[2] ?? '', port: match[3] ?? '' }
 }
 
-/** `[::1]:2380`. Source: Go, net, JoinHostPort. */
+/** Formats `host:port` like Go's `net.JoinHostPort`, with an IPv6 host in brackets. */
 export function joinHostPort(host: string, port: number): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
-/** An address as a listener tells it: a name has become an address. */
-export function boundAddress({
+/** Formats an address as a listener reports it, with `localhost` resolved. */
+export function formatBoundAddress({
   host,
   port,
 }: {

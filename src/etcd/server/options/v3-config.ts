@@ -1,67 +1,73 @@
 import { parseGoDuration } from '../../../base/go/duration.ts'
 import { type Micros, minutes, ms } from '../../../base/time.ts'
-import { type Settings, settingOf } from './flags.ts'
+import { getSetting, type Settings } from './flags.ts'
 
-/** What flags say of version 3's API. */
-export interface Version3Settings {
-  /** Whether the JSON gateway is there. */
+/** The settings of the v3 API. */
+export interface V3Config {
+  /** Whether the gRPC JSON gateway is enabled. */
   readonly isGatewayEnabled: boolean
-  /** Of one request, as it stands in the log. */
-  readonly mostRequestBytes: number
-  readonly mostOperations: number
-  /** Infinite without a quota. */
+  /** Maximum size of one request, as encoded in the Raft log. */
+  readonly maxRequestBytes: number
+  readonly maxTxnOps: number
+  /** Backend quota, or Infinity if it is disabled. */
   readonly quotaBytes: number
-  /** How often watchers that ask for it hear that nothing has happened. */
+  /** Interval between progress notifications, for watchers that request them. */
   readonly watchProgressUs: Micros
-  /** How often the leader compares the keys of all members; 0: never. */
+  /** Interval between the leader's KV hash checks, or 0 if they are disabled. */
   readonly corruptCheckUs: Micros
-  /** Whether a member compares its keys with the others' when it starts again. */
-  readonly isStartChecked: boolean
-  /** Whether the leader notes in the log how long leases have left, and whether a restart keeps that. */
-  readonly checkpoints: 'none' | 'passing' | 'kept'
-  /** Null: the history is compacted only when somebody asks for it. */
-  readonly compaction: AutomaticCompaction | null
+  /** Whether a restarting member compares its KV hash with its peers'. */
+  readonly isInitialCorruptCheckEnabled: boolean
+  /**
+   * Whether the leader checkpoints the remaining TTLs of leases, and whether the checkpoints
+   * survive a restart.
+   */
+  readonly checkpoints: 'none' | 'in-memory' | 'persisted'
+  /** Null if auto-compaction is disabled. */
+  readonly compaction: AutoCompaction | null
 }
 
-/** How a leader compacts by itself: what is older than a span, or all but so many revisions. */
-export type AutomaticCompaction =
-  | { readonly kind: 'periodic'; readonly keptUs: Micros }
-  | { readonly kind: 'revision'; readonly kept: number }
+/** The auto-compaction policy: retain history for a duration, or retain a number of revisions. */
+export type AutoCompaction =
+  | { readonly kind: 'periodic'; readonly retentionUs: Micros }
+  | { readonly kind: 'revision'; readonly retainedRevisions: number }
 
 /** Source: etcd v3.4.23, etcdserver/quota.go, DefaultQuotaBytes. */
 const DEFAULT_QUOTA = 2 * 1024 ** 3
 const HOUR_US = minutes(60)
-const LEAST_PROGRESS_US = ms(100)
-const USUAL_PROGRESS_US = minutes(10)
+const MIN_PROGRESS_INTERVAL_US = ms(100)
+const DEFAULT_PROGRESS_INTERVAL_US = minutes(10)
 
-/** Reads the flags of version 3's API. */
-export function version3Of(settings: Settings): Version3Settings {
-  const get = (flag: string): string => settingOf(settings, flag)
+export function parseV3Config(settings: Settings): V3Config {
+  const get = (flag: string): string => getSetting(settings, flag)
   const quota = Number(get('quota-backend-bytes'))
   const progress = get('experimental-watch-progress-notify-interval')
   return {
     isGatewayEnabled: get('enable-grpc-gateway') === 'true',
-    mostRequestBytes: Number(get('max-request-bytes')),
-    mostOperations: Number(get('max-txn-ops')),
+    maxRequestBytes: Number(get('max-request-bytes')),
+    maxTxnOps: Number(get('max-txn-ops')),
     quotaBytes: quota < 0 ? Number.POSITIVE_INFINITY : quota || DEFAULT_QUOTA,
-    watchProgressUs: Math.max(LEAST_PROGRESS_US, parseGoDuration(progress) ?? USUAL_PROGRESS_US),
+    watchProgressUs: Math.max(
+      MIN_PROGRESS_INTERVAL_US,
+      parseGoDuration(progress) ?? DEFAULT_PROGRESS_INTERVAL_US,
+    ),
     corruptCheckUs: parseGoDuration(get('experimental-corrupt-check-time')) ?? 0,
-    isStartChecked: get('experimental-initial-corrupt-check') === 'true',
-    checkpoints: checkpointsOf(get),
-    compaction: compactionOf(get('auto-compaction-mode'), get('auto-compaction-retention')),
+    isInitialCorruptCheckEnabled: get('experimental-initial-corrupt-check') === 'true',
+    checkpoints: checkpointMode(get),
+    compaction: parseAutoCompaction(get('auto-compaction-mode'), get('auto-compaction-retention')),
   }
 }
 
-function checkpointsOf(get: (flag: string) => string): Version3Settings['checkpoints'] {
+function checkpointMode(get: (flag: string) => string): V3Config['checkpoints'] {
   if (get('experimental-enable-lease-checkpoint') !== 'true') return 'none'
-  return get('experimental-enable-lease-checkpoint-persist') === 'true' ? 'kept' : 'passing'
+  return get('experimental-enable-lease-checkpoint-persist') === 'true' ? 'persisted' : 'in-memory'
 }
 
 /** Source: etcd v3.4.23, embed/etcd.go, parseCompactionRetention. */
-function compactionOf(mode: string, retention: string): AutomaticCompaction | null {
+function parseAutoCompaction(mode: string, retention: string): AutoCompaction | null {
   const isNumber = /^\d+$/.test(retention)
-  const kept = isNumber ? Number(retention) : (parseGoDuration(retention) ?? 0)
-  if (kept <= 0) return null
-  if (mode === 'revision') return { kind: 'revision', kept: isNumber ? kept : kept * 1000 }
-  return { kind: 'periodic', keptUs: isNumber ? kept * HOUR_US : kept }
+  const amount = isNumber ? Number(retention) : (parseGoDuration(retention) ?? 0)
+  if (amount <= 0) return null
+  if (mode === 'revision')
+    return { kind: 'revision', retainedRevisions: isNumber ? amount : amount * 1000 }
+  return { kind: 'periodic', retentionUs: isNumber ? amount * HOUR_US : amount }
 }

@@ -1,51 +1,54 @@
-import type { ExchangeId, Head, HttpRequest } from '../../../sim/network/http.ts'
-import type { SizedClient } from '../../discovery/v2-request.ts'
+import type { ExchangeId, HttpRequest, ResponseHead } from '../../../sim/network/http.ts'
+import type { V2DiscoveryClient } from '../../discovery/v2-request.ts'
 import type { Config } from '../options/config.ts'
 import type { MembersFetch } from '../transport/members-fetch.ts'
 
-/** State of a proxy. */
+/** The state of an etcd 3.4 process that runs as a v2 proxy. */
 export interface Proxy34 {
   readonly config: Config
-  /** Asks the discovery service for peers; null when it need not or is done. */
-  discovery: SizedClient | null
-  /** Whom it asks for members, in order. */
+  /** The discovery client, or null if discovery is finished or not used. */
+  discovery: V2DiscoveryClient | null
+  /** The peer URLs to fetch the member list from, in order. */
   peerUrls: readonly string[]
-  /** A look at the members; null between two. */
+  /** The member list fetch in progress, or null. */
   fetch: MembersFetch | null
-  /** Client URLs in the order in which they are tried; those that failed lately left out. */
+  /** The members' client URLs, in the order in which they are tried. */
   endpoints: readonly ProxyEndpoint[]
-  /** Endpoints that failed, by their numbers, until they are tried again; also former ones. */
+  /**
+   * URLs of failed endpoints by endpoint number, until they are retested. May include endpoints
+   * from earlier refreshes.
+   */
   failed: Map<number, string>
-  /** Number of the next endpoint. */
+  /** Counter for numbering endpoints. */
   nextEndpoint: number
-  /** The first list that was not empty has been told. */
-  hasToldEndpoints: boolean
+  /** Whether the first non-empty endpoint list has been logged. */
+  hasLoggedEndpoints: boolean
   isListening: boolean
-  /** Requests that came before it listened. */
+  /** Requests that arrived before the proxy started serving. */
   held: ProxiedRequest[]
-  /** Forwarded requests by the own exchange. */
-  forwards: Map<ExchangeId, Forward>
+  /** Forwarded requests, keyed by the proxy's exchange with the member. */
+  forwards: Map<ExchangeId, ForwardedRequest>
 }
 
-/** A member as a proxy sees it. */
+/** A member's client URL. */
 export interface ProxyEndpoint {
   readonly number: number
   readonly url: string
 }
 
-/** A client's request. */
+/** A request that a client sent to the proxy. */
 export interface ProxiedRequest {
   readonly exchange: ExchangeId
   readonly request: HttpRequest
-  /** Its address. */
+  /** The client's IP address. */
   readonly client: string
 }
 
-/** A request on its way to a member. */
-export interface Forward extends ProxiedRequest {
-  /** All that may be tried, and which one is being tried. */
+/** A request that is being forwarded to a member. */
+export interface ForwardedRequest extends ProxiedRequest {
+  /** The endpoints to try. `position` is the index of the current one. */
   readonly endpoints: readonly ProxyEndpoint[]
   readonly position: number
-  head: Head | null
+  head: ResponseHead | null
   body: string
 }

@@ -1,45 +1,48 @@
-import { fold32 } from '../../../base/hash.ts'
+import { hashCombine } from '../../../base/hash.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Entry } from '../../raft/log/entry.ts'
-import { tell, tellRoutine } from '../../shared/emit.ts'
+import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { digestStore } from '../../v2store/store.ts'
 import { applyCommand } from '../apply/apply.ts'
-import { viewEntry } from '../apply/entry.ts'
+import { decodeEntry } from '../apply/entry.ts'
 import { digestBackend } from '../apply/v3/backend.ts'
-import { conclude } from './pending-requests.ts'
-import { saySlowApply } from './slow-disk.ts'
+import { completeRequest } from './pending-requests.ts'
+import { logSlowApply } from './slow-disk.ts'
 import type { RaftMember } from './state.ts'
-import { keepCompacted } from './storage.ts'
+import { saveCompactedRevision } from './storage.ts'
 
-/** Applies a committed entry, and concludes the request that waits for it here. */
+/** Applies a committed entry and completes the local request that is waiting for it, if any. */
 export function applyEntry(server: RaftMember, entry: Entry, system: System): void {
   const { index, term } = entry
-  // After a restart from a snapshot the log may still hold what it contains.
+  // After a restart, the log may still hold entries that the snapshot already covers.
   if (index <= server.applied.index) return
   const { name } = server.config
   const clusterId = server.membership.clusterId
-  const { command, id, isRoutine, digest } = viewEntry(entry)
+  const { command, id, isSync, digest } = decodeEntry(entry)
   server.applied = { index, term }
   const { rules, backend } = server
-  const { keys, replaysTo } = backend
+  const { keys, replayEndIndex } = backend
   const { compacted } = keys
   const applied = applyCommand(server, command, system)
-  conclude(server.requests, id, applied, system)
-  if (command.api === 'v3' && rules.member.appliesAgain(index, replaysTo)) {
+  completeRequest(server.requests, id, applied, system)
+  if (command.api === 'v3' && rules.member.appliesAgain(index, replayEndIndex)) {
     applyCommand(server, command, system)
   }
-  if (keys.compacted !== compacted && index > replaysTo) {
-    keepCompacted(server.config, keys.compacted, system)
+  if (keys.compacted !== compacted && index > replayEndIndex) {
+    saveCompactedRevision(server.config, keys.compacted, system)
   }
-  if (command.api === 'v3') saySlowApply(server, command.logged, applied, system)
-  const report = isRoutine ? tellRoutine : tell
+  if (command.api === 'v3') logSlowApply(server, command.logged, applied, system)
+  const emit = isSync ? emitTransientEvent : emitEvent
   const store = digestState(server)
-  report(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })
+  emit(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })
 }
 
-/** 32-bit hash of both key spaces; who uses the one alone is as if the other were not there. */
+/**
+ * Returns a 32-bit hash of the v2 and v3 stores. If the v3 store is unused, this is the hash of the
+ * v2 store alone.
+ */
 export function digestState({ store, backend }: RaftMember): number {
   const digest = digestStore(store)
-  const other = digestBackend(backend)
-  return other === 0 ? digest : fold32(digest, other)
+  const v3Digest = digestBackend(backend)
+  return v3Digest === 0 ? digest : hashCombine(digest, v3Digest)
 }

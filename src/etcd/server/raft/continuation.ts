@@ -4,88 +4,95 @@ import type { MethodName } from '../../api/methods.ts'
 import type { Message } from '../../api/schema.ts'
 import type { Member } from '../member.ts'
 
-/** A call of version 3's API. */
-export interface Call {
-  /** 0: nobody waits any more. */
+/** An in-progress v3 API call. */
+export interface V3Call {
+  /** The HTTP exchange to respond on, or 0 if no client is waiting. */
   readonly exchange: ExchangeId
   readonly method: MethodName
-  /** `gateway`: JSON over HTTP/1.1. `rpc`: gRPC, each message as a line of JSON. */
-  readonly face: 'gateway' | 'rpc'
-  /** Empty: none was sent. */
+  /**
+   * `gateway` is JSON over HTTP/1.1. `rpc` is gRPC, with each message encoded as one line of JSON.
+   */
+  readonly protocol: 'gateway' | 'rpc'
+  /** Auth token, or empty if the client sent none. */
   readonly token: string
 }
 
-/** Somebody who wants a lock, or to lead an election. */
-export interface Candidate {
-  readonly call: Call
-  /** Of the lock or election, with a slash at its end. */
+/** The state of a Lock or Campaign request. */
+export interface LockCandidate {
+  readonly call: V3Call
+  /** Key prefix of the lock or election, with a trailing slash. */
   readonly prefix: string
-  /** `0` until one is granted. */
+  /** Lease ID, or `0` until a lease is granted. */
   readonly lease: string
-  /** What its key holds; always empty for a lock. */
+  /** Value of the candidate's key. Always empty for a lock. */
   readonly value: string
-  /** Empty until there is a lease. */
+  /** The candidate's key. Empty until it has a lease. */
   readonly key: string
-  /** Revision that made its key; 0 until there is one. */
+  /** Create revision of the key, or 0 until the key exists. */
   readonly revision: number
-  /** Of the answer to its first transaction. */
+  /** Header revision of the response to the candidate's first transaction. */
   readonly headerRevision: number
 }
 
-/** What a leader wants to be done with its key: another value, or none to resign. */
-export interface Speech {
+/** A Proclaim or Resign request on a leader key. `value` is the new value, or null to resign. */
+export interface LeaderKeyUpdate {
   readonly key: string
   readonly createRevision: number
   readonly lease: string
   readonly value: string | null
 }
 
-/** What goes on when an entry is applied, or when a read may be served. */
-interface Tasks {
-  /** The call is answered by what came of its entry. */
-  readonly answer: { readonly call: Call }
-  /** The alarm about a full database stands: now the write that caused it is refused. */
-  readonly 'refuse-write': { readonly call: Call }
-  /** `sinceUs`: monotonic clock of the call. */
+/**
+ * The continuations of v3 requests, by kind. A continuation runs when its entry has been applied or
+ * its ReadIndex has completed.
+ */
+interface Continuations {
+  /** Responds with the result of applying the entry. */
+  readonly respond: { readonly call: V3Call }
+  /** Rejects the write that exceeded the quota, after the NOSPACE alarm has been raised. */
+  readonly 'reject-write': { readonly call: V3Call }
+  /** `sinceUs` is the monotonic time at which the call arrived. */
   readonly range: {
-    readonly call: Call
+    readonly call: V3Call
     readonly request: Message<'RangeRequest'>
     readonly sinceUs: Micros
   }
   readonly 'read-transaction': {
-    readonly call: Call
+    readonly call: V3Call
     readonly request: Message<'TxnRequest'>
     readonly sinceUs: Micros
   }
-  /** A password is looked at when that cannot be an old one. */
-  readonly 'log-in': { readonly call: Call; readonly request: Message<'AuthenticateRequest'> }
-  /** `added`: the new member, which the answer shows. */
-  readonly 'change-members': { readonly call: Call; readonly added: Member | undefined }
-  /** A request that ends the member which was asked. */
+  /** Checks the password after a ReadIndex, so that it is not compared with a stale one. */
+  readonly authenticate: { readonly call: V3Call; readonly request: Message<'AuthenticateRequest'> }
+  /** `added` is the new member, which the response includes. */
+  readonly 'change-members': { readonly call: V3Call; readonly added: Member | undefined }
+  /** Crashes the member that received the request. */
   readonly panic: unknown
-  /** The time of a lease is over. */
-  readonly 'end-lease': { readonly id: string }
-  /** The leader has asked all members for the hashes of their keys. */
+  /** Revocation of an expired lease. */
+  readonly 'revoke-expired-lease': { readonly id: string }
+  /** Compares the KV hashes that the leader collected from its peers. */
   readonly 'compare-hashes': unknown
-  /** The leader compacts by itself. */
+  /** Auto-compaction, proposed by the leader. */
   readonly compact: { readonly revision: number }
-  readonly 'begin-candidacy': { readonly candidate: Candidate }
-  readonly 'enter-candidacy': { readonly candidate: Candidate }
-  readonly 'change-value': { readonly candidate: Candidate }
-  /** Looks whether anybody is before the candidate. */
-  readonly 'await-turn': { readonly candidate: Candidate }
-  /** A leader that has named no lease has one now. */
-  readonly speak: { readonly call: Call; readonly speech: Speech }
-  /** A transaction of a leader: `isStrict`: it fails when the call does not come from the leader. */
-  readonly 'speak-as-leader': { readonly call: Call; readonly isStrict: boolean }
-  readonly 'find-leader': { readonly call: Call; readonly prefix: string }
-  readonly observe: { readonly call: Call; readonly prefix: string }
+  readonly 'begin-candidacy': { readonly candidate: LockCandidate }
+  readonly 'enter-candidacy': { readonly candidate: LockCandidate }
+  readonly 'change-value': { readonly candidate: LockCandidate }
+  /** Checks whether an earlier candidate still holds a key under the prefix. */
+  readonly 'await-turn': { readonly candidate: LockCandidate }
+  /** Continues a Proclaim or Resign that carried no lease ID, after a lease has been granted. */
+  readonly 'update-leader-key': { readonly call: V3Call; readonly update: LeaderKeyUpdate }
+  /**
+   * The transaction of a Proclaim or Resign. With `isStrict`, the call fails if the caller is not
+   * the election leader.
+   */
+  readonly 'leader-key-txn': { readonly call: V3Call; readonly isStrict: boolean }
+  readonly 'find-leader': { readonly call: V3Call; readonly prefix: string }
+  readonly observe: { readonly call: V3Call; readonly prefix: string }
 }
 
-/** Names of what goes on. */
-export type TaskKind = keyof Tasks
+export type ContinuationKind = keyof Continuations
 
-/** What goes on; of one kind, or of any. */
-export type Task<K extends TaskKind = TaskKind> = {
-  [Kind in K]: { readonly kind: Kind } & Tasks[Kind]
+/** The remaining work of a v3 request, optionally narrowed to one kind. */
+export type Continuation<K extends ContinuationKind = ContinuationKind> = {
+  [Kind in K]: { readonly kind: Kind } & Continuations[Kind]
 }[K]

@@ -1,66 +1,75 @@
-import { goDuration } from '../../../base/go/duration.ts'
+import { formatGoDuration } from '../../../base/go/duration.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import type { Ready } from '../../raft/ready.ts'
 import type { RaftEvent } from '../../raft/trace-events.ts'
-import { tell, tellRoutine } from '../../shared/emit.ts'
-import { viewEntry } from '../apply/entry.ts'
-import { idOf } from '../apply/membership.ts'
-import { say } from '../logger.ts'
-import { raftLineOf } from './log-line.ts'
-import { abandonReads } from './read-index.ts'
+import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
+import { decodeEntry } from '../apply/entry.ts'
+import { toMemberId } from '../apply/membership.ts'
+import { logLine } from '../logger.ts'
+import { formatRaftEvent } from './log-line.ts'
+import { failReadsOnLeaderChange } from './read-index.ts'
 import type { Leadership, RaftMember } from './state.ts'
 
-/** Prints and tells what Raft has told since the last time. */
-export function reportObservations(server: RaftMember, system: System): void {
-  // Apart from the rest, whose closures would be prepared for nothing: 8 % of all memory used.
-  if (server.driver.surroundings.told.length > 0) reportTold(server, system)
+/** Logs and emits the Raft trace events that have accumulated since the last call. */
+export function flushRaftEvents(server: RaftMember, system: System): void {
+  // The loop is a separate function so that its closures are not allocated when there are no events
+  // (8% of all allocation).
+  if (server.driver.raftContext.events.length > 0) reportRaftEvents(server, system)
 }
 
-function reportTold(server: RaftMember, system: System): void {
-  const { surroundings } = server.driver
-  const { told } = surroundings
-  surroundings.told = []
-  for (const [position, seen] of told.entries()) {
-    // A campaign that a transfer asks for has a line of its own.
-    const isAskedFor = told[position - 1]?.kind === 'timeout-now-received'
-    if (seen.kind === 'starting-election' && isAskedFor) continue
-    const line = raftLineOf(seen, (raftId) => idOf(server.membership, raftId))
-    if (line !== undefined) say(system, line.level, 'raft', line.text)
-    // Who founds passes through term 0 on its way to term 1; a role of no duration is none.
-    const isPassing = isFollowing(seen) && told.slice(position + 1).some(isFollowing)
-    if (!isPassing) tellObservation(server, seen, system)
+function reportRaftEvents(server: RaftMember, system: System): void {
+  const { raftContext } = server.driver
+  const { events } = raftContext
+  raftContext.events = []
+  for (const [position, event] of events.entries()) {
+    // A campaign that MsgTimeoutNow triggers has already been logged.
+    const isTransfer = events[position - 1]?.kind === 'timeout-now-received'
+    if (event.kind === 'starting-election' && isTransfer) continue
+    const line = formatRaftEvent(event, (raftId) => toMemberId(server.membership, raftId))
+    if (line !== undefined) logLine(system, line.level, 'raft', line.text)
+    // A bootstrapping member becomes a follower at term 0 and then at term 1. Emit only the last
+    // transition.
+    const isSuperseded =
+      isBecameFollower(event) && events.slice(position + 1).some(isBecameFollower)
+    if (!isSuperseded) emitRaftEvent(server, event, system)
   }
 }
 
-const isFollowing = (seen: RaftEvent): boolean => seen.kind === 'became-follower'
+const isBecameFollower = (event: RaftEvent): boolean => event.kind === 'became-follower'
 
-function tellObservation(server: RaftMember, seen: RaftEvent, system: System): void {
+function emitRaftEvent(server: RaftMember, event: RaftEvent, system: System): void {
   const { name } = server.config
   const clusterId = server.membership.clusterId
-  switch (seen.kind) {
+  switch (event.kind) {
     case 'became-follower':
-      tell(system, { kind: 'raft.became-follower', name, clusterId, term: seen.term, from: '' })
+      emitEvent(system, {
+        kind: 'raft.became-follower',
+        name,
+        clusterId,
+        term: event.term,
+        from: '',
+      })
       return
     case 'became-candidate':
     case 'became-leader':
-      tell(system, { kind: `raft.${seen.kind}`, name, clusterId, term: seen.term })
+      emitEvent(system, { kind: `raft.${event.kind}`, name, clusterId, term: event.term })
       return
     case 'vote-granted': {
-      if (seen.message.kind !== 'vote') return
-      const candidate = idOf(server.membership, seen.message.from)
-      tell(system, { kind: 'raft.voted', name, clusterId, term: seen.term, candidate })
+      if (event.message.kind !== 'vote') return
+      const candidate = toMemberId(server.membership, event.message.from)
+      emitEvent(system, { kind: 'raft.voted', name, clusterId, term: event.term, candidate })
       return
     }
     case 'log-conflict':
-      tell(system, { kind: 'raft.truncated', name, clusterId, from: seen.index })
+      emitEvent(system, { kind: 'raft.truncated', name, clusterId, from: event.index })
       return
     default:
   }
 }
 
-/** Tells of entries that stand in the log now. */
-export function reportAppended(
+/** Emits `raft.appended` for each entry that was added to the log. */
+export function emitAppendedEntries(
   server: RaftMember,
   entries: readonly Entry[],
   system: System,
@@ -69,52 +78,55 @@ export function reportAppended(
   const clusterId = server.membership.clusterId
   for (const entry of entries) {
     const { index, term } = entry
-    const { isRoutine, name: command, digest } = viewEntry(entry)
-    const report = isRoutine ? tellRoutine : tell
-    report(system, { kind: 'raft.appended', name, clusterId, index, term, command, digest })
+    const { isSync, name: command, digest } = decodeEntry(entry)
+    const emit = isSync ? emitTransientEvent : emitEvent
+    emit(system, { kind: 'raft.appended', name, clusterId, index, term, command, digest })
   }
 }
 
 /**
- * Leader and role have changed.
+ * Handles a change of leader or role in a `Ready`.
  *
  * Source: etcd v3.4.23, raft/node.go, run; etcdserver/raft.go, start; server.go, updateLeadership.
  */
-export function reportSoftState(server: RaftMember, { softState }: Ready, system: System): void {
+export function handleSoftState(server: RaftMember, { softState }: Ready, system: System): void {
   if (softState === undefined) return
   const { raft, config, leadership, membership } = server
   server.driver.heartbeats.clear()
   const { leader } = softState
   if (leader !== leadership.leader) {
-    if (softState.role === 'leader') leadership.ownSinceUs = system.monotonic()
-    sayLeader(server, leader, system)
-    const change = { from: idOf(membership, leadership.leader), to: idOf(membership, leader) }
-    tell(system, { kind: 'raft.leader-changed', name: config.name, ...change })
+    if (softState.role === 'leader') leadership.electedAtUs = system.monotonic()
+    logLeaderChange(server, leader, system)
+    const change = {
+      from: toMemberId(membership, leadership.leader),
+      to: toMemberId(membership, leader),
+    }
+    emitEvent(system, { kind: 'raft.leader-changed', name: config.name, ...change })
     leadership.leader = leader
     if (leader !== 0) {
-      server.counters.leaderChanges += 1
-      abandonReads(server, system)
+      server.metrics.leaderChanges += 1
+      failReadsOnLeaderChange(server, system)
     }
   }
-  noteLeading(server, system)
-  leadership.isOwn = raft.role === 'leader'
+  recordLeaderState(server, system)
+  leadership.isLeader = raft.role === 'leader'
 }
 
-function sayLeader(server: RaftMember, leader: number, system: System): void {
-  const { id: own, membership, leadership } = server
-  const before = idOf(membership, leadership.leader)
-  const after = idOf(membership, leader)
+function logLeaderChange(server: RaftMember, leader: number, system: System): void {
+  const { id: localId, membership, leadership } = server
+  const before = toMemberId(membership, leadership.leader)
+  const after = toMemberId(membership, leader)
   const { term } = server.raft
   const text =
     leader === 0
-      ? `${own} lost leader ${before} at term ${term}`
+      ? `${localId} lost leader ${before} at term ${term}`
       : leadership.leader === 0
-        ? `${own} elected leader ${after} at term ${term}`
-        : `${own} changed leader from ${before} to ${after} at term ${term}`
-  say(system, 'I', 'raft', `raft.node: ${text}`)
+        ? `${localId} elected leader ${after} at term ${term}`
+        : `${localId} changed leader from ${before} to ${after} at term ${term}`
+  logLine(system, 'I', 'raft', `raft.node: ${text}`)
 }
 
-/** No leader is known yet. `startedUs`: wall clock. */
+/** Creates the leadership state with no known leader. `startedUs` is wall-clock time. */
 export function createLeadership(startedUs: number): Leadership {
   const statistics = {
     startedUs,
@@ -124,49 +136,53 @@ export function createLeadership(startedUs: number): Leadership {
     receivedAppends: 0,
     sentAppends: 0,
   } as const
-  return { leader: 0, isOwn: false, ownSinceUs: Number.NEGATIVE_INFINITY, statistics }
+  return { leader: 0, isLeader: false, electedAtUs: Number.NEGATIVE_INFINITY, statistics }
 }
 
-/** An append arrived: another member leads. */
-export function noteReceived(server: RaftMember, system: System): void {
+/**
+ * Updates the v2 statistics for a received MsgApp, which implies that this member is a follower.
+ */
+export function recordAppendReceived(server: RaftMember, system: System): void {
   const { raft, membership } = server
   const { statistics } = server.leadership
   statistics.receivedAppends += 1
   if (statistics.state === 'follower') return
   statistics.state = 'follower'
-  statistics.leader = idOf(membership, raft.leader)
+  statistics.leader = toMemberId(membership, raft.leader)
   statistics.leaderSinceUs = system.wallClock()
 }
 
 /**
- * A heartbeat leaves: warns when the last one to this peer left more than two intervals ago.
+ * Records an outgoing heartbeat, and warns if the previous one to this peer was sent more than two
+ * heartbeat intervals ago.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, processMessages; pkg/contention, Observe.
  */
-export function timeHeartbeat(server: RaftMember, to: number, system: System): void {
+export function recordHeartbeatSent(server: RaftMember, to: number, system: System): void {
   const { config, driver, membership } = server
   const now = system.monotonic()
-  const late = now - (driver.heartbeats.get(to) ?? now) - 2 * config.tickUs
+  const exceededUs = now - (driver.heartbeats.get(to) ?? now) - 2 * config.tickUs
   driver.heartbeats.set(to, now)
-  if (late <= 0) return
-  const limit = `the ${goDuration(config.tickUs)} timeout for ${goDuration(late)}`
-  const what = `failed to send out heartbeat on time (exceeded ${limit}, to ${idOf(membership, to)})`
-  say(system, 'W', 'etcdserver', what)
-  say(system, 'W', 'etcdserver', 'server is likely overloaded')
+  if (exceededUs <= 0) return
+  const limit = `the ${formatGoDuration(config.tickUs)} timeout for ${formatGoDuration(exceededUs)}`
+  const message = `failed to send out heartbeat on time (exceeded ${limit}, to ${toMemberId(membership, to)})`
+  logLine(system, 'W', 'etcdserver', message)
+  logLine(system, 'W', 'etcdserver', 'server is likely overloaded')
 }
 
-/** An append leaves. */
-export function noteSent(server: RaftMember, system: System): void {
+/** Updates the v2 statistics for a sent MsgApp. */
+export function recordAppendSent(server: RaftMember, system: System): void {
   server.leadership.statistics.sentAppends += 1
-  noteLeading(server, system)
+  recordLeaderState(server, system)
 }
 
 /**
- * Marks this member as leader: upstream does so at every change of leader or role.
+ * Sets the state in the v2 statistics to leader. Upstream does this on every change of leader or
+ * role.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, start; api/v2stats/server.go, BecomeLeader.
  */
-function noteLeading({ id, leadership }: RaftMember, system: System): void {
+function recordLeaderState({ id, leadership }: RaftMember, system: System): void {
   const { statistics } = leadership
   if (statistics.state === 'leader') return
   statistics.state = 'leader'

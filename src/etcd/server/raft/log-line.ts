@@ -3,19 +3,19 @@ import type { EntryId } from '../../raft/log/entry.ts'
 import type { MessageKind } from '../../raft/message.ts'
 import type { PanicReason } from '../../raft/panic.ts'
 import type { RaftEvent } from '../../raft/trace-events.ts'
-import { decimalId, type HexId } from '../ids.ts'
-import type { Level } from '../logger.ts'
+import { formatDecimalId, type HexId } from '../ids.ts'
+import type { LogLevel } from '../logger.ts'
 
-/** A line of package raft. */
-export interface RaftLine {
-  readonly level: Level
+/** A log line of upstream's raft package. */
+export interface RaftLogLine {
+  readonly level: LogLevel
   readonly text: string
 }
 
-/** Names members by their numbers inside Raft. */
-export type NameOf = (raftId: number) => HexId
+/** Maps a Raft ID to the member's hex ID. */
+export type MemberIdLookup = (raftId: number) => HexId
 
-const KINDS: Partial<Record<MessageKind, string>> = {
+const MESSAGE_TYPE_NAMES: Partial<Record<MessageKind, string>> = {
   app: 'MsgApp',
   'app-resp': 'MsgAppResp',
   vote: 'MsgVote',
@@ -29,60 +29,66 @@ const KINDS: Partial<Record<MessageKind, string>> = {
   'transfer-leader': 'MsgTransferLeader',
 }
 
-const kindName = (kind: MessageKind): string => KINDS[kind] ?? kind
-const endText = ({ term, index }: EntryId): string => `logterm: ${term}, index: ${index}`
+const messageTypeName = (kind: MessageKind): string => MESSAGE_TYPE_NAMES[kind] ?? kind
+const formatEntryId = ({ term, index }: EntryId): string => `logterm: ${term}, index: ${index}`
 
 /**
- * What etcd 3.4's raft prints about an observation; undefined where it prints nothing.
+ * Returns the line that etcd 3.4's raft package logs for an event, or undefined if it logs nothing.
  *
  * Source: etcd v3.4.23, raft/raft.go, raft/log.go, raft/log_unstable.go.
  */
-export function raftLineOf(seen: RaftEvent, nameOf: NameOf): RaftLine | undefined {
-  const own = nameOf(seen.node)
-  const line = (text: string, level: Level = 'I'): RaftLine => ({ level, text })
-  switch (seen.kind) {
+export function formatRaftEvent(
+  event: RaftEvent,
+  toMemberId: MemberIdLookup,
+): RaftLogLine | undefined {
+  const localId = toMemberId(event.node)
+  const line = (text: string, level: LogLevel = 'I'): RaftLogLine => ({ level, text })
+  switch (event.kind) {
     case 'switched-configuration':
       return line(
-        `${own} switched to configuration ${configurationText(seen.configuration, nameOf)}`,
+        `${localId} switched to configuration ${formatConfState(event.configuration, toMemberId)}`,
       )
     case 'became-follower':
     case 'became-candidate':
     case 'became-leader':
     case 'became-pre-candidate':
-      return line(`${own} became ${seen.kind.slice('became-'.length)} at term ${seen.term}`)
+      return line(`${localId} became ${event.kind.slice('became-'.length)} at term ${event.term}`)
     case 'started': {
-      const peers = seen.voters.map(nameOf).join(',')
-      const { term, commit, applied, lastIndex, lastTerm } = seen
-      const place = `commit: ${commit}, applied: ${applied}, lastindex: ${lastIndex}, lastterm: ${lastTerm}`
-      return line(`newRaft ${own} [peers: [${peers}], term: ${term}, ${place}]`)
+      const peers = event.voters.map(toMemberId).join(',')
+      const { term, commit, applied, lastIndex, lastTerm } = event
+      const position = `commit: ${commit}, applied: ${applied}, lastindex: ${lastIndex}, lastterm: ${lastTerm}`
+      return line(`newRaft ${localId} [peers: [${peers}], term: ${term}, ${position}]`)
     }
     case 'starting-election':
-      return line(`${own} is starting a new election at term ${seen.term}`)
+      return line(`${localId} is starting a new election at term ${event.term}`)
     case 'quorum-inactive':
-      return line(`${own} stepped down to follower since quorum is not active`, 'W')
+      return line(`${localId} stepped down to follower since quorum is not active`, 'W')
     case 'unpromotable':
-      return line(`${own} is unpromotable and can not campaign; ignoring MsgHup`, 'W')
+      return line(`${localId} is unpromotable and can not campaign; ignoring MsgHup`, 'W')
     case 'log-conflict': {
-      const terms = `existing term: ${seen.existingTerm}, conflicting term: ${seen.conflictingTerm}`
-      return line(`found conflict at index ${seen.index} [${terms}]`)
+      const terms = `existing term: ${event.existingTerm}, conflicting term: ${event.conflictingTerm}`
+      return line(`found conflict at index ${event.index} [${terms}]`)
     }
     case 'unstable-replaced':
-      return line(`replace the unstable entries from index ${seen.index}`)
+      return line(`replace the unstable entries from index ${event.index}`)
     case 'unstable-truncated':
-      return line(`truncate the unstable entries before index ${seen.index}`)
+      return line(`truncate the unstable entries before index ${event.index}`)
     case 'proposal-dropped-leaderless':
-      return line(`${own} no leader at term ${seen.term}; dropping proposal`)
+      return line(`${localId} no leader at term ${event.term}; dropping proposal`)
     default:
-      return voteLine(seen, own, nameOf) ?? transferLine(seen, own, nameOf)
+      return (
+        formatVoteEvent(event, localId, toMemberId) ??
+        formatTransferEvent(event, localId, toMemberId)
+      )
   }
 }
 
 /**
- * What a member says that ends because Raft cannot go on.
+ * Returns upstream's message for a Raft panic.
  *
  * Source: etcd v3.4.23, raft/log.go, commitTo; raft/raft.go, Step and becomeLeader.
  */
-export function panicText(reason: PanicReason): string {
+export function formatRaftPanic(reason: PanicReason): string {
   switch (reason.kind) {
     case 'commit-beyond-log': {
       const { commit, lastIndex } = reason
@@ -90,8 +96,8 @@ export function panicText(reason: PanicReason): string {
       return `${range}. Was the raft log corrupted, truncated, or lost?`
     }
     case 'campaign-with-snapshot': {
-      const why = 'requested index is unavailable due to compaction'
-      return `unexpected error getting unapplied entries (${why})`
+      const detail = 'requested index is unavailable due to compaction'
+      return `unexpected error getting unapplied entries (${detail})`
     }
     case 'removed-all-voters':
       return 'removed all voters'
@@ -100,84 +106,97 @@ export function panicText(reason: PanicReason): string {
   }
 }
 
-function voteLine(seen: RaftEvent, own: HexId, nameOf: NameOf): RaftLine | undefined {
-  const line = (text: string): RaftLine => ({ level: 'I', text })
-  switch (seen.kind) {
+function formatVoteEvent(
+  event: RaftEvent,
+  localId: HexId,
+  toMemberId: MemberIdLookup,
+): RaftLogLine | undefined {
+  const line = (text: string): RaftLogLine => ({ level: 'I', text })
+  switch (event.kind) {
     case 'vote-requested': {
-      const request = `sent ${kindName(seen.request)} request to ${nameOf(seen.to)}`
-      return line(`${own} [${endText(seen.last)}] ${request} at term ${seen.term}`)
+      const request = `sent ${messageTypeName(event.request)} request to ${toMemberId(event.to)}`
+      return line(`${localId} [${formatEntryId(event.last)}] ${request} at term ${event.term}`)
     }
     case 'vote-granted':
     case 'vote-rejected':
     case 'vote-ignored-in-lease': {
-      const vote = seen.vote === 0 ? '0' : nameOf(seen.vote)
+      const vote = event.vote === 0 ? '0' : toMemberId(event.vote)
       const verb = {
         'vote-granted': 'cast',
         'vote-rejected': 'rejected',
         'vote-ignored-in-lease': 'ignored',
-      }[seen.kind]
-      const way = seen.kind === 'vote-granted' ? 'for' : 'from'
-      const lease = `: lease is not expired (remaining ticks: ${seen.remainingTicks})`
-      const tail = seen.kind === 'vote-ignored-in-lease' ? lease : ''
-      const { logTerm, index } = seen.message
+      }[event.kind]
+      const preposition = event.kind === 'vote-granted' ? 'for' : 'from'
+      const lease = `: lease is not expired (remaining ticks: ${event.remainingTicks})`
+      const tail = event.kind === 'vote-ignored-in-lease' ? lease : ''
+      const { logTerm, index } = event.message
       const candidateLast = { term: logTerm, index }
-      const candidate = `${nameOf(seen.message.from)} [${endText(candidateLast)}]`
-      const head = `${own} [${endText(seen.last)}, vote: ${vote}]`
+      const candidate = `${toMemberId(event.message.from)} [${formatEntryId(candidateLast)}]`
+      const head = `${localId} [${formatEntryId(event.last)}, vote: ${vote}]`
       return line(
-        `${head} ${verb} ${kindName(seen.message.kind)} ${way} ${candidate} at term ${seen.term}${tail}`,
+        `${head} ${verb} ${messageTypeName(event.message.kind)} ${preposition} ${candidate} at term ${event.term}${tail}`,
       )
     }
     case 'vote-received': {
-      const answer = `${kindName(seen.response)}${seen.isRejected ? ' rejection' : ''}`
-      return line(`${own} received ${answer} from ${nameOf(seen.from)} at term ${seen.term}`)
+      const response = `${messageTypeName(event.response)}${event.isRejected ? ' rejection' : ''}`
+      return line(
+        `${localId} received ${response} from ${toMemberId(event.from)} at term ${event.term}`,
+      )
     }
     case 'votes-counted': {
-      // The own vote alone is not worth a line: 3.4 counts when an answer comes.
-      if (seen.granted + seen.rejected === 1) return undefined
-      const votes = `${seen.granted} ${kindName(seen.response)} votes`
-      return line(`${own} has received ${votes} and ${seen.rejected} vote rejections`)
+      // etcd 3.4 logs the tally only when a response arrives, not for the candidate's own vote.
+      if (event.granted + event.rejected === 1) return undefined
+      const votes = `${event.granted} ${messageTypeName(event.response)} votes`
+      return line(`${localId} has received ${votes} and ${event.rejected} vote rejections`)
     }
     case 'higher-term':
     case 'lower-term-ignored': {
-      const isHigher = seen.kind === 'higher-term'
+      const isHigher = event.kind === 'higher-term'
       const verb = isHigher ? 'received' : 'ignored'
-      const what = `${kindName(seen.message.kind)} message with ${isHigher ? 'higher' : 'lower'} term`
-      const from = `${nameOf(seen.message.from)} [term: ${seen.message.term}]`
-      return line(`${own} [term: ${seen.term}] ${verb} a ${what} from ${from}`)
+      const description = `${messageTypeName(event.message.kind)} message with ${isHigher ? 'higher' : 'lower'} term`
+      const from = `${toMemberId(event.message.from)} [term: ${event.message.term}]`
+      return line(`${localId} [term: ${event.term}] ${verb} a ${description} from ${from}`)
     }
     default:
       return undefined
   }
 }
 
-function transferLine(seen: RaftEvent, own: HexId, nameOf: NameOf): RaftLine | undefined {
-  const line = (text: string): RaftLine => ({ level: 'I', text })
-  switch (seen.kind) {
+function formatTransferEvent(
+  event: RaftEvent,
+  localId: HexId,
+  toMemberId: MemberIdLookup,
+): RaftLogLine | undefined {
+  const line = (text: string): RaftLogLine => ({ level: 'I', text })
+  switch (event.kind) {
     case 'transfer-started':
       return line(
-        `${own} [term ${seen.term}] starts to transfer leadership to ${nameOf(seen.target)}`,
+        `${localId} [term ${event.term}] starts to transfer leadership to ${toMemberId(event.target)}`,
       )
     case 'timeout-now-sent-at-once': {
-      const target = nameOf(seen.target)
-      const why = `immediately as ${target} already has up-to-date log`
-      return line(`${own} sends MsgTimeoutNow to ${target} ${why}`)
+      const target = toMemberId(event.target)
+      const detail = `immediately as ${target} already has up-to-date log`
+      return line(`${localId} sends MsgTimeoutNow to ${target} ${detail}`)
     }
     case 'timeout-now-sent-after-append': {
-      const why = 'after received MsgAppResp'
-      return line(`${own} sent MsgTimeoutNow to ${nameOf(seen.target)} ${why}`)
+      const detail = 'after received MsgAppResp'
+      return line(`${localId} sent MsgTimeoutNow to ${toMemberId(event.target)} ${detail}`)
     }
     case 'timeout-now-received': {
-      const what = `received MsgTimeoutNow from ${nameOf(seen.from)}`
-      return line(`${own} [term ${seen.term}] ${what} and starts an election to get leadership.`)
+      const description = `received MsgTimeoutNow from ${toMemberId(event.from)}`
+      return line(
+        `${localId} [term ${event.term}] ${description} and starts an election to get leadership.`,
+      )
     }
     default:
       return undefined
   }
 }
 
-/** Voters and learners in decimal, by ascending id. */
-function configurationText({ voters, learners }: ConfState, nameOf: NameOf): string {
-  const list = (ids: readonly number[]) => ids.map((id) => decimalId(nameOf(id))).join(' ')
+/** Formats the voters and learners as decimal IDs in ascending order. */
+function formatConfState({ voters, learners }: ConfState, toMemberId: MemberIdLookup): string {
+  const list = (ids: readonly number[]) =>
+    ids.map((id) => formatDecimalId(toMemberId(id))).join(' ')
   const tail = learners.length === 0 ? '' : ` learners=(${list(learners)})`
   return `voters=(${list(voters)})${tail}`
 }

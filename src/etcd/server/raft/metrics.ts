@@ -1,23 +1,29 @@
 import type { Micros } from '../../../base/time.ts'
 
-/** What a member counts for those who watch it. Only its owner changes it. */
-export interface Counters {
+/** Counters behind a member's metrics. */
+export interface ServerMetrics {
   leaderChanges: number
   failedProposals: number
-  /** How often the log took up to so many milliseconds to be safe: 1, 2, 4 ... 8192, and more. */
+  /**
+   * Histogram of WAL fsync durations, with buckets of up to 1, 2, 4 ... 8192 ms and one for longer
+   * fsyncs.
+   */
   readonly syncs: number[]
   syncUs: Micros
   lastSyncUs: Micros
-  /** When the database is written next, or was last: monotonic clock. */
+  /** Monotonic time range of the next or most recent backend commit. */
   database: { readonly fromUs: Micros; readonly untilUs: Micros }
 }
 
-/** Upper ends of the spans, in milliseconds. Source: etcd v3.4.23, wal/metrics.go. */
-export const SYNC_SPANS_MS = Array.from({ length: 14 }, (_, power) => 2 ** power)
+/**
+ * Upper bounds of the fsync histogram's buckets, in milliseconds.
+ *
+ * Source: etcd v3.4.23, wal/metrics.go.
+ */
+export const FSYNC_BUCKETS_MS = Array.from({ length: 14 }, (_, power) => 2 ** power)
 
-/** Nothing has happened. */
-export function createCounters(): Counters {
-  const syncs = [...SYNC_SPANS_MS.map(() => 0), 0]
+export function createServerMetrics(): ServerMetrics {
+  const syncs = [...FSYNC_BUCKETS_MS.map(() => 0), 0]
   return {
     leaderChanges: 0,
     failedProposals: 0,
@@ -28,16 +34,15 @@ export function createCounters(): Counters {
   }
 }
 
-/** A copy that goes its own way. */
-export function cloneCounters(counters: Counters): Counters {
-  return { ...counters, syncs: [...counters.syncs] }
+export function cloneServerMetrics(metrics: ServerMetrics): ServerMetrics {
+  return { ...metrics, syncs: [...metrics.syncs] }
 }
 
-/** The log was made safe in this time. */
-export function noteSync(counters: Counters, tookUs: Micros): void {
-  let span = 0
-  while (span < SYNC_SPANS_MS.length && tookUs > (SYNC_SPANS_MS[span] ?? 0) * 1000) span += 1
-  counters.syncs[span] = (counters.syncs[span] ?? 0) + 1
-  counters.syncUs += tookUs
-  counters.lastSyncUs = tookUs
+export function recordFsync(metrics: ServerMetrics, durationUs: Micros): void {
+  let bucket = 0
+  while (bucket < FSYNC_BUCKETS_MS.length && durationUs > (FSYNC_BUCKETS_MS[bucket] ?? 0) * 1000)
+    bucket += 1
+  metrics.syncs[bucket] = (metrics.syncs[bucket] ?? 0) + 1
+  metrics.syncUs += durationUs
+  metrics.lastSyncUs = durationUs
 }

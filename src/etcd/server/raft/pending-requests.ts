@@ -1,15 +1,15 @@
 import type { Micros } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
-import { InFlight } from '../../../sim/network/in-flight.ts'
-import type { Applied } from '../apply/state-machine.ts'
+import { InFlightMap } from '../../../sim/network/in-flight.ts'
+import type { ApplyResult } from '../apply/state-machine.ts'
 import type { HexId } from '../ids.ts'
 import type { Member } from '../member.ts'
-import type { Task } from './continuation.ts'
+import type { Continuation } from './continuation.ts'
 
-/** What an answer needs to know, by what it is about. */
-interface Purposes {
-  /** `isSilent`: noValueOnSuccess. */
+/** The data needed to build the response to a request, by kind of request. */
+interface RequestContexts {
+  /** `isSilent` is the `noValueOnSuccess` parameter. */
   readonly keys: { readonly isSilent: boolean }
   readonly 'member-add': { readonly member: Member }
   readonly 'member-update': { readonly member: Member }
@@ -18,102 +18,107 @@ interface Purposes {
   readonly health: unknown
   readonly publish: unknown
   readonly 'cluster-version': unknown
-  /** A call of version 3's API: the answer says whether it was done, no more. */
+  /** A v3 API call whose response reports only success or failure. */
   readonly 'remote-call': unknown
-  readonly v3: { readonly task: Task }
+  readonly v3: { readonly task: Continuation }
 }
 
-/** Names of what answers are about. */
-export type PurposeKind = keyof Purposes
+export type RequestContextKind = keyof RequestContexts
 
-/** What an answer is about; of one kind, or of any. */
-export type Purpose<K extends PurposeKind = PurposeKind> = {
-  [Kind in K]: { readonly kind: Kind } & Purposes[Kind]
+/** Identifies the kind of a pending request and carries the data for its response. */
+export type RequestContext<K extends RequestContextKind = RequestContextKind> = {
+  [Kind in K]: { readonly kind: Kind } & RequestContexts[Kind]
 }[K]
 
-/** A request that waits for its entry of the log. */
-export interface Waiting {
-  /** 0: this member itself. */
+/** A request that is waiting for its entry to be applied or for a ReadIndex. */
+export interface PendingRequest {
+  /** The HTTP exchange to respond on, or 0 for a request made by the member itself. */
   readonly exchange: ExchangeId
-  readonly purpose: Purpose
-  /** Monotonic clock. */
+  readonly context: RequestContext
+  /** Start time, on the monotonic clock. */
   readonly startedUs: Micros
-  /** How long it may take, where that is not as long as for all others. */
-  readonly limitUs?: Micros
+  /** Overrides the default request timeout. */
+  readonly timeoutUs?: Micros
 }
 
-/** How waiting ends. */
-export type Outcome =
-  | Applied
+/** The result of a pending request. */
+export type RequestOutcome =
+  | ApplyResult
   | { readonly kind: 'timed-out'; readonly cause: string }
-  /** A read may be served: it will not be older than its request. */
+  /** The ReadIndex has been applied, so a linearizable read can be served. */
   | { readonly kind: 'readable' }
-  /** A read has to be asked for again. */
+  /** The leader changed during a ReadIndex, so the client must retry. */
   | { readonly kind: 'leader-changed' }
 
-/** Requests of this member that are under way. */
-export interface Requests {
-  /** By their numbers. */
-  readonly waiting: InFlight<Waiting>
-  /** When they reach their time limits, soonest first. */
-  readonly limits: { readonly id: string; readonly dueUs: Micros }[]
-  /** Those that need not wait any longer, in the order in which they are answered. */
-  concluded: { readonly waiting: Waiting; readonly outcome: Outcome }[]
-  /** Number of the next request of this process. */
+/** A member's pending requests. Upstream: `pkg/wait`. */
+export interface PendingRequests {
+  /** Pending requests, keyed by sequence number. */
+  readonly waiting: InFlightMap<PendingRequest>
+  /** Request deadlines, earliest first. */
+  readonly deadlines: { readonly id: string; readonly dueUs: Micros }[]
+  /** Completed requests, in the order in which their responses will be sent. */
+  completed: { readonly waiting: PendingRequest; readonly outcome: RequestOutcome }[]
+  /** Sequence number of the next request. */
   next: number
-  /** What stands before the number in this process's request ids. */
+  /** Prefix of this process's request IDs. The sequence number follows it. */
   readonly prefix: string
 }
 
-/** An id that no other request of the cluster has. */
-export function nextRequestId(requests: Requests): string {
+/** Allocates a request ID that is unique in the cluster. */
+export function nextRequestId(requests: PendingRequests): string {
   const id = `${requests.prefix}${requests.next}`
   requests.next += 1
   return id
 }
 
-/** The number of a request by its id; 0 for another process's. */
-export function requestNumber({ prefix }: Requests, id: string): number {
+/** Returns the sequence number in a request ID, or 0 if another process issued the ID. */
+export function parseRequestNumber({ prefix }: PendingRequests, id: string): number {
   if (!id.startsWith(prefix)) return 0
   let number = 0
-  for (let place = prefix.length; place < id.length; place += 1) {
-    number = number * 10 + id.charCodeAt(place) - 48
+  for (let index = prefix.length; index < id.length; index += 1) {
+    number = number * 10 + id.charCodeAt(index) - 48
   }
   return number
 }
 
-/** No requests yet. */
-export function createRequests(prefix: string): Requests {
-  return { waiting: new InFlight(), limits: [], concluded: [], next: 1, prefix }
+export function createPendingRequests(prefix: string): PendingRequests {
+  return { waiting: new InFlightMap(), deadlines: [], completed: [], next: 1, prefix }
 }
 
-/** A copy that goes its own way. */
-export function cloneRequests(requests: Requests): Requests {
+export function clonePendingRequests(requests: PendingRequests): PendingRequests {
   return {
     ...requests,
     waiting: requests.waiting.clone(),
-    limits: [...requests.limits],
-    concluded: [...requests.concluded],
+    deadlines: [...requests.deadlines],
+    completed: [...requests.completed],
   }
 }
 
-/** An entry was applied: who waits for it here is told after Raft has done what it wants. */
-export function conclude(requests: Requests, id: string, outcome: Applied, system: System): void {
-  const number = requestNumber(requests, id)
+/**
+ * Completes the local request for an applied entry, if there is one. Its response is sent after the
+ * Raft loop has finished.
+ */
+export function completeRequest(
+  requests: PendingRequests,
+  id: string,
+  outcome: ApplyResult,
+  system: System,
+): void {
+  const number = parseRequestNumber(requests, id)
   const waiting = requests.waiting.get(number)
   if (waiting === undefined) return
   requests.waiting.delete(number)
-  const place = requests.limits.findIndex((limit) => limit.id === id)
-  if (place >= 0) requests.limits.splice(place, 1)
-  if (place === 0) armLimit(requests, system)
-  requests.concluded.push({ waiting, outcome })
+  const index = requests.deadlines.findIndex((deadline) => deadline.id === id)
+  if (index >= 0) requests.deadlines.splice(index, 1)
+  if (index === 0) armRequestTimeout(requests, system)
+  requests.completed.push({ waiting, outcome })
 }
 
-/** The timer of the request that reaches its time limit next. */
-export const LIMIT_TIMER = 'request-limit'
+/** Timer for the earliest request deadline. */
+export const REQUEST_TIMEOUT_TIMER = 'request-limit'
 
-/** Arms the timer for the first limit. */
-export function armLimit({ limits: [first] }: Requests, system: System): void {
-  if (first === undefined) system.clearTimer(LIMIT_TIMER, 0)
-  else system.setTimer(LIMIT_TIMER, 0, Math.max(0, first.dueUs - system.monotonic()))
+/** Sets the timer to the earliest deadline, or clears it if there is none. */
+export function armRequestTimeout({ deadlines: [first] }: PendingRequests, system: System): void {
+  if (first === undefined) system.clearTimer(REQUEST_TIMEOUT_TIMER, 0)
+  else system.setTimer(REQUEST_TIMEOUT_TIMER, 0, Math.max(0, first.dueUs - system.monotonic()))
 }

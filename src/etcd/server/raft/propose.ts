@@ -1,128 +1,156 @@
 import { NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { MemberChange } from '../apply/membership.ts'
-import { encodeRequest, type LogRequest } from '../apply/v2.ts'
-import { encodeOperation, type LoggedOperation } from '../apply/v3/internal-raft-request.ts'
-import { raftIdOf } from '../ids.ts'
+import { encodeV2Proposal, type V2LogRequest } from '../apply/v2.ts'
+import { encodeOperation, type InternalRaftRequest } from '../apply/v3/internal-raft-request.ts'
+import { toRaftId } from '../ids.ts'
 import { activeSince } from '../transport/transport.ts'
-import { armLimit, nextRequestId, requestNumber, type Waiting } from './pending-requests.ts'
-import { askRaft, submit } from './raft-node.ts'
-import { beginReading, onReadTimer } from './read-index.ts'
+import {
+  armRequestTimeout,
+  nextRequestId,
+  type PendingRequest,
+  parseRequestNumber,
+} from './pending-requests.ts'
+import { runRaftAction, submitProposal } from './raft-node.ts'
+import { retryReadIndex, startReadIndexRound } from './read-index.ts'
 import type { RaftMember } from './state.ts'
 
-/** How long a request may take. Source: etcd v3.4.23, etcdserver/config.go, ReqTimeout. */
-export function requestLimitUs({ config }: Pick<RaftMember, 'config'>): number {
+/**
+ * Returns the default request timeout: 5 s plus two election timeouts.
+ *
+ * Source: etcd v3.4.23, etcdserver/config.go, ReqTimeout.
+ */
+export function requestTimeoutUs({ config }: Pick<RaftMember, 'config'>): number {
   return seconds(5) + 2 * config.electionTicks * config.tickUs
 }
 
-/** Puts a request into the log; who asked is answered when it is applied here, or after the limit. */
-export function proposeRequest(
+/** Proposes a v2 request. It completes when this member applies the entry, or times out. */
+export function proposeV2Request(
   server: RaftMember,
-  request: LogRequest,
-  waiting: Waiting,
+  request: V2LogRequest,
+  pending: PendingRequest,
   system: System,
 ): void {
-  const id = enlist(server, waiting, system)
-  submit(server, { kind: 'request', id, data: encodeRequest({ id, request }) }, system)
+  const id = registerRequest(server, pending, system)
+  submitProposal(server, { kind: 'request', id, data: encodeV2Proposal({ id, request }) }, system)
 }
 
-/** The same of a request of version 3. */
-export function proposeOperation(
+/** Proposes a v3 request. It completes when this member applies the entry, or times out. */
+export function proposeV3Request(
   server: RaftMember,
-  { asker, operation }: Omit<LoggedOperation, 'id'>,
-  waiting: Waiting,
+  { authInfo, operation }: Omit<InternalRaftRequest, 'id'>,
+  pending: PendingRequest,
   system: System,
 ): void {
-  const id = enlist(server, waiting, system)
-  submit(server, { kind: 'request', id, data: encodeOperation({ id, asker, operation }) }, system)
+  const id = registerRequest(server, pending, system)
+  submitProposal(
+    server,
+    { kind: 'request', id, data: encodeOperation({ id, authInfo, operation }) },
+    system,
+  )
 }
 
-/** Lets a read wait until it would not be older than this moment. */
-export function awaitReadable(server: RaftMember, waiting: Waiting, system: System): void {
-  if (!server.rules.member.readsByIndex) {
-    server.requests.concluded.push({ waiting, outcome: { kind: 'readable' } })
+/** Queues a linearizable read until this member has applied everything that is committed now. */
+export function awaitLinearizableRead(
+  server: RaftMember,
+  pending: PendingRequest,
+  system: System,
+): void {
+  if (!server.rules.member.usesReadIndex) {
+    server.requests.completed.push({ waiting: pending, outcome: { kind: 'readable' } })
     return
   }
-  server.reads.waiting = [...server.reads.waiting, waiting]
-  beginReads(server, system)
+  server.reads.waiting = [...server.reads.waiting, pending]
+  startPendingReads(server, system)
 }
 
-/** Begins the next round of reads, if any wait and none is under way. */
-export function beginReads(server: RaftMember, system: System): void {
-  beginReading(server, requestLimitUs(server), (act) => askRaft(server, act, system), system)
+/** Starts a ReadIndex round if reads are queued and no round is in progress. */
+export function startPendingReads(server: RaftMember, system: System): void {
+  startReadIndexRound(
+    server,
+    requestTimeoutUs(server),
+    (action) => runRaftAction(server, action, system),
+    system,
+  )
 }
 
-/** The timer of the read index went off. */
+/** Retries or fails a ReadIndex that has had no response. */
 export function onReadTimeout(server: RaftMember, system: System): void {
-  onReadTimer(server, (act) => askRaft(server, act, system), system)
+  retryReadIndex(server, (action) => runRaftAction(server, action, system), system)
 }
 
-/** Puts a change of the membership into the log. */
+/** Proposes a membership change as a ConfChange entry. */
 export function proposeMemberChange(
   server: RaftMember,
   change: MemberChange,
-  waiting: Waiting,
+  pending: PendingRequest,
   system: System,
 ): void {
-  const id = enlist(server, waiting, system)
-  submit(server, { kind: 'change', id, change }, system)
+  const id = registerRequest(server, pending, system)
+  submitProposal(server, { kind: 'change', id, change }, system)
 }
 
-/** Notes who waits for an entry of the log; gives the id that the entry must carry. */
-function enlist(server: RaftMember, waiting: Waiting, system: System): string {
+/**
+ * Registers a pending request and its deadline. Returns the request ID that the entry must carry.
+ */
+function registerRequest(server: RaftMember, pending: PendingRequest, system: System): string {
   const { requests } = server
-  requests.waiting.set(requests.next, waiting)
+  requests.waiting.set(requests.next, pending)
   const id = nextRequestId(requests)
-  if (waiting.limitUs === NEVER) return id
-  const dueUs = system.monotonic() + (waiting.limitUs ?? requestLimitUs(server))
-  const { limits } = requests
-  let place = limits.length
-  while (place > 0 && (limits[place - 1]?.dueUs ?? 0) > dueUs) place -= 1
-  if (place === limits.length) limits.push({ id, dueUs })
-  else limits.splice(place, 0, { id, dueUs })
-  if (place === 0) armLimit(requests, system)
+  if (pending.timeoutUs === NEVER) return id
+  const dueUs = system.monotonic() + (pending.timeoutUs ?? requestTimeoutUs(server))
+  const { deadlines } = requests
+  let index = deadlines.length
+  while (index > 0 && (deadlines[index - 1]?.dueUs ?? 0) > dueUs) index -= 1
+  if (index === deadlines.length) deadlines.push({ id, dueUs })
+  else deadlines.splice(index, 0, { id, dueUs })
+  if (index === 0) armRequestTimeout(requests, system)
   return id
 }
 
-/** A request has reached its time limit. */
-export function onLimit(server: RaftMember, system: System): void {
+/** Fails all requests whose deadline has passed. */
+export function onRequestTimeout(server: RaftMember, system: System): void {
   const { driver, requests } = server
   const now = system.monotonic()
-  while (requests.limits[0] !== undefined && requests.limits[0].dueUs <= now) {
-    const [first] = requests.limits.splice(0, 1)
+  while (requests.deadlines[0] !== undefined && requests.deadlines[0].dueUs <= now) {
+    const [first] = requests.deadlines.splice(0, 1)
     if (first === undefined) break
-    const unheard = driver.proposals.find(({ id }) => id === first.id)
-    driver.proposals = driver.proposals.filter((proposal) => proposal !== unheard)
-    const number = requestNumber(requests, first.id)
-    const waiting = requests.waiting.get(number)
-    if (waiting === undefined) continue
+    const unproposed = driver.proposals.find(({ id }) => id === first.id)
+    driver.proposals = driver.proposals.filter((proposal) => proposal !== unproposed)
+    const number = parseRequestNumber(requests, first.id)
+    const pending = requests.waiting.get(number)
+    if (pending === undefined) continue
     requests.waiting.delete(number)
-    server.counters.failedProposals += 1
-    const isTold = unheard?.kind === 'change' || waiting.purpose.kind === 'v3'
-    const cause = unheard !== undefined && isTold ? UNHEARD : causeOf(server, waiting.startedUs)
-    requests.concluded.push({ waiting, outcome: { kind: 'timed-out', cause } })
+    server.metrics.failedProposals += 1
+    const returnsProposeError = unproposed?.kind === 'change' || pending.context.kind === 'v3'
+    const cause =
+      unproposed !== undefined && returnsProposeError
+        ? DEADLINE_EXCEEDED
+        : timeoutError(server, pending.startedUs)
+    requests.completed.push({ waiting: pending, outcome: { kind: 'timed-out', cause } })
   }
-  armLimit(requests, system)
+  armRequestTimeout(requests, system)
 }
 
 const TIMED_OUT = 'etcdserver: request timed out'
 /**
- * Of what Raft never took for want of a leader: a change of the membership, or a request of version 3.
+ * The error for a membership change or v3 request that was never proposed because there was no
+ * leader. Upstream returns the error from `Propose` unchanged.
  *
- * Source: etcd v3.4.23, etcdserver/server.go, configure, and v3_server.go: they pass on why proposing failed.
+ * Source: etcd v3.4.23, etcdserver/server.go, configure, and v3_server.go.
  */
-const UNHEARD = 'context deadline exceeded'
+const DEADLINE_EXCEEDED = 'context deadline exceeded'
 
 /**
- * Why a request got no answer, as far as this member can tell.
+ * Returns the timeout error, with the probable cause if this member can determine one.
  *
  * Source: etcd v3.4.23, etcdserver/v3_server.go, parseProposeCtxErr.
  */
-function causeOf(server: RaftMember, startedUs: number): string {
+function timeoutError(server: RaftMember, startedUs: number): string {
   const { leadership, raft, config } = server
-  // Only a member that was elected itself knows that the leader before it failed.
-  const lostUs = leadership.ownSinceUs - 2 * config.electionTicks * config.tickUs
-  if (startedUs > lostUs && startedUs < leadership.ownSinceUs) {
+  // Only a member that won the election itself can attribute the timeout to the previous leader.
+  const lostUs = leadership.electedAtUs - 2 * config.electionTicks * config.tickUs
+  if (startedUs > lostUs && startedUs < leadership.electedAtUs) {
     return `${TIMED_OUT}, possibly due to previous leader failure`
   }
   if (raft.leader === 0) return TIMED_OUT
@@ -133,18 +161,21 @@ function causeOf(server: RaftMember, startedUs: number): string {
   return isConnected ? TIMED_OUT : `${TIMED_OUT}, possibly due to connection lost`
 }
 
-/** Whether a peer has been connected since before a moment of the monotonic clock. */
-function isConnectedSince({ transport }: RaftMember, raftId: number, momentUs: number): boolean {
+/** Returns true if a peer has been connected since before the given monotonic time. */
+function isConnectedSince({ transport }: RaftMember, raftId: number, timeUs: number): boolean {
   const since = activeSince(transport, raftId)
-  return since !== null && since < momentUs
+  return since !== null && since < timeUs
 }
 
-/** The same of enough members for a quorum, this one counted. */
-function isConnectedToQuorumSince(server: RaftMember, momentUs: number): boolean {
+/**
+ * Returns true if a quorum, including this member, has been connected since before the given
+ * monotonic time.
+ */
+function isConnectedToQuorumSince(server: RaftMember, timeUs: number): boolean {
   const { members } = server.membership
   let connected = 0
   for (const id of members.keys()) {
-    if (id === server.id || isConnectedSince(server, raftIdOf(id), momentUs)) connected += 1
+    if (id === server.id || isConnectedSince(server, toRaftId(id), timeUs)) connected += 1
   }
   return connected >= Math.floor(members.size / 2) + 1
 }

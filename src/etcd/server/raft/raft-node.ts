@@ -1,3 +1,16 @@
+// Connects the Raft library (`src/etcd/raft`) to a member's clock, WAL, transport and state machine.
+// Upstream: etcdserver/raft.go and raft/node.go.
+//
+// `driveRaft` is the `Ready` loop: it sends messages, persists entries (`storage.ts`) and applies
+// committed ones (`apply-entry.ts`). The loop pauses while an fsync is in progress and resumes in
+// `handleFsyncComplete`. Ticks are delivered lazily: the timer is set only for the next tick on
+// which Raft would act, and elapsed ticks are caught up before each input.
+//
+// Requests enter through `propose.ts` or `read-index.ts` and wait in `pending-requests.ts`.
+// `v2-sync.ts` and `version-monitor.ts` are periodic tasks of the leader. `events.ts` and
+// `log-line.ts` turn Raft's events into trace events and log lines. `RaftMember` in `state.ts` is
+// the state that these files share.
+
 import type { WriteId } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { type Entry, NO_ENTRIES } from '../../raft/log/entry.ts'
@@ -14,84 +27,83 @@ import {
 import { type PanicReason, RaftPanic } from '../../raft/panic.ts'
 import { advance, hasReady, ready } from '../../raft/raw-node.ts'
 import type { Ready } from '../../raft/ready.ts'
-import { tellRoutine } from '../../shared/emit.ts'
-import { applySnapshot, learnNamesIn } from '../apply/apply.ts'
-import { changeOf } from '../apply/conf-change.ts'
-import { say } from '../logger.ts'
-import { sendMessages } from '../transport/send.ts'
+import { emitTransientEvent } from '../../shared/emit.ts'
+import { applySnapshot, recordSnapshotMemberIds } from '../apply/apply.ts'
+import { toConfChange } from '../apply/conf-change.ts'
+import { logLine } from '../logger.ts'
+import { sendToPeers } from '../transport/send.ts'
 import type { TransportReport } from '../transport/state.ts'
 import { applyEntry } from './apply-entry.ts'
 import {
-  noteReceived,
-  noteSent,
-  reportAppended,
-  reportObservations,
-  reportSoftState,
-  timeHeartbeat,
+  emitAppendedEntries,
+  flushRaftEvents,
+  handleSoftState,
+  recordAppendReceived,
+  recordAppendSent,
+  recordHeartbeatSent,
 } from './events.ts'
-import { panicText } from './log-line.ts'
-import { settleReads, takeReadStates } from './read-index.ts'
-import { noteSaved } from './slow-disk.ts'
+import { formatRaftPanic } from './log-line.ts'
+import { completeAppliedReads, handleReadStates } from './read-index.ts'
+import { recordWalSync } from './slow-disk.ts'
 import type { Proposal, RaftMember } from './state.ts'
 import { persistReady, snapshotIfDue } from './storage.ts'
 
-/** The timer of Raft's next tick that matters. */
+/** Timer for the next tick on which Raft will act. */
 export const TICK_TIMER = 'raft-tick'
 
-/** A ticker that has not ticked. */
-export const NO_TICKER = { done: 0, armedTick: Number.POSITIVE_INFINITY } as const
+export const INITIAL_TICKER = { done: 0, armedTick: Number.POSITIVE_INFINITY } as const
 
-/** Starts the ticker: ticks are counted from now on. */
+/** Starts counting ticks from the current time. */
 export function startTicker(server: RaftMember, system: System): void {
-  server.driver.ticker = { startUs: system.monotonic(), ...NO_TICKER }
+  server.driver.ticker = { startUs: system.monotonic(), ...INITIAL_TICKER }
   armTicker(server, system)
 }
 
-/** The tick timer went off. */
-export function onTick(server: RaftMember, system: System): void {
+export function onRaftTick(server: RaftMember, system: System): void {
   server.driver.ticker.armedTick = Number.POSITIVE_INFINITY
   driveRaft(server, system)
 }
 
 /**
- * Hands in the ticks since the last input; while the disk is at work there are none. A process that was
- * halted longer than Raft would have slept gets one: a Go ticker drops the rest.
+ * Delivers the ticks that have elapsed since the last input. No ticks are delivered during an
+ * fsync, because upstream ticks and saves in the same loop. A process that was paused beyond Raft's
+ * next timeout gets only one tick, because a Go ticker drops the rest.
  *
- * Source: etcd v3.4.23, etcdserver/raft.go, start: one loop ticks and saves.
+ * Source: etcd v3.4.23, etcdserver/raft.go, start.
  */
-function catchUp(server: RaftMember, system: System): void {
+function catchUpTicks(server: RaftMember, system: System): void {
   const { raft, config } = server
-  const { ticker, saving } = server.driver
-  if (saving !== null) return
+  const { ticker, pendingSync } = server.driver
+  if (pendingSync !== null) return
   const now = Math.floor((system.monotonic() - ticker.startUs) / config.tickUs)
-  const passed = now - ticker.done
-  if (passed <= 0) return
+  const elapsed = now - ticker.done
+  if (elapsed <= 0) return
   ticker.done = now
-  passTicks(server, passed > ticksUntilDue(raft) ? 1 : passed, system)
+  deliverTicks(server, elapsed > ticksUntilDue(raft) ? 1 : elapsed, system)
 }
 
-function passTicks(server: RaftMember, count: number, system: System): void {
+function deliverTicks(server: RaftMember, count: number, system: System): void {
   if (server.driver.isStopped) return
   try {
     tick(server.raft, count)
   } catch (error) {
-    endInPanic(server, error, system)
+    handleRaftPanic(server, error, system)
   }
 }
 
-/** Lets ticks pass that did not: a member with company need not wait for a whole timeout. */
-export function skipTicks(server: RaftMember, count: number, system: System): void {
+/** Advances Raft by extra ticks to shorten the first election timeout. Upstream: `advanceTicks`. */
+export function advanceTicks(server: RaftMember, count: number, system: System): void {
   const skip = () => {
-    for (let passed = 0; passed < count; passed += 1) passTicks(server, 1, system)
+    for (let elapsed = 0; elapsed < count; elapsed += 1) deliverTicks(server, 1, system)
   }
-  askRaft(server, skip, system)
+  runRaftAction(server, skip, system)
 }
 
 function armTicker(server: RaftMember, system: System): void {
   const { raft, config } = server
-  const { ticker, saving } = server.driver
-  // Armed when the disk has done its work.
-  if (saving !== null) return
+  const { ticker, pendingSync } = server.driver
+  // The timer is set again when the fsync completes.
+  if (pendingSync !== null) return
   const dueTick = ticker.done + ticksUntilDue(raft)
   if (dueTick === ticker.armedTick) return
   ticker.armedTick = dueTick
@@ -103,50 +115,50 @@ function armTicker(server: RaftMember, system: System): void {
   system.setTimer(TICK_TIMER, 0, Math.max(0, dueUs - system.monotonic()))
 }
 
-/** Before every input to Raft. */
-function wakeRaft(server: RaftMember, system: System): void {
-  server.driver.surroundings.system = system
-  catchUp(server, system)
+/** Prepares Raft for an input. Must be called before each one. */
+function prepareRaft(server: RaftMember, system: System): void {
+  server.driver.raftContext.system = system
+  catchUpTicks(server, system)
 }
 
-/** Gives Raft a message of a peer. */
-export function receive(server: RaftMember, message: Message, system: System): void {
+/** Steps Raft with a message from a peer. */
+export function handleRaftMessage(server: RaftMember, message: Message, system: System): void {
   if (message.kind === 'prop') {
-    submit(server, { kind: 'forwarded', id: '', message }, system)
+    submitProposal(server, { kind: 'forwarded', id: '', message }, system)
     return
   }
-  if (message.kind === 'app') noteReceived(server, system)
-  if (message.snapshot !== undefined) learnNamesIn(server, message.snapshot)
-  wakeRaft(server, system)
+  if (message.kind === 'app') recordAppendReceived(server, system)
+  if (message.snapshot !== undefined) recordSnapshotMemberIds(server, message.snapshot)
+  prepareRaft(server, system)
   if (server.driver.isStopped) return
   try {
     step(server.raft, message)
   } catch (error) {
-    endInPanic(server, error, system)
+    handleRaftPanic(server, error, system)
   }
-  driveOn(server, system)
+  runReadyLoop(server, system)
 }
 
-/** What is no line of the log: Go itself finds it, or the library panics with a bare error. */
-const UNLOGGED: ReadonlySet<PanicReason['kind']> = new Set<PanicReason['kind']>([
+/** Panics that bypass the logger: a Go runtime error, and a plain `panic(err)` in the library. */
+const UNLOGGED_PANICS: ReadonlySet<PanicReason['kind']> = new Set<PanicReason['kind']>([
   'removed-candidate-won',
   'removed-all-voters',
 ])
 
-/** Where the library panics its process ends; every other error is thrown on. */
-function endInPanic(server: RaftMember, error: unknown, system: System): void {
+/** Exits the process on a `RaftPanic`. Rethrows any other error. */
+function handleRaftPanic(server: RaftMember, error: unknown, system: System): void {
   if (!(error instanceof RaftPanic)) throw error
-  reportObservations(server, system)
+  flushRaftEvents(server, system)
   server.driver.isStopped = true
   const { reason } = error
-  const text = panicText(reason)
-  if (!UNLOGGED.has(reason.kind)) say(system, 'C', 'raft', text)
+  const text = formatRaftPanic(reason)
+  if (!UNLOGGED_PANICS.has(reason.kind)) logLine(system, 'C', 'raft', text)
   system.log(`panic: ${text}`)
   system.exit(2)
 }
 
-/** What the transport tells. */
-export function takeReports(
+/** Passes received messages and delivery reports from the transport to Raft. */
+export function handleTransportReports(
   server: RaftMember,
   reports: readonly TransportReport[],
   system: System,
@@ -154,49 +166,49 @@ export function takeReports(
   for (const report of reports) {
     switch (report.kind) {
       case 'message':
-        receive(server, report.message, system)
+        handleRaftMessage(server, report.message, system)
         break
       case 'unreachable':
-        askRaft(server, () => reportUnreachable(server.raft, report.peer), system)
+        runRaftAction(server, () => reportUnreachable(server.raft, report.peer), system)
         break
       case 'snapshot-sent':
-        askRaft(server, () => reportSnapshot(server.raft, report.peer, report.result), system)
+        runRaftAction(server, () => reportSnapshot(server.raft, report.peer, report.result), system)
         break
       case 'removed':
-        if (server.leaving?.kind !== 'expelled') {
-          server.leaving = { kind: 'expelled', isTold: false }
+        if (server.leaving?.kind !== 'removed-by-peer') {
+          server.leaving = { kind: 'removed-by-peer', isLogged: false }
         }
         break
     }
   }
 }
 
-/** Anything else that Raft is asked to do. */
-export function askRaft(server: RaftMember, act: () => void, system: System): void {
-  wakeRaft(server, system)
-  act()
+/** Runs an operation on the Raft node, then processes the resulting `Ready`. */
+export function runRaftAction(server: RaftMember, action: () => void, system: System): void {
+  prepareRaft(server, system)
+  action()
   driveRaft(server, system)
 }
 
 /**
- * Puts a proposal into the log, or keeps it until a leader is known. One that another member has
- * forwarded has no limit: its client may long have been told that it failed.
+ * Submits a proposal, which is queued until a leader is known. A proposal forwarded by another
+ * member has no deadline, so it may commit long after its client has timed out.
  *
- * Source: etcd v3.4.23, raft/node.go, run: proposals are taken while there is a leader;
- * api/rafthttp/peer.go, startPeer: those of others wait in a routine of their own.
+ * Source: etcd v3.4.23, raft/node.go, run (accepts proposals only while there is a leader);
+ * api/rafthttp/peer.go, startPeer (forwarded proposals wait in a separate goroutine).
  */
-export function submit(server: RaftMember, proposal: Proposal, system: System): void {
+export function submitProposal(server: RaftMember, proposal: Proposal, system: System): void {
   server.driver.proposals = [...server.driver.proposals, proposal]
   driveRaft(server, system)
 }
 
-function handProposal({ raft, rules }: RaftMember, proposal: Proposal): void {
+function proposeToRaft({ raft, rules }: RaftMember, proposal: Proposal): void {
   switch (proposal.kind) {
     case 'request':
       proposeData(raft, proposal.data)
       return
     case 'change':
-      proposeConfChange(raft, 'conf-change', changeOf(proposal, rules.member.learnersVote))
+      proposeConfChange(raft, 'conf-change', toConfChange(proposal, rules.member.learnersVote))
       return
     case 'forwarded':
       step(raft, { ...proposal.message, from: raft.id })
@@ -204,85 +216,85 @@ function handProposal({ raft, rules }: RaftMember, proposal: Proposal): void {
 }
 
 /**
- * Carries out what Raft wants until it wants nothing, or waits for the disk. What is asked while an
- * entry is applied waits for its turn.
+ * Processes `Ready`s until there are none left or an fsync is in progress. Not reentrant: work
+ * requested while an entry is being applied is picked up by the running loop.
  */
 export function driveRaft(server: RaftMember, system: System): void {
   if (server.driver.isDriving || server.driver.isStopped) return
-  wakeRaft(server, system)
-  driveOn(server, system)
+  prepareRaft(server, system)
+  runReadyLoop(server, system)
 }
 
-/** The same when Raft has just been given something: it knows what time it is. */
-function driveOn(server: RaftMember, system: System): void {
+/** The `Ready` loop itself. The caller must already have called `prepareRaft`. */
+function runReadyLoop(server: RaftMember, system: System): void {
   if (server.driver.isDriving || server.driver.isStopped) return
   server.driver.isDriving = true
   do {
-    reportObservations(server, system)
-    handProposals(server)
-    if (server.driver.saving !== null || !hasReady(server.raft)) break
-    const given = ready(server.raft)
-    if (holdsOnlyMessages(given)) {
-      // As nearly always. What was only sent leaves nothing more to carry out.
-      sendOut(server, given.messages, system)
+    flushRaftEvents(server, system)
+    flushProposals(server)
+    if (server.driver.pendingSync !== null || !hasReady(server.raft)) break
+    const rd = ready(server.raft)
+    if (hasOnlyMessages(rd)) {
+      // Fast path for the common case: sending messages cannot produce another `Ready`.
+      sendRaftMessages(server, rd.messages, system)
       advance(server.raft)
       break
     }
-    takeReady(server, given, system)
+    handleReady(server, rd, system)
   } while (!server.driver.isStopped)
-  reportObservations(server, system)
+  flushRaftEvents(server, system)
   server.driver.isDriving = false
-  server.driver.surroundings.system = null
+  server.driver.raftContext.system = null
   if (!server.driver.isStopped) armTicker(server, system)
 }
 
-function handProposals(server: RaftMember): void {
+function flushProposals(server: RaftMember): void {
   const { raft, driver } = server
   const { proposals } = driver
   if (raft.leader === 0 || proposals.length === 0) return
   driver.proposals = []
-  for (const proposal of proposals) handProposal(server, proposal)
+  for (const proposal of proposals) proposeToRaft(server, proposal)
 }
 
-function holdsOnlyMessages(given: Ready): boolean {
-  const { softState, hardState, snapshot, entries, committedEntries, readStates } = given
+function hasOnlyMessages(rd: Ready): boolean {
+  const { softState, hardState, snapshot, entries, committedEntries, readStates } = rd
   const isStateless = softState === undefined && hardState === undefined && snapshot === undefined
   if (readStates.length > 0) return false
   return isStateless && entries.length === 0 && committedEntries.length === 0
 }
 
 /**
- * One hand-out: apply what is committed, and, beside it, save. A leader's messages leave at once, a
- * follower's when its disk has what they promise. What is committed by this very write, as with a single
- * member, waits for the disk.
+ * Handles one `Ready`: applies the committed entries while the new ones are being persisted. A
+ * leader sends its messages immediately, a follower only after the fsync. Entries that are
+ * committed by this same write, as in a single-member cluster, are applied after the fsync.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, start and shouldWaitWALSync.
  */
-function takeReady(server: RaftMember, given: Ready, system: System): void {
-  reportSoftState(server, given, system)
-  if (given.snapshot !== undefined && given.snapshot.index > server.applied.index) {
-    applySnapshot(server, given.snapshot, system)
-    const { index } = given.snapshot
+function handleReady(server: RaftMember, rd: Ready, system: System): void {
+  handleSoftState(server, rd, system)
+  if (rd.snapshot !== undefined && rd.snapshot.index > server.applied.index) {
+    applySnapshot(server, rd.snapshot, system)
+    const { index } = rd.snapshot
     server.driver.snapshotIndex = index
-    tellRoutine(system, { kind: 'raft.restored', name: server.config.name, index })
+    emitTransientEvent(system, { kind: 'raft.restored', name: server.config.name, index })
   }
   const { member } = server.rules
-  const isFirst = !member.appliesUnsaved && commitsUnsaved(given)
-  const leavesAtOnce = member.sendsUnsaved(server.raft.role === 'leader') && !isFirst
-  if (leavesAtOnce) sendOut(server, given.messages, system)
-  const upTo = persistReady(server, given, system)
-  reportAppended(server, given.entries, system)
-  takeReadStates(server, given.readStates)
-  const isWaiting = upTo !== null && isFirst
-  if (!isWaiting) applyEntries(server, given.committedEntries, system)
-  const messages = leavesAtOnce ? [] : given.messages
-  const committed = isWaiting ? given.committedEntries : NO_ENTRIES
+  const mustSyncFirst = !member.appliesBeforeSync && commitsUnstableEntries(rd)
+  const sendsImmediately = member.sendsBeforeSync(server.raft.role === 'leader') && !mustSyncFirst
+  if (sendsImmediately) sendRaftMessages(server, rd.messages, system)
+  const upTo = persistReady(server, rd, system)
+  emitAppendedEntries(server, rd.entries, system)
+  handleReadStates(server, rd.readStates)
+  const isWaiting = upTo !== null && mustSyncFirst
+  if (!isWaiting) applyEntries(server, rd.committedEntries, system)
+  const messages = sendsImmediately ? [] : rd.messages
+  const committed = isWaiting ? rd.committedEntries : NO_ENTRIES
   if (upTo === null) finishReady(server, messages, system)
-  else server.driver.saving = { upTo, sinceUs: system.monotonic(), committed, messages }
+  else server.driver.pendingSync = { upTo, sinceUs: system.monotonic(), committed, messages }
 }
 
-/** Whether entries are committed that the disk does not have yet. */
-function commitsUnsaved({ entries, committedEntries }: Ready): boolean {
+/** Returns true if the `Ready` commits entries that are not in the WAL yet. */
+function commitsUnstableEntries({ entries, committedEntries }: Ready): boolean {
   const [first] = entries
   const last = committedEntries.at(-1)
   if (first === undefined || last === undefined) return false
@@ -295,48 +307,48 @@ function applyEntries(server: RaftMember, entries: readonly Entry[], system: Sys
     try {
       applyEntry(server, entry, system)
     } catch (error) {
-      endInPanic(server, error, system)
+      handleRaftPanic(server, error, system)
     }
     if (server.leaving?.kind === 'broken') {
       server.driver.isStopped = true
-      server.driver.surroundings.told = []
+      server.driver.raftContext.events = []
     }
   }
-  settleReads(server, system)
+  completeAppliedReads(server, system)
 }
 
-/** The disk has everything up to a write. */
-export function onWritten(server: RaftMember, upTo: WriteId, system: System): void {
+/** Resumes the `Ready` loop once all writes up to `upTo` are durable. */
+export function handleFsyncComplete(server: RaftMember, upTo: WriteId, system: System): void {
   const { driver, config } = server
-  const { saving, ticker } = driver
-  if (saving === null || upTo < saving.upTo || driver.isStopped) return
-  noteSaved(server, system.monotonic() - saving.sinceUs, system)
-  driver.surroundings.system = system
-  // What applying an entry asks of Raft waits for its turn.
+  const { pendingSync, ticker } = driver
+  if (pendingSync === null || upTo < pendingSync.upTo || driver.isStopped) return
+  recordWalSync(server, system.monotonic() - pendingSync.sinceUs, system)
+  driver.raftContext.system = system
+  // Defer any Raft work that applying an entry triggers.
   driver.isDriving = true
-  applyEntries(server, saving.committed, system)
-  driver.saving = null
+  applyEntries(server, pendingSync.committed, system)
+  driver.pendingSync = null
   driver.isDriving = false
   if (driver.isStopped) return
-  finishReady(server, saving.messages, system)
-  // Of the ticks of the meantime one is left.
+  finishReady(server, pendingSync.messages, system)
+  // Of the ticks that elapsed during the fsync, keep only one.
   const now = Math.floor((system.monotonic() - ticker.startUs) / config.tickUs)
   ticker.done = Math.max(ticker.done, now - 1)
   driveRaft(server, system)
 }
 
 function finishReady(server: RaftMember, messages: readonly Message[], system: System): void {
-  sendOut(server, messages, system)
+  sendRaftMessages(server, messages, system)
   advance(server.raft)
   snapshotIfDue(server, system)
 }
 
-function sendOut(server: RaftMember, messages: readonly Message[], system: System): void {
+function sendRaftMessages(server: RaftMember, messages: readonly Message[], system: System): void {
   for (const { kind, to } of messages) {
-    if (kind === 'app') noteSent(server, system)
-    else if (kind === 'heartbeat') timeHeartbeat(server, to, system)
+    if (kind === 'app') recordAppendSent(server, system)
+    else if (kind === 'heartbeat') recordHeartbeatSent(server, to, system)
   }
-  const reports = sendMessages(server.transport, messages, system)
+  const reports = sendToPeers(server.transport, messages, system)
   for (const report of reports) {
     if (report.kind === 'unreachable') reportUnreachable(server.raft, report.peer)
     if (report.kind === 'snapshot-sent') reportSnapshot(server.raft, report.peer, report.result)

@@ -4,125 +4,140 @@ import type { System } from '../../../sim/host/system.ts'
 import { readIndex } from '../../raft/node.ts'
 import type { Raft } from '../../raft/raft.ts'
 import type { ReadState } from '../../raft/ready.ts'
-import { say } from '../logger.ts'
-import { nextRequestId, type Outcome, type Requests, type Waiting } from './pending-requests.ts'
+import { logLine } from '../logger.ts'
+import {
+  nextRequestId,
+  type PendingRequest,
+  type PendingRequests,
+  type RequestOutcome,
+} from './pending-requests.ts'
 
-/** The timer of a read index that does not come. */
-export const READ_TIMER = 'read-index'
+/** Timer that retries or fails an unanswered ReadIndex. */
+export const READ_INDEX_TIMER = 'read-index'
 
 /** Source: etcd v3.4.23, etcdserver/v3_server.go, readIndexRetryTime. */
 const RETRY_US = ms(500)
 
-/** The part of a member that serves reads. */
+/** The member state that linearizable reads need. */
 interface ReadingMember {
   readonly raft: Raft
-  readonly reads: Reads
-  readonly requests: Requests
+  readonly reads: PendingReads
+  readonly requests: PendingRequests
   readonly applied: { readonly index: number }
 }
 
-/** Reads that must not be older than their request. */
-export interface Reads {
-  /** For the next round. */
-  waiting: readonly Waiting[]
-  /** Reads that share a question to the leader; null: none is asked. */
-  round: Round | null
+/** A member's pending linearizable reads. */
+export interface PendingReads {
+  /** Reads queued for the next round. */
+  waiting: readonly PendingRequest[]
+  /** The ReadIndex round in progress, or null. */
+  round: ReadIndexRound | null
 }
 
-/** A question to the leader: what had you committed when I asked? */
-interface Round {
+/** One ReadIndex request, shared by a batch of reads. */
+interface ReadIndexRound {
   readonly token: string
-  readonly waiting: readonly Waiting[]
+  readonly waiting: readonly PendingRequest[]
   readonly dueUs: Micros
-  /** Null until the leader has answered. */
+  /** The leader's commit index, or null until the leader has responded. */
   readonly index: number | null
 }
 
-/** No reads. */
-export function createReads(): Reads {
+export function createPendingReads(): PendingReads {
   return { waiting: [], round: null }
 }
 
-/** Asks Raft to do something; the driver's own. */
-type Asking = (act: () => void) => void
+/** Runs an operation on the Raft node. See `runRaftAction`. */
+type RaftActionRunner = (action: () => void) => void
 
 /**
- * Lets a read wait until this member has applied all that was committed when it came.
+ * Sends one ReadIndex for all queued reads, unless a round is already in progress. The reads
+ * complete when this member has applied the returned index.
  *
  * Source: etcd v3.4.23, etcdserver/v3_server.go, linearizableReadLoop.
  */
-export function beginReading(
+export function startReadIndexRound(
   server: ReadingMember,
-  limitUs: Micros,
-  asking: Asking,
+  timeoutUs: Micros,
+  runAction: RaftActionRunner,
   system: System,
 ): void {
   const { reads, requests } = server
   if (reads.round !== null || reads.waiting.length === 0) return
   const token = nextRequestId(requests)
-  const dueUs = system.monotonic() + limitUs
+  const dueUs = system.monotonic() + timeoutUs
   reads.round = { token, waiting: reads.waiting, dueUs, index: null }
   reads.waiting = []
-  system.setTimer(READ_TIMER, 0, Math.min(RETRY_US, limitUs))
-  asking(() => readIndex(server.raft, token))
+  system.setTimer(READ_INDEX_TIMER, 0, Math.min(RETRY_US, timeoutUs))
+  runAction(() => readIndex(server.raft, token))
 }
 
-/** The leader has answered. */
-export function takeReadStates({ reads }: ReadingMember, states: readonly ReadState[]): void {
+/** Records the index that the leader returned for the current round. */
+export function handleReadStates({ reads }: ReadingMember, states: readonly ReadState[]): void {
   for (const { token, index } of states) {
     const { round } = reads
     if (round !== null && round.token === token) reads.round = { ...round, index }
   }
 }
 
-/** Serves the reads whose index is applied; gives whether it did. */
-export function settleReads({ reads, requests, applied }: ReadingMember, system: System): boolean {
+/** Completes the current round if its index has been applied. Returns true if it did. */
+export function completeAppliedReads(
+  { reads, requests, applied }: ReadingMember,
+  system: System,
+): boolean {
   const { round } = reads
   if (round === null || round.index === null || applied.index < round.index) return false
-  endRound(reads, requests.concluded, { kind: 'readable' }, system)
+  endRound(reads, requests.completed, { kind: 'readable' }, system)
   return true
 }
 
 function endRound(
-  reads: Reads,
-  concluded: { readonly waiting: Waiting; readonly outcome: Outcome }[],
-  outcome: Outcome,
+  reads: PendingReads,
+  completed: { readonly waiting: PendingRequest; readonly outcome: RequestOutcome }[],
+  outcome: RequestOutcome,
   system: System,
 ): void {
-  for (const waiting of reads.round?.waiting ?? []) concluded.push({ waiting, outcome })
+  for (const waiting of reads.round?.waiting ?? []) completed.push({ waiting, outcome })
   reads.round = null
-  system.clearTimer(READ_TIMER, 0)
+  system.clearTimer(READ_INDEX_TIMER, 0)
 }
 
-/** Another member leads: its clients ask again. */
-export function abandonReads({ reads, requests }: ReadingMember, system: System): void {
+/** Fails the current round after a leader change, so that its clients retry. */
+export function failReadsOnLeaderChange({ reads, requests }: ReadingMember, system: System): void {
   if (reads.round === null) return
-  endRound(reads, requests.concluded, { kind: 'leader-changed' }, system)
+  endRound(reads, requests.completed, { kind: 'leader-changed' }, system)
 }
 
-/** No answer has come: the leader is asked again, or the reads have failed. */
-export function onReadTimer(server: ReadingMember, asking: Asking, system: System): void {
+/** Resends the ReadIndex, or fails the round once its deadline has passed. */
+export function retryReadIndex(
+  server: ReadingMember,
+  runAction: RaftActionRunner,
+  system: System,
+): void {
   const { reads, requests } = server
   const { round } = reads
   if (round === null) return
-  const leftUs = round.dueUs - system.monotonic()
-  if (leftUs <= 0) {
-    const why = 'timed out waiting for read index response (local node might have slow network)'
-    say(system, 'W', 'etcdserver', `${why} timeout: 7s`)
+  const remainingUs = round.dueUs - system.monotonic()
+  if (remainingUs <= 0) {
+    const warning = 'timed out waiting for read index response (local node might have slow network)'
+    logLine(system, 'W', 'etcdserver', `${warning} timeout: 7s`)
     const outcome = { kind: 'timed-out', cause: 'etcdserver: request timed out' } as const
-    endRound(reads, requests.concluded, outcome, system)
+    endRound(reads, requests.completed, outcome, system)
     return
   }
   const sent = `sent-request-id: ${hashText(round.token) >>> 0}, retry-timeout: 500ms`
-  const what = 'waiting for ReadIndex response took too long, retrying'
-  say(system, 'W', 'etcdserver', `${what} (${sent})`)
-  system.setTimer(READ_TIMER, 0, Math.min(RETRY_US, leftUs))
-  asking(() => readIndex(server.raft, round.token))
+  const message = 'waiting for ReadIndex response took too long, retrying'
+  logLine(system, 'W', 'etcdserver', `${message} (${sent})`)
+  system.setTimer(READ_INDEX_TIMER, 0, Math.min(RETRY_US, remainingUs))
+  runAction(() => readIndex(server.raft, round.token))
 }
 
-/** A client went away; gives what waited for it. */
-export function forgetReader({ reads }: ReadingMember, exchange: number): readonly Waiting[] {
-  const isOther = (waiting: Waiting): boolean => waiting.exchange !== exchange
+/** Removes and returns the pending reads of a client that disconnected. */
+export function cancelClientReads(
+  { reads }: ReadingMember,
+  exchange: number,
+): readonly PendingRequest[] {
+  const isOther = (waiting: PendingRequest): boolean => waiting.exchange !== exchange
   const all = [...reads.waiting, ...(reads.round?.waiting ?? [])]
   reads.waiting = reads.waiting.filter(isOther)
   const { round } = reads

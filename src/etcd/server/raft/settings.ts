@@ -5,22 +5,30 @@ import { RAFT_3_4 } from '../../raft/version.ts'
 import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { Config } from '../options/config.ts'
 
-/** Bytes of entries in one append. Source: etcd v3.4.23, etcdserver/raft.go, maxSizePerMsg. */
-const MAX_BYTES = 1024 * 1024
-/** Appends in flight per peer. Source: the same, maxInflightMsgs. */
+/**
+ * Maximum size of the entries in one MsgApp.
+ *
+ * Source: etcd v3.4.23, etcdserver/raft.go, maxSizePerMsg.
+ */
+const MAX_MESSAGE_BYTES = 1024 * 1024
+/**
+ * Maximum number of in-flight MsgApps per peer.
+ *
+ * Source: etcd v3.4.23, etcdserver/raft.go, maxInflightMsgs.
+ */
 const MAX_IN_FLIGHT = 512
 
 /**
- * Raft as etcd 3.4 runs it.
+ * Returns the Raft configuration that etcd 3.4 uses.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, startNode.
  */
-export function raftSettings(config: Config, rules: Etcd34Rules, raftId: number): RaftConfig {
+export function createRaftConfig(config: Config, rules: Etcd34Rules, raftId: number): RaftConfig {
   return {
     id: raftId,
     electionTicks: config.electionTicks,
     heartbeatTicks: 1,
-    maxSizePerMessage: MAX_BYTES,
+    maxSizePerMessage: MAX_MESSAGE_BYTES,
     maxCommittedSizePerReady: 0,
     maxUncommittedSize: 0,
     maxInflightMessages: MAX_IN_FLIGHT,
@@ -39,20 +47,21 @@ export function raftSettings(config: Config, rules: Etcd34Rules, raftId: number)
 }
 
 /**
- * What Raft sees of its member: chance, and a listener. The system is there only while an input is
- * handled; what Raft tells is kept until its member reads it.
+ * Gives Raft its randomness and collects its trace events. `system` is set only while an input is
+ * being handled. Events are buffered until `flushRaftEvents`.
  */
-export class RaftSurroundings implements RaftContext {
+export class ServerRaftContext implements RaftContext {
   system: System | null = null
-  told: RaftEvent[] = []
-  readonly observe = (observation: RaftEvent): void => {
-    this.told.push(observation)
+  events: RaftEvent[] = []
+  readonly observe = (event: RaftEvent): void => {
+    this.events.push(event)
   }
 
-  /** Ticks from `electionTicks` to twice as many less one. */
+  /** Returns a random timeout in ticks, in the range [electionTicks, 2 * electionTicks). */
   drawElectionTimeout(electionTicks: number): number {
     return (
-      this.system?.draw('election-timeout', electionTicks, 2 * electionTicks - 1) ?? electionTicks
+      this.system?.randomInt('election-timeout', electionTicks, 2 * electionTicks - 1) ??
+      electionTicks
     )
   }
 }

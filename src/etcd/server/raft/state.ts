@@ -6,91 +6,90 @@ import type { HardState } from '../../raft/ready.ts'
 import type { MemberChange } from '../apply/membership.ts'
 import type { Replica } from '../apply/state-machine.ts'
 import type { HexId } from '../ids.ts'
-import type { Counters } from './metrics.ts'
-import type { Requests } from './pending-requests.ts'
-import type { Reads } from './read-index.ts'
-import type { RaftSurroundings } from './settings.ts'
+import type { ServerMetrics } from './metrics.ts'
+import type { PendingRequests } from './pending-requests.ts'
+import type { PendingReads } from './read-index.ts'
+import type { ServerRaftContext } from './settings.ts'
 
-/** The part of a member that drives Raft and puts requests into its log. */
+/** The member state needed to drive Raft and propose requests. */
 export interface RaftMember extends Replica {
-  readonly driver: Driver
-  readonly requests: Requests
+  readonly driver: RaftDriver
+  readonly requests: PendingRequests
   readonly leadership: Leadership
-  readonly reads: Reads
-  readonly counters: Counters
+  readonly reads: PendingReads
+  readonly metrics: ServerMetrics
 }
 
-/** What stands between Raft and the machine. */
-export interface Driver {
+/** The state of the `Ready` loop. Upstream: `raftNode`. */
+export interface RaftDriver {
   readonly storage: MemoryStorage
-  readonly surroundings: RaftSurroundings
+  readonly raftContext: ServerRaftContext
   ticker: Ticker
-  /** Raft is being driven: what it is asked meanwhile waits for its turn. */
+  /** True while the `Ready` loop is running, to prevent reentry. */
   isDriving: boolean
-  /** Nothing of Raft is carried out any more. */
+  /** True once the member has stopped processing `Ready`s. */
   isStopped: boolean
-  /** A Ready whose entries are on their way to the disk; null when the next may be taken. */
-  saving: Saving | null
-  /** Records that the disk has not been given yet. */
+  /** The `Ready` whose fsync is in progress, or null if the next one can be processed. */
+  pendingSync: PendingSync | null
+  /** WAL records that are buffered in the process and not yet written. */
   walBuffer: WalRecord[]
-  /** Index of the last snapshot taken. */
+  /** Index of the most recent snapshot. */
   snapshotIndex: number
-  /** When each peer was last sent a heartbeat, on the monotonic clock; see `timeHeartbeat`. */
+  /** Monotonic time of the last heartbeat to each peer. See `recordHeartbeatSent`. */
   readonly heartbeats: Map<number, Micros>
-  /** What waits for a leader. */
+  /** Proposals that are queued until a leader is known. */
   proposals: readonly Proposal[]
 }
 
-/** The ticks of Raft. */
+/** Tracks Raft's logical clock. */
 export interface Ticker {
-  /** Monotonic clock. */
+  /** Time of tick 0, on the monotonic clock. */
   readonly startUs: Micros
-  /** Ticks handed in. */
+  /** Number of ticks accounted for so far. */
   done: number
-  /** Tick at which the timer is armed; infinite when it is not. */
+  /** The tick that the timer is set for, or Infinity if it is not set. */
   armedTick: number
 }
 
-/** What follows when a Ready is on the disk. */
-export interface Saving {
+/** The work that remains for a `Ready` once its fsync completes. */
+export interface PendingSync {
   readonly upTo: number
-  /** Monotonic clock. */
+  /** Start of the fsync, on the monotonic clock. */
   readonly sinceUs: Micros
-  /** Entries that are committed by this very write: applied when it is durable. */
+  /** Entries that this same write commits. They are applied once it is durable. */
   readonly committed: readonly Entry[]
-  /** Messages of a follower: they leave when what they promise is durable. */
+  /** A follower's messages, which may be sent only once the write is durable. */
   readonly messages: readonly Message[]
 }
 
 /**
- * A record of the write-ahead log, behind the first one.
+ * A WAL record other than the initial metadata.
  *
- * Source: etcd v3.4.23, wal/wal.go, Save: each entry is a record, and so is the hard state after them.
+ * Source: etcd v3.4.23, wal/wal.go, Save (one record per entry, then one for the HardState).
  */
 export type WalRecord = Entry | HardState
 
-/** What waits for a leader: proposed as soon as one is known. */
+/** A proposal that is passed to Raft as soon as a leader is known. */
 export type Proposal =
-  /** `data`: payload of the entry, whichever API it belongs to. */
+  /** `data` is the encoded v2 or v3 request. */
   | { readonly kind: 'request'; readonly id: string; readonly data: string }
   | { readonly kind: 'change'; readonly id: string; readonly change: MemberChange }
-  /** Of another member that takes this one for the leader; `id` is empty. */
+  /** A MsgProp forwarded by a member that believes this one is the leader. */
   | { readonly kind: 'forwarded'; readonly id: ''; readonly message: Message }
 
-/** Who leads, as this member has told it last. */
+/** The leadership state as of the last `Ready`. */
 export interface Leadership {
-  /** Number of the leader inside Raft; 0 for none. */
+  /** Raft ID of the leader, or 0 if there is none. */
   leader: number
-  /** This member leads. */
-  isOwn: boolean
-  /** Monotonic clock when this member became leader last; minus infinity before. */
-  ownSinceUs: Micros
+  isLeader: boolean
+  /** Monotonic time at which this member last became leader, or -Infinity if it never has. */
+  electedAtUs: Micros
   readonly statistics: ServerStatistics
 }
 
-/** Counters of `/v2/stats/self`. */
+/** The statistics served at `/v2/stats/self`. */
 export interface ServerStatistics {
-  /** Wall clock, microseconds since 1970. */
+  /** Start time, in microseconds since the Unix epoch. */
   readonly startedUs: number
   state: 'leader' | 'follower'
   leader: HexId

@@ -1,58 +1,58 @@
 import { memoize } from '../../../base/memoize.ts'
 import { DAMAGED_RECORD, TORN_RECORD } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { createLeases } from '../../lease/lessor.ts'
+import { createLessor } from '../../lease/lessor.ts'
 import type { ConfChange } from '../../raft/conf-change.ts'
 import { type Entry, NO_ENTRIES } from '../../raft/log/entry.ts'
 import { MemoryStorage } from '../../raft/log/memory-storage.ts'
 import type { Snapshot } from '../../raft/message.ts'
 import type { Ready } from '../../raft/ready.ts'
-import { tell } from '../../shared/emit.ts'
-import { encodeState } from '../apply/apply.ts'
-import { changeOf, contextIn } from '../apply/conf-change.ts'
+import { emitEvent } from '../../shared/emit.ts'
+import { encodeSnapshotState } from '../apply/apply.ts'
+import { decodeConfChangeContext, toConfChange } from '../apply/conf-change.ts'
 import type { HexId } from '../ids.ts'
-import { say } from '../logger.ts'
+import { logLine } from '../logger.ts'
 import type { Config } from '../options/config.ts'
 import { DEFAULT_SNAPSHOT_COUNT } from '../options/config-check.ts'
 import type { RaftMember, WalRecord } from './state.ts'
 
-/** The first record: whose log this is. */
+/** The first WAL record, which identifies the member and its cluster. */
 interface WalMetadata {
   readonly id: HexId
   readonly clusterId: HexId
 }
 
-/** What lies behind a compacted log. */
+/** The contents of the snapshot file. */
 export interface SnapshotFile {
   readonly snapshot: Snapshot
 }
 
-const walFile = ({ dataDir }: Config): string => walIn(dataDir)
-/** Asked for at every write. */
-const walIn = memoize((dataDir: string) => `${dataDir}/member/wal`)
+const walFile = ({ dataDir }: Config): string => walPathInDir(dataDir)
+/** Memoized because every WAL write needs the path. */
+const walPathInDir = memoize((dataDir: string) => `${dataDir}/member/wal`)
 const snapshotFile = ({ dataDir }: Config): string => `${dataDir}/member/snap`
-/** The key-value database. */
+/** Returns the path of the backend (bbolt) database. */
 export const databaseFile = ({ dataDir }: Config): string => `${dataDir}/member/snap/db`
-/** Which peers a proxy knows. */
+/** Returns the path of the file in which a proxy stores the cluster's peer URLs. */
 export const proxyFile = ({ dataDir }: Config): string => `${dataDir}/proxy/cluster`
 
-/** What an earlier process left in the data directory. */
+/** The contents of the data directory at start-up. */
 export interface DataDirectory {
   readonly hasMember: boolean
   readonly hasProxy: boolean
   readonly hasLog: boolean
-  /** Whose log it is; empty without one. */
+  /** Member ID in the WAL metadata, or empty if there is no WAL. */
   readonly memberId: HexId
 }
 
 /**
- * Looks what is there.
+ * Inspects the data directory.
  *
- * @param paths All files of the machine.
+ * @param paths - All files on the machine.
  *
  * Source: etcd v3.4.23, etcdmain/etcd.go, identifyDataDirOrDie; etcdserver, wal.Exist.
  */
-export function lookAtDirectory(
+export function inspectDataDir(
   config: Config,
   paths: readonly string[],
   system: System,
@@ -67,102 +67,107 @@ export function lookAtDirectory(
   }
 }
 
-/** Takes the database for this process alone; false while another one has it. */
+/** Tries to lock the backend database. Returns false if another process holds the lock. */
 export const lockDatabase = (config: Config, system: System): boolean =>
   system.disk.lock(databaseFile(config))
 
-/** Whether the log holds a record that is not what was written. */
-export function isLogDamaged(config: Config, system: System): boolean {
+/** Returns true if the WAL contains a corrupt record. */
+export function isWalCorrupt(config: Config, system: System): boolean {
   return system.disk.records(walFile(config)).includes(DAMAGED_RECORD)
 }
 
 /**
- * Why a member finds no room for its files, in the words of the part that needs it; undefined when it does.
+ * Returns the fatal error if a full disk prevents creating the backend database or the WAL.
  *
  * Source: etcd v3.4.23, mvcc/backend/backend.go, newBackend; etcdserver/raft.go, startNode.
  */
-export function roomTrouble(config: Config, system: System): RoomTrouble | undefined {
+export function checkDiskSpace(config: Config, system: System): DiskFullError | undefined {
   if (!system.disk.isFull) return undefined
   const file = databaseFile(config)
   if (!system.disk.files().includes(file)) {
-    const text = `cannot open database at ${file} (write ${file}: ${NO_ROOM})`
+    const text = `cannot open database at ${file} (write ${file}: ${NO_SPACE})`
     return { source: 'mvcc/backend', text }
   }
   const hasLog = system.disk.records(walFile(config)).length > 0
-  return hasLog ? undefined : { source: 'etcdserver', text: `create wal error: ${NO_ROOM}` }
+  return hasLog ? undefined : { source: 'etcdserver', text: `create wal error: ${NO_SPACE}` }
 }
 
-/** What ends a process whose disk is full. */
-interface RoomTrouble {
+/** A disk-full error and the upstream package that logs it. */
+interface DiskFullError {
   readonly source: string
   readonly text: string
 }
 
-const NO_ROOM = 'no space left on device'
+const NO_SPACE = 'no space left on device'
 
-/** The key-value database exists from the first moment on: before discovery. */
+/** Creates the backend database file. etcd does this early, even before discovery. */
 export function createDatabase(config: Config, system: System): void {
-  // A start leaves what is there.
+  // Keep the contents of an existing database.
   const file = databaseFile(config)
   system.disk.replace(file, system.disk.value(file) ?? {})
   system.disk.flush()
 }
 
-/** What the database knows before the log is gone through: up to where it is compacted. */
+/** The only backend state that is needed before WAL replay: the compacted revision. */
 interface DatabaseFile {
   readonly compacted?: number
 }
 
-/** Keeps in the database up to where its history is forgotten. */
-export function keepCompacted(config: Config, compacted: number, system: System): void {
+/** Stores the compacted revision in the backend database. */
+export function saveCompactedRevision(config: Config, compacted: number, system: System): void {
   system.disk.replace(databaseFile(config), { compacted } satisfies DatabaseFile)
 }
 
-/** Says what the database of a member that starts again has forgotten. Source: mvcc/kvstore.go, restore. */
-export function sayCompacted(config: Config, system: System): void {
+/**
+ * Logs the stored compacted revision on restart.
+ *
+ * Source: mvcc/kvstore.go, restore.
+ */
+export function logCompactedRevision(config: Config, system: System): void {
   const { compacted } = (system.disk.value(databaseFile(config)) ?? {}) as DatabaseFile
-  if (compacted !== undefined) say(system, 'I', 'mvcc', `restore compact to ${compacted}`)
+  if (compacted !== undefined) logLine(system, 'I', 'mvcc', `restore compact to ${compacted}`)
 }
 
-/** Begins the log of a new member. */
-export function createLog(config: Config, metadata: WalMetadata, system: System): void {
+/** Creates the WAL of a new member. */
+export function createWal(config: Config, metadata: WalMetadata, system: System): void {
   system.disk.append(walFile(config), metadata)
   system.disk.flush()
 }
 
-/** What a restart finds. */
+/** A member's persistent state, as loaded from disk. */
 export interface LoadedMember extends WalMetadata {
   readonly storage: MemoryStorage
   readonly snapshot: Snapshot | null
 }
 
 /**
- * Reads snapshot and log; a record torn by a power cut ends the log.
+ * Loads the snapshot and replays the WAL. A torn record, left by a power failure, truncates the
+ * WAL.
  *
  * Source: etcd v3.4.23, etcdserver/storage.go, readWAL; etcdserver/raft.go, restartNode.
  */
 export function loadMember(config: Config, system: System): LoadedMember {
   const storage = new MemoryStorage()
-  const found = system.disk.value(snapshotFile(config)) as SnapshotFile | undefined
-  if (found !== undefined) storage.applySnapshot(found.snapshot)
+  const stored = system.disk.value(snapshotFile(config)) as SnapshotFile | undefined
+  if (stored !== undefined) storage.applySnapshot(stored.snapshot)
   const records = system.disk.records(walFile(config))
   const torn = records.findIndex((record) => record === TORN_RECORD || 'torn' in record)
-  const sound = torn < 0 ? records : records.slice(0, torn)
+  const intact = torn < 0 ? records : records.slice(0, torn)
   if (torn >= 0) system.disk.truncate(walFile(config), torn)
-  for (const record of sound.slice(1) as readonly WalRecord[]) {
+  for (const record of intact.slice(1) as readonly WalRecord[]) {
     if ('data' in record) storage.append([record])
     else storage.setHardState(record)
   }
-  const { id, clusterId } = sound[0] as WalMetadata
-  return { id, clusterId, storage, snapshot: found?.snapshot ?? null }
+  const { id, clusterId } = intact[0] as WalMetadata
+  return { id, clusterId, storage, snapshot: stored?.snapshot ?? null }
 }
 
 /**
- * Writes what a hand-out wants kept. Gives the write that must be durable before the next one is
- * taken; null when none must.
+ * Persists the snapshot, entries and HardState of a `Ready`. Returns the ID of the write that must
+ * be durable before the next `Ready`, or null if no fsync is needed.
  */
-export function persistReady(server: RaftMember, given: Ready, system: System): number | null {
-  const { entries, hardState, snapshot, mustSync: isPromise } = given
+export function persistReady(server: RaftMember, rd: Ready, system: System): number | null {
+  const { entries, hardState, snapshot, mustSync: needsSync } = rd
   if (entries.length === 0 && hardState === undefined && snapshot === undefined) return null
   const { config, driver } = server
   const { storage } = driver
@@ -176,25 +181,25 @@ export function persistReady(server: RaftMember, given: Ready, system: System): 
     driver.walBuffer.push(hardState)
     storage.setHardState(hardState)
   }
-  const mustSync = server.rules.member.mustSync({ hasEntries: entries.length > 0, isPromise })
+  const mustSync = server.rules.member.mustSync({ hasEntries: entries.length > 0, needsSync })
   if (!mustSync && snapshot === undefined) return null
-  flushLog(server, system)
+  flushWal(server, system)
   return system.disk.sync()
 }
 
 /**
- * Hands what the process still holds to the disk. Records that need not be durable at once stay in
- * the process until then: they are lost when it is killed.
+ * Writes the buffered WAL records to the disk. Records that need no fsync stay in the buffer until
+ * then, and are lost if the process is killed.
  *
- * Source: etcd v3.4.23, wal/wal.go, Save; wal/encoder.go: records go through a page writer.
+ * Source: etcd v3.4.23, wal/wal.go, Save; wal/encoder.go (records pass through a page writer).
  */
-export function flushLog(server: RaftMember, system: System): void {
+export function flushWal(server: RaftMember, system: System): void {
   const { config, driver } = server
   for (const record of driver.walBuffer) system.disk.append(walFile(config), record)
   driver.walBuffer = []
 }
 
-/** Keeps a snapshot, and of the log what its compaction has left. */
+/** Saves a snapshot and rewrites the WAL with the entries that remain after compaction. */
 function persistSnapshot(server: RaftMember, snapshot: Snapshot, system: System): void {
   const { config, driver } = server
   system.disk.replace(snapshotFile(config), { snapshot } satisfies SnapshotFile)
@@ -209,16 +214,21 @@ function persistSnapshot(server: RaftMember, snapshot: Snapshot, system: System)
   driver.walBuffer = []
 }
 
-/** Entries kept behind a snapshot for slow followers. Source: etcd v3.4.23, SnapshotCatchUpEntries. */
-const KEPT_ENTRIES = 5000
+/**
+ * Number of entries retained before a snapshot, so that slow followers can catch up.
+ *
+ * Source: etcd v3.4.23, SnapshotCatchUpEntries.
+ */
+const SNAPSHOT_CATCH_UP_ENTRIES = 5000
 
-/** After so many entries a snapshot is due. */
+/** Returns the number of applied entries that triggers a snapshot. */
 export function snapshotCountOf({ snapshotCount }: Config): number {
   return snapshotCount || DEFAULT_SNAPSHOT_COUNT
 }
 
 /**
- * Takes a snapshot when enough was applied since the last one, and compacts the log.
+ * Takes a snapshot and compacts the log if more than `--snapshot-count` entries were applied since
+ * the last one.
  *
  * Source: etcd v3.4.23, etcdserver/server.go, triggerSnapshot and snapshot.
  */
@@ -228,36 +238,40 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
   const count = applied.index - snapshotIndex
   if (count <= snapshotCountOf(config)) return
   const text = `start to snapshot (applied: ${applied.index}, lastsnap: ${snapshotIndex})`
-  say(system, 'I', 'etcdserver', text)
+  logLine(system, 'I', 'etcdserver', text)
   if (system.disk.isFull) {
     const [term, index] = [applied.term, applied.index].map((n) => n.toString(16).padStart(16, '0'))
     const file = `${snapshotFile(config)}/${term}-${index}.snap`
-    say(system, 'C', 'etcdserver', `save snapshot error: write ${file}: ${NO_ROOM}`)
+    logLine(system, 'C', 'etcdserver', `save snapshot error: write ${file}: ${NO_SPACE}`)
     driver.isStopped = true
     system.exit(1)
     return
   }
   const { store, backend, rules } = server
-  const isWhole = rules.member.savesLeases
-  const data = encodeState(store, isWhole ? backend : { ...backend, leases: createLeases() })
+  const includesLeases = rules.member.savesLeases
+  const data = encodeSnapshotState(
+    store,
+    includesLeases ? backend : { ...backend, leases: createLessor() },
+  )
   const snapshot = storage.createSnapshot(applied.index, raft.members.configuration, data)
   if (typeof snapshot === 'string') return
   driver.snapshotIndex = applied.index
-  say(system, 'I', 'etcdserver', `saved snapshot at index ${applied.index}`)
-  const compactTo = applied.index - KEPT_ENTRIES
+  logLine(system, 'I', 'etcdserver', `saved snapshot at index ${applied.index}`)
+  const compactTo = applied.index - SNAPSHOT_CATCH_UP_ENTRIES
   if (compactTo > storage.firstIndex) {
     storage.compact(compactTo)
-    say(system, 'I', 'etcdserver', `compacted raft log at ${compactTo}`)
+    logLine(system, 'I', 'etcdserver', `compacted raft log at ${compactTo}`)
   }
   persistSnapshot(server, snapshot, system)
-  tell(system, { kind: 'raft.snapshot-taken', name: config.name, index: applied.index })
+  emitEvent(system, { kind: 'raft.snapshot-taken', name: config.name, index: applied.index })
 }
 
 /**
- * Makes a log that knows one member of a log that knows several: drops what is not committed, and
- * removes everybody else.
+ * Implements `--force-new-cluster`: discards uncommitted entries and appends committed ConfChanges
+ * that remove all other members.
  *
- * Source: etcd v3.4.23, etcdserver/raft.go, restartAsStandaloneNode, getIDs, createConfigChangeEnts.
+ * Source: etcd v3.4.23, etcdserver/raft.go, restartAsStandaloneNode, getIDs,
+ * createConfigChangeEnts.
  */
 export function forceNewCluster(
   config: Config,
@@ -268,12 +282,12 @@ export function forceNewCluster(
   const kept = entriesUpTo(loaded.storage, commit)
   const lost = loaded.storage.lastIndex - commit
   if (lost > 0) {
-    say(system, 'I', 'etcdserver', `discarding ${lost} uncommitted WAL entries `)
+    logLine(system, 'I', 'etcdserver', `discarding ${lost} uncommitted WAL entries `)
   }
-  const others = [...standingMembers(kept)].filter(([id]) => id !== loaded.id)
+  const others = [...replayMembership(kept)].filter(([id]) => id !== loaded.id)
   const removals = others.map(([, added], position): Entry => {
-    const { member } = contextIn(added).change
-    const change = changeOf({ id: '', change: { kind: 'remove', member } })
+    const { member } = decodeConfChangeContext(added).change
+    const change = toConfChange({ id: '', change: { kind: 'remove', member } })
     return { kind: 'conf-change', term, index: commit + 1 + position, data: '', change }
   })
   const storage = new MemoryStorage()
@@ -294,12 +308,14 @@ function entriesUpTo(storage: MemoryStorage, commit: number): readonly Entry[] {
   return storage.entries(firstIndex, commit + 1, Number.POSITIVE_INFINITY)
 }
 
-/** Members by id, as the configuration entries add and remove them. */
-function standingMembers(entries: readonly Entry[]): ReadonlyMap<HexId, ConfChange> {
+/**
+ * Replays the ConfChange entries and returns, for each remaining member, the change that added it.
+ */
+function replayMembership(entries: readonly Entry[]): ReadonlyMap<HexId, ConfChange> {
   const members = new Map<HexId, ConfChange>()
   for (const { change } of entries) {
     if (change === undefined || change.context === '') continue
-    const { kind, member } = contextIn(change).change
+    const { kind, member } = decodeConfChangeContext(change).change
     if (kind === 'add') members.set(member.id, change)
     if (kind === 'remove') members.delete(member.id)
   }

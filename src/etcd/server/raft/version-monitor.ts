@@ -2,145 +2,153 @@ import { type Micros, NEVER, seconds } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
-import { shortVersion, VERSION_PATH, VERSION_TIMER } from '../apply/membership.ts'
-import { logRequest } from '../apply/v2.ts'
+import { CLUSTER_VERSION_PATH, shortVersion, VERSION_MONITOR_TIMER } from '../apply/membership.ts'
+import { createV2LogRequest } from '../apply/v2.ts'
 import type { HexId } from '../ids.ts'
-import { say } from '../logger.ts'
+import { logLine } from '../logger.ts'
 import { type Member, sortedMembers } from '../member.ts'
-import { requestFailure } from '../transport/failure.ts'
-import { ASKING, askMember } from '../transport/request.ts'
-import { proposeRequest } from './propose.ts'
+import { formatRequestFailure } from '../transport/failure.ts'
+import { EMPTY_PEER_BODY, sendPeerRequest } from '../transport/request.ts'
+import { proposeV2Request } from './propose.ts'
 import type { RaftMember } from './state.ts'
 
-/** The part of a member that looks after the version of the cluster. */
-export interface MonitoringMember extends RaftMember {
+/** The member state needed to monitor the cluster version. */
+export interface VersionMonitorMember extends RaftMember {
   monitor: VersionMonitor
 }
 
-/** A leader's look at the versions of all members, one member after the other. */
+/** The leader's periodic round of `GET /version` requests, sent to one member at a time. */
 export interface VersionMonitor {
-  /** The member that is asked now, at one of its peer URLs; null between two. */
-  asked: {
+  /** The request in progress, or null. `position` is an index into the member's peer URLs. */
+  inFlight: {
     readonly member: Member
     readonly position: number
     readonly exchange: ExchangeId
   } | null
-  /** Of each member that was asked in this round: whether its version is known. */
-  found: readonly boolean[]
-  /** Members still to be asked in this round. */
-  left: readonly HexId[]
-  /** Monotonic clock: when the round began. */
+  /** For each member queried in this round, whether its version was obtained. */
+  results: readonly boolean[]
+  /** Members that have not been queried in this round. */
+  remaining: readonly HexId[]
+  /** Start of the round, on the monotonic clock. */
   readonly startedUs: Micros
 }
 
 /** Source: etcd v3.4.23, etcdserver/server.go, monitorVersionInterval. */
 const INTERVAL_US = seconds(4)
-const LEAST_VERSION = '3.0.0'
-/** All members run the same program: the lowest version is the one there is. */
-const OWN_VERSION = '3.4.0'
+const MIN_CLUSTER_VERSION = '3.0.0'
+/** All simulated members run the same version, so it is also the cluster's minimum. */
+const LOCAL_VERSION = '3.4.0'
 
-/** Source: etcd v3.4.23, etcdserver/server.go, peerRt: not the client of the transport. */
-const LIMITS = { dial: seconds(2), header: NEVER, total: NEVER, client: 1 } as const
+/**
+ * These requests use their own HTTP client, not the Raft transport's.
+ *
+ * Source: etcd v3.4.23, etcdserver/server.go, peerRt.
+ */
+const TIMEOUTS = { dial: seconds(2), header: NEVER, total: NEVER, client: 1 } as const
 
-/** Begins a round, if this member leads. */
-export function onVersionTimer(server: MonitoringMember, system: System): void {
-  // A round under way begins the next pause when it ends.
-  if (server.monitor.asked !== null) return
-  if (!server.leadership.isOwn) {
-    system.setTimer(VERSION_TIMER, 0, INTERVAL_US)
+/** Starts a round if this member is the leader. */
+export function onVersionTimer(server: VersionMonitorMember, system: System): void {
+  // The round in progress sets the timer when it finishes.
+  if (server.monitor.inFlight !== null) return
+  if (!server.leadership.isLeader) {
+    system.setTimer(VERSION_MONITOR_TIMER, 0, INTERVAL_US)
     return
   }
-  const left = sortedMembers(server.membership.members.values()).map(({ id }) => id)
-  server.monitor = { asked: null, found: [], left, startedUs: system.monotonic() }
-  askNext(server, system)
+  const remaining = sortedMembers(server.membership.members.values()).map(({ id }) => id)
+  server.monitor = { inFlight: null, results: [], remaining, startedUs: system.monotonic() }
+  queryNextMember(server, system)
 }
 
-function askNext(server: MonitoringMember, system: System): void {
+function queryNextMember(server: VersionMonitorMember, system: System): void {
   const { monitor, membership } = server
-  for (const id of monitor.left) {
-    monitor.left = monitor.left.slice(1)
+  for (const id of monitor.remaining) {
+    monitor.remaining = monitor.remaining.slice(1)
     const member = membership.members.get(id)
-    if (id === server.id) monitor.found = [...monitor.found, true]
+    if (id === server.id) monitor.results = [...monitor.results, true]
     else if (member !== undefined) {
-      askVersion(monitor, { member, position: 0 }, system)
+      requestVersion(monitor, { member, position: 0 }, system)
       return
     }
   }
   decideVersion(server, system)
 }
 
-function askVersion(
+function requestVersion(
   monitor: VersionMonitor,
   { member, position }: { readonly member: Member; readonly position: number },
   system: System,
 ): void {
-  const request = { method: 'GET', path: '/version', body: ASKING } as const
-  const exchange = askMember(member.peerUrls[position] ?? '', request, LIMITS, system)
-  monitor.asked = { member, position, exchange }
+  const request = { method: 'GET', path: '/version', body: EMPTY_PEER_BODY } as const
+  const exchange = sendPeerRequest(member.peerUrls[position] ?? '', request, TIMEOUTS, system)
+  monitor.inFlight = { member, position, exchange }
 }
 
-/** Whether an input is about a request of the monitor. */
-export function isMonitorInput({ monitor }: MonitoringMember, input: ProgramInput): boolean {
+/** Returns true if the input belongs to the monitor's current request. */
+export function isVersionMonitorInput(
+  { monitor }: VersionMonitorMember,
+  input: ProgramInput,
+): boolean {
   return (
-    'exchange' in input && input.kind !== 'request' && input.exchange === monitor.asked?.exchange
+    'exchange' in input && input.kind !== 'request' && input.exchange === monitor.inFlight?.exchange
   )
 }
 
-/** Takes an answer of a member; one that no URL reaches has no version. */
-export function takeMonitorInput(
-  server: MonitoringMember,
+/** Handles a response or failure. A member's version is unknown if all of its peer URLs fail. */
+export function handleVersionMonitorInput(
+  server: VersionMonitorMember,
   input: ProgramInput,
   system: System,
 ): void {
   const { monitor } = server
-  if (monitor.asked === null) return
+  if (monitor.inFlight === null) return
   if (input.kind === 'failed') {
-    const { member, position } = monitor.asked
+    const { member, position } = monitor.inFlight
     const url = member.peerUrls[position] ?? ''
-    const why = requestFailure('GET', `${url}/version`, input.failure)
-    const what = `failed to reach the peerURL(${url}) of member ${member.id}`
-    say(system, 'W', 'etcdserver', `${what} (${why})`)
+    const reason = formatRequestFailure('GET', `${url}/version`, input.failure)
+    const message = `failed to reach the peerURL(${url}) of member ${member.id}`
+    logLine(system, 'W', 'etcdserver', `${message} (${reason})`)
     if (position + 1 < member.peerUrls.length) {
-      askVersion(monitor, { member, position: position + 1 }, system)
+      requestVersion(monitor, { member, position: position + 1 }, system)
       return
     }
-    say(system, 'W', 'etcdserver', `cannot get the version of member ${member.id} (${why})`)
-  } else if (input.kind !== 'ended' && input.kind !== 'answered') return
-  monitor.asked = null
-  monitor.found = [...monitor.found, input.kind !== 'failed']
-  askNext(server, system)
+    logLine(system, 'W', 'etcdserver', `cannot get the version of member ${member.id} (${reason})`)
+  } else if (input.kind !== 'ended' && input.kind !== 'response') return
+  monitor.inFlight = null
+  monitor.results = [...monitor.results, input.kind !== 'failed']
+  queryNextMember(server, system)
 }
 
 /**
- * Raises the version of the cluster to the lowest of its members', as far as all are known.
+ * Raises the cluster version to the lowest member version, provided that all are known.
  *
- * Source: etcd v3.4.23, etcdserver/server.go, monitorVersions; cluster_util.go, decideClusterVersion.
+ * Source: etcd v3.4.23, etcdserver/server.go, monitorVersions; cluster_util.go,
+ * decideClusterVersion.
  */
-function decideVersion(server: MonitoringMember, system: System): void {
+function decideVersion(server: VersionMonitorMember, system: System): void {
   const { monitor, membership } = server
-  const isKnown = monitor.found.length > 0 && monitor.found.every((isFound) => isFound)
-  // Departure: upstream pauses when a round ends, some milliseconds after a whole second. Then no minute would
-  // be like the other.
-  const beyondUs = (system.monotonic() - monitor.startedUs) % seconds(1)
-  system.setTimer(VERSION_TIMER, 0, INTERVAL_US - beyondUs)
-  if (!server.leadership.isOwn) return
-  const lowest = isKnown ? OWN_VERSION : null
-  if (membership.version === null) setVersion(server, lowest ?? LEAST_VERSION, system)
+  const isKnown = monitor.results.length > 0 && monitor.results.every((isFound) => isFound)
+  // Departure: upstream starts the interval when the round ends, so rounds drift by a few
+  // milliseconds. Aligning them to whole seconds keeps an idle cluster periodic.
+  const driftUs = (system.monotonic() - monitor.startedUs) % seconds(1)
+  system.setTimer(VERSION_MONITOR_TIMER, 0, INTERVAL_US - driftUs)
+  if (!server.leadership.isLeader) return
+  const lowest = isKnown ? LOCAL_VERSION : null
+  if (membership.version === null) setVersion(server, lowest ?? MIN_CLUSTER_VERSION, system)
   else if (lowest !== null && membership.version < lowest) setVersion(server, lowest, system)
 }
 
-function setVersion(server: MonitoringMember, version: string, system: System): void {
+function setVersion(server: VersionMonitorMember, version: string, system: System): void {
   const { version: before } = server.membership
   const text =
     before === null
       ? `setting up the initial cluster version to ${shortVersion(version)}`
       : `updating the cluster version from ${shortVersion(before)} to ${shortVersion(version)}`
-  say(system, 'I', 'etcdserver', text)
-  const request = logRequest({ method: 'PUT', path: VERSION_PATH, value: version })
-  const waiting = {
+  logLine(system, 'I', 'etcdserver', text)
+  const request = createV2LogRequest({ method: 'PUT', path: CLUSTER_VERSION_PATH, value: version })
+  const pending = {
     exchange: 0,
-    purpose: { kind: 'cluster-version' },
+    context: { kind: 'cluster-version' },
     startedUs: system.monotonic(),
   } as const
-  proposeRequest(server, request, waiting, system)
+  proposeV2Request(server, request, pending, system)
 }

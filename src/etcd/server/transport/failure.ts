@@ -1,49 +1,65 @@
-import { goDialFailure } from '../../../sim/network/go-errors.ts'
+import { formatGoDialError } from '../../../sim/network/go-errors.ts'
 import type { ConnectionFailure, ExchangeId } from '../../../sim/network/http.ts'
-import { targetOf } from '../../../sim/network/request-url.ts'
+import { parseRequestTarget } from '../../../sim/network/request-url.ts'
 import type { RemoteLink, TransportView } from './state.ts'
 
 /**
- * What Go's HTTP client says about a request that failed: `Get "URL": dial tcp A: ...`.
+ * Formats a failed request like Go's HTTP client: `Get "URL": dial tcp A: ...`.
  *
- * @param method In capitals.
+ * @param method - HTTP method, in uppercase.
  */
-export function requestFailure(method: string, url: string, failure: ConnectionFailure): string {
+export function formatRequestFailure(
+  method: string,
+  url: string,
+  failure: ConnectionFailure,
+): string {
   const verb = method.charAt(0) + method.slice(1).toLowerCase()
-  return `${verb} "${url}": ${connectionFailure(url, failure)}`
-}
-
-/** The part after the URL. Source: Go 1.19, net, OpError; measured, fixtures/etcd-v2. */
-export function connectionFailure(url: string, failure: ConnectionFailure): string {
-  const endpoint = targetOf(url)?.endpoint ?? { host: '', port: 0 }
-  if (failure === 'reset') return 'EOF'
-  return goDialFailure(endpoint, failure) ?? 'context deadline exceeded'
+  return `${verb} "${url}": ${formatConnectionFailure(url, failure)}`
 }
 
 /**
- * Go's word for why a request to another member failed, without the URL before it.
+ * Formats the cause of a failed request, which follows the URL in Go's error.
  *
  * Source: Go 1.19, net, OpError; measured, fixtures/etcd-v2.
  */
-export function callFailure(
+export function formatConnectionFailure(url: string, failure: ConnectionFailure): string {
+  const endpoint = parseRequestTarget(url)?.endpoint ?? { host: '', port: 0 }
+  if (failure === 'reset') return 'EOF'
+  return formatGoDialError(endpoint, failure) ?? 'context deadline exceeded'
+}
+
+/**
+ * Formats Go's error for a failed request to a peer, without the URL prefix.
+ *
+ * Source: Go 1.19, net, OpError; measured, fixtures/etcd-v2.
+ */
+export function formatPeerFailure(
   link: RemoteLink,
   exchange: ExchangeId,
   failure: ConnectionFailure,
   view: TransportView,
 ): string {
   const isTimeout = failure === 'header-timeout' || failure === 'total-timeout'
-  if (isTimeout) return readTimeout(link, exchange, view)
-  return connectionFailure(link.urls[link.picked] ?? '', failure)
+  if (isTimeout) return formatReadTimeout(link, exchange, view)
+  return formatConnectionFailure(link.urls[link.picked] ?? '', failure)
 }
 
-/** A stream of which nothing was heard for too long. */
-export function readTimeout(link: RemoteLink, exchange: ExchangeId, view: TransportView): string {
+/** Formats Go's error for a read that timed out. */
+export function formatReadTimeout(
+  link: RemoteLink,
+  exchange: ExchangeId,
+  view: TransportView,
+): string {
   const local = `${hostOf(view.peerUrls[0])}:${localPort(exchange)}`
   return `read tcp ${local}->${authorityOf(link.urls[link.picked])}: i/o timeout`
 }
 
-/** A stream whose reader is gone. */
-export function writeReset(link: RemoteLink, exchange: ExchangeId, view: TransportView): string {
+/** Formats Go's error for a write to a connection that the peer has reset. */
+export function formatWriteReset(
+  link: RemoteLink,
+  exchange: ExchangeId,
+  view: TransportView,
+): string {
   const remote = `${hostOf(link.urls[link.picked])}:${localPort(exchange)}`
   const ends = `${authorityOf(view.peerUrls[0])}->${remote}`
   return `write tcp ${ends}: write: connection reset by peer`
@@ -52,16 +68,19 @@ export function writeReset(link: RemoteLink, exchange: ExchangeId, view: Transpo
 const FIRST_PORT = 32_768
 const PORT_COUNT = 28_232
 
-/** The network knows no client's ports: one of Linux's ephemeral ports stands for each exchange. */
+/**
+ * The simulated network has no client ports, so derive one in Linux's ephemeral range from the
+ * exchange ID.
+ */
 function localPort(exchange: ExchangeId): number {
   return FIRST_PORT + (exchange % PORT_COUNT)
 }
 
 function hostOf(url = ''): string {
-  return targetOf(url)?.endpoint.host ?? ''
+  return parseRequestTarget(url)?.endpoint.host ?? ''
 }
 
 function authorityOf(url = ''): string {
-  const { host = '', port = 0 } = targetOf(url)?.endpoint ?? {}
+  const { host = '', port = 0 } = parseRequestTarget(url)?.endpoint ?? {}
   return `${host}:${port}`
 }

@@ -1,71 +1,71 @@
 import { type Micros, NEVER } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { type ExchangeId, type Head, headerOf } from '../../../sim/network/http.ts'
+import { type ExchangeId, getHeader, type ResponseHead } from '../../../sim/network/http.ts'
 import type { HexId } from '../ids.ts'
-import { say } from '../logger.ts'
+import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
-import { requestFailure } from './failure.ts'
-import { askMember } from './request.ts'
+import { formatRequestFailure } from './failure.ts'
+import { sendPeerRequest } from './request.ts'
 
-/** A round of `GET PEER/members`, one peer after the other until one answers. */
+/**
+ * Fetches the member list with `GET /members`, trying one peer URL after another until one
+ * responds.
+ */
 export interface MembersFetch {
   readonly urls: readonly string[]
-  /** Of one request, from its dial to the end of the answer. */
-  readonly limitUs: Micros
-  /** Whether failures are worth a line. */
-  readonly isTold: boolean
-  /** Of the URL asked now. */
+  /** Timeout of each request, from the dial to the end of the response. */
+  readonly timeoutUs: Micros
+  readonly logsErrors: boolean
+  /** Index of the URL that is being tried. */
   position: number
   exchange: ExchangeId
-  head: Head | null
+  head: ResponseHead | null
   body: string
 }
 
-/** How a round ends. */
-export type MembersFound =
+export type MembersFetchResult =
   | { readonly kind: 'found'; readonly clusterId: HexId; readonly members: readonly Member[] }
-  /** Why is one of the texts of etcd. */
-  | { readonly kind: 'failed'; readonly why: string }
+  /** `reason` is etcd's error message. */
+  | { readonly kind: 'failed'; readonly reason: string }
 
-/** No URL answered. */
-const NO_ANSWER = 'could not retrieve cluster information from the given URLs'
+const ALL_URLS_FAILED = 'could not retrieve cluster information from the given URLs'
 
 /**
- * Begins a round; undefined when there is no URL to ask.
+ * Starts a fetch. Returns undefined if there are no URLs.
  *
  * Source: etcd v3.4.23, etcdserver/cluster_util.go, getClusterFromRemotePeers.
  */
-export function beginFetch(
-  { urls, limitUs, isTold }: Pick<MembersFetch, 'urls' | 'limitUs' | 'isTold'>,
+export function startMembersFetch(
+  { urls, timeoutUs, logsErrors }: Pick<MembersFetch, 'urls' | 'timeoutUs' | 'logsErrors'>,
   system: System,
 ): MembersFetch | undefined {
   if (urls.length === 0) return undefined
-  const fetch = { urls, limitUs, isTold, position: 0, exchange: 0, head: null, body: '' }
-  ask(fetch, system)
+  const fetch = { urls, timeoutUs, logsErrors, position: 0, exchange: 0, head: null, body: '' }
+  sendRequest(fetch, system)
   return fetch
 }
 
-function ask(fetch: MembersFetch, system: System): void {
-  const limits = { dial: NEVER, header: NEVER, total: fetch.limitUs }
+function sendRequest(fetch: MembersFetch, system: System): void {
+  const timeouts = { dial: NEVER, header: NEVER, total: fetch.timeoutUs }
   const request = { method: 'GET', path: '/members', body: '' } as const
   fetch.head = null
   fetch.body = ''
-  fetch.exchange = askMember(fetch.urls[fetch.position] ?? '', request, limits, system)
+  fetch.exchange = sendPeerRequest(fetch.urls[fetch.position] ?? '', request, timeouts, system)
 }
 
-/** Whether an input is about the round. */
-export function isFetchInput(fetch: MembersFetch, input: ProgramInput): boolean {
+/** Returns true if the input belongs to the fetch's current request. */
+export function isMembersFetchInput(fetch: MembersFetch, input: ProgramInput): boolean {
   return 'exchange' in input && input.kind !== 'request' && input.exchange === fetch.exchange
 }
 
-/** Takes an input; undefined while the round goes on. */
-export function advanceFetch(
+/** Handles an input. Returns undefined until the fetch has finished. */
+export function advanceMembersFetch(
   fetch: MembersFetch,
   input: ProgramInput,
   system: System,
-): MembersFound | undefined {
-  if (!isFetchInput(fetch, input)) return undefined
+): MembersFetchResult | undefined {
+  if (!isMembersFetchInput(fetch, input)) return undefined
   switch (input.kind) {
     case 'head':
       fetch.head = input.head
@@ -74,55 +74,60 @@ export function advanceFetch(
       if (typeof input.body === 'string') fetch.body += input.body
       return undefined
     case 'ended':
-      return conclude(fetch, system)
+      return handleResponse(fetch, system)
     case 'failed': {
       const url = fetch.urls[fetch.position] ?? ''
-      const why = requestFailure('GET', `${url}/members`, input.failure)
-      return goOn(fetch, `could not get cluster response from ${url}: ${why}`, system)
+      const reason = formatRequestFailure('GET', `${url}/members`, input.failure)
+      return tryNextUrl(fetch, `could not get cluster response from ${url}: ${reason}`, system)
     }
     default:
       return undefined
   }
 }
 
-function goOn(fetch: MembersFetch, trouble: string, system: System): MembersFound | undefined {
-  if (fetch.isTold) say(system, 'W', 'etcdserver', trouble)
+function tryNextUrl(
+  fetch: MembersFetch,
+  error: string,
+  system: System,
+): MembersFetchResult | undefined {
+  if (fetch.logsErrors) logLine(system, 'W', 'etcdserver', error)
   fetch.position += 1
-  if (fetch.position >= fetch.urls.length) return { kind: 'failed', why: NO_ANSWER }
-  ask(fetch, system)
+  if (fetch.position >= fetch.urls.length) return { kind: 'failed', reason: ALL_URLS_FAILED }
+  sendRequest(fetch, system)
   return undefined
 }
 
-function conclude(fetch: MembersFetch, system: System): MembersFound | undefined {
+function handleResponse(fetch: MembersFetch, system: System): MembersFetchResult | undefined {
   const url = fetch.urls[fetch.position] ?? ''
   const members = parseMembers(fetch.body)
   if (members === undefined) {
-    const trouble = `could not unmarshal cluster response from ${url}: invalid character`
-    return goOn(fetch, trouble, system)
+    const error = `could not unmarshal cluster response from ${url}: invalid character`
+    return tryNextUrl(fetch, error, system)
   }
-  const clusterId = headerOf(fetch.head?.headers ?? [], 'X-Etcd-Cluster-Id') ?? ''
+  const clusterId = getHeader(fetch.head?.headers ?? [], 'X-Etcd-Cluster-Id') ?? ''
   if (!/^[0-9a-f]{1,16}$/.test(clusterId)) {
-    return goOn(fetch, `could not parse the cluster ID from cluster res`, system)
+    return tryNextUrl(fetch, `could not parse the cluster ID from cluster res`, system)
   }
   if (members.length > 0) return { kind: 'found', clusterId, members }
-  return { kind: 'failed', why: 'failed to get raft cluster member(s) from the given URLs' }
+  return { kind: 'failed', reason: 'failed to get raft cluster member(s) from the given URLs' }
 }
 
 /**
- * Reads the answer of a peer port: ids are numbers of 64 bits there. Undefined for what is none.
+ * Parses a `/members` response, in which IDs are 64-bit numbers. Returns undefined if it is
+ * invalid.
  */
 function parseMembers(body: string): readonly Member[] | undefined {
-  // A number beyond 2^53 loses digits in JSON.parse: it is made a text first.
+  // Quote the IDs first, because JSON.parse loses precision above 2^53.
   const quoted = body.replace(/"id":\s*(\d+)/g, '"id":"$1"')
   try {
     const list: unknown = JSON.parse(quoted)
-    return Array.isArray(list) ? list.map(memberOf) : undefined
+    return Array.isArray(list) ? list.map(toMember) : undefined
   } catch {
     return undefined
   }
 }
 
-function memberOf(given: {
+function toMember(json: {
   id?: string
   peerURLs?: string[]
   name?: string
@@ -130,10 +135,10 @@ function memberOf(given: {
   isLearner?: boolean
 }): Member {
   return {
-    id: BigInt(given.id ?? '0').toString(16),
-    peerUrls: given.peerURLs ?? [],
-    name: given.name ?? '',
-    clientUrls: given.clientURLs ?? [],
-    isLearner: given.isLearner === true,
+    id: BigInt(json.id ?? '0').toString(16),
+    peerUrls: json.peerURLs ?? [],
+    name: json.name ?? '',
+    clientUrls: json.clientURLs ?? [],
+    isLearner: json.isLearner === true,
   }
 }

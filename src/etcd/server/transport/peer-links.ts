@@ -1,6 +1,6 @@
 /**
- * Links to members by their numbers inside Raft, in the order of their making. It searches: there
- * are few, and numbers of 53 bits as keys of a `Map` cost three times as much.
+ * Links to peers by Raft ID, in insertion order. Lookup is a linear search: there are few links,
+ * and a `Map` with 53-bit keys is three times slower.
  */
 export class PeerLinks<L extends { readonly raftId: number }> {
   private links: readonly L[] = []
@@ -15,7 +15,7 @@ export class PeerLinks<L extends { readonly raftId: number }> {
     return this.get(raftId) !== undefined
   }
 
-  /** Adds a link to a member that has none. */
+  /** Adds a link. The peer must not have one already. */
   add(link: L): void {
     this.links = [...this.links, link]
   }
@@ -28,7 +28,7 @@ export class PeerLinks<L extends { readonly raftId: number }> {
     this.links = []
   }
 
-  /** All of them; what is added or deleted later does not show in it. */
+  /** Returns a snapshot of the links, unaffected by later additions and deletions. */
   values(): readonly L[] {
     return this.links
   }

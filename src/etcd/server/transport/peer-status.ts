@@ -1,54 +1,63 @@
 import type { System } from '../../../sim/host/system.ts'
-import { say } from '../logger.ts'
+import { logLine } from '../logger.ts'
 import type { RemoteLink, StreamKind, Transport } from './state.ts'
 
-/** The package of its lines. */
+/** The package name in the transport's log lines. */
 export const RAFTHTTP = 'rafthttp'
 
-/** A stream in upstream's words. */
+/** Returns the name of a stream type as it appears in upstream's log lines. */
 export function streamName(stream: StreamKind): string {
   return stream === 'msgapp' ? 'stream MsgApp v2' : 'stream Message'
 }
 
 /**
- * Something got through. No two peers become active in the same microsecond: who was first decides
- * who is connected longest.
+ * Marks a peer as active after a successful exchange. Activation times are strictly increasing, so
+ * that `longestConnected` has no ties.
  *
  * Source: etcd v3.4.23, api/rafthttp/peer_status.go, activate.
  */
-export function activate(transport: Transport, link: RemoteLink, system: System): void {
+export function activatePeer(transport: Transport, link: RemoteLink, system: System): void {
   if (link.activeSince !== null) return
   transport.activatedUs = Math.max(system.monotonic(), transport.activatedUs + 1)
   link.activeSince = transport.activatedUs
-  say(system, 'I', RAFTHTTP, `peer ${link.id} became active`)
+  logLine(system, 'I', RAFTHTTP, `peer ${link.id} became active`)
 }
 
-/** What failed, and how: `{ action: 'read', source: 'stream Message' }`. */
-export interface Failure {
+/** A failed operation on a peer, such as `{ action: 'read', source: 'stream Message' }`. */
+export interface PeerFailure {
   readonly action: 'dial' | 'read' | 'write' | 'heartbeat' | 'post'
   readonly source: string
-  readonly why: string
+  readonly reason: string
 }
 
-/** Something did not get through; only the first time is told. Source: the same, deactivate. */
-export function deactivate(
+/**
+ * Marks a peer as inactive. Only the first failure is logged.
+ *
+ * Source: etcd v3.4.23, api/rafthttp/peer_status.go, deactivate.
+ */
+export function deactivatePeer(
   link: RemoteLink,
-  { action, source, why }: Failure,
+  { action, source, reason }: PeerFailure,
   system: System,
 ): void {
   if (link.activeSince === null) return
-  say(system, 'E', RAFTHTTP, `failed to ${action} ${link.id} on ${source} (${why})`)
-  say(system, 'I', RAFTHTTP, `peer ${link.id} became inactive (message send to peer failed)`)
+  logLine(system, 'E', RAFTHTTP, `failed to ${action} ${link.id} on ${source} (${reason})`)
+  logLine(system, 'I', RAFTHTTP, `peer ${link.id} became inactive (message send to peer failed)`)
   link.activeSince = null
 }
 
-/** A line about one end of a stream: `lost the TCP streaming connection with peer ...`. */
-export function sayOfStream(
+/** Logs a change of a stream's state, such as `lost the TCP streaming connection with peer ...`. */
+export function logStreamStatus(
   system: System,
   level: 'I' | 'W',
-  what: 'established a' | 'lost the' | 'closed the' | 'closed an existing',
+  change: 'established a' | 'lost the' | 'closed the' | 'closed an existing',
   end: { readonly id: string; readonly stream: StreamKind; readonly role: 'reader' | 'writer' },
 ): void {
   const name = `${streamName(end.stream)} ${end.role}`
-  say(system, level, RAFTHTTP, `${what} TCP streaming connection with peer ${end.id} (${name})`)
+  logLine(
+    system,
+    level,
+    RAFTHTTP,
+    `${change} TCP streaming connection with peer ${end.id} (${name})`,
+  )
 }

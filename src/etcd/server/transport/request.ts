@@ -4,29 +4,36 @@ import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import {
   type ExchangeId,
+  getHeader,
   type Headers,
   type HttpRequest,
-  headerOf,
   type PeerCall,
   type Timeouts,
 } from '../../../sim/network/http.ts'
-import { type Target, targetOf } from '../../../sim/network/request-url.ts'
+import { parseRequestTarget, type RequestTarget } from '../../../sim/network/request-url.ts'
 import { type HexId, SERVER_VERSION } from '../ids.ts'
 import type { Config } from '../options/config.ts'
-import type { PartialAnswer, RemoteLink, TransportCall, TransportView } from './state.ts'
+import type { PartialResponse, RemoteLink, TransportCall, TransportView } from './state.ts'
 
-/** Where the URL of a member leads that is used now; undefined when that is nowhere. */
-export function targetFor(link: RemoteLink): Target | undefined {
+/** Returns the address of the peer's currently selected URL, or undefined if it has none. */
+export function currentPeerTarget(link: RemoteLink): RequestTarget | undefined {
   return link.targets[link.picked]
 }
 
-/** Another URL next time. Source: etcd v3.4.23, api/rafthttp/urlpick.go, unreachable. */
-export function pickOther(link: RemoteLink): void {
+/**
+ * Selects the peer's next URL after a failure.
+ *
+ * Source: etcd v3.4.23, api/rafthttp/urlpick.go, unreachable.
+ */
+export function pickNextUrl(link: RemoteLink): void {
   link.picked = link.urls.length === 0 ? 0 : (link.picked + 1) % link.urls.length
 }
 
-/** What the transport needs to know of its member. It goes on to show who is removed. */
-export function viewOf({
+/**
+ * Creates the transport's view of its member. `removed` is shared with the membership, so it stays
+ * up to date.
+ */
+export function createTransportView({
   id,
   config,
   membership,
@@ -41,19 +48,27 @@ export function viewOf({
     localId: id,
     clusterId,
     peerUrls,
-    introduction: introduce({ localId: id, clusterId, peerUrls }),
-    dialLimitUs: seconds(1) + config.electionTicks * config.tickUs,
+    identityHeaders: createIdentityHeaders({ localId: id, clusterId, peerUrls }),
+    dialTimeoutUs: seconds(1) + config.electionTicks * config.tickUs,
     removed,
   }
 }
 
-/** What every request between members carries. Source: api/rafthttp/util.go, createPostRequest. */
-export function memberHeaders(authority: string, { introduction }: TransportView): Headers {
-  return [['Host', authority], ...introduction]
+/**
+ * Returns the headers of every request between members.
+ *
+ * Source: api/rafthttp/util.go, createPostRequest.
+ */
+export function peerRequestHeaders(authority: string, { identityHeaders }: TransportView): Headers {
+  return [['Host', authority], ...identityHeaders]
 }
 
-/** What a member says of itself in all its requests to others. Source: the same. */
-export function introduce({
+/**
+ * Returns the headers with which a member identifies itself to its peers.
+ *
+ * Source: api/rafthttp/util.go, createPostRequest.
+ */
+export function createIdentityHeaders({
   localId,
   clusterId,
   peerUrls,
@@ -68,55 +83,58 @@ export function introduce({
 }
 
 /**
- * For requests whose connection serves nothing else.
+ * Header for requests whose connection is not reused.
  *
- * Departure: upstream says nothing on the wire; its transport for streams keeps no idle connection.
+ * Departure: upstream sends no such header. Its stream transport simply keeps no idle connections.
  * Source: etcd v3.4.23, pkg/transport/timeout_transport.go, NewTimeoutTransport.
  */
-export const ON_ITS_OWN: Headers = [['Connection', 'close']]
+export const CONNECTION_CLOSE: Headers = [['Connection', 'close']]
 
 /**
- * Body of a request that has none. What members ask each other is not chronicled: a stream to a dead
- * peer is asked for ten times a second.
+ * Placeholder body for peer requests that have none. It keeps them out of the trace, which matters
+ * because a stream to a dead peer is redialled ten times per second.
  */
-export const ASKING: PeerCall = { kind: 'peer-call', message: Object.freeze({ kind: 'asking' }) }
+export const EMPTY_PEER_BODY: PeerCall = {
+  kind: 'peer-call',
+  message: Object.freeze({ kind: 'empty' }),
+}
 
-const memberTarget = memoize(targetOf)
+const memberTarget = memoize(parseRequestTarget)
 
-/** Asks a member for something that is none of Raft's, by one of its URLs. */
-export function askMember(
+/** Sends a non-Raft request to one of a member's peer URLs. */
+export function sendPeerRequest(
   url: string,
   { method, path, body }: Pick<HttpRequest, 'method' | 'path' | 'body'>,
-  limits: Timeouts,
+  timeouts: Timeouts,
   system: System,
 ): ExchangeId {
   const target = memberTarget(url)
   const endpoint = target?.endpoint ?? { host: '', port: 0 }
   const headers: Headers = [['Host', target?.authority ?? '']]
-  return system.request(endpoint, { method, path, headers, body }, limits)
+  return system.request(endpoint, { method, path, headers, body }, timeouts)
 }
 
-/** A call with what an input adds to its answer: the head, or a piece of text. */
-export function withAnswer<C extends Exclude<TransportCall, { kind: 'probe' }>>(
+/** Returns the call with a response head or body chunk added to its partial response. */
+export function appendToResponse<C extends Exclude<TransportCall, { kind: 'probe' }>>(
   call: C,
   input: Extract<NetworkInput, { kind: 'head' | 'chunk' }>,
 ): C {
   if (input.kind === 'chunk') {
-    if (call.answer === null || typeof input.body !== 'string') return call
-    return { ...call, answer: { ...call.answer, text: call.answer.text + input.body } }
+    if (call.response === null || typeof input.body !== 'string') return call
+    return { ...call, response: { ...call.response, text: call.response.text + input.body } }
   }
   const { status, headers } = input.head
-  const clusterId: HexId = headerOf(headers, 'X-Etcd-Cluster-Id') ?? ''
-  return { ...call, answer: { status, clusterId, text: '' } }
+  const clusterId: HexId = getHeader(headers, 'X-Etcd-Cluster-Id') ?? ''
+  return { ...call, response: { status, clusterId, text: '' } }
 }
 
-/** The whole answer of a call, when an input ends it; undefined while it goes on. */
-export function wholeAnswer(
+/** Returns the complete response if this input ends the call, otherwise undefined. */
+export function completedResponse(
   call: Exclude<TransportCall, { kind: 'probe' }>,
   input: NetworkInput,
-): PartialAnswer | undefined {
-  if (input.kind === 'ended') return call.answer ?? { status: 0, clusterId: '', text: '' }
-  if (input.kind !== 'answered') return undefined
+): PartialResponse | undefined {
+  if (input.kind === 'ended') return call.response ?? { status: 0, clusterId: '', text: '' }
+  if (input.kind !== 'response') return undefined
   const text = typeof input.body === 'string' ? input.body : ''
   return { status: input.status, clusterId: '', text }
 }

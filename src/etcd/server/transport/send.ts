@@ -3,14 +3,20 @@ import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import type { Headers } from '../../../sim/network/http.ts'
 import type { Message } from '../../raft/message.ts'
-import { noteAnswered } from '../../shared/follower-stats.ts'
-import { say } from '../logger.ts'
-import { callFailure } from './failure.ts'
-import { activate, deactivate, RAFTHTTP } from './peer-status.ts'
-import { memberHeaders, pickOther, targetFor, wholeAnswer, withAnswer } from './request.ts'
+import { recordAppendSuccess } from '../../shared/follower-stats.ts'
+import { logLine } from '../logger.ts'
+import { formatPeerFailure } from './failure.ts'
+import { activatePeer, deactivatePeer, RAFTHTTP } from './peer-status.ts'
+import {
+  appendToResponse,
+  completedResponse,
+  currentPeerTarget,
+  peerRequestHeaders,
+  pickNextUrl,
+} from './request.ts'
 import {
   NO_REPORTS,
-  type PartialAnswer,
+  type PartialResponse,
   type PeerLink,
   type RemoteLink,
   type Transport,
@@ -18,28 +24,33 @@ import {
   type TransportReport,
   type TransportView,
 } from './state.ts'
-import { pickStream, writeTo } from './stream-writer.ts'
+import { pickStream, writeToStream } from './stream-writer.ts'
 
-/** Posts to one member at a time, and how many more may wait. Source: api/rafthttp/pipeline.go. */
+/**
+ * Maximum concurrent pipeline POSTs per peer, and the maximum queued behind them.
+ *
+ * Source: api/rafthttp/pipeline.go.
+ */
 const MAX_POSTS = 4
 const MAX_QUEUED = 64
 
 /**
- * What an append on a stream counts for in the statistics: the time to write it into a buffer, not
- * the way to the peer and back. Computing takes no simulated time; measured in
- * fixtures/etcd-v2, 01a-bootstrap-3: 0.1 to 4.8, on average 0.7 and 1.0.
+ * The latency that the follower statistics record for a MsgApp sent on a stream. Upstream measures
+ * the time to encode it into a buffer, not the round trip. Computation takes no simulated time, so
+ * this constant is based on fixtures/etcd-v2, 01a-bootstrap-3 (range 0.1 to 4.8, averages 0.7 and
+ * 1.0).
  *
  * Source: etcd v3.4.23, api/rafthttp/msgappv2_codec.go, encode.
  */
 const ENCODING_US = 1
 
 /**
- * Sends messages of Raft, each by the stream that suits it; by a request of its own while there is
- * no stream, and for snapshots. A message to an unknown member is dropped.
+ * Sends Raft messages on the matching stream, or by POST if no stream is attached or the message is
+ * a snapshot. Messages to unknown members are dropped.
  *
  * Source: etcd v3.4.23, api/rafthttp/transport.go, Send; peer.go, send and pick.
  */
-export function sendMessages(
+export function sendToPeers(
   transport: Transport,
   messages: readonly Message[],
   system: System,
@@ -47,7 +58,7 @@ export function sendMessages(
   let reports: TransportReport[] | null = null
   for (const message of messages) {
     const isSent = sendMessage(transport, message, system)
-    if (!isSent) reports = [...(reports ?? []), ...lost(message)]
+    if (!isSent) reports = [...(reports ?? []), ...failureReports(message)]
   }
   return reports ?? NO_REPORTS
 }
@@ -56,29 +67,37 @@ function sendMessage(transport: Transport, message: Message, system: System): bo
   const link = transport.peers.get(message.to)
   if (link === undefined) {
     const remote = transport.remotes.get(message.to)
-    return remote === undefined || offer(transport, remote, message, system)
+    return remote === undefined || sendViaPipeline(transport, remote, message, system)
   }
   if (message.kind === 'snap') return sendSnapshot(transport, link, message, system)
   const stream = pickStream(link, message.kind === 'app')
-  if (stream === undefined) return offer(transport, link, message, system)
-  const isWritten = writeTo(
+  if (stream === undefined) return sendViaPipeline(transport, link, message, system)
+  const isWritten = writeToStream(
     { link, stream },
     { kind: 'peer-call', message },
     transport.view,
     system,
   )
-  if (isWritten && stream === 'msgapp') noteAnswered(link.latency, ENCODING_US)
+  if (isWritten && stream === 'msgapp') recordAppendSuccess(link.latency, ENCODING_US)
   return isWritten
 }
 
-function lost(message: Message): readonly TransportReport[] {
+function failureReports(message: Message): readonly TransportReport[] {
   const unreachable = { kind: 'unreachable', peer: message.to } as const
   if (message.kind !== 'snap') return [unreachable]
   return [unreachable, { kind: 'snapshot-sent', peer: message.to, result: 'failed' }]
 }
 
-/** Posts a message when a worker is free, or lets it wait; false when too many wait already. */
-function offer(transport: Transport, link: RemoteLink, message: Message, system: System): boolean {
+/**
+ * POSTs a message if a pipeline worker is free, otherwise queues it. Returns false if it was
+ * dropped.
+ */
+function sendViaPipeline(
+  transport: Transport,
+  link: RemoteLink,
+  message: Message,
+  system: System,
+): boolean {
   if (link.posts < MAX_POSTS) {
     if (!post(transport, link, { path: '/raft', message }, system)) return false
     link.posts += 1
@@ -97,46 +116,55 @@ function sendSnapshot(
   system: System,
 ): boolean {
   const index = message.snapshot?.index ?? 0
-  say(system, 'I', RAFTHTTP, `start to send database snapshot [index: ${index}, to ${link.id}]...`)
+  logLine(
+    system,
+    'I',
+    RAFTHTTP,
+    `start to send database snapshot [index: ${index}, to ${link.id}]...`,
+  )
   return post(transport, link, { path: '/raft/snapshot', message }, system)
 }
 
-/** False when no URL of the member leads anywhere. */
+/** POSTs a message. Returns false if the peer has no usable URL. */
 function post(
   transport: Transport,
   link: RemoteLink,
   { path, message }: { readonly path: string; readonly message: Message },
   system: System,
 ): boolean {
-  const target = targetFor(link)
+  const target = currentPeerTarget(link)
   if (target === undefined) return false
   const type = message.kind === 'snap' ? 'application/octet-stream' : 'application/protobuf'
   const headers: Headers = [
-    ...memberHeaders(target.authority, transport.view),
+    ...peerRequestHeaders(target.authority, transport.view),
     ['Content-Type', type],
   ]
-  const limits = { dial: transport.view.dialLimitUs, header: NEVER, total: NEVER }
+  const timeouts = { dial: transport.view.dialTimeoutUs, header: NEVER, total: NEVER }
   const body = { kind: 'peer-call', message } as const
-  const exchange = system.request(target.endpoint, { method: 'POST', path, headers, body }, limits)
+  const exchange = system.request(
+    target.endpoint,
+    { method: 'POST', path, headers, body },
+    timeouts,
+  )
   const isToRemote = transport.remotes.get(link.raftId) === link
-  const sent = { message, sentUs: system.monotonic(), answer: null }
+  const sent = { message, sentUs: system.monotonic(), response: null }
   transport.calls.set(exchange, { kind: 'post', peer: link.raftId, isToRemote, ...sent })
   return true
 }
 
 /**
- * Takes an input of a post.
+ * Handles a network input for a pipeline or snapshot POST.
  *
  * Source: etcd v3.4.23, api/rafthttp/pipeline.go, handle and post; snapshot_sender.go, send.
  */
-export function takePostInput(
+export function handlePostInput(
   transport: Transport,
   call: Extract<TransportCall, { kind: 'post' }>,
   input: NetworkInput,
   system: System,
 ): readonly TransportReport[] {
   if (input.kind === 'head' || input.kind === 'chunk') {
-    transport.calls.set(input.exchange, withAnswer(call, input))
+    transport.calls.set(input.exchange, appendToResponse(call, input))
     return NO_REPORTS
   }
   transport.calls.delete(input.exchange)
@@ -144,42 +172,49 @@ export function takePostInput(
   const link = links.get(call.peer)
   if (link === undefined) return NO_REPORTS
   const { message } = call
-  const answer = wholeAnswer(call, input)
+  const response = completedResponse(call, input)
   const isFailed = input.kind === 'failed'
-  const why = isFailed
-    ? callFailure(link, input.exchange, input.failure, transport.view)
-    : whyRefused(link, answer, transport.view, system)
-  if (why !== null) pickOther(link)
-  if (message.kind === 'snap') return endSnapshot(transport, { link, message }, why, system)
+  const error = isFailed
+    ? formatPeerFailure(link, input.exchange, input.failure, transport.view)
+    : checkPostResponse(link, response, transport.view, system)
+  if (error !== null) pickNextUrl(link)
+  if (message.kind === 'snap')
+    return finishSnapshotSend(transport, { link, message }, error, system)
   link.posts -= 1
-  if (!call.isToRemote && message.kind === 'app') noteOutcome(transport, call, why, system)
+  if (!call.isToRemote && message.kind === 'app')
+    recordAppendOutcome(transport, call, error, system)
   const reports = sendNext(transport, link, system)
-  if (why === REMOVED) {
-    activate(transport, link, system)
+  if (error === ERR_MEMBER_REMOVED) {
+    activatePeer(transport, link, system)
     return [{ kind: 'removed' }]
   }
-  if (why === null) {
-    activate(transport, link, system)
+  if (error === null) {
+    activatePeer(transport, link, system)
     return reports
   }
-  deactivate(link, { action: 'write', source: 'pipeline', why }, system)
-  return [...lost(message), ...reports]
+  deactivatePeer(link, { action: 'write', source: 'pipeline', reason: error }, system)
+  return [...failureReports(message), ...reports]
 }
 
-/** Source: api/rafthttp/pipeline.go, handle: there, a peer that was removed counts as reached. */
-function noteOutcome(
+/**
+ * Updates the follower statistics. As upstream, a "member removed" response counts as a success.
+ *
+ * Source: api/rafthttp/pipeline.go, handle.
+ */
+function recordAppendOutcome(
   transport: Transport,
   { peer, sentUs }: Extract<TransportCall, { kind: 'post' }>,
-  why: string | null,
+  error: string | null,
   system: System,
 ): void {
   const latency = transport.peers.get(peer)?.latency
   if (latency === undefined) return
-  if (why === null || why === REMOVED) noteAnswered(latency, system.monotonic() - sentUs)
+  if (error === null || error === ERR_MEMBER_REMOVED)
+    recordAppendSuccess(latency, system.monotonic() - sentUs)
   else latency.failCount += 1
 }
 
-/** A worker is free for the next message that waits. */
+/** Sends the next queued message after a POST has finished. */
 function sendNext(
   transport: Transport,
   link: RemoteLink,
@@ -188,42 +223,48 @@ function sendNext(
   const [next, ...others] = link.queued
   if (next === undefined) return NO_REPORTS
   link.queued = others
-  return offer(transport, link, next, system) ? NO_REPORTS : lost(next)
+  return sendViaPipeline(transport, link, next, system) ? NO_REPORTS : failureReports(next)
 }
 
-function endSnapshot(
+function finishSnapshotSend(
   transport: Transport,
   { link, message }: { readonly link: RemoteLink; readonly message: Message },
-  why: string | null,
+  error: string | null,
   system: System,
 ): readonly TransportReport[] {
-  const what = `database snapshot [index: ${message.snapshot?.index ?? 0}, to: ${link.id}]`
-  if (why === null) {
-    activate(transport, link, system)
-    say(system, 'I', RAFTHTTP, `${what} sent out successfully`)
+  const summary = `database snapshot [index: ${message.snapshot?.index ?? 0}, to: ${link.id}]`
+  if (error === null) {
+    activatePeer(transport, link, system)
+    logLine(system, 'I', RAFTHTTP, `${summary} sent out successfully`)
     return [{ kind: 'snapshot-sent', peer: link.raftId, result: 'finished' }]
   }
-  say(system, 'W', RAFTHTTP, `${what} failed to be sent out (${why})`)
-  deactivate(link, { action: 'post', source: 'sendMsgSnap', why }, system)
-  return why === REMOVED ? [{ kind: 'removed' }, ...lost(message)] : lost(message)
+  logLine(system, 'W', RAFTHTTP, `${summary} failed to be sent out (${error})`)
+  deactivatePeer(link, { action: 'post', source: 'sendMsgSnap', reason: error }, system)
+  return error === ERR_MEMBER_REMOVED
+    ? [{ kind: 'removed' }, ...failureReports(message)]
+    : failureReports(message)
 }
 
-const REMOVED = 'the member has been permanently removed from the cluster'
+const ERR_MEMBER_REMOVED = 'the member has been permanently removed from the cluster'
 
-/** Null for an answer that is none. Source: api/rafthttp/util.go, checkPostResponse. */
-function whyRefused(
+/**
+ * Returns the error for the response to a POST, or null on success.
+ *
+ * Source: api/rafthttp/util.go, checkPostResponse.
+ */
+function checkPostResponse(
   link: RemoteLink,
-  answer: PartialAnswer | undefined,
+  response: PartialResponse | undefined,
   view: TransportView,
   system: System,
 ): string | null {
-  const { status = 0, clusterId = '', text = '' } = answer ?? {}
+  const { status = 0, clusterId = '', text = '' } = response ?? {}
   if (status === 204) return null
-  if (status === 403) return REMOVED
-  const said = text.trimEnd()
+  if (status === 403) return ERR_MEMBER_REMOVED
+  const body = text.trimEnd()
   if (status !== 412) return `unexpected http status ${status} while posting to ${link.id}`
-  if (said !== 'cluster ID mismatch') return `unhandled error "${said}" when precondition failed`
+  if (body !== 'cluster ID mismatch') return `unhandled error "${body}" when precondition failed`
   const ids = `remote[${link.id}]=${clusterId}, local=${view.clusterId}`
-  say(system, 'E', RAFTHTTP, `request sent was ignored (cluster ID mismatch: ${ids})`)
-  return said
+  logLine(system, 'E', RAFTHTTP, `request sent was ignored (cluster ID mismatch: ${ids})`)
+  return body
 }

@@ -1,26 +1,26 @@
 import type { Micros } from '../../../base/time.ts'
 import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
-import { InFlight } from '../../../sim/network/in-flight.ts'
-import { type Target, targetOf } from '../../../sim/network/request-url.ts'
+import { InFlightMap } from '../../../sim/network/in-flight.ts'
+import { parseRequestTarget, type RequestTarget } from '../../../sim/network/request-url.ts'
 import type { Message } from '../../raft/message.ts'
-import { createLatency, type Latency } from '../../shared/follower-stats.ts'
+import { createFollowerStats, type FollowerStats } from '../../shared/follower-stats.ts'
 import type { HexId } from '../ids.ts'
 import { PeerLinks } from './peer-links.ts'
 
-/** What the transport needs to know of its member. */
+/** The member state that the transport reads. */
 export interface TransportView {
   readonly localId: HexId
   readonly clusterId: HexId
-  /** Where other members find this one; the first one's host stands in failure texts. */
+  /** This member's advertised peer URLs. The first one's host appears in error messages. */
   readonly peerUrls: readonly string[]
-  /** How long a connection may take to stand. Source: etcdserver/config.go, peerDialTimeout. */
-  readonly dialLimitUs: Micros
+  /** Source: etcdserver/config.go, peerDialTimeout. */
+  readonly dialTimeoutUs: Micros
   readonly removed: ReadonlySet<HexId>
-  /** Headers by which it introduces itself. */
-  readonly introduction: Headers
+  /** Headers that identify this member in every request to a peer. */
+  readonly identityHeaders: Headers
 }
 
-/** What the transport tells its member. */
+/** A notification from the transport to its member. */
 export type TransportReport =
   | { readonly kind: 'message'; readonly message: Message }
   | { readonly kind: 'unreachable'; readonly peer: number }
@@ -29,186 +29,196 @@ export type TransportReport =
       readonly peer: number
       readonly result: 'finished' | 'failed'
     }
-  /** A peer says that this member was removed. */
+  /** A peer reported that this member has been removed from the cluster. */
   | { readonly kind: 'removed' }
 
-/** Nothing to tell. */
 export const NO_REPORTS: readonly TransportReport[] = []
 
-/** Another member as the transport is told of it. */
+/** A member's identity and peer URLs, as passed to the transport. */
 export interface TransportPeer {
   readonly id: HexId
   readonly raftId: number
   readonly urls: readonly string[]
 }
 
-/** The two streams between members: appends, and everything else. */
+/** The two stream types: `msgapp` carries MsgApp, and `message` carries everything else. */
 export type StreamKind = 'msgapp' | 'message'
-/** In the order in which a peer is asked for them; positions are part of the keys of timers. */
+/** The stream types in dial order. Their indexes are part of timer keys. */
 export const STREAM_KINDS: readonly StreamKind[] = ['msgapp', 'message']
 
-/** Connections to all other members. Plain data; its member owns it. */
+/** A member's connections to all other members. Upstream: `rafthttp.Transport`. */
 export interface Transport {
   readonly view: TransportView
-  /** By the peer's number inside Raft. */
+  /** Links to the members in the member list, by Raft ID. */
   readonly peers: PeerLinks<PeerLink>
-  /** Members that made themselves known before the log did, by their number inside Raft. */
+  /** Links to members that contacted this one before it applied their addition, by Raft ID. */
   readonly remotes: PeerLinks<RemoteLink>
-  /** Requests of this member that are under way. */
-  readonly calls: InFlight<TransportCall>
-  /** Streams of other members that this one writes to. */
+  /** Outgoing requests in flight. */
+  readonly calls: InFlightMap<TransportCall>
+  /** Streams that peers have opened and that this member writes to. */
   readonly served: Map<ExchangeId, ServedStream>
-  /** Number of the next link, for the keys of its timers. */
+  /** Number for the next link, used in its timer keys. */
   nextLink: number
-  /** Monotonic clock: when a member became active last. */
+  /** Monotonic time at which a peer last became active. */
   activatedUs: Micros
 }
 
-/** An answer that this member keeps open and writes to. */
+/** A stream response that this member keeps open and writes to. */
 export interface ServedStream {
   readonly peer: number
   readonly stream: StreamKind
 }
 
-/** The way to another member by single requests. */
+/** A link that reaches another member by pipeline POSTs only. Upstream: `remote`. */
 export interface RemoteLink {
   readonly id: HexId
   readonly raftId: number
   urls: readonly string[]
-  /** Where the URLs lead; undefined for one that leads nowhere. */
-  targets: readonly (Target | undefined)[]
-  /** Position of the URL that is used. */
+  /** The parsed address of each URL, or undefined for an unusable URL. */
+  targets: readonly (RequestTarget | undefined)[]
+  /** Index of the URL in use. */
   picked: number
-  /** Monotonic clock; null while the member counts as inactive. */
+  /** Monotonic time at which the peer became active, or null while it is inactive. */
   activeSince: Micros | null
-  /** Posts under way. */
+  /** Number of POSTs in flight. */
   posts: number
-  /** Posts that wait for a free worker, oldest first. */
+  /** Messages waiting for a free pipeline worker, oldest first. */
   queued: readonly Message[]
 }
 
-/** The way to a peer: streams in both directions, requests while there are none, and probes. */
+/**
+ * A full link to a peer: streams in both directions, the pipeline as a fallback, and probers.
+ * Upstream: `peer`.
+ */
 export interface PeerLink extends RemoteLink {
-  /** Keys of its timers are made of it. */
+  /** Link number, from which its timer keys are derived. */
   readonly number: number
   readonly readers: Readonly<Record<StreamKind, StreamReader>>
   readonly writers: Readonly<Record<StreamKind, StreamWriter>>
   readonly probers: Readonly<Record<ProberKind, Prober>>
-  /** For the statistics alone: nothing depends on it. */
-  readonly latency: Latency
+  /** Reported in `/v2/stats/leader`. It has no effect on behaviour. */
+  readonly latency: FollowerStats
 }
 
-/** A stream that this member reads from a peer. */
+/** An inbound stream, which this member dials and reads. */
 export interface StreamReader {
-  state: 'resting' | 'dialling' | 'open'
-  /** 0 while it rests. */
+  state: 'idle' | 'dialling' | 'open'
+  /** 0 while the reader is idle. */
   exchange: ExchangeId
-  /** Monotonic clock: a lost stream is dialled again no earlier. */
+  /** Earliest monotonic time for the next redial. */
   redialUs: Micros
 }
 
-/** A stream that this member writes to a peer. An orphaned one has lost its reader unnoticed. */
+/**
+ * An outbound stream. It is `orphaned` when the reader has disconnected but no write has failed
+ * yet.
+ */
 export interface StreamWriter {
   state: 'detached' | 'attached' | 'orphaned'
-  /** 0 while it is detached. */
+  /** 0 while the writer is detached. */
   exchange: ExchangeId
-  /** Writes since its reader was lost. */
-  unheard: number
+  /** Number of writes since the reader disconnected. */
+  lostWrites: number
 }
 
-/** The peer whose link has a number; undefined when it is gone. */
-export function peerAt({ peers }: Transport, number: number): PeerLink | undefined {
+/** Returns the peer with the given link number, or undefined if it has been removed. */
+export function findPeerByNumber({ peers }: Transport, number: number): PeerLink | undefined {
   const links = peers.values()
   for (let at = 0; at < links.length; at += 1) if (links[at]?.number === number) return links[at]
   return undefined
 }
 
-/** One of a peer's two readers or writers. A look-up by its name took 2 % of an idle world. */
-export function endOf<E>(ends: Readonly<Record<StreamKind, E>>, stream: StreamKind): E {
+/**
+ * Selects a peer's reader or writer for a stream type. Indexing by name cost 2% of an idle
+ * simulation's time.
+ */
+export function selectStream<E>(ends: Readonly<Record<StreamKind, E>>, stream: StreamKind): E {
   return stream === 'msgapp' ? ends.msgapp : ends.message
 }
 
-/** The two probers of a peer: one keeps its connection, one dials for each probe as streams do. */
+/** A peer's two probers: `pipeline` reuses its connection, and `stream` dials for each probe. */
 export type ProberKind = 'pipeline' | 'stream'
-/** In the order in which they probe; positions are part of the keys of timers. */
+/** The probers in the order in which they run. Their indexes are part of timer keys. */
 export const PROBER_KINDS: readonly ProberKind[] = ['pipeline', 'stream']
 
-/** What the regular probes of a peer have found. */
+/** The status of one prober. */
 export interface Prober {
-  /** Of the probe under way; 0 for none. */
+  /** The probe in flight, or 0 if there is none. */
   exchange: ExchangeId
   isHealthy: boolean
-  /** Why the last probe failed; null before any has. */
-  trouble: string | null
+  /** The error of the last probe, or null if it succeeded or none has finished. */
+  lastError: string | null
 }
 
-/** What has come of an answer so far. */
-export interface PartialAnswer {
+/** The part of a response that has arrived so far. */
+export interface PartialResponse {
   readonly status: number
-  /** Of the member that answered. */
+  /** Cluster ID of the responding member. */
   readonly clusterId: HexId
   readonly text: string
 }
 
-/** A request that is under way; `answer` is null until its head is here. */
+/** An outgoing request in flight. `response` is null until the response head arrives. */
 export type TransportCall =
   | {
       readonly kind: 'stream'
-      /** Number of its link. */
+      /** The peer's link number. */
       readonly link: number
       readonly stream: StreamKind
-      readonly answer: PartialAnswer | null
+      readonly response: PartialResponse | null
     }
   | {
       readonly kind: 'post'
-      /** Its number inside Raft. */
+      /** The peer's Raft ID. */
       readonly peer: number
-      /** Sent as to a member that was no peer at that time. */
+      /** True if the request was sent through a remote rather than a peer link. */
       readonly isToRemote: boolean
       readonly message: Message
-      /** Monotonic clock. */
+      /** Send time, on the monotonic clock. */
       readonly sentUs: Micros
-      readonly answer: PartialAnswer | null
+      readonly response: PartialResponse | null
     }
   | { readonly kind: 'probe'; readonly link: number; readonly prober: ProberKind }
 
-/** No connections. */
 export function createTransport(view: TransportView): Transport {
   return {
     view,
     peers: new PeerLinks(),
     remotes: new PeerLinks(),
-    calls: new InFlight(),
+    calls: new InFlightMap(),
     served: new Map(),
     nextLink: 1,
     activatedUs: -1,
   }
 }
 
-/** A way by requests, not yet used. */
-export function createRemote({ id, raftId, urls }: TransportPeer): RemoteLink {
-  const targets = urls.map(targetOf)
+export function createRemoteLink({ id, raftId, urls }: TransportPeer): RemoteLink {
+  const targets = urls.map(parseRequestTarget)
   return { id, raftId, urls, targets, picked: 0, activeSince: null, posts: 0, queued: [] }
 }
 
-/** From now on a member is found at these URLs, the first one first. */
-export function readdress(link: RemoteLink, urls: readonly string[]): void {
+/** Replaces a link's URLs and selects the first one. */
+export function setLinkUrls(link: RemoteLink, urls: readonly string[]): void {
   link.urls = urls
-  link.targets = urls.map(targetOf)
+  link.targets = urls.map(parseRequestTarget)
   link.picked = 0
 }
 
-/** 2^63 milliseconds. Source: etcd v3.4.23, etcdserver/api/v2stats/leader.go, Follower. */
+/**
+ * The minimum latency reported before the first sample: 2^63 ms.
+ *
+ * Source: etcd v3.4.23, etcdserver/api/v2stats/leader.go, Follower.
+ */
 const UNMEASURED_US = 2 ** 63 * 1000
 
-/** A way to a peer, nothing dialled yet. */
-export function createLink({ id, raftId, urls }: TransportPeer, number: number): PeerLink {
-  // Written out, as in world/runtime/machines.ts: a spread would make each use of a link slower.
+/** Creates a link to a peer without dialling it. */
+export function createPeerLink({ id, raftId, urls }: TransportPeer, number: number): PeerLink {
+  // The fields are listed explicitly because an object built with a spread is slower to access.
   return {
     id,
     raftId,
     urls,
-    targets: urls.map(targetOf),
+    targets: urls.map(parseRequestTarget),
     picked: 0,
     activeSince: null,
     posts: 0,
@@ -217,23 +227,25 @@ export function createLink({ id, raftId, urls }: TransportPeer, number: number):
     readers: { msgapp: createReader(), message: createReader() },
     writers: { msgapp: createWriter(), message: createWriter() },
     probers: { pipeline: createProber(), stream: createProber() },
-    latency: createLatency(UNMEASURED_US),
+    latency: createFollowerStats(UNMEASURED_US),
   }
 }
 
 function createReader(): StreamReader {
-  return { state: 'resting', exchange: 0, redialUs: 0 }
+  return { state: 'idle', exchange: 0, redialUs: 0 }
 }
 
 function createWriter(): StreamWriter {
-  return { state: 'detached', exchange: 0, unheard: 0 }
+  return { state: 'detached', exchange: 0, lostWrites: 0 }
 }
 
 function createProber(): Prober {
-  return { exchange: 0, isHealthy: false, trouble: null }
+  return { exchange: 0, isHealthy: false, lastError: null }
 }
 
-/** A copy that shares only immutable values. `view`: of the copied member. */
+/**
+ * Returns a deep copy that shares only immutable values. `view` must belong to the cloned member.
+ */
 export function cloneTransport(transport: Transport, view: TransportView): Transport {
   const { calls, served } = transport
   const peers = transport.peers.clone(cloneLink)

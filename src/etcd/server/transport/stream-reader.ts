@@ -3,202 +3,235 @@ import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import type { Headers } from '../../../sim/network/http.ts'
 import type { Message } from '../../raft/message.ts'
-import { say } from '../logger.ts'
-import { callFailure, readTimeout } from './failure.ts'
-import { activate, deactivate, RAFTHTTP, sayOfStream, streamName } from './peer-status.ts'
+import { logLine } from '../logger.ts'
+import { formatPeerFailure, formatReadTimeout } from './failure.ts'
 import {
-  ASKING,
-  memberHeaders,
-  ON_ITS_OWN,
-  pickOther,
-  targetFor,
-  wholeAnswer,
-  withAnswer,
+  activatePeer,
+  deactivatePeer,
+  logStreamStatus,
+  RAFTHTTP,
+  streamName,
+} from './peer-status.ts'
+import {
+  appendToResponse,
+  CONNECTION_CLOSE,
+  completedResponse,
+  currentPeerTarget,
+  EMPTY_PEER_BODY,
+  peerRequestHeaders,
+  pickNextUrl,
 } from './request.ts'
 import {
-  endOf,
+  findPeerByNumber,
   NO_REPORTS,
-  type PartialAnswer,
+  type PartialResponse,
   type PeerLink,
-  peerAt,
   type StreamKind,
+  selectStream,
   type Transport,
   type TransportCall,
   type TransportReport,
   type TransportView,
 } from './state.ts'
 
-/** The timer of the next attempt of a stream. */
+/** Timer for the next attempt to dial a stream. */
 export const REDIAL_TIMER = 'stream-redial'
-/** The timer that notices a silent stream. */
-export const READ_LIMIT_TIMER = 'stream-read-limit'
+/** Timer for a stream's read timeout. */
+export const STREAM_READ_TIMER = 'stream-read-limit'
 
-/** Attempts of one stream come at most this often. Source: api/rafthttp/transport.go, Start. */
-const REDIAL_US = ms(100)
-/** Silence that ends a stream. Source: api/rafthttp/peer.go, ConnReadTimeout. */
-export const READ_LIMIT_US = seconds(5)
+/**
+ * Minimum interval between attempts to dial one stream.
+ *
+ * Source: api/rafthttp/transport.go, Start.
+ */
+const REDIAL_INTERVAL_US = ms(100)
+/**
+ * A stream is closed after this long without data.
+ *
+ * Source: api/rafthttp/peer.go, ConnReadTimeout.
+ */
+export const STREAM_READ_TIMEOUT_US = seconds(5)
 
-/** One stream between this member and a peer. */
-export interface StreamPlace {
+/** Identifies one of the streams between this member and a peer. */
+export interface PeerStream {
   readonly link: PeerLink
   readonly stream: StreamKind
 }
 
-/** Key of a stream's timers. */
+/** Returns the key of a stream's timers. */
 function streamKey(link: PeerLink, stream: StreamKind): number {
   return link.number * 2 + (stream === 'msgapp' ? 0 : 1)
 }
 
-/** The place that a timer's key stands for; undefined when its peer is gone. */
-export function streamOfKey(transport: Transport, key: number): StreamPlace | undefined {
-  const link = peerAt(transport, Math.floor(key / 2))
+/** Returns the stream for a timer key, or undefined if its peer has been removed. */
+export function findStreamByKey(transport: Transport, key: number): PeerStream | undefined {
+  const link = findPeerByNumber(transport, Math.floor(key / 2))
   return link && { link, stream: key % 2 === 0 ? 'msgapp' : 'message' }
 }
 
-/** Asks a peer for a stream. Source: etcd v3.4.23, api/rafthttp/stream.go, dial. */
+/**
+ * Sends the request that opens a stream from a peer.
+ *
+ * Source: etcd v3.4.23, api/rafthttp/stream.go, dial.
+ */
 export function dialStream(
   transport: Transport,
-  { link, stream }: StreamPlace,
+  { link, stream }: PeerStream,
   system: System,
 ): void {
   const path = `/raft/stream/${stream}/${transport.view.localId}`
-  const target = targetFor(link)
+  const target = currentPeerTarget(link)
   if (target === undefined) {
-    pickOther(link)
+    pickNextUrl(link)
     redial(transport, { link, stream }, system)
     return
   }
-  const common = memberHeaders(target.authority, transport.view)
-  const headers: Headers = [...common, ...ON_ITS_OWN, ['X-Raft-To', link.id]]
-  const limits = { dial: transport.view.dialLimitUs, header: READ_LIMIT_US, total: NEVER }
-  const request = { method: 'GET', path, headers, body: ASKING } as const
-  const reader = endOf(link.readers, stream)
+  const common = peerRequestHeaders(target.authority, transport.view)
+  const headers: Headers = [...common, ...CONNECTION_CLOSE, ['X-Raft-To', link.id]]
+  const timeouts = {
+    dial: transport.view.dialTimeoutUs,
+    header: STREAM_READ_TIMEOUT_US,
+    total: NEVER,
+  }
+  const request = { method: 'GET', path, headers, body: EMPTY_PEER_BODY } as const
+  const reader = selectStream(link.readers, stream)
   reader.state = 'dialling'
-  reader.exchange = system.request(target.endpoint, request, limits)
-  const call = { kind: 'stream', link: link.number, stream, answer: null } as const
+  reader.exchange = system.request(target.endpoint, request, timeouts)
+  const call = { kind: 'stream', link: link.number, stream, response: null } as const
   transport.calls.set(reader.exchange, call)
 }
 
 /**
- * Dials again at once, unless the last time was less than 100 ms ago; the first attempt of all is
- * not counted.
+ * Redials a stream, at most once per 100 ms. The initial dial does not count towards the limit.
  *
- * Source: etcd v3.4.23, api/rafthttp/stream.go, streamReader.run: a limiter with a burst of 1.
+ * Source: etcd v3.4.23, api/rafthttp/stream.go, streamReader.run (a rate limiter with a burst of
+ * 1).
  */
-function redial(transport: Transport, place: StreamPlace, system: System): void {
-  const { link, stream } = place
-  const reader = endOf(link.readers, stream)
+function redial(transport: Transport, peerStream: PeerStream, system: System): void {
+  const { link, stream } = peerStream
+  const reader = selectStream(link.readers, stream)
   const now = system.monotonic()
   const at = Math.max(now, reader.redialUs)
-  reader.state = 'resting'
+  reader.state = 'idle'
   reader.exchange = 0
-  reader.redialUs = at + REDIAL_US
+  reader.redialUs = at + REDIAL_INTERVAL_US
   if (at > now) system.setTimer(REDIAL_TIMER, streamKey(link, stream), at - now)
-  else dialStream(transport, place, system)
+  else dialStream(transport, peerStream, system)
 }
 
-/** Takes an input of a stream that this member reads. */
-export function takeStreamInput(
+/** Handles a network input for an inbound stream. */
+export function handleStreamInput(
   transport: Transport,
   call: Extract<TransportCall, { kind: 'stream' }>,
   input: NetworkInput,
   system: System,
 ): readonly TransportReport[] {
-  const link = peerAt(transport, call.link)
+  const link = findPeerByNumber(transport, call.link)
   if (link === undefined) return NO_REPORTS
-  const place = { link, stream: call.stream }
-  const isOpen = endOf(link.readers, call.stream).state === 'open'
+  const peerStream = { link, stream: call.stream }
+  const isOpen = selectStream(link.readers, call.stream).state === 'open'
   if (input.kind === 'chunk' && isOpen) {
-    const message = takeStreamed(transport, input, system)
+    const message = readStreamChunk(transport, input, system)
     return typeof message === 'object' ? [{ kind: 'message', message }] : NO_REPORTS
   }
   if (input.kind === 'head' && input.head.status === 200) {
-    open(transport, place, system)
+    open(transport, peerStream, system)
     return NO_REPORTS
   }
   if (input.kind === 'head' || input.kind === 'chunk') {
-    transport.calls.set(input.exchange, withAnswer(call, input))
+    transport.calls.set(input.exchange, appendToResponse(call, input))
     return NO_REPORTS
   }
   transport.calls.delete(input.exchange)
   if (isOpen) {
-    lose(place, input.kind === 'ended' ? null : 'unexpected EOF', system)
-    redial(transport, place, system)
+    handleStreamLoss(peerStream, input.kind === 'ended' ? null : 'unexpected EOF', system)
+    redial(transport, peerStream, system)
     return NO_REPORTS
   }
-  const answer = wholeAnswer(call, input)
-  if (answer?.status === 412) sayIgnored(link, answer, transport.view, system)
-  const why =
-    answer !== undefined
-      ? whyRefused(link, answer, transport.view)
+  const response = completedResponse(call, input)
+  if (response?.status === 412) logClusterIdMismatch(link, response, transport.view, system)
+  const error =
+    response !== undefined
+      ? formatDialError(link, response, transport.view)
       : input.kind === 'failed'
-        ? callFailure(link, input.exchange, input.failure, transport.view)
+        ? formatPeerFailure(link, input.exchange, input.failure, transport.view)
         : ''
-  pickOther(link)
-  deactivate(link, { action: 'dial', source: streamName(call.stream), why }, system)
-  redial(transport, place, system)
-  return answer?.status === 410 ? [{ kind: 'removed' }] : NO_REPORTS
+  pickNextUrl(link)
+  deactivatePeer(link, { action: 'dial', source: streamName(call.stream), reason: error }, system)
+  redial(transport, peerStream, system)
+  return response?.status === 410 ? [{ kind: 'removed' }] : NO_REPORTS
 }
 
-function open(transport: Transport, { link, stream }: StreamPlace, system: System): void {
-  endOf(link.readers, stream).state = 'open'
-  activate(transport, link, system)
-  sayOfStream(system, 'I', 'established a', { id: link.id, stream, role: 'reader' })
-  hear(link, stream, system)
+function open(transport: Transport, { link, stream }: PeerStream, system: System): void {
+  selectStream(link.readers, stream).state = 'open'
+  activatePeer(transport, link, system)
+  logStreamStatus(system, 'I', 'established a', { id: link.id, stream, role: 'reader' })
+  resetReadTimeout(link, stream, system)
 }
 
-/** Something came on an open stream. */
-function hear(link: PeerLink, stream: StreamKind, system: System): void {
-  system.setTimer(READ_LIMIT_TIMER, streamKey(link, stream), READ_LIMIT_US)
+function resetReadTimeout(link: PeerLink, stream: StreamKind, system: System): void {
+  system.setTimer(STREAM_READ_TIMER, streamKey(link, stream), STREAM_READ_TIMEOUT_US)
 }
 
 /**
- * The message of Raft that a piece of an open stream is, or a sign of life; undefined for a piece of
- * any other answer, which `takeTransportInput` takes. Most of what happens to an idle member comes by
- * a stream: asking here first saves its report.
+ * Decodes a chunk of an open stream as a Raft message or a link heartbeat. Returns undefined for a
+ * chunk of any other response, which `handleTransportInput` must handle. Most inputs of an idle
+ * member are stream chunks, so calling this first avoids allocating a report.
  */
-export function takeStreamed(
+export function readStreamChunk(
   transport: Transport,
   { exchange, body }: Extract<NetworkInput, { kind: 'chunk' }>,
   system: System,
-): Message | 'sign-of-life' | undefined {
+): Message | 'link-heartbeat' | undefined {
   const call = transport.calls.get(exchange)
   if (call?.kind !== 'stream') return undefined
-  const link = peerAt(transport, call.link)
-  if (link === undefined || endOf(link.readers, call.stream).state !== 'open') return undefined
-  hear(link, call.stream, system)
-  return typeof body !== 'string' && isMessage(body.message) ? body.message : 'sign-of-life'
+  const link = findPeerByNumber(transport, call.link)
+  if (link === undefined || selectStream(link.readers, call.stream).state !== 'open')
+    return undefined
+  resetReadTimeout(link, call.stream, system)
+  return typeof body !== 'string' && isRaftMessage(body.message) ? body.message : 'link-heartbeat'
 }
 
-/** Whether what a peer call carries is a message of Raft. */
-export function isMessage(call: object): call is Message {
+/** Returns true if a peer call's payload is a Raft message. */
+export function isRaftMessage(call: object): call is Message {
   return 'logTerm' in call
 }
 
-/** Nothing was heard on a stream for too long: it is given up. */
-export function onReadLimit(transport: Transport, place: StreamPlace, system: System): void {
-  const reader = endOf(place.link.readers, place.stream)
+/** Closes and redials a stream whose read timed out. */
+export function onStreamReadTimeout(
+  transport: Transport,
+  peerStream: PeerStream,
+  system: System,
+): void {
+  const reader = selectStream(peerStream.link.readers, peerStream.stream)
   if (reader.state !== 'open') return
-  const why = readTimeout(place.link, reader.exchange, transport.view)
+  const error = formatReadTimeout(peerStream.link, reader.exchange, transport.view)
   system.abort(reader.exchange)
   transport.calls.delete(reader.exchange)
-  lose(place, why, system)
-  redial(transport, place, system)
+  handleStreamLoss(peerStream, error, system)
+  redial(transport, peerStream, system)
 }
 
-/** `why` is null where the peer ended the stream in good order: it stays active. */
-function lose({ link, stream }: StreamPlace, why: string | null, system: System): void {
-  system.clearTimer(READ_LIMIT_TIMER, streamKey(link, stream))
+/**
+ * Records the loss of a stream. `error` is null if the peer closed it cleanly, in which case the
+ * peer stays active.
+ */
+function handleStreamLoss(
+  { link, stream }: PeerStream,
+  error: string | null,
+  system: System,
+): void {
+  system.clearTimer(STREAM_READ_TIMER, streamKey(link, stream))
   const end = { id: link.id, stream, role: 'reader' } as const
-  sayOfStream(system, 'W', 'lost the', end)
+  logStreamStatus(system, 'W', 'lost the', end)
   const source = streamName(stream)
-  if (why !== null) deactivate(link, { action: 'read', source, why }, system)
+  if (error !== null) deactivatePeer(link, { action: 'read', source, reason: error }, system)
 }
 
 /** Source: etcd v3.4.23, api/rafthttp/stream.go, dial. */
-function whyRefused(link: PeerLink, answer: PartialAnswer, view: TransportView): string {
-  const text = answer.text.trimEnd()
-  switch (answer.status) {
+function formatDialError(link: PeerLink, response: PartialResponse, view: TransportView): string {
+  const text = response.text.trimEnd()
+  switch (response.status) {
     case 404:
       return `peer ${link.id} failed to find local node ${view.localId}`
     case 410:
@@ -206,36 +239,40 @@ function whyRefused(link: PeerLink, answer: PartialAnswer, view: TransportView):
     case 412:
       return text === MISMATCH ? MISMATCH : `unhandled error "${text}" when precondition failed`
     default:
-      return `unhandled http status ${answer.status}`
+      return `unhandled http status ${response.status}`
   }
 }
 
 const MISMATCH = 'cluster ID mismatch'
 
-function sayIgnored(
+function logClusterIdMismatch(
   link: PeerLink,
-  answer: PartialAnswer,
+  response: PartialResponse,
   view: TransportView,
   system: System,
 ): void {
-  if (answer.text.trimEnd() !== MISMATCH) return
-  const ids = `peer[${link.id}]=${answer.clusterId}, local=${view.clusterId}`
-  say(system, 'E', RAFTHTTP, `request sent was ignored (cluster ID mismatch: ${ids})`)
+  if (response.text.trimEnd() !== MISMATCH) return
+  const ids = `peer[${link.id}]=${response.clusterId}, local=${view.clusterId}`
+  logLine(system, 'E', RAFTHTTP, `request sent was ignored (cluster ID mismatch: ${ids})`)
 }
 
-/** Ends a stream for good: its peer is no more, or the process ends. */
-export function stopReader(transport: Transport, place: StreamPlace, system: System): void {
-  const { link, stream } = place
-  const { state, exchange } = endOf(link.readers, stream)
+/** Stops a stream permanently, when its peer is removed or the process exits. */
+export function stopStreamReader(
+  transport: Transport,
+  peerStream: PeerStream,
+  system: System,
+): void {
+  const { link, stream } = peerStream
+  const { state, exchange } = selectStream(link.readers, stream)
   const source = streamName(stream)
   system.clearTimer(REDIAL_TIMER, streamKey(link, stream))
-  if (state === 'open') lose(place, 'context canceled', system)
+  if (state === 'open') handleStreamLoss(peerStream, 'context canceled', system)
   if (state === 'dialling') {
-    deactivate(link, { action: 'dial', source, why: 'context canceled' }, system)
+    deactivatePeer(link, { action: 'dial', source, reason: 'context canceled' }, system)
   }
-  if (state !== 'resting') {
+  if (state !== 'idle') {
     system.abort(exchange)
     transport.calls.delete(exchange)
   }
-  say(system, 'I', RAFTHTTP, `stopped streaming with peer ${link.id} (${source} reader)`)
+  logLine(system, 'I', RAFTHTTP, `stopped streaming with peer ${link.id} (${source} reader)`)
 }

@@ -2,95 +2,118 @@ import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import type { ExchangeId, PeerCall } from '../../../sim/network/http.ts'
-import { say } from '../logger.ts'
-import { writeReset } from './failure.ts'
-import { activate, deactivate, RAFTHTTP, sayOfStream, streamName } from './peer-status.ts'
+import { logLine } from '../logger.ts'
+import { formatWriteReset } from './failure.ts'
 import {
-  endOf,
+  activatePeer,
+  deactivatePeer,
+  logStreamStatus,
+  RAFTHTTP,
+  streamName,
+} from './peer-status.ts'
+import {
   type PeerLink,
   STREAM_KINDS,
   type StreamKind,
   type StreamWriter,
+  selectStream,
   type Transport,
   type TransportView,
 } from './state.ts'
-import type { StreamPlace } from './stream-reader.ts'
+import type { PeerStream } from './stream-reader.ts'
 
-/** The timer of a peer's next sign of life, on both streams. */
-export const HEARTBEAT_TIMER = 'link-heartbeat'
+/** Timer for the next link heartbeat on both streams to a peer. */
+export const LINK_HEARTBEAT_TIMER = 'link-heartbeat'
 
-/** A third of the limit of those who read. Source: api/rafthttp/stream.go, streamWriter.run. */
-export const HEARTBEAT_US = Math.round(seconds(5) / 3)
+/**
+ * One third of the reader's timeout.
+ *
+ * Source: api/rafthttp/stream.go, streamWriter.run.
+ */
+export const LINK_HEARTBEAT_US = Math.round(seconds(5) / 3)
 
-/** Three of them take five seconds, to the microsecond: else an idle cluster would never repeat itself. */
-function untilNext(now: number): number {
-  return now % seconds(5) < 2 * HEARTBEAT_US ? HEARTBEAT_US : seconds(5) - 2 * HEARTBEAT_US
+/**
+ * Returns the next interval, adjusted so that three add up to exactly 5 s. Otherwise an idle
+ * cluster would not be periodic.
+ */
+function nextHeartbeatDelay(now: number): number {
+  return now % seconds(5) < 2 * LINK_HEARTBEAT_US
+    ? LINK_HEARTBEAT_US
+    : seconds(5) - 2 * LINK_HEARTBEAT_US
 }
 
-/** A sign of life that says nothing to Raft. */
+/** A keep-alive message that is not passed to Raft. */
 const LINK_HEARTBEAT: PeerCall = {
   kind: 'peer-call',
   message: Object.freeze({ kind: 'link-heartbeat' }),
 }
 
 /**
- * A dead stream fails at its fourth write. The first is answered by a reset, the second leaves the
- * error in the connection's buffer, the third in the answer's, and only the fourth brings it back.
+ * A dead stream fails on its fourth write. The first triggers a TCP reset, the second leaves the
+ * error in the connection's buffer, the third in the response's buffer, and the fourth returns it.
  *
- * Source: Go 1.19, net/http, response.Flush, which drops errors; measured, fixtures/etcd-v2,
- * 09-quorum-lost-force-new-cluster: 382 ms of messages, 5.65 s of signs of life.
+ * Source: Go 1.19, net/http, response.Flush, which drops errors; measured in fixtures/etcd-v2,
+ * 09-quorum-lost-force-new-cluster (382 ms with Raft messages, 5.65 s with link heartbeats only).
  */
 const FAILING_WRITE = 4
 
-/** Writes to a stream; false when that fails and the stream is lost. It must not be detached. */
-export function writeTo(place: StreamPlace, body: PeerCall, view: TransportView, system: System) {
-  const writer = endOf(place.link.writers, place.stream)
+/**
+ * Writes to a stream, which must not be detached. Returns false if the write fails and the stream
+ * is lost.
+ */
+export function writeToStream(
+  peerStream: PeerStream,
+  body: PeerCall,
+  view: TransportView,
+  system: System,
+) {
+  const writer = selectStream(peerStream.link.writers, peerStream.stream)
   if (writer.state === 'attached') {
     system.write(writer.exchange, body)
     return true
   }
-  writer.unheard += 1
-  if (writer.unheard < FAILING_WRITE) return true
-  loseWriter(place, body === LINK_HEARTBEAT ? 'heartbeat' : 'write', view, system)
+  writer.lostWrites += 1
+  if (writer.lostWrites < FAILING_WRITE) return true
+  handleWriteFailure(peerStream, body === LINK_HEARTBEAT ? 'heartbeat' : 'write', view, system)
   return false
 }
 
-function loseWriter(
-  { link, stream }: StreamPlace,
+function handleWriteFailure(
+  { link, stream }: PeerStream,
   action: 'heartbeat' | 'write',
   view: TransportView,
   system: System,
 ): void {
-  const writer = endOf(link.writers, stream)
-  const why = writeReset(link, writer.exchange, view)
-  deactivate(link, { action, source: streamName(stream), why }, system)
+  const writer = selectStream(link.writers, stream)
+  const reason = formatWriteReset(link, writer.exchange, view)
+  deactivatePeer(link, { action, source: streamName(stream), reason }, system)
   detach(writer)
-  sayOfStream(system, 'W', 'lost the', { id: link.id, stream, role: 'writer' })
+  logStreamStatus(system, 'W', 'lost the', { id: link.id, stream, role: 'writer' })
 }
 
 function detach(writer: StreamWriter): void {
   writer.state = 'detached'
   writer.exchange = 0
-  writer.unheard = 0
+  writer.lostWrites = 0
 }
 
-/** A peer has asked for a stream: from now on it is written there. */
-export function attach(
+/** Attaches a peer's stream request to its writer, replacing any existing connection. */
+export function attachStreamWriter(
   transport: Transport,
-  { link, stream }: StreamPlace,
+  { link, stream }: PeerStream,
   exchange: ExchangeId,
   system: System,
 ): void {
-  const writer = endOf(link.writers, stream)
+  const writer = selectStream(link.writers, stream)
   const isReplaced = writer.state !== 'detached'
   if (isReplaced) close(transport, writer, system)
-  activate(transport, link, system)
+  activatePeer(transport, link, system)
   writer.state = 'attached'
   writer.exchange = exchange
   transport.served.set(exchange, { peer: link.raftId, stream })
   const end = { id: link.id, stream, role: 'writer' } as const
-  if (isReplaced) sayOfStream(system, 'W', 'closed an existing', end)
-  sayOfStream(system, 'I', 'established a', end)
+  if (isReplaced) logStreamStatus(system, 'W', 'closed an existing', end)
+  logStreamStatus(system, 'I', 'established a', end)
 }
 
 function close(transport: Transport, writer: StreamWriter, system: System): void {
@@ -99,8 +122,10 @@ function close(transport: Transport, writer: StreamWriter, system: System): void
   detach(writer)
 }
 
-/** The reader of a stream is gone; this member finds out when it writes. */
-export function orphan(
+/**
+ * Marks a stream whose reader has disconnected. This member notices only when a later write fails.
+ */
+export function orphanStreamWriter(
   transport: Transport,
   { exchange, isReset = false }: Extract<NetworkInput, { kind: 'aborted' }>,
 ): void {
@@ -108,34 +133,37 @@ export function orphan(
   transport.served.delete(exchange)
   const link = served === undefined ? undefined : transport.peers.get(served.peer)
   if (served === undefined || link === undefined) return
-  const writer = endOf(link.writers, served.stream)
+  const writer = selectStream(link.writers, served.stream)
   if (writer.exchange !== exchange) return
   writer.state = 'orphaned'
-  // A reset answers a write: that was the first.
-  writer.unheard = isReset ? 1 : 0
+  // A TCP reset is the reply to a write, so one write has already been lost.
+  writer.lostWrites = isReset ? 1 : 0
 }
 
-/** Time for a sign of life on both streams to a peer. */
+/** Sends a link heartbeat on both streams to a peer. */
 export function onLinkHeartbeat(link: PeerLink, view: TransportView, system: System): void {
   for (const stream of STREAM_KINDS) {
-    if (endOf(link.writers, stream).state === 'detached') continue
-    writeTo({ link, stream }, LINK_HEARTBEAT, view, system)
+    if (selectStream(link.writers, stream).state === 'detached') continue
+    writeToStream({ link, stream }, LINK_HEARTBEAT, view, system)
   }
-  system.setTimer(HEARTBEAT_TIMER, link.number, untilNext(system.monotonic()))
+  system.setTimer(LINK_HEARTBEAT_TIMER, link.number, nextHeartbeatDelay(system.monotonic()))
 }
 
-/** Ends what this member writes to a peer. */
-export function stopWriter(transport: Transport, place: StreamPlace, system: System): void {
-  const { link, stream } = place
-  const writer = endOf(link.writers, stream)
+export function stopStreamWriter(
+  transport: Transport,
+  peerStream: PeerStream,
+  system: System,
+): void {
+  const { link, stream } = peerStream
+  const writer = selectStream(link.writers, stream)
   if (writer.state !== 'detached') {
     close(transport, writer, system)
-    sayOfStream(system, 'I', 'closed the', { id: link.id, stream, role: 'writer' })
+    logStreamStatus(system, 'I', 'closed the', { id: link.id, stream, role: 'writer' })
   }
-  say(system, 'I', RAFTHTTP, `stopped streaming with peer ${link.id} (writer)`)
+  logLine(system, 'I', RAFTHTTP, `stopped streaming with peer ${link.id} (writer)`)
 }
 
-/** Which stream carries a message now; undefined when it needs a request of its own. */
+/** Returns the stream to send a message on, or undefined if it must use the pipeline. */
 export function pickStream({ writers }: PeerLink, isAppend: boolean): StreamKind | undefined {
   if (isAppend && writers.msgapp.state !== 'detached') return 'msgapp'
   return writers.message.state === 'detached' ? undefined : 'message'

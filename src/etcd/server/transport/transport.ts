@@ -1,87 +1,102 @@
+// The HTTP transport that carries Raft messages between members. Upstream: etcdserver/api/rafthttp.
+//
+// A `Transport` has one `PeerLink` per peer (`state.ts`). Each member dials two long-lived streams
+// from every peer (`stream-reader.ts`), which the peer serves (`handlers.ts`) and writes to
+// (`stream-writer.ts`). Snapshots, and messages for which no stream is attached, are sent as
+// separate POSTs (`send.ts`). `probe.ts` and `peer-status.ts` track which peers are reachable, and
+// `members-fetch.ts` fetches the member list during start-up.
+//
+// This file adds and removes peers and dispatches inputs. The transport never calls Raft: it
+// returns `TransportReport`s for the member to handle.
+
 import type { Micros } from '../../../base/time.ts'
 import { unreachable } from '../../../base/unreachable.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
-import { type HexId, raftIdOf } from '../ids.ts'
-import { say } from '../logger.ts'
+import { type HexId, toRaftId } from '../ids.ts'
+import { logLine } from '../logger.ts'
 import { RAFTHTTP, streamName } from './peer-status.ts'
 import {
-  HEALTH_TIMER,
-  onHealth,
-  onProbe,
+  handleProbeInput,
+  onPeerHealthTimer,
+  onProbeTimer,
+  PEER_HEALTH_TIMER,
   PROBE_TIMER,
   startProbing,
   stopProbing,
-  takeProbeInput,
 } from './probe.ts'
-import { takePostInput } from './send.ts'
+import { handlePostInput } from './send.ts'
 import {
-  createLink,
-  createRemote,
+  createPeerLink,
+  createRemoteLink,
+  findPeerByNumber,
   NO_REPORTS,
   type PeerLink,
-  peerAt,
   type RemoteLink,
-  readdress,
   STREAM_KINDS,
+  setLinkUrls,
   type Transport,
   type TransportPeer,
   type TransportReport,
 } from './state.ts'
 import {
   dialStream,
-  onReadLimit,
-  READ_LIMIT_TIMER,
+  findStreamByKey,
+  handleStreamInput,
+  onStreamReadTimeout,
   REDIAL_TIMER,
-  stopReader,
-  streamOfKey,
-  takeStreamInput,
+  STREAM_READ_TIMER,
+  stopStreamReader,
 } from './stream-reader.ts'
 import {
-  HEARTBEAT_TIMER,
-  HEARTBEAT_US,
+  LINK_HEARTBEAT_TIMER,
+  LINK_HEARTBEAT_US,
   onLinkHeartbeat,
-  orphan,
-  stopWriter,
+  orphanStreamWriter,
+  stopStreamWriter,
 } from './stream-writer.ts'
 
-/** Timers of the transport. */
 export const TRANSPORT_TIMERS = [
   REDIAL_TIMER,
-  READ_LIMIT_TIMER,
-  HEARTBEAT_TIMER,
+  STREAM_READ_TIMER,
+  LINK_HEARTBEAT_TIMER,
   PROBE_TIMER,
-  HEALTH_TIMER,
+  PEER_HEALTH_TIMER,
 ]
 
 /**
- * Begins to connect to a peer, if it is not known: two streams are asked for, again and again.
+ * Adds a peer, unless it is already known, and starts dialling its two streams.
  *
  * Source: etcd v3.4.23, api/rafthttp/transport.go, AddPeer; peer.go, startPeer.
  */
 export function addPeer(transport: Transport, peer: TransportPeer, system: System): void {
   const { id, raftId } = peer
   if (transport.peers.has(raftId)) return
-  const link = createLink(peer, transport.nextLink)
+  const link = createPeerLink(peer, transport.nextLink)
   transport.nextLink += 1
   transport.peers.add(link)
-  say(system, 'I', RAFTHTTP, `starting peer ${id}...`)
-  say(system, 'I', RAFTHTTP, `started HTTP pipelining with peer ${id}`)
+  logLine(system, 'I', RAFTHTTP, `starting peer ${id}...`)
+  logLine(system, 'I', RAFTHTTP, `started HTTP pipelining with peer ${id}`)
   for (const _ of STREAM_KINDS)
-    say(system, 'I', RAFTHTTP, `started streaming with peer ${id} (writer)`)
-  say(system, 'I', RAFTHTTP, `started peer ${id}`)
-  say(system, 'I', RAFTHTTP, `added peer ${id}`)
+    logLine(system, 'I', RAFTHTTP, `started streaming with peer ${id} (writer)`)
+  logLine(system, 'I', RAFTHTTP, `started peer ${id}`)
+  logLine(system, 'I', RAFTHTTP, `added peer ${id}`)
   for (const stream of STREAM_KINDS) {
-    say(system, 'I', RAFTHTTP, `started streaming with peer ${id} (${streamName(stream)} reader)`)
+    logLine(
+      system,
+      'I',
+      RAFTHTTP,
+      `started streaming with peer ${id} (${streamName(stream)} reader)`,
+    )
     dialStream(transport, { link, stream }, system)
   }
-  system.setTimer(HEARTBEAT_TIMER, link.number, HEARTBEAT_US)
+  system.setTimer(LINK_HEARTBEAT_TIMER, link.number, LINK_HEARTBEAT_US)
   startProbing(link, system)
 }
 
 /**
- * Remembers where a member is that is no peer yet, so that it can be sent what it asks of Raft.
+ * Records the URLs of a member that is not a peer yet, so that Raft can respond to its messages.
  *
  * Source: etcd v3.4.23, api/rafthttp/transport.go, AddRemote.
  */
@@ -91,15 +106,19 @@ export function addRemote(
   urls: readonly string[],
   system: System,
 ): void {
-  // Numbers below this one have no place inside Raft; no hash of a member is as small.
+  // IDs this small have no distinct Raft ID, and no real member ID is this small.
   if (id.length < 4) return
-  const raftId = raftIdOf(id)
+  const raftId = toRaftId(id)
   if (transport.peers.has(raftId) || transport.remotes.has(raftId)) return
-  transport.remotes.add(createRemote({ id, raftId, urls }))
-  say(system, 'I', RAFTHTTP, `started HTTP pipelining with peer ${id}`)
+  transport.remotes.add(createRemoteLink({ id, raftId, urls }))
+  logLine(system, 'I', RAFTHTTP, `started HTTP pipelining with peer ${id}`)
 }
 
-/** A peer has other addresses from now on; its health is looked at anew. Source: the same. */
+/**
+ * Updates a peer's URLs and restarts its probers.
+ *
+ * Source: etcd v3.4.23, api/rafthttp/transport.go, UpdatePeer.
+ */
 export function updatePeer(
   transport: Transport,
   { raftId, urls }: TransportPeer,
@@ -107,22 +126,22 @@ export function updatePeer(
 ): void {
   const link = transport.peers.get(raftId)
   if (link === undefined) return
-  readdress(link, urls)
+  setLinkUrls(link, urls)
   stopProbing(transport, link, system)
   startProbing(link, system)
-  say(system, 'I', RAFTHTTP, `updated peer ${link.id}`)
+  logLine(system, 'I', RAFTHTTP, `updated peer ${link.id}`)
 }
 
-/** A peer was removed: its connections are closed. */
+/** Removes a peer and closes its connections. */
 export function removePeer(transport: Transport, raftId: number, system: System): void {
   const link = transport.peers.get(raftId)
   if (link === undefined) return
   stopLink(transport, link, system)
   transport.peers.delete(raftId)
-  say(system, 'I', RAFTHTTP, `removed peer ${link.id}`)
+  logLine(system, 'I', RAFTHTTP, `removed peer ${link.id}`)
 }
 
-/** Closes everything: the process is about to end. */
+/** Closes all connections before the process exits. */
 export function stopTransport(transport: Transport, system: System): void {
   for (const remote of transport.remotes.values()) stopPosts(transport, remote, system)
   for (const link of transport.peers.values()) stopLink(transport, link, system)
@@ -132,13 +151,13 @@ export function stopTransport(transport: Transport, system: System): void {
 
 /** Source: etcd v3.4.23, api/rafthttp/peer.go, stop. */
 function stopLink(transport: Transport, link: PeerLink, system: System): void {
-  say(system, 'I', RAFTHTTP, `stopping peer ${link.id}...`)
-  system.clearTimer(HEARTBEAT_TIMER, link.number)
-  for (const stream of STREAM_KINDS) stopWriter(transport, { link, stream }, system)
+  logLine(system, 'I', RAFTHTTP, `stopping peer ${link.id}...`)
+  system.clearTimer(LINK_HEARTBEAT_TIMER, link.number)
+  for (const stream of STREAM_KINDS) stopStreamWriter(transport, { link, stream }, system)
   stopPosts(transport, link, system)
-  for (const stream of STREAM_KINDS) stopReader(transport, { link, stream }, system)
+  for (const stream of STREAM_KINDS) stopStreamReader(transport, { link, stream }, system)
   stopProbing(transport, link, system)
-  say(system, 'I', RAFTHTTP, `stopped peer ${link.id}`)
+  logLine(system, 'I', RAFTHTTP, `stopped peer ${link.id}`)
 }
 
 function stopPosts(transport: Transport, link: RemoteLink, system: System): void {
@@ -152,34 +171,33 @@ function stopPosts(transport: Transport, link: RemoteLink, system: System): void
   }
   link.posts = 0
   link.queued = []
-  say(system, 'I', RAFTHTTP, `stopped HTTP pipelining with peer ${link.id}`)
+  logLine(system, 'I', RAFTHTTP, `stopped HTTP pipelining with peer ${link.id}`)
 }
 
-/** Whether an input is about a connection between members. */
+/**
+ * Returns true if the input is one of the transport's timers or belongs to one of its connections.
+ */
 export function isTransportInput(transport: Transport, input: ProgramInput): boolean {
   if (input.kind === 'timer') return TRANSPORT_TIMERS.includes(input.timer)
   if (!('exchange' in input) || input.kind === 'request') return false
   return (input.kind === 'aborted' ? transport.served : transport.calls).has(input.exchange)
 }
 
-/**
- * Takes an input about a connection between members; gives what the member must know. Timers of
- * others do nothing here.
- */
-export function takeTransportInput(
+/** Handles a transport input and returns the reports for the member. Ignores unrelated timers. */
+export function handleTransportInput(
   transport: Transport,
   input: ProgramInput,
   system: System,
 ): readonly TransportReport[] {
   if (input.kind === 'timer') onTimer(transport, input, system)
-  else if (input.kind === 'aborted') orphan(transport, input)
+  else if (input.kind === 'aborted') orphanStreamWriter(transport, input)
   else if ('exchange' in input && input.kind !== 'request') {
-    return takeAnswer(transport, input, system)
+    return handleResponse(transport, input, system)
   }
   return NO_REPORTS
 }
 
-function takeAnswer(
+function handleResponse(
   transport: Transport,
   input: Exclude<NetworkInput, { kind: 'request' | 'aborted' }>,
   system: System,
@@ -189,11 +207,11 @@ function takeAnswer(
     case undefined:
       return NO_REPORTS
     case 'stream':
-      return takeStreamInput(transport, call, input, system)
+      return handleStreamInput(transport, call, input, system)
     case 'post':
-      return takePostInput(transport, call, input, system)
+      return handlePostInput(transport, call, input, system)
     case 'probe':
-      takeProbeInput(transport, call, input)
+      handleProbeInput(transport, call, input)
       return NO_REPORTS
     default:
       return unreachable(call)
@@ -206,30 +224,30 @@ function onTimer(
   system: System,
 ): void {
   switch (timer) {
-    case HEARTBEAT_TIMER:
+    case LINK_HEARTBEAT_TIMER:
     case PROBE_TIMER: {
-      const link = peerAt(transport, key)
+      const link = findPeerByNumber(transport, key)
       if (link === undefined) return
-      if (timer === PROBE_TIMER) onProbe(transport, link, system)
+      if (timer === PROBE_TIMER) onProbeTimer(transport, link, system)
       else onLinkHeartbeat(link, transport.view, system)
       return
     }
-    case HEALTH_TIMER:
-      onHealth(transport, key, system)
+    case PEER_HEALTH_TIMER:
+      onPeerHealthTimer(transport, key, system)
       return
     case REDIAL_TIMER:
-    case READ_LIMIT_TIMER: {
-      const place = streamOfKey(transport, key)
-      if (place === undefined) return
-      if (timer === REDIAL_TIMER) dialStream(transport, place, system)
-      else onReadLimit(transport, place, system)
+    case STREAM_READ_TIMER: {
+      const peerStream = findStreamByKey(transport, key)
+      if (peerStream === undefined) return
+      if (timer === REDIAL_TIMER) dialStream(transport, peerStream, system)
+      else onStreamReadTimeout(transport, peerStream, system)
       return
     }
     default:
   }
 }
 
-/** Since when a peer counts as active, on the monotonic clock; null when it does not. */
+/** Returns the monotonic time at which a peer became active, or null if it is inactive. */
 export function activeSince(transport: Transport, raftId: number): Micros | null {
   return transport.peers.get(raftId)?.activeSince ?? null
 }

@@ -1,26 +1,42 @@
+// The HTTP API of etcd 0.4 (upstream: server/server.go, server/v2 and
+// server/peer_server_handlers.go).
+//
+// This file routes the client port. `keys-api.ts` serves `/v2/keys`, and `keys-write.ts` parses
+// writes into commands. `peer-api.ts` routes the peer port: Raft RPCs, joins and `admin-api.ts`.
+// The leader proposes a write and `pending-requests.ts` responds once it is applied; a follower
+// redirects to the leader. `responses.ts` and `statistics.ts` build the responses.
+
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
 import { unescapeBytes } from '../../shared/form.ts'
-import { storeError } from '../../v2store/error.ts'
+import { createStoreError } from '../../v2store/error.ts'
 import { baseName } from '../../v2store/path.ts'
 import { getKey } from '../../v2store/read.ts'
-import { renderStatistics } from '../../v2store/render.ts'
+import { renderStoreStatistics } from '../../v2store/render.ts'
 import { storeIndex } from '../../v2store/store.ts'
 import { MACHINES_KEY } from '../member.ts'
-import { VERSION } from '../options/config.ts'
+import { ETCD04_VERSION } from '../options/config.ts'
 import { findMember } from '../registry.ts'
 import type { Server } from '../state.ts'
-import { formOf, handleKeys } from './keys-api.ts'
-import { type Answer, clientError, empty, json, NOT_FOUND, sendAnswer, text } from './responses.ts'
+import { handleKeysRequest, parseRequestForm } from './keys-api.ts'
+import {
+  type ApiResponse,
+  clientErrorResponse,
+  emptyResponse,
+  jsonResponse,
+  NOT_FOUND,
+  sendApiResponse,
+  textResponse,
+} from './responses.ts'
 import { renderLeaderStatistics, renderSelfStatistics } from './statistics.ts'
 
 const KEYS = '/v2/keys/'
 const KEYS_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'PUT', 'POST', 'DELETE'])
 
 /**
- * Answers a request to the client port.
+ * Handles a request on the client port.
  *
- * Departure: the API of version 1 is not there; its paths answer 404.
+ * Departure: the v1 API is not implemented; its paths return 404.
  *
  * Source: etcd v0.4.9, server/server.go, installV2.
  */
@@ -30,16 +46,16 @@ export function handleClientRequest(
   request: HttpRequest,
   system: System,
 ): void {
-  const { path, query } = splitPath(request.path)
+  const { path, query } = splitRequestTarget(request.path)
   const isHead = request.method === 'HEAD'
   if (path === undefined) {
-    sendAnswer(system, exchange, empty(400), isHead)
+    sendApiResponse(system, exchange, emptyResponse(400), isHead)
     return
   }
   const clean = cleanRoute(path)
   if (clean !== path) {
     const location = query === '' ? clean : `${clean}?${query}`
-    sendAnswer(
+    sendApiResponse(
       system,
       exchange,
       { status: 301, headers: [['Location', location]], body: '' },
@@ -49,26 +65,33 @@ export function handleClientRequest(
   }
   if (path.startsWith(KEYS) && KEYS_METHODS.has(request.method)) {
     const key = `/${path.slice(KEYS.length)}`
-    handleKeys(server, { exchange, request, key, form: formOf(request, query) }, system)
+    handleKeysRequest(
+      server,
+      { exchange, request, key, form: parseRequestForm(request, query) },
+      system,
+    )
     return
   }
   const isRead = request.method === 'GET' || (isHead && path !== '/version')
-  const answer = isRead ? answerRead(server, path, system) : NOT_FOUND
-  sendAnswer(system, exchange, answer, isHead)
-}
-
-/** Path (as bytes, undefined when an escape is broken) and query of a request's path. */
-export function splitPath(whole: string): { path: string | undefined; query: string } {
-  const mark = whole.indexOf('?')
-  const path = unescapeBytes(mark === -1 ? whole : whole.slice(0, mark), 'path')
-  return { path, query: mark === -1 ? '' : whole.slice(mark + 1) }
+  const response = isRead ? handleGet(server, path, system) : NOT_FOUND
+  sendApiResponse(system, exchange, response, isHead)
 }
 
 /**
- * The path that the router redirects to: without empty, `.` and `..` components; a slash at the
- * end stays.
+ * Splits a request target into its unescaped path and its query. The path is undefined if it has an
+ * invalid escape.
+ */
+export function splitRequestTarget(target: string): { path: string | undefined; query: string } {
+  const queryStart = target.indexOf('?')
+  const path = unescapeBytes(queryStart === -1 ? target : target.slice(0, queryStart), 'path')
+  return { path, query: queryStart === -1 ? '' : target.slice(queryStart + 1) }
+}
+
+/**
+ * Returns the canonical path that the router redirects to: no empty, `.` or `..` segments. A
+ * trailing slash is kept.
  *
- * Source: gorilla/mux as vendored in etcd v0.4.9, mux.go, normalizeKey.
+ * Source: gorilla/mux as vendored in etcd v0.4.9, mux.go, cleanPath.
  */
 function cleanRoute(path: string): string {
   if (!/\/\/|\/\.{1,2}(?:\/|$)/.test(path)) return path
@@ -81,50 +104,54 @@ function cleanRoute(path: string): string {
   return path.endsWith('/') && clean !== '/' ? `${clean}/` : clean
 }
 
-function answerRead(server: Server, path: string, system: System): Answer {
+function handleGet(server: Server, path: string, system: System): ApiResponse {
   switch (path) {
     case '/version':
-      return text(`etcd ${VERSION}`)
+      return textResponse(`etcd ${ETCD04_VERSION}`)
     case '/v2/leader':
-      return leaderAnswer(server)
+      return leaderResponse(server)
     case '/v2/machines':
     case '/v2/peers':
-      return text(clientUrls(server, system).join(', '))
+      return textResponse(clientUrls(server, system).join(', '))
     case '/v2/stats/self':
-      return json(renderSelfStatistics(server, system.wallClock()))
+      return jsonResponse(renderSelfStatistics(server, system.wallClock()))
     case '/v2/stats/leader':
-      if (server.raft.state !== 'leader') return { ...text('not current leader'), status: 403 }
-      return json(renderLeaderStatistics(server))
+      if (server.raft.state !== 'leader')
+        return { ...textResponse('not current leader'), status: 403 }
+      return jsonResponse(renderLeaderStatistics(server))
     case '/v2/stats/store':
-      return json(renderStatistics(server.store))
+      return jsonResponse(renderStoreStatistics(server.store))
     default:
       return NOT_FOUND
   }
 }
 
-/** The leader's peer URL, although this is the client port. */
-function leaderAnswer(server: Server): Answer {
+/** Returns the leader's peer URL, even though this is the client port. */
+function leaderResponse(server: Server): ApiResponse {
   const { leader } = server.raft
-  if (leader === '') return clientError(storeError(301, '', storeIndex(server.store)))
-  return text(findMember(server, leader)?.peerUrl ?? '')
+  if (leader === '') return clientErrorResponse(createStoreError(301, '', storeIndex(server.store)))
+  return textResponse(findMember(server, leader)?.peerUrl ?? '')
 }
 
 /**
- * Client URLs of all members: the leader's first, whether or not the key space names it, the others in the
- * order of an unsorted listing.
+ * Returns the members' client URLs: the leader's first, even if it has left the registry, then the
+ * others in listing order.
  *
  * Source: etcd v0.4.9, server/registry.go, ClientURLs.
  */
 function clientUrls(server: Server, system: System): readonly string[] {
   const { leader } = server.raft
-  const names = registryOrder(server, system, 'machines-order')
+  const names = unsortedMemberNames(server, system, 'machines-order')
   return [leader, ...names.filter((name) => name !== leader)]
     .map((name) => (name === '' ? '' : (findMember(server, name)?.clientUrl ?? '')))
     .filter((url) => url !== '')
 }
 
-/** Names of the members as an unsorted listing of the registry gives them. */
-export function registryOrder(
+/**
+ * Returns the member names in the random order of an unsorted listing. `purpose` names the PRNG
+ * stream.
+ */
+export function unsortedMemberNames(
   server: Server,
   system: System,
   purpose: 'machines-order' | 'registry-order',
@@ -132,7 +159,7 @@ export function registryOrder(
   const result = getKey(server.store, MACHINES_KEY, {
     isRecursive: false,
     isSorted: false,
-    draw: (low, high) => system.draw(purpose, low, high),
+    draw: (low, high) => system.randomInt(purpose, low, high),
     nowUs: system.wallClock(),
   })
   if (result.kind === 'error') return []

@@ -2,60 +2,60 @@ import { type FormValues, formValue } from '../../shared/form.ts'
 import type { StoreErrorCode } from '../../v2store/error.ts'
 import {
   type CompareAndDeleteCommand,
+  type CompareAndSwapCommand,
   type CreateCommand,
-  command,
+  createCommand,
   type DeleteCommand,
   type EtcdCommand,
+  type KeyWrite,
   type SetCommand,
-  type SwapCommand,
   type UpdateCommand,
-  type Write,
 } from '../apply/command.ts'
 
-/** What a write asks for, or the first parameter that cannot be read. */
-export type WriteReading =
+/** The command for a write request, or the error for its first invalid parameter. */
+export type ParsedWrite =
   | { readonly kind: 'command'; readonly command: EtcdCommand }
-  | { readonly kind: 'refused'; readonly code: StoreErrorCode; readonly cause: string }
+  | { readonly kind: 'invalid'; readonly code: StoreErrorCode; readonly cause: string }
 
-const WHOLE = /^[+-]?\d+$/
+const INTEGER = /^[+-]?\d+$/
 const INDEX = /^\d{1,19}$/
 
 /**
- * Reads PUT: first the TTL, then which kind of write it is, then its conditions.
+ * Parses a PUT. It validates the TTL, selects the operation, then validates the conditions.
  *
- * @param nowUs The machine's wall clock, microseconds since 1970: what a TTL counts from.
+ * @param nowUs - The local wall clock (Unix microseconds), from which the TTL counts.
  *
  * Source: etcd v0.4.9, server/v2/put_handler.go.
  */
-export function readPut(key: string, form: FormValues, nowUs: number): WriteReading {
-  const expirationUs = readExpiration(formValue(form, 'ttl'), nowUs)
-  if (expirationUs === undefined) return refused(202, 'Update')
-  const written: Write = { key, value: formValue(form, 'value'), expirationUs }
+export function parsePutRequest(key: string, form: FormValues, nowUs: number): ParsedWrite {
+  const expirationUs = parseExpiration(formValue(form, 'ttl'), nowUs)
+  if (expirationUs === undefined) return invalid(202, 'Update')
+  const write: KeyWrite = { key, value: formValue(form, 'value'), expirationUs }
   const isDirectory = formValue(form, 'dir') === 'true'
   const isCompared = form.has('prevValue') || form.has('prevIndex')
   if (!isCompared && !form.has('prevExist')) {
-    return made(command<SetCommand>({ ...written, name: 'etcd:set', isDirectory }))
+    return valid(createCommand<SetCommand>({ ...write, name: 'etcd:set', isDirectory }))
   }
   const prevExist = formValue(form, 'prevExist')
   if (prevExist === 'false') {
-    const created = { ...written, name: 'etcd:create', isDirectory, isInOrder: false } as const
-    return made(command<CreateCommand>(created))
+    const created = { ...write, name: 'etcd:create', isDirectory, isInOrder: false } as const
+    return valid(createCommand<CreateCommand>(created))
   }
   if (prevExist === 'true' && !isCompared) {
-    if (written.value === '' && expirationUs === null) return refused(204, 'Update')
-    return made(command<UpdateCommand>({ ...written, name: 'etcd:update' }))
+    if (write.value === '' && expirationUs === null) return invalid(204, 'Update')
+    return valid(createCommand<UpdateCommand>({ ...write, name: 'etcd:update' }))
   }
-  const conditions = readConditions(form, 'CompareAndSwap')
-  if (conditions.kind === 'refused') return conditions
+  const conditions = parseConditions(form, 'CompareAndSwap')
+  if (conditions.kind === 'invalid') return conditions
   const { prevValue, prevIndex } = conditions
-  const swapped = { ...written, name: 'etcd:compareAndSwap', prevValue, prevIndex } as const
-  return made(command<SwapCommand>(swapped))
+  const swapped = { ...write, name: 'etcd:compareAndSwap', prevValue, prevIndex } as const
+  return valid(createCommand<CompareAndSwapCommand>(swapped))
 }
 
-/** Reads POST: a new key in order below the given one. Source: server/v2/post_handler.go. */
-export function readPost(key: string, form: FormValues, nowUs: number): WriteReading {
-  const expirationUs = readExpiration(formValue(form, 'ttl'), nowUs)
-  if (expirationUs === undefined) return refused(202, 'Create')
+/** Parses a POST, which creates an in-order key under `key`. Source: server/v2/post_handler.go. */
+export function parsePostRequest(key: string, form: FormValues, nowUs: number): ParsedWrite {
+  const expirationUs = parseExpiration(formValue(form, 'ttl'), nowUs)
+  if (expirationUs === undefined) return invalid(202, 'Create')
   const created: Omit<CreateCommand, 'digest'> = {
     name: 'etcd:create',
     key,
@@ -64,58 +64,61 @@ export function readPost(key: string, form: FormValues, nowUs: number): WriteRea
     isDirectory: formValue(form, 'dir') === 'true',
     isInOrder: true,
   }
-  return made(command<CreateCommand>(created))
+  return valid(createCommand<CreateCommand>(created))
 }
 
-/** Reads DELETE, whose body counts for nothing. Source: server/v2/delete_handler.go. */
-export function readDeletion(key: string, form: FormValues): WriteReading {
+/** Parses a DELETE. Its body is ignored. Source: server/v2/delete_handler.go. */
+export function parseDeleteRequest(key: string, form: FormValues): ParsedWrite {
   if (!form.has('prevValue') && !form.has('prevIndex')) {
     const isDirectory = formValue(form, 'dir') === 'true'
     const isRecursive = formValue(form, 'recursive') === 'true'
-    return made(command<DeleteCommand>({ name: 'etcd:delete', key, isDirectory, isRecursive }))
+    return valid(
+      createCommand<DeleteCommand>({ name: 'etcd:delete', key, isDirectory, isRecursive }),
+    )
   }
-  const conditions = readConditions(form, 'CompareAndDelete')
-  if (conditions.kind === 'refused') return conditions
+  const conditions = parseConditions(form, 'CompareAndDelete')
+  if (conditions.kind === 'invalid') return conditions
   const { prevValue, prevIndex } = conditions
   const removed = { name: 'etcd:compareAndDelete', key, prevValue, prevIndex } as const
-  return made(command<CompareAndDeleteCommand>(removed))
+  return valid(createCommand<CompareAndDeleteCommand>(removed))
 }
 
 type Conditions =
   | { readonly kind: 'conditions'; readonly prevValue: string; readonly prevIndex: number }
-  | Extract<WriteReading, { kind: 'refused' }>
+  | Extract<ParsedWrite, { kind: 'invalid' }>
 
-/** The index first, then the value, which must not be empty. */
-function readConditions(form: FormValues, cause: string): Conditions {
+/** Validates `prevIndex` first, then `prevValue`, which must not be empty. */
+function parseConditions(form: FormValues, cause: string): Conditions {
   const index = formValue(form, 'prevIndex')
-  if (form.has('prevIndex') && !INDEX.test(index)) return refused(203, cause)
+  if (form.has('prevIndex') && !INDEX.test(index)) return invalid(203, cause)
   const prevValue = formValue(form, 'prevValue')
-  if (form.has('prevValue') && prevValue === '') return refused(201, cause)
+  if (form.has('prevValue') && prevValue === '') return invalid(201, cause)
   return { kind: 'conditions', prevValue, prevIndex: Number(index) }
 }
 
 /**
- * Microseconds since 1970; null without a TTL; undefined when it is no whole number of 64 bits. The span is
- * counted in nanoseconds of 64 bits with a sign, which wrap around: a huge one may be short, or over.
+ * Returns the expiration in Unix microseconds, null without a TTL, or undefined if the TTL is not
+ * an int64. Go converts the TTL to int64 nanoseconds, so a huge TTL overflows to a short or
+ * negative one.
  *
- * Departure: beyond the year 2255 it is a multiple of two.
+ * Departure: expirations after the year 2255 are rounded to an even number of microseconds.
  *
  * Source: etcd v0.4.9, store/ttl.go, TTL.
  */
-function readExpiration(ttl: string, nowUs: number): number | null | undefined {
+function parseExpiration(ttl: string, nowUs: number): number | null | undefined {
   if (ttl === '') return null
-  if (!WHOLE.test(ttl)) return undefined
-  const secondsLeft = BigInt(ttl.replace('+', ''))
-  if (secondsLeft !== BigInt.asIntN(64, secondsLeft)) return undefined
-  const spanUs = BigInt.asIntN(64, secondsLeft * 1_000_000_000n) / 1000n
-  const endUs = BigInt(nowUs) + spanUs
+  if (!INTEGER.test(ttl)) return undefined
+  const ttlSeconds = BigInt(ttl.replace('+', ''))
+  if (ttlSeconds !== BigInt.asIntN(64, ttlSeconds)) return undefined
+  const ttlUs = BigInt.asIntN(64, ttlSeconds * 1_000_000_000n) / 1000n
+  const endUs = BigInt(nowUs) + ttlUs
   return Number(endUs > Number.MAX_SAFE_INTEGER ? endUs - (endUs % 2n) : endUs)
 }
 
-function made(written: EtcdCommand): WriteReading {
-  return { kind: 'command', command: written }
+function valid(write: EtcdCommand): ParsedWrite {
+  return { kind: 'command', command: write }
 }
 
-function refused(code: StoreErrorCode, cause: string): Extract<WriteReading, { kind: 'refused' }> {
-  return { kind: 'refused', code, cause }
+function invalid(code: StoreErrorCode, cause: string): Extract<ParsedWrite, { kind: 'invalid' }> {
+  return { kind: 'invalid', code, cause }
 }

@@ -6,21 +6,27 @@ import type {
   SnapshotRequest,
   VoteRequest,
 } from '../../goraft/message.ts'
-import { PEER_VERSION, readJoinRequest } from '../boot/join-codec.ts'
-import { say } from '../log.ts'
-import { feed, propose } from '../raft/raft-driver.ts'
+import { PEER_VERSION, parseJoinRequest } from '../boot/join-codec.ts'
+import { logLine } from '../log.ts'
+import { propose, stepRaft } from '../raft/raft-driver.ts'
 import { catchUpHeartbeats } from '../raft/tickers.ts'
 import { findMember } from '../registry.ts'
 import type { Server } from '../state.ts'
-import { handleAdmin } from './admin-api.ts'
-import { splitPath } from './client-api.ts'
-import { textOf } from './keys-api.ts'
-import { noLeader } from './pending-requests.ts'
-import { empty, NOT_FOUND, redirect, sendAnswer, text } from './responses.ts'
-import { noteReceived } from './statistics.ts'
+import { handleAdminRequest } from './admin-api.ts'
+import { splitRequestTarget } from './client-api.ts'
+import { bodyText } from './keys-api.ts'
+import { noLeaderResponse } from './pending-requests.ts'
+import {
+  emptyResponse,
+  NOT_FOUND,
+  redirectResponse,
+  sendApiResponse,
+  textResponse,
+} from './responses.ts'
+import { recordAppendReceived } from './statistics.ts'
 
 /**
- * Answers a request to the peer port.
+ * Handles a request on the peer port.
  *
  * Source: etcd v0.4.9, server/peer_server.go, HTTPHandler.
  */
@@ -30,12 +36,12 @@ export function handlePeerRequest(
   request: HttpRequest,
   system: System,
 ): void {
-  // By far the most frequent one comes first.
+  // Fast path: AppendEntries is by far the most frequent request.
   if (request.path === '/log/append') {
     handleAppend(server, exchange, request, system)
     return
   }
-  const { path = '', query } = splitPath(request.path)
+  const { path = '', query } = splitRequestTarget(request.path)
   switch (path) {
     case '/vote':
       handleVote(server, exchange, request, system)
@@ -50,36 +56,40 @@ export function handlePeerRequest(
       handleJoin(server, exchange, request, query, system)
       return
     case '/version':
-      sendAnswer(system, exchange, text(String(PEER_VERSION)))
+      sendApiResponse(system, exchange, textResponse(String(PEER_VERSION)))
       return
     case '/name':
-      sendAnswer(system, exchange, text(server.config.name))
+      sendApiResponse(system, exchange, textResponse(server.config.name))
       return
     case '/etcdURL':
-      sendAnswer(system, exchange, text(server.config.client.url))
+      sendApiResponse(system, exchange, textResponse(server.config.client.url))
       return
     default:
-      handleRarer(server, exchange, request, path, system)
+      handleOtherPath(server, exchange, request, path, system)
   }
 }
 
-function handleRarer(
+function handleOtherPath(
   server: Server,
   exchange: ExchangeId,
   request: HttpRequest,
   path: string,
   system: System,
 ): void {
-  const asked = /^\/version\/(\d+)\/check$/.exec(path)
-  if (asked !== null) {
-    sendAnswer(system, exchange, empty(Number(asked[1]) === PEER_VERSION ? 200 : 403))
-  } else if (!handleAdmin(server, exchange, request, path, system)) {
-    sendAnswer(system, exchange, NOT_FOUND)
+  const versionCheck = /^\/version\/(\d+)\/check$/.exec(path)
+  if (versionCheck !== null) {
+    sendApiResponse(
+      system,
+      exchange,
+      emptyResponse(Number(versionCheck[1]) === PEER_VERSION ? 200 : 403),
+    )
+  } else if (!handleAdminRequest(server, exchange, request, path, system)) {
+    sendApiResponse(system, exchange, NOT_FOUND)
   }
 }
 
-/** The message of Raft in a request; undefined when it has none, or one of another kind. */
-function messageIn<M extends object>(
+/** Returns the Raft message in a request, or undefined if it has none of the expected kind. */
+function raftMessageOf<M extends object>(
   { body }: HttpRequest,
   isKind: (message: object) => message is M,
 ): M | undefined {
@@ -93,14 +103,14 @@ function handleAppend(
   request: HttpRequest,
   system: System,
 ): void {
-  const message = messageIn(request, isAppend)
+  const message = raftMessageOf(request, isAppend)
   if (message === undefined) {
-    sendAnswer(system, requestId, empty(400))
+    sendApiResponse(system, requestId, emptyResponse(400))
     return
   }
-  noteReceived(server, message.leaderName, system)
+  recordAppendReceived(server, message.leaderName, system)
   catchUpHeartbeats(server, message.term, system)
-  feed(server, { kind: 'append-request', requestId, message }, system)
+  stepRaft(server, { kind: 'append-request', requestId, message }, system)
 }
 
 function handleVote(
@@ -109,13 +119,13 @@ function handleVote(
   request: HttpRequest,
   system: System,
 ): void {
-  const message = messageIn(request, isVote)
+  const message = raftMessageOf(request, isVote)
   if (message === undefined) {
-    sendAnswer(system, requestId, empty(400))
+    sendApiResponse(system, requestId, emptyResponse(400))
     return
   }
   catchUpHeartbeats(server, message.term, system)
-  feed(server, { kind: 'vote-request', requestId, message }, system)
+  stepRaft(server, { kind: 'vote-request', requestId, message }, system)
 }
 
 function handleSnapshot(
@@ -124,9 +134,9 @@ function handleSnapshot(
   request: HttpRequest,
   system: System,
 ): void {
-  const message = messageIn(request, isSnapshotRequest)
-  if (message === undefined) sendAnswer(system, requestId, empty(400))
-  else feed(server, { kind: 'snapshot-request', requestId, message }, system)
+  const message = raftMessageOf(request, isSnapshotRequest)
+  if (message === undefined) sendApiResponse(system, requestId, emptyResponse(400))
+  else stepRaft(server, { kind: 'snapshot-request', requestId, message }, system)
 }
 
 function handleRecovery(
@@ -135,9 +145,9 @@ function handleRecovery(
   request: HttpRequest,
   system: System,
 ): void {
-  const message = messageIn(request, isRecovery)
-  if (message === undefined) sendAnswer(system, requestId, empty(400))
-  else feed(server, { kind: 'snapshot-recovery', requestId, message }, system)
+  const message = raftMessageOf(request, isRecovery)
+  if (message === undefined) sendApiResponse(system, requestId, emptyResponse(400))
+  else stepRaft(server, { kind: 'snapshot-recovery', requestId, message }, system)
 }
 
 function isSnapshotRequest(message: object): message is SnapshotRequest {
@@ -157,7 +167,7 @@ function isVote(message: object): message is VoteRequest {
 }
 
 /**
- * Takes a join, whatever the method: the leader puts it into its log, others lead the way to it.
+ * Handles `/join` with any method. The leader proposes the join; other members redirect to it.
  *
  * Source: etcd v0.4.9, server/peer_server_handlers.go, JoinHttpHandler.
  */
@@ -168,22 +178,26 @@ function handleJoin(
   query: string,
   system: System,
 ): void {
-  const reading = readJoinRequest(textOf(request.body))
-  if (reading.kind === 'malformed') {
-    say(system, 'WARNING', `Malformed json request: ${reading.error}`)
-    sendAnswer(system, exchange, empty(500))
+  const parsed = parseJoinRequest(bodyText(request.body))
+  if (parsed.kind === 'malformed') {
+    logLine(system, 'WARNING', `Malformed json request: ${parsed.error}`)
+    sendApiResponse(system, exchange, emptyResponse(500))
     return
   }
   const { raft } = server
   if (raft.state === 'leader') {
     const waiting = { kind: 'join', isHead: false } as const
-    propose(server, reading.command, system, { exchange, waiting })
+    propose(server, parsed.command, system, { exchange, waiting })
     return
   }
   if (raft.leader === '') {
-    sendAnswer(system, exchange, noLeader(server, 'join'))
+    sendApiResponse(system, exchange, noLeaderResponse(server, 'join'))
     return
   }
   const leader = findMember(server, raft.leader)?.peerUrl ?? ''
-  sendAnswer(system, exchange, redirect(`${leader}/join${query === '' ? '' : `?${query}`}`))
+  sendApiResponse(
+    system,
+    exchange,
+    redirectResponse(`${leader}/join${query === '' ? '' : `?${query}`}`),
+  )
 }

@@ -1,98 +1,102 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
-import { storeError } from '../../v2store/error.ts'
+import { createStoreError } from '../../v2store/error.ts'
 import { isCreation } from '../../v2store/event.ts'
-import { renderEvent } from '../../v2store/render.ts'
+import { renderStoreEvent } from '../../v2store/render.ts'
 import { storeIndex } from '../../v2store/store.ts'
 import { renderClusterConfig } from '../apply/cluster-config.ts'
-import type { Outcome } from '../apply/outcome.ts'
-import { encodeIndex } from '../boot/join-codec.ts'
-import { clusterConfigOf } from '../registry.ts'
-import type { Server, Waiting } from '../state.ts'
+import type { ApplyResult } from '../apply/outcome.ts'
+import { encodeCommitIndex } from '../boot/join-codec.ts'
+import { getClusterConfig } from '../registry.ts'
+import type { PendingRequest, Server } from '../state.ts'
 import {
-  type Answer,
-  bytes,
-  clientError,
-  empty,
-  internalError,
-  json,
+  type ApiResponse,
+  binaryResponse,
+  clientErrorResponse,
+  emptyResponse,
+  internalErrorResponse,
+  jsonResponse,
   keyHeaders,
-  peerError,
-  sendAnswer,
+  peerErrorResponse,
+  sendApiResponse,
 } from './responses.ts'
 
-/** Said when a new leader cuts an entry that a request waits for. Source: etcd v0.4.9, goraft, log.go. */
-const LOST = 'command failed to be committed due to node failure'
+/**
+ * The error for a request whose entry a new leader truncated. Source: etcd v0.4.9, goraft, log.go.
+ */
+const NOT_COMMITTED_ERROR = 'command failed to be committed due to node failure'
 
-/** Wakes the sync ticker when a kept tick may be acted upon. */
-export const KEPT_SYNC_TIMER = 'kept-sync'
+/** Runs a deferred sync tick once the previous SYNC proposal has finished. */
+export const DEFERRED_SYNC_TIMER = 'deferred-sync'
 
-/** Request ID of the leader's clock entry: no exchange has a negative number. */
+/** Request ID of the leader's SYNC proposal. Negative, so that it never equals an exchange ID. */
 export const SYNC_REQUEST_ID = -3
 
-/** Answers the request that waits for an applied entry, if its client is still there. */
-export function answerOutcome(
+/** Responds to the request whose entry was applied, if its client is still connected. */
+export function respondApplied(
   server: Server,
   requestId: number,
-  outcome: Outcome,
+  outcome: ApplyResult,
   system: System,
 ): void {
-  endDuty(server, requestId, system)
-  answerWaiting(server, requestId, system, (waiting) => answerFor(server, waiting, outcome))
+  finishInternalProposal(server, requestId, system)
+  respond(server, requestId, system, (pending) => toResponse(server, pending, outcome))
 }
 
-/** Answers the request that waits for an entry which was cut from the log. */
-export function answerProposalLost(server: Server, requestId: number, system: System): void {
-  endDuty(server, requestId, system)
-  answerWaiting(server, requestId, system, () => internalError(LOST))
+/** Fails the request whose entry was truncated from the log. */
+export function respondProposalLost(server: Server, requestId: number, system: System): void {
+  finishInternalProposal(server, requestId, system)
+  respond(server, requestId, system, () => internalErrorResponse(NOT_COMMITTED_ERROR))
 }
 
-/** Answers a proposal to a member that does not lead. */
-export function answerProposalRefused(server: Server, requestId: number, system: System): void {
-  endDuty(server, requestId, system)
-  answerWaiting(server, requestId, system, (waiting) => noLeader(server, waiting.kind))
+/** Fails a request that was proposed on a member that is not the leader. */
+export function respondProposalRejected(server: Server, requestId: number, system: System): void {
+  finishInternalProposal(server, requestId, system)
+  respond(server, requestId, system, (pending) => noLeaderResponse(server, pending.kind))
 }
 
-/** Error 300, as each of the two ports says it. */
-export function noLeader(server: Server, kind: Waiting['kind']): Answer {
-  const error = storeError(300, '', storeIndex(server.store))
-  return kind === 'key' ? clientError(error) : peerError(error)
+/** Builds error 300 (Raft internal error) in the format of the client port or the peer port. */
+export function noLeaderResponse(server: Server, kind: PendingRequest['kind']): ApiResponse {
+  const error = createStoreError(300, '', storeIndex(server.store))
+  return kind === 'key' ? clientErrorResponse(error) : peerErrorResponse(error)
 }
 
-/** The ticker that waited for an entry of its own goes on, at once if it ticked meanwhile. */
-function endDuty(server: Server, requestId: number, system: System): void {
-  const place = server.duties.indexOf(requestId)
-  if (place === -1) return
-  server.duties.splice(place, 1)
-  if (requestId === SYNC_REQUEST_ID && server.tickers.isSyncKept)
-    system.setTimer(KEPT_SYNC_TIMER, 0, 0)
+/** Unblocks the ticker that made this proposal. A deferred sync tick runs immediately. */
+function finishInternalProposal(server: Server, requestId: number, system: System): void {
+  const index = server.internalProposals.indexOf(requestId)
+  if (index === -1) return
+  server.internalProposals.splice(index, 1)
+  if (requestId === SYNC_REQUEST_ID && server.tickers.isSyncDeferred)
+    system.setTimer(DEFERRED_SYNC_TIMER, 0, 0)
 }
 
-function answerWaiting(
+function respond(
   server: Server,
   exchange: ExchangeId,
   system: System,
-  answer: (waiting: Waiting) => Answer,
+  buildResponse: (pending: PendingRequest) => ApiResponse,
 ): void {
-  const waiting = server.waiting.get(exchange)
-  if (waiting === undefined) return
-  server.waiting.delete(exchange)
-  sendAnswer(system, exchange, answer(waiting), waiting.isHead)
+  const pending = server.pendingRequests.get(exchange)
+  if (pending === undefined) return
+  server.pendingRequests.delete(exchange)
+  sendApiResponse(system, exchange, buildResponse(pending), pending.isHead)
 }
 
-function answerFor(server: Server, waiting: Waiting, outcome: Outcome): Answer {
+function toResponse(server: Server, pending: PendingRequest, outcome: ApplyResult): ApiResponse {
   switch (outcome.kind) {
     case 'event': {
       const { event } = outcome
       const headers = keyHeaders(server, event.node.modifiedIndex)
-      return { status: isCreation(event) ? 201 : 200, headers, body: renderEvent(event) }
+      return { status: isCreation(event) ? 201 : 200, headers, body: renderStoreEvent(event) }
     }
     case 'error':
-      return waiting.kind === 'key' ? clientError(outcome.error) : peerError(outcome.error)
+      return pending.kind === 'key'
+        ? clientErrorResponse(outcome.error)
+        : peerErrorResponse(outcome.error)
     case 'index':
-      return bytes(encodeIndex(outcome.index))
+      return binaryResponse(encodeCommitIndex(outcome.index))
     case 'done':
-      if (waiting.kind !== 'config') return empty(200)
-      return json(`${renderClusterConfig(clusterConfigOf(server))}\n`)
+      if (pending.kind !== 'config') return emptyResponse(200)
+      return jsonResponse(`${renderClusterConfig(getClusterConfig(server))}\n`)
   }
 }

@@ -2,12 +2,12 @@ import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
 import { formatTerm } from '../../goraft/message.ts'
 import { dateHeader } from '../../shared/date-header.ts'
-import { renderError, type StoreError, statusOfError } from '../../v2store/error.ts'
+import { renderStoreError, type StoreError, storeErrorStatus } from '../../v2store/error.ts'
 import { storeIndex } from '../../v2store/store.ts'
 import type { Server } from '../state.ts'
 
-/** One whole answer. */
-export interface Answer {
+/** A complete HTTP response of etcd 0.4. */
+export interface ApiResponse {
   readonly status: number
   readonly headers: Headers
   readonly body: string
@@ -20,72 +20,76 @@ const BYTES_TYPE = ['Content-Type', 'application/octet-stream'] as const
 const NO_SNIFF = ['X-Content-Type-Options', 'nosniff'] as const
 const CHUNKED = ['Transfer-Encoding', 'chunked'] as const
 
-/** Sends an answer with its date; only the head of it when HEAD asked. */
-export function sendAnswer(
+/** Sends a response with a Date header. The body is omitted for a HEAD request. */
+export function sendApiResponse(
   system: System,
   exchange: ExchangeId,
-  answer: Answer,
+  response: ApiResponse,
   isHead = false,
 ): void {
-  const { status } = answer
-  const headers = [...answer.headers, dateHeader(system), CHUNKED]
-  system.answer(exchange, { status, headers }, isHead ? '' : answer.body)
+  const { status } = response
+  const headers = [...response.headers, dateHeader(system), CHUNKED]
+  system.sendResponse(exchange, { status, headers }, isHead ? '' : response.body)
 }
 
-/** Opens a long answer: its head goes at once, its body as it comes. */
-export function open(system: System, exchange: ExchangeId, headers: Headers): void {
-  system.respond(exchange, { status: 200, headers: [...headers, dateHeader(system), CHUNKED] })
+/** Sends the headers of a streaming response. The body follows later. */
+export function startStreamingResponse(
+  system: System,
+  exchange: ExchangeId,
+  headers: Headers,
+): void {
+  system.writeHead(exchange, { status: 200, headers: [...headers, dateHeader(system), CHUNKED] })
 }
 
-/** A JSON body as it is. */
-export function json(body: string): Answer {
+export function jsonResponse(body: string): ApiResponse {
   return { status: 200, headers: [JSON_TYPE], body }
 }
 
-/** A text body as it is. */
-export function text(body: string): Answer {
+export function textResponse(body: string): ApiResponse {
   return { status: 200, headers: [TEXT_TYPE], body }
 }
 
-/** Raw bytes: the index that answers a join or removal. */
-export function bytes(body: string): Answer {
+/** Used for the log index in the response to a join or a removal. */
+export function binaryResponse(body: string): ApiResponse {
   return { status: 200, headers: [BYTES_TYPE], body }
 }
 
-/** A status and nothing else. */
-export function empty(status: number): Answer {
+export function emptyResponse(status: number): ApiResponse {
   return { status, headers: [], body: '' }
 }
 
-/** What Go's server says about a path that nothing is mounted at. */
-export const NOT_FOUND: Answer = {
+/** Go's default response for an unknown path. */
+export const NOT_FOUND: ApiResponse = {
   status: 404,
   headers: [TEXT_TYPE, NO_SNIFF],
   body: '404 page not found\n',
 }
 
-/** A failure that is no etcd error, e.g. an entry that was cut from the log. */
-export function internalError(message: string): Answer {
+/** A 500 for a failure with no etcd error code, e.g. a truncated log entry. */
+export function internalErrorResponse(message: string): ApiResponse {
   return { status: 500, headers: [TEXT_TYPE, NO_SNIFF], body: `${message}\n` }
 }
 
 /**
- * An error of the client port. It carries the store index and no index of Raft.
+ * An error on the client port. It has `X-Etcd-Index` but no Raft headers.
  *
  * Source: etcd v0.4.9, error/error.go, Write.
  */
-export function clientError(error: StoreError): Answer {
+export function clientErrorResponse(error: StoreError): ApiResponse {
   const headers = [JSON_TYPE, ['X-Etcd-Index', String(error.index)] as const]
-  return { status: statusOfError(error), headers, body: renderError(error) }
+  return { status: storeErrorStatus(error), headers, body: renderStoreError(error) }
 }
 
-/** An error of the peer port: there the type is guessed from the body. */
-export function peerError(error: StoreError): Answer {
+/** An error on the peer port. Upstream sets no Content-Type there, so Go detects it as text. */
+export function peerErrorResponse(error: StoreError): ApiResponse {
   const headers = [['X-Etcd-Index', String(error.index)] as const, TEXT_TYPE]
-  return { status: statusOfError(error), headers, body: renderError(error) }
+  return { status: storeErrorStatus(error), headers, body: renderStoreError(error) }
 }
 
-/** Headers of an answer from the key space. `etcdIndex`: the event's, or the store's for a read. */
+/**
+ * Headers of a `/v2/keys` response. `etcdIndex` is the event's index, or the store index for a
+ * read.
+ */
 export function keyHeaders(server: Server, etcdIndex: number): Headers {
   return [
     JSON_TYPE,
@@ -95,22 +99,21 @@ export function keyHeaders(server: Server, etcdIndex: number): Headers {
   ]
 }
 
-/** Headers of a read: the store's index. */
-export function readHeaders(server: Server): Headers {
+export function keyReadHeaders(server: Server): Headers {
   return keyHeaders(server, storeIndex(server.store))
 }
 
-/** A redirect without a body, as Go sends it for everything but GET and HEAD. */
-export function redirect(location: string): Answer {
+/** A redirect without a body, as Go sends for methods other than GET and HEAD. */
+export function redirectResponse(location: string): ApiResponse {
   return { status: 307, headers: [['Location', location]], body: '' }
 }
 
 /**
- * A redirect of a read, with the page that Go's library writes for people.
+ * A redirect for GET or HEAD, with the HTML body that Go adds.
  *
  * Source: Go, net/http, server.go, Redirect.
  */
-export function redirectRead(location: string): Answer {
+export function htmlRedirectResponse(location: string): ApiResponse {
   const escaped = location
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')

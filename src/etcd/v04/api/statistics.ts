@@ -1,13 +1,14 @@
 import { formatRfc3339 } from '../../../base/date.ts'
-import { goDuration } from '../../../base/go/duration.ts'
+import { formatGoDuration } from '../../../base/go/duration.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { renderLatency } from '../../shared/follower-stats.ts'
+import { formatFollowerStats } from '../../shared/follower-stats.ts'
 import type { Server } from '../state.ts'
 
 /**
- * Body of `/v2/stats/self`. A lone first machine has state "" until it sends its first append.
+ * Renders `/v2/stats/self`. A single-member cluster reports state "" until it sends its first
+ * AppendEntries.
  *
- * Departure: packet and byte rates are left out, as upstream does while they are zero.
+ * Departure: packet and byte rates are omitted, as upstream does while they are zero.
  *
  * Source: etcd v0.4.9, server/raft_server_stats.go.
  */
@@ -20,7 +21,7 @@ export function renderSelfStatistics(server: Server, nowUs: number): string {
     startTime: formatRfc3339(statistics.startedUs, 9),
     leaderInfo: {
       leader,
-      uptime: goDuration(Math.max(0, nowUs - statistics.leaderSinceUs)),
+      uptime: formatGoDuration(Math.max(0, nowUs - statistics.leaderSinceUs)),
       startTime: formatRfc3339(statistics.leaderSinceUs, 9),
     },
     recvAppendRequestCnt: statistics.receivedAppends,
@@ -28,18 +29,20 @@ export function renderSelfStatistics(server: Server, nowUs: number): string {
   })
 }
 
-/** Body of `/v2/stats/leader`; times in milliseconds. Source: server/raft_follower_stats.go. */
+/**
+ * Renders `/v2/stats/leader`, with latencies in milliseconds. Source:
+ * server/raft_follower_stats.go.
+ */
 export function renderLeaderStatistics(server: Server): string {
   const followers = [...server.links.values()]
     .filter(({ latency }) => latency.successCount + latency.failCount > 0)
     .sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0))
-    .map(({ name, latency }) => `${JSON.stringify(name)}:${renderLatency(latency)}`)
+    .map(({ name, latency }) => `${JSON.stringify(name)}:${formatFollowerStats(latency)}`)
   const leader = JSON.stringify(server.config.name)
   return `{"leader":${leader},"followers":{${followers.join(',')}}}`
 }
 
-/** Counts an append from a leader. */
-export function noteReceived(server: Server, leader: string, system: System): void {
+export function recordAppendReceived(server: Server, leader: string, system: System): void {
   const { statistics } = server
   statistics.receivedAppends += 1
   if (statistics.state === 'follower' && statistics.leader === leader) return

@@ -1,32 +1,33 @@
 import type { System } from '../../../sim/host/system.ts'
 import { addPeer, removePeer } from '../../goraft/membership.ts'
-import { tellChange } from '../../shared/store-events.ts'
-import { storeError } from '../../v2store/error.ts'
+import { emitStoreChange } from '../../shared/store-events.ts'
+import { createStoreError } from '../../v2store/error.ts'
 import type { StoreResult } from '../../v2store/event.ts'
 import { removeKey } from '../../v2store/remove.ts'
 import { createKey, updateKey } from '../../v2store/write.ts'
-import { say } from '../log.ts'
-import { memberKey, memberValue } from '../member.ts'
+import { logLine } from '../log.ts'
+import { encodeMemberValue, memberKey } from '../member.ts'
 import { persistConf } from '../raft/persistence.ts'
 import { REMOVAL_TIMER } from '../raft/raft-report.ts'
 import {
-  clusterConfigOf,
   countMembers,
   findMember,
-  forgetMember,
-  holderOf,
-  isRegistered,
+  findMemberByPeerUrl,
+  getClusterConfig,
+  invalidateMember,
+  isMemberRegistered,
 } from '../registry.ts'
 import type { Server } from '../state.ts'
 import type { JoinCommand, RemoveCommand } from './command.ts'
-import { DONE, type Outcome } from './outcome.ts'
-import { KEYS } from './store-events.ts'
+import { APPLY_DONE, type ApplyResult } from './outcome.ts'
+import { STORE_ADAPTER } from './store-events.ts'
 
 /**
- * Applies a join on every member, the joiner included once the log reaches it.
+ * Applies a join. It runs on every member, including the joining one once it has the entry.
  *
- * A known name only gets its new peer URL: its client URL stays the old one for ever, and no size
- * is checked. Refusals are entries of the log like any other: every member prints them.
+ * If the name is already registered, only the peer URL is updated: the client URL stays unchanged
+ * and the active size is not checked. A rejected join is still a log entry, so every member logs
+ * it.
  *
  * Source: etcd v0.4.9, server/join_command.go, Apply.
  */
@@ -35,38 +36,42 @@ export function applyJoin(
   command: JoinCommand,
   index: number,
   system: System,
-): Outcome {
+): ApplyResult {
   const { member, peerUrl, clientUrl } = command
-  // What was remembered does not count here.
-  forgetMember(server, member)
-  const known = findMember(server, member)
+  // Bypass the cache and read the member from the store.
+  invalidateMember(server, member)
+  const existing = findMember(server, member)
   if (member === server.config.name) server.isRemoved = false
-  if (known !== undefined) {
-    if (known.peerUrl !== peerUrl) {
-      say(system, 'INFO', `Rejoin with ${peerUrl} instead of ${known.peerUrl} from ${member}`)
-      changeRegistry(server, member, memberValue(peerUrl, known.clientUrl), system)
+  if (existing !== undefined) {
+    if (existing.peerUrl !== peerUrl) {
+      logLine(
+        system,
+        'INFO',
+        `Rejoin with ${peerUrl} instead of ${existing.peerUrl} from ${member}`,
+      )
+      writeMember(server, member, encodeMemberValue(peerUrl, existing.clientUrl), system)
     }
     flushConf(server, system)
     return { kind: 'index', index }
   }
-  const holder = holderOf(server, peerUrl, member)
+  const holder = findMemberByPeerUrl(server, peerUrl, member)
   if (holder !== undefined) {
-    const where = holder.clientUrl
-    say(system, 'WARNING', `${member} tries to join the cluster with existing URL ${where}`)
-    // The index in this error is the entry's, not the store's: measured.
-    return { kind: 'error', error: storeError(109, where, index) }
+    const holderUrl = holder.clientUrl
+    logLine(system, 'WARNING', `${member} tries to join the cluster with existing URL ${holderUrl}`)
+    // This error carries the Raft index, not the store index (measured).
+    return { kind: 'error', error: createStoreError(109, holderUrl, index) }
   }
-  if (countMembers(server) >= clusterConfigOf(server).activeSize) {
-    return { kind: 'error', error: storeError(103, '', index) }
+  if (countMembers(server) >= getClusterConfig(server).activeSize) {
+    return { kind: 'error', error: createStoreError(103, '', index) }
   }
-  changeRegistry(server, member, memberValue(peerUrl, clientUrl), system)
+  writeMember(server, member, encodeMemberValue(peerUrl, clientUrl), system)
   addPeer(server.raft, member, system.monotonic())
   flushConf(server, system)
   return { kind: 'index', index }
 }
 
 /**
- * Applies a removal on every member. An unknown name changes nothing.
+ * Applies a removal. Removing an unknown member is a no-op.
  *
  * Source: etcd v0.4.9, server/remove_command.go, Apply.
  */
@@ -75,54 +80,55 @@ export function applyRemoval(
   command: RemoveCommand,
   index: number,
   system: System,
-): Outcome {
+): ApplyResult {
   const { member } = command
-  const isKnown = isRegistered(server, member) || server.raft.peers.has(member)
-  if (!isKnown) return DONE
-  if (isRegistered(server, member)) {
+  const isKnown = isMemberRegistered(server, member) || server.raft.peers.has(member)
+  if (!isKnown) return APPLY_DONE
+  if (isMemberRegistered(server, member)) {
     const nowUs = system.wallClock()
     const options = { nowUs, isDirectory: false, isRecursive: false }
-    report(server, removeKey(server.store, memberKey(member), options), system)
+    emitChange(server, removeKey(server.store, memberKey(member), options), system)
   }
   removePeer(server.raft, member)
   flushConf(server, system)
-  if (member === server.config.name) noteOwnRemoval(server, index, system)
+  if (member === server.config.name) handleOwnRemoval(server, index, system)
   return { kind: 'index', index }
 }
 
 /**
- * Writes a member's key. The nameless machine of an empty join gets none: its key would be the
- * directory itself, and upstream drops that error.
+ * Writes a member's registry key. For the empty name of an empty join request the key is the
+ * directory itself, so the write fails; upstream ignores that error.
  */
-function changeRegistry(server: Server, member: string, value: string, system: System): void {
+function writeMember(server: Server, member: string, value: string, system: System): void {
   const { store } = server
-  const written = { nowUs: system.wallClock(), value, expirationUs: null }
+  const options = { nowUs: system.wallClock(), value, expirationUs: null }
   const key = memberKey(member)
-  const isNew = !isRegistered(server, member)
+  const isNew = !isMemberRegistered(server, member)
   const result = isNew
-    ? createKey(store, key, { ...written, isDirectory: false, isInOrder: false })
-    : updateKey(store, key, written)
-  forgetMember(server, member)
+    ? createKey(store, key, { ...options, isDirectory: false, isInOrder: false })
+    : updateKey(store, key, options)
+  invalidateMember(server, member)
   findMember(server, member)
-  report(server, result, system)
+  emitChange(server, result, system)
 }
 
-function report(server: Server, result: StoreResult, system: System): void {
-  if (result.kind === 'event') tellChange(server, KEYS, result.event, system)
+function emitChange(server: Server, result: StoreResult, system: System): void {
+  if (result.kind === 'event') emitStoreChange(server, STORE_ADAPTER, result.event, system)
 }
 
 /**
- * A removal that is older than this member's present membership means the former one.
+ * Stops this member after its own removal. A removal at or before `joinIndex` belongs to an earlier
+ * membership and is ignored.
  *
  * Source: etcd v0.4.9, server/remove_command.go, Apply.
  */
-function noteOwnRemoval(server: Server, index: number, system: System): void {
+function handleOwnRemoval(server: Server, index: number, system: System): void {
   if (index <= server.joinIndex) return
   server.isRemoved = true
   if (server.raft.state !== 'initialized') system.setTimer(REMOVAL_TIMER, 0, 0)
 }
 
-/** While the log is read from the disk, the file it comes from stays as it is. */
+/** Writes the conf file, except during log replay. */
 function flushConf(server: Server, system: System): void {
   if (server.raft.state !== 'initialized') persistConf(server, system)
 }

@@ -1,25 +1,25 @@
-import { type Fields, parseFields } from '../../../base/json.ts'
+import { type JsonObject, parseJsonObject } from '../../../base/json.ts'
 import { memoizeLast } from '../../../base/memoize.ts'
 
-/** Settings of a whole cluster, kept under `/_etcd/config`. */
+/** Cluster-wide settings, stored at `/_etcd/config`. */
 export interface ClusterConfig {
-  /** Members that take part in Raft; at least 3. */
+  /** Maximum number of Raft members; at least 3. Additional machines become standbys. */
   readonly activeSize: number
-  /** Seconds without an answer until a member is removed; at least 2. */
+  /** Seconds of inactivity after which a member is removed; at least 2. */
   readonly removeDelay: number
-  /** Seconds between two looks of a standby at the cluster; at least 1. */
+  /** Seconds between a standby's syncs with the cluster; at least 1. */
   readonly syncInterval: number
 }
 
-/** Holds until another one is set. Source: etcd v0.4.9, server/cluster_config.go. */
+/** Source: etcd v0.4.9, server/cluster_config.go. */
 export const DEFAULT_CLUSTER_CONFIG: ClusterConfig = {
   activeSize: 9,
   removeDelay: 1800,
   syncInterval: 5,
 }
 
-/** The settings raised to the least values that etcd accepts. */
-export function withMinimums(config: ClusterConfig): ClusterConfig {
+/** Raises each setting to the minimum that etcd accepts. */
+export function clampClusterConfig(config: ClusterConfig): ClusterConfig {
   return {
     activeSize: Math.max(3, config.activeSize),
     removeDelay: Math.max(2, config.removeDelay),
@@ -27,29 +27,30 @@ export function withMinimums(config: ClusterConfig): ClusterConfig {
   }
 }
 
-/** JSON in upstream's member order, without a newline. */
+/** Renders JSON in upstream's field order, without a trailing newline. */
 export function renderClusterConfig(config: ClusterConfig): string {
   const { activeSize, removeDelay, syncInterval } = config
   return JSON.stringify({ activeSize, removeDelay, syncInterval })
 }
 
 /**
- * Reads what `renderClusterConfig` wrote; the default when the text is no such JSON. Standbys ask
- * every few seconds, and the settings hardly ever change.
+ * Parses the output of `renderClusterConfig`, returning the defaults for invalid JSON. Memoized,
+ * because the config is read often and rarely changes.
  */
 export const parseClusterConfig = memoizeLast(
-  (text: string): ClusterConfig => changedBy(DEFAULT_CLUSTER_CONFIG, parseFields(text) ?? {}),
+  (text: string): ClusterConfig =>
+    mergeClusterConfig(DEFAULT_CLUSTER_CONFIG, parseJsonObject(text) ?? {}),
 )
 
 /**
- * The settings with those members replaced that are numbers; whole ones for the active size.
+ * Overrides the settings for which `change` has a number. `activeSize` is truncated to an integer.
  *
  * Source: etcd v0.4.9, server/peer_server_handlers.go, setClusterConfigHttpHandler.
  */
-export function changedBy(config: ClusterConfig, change: Fields): ClusterConfig {
-  const numberOr = (name: string, standard: number) => {
+export function mergeClusterConfig(config: ClusterConfig, change: JsonObject): ClusterConfig {
+  const numberOr = (name: string, fallback: number) => {
     const value = change[name]
-    return typeof value === 'number' ? value : standard
+    return typeof value === 'number' ? value : fallback
   }
   return {
     activeSize: Math.trunc(numberOr('activeSize', config.activeSize)),

@@ -1,8 +1,10 @@
-import { fold32, foldNumber, hashText } from '../../../base/hash.ts'
+import { foldNumber, hashCombine, hashText } from '../../../base/hash.ts'
 import type { Command } from '../../goraft/message.ts'
 import { type ClusterConfig, renderClusterConfig } from './cluster-config.ts'
 
-/** Everything that etcd 0.4 itself puts into the log. Immutable, shared by all members. */
+/**
+ * The commands that etcd 0.4 writes to the Raft log. They are immutable and shared between members.
+ */
 export type EtcdCommand =
   | JoinCommand
   | RemoveCommand
@@ -12,11 +14,11 @@ export type EtcdCommand =
   | CreateCommand
   | UpdateCommand
   | DeleteCommand
-  | SwapCommand
+  | CompareAndSwapCommand
   | CompareAndDeleteCommand
   | GetCommand
 
-/** Makes a machine a member, or gives a member a new peer URL. */
+/** Adds a member, or updates an existing member's peer URL. */
 export interface JoinCommand extends Command {
   readonly name: 'etcd:join'
   readonly member: string
@@ -25,8 +27,8 @@ export interface JoinCommand extends Command {
   readonly minVersion: number
   readonly maxVersion: number
   /**
-   * Identity of a newly founded cluster, in the founder's own join only; null in all others. The
-   * simulation's own: it is no part of the JSON on the wire.
+   * The synthetic cluster ID, set only in the join that bootstraps a cluster. It exists only in the
+   * simulation and is not part of the wire format.
    */
   readonly clusterId: string | null
 }
@@ -41,35 +43,35 @@ export interface ConfigCommand extends Command {
   readonly config: ClusterConfig
 }
 
-/** The leader's wall clock: whatever expired until then goes. */
+/** Carries the leader's wall clock. Applying it deletes the keys that have expired by then. */
 export interface SyncCommand extends Command {
   readonly name: 'etcd:sync'
-  /** Microseconds since 1970. */
+  /** Unix time in microseconds. */
   readonly timeUs: number
 }
 
-/** What a write puts under a key. */
-export interface Write {
-  /** Bytes. */
+/** Fields common to the commands that write a key. */
+export interface KeyWrite {
+  /** A byte string. */
   readonly key: string
-  /** Bytes. */
+  /** A byte string. */
   readonly value: string
-  /** Leader's wall clock, microseconds since 1970; null: for ever. */
+  /** Unix microseconds on the leader's wall clock; null if the key has no TTL. */
   readonly expirationUs: number | null
 }
 
-export interface SetCommand extends Command, Write {
+export interface SetCommand extends Command, KeyWrite {
   readonly name: 'etcd:set'
   readonly isDirectory: boolean
 }
 
-export interface CreateCommand extends Command, Write {
+export interface CreateCommand extends Command, KeyWrite {
   readonly name: 'etcd:create'
   readonly isDirectory: boolean
   readonly isInOrder: boolean
 }
 
-export interface UpdateCommand extends Command, Write {
+export interface UpdateCommand extends Command, KeyWrite {
   readonly name: 'etcd:update'
 }
 
@@ -80,7 +82,7 @@ export interface DeleteCommand extends Command {
   readonly isRecursive: boolean
 }
 
-export interface SwapCommand extends Command, Write {
+export interface CompareAndSwapCommand extends Command, KeyWrite {
   readonly name: 'etcd:compareAndSwap'
   readonly prevValue: string
   readonly prevIndex: number
@@ -93,7 +95,7 @@ export interface CompareAndDeleteCommand extends Command {
   readonly prevIndex: number
 }
 
-/** A read that goes through the log (`quorum=true`). */
+/** A quorum read (`quorum=true`), which goes through the log. */
 export interface GetCommand extends Command {
   readonly name: 'etcd:get'
   readonly key: string
@@ -115,37 +117,36 @@ const NAMES: ReadonlySet<string> = new Set<EtcdCommand['name']>([
   'etcd:get',
 ])
 
-/** Whether a log entry's command is etcd's; Raft's own (`raft:nop`) are not. */
-export function isEtcdCommand(command: Command): command is EtcdCommand {
-  return NAMES.has(command.name)
+/** Returns false for goraft's own commands, such as `raft:nop`. */
+export function isEtcdCommand(createCommand: Command): createCommand is EtcdCommand {
+  return NAMES.has(createCommand.name)
 }
 
-/** A command without its digest. */
 export type CommandContent<C extends Command> = Omit<C, 'digest'>
 
-/** Completes a command with its digest. */
-export function command<C extends EtcdCommand>(
+/** Creates a command, computing the digest from its content. */
+export function createCommand<C extends EtcdCommand>(
   content: CommandContent<C> & { name: C['name'] },
 ): C {
   const fields: Record<string, unknown> = { ...content }
   let digest = hashText(content.name)
   for (const value of Object.values(fields)) digest = foldValue(digest, value)
-  // Content and digest together are the command; the compiler cannot add up generic types.
+  // TypeScript cannot infer that `Omit<C, 'digest'>` plus `digest` is `C`.
   return { ...content, digest } as unknown as C
 }
 
-/** The clock entry; made twice a second, hence without the general way. */
-export function syncCommand(timeUs: number): SyncCommand {
-  // Its time is as good as a hash, and grows evenly.
+/** Creates a SYNC command. It skips hashing because the leader proposes two per second. */
+export function createSyncCommand(timeUs: number): SyncCommand {
+  // The timestamp serves as the digest: it identifies the command and grows linearly.
   return { name: 'etcd:sync', timeUs, digest: timeUs }
 }
 
 function foldValue(hash: number, value: unknown): number {
-  if (typeof value === 'string') return fold32(hash, hashText(value))
+  if (typeof value === 'string') return hashCombine(hash, hashText(value))
   if (typeof value === 'number') return foldNumber(hash, value)
-  if (typeof value === 'boolean') return fold32(hash, value ? 1 : 2)
+  if (typeof value === 'boolean') return hashCombine(hash, value ? 1 : 2)
   if (typeof value === 'object' && value !== null && 'activeSize' in value) {
-    return fold32(hash, hashText(renderClusterConfig(value as ClusterConfig)))
+    return hashCombine(hash, hashText(renderClusterConfig(value as ClusterConfig)))
   }
-  return fold32(hash, 3)
+  return hashCombine(hash, 3)
 }

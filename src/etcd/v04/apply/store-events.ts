@@ -1,5 +1,8 @@
-import type { Face } from '../../shared/store-events.ts'
-import { renderEvent } from '../../v2store/render.ts'
+import type { V2StoreAdapter } from '../../shared/store-events.ts'
+import { renderStoreEvent } from '../../v2store/render.ts'
 
-/** Clients see the whole key space as it is. */
-export const KEYS: Face = { namespace: '', render: (event) => renderEvent(event) }
+/** etcd 0.4 exposes the whole store to clients, with no namespace prefix. */
+export const STORE_ADAPTER: V2StoreAdapter = {
+  namespace: '',
+  render: (event) => renderStoreEvent(event),
+}

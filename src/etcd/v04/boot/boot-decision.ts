@@ -1,40 +1,40 @@
-import type { RefusalReason } from '../../discovery/event.ts'
+import type { DiscoveryFailureReason } from '../../discovery/event.ts'
 import type { DiscoveryOutcome } from '../../discovery/v04-client.ts'
 
-/** Whether the disk holds a log. */
+/** `restart` if the data directory has a log, otherwise `first`. */
 export type BootKind = 'first' | 'restart'
 
-/** What a process does once its configuration and disk are read. */
+/** The next step of a boot. */
 export type BootPlan =
   | { readonly kind: 'discover' }
   | { readonly kind: 'join'; readonly peers: readonly string[]; readonly rounds: number }
-  | { readonly kind: 'found' }
-  /** Run Raft on what the disk holds, without asking other members. */
+  | { readonly kind: 'bootstrap' }
+  /** Start Raft from the data directory without contacting other members. */
   | { readonly kind: 'resume' }
-  /** Look at the cluster through these and stand by. */
-  | { readonly kind: 'stand-by'; readonly peers: readonly string[] }
-  | { readonly kind: 'give-up'; readonly reason: RefusalReason }
+  /** Sync with the cluster through these peers and enter standby mode. */
+  | { readonly kind: 'standby'; readonly peers: readonly string[] }
+  | { readonly kind: 'fail'; readonly reason: DiscoveryFailureReason }
 
-/** What a boot knows before it asks other members. */
+/** The inputs of a boot plan, all known before any peer is contacted. */
 export interface BootFacts {
   readonly boot: BootKind
   readonly discoveryUrl: string
   /** `-peers`, in order. */
   readonly peers: readonly string[]
-  /** `host:port` of the members in the own log, in the order of its listing; none at first. */
+  /** `host:port` of each member in the local log, in listing order. Empty on first boot. */
   readonly loggedPeers: readonly string[]
-  /** `host:port` of the own peer URL. */
+  /** `host:port` of this machine's peer URL. */
   readonly ownPeer: string
   readonly maxRounds: number
-  /** The own log ends with this machine's removal. */
+  /** The local log records this member as removed. */
   readonly isRemoved: boolean
 }
 
-/** A returning member asks each known peer once only. */
+/** A restarting member tries each known peer only once. */
 const RESTART_ROUNDS = 1
 
 /**
- * Decides how a boot begins.
+ * Decides the first step of a boot.
  *
  * Source: etcd v0.4.9, server/peer_server.go, FindCluster.
  */
@@ -44,17 +44,17 @@ export function planBoot(facts: BootFacts): BootPlan {
 }
 
 /**
- * Decides what follows from discovery. A result replaces `-peers` on a first boot; a returning
- * member adds both to what its log says, and minds no failure.
+ * Decides the step after discovery. On first boot, discovered peers replace `-peers`. A restarting
+ * member adds both to the peers in its log and ignores discovery failures.
  *
- * @param mayFound The answer of the discovery rules to this outcome.
+ * @param mayBootstrap - The result of `DiscoveryRules.mayBootstrap` for this outcome.
  *
  * Source: etcd v0.4.9, server/peer_server.go, FindCluster.
  */
 export function planAfterDiscovery(
   facts: BootFacts,
   outcome: DiscoveryOutcome,
-  mayFound: boolean,
+  mayBootstrap: boolean,
 ): BootPlan {
   if (facts.boot === 'restart') {
     return planRestart(facts, outcome.kind === 'peers' ? outcome.peers : [])
@@ -63,23 +63,26 @@ export function planAfterDiscovery(
     case 'peers':
       return { kind: 'join', peers: outcome.peers, rounds: facts.maxRounds }
     case 'initial-leader':
-      return mayFound ? { kind: 'found' } : { kind: 'give-up', reason: 'no-peer-listed' }
+      return mayBootstrap ? { kind: 'bootstrap' } : { kind: 'fail', reason: 'no-peer-listed' }
     case 'failed':
       if (facts.peers.length > 0) return planFirstBoot(facts)
-      return mayFound ? { kind: 'found' } : { kind: 'give-up', reason: outcome.reason }
+      return mayBootstrap ? { kind: 'bootstrap' } : { kind: 'fail', reason: outcome.reason }
   }
 }
 
 function planFirstBoot(facts: BootFacts): BootPlan {
-  if (facts.peers.length === 0) return { kind: 'found' }
+  if (facts.peers.length === 0) return { kind: 'bootstrap' }
   return { kind: 'join', peers: facts.peers, rounds: facts.maxRounds }
 }
 
-/** Peers from the log, from discovery and from the flags, doubles included, oneself not. */
+/**
+ * Tries the peers from the log, discovery and `-peers`, excluding this machine. Duplicates are
+ * kept.
+ */
 function planRestart(facts: BootFacts, discovered: readonly string[]): BootPlan {
-  const known = [...facts.loggedPeers, ...discovered, ...facts.peers]
-  const peers = known.filter((peer) => peer !== facts.ownPeer)
-  if (facts.isRemoved) return { kind: 'stand-by', peers }
+  const candidates = [...facts.loggedPeers, ...discovered, ...facts.peers]
+  const peers = candidates.filter((peer) => peer !== facts.ownPeer)
+  if (facts.isRemoved) return { kind: 'standby', peers }
   if (peers.length === 0) return { kind: 'resume' }
   return { kind: 'join', peers, rounds: RESTART_ROUNDS }
 }

@@ -1,16 +1,26 @@
+// Start-up of etcd 0.4 (upstream: FindCluster in server/peer_server.go, and etcd/etcd.go).
+//
+// A process reads its configuration, replays its log (`replay.ts`), runs discovery, and executes
+// the `BootPlan` from `boot-decision.ts`. It then does one of the following, or exits:
+// - bootstraps a new cluster or resumes from its log (`bootstrap.ts`);
+// - joins through a list of peers (`join*.ts`, `peer-query.ts`);
+// - becomes a standby because the cluster is full or removed it (`demote.ts`, `standby*.ts`).
+// With a stale discovery token it exits in `handleJoinFailure` if the registered peers are gone, or
+// in the `fail` case of `executePlan` if none is registered.
+
 import type { StartOptions } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import type { RefusalReason } from '../../discovery/event.ts'
-import { beginDiscovery, type DiscoveryOutcome } from '../../discovery/v04-client.ts'
-import { tell } from '../../shared/emit.ts'
+import type { DiscoveryFailureReason } from '../../discovery/event.ts'
+import { type DiscoveryOutcome, startDiscovery } from '../../discovery/v04-client.ts'
+import { emitEvent } from '../../shared/emit.ts'
 import type { EtcdConfigured } from '../../shared/event.ts'
-import { registryOrder } from '../api/client-api.ts'
+import { unsortedMemberNames } from '../api/client-api.ts'
 import type { Etcd04Rules } from '../bug-hooks.ts'
-import { say } from '../log.ts'
+import { logLine } from '../log.ts'
 import { type Config, readConfig, type ServerAddress } from '../options/config.ts'
-import { findMember, holderOf } from '../registry.ts'
+import { findMember, findMemberByPeerUrl } from '../registry.ts'
 import { createServer } from '../server.ts'
-import type { Etcd04, Phase, Server } from '../state.ts'
+import type { Etcd04, Server, ServerPhase } from '../state.ts'
 import {
   type BootFacts,
   type BootKind,
@@ -18,27 +28,27 @@ import {
   planAfterDiscovery,
   planBoot,
 } from './boot-decision.ts'
-import { beginOpening, found } from './bootstrap.ts'
-import { endReturn, retreat } from './demote.ts'
-import { beginJoin } from './join.ts'
+import { bootstrapCluster, scheduleListen } from './bootstrap.ts'
+import { demoteToStandby, finishPromotion } from './demote.ts'
+import { startJoin } from './join.ts'
 import type { JoinOutcome } from './join-state.ts'
-import { replayLog, takeReplayTime } from './replay.ts'
+import { replayLog, scheduleReplayDone } from './replay.ts'
 
 /**
- * Begins a process: reads its configuration and its disk, and asks the first one it has to ask.
+ * Starts a process: parses the configuration, loads the data directory and begins the boot.
  *
  * Source: etcd v0.4.9, etcd/etcd.go, Run.
  */
 export function startEtcd(rules: Etcd04Rules, system: System, options: StartOptions): Etcd04 {
   const result = readConfig(options, system.machine)
   switch (result.kind) {
-    case 'told':
+    case 'exit':
       for (const line of result.lines) system.log(line)
       system.exit(result.exitCode)
       return { server: null }
-    case 'refused':
+    case 'invalid':
       for (const line of result.warnings) system.log(line)
-      say(system, 'CRITICAL', result.critical)
+      logLine(system, 'CRITICAL', result.critical)
       system.exit(1)
       return { server: null }
     case 'config':
@@ -50,31 +60,30 @@ export function startEtcd(rules: Etcd04Rules, system: System, options: StartOpti
 function bootServer(config: Config, rules: Etcd04Rules, system: System): Server {
   const { server, loaded } = createServer(config, rules, system)
   const boot: BootKind = loaded.isRestart ? 'restart' : 'first'
-  tell(system, configured(config, loaded.isRestart))
+  emitEvent(system, toConfiguredEvent(config, loaded.isRestart))
   if (boot === 'restart') {
     replayLog(server, loaded.clusterId, system)
-    takeReplayTime('replay-time', system)
+    scheduleReplayDone('replay-time', system)
   } else if (server.standby.info.isRunning) {
-    beginOpening(server, 'standby', system)
+    scheduleListen(server, 'standby', system)
   } else {
-    goLooking(server, boot, system)
+    findCluster(server, boot, system)
   }
   return server
 }
 
-/** The settings of a process, as the trace tells them. */
-function configured(config: Config, isRestart: boolean): EtcdConfigured {
+function toConfiguredEvent(config: Config, isRestart: boolean): EtcdConfigured {
   const { name, dataDir, client, peer, heartbeatUs, electionUs } = config
   return {
     kind: 'etcd.configured',
     name,
     dataDir,
-    onDisk: isRestart ? name : '',
-    begins: isRestart ? 'restart' : 'new',
+    storedMemberId: isRestart ? name : '',
+    bootstrapMode: isRestart ? 'restart' : 'new',
     peerUrls: [peer.url],
     clientUrls: [client.url],
-    peerListen: [placeOf(peer)],
-    clientListen: [placeOf(client)],
+    peerListen: [listenAddressOf(peer)],
+    clientListen: [listenAddressOf(client)],
     cluster: config.peers.join(','),
     discovery: config.discoveryUrl,
     heartbeatUs,
@@ -83,37 +92,37 @@ function configured(config: Config, isRestart: boolean): EtcdConfigured {
   }
 }
 
-const placeOf = ({ bindAddress, port }: ServerAddress): string =>
+const listenAddressOf = ({ bindAddress, port }: ServerAddress): string =>
   bindAddress === '' || bindAddress.startsWith(':') ? `0.0.0.0:${port}` : bindAddress
 
 /**
- * Goes on once the log has been read. A standby stays one without asking.
+ * Continues the boot after log replay. A former standby re-enters standby mode directly.
  *
  * Source: etcd v0.4.9, etcd/etcd.go, Run.
  */
-export function afterReplay(server: Server, system: System): void {
-  if (server.phase.kind === 'returning') endReturn(server, system)
-  else if (server.standby.info.isRunning) beginOpening(server, 'standby', system)
-  else if (!keepsItsPlace(server, system)) fail(server, system)
-  else goLooking(server, 'restart', system)
+export function handleReplayDone(server: Server, system: System): void {
+  if (server.phase.kind === 'promoting') finishPromotion(server, system)
+  else if (server.standby.info.isRunning) scheduleListen(server, 'standby', system)
+  else if (!checkPeerUrlAvailable(server, system)) exitWithError(server, system)
+  else findCluster(server, 'restart', system)
 }
 
-function goLooking(server: Server, boot: BootKind, system: System): void {
+function findCluster(server: Server, boot: BootKind, system: System): void {
   const facts = gatherFacts(server, boot, system)
-  followPlan(server, planBoot(facts), facts, system)
+  executePlan(server, planBoot(facts), facts, system)
 }
 
-/** A machine whose address another name holds must not come back under its own. */
-function keepsItsPlace(server: Server, system: System): boolean {
+/** Logs an error and returns false if a member with another name uses this machine's peer URL. */
+function checkPeerUrlAvailable(server: Server, system: System): boolean {
   const { name, peer } = server.config
   if (findMember(server, name)?.peerUrl === peer.url) return true
-  if (holderOf(server, peer.url, name) === undefined) return true
+  if (findMemberByPeerUrl(server, peer.url, name) === undefined) return true
   const text = `${name} is not allowed to join the cluster with existing URL ${peer.url}`
-  say(system, 'CRITICAL', text)
+  logLine(system, 'CRITICAL', text)
   return false
 }
 
-/** What the boot goes by. A returning member lists its registry, in an order that is chance. */
+/** On a restart, the peers from the log come in the random order of an unsorted listing. */
 function gatherFacts(server: Server, boot: BootKind, system: System): BootFacts {
   const { config } = server
   const facts = {
@@ -125,16 +134,15 @@ function gatherFacts(server: Server, boot: BootKind, system: System): BootFacts 
     isRemoved: server.isRemoved,
   }
   if (boot === 'first') return { ...facts, loggedPeers: [] }
-  const urls = registryOrder(server, system, 'registry-order').map(
+  const urls = unsortedMemberNames(server, system, 'registry-order').map(
     (name) => findMember(server, name)?.peerUrl ?? '',
   )
   const { leader } = server.raft
-  say(system, 'INFO', `Peer URLs in log: ${leader} / ${config.name} (${urls.join(',')})`)
+  logLine(system, 'INFO', `Peer URLs in log: ${leader} / ${config.name} (${urls.join(',')})`)
   return { ...facts, loggedPeers: urls.map(withoutScheme) }
 }
 
-/** Goes on with what discovery came to. */
-export function afterDiscovery(
+export function handleDiscoveryOutcome(
   server: Server,
   facts: BootFacts,
   outcome: DiscoveryOutcome,
@@ -142,134 +150,145 @@ export function afterDiscovery(
 ): void {
   if (outcome.kind === 'failed' && facts.boot === 'first') {
     const { name } = server.config
-    const what = `failed to connect discovery service[${facts.discoveryUrl}]: ${outcome.error}`
-    say(system, 'WARNING', `${name} ${what}`)
+    const message = `failed to connect discovery service[${facts.discoveryUrl}]: ${outcome.error}`
+    logLine(system, 'WARNING', `${name} ${message}`)
   }
-  followPlan(server, planAfterDiscovery(facts, outcome, mayFound(server, outcome)), facts, system)
+  executePlan(
+    server,
+    planAfterDiscovery(facts, outcome, mayBootstrap(server, outcome)),
+    facts,
+    system,
+  )
 }
 
-/** A service that failed is no evidence of anything: then the rule is not even asked. */
-function mayFound(server: Server, outcome: DiscoveryOutcome): boolean {
-  const isAnswer = outcome.kind === 'initial-leader' || isEmptyList(outcome)
-  if (!isAnswer) return false
+/**
+ * A failed discovery service says nothing about the cluster, so the hook is not called in that
+ * case.
+ */
+function mayBootstrap(server: Server, outcome: DiscoveryOutcome): boolean {
+  const isConclusive = outcome.kind === 'initial-leader' || isEmptyList(outcome)
+  if (!isConclusive) return false
   const stateCreated = outcome.kind === 'initial-leader'
-  return server.rules.discovery.mayFound({ stateCreated, peersListed: 0, peersAnswering: 0 })
+  return server.rules.discovery.mayBootstrap({ stateCreated, peersListed: 0, peersResponding: 0 })
 }
 
 function isEmptyList(outcome: DiscoveryOutcome): boolean {
   return outcome.kind === 'failed' && outcome.reason === 'no-peer-listed'
 }
 
-function followPlan(server: Server, plan: BootPlan, facts: BootFacts, system: System): void {
+function executePlan(server: Server, plan: BootPlan, facts: BootFacts, system: System): void {
   const { config } = server
   switch (plan.kind) {
     case 'discover': {
       const options = { url: config.discoveryUrl, name: config.name, peerUrl: config.peer.url }
       server.phase = { kind: 'discovering', facts }
-      server.discovery = beginDiscovery(options, system, (priority, text) =>
-        say(system, priority, text),
+      server.discovery = startDiscovery(options, system, (priority, text) =>
+        logLine(system, priority, text),
       )
       return
     }
     case 'join': {
-      const attempt = beginJoin(server, plan.peers, plan.rounds, system)
+      const attempt = startJoin(server, plan.peers, plan.rounds, system)
       server.phase = { kind: 'joining', boot: facts.boot, attempt }
       return
     }
-    case 'found':
-      found(server, system)
+    case 'bootstrap':
+      bootstrapCluster(server, system)
       return
     case 'resume':
       resume(server, system)
       return
-    case 'stand-by':
-      retreat(server, plan.peers.map(withScheme), system)
+    case 'standby':
+      demoteToStandby(server, plan.peers.map(withScheme), system)
       return
-    case 'give-up':
-      refuse(server, plan.reason, system)
-      say(
+    case 'fail':
+      emitDiscoveryFailed(server, plan.reason, system)
+      logLine(
         system,
         'CRITICAL',
         `${config.name}, the new instance, must register itself to discovery service as required`,
       )
-      fail(server, system)
+      exitWithError(server, system)
       return
   }
 }
 
-/** Goes on with what a join came to. */
-export function afterJoin(
+export function handleJoinOutcome(
   server: Server,
-  joining: Extract<Phase, { kind: 'joining' }>,
+  joining: Extract<ServerPhase, { kind: 'joining' }>,
   outcome: JoinOutcome,
   system: System,
 ): void {
   switch (outcome.kind) {
     case 'joined':
       server.joinIndex = outcome.index
-      beginOpening(server, 'member', system)
+      scheduleListen(server, 'member', system)
       return
     case 'rejected':
-      refuse(server, outcome.reason, system)
-      retreat(server, joining.attempt.peers.map(withScheme), system)
+      emitDiscoveryFailed(server, outcome.reason, system)
+      demoteToStandby(server, joining.attempt.peers.map(withScheme), system)
       return
     case 'failed':
-      afterFailedJoin(server, joining, outcome.reason, system)
+      handleJoinFailure(server, joining, outcome.reason, system)
   }
 }
 
 /**
- * A new machine gives up, a returning one runs on from its own log. The real rule never takes
- * silence for a reason to found: the rule is asked all the same, since that is the choice on which
- * one cluster or two depend.
+ * Handles a join that failed with every peer, as with a stale token whose machines are gone. A new
+ * machine exits, and a restarting member resumes from its log.
+ *
+ * Real etcd never bootstraps here, since that could cause a split brain. The hook is called anyway
+ * so that an injected bug can.
  *
  * Source: etcd v0.4.9, server/peer_server.go, FindCluster and startAsFollower.
  */
-function afterFailedJoin(
+function handleJoinFailure(
   server: Server,
-  joining: Extract<Phase, { kind: 'joining' }>,
+  joining: Extract<ServerPhase, { kind: 'joining' }>,
   reason: 'no-peer-answers' | 'address-taken',
   system: System,
 ): void {
   const { name } = server.config
   const { peers, rounds } = joining.attempt
   const failure = `fail joining the cluster via given peers after ${rounds} retries`
-  const known = joining.boot === 'restart' ? 'previous cluster' : 'existing peers'
+  const target = joining.boot === 'restart' ? 'previous cluster' : 'existing peers'
   const peersListed = peers.length
-  const evidence = { stateCreated: false, peersListed, peersAnswering: 0 }
-  const isUnanswered = joining.boot === 'first' && reason === 'no-peer-answers'
-  if (isUnanswered && server.rules.discovery.mayFound(evidence)) {
-    found(server, system)
+  const evidence = { stateCreated: false, peersListed, peersResponding: 0 }
+  const isUnreachable = joining.boot === 'first' && reason === 'no-peer-answers'
+  if (isUnreachable && server.rules.discovery.mayBootstrap(evidence)) {
+    bootstrapCluster(server, system)
     return
   }
-  say(system, 'WARNING', `${name} cannot connect to ${known} [${peers.join(' ')}]: ${failure}`)
+  logLine(system, 'WARNING', `${name} cannot connect to ${target} [${peers.join(' ')}]: ${failure}`)
   if (joining.boot === 'restart') {
     resume(server, system)
     return
   }
-  refuse(server, reason, system)
-  say(system, 'CRITICAL', failure)
-  fail(server, system)
+  emitDiscoveryFailed(server, reason, system)
+  logLine(system, 'CRITICAL', failure)
+  exitWithError(server, system)
 }
 
-/** Runs on from the own log; removals that it has committed already are not made again. */
+/**
+ * Resumes from the local log. Setting `joinIndex` makes the member ignore its own earlier removals.
+ */
 function resume(server: Server, system: System): void {
   server.joinIndex = server.raft.commitIndex
-  beginOpening(server, 'member', system)
+  scheduleListen(server, 'member', system)
 }
 
-/** Tells why this machine is left out; only of machines that came through a token. */
-function refuse(server: Server, reason: RefusalReason, system: System): void {
+/** Emits `discovery.failed` if this machine has a discovery token. */
+function emitDiscoveryFailed(server: Server, reason: DiscoveryFailureReason, system: System): void {
   const { token } = server
-  if (token !== null) tell(system, { kind: 'discovery.failed', token, reason })
+  if (token !== null) emitEvent(system, { kind: 'discovery.failed', token, reason })
 }
 
-function fail(server: Server, system: System): void {
-  server.phase = { kind: 'ended' }
+function exitWithError(server: Server, system: System): void {
+  server.phase = { kind: 'exited' }
   system.exit(1)
 }
 
-/** Addresses of the flags and of discovery have no scheme here. */
+/** Peer addresses from `-peers` and discovery are stored without a scheme. */
 function withScheme(peer: string): string {
   return `http://${peer}`
 }

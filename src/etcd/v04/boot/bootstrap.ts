@@ -1,123 +1,127 @@
 import { splitHostPort } from '../../../base/go/url.ts'
 import { ms } from '../../../base/time.ts'
 import type { ListenResult, System } from '../../../sim/host/system.ts'
-import { tell } from '../../shared/emit.ts'
-import { type ConfigCommand, command } from '../apply/command.ts'
-import { say } from '../log.ts'
+import { emitEvent } from '../../shared/emit.ts'
+import { type ConfigCommand, createCommand } from '../apply/command.ts'
+import { logLine } from '../log.ts'
 import type { ServerAddress } from '../options/config.ts'
-import { feed, propose } from '../raft/raft-driver.ts'
+import { propose, stepRaft } from '../raft/raft-driver.ts'
 import { startTickers } from '../raft/tickers.ts'
-import type { Phase, Server } from '../state.ts'
-import { joinCommand } from './join-codec.ts'
-import { standBy } from './standby.ts'
+import type { Server, ServerPhase } from '../state.ts'
+import { createJoinCommand } from './join-codec.ts'
+import { startStandby } from './standby.ts'
 
-/** Ends the time that a machine needs to open its ports. */
-export const OPENING_TIMER = 'opening'
+/** Fires when the ports are ready to open. */
+export const LISTEN_TIMER = 'opening'
 
 /**
- * From the decision how to run until both ports are open: requests are refused meanwhile, which
- * is how the loser of a race for a token fails its first round.
+ * Delay between choosing a mode and listening on both ports. Connections are refused meanwhile,
+ * which is why the loser of a race for `_state` fails its first join round.
  *
- * Source: measured in all recordings, 1 to 3 ms but for a few.
+ * Source: measured in all recordings; 1 to 3 ms with few exceptions.
  */
-const OPENING_TIME_US = { from: ms(1), to: ms(3) }
+const LISTEN_DELAY_US = { from: ms(1), to: ms(3) }
 
 /**
- * Founds a new cluster: says so, and leads it once the ports are open.
+ * Bootstraps a new cluster. This member becomes its leader once the ports are open.
  *
  * Source: etcd v0.4.9, server/peer_server.go, startAsLeader.
  */
-export function found(server: Server, system: System): void {
+export function bootstrapCluster(server: Server, system: System): void {
   const { name } = server.config
-  say(system, 'INFO', `${name} is starting a new cluster`)
+  logLine(system, 'INFO', `${name} is starting a new cluster`)
   const clusterId = `${system.machine}@${system.monotonic()}`
   server.clusterId = clusterId
-  tell(system, { kind: 'cluster.created', name, clusterId, token: server.token })
-  beginOpening(server, 'founder', system)
+  emitEvent(system, { kind: 'cluster.created', name, clusterId, token: server.token })
+  scheduleListen(server, 'bootstrap', system)
 }
 
-/** Goes on as decided once the ports are open. */
-export function beginOpening(
+/** Schedules opening the ports, after which the process runs in the given mode. */
+export function scheduleListen(
   server: Server,
-  as: Extract<Phase, { kind: 'opening' }>['as'],
+  as: Extract<ServerPhase, { kind: 'opening' }>['as'],
   system: System,
 ): void {
-  const { from, to } = OPENING_TIME_US
+  const { from, to } = LISTEN_DELAY_US
   server.phase = { kind: 'opening', as }
-  system.setTimer(OPENING_TIMER, 0, system.draw('opening-time', from, to))
+  system.setTimer(LISTEN_TIMER, 0, system.randomInt('opening-time', from, to))
 }
 
-/** Opens the ports; a founder then begins to lead. */
-export function afterOpening(server: Server, system: System): void {
+/** Opens the ports and enters peer or standby mode. A bootstrapping member becomes the leader. */
+export function handleListenTimer(server: Server, system: System): void {
   const { phase } = server
   if (phase.kind !== 'opening') return
-  if (!open(server, system)) return
+  if (!openPorts(server, system)) return
   if (phase.as === 'standby') {
     enterStandbyMode(server, system)
     return
   }
   enterPeerMode(server, system)
-  if (phase.as === 'founder') leadAlone(server, system)
+  if (phase.as === 'bootstrap') startAsLeader(server, system)
 }
 
 /**
- * Opens the clients' port, then the peers'; each is announced before it is tried. A port that
- * another program has ends the process.
+ * Listens on the client port, then on the peer port. Each is logged even if listening fails. The
+ * process exits if a port is in use.
  *
  * Source: etcd v0.4.9, etcd/etcd.go, Run; server/listener.go, NewListener.
  */
-function open(server: Server, system: System): boolean {
+function openPorts(server: Server, system: System): boolean {
   const { name, client, peer } = server.config
   const isClientOpen = bind(client, system) === 'listening'
   const isOpen = isClientOpen && bind(peer, system) === 'listening'
   if (isOpen) {
-    tell(system, { kind: 'server.listening', name, clientUrl: client.url, peerUrl: peer.url })
+    emitEvent(system, { kind: 'server.listening', name, clientUrl: client.url, peerUrl: peer.url })
   }
-  say(system, 'INFO', `etcd server ${describe(name, client)}`)
-  if (!isClientOpen) return failToOpen(server, client, system)
-  say(system, 'INFO', `peer server ${describe(name, peer)}`)
-  return isOpen || failToOpen(server, peer, system)
+  logLine(system, 'INFO', `etcd server ${formatListener(name, client)}`)
+  if (!isClientOpen) return exitAddressInUse(server, client, system)
+  logLine(system, 'INFO', `peer server ${formatListener(name, peer)}`)
+  return isOpen || exitAddressInUse(server, peer, system)
 }
 
 const bind = ({ port, bindAddress }: ServerAddress, system: System): ListenResult =>
   system.listen(port, splitHostPort(bindAddress)?.host)
 
-function failToOpen(server: Server, { bindAddress }: ServerAddress, system: System): false {
+function exitAddressInUse(server: Server, { bindAddress }: ServerAddress, system: System): false {
   const error = `listen tcp ${bindAddress}: bind: address already in use`
-  say(system, 'CRITICAL', `Failed to create listener: ${error}`)
-  server.phase = { kind: 'ended' }
+  logLine(system, 'CRITICAL', `Failed to create listener: ${error}`)
+  server.phase = { kind: 'exited' }
   system.exit(1)
   return false
 }
 
 /**
- * Starts Raft and the tickers; both ports are a member's from now on.
+ * Starts Raft and the tickers.
  *
  * Source: etcd v0.4.9, etcd/etcd.go, runServer; server/peer_server.go, Start.
  */
 export function enterPeerMode(server: Server, system: System): void {
   server.phase = { kind: 'serving' }
-  say(system, 'INFO', `${server.config.name} starting in peer mode`)
+  logLine(system, 'INFO', `${server.config.name} starting in peer mode`)
   startTickers(server, system)
-  feed(server, { kind: 'start' }, system)
+  stepRaft(server, { kind: 'start' }, system)
 }
 
-/** Stands by; both ports are a standby's from now on. Source: etcd/etcd.go, runServer. */
+/** Source: etcd v0.4.9, etcd/etcd.go, runServer. */
 export function enterStandbyMode(server: Server, system: System): void {
-  say(system, 'INFO', `${server.config.name} starting in standby mode`)
-  standBy(server, system)
+  logLine(system, 'INFO', `${server.config.name} starting in standby mode`)
+  startStandby(server, system)
 }
 
-/** Leads term 0 at once, without an election, over a log that begins with the own join. */
-function leadAlone(server: Server, system: System): void {
+/** Becomes leader of term 0 without an election. The log starts with this member's own join. */
+function startAsLeader(server: Server, system: System): void {
   const { config, clusterId } = server
-  const own = { member: config.name, peerUrl: config.peer.url, clientUrl: config.client.url }
+  const self = { member: config.name, peerUrl: config.peer.url, clientUrl: config.client.url }
   server.joinIndex = 1
-  feed(server, { kind: 'bootstrap', command: joinCommand(own, clusterId), requestId: 0 }, system)
+  stepRaft(
+    server,
+    { kind: 'bootstrap', command: createJoinCommand(self, clusterId), requestId: 0 },
+    system,
+  )
   const settings = { name: 'etcd:setClusterConfig', config: config.cluster } as const
-  propose(server, command<ConfigCommand>(settings), system)
+  propose(server, createCommand<ConfigCommand>(settings), system)
 }
 
-function describe(name: string, { bindAddress, url }: ServerAddress): string {
+function formatListener(name: string, { bindAddress, url }: ServerAddress): string {
   return `[name ${name}, listen on ${bindAddress}, advertised url ${url}]`
 }

@@ -1,89 +1,92 @@
 import type { System } from '../../../sim/host/system.ts'
-import { registryOrder } from '../api/client-api.ts'
-import { internalError, sendAnswer } from '../api/responses.ts'
-import { feed } from '../raft/raft-driver.ts'
+import { unsortedMemberNames } from '../api/client-api.ts'
+import { internalErrorResponse, sendApiResponse } from '../api/responses.ts'
+import { stepRaft } from '../raft/raft-driver.ts'
 import { stopTickers } from '../raft/tickers.ts'
 import { findMember } from '../registry.ts'
-import { renewServer } from '../server.ts'
+import { resetServer } from '../server.ts'
 import type { Server } from '../state.ts'
-import { beginOpening, enterPeerMode, enterStandbyMode } from './bootstrap.ts'
-import { replayLog, takeReplayTime } from './replay.ts'
-import { advanceStandby, lookFirst, type StandbyOutcome } from './standby.ts'
+import { enterPeerMode, enterStandbyMode, scheduleListen } from './bootstrap.ts'
+import { replayLog, scheduleReplayDone } from './replay.ts'
+import { advanceStandby, type StandbyOutcome, startInitialSync } from './standby.ts'
 
-/** Said to requests that wait for an entry of a stopped Raft. Source: etcd v0.4.9, goraft, server.go. */
-const STOPPED = 'raft: Has been stopped'
+/** The error for pending requests when Raft stops. Source: etcd v0.4.9, goraft, server.go. */
+const STOPPED_ERROR = 'raft: Has been stopped'
 
 /**
- * Looks at the cluster a last time from outside and stands by, whatever it finds.
+ * Syncs with the cluster once, then enters standby mode even if the sync failed.
  *
- * @param peerUrls With scheme, in the order in which they are asked.
+ * @param peerUrls - URLs with a scheme, tried in order.
  *
  * Source: etcd v0.4.9, etcd/etcd.go, Run.
  */
-export function retreat(server: Server, peerUrls: readonly string[], system: System): void {
-  server.phase = { kind: 'retreating', isOpen: false }
-  goOn(server, lookFirst(server, peerUrls, system), system)
+export function demoteToStandby(server: Server, peerUrls: readonly string[], system: System): void {
+  server.phase = { kind: 'demoting', isOpen: false }
+  handleOutcome(server, startInitialSync(server, peerUrls, system), system)
 }
 
 /**
- * A member that was removed stops its Raft, twice over as upstream does, and stands by.
+ * Stops Raft on a removed member (twice, as upstream does) and demotes it to a standby.
  *
- * Not so one that has registered with a discovery service in this process: its stop waits for the
- * registrations, which have no end. It lingers, and both ports answer as before.
+ * A process that has registered with a discovery service hangs instead: upstream's Stop waits for
+ * the discovery heartbeat, which never ends. Both ports keep serving as before.
  *
  * Source: etcd v0.4.9, server/peer_server.go, asyncRemove and Stop; etcd/etcd.go, runServer;
  * recordings active-size-changes and removal-without-discovery.
  */
 export function leaveCluster(server: Server, system: System): void {
   stopTickers(system)
-  feed(server, { kind: 'stop' }, system)
-  feed(server, { kind: 'stop' }, system)
-  for (const exchange of server.waiting.keys()) sendAnswer(system, exchange, internalError(STOPPED))
-  server.waiting.clear()
+  stepRaft(server, { kind: 'stop' }, system)
+  stepRaft(server, { kind: 'stop' }, system)
+  for (const exchange of server.pendingRequests.keys())
+    sendApiResponse(system, exchange, internalErrorResponse(STOPPED_ERROR))
+  server.pendingRequests.clear()
   if (server.discovery?.isRegistered === true) return
-  server.phase = { kind: 'retreating', isOpen: true }
-  goOn(server, lookFirst(server, memberUrls(server, system), system), system)
+  server.phase = { kind: 'demoting', isOpen: true }
+  handleOutcome(server, startInitialSync(server, memberUrls(server, system), system), system)
 }
 
-/** Handles an input of the standby's own exchanges, before and while it stands by. */
-export function takeStandbyInput(
+/** Handles a response to one of the standby's requests, during demotion or in standby mode. */
+export function handleStandbyInput(
   server: Server,
   input: Parameters<typeof advanceStandby>[1],
   system: System,
 ): void {
-  goOn(server, advanceStandby(server, input, system), system)
+  handleOutcome(server, advanceStandby(server, input, system), system)
 }
 
-/** Goes on as a member once the old log has been read. */
-export function endReturn(server: Server, system: System): void {
+/** Enters peer mode once a promoted standby has replayed its old log. */
+export function finishPromotion(server: Server, system: System): void {
   enterPeerMode(server, system)
 }
 
-function goOn(server: Server, outcome: StandbyOutcome | undefined, system: System): void {
+function handleOutcome(server: Server, outcome: StandbyOutcome | undefined, system: System): void {
   const { phase } = server
-  if (outcome?.kind === 'promoted') beginReturn(server, outcome.joinIndex, system)
-  else if (outcome === undefined || phase.kind !== 'retreating') return
+  if (outcome?.kind === 'promoted') startPromotion(server, outcome.joinIndex, system)
+  else if (outcome === undefined || phase.kind !== 'demoting') return
   else if (phase.isOpen) enterStandbyMode(server, system)
-  else beginOpening(server, 'standby', system)
+  else scheduleListen(server, 'standby', system)
 }
 
 /** Source: etcd v0.4.9, etcd/etcd.go, runServer. */
-function beginReturn(server: Server, joinIndex: number, system: System): void {
-  const loaded = renewServer(server, system)
+function startPromotion(server: Server, joinIndex: number, system: System): void {
+  const loaded = resetServer(server, system)
   server.joinIndex = joinIndex
-  server.phase = { kind: 'returning' }
+  server.phase = { kind: 'promoting' }
   if (!loaded.isRestart) {
-    endReturn(server, system)
+    finishPromotion(server, system)
     return
   }
   replayLog(server, loaded.clusterId, system)
-  takeReplayTime('return-time', system)
+  scheduleReplayDone('return-time', system)
 }
 
-/** The leader's peer URL first, then the others' in the order of an unsorted listing. */
+/** Returns the peer URLs: the leader's first, then the others in listing order. */
 function memberUrls(server: Server, system: System): readonly string[] {
   const { leader } = server.raft
-  const names = registryOrder(server, system, 'registry-order').filter((name) => name !== leader)
+  const names = unsortedMemberNames(server, system, 'registry-order').filter(
+    (name) => name !== leader,
+  )
   return [leader, ...names]
     .map((name) => (name === '' ? '' : (findMember(server, name)?.peerUrl ?? '')))
     .filter((url) => url !== '')

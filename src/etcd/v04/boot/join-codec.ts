@@ -1,19 +1,19 @@
-import { readFirstObject } from '../../../base/go/json-syntax.ts'
-import { numberField, textField } from '../../../base/json.ts'
+import { decodeFirstJsonObject } from '../../../base/go/json-syntax.ts'
+import { numberField, stringField } from '../../../base/json.ts'
 import { encodeVarint } from '../../../base/varint.ts'
-import { command, type JoinCommand } from '../apply/command.ts'
+import { createCommand, type JoinCommand } from '../apply/command.ts'
 
-/** Version of the peer protocol that 0.4 speaks. Source: etcd v0.4.9, store/v2. */
+/** Version of the 0.4 peer protocol. Source: etcd v0.4.9, store/v2. */
 export const PEER_VERSION = 2
 
-/** Who wants to join, as far as the request says. */
+/** The name and URLs of a joining member. */
 export interface JoinRequest {
   readonly member: string
   readonly peerUrl: string
   readonly clientUrl: string
 }
 
-/** Body of `PUT /join`, members in upstream's order. */
+/** Renders the body of `PUT /join` in upstream's field order. */
 export function renderJoinRequest({ member, peerUrl, clientUrl }: JoinRequest): string {
   return JSON.stringify({
     minVersion: PEER_VERSION,
@@ -24,9 +24,9 @@ export function renderJoinRequest({ member, peerUrl, clientUrl }: JoinRequest): 
   })
 }
 
-/** A founder's or joiner's command; `lineage` for the founder's own only. */
-export function joinCommand(request: JoinRequest, clusterId: string | null): JoinCommand {
-  return command<JoinCommand>({
+/** Creates a join command. `clusterId` is null unless the join bootstraps a cluster. */
+export function createJoinCommand(request: JoinRequest, clusterId: string | null): JoinCommand {
+  return createCommand<JoinCommand>({
     ...request,
     name: 'etcd:join',
     minVersion: PEER_VERSION,
@@ -35,28 +35,27 @@ export function joinCommand(request: JoinRequest, clusterId: string | null): Joi
   })
 }
 
-/** What a body of `/join` asks for, or why it cannot be read. */
-export type JoinReading =
+export type ParsedJoinRequest =
   | { readonly kind: 'command'; readonly command: JoinCommand }
   | { readonly kind: 'malformed'; readonly error: string }
 
 /**
- * Reads a body of `/join`. An empty one is a join of a machine without a name: etcd takes the end
- * of the input for no error.
+ * Parses the body of `/join`. etcd does not treat EOF as an error, so an empty body joins a member
+ * with an empty name.
  *
  * Source: etcd v0.4.9, server/peer_server_handlers.go, JoinHttpHandler.
  */
-export function readJoinRequest(body: string): JoinReading {
-  const reading = readFirstObject(body, 'server.JoinCommand')
-  if (reading.kind === 'refused' && reading.complaint !== 'EOF') {
-    return { kind: 'malformed', error: reading.complaint }
+export function parseJoinRequest(body: string): ParsedJoinRequest {
+  const decoded = decodeFirstJsonObject(body, 'server.JoinCommand')
+  if (decoded.kind === 'failed' && decoded.message !== 'EOF') {
+    return { kind: 'malformed', error: decoded.message }
   }
-  const fields = reading.kind === 'object' ? reading.fields : {}
-  const joining = command<JoinCommand>({
+  const fields = decoded.kind === 'object' ? decoded.fields : {}
+  const joining = createCommand<JoinCommand>({
     name: 'etcd:join',
-    member: textField(fields, 'name'),
-    peerUrl: textField(fields, 'raftURL'),
-    clientUrl: textField(fields, 'etcdURL'),
+    member: stringField(fields, 'name'),
+    peerUrl: stringField(fields, 'raftURL'),
+    clientUrl: stringField(fields, 'etcdURL'),
     minVersion: numberField(fields, 'minVersion'),
     maxVersion: numberField(fields, 'maxVersion'),
     clusterId: null,
@@ -65,11 +64,11 @@ export function readJoinRequest(body: string): JoinReading {
 }
 
 /**
- * Body of the answer to an accepted join or removal: the commit index as an unsigned varint in
- * eight bytes, zeros behind it.
+ * Encodes the response to a successful join or removal: the commit index as a uvarint, zero-padded
+ * to eight bytes.
  *
  * Source: etcd v0.4.9, server/join_command.go, Apply; Go, encoding/binary, PutUvarint.
  */
-export function encodeIndex(index: number): string {
+export function encodeCommitIndex(index: number): string {
   return encodeVarint(index).padEnd(8, '\0')
 }

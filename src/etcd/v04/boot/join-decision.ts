@@ -1,14 +1,14 @@
 import { goQuote } from '../../../base/go/quote.ts'
-import { numberField, parseFields, textField } from '../../../base/json.ts'
+import { numberField, parseJsonObject, stringField } from '../../../base/json.ts'
 import { memoizeLast } from '../../../base/memoize.ts'
 import { decodeVarint } from '../../../base/varint.ts'
-import { goDialFailure } from '../../../sim/network/go-errors.ts'
+import { formatGoDialError } from '../../../sim/network/go-errors.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
-import { targetOf } from '../../../sim/network/request-url.ts'
+import { parseRequestTarget } from '../../../sim/network/request-url.ts'
 import { PEER_VERSION } from './join-codec.ts'
-import type { PeerAnswer, QueryKind } from './peer-query.ts'
+import type { PeerQueryKind, PeerResponse } from './peer-query.ts'
 
-/** A member as `/v2/admin/machines` lists it. */
+/** An entry in the response to `/v2/admin/machines`. */
 export interface ListedMachine {
   readonly name: string
   readonly isLeader: boolean
@@ -16,116 +16,121 @@ export interface ListedMachine {
   readonly peerUrl: string
 }
 
-/** What one answer means to the joiner. */
+/** The joining member's next step after a peer's response. */
 export type JoinDecision =
-  | { readonly kind: 'go-on' }
+  | { readonly kind: 'continue' }
   | { readonly kind: 'joined'; readonly index: number }
-  /** Ends the whole join: no other address is asked. */
+  /** Ends the join. No other peer is tried. */
   | { readonly kind: 'rejected'; readonly reason: 'cluster-full' | 'version-mismatch' }
-  /** `error` as etcd prints it behind "attempted to join via X failed: ". */
+  /** `error` is the text that etcd logs after "attempted to join via X failed: ". */
   | { readonly kind: 'failed'; readonly error: string; readonly isAddressTaken: boolean }
 
-const COMPLAINTS: ReadonlyMap<QueryKind, string> = new Map([
+const ERROR_PREFIXES: ReadonlyMap<PeerQueryKind, string> = new Map([
   ['version', 'fail checking join version'],
   ['machines', 'fail getting machine messages'],
   ['config', 'fail getting cluster config'],
   ['join', 'fail on join request'],
 ])
 
-/** Judges the answer to `GET /version`. Source: etcd v0.4.9, server/peer_server.go, joinByPeer. */
-export function decideVersion(answer: PeerAnswer): JoinDecision {
-  if (!/^[+-]?\d+$/.test(answer.body)) {
-    const quoted = goQuote(answer.body)
+/**
+ * Checks the response to `GET /version`. Source: etcd v0.4.9, server/peer_server.go, joinByPeer.
+ */
+export function decideVersion(response: PeerResponse): JoinDecision {
+  if (!/^[+-]?\d+$/.test(response.body)) {
+    const quoted = goQuote(response.body)
     return failure('version', clientError(`strconv.ParseInt: parsing ${quoted}: invalid syntax`))
   }
-  if (Number(answer.body) === PEER_VERSION) return { kind: 'go-on' }
+  if (Number(response.body) === PEER_VERSION) return { kind: 'continue' }
   return { kind: 'rejected', reason: 'version-mismatch' }
 }
 
-/** The list in an answer to `GET /v2/admin/machines`; undefined when it is no such list. */
-export function readMachines(answer: PeerAnswer): readonly ListedMachine[] | undefined {
-  return parseMachines(answer.body)
+/** Parses the response to `GET /v2/admin/machines`. Returns undefined if it is not a JSON array. */
+export function parseMachinesResponse(
+  response: PeerResponse,
+): readonly ListedMachine[] | undefined {
+  return parseMachines(response.body)
 }
 
-/** A standby of a large group reads the list that the standby before it has read. */
+/** Memoized, because all standbys of a large cluster parse the same list. */
 const parseMachines = memoizeLast((body: string): readonly ListedMachine[] | undefined => {
-  const list = parseFields(body)
+  const list = parseJsonObject(body)
   if (!Array.isArray(list)) return undefined
   return list.map((machine: unknown) => ({
-    name: textField(machine, 'name'),
-    isLeader: textField(machine, 'state') === 'leader',
-    clientUrl: textField(machine, 'clientURL'),
-    peerUrl: textField(machine, 'peerURL'),
+    name: stringField(machine, 'name'),
+    isLeader: stringField(machine, 'state') === 'leader',
+    clientUrl: stringField(machine, 'clientURL'),
+    peerUrl: stringField(machine, 'peerURL'),
   }))
 })
 
 /**
- * Judges the answer to `GET /v2/admin/config`: a full cluster takes in only whom it knows already.
+ * Checks the response to `GET /v2/admin/config`. A full cluster admits only existing members.
  *
  * Source: etcd v0.4.9, server/peer_server.go, joinByPeer.
  */
 export function decideConfig(
-  answer: PeerAnswer,
-  known: { readonly isListed: boolean; readonly memberCount: number },
+  response: PeerResponse,
+  cluster: { readonly isListed: boolean; readonly memberCount: number },
 ): JoinDecision {
-  const config = parseFields(answer.body)
-  if (config === undefined) return unreadable('config')
+  const config = parseJsonObject(response.body)
+  if (config === undefined) return invalidResponseFailure('config')
   const activeSize = numberField(config, 'activeSize')
-  if (known.isListed || activeSize > known.memberCount) return { kind: 'go-on' }
+  if (cluster.isListed || activeSize > cluster.memberCount) return { kind: 'continue' }
   return { kind: 'rejected', reason: 'cluster-full' }
 }
 
 /**
- * Judges the answer to `PUT /join`. Only "cluster full" (103) is final; a taken address (109) is
- * asked about again in every round.
+ * Checks the response to `PUT /join`. Only error 103 (cluster full) is final. Error 109 (peer
+ * address in use) is retried in every round.
  *
  * Source: etcd v0.4.9, server/client.go, AddMachine.
  */
-export function decideJoin(answer: PeerAnswer): JoinDecision {
-  if (answer.status === 200) return { kind: 'joined', index: decodeVarint(answer.body.slice(0, 8)) }
-  const error = parseFields(answer.body)
-  if (error === undefined) return unreadable('join')
+export function decideJoin(response: PeerResponse): JoinDecision {
+  if (response.status === 200)
+    return { kind: 'joined', index: decodeVarint(response.body.slice(0, 8)) }
+  const error = parseJsonObject(response.body)
+  if (error === undefined) return invalidResponseFailure('join')
   const code = numberField(error, 'errorCode')
   if (code === 103) return { kind: 'rejected', reason: 'cluster-full' }
-  const text = `${textField(error, 'message')} (${textField(error, 'cause')})`
+  const text = `${stringField(error, 'message')} (${stringField(error, 'cause')})`
   return { ...failure('join', text), isAddressTaken: code === 109 }
 }
 
-/** A step whose answer makes no sense. */
-export function unreadable(step: QueryKind): JoinDecision {
+/** Returns the failure for a response that cannot be parsed. */
+export function invalidResponseFailure(step: PeerQueryKind): JoinDecision {
   return failure(step, clientError('unexpected end of JSON input'))
 }
 
-/** A step without an answer, in the words of Go 1.19's HTTP library. */
-export function decideFailure(
-  step: QueryKind,
+/** Returns the failure for a request that got no response, with Go 1.19's net/http error text. */
+export function decideConnectionFailure(
+  step: PeerQueryKind,
   url: string,
   connectionFailure: ConnectionFailure,
 ): JoinDecision {
   const verb = step === 'join' ? 'Put' : 'Get'
-  const reason = failureText(connectionFailure, url)
+  const reason = formatConnectionFailure(connectionFailure, url)
   return failure(step, clientError(`${verb} "${url}": ${reason}`))
 }
 
-/** Too many redirects, or one without a target. */
-export function lostRedirect(reason: 'too-many' | 'no-location'): JoinDecision {
+/** Returns the failure for too many redirects or a missing Location header. */
+export function redirectFailure(reason: 'too-many' | 'no-location'): JoinDecision {
   const text = reason === 'too-many' ? 'stopped after 10 redirects' : 'Location header not set'
   return failure('join', clientError(text))
 }
 
-function failure(step: QueryKind, error: string): Extract<JoinDecision, { kind: 'failed' }> {
-  const complaint = COMPLAINTS.get(step) ?? step
-  return { kind: 'failed', error: `${complaint}: ${error}`, isAddressTaken: false }
+function failure(step: PeerQueryKind, error: string): Extract<JoinDecision, { kind: 'failed' }> {
+  const prefix = ERROR_PREFIXES.get(step) ?? step
+  return { kind: 'failed', error: `${prefix}: ${error}`, isAddressTaken: false }
 }
 
 function clientError(text: string): string {
   return `Client Internal Error (${text})`
 }
 
-const NOWHERE = { host: '', port: 0 }
+const EMPTY_ENDPOINT = { host: '', port: 0 }
 
 /** Source: recordings stale-token-silent-hosts, stale-token-refused, unreachable-peer-second. */
-function failureText(connectionFailure: ConnectionFailure, url: string): string {
+function formatConnectionFailure(connectionFailure: ConnectionFailure, url: string): string {
   switch (connectionFailure) {
     case 'header-timeout':
       return 'net/http: timeout awaiting response headers'
@@ -134,6 +139,9 @@ function failureText(connectionFailure: ConnectionFailure, url: string): string 
     case 'reset':
       return 'EOF'
     default:
-      return goDialFailure(targetOf(url)?.endpoint ?? NOWHERE, connectionFailure) ?? ''
+      return (
+        formatGoDialError(parseRequestTarget(url)?.endpoint ?? EMPTY_ENDPOINT, connectionFailure) ??
+        ''
+      )
   }
 }

@@ -1,28 +1,29 @@
 import type { PeerQuery } from './peer-query.ts'
 
-/** A join under way: where it stands in its list of addresses and rounds. */
+/** Progress of a join through its peers and retry rounds. */
 export interface JoinAttempt {
-  /** `host:port`, in the order in which they are asked; at least one. */
+  /** `host:port` of each peer, tried in order. Never empty. */
   readonly peers: readonly string[]
-  /** At least 1. */
+  /** Maximum number of passes over `peers`; at least 1. */
   readonly rounds: number
-  /** Counted from 0. */
+  /** Zero-based. */
   round: number
-  /** Of the address that is asked. */
-  position: number
-  /** Questions to one address come in the order version, machines, config, join; null: a pause. */
+  /** Index of the current peer in `peers`. */
+  peerIndex: number
+  /**
+   * The in-flight request: version, machines, config and join, in that order. Null between rounds.
+   */
   query: PeerQuery | null
-  /** Whether the cluster knew this machine's name, and how many members it had. */
+  /** Whether the peer's member list already has this machine's name. */
   isListed: boolean
   memberCount: number
-  /** Some address of this round refused because another name holds this machine's peer URL. */
+  /** A peer in this round reported that another member uses this machine's peer URL. */
   isAddressTaken: boolean
 }
 
-/** How a join ended. */
 export type JoinOutcome =
   | { readonly kind: 'joined'; readonly via: string; readonly index: number }
-  /** No use in asking others: the machine becomes a standby. */
+  /** Other peers would respond the same way, so the machine becomes a standby. */
   | { readonly kind: 'rejected'; readonly reason: 'cluster-full' | 'version-mismatch' }
-  /** No address of the last round let this machine join. */
+  /** The join failed with every peer in the last round. */
   | { readonly kind: 'failed'; readonly reason: 'no-peer-answers' | 'address-taken' }

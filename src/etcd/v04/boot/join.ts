@@ -1,42 +1,42 @@
 import { seconds } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { tell } from '../../shared/emit.ts'
-import { say } from '../log.ts'
+import { emitEvent } from '../../shared/emit.ts'
+import { logLine } from '../log.ts'
 import type { Server } from '../state.ts'
 import {
   decideConfig,
-  decideFailure,
+  decideConnectionFailure,
   decideJoin,
   decideVersion,
+  invalidResponseFailure,
   type JoinDecision,
-  lostRedirect,
-  readMachines,
-  unreadable,
+  parseMachinesResponse,
+  redirectFailure,
 } from './join-decision.ts'
 import type { JoinAttempt, JoinOutcome } from './join-state.ts'
 import {
-  advanceQuery,
-  beginQuery,
-  isQueryInput,
-  type PeerAnswer,
-  type QueryKind,
-  type QueryResult,
+  advancePeerQuery,
+  isPeerQueryInput,
+  type PeerQueryKind,
+  type PeerQueryResult,
+  type PeerResponse,
+  startPeerQuery,
 } from './peer-query.ts'
 
-/** Ends the pause between two rounds. */
+/** Starts the next join round. */
 export const JOIN_RETRY_TIMER = 'join-retry'
 
 /**
- * Begins to ask the given addresses, one after the other, whether this machine may join. Whatever
- * the answers are, the list stays as it is: discovery is not asked again.
+ * Starts joining a cluster by trying each peer in turn. Retries use the same list: discovery is not
+ * repeated.
  *
- * @param peers `host:port`, at least one.
- * @param rounds How often the whole list is tried; at least 1.
+ * @param peers - `host:port` of each peer; at least one.
+ * @param rounds - Maximum number of passes over the list; at least 1.
  *
  * Source: etcd v0.4.9, server/peer_server.go, startAsFollower and joinCluster.
  */
-export function beginJoin(
+export function startJoin(
   server: Server,
   peers: readonly string[],
   rounds: number,
@@ -46,23 +46,23 @@ export function beginJoin(
     peers,
     rounds,
     round: 0,
-    position: 0,
+    peerIndex: 0,
     query: null,
     isListed: false,
     memberCount: 0,
     isAddressTaken: false,
   }
-  ask(server, attempt, 'version', system)
+  queryPeer(server, attempt, 'version', system)
   return attempt
 }
 
-/** Whether an input belongs to this join: its pause or its question. */
+/** Returns true for the retry timer and for the response to the in-flight request. */
 export function isJoinInput(attempt: JoinAttempt, input: ProgramInput): boolean {
   if (input.kind === 'timer') return input.timer === JOIN_RETRY_TIMER
-  return attempt.query !== null && isQueryInput(attempt.query, input)
+  return attempt.query !== null && isPeerQueryInput(attempt.query, input)
 }
 
-/** Handles one input that belongs to the join; gives the outcome once, undefined otherwise. */
+/** Handles an input of the join. Returns the outcome exactly once, and undefined otherwise. */
 export function advanceJoin(
   server: Server,
   attempt: JoinAttempt,
@@ -71,158 +71,162 @@ export function advanceJoin(
 ): JoinOutcome | undefined {
   const { query } = attempt
   if (query === null) {
-    if (input.kind === 'timer') ask(server, attempt, 'version', system)
+    if (input.kind === 'timer') queryPeer(server, attempt, 'version', system)
     return undefined
   }
-  const result = advanceQuery(server.config, query, input, system)
+  const result = advancePeerQuery(server.config, query, input, system)
   if (result === undefined) return undefined
-  const decision = judgeResult(server, attempt, query.kind, result)
-  if (decision.kind !== 'go-on') return conclude(server, attempt, decision, system)
-  ask(server, attempt, kindAfter(query.kind), system)
+  const decision = decideResult(server, attempt, query.kind, result)
+  if (decision.kind !== 'continue') return finishPeer(server, attempt, decision, system)
+  queryPeer(server, attempt, nextQueryKind(query.kind), system)
   return undefined
 }
 
-/** A copy to go on with in a fork. */
 export function cloneJoin(attempt: JoinAttempt): JoinAttempt {
   const { query } = attempt
   return { ...attempt, query: query === null ? null : { ...query } }
 }
 
-/** What the result of a question means. */
-function judgeResult(
+function decideResult(
   server: Server,
   attempt: JoinAttempt,
-  kind: QueryKind,
-  result: QueryResult,
+  kind: PeerQueryKind,
+  result: PeerQueryResult,
 ): JoinDecision {
   switch (result.kind) {
     case 'failed':
-      return decideFailure(kind, result.url, result.failure)
-    case 'lost':
-      return lostRedirect(result.reason)
-    case 'answered':
-      return judgeAnswer(server, attempt, kind, result.answer)
+      return decideConnectionFailure(kind, result.url, result.failure)
+    case 'bad-redirect':
+      return redirectFailure(result.reason)
+    case 'response':
+      return decideResponse(server, attempt, kind, result.response)
   }
 }
 
-function judgeAnswer(
+function decideResponse(
   server: Server,
   attempt: JoinAttempt,
-  kind: QueryKind,
-  answer: PeerAnswer,
+  kind: PeerQueryKind,
+  response: PeerResponse,
 ): JoinDecision {
   switch (kind) {
     case 'version':
-      return decideVersion(answer)
+      return decideVersion(response)
     case 'machines': {
-      const machines = readMachines(answer)
-      if (machines === undefined) return unreadable('machines')
+      const machines = parseMachinesResponse(response)
+      if (machines === undefined) return invalidResponseFailure('machines')
       attempt.isListed = machines.some(({ name }) => name === server.config.name)
       attempt.memberCount = machines.length
-      return { kind: 'go-on' }
+      return { kind: 'continue' }
     }
     case 'config':
-      return decideConfig(answer, attempt)
+      return decideConfig(response, attempt)
     case 'join':
-      return decideJoin(answer)
+      return decideJoin(response)
   }
 }
 
-/** Ends with an address: the next one follows, or the end. */
-function conclude(
+/**
+ * Finishes with the current peer: returns the outcome, or moves to the next peer after a failure.
+ */
+function finishPeer(
   server: Server,
   attempt: JoinAttempt,
-  decision: Exclude<JoinDecision, { kind: 'go-on' }>,
+  decision: Exclude<JoinDecision, { kind: 'continue' }>,
   system: System,
 ): JoinOutcome | undefined {
   const { name } = server.config
-  const via = addressOf(attempt)
+  const via = currentPeer(attempt)
   switch (decision.kind) {
     case 'joined':
-      say(system, 'INFO', `${name} joined the cluster via peer ${via}`)
-      tell(system, { kind: 'cluster.join-accepted', name, via, token: server.token })
+      logLine(system, 'INFO', `${name} joined the cluster via peer ${via}`)
+      emitEvent(system, { kind: 'cluster.join-accepted', name, via, token: server.token })
       return { kind: 'joined', via, index: decision.index }
     case 'rejected':
       return decision
     case 'failed':
-      say(system, 'INFO', `${name} attempted to join via ${via} failed: ${decision.error}`)
-      tell(system, { kind: 'cluster.join-failed', name, via, why: decision.error })
+      logLine(system, 'INFO', `${name} attempted to join via ${via} failed: ${decision.error}`)
+      emitEvent(system, { kind: 'cluster.join-failed', name, via, reason: decision.error })
       attempt.isAddressTaken ||= decision.isAddressTaken
-      return nextAddress(server, attempt, system)
+      return tryNextPeer(server, attempt, system)
   }
 }
 
-function nextAddress(
+function tryNextPeer(
   server: Server,
   attempt: JoinAttempt,
   system: System,
 ): JoinOutcome | undefined {
-  attempt.position += 1
-  if (attempt.position < attempt.peers.length) {
-    ask(server, attempt, 'version', system)
+  attempt.peerIndex += 1
+  if (attempt.peerIndex < attempt.peers.length) {
+    queryPeer(server, attempt, 'version', system)
     return undefined
   }
   if (attempt.round === attempt.rounds - 1) {
     const reason = attempt.isAddressTaken ? 'address-taken' : 'no-peer-answers'
     return { kind: 'failed', reason }
   }
-  pause(server, attempt, system)
+  scheduleRetry(server, attempt, system)
   return undefined
 }
 
-/** Waits for the next round. What is slept is only the whole seconds of what is printed. */
-function pause(server: Server, attempt: JoinAttempt, system: System): void {
+/** Schedules the next round. etcd logs a fractional interval but sleeps only its whole seconds. */
+function scheduleRetry(server: Server, attempt: JoinAttempt, system: System): void {
   const { name, retryIntervalSeconds } = server.config
   if (retryIntervalSeconds === null && server.retryUnits === 0) {
-    server.retryUnits = system.draw('retry-interval', 50, 99)
+    server.retryUnits = system.randomInt('retry-interval', 50, 99)
   }
   const peers = attempt.peers.join(' ')
-  const waiting = retryText(retryIntervalSeconds, server.retryUnits)
-  const where = `at ${attempt.round}th time. Retrying in ${waiting} seconds`
-  say(
+  const interval = formatRetryInterval(retryIntervalSeconds, server.retryUnits)
+  const suffix = `at ${attempt.round}th time. Retrying in ${interval} seconds`
+  logLine(
     system,
     'INFO',
-    `${name} is unable to join the cluster using any of the peers [${peers}] ${where}`,
+    `${name} is unable to join the cluster using any of the peers [${peers}] ${suffix}`,
   )
   attempt.round += 1
-  attempt.position = 0
+  attempt.peerIndex = 0
   attempt.query = null
   attempt.isAddressTaken = false
-  const slept = retrySeconds(retryIntervalSeconds, server.retryUnits)
-  system.setTimer(JOIN_RETRY_TIMER, 0, seconds(slept))
+  const delaySeconds = retryDelaySeconds(retryIntervalSeconds, server.retryUnits)
+  system.setTimer(JOIN_RETRY_TIMER, 0, seconds(delaySeconds))
 }
 
-function kindAfter(kind: QueryKind): QueryKind {
+function nextQueryKind(kind: PeerQueryKind): PeerQueryKind {
   return kind === 'version' ? 'machines' : kind === 'machines' ? 'config' : 'join'
 }
 
-function ask(server: Server, attempt: JoinAttempt, kind: QueryKind, system: System): void {
-  attempt.query = beginQuery(server.config, kind, `http://${addressOf(attempt)}`, system)
+function queryPeer(
+  server: Server,
+  attempt: JoinAttempt,
+  kind: PeerQueryKind,
+  system: System,
+): void {
+  attempt.query = startPeerQuery(server.config, kind, `http://${currentPeer(attempt)}`, system)
 }
 
-function addressOf(attempt: JoinAttempt): string {
-  return attempt.peers[attempt.position] ?? ''
+function currentPeer(attempt: JoinAttempt): string {
+  return attempt.peers[attempt.peerIndex] ?? ''
 }
 
 /**
- * Pauses between two rounds of a join are drawn once per process, in steps of 50 ms: 50..99 of them.
- * Only their whole seconds are slept, although one decimal is printed.
+ * The default retry interval is chosen randomly once per process, as 50 to 99 units of 50 ms.
  *
  * Source: etcd v0.4.9, config/config.go, New; measured, see docs/internals/timings.md.
  */
 const UNITS_PER_SECOND = 20
 
-/** What the log prints: one decimal, exact halves to the even digit, as Go's `%.1f`. */
-export function retryText(configuredSeconds: number | null, units: number): string {
+/** Formats the retry interval like Go's `%.1f`, which rounds ties to even. */
+export function formatRetryInterval(configuredSeconds: number | null, units: number): string {
   const exact = configuredSeconds ?? units / UNITS_PER_SECOND
   const quarters = exact * 4
-  // x.25 is the one exact half that JavaScript rounds up where Go rounds to the even digit.
+  // x.25 is the only exact tie where JavaScript rounds up and Go rounds down.
   return Number.isInteger(quarters) && quarters % 4 === 1
     ? `${Math.floor(exact)}.2`
     : exact.toFixed(1)
 }
 
-/** What is slept: whole seconds. */
-export function retrySeconds(configuredSeconds: number | null, units: number): number {
+/** Returns the time that etcd actually sleeps: the interval truncated to whole seconds. */
+export function retryDelaySeconds(configuredSeconds: number | null, units: number): number {
   return Math.max(0, Math.floor(configuredSeconds ?? units / UNITS_PER_SECOND))
 }

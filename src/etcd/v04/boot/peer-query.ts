@@ -4,46 +4,44 @@ import type { System } from '../../../sim/host/system.ts'
 import {
   type ConnectionFailure,
   type ExchangeId,
+  getHeader,
   type Headers,
   type HttpRequest,
-  headerOf,
   type Timeouts,
 } from '../../../sim/network/http.ts'
-import { resolveLocation, targetOf } from '../../../sim/network/request-url.ts'
-import { say } from '../log.ts'
+import { parseRequestTarget, resolveLocation } from '../../../sim/network/request-url.ts'
+import { logLine } from '../log.ts'
 import type { Config } from '../options/config.ts'
 import { renderJoinRequest } from './join-codec.ts'
 
-/** What a machine outside asks a member, at its peer port. */
-export type QueryKind = 'version' | 'machines' | 'config' | 'join'
+/** The requests that a joining machine or a standby sends to a member's peer port. */
+export type PeerQueryKind = 'version' | 'machines' | 'config' | 'join'
 
-/** One question with its redirects, as part of a process's state. */
+/** State of one such request across its redirects. */
 export interface PeerQuery {
-  readonly kind: QueryKind
+  readonly kind: PeerQueryKind
   exchange: ExchangeId
-  /** URL of the exchange under way; differs from the first one after a redirect. */
+  /** URL of the current exchange. It changes after a redirect. */
   url: string
-  /** Requests sent so far. */
+  /** Requests sent so far, including redirects. */
   requestCount: number
   status: number
-  /** Of a redirect; empty without one. */
+  /** The Location header; empty if absent. */
   location: string
-  /** As far as it has arrived. */
+  /** The part of the body received so far. */
   body: string
 }
 
-/** A whole answer of a peer. */
-export interface PeerAnswer {
+export interface PeerResponse {
   readonly status: number
   readonly body: string
 }
 
-/** What a question came to. */
-export type QueryResult =
-  | { readonly kind: 'answered'; readonly answer: PeerAnswer }
-  /** `url` is the one that gave no answer. */
+export type PeerQueryResult =
+  | { readonly kind: 'response'; readonly response: PeerResponse }
+  /** `url` is the URL that did not respond. */
   | { readonly kind: 'failed'; readonly url: string; readonly failure: ConnectionFailure }
-  | { readonly kind: 'lost'; readonly reason: 'too-many' | 'no-location' }
+  | { readonly kind: 'bad-redirect'; readonly reason: 'too-many' | 'no-location' }
 
 /** Source: etcd v0.4.9, server/client.go, doAndFollowRedirects. */
 const MAX_REQUESTS = 10
@@ -53,7 +51,7 @@ const HEADERS: Headers = [
   ['Accept-Encoding', 'gzip'],
 ]
 
-const PATHS: Readonly<Record<QueryKind, string>> = {
+const PATHS: Readonly<Record<PeerQueryKind, string>> = {
   version: '/version',
   machines: '/v2/admin/machines',
   config: '/v2/admin/config',
@@ -61,20 +59,20 @@ const PATHS: Readonly<Record<QueryKind, string>> = {
 }
 
 /**
- * Asks a member something. A request to join is announced in the log.
+ * Sends a request to a member's peer port. Join requests are also logged.
  *
- * @param peerUrl With scheme: `http://10.10.10.1:7001`.
+ * @param peerUrl - Includes the scheme: `http://10.10.10.1:7001`.
  *
  * Source: etcd v0.4.9, server/client.go.
  */
-export function beginQuery(
+export function startPeerQuery(
   config: Config,
-  kind: QueryKind,
+  kind: PeerQueryKind,
   peerUrl: string,
   system: System,
 ): PeerQuery {
   const url = peerUrl + PATHS[kind]
-  if (kind === 'join') say(system, 'INFO', `Send Join Request to ${url}`)
+  if (kind === 'join') logLine(system, 'INFO', `Send Join Request to ${url}`)
   const query: PeerQuery = {
     kind,
     exchange: 0,
@@ -88,8 +86,7 @@ export function beginQuery(
   return query
 }
 
-/** Whether an input is about this question. */
-export function isQueryInput(query: PeerQuery, input: ProgramInput): boolean {
+export function isPeerQueryInput(query: PeerQuery, input: ProgramInput): boolean {
   switch (input.kind) {
     case 'head':
     case 'chunk':
@@ -101,17 +98,17 @@ export function isQueryInput(query: PeerQuery, input: ProgramInput): boolean {
   }
 }
 
-/** Handles one input about the question; gives the result once, undefined otherwise. */
-export function advanceQuery(
+/** Handles an input of the query. Returns the result exactly once, and undefined otherwise. */
+export function advancePeerQuery(
   config: Config,
   query: PeerQuery,
   input: ProgramInput,
   system: System,
-): QueryResult | undefined {
+): PeerQueryResult | undefined {
   switch (input.kind) {
     case 'head':
       query.status = input.head.status
-      query.location = headerOf(input.head.headers, 'Location') ?? ''
+      query.location = getHeader(input.head.headers, 'Location') ?? ''
       return undefined
     case 'chunk':
       if (typeof input.body === 'string') query.body += input.body
@@ -119,39 +116,44 @@ export function advanceQuery(
     case 'failed':
       return { kind: 'failed', url: query.url, failure: input.failure }
     case 'ended':
-      if (query.kind === 'join' && query.status === 307) return redirect(config, query, system)
-      return { kind: 'answered', answer: { status: query.status, body: query.body } }
+      if (query.kind === 'join' && query.status === 307)
+        return followRedirect(config, query, system)
+      return { kind: 'response', response: { status: query.status, body: query.body } }
     default:
       return undefined
   }
 }
 
-/** A redirect leads to the leader: the same request goes there. */
-function redirect(config: Config, query: PeerQuery, system: System): QueryResult | undefined {
+/** Resends the request to the leader named by a redirect. */
+function followRedirect(
+  config: Config,
+  query: PeerQuery,
+  system: System,
+): PeerQueryResult | undefined {
   const url = query.location === '' ? undefined : resolveLocation(query.url, query.location)
-  if (url === undefined) return { kind: 'lost', reason: 'no-location' }
-  if (query.requestCount >= MAX_REQUESTS) return { kind: 'lost', reason: 'too-many' }
+  if (url === undefined) return { kind: 'bad-redirect', reason: 'no-location' }
+  if (query.requestCount >= MAX_REQUESTS) return { kind: 'bad-redirect', reason: 'too-many' }
   sendQuery(config, query, url, system)
   return undefined
 }
 
 function sendQuery(config: Config, query: PeerQuery, url: string, system: System): void {
-  const target = targetOf(url)
+  const target = parseRequestTarget(url)
   query.url = url
   query.requestCount += 1
   query.status = 0
   query.location = ''
   query.body = ''
-  // An address that leads nowhere is dialled like any other: there is nothing to resolve.
+  // An unparsable URL is still dialed, and fails to resolve.
   const endpoint = target?.endpoint ?? { host: authorityOf(url), port: 80 }
   query.exchange = system.request(
     endpoint,
-    requestOf(config, query.kind, target?.path ?? '/'),
-    timeoutsOf(config),
+    buildRequest(config, query.kind, target?.path ?? '/'),
+    queryTimeouts(config),
   )
 }
 
-function requestOf(config: Config, kind: QueryKind, path: string): HttpRequest {
+function buildRequest(config: Config, kind: PeerQueryKind, path: string): HttpRequest {
   if (kind !== 'join') return { method: 'GET', path, headers: HEADERS, body: '' }
   const body = renderJoinRequest({
     member: config.name,
@@ -162,13 +164,14 @@ function requestOf(config: Config, kind: QueryKind, path: string): HttpRequest {
 }
 
 /**
- * Three heartbeats, an election timeout and a second: the pace of whole clusters.
+ * The timeout is three heartbeat intervals plus the election timeout plus one second. It sets the
+ * pace of joins through unreachable peers.
  *
  * Source: etcd v0.4.9, etcd/etcd.go, Run.
  */
-function timeoutsOf(config: Config): Timeouts {
-  const limit = 3 * config.heartbeatUs + config.electionUs + seconds(1)
-  return { dial: limit, header: limit, total: 2 * limit }
+function queryTimeouts(config: Config): Timeouts {
+  const timeoutUs = 3 * config.heartbeatUs + config.electionUs + seconds(1)
+  return { dial: timeoutUs, header: timeoutUs, total: 2 * timeoutUs }
 }
 
 function authorityOf(url: string): string {

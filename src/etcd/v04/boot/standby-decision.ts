@@ -1,64 +1,66 @@
-import { numberField, parseFields } from '../../../base/json.ts'
+import { numberField, parseJsonObject } from '../../../base/json.ts'
 import { memoizeLast } from '../../../base/memoize.ts'
 import { decideJoin, decideVersion, type ListedMachine } from './join-decision.ts'
-import type { PeerAnswer } from './peer-query.ts'
+import type { PeerResponse } from './peer-query.ts'
 
-/** What a standby does once it has looked at its cluster. */
-export type LookDecision =
+/** A standby's next step after syncing with the cluster. */
+export type StandbySyncDecision =
   | { readonly kind: 'no-leader' }
-  /** Its own address stands in the list: it is a member already. */
+  /** The member list already has this machine's peer URL. */
   | { readonly kind: 'is-member' }
-  | { readonly kind: 'ask-leader'; readonly peerUrl: string }
+  | { readonly kind: 'join'; readonly peerUrl: string }
 
-/**
- * Decides after a look at the cluster.
- *
- * Source: etcd v0.4.9, server/standby_server.go, monitorCluster and join.
- */
-export function decideLook(cluster: readonly ListedMachine[], ownPeerUrl: string): LookDecision {
+/** Source: etcd v0.4.9, server/standby_server.go, monitorCluster and join. */
+export function decideAfterSync(
+  cluster: readonly ListedMachine[],
+  ownPeerUrl: string,
+): StandbySyncDecision {
   const leader = cluster.find(({ isLeader }) => isLeader)
   if (leader === undefined) return { kind: 'no-leader' }
   if (cluster.some(({ peerUrl }) => peerUrl === ownPeerUrl)) return { kind: 'is-member' }
-  return { kind: 'ask-leader', peerUrl: leader.peerUrl }
+  return { kind: 'join', peerUrl: leader.peerUrl }
 }
 
-/** What an answer of the leader means to a standby that wants to be a member. */
-export type PlaceDecision =
-  | { readonly kind: 'go-on' }
+/** A standby's next step after a response from the leader that it is trying to join. */
+export type PromotionDecision =
+  | { readonly kind: 'continue' }
   | { readonly kind: 'joined'; readonly index: number }
-  /** Nothing is printed; the next look comes with the next tick. */
+  /** Give up silently until the next sync. */
   | { readonly kind: 'wait' }
 
 /**
- * Decides about the leader's answer to one of the three questions before a promotion. The place is
- * counted by the list of the last look, not by what the leader knows now.
+ * Checks the leader's response to one of the three requests before a promotion.
  *
- * @param memberCount Length of that list.
+ * @param memberCount - Size of the member list at the last sync. It may be out of date, but the
+ *   check against the active size uses it.
  *
  * Source: etcd v0.4.9, server/standby_server.go, join.
  */
-export function decidePlace(
+export function decidePromotion(
   kind: 'version' | 'config' | 'join',
-  answer: PeerAnswer,
+  response: PeerResponse,
   memberCount: number,
-): PlaceDecision {
+): PromotionDecision {
   switch (kind) {
     case 'version':
-      return decideVersion(answer).kind === 'go-on' ? { kind: 'go-on' } : { kind: 'wait' }
+      return decideVersion(response).kind === 'continue' ? { kind: 'continue' } : { kind: 'wait' }
     case 'config': {
-      const activeSize = readSettings(answer)?.activeSize ?? 0
-      return activeSize > memberCount ? { kind: 'go-on' } : { kind: 'wait' }
+      const activeSize = parseConfigResponse(response)?.activeSize ?? 0
+      return activeSize > memberCount ? { kind: 'continue' } : { kind: 'wait' }
     }
     case 'join': {
-      const decision = decideJoin(answer)
+      const decision = decideJoin(response)
       return decision.kind === 'joined' ? decision : { kind: 'wait' }
     }
   }
 }
 
-/** Settings in an answer to `GET /v2/admin/config`, 0 for a missing one; undefined if unreadable. */
-export function readSettings(answer: PeerAnswer): Settings | undefined {
-  return parseSettings(answer.body)
+/**
+ * Parses the response to `GET /v2/admin/config`. Missing fields are 0. Returns undefined for
+ * invalid JSON.
+ */
+export function parseConfigResponse(response: PeerResponse): Settings | undefined {
+  return parseSettings(response.body)
 }
 
 interface Settings {
@@ -66,9 +68,9 @@ interface Settings {
   readonly syncInterval: number
 }
 
-/** Every look of every standby reads the same text. */
+/** Memoized, because every standby parses the same text at every sync. */
 const parseSettings = memoizeLast((body: string): Settings | undefined => {
-  const fields = parseFields(body)
+  const fields = parseJsonObject(body)
   if (fields === undefined) return undefined
   return {
     activeSize: numberField(fields, 'activeSize'),

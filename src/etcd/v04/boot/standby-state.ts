@@ -4,59 +4,59 @@ import { DEFAULT_CLUSTER_CONFIG } from '../apply/cluster-config.ts'
 import type { ListedMachine } from './join-decision.ts'
 import type { PeerQuery } from './peer-query.ts'
 
-/** What the file `standby_info` holds. Immutable. */
+/** Contents of the `standby_info` file. */
 export interface StandbyInfo {
-  /** Whether this machine stands by: then a restart does so at once, without asking. */
+  /**
+   * Whether the machine is in standby mode. If so, a restart re-enters it without contacting peers.
+   */
   readonly isRunning: boolean
-  /** Members as the last look found them; none before the first. */
+  /** The member list from the last sync; empty before the first. */
   readonly cluster: readonly ListedMachine[]
-  /** Seconds between two looks. */
+  /** Seconds between syncs. */
   readonly syncInterval: number
 }
 
-/** What a standby is asking, if anything. */
-export type StandbyVisit =
-  /** Looking at the cluster through one member after the other, until one answers. */
+/** A standby's in-flight operation. */
+export type StandbyOperation =
+  /** Fetching the member list and cluster config, trying each member until one responds. */
   | {
-      readonly kind: 'look'
-      /** Peer URLs in the order in which they are asked. */
+      readonly kind: 'sync'
+      /** Peer URLs, tried in order. */
       readonly urls: readonly string[]
-      position: number
+      urlIndex: number
       query: PeerQuery
-      /** Answer to the first question to this member. */
+      /** The member list that the current peer returned. */
       machines: readonly ListedMachine[]
     }
-  /** Asking the leader for a place. */
-  | { readonly kind: 'place'; readonly leaderUrl: string; query: PeerQuery }
+  /** Requesting promotion from the leader. */
+  | { readonly kind: 'join'; readonly leaderUrl: string; query: PeerQuery }
 
-/** The standby part of a process; at rest while it is a member. */
+/** Standby state of a process. It is idle in peer mode. */
 export interface Standby {
   info: StandbyInfo
-  /** Null between two looks. */
-  visit: StandbyVisit | null
-  /** Next look on the monotonic clock. */
-  nextLookUs: Micros
-  /** Fixed when standing by begins: another sync interval counts from the next time on. */
+  /** Null between syncs. */
+  operation: StandbyOperation | null
+  /** Time of the next sync, on the monotonic clock. */
+  nextSyncUs: Micros
+  /** Fixed on entering standby mode. A new sync interval takes effect only on the next entry. */
   intervalUs: Micros
-  /** A tick came while a visit was under way. */
-  isLookKept: boolean
+  /** A tick fired while an operation was in flight. */
+  isSyncDeferred: boolean
 }
 
-/** The standby part of a process whose disk says nothing about it. */
+/** Used when the data directory has no `standby_info` file. */
 export const NO_STANDBY_INFO: StandbyInfo = {
   isRunning: false,
   cluster: [],
   syncInterval: DEFAULT_CLUSTER_CONFIG.syncInterval,
 }
 
-/** A standby part at rest. */
 export function createStandby(info: StandbyInfo): Standby {
-  return { info, visit: null, nextLookUs: NEVER, intervalUs: NEVER, isLookKept: false }
+  return { info, operation: null, nextSyncUs: NEVER, intervalUs: NEVER, isSyncDeferred: false }
 }
 
-/** A copy to go on with in a fork. */
 export function cloneStandby(standby: Standby): Standby {
-  const { visit } = standby
-  if (visit === null) return { ...standby }
-  return { ...standby, visit: { ...visit, query: { ...visit.query } } }
+  const { operation } = standby
+  if (operation === null) return { ...standby }
+  return { ...standby, operation: { ...operation, query: { ...operation.query } } }
 }

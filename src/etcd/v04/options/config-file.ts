@@ -2,27 +2,27 @@ import { parse, type TomlTable, type TomlValue } from 'smol-toml'
 import { FLAGS, type FlagType } from './flag-table.ts'
 import type { SettingsResult } from './flags.ts'
 
-/** Where etcd 0.4 looks for its configuration without being told. */
-export const SYSTEM_FILE = '/etc/etcd/etcd.conf'
+/** The config file that etcd 0.4 reads by default. */
+export const SYSTEM_CONFIG_FILE = '/etc/etcd/etcd.conf'
 
-/** Text files of the machine, by absolute path. */
+/** File contents by absolute path. */
 export type TextFiles = ReadonlyMap<string, string>
 
-/** A key of the file: the flag it stands for, and the name of upstream's field in complaints. */
+/** A config file key, with its equivalent flag and the Go field name that errors mention. */
 interface FileKey {
   readonly flag: string
   readonly type: FlagType | 'list'
   readonly field: string
 }
 
-/** Keys that are not spelled like their flag. */
-const OWN_NAMES: ReadonlyMap<string, string> = new Map([
+/** Keys whose name differs from their flag's. */
+const IRREGULAR_KEYS: ReadonlyMap<string, string> = new Map([
   ['v', 'verbose'],
   ['vv', 'very_verbose'],
   ['vvv', 'very_very_verbose'],
 ])
 
-/** Flags that no key sets. */
+/** Flags with no config file key. */
 const WITHOUT_KEY: ReadonlySet<string> = new Set([
   'config',
   'cpuprofile',
@@ -36,42 +36,42 @@ const WITHOUT_KEY: ReadonlySet<string> = new Set([
 
 const LISTS: ReadonlySet<string> = new Set(['cors', 'peers'])
 const SECTIONS = ['peer', 'cluster'] as const
-/** Decimal settings that the flags call texts. */
+/** Floats in the config file, but strings in the flag table. */
 const HTTP_TIMEOUTS: ReadonlySet<string> = new Set(['http-read-timeout', 'http-write-timeout'])
 
 const KEYS: ReadonlyMap<string, FileKey> = new Map(
   [...FLAGS.values()]
     .filter(({ name }) => !WITHOUT_KEY.has(name))
     .map(({ name, type }): [string, FileKey] => {
-      const key = keyOf(name)
+      const key = toFileKey(name)
       const field = key.replace(/(?:^|[._])([a-z])/g, (_, letter: string) => letter.toUpperCase())
       if (LISTS.has(name)) return [key, { flag: name, type: 'list', field }]
-      return [key, { flag: name, type: HTTP_TIMEOUTS.has(name) ? 'decimal' : type, field }]
+      return [key, { flag: name, type: HTTP_TIMEOUTS.has(name) ? 'float' : type, field }]
     }),
 )
 
-/** `peer.addr` for `peer-addr`, `max_retry_attempts` for `max-retry-attempts`. */
-function keyOf(flag: string): string {
+/** Maps `peer-addr` to `peer.addr` and `max-retry-attempts` to `max_retry_attempts`. */
+function toFileKey(flag: string): string {
   const section = SECTIONS.find((name) => flag.startsWith(`${name}-`))
-  if (section === undefined) return OWN_NAMES.get(flag) ?? flag.replaceAll('-', '_')
+  if (section === undefined) return IRREGULAR_KEYS.get(flag) ?? flag.replaceAll('-', '_')
   return `${section}.${flag.slice(section.length + 1).replaceAll('-', '_')}`
 }
 
 /**
- * Reads the system's file, which may be missing, and then the one that was asked for. Keys that
- * are not known are skipped.
+ * Reads the system config file, if it exists, and then the `-config` file. Unknown keys are
+ * ignored.
  *
- * @param path Value of `-config`; empty for none.
+ * @param path - Value of `-config`; empty if unset.
  *
  * Source: etcd v0.4.9, config/config.go, Load, LoadSystemFile and LoadFile.
  */
 export function readConfigFiles(files: TextFiles, path: string): SettingsResult {
   const settings = new Map<string, string>()
-  const paths = path === '' ? [SYSTEM_FILE] : [SYSTEM_FILE, path]
+  const paths = path === '' ? [SYSTEM_CONFIG_FILE] : [SYSTEM_CONFIG_FILE, path]
   for (const name of paths) {
     const text = files.get(name)
     if (text === undefined) {
-      if (name === path) return { kind: 'failed', error: missingFile(name) }
+      if (name === path) return { kind: 'failed', error: formatMissingFile(name) }
       continue
     }
     const error = readToml(text, settings)
@@ -81,45 +81,46 @@ export function readConfigFiles(files: TextFiles, path: string): SettingsResult 
 }
 
 /**
- * The list of peers in a file of its own, comma-separated; an error when there is no such file.
+ * Reads the comma-separated peer list of `-peers-file`. Fails if the file does not exist.
  *
  * Source: etcd v0.4.9, config/config.go, LoadPeersFile.
  */
 export function readPeersFile(files: TextFiles, path: string): SettingsResult {
   const text = files.get(path)
-  if (text === undefined) return { kind: 'failed', error: `Peers file error: ${missingFile(path)}` }
+  if (text === undefined)
+    return { kind: 'failed', error: `Peers file error: ${formatMissingFile(path)}` }
   return { kind: 'settings', settings: new Map([['peers', text]]), warnings: [] }
 }
 
-function missingFile(path: string): string {
+function formatMissingFile(path: string): string {
   return `open ${path}: no such file or directory`
 }
 
 /**
- * Adds what a TOML text says; gives the complaint about the first thing that is wrong.
+ * Adds the settings in a TOML document to `into`. Returns the first error, if any.
  *
- * Departure: of a syntax error upstream's line and words differ; the parser's own are taken.
+ * Departure: syntax errors use our TOML parser's message and line number, not upstream's.
  */
 function readToml(text: string, into: Map<string, string>): string | undefined {
   let table: TomlTable
   try {
-    // Whole numbers come as another type than decimal ones: upstream tells them apart.
+    // Parse integers as bigint, because upstream distinguishes them from floats.
     table = parse(text, { integersAsBigInt: true })
   } catch (error) {
     return error instanceof Error ? (error.message.split('\n')[0] ?? '') : String(error)
   }
-  for (const [key, value] of entriesOf(table)) {
-    const known = KEYS.get(key)
-    if (known === undefined) continue
-    const setting = settingOf(known, value)
-    if (setting === undefined) return complaint(known, value)
-    into.set(known.flag, setting)
+  for (const [key, value] of flattenTable(table)) {
+    const fileKey = KEYS.get(key)
+    if (fileKey === undefined) continue
+    const setting = toFlagValue(fileKey, value)
+    if (setting === undefined) return formatTypeMismatch(fileKey, value)
+    into.set(fileKey.flag, setting)
   }
   return undefined
 }
 
-/** All values with their keys; those of the two sections come behind a dot. */
-function entriesOf(table: TomlTable): readonly [string, TomlValue][] {
+/** Flattens a table. Keys in the `peer` and `cluster` sections become `section.key`. */
+function flattenTable(table: TomlTable): readonly [string, TomlValue][] {
   return Object.entries(table).flatMap(([key, value]): [string, TomlValue][] => {
     const isSection = SECTIONS.some((name) => name === key)
     if (!isSection || !isTable(value)) return [[key, value]]
@@ -134,16 +135,16 @@ function isTable(value: TomlValue): value is TomlTable {
   return typeof value === 'object' && !Array.isArray(value) && !(value instanceof Date)
 }
 
-/** The text that a flag would have been given; undefined when the type is wrong. */
-function settingOf({ type }: FileKey, value: TomlValue): string | undefined {
+/** Converts a TOML value to a flag value. Returns undefined on a type mismatch. */
+function toFlagValue({ type }: FileKey, value: TomlValue): string | undefined {
   switch (type) {
-    case 'text':
+    case 'string':
       return typeof value === 'string' ? value : undefined
-    case 'switch':
+    case 'bool':
       return typeof value === 'boolean' ? String(value) : undefined
-    case 'whole':
+    case 'int':
       return typeof value === 'bigint' ? String(value) : undefined
-    case 'decimal':
+    case 'float':
       return typeof value === 'number' ? String(value) : undefined
     case 'list':
       return Array.isArray(value) && value.every((item) => typeof item === 'string')
@@ -153,21 +154,21 @@ function settingOf({ type }: FileKey, value: TomlValue): string | undefined {
 }
 
 const EXPECTED: Readonly<Record<FileKey['type'], string>> = {
-  text: 'string',
-  switch: 'boolean',
-  whole: 'integer',
-  decimal: 'float',
+  string: 'string',
+  bool: 'boolean',
+  int: 'integer',
+  float: 'float',
   list: 'slice',
 }
 
 /**
- * In the words of the TOML reader of that time: a whole number is no decimal one.
+ * Formats the error of upstream's TOML library, which rejects an integer where a float is expected.
  *
- * Departure: of a key in a section upstream prints the whole type of that section.
+ * Departure: for a key in a section, upstream prints the section's whole Go type.
  */
-function complaint({ type, field }: FileKey, value: TomlValue): string {
-  const what = `Expected ${EXPECTED[type]} but found '${goTypeOf(value)}'.`
-  return `Type mismatch for 'config.Config.${field}': ${what}`
+function formatTypeMismatch({ type, field }: FileKey, value: TomlValue): string {
+  const detail = `Expected ${EXPECTED[type]} but found '${goTypeOf(value)}'.`
+  return `Type mismatch for 'config.Config.${field}': ${detail}`
 }
 
 function goTypeOf(value: TomlValue): string {

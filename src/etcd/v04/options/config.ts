@@ -1,3 +1,10 @@
+// Configuration of etcd 0.4 (upstream: config/config.go).
+//
+// `readConfig` merges config files (`config-file.ts`) with environment variables and flags
+// (`flags.ts`) into `Settings`, a map from flag name to string value. It then validates the
+// addresses and builds a `Config`. `flag-table.ts` lists the flags, and `usage.ts` holds the help
+// text.
+
 import { splitHostPort } from '../../../base/go/url.ts'
 import type { Micros } from '../../../base/time.ts'
 import { ms } from '../../../base/time.ts'
@@ -5,7 +12,7 @@ import type { StartOptions } from '../../../sim/host/program.ts'
 import { type ClusterConfig, DEFAULT_CLUSTER_CONFIG } from '../apply/cluster-config.ts'
 import { readConfigFiles, readPeersFile, type TextFiles } from './config-file.ts'
 import {
-  configFlag,
+  findConfigFlag,
   readEnvironment,
   readFlags,
   type Settings,
@@ -13,84 +20,83 @@ import {
 } from './flags.ts'
 import { USAGE } from './usage.ts'
 
-/** Where one of the two servers listens and under which address others know it. */
+/** The listen address and advertised URL of the client server or the peer server. */
 export interface ServerAddress {
-  /** Advertised, with scheme: `http://10.10.10.1:4001`. */
+  /** The advertised URL, e.g. `http://10.10.10.1:4001`. */
   readonly url: string
-  /** As the log prints it: `:4001` when it listens on every address. */
+  /** The listen address as logged: `:4001` means all interfaces. */
   readonly bindAddress: string
-  /** Port that it listens on. */
+  /** The listen port. */
   readonly port: number
 }
 
-/** What an etcd 0.4 process runs with. Immutable. */
+/** The validated configuration of an etcd 0.4 process. */
 export interface Config {
   readonly name: string
-  /** Without a slash at the end. */
+  /** No trailing slash. */
   readonly dataDir: string
   readonly client: ServerAddress
   readonly peer: ServerAddress
-  /** Empty when none is given. */
+  /** Empty if unset. */
   readonly discoveryUrl: string
-  /** `host:port` texts as given, in order. */
+  /** The `host:port` entries of `-peers`, in order. */
   readonly peers: readonly string[]
   readonly heartbeatUs: Micros
   readonly electionUs: Micros
-  /** Rounds of a first join; at least 1. */
+  /** Maximum join rounds on first boot; at least 1. */
   readonly maxRetryAttempts: number
-  /** Seconds; null: drawn by the process. */
+  /** Null if unset, in which case the process picks a random interval. */
   readonly retryIntervalSeconds: number | null
-  readonly takesSnapshots: boolean
+  readonly snapshotsEnabled: boolean
   readonly snapshotCount: number
-  /** Becomes the cluster's when this machine founds one. */
+  /** Used only if this machine bootstraps the cluster. */
   readonly cluster: ClusterConfig
-  /** `-force`: what is on the disk is thrown away first. */
-  readonly forgetsData: boolean
+  /** `-force`: delete the existing data before starting. */
+  readonly force: boolean
 }
 
-/** The configuration, or how the process ends without one. */
+/** The configuration, or the output with which the process exits instead. */
 export type ConfigResult =
   | { readonly kind: 'config'; readonly config: Config; readonly warnings: readonly string[] }
-  /** `lines` go to standard output as they are. */
-  | { readonly kind: 'told'; readonly lines: readonly string[]; readonly exitCode: number }
-  /** A CRITICAL line, then exit code 1. */
+  /** Print `lines` to stdout and exit: help, version or a usage error. */
+  | { readonly kind: 'exit'; readonly lines: readonly string[]; readonly exitCode: number }
+  /** Log `critical` at level CRITICAL and exit with code 1. */
   | {
-      readonly kind: 'refused'
+      readonly kind: 'invalid'
       readonly critical: string
       readonly warnings: readonly string[]
     }
 
-/** What `-version` prints behind "etcd version ". */
-export const VERSION = '0.4.9'
+export const ETCD04_VERSION = '0.4.9'
 
 /**
- * Makes a configuration of files, variables and flags; the later ones win. A peers file replaces
- * whatever any of them says about peers.
+ * Builds the configuration. Flags override environment variables, which override config files. A
+ * peers file overrides every other source of peers.
  *
- * @param hostName Becomes the name when none is given.
+ * @param hostName - The default member name.
  *
  * Source: etcd v0.4.9, config/config.go, Load and Sanitize; etcd/etcd.go, Run; main.go.
  */
 export function readConfig(options: StartOptions, hostName: string): ConfigResult {
-  const reading = gatherSettings(options)
-  if (reading.kind === 'failed') return badUsage(reading.error)
-  const { settings, warnings } = reading
+  const gathered = gatherSettings(options)
+  if (gathered.kind === 'failed') return badUsage(gathered.error)
+  const { settings, warnings } = gathered
   if (isOn(settings, 'version')) {
-    return { kind: 'told', lines: [`etcd version ${VERSION}`], exitCode: 0 }
+    return { kind: 'exit', lines: [`etcd version ${ETCD04_VERSION}`], exitCode: 0 }
   }
   if (isOn(settings, 'h') || isOn(settings, 'help')) {
-    return { kind: 'told', lines: USAGE, exitCode: 0 }
+    return { kind: 'exit', lines: USAGE, exitCode: 0 }
   }
   const client = serverAddress(settings, CLIENT_SERVER)
-  if (client.kind === 'failed') return refusal(client.error, warnings)
+  if (client.kind === 'failed') return invalidConfig(client.error, warnings)
   const peer = serverAddress(settings, PEER_SERVER)
-  if (peer.kind === 'failed') return refusal(peer.error, warnings)
+  if (peer.kind === 'failed') return invalidConfig(peer.error, warnings)
   const addresses = { client: client.address, peer: peer.address }
-  return { kind: 'config', config: configOf(settings, hostName, addresses), warnings }
+  return { kind: 'config', config: buildConfig(settings, hostName, addresses), warnings }
 }
 
 function gatherSettings({ env, args, files = NO_FILES }: StartOptions): SettingsResult {
-  const fromFiles = readConfigFiles(files, configFlag(args))
+  const fromFiles = readConfigFiles(files, findConfigFlag(args))
   if (fromFiles.kind === 'failed') return fromFiles
   const fromEnv = readEnvironment(env)
   if (fromEnv.kind === 'failed') return fromEnv
@@ -116,19 +122,19 @@ function gatherSettings({ env, args, files = NO_FILES }: StartOptions): Settings
 const NO_FILES: TextFiles = new Map()
 
 function badUsage(error: string): ConfigResult {
-  return { kind: 'told', lines: [...USAGE, error, ''], exitCode: 1 }
+  return { kind: 'exit', lines: [...USAGE, error, ''], exitCode: 1 }
 }
 
-function refusal(error: string, warnings: readonly string[]): ConfigResult {
-  return { kind: 'refused', critical: `failed sanitizing configuration: ${error}`, warnings }
+function invalidConfig(error: string, warnings: readonly string[]): ConfigResult {
+  return { kind: 'invalid', critical: `failed sanitizing configuration: ${error}`, warnings }
 }
 
-function configOf(
+function buildConfig(
   settings: Settings,
   hostName: string,
   addresses: Pick<Config, 'client' | 'peer'>,
 ): Config {
-  const number = (name: string, standard: number) => Number(settings.get(name) ?? standard)
+  const number = (name: string, fallback: number) => Number(settings.get(name) ?? fallback)
   const peers = (settings.get('peers') ?? '').split(',').map((peer) => peer.trim())
   return {
     ...addresses,
@@ -140,34 +146,33 @@ function configOf(
     electionUs: ms(Math.max(1, number('peer-election-timeout', 200))),
     maxRetryAttempts: Math.max(1, number('max-retry-attempts', 3)),
     retryIntervalSeconds: settings.has('retry-interval') ? number('retry-interval', 0) : null,
-    takesSnapshots: settings.get('snapshot') !== 'false',
+    snapshotsEnabled: settings.get('snapshot') !== 'false',
     snapshotCount: number('snapshot-count', 10_000),
     cluster: {
       activeSize: number('cluster-active-size', DEFAULT_CLUSTER_CONFIG.activeSize),
       removeDelay: number('cluster-remove-delay', DEFAULT_CLUSTER_CONFIG.removeDelay),
       syncInterval: number('cluster-sync-interval', DEFAULT_CLUSTER_CONFIG.syncInterval),
     },
-    forgetsData: isOn(settings, 'f') || isOn(settings, 'force'),
+    force: isOn(settings, 'f') || isOn(settings, 'force'),
   }
 }
 
 /**
- * Departure: without the flag the directory is the same under every name, where 0.4.9 makes one
- * called after its name. The recordings leave the flag out, and yet a machine that comes back under
- * another name finds its data.
+ * Departure: 0.4.9 derives the default data directory from the member name; here it is fixed. The
+ * recordings omit `-data-dir`, yet a machine restarted under another name finds its data.
  */
-const STANDARD_DATA_DIR = 'default.etcd'
+const DEFAULT_DATA_DIR = 'default.etcd'
 
 function dataDirOf(settings: Settings): string {
   const given = settings.get('data-dir') ?? ''
-  return given === '' ? STANDARD_DATA_DIR : given.replace(/\/+$/, '')
+  return given === '' ? DEFAULT_DATA_DIR : given.replace(/\/+$/, '')
 }
 
-/** The two servers' flags, standard addresses and words in error texts. */
+/** Flag names, default address and error labels of the client server or the peer server. */
 interface ServerFlags {
   readonly address: string
   readonly bind: string
-  readonly standard: string
+  readonly defaultAddress: string
   readonly advertised: string
   readonly listening: string
 }
@@ -175,7 +180,7 @@ interface ServerFlags {
 const CLIENT_SERVER: ServerFlags = {
   address: 'addr',
   bind: 'bind-addr',
-  standard: '127.0.0.1:4001',
+  defaultAddress: '127.0.0.1:4001',
   advertised: 'Advertised URL',
   listening: 'Listen Host',
 }
@@ -183,7 +188,7 @@ const CLIENT_SERVER: ServerFlags = {
 const PEER_SERVER: ServerFlags = {
   address: 'peer-addr',
   bind: 'peer-bind-addr',
-  standard: '127.0.0.1:7001',
+  defaultAddress: '127.0.0.1:7001',
   advertised: 'Peer Advertised URL',
   listening: 'Peer Listen Host',
 }
@@ -194,24 +199,24 @@ type AddressResult =
 
 /** Source: etcd v0.4.9, config/config.go, sanitizeURL and sanitizeBindAddr. */
 function serverAddress(settings: Settings, flags: ServerFlags): AddressResult {
-  const advertised = settings.get(flags.address) ?? flags.standard
-  const failed = (what: string, error: string): AddressResult => ({
+  const advertised = settings.get(flags.address) ?? flags.defaultAddress
+  const failed = (problem: string, error: string): AddressResult => ({
     kind: 'failed',
-    error: `${what}: ${error}`,
+    error: `${problem}: ${error}`,
   })
-  // The address is read as a URL first, where a colon at the start is a missing scheme.
+  // etcd parses the address as a URL first, so a leading colon is a missing scheme.
   if (advertised.startsWith(':')) {
     return failed(flags.advertised, `parse ${advertised}: missing protocol scheme`)
   }
-  const place = splitHostPort(advertised)
-  if (place === undefined) {
-    const what = advertised.includes(':') ? 'too many colons' : 'missing port'
-    return failed(flags.advertised, `address ${advertised}: ${what} in address`)
+  const hostPort = splitHostPort(advertised)
+  if (hostPort === undefined) {
+    const problem = advertised.includes(':') ? 'too many colons' : 'missing port'
+    return failed(flags.advertised, `address ${advertised}: ${problem} in address`)
   }
   const bind = settings.get(flags.bind) ?? ''
   if (bind.startsWith(':')) return failed(flags.listening, "IP required can't use a port only")
-  const bindAddress = bind.includes(':') ? bind : `${bind}:${place.port}`
-  const port = splitHostPort(bindAddress)?.port ?? place.port
+  const bindAddress = bind.includes(':') ? bind : `${bind}:${hostPort.port}`
+  const port = splitHostPort(bindAddress)?.port ?? hostPort.port
   return { kind: 'address', address: { url: `http://${advertised}`, bindAddress, port } }
 }
 

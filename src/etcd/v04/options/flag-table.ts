@@ -1,15 +1,13 @@
-/** What a flag of etcd 0.4.9 takes. */
-export type FlagType = 'text' | 'switch' | 'whole' | 'decimal'
+export type FlagType = 'string' | 'bool' | 'int' | 'float'
 
-/** One flag and its variable. */
 export interface FlagSpec {
   readonly name: string
   readonly type: FlagType
-  /** Environment variable with the same meaning; null when there is none. */
+  /** The equivalent environment variable, or null if there is none. */
   readonly variable: string | null
 }
 
-const TEXTS = [
+const STRING_FLAGS = [
   'addr',
   'bind-addr',
   'ca-file',
@@ -33,8 +31,8 @@ const TEXTS = [
   'peers-file',
   'trace',
 ] as const
-const SWITCHES = ['f', 'force', 'h', 'help', 'snapshot', 'v', 'version', 'vv', 'vvv'] as const
-const WHOLES = [
+const BOOL_FLAGS = ['f', 'force', 'h', 'help', 'snapshot', 'v', 'version', 'vv', 'vvv'] as const
+const INT_FLAGS = [
   'cluster-active-size',
   'max-result-buffer',
   'max-retry-attempts',
@@ -42,24 +40,24 @@ const WHOLES = [
   'peer-heartbeat-interval',
   'snapshot-count',
 ] as const
-const DECIMALS = ['cluster-remove-delay', 'cluster-sync-interval', 'retry-interval'] as const
+const FLOAT_FLAGS = ['cluster-remove-delay', 'cluster-sync-interval', 'retry-interval'] as const
 
-/** Flags that only the command line has. */
+/** Flags with no environment variable. */
 const WITHOUT_VARIABLE: ReadonlySet<string> = new Set(['config', 'f', 'h', 'help', 'version'])
 
 /**
- * All flags of etcd 0.4.9 by name.
+ * All etcd 0.4.9 flags, by name.
  *
  * Source: etcd v0.4.9, config/config.go, LoadFlags.
  */
 export const FLAGS: ReadonlyMap<string, FlagSpec> = new Map([
-  ...TEXTS.map((name) => specOf(name, 'text')),
-  ...SWITCHES.map((name) => specOf(name, 'switch')),
-  ...WHOLES.map((name) => specOf(name, 'whole')),
-  ...DECIMALS.map((name) => specOf(name, 'decimal')),
+  ...STRING_FLAGS.map((name) => specOf(name, 'string')),
+  ...BOOL_FLAGS.map((name) => specOf(name, 'bool')),
+  ...INT_FLAGS.map((name) => specOf(name, 'int')),
+  ...FLOAT_FLAGS.map((name) => specOf(name, 'float')),
 ])
 
-/** Old names that still work, and the flags that they set. */
+/** Maps each deprecated flag to its replacement. */
 export const DEPRECATED_FLAGS: ReadonlyMap<string, string> = new Map([
   ['C', 'peers'],
   ['CF', 'peers-file'],
@@ -89,7 +87,7 @@ function specOf(name: string, type: FlagType): [string, FlagSpec] {
 
 function variableOf(name: string): string | null {
   if (WITHOUT_VARIABLE.has(name)) return null
-  // The one variable that is not spelled like its flag.
+  // The only variable whose name does not follow from its flag.
   if (name === 'snapshot-count') return 'ETCD_SNAPSHOTCOUNT'
   return `ETCD_${name.toUpperCase().replaceAll('-', '_')}`
 }

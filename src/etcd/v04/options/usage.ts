@@ -1,7 +1,7 @@
 /**
- * What etcd 0.4.9 prints before it says what is wrong with a flag, line by line.
+ * The usage text that etcd 0.4.9 prints for `-help` and before a flag error.
  *
- * Source: recording bad-flags-and-config; etcd v0.4.9, server/usage.go.
+ * Source: test/fixtures/etcd-0.4/bad-flags-and-config.json; etcd v0.4.9, server/usage.go.
  */
 export const USAGE: readonly string[] = [
   'etcd',

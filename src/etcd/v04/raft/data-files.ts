@@ -1,4 +1,4 @@
-/** Paths of the files in a data directory, named in upstream's words. */
+/** Paths of the files in a data directory. The names are upstream's. */
 export interface DataFiles {
   readonly log: string
   readonly conf: string
@@ -7,10 +7,10 @@ export interface DataFiles {
 }
 
 /**
- * Where a process keeps its data. Nothing keeps two processes out of one directory: each writes
- * into the other's files, as with 0.4.9.
+ * Returns the file paths for a data directory. As in 0.4.9, there is no lock, so two processes that
+ * share a directory overwrite each other's files.
  */
-export function dataFilesIn(directory: string): DataFiles {
+export function dataFilePaths(directory: string): DataFiles {
   return {
     log: `${directory}/log`,
     conf: `${directory}/conf`,

@@ -8,50 +8,49 @@ import type {
   VoteReply,
 } from '../../goraft/message.ts'
 import { tickRacesStop } from '../../goraft/step-down.ts'
-import { noteAnswered } from '../../shared/follower-stats.ts'
-import { say } from '../log.ts'
+import { recordAppendSuccess } from '../../shared/follower-stats.ts'
+import { logLine } from '../log.ts'
 import type { OutgoingCall, Server } from '../state.ts'
-import { feed } from './raft-driver.ts'
+import { stepRaft } from './raft-driver.ts'
 
-/** Short names of the messages in upstream's warnings. */
-const MESSAGES: Readonly<Record<OutgoingCall['kind'], string>> = {
+/** Abbreviations of the RPCs in upstream's warnings. */
+const RPC_ABBREVIATIONS: Readonly<Record<OutgoingCall['kind'], string>> = {
   append: 'ae',
   vote: 'vr',
   snapshot: 'ss',
 }
 
-/** What a process learns of an exchange that it began. */
+/** An input that belongs to an outgoing request. */
 export type ExchangeInput = Extract<
   ProgramInput,
-  { kind: 'head' | 'chunk' | 'ended' | 'answered' | 'failed' }
+  { kind: 'head' | 'chunk' | 'ended' | 'response' | 'failed' }
 >
 
 /**
- * Hands the outcome of a Raft call to Raft. False when the exchange is no Raft call.
- *
- * Peers answer in one packet; an answer in pieces is not a peer's, which counts as none.
+ * Passes the result of a Raft RPC to goraft. Returns false if the exchange is not a Raft RPC. Peers
+ * always send their response as one input, so a chunked response counts as a failure.
  */
-export function takeCallInput(server: Server, input: ExchangeInput, system: System): boolean {
+export function handleRaftResponse(server: Server, input: ExchangeInput, system: System): boolean {
   const call = server.calls.get(input.exchange)
   if (call === undefined) return false
   if (input.kind === 'head' || input.kind === 'chunk') return true
   server.calls.delete(input.exchange)
-  const reply = input.kind === 'answered' ? decode(call, input.body, system) : null
+  const reply = input.kind === 'response' ? decode(call, input.body, system) : null
   finishCall(server, call, reply, system)
   return true
 }
 
 /**
- * The message in an answer. A text is none, and the sender says so: a standby answers with one
- * before it serves as a member. The status is not looked at.
+ * Extracts the Raft message from a response, ignoring the status. A text body, such as the 404 of a
+ * standby that is not yet promoted, is logged as a decoding error.
  *
  * Source: etcd v0.4.9, server/transporter.go; measured.
  */
 function decode(call: OutgoingCall, body: Body, system: System): object | null {
   if (typeof body !== 'string') return body.message
   if (body === '') return null
-  const what = 'proto: field/encoding mismatch: wrong type for field'
-  say(system, 'WARNING', `transporter.${MESSAGES[call.kind]}.decoding.error:${what}`)
+  const error = 'proto: field/encoding mismatch: wrong type for field'
+  logLine(system, 'WARNING', `transporter.${RPC_ABBREVIATIONS[call.kind]}.decoding.error:${error}`)
   return null
 }
 
@@ -82,14 +81,15 @@ function finishAppend(
 ): void {
   const { peer, number: attempt } = call
   const latency = server.links.get(peer)?.latency
-  const tickBeforeStop = tickRacesStop(server.raft, peer) && system.draw('tick-or-stop', 0, 1) === 1
+  const tickBeforeStop =
+    tickRacesStop(server.raft, peer) && system.randomInt('tick-or-stop', 0, 1) === 1
   if (reply !== null && isAppendReply(reply)) {
-    if (latency !== undefined) noteAnswered(latency, system.monotonic() - call.sentUs)
-    feed(server, { kind: 'append-reply', peer, attempt, reply, tickBeforeStop }, system)
+    if (latency !== undefined) recordAppendSuccess(latency, system.monotonic() - call.sentUs)
+    stepRaft(server, { kind: 'append-reply', peer, attempt, reply, tickBeforeStop }, system)
     return
   }
   if (latency !== undefined) latency.failCount += 1
-  feed(server, { kind: 'append-failed', peer, attempt, tickBeforeStop }, system)
+  stepRaft(server, { kind: 'append-failed', peer, attempt, tickBeforeStop }, system)
 }
 
 function finishVote(
@@ -100,9 +100,9 @@ function finishVote(
 ): void {
   const { peer, number: term } = call
   if (reply !== null && isVoteReply(reply)) {
-    feed(server, { kind: 'vote-reply', peer, term, reply }, system)
+    stepRaft(server, { kind: 'vote-reply', peer, term, reply }, system)
   } else {
-    feed(server, { kind: 'vote-failed', peer, term }, system)
+    stepRaft(server, { kind: 'vote-failed', peer, term }, system)
   }
 }
 
@@ -114,9 +114,9 @@ function finishSnapshot(
 ): void {
   const { peer, number: attempt } = call
   if (reply !== null && isSnapshotReply(reply)) {
-    feed(server, { kind: 'snapshot-reply', peer, attempt, reply }, system)
+    stepRaft(server, { kind: 'snapshot-reply', peer, attempt, reply }, system)
   } else {
-    feed(server, { kind: 'snapshot-failed', peer, attempt }, system)
+    stepRaft(server, { kind: 'snapshot-failed', peer, attempt }, system)
   }
 }
 

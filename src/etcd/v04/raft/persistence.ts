@@ -9,48 +9,48 @@ import { NO_STANDBY_INFO, type StandbyInfo } from '../boot/standby-state.ts'
 import type { Server } from '../state.ts'
 import type { DataFiles } from './data-files.ts'
 
-/** What `conf` holds. Neither term nor vote are written anywhere. */
+/** Contents of the `conf` file. goraft persists neither the current term nor the vote. */
 interface Conf {
   readonly commitIndex: number
   readonly peers: readonly string[]
 }
 
-/** A saved state of the whole member. */
+/** Contents of the snapshot file. */
 export interface Snapshot {
   readonly index: number
   readonly term: number
-  /** All members at that index, the one that took it included. */
+  /** All members at `index`, including the one that took the snapshot. */
   readonly members: readonly string[]
-  /** Where the log file begins that belongs to it: index right before its first record. */
+  /** Index of the entry just before the first record of the matching log file. */
   readonly startIndex: number
   readonly startTerm: number
   readonly clusterId: string
   readonly store: SavedStore
 }
 
-/** What the disk gave. */
+/** State restored from the data directory. */
 export interface LoadedData {
   readonly raft: GoRaft
   readonly store: Store
-  /** Empty: none yet. */
+  /** Empty if there is no snapshot. */
   readonly clusterId: string
   readonly logFileStart: number
-  /** The log was not empty: this member has been one before. */
+  /** The data directory had log entries or a snapshot. */
   readonly isRestart: boolean
 }
 
-/** Throws everything away, as `-force` asks. Source: etcd v0.4.9, config/config.go, Reset. */
-export function forgetData(files: DataFiles, disk: Disk): void {
+/** Deletes all data files, for `-force`. Source: etcd v0.4.9, config/config.go, Reset. */
+export function removeDataFiles(files: DataFiles, disk: Disk): void {
   const { log, conf, snapshot, standbyInfo } = files
   for (const file of [log, conf, snapshot, standbyInfo]) disk.remove(file)
 }
 
 /**
- * Reads the data directory. A record that was cut off by a power loss ends the log.
+ * Loads the data directory. The log is truncated at the first torn record.
  *
  * Source: etcd v0.4.9, goraft, server.go, Init, and log.go, open.
  */
-export function load(settings: RaftSettings, files: DataFiles, disk: Disk): LoadedData {
+export function loadDataDir(settings: RaftSettings, files: DataFiles, disk: Disk): LoadedData {
   const snapshot = loadSnapshot(files, disk)
   const records = disk.records(files.log)
   const startIndex = snapshot?.startIndex ?? 0
@@ -65,7 +65,7 @@ export function load(settings: RaftSettings, files: DataFiles, disk: Disk): Load
     startIndex,
     startTerm: snapshot?.startTerm ?? 0,
     snapshotIndex: snapshot?.index ?? 0,
-    commitIndex: confOf(files, disk)?.commitIndex ?? 0,
+    commitIndex: loadConf(files, disk)?.commitIndex ?? 0,
   })
   return {
     raft,
@@ -76,21 +76,21 @@ export function load(settings: RaftSettings, files: DataFiles, disk: Disk): Load
   }
 }
 
-/** Writes entries behind the log, durable before anything is answered. */
+/** Appends entries to the log file and fsyncs before any response is sent. */
 export function persistEntries(server: Server, system: System, entries: readonly LogEntry[]): void {
   for (const entry of entries) system.disk.append(server.files.log, entry)
   system.disk.flush()
 }
 
-/** Drops all records from an index on. */
-export function persistCut(server: Server, system: System, fromIndex: number): void {
+/** Removes the records at and after `fromIndex` from the log file. */
+export function persistTruncation(server: Server, system: System, fromIndex: number): void {
   system.disk.truncate(server.files.log, Math.max(0, fromIndex - 1 - server.logFileStart))
   system.disk.flush()
 }
 
 /**
- * Writes the commit index. It happens at membership changes only: keys written later are unknown
- * to a restarted member until a leader commits again.
+ * Writes the commit index and peer list. Ordinary commits do not call this, so a restarted member
+ * does not see later writes until a leader commits again.
  *
  * Source: etcd v0.4.9, goraft, server.go, writeConf; server/join_command.go, Apply.
  */
@@ -100,20 +100,16 @@ export function persistConf(server: Server, system: System): void {
   system.disk.flush()
 }
 
-/**
- * Writes a snapshot and a log file without what it made superfluous.
- *
- * @param mark Where goraft put the snapshot and the new start of the log.
- */
-export function persistSnapshot(server: Server, system: System, mark: SnapshotMetadata): void {
-  const { index, term, startIndex, startTerm } = mark
+/** Writes a snapshot and rewrites the log file without the compacted entries. */
+export function persistSnapshot(server: Server, system: System, metadata: SnapshotMetadata): void {
+  const { index, term, startIndex, startTerm } = metadata
   const { clusterId, raft, config } = server
   const members = [config.name, ...raft.peers.keys()]
   const store = saveStore(server.store)
   writeSnapshot(server, system, { index, term, members, startIndex, startTerm, clusterId, store })
 }
 
-/** Writes a snapshot that the leader sent; the log begins behind it. */
+/** Writes a snapshot received from the leader. The log restarts after it. */
 export function persistRecovery(server: Server, system: System, snapshot: Snapshot): void {
   const { startIndex, startTerm } = server.raft.log
   writeSnapshot(server, system, { ...snapshot, startIndex, startTerm })
@@ -126,19 +122,19 @@ function writeSnapshot(server: Server, system: System, snapshot: Snapshot): void
   persistConf(server, system)
 }
 
-/** The last snapshot; undefined when none was taken. */
+/** Returns the latest snapshot, or undefined if there is none. */
 export function loadSnapshot(files: DataFiles, disk: Disk): Snapshot | undefined {
   const value = disk.value(files.snapshot)
   return value !== undefined && isSnapshot(value) ? value : undefined
 }
 
-/** Writes what a restart must know of standing by. Source: server/standby_server.go, saveInfo. */
+/** Writes `standby_info`. Source: server/standby_server.go, saveInfo. */
 export function persistStandby({ standby, files }: Server, system: System): void {
   system.disk.replace(files.standbyInfo, standby.info)
   system.disk.flush()
 }
 
-/** Reads it; a machine that never stood by has none. */
+/** Reads `standby_info`, or returns the defaults if the file does not exist. */
 export function loadStandby(files: DataFiles, disk: Disk): StandbyInfo {
   const value = disk.value(files.standbyInfo)
   return value !== undefined && isStandbyInfo(value) ? value : NO_STANDBY_INFO
@@ -148,7 +144,7 @@ function isStandbyInfo(value: object): value is StandbyInfo {
   return 'isRunning' in value && 'cluster' in value
 }
 
-function confOf(files: DataFiles, disk: Disk): Conf | undefined {
+function loadConf(files: DataFiles, disk: Disk): Conf | undefined {
   const value = disk.value(files.conf)
   return value !== undefined && isConf(value) ? value : undefined
 }
@@ -157,7 +153,6 @@ function isLogEntry(record: object): record is LogEntry {
   return 'index' in record && 'term' in record && 'command' in record
 }
 
-/** Whether an opaque value is a snapshot. */
 export function isSnapshot(value: object): value is Snapshot {
   return 'startIndex' in value && 'store' in value
 }

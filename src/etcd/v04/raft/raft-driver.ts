@@ -1,3 +1,11 @@
+// Connects the goraft state machine to the simulated machine (upstream: server/peer_server.go and
+// server/transporter.go).
+//
+// `stepRaft` gives goraft one input, and `driveRaft` executes the resulting effects and applies
+// committed entries. `transporter.ts`, `peer-responses.ts` and `snapshot-transfer.ts` carry the
+// RPCs, and `persistence.ts` writes the data directory. `tickers.ts` and `snapshot-ticker.ts` run
+// periodic work. `raft-report.ts` turns Raft events into log lines and trace events.
+
 import { foldNumber } from '../../../base/hash.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Action, Effect, Observation } from '../../goraft/effect.ts'
@@ -5,66 +13,69 @@ import type { RaftInput } from '../../goraft/input.ts'
 import type { LogEntry } from '../../goraft/message.ts'
 import { nextCommitted, takeEffect, takeProposal } from '../../goraft/raft.ts'
 import { step } from '../../goraft/step.ts'
-import { tell, tellRoutine } from '../../shared/emit.ts'
+import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { digestStore } from '../../v2store/store.ts'
 import {
-  answerOutcome,
-  answerProposalLost,
-  answerProposalRefused,
+  respondApplied,
+  respondProposalLost,
+  respondProposalRejected,
 } from '../api/pending-requests.ts'
 import { applyEntry } from '../apply/apply.ts'
 import { type EtcdCommand, isEtcdCommand } from '../apply/command.ts'
-import type { Outcome } from '../apply/outcome.ts'
-import type { Server, Waiting } from '../state.ts'
+import type { ApplyResult } from '../apply/outcome.ts'
+import type { PendingRequest, Server } from '../state.ts'
 import { learnClusterId } from './cluster-id.ts'
-import { persistCut, persistEntries } from './persistence.ts'
-import { reportObservation } from './raft-report.ts'
-import { awaitSnapshot } from './snapshot-ticker.ts'
-import { recover, sendSnapshot } from './snapshot-transfer.ts'
+import { persistEntries, persistTruncation } from './persistence.ts'
+import { reportRaftEvent } from './raft-report.ts'
+import { scheduleSnapshotIfDue } from './snapshot-ticker.ts'
+import { recoverFromSnapshot, sendSnapshot } from './snapshot-transfer.ts'
 import {
-  replyStopped,
-  replyTo,
   sendAppend,
+  sendRaftReply,
+  sendRaftStopped,
   sendVote,
-  startTicker,
-  stopTicker,
+  startHeartbeat,
+  stopHeartbeat,
 } from './transporter.ts'
 
-/** The election timer of Raft. */
 export const ELECTION_TIMER = 'election'
 
-/** Gives Raft one input and does everything that follows from it. */
-export function feed(server: Server, input: RaftInput, system: System): void {
+/** Steps goraft with one input and processes all resulting effects. */
+export function stepRaft(server: Server, input: RaftInput, system: System): void {
   step(server.raft, input, system.monotonic())
   driveRaft(server, system)
 }
 
-/** Puts a command into the log; its outcome answers the exchange `requestId`. Leaders only. */
+/**
+ * Proposes a command on the leader. If `client` is given, it gets a response once the entry is
+ * applied.
+ */
 export function propose(
   server: Server,
   command: EtcdCommand,
   system: System,
-  waits?: { readonly exchange: number; readonly waiting: Waiting },
+  client?: { readonly exchange: number; readonly waiting: PendingRequest },
 ): void {
-  if (waits !== undefined) server.waiting.set(waits.exchange, waits.waiting)
-  feed(server, { kind: 'propose', command, requestId: waits?.exchange ?? 0 }, system)
+  if (client !== undefined) server.pendingRequests.set(client.exchange, client.waiting)
+  stepRaft(server, { kind: 'propose', command, requestId: client?.exchange ?? 0 }, system)
 }
 
 /**
- * Carries out what Raft wants, and applies what is committed, one entry at a time. Clients are
- * answered when all of it is applied: until then the log is locked against those who ask for its
- * commit index, so that their answers show that of the last entry.
+ * Executes goraft's effects and applies committed entries one at a time.
+ *
+ * Responses are sent only after the whole batch is applied. Upstream holds the log's lock until
+ * then, so every response reports the commit index of the last entry.
  *
  * Source: etcd v0.4.9, goraft, log.go, setCommitIndex; measured, quorum-loss-ttl.
  */
 export function driveRaft(server: Server, system: System): void {
   const { raft } = server
-  // Nearly always no request waits: then no list is made.
-  let outcomes: Finished[] | null = null
+  // Allocated lazily, because usually no request is pending.
+  let outcomes: AppliedProposal[] | null = null
   for (;;) {
     for (let effect = takeEffect(raft); effect !== undefined; effect = takeEffect(raft)) {
-      carryOutEffect(server, effect, system)
-      if (server.phase.kind === 'ended') return
+      executeEffect(server, effect, system)
+      if (server.phase.kind === 'exited') return
     }
     const entry = nextCommitted(raft)
     if (entry === undefined) break
@@ -75,125 +86,127 @@ export function driveRaft(server: Server, system: System): void {
     outcomes.push({ requestId, outcome })
   }
   if (outcomes === null) return
-  for (const { requestId, outcome } of outcomes) answerOutcome(server, requestId, outcome, system)
+  for (const { requestId, outcome } of outcomes) respondApplied(server, requestId, outcome, system)
 }
 
-/** An applied entry that a request waits for. */
-interface Finished {
+/** The result of an applied entry that has a pending request. */
+interface AppliedProposal {
   readonly requestId: number
-  readonly outcome: Outcome
+  readonly outcome: ApplyResult
 }
 
-function commit(server: Server, entry: LogEntry, system: System): Outcome {
+function commit(server: Server, entry: LogEntry, system: System): ApplyResult {
   const { index, term, command } = entry
   const { clusterId } = server
   const { name } = server.config
   const outcome = applyEntry(server, entry, system)
-  awaitSnapshot(server, system)
-  // A clock entry that let something expire is worth keeping.
-  const isRoutine = command.name === 'etcd:sync' && outcome.kind === 'done'
-  const report = isRoutine ? tellRoutine : tell
+  scheduleSnapshotIfDue(server, system)
+  // A SYNC entry is recorded in the trace only if it expired a key.
+  const isTransient = command.name === 'etcd:sync' && outcome.kind === 'done'
+  const emit = isTransient ? emitTransientEvent : emitEvent
   const digest = digestOf(entry)
   const store = digestStore(server.store)
-  report(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })
+  emit(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })
   return outcome
 }
 
-function carryOutEffect(server: Server, effect: Effect, system: System): void {
+function executeEffect(server: Server, effect: Effect, system: System): void {
   switch (effect.kind) {
     case 'send-append':
       sendAppend(server, effect, system)
       return
     case 'reply-append':
     case 'reply-vote':
-      replyTo(server, effect.requestId, effect.message, system)
+      sendRaftReply(server, effect.requestId, effect.message, system)
       return
     case 'arm-election':
       armElection(server, system)
       return
     case 'appended':
       persistEntries(server, system, effect.entries)
-      for (const entry of effect.entries) reportAppended(server, entry, system)
+      for (const entry of effect.entries) emitAppended(server, entry, system)
       return
     default:
-      carryOutRareEffect(server, effect, system)
+      executeRareEffect(server, effect, system)
   }
 }
 
-type Rarer = Exclude<
+type RareAction = Exclude<
   Action,
   { kind: 'send-append' | 'reply-append' | 'reply-vote' | 'arm-election' | 'appended' }
 >
 
-function carryOutRareEffect(server: Server, effect: Rarer | Observation, system: System): void {
+function executeRareEffect(server: Server, effect: RareAction | Observation, system: System): void {
   switch (effect.kind) {
     case 'send-vote':
       sendVote(server, effect, system)
       return
     case 'truncated':
-      persistCut(server, system, effect.from)
-      reportTruncated(server, effect.from, system)
+      persistTruncation(server, system, effect.from)
+      emitTruncated(server, effect.from, system)
       return
     case 'disarm-election':
       system.clearTimer(ELECTION_TIMER, 0)
       return
     case 'start-heartbeat':
-      startTicker(server, effect.peer, system)
+      startHeartbeat(server, effect.peer, system)
       return
     case 'stop-heartbeat':
-      stopTicker(server, effect.peer, system)
+      stopHeartbeat(server, effect.peer, system)
       return
     case 'reply-stopped':
-      replyStopped(effect.requestId, system)
+      sendRaftStopped(effect.requestId, system)
       return
     case 'proposal-lost':
-      answerProposalLost(server, effect.requestId, system)
+      respondProposalLost(server, effect.requestId, system)
       return
     case 'proposal-rejected':
-      answerProposalRefused(server, effect.requestId, system)
+      respondProposalRejected(server, effect.requestId, system)
       return
     case 'offer-snapshot':
     case 'send-snapshot':
       sendSnapshot(server, effect, system)
       return
     case 'reply-snapshot':
-      replyTo(server, effect.requestId, effect.message, system)
+      sendRaftReply(server, effect.requestId, effect.message, system)
       return
     case 'recover':
-      recover(server, effect.message, system)
+      recoverFromSnapshot(server, effect.message, system)
       return
     case 'panic':
-      server.phase = { kind: 'ended' }
-      system.log(panicLine(effect.message))
+      server.phase = { kind: 'exited' }
+      system.log(formatPanic(effect.message))
       system.exit(2)
       return
     default:
-      reportObservation(server, effect, system)
+      reportRaftEvent(server, effect, system)
   }
 }
 
-/** Uniform in [T, 2T), drawn anew each time. Source: etcd v0.4.9, goraft, timer helpers. */
+/**
+ * Picks a new election timeout uniformly from [T, 2T). Source: etcd v0.4.9, goraft, timer helpers.
+ */
 function armElection(server: Server, system: System): void {
   const { electionUs } = server.config
-  const delay = system.draw('election-timeout', electionUs, 2 * electionUs)
+  const delay = system.randomInt('election-timeout', electionUs, 2 * electionUs)
   system.setTimer(ELECTION_TIMER, 0, delay)
 }
 
-/** 32-bit hash of an entry's term and command, equal on all members that hold it. */
+/** Returns a 32-bit hash of an entry's term and command, for comparing logs across members. */
 function digestOf({ command, term }: LogEntry): number {
   return foldNumber(command.digest, term)
 }
 
-function reportAppended(server: Server, entry: LogEntry, system: System): void {
+function emitAppended(server: Server, entry: LogEntry, system: System): void {
   const { index, term, command } = entry
   const { name } = server.config
   if (isEtcdCommand(command) && command.name === 'etcd:join') {
     learnClusterId(server, command.clusterId, system)
   }
-  const report = command.name === 'etcd:sync' ? tellRoutine : tell
+  const emit = command.name === 'etcd:sync' ? emitTransientEvent : emitEvent
   const digest = digestOf(entry)
   const { clusterId } = server
-  report(system, {
+  emit(system, {
     kind: 'raft.appended',
     name,
     clusterId,
@@ -204,15 +217,15 @@ function reportAppended(server: Server, entry: LogEntry, system: System): void {
   })
 }
 
-function reportTruncated(server: Server, from: number, system: System): void {
+function emitTruncated(server: Server, from: number, system: System): void {
   const { name } = server.config
   const { clusterId } = server
-  tell(system, { kind: 'raft.truncated', name, clusterId, from })
-  // Without its founding entry a member belongs to no cluster yet.
+  emitEvent(system, { kind: 'raft.truncated', name, clusterId, from })
+  // The first entry carried the cluster ID, so the member no longer has one.
   if (from <= 1) server.clusterId = ''
 }
 
-/** First line of what the Go runtime prints. */
-function panicLine(message: string): string {
+/** Returns the first line of Go's panic output. */
+function formatPanic(message: string): string {
   return message.startsWith('raft: ') ? `panic: ${message}` : `panic: assertion failed: ${message}`
 }

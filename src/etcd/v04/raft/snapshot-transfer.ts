@@ -4,21 +4,20 @@ import { type HttpRequest, NO_HEADERS, type Timeouts } from '../../../sim/networ
 import type { Action } from '../../goraft/effect.ts'
 import type { SnapshotRecoveryRequest, SnapshotRequest } from '../../goraft/message.ts'
 import { step } from '../../goraft/step.ts'
-import { dropWatches } from '../../shared/v2-watch.ts'
-import { renderError } from '../../v2store/error.ts'
+import { dropV2Watches } from '../../shared/v2-watch.ts'
+import { renderStoreError } from '../../v2store/error.ts'
 import { recoverStore } from '../../v2store/snapshot.ts'
 import { clearWatchers } from '../../v2store/watch.ts'
 import type { Server } from '../state.ts'
 import { learnClusterId } from './cluster-id.ts'
 import { isSnapshot, loadSnapshot, persistRecovery } from './persistence.ts'
-import { endpointOf, linkTo } from './transporter.ts'
+import { getOrCreatePeerLink, resolvePeerEndpoint } from './transporter.ts'
 
-/** Longest that sending a snapshot may take. */
-const RECOVERY_LIMIT_US = seconds(120)
+const RECOVERY_TIMEOUT_US = seconds(120)
 
 /**
- * Offers the last snapshot to a peer, or sends it. Without a snapshot or an address it fails at
- * once.
+ * Sends a SnapshotRequest (the offer) or a SnapshotRecoveryRequest (the data) to a peer. Fails
+ * immediately if there is no snapshot or no peer address.
  *
  * Source: etcd v0.4.9, server/transporter.go, SendSnapshotRequest, SendSnapshotRecoveryRequest.
  */
@@ -28,7 +27,7 @@ export function sendSnapshot(
   system: System,
 ): void {
   const { peer, attempt } = effect
-  const endpoint = endpointOf(server, linkTo(server, peer))
+  const endpoint = resolvePeerEndpoint(server, getOrCreatePeerLink(server, peer))
   const snapshot = loadSnapshot(server.files, system.disk)
   if (endpoint === null || snapshot === undefined) {
     step(server.raft, { kind: 'snapshot-failed', peer, attempt }, system.monotonic())
@@ -38,13 +37,13 @@ export function sendSnapshot(
   const offer = { leaderName: server.config.name, lastIndex, lastTerm }
   const { peerTimeouts } = server
   const isOffer = effect.kind === 'offer-snapshot'
-  const limits: Timeouts = isOffer
+  const timeouts: Timeouts = isOffer
     ? peerTimeouts
-    : { dial: peerTimeouts.dial, header: RECOVERY_LIMIT_US, total: RECOVERY_LIMIT_US }
+    : { dial: peerTimeouts.dial, header: RECOVERY_TIMEOUT_US, total: RECOVERY_TIMEOUT_US }
   const request = isOffer
-    ? callOf('/snapshot', offer)
-    : callOf('/snapshotRecovery', { ...offer, members, state: snapshot })
-  const exchange = system.request(endpoint, request, limits)
+    ? buildRequest('/snapshot', offer)
+    : buildRequest('/snapshotRecovery', { ...offer, members, state: snapshot })
+  const exchange = system.request(endpoint, request, timeouts)
   server.calls.set(exchange, {
     kind: 'snapshot',
     peer,
@@ -53,26 +52,32 @@ export function sendSnapshot(
   })
 }
 
-function callOf(path: string, message: SnapshotRequest | SnapshotRecoveryRequest): HttpRequest {
+function buildRequest(
+  path: string,
+  message: SnapshotRequest | SnapshotRecoveryRequest,
+): HttpRequest {
   return { method: 'POST', path, headers: NO_HEADERS, body: { kind: 'peer-call', message } }
 }
 
 /**
- * Takes over the state in a snapshot. Clients that wait for changes are told that they waited for
- * another history.
+ * Restores the store from the leader's snapshot. Open watches end with a "watcher cleared" error.
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest; store/store.go, Recovery.
  */
-export function recover(server: Server, message: SnapshotRecoveryRequest, system: System): void {
+export function recoverFromSnapshot(
+  server: Server,
+  message: SnapshotRecoveryRequest,
+  system: System,
+): void {
   const { state } = message
   if (!isSnapshot(state)) return
   for (const { watcherId, error } of clearWatchers(server.store)) {
     const exchange = server.watches.get(watcherId)
     if (exchange === undefined) continue
-    system.write(exchange, renderError(error))
+    system.write(exchange, renderStoreError(error))
     system.end(exchange)
   }
-  dropWatches(server, system)
+  dropV2Watches(server, system)
   server.store = recoverStore(state.store)
   server.members = new Map()
   for (const link of server.links.values()) link.endpoint = undefined

@@ -3,9 +3,9 @@ import type { System } from '../../../sim/host/system.ts'
 import {
   type Endpoint,
   type ExchangeId,
-  type Head,
   type HttpRequest,
   NO_HEADERS,
+  type ResponseHead,
 } from '../../../sim/network/http.ts'
 import type { Action } from '../../goraft/effect.ts'
 import type {
@@ -16,20 +16,19 @@ import type {
   VoteReply,
 } from '../../goraft/message.ts'
 import { step } from '../../goraft/step.ts'
-import { createLatency } from '../../shared/follower-stats.ts'
+import { createFollowerStats } from '../../shared/follower-stats.ts'
 import { findMember } from '../registry.ts'
-import { holdsReply, type PeerLink, type Server } from '../state.ts'
+import { isCachedReply, type PeerLink, type Server } from '../state.ts'
 
-/** Ticker of the appends to one peer; the key is the link's number. */
+/** The per-peer heartbeat ticker, keyed by link number. */
 export const HEARTBEAT_TIMER = 'heartbeat'
 
-const OK: Head = { status: 200, headers: NO_HEADERS }
-const STOPPED: Head = { status: 500, headers: NO_HEADERS }
+const OK: ResponseHead = { status: 200, headers: NO_HEADERS }
+const STOPPED: ResponseHead = { status: 500, headers: NO_HEADERS }
 
-/** The link to a peer, made when it is first needed. */
-export function linkTo(server: Server, name: string): PeerLink {
-  const known = server.links.get(name)
-  if (known !== undefined) return known
+export function getOrCreatePeerLink(server: Server, name: string): PeerLink {
+  const existing = server.links.get(name)
+  if (existing !== undefined) return existing
   const link: PeerLink = {
     number: server.linkNames.length,
     name,
@@ -37,35 +36,38 @@ export function linkTo(server: Server, name: string): PeerLink {
     nextTickUs: 0,
     dials: 0,
     dialsSinceUs: 0,
-    packed: null,
-    packedMessage: null,
-    latency: createLatency(0),
+    cachedRequest: null,
+    cachedMessage: null,
+    latency: createFollowerStats(0),
   }
   server.linkNames.push(name)
   server.links.set(name, link)
   return link
 }
 
-/** Starts the ticker of a peer; its first tick comes one interval from now. */
-export function startTicker(server: Server, peer: string, system: System): void {
-  const link = linkTo(server, peer)
+/** Starts a peer's heartbeat ticker. The first tick comes one interval from now. */
+export function startHeartbeat(server: Server, peer: string, system: System): void {
+  const link = getOrCreatePeerLink(server, peer)
   link.nextTickUs = system.monotonic() + server.config.heartbeatUs
   system.setTimer(HEARTBEAT_TIMER, link.number, server.config.heartbeatUs)
 }
 
-/** Stops the ticker of a peer. */
-export function stopTicker(server: Server, peer: string, system: System): void {
-  system.clearTimer(HEARTBEAT_TIMER, linkTo(server, peer).number)
+export function stopHeartbeat(server: Server, peer: string, system: System): void {
+  system.clearTimer(HEARTBEAT_TIMER, getOrCreatePeerLink(server, peer).number)
 }
 
-/** The next tick behind one that was due, on the same grid and after now: late ones are dropped. */
-export function nextTick(dueUs: number, intervalUs: number, nowUs: number): number {
+/**
+ * Returns the first tick after `nowUs` on the schedule of `dueUs`. Missed ticks are dropped, as
+ * with a Go ticker.
+ */
+export function nextTickTime(dueUs: number, intervalUs: number, nowUs: number): number {
   const next = dueUs + intervalUs
   return next > nowUs ? next : nowUs + intervalUs - ((nowUs - dueUs) % intervalUs)
 }
 
 /**
- * Sends an append to the peer's present URL. Without a URL it fails at once, as upstream's does.
+ * Sends AppendEntries to the peer's current URL. As in upstream, it fails immediately if the peer
+ * has none.
  *
  * Source: etcd v0.4.9, server/transporter.go, SendAppendEntriesRequest.
  */
@@ -75,15 +77,18 @@ export function sendAppend(
   system: System,
 ): void {
   const { peer, attempt, message } = effect
-  const link = linkTo(server, peer)
-  const endpoint = endpointOf(server, link)
+  const link = getOrCreatePeerLink(server, peer)
+  const endpoint = resolvePeerEndpoint(server, link)
   if (endpoint === null) {
     step(server.raft, { kind: 'append-failed', peer, attempt }, system.monotonic())
     return
   }
-  noteSent(server, system)
-  const timeouts = { ...server.peerTimeouts, dial: nextDialLimit(server, link, system.monotonic()) }
-  const exchange = system.request(endpoint, pack(link, message), timeouts)
+  recordAppendSent(server, system)
+  const timeouts = {
+    ...server.peerTimeouts,
+    dial: nextDialTimeout(server, link, system.monotonic()),
+  }
+  const exchange = system.request(endpoint, buildAppendRequest(link, message), timeouts)
   server.calls.set(exchange, {
     kind: 'append',
     peer,
@@ -93,14 +98,16 @@ export function sendAppend(
 }
 
 /**
- * How long the next dial may take. A silent peer is dialled again as soon as a dial is given up, every 51 ms.
+ * Returns the timeout for the next dial. An unreachable peer is redialed as soon as a dial times
+ * out, about every 51 ms.
  *
- * Departure: such dials take an even part of `ROUND_US`, to the microsecond, so that a cluster that misses a
- * peer repeats itself.
+ * Departure: consecutive timeouts are adjusted to divide `DIAL_PERIOD_US` exactly. This makes a
+ * cluster with an unreachable peer periodic, so that it can be fast-forwarded.
  */
-function nextDialLimit({ peerTimeouts }: Server, link: PeerLink, nowUs: Micros): Micros {
-  const perRound = Math.round(ROUND_US / peerTimeouts.dial)
-  const endOf = (count: number) => link.dialsSinceUs + Math.ceil((count * ROUND_US) / perRound)
+function nextDialTimeout({ peerTimeouts }: Server, link: PeerLink, nowUs: Micros): Micros {
+  const dialsPerPeriod = Math.round(DIAL_PERIOD_US / peerTimeouts.dial)
+  const endOf = (count: number) =>
+    link.dialsSinceUs + Math.ceil((count * DIAL_PERIOD_US) / dialsPerPeriod)
   if (endOf(link.dials) !== nowUs) {
     link.dials = 0
     link.dialsSinceUs = nowUs
@@ -109,17 +116,17 @@ function nextDialLimit({ peerTimeouts }: Server, link: PeerLink, nowUs: Micros):
   return endOf(link.dials) - nowUs
 }
 
-/** Whole seconds, into which a whole number of dials fits but for a thousandth. */
-const ROUND_US = seconds(3)
+/** A whole number of seconds that is within 0.1% of a multiple of the dial timeout. */
+const DIAL_PERIOD_US = seconds(3)
 
-/** Asks a peer for its vote. */
+/** Sends RequestVote to a peer. */
 export function sendVote(
   server: Server,
   effect: Extract<Action, { kind: 'send-vote' }>,
   system: System,
 ): void {
   const { peer, message } = effect
-  const endpoint = endpointOf(server, linkTo(server, peer))
+  const endpoint = resolvePeerEndpoint(server, getOrCreatePeerLink(server, peer))
   if (endpoint === null) return
   const request: HttpRequest = {
     method: 'POST',
@@ -136,51 +143,51 @@ export function sendVote(
   })
 }
 
-/** Answers a peer's call in one packet. */
-export function replyTo(
+/** Sends the response to a Raft RPC, with headers and body as one message. */
+export function sendRaftReply(
   server: Server,
   exchange: ExchangeId,
   message: AppendReply | VoteReply | SnapshotReply | SnapshotRecoveryReply,
   system: System,
 ): void {
   if (!('index' in message)) {
-    system.answer(exchange, OK, { kind: 'peer-call', message })
+    system.sendResponse(exchange, OK, { kind: 'peer-call', message })
     return
   }
-  let packed = server.packedReply
-  if (!holdsReply(packed, message)) {
-    packed = { kind: 'peer-call', message }
-    server.packedReply = packed
+  let cached = server.cachedReply
+  if (!isCachedReply(cached, message)) {
+    cached = { kind: 'peer-call', message }
+    server.cachedReply = cached
   }
-  system.answer(exchange, OK, packed)
+  system.sendResponse(exchange, OK, cached)
 }
 
-/** Answers a peer when Raft does not run. */
-export function replyStopped(exchange: ExchangeId, system: System): void {
-  system.answer(exchange, STOPPED, '')
+/** Responds to a Raft RPC with 500 while Raft is stopped. */
+export function sendRaftStopped(exchange: ExchangeId, system: System): void {
+  system.sendResponse(exchange, STOPPED, '')
 }
 
-/** Where the registry says that a peer is, at this moment; null when it says nothing. */
-export function endpointOf(server: Server, link: PeerLink): Endpoint | null {
+/** Returns the peer's endpoint from the registry, or null if it has none. */
+export function resolvePeerEndpoint(server: Server, link: PeerLink): Endpoint | null {
   if (link.endpoint === undefined) link.endpoint = findMember(server, link.name)?.endpoint ?? null
   return link.endpoint
 }
 
-/** A heartbeat that says the same as the one before is the same request. */
-function pack(link: PeerLink, message: AppendRequest): HttpRequest {
-  if (link.packed !== null && link.packedMessage === message) return link.packed
-  const packed: HttpRequest = {
+/** Reuses the previous request object if the message is unchanged, as it is for idle heartbeats. */
+function buildAppendRequest(link: PeerLink, message: AppendRequest): HttpRequest {
+  if (link.cachedRequest !== null && link.cachedMessage === message) return link.cachedRequest
+  const cached: HttpRequest = {
     method: 'POST',
     path: '/log/append',
     headers: NO_HEADERS,
     body: { kind: 'peer-call', message },
   }
-  link.packed = packed
-  link.packedMessage = message
-  return packed
+  link.cachedRequest = cached
+  link.cachedMessage = message
+  return cached
 }
 
-function noteSent(server: Server, system: System): void {
+function recordAppendSent(server: Server, system: System): void {
   const { statistics } = server
   statistics.sentAppends += 1
   if (statistics.state === 'leader') return

@@ -1,113 +1,118 @@
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { scoreBugs, shrinkScored } from '../../../harness/explore/bug-detection.ts'
-import { sayRule } from '../../../harness/explore/failure.ts'
+import { detectBugs, shrinkDetectedBug } from '../../../harness/explore/bug-detection.ts'
+import { formatCheckId } from '../../../harness/explore/failure.ts'
 import { BUGS, findBugs } from '../../../world/bugs/registry.ts'
 import type { InjectedBug } from '../../../world/runtime/bug-hooks.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
-/** What `etcdsim bugs` was asked. */
 export interface BugsOptions {
   readonly score?: boolean
-  readonly most?: number
-  /** Microseconds of real time. */
-  readonly for?: number
-  /** Processes that look for them; one for each core when left out. */
+  readonly maxRuns?: number
+  /** Time limit, in microseconds of real time. */
+  readonly maxTime?: number
+  /** Number of worker processes. Default: one per CPU core. */
   readonly jobs?: number
   /** Set for the child processes of `--jobs`, which print each result as a line of JSON. */
   readonly worker?: boolean
 }
 
-/** The result of the search for one bug. */
 interface BugResult {
   readonly isFound: boolean
-  /** The size of the shrunk scenario; null unless it is minimal. */
+  /** Size of the shrunk scenario, or null if shrinking did not reach a minimum. */
   readonly decisions: number | null
   /** The line to print. */
   readonly line: string
 }
 
-/** As long as `shrink` takes at most when it is not told otherwise. */
-const SHRINKS_MS = 30_000
+/** Time limit for shrinking one failure. Equal to the default of the `shrink` command. */
+const SHRINK_TIMEOUT_MS = 30_000
 
 /**
- * Lists planted bugs, or says of each whether storms find it, and how small the story becomes that shows it; 1 when
- * one is not found.
+ * Implements `etcdsim bugs`: lists the injected bugs. With `--score`, fuzzes each one, reports how
+ * many runs it took to detect and how far the failure shrinks, and returns 1 if any bug is missed.
  */
-export async function bugs(
+export async function bugsCommand(
   names: readonly string[],
   options: BugsOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { out, name: program, again, cores = 1 } = terminal
-  const named = names.length === 0 ? BUGS : findBugs(names)
+  const { out, name: program, selfCommand, cores = 1 } = terminal
+  const selected = names.length === 0 ? BUGS : findBugs(names)
   if (options.score !== true) {
-    for (const { name, replaces, story } of named) {
-      out(`${name}  (${replaces})\n  ${story}\n  ${program} walk bugs/${name} --explain\n`)
+    for (const { name, replaces, description } of selected) {
+      out(`${name}  (${replaces})\n  ${description}\n  ${program} walk bugs/${name} --explain\n`)
     }
     return 0
   }
   if (options.worker === true) {
-    for (const result of scoreHere(named, options, terminal)) out(`${JSON.stringify(result)}\n`)
+    for (const result of scoreInProcess(selected, options, terminal))
+      out(`${JSON.stringify(result)}\n`)
     return 0
   }
-  const calm = named.filter(({ fuzzExemption }) => fuzzExemption !== undefined)
-  for (const { name, fuzzExemption } of calm) out(`not looked for: ${name}: ${fuzzExemption}\n`)
-  const chosen = named.filter((bug) => !calm.includes(bug))
-  const jobs = again === undefined ? 1 : Math.min(options.jobs ?? cores, chosen.length)
+  const exempt = selected.filter(({ fuzzExemption }) => fuzzExemption !== undefined)
+  for (const { name, fuzzExemption } of exempt) out(`skipped ${name}: ${fuzzExemption}\n`)
+  const targets = selected.filter((bug) => !exempt.includes(bug))
+  const jobs = selfCommand === undefined ? 1 : Math.min(options.jobs ?? cores, targets.length)
   const results: BugResult[] = []
   const report = (result: BugResult): void => {
     results.push(result)
     out(`${result.line}\n`)
   }
-  if (jobs > 1) await scoreElsewhere(chosen, jobs, options, terminal, report)
-  else for (const result of scoreHere(chosen, options, terminal)) report(result)
+  if (jobs > 1) await scoreInWorkers(targets, jobs, options, terminal, report)
+  else for (const result of scoreInProcess(targets, options, terminal)) report(result)
   const count = results.filter(({ isFound }) => isFound).length
   const sizes = results.flatMap(({ decisions }) => decisions ?? [])
-  const median = [...sizes].sort((one, other) => one - other)[Math.floor(sizes.length / 2)]
-  const small =
-    median === undefined ? '' : `; median of ${sizes.length} shrunk stories: ${median} decisions`
-  out(`${count} of ${chosen.length} planted bugs found${small}\n`)
-  return count === chosen.length ? 0 : 1
+  const median = [...sizes].sort((a, b) => a - b)[Math.floor(sizes.length / 2)]
+  const medianText =
+    median === undefined
+      ? ''
+      : `; median size of ${sizes.length} shrunk scenarios: ${median} decisions`
+  out(`${count} of ${targets.length} injected bugs found${medianText}\n`)
+  return count === targets.length ? 0 : 1
 }
 
-function* scoreHere(
-  chosen: readonly InjectedBug[],
-  { most = 1000, for: forUs = Number.POSITIVE_INFINITY }: BugsOptions,
+function* scoreInProcess(
+  targets: readonly InjectedBug[],
+  { maxRuns = 1000, maxTime: maxTimeUs = Number.POSITIVE_INFINITY }: BugsOptions,
   { name: program }: Terminal,
 ): Generator<BugResult> {
-  const deadline = Date.now() + forUs / 1000
-  const isOver = (): boolean => Date.now() > deadline
-  for (const { bug, found, storms } of scoreBugs(chosen, { most, isOver })) {
+  const deadline = Date.now() + maxTimeUs / 1000
+  const shouldStop = (): boolean => Date.now() > deadline
+  for (const { bug, found, runs } of detectBugs(targets, { maxRuns, shouldStop })) {
     const name = bug.name.padEnd(26)
     if (found === null) {
-      yield { isFound: false, decisions: null, line: `missed  ${name} after ${storms} storms` }
+      yield { isFound: false, decisions: null, line: `missed  ${name} after ${runs} runs` }
       continue
     }
-    const until = Math.min(deadline, Date.now() + SHRINKS_MS)
-    const shrunk = shrinkScored(bug, found.seed, { isOver: () => Date.now() > until })
-    const decisions = shrunk.isMinimal ? shrunk.decisions : null
-    const size = decisions === null ? 'not yet small' : `${decisions} decisions`
-    const repeat = `${program} run ${found.word} --seed ${found.seed} --bug ${bug.name}`
-    const rule = sayRule(found.breach.rule)
-    const line = `found   ${name} after ${storms} storms, by ${rule}, ${size}: ${repeat}`
+    const until = Math.min(deadline, Date.now() + SHRINK_TIMEOUT_MS)
+    const shrunk = shrinkDetectedBug(bug, found.seed, { shouldStop: () => Date.now() > until })
+    const decisions = shrunk.isMinimal ? shrunk.size : null
+    const size = decisions === null ? 'not fully shrunk' : `${decisions} decisions`
+    const reproCommand = `${program} run ${found.target} --seed ${found.seed} --bug ${bug.name}`
+    const rule = formatCheckId(found.violation.check)
+    const line = `found   ${name} after ${runs} runs, by ${rule}, ${size}: ${reproCommand}`
     yield { isFound: true, decisions, line }
   }
 }
 
-/** The same in several processes of this command, each with its share of the bugs. */
-async function scoreElsewhere(
-  chosen: readonly InjectedBug[],
+/** Splits the bugs among `jobs` worker processes, each of which runs `scoreInProcess`. */
+async function scoreInWorkers(
+  targets: readonly InjectedBug[],
   jobs: number,
-  { most = 1000, for: forUs }: BugsOptions,
-  { again: [program = '', ...first] = [] }: Terminal,
+  { maxRuns = 1000, maxTime: maxTimeUs }: BugsOptions,
+  { selfCommand: [program = '', ...nodeArgs] = [] }: Terminal,
   report: (result: BugResult) => void,
 ): Promise<void> {
-  const limits = ['--most', `${most}`, ...(forUs === undefined ? [] : ['--for', `${forUs}us`])]
+  const limits = [
+    '--max-runs',
+    `${maxRuns}`,
+    ...(maxTimeUs === undefined ? [] : ['--max-time', `${maxTimeUs}us`]),
+  ]
   const workers = Array.from({ length: jobs }, async (_, job) => {
-    const names = chosen.filter((_, place) => place % jobs === job).map(({ name }) => name)
-    const words = [...first, 'bugs', ...names, '--score', '--worker', ...limits]
-    const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'inherit'] })
+    const names = targets.filter((_, index) => index % jobs === job).map(({ name }) => name)
+    const args = [...nodeArgs, 'bugs', ...names, '--score', '--worker', ...limits]
+    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] })
     for await (const line of createInterface({ input: child.stdout })) report(JSON.parse(line))
   })
   await Promise.all(workers)

@@ -3,22 +3,27 @@ import { checkRegisters } from '../../../analysis/linearizability/register-check
 import { readDocument } from '../../../load-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
-/** Says of recorded histories whether registers that do one thing after the other could have made them. */
-export function check(files: readonly string[], { out }: Terminal): ExitCode {
-  let isGood = true
+/**
+ * Implements `etcdsim check-history`: checks recorded register histories for linearizability.
+ * Returns 0 only if all of them are linearizable.
+ */
+export function checkHistoryCommand(files: readonly string[], { out }: Terminal): ExitCode {
+  let allLinearizable = true
   for (const file of files) {
     const verdict = checkRegisters(readJepsenHistory(readDocument(file), file))
-    isGood &&= verdict.kind === 'linearizable'
+    allLinearizable &&= verdict.kind === 'linearizable'
     switch (verdict.kind) {
       case 'linearizable':
         out(`${file}: linearizable, ${verdict.operations} operations\n`)
         break
       case 'violated':
-        out(`${file}: not linearizable. ${verdict.claim}\n`)
+        out(`${file}: not linearizable. ${verdict.message}\n`)
         break
-      case 'undecided':
-        out(`${file}: undecided under ${verdict.keys.join(', ') || 'its register'}\n`)
+      case 'unknown':
+        out(
+          `${file}: unknown, the search was inconclusive for ${verdict.keys.join(', ') || 'the register'}\n`,
+        )
     }
   }
-  return isGood ? 0 : 1
+  return allLinearizable ? 0 : 1
 }

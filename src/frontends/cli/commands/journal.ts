@@ -1,31 +1,33 @@
-import type { JournalMoment } from '../../../analysis/render/journal.ts'
-import type { JournalMatch } from '../../../analysis/render/journal-match.ts'
+import type { JournalTime } from '../../../analysis/render/journal.ts'
+import type { JournalFilter } from '../../../analysis/render/journal-match.ts'
 import { throwIssue } from '../../../base/errors.ts'
-import { nearestName } from '../../../base/text/suggest.ts'
+import { findClosestName } from '../../../base/text/suggest.ts'
 import { runScenario } from '../../../harness/run/run.ts'
-import { journalOf, journalUnitsOf } from '../../../harness/run/view/journal.ts'
+import { listJournalUnits, renderRunJournal } from '../../../harness/run/view/journal.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
-import { inBlocks } from '../buffered-output.ts'
-import { failureLines } from '../failure-report.ts'
+import { joinIntoBlocks } from '../buffered-output.ts'
+import { formatRunFailure } from '../failure-report.ts'
 import { openScenario } from '../open-scenario.ts'
-import { openTrace } from '../saved-trace.ts'
+import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
-/** What `etcdsim journal` was asked. */
 export interface JournalCommandOptions {
-  /** Needed where there are several. */
+  /** Required if the scenario has more than one machine. */
   readonly machine?: string
   readonly unit?: readonly string[]
   readonly identifier?: readonly string[]
-  readonly since?: JournalMoment
-  readonly until?: JournalMoment
+  readonly since?: JournalTime
+  readonly until?: JournalTime
   readonly seed?: string
   readonly bug?: readonly string[]
 }
 
-/** Prints what `journalctl` shows on a machine at the end of a run. */
-export async function journal(
+/**
+ * Implements `etcdsim journal`: prints a machine's journal at the end of a run, as `journalctl`
+ * would.
+ */
+export async function journalCommand(
   file: string,
   matches: readonly string[],
   options: JournalCommandOptions,
@@ -33,83 +35,94 @@ export async function journal(
 ): Promise<ExitCode> {
   const { since, until, bug: bugs = [] } = options
   findBugs(bugs)
-  const match = matchOf(matches, options)
-  const saved = openTrace(file, options)
-  const scenario = saved?.scenario ?? (await openScenario(file))
-  const machine = machineOf(scenario, options.machine, terminal)
+  const match = parseMatches(matches, options)
+  const saved = loadTraceFile(file, options)
+  const scenario = saved?.scenario ?? (await openScenario(file, terminal))
+  const machine = selectMachine(scenario, options.machine, terminal)
   const run = saved ?? runScenario(scenario, { seed: options.seed ?? scenario.seed, bugs })
-  const lines = journalOf(run, {
+  const lines = renderRunJournal(run, {
     machine,
     match,
     ...(since === undefined ? {} : { since }),
     ...(until === undefined ? {} : { until }),
   })
-  for (const block of inBlocks(lines)) terminal.out(block)
-  if (match.units.length > 0) terminal.err(sayUnknown(match.units, journalUnitsOf(run, machine)))
+  for (const block of joinIntoBlocks(lines)) terminal.out(block)
+  if (match.units.length > 0)
+    terminal.err(formatUnknownUnits(match.units, listJournalUnits(run, machine)))
   if (run.verdict.kind === 'passed') return 0
-  terminal.err(`${failureLines(run, terminal.name).join('\n')}\n`)
+  terminal.err(`${formatRunFailure(run, terminal.name).join('\n')}\n`)
   return 1
 }
 
-/** `journalctl` itself says nothing of a unit that there is not. */
-function sayUnknown(wanted: readonly string[], known: readonly string[]): string {
-  const unknown = wanted.filter(
+/** Warns about requested units that have no entries. The real `journalctl` is silent about them. */
+function formatUnknownUnits(requested: readonly string[], known: readonly string[]): string {
+  const unknown = requested.filter(
     (unit) => ![unit, `${unit}.service`].some((name) => known.includes(name)),
   )
   if (unknown.length === 0) return ''
-  const units = known.length === 0 ? 'no unit at all' : known.join(', ')
-  return `Nothing is from ${unknown.join(' or ')}. This journal has lines of ${units}.\n`
+  const units = known.length === 0 ? 'none' : known.join(', ')
+  return `No entries for ${unknown.join(' or ')}. Units in this journal: ${units}.\n`
 }
 
-function machineOf(scenario: Scenario, wish: string | undefined, { name }: Terminal): string {
-  const known = scenario.machines.map((machine) => machine.name)
-  const [only] = known
-  if (wish === undefined && known.length === 1 && only !== undefined) return only
-  if (wish === undefined) {
+function selectMachine(
+  scenario: Scenario,
+  requested: string | undefined,
+  { name }: Terminal,
+): string {
+  const machines = scenario.machines.map((machine) => machine.name)
+  const [only] = machines
+  if (requested === undefined && machines.length === 1 && only !== undefined) return only
+  if (requested === undefined) {
     return throwIssue({
-      code: 'CLI_WHICH_MACHINE',
-      message: `The scenario has ${known.length} machines, each with a journal of its own.`,
-      hint: `Name one, as in \`${name} journal ${scenario.name} --machine ${only}\`.`,
+      code: 'CLI_MACHINE_REQUIRED',
+      message: `The scenario has ${machines.length} machines, so --machine is required.`,
+      hint: `Select one, as in \`${name} journal ${scenario.name} --machine ${only}\`.`,
     })
   }
-  const hosts = scenario.discovery === null ? known : [...known, 'discovery']
-  if (hosts.includes(wish)) return wish
-  const close = nearestName(wish, hosts)
+  const hosts = scenario.discovery === null ? machines : [...machines, 'discovery']
+  if (hosts.includes(requested)) return requested
+  const closest = findClosestName(requested, hosts)
   return throwIssue({
     code: 'CLI_UNKNOWN_MACHINE',
-    message: `No machine of the scenario is called "${wish}".`,
-    hint: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${hosts.join(', ')}.`,
+    message: `Unknown machine "${requested}".`,
+    hint: `${closest === undefined ? '' : `Did you mean "${closest}"? `}Use one of ${hosts.join(', ')}.`,
   })
 }
 
 const FIELDS = ['_EXE', '_COMM', '_PID', '_SYSTEMD_UNIT', 'SYSLOG_IDENTIFIER']
 
-/** What the words mean that `journalctl` takes in the form FIELD=VALUE, and its options. */
-function matchOf(words: readonly string[], options: JournalCommandOptions): JournalMatch {
-  const valuesOf = new Map<string, string[]>(FIELDS.map((field) => [field, []]))
-  for (const word of words) {
-    const equals = word.indexOf('=')
-    const values = valuesOf.get(word.slice(0, Math.max(0, equals)))
-    if (values === undefined || equals === word.length - 1) refuseMatch(word)
-    values.push(word.slice(equals + 1))
+/**
+ * Combines `journalctl`-style FIELD=VALUE arguments with the `--unit` and `--identifier` options.
+ */
+function parseMatches(args: readonly string[], options: JournalCommandOptions): JournalFilter {
+  const valuesByField = new Map<string, string[]>(FIELDS.map((field) => [field, []]))
+  for (const arg of args) {
+    const equals = arg.indexOf('=')
+    const values = valuesByField.get(arg.slice(0, Math.max(0, equals)))
+    if (values === undefined || equals === arg.length - 1) throwInvalidMatch(arg)
+    values.push(arg.slice(equals + 1))
   }
-  const of = (field: string): readonly string[] => valuesOf.get(field) ?? []
+  const valuesFor = (field: string): readonly string[] => valuesByField.get(field) ?? []
   return {
-    units: [...(options.unit ?? []), ...of('_SYSTEMD_UNIT')],
-    identifiers: [...(options.identifier ?? []), ...of('SYSLOG_IDENTIFIER'), ...of('_COMM')],
-    executables: of('_EXE'),
-    pids: of('_PID').map(Number),
+    units: [...(options.unit ?? []), ...valuesFor('_SYSTEMD_UNIT')],
+    identifiers: [
+      ...(options.identifier ?? []),
+      ...valuesFor('SYSLOG_IDENTIFIER'),
+      ...valuesFor('_COMM'),
+    ],
+    executables: valuesFor('_EXE'),
+    pids: valuesFor('_PID').map(Number),
   }
 }
 
-function refuseMatch(word: string): never {
-  const field = word.includes('=') ? word.slice(0, word.indexOf('=')) : word
-  const close = nearestName(field, FIELDS)
+function throwInvalidMatch(arg: string): never {
+  const field = arg.includes('=') ? arg.slice(0, arg.indexOf('=')) : arg
+  const closest = findClosestName(field, FIELDS)
   return throwIssue({
     code: 'CLI_BAD_MATCH',
-    message: `"${word}" is nothing that journal lines can be chosen by.`,
+    message: `Invalid journal match "${arg}".`,
     hint:
-      `${close === undefined ? '' : `Did you mean "${close}"? `}Write a field and its value, ` +
-      `such as _EXE=/usr/bin/coreos-cloudinit; the fields are ${FIELDS.join(', ')}.`,
+      `${closest === undefined ? '' : `Did you mean "${closest}"? `}Use FIELD=VALUE, ` +
+      `such as _EXE=/usr/bin/coreos-cloudinit. Supported fields: ${FIELDS.join(', ')}.`,
   })
 }

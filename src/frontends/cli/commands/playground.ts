@@ -5,54 +5,54 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { throwIssue } from '../../../base/errors.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
-import { readDocument, readDocumentBeside } from '../../../load-scenario.ts'
-import { PACKAGE_FOLDER, builtinScenarios } from '../../../package.ts'
+import { readDocument, readRelativeDocument } from '../../../load-scenario.ts'
+import { builtinScenarios, PACKAGE_FOLDER } from '../../../package.ts'
 import { listen } from '../../gateway/ports.ts'
-import { findFile } from '../scenario-files.ts'
+import { resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { writeWhole } from '../write-file.ts'
+import { writeOutputFile } from '../write-file.ts'
 
-/** What `etcdsim play` was asked. */
-export interface PlayOptions {
-  /** On 127.0.0.1; 0 for any that is free. */
+export interface PlaygroundOptions {
+  /** Port on 127.0.0.1. 0 selects any free port. */
   readonly port: number
-  /** Whether a browser is started, too. */
+  /** Whether to open a browser. */
   readonly open: boolean
   readonly seed?: string
-  /** The page becomes this file, and nothing is served. */
+  /** Write the page to this file instead of serving it. */
   readonly save?: string
 }
 
-/** A story of one's own, as the page takes it: `src/frontends/web/state.ts`. */
-interface Own {
+/** A custom scenario, in the format that `src/frontends/web/state.ts` reads from the page. */
+interface CustomScenario {
   readonly name: string
   readonly title: string
-  /** The story's text, and those of the files that it names. */
+  /** Contents of the scenario file and of the files that it references. */
   readonly edits: Readonly<Record<string, string>>
 }
 
 /**
- * Serves the playground until somebody ends it, or saves it.
- *
- * @throws {SimError} CLI_NO_SCENARIO, CLI_NO_PAGE, CLI_CANNOT_WRITE, all codes of `parseScenario`, and those of `listen`.
+ * Implements `etcdsim playground`: serves the playground until interrupted, or saves it to a file.
+ * @throws {SimError} CLI_NO_SCENARIO, CLI_PLAYGROUND_NOT_BUILT, CLI_CANNOT_WRITE, and all codes of
+ *   `parseScenario` and `listen`.
  */
-export async function play(
-  word: string | undefined,
-  { port, open, seed, save }: PlayOptions,
+export async function playgroundCommand(
+  arg: string | undefined,
+  { port, open, seed, save }: PlaygroundOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const page = pageText()
-  // What the page calls its link leads to the same run and moment here.
-  const [, link] = /#(.*\bs=.*)$/.exec(word ?? '') ?? []
-  const parts = new URLSearchParams(link ?? { p: '1', s: word ?? 'new-cluster' })
-  const name = parts.get('s') ?? ''
-  const own = builtinScenarios().includes(name) ? undefined : ownStory(name)
-  const html = own === undefined ? page : withOwn(page, own)
-  if (own !== undefined) parts.set('s', own.name)
-  if (seed !== undefined) parts.set('seed', seed)
+  const page = readPage()
+  // The argument may be a link copied from the playground. Its fragment selects the run and the
+  // time.
+  const [, link] = /#(.*\bs=.*)$/.exec(arg ?? '') ?? []
+  const params = new URLSearchParams(link ?? { p: '1', s: arg ?? 'new-cluster' })
+  const name = params.get('s') ?? ''
+  const custom = builtinScenarios().includes(name) ? undefined : readCustomScenario(name)
+  const html = custom === undefined ? page : embedScenario(page, custom)
+  if (custom !== undefined) params.set('s', custom.name)
+  if (seed !== undefined) params.set('seed', seed)
   if (save !== undefined) {
-    writeWhole({ path: save, example: '--save playground.html' }, html)
-    terminal.out(`${pathToFileURL(resolve(save))}#${parts}\n`)
+    writeOutputFile({ path: save, example: '--save playground.html' }, html)
+    terminal.out(`${pathToFileURL(resolve(save))}#${params}\n`)
     return 0
   }
   const server = createServer(({ url }, response) => {
@@ -62,55 +62,58 @@ export async function play(
   })
   const interrupted = terminal.interrupted?.()
   const address = `http://127.0.0.1:${await listen(server, '127.0.0.1', port)}/`
-  terminal.out(`${address}#${parts}\n`)
-  terminal.err('Ctrl-C ends it.\n')
-  if (open) startBrowser(`${address}#${parts}`)
+  terminal.out(`${address}#${params}\n`)
+  terminal.err('Press Ctrl-C to stop.\n')
+  if (open) startBrowser(`${address}#${params}`)
   await interrupted
   server.close()
   server.closeAllConnections()
   return 0
 }
 
-function pageText(): string {
+function readPage(): string {
   try {
     return readFileSync(join(PACKAGE_FOLDER, 'dist', 'playground.html'), 'utf8')
   } catch {
     return throwIssue({
-      code: 'CLI_NO_PAGE',
-      message: 'The page has not been built.',
+      code: 'CLI_PLAYGROUND_NOT_BUILT',
+      message: 'The playground has not been built.',
       hint: 'Run `npm run build` first.',
     })
   }
 }
 
-/** A story with all files that it names; read once, so that mistakes are told before a browser opens. */
-function ownStory(word: string): Own {
-  const { path, shownAs } = findFile(word)
+/**
+ * Reads a scenario and the files that it references. Parsing it here reports errors before a
+ * browser opens.
+ */
+function readCustomScenario(arg: string): CustomScenario {
+  const { path, displayName } = resolveScenarioFile(arg)
   const text = readDocument(path)
   const files = new Map<string, string>()
   const { name, title } = parseScenario(text, {
-    file: shownAs,
+    file: displayName,
     read(file) {
-      const beside = readDocumentBeside(path, file)
-      if (beside !== undefined) files.set(file, beside)
-      return beside
+      const content = readRelativeDocument(path, file)
+      if (content !== undefined) files.set(file, content)
+      return content
     },
   })
-  return { name, title, edits: { story: text, ...Object.fromEntries(files) } }
+  return { name, title, edits: { scenario: text, ...Object.fromEntries(files) } }
 }
 
-function withOwn(page: string, own: Own): string {
-  const json = JSON.stringify(own).replaceAll('<', '\\u003c')
-  // A function: in a text `$&` would have a meaning.
+function embedScenario(page: string, custom: CustomScenario): string {
+  const json = JSON.stringify(custom).replaceAll('<', '\\u003c')
+  // Use a replacer function, because `$&` is special in a replacement string.
   return page.replace(
     '<body>',
-    () => `<body><script type="application/json" id="own">${json}</script>`,
+    () => `<body><script type="application/json" id="custom-scenario">${json}</script>`,
   )
 }
 
 const OPENERS: Readonly<Record<string, string>> = { darwin: 'open', win32: 'explorer' }
 
-/** Without a browser the address is still there to be copied. */
+/** Errors are ignored: the user can still copy the printed URL. */
 function startBrowser(address: string): void {
   const program = OPENERS[process.platform] ?? 'xdg-open'
   spawn(program, [address], { stdio: 'ignore', detached: true })

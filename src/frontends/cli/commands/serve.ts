@@ -5,117 +5,126 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
-import { threeMembers } from '../../gateway/default-scenario.ts'
-import type { Served } from '../../gateway/endpoints.ts'
+import { createDefaultScenario } from '../../gateway/default-scenario.ts'
+import type { ServedEndpoints } from '../../gateway/endpoints.ts'
 import type { Gateway } from '../../gateway/gateway.ts'
-import { type Pace, sayPace } from '../../gateway/pace.ts'
-import { type Serving, serveScenario } from '../../gateway/serve.ts'
-import { explainFailure } from '../error-handler.ts'
+import { type RunningServer, serveScenario } from '../../gateway/serve.ts'
+import { formatSpeed, type Speed } from '../../gateway/speed.ts'
+import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { checkWritable, writeWhole } from '../write-file.ts'
+import { checkWritable, writeOutputFile } from '../write-file.ts'
 
-/** What `etcdsim serve` was asked. */
 export interface ServeCommandOptions {
-  readonly pace: Pace
-  readonly base: string
+  readonly speed: Speed
+  readonly ipPrefix: string
   readonly control: number
   readonly at?: SimTime
   readonly json?: boolean
-  /** File for a scenario that repeats the session. */
+  /** File to which the session is saved as a scenario. */
   readonly record?: string
   readonly seed?: string
   readonly bug?: readonly string[]
 }
 
 /**
- * How much garbage may pile up, in percent of what is in use. Old events are most of it: left alone, V8
- * would let a busy world that needs 60 MB take several hundred before it looks.
+ * How far the heap may grow beyond the live data before V8 collects garbage, in percent. Most
+ * garbage is old events. With V8's default, a busy simulation that needs 60 MB takes several
+ * hundred.
  */
 const MAX_GARBAGE_PERCENT = 50
 
 const RECORD_EXAMPLE = '--record session.yaml'
 
-/** Serves a scenario until somebody ends it, and saves what was done to it. Without a file: three healthy members. */
-export async function serve(
+/**
+ * Implements `etcdsim serve`: serves a scenario on real ports until interrupted, then saves the
+ * session if `--record` is set. The default scenario is a healthy three-member cluster.
+ */
+export async function serveCommand(
   file: string | undefined,
   options: ServeCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { pace, base, control, at, record, bug: bugs = [] } = options
+  const { speed, ipPrefix, control, at, record, bug: bugs = [] } = options
   findBugs(bugs)
   setFlagsFromString(`--heap-growing-percent=${MAX_GARBAGE_PERCENT}`)
-  const opened = file === undefined ? threeMembers() : await openScenario(file)
+  const opened = file === undefined ? createDefaultScenario() : await openScenario(file, terminal)
   const seed = options.seed ?? opened.seed
   const scenario = { ...opened, seed, bugs: [...new Set([...opened.bugs, ...bugs])] }
   if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })
   const interrupted = terminal.interrupted?.()
   const serving = await serveScenario(scenario, {
-    pace,
-    base,
+    speed,
+    ipPrefix,
     control,
     at,
     isRecording: record !== undefined,
-    isAtUsualPlace: true,
-    onTrouble: (trouble) => void explainFailure(trouble, terminal),
+    usesDefaultEndpoint: true,
+    onError: (error) => void handleCommandError(error, terminal),
   })
   terminal.out(
-    options.json === true ? `${JSON.stringify(serving.served)}\n` : tell(serving, scenario),
+    options.json === true
+      ? `${JSON.stringify(serving.endpoints)}\n`
+      : formatBanner(serving, scenario),
   )
   await interrupted
   serving.close()
-  if (record !== undefined) await save(serving, record, terminal)
+  if (record !== undefined) await saveRecording(serving, record, terminal)
   return 0
 }
 
-async function save({ gateway }: Serving, path: string, terminal: Terminal): Promise<void> {
-  const { recordingOf } = await import('../../gateway/recording.ts')
-  const { yaml, files } = recordingOf(gateway.session)
+async function saveRecording(
+  { gateway }: RunningServer,
+  path: string,
+  terminal: Terminal,
+): Promise<void> {
+  const { serializeSession } = await import('../../gateway/recording.ts')
+  const { yaml, files } = serializeSession(gateway.session)
   for (const [name, bytes] of files) writeFileSync(join(dirname(path), name), bytes, 'latin1')
-  writeWhole({ path, example: RECORD_EXAMPLE }, yaml)
+  writeOutputFile({ path, example: RECORD_EXAMPLE }, yaml)
   const { run } = gateway.session
-  const what = `${run.actions.length} steps, fingerprint ${run.fingerprint}`
-  terminal.err(`Saved ${what}. Repeat them by \`${terminal.name} run ${path}\`.\n`)
+  const summary = `${run.actions.length} steps, fingerprint ${run.fingerprint}`
+  terminal.err(`Saved ${summary}. Replay them with \`${terminal.name} run ${path}\`.\n`)
 }
 
-function tell({ gateway, served }: Serving, scenario: Scenario): string {
+function formatBanner({ gateway, endpoints }: RunningServer, scenario: Scenario): string {
   const { name, title, seed } = scenario
-  const { machines, discovery, control } = served
+  const { machines, discovery, control } = endpoints
   const at = formatDuration(gateway.session.run.now)
-  const pace = sayPace(gateway.pace)
+  const speed = formatSpeed(gateway.speed)
   const width = Math.max(...machines.map((machine) => machine.name.length), 'discovery'.length)
   const rows = machines.map(({ name: machine, ip, client, ports }) => {
-    const where = client ?? (ports.length === 0 ? `${ip}, no open port` : `${ip}, for peers only`)
-    return `  ${machine.padEnd(width)}  ${where}`
+    const address = client ?? (ports.length === 0 ? `${ip}, no open port` : `${ip}, peer port only`)
+    return `  ${machine.padEnd(width)}  ${address}`
   })
   if (discovery !== null) rows.push(`  ${'discovery'.padEnd(width)}  ${discovery}`)
   rows.push(`  ${'control'.padEnd(width)}  ${control}/_sim/`)
-  return `${[`${name || title}, seed ${seed}, from ${at} on, pace ${pace}; Ctrl-C ends it.`, '', ...rows, '', ...clientHints(gateway, served), ...hints(served)].join('\n')}\n`
+  return `${[`${name || title}, seed ${seed}, starting at ${at}, speed ${speed}. Press Ctrl-C to stop.`, '', ...rows, '', ...formatClientHints(gateway, endpoints), ...formatExamples(endpoints)].join('\n')}\n`
 }
 
-/** How clients of version 3 get in; etcd 0.4 has none. */
-function clientHints(
-  { session, isAtUsualPlace }: Gateway,
-  { machines }: Served,
+/** Explains how to connect v3 API clients. Returns no lines for etcd 0.4, which has no v3 API. */
+function formatClientHints(
+  { session, usesDefaultEndpoint }: Gateway,
+  { machines }: ServedEndpoints,
 ): readonly string[] {
   const clients = machines.flatMap(({ client }) => client ?? [])
-  if (session.scenario.edition !== '3.4' || clients.length === 0) return []
+  if (session.scenario.etcdVersion !== '3.4' || clients.length === 0) return []
   const variables = `export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${clients.slice(0, 3).join(',')}`
   return [
-    'Clients of etcd 3.4 take it for the real one. Paste',
+    'To connect etcdctl or any other etcd 3.4 client, set',
     `  ${variables}`,
-    ...(isAtUsualPlace
-      ? [`or use ${machines[0]?.name} at 127.0.0.1:2379, where they look by themselves.`]
+    ...(usesDefaultEndpoint
+      ? [`or use the default endpoint 127.0.0.1:2379, which is ${machines[0]?.name}.`]
       : []),
     '',
   ]
 }
 
-function hints({ machines, discovery, control }: Served): readonly string[] {
+function formatExamples({ machines, discovery, control }: ServedEndpoints): readonly string[] {
   const clients = machines.flatMap(({ client }) => client ?? [])
   const [first] = machines
   const [client] = clients
-  const tries = [
+  const examples = [
     ...(discovery === null ? [] : [`curl ${discovery}`]),
     ...(client === undefined ? [] : [`curl ${client}/v2/keys/message -XPUT -d value=hello`]),
     ...(client === undefined
@@ -123,5 +132,5 @@ function hints({ machines, discovery, control }: Served): readonly string[] {
       : [`ETCDCTL_API=2 etcdctl --endpoints ${clients.slice(0, 3).join(',')} cluster-health`]),
     ...(first === undefined ? [] : [`curl ${control}/_sim/faults -d '{"kill": "${first.name}"}'`]),
   ]
-  return ['Try', ...tries.map((line) => `  ${line}`)]
+  return ['Try', ...examples.map((line) => `  ${line}`)]
 }

@@ -1,59 +1,65 @@
 import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { sayDecisions } from '../../../harness/explore/scenario-size.ts'
-import { nameShrunk, shrink } from '../../../harness/explore/shrink.ts'
-import { serializeScenario } from '../../../harness/scenario/write.ts'
+import { formatScenarioSize } from '../../../harness/explore/scenario-size.ts'
+import { labelShrunkScenario, shrink } from '../../../harness/explore/shrink.ts'
+import { serializeScenario } from '../../../harness/scenario/serialize.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { checkWritable, writeWhole } from '../write-file.ts'
+import { checkWritable, writeOutputFile } from '../write-file.ts'
 
-/** What `etcdsim shrink` was asked. */
 export interface ShrinkOptions {
   readonly seed?: string
   readonly bug?: readonly string[]
-  readonly to: string
-  /** Microseconds of real time. */
-  readonly for?: number
+  readonly output: string
+  /** Time limit, in microseconds of real time. */
+  readonly maxTime?: number
 }
 
-/** Long enough for a typical storm. */
-const USUAL_US = 30_000_000
+/** Long enough to shrink a typical fuzz run. */
+const DEFAULT_TIMEOUT_US = 30_000_000
 
-/** Writes the smallest story that breaks what a failing one breaks. */
-export async function shrinkFile(
-  word: string,
+/**
+ * Implements `etcdsim shrink`: writes the smallest scenario it can find that fails in the same way
+ * as the given one.
+ */
+export async function shrinkCommand(
+  arg: string,
   options: ShrinkOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { seed, bug: bugs = [], to } = options
+  const { seed, bug: bugs = [], output } = options
   findBugs(bugs)
-  const story = await openScenario(word)
-  const example = '--to smaller.yaml'
-  checkWritable({ path: to, example })
-  const deadline = Date.now() + (options.for ?? USUAL_US) / 1000
-  const shrunk = shrink(story, {
+  const scenario = await openScenario(arg, terminal)
+  const example = '--output smaller.yaml'
+  checkWritable({ path: output, example })
+  const deadline = Date.now() + (options.maxTime ?? DEFAULT_TIMEOUT_US) / 1000
+  const shrunk = shrink(scenario, {
     ...(seed === undefined ? {} : { seed }),
     bugs,
-    isOver: () => Date.now() > deadline,
+    shouldStop: () => Date.now() > deadline,
     onProgress: (decisions, tries) => {
       if (terminal.isErrTerminal)
-        terminal.err(`\r\x1b[K${decisions} decisions after ${tries} tries`)
+        terminal.err(`\r\x1b[K${decisions} decisions after ${tries} attempts`)
     },
   })
   if (terminal.isErrTerminal) terminal.err('\r\x1b[K')
-  const { yaml, files } = serializeScenario(nameShrunk(shrunk, `${word}, seed ${seed ?? story.seed}`))
-  writeWhole({ path: to, example }, yaml)
+  const { yaml, files } = serializeScenario(
+    labelShrunkScenario(shrunk, `${arg}, seed ${seed ?? scenario.seed}`),
+  )
+  writeOutputFile({ path: output, example }, yaml)
   for (const [name, text] of files) {
-    const path = join(dirname(to), name)
+    const path = join(dirname(output), name)
     mkdirSync(dirname(path), { recursive: true })
-    writeWhole({ path, example }, text)
+    writeOutputFile({ path, example }, text)
   }
-  const { violation, decisions, tries, isMinimal } = shrunk
-  terminal.out(`${violation.claim}\n`)
-  const parts = sayDecisions(shrunk.story)
-  const left = isMinimal ? 'nothing can be left out' : 'the time was over before it was smallest'
-  terminal.out(`${to}: ${decisions} decisions (${parts}); ${left} (${tries} tries).\n`)
-  terminal.err(`Run it by \`${terminal.name} run ${to}\`, read it by \`walk ${to} --explain\`.\n`)
+  const { failure: violation, size: decisions, tries, isMinimal } = shrunk
+  terminal.out(`${violation.message}\n`)
+  const parts = formatScenarioSize(shrunk.scenario)
+  const status = isMinimal ? 'minimal' : 'time limit reached, may not be minimal'
+  terminal.out(`${output}: ${decisions} decisions (${parts}); ${status} (${tries} attempts).\n`)
+  terminal.err(
+    `Run it with \`${terminal.name} run ${output}\`, or step through it with \`walk ${output} --explain\`.\n`,
+  )
   return 0
 }

@@ -1,25 +1,27 @@
 import { renderState } from '../../../analysis/render/state-table.ts'
-import { stateOf } from '../../../harness/run/view/state.ts'
-import { type MomentWish, runAt, titleOf } from '../run-at.ts'
-import { type ExitCode, type LookWish, lookOf, type Terminal } from '../terminal.ts'
+import { captureState } from '../../../harness/run/view/state.ts'
+import { formatSimulationTitle, type RunUntilOptions, runScenarioUntil } from '../run-at.ts'
+import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
 
-/** What `etcdsim state` was asked. */
-export interface StateCommandOptions extends MomentWish, LookWish {
+export interface StateCommandOptions extends RunUntilOptions, StyleOptions {
   readonly json?: boolean
 }
 
-/** Prints what every member knows at a moment of a run. */
-export async function state(
+/** Implements `etcdsim state`: prints the state of every member at a point in a run. */
+export async function stateCommand(
   file: string,
   options: StateCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const simulation = await runAt(file, options)
-  const view = stateOf(simulation)
+  const simulation = await runScenarioUntil(file, options, terminal)
+  const view = captureState(simulation)
   const lines =
     options.json === true
       ? [JSON.stringify(view, null, 2)]
-      : [titleOf(simulation), ...renderState(view, lookOf(terminal, options))]
+      : [
+          formatSimulationTitle(simulation),
+          ...renderState(view, resolveOutputStyle(terminal, options)),
+        ]
   terminal.out(`${lines.join('\n')}\n`)
   return 0
 }

@@ -2,93 +2,102 @@ import { throwIssue } from '../../../base/errors.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import { exportRun } from '../../../harness/run/view/export.ts'
-import type { EXPORTS } from '../../../harness/run/view/formats.ts'
+import type { EXPORT_FORMATS } from '../../../harness/run/view/formats.ts'
 import { renderMermaid } from '../../../harness/run/view/mermaid.ts'
 import { serializeTrace } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
-import { eventKindsOf } from '../../../world/trace/event-schema.ts'
-import { formatEvent } from '../../../world/trace/ndjson.ts'
-import { inBlocks } from '../buffered-output.ts'
-import { failureLines } from '../failure-report.ts'
+import { expandEventKinds } from '../../../world/trace/event-schema.ts'
+import { serializeRecord } from '../../../world/trace/ndjson.ts'
+import { joinIntoBlocks } from '../buffered-output.ts'
+import { formatRunFailure } from '../failure-report.ts'
 import { openScenario } from '../open-scenario.ts'
-import { openTrace } from '../saved-trace.ts'
+import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
-/** What `etcdsim trace` was asked. Any of `from`, `to` and `only` leaves out header and footer. */
+/**
+ * Options of `etcdsim trace`. If `from`, `to` or `only` is set, the header and footer lines are
+ * omitted.
+ */
 export interface TraceCommandOptions {
-  readonly format: 'ndjson' | 'mermaid' | (typeof EXPORTS)[number]
-  /** The first time that is printed. */
+  readonly format: 'ndjson' | 'mermaid' | (typeof EXPORT_FORMATS)[number]
+  /** Start of the time range, inclusive. */
   readonly from?: SimTime
-  /** The last one. */
+  /** End of the time range, inclusive. */
   readonly to?: SimTime
-  /** Kinds to print (`raft.*`: all that begin so). */
+  /** Event kinds to print. A pattern such as `raft.*` matches by prefix. */
   readonly only?: readonly string[]
   readonly seed?: string
   readonly bug?: readonly string[]
 }
 
-/** Prints the trace of a run. */
-export async function trace(
+/** Implements `etcdsim trace`: prints the trace of a run. */
+export async function traceCommand(
   file: string,
   options: TraceCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { from, to, only, bug: bugs = [] } = options
-  if (from !== undefined && to !== undefined && from > to) throwIssue(REVERSED)
-  if (options.format !== 'ndjson' && only !== undefined) throwIssue(ONLY_WITH_EVENTS)
+  if (from !== undefined && to !== undefined && from > to) throwIssue(REVERSED_RANGE_ISSUE)
+  if (options.format !== 'ndjson' && only !== undefined) throwIssue(ONLY_REQUIRES_NDJSON_ISSUE)
   findBugs(bugs)
-  const kinds = only === undefined ? undefined : new Set(only.flatMap(eventKindsOf))
-  const run = openTrace(file, options) ?? (await runOf(file, options.seed, bugs))
-  const lines = linesOf(run, { format: options.format, from, to, kinds })
-  for (const block of inBlocks(lines)) terminal.out(block)
+  const kinds = only === undefined ? undefined : new Set(only.flatMap(expandEventKinds))
+  const run = loadTraceFile(file, options) ?? (await runFile(file, options.seed, bugs, terminal))
+  const lines = formatTrace(run, { format: options.format, from, to, kinds })
+  for (const block of joinIntoBlocks(lines)) terminal.out(block)
   if (run.verdict.kind === 'passed') return 0
-  terminal.err(`${failureLines(run, terminal.name).join('\n')}\n`)
+  terminal.err(`${formatRunFailure(run, terminal.name).join('\n')}\n`)
   return 1
 }
 
-async function runOf(
+async function runFile(
   file: string,
   seed: string | undefined,
   bugs: readonly string[],
+  terminal: Terminal,
 ): Promise<Run> {
-  const scenario = await openScenario(file)
+  const scenario = await openScenario(file, terminal)
   return runScenario(scenario, { seed: seed ?? scenario.seed, bugs })
 }
 
-const REVERSED = {
-  code: 'CLI_SPAN_REVERSED',
+const REVERSED_RANGE_ISSUE = {
+  code: 'CLI_RANGE_REVERSED',
   message: '--to is earlier than --from.',
-  hint: 'Write the earlier time after --from, such as `--from 1s --to 5s`.',
+  hint: 'Swap the two times, as in `--from 1s --to 5s`.',
 }
 
-const ONLY_WITH_EVENTS = {
-  code: 'CLI_ONLY_WITH_EVENTS',
-  message: 'A diagram is not made of single kinds of events.',
-  hint: 'Leave --only out, and choose a part of the run by --from and --to.',
+const ONLY_REQUIRES_NDJSON_ISSUE = {
+  code: 'CLI_ONLY_REQUIRES_NDJSON',
+  message: '--only requires --format ndjson.',
+  hint: 'Remove --only, and use --from and --to to select part of the run.',
 }
 
-function linesOf(
+function formatTrace(
   run: Run,
-  part: Part & { readonly format: TraceCommandOptions['format'] },
+  filter: TraceFilter & { readonly format: TraceCommandOptions['format'] },
 ): Iterable<string> {
-  const { format, from, to, kinds } = part
+  const { format, from, to, kinds } = filter
   if (format === 'mermaid') return renderMermaid(run, { from, to })
   if (format !== 'ndjson') return exportRun(run, format, { from, to })
-  const isWhole = from === undefined && to === undefined && kinds === undefined
-  return isWhole ? serializeTrace(run, { version: packageVersion() }) : partOf(run, part)
+  const isUnfiltered = from === undefined && to === undefined && kinds === undefined
+  return isUnfiltered
+    ? serializeTrace(run, { version: packageVersion() })
+    : formatMatchingEvents(run, filter)
 }
 
-interface Part {
+interface TraceFilter {
   readonly from: SimTime | undefined
   readonly to: SimTime | undefined
   readonly kinds: ReadonlySet<string> | undefined
 }
 
-function* partOf(run: Run, { from = 0, to = Infinity, kinds }: Part): Generator<string> {
-  for (const recorded of run.trace) {
-    const { t, event } = recorded
+function* formatMatchingEvents(
+  run: Run,
+  { from = 0, to = Infinity, kinds }: TraceFilter,
+): Generator<string> {
+  for (const record of run.trace) {
+    const { t, event } = record
     if (t < from || t > to || kinds?.has(event.kind) === false) continue
-    yield formatEvent(recorded)
+    yield serializeRecord(record)
   }
 }

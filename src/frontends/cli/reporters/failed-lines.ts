@@ -1,47 +1,49 @@
-import { commandHere } from '../program-name.ts'
-import { saySeeds } from '../seed-range.ts'
-import type { ReportedJob } from './reporter.ts'
-import { isFine, type RunReport } from './run-report.ts'
+import { withProgramName } from '../program-name.ts'
+import { formatSeedList } from '../seed-range.ts'
+import type { JobInfo } from './reporter.ts'
+import { hasExpectedOutcome, type RunReport } from './run-report.ts'
 
-/** Everything that is wrong in one line of one file. */
+/** A failure at one source location, with all seeds that trigger it. */
 export interface FailedLine {
   readonly name: string
-  /** As the person named it. */
+  /** The path as the user typed it. */
   readonly file: string
-  /** Undefined where no line is known. */
+  /** Undefined if the failure has no source location. */
   readonly line: string | undefined
   readonly column: string | undefined
   readonly text: string
-  /** Seeds with which it is wrong; empty for a mistake of the file. */
+  /** The failing seeds. Empty if the file itself is invalid. */
   readonly seeds: string[]
-  /** Runs that the scenario had. */
-  of: number
-  /** What repeats the first one. */
+  /** Total number of runs of the scenario. */
+  runCount: number
+  /** Command that reproduces the first failing seed. */
   readonly command: string | undefined
   readonly diagnoses: readonly string[]
 }
 
-const PLACE = /^(.+?):(\d+):(\d+): /s
+const LOCATION_PREFIX = /^(.+?):(\d+):(\d+): /s
 
-/** Failures by scenario, then by line: many seeds fail for one reason. */
+/**
+ * Groups failures by scenario and source line, because many seeds usually fail for the same reason.
+ */
 export class FailedLines {
   private readonly scenarios = new Map<string, Map<string, FailedLine>>()
   private readonly runs = new Map<string, number>()
   private readonly program: string
 
-  constructor({ broken }: ReportedJob, program: string) {
+  constructor({ invalidFiles }: JobInfo, program: string) {
     this.program = program
-    for (const { file, issues } of broken) {
-      for (const [place, issue] of issues.entries()) {
+    for (const { file, issues } of invalidFiles) {
+      for (const [index, issue] of issues.entries()) {
         const { line, column, message, hint, code } = issue
-        this.linesOf(file).set(`${place}`, {
+        this.getOrCreateLines(file).set(`${index}`, {
           name: file,
           file: issue.file ?? file,
           line: line?.toString(),
           column: column?.toString(),
           text: `${message} ${hint} [${code}]`,
           seeds: [],
-          of: 0,
+          runCount: 0,
           command: undefined,
           diagnoses: [],
         })
@@ -50,47 +52,58 @@ export class FailedLines {
   }
 
   add(report: RunReport): void {
-    const { name, seed, file, command, diagnoses } = report
+    const { name, seed, file, reproCommand: command, diagnoses } = report
     this.runs.set(file, (this.runs.get(file) ?? 0) + 1)
-    if (isFine(report)) return
-    const lines = this.linesOf(file)
+    if (hasExpectedOutcome(report)) return
+    const lines = this.getOrCreateLines(file)
     for (const reason of report.reasons) {
-      const [whole = '', inFile = file, line, column] = PLACE.exec(reason) ?? []
-      const key = line === undefined ? reason.replace(/\d+/g, '') : `${inFile}:${line}`
-      const known = lines.get(key)
-      if (known !== undefined) {
-        if (known.seeds.at(-1) !== seed) known.seeds.push(seed)
+      const [prefix = '', reasonFile = file, line, column] = LOCATION_PREFIX.exec(reason) ?? []
+      const key = line === undefined ? reason.replace(/\d+/g, '') : `${reasonFile}:${line}`
+      const existing = lines.get(key)
+      if (existing !== undefined) {
+        if (existing.seeds.at(-1) !== seed) existing.seeds.push(seed)
         continue
       }
-      const text = reason.slice(whole.length)
-      const repeat = commandHere(command, this.program)
-      const found = { name, file: inFile, line, column, text, diagnoses, command: repeat }
-      lines.set(key, { ...found, seeds: [seed], of: 0 })
+      const text = reason.slice(prefix.length)
+      const reproCommand = withProgramName(command, this.program)
+      const failure = {
+        name,
+        file: reasonFile,
+        line,
+        column,
+        text,
+        diagnoses,
+        command: reproCommand,
+      }
+      lines.set(key, { ...failure, seeds: [seed], runCount: 0 })
     }
   }
 
-  /** One line of each scenario, then the next of each: GitHub shows the first ten only. */
-  inTurns(): readonly FailedLine[] {
+  /**
+   * Returns the failures in round-robin order across scenarios, because GitHub shows only the first
+   * ten annotations.
+   */
+  interleaved(): readonly FailedLine[] {
     const lists = [...this.scenarios].map(([file, lines]) => {
-      for (const line of lines.values()) line.of = this.runs.get(file) ?? 0
+      for (const line of lines.values()) line.runCount = this.runs.get(file) ?? 0
       return [...lines.values()]
     })
-    const longest = Math.max(0, ...lists.map((list) => list.length))
-    return Array.from({ length: longest }, (_, turn) =>
-      lists.flatMap((list) => list.slice(turn, turn + 1)),
+    const maxLength = Math.max(0, ...lists.map((list) => list.length))
+    return Array.from({ length: maxLength }, (_, round) =>
+      lists.flatMap((list) => list.slice(round, round + 1)),
     ).flat()
   }
 
-  private linesOf(file: string): Map<string, FailedLine> {
-    const known = this.scenarios.get(file) ?? new Map<string, FailedLine>()
-    this.scenarios.set(file, known)
-    return known
+  private getOrCreateLines(file: string): Map<string, FailedLine> {
+    const lines = this.scenarios.get(file) ?? new Map<string, FailedLine>()
+    this.scenarios.set(file, lines)
+    return lines
   }
 }
 
-/** With which seeds it fails; empty for a mistake of the file. */
-export function sayWhen({ seeds, of }: FailedLine): string {
+/** Formats the seeds of a failure. Returns '' if the file itself is invalid. */
+export function formatFailingSeeds({ seeds, runCount }: FailedLine): string {
   if (seeds.length === 0) return ''
-  if (of === 1) return `seed ${seeds[0]}`
-  return `with ${seeds.length} of ${of} seeds: ${saySeeds(seeds, 20)}`
+  if (runCount === 1) return `seed ${seeds[0]}`
+  return `with ${seeds.length} of ${runCount} seeds: ${formatSeedList(seeds, 20)}`
 }

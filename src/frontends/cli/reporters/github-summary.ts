@@ -1,45 +1,46 @@
-import { type FailedLine, sayWhen } from './failed-lines.ts'
-import { sayTotals } from './pretty.ts'
-import { type JobEnd, type ReportedJob, sayStop, sayVersions } from './reporter.ts'
+import { type FailedLine, formatFailingSeeds } from './failed-lines.ts'
+import { formatTotals } from './pretty.ts'
+import { formatEarlyStop, formatVersions, type JobInfo, type JobResult } from './reporter.ts'
 
-/** What the page of a job is told. */
 export interface JobSummary {
-  readonly job: ReportedJob
-  readonly end: JobEnd
-  readonly count: Readonly<Record<'passed' | 'failed' | 'known', number>>
+  readonly job: JobInfo
+  readonly end: JobResult
+  readonly count: Readonly<Record<'passed' | 'failed' | 'expected-failure', number>>
   readonly lines: readonly FailedLine[]
 }
 
-/** Rows of the table: GitHub takes one megabyte of each step. */
+/** GitHub limits the summary of a step to 1 MB. */
 const MAX_ROWS = 100
 
-/** Markdown for the page of a job: totals, then a table of failures with what is known about their cause. */
-export function summaryOf({ job, end, count, lines }: JobSummary): string {
-  const stop = sayStop(job, end)
-  const totals = `${sayTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${sayVersions(job)})`
+/**
+ * Renders a GitHub Actions job summary in Markdown: the totals, then a table of failures with their
+ * diagnoses.
+ */
+export function renderJobSummary({ job, end, count, lines }: JobSummary): string {
+  const stop = formatEarlyStop(job, end)
+  const totals = `${formatTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})`
   if (lines.length === 0) return `${totals}\n\n`
-  const rows = lines.slice(0, MAX_ROWS).map(rowOf)
-  const left = lines.length - rows.length
-  const more = left === 0 ? [] : ['', `... and ${left} more`]
-  const head = ['| scenario | seeds | reason | repeat it |', '| --- | --- | --- | --- |']
+  const rows = lines.slice(0, MAX_ROWS).map(renderRow)
+  const omitted = lines.length - rows.length
+  const more = omitted === 0 ? [] : ['', `... and ${omitted} more`]
+  const head = ['| scenario | seeds | reason | reproduce |', '| --- | --- | --- | --- |']
   return `${[totals, '', ...head, ...rows, ...more].join('\n')}\n\n`
 }
 
-function rowOf(failed: FailedLine): string {
+function renderRow(failed: FailedLine): string {
   const { name, text, diagnoses, command } = failed
-  const reason = [text, ...diagnoses].map(cell).join('<br>')
-  const repeat = command === undefined ? '' : `\`${command.replaceAll('|', '\\|')}\``
-  return `| ${cell(name)} | ${cell(sayWhen(failed))} | ${reason} | ${repeat} |`
+  const reason = [text, ...diagnoses].map(escapeCell).join('<br>')
+  const reproCell = command === undefined ? '' : `\`${command.replaceAll('|', '\\|')}\``
+  return `| ${escapeCell(name)} | ${escapeCell(formatFailingSeeds(failed))} | ${reason} | ${reproCell} |`
 }
 
-/** Characters of one text in a cell. */
-const MAX_TEXT = 1000
+const MAX_CELL_LENGTH = 1000
 
-/** A text on one line in which nothing is markup. */
-const cell = (text: string): string =>
+/** Escapes Markdown and HTML and collapses whitespace, for use in a table cell. */
+const escapeCell = (text: string): string =>
   text
-    .slice(0, MAX_TEXT)
-    .replace(/[\\`*_[\]|]/g, (sign) => `\\${sign}`)
+    .slice(0, MAX_CELL_LENGTH)
+    .replace(/[\\`*_[\]|]/g, (char) => `\\${char}`)
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replace(/\s+/g, ' ')

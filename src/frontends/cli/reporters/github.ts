@@ -1,55 +1,62 @@
 import { appendFileSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
-import { type FailedLine, FailedLines, sayWhen } from './failed-lines.ts'
-import { summaryOf } from './github-summary.ts'
+import { type FailedLine, FailedLines, formatFailingSeeds } from './failed-lines.ts'
+import { renderJobSummary } from './github-summary.ts'
 import { prettyReporter } from './pretty.ts'
-import type { ReportedJob, Reporter, ReportOutput } from './reporter.ts'
+import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 
 /**
- * What the pretty reporter prints; at the end an annotation for each line with a failure, which GitHub shows
- * there; and a summary on the page of the job. Source: docs.github.com, "Workflow commands for GitHub Actions".
+ * Extends the pretty reporter with a GitHub Actions error annotation for each failing source line,
+ * and a job summary.
+ *
+ * Source: docs.github.com, "Workflow commands for GitHub Actions".
  */
-export function githubReporter(output: ReportOutput, job: ReportedJob): Reporter {
+export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
   const { out, env } = output
   const pretty = prettyReporter(output, job)
   const failed = new FailedLines(job, output.name)
-  const count = { passed: 0, failed: 0, known: 0 }
+  const count = { passed: 0, failed: 0, 'expected-failure': 0 }
   return {
     ...pretty,
     add(report) {
       pretty.add(report)
-      count[report.verdict === 'died' ? 'failed' : report.verdict] += 1
+      count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
       failed.add(report)
     },
     end(end) {
-      for (const line of failed.inTurns()) out(`${annotation(line, env.GITHUB_WORKSPACE)}\n`)
+      for (const line of failed.interleaved())
+        out(`${formatAnnotation(line, env.GITHUB_WORKSPACE)}\n`)
       pretty.end(end)
-      const page = env.GITHUB_STEP_SUMMARY
-      if (page === undefined || page === '') return
-      appendFileSync(page, summaryOf({ job, end, count, lines: failed.inTurns() }))
+      const summaryFile = env.GITHUB_STEP_SUMMARY
+      if (summaryFile === undefined || summaryFile === '') return
+      appendFileSync(
+        summaryFile,
+        renderJobSummary({ job, end, count, lines: failed.interleaved() }),
+      )
     },
   }
 }
 
-function annotation(failed: FailedLine, workspace: string | undefined): string {
+function formatAnnotation(failed: FailedLine, workspace: string | undefined): string {
   const { name, file, line, column, text, diagnoses, command } = failed
-  const when = sayWhen(failed)
+  const seeds = formatFailingSeeds(failed)
   const properties = [
-    `file=${property(fromRoot(file, workspace))}`,
+    `file=${escapeProperty(toWorkspacePath(file, workspace))}`,
     ...(line === undefined ? [] : [`line=${line}`]),
     ...(column === undefined ? [] : [`col=${column}`]),
-    `title=${property(when === '' ? name : `${name}, ${when}`)}`,
+    `title=${escapeProperty(seeds === '' ? name : `${name}, ${seeds}`)}`,
   ]
-  const repeat = command === undefined ? '' : `\nRepeat it: ${command}`
-  return `::error ${properties.join(',')}::${data(`${[text, ...diagnoses].join('\n')}${repeat}`)}`
+  const reproLine = command === undefined ? '' : `\nReproduce: ${command}`
+  return `::error ${properties.join(',')}::${escapeData(`${[text, ...diagnoses].join('\n')}${reproLine}`)}`
 }
 
-/** GitHub wants paths from the root of the repository, whatever the working directory is. */
-function fromRoot(file: string, workspace: string | undefined): string {
+/** GitHub expects paths relative to the repository root, regardless of the working directory. */
+function toWorkspacePath(file: string, workspace: string | undefined): string {
   return workspace === undefined || workspace === '' ? file : relative(workspace, resolve(file))
 }
 
-const data = (text: string): string =>
+const escapeData = (text: string): string =>
   text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
 
-const property = (text: string): string => data(text).replaceAll(':', '%3A').replaceAll(',', '%2C')
+const escapeProperty = (text: string): string =>
+  escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C')

@@ -1,33 +1,37 @@
-import { commandHere } from '../program-name.ts'
-import type { ReportedJob, Reporter, ReportOutput } from './reporter.ts'
-import { isFine, type RunReport } from './run-report.ts'
+import { withProgramName } from '../program-name.ts'
+import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
+import { hasExpectedOutcome, type RunReport } from './run-report.ts'
 
-/** One object for all runs: `{ etcdsim, node, passed, failed, runs, ... }`; `--failed` reads it again. */
-export function jsonReporter({ out, name }: ReportOutput, job: ReportedJob): Reporter {
+/**
+ * Writes one JSON object for the whole job: `{ etcdsim, node, passed, failed, runs, ... }`.
+ * `--failed` reads this format.
+ */
+export function jsonReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
   const runs: RunReport[] = []
   return {
     begin: () => undefined,
-    add: (report) => void runs.push({ ...report, command: commandHere(report.command, name) }),
+    add: (report) =>
+      void runs.push({ ...report, reproCommand: withProgramName(report.reproCommand, name) }),
     close: () => undefined,
-    end({ isStopped }) {
-      const { versions, bugs, broken, count } = job
-      const passed = runs.filter(isFine).length
-      const whole = {
+    end({ stoppedEarly }) {
+      const { versions, bugs, invalidFiles, count } = job
+      const passed = runs.filter(hasExpectedOutcome).length
+      const summary = {
         ...versions,
         bugs,
         planned: count,
-        isStopped,
+        stoppedEarly,
         passed,
         failed: runs.length - passed,
-        broken,
+        invalidFiles,
         runs,
       }
-      out(`${JSON.stringify(whole, null, 2)}\n`)
+      out(`${JSON.stringify(summary, null, 2)}\n`)
     },
   }
 }
 
-/** One object a line for each run, as soon as it has ended. */
+/** Writes one line of JSON per run, as soon as the run finishes. */
 export function ndjsonReporter({ out }: ReportOutput): Reporter {
   return {
     begin: () => undefined,

@@ -1,8 +1,8 @@
 import { formatIssue } from '../../../base/errors.ts'
-import { commandHere } from '../program-name.ts'
-import type { BrokenFile, ReportedJob, Reporter, ReportOutput, RunGroup } from './reporter.ts'
-import { sayStop } from './reporter.ts'
-import { type RunReport, sayFacts } from './run-report.ts'
+import { withProgramName } from '../program-name.ts'
+import type { InvalidFile, JobInfo, Reporter, ReportOutput, RunGroup } from './reporter.ts'
+import { formatEarlyStop } from './reporter.ts'
+import { formatRunStats, type RunReport } from './run-report.ts'
 
 interface Suite {
   readonly group: RunGroup
@@ -10,56 +10,52 @@ interface Suite {
 }
 
 /**
- * The XML that JUnit's runners write: one suite for each scenario, one case for each run, and an error for each
- * file that cannot be run.
+ * Writes JUnit XML: a test suite per scenario, a test case per run, and an error for each invalid
+ * file.
  */
-export function junitReporter({ out, name }: ReportOutput, job: ReportedJob): Reporter {
+export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
   const suites: Suite[] = []
   return {
     begin: (group) => void suites.push({ group, reports: [] }),
     add: (report) => void suites.at(-1)?.reports.push(report),
     close: () => undefined,
     end(end) {
-      const stop = sayStop(job, end)
+      const stop = formatEarlyStop(job, end)
       const last = stop === '' ? [] : [`<!-- ${stop} -->`]
       out(`${[...documentLines(suites, job, name), ...last].join('\n')}\n`)
     },
   }
 }
 
-function documentLines(
-  suites: readonly Suite[],
-  job: ReportedJob,
-  program: string,
-): readonly string[] {
+function documentLines(suites: readonly Suite[], job: JobInfo, program: string): readonly string[] {
   const all = suites.flatMap(({ reports }) => reports)
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="etcdsim" ${counts(all, job.broken.length)}>`,
-    ...job.broken.flatMap(brokenLines),
+    `<testsuites name="etcdsim" ${formatCounts(all, job.invalidFiles.length)}>`,
+    ...job.invalidFiles.flatMap(invalidFileLines),
     ...suites.flatMap((suite) => suiteLines(suite, job, program)),
     '</testsuites>',
   ]
 }
 
-function counts(reports: readonly RunReport[], broken = 0): string {
+function formatCounts(reports: readonly RunReport[], invalidCount = 0): string {
   const count = (verdict: RunReport['verdict']): number =>
     reports.filter((report) => report.verdict === verdict).length
-  const errors = count('died') + broken
-  const seconds = reports.reduce((sum, { facts }) => sum + (facts?.seconds ?? 0), 0)
+  const errors = count('crashed') + invalidCount
+  const seconds = reports.reduce((sum, { stats }) => sum + (stats?.seconds ?? 0), 0)
   return (
-    `tests="${reports.length + broken}" failures="${count('failed')}" errors="${errors}" ` +
-    `skipped="${count('known')}" time="${seconds.toFixed(3)}"`
+    `tests="${reports.length + invalidCount}" failures="${count('failed')}" errors="${errors}" ` +
+    `skipped="${count('expected-failure')}" time="${seconds.toFixed(3)}"`
   )
 }
 
-function brokenLines({ file, issues }: BrokenFile): readonly string[] {
-  const texts = issues.map(formatIssue)
-  const message = attribute(texts[0] ?? '')
+function invalidFileLines({ file, issues }: InvalidFile): readonly string[] {
+  const messages = issues.map(formatIssue)
+  const message = quoteAttribute(messages[0] ?? '')
   return [
-    `  <testsuite name=${attribute(file)} ${counts([], 1)}>`,
-    `    <testcase classname=${attribute(file)} name="can be read" file=${attribute(file)}>`,
-    `      <error message=${message} type="mistake">${xml(texts.join('\n'))}</error>`,
+    `  <testsuite name=${quoteAttribute(file)} ${formatCounts([], 1)}>`,
+    `    <testcase classname=${quoteAttribute(file)} name="load" file=${quoteAttribute(file)}>`,
+    `      <error message=${message} type="invalid-file">${escapeXml(messages.join('\n'))}</error>`,
     '    </testcase>',
     '  </testsuite>',
   ]
@@ -67,11 +63,11 @@ function brokenLines({ file, issues }: BrokenFile): readonly string[] {
 
 function suiteLines(
   { group, reports }: Suite,
-  { versions }: ReportedJob,
+  { versions }: JobInfo,
   program: string,
 ): readonly string[] {
   return [
-    `  <testsuite name=${attribute(group.name)} ${counts(reports)}>`,
+    `  <testsuite name=${quoteAttribute(group.name)} ${formatCounts(reports)}>`,
     ...propertyLines('    ', Object.entries(versions)),
     ...reports.flatMap((report) => caseLines(report, program)),
     '  </testsuite>',
@@ -79,28 +75,28 @@ function suiteLines(
 }
 
 function propertyLines(
-  margin: string,
+  indent: string,
   properties: readonly (readonly [string, string])[],
 ): readonly string[] {
   const lines = properties.map(
-    ([name, value]) => `${margin}  <property name="${name}" value=${attribute(value)}/>`,
+    ([name, value]) => `${indent}  <property name="${name}" value=${quoteAttribute(value)}/>`,
   )
-  return [`${margin}<properties>`, ...lines, `${margin}</properties>`]
+  return [`${indent}<properties>`, ...lines, `${indent}</properties>`]
 }
 
 function caseLines(report: RunReport, program: string): readonly string[] {
-  const { name, seed, file, facts } = report
-  const time = facts === null ? '' : ` time="${facts.seconds.toFixed(3)}"`
-  const head = `    <testcase classname=${attribute(name)} name=${attribute(`seed ${seed}`)}`
+  const { name, seed, file, stats } = report
+  const time = stats === null ? '' : ` time="${stats.seconds.toFixed(3)}"`
+  const head = `    <testcase classname=${quoteAttribute(name)} name=${quoteAttribute(`seed ${seed}`)}`
   const properties =
-    facts === null
+    stats === null
       ? []
       : propertyLines('      ', [
-          ['fingerprint', facts.fingerprint],
-          ['history', facts.history ?? ''],
+          ['fingerprint', stats.fingerprint],
+          ['trace-hash', stats.traceHash ?? ''],
         ])
   return [
-    `${head} file=${attribute(file)}${time}>`,
+    `${head} file=${quoteAttribute(file)}${time}>`,
     ...properties,
     ...outcomeLines(report, program),
     '    </testcase>',
@@ -108,16 +104,16 @@ function caseLines(report: RunReport, program: string): readonly string[] {
 }
 
 function outcomeLines(report: RunReport, program: string): readonly string[] {
-  const { verdict, reasons, details, command } = report
+  const { verdict, reasons, details, reproCommand } = report
   if (verdict === 'passed') return []
-  const tag = { failed: 'failure', died: 'error', known: 'skipped' }[verdict]
-  const repeat = `Repeat it: ${commandHere(command, program)}`
-  const text = xml([sayFacts(report), ...reasons, ...details, repeat].join('\n'))
-  const type = verdict === 'known' ? '' : ` type="${verdict}"`
-  return [`      <${tag} message=${attribute(reasons[0] ?? '')}${type}>${text}</${tag}>`]
+  const tag = { failed: 'failure', crashed: 'error', 'expected-failure': 'skipped' }[verdict]
+  const reproLine = `Reproduce: ${withProgramName(reproCommand, program)}`
+  const text = escapeXml([formatRunStats(report), ...reasons, ...details, reproLine].join('\n'))
+  const type = verdict === 'expected-failure' ? '' : ` type="${verdict}"`
+  return [`      <${tag} message=${quoteAttribute(reasons[0] ?? '')}${type}>${text}</${tag}>`]
 }
 
-const attribute = (text: string): string => `"${xml(text).replaceAll('\n', '&#10;')}"`
+const quoteAttribute = (text: string): string => `"${escapeXml(text).replaceAll('\n', '&#10;')}"`
 
 const ENTITIES: ReadonlyMap<string, string> = new Map([
   ['&', '&amp;'],
@@ -126,9 +122,9 @@ const ENTITIES: ReadonlyMap<string, string> = new Map([
   ['"', '&quot;'],
 ])
 
-/** Text of XML 1.0; characters that it cannot hold at all become a replacement character. */
-function xml(text: string): string {
+/** Escapes text for XML 1.0. Characters that XML cannot represent become U+FFFD. */
+function escapeXml(text: string): string {
   return text
     .replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd')
-    .replace(/[&<>"]/g, (sign) => ENTITIES.get(sign) ?? sign)
+    .replace(/[&<>"]/g, (char) => ENTITIES.get(char) ?? char)
 }

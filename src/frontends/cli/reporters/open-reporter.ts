@@ -2,74 +2,76 @@ import { appendFileSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import type { Terminal } from '../terminal.ts'
-import { writeWhole } from '../write-file.ts'
+import { writeOutputFile } from '../write-file.ts'
 import { githubReporter } from './github.ts'
 import { jsonReporter, ndjsonReporter } from './json.ts'
 import { junitReporter } from './junit.ts'
 import { prettyReporter } from './pretty.ts'
-import type { ReportedJob, Reporter, ReporterName, ReportOutput } from './reporter.ts'
+import type { JobInfo, Reporter, ReporterName, ReportOutput } from './reporter.ts'
 import { tapReporter } from './tap.ts'
 
-/** A report that somebody wants. */
-export interface ReporterWish {
+/** One value of `--reporter`. */
+export interface ReporterSpec {
   readonly name: ReporterName
-  /** Undefined: standard output. */
+  /** Undefined for stdout. */
   readonly file: string | undefined
 }
 
 /**
- * Opens all reports as one. Standard output gets the pretty one when no other goes there.
- *
- * @throws {SimError} CLI_TWO_REPORTS, CLI_CANNOT_WRITE.
+ * Creates a reporter that forwards to all requested reporters. Adds the pretty reporter if no other
+ * writes to stdout.
+ * @throws {SimError} CLI_REPORTER_CONFLICT, CLI_CANNOT_WRITE.
  */
 export function openReporters(
-  wishes: readonly ReporterWish[],
+  specs: readonly ReporterSpec[],
   terminal: Terminal,
-  job: ReportedJob,
+  job: JobInfo,
 ): Reporter {
-  const shown = wishes.filter(({ file }) => file === undefined)
-  if (shown.length > 1) refuseTwo(shown.map(({ name }) => name))
+  const onStdout = specs.filter(({ file }) => file === undefined)
+  if (onStdout.length > 1) throwStdoutConflict(onStdout.map(({ name }) => name))
   const all =
-    shown.length === 0 ? [{ name: 'pretty', file: undefined } as const, ...wishes] : wishes
-  const reporters = all.map(({ name, file }) => open(name, outputFor(file, name, terminal), job))
-  const each = (tell: (reporter: Reporter) => void): void => {
-    for (const reporter of reporters) tell(reporter)
+    onStdout.length === 0 ? [{ name: 'pretty', file: undefined } as const, ...specs] : specs
+  const reporters = all.map(({ name, file }) =>
+    createReporter(name, createOutput(file, name, terminal), job),
+  )
+  const broadcast = (call: (reporter: Reporter) => void): void => {
+    for (const reporter of reporters) call(reporter)
   }
   return {
-    begin: (group) => each((one) => one.begin(group)),
-    add: (report) => each((one) => one.add(report)),
-    close: (group) => each((one) => one.close(group)),
-    end: (end) => each((one) => one.end(end)),
+    begin: (group) => broadcast((reporter) => reporter.begin(group)),
+    add: (report) => broadcast((reporter) => reporter.add(report)),
+    close: (group) => broadcast((reporter) => reporter.close(group)),
+    end: (end) => broadcast((reporter) => reporter.end(end)),
   }
 }
 
-function refuseTwo(names: readonly string[]): never {
+function throwStdoutConflict(names: readonly string[]): never {
   return throwIssue({
-    code: 'CLI_TWO_REPORTS',
-    message: `Two reports want standard output: ${names.join(' and ')}.`,
-    hint: `Give one of them a file, such as \`--reporter ${names.at(-1)}=out/report\`.`,
+    code: 'CLI_REPORTER_CONFLICT',
+    message: `Only one reporter can write to standard output, but got ${names.join(' and ')}.`,
+    hint: `Send one to a file, as in \`--reporter ${names.at(-1)}=out/report\`.`,
   })
 }
 
-function outputFor(file: string | undefined, name: string, terminal: Terminal): ReportOutput {
+function createOutput(file: string | undefined, name: string, terminal: Terminal): ReportOutput {
   const { name: program, env, err, out } = terminal
   const common = { name: program, env }
   if (file === undefined) {
-    const hasLine = terminal.isErrTerminal && env.TERM !== 'dumb'
-    return { ...common, out, progress: hasLine ? (text) => void err(text) : undefined }
+    const canRedraw = terminal.isErrTerminal && env.TERM !== 'dumb'
+    return { ...common, out, progress: canRedraw ? (text) => void err(text) : undefined }
   }
-  // Heard now, and not after all runs.
+  // Create the file now, so that an unwritable path fails before the runs start.
   const example = `--reporter ${name}=out/report`
   try {
     mkdirSync(dirname(file), { recursive: true })
   } catch {
-    // Writing tells what is wrong.
+    // The write below reports the error.
   }
-  writeWhole({ path: file, example }, '')
+  writeOutputFile({ path: file, example }, '')
   return { ...common, out: (text) => appendFileSync(file, text), progress: undefined }
 }
 
-function open(name: ReporterName, output: ReportOutput, job: ReportedJob): Reporter {
+function createReporter(name: ReporterName, output: ReportOutput, job: JobInfo): Reporter {
   switch (name) {
     case 'pretty':
       return prettyReporter(output, job)

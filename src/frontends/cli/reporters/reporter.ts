@@ -1,74 +1,78 @@
+// Reporters format the results of `etcdsim run` and `etcdsim fuzz`.
+//
+// A job is all the runs of one command. A `Reporter` receives them as `RunReport`s (run-report.ts),
+// grouped by scenario and in a fixed order, however many processes ran them. pretty.ts, tap.ts,
+// junit.ts, json.ts and github.ts each implement a format, and open-reporter.ts combines those that
+// `--reporter` selects.
+
 import type { Issue } from '../../../base/errors.ts'
-import type { SeedSpan } from '../seed-range.ts'
+import type { SeedRange } from '../seed-range.ts'
 import type { RunReport } from './run-report.ts'
 
-/** Runs that belong together: one scenario with one seed, or with a span of them. */
+/** The runs of one scenario, with a single seed or a seed range. */
 export interface RunGroup {
   readonly name: string
   readonly file: string
   /** Null for a single run. */
-  readonly seeds: SeedSpan | null
-  /** Runs that it has. */
+  readonly seeds: SeedRange | null
+  /** Number of runs. */
   readonly count: number
-  /** Why it runs otherwise than asked; null when it does not. */
+  /** Why the requested seeds were not used, or null if they were. */
   readonly note: string | null
 }
 
-/** A file, folder or name of which nothing can be run. */
-export interface BrokenFile {
-  /** As the person named it. */
+/** A file, directory or scenario name that could not be loaded. */
+export interface InvalidFile {
+  /** The path as the user typed it. */
   readonly file: string
   readonly issues: readonly Issue[]
 }
 
-/** What a report is about, as far as it is known before the first run. */
-export interface ReportedJob {
-  /** All runs that are planned. */
+/** The facts about a job that are known before its first run. */
+export interface JobInfo {
+  /** Number of planned runs. */
   readonly count: number
-  readonly broken: readonly BrokenFile[]
-  /** The program and the engine, as in `etcdsim 0.2.0, Node 20.20.2`. */
+  readonly invalidFiles: readonly InvalidFile[]
   readonly versions: { readonly etcdsim: string; readonly node: string }
-  /** Planted bugs that all runs have. */
+  /** Injected bugs that are enabled in every run. */
   readonly bugs: readonly string[]
 }
 
-/** How a job has ended. */
-export interface JobEnd {
-  readonly made: number
-  /** True when not all runs were made that were planned. */
-  readonly isStopped: boolean
+export interface JobResult {
+  readonly completed: number
+  /** True if some planned runs did not run. */
+  readonly stoppedEarly: boolean
 }
 
-/** Tells runs as they end. All calls come in the order of the scenarios and seeds. */
+/** Receives the results of runs, ordered by scenario and then by seed. */
 export interface Reporter {
   readonly begin: (group: RunGroup) => void
   readonly add: (report: RunReport) => void
-  /** All runs of the group have been added. */
+  /** Called after the last run of a group. */
   readonly close: (group: RunGroup) => void
-  /** Everything has been told. */
-  readonly end: (end: JobEnd) => void
+  /** Called once, after the last group. */
+  readonly end: (end: JobResult) => void
 }
 
-/** Where a report goes. */
 export interface ReportOutput {
   readonly out: (text: string) => unknown
-  /** How the program was started, for commands that are proposed. */
+  /** The command that started the program. Used in suggested commands. */
   readonly name: string
   readonly env: Readonly<Record<string, string | undefined>>
-  /** A line that tells how far the job is; undefined where none can be taken away again. */
+  /** Writes to a progress line. Undefined if the output cannot be redrawn. */
   readonly progress: ((text: string) => void) | undefined
 }
 
-/** What reports look like. */
 export type ReporterName = (typeof REPORTERS)[number]
 
-/** Every way to tell runs, in the order of the help. */
+/** All reporter names, in the order that `--help` lists them. */
 export const REPORTERS = ['pretty', 'tap', 'junit', 'github', 'json', 'ndjson'] as const
 
-/** The first line of what people read. */
-export const sayVersions = ({ versions: { etcdsim, node } }: ReportedJob): string =>
+export const formatVersions = ({ versions: { etcdsim, node } }: JobInfo): string =>
   `etcdsim ${etcdsim}, Node ${node}`
 
-/** The last line of a job that was ended early; empty for others. */
-export const sayStop = ({ count }: ReportedJob, { made, isStopped }: JobEnd): string =>
-  isStopped ? `stopped after ${made} of ${count} runs` : ''
+/** Returns the message for a job that stopped early, or '' if it completed. */
+export const formatEarlyStop = (
+  { count }: JobInfo,
+  { completed, stoppedEarly }: JobResult,
+): string => (stoppedEarly ? `stopped after ${completed} of ${count} runs` : '')

@@ -1,123 +1,140 @@
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
-import { sayTrouble } from '../../../analysis/render/format-diagnosis.ts'
+import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { flawIn } from '../../../harness/explore/known-upstream-bugs.ts'
-import type { Repetition } from '../../../harness/run/determinism-check.ts'
+import { findKnownUpstreamBug } from '../../../harness/explore/known-upstream-bugs.ts'
+import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
 import type { Run } from '../../../harness/run/run.ts'
-import { howItCame } from '../../../harness/run/view/violation-timeline.ts'
-import { historyOf } from '../../../world/trace/ndjson.ts'
+import { explainFirstFailure } from '../../../harness/run/view/violation-timeline.ts'
+import { hashEvents } from '../../../world/trace/ndjson.ts'
 
-/** What is told of one run: plain data, so that it can come from another process. */
+/** The result of one run. Plain JSON data, so that a worker process can send it. */
 export interface RunReport {
   readonly name: string
-  /** The scenario as it was named; works in a command again. */
+  /** The scenario as the user named it. Can be passed to another command. */
   readonly file: string
   readonly seed: string
-  /** `known`: it failed, as its file says; `died`: the process that should have run it ended before it told. */
-  readonly verdict: 'passed' | 'failed' | 'known' | 'died'
-  /** What happened in the run; null when it died. */
-  readonly facts: RunFacts | null
-  /** Whole sentences; empty when it passed. */
+  /**
+   * `expected-failure`: the run failed, and the scenario or a known upstream bug says that it
+   * should. `crashed`: the worker process exited before reporting the run.
+   */
+  readonly verdict: 'passed' | 'failed' | 'expected-failure' | 'crashed'
+  /** Null if the worker crashed. */
+  readonly stats: RunStats | null
+  /** Failure reasons, as full sentences. Empty if the run passed. */
   readonly reasons: readonly string[]
-  /** Further lines about a failure: two events that differ, causes and cures. */
+  /**
+   * Additional lines about a failure: diverging events, the timeline of a violation, and diagnoses.
+   */
   readonly details: readonly string[]
-  /** Causes, what follows, cures and what came of trying them, one text each; of failures only. */
+  /**
+   * One string per diagnosis, with its cause, effects, fix and verification. Empty if the run
+   * passed.
+   */
   readonly diagnoses: readonly string[]
-  /** How the story compares with an earlier trace; null when it was not compared. */
-  readonly comparison: Comparison | null
-  /** The command that repeats it, as the library writes it. */
-  readonly command: string
-  /** What a storm has come to; only where it is written down for `etcdsim report`. */
-  readonly reached?: readonly string[]
+  /** Result of the `--baseline` comparison, or null without that option. */
+  readonly comparison: BaselineComparison | null
+  /** The command that reproduces the run. Always starts with plain `etcdsim`. */
+  readonly reproCommand: string
+  /**
+   * Coverage points that a fuzz run reached. Present only in `--resume` files, for `merge-reports`.
+   */
+  readonly coverage?: readonly string[]
 }
 
-export interface RunFacts {
-  /** Whole microseconds of virtual time. */
+export interface RunStats {
+  /** Virtual time, in microseconds. */
   readonly endedAt: number
   readonly events: number
   readonly fingerprint: string
-  /** Hash over what was told alone; null when nobody wants it. */
-  readonly history: string | null
-  /** Real time. */
+  /** Hash of the trace events only. Null if no reporter prints it. */
+  readonly traceHash: string | null
+  /** Wall-clock duration of the run. */
   readonly seconds: number
 }
 
-/** What became of a story since an earlier version. */
-export type Comparison =
+/** How a run's trace compares with the baseline trace written by etcdsim `version`. */
+export type BaselineComparison =
   | { readonly kind: 'same' | 'missing'; readonly version: string }
-  /** Where it differs first, and how. */
+  /** `message` describes the first difference. */
   | { readonly kind: 'changed'; readonly version: string; readonly message: string }
 
-/** What is found out about a run besides itself. */
-export interface RunFindings {
-  readonly repetition: Repetition | null
-  readonly comparison: Comparison | null
+/** Inputs to a report that the `Run` itself does not hold. */
+export interface RunReportInputs {
+  readonly determinism: DeterminismResult | null
+  readonly comparison: BaselineComparison | null
   readonly seconds: number
-  readonly wantsHistory: boolean
+  readonly needsTraceHash: boolean
 }
 
-/** The report of a run, and of its repetition where it was made. */
-export function reportOf(run: Run, findings: RunFindings): RunReport {
-  const { scenario, seed, end, fingerprint, verdict, command, trace } = run
-  const { repetition, comparison, seconds, wantsHistory } = findings
-  const details = repetition === null ? [] : sayRepetition(repetition)
+export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
+  const { scenario, seed, end, fingerprint, verdict, reproCommand, trace } = run
+  const { determinism, comparison, seconds, needsTraceHash } = inputs
+  const details = determinism === null ? [] : formatNondeterminism(determinism)
   const failures = verdict.kind === 'passed' ? [] : verdict.reasons
-  const why = scenario.fails ?? (failures.length > 0 ? flawIn(run) : null)
-  const isKnown = why !== null && failures.length > 0
-  const own = why === null ? failures : sayKnown(why, failures)
-  const reasons = details.length === 0 ? own : [...own, NOT_REPEATABLE]
-  const judged = isKnown && details.length === 0 ? 'known' : 'failed'
-  const troubles = reasons.length === 0 ? [] : run.verifyFixes().map(sayTrouble)
-  const course = reasons.length === 0 ? [] : howItCame(run)
-  const told = course.length === 0 ? [] : ['How it came to this:', ...course]
+  const expectedReason =
+    scenario.expectedFailure ?? (failures.length > 0 ? findKnownUpstreamBug(run) : null)
+  const isExpected = expectedReason !== null && failures.length > 0
+  const runReasons =
+    expectedReason === null ? failures : formatExpectedFailure(expectedReason, failures)
+  const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
+  const failureVerdict = isExpected && details.length === 0 ? 'expected-failure' : 'failed'
+  const diagnoses = reasons.length === 0 ? [] : run.verifyFixes().map(formatDiagnosis)
+  const timeline = reasons.length === 0 ? [] : explainFirstFailure(run)
+  const timelineLines =
+    timeline.length === 0 ? [] : ['Events leading to the violation:', ...timeline]
   return {
     name: scenario.name,
     file: scenario.file ?? scenario.name,
     seed,
-    verdict: reasons.length === 0 ? 'passed' : judged,
-    facts: {
+    verdict: reasons.length === 0 ? 'passed' : failureVerdict,
+    stats: {
       endedAt: end.at,
       events: end.events,
       fingerprint,
-      history: wantsHistory ? historyOf(trace) : null,
+      traceHash: needsTraceHash ? hashEvents(trace) : null,
       seconds,
     },
     reasons,
-    details: [...details, ...told, ...troubles.flat()],
-    diagnoses: troubles.map((lines) => lines.join(' ')),
+    details: [...details, ...timelineLines, ...diagnoses.flat()],
+    diagnoses: diagnoses.map((lines) => lines.join(' ')),
     comparison,
-    command: details.length === 0 ? command : `${command} --twice`,
+    reproCommand: details.length === 0 ? reproCommand : `${reproCommand} --check-determinism`,
   }
 }
 
-const NOT_REPEATABLE = 'A second run of the same was another one: something from outside got in.'
+const NONDETERMINISM_MESSAGE =
+  'The run is not deterministic: a second run with the same seed gave a different result.'
 
-function sayKnown(why: string, failures: readonly string[]): readonly string[] {
-  if (failures.length > 0) return [`Known to fail: ${why}.`, ...failures]
-  return [`It passes, and the file says that it fails (${why}). Remove the key "fails".`]
+function formatExpectedFailure(
+  expectedReason: string,
+  failures: readonly string[],
+): readonly string[] {
+  if (failures.length > 0) return [`Expected failure: ${expectedReason}.`, ...failures]
+  return [
+    `The scenario passed, but is marked as an expected failure (${expectedReason}). Remove the "expected-failure" key.`,
+  ]
 }
 
-function sayRepetition(repetition: Repetition): readonly string[] {
-  switch (repetition.kind) {
+function formatNondeterminism(determinism: DeterminismResult): readonly string[] {
+  switch (determinism.kind) {
     case 'same':
       return []
     case 'diverged':
-      return renderDivergence(repetition.divergence, { left: 'first', right: 'second' })
-    case 'unseen':
+      return renderDivergence(determinism.divergence, { left: 'first', right: 'second' })
+    case 'fingerprint-mismatch':
       return [
-        `Their events are the same, their fingerprints are not: ${repetition.first} and ` +
-          `${repetition.second}. Packets, timers or draws differ.`,
+        `The two runs have identical events but different fingerprints: ${determinism.first} and ` +
+          `${determinism.second}. They differ in packets, timers or random draws.`,
       ]
   }
 }
 
-/** The facts of a run in one line. */
-export function sayFacts({ seed, facts }: RunReport): string {
-  if (facts === null) return `seed ${seed}`
-  const { endedAt, events, fingerprint } = facts
+export function formatRunStats({ seed, stats }: RunReport): string {
+  if (stats === null) return `seed ${seed}`
+  const { endedAt, events, fingerprint } = stats
   return `seed ${seed}  ${formatDuration(endedAt)}  ${events} events  ${fingerprint}`
 }
 
-/** Whether a run is as it should be: green, or red as its file says. */
-export const isFine = ({ verdict }: RunReport): boolean =>
-  verdict === 'passed' || verdict === 'known'
+/** Returns true if the run passed, or failed as expected. */
+export const hasExpectedOutcome = ({ verdict }: RunReport): boolean =>
+  verdict === 'passed' || verdict === 'expected-failure'

@@ -1,54 +1,60 @@
 import { formatIssue } from '../../../base/errors.ts'
-import { commandHere } from '../program-name.ts'
-import type { ReportedJob, Reporter, ReportOutput } from './reporter.ts'
-import { sayStop, sayVersions } from './reporter.ts'
-import { isFine, type RunReport } from './run-report.ts'
+import { withProgramName } from '../program-name.ts'
+import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
+import { formatEarlyStop, formatVersions } from './reporter.ts'
+import { hasExpectedOutcome, type RunReport } from './run-report.ts'
 
 /**
- * The Test Anything Protocol, version 14: one test point for each run, and for each file that cannot be run.
+ * Writes TAP (Test Anything Protocol) version 14: one test point per run and per invalid file.
+ *
  * Source: testanything.org.
  */
-export function tapReporter({ out, name }: ReportOutput, job: ReportedJob): Reporter {
+export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
   let number = 0
-  out(`TAP version 14\n# ${sayVersions(job)}\n1..${job.count + job.broken.length}\n`)
-  for (const { file, issues } of job.broken) {
+  out(`TAP version 14\n# ${formatVersions(job)}\n1..${job.count + job.invalidFiles.length}\n`)
+  for (const { file, issues } of job.invalidFiles) {
     number += 1
-    const texts = issues.map((issue) => `  # ${escaped(formatIssue(issue))}`)
-    out(`${[`not ok ${number} - ${escaped(file)}`, ...texts].join('\n')}\n`)
+    const comments = issues.map((issue) => `  # ${escapeDescription(formatIssue(issue))}`)
+    out(`${[`not ok ${number} - ${escapeDescription(file)}`, ...comments].join('\n')}\n`)
   }
   return {
     begin: () => undefined,
     add(report) {
       number += 1
-      out(`${pointLines(report, number, name).join('\n')}\n`)
+      out(`${formatTestPoint(report, number, name).join('\n')}\n`)
     },
     close: () => undefined,
     end(end) {
-      const stop = sayStop(job, end)
+      const stop = formatEarlyStop(job, end)
       if (stop !== '') out(`Bail out! ${stop}\n`)
     },
   }
 }
 
-function pointLines(report: RunReport, number: number, program: string): readonly string[] {
-  const { verdict, name, seed, reasons, details, command, facts } = report
-  const point = `${number} - ${escaped(`${name} seed ${seed}`)}`
-  if (isFine(report)) return [verdict === 'known' ? `not ok ${point} # TODO known` : `ok ${point}`]
+function formatTestPoint(report: RunReport, number: number, program: string): readonly string[] {
+  const { verdict, name, seed, reasons, details, reproCommand, stats } = report
+  const point = `${number} - ${escapeDescription(`${name} seed ${seed}`)}`
+  if (hasExpectedOutcome(report))
+    return [
+      verdict === 'expected-failure' ? `not ok ${point} # TODO expected failure` : `ok ${point}`,
+    ]
   const fields = [
-    `severity: ${verdict === 'died' ? 'crash' : 'fail'}`,
-    ...reasons.slice(0, 1).map((text) => `message: ${quoted(text)}`),
+    `severity: ${verdict === 'crashed' ? 'crash' : 'fail'}`,
+    ...reasons.slice(0, 1).map((text) => `message: ${quoteYaml(text)}`),
     'reasons:',
-    ...reasons.map((text) => `  - ${quoted(text)}`),
-    ...(details.length === 0 ? [] : ['details:', ...details.map((text) => `  - ${quoted(text)}`)]),
-    ...(facts === null ? [] : [`fingerprint: ${quoted(facts.fingerprint)}`]),
-    `repeat: ${quoted(commandHere(command, program))}`,
+    ...reasons.map((text) => `  - ${quoteYaml(text)}`),
+    ...(details.length === 0
+      ? []
+      : ['details:', ...details.map((text) => `  - ${quoteYaml(text)}`)]),
+    ...(stats === null ? [] : [`fingerprint: ${quoteYaml(stats.fingerprint)}`]),
+    `reproduce: ${quoteYaml(withProgramName(reproCommand, program))}`,
   ]
   return [`not ok ${point}`, '  ---', ...fields.map((field) => `  ${field}`), '  ...']
 }
 
-/** A description in which nothing begins a directive or an escape, on one line. */
-const escaped = (text: string): string =>
-  text.replace(/[\\#]/g, (sign) => `\\${sign}`).replace(/\s+/g, ' ')
+/** Escapes `\` and `#` and collapses whitespace, for use in a test point's description. */
+const escapeDescription = (text: string): string =>
+  text.replace(/[\\#]/g, (char) => `\\${char}`).replace(/\s+/g, ' ')
 
-/** A text of YAML: every text of JSON is one. */
-const quoted = (text: string): string => JSON.stringify(text)
+/** Quotes a YAML string. Every JSON string is valid YAML. */
+const quoteYaml = (text: string): string => JSON.stringify(text)

@@ -1,252 +1,292 @@
+// `etcdsim run` and `etcdsim fuzz`.
+//
+// A job is all the runs of one command. plan.ts expands scenarios and seeds into chunks of runs.
+// Chunks run either in this process (in-process.ts) or in workers (worker-pool.ts), which are child
+// `etcdsim run` processes that print NDJSON. report-results.ts passes the results to the reporters
+// in plan order, so the output does not depend on `--jobs`. The remaining files implement
+// individual options, such as `--watch` and `--resume`.
+
 import { throwIssue } from '../../../base/errors.ts'
+import { formatFuzzName } from '../../../harness/fuzz/names.ts'
 import type { Run } from '../../../harness/run/run.ts'
+import type { FuzzOptions } from '../../../harness/scenario/scenario.ts'
 import { packageVersion } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
-import { renderIssues, sayWarnings } from '../error-handler.ts'
-import { type OpenedFiles, openScenarios } from '../open-scenario.ts'
-import { openReporters, type ReporterWish } from '../reporters/open-reporter.ts'
-import { isFine } from '../reporters/run-report.ts'
-import { packagedFiles } from '../scenario-files.ts'
-import type { SeedSpan } from '../seed-range.ts'
+import { formatWarnings, renderIssues } from '../error-handler.ts'
+import { type LoadedScenarios, openScenarios } from '../open-scenario.ts'
+import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
+import { hasExpectedOutcome } from '../reporters/run-report.ts'
+import { builtinScenarioFiles } from '../scenario-files.ts'
+import type { SeedRange } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { type FailedRuns, failedRuns } from './failed-runs.ts'
-import { type HowToRun, runHere } from './in-process.ts'
+import { type FailedRuns, readFailedRuns } from './failed-runs.ts'
+import { type RunSettings, runChunkInProcess } from './in-process.ts'
 import { JobLimits } from './limits.ts'
-import { planRuns, type RunPlan, type Shard, type WantedScenario } from './plan.ts'
-import { ProgressLines } from './progress-lines.ts'
-import { type FinishedRun, tellRuns } from './report-results.ts'
-import type { Ledger } from './resume-file.ts'
-import { inOrder, runElsewhere } from './worker-pool.ts'
+import { planRuns, type RunPlan, type ScenarioRequest, type Shard } from './plan.ts'
+import { ProgressLogger } from './progress-logger.ts'
+import { type FinishedRun, reportRuns } from './report-results.ts'
+import type { ResumeFile } from './resume-file.ts'
+import { mapConcurrently, runChunkInWorker } from './worker-pool.ts'
 
-/** What `etcdsim run` was asked. */
 export interface RunCommandOptions {
   readonly seed?: string
-  readonly seeds?: SeedSpan
-  /** Processes at work at once; 1: this one. As many as there are cores when left out. */
+  readonly seeds?: SeedRange
+  /** Number of worker processes; 1 runs everything in this process. Default: one per CPU core. */
   readonly jobs?: number
-  readonly reporter?: readonly ReporterWish[]
-  /** True: every run is made twice and compared. */
-  readonly twice?: boolean
-  /** Folder for traces. */
+  readonly reporter?: readonly ReporterSpec[]
+  /** Run everything twice and compare the two runs. */
+  readonly checkDeterminism?: boolean
+  /** Directory to write traces to. */
   readonly trace?: string
-  readonly traceOf?: 'all' | 'failed'
-  /** Folder with traces of an earlier version. */
-  readonly against?: string
+  readonly traceOn?: 'all' | 'failed'
+  /** Directory of traces to compare against. */
+  readonly baseline?: string
   readonly bug?: readonly string[]
-  /** True: the stories that come with the package. */
-  readonly packaged?: boolean
-  /** Which storms, such as `3.4`. */
-  readonly storms?: string
-  /** File with an earlier report: what failed there. */
+  /** Also run the built-in scenarios. */
+  readonly builtin?: boolean
+  /** A JSON report whose failed runs are run again. */
   readonly failed?: string
   readonly shard?: Shard
-  /** Failures after which the job ends. */
+  /** Stop after this many failures. */
   readonly bail?: number
-  /** Microseconds of real time, after which no run begins. */
-  readonly for?: number
-  /** File in which finished runs are written down: they are not made again. */
+  /** Start no new run after this many microseconds of real time. */
+  readonly maxTime?: number
+  /** File that records finished runs. Runs already recorded there are skipped. */
   readonly resume?: string
-  /** True: runs again whenever a file has changed. */
+  /** Run again whenever an input file changes. */
   readonly watch?: boolean
-  /** True: writes what is found into expectations that do not hold. */
+  /** Rewrite failed expectations with the actual values. */
   readonly update?: boolean
 }
 
-/** Runs scenarios and says of each whether it went as expected. */
-export async function run(
-  words: readonly string[],
+/** Implements `etcdsim run`: runs scenarios and reports whether each met its expectations. */
+export async function runCommand(
+  args: readonly string[],
   options: RunCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  if (options.watch !== true) return runOnce(words, options, terminal)
+  if (options.watch !== true) return runOnce(args, options, terminal)
   const { watchFiles } = await import('./watch.ts')
-  return watchFiles(words, () => runOnce(words, options, terminal), terminal)
+  return watchFiles(args, () => runOnce(args, options, terminal), terminal)
+}
+
+export interface FuzzCommandOptions
+  extends Omit<RunCommandOptions, 'builtin' | 'failed' | 'watch' | 'update'> {
+  readonly etcdVersion: FuzzOptions['etcdVersion']
+  readonly allowQuorumLoss?: boolean
+}
+
+/** Implements `etcdsim fuzz`, which is `etcdsim run` on a generated scenario such as `fuzz:3.4`. */
+export function fuzzCommand(
+  { etcdVersion, allowQuorumLoss = false, ...options }: FuzzCommandOptions,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  return runOnce([formatFuzzName({ etcdVersion, allowQuorumLoss })], options, terminal)
 }
 
 async function runOnce(
-  words: readonly string[],
+  args: readonly string[],
   options: RunCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
   if (options.update === true) {
-    const { updateFiles } = await import('./update.ts')
-    const { opened, bugs } = await filesFor(words, options)
-    updateFiles(opened.scenarios, { seed: options.seed, bugs }, terminal)
+    const { updateExpectations } = await import('./update.ts')
+    const { loaded, bugs } = await loadInputs(args, options)
+    updateExpectations(loaded.scenarios, { seed: options.seed, bugs }, terminal)
   }
-  const { wanted, opened, bugs } = await filesFor(words, options)
-  const isAsked = options.reporter?.some(({ name }) => name === 'ndjson') !== true
-  if (opened.broken.length > 0) {
-    terminal.err(renderIssues(opened.broken.flatMap(({ issues }) => issues)))
+  const { requests, loaded, bugs } = await loadInputs(args, options)
+  const isParent = options.reporter?.some(({ name }) => name === 'ndjson') !== true
+  if (loaded.invalidFiles.length > 0) {
+    terminal.err(renderIssues(loaded.invalidFiles.flatMap(({ issues }) => issues)))
   }
-  // Another process of this command has told them already.
-  if (isAsked) terminal.err(sayWarnings(opened.warnings))
+  // Workers use the NDJSON reporter, and their parent has already printed these warnings.
+  if (isParent) terminal.err(formatWarnings(loaded.warnings))
   const { seed, seeds, shard, bail } = options
-  const jobs = jobsFor(wanted, options, terminal)
-  const plan = planRuns(wanted, { seed, seeds, jobs, shard, inRounds: options.for !== undefined })
+  const jobs = chooseJobCount(requests, options, terminal)
+  const plan = planRuns(requests, {
+    seed,
+    seeds,
+    jobs,
+    shard,
+    inRounds: options.maxTime !== undefined,
+  })
   const limits = new JobLimits({
-    ...(options.for === undefined ? {} : { forMs: options.for / 1000 }),
+    ...(options.maxTime === undefined ? {} : { maxTimeMs: options.maxTime / 1000 }),
     ...(bail === undefined ? {} : { bail }),
   })
-  const more = { ...options, bug: bugs }
-  // Few runs are over before other processes are up.
-  const isSpread = jobs > 1 && (options.jobs !== undefined || plan.count >= WORTH_PROCESSES)
-  // Made in any case: it refuses folders that are of no use.
-  const how = await howToRun(more, limits)
-  const isTold = isAsked && !terminal.isErrTerminal
-  const tell = isTold ? terminal.err : () => undefined
-  const progress = new ProgressLines({
-    ...{ all: plan.count, tell, now: Date.now },
-    leftMs: () => limits.leftMs,
+  const jobOptions = { ...options, bug: bugs }
+  const useWorkers = jobs > 1 && (options.jobs !== undefined || plan.count >= MIN_RUNS_FOR_WORKERS)
+  // Create the settings even if workers do the runs, so that invalid directories are rejected up
+  // front.
+  const settings = await createRunSettings(jobOptions, limits)
+  const logsProgress = isParent && !terminal.isErrTerminal
+  const write = logsProgress ? terminal.err : () => undefined
+  const progress = new ProgressLogger({
+    total: plan.count,
+    write,
+    now: Date.now,
+    remainingMs: () => limits.remainingMs,
   })
-  const reports = isSpread
-    ? reportsFromOthers(plan, jobs, more, { terminal, limits, progress })
-    : reportsFromHere(plan, how, progress)
+  const reports = useWorkers
+    ? runAllInWorkers(plan, jobs, jobOptions, { terminal, limits, progress })
+    : runAllInProcess(plan, settings, progress)
   const reporter = openReporters(options.reporter ?? [], terminal, {
     count: plan.count,
-    broken: opened.broken,
+    invalidFiles: loaded.invalidFiles,
     versions: { etcdsim: packageVersion(), node: process.versions.node },
     bugs,
   })
   void terminal.interrupted?.().then(() => limits.interrupt())
-  const isGood = await tellRuns(plan, reports, { reporter, limits })
-  if (opened.broken.length > 0) return 2
-  return isGood && !limits.isInterrupted ? 0 : 1
+  const succeeded = await reportRuns(plan, reports, { reporter, limits })
+  if (loaded.invalidFiles.length > 0) return 2
+  return succeeded && !limits.isInterrupted ? 0 : 1
 }
 
-/** With fewer runs than these, one process is as quick as several. */
-const WORTH_PROCESSES = 8
+/** Fewer runs than this finish before worker processes have started. */
+const MIN_RUNS_FOR_WORKERS = 8
 
-interface Files {
-  readonly wanted: readonly WantedScenario[]
-  readonly opened: OpenedFiles
+interface JobInputs {
+  readonly requests: readonly ScenarioRequest[]
+  readonly loaded: LoadedScenarios
   readonly bugs: readonly string[]
 }
 
-const NOTHING_FAILED: FailedRuns = { runs: [], broken: [], bugs: [] }
+const NO_FAILED_RUNS: FailedRuns = { runs: [], invalidFiles: [], bugs: [] }
 
-async function filesFor(named: readonly string[], options: RunCommandOptions): Promise<Files> {
-  const { bug: own = [], packaged = false, failed, storms } = options
-  const words = [...named, ...(storms === undefined ? [] : [`storm:${storms}`])]
-  findBugs(own)
-  if (words.length === 0 && !packaged && failed === undefined) refuseNothing()
-  const before = failed === undefined ? NOTHING_FAILED : failedRuns(failed)
-  const seedsOf = new Map<string, string[]>()
-  for (const { file, seed } of before.runs) {
-    seedsOf.set(file, [...(seedsOf.get(file) ?? []), seed])
+async function loadInputs(args: readonly string[], options: RunCommandOptions): Promise<JobInputs> {
+  const { bug: requestedBugs = [], builtin = false, failed } = options
+  findBugs(requestedBugs)
+  if (args.length === 0 && !builtin && failed === undefined) throwNoScenarios()
+  const previous = failed === undefined ? NO_FAILED_RUNS : readFailedRuns(failed)
+  const seedsByFile = new Map<string, string[]>()
+  for (const { file, seed } of previous.runs) {
+    seedsByFile.set(file, [...(seedsByFile.get(file) ?? []), seed])
   }
-  const files = [...words, ...before.broken, ...seedsOf.keys()]
-  const opened = await openScenarios(files, packaged ? packagedFiles() : [])
-  const wanted = opened.scenarios.flatMap((scenario): readonly WantedScenario[] => {
-    const seeds = seedsOf.get(scenario.file ?? '')
+  const files = [...args, ...previous.invalidFiles, ...seedsByFile.keys()]
+  const loaded = await openScenarios(files, builtin ? builtinScenarioFiles() : [])
+  const requests = loaded.scenarios.flatMap((scenario): readonly ScenarioRequest[] => {
+    const seeds = seedsByFile.get(scenario.file ?? '')
     return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
   })
-  return { wanted, opened, bugs: [...new Set([...own, ...before.bugs])] }
+  return { requests, loaded, bugs: [...new Set([...requestedBugs, ...previous.bugs])] }
 }
 
-function refuseNothing(): never {
+function throwNoScenarios(): never {
   return throwIssue({
     code: 'CLI_NO_FILES',
-    message: 'Nothing says what to run.',
-    hint: 'Name files or folders, such as `run scenarios`, or use --packaged, --storms or --failed.',
+    message: 'No scenarios to run.',
+    hint: 'Pass files or directories, as in `run scenarios`, or use --builtin or --failed.',
   })
 }
 
 /**
- * Files of one name in two folders would write traces of one name: only one process knows which
- * names are taken.
+ * Returns the number of processes to use. Scenarios with the same name in different directories
+ * must be traced by a single process, which can give their trace files distinct names.
  */
-function jobsFor(
-  wanted: readonly WantedScenario[],
+function chooseJobCount(
+  requests: readonly ScenarioRequest[],
   { jobs, trace }: RunCommandOptions,
-  { again, cores = 1 }: Terminal,
+  { selfCommand, cores = 1 }: Terminal,
 ): number {
-  const files = new Map(wanted.map(({ scenario }) => [scenario.file, scenario.name]))
-  const isClash = trace !== undefined && new Set(files.values()).size < files.size
-  return again === undefined || isClash ? 1 : (jobs ?? cores)
+  const files = new Map(requests.map(({ scenario }) => [scenario.file, scenario.name]))
+  const hasNameClash = trace !== undefined && new Set(files.values()).size < files.size
+  return selfCommand === undefined || hasNameClash ? 1 : (jobs ?? cores)
 }
 
-async function howToRun(options: RunCommandOptions, limits: JobLimits): Promise<HowToRun> {
-  const { bug: bugs = [], twice = false, reporter = [] } = options
+async function createRunSettings(
+  options: RunCommandOptions,
+  limits: JobLimits,
+): Promise<RunSettings> {
+  const { bug: bugs = [], checkDeterminism = false, reporter = [] } = options
   return {
-    ...{ bugs, twice, limits },
-    wantsHistory: reporter.some(({ name }) => /json|junit/.test(name)),
-    ledger: await ledgerOf(options, bugs),
-    writeTrace: await traceWriter(options),
-    compare: await comparer(options.against),
+    bugs,
+    checkDeterminism,
+    limits,
+    needsTraceHash: reporter.some(({ name }) => /json|junit/.test(name)),
+    resumeFile: await openResumeFile(options, bugs),
+    writeTrace: await createTraceWriter(options),
+    compare: await createComparer(options.baseline),
   }
 }
 
-async function* reportsFromHere(
+async function* runAllInProcess(
   { chunks }: RunPlan,
-  how: HowToRun,
-  progress: ProgressLines,
+  settings: RunSettings,
+  progress: ProgressLogger,
 ): AsyncGenerator<readonly FinishedRun[]> {
   for (const chunk of chunks) {
-    for await (const run of runHere(chunk, how)) {
-      progress.count()
+    for await (const run of runChunkInProcess(chunk, settings)) {
+      progress.recordRun()
       yield [run]
     }
   }
 }
 
-interface Job {
+interface JobContext {
   readonly terminal: Terminal
   readonly limits: JobLimits
-  readonly progress: ProgressLines
+  readonly progress: ProgressLogger
 }
 
-function reportsFromOthers(
+function runAllInWorkers(
   { chunks }: RunPlan,
   jobs: number,
   options: RunCommandOptions,
-  { terminal, limits, progress }: Job,
+  { terminal, limits, progress }: JobContext,
 ): AsyncIterable<readonly FinishedRun[]> {
-  const { bug: bugs = [], twice = false, trace, traceOf, against, resume } = options
-  const { again = [], err } = terminal
-  const words = [
+  const { bug: bugs = [], checkDeterminism = false, trace, traceOn, baseline, resume } = options
+  const { selfCommand = [], err } = terminal
+  const sharedArgs = [
     ...bugs.flatMap((bug) => ['--bug', bug]),
-    ...(twice ? ['--twice'] : []),
+    ...(checkDeterminism ? ['--check-determinism'] : []),
     ...(trace === undefined ? [] : ['--trace', trace]),
-    ...(traceOf === undefined ? [] : ['--trace-of', traceOf]),
-    ...(against === undefined ? [] : ['--against', against]),
+    ...(traceOn === undefined ? [] : ['--trace-on', traceOn]),
+    ...(baseline === undefined ? [] : ['--baseline', baseline]),
     ...(resume === undefined ? [] : ['--resume', resume]),
   ]
-  return inOrder(chunks, jobs, async (chunk) => {
-    const reports = await runElsewhere(chunk, { again, words, bugs, err, limits, progress })
-    // It tells its runs in their order, and may have ended before the last ones.
-    return [...chunk.runs()].flatMap(({ group }, place) => {
-      const report = reports[place]
+  return mapConcurrently(chunks, jobs, async (chunk) => {
+    const reports = await runChunkInWorker(chunk, {
+      selfCommand,
+      sharedArgs,
+      bugs,
+      err,
+      limits,
+      progress,
+    })
+    // A worker reports its runs in order, but may stop before the last ones.
+    return [...chunk.runs()].flatMap(({ group }, index) => {
+      const report = reports[index]
       return report === undefined ? [] : [{ group, report }]
     })
   })
 }
 
-async function ledgerOf(
+async function openResumeFile(
   { resume, reporter = [] }: RunCommandOptions,
   bugs: readonly string[],
-): Promise<Ledger | null> {
+): Promise<ResumeFile | null> {
   if (resume === undefined) return null
-  const { Ledger } = await import('./resume-file.ts')
-  // Another process of this command reads its reports line by line, and has begun the file.
+  const { ResumeFile } = await import('./resume-file.ts')
+  // Workers print NDJSON to stdout, and their parent has already opened the file.
   const isFirst = !reporter.some(({ name, file }) => name === 'ndjson' && file === undefined)
-  return new Ledger(resume, { bugs, isFirst })
+  return new ResumeFile(resume, { bugs, isFirst })
 }
 
-async function traceWriter({
+async function createTraceWriter({
   trace,
-  traceOf = 'all',
-}: RunCommandOptions): Promise<HowToRun['writeTrace']> {
+  traceOn = 'all',
+}: RunCommandOptions): Promise<RunSettings['writeTrace']> {
   if (trace === undefined) return () => undefined
   const { TraceFolder } = await import('./trace-folder.ts')
   const traces = new TraceFolder(trace)
   return (run, report) => {
-    if (traceOf === 'all' || !isFine(report)) traces.write(run)
+    if (traceOn === 'all' || !hasExpectedOutcome(report)) traces.write(run)
   }
 }
 
-async function comparer(folder: string | undefined): Promise<HowToRun['compare']> {
+async function createComparer(folder: string | undefined): Promise<RunSettings['compare']> {
   if (folder === undefined) return () => null
-  const { EarlierTraces } = await import('./baseline-traces.ts')
-  const earlier = new EarlierTraces(folder)
-  return (run: Run) => earlier.compare(run)
+  const { BaselineTraces } = await import('./baseline-traces.ts')
+  const baseline = new BaselineTraces(folder)
+  return (run: Run) => baseline.compare(run)
 }

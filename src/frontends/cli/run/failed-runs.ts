@@ -1,42 +1,41 @@
 import { readFileSync } from 'node:fs'
 import { throwIssue } from '../../../base/errors.ts'
 
-/** What an earlier report says about runs that were not as they should be. */
+/** The failures in an earlier JSON report. */
 export interface FailedRuns {
   readonly runs: readonly { readonly file: string; readonly seed: string }[]
-  /** Files that could not be run for their mistakes. */
-  readonly broken: readonly string[]
-  /** Planted bugs that they had. */
+  /** Files that could not be loaded. */
+  readonly invalidFiles: readonly string[]
+  /** Injected bugs that were enabled. */
   readonly bugs: readonly string[]
 }
 
 /**
- * Reads the file of `--reporter json=FILE`.
- *
- * @throws {SimError} CLI_NO_REPORT when there is none, or nothing of that kind in it.
+ * Reads the failures from a file written by `--reporter json=FILE`.
+ * @throws {SimError} CLI_NO_REPORT if the file is missing or is not such a report.
  */
-export function failedRuns(path: string): FailedRuns {
+export function readFailedRuns(path: string): FailedRuns {
   try {
     const {
       runs,
       bugs = [],
-      broken = [],
+      invalidFiles = [],
     } = JSON.parse(readFileSync(path, 'utf8')) as Partial<Report>
     if (runs !== undefined) {
-      const failed = runs.filter(({ verdict }) => verdict === 'failed' || verdict === 'died')
+      const failed = runs.filter(({ verdict }) => verdict === 'failed' || verdict === 'crashed')
       return {
         runs: failed.map(({ file, seed }) => ({ file, seed })),
-        broken: broken.map(({ file }) => file),
+        invalidFiles: invalidFiles.map(({ file }) => file),
         bugs,
       }
     }
   } catch {
-    // Told below.
+    // Falls through to the error below.
   }
   return throwIssue({
     code: 'CLI_NO_REPORT',
-    message: `"${path}" is not the report of an earlier run.`,
-    hint: 'Name a file that `--reporter json=run.json` has written.',
+    message: `"${path}" is not a JSON report of an earlier run.`,
+    hint: 'Pass a file written by `--reporter json=run.json`.',
   })
 }
 
@@ -46,6 +45,6 @@ interface Report {
     readonly seed: string
     readonly verdict: string
   }[]
-  readonly broken: readonly { readonly file: string }[]
+  readonly invalidFiles: readonly { readonly file: string }[]
   readonly bugs: readonly string[]
 }

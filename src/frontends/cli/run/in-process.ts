@@ -1,49 +1,61 @@
 import { setImmediate } from 'node:timers/promises'
-import { reachedIn } from '../../../harness/explore/coverage.ts'
+import { collectCoverage } from '../../../harness/explore/coverage.ts'
 import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
-import { type Comparison, type RunReport, reportOf } from '../reporters/run-report.ts'
+import {
+  type BaselineComparison,
+  createRunReport,
+  type RunReport,
+} from '../reporters/run-report.ts'
 import type { JobLimits } from './limits.ts'
 import type { RunChunk } from './plan.ts'
 import type { FinishedRun } from './report-results.ts'
-import type { Ledger } from './resume-file.ts'
+import type { ResumeFile } from './resume-file.ts'
 
-/** How every run of a command is made. */
-export interface HowToRun {
+/** Settings shared by all runs of a job. */
+export interface RunSettings {
   readonly bugs: readonly string[]
-  /** True: each run is made twice, and the two are compared. */
-  readonly twice: boolean
-  readonly wantsHistory: boolean
-  /** Called with every run once it is judged. */
+  /** Run everything twice and compare the two runs. */
+  readonly checkDeterminism: boolean
+  readonly needsTraceHash: boolean
+  /** Called after each run has been evaluated. */
   readonly writeTrace: (run: Run, report: RunReport) => void
-  /** Compares a run with an earlier trace; null where there is nothing to compare with. */
-  readonly compare: (run: Run) => Comparison | null
+  /** Compares a run with its baseline trace. Returns null without `--baseline`. */
+  readonly compare: (run: Run) => BaselineComparison | null
   readonly limits: JobLimits
-  /** What was made before, and where this is written down; null when nobody wants that. */
-  readonly ledger: Ledger | null
+  /** Null without `--resume`. */
+  readonly resumeFile: ResumeFile | null
 }
 
-/** Makes runs in this process, one after the other, until the job is over. */
-export async function* runHere(chunk: RunChunk, how: HowToRun): AsyncGenerator<FinishedRun> {
-  const { bugs, twice, wantsHistory, writeTrace, compare, limits, ledger } = how
+/** Runs a chunk sequentially in this process, until it is done or a job limit is reached. */
+export async function* runChunkInProcess(
+  chunk: RunChunk,
+  settings: RunSettings,
+): AsyncGenerator<FinishedRun> {
+  const { bugs, needsTraceHash, writeTrace, compare, limits, resumeFile } = settings
   for (const planned of chunk.runs()) {
     const { scenario, seed, group } = planned
-    const made = ledger?.find(planned)
-    if (made !== undefined) {
-      yield { group, report: made }
+    const saved = resumeFile?.find(planned)
+    if (saved !== undefined) {
+      yield { group, report: saved }
       continue
     }
-    // Between two runs it can be heard that somebody wants an end, or that nobody reads any more.
+    // Yield to the event loop between runs, so that signals and a closed stdout are noticed.
     await setImmediate()
-    if (limits.isOver) return
+    if (limits.shouldStop) return
     const options = { seed, bugs }
-    const begun = performance.now()
+    const startedAt = performance.now()
     const run = runScenario(scenario, options)
-    const seconds = (performance.now() - begun) / 1000
-    const repetition = twice ? checkDeterminism(run, options) : null
-    const report = reportOf(run, { repetition, comparison: compare(run), seconds, wantsHistory })
+    const seconds = (performance.now() - startedAt) / 1000
+    const determinism = settings.checkDeterminism ? checkDeterminism(run, options) : null
+    const report = createRunReport(run, {
+      determinism,
+      comparison: compare(run),
+      seconds,
+      needsTraceHash,
+    })
     writeTrace(run, report)
-    ledger?.add({ ...report, reached: reachedIn(run) })
+    resumeFile?.add({ ...report, coverage: collectCoverage(run) })
     yield { group, report }
   }
 }

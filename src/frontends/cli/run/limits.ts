@@ -1,64 +1,66 @@
-/** When a job of many runs ends early: nothing is begun afterwards. */
+/** Tracks the conditions that stop a job early: `--max-time`, `--bail` and interruption. */
 export class JobLimits {
   private readonly deadline: number
-  private readonly most: number
+  private readonly maxFailures: number
   private failures = 0
-  private isCalled = false
+  private interrupted = false
   private readonly listeners = new Set<() => void>()
 
   /**
-   * @param forMs Real time, in milliseconds, for which runs are begun.
-   * @param bail Failures after which the job ends.
+   * @param maxTimeMs Real time after which no new run starts.
+   * @param bail Number of failures after which the job stops.
    */
-  constructor({ forMs = Infinity, bail = Infinity }: { forMs?: number; bail?: number } = {}) {
-    this.deadline = Date.now() + forMs
-    this.most = bail
+  constructor({
+    maxTimeMs = Infinity,
+    bail = Infinity,
+  }: { maxTimeMs?: number; bail?: number } = {}) {
+    this.deadline = Date.now() + maxTimeMs
+    this.maxFailures = bail
   }
 
-  /** Whether the job was ended before its time: from outside, or by too many failures. */
-  get isEnded(): boolean {
-    return this.isCalled || this.isBailed
+  /**
+   * Whether the job was interrupted or reached the failure limit. Runs in progress are abandoned.
+   */
+  get isAborted(): boolean {
+    return this.interrupted || this.hasBailed
   }
 
-  /** Whether there were as many failures as anybody wants to hear of. */
-  get isBailed(): boolean {
-    return this.failures >= this.most
+  /** Whether the `--bail` limit has been reached. */
+  get hasBailed(): boolean {
+    return this.failures >= this.maxFailures
   }
 
-  /** Whether no further run is to begin. */
-  get isOver(): boolean {
-    return this.isEnded || Date.now() >= this.deadline
+  /** Whether no new run may start. */
+  get shouldStop(): boolean {
+    return this.isAborted || Date.now() >= this.deadline
   }
 
-  /** Whether somebody outside has ended it. */
   get isInterrupted(): boolean {
-    return this.isCalled
+    return this.interrupted
   }
 
-  /** Milliseconds that are left; infinite without a limit. */
-  get leftMs(): number {
+  /** Time until the deadline. Infinity if there is none. */
+  get remainingMs(): number {
     return Math.max(0, this.deadline - Date.now())
   }
 
-  /** Somebody outside wants an end. */
   interrupt(): void {
-    this.isCalled = true
-    this.tell()
+    this.interrupted = true
+    this.notifyListeners()
   }
 
-  /** A run was not as it should be. */
   countFailure(): void {
     this.failures += 1
-    if (this.isEnded) this.tell()
+    if (this.isAborted) this.notifyListeners()
   }
 
-  /** Calls back when the job is ended before its time; until the function that it gives is called. */
-  onEnd(listener: () => void): () => void {
+  /** Calls `listener` when the job is aborted. Returns a function that unsubscribes it. */
+  onAbort(listener: () => void): () => void {
     this.listeners.add(listener)
     return () => void this.listeners.delete(listener)
   }
 
-  private tell(): void {
+  private notifyListeners(): void {
     for (const listener of [...this.listeners]) listener()
   }
 }

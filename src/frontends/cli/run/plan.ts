@@ -1,185 +1,196 @@
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { RunGroup } from '../reporters/reporter.ts'
-import { countSeeds, type SeedSpan, formatElapsed, seedsOf } from '../seed-range.ts'
+import { countSeeds, formatSeedRange, iterateSeeds, type SeedRange } from '../seed-range.ts'
 
-/** One run that is to be made. */
 export interface PlannedRun {
   readonly scenario: Scenario
   readonly seed: string
-  /** Position of its group in the plan. */
+  /** Index into `RunPlan.groups`. */
   readonly group: number
 }
 
-/** Runs that are made one after the other, by one process. */
+/** Runs that one process executes sequentially. */
 export interface RunChunk {
   readonly runs: () => Iterable<PlannedRun>
-  /** The words by which a command is asked for exactly these runs. */
-  readonly words: readonly string[]
+  /** Arguments of `etcdsim run` that select exactly these runs. */
+  readonly args: readonly string[]
 }
 
-/** Everything that a `run` command makes, in the order in which it is told. */
+/** All runs of a job, in reporting order. */
 export interface RunPlan {
   readonly groups: readonly RunGroup[]
   readonly chunks: readonly RunChunk[]
-  /** All runs. */
+  /** Total number of runs. */
   readonly count: number
 }
 
-/** A scenario with the seed that it is wanted with, whatever the command says about seeds. */
-export interface WantedScenario {
+/** A scenario to run. If `seed` is set, it overrides `--seed` and `--seeds`. */
+export interface ScenarioRequest {
   readonly scenario: Scenario
   readonly seed?: string
 }
 
-/** A part of a job: all parts together make all its runs, each once, and have equally many. */
+/** One of several equal, disjoint subsets of a job's runs. */
 export interface Shard {
-  /** From 1 to `of`. */
-  readonly part: number
-  readonly of: number
+  /** From 1 to `total`. */
+  readonly index: number
+  readonly total: number
 }
 
-/** What is asked of a plan besides its scenarios. */
-export interface PlanWish {
+export interface PlanOptions {
   readonly seed: string | undefined
-  readonly seeds: SeedSpan | undefined
+  readonly seeds: SeedRange | undefined
   readonly jobs: number
   readonly shard?: Shard | undefined
-  /** True: seeds are run in rounds, so that every scenario has had some whenever the job ends. */
+  /** Run seeds in rounds, so that every scenario gets some runs even if the job stops early. */
   readonly inRounds?: boolean
 }
 
-/** Seeds that one process is given at once, at most. */
-const LARGEST_CHUNK = 500
-/** Fewer are not worth the start of a process, where all have one. */
-const SMALLEST_CHUNK = 25
-/** Pieces for each process, so that none is long idle while another works. */
-const PIECES = 4
+/** Maximum number of seeds per chunk. */
+const MAX_CHUNK_SIZE = 500
+/** Smaller chunks are not worth starting a process for, unless a worker would otherwise be idle. */
+const MIN_CHUNK_SIZE = 25
+/** Several chunks per worker balance the load. */
+const CHUNKS_PER_WORKER = 4
 
-interface Part {
+interface Batch {
   readonly scenario: Scenario
-  readonly seeds: SeedSpan | string
+  readonly seeds: SeedRange | string
   readonly note: string | null
 }
 
-/** Plans the runs of scenarios: each with its own seed, another one, or a span of them. */
-export function planRuns(wanted: readonly WantedScenario[], wish: PlanWish): RunPlan {
-  const all = inShard(
-    wanted.map((one) => partOf(one, wish)),
-    wish.shard,
+/** Expands scenarios and seeds into report groups and chunks of work. */
+export function planRuns(requests: readonly ScenarioRequest[], options: PlanOptions): RunPlan {
+  const all = selectShard(
+    requests.map((request) => toBatch(request, options)),
+    options.shard,
   )
-  const parts = wish.inRounds === true ? inRounds(all, SMALLEST_CHUNK * wish.jobs) : all
-  const groups = parts.map(({ scenario, seeds, note }): RunGroup => {
+  const batches =
+    options.inRounds === true ? splitIntoRounds(all, MIN_CHUNK_SIZE * options.jobs) : all
+  const groups = batches.map(({ scenario, seeds, note }): RunGroup => {
     const { name, file } = scenario
-    const isSpan = typeof seeds !== 'string'
-    const count = isSpan ? countSeeds(seeds) : 1
-    return { name, file: file ?? name, seeds: isSpan ? seeds : null, count, note }
+    const isRange = typeof seeds !== 'string'
+    const count = isRange ? countSeeds(seeds) : 1
+    return { name, file: file ?? name, seeds: isRange ? seeds : null, count, note }
   })
   return {
     groups,
-    chunks: chunksOf(parts, wish),
+    chunks: createChunks(batches, options),
     count: groups.reduce((sum, { count }) => sum + count, 0),
   }
 }
 
-function partOf({ scenario, seed }: WantedScenario, wish: PlanWish): Part {
-  const { seeds } = wish
+function toBatch({ scenario, seed }: ScenarioRequest, options: PlanOptions): Batch {
+  const { seeds } = options
   if (seeds === undefined || seed !== undefined) {
-    return { scenario, seeds: seed ?? wish.seed ?? scenario.seed, note: null }
+    return { scenario, seeds: seed ?? options.seed ?? scenario.seed, note: null }
   }
-  if (scenario.anySeed && scenario.fails === null) return { scenario, seeds, note: null }
-  const why = scenario.anySeed ? `fails: ${scenario.fails}` : 'any-seed: false'
-  return { scenario, seeds: scenario.seed, note: `${why}, so its own seed only` }
+  if (!scenario.fixedSeed && scenario.expectedFailure === null)
+    return { scenario, seeds, note: null }
+  const reason = scenario.fixedSeed
+    ? 'fixed-seed: true'
+    : `expected-failure: ${scenario.expectedFailure}`
+  return { scenario, seeds: scenario.seed, note: `${reason}, so --seeds is ignored` }
 }
 
-/** Every nth pair of scenario and seed, whatever belongs together: slow stories are spread over all parts. */
-function inShard(parts: readonly Part[], shard: Shard | undefined): readonly Part[] {
-  if (shard === undefined) return parts
-  const { part, of } = shard
-  let before = 0
-  return parts.flatMap((one): readonly Part[] => {
-    const first = (((part - 1 - before) % of) + of) % of
-    const count = typeof one.seeds === 'string' ? 1 : countSeeds(one.seeds)
-    before += count
+/**
+ * Selects every nth (scenario, seed) pair, so that slow scenarios are spread evenly over the
+ * shards.
+ */
+function selectShard(batches: readonly Batch[], shard: Shard | undefined): readonly Batch[] {
+  if (shard === undefined) return batches
+  const { index, total } = shard
+  let offset = 0
+  return batches.flatMap((batch): readonly Batch[] => {
+    const first = (((index - 1 - offset) % total) + total) % total
+    const count = typeof batch.seeds === 'string' ? 1 : countSeeds(batch.seeds)
+    offset += count
     if (first >= count) return []
-    if (typeof one.seeds === 'string') return [one]
-    const { from, to, step } = one.seeds
-    return [{ ...one, seeds: { from: from + first * step, to, step: step * of } }]
+    if (typeof batch.seeds === 'string') return [batch]
+    const { from, to, step } = batch.seeds
+    return [{ ...batch, seeds: { from: from + first * step, to, step: step * total } }]
   })
 }
 
-/** A few seeds of each scenario, then twice as many of each, and so on. */
-function inRounds(parts: readonly Part[], first: number): readonly Part[] {
-  const rounds: Part[][] = []
-  for (const part of parts) {
-    const { seeds } = part
-    const pieces = typeof seeds === 'string' ? [seeds] : doubling(seeds, first)
-    for (const [round, piece] of pieces.entries()) {
+/**
+ * Orders the work in rounds: a few seeds of every scenario first, then batches that double the
+ * total each time.
+ */
+function splitIntoRounds(batches: readonly Batch[], first: number): readonly Batch[] {
+  const rounds: Batch[][] = []
+  for (const batch of batches) {
+    const { seeds } = batch
+    const ranges = typeof seeds === 'string' ? [seeds] : splitDoubling(seeds, first)
+    for (const [round, range] of ranges.entries()) {
       const list = rounds[round] ?? []
-      list.push({ ...part, seeds: piece })
+      list.push({ ...batch, seeds: range })
       rounds[round] = list
     }
   }
   return rounds.flat()
 }
 
-function doubling({ from, to, step }: SeedSpan, first: number): readonly SeedSpan[] {
+function splitDoubling({ from, to, step }: SeedRange, first: number): readonly SeedRange[] {
   const all = countSeeds({ from, to, step })
-  const pieces: SeedSpan[] = []
+  const ranges: SeedRange[] = []
   for (let [begin, size] = [0, first]; begin < all; begin += size, size = begin) {
     const last = Math.min(all, begin + size) - 1
-    pieces.push({ from: from + begin * step, to: from + last * step, step })
+    ranges.push({ from: from + begin * step, to: from + last * step, step })
   }
-  return pieces
+  return ranges
 }
 
-function chunksOf(parts: readonly Part[], { jobs, seed }: PlanWish): readonly RunChunk[] {
+function createChunks(batches: readonly Batch[], { jobs, seed }: PlanOptions): readonly RunChunk[] {
   const chunks: RunChunk[] = []
-  const size = Math.ceil(parts.length / (jobs * PIECES))
-  let together: PlannedRun[] = []
-  const close = (): void => {
-    const runs = together
+  const size = Math.ceil(batches.length / (jobs * CHUNKS_PER_WORKER))
+  let pending: PlannedRun[] = []
+  const flush = (): void => {
+    const runs = pending
     if (runs.length > 0) {
-      const own = runs.length === 1 ? runs[0]?.seed : seed
+      const chunkSeed = runs.length === 1 ? runs[0]?.seed : seed
       const files = runs.map(({ scenario }) => scenario.file ?? scenario.name)
       chunks.push({
         runs: () => runs,
-        words: [...files, ...(own === undefined ? [] : ['--seed', own])],
+        args: [...files, ...(chunkSeed === undefined ? [] : ['--seed', chunkSeed])],
       })
     }
-    together = []
+    pending = []
   }
-  for (const [group, { scenario, seeds }] of parts.entries()) {
+  for (const [group, { scenario, seeds }] of batches.entries()) {
     if (typeof seeds !== 'string') {
-      close()
-      chunks.push(...spanChunks({ scenario, group }, seeds, jobs))
+      flush()
+      chunks.push(...splitSeedRange({ scenario, group }, seeds, jobs))
       continue
     }
-    const isUsual = seeds === (seed ?? scenario.seed)
-    if (!isUsual || together.length >= size) close()
-    together.push({ scenario, group, seed: seeds })
-    if (!isUsual) close()
+    const hasDefaultSeed = seeds === (seed ?? scenario.seed)
+    if (!hasDefaultSeed || pending.length >= size) flush()
+    pending.push({ scenario, group, seed: seeds })
+    if (!hasDefaultSeed) flush()
   }
-  close()
+  flush()
   return chunks
 }
 
-function spanChunks(
-  of: { readonly scenario: Scenario; readonly group: number },
-  { from, to, step }: SeedSpan,
+function splitSeedRange(
+  source: { readonly scenario: Scenario; readonly group: number },
+  { from, to, step }: SeedRange,
   jobs: number,
 ): readonly RunChunk[] {
   const all = countSeeds({ from, to, step })
-  const least = Math.min(SMALLEST_CHUNK, Math.ceil(all / jobs))
-  const size = Math.min(LARGEST_CHUNK, Math.max(least, Math.ceil(all / (jobs * PIECES))))
+  const minSize = Math.min(MIN_CHUNK_SIZE, Math.ceil(all / jobs))
+  const size = Math.min(
+    MAX_CHUNK_SIZE,
+    Math.max(minSize, Math.ceil(all / (jobs * CHUNKS_PER_WORKER))),
+  )
   const chunks: RunChunk[] = []
   for (let first = 0; first < all; first += size) {
     const last = Math.min(all, first + size) - 1
-    const span = { from: from + first * step, to: from + last * step, step }
+    const range = { from: from + first * step, to: from + last * step, step }
     chunks.push({
       *runs() {
-        for (const seed of seedsOf(span)) yield { ...of, seed }
+        for (const seed of iterateSeeds(range)) yield { ...source, seed }
       },
-      words: [of.scenario.file ?? of.scenario.name, '--seeds', formatElapsed(span)],
+      args: [source.scenario.file ?? source.scenario.name, '--seeds', formatSeedRange(range)],
     })
   }
   return chunks

@@ -1,61 +1,67 @@
 import type { Reporter, RunGroup } from '../reporters/reporter.ts'
-import { isFine, type RunReport } from '../reporters/run-report.ts'
+import { hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
 import type { JobLimits } from './limits.ts'
 import type { RunPlan } from './plan.ts'
 
-/** A finished run with the position of its group in the plan. */
+/** A run's report, with the index of its group in the plan. */
 export interface FinishedRun {
   readonly group: number
   readonly report: RunReport
 }
 
-/** Tells finished runs in their groups; gives whether all were as they should be, and not for want of any. */
-export async function tellRuns(
+/**
+ * Passes finished runs to the reporter. Returns true if all had the expected outcome, and false if
+ * any did not or if runs were planned but none ran.
+ */
+export async function reportRuns(
   { groups, count }: RunPlan,
   finished: AsyncIterable<readonly FinishedRun[]>,
   { reporter, limits }: { readonly reporter: Reporter; readonly limits: JobLimits },
 ): Promise<boolean> {
-  const turns = new Turns(groups, reporter)
-  let made = 0
-  let isGood = true
+  const tracker = new GroupTracker(groups, reporter)
+  let completed = 0
+  let succeeded = true
   for await (const runs of finished) {
     for (const { group, report } of runs) {
-      if (limits.isBailed) break
-      turns.turnTo(group)
+      if (limits.hasBailed) break
+      tracker.switchTo(group)
       reporter.add(report)
-      made += 1
-      if (isFine(report)) continue
-      isGood = false
+      completed += 1
+      if (hasExpectedOutcome(report)) continue
+      succeeded = false
       limits.countFailure()
     }
-    if (limits.isBailed) break
+    if (limits.hasBailed) break
   }
-  turns.end()
-  reporter.end({ made, isStopped: made < count })
-  return isGood && (made > 0 || count === 0)
+  tracker.end()
+  reporter.end({ completed, stoppedEarly: completed < count })
+  return succeeded && (completed > 0 || count === 0)
 }
 
-/** Opens and closes groups; one without a run is not told of. */
-class Turns {
+/**
+ * Calls the reporter's `begin` and `close` as the group changes. Groups without runs are never
+ * reported.
+ */
+class GroupTracker {
   private readonly groups: readonly RunGroup[]
   private readonly reporter: Reporter
-  private open: RunGroup | undefined
+  private current: RunGroup | undefined
 
   constructor(groups: readonly RunGroup[], reporter: Reporter) {
     this.groups = groups
     this.reporter = reporter
   }
 
-  turnTo(position: number): void {
-    const next = this.groups[position]
-    if (next === undefined || next === this.open) return
+  switchTo(index: number): void {
+    const next = this.groups[index]
+    if (next === undefined || next === this.current) return
     this.end()
-    this.open = next
+    this.current = next
     this.reporter.begin(next)
   }
 
   end(): void {
-    if (this.open !== undefined) this.reporter.close(this.open)
-    this.open = undefined
+    if (this.current !== undefined) this.reporter.close(this.current)
+    this.current = undefined
   }
 }

@@ -4,22 +4,22 @@ import { throwIssue } from '../../../base/errors.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { serializeTrace } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../../package.ts'
-import { inBlocks } from '../buffered-output.ts'
+import { joinIntoBlocks } from '../buffered-output.ts'
 
-/** Characters of a seed that a file's name takes. */
-const LONGEST_SEED = 64
+/** Seeds are truncated to this length in file names. */
+const MAX_SEED_LENGTH = 64
 
-/** The name of a run's trace, without its ending. */
+/** Returns the name of a run's trace file, without the extension. */
 export const traceName = ({ scenario, seed }: Run): string =>
-  `${scenario.name}-${seed.slice(0, LONGEST_SEED)}`.replace(/[^\w.-]/g, '_')
+  `${scenario.name}-${seed.slice(0, MAX_SEED_LENGTH)}`.replace(/[^\w.-]/g, '_')
 
-/** A folder that traces of runs are written to. */
+/** The output directory of `--trace`. */
 export class TraceFolder {
   private readonly folder: string
   private readonly version = packageVersion()
-  private readonly taken = new Set<string>()
+  private readonly usedNames = new Set<string>()
 
-  /** @throws {SimError} CLI_BAD_FOLDER when the folder cannot be made. */
+  /** @throws {SimError} CLI_BAD_FOLDER if the directory cannot be created. */
   constructor(folder: string) {
     this.folder = folder
     try {
@@ -27,25 +27,24 @@ export class TraceFolder {
     } catch (thrown) {
       throwIssue({
         code: 'CLI_BAD_FOLDER',
-        message: `The folder "${folder}" cannot be made: ${whyOf(thrown)}.`,
-        hint: 'Name a folder that can be written to, such as `--trace traces`.',
+        message: `Cannot create the directory "${folder}": ${errorMessage(thrown)}.`,
+        hint: 'Use a writable directory, such as `--trace traces`.',
       })
     }
   }
 
   /**
-   * Writes the trace of a run. The file gets its name when it is whole: whoever interrupts finds no
-   * half of one.
-   *
+   * Writes the trace of a run to a temporary file and renames it, so that an interrupt never leaves
+   * a truncated trace.
    * @throws {SimError} CLI_CANNOT_WRITE.
    */
   write(run: Run): void {
-    const path = join(this.folder, `${this.nameFor(run)}.ndjson`)
+    const path = join(this.folder, `${this.reserveName(run)}.ndjson`)
     const partial = `${path}.partial`
     try {
       const file = openSync(partial, 'w')
       try {
-        for (const block of inBlocks(serializeTrace(run, { version: this.version }))) {
+        for (const block of joinIntoBlocks(serializeTrace(run, { version: this.version }))) {
           writeSync(file, block)
         }
       } finally {
@@ -56,21 +55,24 @@ export class TraceFolder {
       rmSync(partial, { force: true })
       throwIssue({
         code: 'CLI_CANNOT_WRITE',
-        message: `The trace "${path}" cannot be written: ${whyOf(thrown)}.`,
-        hint: 'Name another folder after --trace, such as `--trace traces`.',
+        message: `Cannot write the trace "${path}": ${errorMessage(thrown)}.`,
+        hint: 'Use another directory, such as `--trace traces`.',
       })
     }
   }
 
-  /** Two runs of one command never share a file: files in two folders may have one name. */
-  private nameFor(run: Run): string {
-    const plain = traceName(run)
-    let name = plain
-    for (let count = 2; this.taken.has(name); count += 1) name = `${plain}-${count}`
-    this.taken.add(name)
+  /**
+   * Adds a numeric suffix if the name is in use, as happens when scenarios in different directories
+   * share a name.
+   */
+  private reserveName(run: Run): string {
+    const baseName = traceName(run)
+    let name = baseName
+    for (let count = 2; this.usedNames.has(name); count += 1) name = `${baseName}-${count}`
+    this.usedNames.add(name)
     return name
   }
 }
 
-const whyOf = (thrown: unknown): string =>
+const errorMessage = (thrown: unknown): string =>
   thrown instanceof Error ? thrown.message : String(thrown)

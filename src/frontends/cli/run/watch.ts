@@ -5,53 +5,55 @@ import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { openScenarios } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
-/** How often files are looked at. */
-const EVERY_MS = 200
+const POLL_INTERVAL_MS = 200
 
 /**
- * Runs, and again whenever a scenario or its user-data has changed, until somebody ends it. Gives how the last time
- * went.
+ * Implements `--watch`: calls `runOnce` now and whenever a scenario or its user-data changes, until
+ * interrupted. Returns the last exit code.
  *
- * Files are looked at one by one: that works on every file system, and there are few.
+ * Polling works on every file system, and is cheap for so few files.
  */
 export async function watchFiles(
-  words: readonly string[],
+  args: readonly string[],
   runOnce: () => Promise<ExitCode>,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  let isEnded = false
+  let isInterrupted = false
   void terminal.interrupted?.().then(() => {
-    isEnded = true
+    isInterrupted = true
   })
   for (;;) {
-    const paths = await pathsOf(words)
-    const before = stateOf(paths)
+    const paths = await findWatchedPaths(args)
+    const before = statSignature(paths)
     const code = await runOnce()
-    terminal.err('Waiting for a change; Ctrl-C ends it.\n')
-    while (!isEnded && stateOf(paths) === before) await setTimeout(EVERY_MS)
-    if (isEnded) return code
+    terminal.err('Waiting for changes. Press Ctrl-C to stop.\n')
+    while (!isInterrupted && statSignature(paths) === before) await setTimeout(POLL_INTERVAL_MS)
+    if (isInterrupted) return code
   }
 }
 
-/** Everything that decides how the files are run; a file with mistakes is watched by itself. */
-async function pathsOf(words: readonly string[]): Promise<readonly string[]> {
-  const { scenarios, broken } = await openScenarios(words)
-  return [...broken.map(({ file }) => file), ...scenarios.flatMap(filesOf)]
+/**
+ * Returns the scenario files and their user-data files. For an invalid scenario, only the file
+ * itself is watched.
+ */
+async function findWatchedPaths(args: readonly string[]): Promise<readonly string[]> {
+  const { scenarios, invalidFiles } = await openScenarios(args)
+  return [...invalidFiles.map(({ file }) => file), ...scenarios.flatMap(listInputFiles)]
 }
 
-function filesOf({ file, machines }: Scenario): readonly string[] {
+function listInputFiles({ file, machines }: Scenario): readonly string[] {
   if (file === null) return []
-  const beside = machines.flatMap(({ userDataFile, datasources = [] }) => [
+  const referenced = machines.flatMap(({ userDataFile, datasources = [] }) => [
     userDataFile,
     ...datasources.map((source) => source.userDataFile),
   ])
-  return [file, ...beside.flatMap((path) => (path === null ? [] : [join(dirname(file), path)]))]
+  return [file, ...referenced.flatMap((path) => (path === null ? [] : [join(dirname(file), path)]))]
 }
 
-const stateOf = (paths: readonly string[]): string =>
+const statSignature = (paths: readonly string[]): string =>
   paths
     .map((path) => {
-      const found = statSync(path, { throwIfNoEntry: false })
-      return `${found?.mtimeMs} ${found?.size}`
+      const stats = statSync(path, { throwIfNoEntry: false })
+      return `${stats?.mtimeMs} ${stats?.size}`
     })
     .join()

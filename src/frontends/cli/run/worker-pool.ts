@@ -1,110 +1,124 @@
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { commandOf } from '../../../harness/run/run.ts'
+import { formatReproCommand } from '../../../harness/run/run.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import type { JobLimits } from './limits.ts'
 import type { PlannedRun, RunChunk } from './plan.ts'
-import type { ProgressLines } from './progress-lines.ts'
+import type { ProgressLogger } from './progress-logger.ts'
 
-/** How other processes of this command are started. */
-export interface Elsewhere {
-  /** The program and its first words: Node, its options, the script. */
-  readonly again: readonly string[]
-  /** Words that every one gets: `--bug`, `--trace`, `--twice`. */
-  readonly words: readonly string[]
+export interface WorkerOptions {
+  /** The argv that starts this program: Node, its options and the script. */
+  readonly selfCommand: readonly string[]
+  /** Arguments passed to every worker, such as `--bug` and `--trace`. */
+  readonly sharedArgs: readonly string[]
   readonly bugs: readonly string[]
-  /** Takes what they print on standard error. */
+  /** Receives the workers' stderr. */
   readonly err: (text: string) => unknown
   readonly limits: JobLimits
-  readonly progress: ProgressLines
+  readonly progress: ProgressLogger
 }
 
 /**
- * Makes the runs of a chunk in a process of its own, in their order. Those that it ends without telling are told
- * as failures, unless the job is over: then they are left out.
+ * Runs a chunk in a child process and returns its reports in order. If the child exits early, its
+ * remaining runs are reported as crashed, or are omitted if the job is stopping anyway.
  */
-export async function runElsewhere(
+export async function runChunkInWorker(
   chunk: RunChunk,
-  elsewhere: Elsewhere,
+  options: WorkerOptions,
 ): Promise<readonly RunReport[]> {
-  const { again, words, err, limits, progress } = elsewhere
-  if (limits.isOver) return []
-  const [program = '', ...first] = again
-  const time = Number.isFinite(limits.leftMs) ? ['--for', `${Math.ceil(limits.leftMs)}ms`] : []
-  const asked = ['run', ...chunk.words, ...words, ...time, '--jobs', '1', '--reporter', 'ndjson']
-  const child = spawn(program, [...first, ...asked], { stdio: ['ignore', 'pipe', 'pipe'] })
-  // What it has told is kept, and the rest is not wanted any more.
-  const forget = limits.onEnd(() => child.kill('SIGKILL'))
+  const { selfCommand, sharedArgs, err, limits, progress } = options
+  if (limits.shouldStop) return []
+  const [program = '', ...nodeArgs] = selfCommand
+  const timeLimit = Number.isFinite(limits.remainingMs)
+    ? ['--max-time', `${Math.ceil(limits.remainingMs)}ms`]
+    : []
+  const args = [
+    'run',
+    ...chunk.args,
+    ...sharedArgs,
+    ...timeLimit,
+    '--jobs',
+    '1',
+    '--reporter',
+    'ndjson',
+  ]
+  const child = spawn(program, [...nodeArgs, ...args], { stdio: ['ignore', 'pipe', 'pipe'] })
+  // On abort, kill the worker and keep the reports received so far.
+  const unsubscribe = limits.onAbort(() => child.kill('SIGKILL'))
   child.stderr.setEncoding('utf8').on('data', err)
-  const ended = new Promise<string>((resolve) => {
+  const exited = new Promise<string>((resolve) => {
     child.on('error', (error) => resolve(`could not be started (${error.message})`))
-    child.on('close', (code, signal) => resolve(sayEnd(code, signal)))
+    child.on('close', (code, signal) => resolve(formatExit(code, signal)))
   })
-  const told: RunReport[] = []
+  const reports: RunReport[] = []
   for await (const line of createInterface({ input: child.stdout })) {
-    const report = readReport(line)
+    const report = parseReport(line)
     if (report === undefined) continue
-    told.push(report)
-    progress.count()
+    reports.push(report)
+    progress.recordRun()
   }
-  const end = await ended
-  forget()
-  if (limits.isOver) return told
-  const planned = [...chunk.runs()].slice(told.length)
-  return [...told, ...planned.map((run) => diedReport(run, end, elsewhere))]
+  const exitReason = await exited
+  unsubscribe()
+  if (limits.shouldStop) return reports
+  const unreported = [...chunk.runs()].slice(reports.length)
+  return [...reports, ...unreported.map((run) => createCrashReport(run, exitReason, options))]
 }
 
-const sayEnd = (code: number | null, signal: string | null): string =>
-  signal === null ? `ended with exit code ${code}` : `was ended by ${signal}`
+const formatExit = (code: number | null, signal: string | null): string =>
+  signal === null ? `exited with code ${code}` : `was killed by ${signal}`
 
-/** A line that is cut off is no report. */
-function readReport(line: string): RunReport | undefined {
+/** Returns undefined for a truncated line. */
+function parseReport(line: string): RunReport | undefined {
   try {
-    // Written by the same program on the other side of the pipe.
+    // The cast is safe because the worker is this same program.
     return JSON.parse(line) as RunReport
   } catch {
     return undefined
   }
 }
 
-function diedReport({ scenario, seed }: PlannedRun, end: string, { bugs }: Elsewhere): RunReport {
+function createCrashReport(
+  { scenario, seed }: PlannedRun,
+  exitReason: string,
+  { bugs }: WorkerOptions,
+): RunReport {
   return {
     name: scenario.name,
     file: scenario.file ?? scenario.name,
     seed,
-    verdict: 'died',
-    facts: null,
-    reasons: [`The process that should have run this ${end} before it had told how it went.`],
+    verdict: 'crashed',
+    stats: null,
+    reasons: [`No result for this run: the worker process ${exitReason}.`],
     details: [],
     diagnoses: [],
     comparison: null,
-    command: commandOf(scenario, seed, bugs),
+    reproCommand: formatReproCommand(scenario, seed, bugs),
   }
 }
 
 /**
- * Does work for every item, `jobs` at a time, and hands the results out in the order of the items,
- * each as soon as all before it have been.
+ * Maps `items` through `work` with at most `jobs` calls in flight, and yields the results in input
+ * order as they become available.
  */
-export async function* inOrder<T, R>(
+export async function* mapConcurrently<T, R>(
   items: readonly T[],
   jobs: number,
   work: (item: T) => Promise<R>,
 ): AsyncGenerator<R> {
   const pending: Promise<R>[] = []
   let next = 0
-  const startOne = (): void => {
+  const startNext = (): void => {
     const item = items[next]
     if (item === undefined) return
     next += 1
     const result = work(item)
-    // Heard when its turn comes: until then a failure is not an unheard one.
+    // Prevent an unhandled rejection. The error is thrown when this result is awaited below.
     result.catch(() => undefined)
     pending.push(result)
-    // Whoever is done begins the next item, even while an earlier one is still at work.
-    result.then(startOne, () => undefined)
+    // Start the next item as soon as any finishes, even if an earlier one is still running.
+    result.then(startNext, () => undefined)
   }
-  for (let job = 0; job < jobs; job += 1) startOne()
+  for (let job = 0; job < jobs; job += 1) startNext()
   for (let result = pending.shift(); result !== undefined; result = pending.shift()) {
     yield await result
   }

@@ -1,16 +1,22 @@
+// `etcdsim walk`: a narrated walkthrough of a scenario.
+//
+// This file selects the output mode: an interactive pager in a terminal (pager.ts), plain text
+// otherwise (print.ts), or an asciicast recording (asciicast.ts). Without a scenario, lessons.ts
+// lists the built-in ones. The pager reads keys through keyboard.ts, navigates with pager-cursor.ts
+// and draws with pager-frame.ts. The walkthrough itself is rendered in src/harness/run/view.
+
 import { DEFAULT_WIDTH } from '../../../harness/run/view/walk-style.ts'
-import { walkTitle } from '../../../harness/run/view/walk-title.ts'
+import { renderWalkthroughTitle } from '../../../harness/run/view/walk-title.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { openScenario } from '../open-scenario.ts'
-import { type ExitCode, type LookWish, lookOf, type Terminal } from '../terminal.ts'
+import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
 
-/** What `etcdsim walk` was asked. */
-export interface WalkOptions extends LookWish {
-  /** False: printed at once, although it is a terminal. True by default there. */
+export interface WalkOptions extends StyleOptions {
+  /** False prints the whole walkthrough at once, even in a terminal. */
   readonly pause?: boolean
-  /** File for a recording; `-` for standard output. */
+  /** Write an asciicast to this file, or to stdout for `-`. */
   readonly cast?: string
-  /** True: the lines of a known beginning, too. */
+  /** Show the bootstrap even if the scenario collapses it. */
   readonly all?: boolean
   readonly explain?: boolean
   readonly seed?: string
@@ -18,42 +24,48 @@ export interface WalkOptions extends LookWish {
 }
 
 /**
- * Prints the narrated walkthrough of a scenario, step by step where a person has the keys; without a scenario the way
- * through all stories.
+ * Implements `etcdsim walk`. Without a file, lists the built-in scenarios.
  *
- * The title comes before the simulator is even loaded: it depends on nothing that happens.
+ * The title does not depend on the run, so it is printed before the simulator is loaded.
  */
-export async function walk(
+export async function walkCommand(
   file: string | undefined,
   options: WalkOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { explain = false, bug: bugs = [] } = options
   findBugs(bugs)
-  const look = {
-    ...lookOf(terminal, options),
+  const style = {
+    ...resolveOutputStyle(terminal, options),
     explain,
-    ...(options.all === true ? { opener: null } : {}),
+    ...(options.all === true ? { expandHint: null } : {}),
   }
   if (file === undefined) {
     const { listLessons } = await import('./lessons.ts')
-    return listLessons(look, terminal)
+    return listLessons(style, terminal)
   }
   const saved = /\.ndjson(\.gz)?$/.test(file)
-    ? (await import('../saved-trace.ts')).openTrace(file, options)
+    ? (await import('../saved-trace.ts')).loadTraceFile(file, options)
     : undefined
-  const scenario = saved?.scenario ?? (await openScenario(file))
+  const scenario = saved?.scenario ?? (await openScenario(file, terminal))
   const seed = options.seed ?? scenario.seed
   if (options.cast !== undefined) {
-    const { recordWalk } = await import('./asciicast.ts')
-    const castLook = {
-      ...look,
+    const { writeAsciicast } = await import('./asciicast.ts')
+    const castStyle = {
+      ...style,
       width: options.width ?? DEFAULT_WIDTH,
       ascii: options.ascii ?? false,
     }
     const color = (options.color ?? 'auto') !== 'never'
-    const wanted = { scenario, seed, bugs, look: { ...castLook, color }, file: options.cast, saved }
-    return recordWalk(wanted, terminal)
+    const castOptions = {
+      scenario,
+      seed,
+      bugs,
+      style: { ...castStyle, color },
+      file: options.cast,
+      saved,
+    }
+    return writeAsciicast(castOptions, terminal)
   }
   const { keyboard } = terminal
   if (
@@ -62,11 +74,14 @@ export async function walk(
     keyboard !== undefined &&
     terminal.isTerminal
   ) {
-    const { walkByKeys } = await import('./pager.ts')
-    return walkByKeys({ scenario, seed, bugs, look, width: options.width }, terminal, keyboard)
+    const { runPager } = await import('./pager.ts')
+    return runPager({ scenario, seed, bugs, style, width: options.width }, terminal, keyboard)
   }
-  const title = walkTitle(scenario, seed, look)
+  const title = renderWalkthroughTitle(scenario, seed, style)
   terminal.out(`${title.join('\n')}\n`)
-  const { walkOn } = await import('./print.ts')
-  return walkOn({ scenario, seed, bugs, look, told: title.length, saved }, terminal)
+  const { printWalkthrough } = await import('./print.ts')
+  return printWalkthrough(
+    { scenario, seed, bugs, style, printedLines: title.length, saved },
+    terminal,
+  )
 }

@@ -1,19 +1,19 @@
 import type { ReadStream, WriteStream } from 'node:tty'
 import type { Keyboard } from '../terminal.ts'
-import { keysOf } from './pager-cursor.ts'
+import { splitKeys } from './pager-cursor.ts'
 
-/** A second screen and no cursor; then back. */
-const ENTER = '\u001b[?1049h\u001b[?25l\u001b[H\u001b[2J'
-const LEAVE = '\u001b[?25h\u001b[?1049l'
+/** Switches to the alternate screen, hides the cursor and clears the screen. */
+const ENTER_ALT_SCREEN = '\u001b[?1049h\u001b[?25l\u001b[H\u001b[2J'
+const LEAVE_ALT_SCREEN = '\u001b[?25h\u001b[?1049l'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-const NUMBERS = { SIGINT: 2, SIGTERM: 15, SIGHUP: 1 } as const
+const SIGNAL_NUMBERS = { SIGINT: 2, SIGTERM: 15, SIGHUP: 1 } as const
 
 /**
- * The keys of a terminal, with a screen of their own while they are read. The terminal is as it was
- * however the process ends: by itself, by an error or by a signal that can be caught.
+ * Reads keys from a TTY in raw mode, on the alternate screen. The terminal is restored on normal
+ * exit, on an uncaught error and on any catchable termination signal.
  */
-export function terminalKeyboard(input: ReadStream, output: WriteStream): Keyboard {
+export function createTtyKeyboard(input: ReadStream, output: WriteStream): Keyboard {
   return {
     open(onKey) {
       let isOpen = true
@@ -22,20 +22,20 @@ export function terminalKeyboard(input: ReadStream, output: WriteStream): Keyboa
         isOpen = false
         input.off('data', onData).off('end', onEnd).pause()
         input.setRawMode(false)
-        output.write(LEAVE)
+        output.write(LEAVE_ALT_SCREEN)
         process.off('exit', close)
         for (const signal of SIGNALS) process.off(signal, onSignal)
       }
       const onData = (text: string): void => {
-        for (const key of keysOf(text)) if (isOpen) onKey(key)
+        for (const key of splitKeys(text)) if (isOpen) onKey(key)
       }
       const onEnd = (): void => onKey('\u0004')
-      const onSignal = (signal: keyof typeof NUMBERS): void => {
+      const onSignal = (signal: keyof typeof SIGNAL_NUMBERS): void => {
         close()
-        process.exit(128 + NUMBERS[signal])
+        process.exit(128 + SIGNAL_NUMBERS[signal])
       }
       input.setRawMode(true)
-      output.write(ENTER)
+      output.write(ENTER_ALT_SCREEN)
       process.on('exit', close)
       for (const signal of SIGNALS) process.on(signal, onSignal)
       input.setEncoding('utf8').on('data', onData).on('end', onEnd).resume()

@@ -1,30 +1,30 @@
-import { wrapped } from '../../../analysis/render/line.ts'
-import type { WalkLook } from '../../../harness/run/view/walk-style.ts'
-import { LESSONS, SHORT_WAY } from '../../../harness/scenario/lessons.ts'
+import { wrapText } from '../../../analysis/render/line.ts'
+import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
+import { LESSONS, QUICK_TOUR } from '../../../harness/scenario/lessons.ts'
 import { openScenario } from '../open-scenario.ts'
-import { commandHere } from '../program-name.ts'
+import { withProgramName } from '../program-name.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
-/** Where what is learned stands, behind the names of stories. */
+/** Column at which each scenario's takeaway starts. */
 const INDENT = 34
 
-/** Prints the lessons with their stories, and what each of them teaches. */
+/** Prints the lessons, with the scenarios of each and their takeaways. */
 export async function listLessons(
-  look: Required<Pick<WalkLook, 'width' | 'ascii' | 'color'>>,
+  style: Required<Pick<WalkthroughOptions, 'width' | 'ascii' | 'color'>>,
   terminal: Terminal,
 ): Promise<ExitCode> {
   const print = (lines: readonly string[]): void => {
     terminal.out(`${lines.join('\n')}\n`)
   }
-  const example = commandHere('etcdsim walk new-cluster', terminal.name)
-  print(wrapped(look, { text: `Each story is told by a command such as ${example}` }))
-  for (const [position, { title, stories }] of LESSONS.entries()) {
-    print(['', ...wrapped(look, { text: `${position + 1}. ${title}`, style: 'heading' })])
-    for (const name of stories) {
-      const { remember } = (await openScenario(name)).story
-      print(wrapped(look, { first: `   ${name}`, indent: INDENT, text: remember }))
+  const example = withProgramName('etcdsim walk new-cluster', terminal.name)
+  print(wrapText(style, { text: `To walk through a scenario, run a command such as ${example}` }))
+  for (const [index, { title, scenarios }] of LESSONS.entries()) {
+    print(['', ...wrapText(style, { text: `${index + 1}. ${title}`, style: 'heading' })])
+    for (const name of scenarios) {
+      const { takeaway } = (await openScenario(name)).narration
+      print(wrapText(style, { first: `   ${name}`, indent: INDENT, text: takeaway }))
     }
   }
-  print(['', ...wrapped(look, { text: `For half an hour: ${SHORT_WAY.join(', ')}.` })])
+  print(['', ...wrapText(style, { text: `A 30-minute tour: ${QUICK_TOUR.join(', ')}.` })])
   return 0
 }

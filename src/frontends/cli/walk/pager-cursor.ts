@@ -1,9 +1,9 @@
-import type { WalkPiece } from '../../../analysis/render/walk/walk.ts'
+import type { WalkthroughBlock } from '../../../analysis/render/walk/walk.ts'
 
-/** What a key does in an interactive walkthrough. */
-export type PagerMove = 'step' | 'step-back' | 'row' | 'row-back' | 'open' | 'inspect' | 'quit'
+/** The action bound to a key in the pager. */
+export type PagerAction = 'step' | 'step-back' | 'row' | 'row-back' | 'open' | 'inspect' | 'quit'
 
-const KEYS: ReadonlyMap<string, PagerMove> = new Map([
+const KEYS: ReadonlyMap<string, PagerAction> = new Map([
   ['\r', 'step'],
   ['\n', 'step'],
   [' ', 'step'],
@@ -17,29 +17,28 @@ const KEYS: ReadonlyMap<string, PagerMove> = new Map([
   ['o', 'open'],
   ['i', 'inspect'],
   ['q', 'quit'],
-  // Raw mode hands these two out as characters: interrupt and end of input.
+  // In raw mode, Ctrl-C and Ctrl-D arrive as characters.
   ['\u0003', 'quit'],
   ['\u0004', 'quit'],
 ])
 
-/** The keys in what was read at once: an arrow comes as an escape sequence of three characters. */
-export function keysOf(text: string): readonly string[] {
-  const [plain = '', ...sequences] = text.split(ARROW)
-  const others = sequences.flatMap((rest) => [`${ARROW}${rest.slice(0, 1)}`, ...rest.slice(1)])
+/** Splits a chunk of input into keys. An arrow key is a three-character escape sequence. */
+export function splitKeys(text: string): readonly string[] {
+  const [plain = '', ...sequences] = text.split(CSI)
+  const others = sequences.flatMap((rest) => [`${CSI}${rest.slice(0, 1)}`, ...rest.slice(1)])
   return [...plain, ...others]
 }
 
-const ARROW = '\u001b['
+const CSI = '\u001b['
 
-/** What a key means; undefined for one that means nothing. */
-export const moveOf = (key: string): PagerMove | undefined => KEYS.get(key)
+export const actionForKey = (key: string): PagerAction | undefined => KEYS.get(key)
 
 /**
- * How many pieces are shown after a move. A step ends before the next one's heading; there is nothing
- * before the first piece and nothing after the last.
+ * Returns the cursor after a move. The cursor is the number of visible sections, from 0 to
+ * `body.length`. A step ends just before the next heading.
  */
-export function movedCursor(
-  body: readonly WalkPiece[],
+export function moveCursor(
+  body: readonly WalkthroughBlock[],
   cursor: number,
   move: 'step' | 'step-back' | 'row' | 'row-back',
 ): number {
@@ -49,30 +48,31 @@ export function movedCursor(
     case 'row-back':
       return Math.max(0, cursor - 1)
     case 'step':
-      return stopsOf(body).find((stop) => stop > cursor) ?? body.length
+      return findStepEnds(body).find((stop) => stop > cursor) ?? body.length
     case 'step-back':
-      return stopsOf(body).findLast((stop) => stop < cursor) ?? 0
+      return findStepEnds(body).findLast((stop) => stop < cursor) ?? 0
   }
 }
 
-/** Where a step ends: before each heading but one at the very beginning, and at the end. */
-function stopsOf(body: readonly WalkPiece[]): readonly number[] {
-  const stops = body.flatMap(({ kind }, position) =>
-    kind === 'step' && position > 0 ? [position] : [],
-  )
+/**
+ * Returns the cursor positions at which a step ends: before each heading except a leading one, and
+ * at the end.
+ */
+function findStepEnds(body: readonly WalkthroughBlock[]): readonly number[] {
+  const stops = body.flatMap(({ kind }, index) => (kind === 'step' && index > 0 ? [index] : []))
   return [...stops, body.length]
 }
 
-/** Where the same moment is told in other pieces of the same story: as many headings, and as late. */
-export function sameMoment(
-  from: readonly WalkPiece[],
+/** Maps a cursor to another rendering of the same run, keeping the step and the virtual time. */
+export function translateCursor(
+  from: readonly WalkthroughBlock[],
   cursor: number,
-  to: readonly WalkPiece[],
+  to: readonly WalkthroughBlock[],
 ): number {
   const headings = from.slice(0, cursor).filter(({ kind }) => kind === 'step').length
   const t = from[cursor - 1]?.t ?? -1
   const stops = [0, ...to.flatMap(({ kind }, at) => (kind === 'step' ? [at + 1] : [])), to.length]
   const begin = stops[headings] ?? to.length
   const end = headings + 1 < stops.length - 1 ? (stops[headings + 1] ?? to.length) - 1 : to.length
-  return begin + to.slice(begin, end).filter((piece) => piece.t <= t).length
+  return begin + to.slice(begin, end).filter((section) => section.t <= t).length
 }

@@ -1,52 +1,63 @@
-import type { WalkPieces } from '../../../analysis/render/walk/walk.ts'
+import type { WalkSections } from '../../../analysis/render/walk/walk.ts'
 import type { MachineView, RunningMember } from '../../../world/runtime/view.ts'
 
-/** What an interactive walkthrough shows. */
+/** The state from which the pager draws one frame. */
 export interface PagerView {
-  readonly pieces: WalkPieces
-  /** How many pieces of the body are shown. */
+  readonly sections: WalkSections
+  /** Number of visible sections of the body. */
   readonly cursor: number
   readonly width: number
   readonly height: number
-  /** The world at the last piece that is shown. */
+  /** The machines at the time of the last visible piece. */
   readonly machines: readonly MachineView[]
   readonly members: readonly RunningMember[]
-  /** True: a line for each machine below the picture. */
-  readonly inspects: boolean
+  /** Whether to show a status line for each machine below the diagram. */
+  readonly showMachines: boolean
 }
 
-const KEYS = 'Enter next step  b back  j/k one line  o all lines  i machines  q quit'
-const SHORT_KEYS = 'Enter b j k o i q'
+const KEY_HELP = 'Enter next step  b back  j/k one line  o all lines  i machines  q quit'
+const SHORT_KEY_HELP = 'Enter b j k o i q'
 
-/** The lines of the screen, from the top: at most `height`. */
-export function frameLines(view: PagerView): readonly string[] {
-  const { pieces, cursor, width, height, inspects } = view
-  const isOver = cursor >= pieces.body.length
-  const shown = pieces.body.slice(0, cursor).flatMap(({ lines }) => lines)
-  const text = [...pieces.why, ...shown, ...(isOver ? pieces.foot : [])]
-  const details = inspects ? view.machines.map((machine) => sayMachine(machine, view.members)) : []
-  const keys = KEYS.length <= width ? KEYS : SHORT_KEYS
-  const status = [...details, saySteps(view), keys].map((line) => line.slice(0, width))
-  const low = status.slice(Math.max(0, status.length - Math.max(2, height - 1)))
-  const title = [...pieces.title, ...pieces.names]
-  const head = title.length + low.length + 1 < height ? title : []
-  const room = Math.max(0, height - head.length - low.length)
-  const body = room === 0 ? [] : text.slice(-room)
-  const blank = Array.from({ length: room - body.length }, () => '')
-  return [...head, ...body, ...blank, ...low]
+/** Renders the screen as at most `height` lines. */
+export function renderPagerFrame(view: PagerView): readonly string[] {
+  const { sections, cursor, width, height, showMachines } = view
+  const isAtEnd = cursor >= sections.body.length
+  const shown = sections.body.slice(0, cursor).flatMap(({ lines }) => lines)
+  const text = [...sections.description, ...shown, ...(isAtEnd ? sections.footer : [])]
+  const details = showMachines
+    ? view.machines.map((machine) => formatMachineDetails(machine, view.members))
+    : []
+  const keys = KEY_HELP.length <= width ? KEY_HELP : SHORT_KEY_HELP
+  const status = [...details, formatStatusLine(view), keys].map((line) => line.slice(0, width))
+  const footer = status.slice(Math.max(0, status.length - Math.max(2, height - 1)))
+  const title = [...sections.title, ...sections.names]
+  const head = title.length + footer.length + 1 < height ? title : []
+  const bodyHeight = Math.max(0, height - head.length - footer.length)
+  const body = bodyHeight === 0 ? [] : text.slice(-bodyHeight)
+  const padding = Array.from({ length: bodyHeight - body.length }, () => '')
+  return [...head, ...body, ...padding, ...footer]
 }
 
-/** Where the story stands, and who is what. */
-function saySteps({ pieces, cursor, machines, members, inspects }: PagerView): string {
+/** Formats the status line: the current step and the role of each machine. */
+function formatStatusLine({
+  sections,
+  cursor,
+  machines,
+  members,
+  showMachines,
+}: PagerView): string {
   const isStep = ({ kind }: { readonly kind: string }): boolean => kind === 'step'
-  const all = pieces.body.filter(isStep).length
-  const now = pieces.body.slice(0, cursor).filter(isStep).length
-  const where = all === 0 ? `line ${cursor} of ${pieces.body.length}` : `step ${now} of ${all}`
-  const who = inspects ? '' : machines.map((machine) => sayShortly(machine, members)).join(', ')
-  return `-- ${where}${who === '' ? '' : `: ${who}`} --`
+  const total = sections.body.filter(isStep).length
+  const current = sections.body.slice(0, cursor).filter(isStep).length
+  const position =
+    total === 0 ? `line ${cursor} of ${sections.body.length}` : `step ${current} of ${total}`
+  const roles = showMachines
+    ? ''
+    : machines.map((machine) => formatMachineRole(machine, members)).join(', ')
+  return `-- ${position}${roles === '' ? '' : `: ${roles}`} --`
 }
 
-function sayShortly(
+function formatMachineRole(
   { name, power, paused }: MachineView,
   members: readonly RunningMember[],
 ): string {
@@ -56,12 +67,12 @@ function sayShortly(
   return view === undefined ? `${name} on` : `${name} ${view.role}`
 }
 
-function sayMachine(machine: MachineView, members: readonly RunningMember[]): string {
+function formatMachineDetails(machine: MachineView, members: readonly RunningMember[]): string {
   const { name, ip, power, boot, programs } = machine
   const view = members.find(({ machine: on }) => on === name)?.view
-  const runs = programs.length === 0 ? 'nothing runs' : `runs ${programs.join(', ')}`
-  const begin = `   ${name} ${ip}  ${power}, boot ${boot}, ${runs}`
-  if (view === undefined) return begin
+  const processes = programs.length === 0 ? 'no processes' : `running ${programs.join(', ')}`
+  const prefix = `   ${name} ${ip}  ${power}, boot ${boot}, ${processes}`
+  if (view === undefined) return prefix
   const { role, term, lastIndex, commitIndex } = view
-  return `${begin}; ${role} in term ${term}, log to ${lastIndex}, committed to ${commitIndex}`
+  return `${prefix}; ${role} in term ${term}, last index ${lastIndex}, commit index ${commitIndex}`
 }

@@ -1,68 +1,68 @@
 import { Replay } from '../../../harness/run/replay.ts'
 import { runScenario } from '../../../harness/run/run.ts'
-import { walkRunPieces } from '../../../harness/run/view/walk.ts'
-import type { WalkLook } from '../../../harness/run/view/walk-style.ts'
+import { renderWalkthroughSections } from '../../../harness/run/view/walk.ts'
+import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { failureLines } from '../failure-report.ts'
-import { commandHere } from '../program-name.ts'
-import { type ExitCode, type Keyboard, type Terminal, widthOf } from '../terminal.ts'
-import { movedCursor, moveOf, type PagerMove, sameMoment } from './pager-cursor.ts'
-import { frameLines } from './pager-frame.ts'
-import { nextCommands } from './print.ts'
+import { formatRunFailure } from '../failure-report.ts'
+import { withProgramName } from '../program-name.ts'
+import { type ExitCode, type Keyboard, resolveOutputWidth, type Terminal } from '../terminal.ts'
+import { actionForKey, moveCursor, type PagerAction, translateCursor } from './pager-cursor.ts'
+import { renderPagerFrame } from './pager-frame.ts'
+import { suggestNextCommands } from './print.ts'
 
-/** A walkthrough that a person goes through by keys. */
-export interface PagedWalk {
+export interface PagerOptions {
   readonly scenario: Scenario
   readonly seed: string
   readonly bugs: readonly string[]
-  readonly look: WalkLook
-  /** The width that was asked for; the terminal's when undefined. */
+  readonly style: WalkthroughOptions
+  /** The value of `--width`. If undefined, the pager follows the terminal's width. */
   readonly width: number | undefined
 }
 
-/** Shows a walkthrough step by step until the person quits. */
-export async function walkByKeys(
-  paged: PagedWalk,
+/** Shows a walkthrough step by step until the user quits. */
+export async function runPager(
+  options: PagerOptions,
   terminal: Terminal,
   keyboard: Keyboard,
 ): Promise<ExitCode> {
-  const { scenario, seed, bugs, look } = paged
+  const { scenario, seed, bugs, style } = options
   const run = runScenario(scenario, { seed, bugs })
   const replay = new Replay(scenario, { seed, bugs })
-  let opener = look.opener === null ? null : 'o'
-  const next = nextCommands(run, terminal.name)
-  const piecesAt = (width: number) => walkRunPieces(run, { ...look, width, opener, next })
-  let drawnAt = widthOf(terminal, paged.width)
-  let pieces = piecesAt(drawnAt)
-  let cursor = movedCursor(pieces.body, 0, 'step')
-  let inspects = false
+  let opener = style.expandHint === null ? null : 'o'
+  const next = suggestNextCommands(run, terminal.name)
+  const renderAtWidth = (width: number) =>
+    renderWalkthroughSections(run, { ...style, width, expandHint: opener, next })
+  let renderedWidth = resolveOutputWidth(terminal, options.width)
+  let sections = renderAtWidth(renderedWidth)
+  let cursor = moveCursor(sections.body, 0, 'step')
+  let showMachines = false
   const draw = (): void => {
-    const width = widthOf(terminal, paged.width)
-    if (width !== drawnAt) pieces = piecesAt(width)
-    drawnAt = width
-    replay.seek(pieces.body[cursor - 1]?.t ?? 0)
+    const width = resolveOutputWidth(terminal, options.width)
+    if (width !== renderedWidth) sections = renderAtWidth(width)
+    renderedWidth = width
+    replay.seek(sections.body[cursor - 1]?.t ?? 0)
     const machines = replay.machines()
     const members = replay.members()
     const height = terminal.rows ?? 24
-    const view = { pieces, cursor, width, height, machines, members, inspects }
-    terminal.out(screenOf(frameLines(view)))
+    const view = { sections, cursor, width, height, machines, members, showMachines }
+    terminal.out(redrawScreen(renderPagerFrame(view)))
   }
-  const move = (wanted: Exclude<PagerMove, 'quit'>): void => {
-    if (wanted === 'inspect') inspects = !inspects
-    else if (wanted === 'open') {
+  const move = (action: Exclude<PagerAction, 'quit'>): void => {
+    if (action === 'inspect') showMachines = !showMachines
+    else if (action === 'open') {
       opener = opener === null ? 'o' : null
-      const opened = piecesAt(drawnAt)
-      cursor = sameMoment(pieces.body, cursor, opened.body)
-      pieces = opened
-    } else cursor = movedCursor(pieces.body, cursor, wanted)
+      const opened = renderAtWidth(renderedWidth)
+      cursor = translateCursor(sections.body, cursor, opened.body)
+      sections = opened
+    } else cursor = moveCursor(sections.body, cursor, action)
     draw()
   }
   await new Promise<void>((resolve, reject) => {
     const close = keyboard.open((key) => {
-      const wanted = moveOf(key)
-      if (wanted === undefined) return
+      const action = actionForKey(key)
+      if (action === undefined) return
       try {
-        if (wanted !== 'quit') return move(wanted)
+        if (action !== 'quit') return move(action)
         close()
         resolve()
       } catch (thrown) {
@@ -72,18 +72,21 @@ export async function walkByKeys(
     })
     draw()
   })
-  if (cursor >= pieces.body.length) terminal.out(`${pieces.foot.slice(1).join('\n')}\n`)
-  else terminal.out(`All of it: ${wholeOf(run.command, terminal.name)}\n`)
+  if (cursor >= sections.body.length) terminal.out(`${sections.footer.slice(1).join('\n')}\n`)
+  else terminal.out(`Full walkthrough: ${toNoPauseCommand(run.reproCommand, terminal.name)}\n`)
   if (run.verdict.kind === 'passed') return 0
-  terminal.err(`${failureLines(run, terminal.name).join('\n')}\n`)
+  terminal.err(`${formatRunFailure(run, terminal.name).join('\n')}\n`)
   return 1
 }
 
-const wholeOf = (command: string, name: string): string =>
-  `${commandHere(command.replace(/^etcdsim run /, 'etcdsim walk '), name)} --no-pause`
+const toNoPauseCommand = (command: string, name: string): string =>
+  `${withProgramName(command.replace(/^etcdsim run /, 'etcdsim walk '), name)} --no-pause`
 
-/** The text that draws a whole screen over the one before, without a flicker. */
-function screenOf(lines: readonly string[]): string {
+/**
+ * Returns the escape sequences that overwrite the screen without clearing it first, which would
+ * flicker.
+ */
+function redrawScreen(lines: readonly string[]): string {
   const rows = lines.map((line) => `${line}\u001b[K`)
   return `\u001b[H${rows.join('\r\n')}\u001b[J`
 }

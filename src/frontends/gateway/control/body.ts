@@ -1,27 +1,25 @@
 import type { IncomingMessage } from 'node:http'
 import { throwIssue } from '../../../base/errors.ts'
 
-/** The largest body that is read, in bytes. */
-export const MAX_BODY = 1_048_576
+export const MAX_BODY_BYTES = 1_048_576
 
-/** Whether a request says itself that its body is too large. */
-export function isTooLarge(request: IncomingMessage): boolean {
-  return Number(request.headers['content-length'] ?? 0) > MAX_BODY
+/** Returns true if the Content-Length header exceeds the limit. */
+export function isBodyTooLarge(request: IncomingMessage): boolean {
+  return Number(request.headers['content-length'] ?? 0) > MAX_BODY_BYTES
 }
 
 /**
- * Reads the whole body as text; undefined when it is too large: the rest is not kept then.
- *
- * It rejects when the caller has gone before the end.
+ * Reads the body as UTF-8. Returns undefined if it is too large, and rejects if the client
+ * disconnects first.
  */
 export async function readBody(request: IncomingMessage): Promise<string | undefined> {
   const chunks: Buffer[] = []
   let size = 0
-  // The stream must not be destroyed early, or its connection could not carry the answer.
+  // Destroying the stream would close the connection before the response is sent.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     size += chunk.length
-    if (size > MAX_BODY) {
-      // What is left is read and dropped, within the time that a request may take.
+    if (size > MAX_BODY_BYTES) {
+      // Discard the rest. The request timeout limits how long that takes.
       request.resume()
       return undefined
     }
@@ -31,24 +29,29 @@ export async function readBody(request: IncomingMessage): Promise<string | undef
 }
 
 /**
- * Reads a JSON object; an empty body is an empty one.
- *
- * @param example A body that would be right, for the message.
- * @throws {SimError} CONTROL_BAD_JSON, CONTROL_NO_OBJECT, CONTROL_UNKNOWN_KEY.
+ * Parses a JSON object that may have only the given keys. An empty body counts as `{}`.
+ * @param example A valid body, for error hints.
+ * @throws {SimError} CONTROL_BAD_JSON, CONTROL_NOT_AN_OBJECT, CONTROL_UNKNOWN_KEY.
  */
-export function readFields<K extends string>(
+export function parseJsonFields<K extends string>(
   text: string,
-  known: readonly K[],
+  allowedKeys: readonly K[],
   example: string,
 ): Readonly<Partial<Record<K, unknown>>> {
   const value = text.trim() === '' ? {} : parseJson(text, example)
-  const hint = `Send ${known.map((key) => `"${key}"`).join(' or ')}, such as '${example}'.`
+  const hint = `Send ${allowedKeys.map((key) => `"${key}"`).join(' or ')}, such as '${example}'.`
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    return throwIssue({ code: 'CONTROL_NO_OBJECT', message: 'The body is no JSON object.', hint })
+    return throwIssue({
+      code: 'CONTROL_NOT_AN_OBJECT',
+      message: 'The body is not a JSON object.',
+      hint,
+    })
   }
-  const strange = Object.keys(value).find((key) => !(known as readonly string[]).includes(key))
-  if (strange === undefined) return value as Readonly<Partial<Record<K, unknown>>>
-  const message = `There is no key "${strange.slice(0, 60)}" here.`
+  const unknownKey = Object.keys(value).find(
+    (key) => !(allowedKeys as readonly string[]).includes(key),
+  )
+  if (unknownKey === undefined) return value as Readonly<Partial<Record<K, unknown>>>
+  const message = `Unknown key "${unknownKey.slice(0, 60)}".`
   return throwIssue({ code: 'CONTROL_UNKNOWN_KEY', message, hint })
 }
 
@@ -58,8 +61,8 @@ function parseJson(text: string, example: string): unknown {
   } catch {
     return throwIssue({
       code: 'CONTROL_BAD_JSON',
-      message: 'The body is no JSON.',
-      hint: `Put names in double quotes, and the whole in single ones: curl -d '${example}'.`,
+      message: 'The body is not valid JSON.',
+      hint: `Put keys in double quotes and the whole body in single quotes: curl -d '${example}'.`,
     })
   }
 }

@@ -3,43 +3,42 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type Issue, SimError } from '../../../base/errors.ts'
 
-/** What a caller is told. */
-export interface Answer {
+export interface ControlResponse {
   readonly status: number
   readonly type: 'application/json' | 'application/x-ndjson' | 'text/plain'
-  /** As it comes, for what may be long or without an end. */
+  /** An iterable is streamed, for bodies that are long or endless. */
   readonly body: string | AsyncIterable<string>
   readonly headers?: Readonly<Record<string, string>>
 }
 
-/** An answer for people and `jq`: members in the order in which they are written. */
-export function json(value: object, status = 200): Answer {
-  return { status, type: 'application/json', body: `${fittedJson(value)}\n` }
+/** Creates a pretty-printed JSON response. */
+export function jsonResponse(value: object, status = 200): ControlResponse {
+  return { status, type: 'application/json', body: `${formatJson(value)}\n` }
 }
 
-/** Says what is wrong and what to do, as `{ "mistakes": [...] }`. */
-export function refusal(status: number, issues: readonly Issue[]): Answer {
-  // The excerpt repeats what the caller has just sent, and is not readable within JSON.
-  return json({ issues: issues.map(({ excerpt: _, ...issue }) => issue) }, status)
+/** Creates an error response with the body `{ "issues": [...] }`. */
+export function errorResponse(status: number, issues: readonly Issue[]): ControlResponse {
+  // Omit the source excerpt: it repeats the request and is unreadable inside JSON.
+  return jsonResponse({ issues: issues.map(({ excerpt: _, ...issue }) => issue) }, status)
 }
 
-/** The answer to what was thrown: a person's mistake, or a defect of ours. */
-export function answerOfThrown(thrown: unknown): Answer {
-  if (thrown instanceof SimError) return refusal(400, thrown.issues)
-  const why = thrown instanceof Error ? thrown.message : String(thrown)
+/** Converts an exception to a response: 400 for invalid input, 500 for a bug in etcdsim. */
+export function exceptionToResponse(thrown: unknown): ControlResponse {
+  if (thrown instanceof SimError) return errorResponse(400, thrown.issues)
+  const reason = thrown instanceof Error ? thrown.message : String(thrown)
   const issue: Issue = {
     severity: 'error',
-    code: 'CONTROL_DEFECT',
-    message: `etcdsim has failed: ${why}.`,
-    hint: 'Report it with the scenario and what was sent; POST /_sim/reset begins anew.',
+    code: 'CONTROL_INTERNAL_ERROR',
+    message: `Internal error in etcdsim: ${reason}.`,
+    hint: 'Please report it with the scenario and the request. POST /_sim/reset restarts the scenario.',
   }
-  return refusal(500, [issue])
+  return errorResponse(500, [issue])
 }
 
-/** Sends an answer; it ends early when the caller goes. */
-export async function send(
+/** Sends a response. Streaming stops if the client disconnects. */
+export async function sendControlResponse(
   response: ServerResponse,
-  { status, type, body, headers }: Answer,
+  { status, type, body, headers }: ControlResponse,
 ): Promise<void> {
   response.writeHead(status, {
     'content-type': `${type}; charset=utf-8`,
@@ -58,41 +57,38 @@ export async function send(
   }
 }
 
-/** What fits on a line of this width stays on it. */
+/** Maximum line width of formatted JSON. */
 const WIDTH = 100
 
 /**
- * JSON as a person would lay it out: what is short on one line, what is long with a line for each of its
- * parts. No line end at the end.
- *
- * @param value Plain data.
- * @param indent Blanks before each line but the first.
- * @param taken Columns that are taken on the first line besides.
+ * Formats JSON, keeping each object or array on one line if it fits. Adds no trailing newline.
+ * @param indent Indentation of every line but the first.
+ * @param usedColumns Columns already used on the first line, besides the indentation.
  */
-export function fittedJson(value: unknown, indent = '', taken = 0): string {
-  const line = onOneLine(value)
-  const isWhole = typeof value !== 'object' || value === null
-  if (isWhole || indent.length + taken + line.length < WIDTH) return line
+export function formatJson(value: unknown, indent = '', usedColumns = 0): string {
+  const line = formatInline(value)
+  const isPrimitive = typeof value !== 'object' || value === null
+  if (isPrimitive || indent.length + usedColumns + line.length < WIDTH) return line
   const inner = `${indent}  `
   const parts = Array.isArray(value)
-    ? value.map((part) => inner + fittedJson(part, inner))
-    : membersOf(value).map(([name, part]) => {
+    ? value.map((part) => inner + formatJson(part, inner))
+    : definedEntries(value).map(([name, part]) => {
         const label = `${JSON.stringify(name)}: `
-        return inner + label + fittedJson(part, inner, label.length)
+        return inner + label + formatJson(part, inner, label.length)
       })
   const [open, close] = Array.isArray(value) ? '[]' : '{}'
   return `${open}\n${parts.join(',\n')}\n${indent}${close}`
 }
 
-function onOneLine(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(onOneLine).join(', ')}]`
+function formatInline(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(formatInline).join(', ')}]`
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null'
-  const members = membersOf(value).map(
-    ([name, part]) => `${JSON.stringify(name)}: ${onOneLine(part)}`,
+  const members = definedEntries(value).map(
+    ([name, part]) => `${JSON.stringify(name)}: ${formatInline(part)}`,
   )
   return members.length === 0 ? '{}' : `{ ${members.join(', ')} }`
 }
 
-/** Members without a value are left out, as JSON.stringify does. */
-const membersOf = (value: object): readonly (readonly [string, unknown])[] =>
+/** Omits undefined values, as JSON.stringify does. */
+const definedEntries = (value: object): readonly (readonly [string, unknown])[] =>
   Object.entries(value).filter(([, part]) => part !== undefined)

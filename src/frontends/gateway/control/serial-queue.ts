@@ -1,10 +1,10 @@
-/** What is done one after the other, in the order in which it was asked for. */
-export class Line {
+/** Runs asynchronous tasks one at a time, in FIFO order. */
+export class SerialQueue {
   private last: Promise<unknown> = Promise.resolve()
 
-  /** Does the work when everything before it is done, also when that has failed. */
-  enter<T>(work: () => T | Promise<T>): Promise<T> {
-    const done = this.last.then(work)
+  /** Runs a task once all earlier ones have settled, whether or not they succeeded. */
+  enqueue<T>(task: () => T | Promise<T>): Promise<T> {
+    const done = this.last.then(task)
     this.last = done.catch(() => undefined)
     return done
   }

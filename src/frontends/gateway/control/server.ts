@@ -1,3 +1,9 @@
+// The HTTP layer of the control API (`/_sim/`), whose routes are defined in ../control.ts.
+//
+// This file routes requests and rejects those from other hosts or from cross-origin web pages.
+// body.ts and response.ts read requests and write responses. advance.ts, state.ts and trace.ts
+// implement the routes of the same names. etcd has no counterpart to this API.
+
 import {
   createServer,
   type IncomingHttpHeaders,
@@ -6,55 +12,63 @@ import {
   type ServerResponse,
 } from 'node:http'
 import type { Issue } from '../../../base/errors.ts'
-import { isTooLarge, MAX_BODY, readBody } from './body.ts'
-import { type Answer, answerOfThrown, refusal, send } from './response.ts'
+import { isBodyTooLarge, MAX_BODY_BYTES, readBody } from './body.ts'
+import {
+  type ControlResponse,
+  errorResponse,
+  exceptionToResponse,
+  sendControlResponse,
+} from './response.ts'
 
-/** A request that may be answered. */
-export interface Asked {
-  /** Where the caller has reached the server, such as http://127.0.0.1:8080. */
+/** A request that has passed routing and the origin checks. */
+export interface ControlRequest {
+  /** The origin that the client used, such as http://127.0.0.1:8080. */
   readonly origin: string
   readonly query: URLSearchParams
   /** Empty for GET. */
   readonly body: string
-  /** True as soon as nobody waits for the answer any more. */
-  readonly isGone: () => boolean
+  /** Returns true once the client has disconnected. */
+  readonly isDisconnected: () => boolean
 }
 
-/** Something that can be asked for. */
 export interface Route {
   readonly method: 'GET' | 'POST'
   readonly path: string
-  readonly answer: (asked: Asked) => Answer | Promise<Answer>
+  readonly handle: (request: ControlRequest) => ControlResponse | Promise<ControlResponse>
 }
 
-/** How long a caller may take. */
 export interface ServerLimits {
-  /** Milliseconds until a request has arrived with its whole body. */
+  /** Timeout for receiving a whole request, including its body. */
   readonly requestMs: number
 }
 
 /**
- * A server that answers people and programs on this very machine, and no page of a browser that comes
- * from elsewhere. It does not listen yet.
+ * Creates a server that accepts only loopback connections and rejects cross-origin browser
+ * requests. The caller starts it listening.
  */
-export function localServer(routes: readonly Route[], { requestMs }: ServerLimits): Server {
+export function createLocalServer(routes: readonly Route[], { requestMs }: ServerLimits): Server {
   const options = {
     headersTimeout: requestMs,
     requestTimeout: requestMs,
     connectionsCheckingInterval: Math.ceil(requestMs / 10),
   }
-  const serve = (request: IncomingMessage, response: ServerResponse, go: () => void): void => {
-    answerTo(routes, { request, response, go })
-      .catch(answerOfThrown)
-      .then((answer) => send(response, answer))
-      // The caller has gone, or the rest of a long answer cannot be made: it ends short of its end.
+  const serve = (
+    request: IncomingMessage,
+    response: ServerResponse,
+    sendContinue: () => void,
+  ): void => {
+    routeRequest(routes, { request, response, sendContinue })
+      .catch(exceptionToResponse)
+      .then((result) => sendControlResponse(response, result))
+      // The client disconnected or a streamed body failed, so truncate the response.
       .catch(() => response.destroy())
   }
   const server = createServer(options, (request, response) => {
     serve(request, response, () => undefined)
   })
   server.on('checkContinue', (request, response: ServerResponse) => {
-    // Who is refused does not send the body, and the next request could not be told from it.
+    // A rejected client does not send its body, so the start of the next request would be
+    // ambiguous.
     response.shouldKeepAlive = false
     serve(request, response, () => response.writeContinue())
   })
@@ -64,97 +78,100 @@ export function localServer(routes: readonly Route[], { requestMs }: ServerLimit
   return server
 }
 
-interface Call {
+interface Exchange {
   readonly request: IncomingMessage
   readonly response: ServerResponse
-  /** Asks for the body, where the caller waits for that. */
-  readonly go: () => void
+  /** Sends 100 Continue if the client is waiting for it. */
+  readonly sendContinue: () => void
 }
 
-async function answerTo(
+async function routeRequest(
   routes: readonly Route[],
-  { request, response, go }: Call,
-): Promise<Answer> {
+  { request, response, sendContinue }: Exchange,
+): Promise<ControlResponse> {
   const { headers, url = '/', method = 'GET' } = request
-  const foreign = refusalOf(headers)
-  if (foreign !== undefined) return refusal(403, [foreign])
+  const originIssue = validateOrigin(headers)
+  if (originIssue !== undefined) return errorResponse(403, [originIssue])
   const [path = '/', ...query] = url.split('?')
   const origin = `http://${headers.host ?? 'localhost'}`
-  const route = routes.find((known) => known.path === path || known.path === `${path}/`)
+  const route = routes.find((candidate) => candidate.path === path || candidate.path === `${path}/`)
   if (route === undefined) return unknownPath(path, routes)
   if (route.method !== (method === 'HEAD' ? 'GET' : method)) {
     return wrongMethod(method, route, origin)
   }
-  if (isTooLarge(request)) return tooLarge()
-  go()
+  if (isBodyTooLarge(request)) return tooLarge()
+  sendContinue()
   const body = await readBody(request)
   if (body === undefined) return tooLarge()
-  const isGone = (): boolean => response.destroyed
+  const isDisconnected = (): boolean => response.destroyed
   const parameters = new URLSearchParams(query.join('?'))
-  return route.answer({ origin, query: parameters, body, isGone })
+  return route.handle({ origin, query: parameters, body, isDisconnected })
 }
 
-function unknownPath(path: string, routes: readonly Route[]): Answer {
-  const known = routes.map((route) => `${route.method} ${route.path}`).join(', ')
-  const message = `There is nothing at "${path.slice(0, 60)}".`
-  return refusal(404, [
-    { severity: 'error', code: 'CONTROL_UNKNOWN_PATH', message, hint: `Use one of ${known}.` },
+function unknownPath(path: string, routes: readonly Route[]): ControlResponse {
+  const paths = routes.map((route) => `${route.method} ${route.path}`).join(', ')
+  const message = `Unknown path "${path.slice(0, 60)}".`
+  return errorResponse(404, [
+    { severity: 'error', code: 'CONTROL_UNKNOWN_PATH', message, hint: `Use one of ${paths}.` },
   ])
 }
 
-function wrongMethod(method: string, { method: right, path }: Route, origin: string): Answer {
+function wrongMethod(
+  method: string,
+  { method: allowed, path }: Route,
+  origin: string,
+): ControlResponse {
   const issue: Issue = {
     severity: 'error',
-    code: 'CONTROL_WRONG_METHOD',
-    message: `${path} does not take ${method}.`,
-    hint: `Use ${right}, such as \`curl -X ${right} ${origin}${path}\`.`,
+    code: 'CONTROL_METHOD_NOT_ALLOWED',
+    message: `${path} does not support ${method}.`,
+    hint: `Use ${allowed}, such as \`curl -X ${allowed} ${origin}${path}\`.`,
   }
-  const allow = right === 'GET' ? 'GET, HEAD' : right
-  return { ...refusal(405, [issue]), headers: { allow } }
+  const allow = allowed === 'GET' ? 'GET, HEAD' : allowed
+  return { ...errorResponse(405, [issue]), headers: { allow } }
 }
 
-function tooLarge(): Answer {
+function tooLarge(): ControlResponse {
   const issue: Issue = {
     severity: 'error',
     code: 'CONTROL_BODY_TOO_LARGE',
-    message: `The body has more than ${MAX_BODY / 1_048_576} MiB.`,
-    hint: 'Send fewer steps at once.',
+    message: `The body is larger than ${MAX_BODY_BYTES / 1_048_576} MiB.`,
+    hint: 'Send fewer steps per request.',
   }
-  return refusal(413, [issue])
+  return errorResponse(413, [issue])
 }
 
-/** A name under which only this machine itself is reached, perhaps with a port. */
+/** Matches a Host header that names the loopback interface. */
 const LOOPBACK_HOST = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d{1,5})?$/i
 const LOOPBACK_ADDRESS = /^(?:::1|(?:::ffff:)?127(?:\.\d{1,3}){3})$/i
 
-/** Whether somebody at this address sits on this very machine. */
 function isLoopback(address: string | undefined): boolean {
   return address !== undefined && LOOPBACK_ADDRESS.test(address)
 }
 
 /**
- * Why a request may not be answered: it was sent by a page that a browser has from elsewhere.
- *
- * Such a page can send forms to 127.0.0.1, and with a name of its own that leads to 127.0.0.1 it could
- * even read the answers. A browser always says where a page comes from; curl says nothing of it.
+ * Returns an error for a cross-origin browser request. Any web page can post a form to 127.0.0.1
+ * (CSRF), and with DNS rebinding it could read the response too. Browsers send Origin or
+ * Sec-Fetch-Site; curl sends neither.
  */
-function refusalOf(headers: IncomingHttpHeaders): Issue | undefined {
+function validateOrigin(headers: IncomingHttpHeaders): Issue | undefined {
   const { host, origin } = headers
   if (host !== undefined && !LOOPBACK_HOST.test(host)) {
     return {
       severity: 'error',
-      code: 'CONTROL_FOREIGN_HOST',
-      message: `"${host.slice(0, 60)}" is no name of this machine for itself.`,
-      hint: 'Ask by address, such as http://127.0.0.1 with the port that was printed.',
+      code: 'CONTROL_INVALID_HOST',
+      message: `Host "${host.slice(0, 60)}" is not a loopback address.`,
+      hint: 'Use http://127.0.0.1 with the control port that `etcdsim serve` printed.',
     }
   }
   const site = headers['sec-fetch-site'] ?? 'none'
-  const isOwn = origin === undefined || origin.toLowerCase() === `http://${host}`.toLowerCase()
-  if (isOwn && (site === 'none' || site === 'same-origin')) return undefined
+  const isSameOrigin =
+    origin === undefined || origin.toLowerCase() === `http://${host}`.toLowerCase()
+  if (isSameOrigin && (site === 'none' || site === 'same-origin')) return undefined
   return {
     severity: 'error',
-    code: 'CONTROL_FOREIGN_PAGE',
-    message: 'A page from elsewhere may not steer the simulated world.',
+    code: 'CONTROL_CROSS_ORIGIN',
+    message: 'Cross-origin requests to the control API are not allowed.',
     hint: 'Use curl, or type the address into the browser.',
   }
 }

@@ -1,32 +1,31 @@
 import type { Simulation } from '../../../harness/run/simulation.ts'
-import { stateOf } from '../../../harness/run/view/state.ts'
-import { type Pace, sayPace } from '../pace.ts'
+import { captureState } from '../../../harness/run/view/state.ts'
+import { formatSpeed, type Speed } from '../speed.ts'
 
-/** How a world is reached from outside. */
-interface Outside {
-  readonly pace: Pace
-  /** Ports that cannot be, as `address:port`: another program has them. */
-  readonly taken: ReadonlySet<string>
+interface GatewayStatus {
+  readonly speed: Speed
+  /** Ports (`address:port`) that could not be opened because another process uses them. */
+  readonly portsInUse: ReadonlySet<string>
 }
 
-/** Everything there is to see of a run, in a fixed order: the answer to `GET /_sim/state`. */
-export function viewState(run: Simulation, { pace, taken }: Outside): object {
-  const { scenario, edition, seed, time, date, machines, members, registry } = stateOf(run)
+/** Builds the body of `GET /_sim/state`, with its fields in a fixed order. */
+export function buildStateResponse(run: Simulation, { speed, portsInUse }: GatewayStatus): object {
+  const { scenario, etcdVersion, seed, time, date, machines, members, registry } = captureState(run)
   return {
     scenario,
-    edition,
+    etcdVersion,
     seed,
-    pace: sayPace(pace),
+    speed: formatSpeed(speed),
     time,
     date,
-    events: run.events,
+    events: run.eventCount,
     lastSeq: run.trace.length,
     fingerprint: run.fingerprint,
     machines,
     members,
-    ports: run.listening().map(({ host, addresses, port, mode }) => {
-      const isTaken = addresses.some((address) => taken.has(`${address}:${port}`))
-      return { host, port, addresses, mode: isTaken ? 'taken' : mode }
+    ports: run.openPorts().map(({ host, addresses, port, mode }) => {
+      const isInUse = addresses.some((address) => portsInUse.has(`${address}:${port}`))
+      return { host, port, addresses, mode: isInUse ? 'in-use' : mode }
     }),
     registry,
     violations: run.violations(),

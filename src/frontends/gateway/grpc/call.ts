@@ -1,68 +1,93 @@
+// Serves gRPC to real clients on top of Node's HTTP/2 server.
+//
+// Simulated members exchange JSON lines, so each call is translated here: framing.ts splits the
+// stream into protobuf messages, which are converted to JSON and submitted as an external request,
+// and responses go the opposite way. health.ts answers the gRPC health service. connection.ts and
+// pings.ts reproduce the connection-level behaviour of the upstream counterpart, grpc-go v1.33.3.
+
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2'
-import type { Failure } from '../../../etcd/api/errors.ts'
-import { readTimeout } from '../../../etcd/api/grpc-timeout.ts'
+import type { RpcStatus } from '../../../etcd/api/errors.ts'
+import { parseGrpcTimeout } from '../../../etcd/api/grpc-timeout.ts'
 import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
 import { lineFromWire, wireFromLine } from '../../../etcd/api/protobuf.ts'
-import { AnswerLines, CALL_MARK, CALL_METADATA } from '../../../etcd/client/v3-call.ts'
-import type { TraceEvent } from '../../../world/trace/event.ts'
-import { type Bridging, enter, leave, type OutsideRequest } from '../external-request.ts'
-import type { Door } from '../ports.ts'
-import { framed, headerText, Unframer } from './framing.ts'
-import { answerHealth, type HealthMethod, healthMethod, unreadable } from './health.ts'
+import {
+  GRPC_MARKER_HEADER,
+  GRPC_METADATA_KEYS,
+  LineSplitter,
+} from '../../../etcd/client/v3-call.ts'
+import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
+import {
+  type BridgeContext,
+  cancelRequest,
+  type ExternalRequest,
+  submitRequest,
+} from '../external-request.ts'
+import type { ExposedPort } from '../ports.ts'
+import { encodeGrpcFrame, encodeGrpcMessage, GrpcFrameDecoder } from './framing.ts'
+import {
+  type HealthMethod,
+  handleHealthRequest,
+  parseHealthMethod,
+  unmarshalError,
+} from './health.ts'
 
-/** A client that reads so slowly that this much waits is cut off: a stream may have no end. */
-const MAX_WAITING_BYTES = 64 * 1024 * 1024
+/** A call is cancelled when this much output is buffered for it, since a stream may never end. */
+const MAX_BUFFERED_BYTES = 64 * 1024 * 1024
 const GRPC_TYPE = /^application\/grpc(?:$|[+;])/
 
-/** Node knows it, its types do not. */
+/** Node supports this option, but its type definitions omit it. */
 const NO_DATE = { sendDate: false }
 
-const OK: Failure = { code: 0, text: '' }
+const OK: RpcStatus = { code: 0, text: '' }
 
 /**
- * Takes one call of gRPC into the world as lines of JSON, and its answer out as binary messages.
- *
- * Source: grpc-go v1.33.3, internal/transport/http2_server.go, operateHeaders; server.go, handleStream.
+ * Handles one gRPC call: forwards its messages to the simulation as JSON lines and returns the
+ * responses as protobuf.
+ * Source: grpc-go v1.33.3, internal/transport/http2_server.go, operateHeaders; server.go,
+ * handleStream.
  */
-export function takeCall(
-  bridging: Bridging,
-  door: Door,
+export function handleGrpcCall(
+  context: BridgeContext,
+  endpoint: ExposedPort,
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
 ): void {
   stream.on('error', () => {})
   const type = headers['content-type'] ?? ''
   const timeout = headers['grpc-timeout']
-  const isTime = timeout === undefined || readTimeout(String(timeout)) !== undefined
-  if (!GRPC_TYPE.test(type) || !isTime) {
+  const isTimeoutValid = timeout === undefined || parseGrpcTimeout(String(timeout)) !== undefined
+  if (!GRPC_TYPE.test(type) || !isTimeoutValid) {
     stream.close(constants.NGHTTP2_PROTOCOL_ERROR)
     return
   }
-  new Call({ bridging, door, stream, headers, type }).begin()
+  new ServerCall({ context, endpoint, stream, headers, type }).start()
 }
 
 interface CallOptions {
-  readonly bridging: Bridging
-  readonly door: Door
+  readonly context: BridgeContext
+  readonly endpoint: ExposedPort
   readonly stream: ServerHttp2Stream
   readonly headers: IncomingHttpHeaders
   readonly type: string
 }
 
-class Call {
+class ServerCall {
   private readonly options: CallOptions
   private readonly path: string
-  /** Undefined for what the members do not know; they say so. */
+  /** Undefined for an unknown method. */
   private readonly method: MethodName | undefined
-  private readonly health: HealthMethod | Failure | undefined
+  private readonly health: HealthMethod | RpcStatus | undefined
   private readonly isStream: boolean
-  private readonly unframer: Unframer
-  private outside: OutsideRequest | undefined
-  private readonly lines = new AnswerLines()
-  /** The only message of an answer; it leaves with the end, which takes half the work of a stream. */
-  private single: string | undefined
-  private isBegun = false
-  private isOver = false
+  private readonly unframer: GrpcFrameDecoder
+  private external: ExternalRequest | undefined
+  private readonly lines = new LineSplitter()
+  /**
+   * The response of a unary call. It is sent together with the end of the stream, which halves the
+   * work.
+   */
+  private unaryResponse: string | undefined
+  private headersSent = false
+  private isEnded = false
 
   constructor(options: CallOptions) {
     const { headers } = options
@@ -70,14 +95,14 @@ class Call {
     this.path = String(headers[':path'] ?? '')
     const name = this.path.slice(1)
     this.method = Object.hasOwn(METHODS, name) ? (name as MethodName) : undefined
-    this.health = healthMethod(this.path)
+    this.health = parseHealthMethod(this.path)
     const isStream = this.method !== undefined && METHODS[this.method][2] === 'stream'
     this.isStream = isStream || this.health === 'Watch'
-    this.unframer = new Unframer(headers['grpc-encoding']?.toString())
+    this.unframer = new GrpcFrameDecoder(headers['grpc-encoding']?.toString())
   }
 
-  begin(): void {
-    const { stream, bridging } = this.options
+  start(): void {
+    const { stream, context } = this.options
     if (!/^\/.*\//.test(this.path)) {
       this.end({ code: 8, text: `malformed method name: ${JSON.stringify(this.path)}` })
       return
@@ -87,106 +112,106 @@ class Call {
       return
     }
     stream.on('close', () => {
-      this.isOver = true
-      if (this.outside !== undefined) leave(bridging, this.outside)
+      this.isEnded = true
+      if (this.external !== undefined) cancelRequest(context, this.external)
     })
-    // The members themselves say that they do not know a method.
+    // An unknown method is forwarded too, so that the simulated member produces the error.
     const isUnary = this.method !== undefined && !this.isStream
-    if (!isUnary && this.health === undefined) this.enter('')
-    stream.on('data', (piece: Buffer) => {
-      // What follows the one message of a call does not count, and is not kept.
-      if (!this.isHearing) return
-      this.unframer.add(piece)
-      this.takeMessages()
+    if (!isUnary && this.health === undefined) this.submit('')
+    stream.on('data', (chunk: Buffer) => {
+      // Discard data after the single message of a unary call.
+      if (!this.acceptsInput) return
+      this.unframer.add(chunk)
+      this.readMessages()
     })
     stream.on('end', () => this.halfClose())
   }
 
-  private get isHearing(): boolean {
-    return !this.isOver && (this.isStream || this.outside === undefined)
+  private get acceptsInput(): boolean {
+    return !this.isEnded && (this.isStream || this.external === undefined)
   }
 
-  private takeMessages(): void {
-    while (this.isHearing) {
-      const found = this.unframer.next()
-      if (found.kind === 'nothing') return
-      if (found.kind === 'refused') this.abandon(found)
-      else this.take(found.bytes)
+  private readMessages(): void {
+    while (this.acceptsInput) {
+      const result = this.unframer.next()
+      if (result.kind === 'incomplete') return
+      if (result.kind === 'error') this.abort(result)
+      else this.handleMessage(result.bytes)
     }
   }
 
-  private take(bytes: Buffer): void {
+  private handleMessage(bytes: Buffer): void {
     if (this.method === undefined) {
-      this.tellHealth(bytes)
+      this.respondToHealthRequest(bytes)
       return
     }
     const line = lineFromWire(this.method, bytes.toString('latin1'))
     if (line === undefined) {
-      this.abandon(unreadable(this.isStream))
+      this.abort(unmarshalError(this.isStream))
       return
     }
-    if (this.isStream) this.sendOn(line)
-    else this.enter(line)
+    if (this.isStream) this.forwardChunk(line)
+    else this.submit(line)
   }
 
-  private tellHealth(request: Buffer): void {
-    if (typeof this.health !== 'string' || this.isBegun) return
-    const { message, status } = answerHealth(this.health, request)
+  private respondToHealthRequest(request: Buffer): void {
+    if (typeof this.health !== 'string' || this.headersSent) return
+    const { message, status } = handleHealthRequest(this.health, request)
     if (message !== undefined) this.send(message)
     if (status !== undefined) this.end(status)
   }
 
-  private enter(body: string): void {
-    const { bridging, door, stream } = this.options
-    bridging.catchUp('new')
-    this.outside = enter(bridging, door, {
-      isWait: this.isStream,
-      asked: {
+  private submit(body: string): void {
+    const { context, endpoint, stream } = this.options
+    context.catchUp('new')
+    this.external = submitRequest(context, endpoint, {
+      isWatch: this.isStream,
+      request: {
         method: 'POST',
         path: this.path,
-        headers: [CALL_MARK, ...this.metadata()],
+        headers: [GRPC_MARKER_HEADER, ...this.metadata()],
         body,
         ...(this.isStream ? { isOpen: true } : {}),
       },
-      hear: (event) => this.hear(event),
+      onEvent: (event) => this.handleEvent(event),
       reset: () => stream.session?.destroy(),
     })
   }
 
   private metadata(): readonly (readonly [string, string])[] {
     const { headers } = this.options
-    return CALL_METADATA.flatMap((name) => {
+    return GRPC_METADATA_KEYS.flatMap((name) => {
       const value = headers[name]
       return value === undefined ? [] : [[name, String(value)] as const]
     })
   }
 
-  private sendOn(body: string | null): void {
-    const { bridging } = this.options
-    const { outside } = this
-    if (outside === undefined || outside.heard === 'all') return
-    bridging.catchUp('more')
-    bridging.session.act({ kind: 'send', id: outside.id, body })
-    bridging.entered(outside)
+  private forwardChunk(body: string | null): void {
+    const { context } = this.options
+    const { external } = this
+    if (external === undefined || external.received === 'all') return
+    context.catchUp('more')
+    context.session.apply({ kind: 'send', id: external.id, body })
+    context.onScheduled(external)
   }
 
   private halfClose(): void {
-    if (this.isOver) return
-    if (this.isStream && this.outside !== undefined) this.sendOn(null)
-    else if (this.outside === undefined && !this.isBegun) {
-      this.end({ code: 2, text: this.unframer.isWithin ? 'unexpected EOF' : 'EOF' })
+    if (this.isEnded) return
+    if (this.isStream && this.external !== undefined) this.forwardChunk(null)
+    else if (this.external === undefined && !this.headersSent) {
+      this.end({ code: 2, text: this.unframer.hasPartialMessage ? 'unexpected EOF' : 'EOF' })
     }
   }
 
-  private hear(event: TraceEvent): OutsideRequest['heard'] {
+  private handleEvent(event: TraceEvent): ExternalRequest['received'] {
     switch (event.kind) {
       case 'client.head':
         return 'head'
       case 'client.chunk':
-        for (const line of this.lines.take(event.body)) this.hearLine(line)
+        for (const line of this.lines.take(event.body)) this.handleLine(line)
         return 'head'
       case 'client.responded':
-        for (const line of this.lines.end()) this.hearLine(line)
+        for (const line of this.lines.end()) this.handleLine(line)
         this.end(OK)
         return 'all'
       default:
@@ -195,53 +220,53 @@ class Call {
     }
   }
 
-  private hearLine(line: string): void {
-    const heard = wireFromLine(this.method, line)
-    if (heard.kind === 'failed') this.end(heard)
-    else this.send(heard.bytes)
+  private handleLine(line: string): void {
+    const decoded = wireFromLine(this.method, line)
+    if (decoded.kind === 'failed') this.end(decoded)
+    else this.send(decoded.bytes)
   }
 
   private send(message: string): void {
     const { stream } = this.options
     if (stream.destroyed) return
     if (!this.isStream) {
-      this.single = message
+      this.unaryResponse = message
       return
     }
-    this.open()
-    stream.write(framed(message))
-    if (stream.writableLength > MAX_WAITING_BYTES) stream.close(constants.NGHTTP2_CANCEL)
+    this.sendHeaders()
+    stream.write(encodeGrpcFrame(message))
+    if (stream.writableLength > MAX_BUFFERED_BYTES) stream.close(constants.NGHTTP2_CANCEL)
   }
 
-  /** Answers the head, unless that has happened. */
-  private open(): void {
-    if (this.isBegun) return
-    this.isBegun = true
+  /** Sends the response headers if they have not been sent yet. */
+  private sendHeaders(): void {
+    if (this.headersSent) return
+    this.headersSent = true
     const head = { ':status': 200, 'content-type': this.options.type }
     this.options.stream.respond(head, { waitForTrailers: true, ...NO_DATE })
   }
 
-  /** Ends a call that the members may still be at. */
-  private abandon(status: Failure): void {
+  /** Ends the call with an error and cancels it in the simulation. */
+  private abort(status: RpcStatus): void {
     this.end(status)
-    if (this.outside !== undefined) leave(this.options.bridging, this.outside)
+    if (this.external !== undefined) cancelRequest(this.options.context, this.external)
   }
 
-  private end({ code, text }: Failure): void {
+  private end({ code, text }: RpcStatus): void {
     const { stream, type } = this.options
-    if (this.isOver || stream.destroyed) return
-    this.isOver = true
-    const trailers = { 'grpc-status': String(code), 'grpc-message': headerText(text) }
-    const { single } = this
-    if (single !== undefined) this.open()
-    if (this.isBegun) {
+    if (this.isEnded || stream.destroyed) return
+    this.isEnded = true
+    const trailers = { 'grpc-status': String(code), 'grpc-message': encodeGrpcMessage(text) }
+    const { unaryResponse } = this
+    if (unaryResponse !== undefined) this.sendHeaders()
+    if (this.headersSent) {
       stream.on('wantTrailers', () => stream.sendTrailers(trailers))
-      stream.end(single === undefined ? undefined : framed(single))
+      stream.end(unaryResponse === undefined ? undefined : encodeGrpcFrame(unaryResponse))
     } else {
       const head = { ':status': 200, 'content-type': type, ...trailers }
       stream.respond(head, { endStream: true, ...NO_DATE })
     }
-    // What the client still says is read and dropped, so that its half can end.
+    // Discard further input, so that the client's side of the stream can close.
     stream.resume()
   }
 }

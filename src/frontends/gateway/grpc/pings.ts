@@ -1,21 +1,25 @@
 import { constants, type ServerHttp2Session } from 'node:http2'
 
 /** Source: etcd v3.4.23, embed/config.go, DefaultGRPCKeepAliveMinTime. */
-const LEAST_MS = 5000
-/** The same while no call is under way. Source: grpc-go v1.33.3, internal/transport/http2_server.go, defaultPingTimeout. */
-const LEAST_IDLE_MS = 7_200_000
-const MAX_STRIKES = 2
+const MIN_PING_INTERVAL_MS = 5000
+/**
+ * Minimum interval between pings while no call is active.
+ * Source: grpc-go v1.33.3, internal/transport/http2_server.go, defaultPingTimeout.
+ */
+const MIN_IDLE_PING_INTERVAL_MS = 7_200_000
+const MAX_PING_VIOLATIONS = 2
 
 /**
- * Ends a connection whose client asks too often whether the server is there. What the server says in between lets the
- * client begin anew.
- *
- * @param answers Frames of answers that have left on this connection.
- *
+ * Enforces gRPC's keepalive policy: sends GOAWAY to a client that pings too often. Sending a
+ * response resets the count of violations.
+ * @param responseFrames Returns the number of response frames sent on this connection.
  * Source: grpc-go v1.33.3, internal/transport/http2_server.go, handlePing.
  */
-export function limitPings(session: ServerHttp2Session, answers: () => number): void {
-  let [calls, strikes, heardOf, lastAt] = [0, 0, 0, Number.NEGATIVE_INFINITY]
+export function enforceKeepalivePolicy(
+  session: ServerHttp2Session,
+  responseFrames: () => number,
+): void {
+  let [calls, violations, lastResponseFrames, lastAt] = [0, 0, 0, Number.NEGATIVE_INFINITY]
   session.on('stream', (stream) => {
     calls += 1
     stream.once('close', () => {
@@ -24,13 +28,14 @@ export function limitPings(session: ServerHttp2Session, answers: () => number): 
   })
   session.on('ping', () => {
     const now = performance.now()
-    const isSoon = now - lastAt < (calls === 0 ? LEAST_IDLE_MS : LEAST_MS)
+    const isTooSoon =
+      now - lastAt < (calls === 0 ? MIN_IDLE_PING_INTERVAL_MS : MIN_PING_INTERVAL_MS)
     lastAt = now
-    if (answers() !== heardOf) {
-      heardOf = answers()
-      strikes = 0
-    } else if (isSoon) strikes += 1
-    if (strikes <= MAX_STRIKES || session.destroyed) return
+    if (responseFrames() !== lastResponseFrames) {
+      lastResponseFrames = responseFrames()
+      violations = 0
+    } else if (isTooSoon) violations += 1
+    if (violations <= MAX_PING_VIOLATIONS || session.destroyed) return
     session.goaway(constants.NGHTTP2_ENHANCE_YOUR_CALM, 0, Buffer.from('too_many_pings'))
   })
 }

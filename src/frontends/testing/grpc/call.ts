@@ -1,25 +1,25 @@
 import { ms } from '../../../base/time.ts'
-import type { Failure } from '../../../etcd/api/errors.ts'
+import type { RpcStatus } from '../../../etcd/api/errors.ts'
 import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
 import { lineFromWire, wireFromLine } from '../../../etcd/api/protobuf.ts'
-import { CALL_METADATA } from '../../../etcd/client/v3-call.ts'
-import type { Headers, Sent } from '../app-context.ts'
-import { type Connection, DROPPED } from './connection.ts'
+import { GRPC_METADATA_KEYS } from '../../../etcd/client/v3-call.ts'
+import type { HeaderList, RequestHandle } from '../app-context.ts'
+import { CONNECTION_DROPPED, type Connection } from './connection.ts'
 import { callRpc } from './rpc.ts'
 
-/** The class `Metadata` of grpc-js, as far as it matters here. */
+/** The part of grpc-js's `Metadata` class that is used here. */
 export interface Metadata {
-  /** The first value of each name. */
+  /** Returns the first value of each key. */
   getMap(): Readonly<Record<string, string | Buffer>>
 }
 
-/** Who is told of a call's answer: metadata, messages, and the status at last. */
-export interface Listener {
-  /** The member begins to answer. */
+/** Receives the response of a call: metadata, then messages, then the status. */
+export interface CallListener {
+  /** Called when the response headers arrive. */
   onReceiveMetadata(metadata: Metadata): void
-  /** One message, binary. */
+  /** Called with each protobuf-encoded message. */
   onReceiveMessage(message: Buffer): void
-  /** How the call has ended; nothing follows. */
+  /** Called last, with the status of the call. */
   onReceiveStatus(status: {
     readonly code: number
     readonly details: string
@@ -27,21 +27,21 @@ export interface Listener {
   }): void
 }
 
-/** What grpc-js wants to hear when a message is on its way. */
+/** The per-message context that grpc-js passes to a write. */
 interface MessageContext {
-  /** Called when the next one can be sent. */
+  /** Called when the next message can be sent. */
   readonly callback?: (error?: Error | null) => void
 }
 
-/** Codes of gRPC that the client itself gives. */
+/** The gRPC status codes that the client side generates. */
 const CODES = { ok: 0, deadlineExceeded: 4, internal: 13, unavailable: 14 } as const
 
-/** The longest time that a timer of Node can wait, in milliseconds: what is later never comes. */
+/** The maximum delay of a Node timer. A later deadline is treated as no deadline. */
 const MAX_TIMER_MS = 2 ** 31 - 1
 
 /**
- * One call as grpc-js drives it: its messages are binary here and lines of JSON in the simulation.
- *
+ * Implements the call interface of grpc-js. Converts between protobuf messages and the JSON lines
+ * that the simulation uses.
  * Source: grpc-js 1.14.7, src/subchannel-call.ts and src/resolving-call.ts.
  */
 export class GrpcCall {
@@ -49,18 +49,18 @@ export class GrpcCall {
   private readonly path: string
   private readonly method: MethodName | undefined
   private readonly isStream: boolean
-  /** Milliseconds since 1970 on the machine's clock. */
+  /** Milliseconds since the Unix epoch on the machine's clock. */
   private readonly deadlineMs: number
   private metadata: Metadata | undefined
-  private listener: Listener | undefined
-  private sent: Sent | undefined
+  private listener: CallListener | undefined
+  private sent: RequestHandle | undefined
   private stopTimer: () => void = () => undefined
-  /** Messages that the client has not asked for yet. */
+  /** Messages received but not yet requested by `startRead`. */
   private readonly unread: Buffer[] = []
-  private isAwaited = false
-  private isHandingOver = false
-  private hasAll = false
-  private isOver = false
+  private isReadPending = false
+  private isDelivering = false
+  private isResponseComplete = false
+  private isEnded = false
 
   constructor(connection: Connection, path: string, deadline: Date | number) {
     const name = path.slice(1)
@@ -71,177 +71,189 @@ export class GrpcCall {
     this.deadlineMs = Number(deadline)
   }
 
-  /** Begins; a stream is under way from now on, other calls with their message. */
-  start(metadata: Metadata, listener: Listener): void {
+  /**
+   * Starts the call. A streaming call is sent immediately; any other waits for its request message.
+   */
+  start(metadata: Metadata, listener: CallListener): void {
     const { connection } = this
     this.metadata = metadata
     this.listener = listener
-    if (connection.life.over.aborted) return
-    const { refusal } = connection
-    if (refusal !== undefined) {
-      this.end({ code: CODES.unavailable, text: refusal })
+    if (connection.instance.signal.aborted) return
+    const { backoffError } = connection
+    if (backoffError !== undefined) {
+      this.end({ code: CODES.unavailable, text: backoffError })
       return
     }
-    connection.carry(this)
-    this.limit()
-    if (this.isStream) this.ask('')
+    connection.addCall(this)
+    this.startDeadlineTimer()
+    if (this.isStream) this.sendRequest('')
   }
 
-  /** Takes a binary message. */
+  /** Sends a protobuf-encoded message. */
   sendMessageWithContext({ callback }: MessageContext, message: Uint8Array): void {
     if (callback !== undefined) process.nextTick(callback)
-    if (this.isOver) return
+    if (this.isEnded) return
     const bytes = Buffer.from(message).toString('latin1')
     const line = this.method === undefined ? '' : lineFromWire(this.method, bytes)
     if (line === undefined) {
       this.cancelWithStatus(CODES.internal, 'grpc: error unmarshalling request: unexpected EOF')
     } else if (this.isStream) this.sent?.sendMore(Buffer.from(line, 'latin1'))
-    else if (this.sent === undefined) this.ask(line)
+    else if (this.sent === undefined) this.sendRequest(line)
   }
 
-  /** The client has said all. */
+  /** Ends the request stream. */
   halfClose(): void {
-    if (this.isStream && !this.isOver) this.sent?.sendMore(null)
+    if (this.isStream && !this.isEnded) this.sent?.sendMore(null)
   }
 
-  /** The client takes one more message. */
+  /** Requests the next response message. */
   startRead(): void {
-    this.isAwaited = true
-    this.handOver()
+    this.isReadPending = true
+    this.deliverNext()
   }
 
-  /** The client gives up, and hears this status. */
+  /** Cancels the call and reports the given status to the listener. */
   cancelWithStatus(code: number, text: string): void {
-    this.sent?.hangUp()
+    this.sent?.disconnect()
     this.end({ code, text })
   }
 
-  /** Its connection is gone. */
+  /** Fails the call because its connection was lost. */
   drop(): void {
-    this.cancelWithStatus(CODES.unavailable, DROPPED)
+    this.cancelWithStatus(CODES.unavailable, CONNECTION_DROPPED)
   }
 
-  /** See `Carried`. */
+  /** See `ActiveCall.ping`. */
   ping(): void {
     this.sent?.sendMore(Buffer.alloc(0))
   }
 
-  /** `10.10.10.1:2379`. */
+  /** Returns the host and port, such as `10.10.10.1:2379`. */
   getPeer(): string {
     return this.connection.host
   }
 
-  /** For logs only. */
+  /** grpc-js uses the number only for logging. */
   getCallNumber(): number {
     return 0
   }
 
-  /** Departure: credentials of single calls are not asked; members of etcd look at its own token only. */
+  /** Departure: per-call credentials are ignored. etcd reads only its own `token` metadata. */
   setCredentials(): void {}
 
-  /** There is no TLS. */
+  /** Returns null: the simulation has no TLS. */
   getAuthContext(): null {
     return null
   }
 
-  private ask(body: string): void {
+  private sendRequest(body: string): void {
     const { connection, path, isStream } = this
     const rpc = { host: connection.host, path, metadata: this.headers(), body, isOpen: isStream }
-    this.sent = callRpc(connection.life, rpc, {
+    this.sent = callRpc(connection.instance, rpc, {
       begin: () => {
-        connection.hear()
-        if (!this.isOver) this.listener?.onReceiveMetadata(this.newMetadata())
+        connection.handleResponse()
+        if (!this.isEnded) this.listener?.onReceiveMetadata(this.newMetadata())
       },
-      line: (line) => this.hear(line),
+      line: (line) => this.handleLine(line),
       end: () => {
-        this.hasAll = true
-        this.handOver()
+        this.isResponseComplete = true
+        this.deliverNext()
       },
-      fail: (failure) => this.end({ code: CODES.unavailable, text: connection.lose(failure) }),
+      fail: (failure) =>
+        this.end({ code: CODES.unavailable, text: connection.handleFailure(failure) }),
     })
   }
 
-  private headers(): Headers {
-    const given = this.metadata?.getMap() ?? {}
-    const left = this.leftMs()
-    const timeout = left === undefined ? {} : { 'grpc-timeout': timeoutText(left) }
-    const all: Readonly<Record<string, string | Buffer>> = { ...given, ...timeout }
-    return CALL_METADATA.flatMap((name) => {
+  private headers(): HeaderList {
+    const metadata = this.metadata?.getMap() ?? {}
+    const remaining = this.remainingMs()
+    const timeout = remaining === undefined ? {} : { 'grpc-timeout': formatGrpcTimeout(remaining) }
+    const all: Readonly<Record<string, string | Buffer>> = { ...metadata, ...timeout }
+    return GRPC_METADATA_KEYS.flatMap((name) => {
       const value = all[name]
       return value === undefined ? [] : [[name, String(value)] as const]
     })
   }
 
-  /** Undefined when there is no deadline. */
-  private leftMs(): number | undefined {
-    const left = this.deadlineMs - Math.floor(this.connection.life.wallClock() / 1000)
-    return left <= MAX_TIMER_MS ? Math.max(0, left) : undefined
+  /** Returns the time until the deadline, or undefined if there is none. */
+  private remainingMs(): number | undefined {
+    const remaining = this.deadlineMs - Math.floor(this.connection.instance.wallClock() / 1000)
+    return remaining <= MAX_TIMER_MS ? Math.max(0, remaining) : undefined
   }
 
-  private limit(): void {
-    const left = this.leftMs()
-    if (left === undefined) return
-    const text = `Deadline exceeded after ${(left / 1000).toFixed(3)}s,remote_addr=${this.getPeer()}`
-    this.stopTimer = this.connection.life.wake(ms(left), () => {
+  private startDeadlineTimer(): void {
+    const remaining = this.remainingMs()
+    if (remaining === undefined) return
+    const text = `Deadline exceeded after ${(remaining / 1000).toFixed(3)}s,remote_addr=${this.getPeer()}`
+    this.stopTimer = this.connection.instance.setTimer(ms(remaining), () => {
       this.cancelWithStatus(CODES.deadlineExceeded, text)
     })
   }
 
-  private hear(line: string): void {
-    if (this.isOver) return
-    const heard = wireFromLine(this.method, line)
-    if (heard.kind === 'failed') {
-      this.end(heard)
+  private handleLine(line: string): void {
+    if (this.isEnded) return
+    const decoded = wireFromLine(this.method, line)
+    if (decoded.kind === 'failed') {
+      this.end(decoded)
       return
     }
-    this.unread.push(Buffer.from(heard.bytes, 'latin1'))
-    this.handOver()
+    this.unread.push(Buffer.from(decoded.bytes, 'latin1'))
+    this.deliverNext()
   }
 
-  /** Gives the next message to a client that waits for it, and the status behind the last one. */
-  private handOver(): void {
-    if (this.isOver || this.isHandingOver) return
+  /** Delivers the next message if a read is pending, and the status after the last message. */
+  private deliverNext(): void {
+    if (this.isEnded || this.isDelivering) return
     const [message] = this.unread
     if (message === undefined) {
-      if (this.hasAll) this.end({ code: CODES.ok, text: '' })
+      if (this.isResponseComplete) this.end({ code: CODES.ok, text: '' })
       return
     }
-    if (!this.isAwaited) return
-    this.isAwaited = false
-    this.isHandingOver = true
+    if (!this.isReadPending) return
+    this.isReadPending = false
+    this.isDelivering = true
     this.unread.shift()
-    this.tell((listener) => {
-      this.isHandingOver = false
-      if (!this.isOver) listener.onReceiveMessage(message)
-      this.handOver()
+    this.notify((listener) => {
+      this.isDelivering = false
+      if (!this.isEnded) listener.onReceiveMessage(message)
+      this.deliverNext()
     })
   }
 
-  private end({ code, text }: Failure): void {
-    if (this.isOver) return
-    this.isOver = true
+  private end({ code, text }: RpcStatus): void {
+    if (this.isEnded) return
+    this.isEnded = true
     this.stopTimer()
-    this.connection.release(this)
-    this.tell((listener) =>
+    this.connection.removeCall(this)
+    this.notify((listener) =>
       listener.onReceiveStatus({ code, details: text, metadata: this.newMetadata() }),
     )
   }
 
-  /** What the client's code throws is its own: it may not end the work here. */
-  private tell(job: (listener: Listener) => void): void {
+  /**
+   * Calls the listener on the next tick, so that an exception in client code cannot interrupt this
+   * class.
+   */
+  private notify(job: (listener: CallListener) => void): void {
     const { listener, connection } = this
     process.nextTick(() => {
-      if (listener !== undefined && !connection.life.over.aborted) job(listener)
+      if (listener !== undefined && !connection.instance.signal.aborted) job(listener)
     })
   }
 
-  /** The package of gRPC belongs to the code under test: its class comes with what it sends. */
+  /**
+   * grpc-js is a dependency of the application, not of etcdsim, so take the class from the metadata
+   * that it sent.
+   */
   private newMetadata(): Metadata {
-    const { constructor: made } = this.metadata ?? {}
-    return new (made as new () => Metadata)()
+    const { constructor: metadataClass } = this.metadata ?? {}
+    return new (metadataClass as new () => Metadata)()
   }
 }
 
-/** At most eight digits. Source: grpc-js 1.14.7, src/deadline.ts, getDeadlineTimeoutString. */
-const timeoutText = (left: number): string =>
-  left < 1e8 ? `${Math.ceil(left)}m` : `${Math.ceil(left / 1000)}S`
+/**
+ * Formats a `grpc-timeout` value, which has at most eight digits.
+ * Source: grpc-js 1.14.7, src/deadline.ts, getDeadlineTimeoutString.
+ */
+const formatGrpcTimeout = (remaining: number): string =>
+  remaining < 1e8 ? `${Math.ceil(remaining)}m` : `${Math.ceil(remaining / 1000)}S`

@@ -1,14 +1,21 @@
-import { currentLife, type Life, refuseOutside } from '../app-context.ts'
-import { GrpcCall } from './call.ts'
-import { CONNECTIVITY, Connection, type ConnectionOptions } from './connection.ts'
+// A grpc-js transport that sends calls into the simulation instead of over a socket.
+//
+// etcd3.ts plugs `GrpcChannel` into the npm client `etcd3` through `channelFactoryOverride`. A
+// channel creates a `GrpcCall` for each RPC and shares one `Connection` (connectivity state,
+// backoff, keepalive) per application instance and host. rpc.ts sends a call as a simulated HTTP
+// request whose body is JSON lines. The upstream counterparts are the channel, subchannel and call
+// classes of grpc-js 1.14.7.
 
-/** The connections of each program, by host. */
-const connections = new WeakMap<Life, Map<string, Connection>>()
+import { type AppInstance, currentAppInstance, throwOutsideApp } from '../app-context.ts'
+import { GrpcCall } from './call.ts'
+import { CONNECTIVITY_STATES, Connection, type ConnectionOptions } from './connection.ts'
+
+/** The connections of each application instance, by host. */
+const connections = new WeakMap<AppInstance, Map<string, Connection>>()
 
 /**
- * A channel of gRPC into the simulation, in place of one of grpc-js. It belongs to whichever simulated machine uses
- * it.
- *
+ * Replaces the `Channel` of grpc-js. Calls are sent from the machine of the application instance
+ * that makes them.
  * Source: grpc-js 1.14.7, src/channel.ts.
  */
 export class GrpcChannel {
@@ -16,34 +23,34 @@ export class GrpcChannel {
   private readonly options: ConnectionOptions
   private isClosed = false
 
-  /** @param target `10.10.10.1:2379`, perhaps with a scheme such as `dns:`. */
+  /** @param target Host and port, optionally with a scheme: `dns:10.10.10.1:2379`. */
   constructor(target: string, options: ConnectionOptions) {
     this.target = target
     this.options = options
   }
 
-  /** Calls under way go on. */
+  /** Closes the channel. In-flight calls continue. */
   close(): void {
     this.isClosed = true
   }
 
-  /** Its address, as it was given. */
+  /** Returns the target passed to the constructor. */
   getTarget(): string {
     return this.target
   }
 
-  /** Gives gRPC's number of the connection's state, and perhaps begins to connect. */
+  /** Returns the gRPC connectivity state, and starts connecting if `tryToConnect` is set. */
   getConnectivityState(tryToConnect: boolean): number {
-    if (this.isClosed) return CONNECTIVITY.shutdown
-    // A client can be closed when all code is over.
-    if (currentLife() === undefined) return CONNECTIVITY.idle
+    if (this.isClosed) return CONNECTIVITY_STATES.shutdown
+    // A client may be closed after `runApp` has returned.
+    if (currentAppInstance() === undefined) return CONNECTIVITY_STATES.idle
     const connection = this.connection()
     const { state } = connection
     if (tryToConnect) connection.connect()
-    return CONNECTIVITY[state]
+    return CONNECTIVITY_STATES[state]
   }
 
-  /** Calls back when the state is another, or with an error at the deadline. */
+  /** Calls back when the state differs from `state`, or with an error at the deadline. */
   watchConnectivityState(
     state: number,
     deadline: Date | number,
@@ -51,37 +58,35 @@ export class GrpcChannel {
   ): void {
     if (this.isClosed) throw new Error('Channel has been shut down')
     const connection = this.connection()
-    const { life } = connection
-    if (CONNECTIVITY[connection.state] !== state) {
+    const { instance } = connection
+    if (CONNECTIVITY_STATES[connection.state] !== state) {
       process.nextTick(callback)
       return
     }
-    const forget = connection.onceChanged(() => {
+    const unsubscribe = connection.onceChanged(() => {
       stopTimer()
       process.nextTick(callback)
     })
-    const left = Number(deadline) * 1000 - life.wallClock()
-    const stopTimer = Number.isFinite(left)
-      ? life.wake(left, () => {
-          forget()
+    const remaining = Number(deadline) * 1000 - instance.wallClock()
+    const stopTimer = Number.isFinite(remaining)
+      ? instance.setTimer(remaining, () => {
+          unsubscribe()
           callback(new Error('Deadline passed without connectivity state change'))
         })
       : () => undefined
   }
 
   /**
-   * Only statistics want it.
-   *
-   * @throws {Error} always.
+   * Not supported.
+   * @throws {Error} Always.
    */
   getChannelzRef(): never {
-    throw new Error('A simulated channel has no statistics for channelz.')
+    throw new Error('Simulated channels do not support channelz.')
   }
 
   /**
-   * Begins nothing yet: see `GrpcCall.start`.
-   *
-   * @param deadline Milliseconds since 1970 on the machine's clock.
+   * Creates a call. Nothing is sent before `GrpcCall.start`.
+   * @param deadline Milliseconds since the Unix epoch on the machine's clock.
    */
   createCall(path: string, deadline: Date | number): GrpcCall {
     if (this.isClosed) throw new Error('Channel has been shut down')
@@ -89,12 +94,12 @@ export class GrpcChannel {
   }
 
   private connection(): Connection {
-    const life = currentLife() ?? refuseOutside()
-    const ofLife = connections.get(life) ?? new Map<string, Connection>()
-    connections.set(life, ofLife)
+    const instance = currentAppInstance() ?? throwOutsideApp()
+    const byHost = connections.get(instance) ?? new Map<string, Connection>()
+    connections.set(instance, byHost)
     const host = this.target.replace(/^.*[:/](?=[^:/]+:\d+$)/, '')
-    const connection = ofLife.get(host) ?? new Connection(life, host, this.options)
-    ofLife.set(host, connection)
+    const connection = byHost.get(host) ?? new Connection(instance, host, this.options)
+    byHost.set(host, connection)
     return connection
   }
 }

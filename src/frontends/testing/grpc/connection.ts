@@ -1,149 +1,156 @@
 import { ms } from '../../../base/time.ts'
-import type { Life, WebFailure } from '../app-context.ts'
-import { SOCKET_LIMITS, socketError } from '../socket.ts'
+import type { AppInstance, RequestFailure } from '../app-context.ts'
+import { createSocketError, SOCKET_TIMEOUTS } from '../socket.ts'
 
-/** States of a connection by gRPC's numbers. */
-export const CONNECTIVITY = { idle: 0, connecting: 1, ready: 2, failing: 3, shutdown: 4 } as const
+/** The values of gRPC's `ConnectivityState`. `failing` is TRANSIENT_FAILURE. */
+export const CONNECTIVITY_STATES = {
+  idle: 0,
+  connecting: 1,
+  ready: 2,
+  failing: 3,
+  shutdown: 4,
+} as const
 
-/** What a connection can be. */
-type State = Exclude<keyof typeof CONNECTIVITY, 'shutdown'>
+/** The states of an open connection. */
+type State = Exclude<keyof typeof CONNECTIVITY_STATES, 'shutdown'>
 
-/** Options of a channel that matter to its connection; the names are gRPC's. */
+/** The gRPC channel options that affect the connection. */
 export interface ConnectionOptions {
   readonly 'grpc.initial_reconnect_backoff_ms'?: number
   readonly 'grpc.max_reconnect_backoff_ms'?: number
-  /** Without it nobody notices that a machine has lost its power. */
+  /** Without keepalive pings, the client does not notice that a server has lost power. */
   readonly 'grpc.keepalive_time_ms'?: number
   readonly 'grpc.keepalive_timeout_ms'?: number
 }
 
 /** Source: grpc-js 1.14.7, src/backoff-timeout.ts. */
-const BACK_OFF = { firstMs: 1000, mostMs: 120_000, growth: 1.6, jitter: 0.2 }
+const BACKOFF = { initialMs: 1000, maxMs: 120_000, growth: 1.6, jitter: 0.2 }
 /** Source: grpc-js 1.14.7, src/transport.ts. */
 const KEEPALIVE_TIMEOUT_MS = 20_000
 
-/** A call that ends with its connection. */
-interface Carried {
-  /** Its connection is gone. */
+/** A call in flight on a connection. */
+interface ActiveCall {
+  /** Fails the call because the connection was lost. */
   drop(): void
-  /** Asks over its own connection whether that still stands; the call fails when it does not. */
+  /**
+   * Writes an empty chunk on the call's own simulated connection, which fails the call if the
+   * server has lost it.
+   */
   ping(): void
 }
 
 /**
- * What a program knows of its connection to one member. All its channels there share it, as those of grpc-js do.
- *
- * Departure: each call dials for itself. The state follows from what becomes of the calls.
- *
+ * The state of an application instance's connection to one member. All its channels to that member
+ * share it, like a subchannel in grpc-js.
+ * Departure: each call dials separately, and the connectivity state is derived from the outcomes of
+ * the calls.
  * Source: grpc-js 1.14.7, src/subchannel.ts.
  */
 export class Connection {
-  readonly life: Life
-  /** `10.10.10.1:2379`. */
+  readonly instance: AppInstance
+  /** Host and port, such as `10.10.10.1:2379`. */
   readonly host: string
   private readonly options: ConnectionOptions
-  private readonly calls = new Set<Carried>()
+  private readonly calls = new Set<ActiveCall>()
   private readonly watchers = new Set<() => void>()
   private current: State = 'idle'
   private nextDelayMs: number
-  private triesAgainAt = 0
-  /** Somebody waits for the connection while nobody may dial. */
-  private isWanted = false
-  private isKept = false
+  private retryAt = 0
+  /** True if `connect` was called during backoff. */
+  private isConnectPending = false
+  private isKeepaliveActive = false
   private lastError = ''
 
-  constructor(life: Life, host: string, options: ConnectionOptions) {
-    this.life = life
+  constructor(instance: AppInstance, host: string, options: ConnectionOptions) {
+    this.instance = instance
     this.host = host
     this.options = options
-    this.nextDelayMs = this.firstDelayMs
+    this.nextDelayMs = this.initialBackoffMs
   }
 
-  /** Failing: nobody may dial until some time has passed. */
+  /** The state is `failing` during backoff. */
   get state(): State {
     return this.current
   }
 
-  /** Why no call can be made now; undefined when one can. */
-  get refusal(): string | undefined {
+  /** The error that new calls fail with during backoff; otherwise undefined. */
+  get backoffError(): string | undefined {
     return this.current === 'failing' ? this.lastError : undefined
   }
 
-  /** Calls back once, when the state has changed. What it returns takes that back. */
+  /** Calls back once, on the next state change. Returns a function that unsubscribes. */
   onceChanged(callback: () => void): () => void {
     this.watchers.add(callback)
     return () => this.watchers.delete(callback)
   }
 
-  /** Connects without a call. */
+  /** Starts connecting without making a call. */
   connect(): void {
-    if (this.current === 'failing') this.isWanted = true
+    if (this.current === 'failing') this.isConnectPending = true
     if (this.current !== 'idle') return
     this.beginDial()
     this.probe(Number.POSITIVE_INFINITY, (failure) => {
-      if (failure === undefined) this.hear()
-      else this.lose(failure)
+      if (failure === undefined) this.handleResponse()
+      else this.handleFailure(failure)
     })
   }
 
-  /** A call is under way. */
-  carry(call: Carried): void {
+  addCall(call: ActiveCall): void {
     this.calls.add(call)
     if (this.current === 'idle') this.beginDial()
     this.keepAlive()
   }
 
-  /** A call is over. */
-  release(call: Carried): void {
+  removeCall(call: ActiveCall): void {
     this.calls.delete(call)
   }
 
-  /** The member has said something. */
-  hear(): void {
-    this.nextDelayMs = this.firstDelayMs
-    this.turn('ready')
+  /** Marks the connection as ready and resets the backoff. */
+  handleResponse(): void {
+    this.nextDelayMs = this.initialBackoffMs
+    this.setState('ready')
   }
 
-  /** A call has lost its connection, or got none. Gives gRPC's words for it. */
-  lose(failure: WebFailure): string {
-    const words = sayBroken(failure, this.host)
+  /** Handles a lost connection or a failed dial. Returns the gRPC status message for the call. */
+  handleFailure(failure: RequestFailure): string {
+    const message = formatConnectionError(failure, this.host)
     if (failure === 'reset') {
-      this.turn('idle')
-      return words
+      this.setState('idle')
+      return message
     }
-    // A member that was there a moment ago is dialled anew, too.
+    // A failure on a ready connection counts as a failed redial.
     if (this.current === 'idle' || this.current === 'ready') this.beginDial()
-    this.lastError = `No connection established. Last error: Error: ${words}. Resolution note: `
-    const waits = this.triesAgainAt - this.life.monotonic()
-    if (this.current !== 'failing' && waits > 0) {
-      this.turn('failing')
-      this.life.wake(waits, () => this.tryAgain())
-    } else if (this.current !== 'failing') this.turn('idle')
+    this.lastError = `No connection established. Last error: Error: ${message}. Resolution note: `
+    const backoffUs = this.retryAt - this.instance.monotonic()
+    if (this.current !== 'failing' && backoffUs > 0) {
+      this.setState('failing')
+      this.instance.setTimer(backoffUs, () => this.endBackoff())
+    } else if (this.current !== 'failing') this.setState('idle')
     return this.lastError
   }
 
-  private get firstDelayMs(): number {
-    return this.options['grpc.initial_reconnect_backoff_ms'] ?? BACK_OFF.firstMs
+  private get initialBackoffMs(): number {
+    return this.options['grpc.initial_reconnect_backoff_ms'] ?? BACKOFF.initialMs
   }
 
   private beginDial(): void {
-    const { growth, jitter, mostMs } = BACK_OFF
+    const { growth, jitter, maxMs } = BACKOFF
     const delay = this.nextDelayMs
-    this.triesAgainAt = this.life.monotonic() + ms(Math.round(delay))
-    const most = this.options['grpc.max_reconnect_backoff_ms'] ?? mostMs
-    const longer = Math.min(delay * growth, most)
-    this.nextDelayMs = longer * (1 + jitter * (2 * this.life.random() - 1))
-    this.turn('connecting')
+    this.retryAt = this.instance.monotonic() + ms(Math.round(delay))
+    const maxDelay = this.options['grpc.max_reconnect_backoff_ms'] ?? maxMs
+    const longer = Math.min(delay * growth, maxDelay)
+    this.nextDelayMs = longer * (1 + jitter * (2 * this.instance.random() - 1))
+    this.setState('connecting')
   }
 
-  private tryAgain(): void {
-    this.turn('idle')
-    if (!this.isWanted) return
-    this.isWanted = false
+  private endBackoff(): void {
+    this.setState('idle')
+    if (!this.isConnectPending) return
+    this.isConnectPending = false
     this.connect()
   }
 
-  private turn(state: State): void {
+  private setState(state: State): void {
     if (this.current === state) return
     this.current = state
     for (const watcher of [...this.watchers]) {
@@ -153,21 +160,21 @@ export class Connection {
   }
 
   /**
-   * Asks now and then whether the member is there, as long as calls wait for it; and it asks over the connection of
-   * each call, for a member that has started anew answers, too, but knows none of them.
+   * Pings the member periodically while calls are in flight. Each call's connection is pinged too,
+   * because a restarted member responds to the probe but has lost those calls.
    */
   private keepAlive(): void {
-    const everyMs = this.options['grpc.keepalive_time_ms']
-    if (everyMs === undefined || this.isKept) return
-    this.isKept = true
-    this.life.wake(ms(everyMs), () => {
-      this.isKept = false
+    const intervalMs = this.options['grpc.keepalive_time_ms']
+    if (intervalMs === undefined || this.isKeepaliveActive) return
+    this.isKeepaliveActive = true
+    this.instance.setTimer(ms(intervalMs), () => {
+      this.isKeepaliveActive = false
       if (this.calls.size === 0) return
       const timeoutMs = this.options['grpc.keepalive_timeout_ms'] ?? KEEPALIVE_TIMEOUT_MS
-      this.isKept = true
+      this.isKeepaliveActive = true
       for (const call of this.calls) call.ping()
       this.probe(ms(timeoutMs), (failure) => {
-        this.isKept = false
+        this.isKeepaliveActive = false
         if (failure === undefined) this.keepAlive()
         else this.dropAll()
       })
@@ -175,31 +182,33 @@ export class Connection {
   }
 
   private dropAll(): void {
-    this.turn('idle')
+    this.setState('idle')
     for (const call of [...this.calls]) call.drop()
   }
 
-  /** Stands for what HTTP/2 asks by frames of its own. */
-  private probe(timeoutUs: number, tell: (failure?: WebFailure) => void): void {
+  /** Sends `GET /version` in place of an HTTP/2 handshake or PING frame. */
+  private probe(timeoutUs: number, callback: (failure?: RequestFailure) => void): void {
     const url = new URL(`http://${this.host}/version`)
-    const connectUs = Math.min(timeoutUs, SOCKET_LIMITS.connectUs)
-    const limits = { connectUs, silenceUs: timeoutUs }
+    const connectTimeoutUs = Math.min(timeoutUs, SOCKET_TIMEOUTS.connectTimeoutUs)
+    const limits = { connectTimeoutUs, readTimeoutUs: timeoutUs }
     const headers = [['Host', this.host]] as const
     const request = { method: 'GET', url, headers, body: Buffer.alloc(0), ...limits }
-    this.life.send(request, {
+    this.instance.send(request, {
       head: () => undefined,
       data: () => undefined,
-      end: () => tell(),
-      fail: (failure) => tell(failure),
+      end: () => callback(),
+      fail: (failure) => callback(failure),
     })
   }
 }
 
-/** What a call is told whose connection is gone. */
-export const DROPPED = 'Connection dropped'
+/** The grpc-js status message for a lost connection. */
+export const CONNECTION_DROPPED = 'Connection dropped'
 
-/** Why a call to a member has failed, in the words of gRPC or of the operating system. */
-export function sayBroken(failure: WebFailure, member: string): string {
+/** Returns the error message that gRPC or the operating system gives for a failed connection. */
+export function formatConnectionError(failure: RequestFailure, member: string): string {
   const [host = '', port] = member.split(':')
-  return failure === 'reset' ? DROPPED : socketError(failure, host, Number(port)).message
+  return failure === 'reset'
+    ? CONNECTION_DROPPED
+    : createSocketError(failure, host, Number(port)).message
 }

@@ -1,62 +1,65 @@
-import type { GrpcCall, Listener, Metadata } from './call.ts'
+import type { CallListener, GrpcCall, Metadata } from './call.ts'
 import { GrpcChannel } from './channel.ts'
 import type { ConnectionOptions } from './connection.ts'
 
-/** What `etcd3` tells of a call that it is about to make. */
+/** The argument that `etcd3` passes to `defaultCallOptions`. */
 interface CallContext {
   readonly service: string
   readonly method: string
 }
 
-/** Options of the npm client `etcd3` that are completed here. */
-interface Completed {
+/** The `etcd3` options that are extended rather than replaced. */
+interface ExtendedOptions {
   readonly grpcOptions?: object
   readonly defaultCallOptions?: object | ((context: CallContext) => object)
 }
 
-/** What leads the npm client `etcd3` into the simulation. */
+/** The options that connect the npm client `etcd3` to the simulation. */
 export interface SimulatedEtcd3 {
   readonly hosts: string[]
   readonly grpcOptions: {
-    /** Makes a channel in place of one of grpc-js. */
+    /** Creates a simulated channel in place of a grpc-js one. */
     readonly channelFactoryOverride: (
       target: string,
       credentials: unknown,
       options: ConnectionOptions,
     ) => GrpcChannel
   }
-  /** Those of the program; and what asks for a token stays in the simulation, too. */
+  /**
+   * Returns the caller's own call options, plus an interceptor that keeps `Authenticate` calls
+   * inside the simulation.
+   */
   readonly defaultCallOptions: (context: CallContext) => object
 }
 
 /**
- * Options of one's own for `etcd3`, with ways into the simulation.
- *
- * @param hosts URLs of the members.
+ * Extends the caller's `etcd3` options so that the client connects to the simulation.
+ * @param hosts Client URLs of the members.
  */
-export function etcd3Options<O extends object>(
+export function createEtcd3Options<O extends object>(
   hosts: readonly string[],
-  own: O,
+  base: O,
 ): O & SimulatedEtcd3 {
-  const { grpcOptions, defaultCallOptions: usual } = own as Completed
+  const { grpcOptions, defaultCallOptions: baseCallOptions } = base as ExtendedOptions
   return {
-    ...own,
+    ...base,
     hosts: [...hosts],
     grpcOptions: {
       ...grpcOptions,
       channelFactoryOverride: (target, _, options) => new GrpcChannel(target, options),
     },
     defaultCallOptions(context) {
-      const options = (typeof usual === 'function' ? usual(context) : usual) ?? {}
-      // It asks for its token by a channel without the options above.
-      const isToken = context.service === 'Auth' && context.method === 'authenticate'
-      return isToken ? { ...options, interceptors: [askForToken] } : options
+      const options =
+        (typeof baseCallOptions === 'function' ? baseCallOptions(context) : baseCallOptions) ?? {}
+      // etcd3 authenticates over a separate channel that ignores `grpcOptions`.
+      const isAuthenticate = context.service === 'Auth' && context.method === 'authenticate'
+      return isAuthenticate ? { ...options, interceptors: [redirectToSimulation] } : options
     },
   }
 }
 
-/** What grpc-js hands to an interceptor. */
-interface Intercepted {
+/** The options that grpc-js passes to an interceptor. */
+interface InterceptorOptions {
   readonly deadline?: Date | number
   readonly method_definition: {
     readonly path: string
@@ -66,21 +69,20 @@ interface Intercepted {
 }
 
 /**
- * Makes one call through the simulation that was to leave by a real channel. That channel is asked for its address,
- * and never connects.
- *
+ * An interceptor that sends a call through the simulation instead of its real channel. The real
+ * channel supplies only the address and never connects.
  * Source: grpc-js 1.14.7, src/client-interceptors.ts, InterceptingCallInterface.
  */
-function askForToken(
-  options: Intercepted,
-  next: (options: Intercepted) => Pick<GrpcCall, 'getPeer'>,
+function redirectToSimulation(
+  options: InterceptorOptions,
+  next: (options: InterceptorOptions) => Pick<GrpcCall, 'getPeer'>,
 ): object {
   const { path, requestSerialize, responseDeserialize } = options.method_definition
   const target = next({ ...options, deadline: Number.POSITIVE_INFINITY }).getPeer()
   const channel = new GrpcChannel(target, {})
   const call = channel.createCall(path, options.deadline ?? Number.POSITIVE_INFINITY)
   return {
-    start(metadata: Metadata, listener: Listener) {
+    start(metadata: Metadata, listener: CallListener) {
       call.start(metadata, {
         onReceiveMetadata: (head) => listener.onReceiveMetadata(head),
         onReceiveMessage: (bytes) => listener.onReceiveMessage(responseDeserialize(bytes)),

@@ -1,65 +1,68 @@
-import { AnswerLines, CALL_MARK } from '../../../etcd/client/v3-call.ts'
-import type { Headers, Life, Sent, WebFailure } from '../app-context.ts'
-import { SOCKET_LIMITS } from '../socket.ts'
+import { GRPC_MARKER_HEADER, LineSplitter } from '../../../etcd/client/v3-call.ts'
+import type { AppInstance, HeaderList, RequestFailure, RequestHandle } from '../app-context.ts'
+import { SOCKET_TIMEOUTS } from '../socket.ts'
 
-/** A call of gRPC as simulated members read it. */
-export interface Rpc {
-  /** `10.10.10.1:2379`. */
+/** A gRPC call in the form that simulated members accept. */
+export interface RpcRequest {
+  /** Host and port, such as `10.10.10.1:2379`. */
   readonly host: string
-  /** `/etcdserverpb.KV/Put`. */
+  /** The method path, such as `/etcdserverpb.KV/Put`. */
   readonly path: string
-  readonly metadata: Headers
-  /** Lines of JSON, as bytes. */
+  readonly metadata: HeaderList
+  /** JSON lines, one character per byte. */
   readonly body: string
-  /** Further messages follow. */
+  /** True if more request messages follow. */
   readonly isOpen: boolean
 }
 
-/** Who is told of its answer. */
-export interface RpcCaller {
-  /** The member has begun to answer. */
+/** Receives the response of a call, one JSON line per message. */
+export interface RpcResponseHandler {
+  /** Called when the response headers arrive. */
   begin(): void
   line(line: string): void
   end(): void
-  fail(failure: WebFailure): void
+  fail(failure: RequestFailure): void
 }
 
-const isRpc = (headers: Headers): boolean =>
+const isGrpcResponse = (headers: HeaderList): boolean =>
   headers.some(([name, value]) => /^content-type$/i.test(name) && value === 'application/grpc')
 
-/** Makes a call from the machine of a life. Whoever does not speak gRPC there resets the connection. */
+/**
+ * Sends a call from an application instance's machine. A response that is not gRPC counts as a
+ * connection reset.
+ */
 export function callRpc(
-  life: Life,
-  { host, path, metadata, body, isOpen }: Rpc,
-  caller: RpcCaller,
-): Sent {
-  const lines = new AnswerLines()
-  const tell = (heard: readonly string[]): void => {
-    for (const line of heard) caller.line(line)
+  instance: AppInstance,
+  { host, path, metadata, body, isOpen }: RpcRequest,
+  handler: RpcResponseHandler,
+): RequestHandle {
+  const lines = new LineSplitter()
+  const emitLines = (received: readonly string[]): void => {
+    for (const line of received) handler.line(line)
   }
   const request = {
     method: 'POST',
     url: new URL(path, `http://${host}`),
-    headers: [CALL_MARK, ...metadata],
+    headers: [GRPC_MARKER_HEADER, ...metadata],
     body: Buffer.from(body, 'latin1'),
     isOpen,
-    ...SOCKET_LIMITS,
+    ...SOCKET_TIMEOUTS,
   }
-  const sent = life.send(request, {
+  const sent = instance.send(request, {
     head(_, headers) {
-      if (isRpc(headers)) {
-        caller.begin()
+      if (isGrpcResponse(headers)) {
+        handler.begin()
         return
       }
-      sent.hangUp()
-      caller.fail('reset')
+      sent.disconnect()
+      handler.fail('reset')
     },
-    data: (piece) => tell(lines.take(piece.toString('latin1'))),
+    data: (chunk) => emitLines(lines.take(chunk.toString('latin1'))),
     end() {
-      tell(lines.end())
-      caller.end()
+      emitLines(lines.end())
+      handler.end()
     },
-    fail: (failure) => caller.fail(failure),
+    fail: (failure) => handler.fail(failure),
   })
   return sent
 }

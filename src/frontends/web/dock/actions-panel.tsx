@@ -1,26 +1,28 @@
-import { type Fault, sayFault } from '../fault.ts'
-import { breakNow } from '../player.ts'
-import { isBusy, picture, reel } from '../state.ts'
+import { type Fault, formatFault } from '../fault.ts'
+import { injectFault } from '../player.ts'
+import { currentFrame, currentRun, isBusy } from '../state.ts'
 
-/** All that can be done to the machines one by one, and to the rule that keeps one token for one cluster. */
-export function Deeds() {
-  const { machines, edition } = reel.value
-  const fitting = (who: string): readonly Fault['does'][] =>
-    picture.value.actors[who]?.word === 'off' ? ['on', 'new'] : ['off']
-  const deeds: readonly Pick<Fault, 'does' | 'who'>[] = [
-    ...machines.flatMap(({ name: who }) => fitting(who).map((does) => ({ does, who }))),
-    ...(edition === '0.4' ? [{ does: 'silence', who: '' } as const] : []),
+/** Buttons to crash or boot each machine and, for etcd 0.4, to inject the split-brain bug. */
+export function MachineActions() {
+  const { machines, etcdVersion } = currentRun.value
+  const fitting = (target: string): readonly Fault['action'][] =>
+    currentFrame.value.actors[target]?.status === 'off' ? ['boot', 'replace'] : ['crash']
+  const faults: readonly Pick<Fault, 'action' | 'target'>[] = [
+    ...machines.flatMap(({ name: target }) =>
+      fitting(target).map((action) => ({ action, target })),
+    ),
+    ...(etcdVersion === '0.4' ? [{ action: 'inject-bug', target: '' } as const] : []),
   ]
   return (
     <p class="faults">
-      {deeds.map((deed) => (
+      {faults.map((fault) => (
         <button
           type="button"
-          key={sayFault(deed)}
+          key={formatFault(fault)}
           disabled={isBusy.value}
-          onClick={() => void breakNow(deed)}
+          onClick={() => void injectFault(fault)}
         >
-          {sayFault(deed)}
+          {formatFault(fault)}
         </button>
       ))}
     </p>

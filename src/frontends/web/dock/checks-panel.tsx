@@ -1,28 +1,30 @@
 import type { PlaybackViolation } from '../../../analysis/render/playback/violations.ts'
 import { saveRun, seek } from '../player.ts'
-import { violations, playback, positionOf, reel, sayTime } from '../state.ts'
+import { currentRun, formatTimestamp, frameIndexOf, playback, violations } from '../state.ts'
 
-/** What must always be true, and how it came to it when it was not. */
-export function Checks() {
-  const { checks, fingerprint, seed } = reel.value
-  const broken = violations.value
-  const last = broken.at(-1)
-  const held = checks.filter(({ name }) => !broken.some(({ rule }) => rule === name))
+/** Lists the invariants, and the events that led to the latest violation. */
+export function ChecksPanel() {
+  const { checks, fingerprint, seed } = currentRun.value
+  const violated = violations.value
+  const last = violated.at(-1)
+  const held = checks.filter(({ name }) => !violated.some(({ invariant }) => invariant === name))
   return (
     <>
-      {last !== undefined && <Broken key={last.rule} violation={last} />}
-      {broken.length > 1 && <h3>Broken before</h3>}
-      {broken.slice(0, -1).map(({ rule, seq, short }) => (
-        <p key={rule}>
-          <button type="button" class="link" onClick={() => seek(pictureOf(seq))}>
+      {last !== undefined && <ViolationDetails key={last.invariant} violation={last} />}
+      {violated.length > 1 && <h3>Earlier violations</h3>}
+      {violated.slice(0, -1).map(({ invariant, seq, short }) => (
+        <p key={invariant}>
+          <button type="button" class="link" onClick={() => seek(frameIndexOfEvent(seq))}>
             {short}
           </button>
         </p>
       ))}
-      <h3>{broken.length === 0 ? 'All checks hold' : `The other ${held.length} checks hold`}</h3>
-      <ul class="held">
-        {held.map(({ name, claim }) => (
-          <li key={name}>{claim}</li>
+      <h3>
+        {violated.length === 0 ? 'All invariants hold' : `The other ${held.length} invariants hold`}
+      </h3>
+      <ul class="invariants">
+        {held.map(({ name, description }) => (
+          <li key={name}>{description}</li>
         ))}
       </ul>
       <p class="quiet">
@@ -30,37 +32,37 @@ export function Checks() {
       </p>
       <p class="quiet">
         <button type="button" class="link" onClick={() => void saveRun('yaml')}>
-          Save this run as a story
-        </button>
-        , and <span class="code">etcdsim run</span> gives the same.
+          Save this run as a scenario
+        </button>{' '}
+        to reproduce it with <span class="code">etcdsim run</span>.
       </p>
     </>
   )
 }
 
-const pictureOf = (seq: number): number => positionOf(playback.value.pictures, seq)
+const frameIndexOfEvent = (seq: number): number => frameIndexOf(playback.value.frames, seq)
 
-function Broken({ violation }: { violation: PlaybackViolation }) {
-  const { rule, claim, causes, seq } = violation
-  const words = rule.replaceAll('-', ' ')
+function ViolationDetails({ violation }: { violation: PlaybackViolation }) {
+  const { invariant, message: description, causes, seq } = violation
+  const title = invariant.replaceAll('-', ' ')
   return (
     <section>
-      <p class="bad">✕ Broken rule</p>
+      <p class="bad">✕ Invariant violated</p>
       <h2>
-        <button type="button" onClick={() => seek(pictureOf(seq))}>
-          {words.charAt(0).toUpperCase() + words.slice(1)}
+        <button type="button" onClick={() => seek(frameIndexOfEvent(seq))}>
+          {title.charAt(0).toUpperCase() + title.slice(1)}
         </button>
       </h2>
-      <p>{claim}</p>
-      <h3>How it came to this</h3>
+      <p>{description}</p>
+      <h3>Events leading to the violation</h3>
       <ol class="causes">
-        {causes.map(({ t, say }, position) => (
+        {causes.map(({ t, text }, position) => (
           <li
-            key={`${t} ${say}`}
+            key={`${t} ${text}`}
             aria-current={position === causes.length - 1 ? 'step' : undefined}
           >
-            <time>{sayTime(t)}</time>
-            <span>{say}</span>
+            <time>{formatTimestamp(t)}</time>
+            <span>{text}</span>
           </li>
         ))}
       </ol>

@@ -1,81 +1,95 @@
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import type { Picture } from '../../../analysis/render/playback/frames.ts'
-import type { Actor } from '../../../analysis/render/playback/scene.ts'
-import type { Difference } from '../difference.ts'
-import type { Reel } from '../play.ts'
-import { firstDifference, seek } from '../player.ts'
-import { ask, playback, original, picture, positionOf, reel, sayTime } from '../state.ts'
+import type { Frame } from '../../../analysis/render/playback/frames.ts'
+import type { Participant } from '../../../analysis/render/playback/scene.ts'
+import type { RunDifference } from '../difference.ts'
+import type { PlaygroundRun } from '../play.ts'
+import { findFirstDifference, seek } from '../player.ts'
+import {
+  baselineRun,
+  currentFrame,
+  currentRun,
+  formatTimestamp,
+  frameIndexOf,
+  playback,
+  runSpec,
+} from '../state.ts'
 
-/** The same moment with and without what was broken. */
-export function Compare() {
-  const other = original.value
-  if (other === null) return <p class="quiet">The story is being played …</p>
-  const { t, actors } = picture.value
-  const then = pictureAt(other, t)
-  const { pictures } = playback.value
-  const changedAt = ask.value.faults[0]?.at ?? 0
-  // Of several pictures of one instant the last one counts: the story may tell them apart in another way.
-  const first = pictures.findIndex(
-    (one, at) =>
-      one.t > changedAt && one.t !== pictures[at + 1]?.t && !isAlike(one, pictureAt(other, one.t)),
+/** Compares the current run with its baseline at the same virtual time. */
+export function ComparePanel() {
+  const other = baselineRun.value
+  if (other === null) return <p class="quiet">Running the original scenario …</p>
+  const { t, actors } = currentFrame.value
+  const then = frameAt(other, t)
+  const { frames } = playback.value
+  const changedAt = runSpec.value.faults[0]?.at ?? 0
+  // Compare only the last frame of each instant, because the two runs may split an instant
+  // differently.
+  const first = frames.findIndex(
+    (frame, at) =>
+      frame.t > changedAt &&
+      frame.t !== frames[at + 1]?.t &&
+      !isAlike(frame, frameAt(other, frame.t)),
   )
-  const at = pictures[first]?.t
+  const at = frames[first]?.t
   return (
     <>
       <table class="compare">
-        <caption>At {sayTime(t)}</caption>
+        <caption>At {formatTimestamp(t)}</caption>
         <thead>
           <tr>
             <td />
-            <th scope="col">in the story</th>
-            <th scope="col">here</th>
+            <th scope="col">Original run</th>
+            <th scope="col">This run</th>
           </tr>
         </thead>
         <tbody>
-          {reel.value.machines.map(({ name }) => {
-            const [one, here] = [sayActor(then?.actors[name]), sayActor(actors[name])]
+          {currentRun.value.machines.map(({ name }) => {
+            const [baseline, current] = [
+              formatParticipant(then?.actors[name]),
+              formatParticipant(actors[name]),
+            ]
             return (
-              <tr key={name} class={one === here ? '' : 'other'}>
+              <tr key={name} class={baseline === current ? '' : 'other'}>
                 <th scope="row">{name}</th>
-                <td>{one}</td>
-                <td>{here}</td>
+                <td>{baseline}</td>
+                <td>{current}</td>
               </tr>
             )
           })}
         </tbody>
       </table>
-      <First />
+      <FirstDifference />
       {at !== undefined && (
         <p>
           <button type="button" class="link" onClick={() => seek(first)}>
-            It is first seen at {sayTime(at)}.
+            First visible difference at {formatTimestamp(at)}.
           </button>
         </p>
       )}
       <p class="quiet">
         Fingerprints <span class="code">{other.fingerprint}</span> and{' '}
-        <span class="code">{reel.value.fingerprint}</span>.
+        <span class="code">{currentRun.value.fingerprint}</span>.
       </p>
     </>
   )
 }
 
-/** The very first event that differs, long before anybody may see it. */
-function First() {
-  const found = useSignal<Difference | null>(null)
-  const asked = ask.value
+/** Shows the first trace event that differs, which may be long before any visible difference. */
+function FirstDifference() {
+  const found = useSignal<RunDifference | null>(null)
+  const spec = runSpec.value
   useEffect(() => {
     let isLatest = true
-    void firstDifference().then((difference) => {
+    void findFirstDifference().then((difference) => {
       if (isLatest) found.value = difference
     })
     return () => {
       isLatest = false
     }
-  }, [asked, found])
+  }, [spec, found])
   if (found.value === null) return null
-  const { seq, here, there } = found.value
+  const { seq, current, baseline } = found.value
   return (
     <>
       <p>
@@ -83,29 +97,29 @@ function First() {
           type="button"
           class="link"
           data-event={seq}
-          onClick={() => seek(positionOf(playback.value.pictures, seq))}
+          onClick={() => seek(frameIndexOf(playback.value.frames, seq))}
         >
-          The runs part at event {seq}.
+          The traces diverge at event {seq}.
         </button>
       </p>
-      <dl class="first">
-        <dt>in the story</dt>
-        <dd class="code">{there}</dd>
-        <dt>here</dt>
-        <dd class="code">{here}</dd>
+      <dl class="difference">
+        <dt>Original run</dt>
+        <dd class="code">{baseline}</dd>
+        <dt>This run</dt>
+        <dd class="code">{current}</dd>
       </dl>
     </>
   )
 }
 
-const pictureAt = ({ playback: { pictures } }: Reel, t: number): Picture | undefined =>
-  pictures.findLast((one) => one.t <= t)
+const frameAt = ({ playback: { frames } }: PlaygroundRun, t: number): Frame | undefined =>
+  frames.findLast((frame) => frame.t <= t)
 
-const isAlike = (one: Picture, other: Picture | undefined): boolean =>
-  one.islands.join('|') === other?.islands.join('|') &&
-  Object.keys(one.actors).every(
-    (name) => sayActor(one.actors[name]) === sayActor(other?.actors[name]),
+const isAlike = (frame: Frame, other: Frame | undefined): boolean =>
+  frame.isolatedGroups.join('|') === other?.isolatedGroups.join('|') &&
+  Object.keys(frame.actors).every(
+    (name) => formatParticipant(frame.actors[name]) === formatParticipant(other?.actors[name]),
   )
 
-const sayActor = (actor: Actor | undefined): string =>
-  actor === undefined ? 'off' : actor.word + (actor.term ? `, term ${actor.term}` : '')
+const formatParticipant = (actor: Participant | undefined): string =>
+  actor === undefined ? 'off' : actor.status + (actor.term ? `, term ${actor.term}` : '')

@@ -1,17 +1,17 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import type { Issue } from '../../../base/errors.ts'
-import { STORY } from '../documents.ts'
+import { SCENARIO_FILE } from '../documents.ts'
 import { lintText, load } from '../player.ts'
-import { ask, isBusy, issues, reel } from '../state.ts'
+import { currentRun, isBusy, issues, runSpec } from '../state.ts'
 
-/** How long somebody must have stopped typing before a text is looked through; milliseconds. */
-const PAUSE = 250
+/** Delay between the last keystroke and validation. */
+const LINT_DELAY_MS = 250
 
-/** The user-data of the machines and the story itself, to be read, changed and played. */
-export function Config() {
-  const { documents } = reel.value
-  const shown = useSignal(documents[1]?.file ?? STORY)
+/** An editor for the scenario file and the machines' user-data. */
+export function ConfigPanel() {
+  const { documents } = currentRun.value
+  const shown = useSignal(documents[1]?.file ?? SCENARIO_FILE)
   const document = documents.find(({ file }) => file === shown.value) ?? documents[0]
   if (document === undefined) return <p class="quiet">There is nothing to edit.</p>
   return (
@@ -24,20 +24,20 @@ export function Config() {
         >
           {documents.map(({ file, machines }) => (
             <option key={file} value={file}>
-              {file === STORY
-                ? 'The story'
+              {file === SCENARIO_FILE
+                ? 'Scenario'
                 : `${machines.join(', ')}: ${file.replace(/^.*\//, '')}`}
             </option>
           ))}
         </select>
       </label>
-      <Editor key={`${ask.value.story} ${document.file}`} {...document} />
+      <Editor key={`${runSpec.value.scenarioName} ${document.file}`} {...document} />
     </>
   )
 }
 
 function Editor({ file, text }: { file: string; text: string }) {
-  const draft = useSignal(ask.value.edits[file] ?? text)
+  const draft = useSignal(runSpec.value.edits[file] ?? text)
   const lintIssues = useSignal<readonly Issue[]>([])
   const area = useRef<HTMLTextAreaElement>(null)
   const written = draft.value
@@ -46,17 +46,17 @@ function Editor({ file, text }: { file: string; text: string }) {
     const timer = setTimeout(async () => {
       const found = await lintText(file, written)
       if (isLatest) lintIssues.value = found
-    }, PAUSE)
+    }, LINT_DELAY_MS)
     return () => {
       isLatest = false
       clearTimeout(timer)
     }
   }, [file, written, lintIssues])
-  const all = [...lintIssues.value, ...issues.value.filter((one) => one.file !== file)]
+  const all = [...lintIssues.value, ...issues.value.filter((issue) => issue.file !== file)]
   const isChanged = written !== text
   const boot = (): void => {
-    const edits = { ...ask.value.edits, [file]: written }
-    void load({ ...ask.value, edits, faults: [] })
+    const edits = { ...runSpec.value.edits, [file]: written }
+    void load({ ...runSpec.value, edits, faults: [] })
   }
   return (
     <>
@@ -64,8 +64,10 @@ function Editor({ file, text }: { file: string; text: string }) {
         <Gutter count={written.split('\n').length} issues={lintIssues.value} />
         <textarea
           ref={area}
-          aria-label={file === STORY ? 'Text of the story' : `Text of ${file}`}
-          aria-describedby="flaws"
+          aria-label={
+            file === SCENARIO_FILE ? 'Contents of the scenario file' : `Contents of ${file}`
+          }
+          aria-describedby="issues"
           spellcheck={false}
           wrap="off"
           rows={Math.max(12, written.split('\n').length + 1)}
@@ -75,7 +77,7 @@ function Editor({ file, text }: { file: string; text: string }) {
       </div>
       <IssueList issues={all} goTo={(issue) => goTo(area.current, issue)} />
       <button type="button" class="boot" disabled={!isChanged || isBusy.value} onClick={boot}>
-        {file === STORY ? 'Play this' : 'Boot with this'}
+        {file === SCENARIO_FILE ? 'Run this scenario' : 'Boot with this config'}
       </button>
     </>
   )
@@ -83,7 +85,7 @@ function Editor({ file, text }: { file: string; text: string }) {
 
 function IssueList({ issues, goTo }: { issues: readonly Issue[]; goTo: (issue: Issue) => void }) {
   return (
-    <ul class="flaws" id="flaws" data-testid="flaws">
+    <ul class="issues" id="issues" data-testid="issues">
       {issues.map((issue) => (
         <li key={`${issue.line} ${issue.column} ${issue.message}`}>
           <button type="button" onClick={() => goTo(issue)}>
@@ -110,7 +112,7 @@ function Gutter({ count, issues }: { count: number; issues: readonly Issue[] }) 
   )
 }
 
-/** Puts the caret where a mistake is. */
+/** Moves the caret to the location of an issue. */
 function goTo(area: HTMLTextAreaElement | null, { line = 1, column = 1 }: Issue): void {
   if (area === null) return
   const before = area.value.split('\n').slice(0, line - 1)

@@ -1,54 +1,72 @@
+// The dock is the playground's tabbed side panel. On narrow windows it opens over the page.
+//
+// `PANELS` lists the tabs, and each `*-panel.tsx` file renders from the signals in `../state.ts`.
+// `prompt.tsx` is the command line below the journal. `registry-card.tsx` draws the discovery
+// registry on the stage.
+
 import type { JSX } from 'preact'
-import { violations, playback, isDockOpen, original, reel, type Tab, tab } from '../state.ts'
-import { Checks } from './checks-panel.tsx'
-import { Compare } from './compare-panel.tsx'
-import { Config } from './config-panel.tsx'
-import { Journal, Messages } from './journal-panel.tsx'
-import { Reach } from './reach-panel.tsx'
-import { List } from './registry-panel.tsx'
+import {
+  activeTab,
+  baselineRun,
+  currentRun,
+  isDockOpen,
+  playback,
+  type Tab,
+  violations,
+} from '../state.ts'
+import { ChecksPanel } from './checks-panel.tsx'
+import { ComparePanel } from './compare-panel.tsx'
+import { ConfigPanel } from './config-panel.tsx'
+import { JournalPanel, MessagesPanel } from './journal-panel.tsx'
+import { NetworkPanel } from './network-panel.tsx'
+import { RegistryPanel } from './registry-panel.tsx'
 
 interface Panel {
   readonly name: string
   readonly view: () => JSX.Element
-  /** A tab that has nothing to say is not there. */
-  readonly isThere: () => boolean
+  /** Whether the tab applies to the current run. Other tabs are hidden. */
+  readonly isAvailable: () => boolean
 }
 
 const PANELS: Readonly<Record<Tab, Panel>> = {
-  journal: { name: 'Journal', view: Journal, isThere: () => true },
-  messages: { name: 'Messages', view: Messages, isThere: () => true },
-  list: { name: 'List', view: List, isThere: hasList },
-  checks: { name: 'Checks', view: Checks, isThere: () => true },
-  config: { name: 'Config', view: Config, isThere: () => true },
-  compare: { name: 'Compare', view: Compare, isThere: () => original.value !== null },
-  reach: { name: 'Reach', view: Reach, isThere: () => tab.value === 'reach' },
+  journal: { name: 'Journal', view: JournalPanel, isAvailable: () => true },
+  messages: { name: 'Messages', view: MessagesPanel, isAvailable: () => true },
+  registry: { name: 'Registry', view: RegistryPanel, isAvailable: hasRegistry },
+  checks: { name: 'Checks', view: ChecksPanel, isAvailable: () => true },
+  config: { name: 'Config', view: ConfigPanel, isAvailable: () => true },
+  compare: { name: 'Compare', view: ComparePanel, isAvailable: () => baselineRun.value !== null },
+  network: {
+    name: 'Network',
+    view: NetworkPanel,
+    isAvailable: () => activeTab.value === 'network',
+  },
 }
 
-function hasList(): boolean {
+function hasRegistry(): boolean {
   return (
-    reel.value.service !== null &&
-    playback.value.pictures.some(({ list }) => Object.keys(list).length > 0)
+    currentRun.value.service !== null &&
+    playback.value.frames.some(({ registry }) => Object.keys(registry).length > 0)
   )
 }
 
 const isTab = (name: string): name is Tab => name in PANELS
 
-/** The tabs that are there now, in their order. */
-export const tabs = (): readonly Tab[] =>
+/** Returns the visible tabs in display order. */
+export const visibleTabs = (): readonly Tab[] =>
   Object.keys(PANELS)
     .filter(isTab)
-    .filter((name) => PANELS[name].isThere())
+    .filter((name) => PANELS[name].isAvailable())
 
-/** What the machines themselves say, and more for whoever wants to know. */
 export function Dock() {
-  const shown = tabs()
-  const current = shown.includes(tab.value) ? tab.value : 'journal'
+  const shown = visibleTabs()
+  const current = shown.includes(activeTab.value) ? activeTab.value : 'journal'
   const { view: View, name } = PANELS[current]
   const move = (event: KeyboardEvent): void => {
     const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key]
     if (by === undefined) return
     event.stopPropagation()
-    tab.value = shown[(shown.indexOf(current) + by + shown.length) % shown.length] ?? 'journal'
+    activeTab.value =
+      shown[(shown.indexOf(current) + by + shown.length) % shown.length] ?? 'journal'
     const { currentTarget } = event
     if (!(currentTarget instanceof Element)) return
     requestAnimationFrame(() =>
@@ -59,19 +77,19 @@ export function Dock() {
     <aside class={isDockOpen.value ? 'dock open' : 'dock'} aria-label="Details">
       <div class="bar">
         <div class="tabs" role="tablist" onKeyDown={move}>
-          {shown.map((one) => (
+          {shown.map((tab) => (
             <button
               type="button"
-              key={one}
+              key={tab}
               role="tab"
-              id={`tab-${one}`}
-              aria-selected={one === current}
+              id={`tab-${tab}`}
+              aria-selected={tab === current}
               aria-controls="panel"
-              tabIndex={one === current ? 0 : -1}
-              onClick={() => (tab.value = one)}
+              tabIndex={tab === current ? 0 : -1}
+              onClick={() => (activeTab.value = tab)}
             >
-              {PANELS[one].name}
-              {one === 'checks' && violations.value.length > 0 && <b>{violations.value.length}</b>}
+              {PANELS[tab].name}
+              {tab === 'checks' && violations.value.length > 0 && <b>{violations.value.length}</b>}
             </button>
           ))}
         </div>

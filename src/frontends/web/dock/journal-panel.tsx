@@ -1,53 +1,53 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { lens } from '../machine-view.ts'
-import { seeAs, seek } from '../player.ts'
+import { viewpoint } from '../machine-view.ts'
+import { seek, toggleViewpoint } from '../player.ts'
 import {
-  chosen,
+  currentFrame,
+  currentRun,
   cursor,
+  focusedMachine,
+  formatTimestamp,
+  frameIndexOf,
   playback,
-  focus,
-  picture,
-  pointed,
-  positionOf,
-  reel,
-  sayTime,
+  selectedMachine,
+  selectedSeq,
 } from '../state.ts'
 import { JournalText } from './journal-text.tsx'
-import { Prompt } from './prompt.tsx'
+import { CommandPrompt } from './prompt.tsx'
 import { addressOf } from './registry-card.tsx'
 
-/** A line with a moment to go to. */
+/** A journal line or message that links to a frame. */
 interface Line {
   readonly key: number
   readonly t: number
   readonly text: JSX.Element | string
-  /** Position of its picture. */
+  /** Frame index. */
   readonly at: number
 }
 
-/** Lines that are drawn before and behind the current one. */
-const AROUND = 120
+/** Number of lines rendered before and after the current line. */
+const CONTEXT_LINES = 120
 
 interface LinesProps {
   readonly lines: readonly Line[]
-  /** Position of the current one; -1 for none. */
+  /** Index of the current line, or -1. */
   readonly now: number
   readonly label: string
   readonly press: (line: Line) => void
 }
 
-/** Lines of a machine, the current one marked; later ones are quiet. */
+/** Renders lines with the current one highlighted and later ones dimmed. */
 function Lines({ lines, now, label, press }: LinesProps) {
   const current = useRef<HTMLLIElement>(null)
   useLayoutEffect(() => {
-    // Only when it is out of sight: a dock that always moves cannot be read.
+    // Scroll only when the line is out of view. Constant scrolling would be hard to read.
     if (now >= 0) current.current?.scrollIntoView({ block: 'nearest' })
   }, [now])
-  const first = Math.max(0, now - AROUND)
+  const first = Math.max(0, now - CONTEXT_LINES)
   return (
     <ol class="journal" aria-label={label}>
-      {lines.slice(first, Math.max(0, now) + AROUND).map((line, position) => {
+      {lines.slice(first, Math.max(0, now) + CONTEXT_LINES).map((line, position) => {
         const { key, t, text } = line
         const isNow = first + position === now
         return (
@@ -58,7 +58,7 @@ function Lines({ lines, now, label, press }: LinesProps) {
             aria-current={isNow ? 'step' : undefined}
           >
             <button type="button" data-event={key} onClick={() => press(line)}>
-              <time>{sayTime(t)}</time>
+              <time>{formatTimestamp(t)}</time>
               <span>{text}</span>
             </button>
           </li>
@@ -68,23 +68,23 @@ function Lines({ lines, now, label, press }: LinesProps) {
   )
 }
 
-/** What `journalctl -u etcd` shows on the machine that the picture is about. */
-export function Journal() {
-  const { pictures, journal, unit } = playback.value
-  const { seq } = picture.value
-  const name = focus.value
-  const own = journal.filter(({ machine }) => machine === name)
-  const lines = own.map((line) => ({
+/** Shows the output of `journalctl -u etcd` on the focused machine. */
+export function JournalPanel() {
+  const { frames, journal, unit } = playback.value
+  const { seq } = currentFrame.value
+  const name = focusedMachine.value
+  const machineLines = journal.filter(({ machine }) => machine === name)
+  const lines = machineLines.map((line) => ({
     key: line.seq,
     t: line.t,
     text: <JournalText text={line.text} />,
-    at: positionOf(pictures, line.seq),
+    at: frameIndexOf(frames, line.seq),
   }))
-  const now = own.findLastIndex((line) => line.seq <= (pointed.value ?? seq))
+  const now = machineLines.findLastIndex((line) => line.seq <= (selectedSeq.value ?? seq))
   const press = ({ key, at }: Line): void => {
     seek(at)
-    chosen.value = name
-    pointed.value = key
+    selectedMachine.value = name
+    selectedSeq.value = key
   }
   return (
     <>
@@ -93,25 +93,25 @@ export function Journal() {
         <button
           type="button"
           class="link"
-          aria-pressed={lens.value?.name === name}
-          onClick={() => void seeAs(name)}
+          aria-pressed={viewpoint.value?.name === name}
+          onClick={() => void toggleViewpoint(name)}
         >
-          see as {name}
+          view as {name}
         </button>
       </p>
       {lines.length === 0 && <p class="quiet">No lines yet.</p>}
       <Lines key={name} lines={lines} now={now} label={`Journal of ${name}`} press={press} />
-      <Prompt />
+      <CommandPrompt />
     </>
   )
 }
 
-/** Who said what to whom. */
-export function Messages() {
-  const { pictures } = playback.value
-  const lines = pictures.flatMap(({ talk, t, seq }, at) => {
-    if (talk === null || talk.seq === pictures[at - 1]?.talk?.seq) return []
-    const { from, to, label, isLost } = talk
+/** Lists all messages of the playback, with sender and receiver. */
+export function MessagesPanel() {
+  const { frames } = playback.value
+  const lines = frames.flatMap(({ message, t, seq }, at) => {
+    if (message === null || message.seq === frames[at - 1]?.message?.seq) return []
+    const { from, to, label, isLost } = message
     const text = (
       <>
         {nameOf(from)} → {nameOf(to)}
@@ -126,4 +126,4 @@ export function Messages() {
 }
 
 const nameOf = (host: string): string =>
-  host === 'discovery' && reel.value.service !== null ? 'the list' : addressOf(host)
+  host === 'discovery' && currentRun.value.service !== null ? 'discovery service' : addressOf(host)

@@ -1,4 +1,6 @@
-/** Long ids are cut to eight characters; copied they are whole. */
+/**
+ * Truncates long hex IDs to eight characters with CSS, so that copying still yields the full ID.
+ */
 export function JournalText({ text }: { text: string }) {
   const parts = text.split(/\b([0-9a-f]{16,32})\b/)
   return (

@@ -1,9 +1,9 @@
 import { useSignal } from '@preact/signals'
-import { TYPED } from '../../../harness/scenario/shell-command.ts'
-import { typeOn } from '../player.ts'
-import { focus, isBusy, issues, picture, reel } from '../state.ts'
+import { SHELL_COMMAND_LABEL } from '../../../harness/scenario/shell-command.ts'
+import { runCommand } from '../player.ts'
+import { currentFrame, currentRun, focusedMachine, isBusy, issues } from '../state.ts'
 
-/** What to type first, by edition. */
+/** Suggested commands by etcd version. */
 const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   '0.4': [
     'curl 127.0.0.1:4001/v2/leader',
@@ -13,18 +13,18 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   '3.4': ['etcdctl put color blue', 'etcdctl get color', 'etcdctl member list'],
 }
 
-/** A command line on the machine whose journal is shown; what it does is a step more in the story. */
-export function Prompt() {
+/** A command line on the focused machine. Each command becomes a step of the scenario. */
+export function CommandPrompt() {
   const line = useSignal('')
-  const name = focus.value
-  const { mark } = picture.value.actors[name] ?? { mark: 'off' }
-  if (mark === 'off') return null
-  const examples = EXAMPLES[reel.value.edition] ?? []
-  const issue = issues.value.find(({ file }) => file === TYPED)
+  const name = focusedMachine.value
+  const { state } = currentFrame.value.actors[name] ?? { state: 'off' }
+  if (state === 'off') return null
+  const examples = EXAMPLES[currentRun.value.etcdVersion] ?? []
+  const issue = issues.value.find(({ file }) => file === SHELL_COMMAND_LABEL)
   const run = async (event: Event): Promise<void> => {
     event.preventDefault()
-    const wanted = line.value.trim()
-    if (wanted !== '' && !isBusy.value && (await typeOn(name, wanted))) line.value = ''
+    const command = line.value.trim()
+    if (command !== '' && !isBusy.value && (await runCommand(name, command))) line.value = ''
   }
   return (
     <form class="prompt" onSubmit={(event) => void run(event)}>

@@ -1,25 +1,26 @@
-import type { Picture } from '../../../analysis/render/playback/frames.ts'
-import type { Sheet } from '../layout.ts'
+import type { Frame } from '../../../analysis/render/playback/frames.ts'
+import type { RegistryLayout } from '../layout.ts'
 
-interface ListProps {
-  readonly sheet: Sheet
-  readonly list: Picture['list']
+interface RegistryCardProps {
+  readonly card: RegistryLayout
+  readonly registry: Frame['registry']
   readonly t: number
   readonly service: string
 }
 
-/** The list of the discovery service, as the stage shows it. */
-export function ListSheet({ sheet, list, t, service }: ListProps) {
-  const { x, y, width, height, columns, pitch } = sheet
+/** Draws the discovery registry on the stage. */
+export function RegistryCard({ card, registry, t, service }: RegistryCardProps) {
+  const { x, y, width, height, columns, pitch } = card
   const cell = (width - 40) / columns
   const isShort = columns !== 1
-  const rows = Object.entries(list).filter(([key]) => !isShort || key !== '_state')
-  const title = isShort && '_state' in list ? 'The list, started' : 'The list'
+  const rows = Object.entries(registry).filter(([key]) => !isShort || key !== '_state')
+  const name = isShort || width >= 400 ? 'Discovery registry' : 'Registry'
+  const title = isShort && '_state' in registry ? `${name}, started` : name
   return (
     <g>
-      <rect class="sheet" x={x} y={y} width={width} height={height} rx="8" />
+      <rect class="registry-card" x={x} y={y} width={width} height={height} rx="8" />
       <text class="start role" x={x + 20} y={y + 28}>
-        {columns === 0 ? `${title}: ${rows.length} machines` : title}
+        {columns === 0 ? `${title}: ${rows.length} peers` : title}
       </text>
       {(!isShort || width > 400) && (
         <text class="end quiet small" x={x + width - 20} y={y + 28}>
@@ -44,7 +45,7 @@ export function ListSheet({ sheet, list, t, service }: ListProps) {
               {address}
             </text>
             <text class="end quiet small" x={x + width - 20} y={top}>
-              {key === '_state' ? 'started' : until === null ? '' : sayLeft(until - t)}
+              {key === '_state' ? 'started' : until === null ? '' : formatTtl(until - t)}
             </text>
           </g>
         )
@@ -53,12 +54,12 @@ export function ListSheet({ sheet, list, t, service }: ListProps) {
   )
 }
 
-/** Host and port of a row: `10.10.10.1:7001`. */
+/** Extracts host and port from a registry value, as in `10.10.10.1:7001`. */
 export const addressOf = (value: string): string => value.replace(/^.*?https?:\/\//, '')
 
-/** What is left of a lifetime, in one unit. */
-function sayLeft(span: number): string {
-  const hours = Math.max(0, span / 3_600_000_000)
-  if (hours > 47) return `${Math.round(hours / 24)} days left`
-  return hours > 1 ? `${Math.round(hours)} hours left` : `${Math.round(hours * 60)} min left`
+/** Formats a remaining TTL, rounded to one unit. */
+function formatTtl(remainingUs: number): string {
+  const hours = Math.max(0, remainingUs / 3_600_000_000)
+  if (hours > 47) return `TTL ${Math.round(hours / 24)} days`
+  return hours > 1 ? `TTL ${Math.round(hours)} h` : `TTL ${Math.round(hours * 60)} min`
 }

@@ -1,22 +1,22 @@
-import type { Picture } from '../../../analysis/render/playback/frames.ts'
+import type { Frame } from '../../../analysis/render/playback/frames.ts'
 import { formatRfc3339 } from '../../../base/date.ts'
-import { picture, reel } from '../state.ts'
+import { currentFrame, currentRun } from '../state.ts'
 import { addressOf } from './registry-card.tsx'
 
-type Row = Picture['list'][string]
+type Row = Frame['registry'][string]
 
-/** What stands under the token, as anybody can read it with curl. */
-export function List() {
-  const { list } = picture.value
-  const { service, directory } = reel.value
-  const { _state: state, ...rows } = list
-  if (directory === null) return <p class="quiet">Nobody has written a list.</p>
+/** Shows the discovery registry as `curl` would get it from the discovery URL. */
+export function RegistryPanel() {
+  const { registry } = currentFrame.value
+  const { service, directory } = currentRun.value
+  const { _state: state, ...rows } = registry
+  if (directory === null) return <p class="quiet">The discovery registry is empty.</p>
   const { key, index } = directory
-  const nodes = Object.entries(rows).map(([name, row]) => nodeOf(`${key}/${name}`, row))
+  const nodes = Object.entries(rows).map(([name, row]) => toV2Node(`${key}/${name}`, row))
   const node = {
     key,
     dir: true,
-    // etcd leaves an empty list out.
+    // etcd omits `nodes` for an empty directory.
     ...(nodes.length === 0 ? {} : { nodes }),
     modifiedIndex: index,
     createdIndex: index,
@@ -25,34 +25,34 @@ export function List() {
   return (
     <>
       <p class="command">$ curl https://{service}</p>
-      <pre data-testid="list">{sayAnswer(node)}</pre>
+      <pre data-testid="registry">{formatGetResponse(node)}</pre>
       {state !== undefined && (
         <>
           <p class="command">$ curl https://{service}/_state</p>
           <pre data-testid="state">
-            {sayAnswer(nodeOf(`${key}/_state`, { ...state, value: 'started' }))}
+            {formatGetResponse(toV2Node(`${key}/_state`, { ...state, value: 'started' }))}
           </pre>
         </>
       )}
       <p class="quiet">
         {last === undefined
-          ? 'There is no address on the list.'
-          : `${nodes.length} ${nodes.length === 1 ? 'address' : 'addresses'}, the last one ${addressOf(last.value)}. An address says that a machine was there, not that it still is.`}
+          ? 'No peer addresses are registered.'
+          : `${nodes.length} peer ${nodes.length === 1 ? 'address' : 'addresses'} registered, most recently ${addressOf(last.value)}. An entry can be stale: it remains until its TTL expires, even if the peer is gone.`}
       </p>
     </>
   )
 }
 
-const sayAnswer = (node: object): string => JSON.stringify({ action: 'get', node }, null, 2)
+const formatGetResponse = (node: object): string => JSON.stringify({ action: 'get', node }, null, 2)
 
-/** An entry as etcd shows it. What makes one anew gives it both indices. */
-function nodeOf(key: string, { value, until, index }: Row) {
-  const lifetime =
+/** Builds the v2 API node for an entry. A refresh replaces the node, so both indexes are equal. */
+function toV2Node(key: string, { value, until, index }: Row) {
+  const expiry =
     until === null
       ? {}
       : {
-          expiration: formatRfc3339(reel.value.startUs + until, 9),
-          ttl: Math.ceil((until - picture.value.t) / 1e6),
+          expiration: formatRfc3339(currentRun.value.startUs + until, 9),
+          ttl: Math.ceil((until - currentFrame.value.t) / 1e6),
         }
-  return { key, value, ...lifetime, modifiedIndex: index, createdIndex: index }
+  return { key, value, ...expiry, modifiedIndex: index, createdIndex: index }
 }

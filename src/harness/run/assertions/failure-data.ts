@@ -1,17 +1,20 @@
 import type { ViolationData } from '../../../analysis/invariants/invariant.ts'
-import type { Claim } from '../../scenario/scenario.ts'
+import type { Assertion } from '../../scenario/scenario.ts'
 import type { RunView } from '../run-view.ts'
-import { answersOf } from './linearizable.ts'
+import { checkRunLinearizability } from './linearizable.ts'
 
-/** What failed assertions are about, in the form in which a violation of an invariant says it. */
-export function failureData(claims: readonly Claim[], view: RunView): ViolationData {
-  if (claims.some(({ kind }) => kind === 'linearizable') && view.isWhole) {
-    const verdict = answersOf(view)
+/**
+ * Returns the machines, keys and requests that failed assertions refer to, in the format used by
+ * invariant violations.
+ */
+export function collectFailureData(assertions: readonly Assertion[], view: RunView): ViolationData {
+  if (assertions.some(({ kind }) => kind === 'linearizable') && view.isTraceComplete) {
+    const verdict = checkRunLinearizability(view)
     if (verdict.kind === 'violated') return { requests: [verdict.operation], ...verdict.data }
   }
   return {
-    machines: claims.flatMap((claim) => ('on' in claim ? (claim.on ?? []) : [])),
-    keys: claims.flatMap((claim) => ('key' in claim ? (claim.key ?? []) : [])),
-    requests: claims.flatMap((claim) => ('id' in claim ? (claim.id ?? []) : [])),
+    machines: assertions.flatMap((assertion) => ('on' in assertion ? (assertion.on ?? []) : [])),
+    keys: assertions.flatMap((assertion) => ('key' in assertion ? (assertion.key ?? []) : [])),
+    requests: assertions.flatMap((assertion) => ('id' in assertion ? (assertion.id ?? []) : [])),
   }
 }

@@ -6,8 +6,8 @@ import { clientHistory } from '../../../analysis/linearizability/v2-history.ts'
 import { checkV3Linearizability } from '../../../analysis/linearizability/v3-checker.ts'
 import type { RunView } from '../run-view.ts'
 
-/** What a history of clients is read from. */
-const KINDS: ReadonlySet<string> = new Set([
+/** Event kinds that make up a v2 client history. */
+const V2_KINDS: ReadonlySet<string> = new Set([
   'client.requested',
   'client.responded',
   'client.failed',
@@ -15,26 +15,25 @@ const KINDS: ReadonlySet<string> = new Set([
   'store.expired',
 ])
 
-/** The same for clients of version 3. */
-const CALLS: ReadonlySet<string> = new Set(['http.requested', 'http.responded'])
+/** Event kinds that make up a v3 client history. */
+const V3_KINDS: ReadonlySet<string> = new Set(['http.requested', 'http.responded'])
 
-/** Whether all answers that clients had so far could come from one key space, or one for each version. */
-export function answersOf(view: RunView): LinearizabilityResult {
-  const found = checkV2Linearizability(clientHistory(view.happened(KINDS)))
-  if (found.kind !== 'linearizable') return found
-  const other = checkV3Linearizability(view.happened(CALLS), { members: view.members() })
-  if (other.kind !== 'linearizable') return other
-  return { ...found, operations: found.operations + other.operations }
+/** Checks the v2 and v3 client histories so far, each against its own store. */
+export function checkRunLinearizability(view: RunView): LinearizabilityResult {
+  const result = checkV2Linearizability(clientHistory(view.eventsOfKind(V2_KINDS)))
+  if (result.kind !== 'linearizable') return result
+  const v3 = checkV3Linearizability(view.eventsOfKind(V3_KINDS), { members: view.members() })
+  if (v3.kind !== 'linearizable') return v3
+  return { ...result, operations: result.operations + v3.operations }
 }
 
-/** The same in a few words. */
-export function sayAnswers(found: LinearizabilityResult): string {
-  switch (found.kind) {
+export function formatLinearizability(result: LinearizabilityResult): string {
+  switch (result.kind) {
     case 'linearizable':
-      return `one key space could have given all ${found.operations} answers`
+      return `all ${result.operations} operations were linearizable`
     case 'violated':
-      return found.claim.replace(/\.$/, '')
-    case 'undecided':
-      return `nobody can tell: ${found.steps} steps were not enough`
+      return result.message.replace(/\.$/, '')
+    case 'unknown':
+      return `the result is unknown: the search gave up after ${result.steps} steps`
   }
 }

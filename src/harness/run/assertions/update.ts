@@ -1,50 +1,66 @@
-import type { Claim, CommandClaim } from '../../scenario/scenario.ts'
+import type { Assertion, CommandAssertion } from '../../scenario/scenario.ts'
 import type { RunView } from '../run-view.ts'
-import { valueNow } from './claim-state.ts'
+import { readAssertedValue } from './state.ts'
 
-/** What would have held, by the words of a story's `expect`: `{ status: 404 }`. */
-export type Instead = Readonly<Record<string, unknown>>
+/**
+ * Values that would make an expectation pass, keyed as in a scenario's `expect`: `{ status: 404 }`.
+ */
+export type ExpectationUpdate = Readonly<Record<string, unknown>>
 
-/** What claims would have to say to hold now, as far as one value says it. */
-export function insteadOf(claims: readonly Claim[], view: RunView): Instead {
-  const words: Record<string, unknown> = {}
-  for (const claim of claims) {
-    if (claim.kind === 'response') Object.assign(words, answerOf(claim, view))
-    else if (claim.kind === 'command') Object.assign(words, endOf(claim, view))
-    else if (claim.kind === 'store') {
-      const keys = words.store as object | undefined
-      words.store = { ...keys, [claim.key]: valueNow(claim, view) }
-    } else if (claim.kind === 'members' || claim.kind === 'registry') {
-      words[claim.kind] = valueNow(claim, view)
+/**
+ * Computes the values that would make the assertions pass now. Skips assertions that no single
+ * value can fix.
+ */
+export function suggestUpdate(assertions: readonly Assertion[], view: RunView): ExpectationUpdate {
+  const update: Record<string, unknown> = {}
+  for (const assertion of assertions) {
+    if (assertion.kind === 'response') Object.assign(update, suggestResponseUpdate(assertion, view))
+    else if (assertion.kind === 'command')
+      Object.assign(update, suggestCommandUpdate(assertion, view))
+    else if (assertion.kind === 'store') {
+      const keys = update.store as object | undefined
+      update.store = { ...keys, [assertion.key]: readAssertedValue(assertion, view) }
+    } else if (assertion.kind === 'members' || assertion.kind === 'registry') {
+      update[assertion.kind] = readAssertedValue(assertion, view)
     }
   }
-  return words
+  return update
 }
 
-/** How a command ended, and what it printed, where they are claimed; nothing while it goes on. */
-function endOf({ id, exit, output }: CommandClaim, view: RunView): Instead {
-  let found: Instead = {}
-  for (const { event } of view.happened(new Set(['etcdctl.exited']))) {
+/**
+ * Returns the actual exit code and output of a command, where asserted. Empty while it is running.
+ */
+function suggestCommandUpdate(
+  { id, exit, output }: CommandAssertion,
+  view: RunView,
+): ExpectationUpdate {
+  let update: ExpectationUpdate = {}
+  for (const { event } of view.eventsOfKind(new Set(['etcdctl.exited']))) {
     if (event.kind !== 'etcdctl.exited' || event.id !== id) continue
-    found = {
-      ...(exit === null ? {} : { exit: event.code }),
+    update = {
+      ...(exit === null ? {} : { 'exit-code': event.code }),
       ...(output === null || event.output.includes(output) ? {} : { output: event.output.trim() }),
     }
   }
-  return found
+  return update
 }
 
-/** Status and body of the last answer, where they are claimed; nothing when there was none. */
-function answerOf(claim: Extract<Claim, { kind: 'response' }>, view: RunView): Instead {
-  let found: Instead = {}
-  for (const { event } of view.happened(new Set(['client.responded']))) {
-    if (event.kind !== 'client.responded' || event.id !== claim.id) continue
+/**
+ * Returns the actual status and body of the last response, where asserted. Empty if there was none.
+ */
+function suggestResponseUpdate(
+  assertion: Extract<Assertion, { kind: 'response' }>,
+  view: RunView,
+): ExpectationUpdate {
+  let update: ExpectationUpdate = {}
+  for (const { event } of view.eventsOfKind(new Set(['client.responded']))) {
+    if (event.kind !== 'client.responded' || event.id !== assertion.id) continue
     const { status, body } = event
-    const hasBody = claim.bodyContains !== null && !body.includes(claim.bodyContains)
-    found = {
-      ...(claim.status === null ? {} : { status }),
+    const hasBody = assertion.bodyContains !== null && !body.includes(assertion.bodyContains)
+    update = {
+      ...(assertion.status === null ? {} : { status }),
       ...(hasBody ? { body: body.trim() } : {}),
     }
   }
-  return found
+  return update
 }

@@ -1,40 +1,47 @@
 import { createFactsBuilder } from '../../../analysis/diagnosis/facts/builder.ts'
-import { observe } from '../../../analysis/diagnosis/facts/collect.ts'
+import { observeRecord } from '../../../analysis/diagnosis/facts/collect.ts'
 import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
 
-/** What tells of writes that clients were told of. */
+/** The event kinds needed to find acknowledged writes. */
 const WRITE_EVENTS: ReadonlySet<string> = new Set([
-  ...['action.applied', 'client.requested', 'client.responded', 'etcdctl.exited'],
+  'action.applied',
+  'client.requested',
+  'client.responded',
+  'etcdctl.exited',
 ])
 
-/** Keys that clients have written and were told of, deleted ones included: `v2 /a`, `v3 /a`. */
-function writtenIn(simulation: Simulation): readonly string[] {
-  const builder = createFactsBuilder(simulation.scenario.edition)
-  for (const event of simulation.happened(WRITE_EVENTS)) observe(builder, event)
-  return [...builder.written.keys()]
+/** Returns the keys with an acknowledged write, including deleted ones, as `v2 /a` or `v3 /a`. */
+function findWrittenKeys(simulation: Simulation): readonly string[] {
+  const builder = createFactsBuilder(simulation.scenario.etcdVersion)
+  for (const event of simulation.eventsOfKind(WRITE_EVENTS)) observeRecord(builder, event)
+  return [...builder.writtenKeys.keys()]
 }
 
 function isHeldBy({ view }: RunningMember, key: string): boolean {
   const path = key.slice('v2 '.length)
-  if (key.startsWith('v2')) return view.valueOf(path) !== undefined
-  // Keys of version 3 need no slash in front, and are noted with one.
-  return view.holds?.(path) === true || view.holds?.(path.slice(1)) === true
+  if (key.startsWith('v2')) return view.getV2(path) !== undefined
+  // v3 keys are recorded with a leading slash even if they have none.
+  return view.hasV3Key?.(path) === true || view.hasV3Key?.(path.slice(1)) === true
 }
 
 /**
- * A key that some member had before a cure and that no member with a leader has after it; undefined when all are
- * still there. What would be gone by then anyhow, such as a key with a lifetime, is not lost.
+ * Returns a key that a member had before a fix and that no member with a leader has afterwards, if
+ * there is one.
+ *
+ * A key that would have disappeared without the fix, for example because its TTL expired, does not
+ * count.
  */
-export function lostKey(before: Simulation, after: Simulation): string | undefined {
+export function findLostKey(before: Simulation, after: Simulation): string | undefined {
   const had = before.members()
   const has = after.members().filter(({ view }) => view.leader !== '')
-  const gone = writtenIn(before).filter(
-    (key) => had.some((one) => isHeldBy(one, key)) && !has.some((one) => isHeldBy(one, key)),
+  const gone = findWrittenKeys(before).filter(
+    (key) =>
+      had.some((member) => isHeldBy(member, key)) && !has.some((member) => isHeldBy(member, key)),
   )
   if (gone.length === 0) return undefined
   const untouched = before.fork()
   untouched.runUntil(after.now)
   const still = untouched.members()
-  return gone.find((key) => still.some((one) => isHeldBy(one, key)))?.slice('v2 '.length)
+  return gone.find((key) => still.some((member) => isHeldBy(member, key)))?.slice('v2 '.length)
 }

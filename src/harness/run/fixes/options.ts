@@ -1,10 +1,12 @@
-import type { Flags } from '../../../analysis/diagnosis/fixes/fix.ts'
+import type { EtcdFlags } from '../../../analysis/diagnosis/fixes/fix.ts'
 
 /**
- * User-data with other settings for etcd: changed wherever they stand, as an option below `etcd` or `etcd2`, as a
- * flag or as a variable, and added where they do not stand yet. Null takes a setting away.
+ * Returns user-data with changed etcd settings. Null removes a setting.
+ *
+ * A setting is replaced wherever it appears: as an option under `etcd` or `etcd2`, a flag, or an
+ * environment variable. It is added if it appears nowhere.
  */
-export const withOptions = (userData: string, flags: Flags): string =>
+export const withEtcdSettings = (userData: string, flags: EtcdFlags): string =>
   Object.entries(flags).reduce((text, [flag, value]) => withOption(text, { flag, value }), userData)
 
 interface Setting {
@@ -12,8 +14,11 @@ interface Setting {
   readonly value: string | null
 }
 
-/** A variable that no etcd reads: a line without any would take all variables away. */
-const HARMLESS = 'ETCDCTL_API=2'
+/**
+ * Replaces a removed variable. etcd ignores it, whereas an empty `Environment=` would reset all
+ * variables.
+ */
+const UNUSED_VARIABLE = 'ETCDCTL_API=2'
 
 function withOption(text: string, setting: Setting): string {
   const { flag, value } = setting
@@ -24,29 +29,34 @@ function withOption(text: string, setting: Setting): string {
     )
     .replace(
       new RegExp(`${variable}=[^"\\s]*`, 'g'),
-      value === null ? HARMLESS : `${variable}=${value}`,
+      value === null ? UNUSED_VARIABLE : `${variable}=${value}`,
     )
-  return inSection(changed, setting) ?? (changed === text ? added(text, setting) : changed)
+  return (
+    replaceInSection(changed, setting) ?? (changed === text ? addSetting(text, setting) : changed)
+  )
 }
 
-/** The option below `etcd` or `etcd2` of a cloud-config; undefined when it does not stand there. */
-function inSection(text: string, { flag, value }: Setting): string | undefined {
+/**
+ * Replaces an option under `etcd` or `etcd2` in a cloud-config. Returns undefined if the option is
+ * not there.
+ */
+function replaceInSection(text: string, { flag, value }: Setting): string | undefined {
   const lines = text.split('\n')
   const head = lines.findIndex((line) => SECTION.test(line))
-  const end = head < 0 ? head : endOf(lines, head)
+  const end = head < 0 ? head : findSectionEnd(lines, head)
   const key = new RegExp(`^\\s+${flag.replaceAll('-', '[-_]')}:`)
-  const place = lines.findIndex((line, at) => at > head && at < end && key.test(line))
-  if (place < 0) return undefined
-  const written = /^\s+[\w-]+:/.exec(lines[place] ?? '')?.[0]
-  return lines.toSpliced(place, 1, ...(value === null ? [] : [`${written} ${value}`])).join('\n')
+  const index = lines.findIndex((line, at) => at > head && at < end && key.test(line))
+  if (index < 0) return undefined
+  const prefix = /^\s+[\w-]+:/.exec(lines[index] ?? '')?.[0]
+  return lines.toSpliced(index, 1, ...(value === null ? [] : [`${prefix} ${value}`])).join('\n')
 }
 
 const SECTION = /^\s+etcd2?:\s*$/
 
 const depthOf = (line: string): number => line.search(/\S|$/)
 
-/** The first line that is no part of a section. */
-function endOf(lines: readonly string[], head: number): number {
+/** Returns the index of the first line after a YAML section. */
+function findSectionEnd(lines: readonly string[], head: number): number {
   const depth = depthOf(lines[head] ?? '')
   const end = lines.findIndex(
     (line, at) => at > head && line.trim() !== '' && depthOf(line) <= depth,
@@ -54,12 +64,12 @@ function endOf(lines: readonly string[], head: number): number {
   return end < 0 ? lines.length : end
 }
 
-function added(text: string, { flag, value }: Setting): string {
+function addSetting(text: string, { flag, value }: Setting): string {
   if (value === null) return text
   const lines = text.split('\n')
   const head = lines.findIndex((line) => SECTION.test(line))
   if (head < 0) return text.replace(/etcd-wrapper(?: \$ETCD_OPTS)?/, `$& --${flag}=${value}`)
-  const isEmpty = endOf(lines, head) === head + 1
+  const isEmpty = findSectionEnd(lines, head) === head + 1
   const indent = isEmpty ? depthOf(lines[head] ?? '') + 2 : depthOf(lines[head + 1] ?? '')
   return lines.toSpliced(head + 1, 0, `${' '.repeat(indent)}${flag}: ${value}`).join('\n')
 }

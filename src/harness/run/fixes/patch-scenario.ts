@@ -1,19 +1,19 @@
 import {
-  type Change,
+  type ConfigChange,
   type FixStep,
   FRESH_TOKEN,
   withFlags,
 } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { ms, seconds } from '../../../base/time.ts'
-import { mendedDocument } from '../../../machine/lint/autofix.ts'
+import { autofixCloudConfig } from '../../../machine/lint/autofix.ts'
 import type { Action } from '../../../world/runtime/action.ts'
-import { serviceOf, tokenPlaceOf } from '../../../world/runtime/discovery-storage.ts'
+import { discoveryServiceOf, getTokenLocation } from '../../../world/runtime/discovery-storage.ts'
 import { resolveDiscovery } from '../../scenario/resolve/discovery.ts'
 import type { Scenario } from '../../scenario/scenario.ts'
-import { withOptions } from './options.ts'
+import { withEtcdSettings } from './options.ts'
 
-/** A scenario with one setting in place of another. */
-export function changed(scenario: Scenario, change: Change): Scenario {
+/** Returns a copy of a scenario with a configuration change applied. */
+export function applyConfigChange(scenario: Scenario, change: ConfigChange): Scenario {
   const { discovery } = scenario
   switch (change.kind) {
     case 'token-size':
@@ -21,29 +21,34 @@ export function changed(scenario: Scenario, change: Change): Scenario {
         ? scenario
         : { ...scenario, discovery: { ...discovery, size: change.size } }
     case 'service': {
-      const { edition } = scenario
+      const { etcdVersion } = scenario
       const service = change.url.includes('/v2/keys/') ? { service: 'registry' as const } : {}
-      const size = edition === '3.4' ? { size: change.size } : {}
+      const size = etcdVersion === '3.4' ? { size: change.size } : {}
       const shape = { url: change.url, ...service, ...size }
-      return { ...scenario, discovery: resolveDiscovery({ edition, problems: [] }, shape).service }
+      return {
+        ...scenario,
+        discovery: resolveDiscovery({ etcdVersion, errors: [] }, shape).service,
+      }
     }
     case 'flags': {
-      const violationExpected = (at: number): boolean => at >= change.from - ms(100)
+      const applies = (at: number): boolean => at >= change.from - ms(100)
       const steps = scenario.steps.map((step) => ({
         ...step,
-        does: step.does.map((does) =>
-          does.kind === 'start' && does.machine === change.machine && violationExpected(step.at)
-            ? withFlags(does, change.flags)
-            : does,
+        actions: step.actions.map((action) =>
+          action.kind === 'start' && action.machine === change.machine && applies(step.at)
+            ? withFlags(action, change.flags)
+            : action,
         ),
       }))
-      const isByHand = steps.some(({ does }) =>
-        does.some((one) => one.kind === 'start' && one.machine === change.machine),
+      const hasStartAction = steps.some(({ actions }) =>
+        actions.some(
+          (candidate) => candidate.kind === 'start' && candidate.machine === change.machine,
+        ),
       )
       const machines = scenario.machines.map((machine) =>
-        isByHand || machine.name !== change.machine || machine.userData === null
+        hasStartAction || machine.name !== change.machine || machine.userData === null
           ? machine
-          : { ...machine, userData: withOptions(machine.userData, change.flags) },
+          : { ...machine, userData: withEtcdSettings(machine.userData, change.flags) },
       )
       return withToken({ ...scenario, machines, steps }, Object.values(change.flags).join(' '))
     }
@@ -51,15 +56,15 @@ export function changed(scenario: Scenario, change: Change): Scenario {
       const machines = scenario.machines.map((machine) =>
         machine.name !== change.machine || machine.userData === null
           ? machine
-          : { ...machine, userData: mendedDocument(machine.userData) },
+          : { ...machine, userData: autofixCloudConfig(machine.userData) },
       )
       return { ...scenario, machines }
     }
     case 'user-data': {
       const machines = scenario.machines.map((machine) => {
         const { userData, name } = machine
-        const violationExpected = change.machine === '*' || change.machine === name
-        if (!violationExpected || userData === null) return machine
+        const applies = change.machine === '*' || change.machine === name
+        if (!applies || userData === null) return machine
         return { ...machine, userData: replaceIndented(userData, change) }
       })
       return withToken({ ...scenario, machines }, change.put)
@@ -67,7 +72,7 @@ export function changed(scenario: Scenario, change: Change): Scenario {
   }
 }
 
-/** The new token exists as soon as a setting names it. */
+/** Creates `FRESH_TOKEN` on the discovery service if a changed setting uses it. */
 function withToken(scenario: Scenario, text: string): Scenario {
   const { discovery } = scenario
   const isKnown = discovery === null || discovery.tokens.includes(FRESH_TOKEN)
@@ -75,10 +80,10 @@ function withToken(scenario: Scenario, text: string): Scenario {
   return { ...scenario, discovery: { ...discovery, tokens: [...discovery.tokens, FRESH_TOKEN] } }
 }
 
-/** Lines that are put in stand as deep as what they replace. */
+/** Replaces a string, indenting the inserted lines to the column of the match. */
 function replaceIndented(
   text: string,
-  { find, put }: Extract<Change, { readonly kind: 'user-data' }>,
+  { find, put }: Extract<ConfigChange, { readonly kind: 'user-data' }>,
 ): string {
   return text.split(find).reduce((before, after) => {
     const column = before.length - before.lastIndexOf('\n') - 1
@@ -86,42 +91,48 @@ function replaceIndented(
   })
 }
 
-/** Makes the machines anew whose settings are others than they were, one after the other. */
-export function rebuilding(before: Scenario, after: Scenario): readonly FixStep[] {
+/**
+ * Returns the steps that wipe the machines whose configuration changed and boot them one second
+ * apart.
+ */
+export function reprovisionSteps(before: Scenario, after: Scenario): readonly FixStep[] {
   const startOf = ({ steps }: Scenario, machine: string) =>
     steps
-      .flatMap(({ does }) => does)
-      .findLast((does) => does.kind === 'start' && does.machine === machine)
-  const token = after.discovery?.tokens.find((one) => !before.discovery?.tokens.includes(one))
-  const anew = after.machines.filter(
-    ({ name, userData }, place) =>
-      userData !== before.machines[place]?.userData ||
+      .flatMap(({ actions }) => actions)
+      .findLast((action) => action.kind === 'start' && action.machine === machine)
+  const token = after.discovery?.tokens.find((other) => !before.discovery?.tokens.includes(other))
+  const affected = after.machines.filter(
+    ({ name, userData }, index) =>
+      userData !== before.machines[index]?.userData ||
       JSON.stringify(startOf(after, name)) !== JSON.stringify(startOf(before, name)),
   )
   return [
-    ...(token === undefined ? [] : [{ afterUs: 0, does: makingToken(after, token) }]),
-    ...anew.map(({ name: machine }) => {
-      return { afterUs: 0, does: { kind: 'crash', machine, disk: 'wiped' } as const }
+    ...(token === undefined ? [] : [{ afterUs: 0, action: createTokenRequest(after, token) }]),
+    ...affected.map(({ name: machine }) => {
+      return { afterUs: 0, action: { kind: 'crash', machine, disk: 'wiped' } as const }
     }),
-    ...anew.flatMap(({ name: machine, userData }, place): readonly FixStep[] => {
-      const afterUs = seconds(1 + place)
+    ...affected.flatMap(({ name: machine, userData }, index): readonly FixStep[] => {
+      const afterUs = seconds(1 + index)
       const start = startOf(after, machine)
       const change = userData === null ? {} : { change: { userData } }
       const boot = { kind: 'boot', machine, ...change } as const
-      return [{ afterUs, does: boot }, ...(start === undefined ? [] : [{ afterUs, does: start }])]
+      return [
+        { afterUs, action: boot },
+        ...(start === undefined ? [] : [{ afterUs, action: start }]),
+      ]
     }),
   ]
 }
 
-/** What `/new` does at the service. */
-function makingToken({ discovery }: Scenario, token: string): Action {
-  const { port, directory } = tokenPlaceOf(serviceOf(discovery))
+/** Builds the request that creates a token, as the discovery service's `/new` endpoint does. */
+function createTokenRequest({ discovery }: Scenario, token: string): Action {
+  const { port, directory } = getTokenLocation(discoveryServiceOf(discovery))
   const size = discovery?.size
   const key = size === undefined ? token : `${token}/_config/size`
   return {
     kind: 'request',
-    id: 'cure:token',
-    via: 'discovery',
+    id: 'fix:token',
+    from: 'discovery',
     method: 'PUT',
     url: `http://127.0.0.1:${port}/v2/keys${directory}/${key}`,
     headers: [['Content-Type', 'application/x-www-form-urlencoded']],

@@ -3,22 +3,22 @@ import { putRequest } from '../../../etcd/client/v2-requests.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import type { Simulation } from '../simulation.ts'
 
-/** A question that is asked until it is answered as a healthy cluster would. */
+/** A health check that is repeated until it succeeds. */
 export interface Probe {
-  /** What is the matter as long as it is not. */
-  readonly what: string
-  /** Looks for an answer to what was asked so far, and asks again. */
-  readonly succeeds: (fork: Simulation, answers: Answers) => boolean
+  /** The message to report if the probe never succeeds. */
+  readonly failureMessage: string
+  /** Checks the responses so far. If none shows success, may send the request again. */
+  readonly succeeds: (fork: Simulation, responses: ResponseLog) => boolean
 }
 
-interface Answer {
+interface ProbeResponse {
   readonly status: number
   readonly body: string
 }
 
-/** What the clients of a run were answered since it was forked. */
-export class Answers {
-  private readonly byId = new Map<string, Answer>()
+/** Collects the responses that clients have received since a simulation was forked. */
+export class ResponseLog {
+  private readonly byId = new Map<string, ProbeResponse>()
   private readonly trace: Simulation['trace']
   private next: number
 
@@ -27,12 +27,12 @@ export class Answers {
     this.next = trace.length + 1
   }
 
-  /** The last answer to requests of this name; undefined while there is none. */
-  to(id: string): Answer | undefined {
+  /** Returns the latest response to a request with this ID, or undefined if there is none yet. */
+  to(id: string): ProbeResponse | undefined {
     for (const { event } of this.trace.from(this.next)) {
       if (event.kind === 'client.responded') this.byId.set(event.id, event)
       if (event.kind === 'etcdctl.exited') {
-        // Who is on the list already needs no second place.
+        // `member add` counts as successful if the member already exists.
         const isDone = event.code === 0 || event.output.includes('already exist')
         this.byId.set(event.id, { status: isDone ? 200 : 500, body: event.output })
       }
@@ -42,63 +42,72 @@ export class Answers {
   }
 }
 
-/** A write through a machine: whoever answers it is a member again, and has a leader. */
-export function writeThrough(machine: string): Probe {
-  const id = `cure:${machine}`
-  let asked = 0
+/** Probes a machine with a write. Success shows that it is a member and has a leader. */
+export function writeProbe(machine: string): Probe {
+  const id = `fix:${machine}`
+  let attempts = 0
   return {
-    what: `a write through ${machine} gets no answer`,
-    succeeds(fork, answers) {
-      const status = answers.to(id)?.status
+    failureMessage: `a write through ${machine} does not succeed`,
+    succeeds(fork, responses) {
+      const status = responses.to(id)?.status
       if (status === 200 || status === 201) return true
       const members = fork.members()
       const own = members.findLast((member) => member.machine === machine)?.view
       const leader = members.find(({ view }) => view.role === 'leader')?.view
-      // Without the v2 API nothing can be written: then it must have caught up.
+      // The v2 API is disabled, so check instead that the member has the leader's commit index.
       if (status === 404) return own !== undefined && own.commitIndex === leader?.commitIndex
       if (own === undefined || own.leader === '') return false
       const advertised = own.members.find(({ name }) => name === own.name)?.clientUrl ?? ''
       if (!advertised.startsWith('http')) return false
-      // What it gives out may be an address that it had once: every second question goes to its own.
+      // The advertised URL may be outdated, so every second request uses the machine's current IP
+      // address.
       const ip = fork.machines().find(({ name }) => name === machine)?.ip ?? ''
-      const endpoint = asked % 2 === 0 ? advertised : advertised.replace(/\/\/[^/:]+/, `//${ip}`)
-      asked += 1
-      const request = putRequest({ endpoint, key: '/cure', value: '1', timeoutUs: seconds(5) })
-      fork.apply({ kind: 'request', id, via: machine, ...request })
+      const endpoint = attempts % 2 === 0 ? advertised : advertised.replace(/\/\/[^/:]+/, `//${ip}`)
+      attempts += 1
+      const request = putRequest({ endpoint, key: '/fix-probe', value: '1', timeoutUs: seconds(5) })
+      fork.apply({ kind: 'request', id, from: machine, ...request })
       return false
     },
   }
 }
 
-/** The cure itself has put a machine on the list. */
-export const added = (machine: string): Probe => ({
-  what: `${machine} is refused as before`,
-  succeeds: (_, answers) => answers.to(`cure:add-${machine}`)?.status === 200,
+/** Checks that the fix's own `member add` succeeded. */
+export const memberAddedProbe = (machine: string): Probe => ({
+  failureMessage: `adding ${machine} is still rejected`,
+  succeeds: (_, responses) => responses.to(`fix:add-${machine}`)?.status === 200,
 })
 
-type Asking = Extract<Action, { readonly kind: 'request' | 'member' | 'etcdctl' }>
+type RequestAction = Extract<Action, { readonly kind: 'request' | 'member' | 'etcdctl' }>
 
-const ASKING: ReadonlySet<Action['kind']> = new Set(['request', 'member', 'etcdctl'])
+const REQUEST_ACTIONS: ReadonlySet<Action['kind']> = new Set(['request', 'member', 'etcdctl'])
 
-/** The very request that was refused, once more. @param before How the refusal began; null when there was no answer. */
-export function askAgain(
+/**
+ * Probes by repeating the request that failed.
+ *
+ * @param before - The start of the original error response, or null if there was no response.
+ */
+export function retryProbe(
   { scenario, actions }: Simulation,
   id: string,
   before: string | null,
 ): Probe {
   const step = [
-    ...scenario.steps.flatMap(({ does }) => does),
-    ...actions.map((one) => one.does),
-  ].find((does): does is Asking => ASKING.has(does.kind) && 'id' in does && does.id === id)
+    ...scenario.steps.flatMap(({ actions }) => actions),
+    ...actions.map((candidate) => candidate.action),
+  ].find(
+    (action): action is RequestAction =>
+      REQUEST_ACTIONS.has(action.kind) && 'id' in action && action.id === id,
+  )
   return {
-    what: `"${id}" is refused as before`,
-    succeeds(fork, answers) {
-      const answer = answers.to(`cure:again-${id}`)
-      if (answer !== undefined && answer.status < 500) {
-        const isSame = before === '' ? answer.body === '' : answer.body.startsWith(before ?? '\0')
+    failureMessage: `"${id}" still fails`,
+    succeeds(fork, responses) {
+      const response = responses.to(`fix:again-${id}`)
+      if (response !== undefined && response.status < 500) {
+        const isSame =
+          before === '' ? response.body === '' : response.body.startsWith(before ?? '\0')
         if (!isSame) return true
       }
-      if (step !== undefined) fork.apply({ ...step, id: `cure:again-${id}` })
+      if (step !== undefined) fork.apply({ ...step, id: `fix:again-${id}` })
       return false
     },
   }

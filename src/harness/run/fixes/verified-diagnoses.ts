@@ -1,13 +1,20 @@
+// Verifies the fixes that `analysis/diagnosis` proposes, by applying them to forks of the run.
+//
+// This file decides the order in which causes are fixed and builds the `VerifiedDiagnosis` results.
+// `verify.ts` applies one `Fix`, then runs the health checks in `probe.ts` and the check for lost
+// keys in `data-loss.ts`. `patch-scenario.ts` and `options.ts` apply configuration changes to a
+// scenario and its user-data.
+
 import {
   type Diagnosis,
   formatEffects,
   toDiagnosis,
 } from '../../../analysis/diagnosis/diagnosis.ts'
-import { explain, findIncidents, keyOf } from '../../../analysis/diagnosis/engine.ts'
+import { causeKey, explainSymptoms, findIncidents } from '../../../analysis/diagnosis/engine.ts'
 import { createFactsBuilder } from '../../../analysis/diagnosis/facts/builder.ts'
-import { observe, toRunFacts } from '../../../analysis/diagnosis/facts/collect.ts'
+import { observeRecord, toRunFacts } from '../../../analysis/diagnosis/facts/collect.ts'
 import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
-import type { Cause, Explained } from '../../../analysis/diagnosis/ranking.ts'
+import type { Cause, Explanation } from '../../../analysis/diagnosis/ranking.ts'
 import type { Symptom } from '../../../analysis/diagnosis/symptom.ts'
 import { uncapitalize } from '../../../analysis/diagnosis/text.ts'
 import { seconds } from '../../../base/time.ts'
@@ -15,145 +22,174 @@ import { createDiagnosisContext } from '../diagnosis-context.ts'
 import type { Simulation } from '../simulation.ts'
 import { formatVerification, type Verification, verifyFixes } from './verify.ts'
 
-/** A diagnosis, and what came of trying its cure. */
+/** A diagnosis with the result of applying its fix to a fork of the run. */
 export interface VerifiedDiagnosis extends Diagnosis {
-  /** In a few words: "tried: writes work again after 5.0 s"; null when it was not tried. */
-  readonly tried: string | null
+  /**
+   * The result, such as "verified: writes work again after 5.0 s". Null if the fix was not
+   * simulated.
+   */
+  readonly verification: string | null
 }
 
-/** So many causes are mended in a row; further ones are told without. */
+/** Fixes are verified for at most this many causes. Further causes are reported unverified. */
 const MAX_FIXES = 5
-/** A leader takes no further member until all have been connected for five seconds. */
-const SETTLING_US = seconds(6)
+/** The leader rejects `member add` until all members have been connected for 5 s. */
+const SETTLE_US = seconds(6)
 
 /**
- * What went wrong in a run up to now, with cures that were tried on copies of it; the run itself does not go on.
+ * Diagnoses a run and verifies the fixes on forks. The simulation itself does not advance.
  *
- * The earliest cause that can be mended is mended first, and what is left is explained again: what went away with
- * a cause had followed from it, what stays is another trouble.
+ * The earliest fixable cause is fixed first, and the fork is diagnosed again. Symptoms that
+ * disappear are effects of that cause; those that remain belong to another problem.
  */
-export function verifiedDiagnoses(simulation: Simulation): readonly VerifiedDiagnosis[] {
-  const episodes = findIncidents(
+export function diagnoseAndVerify(simulation: Simulation): readonly VerifiedDiagnosis[] {
+  const incidents = findIncidents(
     [...simulation.trace.unrepeated()],
     createDiagnosisContext(simulation),
   )
-  const isOver = ({ until }: { readonly until: number | null }): boolean => until !== null
-  const unresolved = episodes.filter((one) => !isOver(one) && one.follows.length > 0)
-  const aside = episodes.filter((one) => isOver(one) || one.follows.length === 0)
-  // What still hurts is what somebody asks for.
+  const active = incidents.filter(({ resolvedAt }) => resolvedAt === null)
+  const resolved = incidents.filter(({ resolvedAt }) => resolvedAt !== null)
+  const unresolved = active.filter(({ effects }) => effects.length > 0)
+  const notes = active.filter(({ effects }) => effects.length === 0)
   return [
-    ...fixInTurn(simulation, unresolved),
-    ...aside.filter(isOver).map((one) => ({ ...toDiagnosis(one), tried: null })),
-    ...aside.filter((one) => !isOver(one)).map((one) => ({ ...toDiagnosis(one), tried: null })),
+    ...verifySequentially(simulation, unresolved),
+    ...[...resolved, ...notes].map((incident) => ({
+      ...toDiagnosis(incident),
+      verification: null,
+    })),
   ]
 }
 
-function fixInTurn(simulation: Simulation, unresolved: readonly Explained[]): readonly VerifiedDiagnosis[] {
+function verifySequentially(
+  simulation: Simulation,
+  unresolved: readonly Explanation[],
+): readonly VerifiedDiagnosis[] {
   const diagnoses: VerifiedDiagnosis[] = []
   let current = simulation
   let causes = unresolved
   for (let round = 0; round < MAX_FIXES && causes.length > 0; round += 1) {
-    const tried = firstThatWorks(current, causes)
-    const { one, verification } = tried.at(-1) ?? {}
-    if (one === undefined || verification === undefined || !('fixed' in verification)) {
+    const attempted = verifyUntilFixed(current, causes)
+    const { explanation, verification } = attempted.at(-1) ?? {}
+    if (explanation === undefined || verification === undefined || !('fixed' in verification)) {
       return [
         ...diagnoses,
-        ...tried.map((each) => toVerifiedDiagnosis(each.one, each.verification)),
+        ...attempted.map((each) => toVerifiedDiagnosis(each.explanation, each.verification)),
       ]
     }
-    if (causes.length === 1) return [...diagnoses, toVerifiedDiagnosis(one, verification)]
+    if (causes.length === 1) return [...diagnoses, toVerifiedDiagnosis(explanation, verification)]
     const { fixed } = verification
-    fixed.runUntil(fixed.now + SETTLING_US)
-    const left = explainNow(fixed).filter(({ cause }) => keyOf(cause) !== keyOf(one.cause))
+    fixed.runUntil(fixed.now + SETTLE_US)
+    const left = explainNow(fixed).filter(
+      ({ cause }) => causeKey(cause) !== causeKey(explanation.cause),
+    )
     const present = symptomKeys(left)
-    const others = causes.filter((other) => other !== one).flatMap((other) => other.follows)
+    const others = causes.filter((other) => other !== explanation).flatMap((other) => other.effects)
     const gone = others.filter((symptom) => !present.has(symptomKey(symptom)))
     diagnoses.push(
-      toVerifiedDiagnosis({ ...one, follows: [...one.follows, ...gone] }, verification),
+      toVerifiedDiagnosis(
+        { ...explanation, effects: [...explanation.effects, ...gone] },
+        verification,
+      ),
     )
-    // A trial may bring troubles of its own: only what hurt before is told.
+    // A fix may cause new symptoms on the fork. Report only those that the original run had.
     const before = symptomKeys(causes)
-    causes = left.filter(({ follows }) =>
-      follows.some((affected) => before.has(symptomKey(affected))),
+    causes = left.filter(({ effects }) =>
+      effects.some((affected) => before.has(symptomKey(affected))),
     )
     current = fixed
   }
-  return [...diagnoses, ...causes.map((one) => toVerifiedDiagnosis(one, { kind: 'untried' }))]
+  return [
+    ...diagnoses,
+    ...causes.map((explanation) => toVerifiedDiagnosis(explanation, { kind: 'unverified' })),
+  ]
 }
 
-/** By this a symptom is known again on a copy. */
+/** Identifies a symptom across forks. */
 const symptomKey = ({ kind, machine }: Symptom): string => `${kind} ${machine}`
 
-const symptomKeys = (causes: readonly Explained[]): ReadonlySet<string> =>
-  new Set(causes.flatMap(({ follows }) => follows.map(symptomKey)))
+const symptomKeys = (causes: readonly Explanation[]): ReadonlySet<string> =>
+  new Set(causes.flatMap(({ effects }) => effects.map(symptomKey)))
 
 interface VerifiedCause {
-  readonly one: Explained
+  readonly explanation: Explanation
   readonly verification: Verification
 }
 
-/** Tries causes in turn up to the first whose cure works: that one comes last. */
-function firstThatWorks(
+/**
+ * Verifies causes in order and stops at the first whose fix works on a fork. That cause is last in
+ * the result.
+ */
+function verifyUntilFixed(
   simulation: Simulation,
-  causes: readonly Explained[],
+  causes: readonly Explanation[],
 ): readonly VerifiedCause[] {
-  const tried: VerifiedCause[] = []
-  for (const one of causes) {
-    const verification = verifyFixes(simulation, one)
-    const isPoor = verification.kind === 'fails' || verification.kind === 'loses-keys'
-    const best = isPoor ? orAlternative(simulation, { one, verification }) : { one, verification }
-    tried.push(best)
+  const attempted: VerifiedCause[] = []
+  for (const explanation of causes) {
+    const verification = verifyFixes(simulation, explanation)
+    const needsAlternative = verification.kind === 'fails' || verification.kind === 'loses-keys'
+    const best = needsAlternative
+      ? tryAlternatives(simulation, { explanation, verification })
+      : { explanation, verification }
+    attempted.push(best)
     if ('fixed' in best.verification) break
   }
-  return tried
+  return attempted
 }
 
-/** So many other causes are tried where the cure of the likeliest fails. */
+/** The number of alternative causes to verify if the fix for the most likely cause fails. */
 const MAX_ALTERNATIVES = 2
 
 /**
- * The first of the other causes whose cure works: then that one it was. Where the cure of the likeliest works, too, and
- * costs keys, it stays the cause, and what keeps them is told first.
+ * Switches to the first alternative cause whose fix works.
+ *
+ * If the original fix works but loses keys, the original cause stays, and the alternative's fix is
+ * recommended first.
  */
-function orAlternative(simulation: Simulation, tried: VerifiedCause): VerifiedCause {
-  const { cause: own, follows, alternatives } = tried.one
+function tryAlternatives(simulation: Simulation, attempted: VerifiedCause): VerifiedCause {
+  const { cause: own, effects, alternatives } = attempted.explanation
   for (const alternative of alternatives.slice(0, MAX_ALTERNATIVES)) {
-    const verification = verifyFixes(simulation, { cause: alternative, follows })
+    const verification = verifyFixes(simulation, { cause: alternative, effects })
     if (!isOneOf(verification.kind, 'works', 'works-from-the-start')) continue
-    const later = uncapitalize(own.remedy)
-    const remedy = `${alternative.remedy} For good, once the keys are saved: ${later}`
+    const later = uncapitalize(own.fixText)
+    const fixText = `${alternative.fixText} For a permanent fix, back up the keys first, then ${later}`
     const cause =
-      tried.verification.kind === 'loses-keys'
-        ? { ...own, remedy, mentionsBackup: true }
+      attempted.verification.kind === 'loses-keys'
+        ? { ...own, fixText, mentionsBackup: true }
         : alternative
-    return { one: { cause, follows, alternatives: [] }, verification }
+    return { explanation: { cause, effects, alternatives: [] }, verification }
   }
-  return tried
+  return attempted
 }
 
-function explainNow(simulation: Simulation): readonly Explained[] {
+function explainNow(simulation: Simulation): readonly Explanation[] {
   const events = [...simulation.trace.unrepeated()]
   const context = createDiagnosisContext(simulation)
-  const builder = createFactsBuilder(context.edition)
-  for (const event of events) observe(builder, event)
-  return explain(toRunFacts(builder, context, events))
+  const builder = createFactsBuilder(context.etcdVersion)
+  for (const event of events) observeRecord(builder, event)
+  return explainSymptoms(toRunFacts(builder, context, events))
 }
 
-function toVerifiedDiagnosis({ cause, follows }: Explained, verification: Verification): VerifiedDiagnosis {
-  const reported = toDiagnosis({ cause, follows, until: null })
+function toVerifiedDiagnosis(
+  { cause, effects }: Explanation,
+  verification: Verification,
+): VerifiedDiagnosis {
+  const reported = toDiagnosis({ cause, effects, resolvedAt: null })
   return {
     ...reported,
-    remedy: warned(cause, verification),
-    follows: formatEffects(follows, cause.at),
-    tried: formatVerification(verification, follows),
+    fix: withFixWarning(cause, verification),
+    effects: formatEffects(effects, cause.at),
+    verification: formatVerification(verification, effects),
   }
 }
 
-/** What does not help is not called a cure, and what costs keys is not called one without a word of warning. */
-function warned({ remedy, mentionsBackup = false }: Cause, { kind }: Verification): string {
-  if (kind === 'fails') return `Not enough by itself: ${remedy}`
+/** Prefixes the fix with a warning if it failed verification or loses keys. */
+function withFixWarning(
+  { fixText, mentionsBackup = false }: Cause,
+  { kind }: Verification,
+): string {
+  if (kind === 'fails') return `Not sufficient on its own: ${fixText}`
 
   return kind === 'loses-keys' && !mentionsBackup
-    ? `Save the keys first, as this begins without them. ${remedy}`
-    : remedy
+    ? `Back up the keys first, because this fix discards them. ${fixText}`
+    : fixText
 }

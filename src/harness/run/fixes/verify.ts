@@ -1,23 +1,23 @@
-import { newcomerIn } from '../../../analysis/diagnosis/facts/rejected-requests.ts'
+import { parseAddedPeerUrl } from '../../../analysis/diagnosis/facts/rejected-requests.ts'
 import type { Fix, FixStep } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
-import type { Explained } from '../../../analysis/diagnosis/ranking.ts'
+import type { Explanation } from '../../../analysis/diagnosis/ranking.ts'
 import type { Symptom } from '../../../analysis/diagnosis/symptom.ts'
 import { formatTime } from '../../../analysis/diagnosis/text.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../../base/time.ts'
 import { classifyUserData } from '../../../machine/cloudinit/user-data.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { Simulation } from '../simulation.ts'
-import { lostKey } from './data-loss.ts'
-import { withOptions } from './options.ts'
-import { changed, rebuilding } from './patch-scenario.ts'
-import { Answers, added, askAgain, type Probe, writeThrough } from './probe.ts'
+import { findLostKey } from './data-loss.ts'
+import { withEtcdSettings } from './options.ts'
+import { applyConfigChange, reprovisionSteps } from './patch-scenario.ts'
+import { memberAddedProbe, type Probe, ResponseLog, retryProbe, writeProbe } from './probe.ts'
 
-/** What came of a cure. */
+/** The result of simulating a fix. */
 export type Verification =
-  /** `fixed` is the copy on which it worked. */
+  /** `fixed` is the fork on which the fix worked. */
   | { readonly kind: 'works'; readonly afterUs: number; readonly fixed: Simulation }
-  /** Writes work again, but a key that was there is gone. */
+  /** Writes succeed again, but an existing key was lost. */
   | {
       readonly kind: 'loses-keys'
       readonly afterUs: number
@@ -25,43 +25,46 @@ export type Verification =
       readonly key: string
     }
   | { readonly kind: 'works-from-the-start' }
-  /** The cluster can no longer be mended so; before that time it could. */
+  /** The fix no longer works, but would have worked before this time. */
   | { readonly kind: 'too-late'; readonly before: SimTime }
-  /** It helps as far as it can: now other machines are missing. */
-  | { readonly kind: 'waits' }
-  | { readonly kind: 'fails'; readonly how: string }
-  | { readonly kind: 'untried' }
+  /** etcd now starts, but waits in discovery for more machines. */
+  | { readonly kind: 'waiting' }
+  | { readonly kind: 'fails'; readonly reason: string }
+  | { readonly kind: 'unverified' }
 
-/** Longer than the units' pause of ten seconds and an election after it. */
+/** Long enough for systemd's 10 s restart delay and a subsequent election. */
 const TIMEOUT_US = seconds(60)
-const PAUSE_US = ms(500)
-/** A calm cluster handles some hundred in a second. */
+const POLL_INTERVAL_US = ms(500)
+/**
+ * The event limit for one verification. A healthy cluster processes a few hundred events per
+ * second.
+ */
 const MAX_EVENTS = 200_000
 
 /**
- * Tries the cures of a cause one after the other, each on a copy of its own, until one works. One that loses keys
- * counts only when no other does.
+ * Verifies a cause's fixes in order, each on its own fork, until one works. A fix that loses keys
+ * is used only if no other works.
  */
 export function verifyFixes(
   simulation: Simulation,
-  { cause, follows }: Pick<Explained, 'cause' | 'follows'>,
+  { cause, effects }: Pick<Explanation, 'cause' | 'effects'>,
 ): Verification {
-  let last: Verification = { kind: 'untried' }
-  const probes = () => probesFor(simulation, follows, cause.machine)
+  let last: Verification = { kind: 'unverified' }
+  const probes = () => probesFor(simulation, effects, cause.machine)
   if (probes().length === 0) return last
   for (const fix of cause.fixes) {
     const verification = verifyFix(simulation, fix, { at: cause.at, probes })
     if (verification.kind === 'loses-keys') last = verification
     else if (verification.kind === 'fails') last = last.kind === 'loses-keys' ? last : verification
-    else if (verification.kind !== 'untried') return verification
+    else if (verification.kind !== 'unverified') return verification
   }
   return last
 }
 
 interface VerificationTarget {
-  /** Time of the cause. */
+  /** The time of the cause. */
   readonly at: SimTime
-  /** Made anew for each copy: they remember what they asked. */
+  /** Creates new probes for each fork, because probes are stateful. */
   readonly probes: () => readonly Probe[]
 }
 
@@ -72,108 +75,127 @@ function verifyFix(
 ): Verification {
   switch (fix.kind) {
     case 'now':
-      return verifyOnFork(simulation, fix.moves, probes(), fix.timeoutUs)
+      return verifyOnFork(simulation, fix.steps, probes(), fix.timeoutUs)
     case 'earlier': {
-      const isHelp = isHelpfulBefore(simulation, { at, probes }, fix.moves)
-      return isHelp ? { kind: 'too-late', before: at } : { kind: 'fails', how: 'nothing helps' }
+      const helps = wouldHavePrevented(simulation, { at, probes }, fix.steps)
+      return helps
+        ? { kind: 'too-late', before: at }
+        : { kind: 'fails', reason: 'applying the fix earlier does not help either' }
     }
     case 'rebuild':
       return verifyByRebuilding(simulation, fix, probes)
   }
 }
 
-/** Whoever suffered has to take a write; a refused call is made again. */
+/**
+ * Every affected machine must accept a write, and every failed request must succeed when repeated.
+ */
 function probesFor(
   simulation: Simulation,
-  follows: readonly Symptom[],
+  effects: readonly Symptom[],
   machine: string,
 ): readonly Probe[] {
-  const newcomers = follows.flatMap((one) =>
-    one.kind === 'refused' && newcomerIn(one.asked) !== undefined ? [added(one.machine)] : [],
+  const addProbes = effects.flatMap((symptom) =>
+    symptom.kind === 'request-failed' && parseAddedPeerUrl(symptom.request) !== undefined
+      ? [memberAddedProbe(symptom.machine)]
+      : [],
   )
-  const calls = follows.flatMap((one) => {
-    if (one.kind === 'rejected') return [{ id: one.command.id, body: one.command.output }]
-    if (one.kind !== 'refused' || newcomerIn(one.asked) !== undefined) return []
-    const { id, status, body } = one.asked
+  const calls = effects.flatMap((symptom) => {
+    if (symptom.kind === 'command-failed')
+      return [{ id: symptom.command.id, body: symptom.command.output }]
+    if (symptom.kind !== 'request-failed' || parseAddedPeerUrl(symptom.request) !== undefined)
+      return []
+    const { id, status, body } = symptom.request
     return [{ id, body: status === null ? null : body }]
   })
-  const affected = follows.filter(
-    ({ kind }) => !isOneOf(kind, 'refused', 'rejected', 'short-lived'),
+  const affected = effects.filter(
+    ({ kind }) => !isOneOf(kind, 'request-failed', 'command-failed', 'expired-early'),
   )
-  const machines = new Set(affected.map((one) => (one.machine === '' ? machine : one.machine)))
+  const machines = new Set(
+    affected.map((symptom) => (symptom.machine === '' ? machine : symptom.machine)),
+  )
   return [
-    ...newcomers,
-    ...[...machines].map(writeThrough),
-    ...calls.map(({ id, body }) => askAgain(simulation, id, body)),
+    ...addProbes,
+    ...[...machines].map(writeProbe),
+    ...calls.map(({ id, body }) => retryProbe(simulation, id, body)),
   ]
 }
 
-/** On a copy of the run as it stands: works when all probes are answered. */
+/**
+ * Applies the steps to a fork of the current state. The fix works if every probe succeeds before
+ * the timeout.
+ */
 function verifyOnFork(
   simulation: Simulation,
-  moves: readonly FixStep[],
+  steps: readonly FixStep[],
   probes: readonly Probe[],
   timeoutUs: Micros = TIMEOUT_US,
 ): Verification {
   const fork = simulation.fork()
   const begin = fork.now
-  const before = fork.events
-  for (const { afterUs, does } of moves) fork.plan(begin + afterUs, byUnit(simulation, does))
-  const lastMove = moves.at(-1)?.afterUs ?? 0
+  const before = fork.eventCount
+  for (const { afterUs, action } of steps)
+    fork.schedule(begin + afterUs, viaSystemd(simulation, action))
+  const lastMove = steps.at(-1)?.afterUs ?? 0
   const open = new Set(probes)
-  const answers = new Answers(fork)
-  for (let round = 1; round * PAUSE_US <= timeoutUs + lastMove; round += 1) {
-    const maxEvents = MAX_EVENTS - (fork.events - before)
-    const until = Math.max(fork.now, begin + round * PAUSE_US)
-    if (maxEvents <= 0 || fork.runUntil(until, { maxEvents }).kind === 'budget-spent') {
-      return { kind: 'fails', how: 'the cluster does not come to rest' }
+  const responses = new ResponseLog(fork)
+  for (let round = 1; round * POLL_INTERVAL_US <= timeoutUs + lastMove; round += 1) {
+    const maxEvents = MAX_EVENTS - (fork.eventCount - before)
+    const until = Math.max(fork.now, begin + round * POLL_INTERVAL_US)
+    if (maxEvents <= 0 || fork.runUntil(until, { maxEvents }).kind === 'max-events') {
+      return { kind: 'fails', reason: 'the cluster did not stabilize within the event limit' }
     }
-    if (round * PAUSE_US <= lastMove) continue
-    for (const probe of open) if (probe.succeeds(fork, answers)) open.delete(probe)
+    if (round * POLL_INTERVAL_US <= lastMove) continue
+    for (const probe of open) if (probe.succeeds(fork, responses)) open.delete(probe)
     if (open.size > 0) continue
-    const done = { afterUs: round * PAUSE_US, fixed: fork }
-    const key = moves.length === 0 ? undefined : lostKey(simulation, fork)
-    return key === undefined ? { kind: 'works', ...done } : { kind: 'loses-keys', ...done, key }
+    const outcome = { afterUs: round * POLL_INTERVAL_US, fixed: fork }
+    const key = steps.length === 0 ? undefined : findLostKey(simulation, fork)
+    return key === undefined
+      ? { kind: 'works', ...outcome }
+      : { kind: 'loses-keys', ...outcome, key }
   }
   const members = fork.members()
   const isWaiting = members.length > 0 && members.every(({ view }) => view.role === 'discovering')
-  if (isWaiting && moves.length > 0) return { kind: 'waits' }
-  return { kind: 'fails', how: [...open].map(({ what }) => what).join(', ') }
+  if (isWaiting && steps.length > 0) return { kind: 'waiting' }
+  return { kind: 'fails', reason: [...open].map(({ failureMessage }) => failureMessage).join(', ') }
 }
 
 /**
- * A start with other settings; where coreos-cloudinit starts etcd, the settings go into the user-data and the
- * machine boots again: beside an etcd by hand its unit would start another one.
+ * If coreos-cloudinit manages etcd on the machine, converts a `start` action into a reboot with
+ * changed user-data. Otherwise the unit would start a second etcd.
  */
-function byUnit({ scenario }: Simulation, does: Action): Action {
-  if (does.kind !== 'start') return does
-  const { machine, args } = does
+function viaSystemd({ scenario }: Simulation, action: Action): Action {
+  if (action.kind !== 'start') return action
+  const { machine, args } = action
   const { userData = null } = scenario.machines.find(({ name }) => name === machine) ?? {}
-  if (userData === null || classifyUserData(userData) !== 'cloud-config') return does
+  if (userData === null || classifyUserData(userData) !== 'cloud-config') return action
   const flags = args.map((arg) => /^--?([^=]+)=(.*)$/s.exec(arg) ?? ['', '', ''])
-  const given = flags.filter(([, , value]) => value !== '').map(([, flag, value]) => [flag, value])
-  const change = { userData: withOptions(userData, Object.fromEntries(given)) }
+  const settings = flags
+    .filter(([, , value]) => value !== '')
+    .map(([, flag, value]) => [flag, value])
+  const change = { userData: withEtcdSettings(userData, Object.fromEntries(settings)) }
   return { kind: 'reboot', machine, change }
 }
 
-/** The same moves a second before the cause, and then everything as it came. */
-function isHelpfulBefore(
+/** Replays the scenario with the steps applied one second before the cause. */
+function wouldHavePrevented(
   { scenario, options }: Simulation,
   { at, probes }: VerificationTarget,
-  moves: readonly FixStep[],
+  steps: readonly FixStep[],
 ): boolean {
   const begin = at - seconds(1)
   if (begin <= 0) return false
   const again = Simulation.start(scenario, options)
   again.runUntil(begin)
-  for (const { afterUs, does } of moves) again.plan(begin + afterUs, byUnit(again, does))
+  for (const { afterUs, action } of steps)
+    again.schedule(begin + afterUs, viaSystemd(again, action))
   again.runUntil(Math.max(scenario.endsAt, begin))
   return verifyOnFork(again, [], probes()).kind === 'works'
 }
 
 /**
- * The machines that the change is about are made anew, now: with empty disks and their new settings. Where that
- * fails, the whole run is made once more with them.
+ * Reprovisions the affected machines with empty disks and the changed configuration. If that fails,
+ * replays the whole scenario with the changes.
  */
 function verifyByRebuilding(
   simulation: Simulation,
@@ -181,44 +203,45 @@ function verifyByRebuilding(
   probes: VerificationTarget['probes'],
 ): Verification {
   const { scenario, options } = simulation
-  const other = changes.reduce(changed, scenario)
-  const moves = rebuilding(scenario, other)
-  if (moves.length === 0) return { kind: 'untried' }
-  // A host that was never there cannot be put into a world that runs.
+  const other = changes.reduce(applyConfigChange, scenario)
+  const steps = reprovisionSteps(scenario, other)
+  if (steps.length === 0) return { kind: 'unverified' }
+  // A discovery service host cannot be added to a running simulation.
   const isSameWorld = (scenario.discovery === null) === (other.discovery === null)
-  const isOfAll =
+  const canReprovision =
     isSameWorld && changes.every((change) => change.kind !== 'flags' || change.from === 0)
-  if (isOfAll) {
-    const rebuilt = verifyOnFork(simulation, moves, probes())
-    if (isOneOf(rebuilt.kind, 'works', 'loses-keys', 'waits')) return rebuilt
+  if (canReprovision) {
+    const rebuilt = verifyOnFork(simulation, steps, probes())
+    if (isOneOf(rebuilt.kind, 'works', 'loses-keys', 'waiting')) return rebuilt
   }
   const again = Simulation.start(other, options)
   const { kind } = again.runUntil(scenario.endsAt, { maxEvents: MAX_EVENTS })
-  if (kind === 'budget-spent') return { kind: 'fails', how: 'the cluster does not come to rest' }
-  const written = verifyOnFork(again, [], probes())
-  return written.kind === 'works' ? { kind: 'works-from-the-start' } : written
+  if (kind === 'max-events')
+    return { kind: 'fails', reason: 'the cluster did not stabilize within the event limit' }
+  const verification = verifyOnFork(again, [], probes())
+  return verification.kind === 'works' ? { kind: 'works-from-the-start' } : verification
 }
 
-/** What came of a cure, in a few words; null when it was not tried. */
+/** Formats a verification result as a short phrase. Returns null if the fix was not simulated. */
 export function formatVerification(
   verification: Verification,
-  follows: readonly Symptom[],
+  effects: readonly Symptom[],
 ): string | null {
-  const isCommand = follows.every(({ kind }) => kind === 'rejected')
+  const isCommand = effects.every(({ kind }) => kind === 'command-failed')
   switch (verification.kind) {
     case 'works':
-      return `tried: ${isCommand ? 'the command succeeds' : 'writes work again'} after ${(verification.afterUs / 1e6).toFixed(1)} s`
+      return `verified: ${isCommand ? 'the command succeeds' : 'writes work again'} after ${(verification.afterUs / 1e6).toFixed(1)} s`
     case 'loses-keys':
-      return `tried: writes work again after ${(verification.afterUs / 1e6).toFixed(1)} s, and ${verification.key} is gone`
+      return `verified: writes work again after ${(verification.afterUs / 1e6).toFixed(1)} s, but ${verification.key} is lost`
     case 'works-from-the-start':
-      return 'tried: the same run goes well with it'
+      return 'verified: the scenario succeeds when rerun with this fix'
     case 'too-late':
-      return `comes too late now; before ${formatTime(verification.before)} it would have helped`
-    case 'waits':
-      return 'tried: etcd runs with it, and waits for more machines to register under its token'
+      return `too late to apply: this would have worked before ${formatTime(verification.before)}`
+    case 'waiting':
+      return 'verified: etcd starts and waits for more machines to register at the discovery URL'
     case 'fails':
-      return `tried in vain: ${verification.how}`
-    case 'untried':
+      return `verification failed: ${verification.reason}`
+    case 'unverified':
       return null
   }
 }

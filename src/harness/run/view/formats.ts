@@ -1,4 +1,3 @@
-// Names that a command line knows before anything is simulated: this file loads nothing.
+// This file has no imports, so the CLI can list the formats without loading the simulator.
 
-/** Formats of other programs in which a run can be told. */
-export const EXPORTS = ['plantuml', 'shiviz', 'perfetto', 'svg', 'jepsen'] as const
+export const EXPORT_FORMATS = ['plantuml', 'shiviz', 'perfetto', 'svg', 'jepsen'] as const

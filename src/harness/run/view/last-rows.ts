@@ -1,75 +1,83 @@
-import { type WalkPieces, walkPieces } from '../../../analysis/render/walk/walk.ts'
+import { renderWalkSections, type WalkSections } from '../../../analysis/render/walk/walk.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
-import type { Recorded } from '../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Simulation } from '../simulation.ts'
 
-/** Events at the end of a run that are looked at first; four times as many while they give too few rows. */
-const LOOKED_AT = 1000
-/** What says which machines have power, and whose entry is whose. */
-const STANDING: ReadonlySet<string> = new Set([
+/**
+ * The number of trailing events rendered at first. It is quadrupled until they yield enough rows.
+ */
+const INITIAL_WINDOW = 1000
+/**
+ * Earlier events that are still needed, to know which lanes are solid and which machine owns each
+ * registration.
+ */
+const CONTEXT_KINDS: ReadonlySet<string> = new Set([
   'process.started',
   'machine.powered-off',
   'machine.crashed',
   'discovery.registered',
 ])
 
-/** Which part of a diagram is wanted. */
-interface RowsWanted {
-  /** Rows at most, besides the names. */
+interface LastRowsOptions {
+  /** Maximum number of rows, excluding the lane headers. */
   readonly count: number
   readonly width: number
-  /** Number of the last event that is told; all when left out. */
+  /** Sequence number of the last event to include. Default: the end of the trace. */
   readonly upTo?: number
 }
 
 /**
- * The end of a run's diagram, as `etcdsim walk` draws it, below the names of the machines: for the message of a
- * test that has failed. Lines have no line ends.
+ * Renders the lane headers and the last rows of a run's walkthrough, for test failure messages.
+ * Lines have no trailing newline.
  */
-export function lastRows(
+export function renderLastRows(
   run: Simulation,
-  { count, width, upTo = run.trace.length }: RowsWanted,
+  { count, width, upTo = run.trace.length }: LastRowsOptions,
 ): readonly string[] {
-  for (let looked = LOOKED_AT; ; looked *= 4) {
-    const { names, body } = piecesOf(run, lastEvents(run, upTo, looked), width)
-    if (body.length < count && looked < upTo) continue
+  for (let windowSize = INITIAL_WINDOW; ; windowSize *= 4) {
+    const { names, body } = renderSections(run, lastEvents(run, upTo, windowSize), width)
+    if (body.length < count && windowSize < upTo) continue
     return [...names, ...body.slice(-count).flatMap(({ lines }) => lines)]
   }
 }
 
-function piecesOf(run: Simulation, events: readonly Recorded[], width: number): WalkPieces {
+function renderSections(
+  run: Simulation,
+  events: readonly TraceRecord[],
+  width: number,
+): WalkSections {
   const { scenario, seed, now, fingerprint } = run
-  return walkPieces(events, scenario.story, {
+  return renderWalkSections(events, scenario.narration, {
     width,
     ascii: false,
     color: false,
     explain: false,
-    opener: null,
+    expandHint: null,
     machines: scenario.machines.map((machine) => ({ name: machine.name, ip: addressOf(machine) })),
     discovery: scenario.discovery !== null,
-    edition: scenario.edition,
+    etcdVersion: scenario.etcdVersion,
     seed,
     summary: {
       endedAt: now,
       checks: [],
-      course: [],
+      timeline: [],
       violations: run.violations(),
       registry: null,
       fingerprint,
       failures: [],
-      troubles: [],
+      diagnoses: [],
       next: [],
     },
   })
 }
 
-function lastEvents({ trace }: Simulation, upTo: number, count: number): readonly Recorded[] {
+function lastEvents({ trace }: Simulation, upTo: number, count: number): readonly TraceRecord[] {
   const from = Math.max(trace.first, upTo - count)
   const before =
     trace.first > 1
       ? []
-      : [...trace.of(STANDING)].filter(({ seq, event }) => seq < from && !isClient(event))
-  const last: Recorded[] = []
+      : [...trace.of(CONTEXT_KINDS)].filter(({ seq, event }) => seq < from && !isClient(event))
+  const last: TraceRecord[] = []
   for (const recorded of trace.from(from)) {
     if (recorded.seq > upTo) break
     last.push(recorded)
@@ -77,5 +85,5 @@ function lastEvents({ trace }: Simulation, upTo: number, count: number): readonl
   return [...before, ...last]
 }
 
-const isClient = (event: Recorded['event']): boolean =>
+const isClient = (event: TraceRecord['event']): boolean =>
   event.kind === 'process.started' && !event.program.startsWith('etcd')

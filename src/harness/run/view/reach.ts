@@ -1,64 +1,63 @@
 import type {
   ReachCell,
   ReachMatrix,
-  ReachObstacle,
   ReachTarget,
+  UnreachableReason,
 } from '../../../analysis/render/reachability.ts'
 import { throwIssue } from '../../../base/errors.ts'
 import { parseUrl } from '../../../base/go/url.ts'
 import { ms, type SimTime, seconds } from '../../../base/time.ts'
-import type { DialOutlook } from '../../../sim/network/reachability.ts'
+import type { Reachability } from '../../../sim/network/reachability.ts'
+import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
 import type { MachineView } from '../../../world/runtime/view.ts'
-import type { TraceEvent } from '../../../world/trace/event.ts'
-import { versionTraits } from '../../scenario/version-traits.ts'
+import { getDefaultPorts } from '../../scenario/default-ports.ts'
 import type { Simulation } from '../simulation.ts'
 
-/** What is asked. */
 export interface ReachOptions {
-  /** Ask this port of every address instead of the peer and client ports. */
+  /** Probe this port on every address instead of the peer and client ports. */
   readonly port?: number
 }
 
-/** A person's patience with one `curl`. */
+/** Timeout of each probe. */
 const TIMEOUT_US = seconds(3)
-/** Most requests of one matrix. */
+/** Maximum number of probes in one matrix. */
 const MAX_CELLS = 20_000
 
 /**
- * Asks every registered peer address and its client port by `curl` from every machine, now.
- *
- * It happens in a copy of the simulation, which goes on for three seconds: the simulation itself is
- * as it was. Without a discovery service the members' own addresses are asked.
+ * Probes every registered peer address and its client port with `curl` from every machine. Without
+ * a discovery service, the members' own addresses are probed. The probes run in a fork, so the
+ * simulation is not affected.
  *
  * @throws {SimError} REACH_TOO_MANY.
  */
-export function reachNow(simulation: Simulation, options: ReachOptions = {}): ReachMatrix {
+export function probeReachability(simulation: Simulation, options: ReachOptions = {}): ReachMatrix {
   const machines = simulation.machines()
-  const targets = targetsOf(simulation, options.port)
+  const targets = listTargets(simulation, options.port)
   if (machines.length * targets.length > MAX_CELLS) {
     throwIssue({
       code: 'REACH_TOO_MANY',
-      message: `${machines.length} machines and ${targets.length} addresses make too many requests.`,
-      hint: `Look at an earlier moment, or at a scenario with at most ${MAX_CELLS} pairs.`,
+      message: `Probing ${targets.length} addresses from ${machines.length} machines needs too many requests.`,
+      hint: `Choose an earlier time, or a scenario with at most ${MAX_CELLS} machine-address pairs.`,
     })
   }
-  const answers = ask(simulation, machines, targets)
+  const results = runProbes(simulation, machines, targets)
   const cells = machines.flatMap((machine) =>
-    targets.map((target) => cellOf(simulation, machine, target, answers)),
+    targets.map((target) => createCell(simulation, machine, target, results)),
   )
   return { at: simulation.now, machines: machines.map(({ name }) => name), targets, cells }
 }
 
-const OBSTACLES: ReadonlySet<string> = new Set(['dial.blocked', 'link.dropping'])
+const BLOCKED_KINDS: ReadonlySet<string> = new Set(['dial.blocked', 'link.dropping'])
 
 /**
- * The first time up to now when a fault or a firewall kept one machine from another, in whole milliseconds after it;
- * undefined when none has. Machines that were off do not count.
+ * Finds the first time that a fault or firewall blocked traffic between two machines, rounded up to
+ * a whole millisecond. Traffic to powered-off machines does not count. Returns undefined if nothing
+ * was blocked.
  */
-export function firstBlocked(
+export function findFirstBlocked(
   simulation: Simulation,
 ): { readonly at: SimTime; readonly from: string; readonly to: string } | undefined {
-  for (const { t, machine, event } of simulation.happened(OBSTACLES)) {
+  for (const { t, machine, event } of simulation.eventsOfKind(BLOCKED_KINDS)) {
     const at = Math.ceil(t / ms(1)) * ms(1)
     if (event.kind === 'dial.blocked') return { at, from: machine ?? '', to: event.to }
     if (event.kind !== 'link.dropping' || event.reason === 'host-down') continue
@@ -67,84 +66,87 @@ export function firstBlocked(
   return undefined
 }
 
-type Answer = Extract<TraceEvent, { kind: 'client.responded' | 'client.failed' }>
+type ProbeResult = Extract<TraceEvent, { kind: 'client.responded' | 'client.failed' }>
 
-const idOf = (from: string, { host, port }: ReachTarget): string => `reach ${from} ${host}:${port}`
+const probeId = (from: string, { host, port }: ReachTarget): string =>
+  `reach ${from} ${host}:${port}`
 
-const canAsk = ({ power, paused }: MachineView): boolean => power === 'on' && !paused
+const canProbe = ({ power, paused }: MachineView): boolean => power === 'on' && !paused
 
-function ask(
+function runProbes(
   simulation: Simulation,
   machines: readonly MachineView[],
   targets: readonly ReachTarget[],
-): ReadonlyMap<string, Answer> {
+): ReadonlyMap<string, ProbeResult> {
   const fork = simulation.fork()
-  const answers = new Map<string, Answer>()
-  const hear = ({ event }: { readonly event: TraceEvent }): void => {
+  const results = new Map<string, ProbeResult>()
+  const recordResult = ({ event }: { readonly event: TraceEvent }): void => {
     if (event.kind === 'client.responded' || event.kind === 'client.failed') {
-      answers.set(event.id, event)
+      results.set(event.id, event)
     }
   }
-  fork.on('client.responded', hear).on('client.failed', hear)
-  const asked = { kind: 'request', method: 'GET', headers: [], body: '', redirects: 0 } as const
-  for (const { name } of machines.filter(canAsk)) {
+  fork.on('client.responded', recordResult).on('client.failed', recordResult)
+  const probe = { kind: 'request', method: 'GET', headers: [], body: '', redirects: 0 } as const
+  for (const { name } of machines.filter(canProbe)) {
     for (const target of targets) {
       const url = `http://${target.host}:${target.port}/version`
-      fork.apply({ ...asked, id: idOf(name, target), via: name, url, timeoutUs: TIMEOUT_US })
+      fork.apply({ ...probe, id: probeId(name, target), from: name, url, timeoutUs: TIMEOUT_US })
     }
   }
   fork.runUntil(fork.now + TIMEOUT_US + seconds(1))
-  return answers
+  return results
 }
 
-function cellOf(
+function createCell(
   simulation: Simulation,
   machine: MachineView,
   target: ReachTarget,
-  answers: ReadonlyMap<string, Answer>,
+  results: ReadonlyMap<string, ProbeResult>,
 ): ReachCell {
   const from = machine.name
-  if (!canAsk(machine)) {
+  if (!canProbe(machine)) {
     return {
       from,
       target,
-      outcome: 'not-asked',
-      why: machine.paused ? 'asking-paused' : 'asking-off',
+      outcome: 'skipped',
+      reason: machine.paused ? 'source-paused' : 'source-off',
     }
   }
-  const answer = answers.get(idOf(from, target))
-  if (answer?.kind === 'client.responded') return { from, target, outcome: 'open', why: null }
-  const outcome = answer === undefined ? 'silent' : outcomeOf(answer)
-  return { from, target, outcome, why: whyNot(simulation, from, target, outcome) }
+  const result = results.get(probeId(from, target))
+  if (result?.kind === 'client.responded') return { from, target, outcome: 'open', reason: null }
+  const outcome = result === undefined ? 'timeout' : toOutcome(result)
+  return { from, target, outcome, reason: findFailureReason(simulation, from, target, outcome) }
 }
 
-function outcomeOf({ failure }: Extract<Answer, { kind: 'client.failed' }>): ReachCell['outcome'] {
+function toOutcome({
+  failure,
+}: Extract<ProbeResult, { kind: 'client.failed' }>): ReachCell['outcome'] {
   switch (failure) {
     case 'refused':
     case 'reset':
     case 'unknown-host':
       return failure
     default:
-      return 'silent'
+      return 'timeout'
   }
 }
 
-function whyNot(
+function findFailureReason(
   simulation: Simulation,
   from: string,
   target: ReachTarget,
   outcome: ReachCell['outcome'],
-): ReachObstacle {
-  const outlook: DialOutlook = simulation.reachability(from, target)
-  if (outlook.kind === 'refused' || outlook.kind === 'silent') return outlook.why
-  if (outlook.kind === 'unknown') return 'no-such-name'
-  const asked = simulation.machines().find(({ name }) => name === target.machine)
-  if (asked?.paused === true) return 'paused'
+): UnreachableReason {
+  const reachability: Reachability = simulation.reachability(from, target)
+  if (reachability.kind === 'refused' || reachability.kind === 'silent') return reachability.reason
+  if (reachability.kind === 'unknown') return 'no-such-name'
+  const targetMachine = simulation.machines().find(({ name }) => name === target.machine)
+  if (targetMachine?.paused === true) return 'paused'
   return outcome === 'reset' ? 'died' : 'lost'
 }
 
-function targetsOf(simulation: Simulation, port: number | undefined): readonly ReachTarget[] {
-  const targets = endpointsOf(simulation).flatMap(({ peer, client }): readonly ReachTarget[] => {
+function listTargets(simulation: Simulation, port: number | undefined): readonly ReachTarget[] {
+  const targets = listEndpoints(simulation).flatMap(({ peer, client }): readonly ReachTarget[] => {
     const machine = ownerOf(simulation, peer.host)
     if (port !== undefined) return [{ host: peer.host, port, role: 'port', machine }]
     return [
@@ -153,11 +155,11 @@ function targetsOf(simulation: Simulation, port: number | undefined): readonly R
     ]
   })
   const order = simulation.scenario.machines.map(({ name }) => name)
-  const placeOf = ({ machine }: ReachTarget): number =>
+  const rankOf = ({ machine }: ReachTarget): number =>
     machine === null ? order.length : order.indexOf(machine)
   return targets
-    .map((target, place) => ({ target, place }))
-    .sort((a, b) => placeOf(a.target) - placeOf(b.target) || a.place - b.place)
+    .map((target, index) => ({ target, index }))
+    .sort((a, b) => rankOf(a.target) - rankOf(b.target) || a.index - b.index)
     .map(({ target }) => target)
 }
 
@@ -166,25 +168,25 @@ interface Endpoints {
   readonly client: { readonly host: string; readonly port: number }
 }
 
-/** Registered addresses; without a discovery service those at which members listen. */
-function endpointsOf(simulation: Simulation): readonly Endpoints[] {
+/** Returns the registered addresses or, without a discovery service, the members' own addresses. */
+function listEndpoints(simulation: Simulation): readonly Endpoints[] {
   const servers = simulation.servers()
   const registry = simulation.registry()
   const registered = registry?.entries.map(({ name, url }) => ({ name, url }))
-  const { peerPort, clientPort } = versionTraits(simulation.scenario.edition)
+  const { peerPort, clientPort } = getDefaultPorts(simulation.scenario.etcdVersion)
   const all = registered ?? [...servers].map(([name, { peerUrl }]) => ({ name, url: peerUrl }))
   return all.map(({ name, url }) => {
-    const peer = endpointOf(url, peerPort)
+    const peer = parseEndpoint(url, peerPort)
     const clientUrl = servers.get(name)?.clientUrl
     const other = { host: peer.host, port: clientPort }
-    return { peer, client: clientUrl === undefined ? other : endpointOf(clientUrl, clientPort) }
+    return { peer, client: clientUrl === undefined ? other : parseEndpoint(clientUrl, clientPort) }
   })
 }
 
-function endpointOf(url: string, otherwise: number): { host: string; port: number } {
+function parseEndpoint(url: string, defaultPort: number): { host: string; port: number } {
   const parsed = parseUrl(url)
-  if (parsed.kind === 'failed') return { host: url, port: otherwise }
-  return { host: parsed.url.host, port: parsed.url.port ?? otherwise }
+  if (parsed.kind === 'failed') return { host: url, port: defaultPort }
+  return { host: parsed.url.host, port: parsed.url.port ?? defaultPort }
 }
 
 function ownerOf({ scenario }: Simulation, host: string): string | null {

@@ -1,20 +1,22 @@
-import type { MomentView, StateView, TokenState } from '../../../analysis/render/state.ts'
+import type { StateView, TimeView, TokenState } from '../../../analysis/render/state.ts'
 import { formatRfc3339 } from '../../../base/date.ts'
 import type { Simulation } from '../simulation.ts'
 
-/** Where a run stands. */
-export function momentOf({ now, scenario }: Simulation): MomentView {
+export function captureTime({ now, scenario }: Simulation): TimeView {
   return { time: now, date: formatRfc3339(scenario.startUs + now, 6) }
 }
 
-/** Looks at every machine, every member and the token's directory as they are now; changes nothing. */
-export function stateOf(run: Simulation): StateView {
+/**
+ * Returns a snapshot of all machines, members and the discovery registry, without affecting the
+ * simulation.
+ */
+export function captureState(run: Simulation): StateView {
   const { scenario, seed } = run
   return {
     scenario: scenario.name,
-    edition: scenario.edition,
+    etcdVersion: scenario.etcdVersion,
     seed,
-    ...momentOf(run),
+    ...captureTime(run),
     machines: run.machines().map(({ exits, ...machine }) => ({
       ...machine,
       exits: exits.map(({ program, code, signal, at }) => ({ program, code, signal, at })),
@@ -35,11 +37,11 @@ export function stateOf(run: Simulation): StateView {
       storeIndex: view.storeIndex,
       keys: view.keys(),
     })),
-    registry: tokenOf(run),
+    registry: captureRegistry(run),
   }
 }
 
-function tokenOf(run: Simulation): TokenState | null {
+function captureRegistry(run: Simulation): TokenState | null {
   const registry = run.registry()
   if (registry === undefined) return null
   const entries = registry.entries.map((entry) => ({

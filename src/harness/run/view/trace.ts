@@ -1,24 +1,24 @@
-import { type JsonValue, lines, TRACE_SCHEMA } from '../../../world/trace/ndjson.ts'
+import { type JsonValue, serializeTraceLines, TRACE_SCHEMA } from '../../../world/trace/ndjson.ts'
 import { compile } from '../compile.ts'
 import type { Run } from '../run.ts'
 
-/** What a trace file of a run holds besides its events. */
+/** Options for `serializeTrace`. */
 export interface TraceOptions {
-  /** Version of the package. */
+  /** The etcdsim version to record in the header. */
   readonly version: string
 }
 
 /**
- * The trace of a run as lines of JSON, without line ends: a header, one line per event, a footer with the
- * fingerprint. `etcdsim run --trace` writes the same.
+ * Serializes a run's trace as JSON Lines, in the format of `etcdsim run --trace`: a header, one
+ * line per event and a footer with the fingerprint. Yields lines without trailing newlines.
  *
  * @example
  * ```ts
- * import { runScenario, traceRun } from 'etcdsim'
+ * import { runScenario, serializeTrace } from 'etcdsim'
  * import { loadScenario, packageVersion } from 'etcdsim/node'
  *
  * const run = runScenario(loadScenario('scenarios/new-cluster.yaml'))
- * const file = [...traceRun(run, { version: packageVersion() })].join('\n')
+ * const file = [...serializeTrace(run, { version: packageVersion() })].join('\n')
  * ```
  */
 export function serializeTrace(run: Run, options: TraceOptions): Generator<string> {
@@ -33,11 +33,12 @@ export function serializeTrace(run: Run, options: TraceOptions): Generator<strin
       file: scenario.file,
       title: scenario.title,
       source: scenario.source,
-      // Blueprint and story are plain data through and through; their interfaces do not say so.
+      // The world config and narration are plain JSON data, but their interfaces are not assignable
+      // to JsonValue.
       worldConfig: compile(scenario, { seed, bugs }) as unknown as JsonValue,
-      why: scenario.story.why,
-      remember: scenario.story.remember,
-      story: scenario.story.steps as unknown as JsonValue,
+      description: scenario.narration.description,
+      takeaway: scenario.narration.takeaway,
+      narration: scenario.narration.steps as unknown as JsonValue,
     },
   } as const
   const verdicts = [
@@ -45,5 +46,5 @@ export function serializeTrace(run: Run, options: TraceOptions): Generator<strin
     ...run.expectations.map(({ expectation, holds }) => ({ name: expectation.text, holds })),
   ]
   const footer = { fingerprint, verdicts, end: { kind: end.kind, at: end.at } }
-  return lines(header, run.trace, footer)
+  return serializeTraceLines(header, run.trace, footer)
 }

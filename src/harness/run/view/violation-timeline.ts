@@ -1,25 +1,31 @@
-import { type BrokenClaim, sayCourse } from '../../../analysis/render/violation-timeline.ts'
+import {
+  formatViolationTimeline,
+  type TimelineFailure,
+} from '../../../analysis/render/violation-timeline.ts'
 import type { Run } from '../run.ts'
 
-/** What of a run was broken first, invariants before expectations; undefined when all held. */
-function firstBroken(
+/** Returns the run's first violation or, if there is none, its first failed expectation. */
+function findFirstFailure(
   run: Pick<Run, 'violations' | 'expectations' | 'end'>,
-): BrokenClaim | undefined {
+): TimelineFailure | undefined {
   const [violation] = run.violations
   if (violation !== undefined) return violation
-  const missed = run.expectations.find(({ holds }) => !holds)
-  if (missed === undefined) return undefined
-  const { expectation, found, data = {}, at } = missed
-  const claim = `Expected { ${expectation.text} }, but ${found}.`
-  return { claim, data, at: at ?? run.end.at, causes: [] }
+  const failed = run.expectations.find(({ holds }) => !holds)
+  if (failed === undefined) return undefined
+  const { expectation, actual, data = {}, at } = failed
+  const message = `Expected { ${expectation.text} }, but ${actual}.`
+  return { message, data, at: at ?? run.end.at, causes: [] }
 }
 
 /**
- * How it came to the first broken rule of a run, in five to nine sentences with their times. Empty when no
- * invariant is broken and the run is no storm: a story tells itself what it expects.
+ * Explains a run's first failure in up to nine timestamped sentences. Returns an empty array if the
+ * trace is incomplete, or if no invariant was violated and this is not a fuzz run: a hand-written
+ * scenario's expectations explain themselves.
  */
-export function howItCame(run: Run): readonly string[] {
-  const isTold = run.violations.length > 0 || run.scenario.storm !== undefined
-  const broken = isTold ? firstBroken(run) : undefined
-  return broken === undefined || run.trace.first !== 1 ? [] : sayCourse(run.trace, broken)
+export function explainFirstFailure(run: Run): readonly string[] {
+  const shouldExplain = run.violations.length > 0 || run.scenario.fuzz !== undefined
+  const failure = shouldExplain ? findFirstFailure(run) : undefined
+  return failure === undefined || run.trace.first !== 1
+    ? []
+    : formatViolationTimeline(run.trace, failure)
 }

@@ -1,24 +1,25 @@
-/** How a walkthrough of a run looks. */
-export interface WalkLook {
-  /** Columns; lines are never longer. At least 20; 80 when left out. */
+/** Options for `renderWalkthrough`. */
+export interface WalkthroughOptions {
+  /** Maximum line width in columns; at least 20. Default: 80. */
   readonly width?: number
-  /** True: ASCII characters only. */
+  /** Use only ASCII characters. Default: false. */
   readonly ascii?: boolean
-  /** True: with the 16 named colours. */
+  /** Use the 16 named ANSI colours. Default: false. */
   readonly color?: boolean
   /**
-   * True: each step says which statement of the document it is, and what real etcd does; cures are tried. Of a run
-   * without steps that went wrong, this is all that is told.
+   * Annotate each step with the documented and the actual behaviour, and verify suggested fixes.
+   * For a run without narration, print only the diagnoses. Default: false.
    */
   readonly explain?: boolean
   /**
-   * What a person says or presses to see the lines in which a well-known cluster comes to be, as the line in their place
-   * says; `--all` when left out. Null shows them.
+   * The flag or key that expands collapsed bootstrap rows, shown as a hint on the summary line.
+   * Null disables collapsing. Default: `--all`.
    */
-  readonly opener?: string | null
-  /** Commands that lead on, one line each. */
+  readonly expandHint?: string | null
+  /**
+   * Commands to suggest in the footer, one per line. Default: the command that reproduces the run.
+   */
   readonly next?: readonly string[]
 }
 
-/** Columns of a walkthrough that nobody gave a width. */
 export const DEFAULT_WIDTH = 80

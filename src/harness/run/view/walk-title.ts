@@ -1,19 +1,25 @@
-import { tellableWidth, titleLines, whyLines } from '../../../analysis/render/walk/title.ts'
+import {
+  clampWalkWidth,
+  renderDescription,
+  renderTitle,
+} from '../../../analysis/render/walk/title.ts'
 import type { Scenario } from '../../scenario/scenario.ts'
-import { DEFAULT_WIDTH, type WalkLook } from './walk-style.ts'
+import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
 
 /**
- * The lines with which `renderWalkthrough` begins, known before the run: they can be shown at once.
- *
- * @param seed Seed of the run to come.
+ * Renders the opening lines of `renderWalkthrough`. They do not depend on the run, so they can be
+ * printed before it starts.
  */
-export function walkTitle(
+export function renderWalkthroughTitle(
   scenario: Scenario,
   seed: string,
-  look: WalkLook = {},
+  options: WalkthroughOptions = {},
 ): readonly string[] {
-  const { width = DEFAULT_WIDTH, ascii = false, color = false } = look
-  const { edition, story } = scenario
-  const lines = { width: tellableWidth(width), ascii, color }
-  return [...titleLines(lines, story, { edition, seed }), ...whyLines(lines, story)]
+  const { width = DEFAULT_WIDTH, ascii = false, color = false } = options
+  const { etcdVersion, narration } = scenario
+  const layout = { width: clampWalkWidth(width), ascii, color }
+  return [
+    ...renderTitle(layout, narration, { etcdVersion, seed }),
+    ...renderDescription(layout, narration),
+  ]
 }

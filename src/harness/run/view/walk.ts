@@ -1,82 +1,98 @@
+// Views of a run. Each file in this folder extracts data from a `Run` or `Simulation` and passes it
+// to a pure
+// renderer in `analysis/render`: the walkthrough (this file), Mermaid and other exports, the
+// journal, the
+// playground's playback, state snapshots and the trace file. `reach.ts` also forks the simulation
+// to probe
+// connectivity.
+
 import type {
   WalkMachine,
   WalkOptions,
   WalkRegistry,
 } from '../../../analysis/render/walk/options.ts'
-import { renderWalk, type WalkPieces, walkPieces } from '../../../analysis/render/walk/walk.ts'
+import {
+  renderWalk,
+  renderWalkSections,
+  type WalkSections,
+} from '../../../analysis/render/walk/walk.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
 import type { Run } from '../run.ts'
-import { howItCame } from './violation-timeline.ts'
-import { DEFAULT_WIDTH, type WalkLook } from './walk-style.ts'
+import { explainFirstFailure } from './violation-timeline.ts'
+import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
 
 /**
- * The narrated walkthrough of a run, as `etcdsim walk` prints it: lines without line ends.
+ * Renders the narrated walkthrough of a run, as printed by `etcdsim walk`. Returns lines without
+ * trailing newlines.
  *
  * @example
  * ```ts
- * import { runScenario, walkRun } from 'etcdsim'
+ * import { renderWalkthrough, runScenario } from 'etcdsim'
  * import { loadScenario } from 'etcdsim/node'
  *
  * const run = runScenario(loadScenario('scenarios/stale-token.yaml'))
- * const text = walkRun(run, { width: 100, explain: true }).join('\n')
+ * const text = renderWalkthrough(run, { width: 100, explain: true }).join('\n')
  * ```
  */
-export function renderWalkthrough(run: Run, look: WalkLook = {}): readonly string[] {
-  return renderWalk(run.trace, run.scenario.story, walkOptions(run, look))
+export function renderWalkthrough(run: Run, options: WalkthroughOptions = {}): readonly string[] {
+  return renderWalk(run.trace, run.scenario.narration, resolveOptions(run, options))
 }
 
-/** The narrated walkthrough of a run in pieces, to be shown bit by bit. */
-export function walkRunPieces(run: Run, look: WalkLook = {}): WalkPieces {
-  return walkPieces(run.trace, run.scenario.story, walkOptions(run, look))
+/** Like `renderWalkthrough`, but returns the sections separately for incremental display. */
+export function renderWalkthroughSections(
+  run: Run,
+  options: WalkthroughOptions = {},
+): WalkSections {
+  return renderWalkSections(run.trace, run.scenario.narration, resolveOptions(run, options))
 }
 
-function walkOptions(run: Run, look: WalkLook): WalkOptions {
+function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
   const { scenario } = run
   return {
-    width: look.width ?? DEFAULT_WIDTH,
-    ascii: look.ascii ?? false,
-    color: look.color ?? false,
-    explain: look.explain ?? false,
-    opener: look.opener === undefined ? '--all' : look.opener,
+    width: options.width ?? DEFAULT_WIDTH,
+    ascii: options.ascii ?? false,
+    color: options.color ?? false,
+    explain: options.explain ?? false,
+    expandHint: options.expandHint === undefined ? '--all' : options.expandHint,
     machines: [
       ...serviceMachines(scenario),
       ...scenario.machines.map((machine) => ({ name: machine.name, ip: addressOf(machine) })),
     ],
     discovery: scenario.discovery !== null,
-    edition: scenario.edition,
+    etcdVersion: scenario.etcdVersion,
     seed: run.seed,
     summary: {
       endedAt: run.end.at,
       checks: run.checks.map(({ name, holds }) => ({ name, holds })),
       violations: run.violations,
-      course: look.explain === true ? howItCame(run) : [],
-      registry: registryOf(run),
+      timeline: options.explain === true ? explainFirstFailure(run) : [],
+      registry: summarizeRegistry(run),
       fingerprint: run.fingerprint,
       failures: run.verdict.kind === 'failed' ? run.verdict.reasons : [],
-      troubles: look.explain === true ? run.verifyFixes() : untried(run),
-      next: look.next ?? [run.command],
+      diagnoses: options.explain === true ? run.verifyFixes() : unverifiedDiagnoses(run),
+      next: options.next ?? [run.reproCommand],
     },
   }
 }
 
-/** Those besides the first, when the discovery service is a cluster: each has a lane. */
+/** Returns lanes for the second and third members of a multi-member discovery service. */
 const serviceMachines = ({ discovery }: Run['scenario']): readonly WalkMachine[] =>
   (discovery?.members ?? 1) < 3
     ? []
     : ['2', '3'].map((number) => ({ name: `discovery-${number}`, ip: '' }))
 
-/** Null only where the chronicle refuses to be walked through. */
-const untried = ({ diagnoses }: Run) =>
-  (diagnoses ?? []).map((diagnosis) => ({ ...diagnosis, tried: null }))
+/** `diagnoses` is null only if the trace was not retained. */
+const unverifiedDiagnoses = ({ diagnoses }: Run) =>
+  (diagnoses ?? []).map((diagnosis) => ({ ...diagnosis, verification: null }))
 
-/** Entries in the order of the machines; those of nobody's stand last. */
-function registryOf({ registry, scenario }: Run): WalkRegistry | null {
+/** Sorts entries in machine order, with those of unknown machines last. */
+function summarizeRegistry({ registry, scenario }: Run): WalkRegistry | null {
   if (registry === null) return null
-  const order = new Map(scenario.machines.map(({ machineId }, place) => [machineId, place]))
-  const placeOf = (name: string): number => order.get(name) ?? order.size
+  const order = new Map(scenario.machines.map(({ machineId }, index) => [machineId, index]))
+  const rankOf = (name: string): number => order.get(name) ?? order.size
   const entries = registry.entries
     .map(({ name, url, ttlSeconds }) => ({ name, url, ttlSeconds }))
-    .sort((a, b) => placeOf(a.name) - placeOf(b.name) || (a.url < b.url ? -1 : 1))
+    .sort((a, b) => rankOf(a.name) - rankOf(b.name) || (a.url < b.url ? -1 : 1))
     .map(({ url, ttlSeconds }) => ({ url, ttlSeconds }))
-  return { token: registry.token, started: registry.isFounded, entries }
+  return { token: registry.token, started: registry.hasState, entries }
 }

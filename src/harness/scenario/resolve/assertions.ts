@@ -1,38 +1,38 @@
-import { EVENT_KINDS, fieldsOf } from '../../../world/trace/event-schema.ts'
+import { EVENT_KINDS, eventFieldsOf } from '../../../world/trace/event-schema.ts'
 import type { EventPattern, PatternValue } from '../../../world/trace/pattern.ts'
-import { type Path, problem } from '../issues.ts'
-import type { StartedPrograms } from '../programs.ts'
-import type { Claim } from '../scenario.ts'
-import type { ClaimsShape, PatternShape } from '../schema.ts'
-import { FAILURES } from '../schema-primitives.ts'
-import { checkHost, checkMachine, type Resolving } from './context.ts'
+import { createIssue, type DocumentPath } from '../issues.ts'
+import type { StartablePrograms } from '../programs.ts'
+import type { Assertion } from '../scenario.ts'
+import type { AssertionsShape, PatternShape } from '../schema.ts'
+import { CONNECTION_FAILURES } from '../schema-primitives.ts'
+import { type ResolveContext, validateHostName, validateMachineName } from './context.ts'
 
-const CLAIM_KEYS = [
+const ASSERTION_KEYS = [
   'leader',
   'leaders',
   'followers',
   'members',
   'registry',
-  'state',
+  'discovery-state',
   'journal',
-  'exit',
+  'exit-code',
   'response',
   'store',
   'violated',
-  'kept',
+  'holds',
   'diagnosis',
   'linearizable',
   'event',
 ] as const
 
-/** Words that say more about a claim, with the claims they belong to. */
-const IDLE_WORDS: readonly (readonly [
-  word: keyof ClaimsShape,
-  owners: readonly (keyof ClaimsShape)[],
+/** Keys that only qualify an assertion, each with the assertions it applies to. */
+const QUALIFIER_KEYS: readonly (readonly [
+  key: keyof AssertionsShape,
+  owners: readonly (keyof AssertionsShape)[],
 ])[] = [
-  ['on', ['journal', 'exit', 'store', 'members', 'diagnosis']],
+  ['on', ['journal', 'exit-code', 'store', 'members', 'diagnosis']],
   ['source', ['journal']],
-  ['program', ['exit']],
+  ['program', ['exit-code']],
   ['status', ['response']],
   ['body', ['response']],
   ['output', ['response']],
@@ -40,163 +40,179 @@ const IDLE_WORDS: readonly (readonly [
   ['count', ['event']],
 ]
 
-/** What claims may refer to besides machines. */
-export interface ClaimScope {
-  /** Names of the responses that steps ask for. */
+/** The names, other than machines, that assertions may refer to. */
+export interface AssertionScope {
+  /** Names of the steps that produce a response. */
   readonly responses: readonly string[]
-  readonly programs: StartedPrograms
+  readonly programs: StartablePrograms
 }
 
-/** All claims of one line; reports a problem when there is none. */
-export function claimsOf(
-  into: Resolving,
-  path: Path,
-  shape: ClaimsShape,
-  { responses, programs }: ClaimScope,
-): readonly Claim[] {
-  checkWords(into, path, shape)
-  const claiming: Claiming = { into, path, shape }
+/** Resolves all assertions of one expectation. Reports an error if there are none. */
+export function resolveAssertions(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: AssertionsShape,
+  { responses, programs }: AssertionScope,
+): readonly Assertion[] {
+  validateKeys(context, path, shape)
+  const input: AssertionSource = { context, path, shape }
   return [
-    ...clusterClaims(claiming),
-    ...registryClaims(claiming),
-    ...machineClaims(claiming, programs),
-    ...storeClaims(claiming),
-    ...responseClaims(claiming, responses),
-    ...reportClaims(claiming),
-    ...eventClaims(claiming),
+    ...resolveClusterAssertions(input),
+    ...resolveRegistryAssertions(input),
+    ...resolveProcessAssertions(input, programs),
+    ...resolveStoreAssertions(input),
+    ...resolveResponseAssertions(input, responses),
+    ...resolveAnalysisAssertions(input),
+    ...resolveEventAssertions(input),
   ]
 }
 
-interface Claiming {
-  readonly into: Resolving
-  readonly path: Path
-  readonly shape: ClaimsShape
+interface AssertionSource {
+  readonly context: ResolveContext
+  readonly path: DocumentPath
+  readonly shape: AssertionsShape
 }
 
-function checkWords(into: Resolving, path: Path, shape: ClaimsShape): void {
-  if (!CLAIM_KEYS.some((key) => shape[key] !== undefined)) {
-    into.problems.push(problem('SCENARIO_NO_ASSERTION', path, { known: CLAIM_KEYS }))
+function validateKeys(context: ResolveContext, path: DocumentPath, shape: AssertionsShape): void {
+  if (!ASSERTION_KEYS.some((key) => shape[key] !== undefined)) {
+    context.errors.push(createIssue('SCENARIO_NO_ASSERTION', path, { known: ASSERTION_KEYS }))
   }
-  for (const [key, owners] of IDLE_WORDS) {
+  for (const [key, owners] of QUALIFIER_KEYS) {
     if (shape[key] === undefined || owners.some((owner) => shape[owner] !== undefined)) continue
     const data = { key, owner: owners.map((owner) => `"${owner}"`).join(' or ') }
-    into.problems.push(problem('SCENARIO_UNUSED_WORD', [...path, key], data, 'key'))
+    context.errors.push(createIssue('SCENARIO_UNUSED_KEY', [...path, key], data, 'key'))
   }
-  if (shape.on !== undefined) checkHost(into, [...path, 'on'], shape.on)
+  if (shape.on !== undefined) validateHostName(context, [...path, 'on'], shape.on)
 }
 
-/** Names of machines under one key, checked. */
-function namesAt(claiming: Claiming, key: 'leaders' | 'followers' | 'members' | 'registry') {
-  const names = claiming.shape[key] ?? []
-  for (const [position, name] of names.entries()) {
-    checkMachine(claiming.into, [...claiming.path, key, position], name)
+/** Validates and returns the machine names under `key`. */
+function resolveMachineList(
+  input: AssertionSource,
+  key: 'leaders' | 'followers' | 'members' | 'registry',
+) {
+  const names = input.shape[key] ?? []
+  for (const [index, name] of names.entries()) {
+    validateMachineName(input.context, [...input.path, key, index], name)
   }
   return names
 }
 
-function clusterClaims(claiming: Claiming): readonly Claim[] {
-  const { into, path, shape } = claiming
-  const claims: Claim[] = []
+function resolveClusterAssertions(input: AssertionSource): readonly Assertion[] {
+  const { context, path, shape } = input
+  const assertions: Assertion[] = []
   if (shape.leader !== undefined) {
     const isNone = shape.leader === 'none'
-    const isOpen = isNone || shape.leader === 'any'
-    if (!isOpen) checkMachine(into, [...path, 'leader'], shape.leader)
-    claims.push({ kind: 'leader', machine: isNone ? null : shape.leader })
+    const isKeyword = isNone || shape.leader === 'any'
+    if (!isKeyword) validateMachineName(context, [...path, 'leader'], shape.leader)
+    assertions.push({ kind: 'leader', machine: isNone ? null : shape.leader })
   }
   for (const kind of ['leaders', 'followers'] as const) {
-    if (shape[kind] !== undefined) claims.push({ kind, machines: namesAt(claiming, kind) })
+    if (shape[kind] !== undefined)
+      assertions.push({ kind, machines: resolveMachineList(input, kind) })
   }
   if (shape.members !== undefined) {
-    const machines = namesAt(claiming, 'members')
-    claims.push({ kind: 'members', machines, on: shape.on ?? null })
+    const machines = resolveMachineList(input, 'members')
+    assertions.push({ kind: 'members', machines, on: shape.on ?? null })
   }
-  return claims
+  return assertions
 }
 
-function registryClaims(claiming: Claiming): readonly Claim[] {
-  const { into, path, shape } = claiming
-  const claims: Claim[] = []
-  for (const key of ['registry', 'state'] as const) {
-    if (shape[key] === undefined || into.discovery !== null) continue
-    into.problems.push(problem('SCENARIO_NO_DISCOVERY', [...path, key], { key }, 'key'))
+function resolveRegistryAssertions(input: AssertionSource): readonly Assertion[] {
+  const { context, path, shape } = input
+  const assertions: Assertion[] = []
+  for (const key of ['registry', 'discovery-state'] as const) {
+    if (shape[key] === undefined || context.discovery !== null) continue
+    context.errors.push(createIssue('SCENARIO_NO_DISCOVERY', [...path, key], { key }, 'key'))
   }
   if (shape.registry !== undefined) {
-    claims.push({ kind: 'registry', machines: namesAt(claiming, 'registry') })
+    assertions.push({ kind: 'registry', machines: resolveMachineList(input, 'registry') })
   }
-  if (shape.state !== undefined) {
-    claims.push({ kind: 'state', isRecorded: shape.state === 'started' })
+  if (shape['discovery-state'] !== undefined) {
+    assertions.push({ kind: 'state', exists: shape['discovery-state'] === 'started' })
   }
-  return claims
+  return assertions
 }
 
-function machineClaims(claiming: Claiming, programs: StartedPrograms): readonly Claim[] {
-  const { into, path, shape } = claiming
+function resolveProcessAssertions(
+  input: AssertionSource,
+  programs: StartablePrograms,
+): readonly Assertion[] {
+  const { context, path, shape } = input
   const on = shape.on ?? null
-  const claims: Claim[] = []
+  const assertions: Assertion[] = []
   if (shape.journal !== undefined) {
-    const wanted = wantedLine(claiming, shape.journal)
-    claims.push({ kind: 'journal', on, source: shape.source ?? null, wanted })
+    const matcher = resolveJournalMatcher(input, shape.journal)
+    assertions.push({ kind: 'journal', on, source: shape.source ?? null, matcher })
   }
-  // Beside a response it is that of its command.
-  if (shape.exit !== undefined && shape.response === undefined) {
+  // Together with `response`, the exit code refers to that etcdctl step instead.
+  if (shape['exit-code'] !== undefined && shape.response === undefined) {
     const { program: name = 'etcd' } = shape
     if (!programs.mayRun(name)) {
       const data = { name, known: programs.known }
-      into.problems.push(problem('SCENARIO_UNKNOWN_PROGRAM', [...path, 'program'], data))
+      context.errors.push(createIssue('SCENARIO_UNKNOWN_PROGRAM', [...path, 'program'], data))
     }
-    claims.push({ kind: 'exit', on, program: name, code: shape.exit })
+    assertions.push({ kind: 'exit', on, program: name, code: shape['exit-code'] })
   }
-  return claims
+  return assertions
 }
 
-/** A text as it stands, with a warning when it looks like a pattern; or a pattern. */
-function wantedLine(
-  { into, path }: Claiming,
-  said: NonNullable<ClaimsShape['journal']>,
-): Extract<Claim, { kind: 'journal' }>['wanted'] {
+/**
+ * Resolves a substring or a regular expression. Warns if a substring looks like a regular
+ * expression.
+ */
+function resolveJournalMatcher(
+  { context, path }: AssertionSource,
+  value: NonNullable<AssertionsShape['journal']>,
+): Extract<Assertion, { kind: 'journal' }>['matcher'] {
   const at = [...path, 'journal']
-  if (typeof said === 'string') {
-    if (said.includes('.*')) {
-      into.warnings.push({
-        ...problem('SCENARIO_PLAIN_PATTERN', at, { text: said }),
+  if (typeof value === 'string') {
+    if (value.includes('.*')) {
+      context.warnings.push({
+        ...createIssue('SCENARIO_PLAIN_PATTERN', at, { text: value }),
         severity: 'warning',
       })
     }
-    return { contains: said }
+    return { contains: value }
   }
-  if (!isRegular(said.matches)) {
-    into.problems.push(problem('SCENARIO_BAD_PATTERN', at, { key: 'journal' }))
+  if (!isValidRegExp(value.matches)) {
+    context.errors.push(createIssue('SCENARIO_BAD_PATTERN', at, { key: 'journal' }))
   }
-  return said
+  return value
 }
 
-function storeClaims(claiming: Claiming): readonly Claim[] {
-  const { into, path, shape } = claiming
+function resolveStoreAssertions(input: AssertionSource): readonly Assertion[] {
+  const { context, path, shape } = input
   if (shape.store === undefined) return []
   const { on } = shape
   if (on === undefined) {
-    into.problems.push(problem('SCENARIO_MISSING_KEY', path, { key: 'on', example: 'm1' }))
+    context.errors.push(createIssue('SCENARIO_MISSING_KEY', path, { key: 'on', example: 'm1' }))
   }
   return Object.entries(shape.store).map(([key, value]) => {
     if (!key.startsWith('/')) {
-      into.problems.push(problem('SCENARIO_BAD_KEY', [...path, 'store', key], { key }, 'key'))
+      context.errors.push(createIssue('SCENARIO_BAD_KEY', [...path, 'store', key], { key }, 'key'))
     }
     return { kind: 'store', on: on ?? '', key, value }
   })
 }
 
-function responseClaims(claiming: Claiming, responses: readonly string[]): readonly Claim[] {
-  const { into, path, shape } = claiming
+function resolveResponseAssertions(
+  input: AssertionSource,
+  responses: readonly string[],
+): readonly Assertion[] {
+  const { context, path, shape } = input
   if (shape.response === undefined) return []
   if (!responses.includes(shape.response)) {
     const data = { name: shape.response, known: responses }
-    into.problems.push(problem('SCENARIO_UNKNOWN_RESPONSE', [...path, 'response'], data))
+    context.errors.push(createIssue('SCENARIO_UNKNOWN_RESPONSE', [...path, 'response'], data))
   }
-  if (shape.failure !== undefined && !FAILURES.some((known) => known === shape.failure)) {
-    const data = { name: shape.failure, known: FAILURES }
-    into.problems.push(problem('SCENARIO_UNKNOWN_FAILURE', [...path, 'failure'], data))
+  if (
+    shape.failure !== undefined &&
+    !CONNECTION_FAILURES.some((known) => known === shape.failure)
+  ) {
+    const data = { name: shape.failure, known: CONNECTION_FAILURES }
+    context.errors.push(createIssue('SCENARIO_UNKNOWN_FAILURE', [...path, 'failure'], data))
   }
-  const { response: id, exit, output } = shape
+  const { response: id, 'exit-code': exit, output } = shape
   if (exit !== undefined || output !== undefined) {
     return [{ kind: 'command', id, exit: exit ?? null, output: output ?? null }]
   }
@@ -211,76 +227,79 @@ function responseClaims(claiming: Claiming, responses: readonly string[]): reado
   ]
 }
 
-function reportClaims(claiming: Claiming): readonly Claim[] {
-  const { into, path, shape } = claiming
-  const claims: Claim[] = []
-  for (const kind of ['violated', 'kept'] as const) {
+function resolveAnalysisAssertions(input: AssertionSource): readonly Assertion[] {
+  const { context, path, shape } = input
+  const assertions: Assertion[] = []
+  for (const kind of ['violated', 'holds'] as const) {
     const invariant = shape[kind]
     if (invariant === undefined) continue
-    const known = into.known.invariants
+    const known = context.known.invariants
     if (!known.includes(invariant)) {
       const data = { name: invariant, known }
-      into.problems.push(problem('SCENARIO_UNKNOWN_INVARIANT', [...path, kind], data))
+      context.errors.push(createIssue('SCENARIO_UNKNOWN_INVARIANT', [...path, kind], data))
     }
-    claims.push({ kind, invariant })
+    assertions.push({ kind, invariant })
   }
   if (shape.diagnosis !== undefined) {
-    const data = { name: shape.diagnosis, known: into.known.diagnoses }
+    const data = { name: shape.diagnosis, known: context.known.diagnoses }
     if (!data.known.includes(data.name)) {
-      into.problems.push(problem('SCENARIO_UNKNOWN_DIAGNOSIS', [...path, 'diagnosis'], data))
+      context.errors.push(createIssue('SCENARIO_UNKNOWN_DIAGNOSIS', [...path, 'diagnosis'], data))
     }
-    claims.push({ kind: 'diagnosed', name: shape.diagnosis, on: shape.on ?? null })
+    assertions.push({ kind: 'diagnosed', name: shape.diagnosis, on: shape.on ?? null })
   }
   if (shape.linearizable !== undefined) {
-    claims.push({ kind: 'linearizable', isSo: shape.linearizable })
+    assertions.push({ kind: 'linearizable', expected: shape.linearizable })
   }
-  return claims
+  return assertions
 }
 
-function eventClaims(claiming: Claiming): readonly Claim[] {
-  const { into, path, shape } = claiming
+function resolveEventAssertions(input: AssertionSource): readonly Assertion[] {
+  const { context, path, shape } = input
   if (shape.event === undefined) return []
-  const pattern = patternAt(into, [...path, 'event'], shape.event)
+  const pattern = resolveEventPattern(context, [...path, 'event'], shape.event)
   return [{ kind: 'event', pattern, count: shape.count ?? null }]
 }
 
-/**
- * A pattern of events; reports an unknown kind, field or machine, and values without meaning.
- */
-export function patternAt(into: Resolving, path: Path, shape: PatternShape): EventPattern {
+/** Resolves an event pattern. Reports unknown kinds, fields and machines, and invalid values. */
+export function resolveEventPattern(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: PatternShape,
+): EventPattern {
   if (!EVENT_KINDS.includes(shape.kind)) {
     const data = { name: shape.kind, known: EVENT_KINDS }
-    into.problems.push(problem('SCENARIO_UNKNOWN_EVENT', [...path, 'kind'], data))
+    context.errors.push(createIssue('SCENARIO_UNKNOWN_EVENT', [...path, 'kind'], data))
   }
-  const known = fieldsOf(shape.kind)
+  const known = eventFieldsOf(shape.kind)
   const { machine } = shape
-  if (typeof machine === 'string') checkHost(into, [...path, 'machine'], machine)
+  if (typeof machine === 'string') validateHostName(context, [...path, 'machine'], machine)
   const fields: Record<string, PatternValue> = {}
   for (const [key, value] of Object.entries(shape)) {
     if (value === undefined) continue
-    if (known !== undefined) checkField(into, [...path, key], { kind: shape.kind, key, known })
+    if (known !== undefined)
+      validateEventField(context, [...path, key], { kind: shape.kind, key, known })
     if (isPatternValue(value)) fields[key] = value
-    else into.problems.push(problem('SCENARIO_BAD_PATTERN', [...path, key], { key }))
+    else context.errors.push(createIssue('SCENARIO_BAD_PATTERN', [...path, key], { key }))
   }
   return { ...fields, kind: shape.kind }
 }
 
-/** Only nested values can be reached into by a dotted name. */
-function checkField(
-  into: Resolving,
-  path: Path,
-  given: { readonly kind: string; readonly key: string; readonly known: Fields },
+/** A dotted path is only valid for fields that hold an object or a record. */
+function validateEventField(
+  context: ResolveContext,
+  path: DocumentPath,
+  field: { readonly kind: string; readonly key: string; readonly known: EventFields },
 ): void {
-  const { kind, key, known } = given
+  const { kind, key, known } = field
   const [first = '', ...inner] = key.split('.')
   if (key === 'kind' || key === 'machine') return
   const type = known.get(first)
   if (type !== undefined && (inner.length === 0 || type === 'object' || type === 'record')) return
   const data = { kind, name: key, known: ['machine', ...known.keys()] }
-  into.problems.push(problem('SCENARIO_UNKNOWN_FIELD', path, data, 'key'))
+  context.errors.push(createIssue('SCENARIO_UNKNOWN_FIELD', path, data, 'key'))
 }
 
-type Fields = NonNullable<ReturnType<typeof fieldsOf>>
+type EventFields = NonNullable<ReturnType<typeof eventFieldsOf>>
 
 function isPatternValue(value: unknown): value is PatternValue {
   if (value === null || typeof value !== 'object') {
@@ -291,12 +310,12 @@ function isPatternValue(value: unknown): value is PatternValue {
   }
   const [entry, ...more] = Object.entries(value)
   if (entry === undefined || more.length > 0) return false
-  const [word, part] = entry
-  if (word === 'contains') return typeof part === 'string' || typeof part === 'number'
-  return word === 'matches' && typeof part === 'string' && isRegular(part)
+  const [operator, operand] = entry
+  if (operator === 'contains') return typeof operand === 'string' || typeof operand === 'number'
+  return operator === 'matches' && typeof operand === 'string' && isValidRegExp(operand)
 }
 
-function isRegular(source: string): boolean {
+function isValidRegExp(source: string): boolean {
   try {
     new RegExp(source)
     return true

@@ -1,126 +1,150 @@
 import { parseDuration, parseDurationRange } from '../../../base/text/duration.ts'
 import { days, type Micros } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import type {
-  DiscoveryConfig,
-  MachineConfig,
-  MicrosRange,
-} from '../../../world/runtime/config.ts'
-import { type Path, problem, type ScenarioIssue } from '../issues.ts'
-import type { Place } from '../scenario.ts'
+import type { DiscoveryConfig, MachineConfig, MicrosRange } from '../../../world/runtime/config.ts'
+import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
+import type { SourceLocation } from '../scenario.ts'
 
-/** What is known while a scenario's words are given their meaning; owned by one parse. */
-export interface Resolving {
-  /** In the order in which they are found. */
-  readonly problems: ScenarioIssue[]
-  /** What is no mistake, and yet hardly meant. */
+/** State shared by the resolvers during one parse. */
+export interface ResolveContext {
+  /** In the order they were found. */
+  readonly errors: ScenarioIssue[]
   readonly warnings: ScenarioIssue[]
-  /** Machines that a step finds when it happens; null where none can be named so. */
-  readonly roles: RoleNames | null
-  readonly edition: EtcdVersion
+  /** Null where `leader`, `follower` and selected names are not allowed. */
+  readonly roles: RoleScope | null
+  readonly etcdVersion: EtcdVersion
   readonly machines: ReadonlyMap<string, MachineConfig>
   readonly discovery: DiscoveryConfig | null
-  /** Names of invariants, diagnoses and bugs that exist. */
-  readonly known: KnownNames
-  readonly placeOf: (path: Path) => Place | null
-  /** Text of a file beside the scenario; undefined when it cannot be read. */
+  readonly known: RegistryNames
+  readonly locate: (path: DocumentPath) => SourceLocation | null
+  /** Reads a file relative to the scenario file. Returns undefined if it cannot be read. */
   readonly read: (path: string) => string | undefined
-  /** Bytes of such a file, one character each. */
+  /** Like `read`, but returns one character per byte. */
   readonly readBytes: (path: string) => string | undefined
 }
 
-/** Who can be meant without being known before the run. */
-export type Role = 'leader' | 'follower'
+/** Stands for a machine that is only determined when the step runs. */
+export type MachineRole = 'leader' | 'follower'
 
-/** The words for such machines while steps are read, in the order of the file. */
-export interface RoleNames {
-  /** Those that the present step has used. */
-  readonly met: Set<Role>
-  /** Names that steps so far have given to machines they found. */
-  readonly named: Set<string>
+/** Tracks roles and machine aliases while steps are resolved in file order. */
+export interface RoleScope {
+  /** The roles that the current step refers to. */
+  readonly used: Set<MachineRole>
+  /** The aliases that earlier steps defined for selected machines. */
+  readonly aliases: Set<string>
 }
 
-/** The names that a scenario may use beyond its own. */
-export interface KnownNames {
+/** The names of all registered invariants, diagnoses and injectable bugs. */
+export interface RegistryNames {
   readonly invariants: readonly string[]
   readonly diagnoses: readonly string[]
   readonly bugs: readonly string[]
 }
 
-/** A hundred years: beyond, dates have no whole microseconds. */
-const LONGEST = days(36_500)
+/** 100 years. Beyond that, timestamps in microseconds lose precision. */
+const MAX_DURATION_US = days(36_500)
 
-/** A span with its unit; reports a problem and gives 0 when it is none. */
-export function durationAt(into: Resolving, path: Path, text: string): Micros {
-  const span = parseDuration(text)
-  if (span !== undefined && span <= LONGEST) return span
-  const isLong = span !== undefined || /^\d+(us|µs|ms|s|m|h|d)$/.test(text)
-  into.problems.push(
-    problem(isLong ? 'SCENARIO_TOO_LONG' : 'SCENARIO_BAD_DURATION', path, { text }),
+/** Parses a duration. Reports an error and returns 0 if it is invalid. */
+export function resolveDuration(context: ResolveContext, path: DocumentPath, text: string): Micros {
+  const durationUs = parseDuration(text)
+  if (durationUs !== undefined && durationUs <= MAX_DURATION_US) return durationUs
+  const isTooLong = durationUs !== undefined || /^\d+(us|µs|ms|s|m|h|d)$/.test(text)
+  context.errors.push(
+    createIssue(isTooLong ? 'SCENARIO_TOO_LONG' : 'SCENARIO_BAD_DURATION', path, { text }),
   )
   return 0
 }
 
-/** A span that may have a minus sign; reports a problem and gives 0 when it is none. */
-export function signedDurationAt(into: Resolving, path: Path, text: string): Micros {
-  if (!text.startsWith('-')) return durationAt(into, path, text)
-  return 0 - durationAt(into, path, text.slice(1))
+/** Parses a duration that may be negative. Reports an error and returns 0 if it is invalid. */
+export function resolveSignedDuration(
+  context: ResolveContext,
+  path: DocumentPath,
+  text: string,
+): Micros {
+  if (!text.startsWith('-')) return resolveDuration(context, path, text)
+  return 0 - resolveDuration(context, path, text.slice(1))
 }
 
-/** A range of spans; reports a problem and gives `otherwise` when it is none. */
-export function rangeAt(
-  into: Resolving,
-  path: Path,
+/**
+ * Parses a duration range. Returns `fallback` if it is omitted or, after reporting an error,
+ * invalid.
+ */
+export function resolveDurationRange(
+  context: ResolveContext,
+  path: DocumentPath,
   text: string | undefined,
-  otherwise: MicrosRange,
+  fallback: MicrosRange,
 ): MicrosRange {
-  if (text === undefined) return otherwise
+  if (text === undefined) return fallback
   const range = parseDurationRange(text)
-  if (range !== undefined && range.to <= LONGEST) return range
-  into.problems.push(problem('SCENARIO_BAD_RANGE', path, { text }))
-  return otherwise
+  if (range !== undefined && range.to <= MAX_DURATION_US) return range
+  context.errors.push(createIssue('SCENARIO_BAD_RANGE', path, { text }))
+  return fallback
 }
 
-/** Whole millionths of a text such as "5%"; reports a problem and gives 0 when it is none. */
-export function rateAt(into: Resolving, path: Path, text: string): number {
+/**
+ * Parses a percentage such as "5%" into parts per million. Reports an error and returns 0 if it is
+ * invalid.
+ */
+export function resolveRate(context: ResolveContext, path: DocumentPath, text: string): number {
   const match = /^(\d{1,3})(?:\.(\d{1,4}))?%$/.exec(text)
   const perMillion = Number(match?.[1]) * 10_000 + Number((match?.[2] ?? '').padEnd(4, '0'))
   if (match !== null && perMillion <= 1_000_000) return perMillion
-  into.problems.push(problem('SCENARIO_BAD_RATE', path, { text }))
+  context.errors.push(createIssue('SCENARIO_BAD_RATE', path, { text }))
   return 0
 }
 
-/** Reports a problem when no machine has this name. */
-export function checkMachine(into: Resolving, path: Path, name: string): void {
-  if (into.machines.has(name) || isFound(into, name)) return
-  refuseName(into, path, name, [...into.machines.keys()])
+/** Reports an error unless the name is a machine, a role or an alias. */
+export function validateMachineName(
+  context: ResolveContext,
+  path: DocumentPath,
+  name: string,
+): void {
+  if (context.machines.has(name) || isRoleOrAlias(context, name)) return
+  reportUnknownMachine(context, path, name, [...context.machines.keys()])
 }
 
-/** Whether a name stands for a machine that is found when the step happens. */
-function isFound({ roles }: Resolving, name: string): boolean {
+/** Returns true for a role or an alias, and records the use of a role. */
+function isRoleOrAlias({ roles }: ResolveContext, name: string): boolean {
   if (roles === null) return false
-  if (name === 'leader' || name === 'follower') roles.met.add(name)
-  return name === 'leader' || name === 'follower' || roles.named.has(name)
+  if (name === 'leader' || name === 'follower') roles.used.add(name)
+  return name === 'leader' || name === 'follower' || roles.aliases.has(name)
 }
 
-/** Reports a problem when no host has this name: a machine, "discovery" or "operator". */
-export function checkHost(into: Resolving, path: Path, name: string, also: string[] = []): void {
-  if (into.machines.has(name) || isFound(into, name)) return
-  const services = [...storageNames(into), 'operator']
-  if (services.includes(name) || also.includes(name)) return
-  refuseName(into, path, name, [...into.machines.keys(), ...services, ...also])
+/**
+ * Like `validateMachineName`, but also accepts "operator", the discovery hosts and `extraNames`.
+ */
+export function validateHostName(
+  context: ResolveContext,
+  path: DocumentPath,
+  name: string,
+  extraNames: string[] = [],
+): void {
+  if (context.machines.has(name) || isRoleOrAlias(context, name)) return
+  const services = [...discoveryHostNames(context), 'operator']
+  if (services.includes(name) || extraNames.includes(name)) return
+  reportUnknownMachine(context, path, name, [
+    ...context.machines.keys(),
+    ...services,
+    ...extraNames,
+  ])
 }
 
-function storageNames({ discovery }: Resolving): readonly string[] {
+function discoveryHostNames({ discovery }: ResolveContext): readonly string[] {
   if (discovery === null) return []
   return discovery.members === 3 ? ['discovery', 'discovery-2', 'discovery-3'] : ['discovery']
 }
 
-function refuseName(into: Resolving, path: Path, name: string, known: readonly string[]): void {
-  into.problems.push(problem('SCENARIO_UNKNOWN_MACHINE', path, { name, known }))
+function reportUnknownMachine(
+  context: ResolveContext,
+  path: DocumentPath,
+  name: string,
+  known: readonly string[],
+): void {
+  context.errors.push(createIssue('SCENARIO_UNKNOWN_MACHINE', path, { name, known }))
 }
 
-/** True for four numbers from 0 to 255 without leading zeros. */
+/** Accepts dotted-decimal notation without leading zeros. */
 export function isIpv4(text: string): boolean {
   const parts = text.split('.')
   return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && +part < 256)

@@ -4,100 +4,112 @@ import {
   INSTALLED_USER_DATA,
   PROVIDER_NAMES,
 } from '../../../machine/cloudinit/datasource.ts'
-import { METADATA_SERVICES, TAKES_URL } from '../../../machine/cloudinit/fetch-urls.ts'
+import { CUSTOM_URL_PROVIDERS, METADATA_SERVICES } from '../../../machine/cloudinit/fetch-urls.ts'
 import type { DatasourceConfig } from '../../../world/runtime/config.ts'
-import { type Path, problem } from '../issues.ts'
+import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioShape } from '../schema.ts'
-import { userDataAt } from '../user-data.ts'
-import { durationAt, type Resolving } from './context.ts'
+import { resolveUserData } from '../user-data.ts'
+import { type ResolveContext, resolveDuration } from './context.ts'
 
 type MachineShape = ScenarioShape['machines'][number]
 type DatasourceShape = NonNullable<MachineShape['datasources']>[number]
 type Key = keyof DatasourceShape
 
-/** The further datasources of a machine, in the order of the file. */
+/** Resolves the `datasources` list of a machine, in file order. */
 export function resolveDatasources(
-  into: Resolving,
-  machine: Path,
+  context: ResolveContext,
+  machinePath: DocumentPath,
   shape: MachineShape,
 ): readonly DatasourceConfig[] {
   const seen = new Set<string>()
   const { provider } = shape
   const hasShortForm = provider !== undefined || shape['user-data'] !== undefined
-  if (hasShortForm) seen.add(identityOf({ provider: provider ?? DEFAULT_PROVIDER }))
-  return (shape.datasources ?? []).map((source, position) => {
-    const path = [...machine, 'datasources', position]
-    const identity = identityOf(source)
+  if (hasShortForm) seen.add(uniquenessKey({ provider: provider ?? DEFAULT_PROVIDER }))
+  return (shape.datasources ?? []).map((source, index) => {
+    const path = [...machinePath, 'datasources', index]
+    const identity = uniquenessKey(source)
     if (seen.has(identity)) {
       const data = { machine: shape.name, name: source.provider }
-      into.problems.push(problem('SCENARIO_DUPLICATE_DATASOURCE', [...path, 'provider'], data))
+      context.errors.push(createIssue('SCENARIO_DUPLICATE_DATASOURCE', [...path, 'provider'], data))
     }
     seen.add(identity)
-    checkKeys(into, path, source)
-    return datasourceOf(into, path, source)
+    validateKeys(context, path, source)
+    return resolveDatasource(context, path, source)
   })
 }
 
-/** A unit has one datasource of a kind, but there is a unit for each file. */
-function identityOf({ provider, path }: Pick<DatasourceShape, 'provider' | 'path'>): string {
+/** A machine may have one datasource per provider, except that each file gets its own unit. */
+function uniquenessKey({ provider, path }: Pick<DatasourceShape, 'provider' | 'path'>): string {
   return provider === 'file' ? `file ${path ?? INSTALLED_USER_DATA}` : provider
 }
 
-function datasourceOf(into: Resolving, path: Path, shape: DatasourceShape): DatasourceConfig {
-  const { provider, answers } = shape
-  const metaDataAnswers = shape['meta-data-answers']
+function resolveDatasource(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: DatasourceShape,
+): DatasourceConfig {
+  const { provider, status } = shape
+  const metadataStatus = shape['metadata-status']
   return {
     provider,
-    ...userDataAt(into, [...path, 'user-data'], shape['user-data']),
+    ...resolveUserData(context, [...path, 'user-data'], shape['user-data']),
     ...(shape.path === undefined ? {} : { path: shape.path }),
     ...(shape.url === undefined ? {} : { url: shape.url }),
     ...(shape.available === undefined
       ? {}
-      : { availableAt: timeAt(into, [...path, 'available'], shape.available) }),
-    ...(answers === undefined ? {} : { answers }),
-    ...(metaDataAnswers === undefined ? {} : { metaDataAnswers }),
-    ...(shape.recovers === undefined
+      : { availableAt: resolveTimeOrNever(context, [...path, 'available'], shape.available) }),
+    ...(status === undefined ? {} : { status }),
+    ...(metadataStatus === undefined ? {} : { metadataStatus }),
+    ...(shape['recovers-at'] === undefined
       ? {}
-      : { recoversAt: durationAt(into, [...path, 'recovers'], shape.recovers) }),
+      : { recoversAt: resolveDuration(context, [...path, 'recovers-at'], shape['recovers-at']) }),
   }
 }
 
-function timeAt(into: Resolving, path: Path, text: string): SimTime | null {
-  return text === 'never' ? null : durationAt(into, path, text)
+function resolveTimeOrNever(
+  context: ResolveContext,
+  path: DocumentPath,
+  text: string,
+): SimTime | null {
+  return text === 'never' ? null : resolveDuration(context, path, text)
 }
 
-const FETCHED: readonly string[] = [...METADATA_SERVICES.keys(), ...TAKES_URL]
+const HTTP_PROVIDERS: readonly string[] = [...METADATA_SERVICES.keys(), ...CUSTOM_URL_PROVIDERS]
 
-/** To whose datasources a key means something; to all, when it is left out here. */
-const MEANT_FOR: readonly (readonly [Key, readonly string[]])[] = [
+/** The providers that each key applies to. Keys not listed here apply to all providers. */
+const PROVIDERS_BY_KEY: readonly (readonly [Key, readonly string[]])[] = [
   ['path', ['file']],
-  ['url', [...TAKES_URL]],
-  // The kernel's command line is there from the start: what may be late is the server it names.
+  ['url', [...CUSTOM_URL_PROVIDERS]],
+  // The kernel command line exists from the start. Only the server it points to can be unavailable.
   ['available', PROVIDER_NAMES.filter((name) => name !== 'proc-cmdline')],
-  ['answers', FETCHED],
-  ['meta-data-answers', [...METADATA_SERVICES.keys()]],
-  ['recovers', FETCHED],
+  ['status', HTTP_PROVIDERS],
+  ['metadata-status', [...METADATA_SERVICES.keys()]],
+  ['recovers-at', HTTP_PROVIDERS],
 ]
 
-function checkKeys(into: Resolving, path: Path, shape: DatasourceShape): void {
+function validateKeys(context: ResolveContext, path: DocumentPath, shape: DatasourceShape): void {
   const { provider } = shape
-  for (const [key, providers] of MEANT_FOR) {
+  for (const [key, providers] of PROVIDERS_BY_KEY) {
     if (shape[key] === undefined || providers.includes(provider)) continue
     const data = { key, provider, providers }
-    into.problems.push(problem('SCENARIO_UNUSED_DATASOURCE_KEY', [...path, key], data, 'key'))
+    context.errors.push(createIssue('SCENARIO_UNUSED_DATASOURCE_KEY', [...path, key], data, 'key'))
   }
   if (shape.path !== undefined && !/^\/./.test(shape.path)) {
-    into.problems.push(problem('SCENARIO_BAD_FILE_PATH', [...path, 'path'], { text: shape.path }))
+    context.errors.push(
+      createIssue('SCENARIO_BAD_FILE_PATH', [...path, 'path'], { text: shape.path }),
+    )
   }
   if (
     shape.url !== undefined &&
     !/^https?:\/\/[A-Za-z0-9.-]+(:\d{1,5})?(\/\S*)?$/.test(shape.url)
   ) {
-    const data = { text: shape.url, why: 'it does not name scheme and host' }
-    into.problems.push(problem('SCENARIO_BAD_URL', [...path, 'url'], data))
+    const data = { text: shape.url, reason: 'the scheme or host is missing' }
+    context.errors.push(createIssue('SCENARIO_BAD_URL', [...path, 'url'], data))
   }
-  const fails = shape.answers !== undefined || shape['meta-data-answers'] !== undefined
-  if (shape.recovers !== undefined && !fails) {
-    into.problems.push(problem('SCENARIO_NOTHING_RECOVERS', [...path, 'recovers'], {}, 'key'))
+  const fails = shape.status !== undefined || shape['metadata-status'] !== undefined
+  if (shape['recovers-at'] !== undefined && !fails) {
+    context.errors.push(
+      createIssue('SCENARIO_UNUSED_RECOVERY', [...path, 'recovers-at'], {}, 'key'),
+    )
   }
 }

@@ -1,144 +1,153 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { type Path, problem } from '../issues.ts'
-import type { StartedPrograms } from '../programs.ts'
-import type { Claim, Expectation, Moment } from '../scenario.ts'
-import type { ClaimsShape, ExpectationShape } from '../schema.ts'
-import { claimsOf } from './assertions.ts'
-import { durationAt, type Resolving } from './context.ts'
+import { createIssue, type DocumentPath } from '../issues.ts'
+import type { StartablePrograms } from '../programs.ts'
+import type { Assertion, Expectation, Timing } from '../scenario.ts'
+import type { AssertionsShape, ExpectationShape } from '../schema.ts'
+import { resolveAssertions } from './assertions.ts'
+import { type ResolveContext, resolveDuration } from './context.ts'
 
-/** What expectations may refer to besides machines. */
+/** The end time and the names, other than machines, that expectations may refer to. */
 export interface ExpectationScope {
   readonly endsAt: SimTime
-  /** Names of the responses that steps ask for. */
+  /** Names of the steps that produce a response. */
   readonly responses: readonly string[]
-  readonly programs: StartedPrograms
+  readonly programs: StartablePrograms
 }
 
-const MOMENTS = ['by', 'at', 'always', 'never'] as const
-const BOUNDS = ['from', 'until'] as const
+const TIMING_KEYS = ['by', 'at', 'always', 'never'] as const
+const BOUND_KEYS = ['from', 'until'] as const
 
-/** Gives every expectation its meaning, in the order of the file. */
 export function resolveExpectations(
-  into: Resolving,
+  context: ResolveContext,
   shapes: readonly ExpectationShape[],
   scope: ExpectationScope,
 ): readonly Expectation[] {
-  return shapes.flatMap((shape, position) => {
-    const path: Path = ['expect', position]
-    const moment = momentOf(into, path, shape, scope)
-    if (moment === undefined) return []
-    const claims = claimsAt(into, path, shape, scope)
-    return [{ moment, claims, text: textOf(shape), place: into.placeOf(path) }]
+  return shapes.flatMap((shape, index) => {
+    const path: DocumentPath = ['expect', index]
+    const timing = resolveTiming(context, path, shape, scope)
+    if (timing === undefined) return []
+    const assertions = resolveNestedAssertions(context, path, shape, scope)
+    return [{ timing, assertions, text: formatExpectation(shape), location: context.locate(path) }]
   })
 }
 
-function momentOf(
-  into: Resolving,
-  path: Path,
+function resolveTiming(
+  context: ResolveContext,
+  path: DocumentPath,
   shape: ExpectationShape,
   scope: ExpectationScope,
-): Moment | undefined {
-  const keys = MOMENTS.filter((key) => shape[key] !== undefined)
+): Timing | undefined {
+  const keys = TIMING_KEYS.filter((key) => shape[key] !== undefined)
   const [key] = keys
   if (key === undefined) {
-    into.problems.push(problem('SCENARIO_NO_MOMENT', path, {}))
+    context.errors.push(createIssue('SCENARIO_NO_TIMING', path, {}))
     return undefined
   }
-  if (keys.length > 1) into.problems.push(problem('SCENARIO_TWO_MOMENTS', path, { keys }))
-  if (key === 'always' || key === 'never') return spanOf(into, path, shape, { ...scope, key })
-  for (const bound of BOUNDS) {
+  if (keys.length > 1) context.errors.push(createIssue('SCENARIO_MULTIPLE_TIMINGS', path, { keys }))
+  if (key === 'always' || key === 'never')
+    return resolveInterval(context, path, shape, { ...scope, key })
+  for (const bound of BOUND_KEYS) {
     if (shape[bound] === undefined) continue
     const data = { key: bound }
-    into.problems.push(problem('SCENARIO_BOUND_WITHOUT_SPAN', [...path, bound], data, 'key'))
+    context.errors.push(createIssue('SCENARIO_UNUSED_BOUND', [...path, bound], data, 'key'))
   }
-  const time = timeAt(into, [...path, key], shape[key] ?? '', scope.endsAt)
+  const time = resolveTime(context, [...path, key], shape[key] ?? '', scope.endsAt)
   return key === 'by' ? { kind: 'by', until: time } : { kind: 'at', at: time }
 }
 
-function spanOf(
-  into: Resolving,
-  path: Path,
+function resolveInterval(
+  context: ResolveContext,
+  path: DocumentPath,
   shape: ExpectationShape,
-  about: { readonly key: 'always' | 'never'; readonly endsAt: SimTime },
-): Moment {
-  const { key, endsAt } = about
-  const from = shape.from === undefined ? 0 : timeAt(into, [...path, 'from'], shape.from, endsAt)
+  options: { readonly key: 'always' | 'never'; readonly endsAt: SimTime },
+): Timing {
+  const { key, endsAt } = options
+  const from =
+    shape.from === undefined ? 0 : resolveTime(context, [...path, 'from'], shape.from, endsAt)
   const until =
-    shape.until === undefined ? endsAt : timeAt(into, [...path, 'until'], shape.until, endsAt)
+    shape.until === undefined
+      ? endsAt
+      : resolveTime(context, [...path, 'until'], shape.until, endsAt)
   if (from > until) {
     const data = { from: formatDuration(from), until: formatDuration(until) }
-    into.problems.push(problem('SCENARIO_SPAN_REVERSED', path, data))
+    context.errors.push(createIssue('SCENARIO_EMPTY_INTERVAL', path, data))
   }
   return { kind: key, from, until }
 }
 
-/** A time of an expectation; reports a problem when the scenario has ended by then. */
-function timeAt(into: Resolving, path: Path, text: string, endsAt: SimTime): SimTime {
-  const time = durationAt(into, path, text)
-  // An end that could not be read is a mistake of its own.
+/** Parses a time. Reports an error if it is after the end of the scenario. */
+function resolveTime(
+  context: ResolveContext,
+  path: DocumentPath,
+  text: string,
+  endsAt: SimTime,
+): SimTime {
+  const time = resolveDuration(context, path, text)
+  // An `endsAt` of 0 means that `duration` is invalid, which is reported separately.
   if (endsAt > 0 && time > endsAt) {
-    const data = { ends: formatDuration(endsAt), at: formatDuration(time) }
-    into.problems.push(problem('SCENARIO_ENDS_EARLY', path, data))
+    const data = { duration: formatDuration(endsAt), at: formatDuration(time) }
+    context.errors.push(createIssue('SCENARIO_ENDS_EARLY', path, data))
   }
   return time
 }
 
-function claimsAt(
-  into: Resolving,
-  path: Path,
+function resolveNestedAssertions(
+  context: ResolveContext,
+  path: DocumentPath,
   shape: ExpectationShape,
   scope: ExpectationScope,
-): readonly Claim[] {
-  const span = shape.always !== undefined ? 'always' : 'never'
+): readonly Assertion[] {
+  const parentKey = shape.always !== undefined ? 'always' : 'never'
   const inner = shape.always ?? shape.never
-  if (inner === undefined) return claimsOf(into, path, shape, scope)
-  const beside = Object.keys(claimsBeside(shape))
-  for (const key of beside) {
-    const data = { key, span }
-    into.problems.push(problem('SCENARIO_CLAIM_BESIDE_SPAN', [...path, key], data, 'key'))
+  if (inner === undefined) return resolveAssertions(context, path, shape, scope)
+  const misplaced = Object.keys(omitTimingKeys(shape))
+  for (const key of misplaced) {
+    const data = { key, parentKey }
+    context.errors.push(createIssue('SCENARIO_MISPLACED_ASSERTION', [...path, key], data, 'key'))
   }
-  if (span === 'always' && typeof inner !== 'string')
-    checkLasts(into, [...path, span], inner, shape)
-  if (typeof inner !== 'string') return claimsOf(into, [...path, span], inner, scope)
-  const known = into.known.invariants
+  if (parentKey === 'always' && typeof inner !== 'string')
+    validateAlways(context, [...path, parentKey], inner, shape)
+  if (typeof inner !== 'string')
+    return resolveAssertions(context, [...path, parentKey], inner, scope)
+  const known = context.known.invariants
   if (!known.includes(inner)) {
     const data = { name: inner, known }
-    into.problems.push(problem('SCENARIO_UNKNOWN_INVARIANT', [...path, span], data))
+    context.errors.push(createIssue('SCENARIO_UNKNOWN_INVARIANT', [...path, parentKey], data))
   }
-  return [{ kind: 'kept', invariant: inner }]
+  return [{ kind: 'holds', invariant: inner }]
 }
 
-/** What happens at a moment, unless its number is claimed: that can stay the same. */
-const ONCE = ['response', 'journal', 'exit', 'event'] as const
+/** Assertions about a single event. They only make sense under `always` together with `count`. */
+const SINGLE_EVENT_KEYS = ['response', 'journal', 'exit-code', 'event'] as const
 
-/** Reports what cannot hold at every moment. */
-function checkLasts(
-  into: Resolving,
-  path: Path,
-  inner: ClaimsShape,
+/** Reports assertions that cannot hold throughout an interval. */
+function validateAlways(
+  context: ResolveContext,
+  path: DocumentPath,
+  inner: AssertionsShape,
   { from, until }: ExpectationShape,
 ): void {
-  const what = ONCE.find((key) => inner[key] !== undefined)
-  if (what === undefined || inner.count !== undefined) return
-  const data = { what, from: until ?? from ?? '20s' }
-  into.problems.push(problem('SCENARIO_ALWAYS_ONCE', [...path, what], data, 'key'))
+  const eventKey = SINGLE_EVENT_KEYS.find((key) => inner[key] !== undefined)
+  if (eventKey === undefined || inner.count !== undefined) return
+  const data = { key: eventKey, from: until ?? from ?? '20s' }
+  context.errors.push(createIssue('SCENARIO_ALWAYS_WITH_EVENT', [...path, eventKey], data, 'key'))
 }
 
-function claimsBeside(shape: ExpectationShape): ClaimsShape {
-  const { by: _by, at: _at, always: _a, never: _n, from: _f, until: _u, ...claims } = shape
-  return claims
+function omitTimingKeys(shape: ExpectationShape): AssertionsShape {
+  const { by: _by, at: _at, always: _a, never: _n, from: _f, until: _u, ...assertions } = shape
+  return assertions
 }
 
-/** The line as YAML would say it in one line. */
-function textOf(shape: ExpectationShape): string {
-  return flow(shape).slice(2, -2)
+/** Formats an expectation as one line of YAML, without the outer braces. */
+function formatExpectation(shape: ExpectationShape): string {
+  return formatFlowStyle(shape).slice(2, -2)
 }
 
-function flow(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(flow).join(', ')}]`
+function formatFlowStyle(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(formatFlowStyle).join(', ')}]`
   if (typeof value !== 'object' || value === null) return String(value)
   return `{ ${Object.entries(value)
-    .map(([key, inner]) => `${key}: ${flow(inner)}`)
+    .map(([key, inner]) => `${key}: ${formatFlowStyle(inner)}`)
     .join(', ')} }`
 }

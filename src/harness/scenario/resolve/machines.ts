@@ -1,48 +1,62 @@
 import type { DiscoveryConfig, MachineConfig } from '../../../world/runtime/config.ts'
 import { machineIdOf } from '../../../world/runtime/machine-id.ts'
-import { type Path, problem } from '../issues.ts'
+import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioShape } from '../schema.ts'
-import { userDataAt } from '../user-data.ts'
-import { durationAt, isIpv4, type Resolving } from './context.ts'
+import { resolveUserData } from '../user-data.ts'
+import { isIpv4, type ResolveContext, resolveDuration } from './context.ts'
 import { resolveDatasources } from './datasources.ts'
 
 type MachineShape = ScenarioShape['machines'][number]
 
-const TAKEN = new Set([
-  ...['discovery', 'discovery-2', 'discovery-3', 'operator'],
-  ...['none', 'any', 'leader', 'follower', '*'],
+const RESERVED_NAMES = new Set([
+  'discovery',
+  'discovery-2',
+  'discovery-3',
+  'operator',
+  'none',
+  'any',
+  'leader',
+  'follower',
+  '*',
 ])
 
-/** Machines by name in the order of the file; a name that is used twice keeps the first. */
+/**
+ * Returns the machines by name, in file order. If a name is duplicated, the first machine is kept.
+ */
 export function resolveMachines(
-  into: Resolving,
+  context: ResolveContext,
   shapes: readonly MachineShape[],
   service: DiscoveryConfig | null,
 ): ReadonlyMap<string, MachineConfig> {
-  const found = new Map<string, MachineConfig>()
-  const taken: Taken = {
+  const machines = new Map<string, MachineConfig>()
+  const owners: AddressOwners = {
     addresses: new Map(service === null ? [] : [[service.ip, 'discovery']]),
     names: new Map((service?.names ?? []).map((name) => [name, 'discovery'])),
   }
-  const translated = translatedAmong(shapes)
-  for (const [position, shape] of shapes.entries()) {
-    const path: Path = ['machines', position]
-    checkName(into, path, shape.name, found)
-    const isTranslated = translated.has(shape['private-ipv4'])
-    claimPlaces(into, path, isTranslated ? { ...shape, 'private-ipv4': undefined } : shape, taken)
-    checkBare(into, path, shape)
-    if (found.has(shape.name)) continue
-    const machine = machineOf(into, path, shape)
-    found.set(shape.name, isTranslated ? { ...machine, isTranslated } : machine)
+  const natAddresses = findNatAddresses(shapes)
+  for (const [index, shape] of shapes.entries()) {
+    const path: DocumentPath = ['machines', index]
+    validateName(context, path, shape.name, machines)
+    const isBehindNat = natAddresses.has(shape['private-ipv4'])
+    registerAddresses(
+      context,
+      path,
+      isBehindNat ? { ...shape, 'private-ipv4': undefined } : shape,
+      owners,
+    )
+    validateBareMachine(context, path, shape)
+    if (machines.has(shape.name)) continue
+    const machine = resolveMachine(context, path, shape)
+    machines.set(shape.name, isBehindNat ? { ...machine, isBehindNat } : machine)
   }
-  return found
+  return machines
 }
 
 /**
- * Private addresses that several machines have, all of which can be reached at a public one: each stands
- * behind a translation of its own, as Vagrant's do.
+ * Returns the private addresses shared by several machines that all have a public address. Each
+ * such machine is behind its own NAT, as with Vagrant.
  */
-function translatedAmong(shapes: readonly MachineShape[]): ReadonlySet<string | undefined> {
+function findNatAddresses(shapes: readonly MachineShape[]): ReadonlySet<string | undefined> {
   const owners = new Map<string, MachineShape[]>()
   for (const shape of shapes) {
     const address = shape['private-ipv4'] ?? ''
@@ -54,80 +68,99 @@ function translatedAmong(shapes: readonly MachineShape[]): ReadonlySet<string | 
   return new Set(shared.map(([address]) => address))
 }
 
-function machineOf(into: Resolving, path: Path, shape: MachineShape): MachineConfig {
+function resolveMachine(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: MachineShape,
+): MachineConfig {
   const machineId = shape['machine-id'] ?? machineIdOf(shape.name)
-  // Two machines may have the same one: clones of a virtual machine do.
+  // Duplicate machine IDs are allowed, because cloned VMs have them.
   if (!/^[0-9a-f]{32}$/.test(machineId)) {
     const at = [...path, 'machine-id']
-    into.problems.push(problem('SCENARIO_BAD_MACHINE_ID', at, { text: machineId }))
+    context.errors.push(createIssue('SCENARIO_BAD_MACHINE_ID', at, { text: machineId }))
   }
-  const datasources = resolveDatasources(into, path, shape)
+  const datasources = resolveDatasources(context, path, shape)
   return {
     name: shape.name,
     machineId,
     privateIpv4: shape['private-ipv4'] ?? '',
     publicIpv4: shape['public-ipv4'] ?? null,
     ...(shape.names === undefined ? {} : { names: shape.names }),
-    bootsAt: shape.boots === undefined ? null : durationAt(into, [...path, 'boots'], shape.boots),
+    bootAt:
+      shape['boot-at'] === undefined
+        ? null
+        : resolveDuration(context, [...path, 'boot-at'], shape['boot-at']),
     ...(shape.region === undefined ? {} : { region: shape.region }),
     ...(shape.provider === undefined ? {} : { provider: shape.provider }),
     bare: shape.bare ?? false,
-    ...userDataAt(into, [...path, 'user-data'], shape['user-data']),
+    ...resolveUserData(context, [...path, 'user-data'], shape['user-data']),
     ...(datasources.length === 0 ? {} : { datasources }),
   }
 }
 
-function checkName(
-  into: Resolving,
-  path: Path,
+function validateName(
+  context: ResolveContext,
+  path: DocumentPath,
   name: string,
-  found: ReadonlyMap<string, unknown>,
+  machines: ReadonlyMap<string, unknown>,
 ): void {
   const at = [...path, 'name']
-  if (!/^[A-Za-z0-9][A-Za-z0-9-]{0,31}$/.test(name) || TAKEN.has(name)) {
-    into.problems.push(problem('SCENARIO_BAD_MACHINE_NAME', at, { name }))
-  } else if (found.has(name)) {
-    into.problems.push(problem('SCENARIO_DUPLICATE_MACHINE', at, { name }))
+  if (!/^[A-Za-z0-9][A-Za-z0-9-]{0,31}$/.test(name) || RESERVED_NAMES.has(name)) {
+    context.errors.push(createIssue('SCENARIO_BAD_MACHINE_NAME', at, { name }))
+  } else if (machines.has(name)) {
+    context.errors.push(createIssue('SCENARIO_DUPLICATE_MACHINE', at, { name }))
   }
 }
 
-function checkBare(into: Resolving, path: Path, shape: MachineShape): void {
+function validateBareMachine(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: MachineShape,
+): void {
   if (shape.bare !== true) return
-  for (const key of ['boots', 'user-data', 'datasources'] as const) {
+  for (const key of ['boot-at', 'user-data', 'datasources'] as const) {
     if (shape[key] === undefined) continue
-    into.problems.push(problem('SCENARIO_BARE_WITH', [...path, key], { key }, 'key'))
+    context.errors.push(
+      createIssue('SCENARIO_UNUSED_ON_BARE_MACHINE', [...path, key], { key }, 'key'),
+    )
   }
 }
 
-/** Who has an address or a name. */
-interface Taken {
+/** The host that owns each address and hostname. */
+interface AddressOwners {
   readonly addresses: Map<string, string>
   readonly names: Map<string, string>
 }
 
-function claimPlaces(into: Resolving, path: Path, shape: MachineShape, taken: Taken): void {
+function registerAddresses(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: MachineShape,
+  owners: AddressOwners,
+): void {
   const { name: owner, names = [] } = shape
   if (shape['private-ipv4'] === undefined && shape['public-ipv4'] === undefined) {
     const data = { key: 'private-ipv4', example: '10.10.10.1' }
-    into.problems.push(problem('SCENARIO_MISSING_KEY', path, data))
+    context.errors.push(createIssue('SCENARIO_MISSING_KEY', path, data))
   }
   for (const key of ['private-ipv4', 'public-ipv4'] as const) {
     const text = shape[key]
     if (text === undefined) continue
     const at = [...path, key]
-    const other = taken.addresses.get(text)
-    if (!isIpv4(text)) into.problems.push(problem('SCENARIO_BAD_ADDRESS', at, { text }))
-    else if (other === undefined) taken.addresses.set(text, owner)
-    else into.problems.push(problem('SCENARIO_DUPLICATE_ADDRESS', at, { address: text, other }))
+    const other = owners.addresses.get(text)
+    if (!isIpv4(text)) context.errors.push(createIssue('SCENARIO_BAD_ADDRESS', at, { text }))
+    else if (other === undefined) owners.addresses.set(text, owner)
+    else
+      context.errors.push(createIssue('SCENARIO_DUPLICATE_ADDRESS', at, { address: text, other }))
   }
-  for (const [position, name] of names.entries()) {
-    const at = [...path, 'names', position]
-    const other = taken.names.get(name)
-    if (!HOST_NAME.test(name) || isIpv4(name) || name === 'localhost') {
-      into.problems.push(problem('SCENARIO_BAD_HOST_NAME', at, { text: name }))
-    } else if (other === undefined) taken.names.set(name, owner)
-    else into.problems.push(problem('SCENARIO_DUPLICATE_HOST_NAME', at, { name, other }))
+  for (const [index, name] of names.entries()) {
+    const at = [...path, 'names', index]
+    const other = owners.names.get(name)
+    if (!HOSTNAME_PATTERN.test(name) || isIpv4(name) || name === 'localhost') {
+      context.errors.push(createIssue('SCENARIO_BAD_HOST_NAME', at, { text: name }))
+    } else if (other === undefined) owners.names.set(name, owner)
+    else context.errors.push(createIssue('SCENARIO_DUPLICATE_HOST_NAME', at, { name, other }))
   }
 }
 
-const HOST_NAME = /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/
+const HOSTNAME_PATTERN = /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/

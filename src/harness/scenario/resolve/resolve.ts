@@ -1,278 +1,318 @@
-import type { Clause } from '../../../analysis/render/narration.ts'
+// Turns a value that passed schema validation (`ScenarioShape`) into a `Scenario`: checks
+// references to machines, steps, invariants and events, parses durations, applies defaults and
+// reads files.
+//
+// `resolveScenario` calls one resolver for each section of the file. The resolvers share a
+// `ResolveContext` (`context.ts`). They record errors in it and continue with a placeholder value
+// instead of throwing, so that one pass reports every error.
+
+import type { NarrationClause } from '../../../analysis/render/narration.ts'
 import { parseRfc3339 } from '../../../base/date.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { bytesFromText, textFromBytes } from '../../../sim/network/http.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import {
   DEFAULT_NETWORK,
   type MachineConfig,
   type NetworkConfig,
 } from '../../../world/runtime/config.ts'
-import { type Path, problem, type ScenarioIssue } from '../issues.ts'
-import { programsOf } from '../programs.ts'
-import type { Place, Scenario, ScenarioStep } from '../scenario.ts'
+import { isEtcdVersion } from '../default-ports.ts'
+import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
+import { findStartablePrograms } from '../programs.ts'
+import type { Scenario, ScenarioStep, SourceLocation } from '../scenario.ts'
 import { type ClauseShape, type ScenarioShape, type StepShape, stepSchema } from '../schema.ts'
-import { firewallRuleOf } from '../steps/firewall-rule.ts'
+import { resolveFirewallRule } from '../steps/firewall-rule.ts'
 import { isFault } from '../steps/registry.ts'
-import { isEtcdVersion } from '../version-traits.ts'
-import { patternAt } from './assertions.ts'
 import {
-  checkHost,
-  durationAt,
-  type KnownNames,
-  type Resolving,
-  type Role,
-  rangeAt,
+  createConflictErrors,
+  createDeprecationWarnings,
+  type LegacyUse,
+  upgradeStep,
+} from '../upgrade-legacy.ts'
+import { resolveEventPattern } from './assertions.ts'
+import {
+  type MachineRole,
+  type RegistryNames,
+  type ResolveContext,
+  resolveDuration,
+  resolveDurationRange,
+  validateHostName,
 } from './context.ts'
 import { resolveDiscovery } from './discovery.ts'
 import { resolveExpectations } from './expectations.ts'
 import { resolveMachines } from './machines.ts'
 import { resolveSteps } from './steps.ts'
 
-/** 2014-08-10T00:00:00Z, the day of the documents. */
+/** The date of the CoreOS discovery documents that the built-in scenarios follow. */
 const DEFAULT_START = '2014-08-10T00:00:00Z'
 
-/** What a scenario's words are given their meaning with. */
 export interface ResolveOptions {
   readonly file: string | null
   readonly read: (path: string) => string | undefined
   readonly readBytes?: (path: string) => string | undefined
-  readonly placeOf: (path: Path) => Place | null
-  readonly known: KnownNames
+  readonly locate: (path: DocumentPath) => SourceLocation | null
+  readonly known: RegistryNames
 }
 
-/** A scenario whose shape is right in its meaning, and what is wrong with it. */
+/**
+ * Resolves a schema-valid scenario. The returned scenario is only usable if there are no errors.
+ */
 export function resolveScenario(
   shape: ScenarioShape,
   options: ResolveOptions,
 ): {
   readonly scenario: Scenario
-  readonly problems: readonly ScenarioIssue[]
+  readonly errors: readonly ScenarioIssue[]
   readonly warnings: readonly ScenarioIssue[]
 } {
-  const problems: ScenarioIssue[] = []
+  const errors: ScenarioIssue[] = []
   const warnings: ScenarioIssue[] = []
-  const { known, placeOf, read } = options
-  const readBytes = options.readBytes ?? ((path) => bytesIn(read(path)))
-  const edition = editionOf(shape)
-  const nothing = { machines: new Map(), discovery: null }
-  const found = { problems, warnings, roles: null }
-  const early: Resolving = { ...found, edition, ...nothing, known, placeOf, read, readBytes }
-  const { service, token } = resolveDiscovery(early, shape.discovery)
-  const machines = resolveMachines(early, shape.machines, service)
-  const into: Resolving = { ...early, machines, discovery: service }
-  checkHead(into, shape)
-  const endsAt = durationAt(into, ['ends'], shape.ends)
-  if (parseDuration(shape.ends) === 0) problems.push(problem('SCENARIO_NO_TIME', ['ends'], {}))
-  const roles = { met: new Set<Role>(), named: new Set<string>() }
-  const steps = resolveSteps({ ...into, roles }, [
+  const { known, locate, read } = options
+  const readBytes = options.readBytes ?? ((path) => tryEncode(read(path)))
+  const etcdVersion = resolveEtcdVersion(shape)
+  const initialContext: ResolveContext = {
+    errors,
+    warnings,
+    roles: null,
+    etcdVersion,
+    machines: new Map(),
+    discovery: null,
+    known,
+    locate,
+    read,
+    readBytes,
+  }
+  const { service, token } = resolveDiscovery(initialContext, shape.discovery)
+  const machines = resolveMachines(initialContext, shape.machines, service)
+  const context: ResolveContext = { ...initialContext, machines, discovery: service }
+  validateVersionAndSeed(context, shape)
+  const endsAt = resolveDuration(context, ['duration'], shape.duration)
+  if (parseDuration(shape.duration) === 0)
+    errors.push(createIssue('SCENARIO_ZERO_DURATION', ['duration'], {}))
+  const roles = { used: new Set<MachineRole>(), aliases: new Set<string>() }
+  const steps = resolveSteps({ ...context, roles }, [
     ...(shape.steps ?? []),
-    ...stepsBeside(into, shape['more-steps']),
+    ...readStepsFile(context, shape['steps-file']),
   ])
-  checkEnds(into, endsAt, { steps: steps.map(({ step }) => step), machines })
+  validateSchedule(context, endsAt, { steps: steps.map(({ step }) => step), machines })
   const responses = steps.flatMap(({ response }) => (response === null ? [] : [response]))
-  const does = steps.flatMap(({ step }) => step.does)
-  warnOfDark(into, does)
-  const programs = programsOf([...machines.values()], does)
+  const actions = steps.flatMap(({ step }) => step.actions)
+  warnIfNeverBooted(context, actions)
+  const programs = findStartablePrograms([...machines.values()], actions)
   const scenario: Scenario = {
-    name: options.file === null ? shape.title : nameOf(options.file),
+    name: options.file === null ? shape.title : baseName(options.file),
     file: options.file,
     title: shape.title,
     source: shape.source ?? null,
-    edition,
+    etcdVersion,
     seed: shape.seed,
-    anySeed: shape['any-seed'] ?? true,
-    fails: shape.fails ?? null,
-    startUs: startOf(into, shape.start ?? DEFAULT_START),
-    network: networkOf(into, shape.network),
+    fixedSeed: shape['fixed-seed'] ?? false,
+    expectedFailure: shape['expected-failure'] ?? null,
+    startUs: resolveStartTime(context, shape.start ?? DEFAULT_START),
+    network: resolveNetwork(context, shape.network),
     discovery: service,
     token,
     machines: [...machines.values()],
-    steps: byTime(steps.map(({ step }) => step)),
-    bugs: bugsOf(into, shape.bugs ?? []),
-    expect: resolveExpectations(into, shape.expect ?? [], { endsAt, responses, programs }),
-    story: storyOf(into, shape),
+    steps: sortByTime(steps.map(({ step }) => step)),
+    bugs: resolveBugs(context, shape.bugs ?? []),
+    expect: resolveExpectations(context, shape.expect ?? [], { endsAt, responses, programs }),
+    narration: resolveNarration(context, shape),
     endsAt,
   }
-  return { scenario, problems, warnings }
+  return { scenario, errors, warnings }
 }
 
-/** Warns of machines that nothing switches on. */
-function warnOfDark({ machines, warnings }: Resolving, does: readonly Action[]): void {
+function warnIfNeverBooted(
+  { machines, warnings }: ResolveContext,
+  actions: readonly Action[],
+): void {
   const booted = new Set(
-    does.flatMap((done) =>
-      (done.kind === 'boot' || done.kind === 'reboot' || isFault(done)) && 'machine' in done
-        ? [done.machine]
+    actions.flatMap((action) =>
+      (action.kind === 'boot' || action.kind === 'reboot' || isFault(action)) && 'machine' in action
+        ? [action.machine]
         : [],
     ),
   )
-  for (const [position, { name, bare, bootsAt }] of [...machines.values()].entries()) {
-    if (bare || bootsAt !== null || booted.has(name)) continue
+  for (const [index, { name, bare, bootAt }] of [...machines.values()].entries()) {
+    if (bare || bootAt !== null || booted.has(name)) continue
     warnings.push({
-      ...problem('SCENARIO_NEVER_ON', ['machines', position], { name }),
+      ...createIssue('SCENARIO_NEVER_BOOTED', ['machines', index], { name }),
       severity: 'warning',
     })
   }
 }
 
-const bytesIn = (text: string | undefined): string | undefined =>
-  text === undefined ? undefined : bytesFromText(text)
+const tryEncode = (text: string | undefined): string | undefined =>
+  text === undefined ? undefined : encodeUtf8(text)
 
-/** The file's name without folder and ending. */
-function nameOf(file: string): string {
+function baseName(file: string): string {
   const base = file.slice(Math.max(file.lastIndexOf('/'), file.lastIndexOf('\\')) + 1)
   return base.replace(/\.ya?ml$/, '')
 }
 
-/** What is no edition is read as the first one, so that the rest can be checked. */
-function editionOf(shape: ScenarioShape): EtcdVersion {
-  const text = String(shape.edition)
+/** Falls back to 0.4 for an invalid version, so that the rest can still be validated. */
+function resolveEtcdVersion(shape: ScenarioShape): EtcdVersion {
+  const text = String(shape['etcd-version'])
   return isEtcdVersion(text) ? text : '0.4'
 }
 
-function checkHead(into: Resolving, shape: ScenarioShape): void {
-  const text = String(shape.edition)
-  if (!isEtcdVersion(text)) into.problems.push(problem('SCENARIO_BAD_EDITION', ['edition'], { text }))
-  if (shape.seed === '') into.problems.push(problem('SCENARIO_EMPTY_SEED', ['seed'], {}))
+function validateVersionAndSeed(context: ResolveContext, shape: ScenarioShape): void {
+  const text = String(shape['etcd-version'])
+  if (!isEtcdVersion(text))
+    context.errors.push(createIssue('SCENARIO_BAD_ETCD_VERSION', ['etcd-version'], { text }))
+  if (shape.seed === '') context.errors.push(createIssue('SCENARIO_EMPTY_SEED', ['seed'], {}))
 }
 
-function startOf(into: Resolving, text: string): number {
+function resolveStartTime(context: ResolveContext, text: string): number {
   const start = parseRfc3339(text)
   if (start !== undefined && start >= 0 && /^(19|20)/.test(text)) return start
-  into.problems.push(problem('SCENARIO_BAD_START', ['start'], { text }))
+  context.errors.push(createIssue('SCENARIO_BAD_START', ['start'], { text }))
   return 0
 }
 
-function networkOf(into: Resolving, shape: ScenarioShape['network']): NetworkConfig {
+function resolveNetwork(context: ResolveContext, shape: ScenarioShape['network']): NetworkConfig {
   const base = DEFAULT_NETWORK
   if (shape === undefined) return base
-  const path: Path = ['network']
-  const links = (shape.links ?? []).map((link, position) => {
-    const at = [...path, 'links', position]
-    checkHost(into, [...at, 'from'], link.from)
-    checkHost(into, [...at, 'to'], link.to)
-    const latency = rangeAt(into, [...at, 'latency'], link.latency, base.latency)
+  const path: DocumentPath = ['network']
+  const links = (shape.links ?? []).map((link, index) => {
+    const at = [...path, 'links', index]
+    validateHostName(context, [...at, 'from'], link.from)
+    validateHostName(context, [...at, 'to'], link.to)
+    const latency = resolveDurationRange(context, [...at, 'latency'], link.latency, base.latency)
     return { from: link.from, to: link.to, latency }
   })
   const range = (
     key: Exclude<keyof typeof shape, 'links' | 'firewall'>,
-    otherwise: NetworkConfig['latency'],
-  ) => rangeAt(into, [...path, key], shape[key], otherwise)
+    fallback: NetworkConfig['latency'],
+  ) => resolveDurationRange(context, [...path, key], shape[key], fallback)
   return {
     latency: range('latency', base.latency),
-    betweenRegions: range('between-regions', base.betweenRegions),
+    interRegionLatency: range('inter-region-latency', base.interRegionLatency),
     loopback: range('loopback', base.loopback),
     serviceTime: range('service-time', base.serviceTime),
     startTime: range('start-time', base.startTime),
     bootTime: range('boot-time', base.bootTime),
-    syncTime: range('sync-time', base.syncTime),
+    fsyncLatency: range('fsync-latency', base.fsyncLatency),
     links,
-    firewall: (shape.firewall ?? []).map((rule, position) =>
-      firewallRuleOf(into, [...path, 'firewall', position], rule),
+    firewall: (shape.firewall ?? []).map((rule, index) =>
+      resolveFirewallRule(context, [...path, 'firewall', index], rule),
     ),
   }
 }
 
-function bugsOf(into: Resolving, names: readonly string[]): readonly string[] {
-  const known = into.known.bugs
-  for (const [position, name] of names.entries()) {
+function resolveBugs(context: ResolveContext, names: readonly string[]): readonly string[] {
+  const known = context.known.bugs
+  for (const [index, name] of names.entries()) {
     if (known.includes(name)) continue
-    into.problems.push(problem('SCENARIO_UNKNOWN_BUG', ['bugs', position], { name, known }))
+    context.errors.push(createIssue('SCENARIO_UNKNOWN_BUG', ['bugs', index], { name, known }))
   }
   return names
 }
 
-/** Steps of one time keep the order of the file. */
-function byTime(steps: readonly ScenarioStep[]): readonly ScenarioStep[] {
-  return steps
-    .map((step, position) => ({ step, position }))
-    .sort((a, b) => a.step.at - b.step.at || a.position - b.position)
-    .map(({ step }) => step)
+/** Steps with the same time stay in file order. */
+function sortByTime(steps: readonly ScenarioStep[]): readonly ScenarioStep[] {
+  return [...steps].sort((a, b) => a.at - b.at)
 }
 
-function storyOf(into: Resolving, shape: ScenarioShape): Scenario['story'] {
-  const steps = (shape.story ?? []).map(({ step, say, when, clauses, known }, position) => ({
+function resolveNarration(context: ResolveContext, shape: ScenarioShape): Scenario['narration'] {
+  const steps = (shape.narration ?? []).map(({ step, text, when, clauses, collapse }, index) => ({
     step,
-    say,
-    when: patternAt(into, ['story', position, 'when'], when),
+    text,
+    when: resolveEventPattern(context, ['narration', index, 'when'], when),
     ...(clauses === undefined
       ? {}
-      : { clauses: clausesOf(into, ['story', position, 'clauses'], { say, clauses }) }),
-    ...(known === undefined ? {} : { known }),
+      : {
+          clauses: resolveClauses(context, ['narration', index, 'clauses'], {
+            fullText: text,
+            clauses,
+          }),
+        }),
+    ...(collapse === undefined ? {} : { collapse }),
   }))
-  const { title, source = '', why = '', remember = '' } = shape
-  return { title, source, why, remember, steps }
+  const { title, source = '', description = '', takeaway = '' } = shape
+  return { title, source, description, takeaway, steps }
 }
 
-function clausesOf(
-  into: Resolving,
-  path: Path,
-  { say, clauses }: { readonly say: string; readonly clauses: readonly ClauseShape[] },
-): readonly Clause[] {
+function resolveClauses(
+  context: ResolveContext,
+  path: DocumentPath,
+  { fullText, clauses }: { readonly fullText: string; readonly clauses: readonly ClauseShape[] },
+): readonly NarrationClause[] {
   let from = 0
-  return clauses.map(({ text, when }, position) => {
-    const begin = say.indexOf(text, from)
+  return clauses.map(({ text, when }, index) => {
+    const begin = fullText.indexOf(text, from)
     if (begin < 0) {
-      into.problems.push(problem('SCENARIO_CLAUSE_NOT_SAID', [...path, position, 'text'], { text }))
+      context.errors.push(
+        createIssue('SCENARIO_CLAUSE_NOT_FOUND', [...path, index, 'text'], { text }),
+      )
     } else from = begin + text.length
-    return { text, when: patternAt(into, [...path, position, 'when'], when) }
+    return { text, when: resolveEventPattern(context, [...path, index, 'when'], when) }
   })
 }
 
-interface Timed {
+interface Schedule {
   readonly steps: readonly ScenarioStep[]
   readonly machines: ReadonlyMap<string, MachineConfig>
 }
 
-/** Reports everything that would happen after the end. */
-function checkEnds(into: Resolving, endsAt: number, timed: Timed): void {
-  const late = (path: Path, at: number): void => {
+/** Reports boots, datasource changes and steps that are scheduled after the end of the scenario. */
+function validateSchedule(context: ResolveContext, endsAt: number, schedule: Schedule): void {
+  const validateTime = (path: DocumentPath, at: number): void => {
     if (at <= endsAt) return
-    const data = { ends: formatDuration(endsAt), at: formatDuration(at) }
-    into.problems.push(problem('SCENARIO_ENDS_EARLY', path, data))
+    const data = { duration: formatDuration(endsAt), at: formatDuration(at) }
+    context.errors.push(createIssue('SCENARIO_ENDS_EARLY', path, data))
   }
-  // An end that could not be read is a mistake of its own.
+  // An `endsAt` of 0 means that `duration` is invalid, which is reported separately.
   if (endsAt === 0) return
-  for (const [position, machine] of [...timed.machines.values()].entries()) {
-    const path: Path = ['machines', position]
-    late([...path, 'boots'], machine.bootsAt ?? 0)
-    for (const [place, source] of (machine.datasources ?? []).entries()) {
-      late([...path, 'datasources', place, 'available'], source.availableAt ?? 0)
-      late([...path, 'datasources', place, 'recovers'], source.recoversAt ?? 0)
+  for (const [index, machine] of [...schedule.machines.values()].entries()) {
+    const path: DocumentPath = ['machines', index]
+    validateTime([...path, 'boot-at'], machine.bootAt ?? 0)
+    for (const [sourceIndex, source] of (machine.datasources ?? []).entries()) {
+      validateTime([...path, 'datasources', sourceIndex, 'available'], source.availableAt ?? 0)
+      validateTime([...path, 'datasources', sourceIndex, 'recovers-at'], source.recoversAt ?? 0)
     }
   }
-  for (const [position, step] of timed.steps.entries()) late(['steps', position, 'at'], step.at)
+  for (const [index, step] of schedule.steps.entries())
+    validateTime(['steps', index, 'at'], step.at)
 }
 
 /**
- * The steps of a file beside the scenario, one in JSON on each line: a recorded session has more of them
- * than YAML is read in good time. Of what is wrong, the first line is told.
+ * Reads a steps file with one JSON object per line. Recorded sessions have too many steps to parse
+ * quickly as YAML. Only the first invalid line is reported.
  */
-function stepsBeside(into: Resolving, file: string | undefined): readonly StepShape[] {
+function readStepsFile(context: ResolveContext, file: string | undefined): readonly StepShape[] {
   if (file === undefined) return []
-  const path: Path = ['more-steps']
-  const bytes = into.readBytes(file)
+  const path: DocumentPath = ['steps-file']
+  const bytes = context.readBytes(file)
   if (bytes === undefined) {
-    into.problems.push(problem('SCENARIO_MISSING_FILE', path, { path: file }))
+    context.errors.push(createIssue('SCENARIO_MISSING_FILE', path, { path: file }))
     return []
   }
   const steps: StepShape[] = []
-  for (const [position, line] of textFromBytes(bytes).split('\n').entries()) {
+  const renamed: LegacyUse[] = []
+  for (const [index, line] of decodeUtf8(bytes).split('\n').entries()) {
     if (line === '') continue
-    const step = stepSchema.safeParse(parsedLine(line))
+    const result = upgradeStep(tryParseJson(line))
+    renamed.push(...result.renamed)
+    if (result.conflicts.length > 0) {
+      context.errors.push(...createConflictErrors(result.conflicts, file))
+      return steps
+    }
+    const step = stepSchema.safeParse(result.upgraded)
     if (!step.success) {
-      const data = { path: file, line: position + 1 }
-      into.problems.push(problem('SCENARIO_BAD_STEP_LINE', path, data))
+      const data = { path: file, line: index + 1 }
+      context.errors.push(createIssue('SCENARIO_BAD_STEP_LINE', path, data))
       return steps
     }
     steps.push(step.data)
   }
+  context.warnings.push(...createDeprecationWarnings(renamed, file))
   return steps
 }
 
-/** Undefined for what is no JSON. */
-function parsedLine(line: string): unknown {
+/** Returns undefined for invalid JSON. */
+function tryParseJson(line: string): unknown {
   try {
     return JSON.parse(line)
   } catch {

@@ -1,208 +1,224 @@
 import { NEVER, type SimTime } from '../../../base/time.ts'
-import { namesIn } from '../../../etcd/etcdctl/id-variables.ts'
+import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { renameHosts } from '../../../world/runtime/role-aliases.ts'
-import { machinesAt, movesIn } from '../address-changes.ts'
-import { type Path, problem } from '../issues.ts'
+import { applyAddressChanges, findAddressChanges } from '../address-changes.ts'
+import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioStep } from '../scenario.ts'
 import type { StepShape } from '../schema.ts'
-import type { Step } from '../steps/define-step.ts'
-import { isAsking, isFault, STEP_FIELDS, STEP_WORDS, type StepWord } from '../steps/registry.ts'
-import { durationAt, type Resolving, type Role } from './context.ts'
+import type { StepContext } from '../steps/define-step.ts'
+import {
+  isFault,
+  isRequestAction,
+  STEP_FIELDS,
+  STEP_TYPES,
+  type StepType,
+} from '../steps/registry.ts'
+import { type MachineRole, type ResolveContext, resolveDuration } from './context.ts'
 
-/** One line of `steps` in its meaning, and the name of the response it asks for. */
 export interface ResolvedStep {
   readonly step: ScenarioStep
-  /** Null when the step asks for nothing. */
+  /** The name of the step's response. Null if the step sends no request. */
   readonly response: string | null
 }
 
-/** Gives every step its meaning, in the order of the file. */
+/** Resolves all steps, in file order. */
 export function resolveSteps(
-  into: Resolving,
+  context: ResolveContext,
   shapes: readonly StepShape[],
 ): readonly ResolvedStep[] {
   const names = new Set<string>()
-  const resolved = shapes.map((shape, position) => {
-    const path: Path = ['steps', position]
-    const at = durationAt(into, [...path, 'at'], shape.at)
-    const name = shape.as ?? `step-${position + 1}`
-    const does = resolveDoing(into, path, shape, name)
-    const asks = does.some(isAsking)
-    if (asks && names.has(name)) {
-      into.problems.push(problem('SCENARIO_DUPLICATE_RESPONSE', [...path, 'as'], { id: name }))
+  const resolved = shapes.map((shape, index) => {
+    const path: DocumentPath = ['steps', index]
+    const at = resolveDuration(context, [...path, 'at'], shape.at)
+    const name = shape.as ?? `step-${index + 1}`
+    const actions = resolveStepActions(context, path, shape, name)
+    const sendsRequest = actions.some(isRequestAction)
+    if (sendsRequest && names.has(name)) {
+      context.errors.push(createIssue('SCENARIO_DUPLICATE_RESPONSE', [...path, 'as'], { id: name }))
     }
-    if (asks) names.add(name)
-    return { step: { at, does }, response: asks ? name : null }
+    if (sendsRequest) names.add(name)
+    return { step: { at, actions }, response: sendsRequest ? name : null }
   })
-  const done = resolved.map(({ step }) => step.does)
-  const known = faultNames(done.flat())
-  for (const [position, does] of done.entries()) {
-    checkHealed(into, ['steps', position], does, known)
+  const actionsByStep = resolved.map(({ step }) => step.actions)
+  const known = collectFaultNames(actionsByStep.flat())
+  for (const [index, actions] of actionsByStep.entries()) {
+    validateHealTargets(context, ['steps', index], actions, known)
   }
-  for (const [position, does] of done.entries()) {
-    checkIds(into, ['steps', position], does, names)
+  for (const [index, actions] of actionsByStep.entries()) {
+    validateIdVariables(context, ['steps', index], actions, names)
   }
   const steps = resolved.map(({ step }) => step)
-  checkCopies(into, steps)
-  const moves = movesIn(steps)
-  if (moves.length === 0) return resolved
-  // A machine that is asked by its name is asked where it is by then.
-  return resolved.map(({ step, response }, position) => {
-    const shape = shapes[position]
+  validateDiskRestores(context, steps)
+  const addressChanges = findAddressChanges(steps)
+  if (addressChanges.length === 0) return resolved
+  // Resolve requests again, so that each goes to the address its target has at that time.
+  return resolved.map(({ step, response }, index) => {
+    const shape = shapes[index]
     if (response === null || shape === undefined) return { step, response }
-    const machines = machinesAt(into.machines, moves, step.at)
-    const later: Resolving = { ...into, machines, problems: [] }
-    const does = resolveDoing(later, ['steps', position], shape, response)
-    return { step: { ...step, does }, response }
+    const machines = applyAddressChanges(context.machines, addressChanges, step.at)
+    const contextAtStep: ResolveContext = { ...context, machines, errors: [] }
+    const actions = resolveStepActions(contextAtStep, ['steps', index], shape, response)
+    return { step: { ...step, actions }, response }
   })
 }
 
-/** Reports every copy of a disk that is put back and was never made. */
-function checkCopies(into: Resolving, steps: readonly ScenarioStep[]): void {
-  const made = new Map<string, SimTime>()
-  for (const { at, does } of steps) {
-    for (const done of does) {
-      if (done.kind !== 'copy-disk') continue
-      made.set(done.machine, Math.min(at, made.get(done.machine) ?? at))
+/** Reports each `restore-disk` that has no earlier `backup-disk`. */
+function validateDiskRestores(context: ResolveContext, steps: readonly ScenarioStep[]): void {
+  const firstBackupAt = new Map<string, SimTime>()
+  for (const { at, actions } of steps) {
+    for (const action of actions) {
+      if (action.kind !== 'backup-disk') continue
+      firstBackupAt.set(action.machine, Math.min(at, firstBackupAt.get(action.machine) ?? at))
     }
   }
-  for (const [position, { at, does }] of steps.entries()) {
-    for (const done of does) {
-      if (done.kind !== 'restore-disk' || (made.get(done.of) ?? NEVER) <= at) continue
-      const path: Path = ['steps', position, 'do', 'restore-disk']
-      into.problems.push(problem('SCENARIO_NO_COPY', path, { machine: done.of }))
+  for (const [index, { at, actions }] of steps.entries()) {
+    for (const action of actions) {
+      if (action.kind !== 'restore-disk' || (firstBackupAt.get(action.of) ?? NEVER) <= at) continue
+      const path: DocumentPath = ['steps', index, 'do', 'restore-disk']
+      context.errors.push(createIssue('SCENARIO_NO_BACKUP', path, { machine: action.of }))
     }
   }
 }
 
-/** Names by which faults can be healed. */
-export const faultNames = (does: readonly Action[]): ReadonlySet<string> =>
-  new Set(does.filter(isFault).flatMap(({ id }) => (id === undefined ? [] : [id])))
+/** Returns the fault names that `heal` can refer to. */
+export const collectFaultNames = (actions: readonly Action[]): ReadonlySet<string> =>
+  new Set(actions.filter(isFault).flatMap(({ id }) => (id === undefined ? [] : [id])))
 
 /**
- * Reports a problem when a step heals a fault that no step begins.
+ * Reports an error if a step heals a fault that no step injects.
  *
- * @param path Where the step stands, without its `do`.
+ * @param path - Location of the step, excluding `do`.
  */
-export function checkHealed(
-  into: Resolving,
-  path: Path,
-  does: readonly Action[],
+export function validateHealTargets(
+  context: ResolveContext,
+  path: DocumentPath,
+  actions: readonly Action[],
   known: ReadonlySet<string>,
 ): void {
-  for (const done of does) {
-    if (done.kind !== 'heal' || done.id === undefined || known.has(done.id)) continue
-    const data = { name: done.id, known: [...known] }
-    into.problems.push(problem('SCENARIO_UNKNOWN_FAULT', [...path, 'do', 'heal'], data))
+  for (const action of actions) {
+    if (action.kind !== 'heal' || action.id === undefined || known.has(action.id)) continue
+    const data = { name: action.id, known: [...known] }
+    context.errors.push(createIssue('SCENARIO_UNKNOWN_FAULT', [...path, 'do', 'heal'], data))
   }
 }
 
 /**
- * Reports a problem when a command of etcdctl names the id of nothing.
+ * Reports each `$name` in an etcdctl command that is neither a machine nor a step.
  *
- * @param path Where the step stands, without its `do`.
- * @param known Names of the steps whose leases can be meant.
+ * @param path - Location of the step, excluding `do`.
+ * @param known - Names of the steps whose lease ID may be referenced.
  */
-export function checkIds(
-  into: Resolving,
-  path: Path,
-  does: readonly Action[],
+export function validateIdVariables(
+  context: ResolveContext,
+  path: DocumentPath,
+  actions: readonly Action[],
   known: ReadonlySet<string>,
 ): void {
-  for (const done of does) {
-    if (done.kind !== 'etcdctl') continue
-    for (const name of [...done.args, done.input].flatMap(namesIn)) {
-      if (into.machines.has(name) || known.has(name)) continue
-      const data = { name, known: [...into.machines.keys(), ...known] }
-      into.problems.push(problem('SCENARIO_UNKNOWN_ID', [...path, 'do', 'etcdctl'], data))
+  for (const action of actions) {
+    if (action.kind !== 'etcdctl') continue
+    for (const name of [...action.args, action.input].flatMap(findIdVariables)) {
+      if (context.machines.has(name) || known.has(name)) continue
+      const data = { name, known: [...context.machines.keys(), ...known] }
+      context.errors.push(createIssue('SCENARIO_UNKNOWN_ID', [...path, 'do', 'etcdctl'], data))
     }
   }
 }
 
 /**
- * What one step does.
+ * Resolves the `do` of one step into actions.
  *
- * @param path Where the step stands, without its `do`.
- * @param name Names the response, if it asks for something.
+ * @param path - Location of the step, excluding `do`.
+ * @param name - The name of the response, if the step sends a request.
  */
-export function resolveDoing(
-  into: Resolving,
-  path: Path,
+export function resolveStepActions(
+  context: ResolveContext,
+  path: DocumentPath,
   shape: Omit<StepShape, 'at'>,
   name: string,
 ): readonly Action[] {
-  const at: Path = [...path, 'do']
-  const said = shape.do === 'heal' ? { heal: true } : shape.do
-  const words = Object.keys(said) as StepWord[]
-  const [word] = words
-  if (word === undefined) {
-    into.problems.push(problem('SCENARIO_EMPTY_STEP', at, { known: Object.keys(STEP_FIELDS) }))
+  const at: DocumentPath = [...path, 'do']
+  const fields = shape.do === 'heal' ? { heal: true } : shape.do
+  const types = Object.keys(fields) as StepType[]
+  const [type] = types
+  if (type === undefined) {
+    context.errors.push(createIssue('SCENARIO_EMPTY_STEP', at, { known: Object.keys(STEP_FIELDS) }))
     return []
   }
-  if (words.length > 1) {
-    into.problems.push(problem('SCENARIO_MULTIPLE_ACTIONS', at, { keys: words }))
+  if (types.length > 1) {
+    context.errors.push(createIssue('SCENARIO_MULTIPLE_ACTIONS', at, { keys: types }))
     return []
   }
-  const read: (step: Step, said: never) => Action | readonly Action[] =
-    STEP_WORDS[word].read
-  const does = [read({ into, path: [...at, word], name }, Object.values(said)[0] as never)].flat()
-  return withLasting(into, path, shape, withFound(into, does, { as: shape.as, name }))
+  const read: (step: StepContext, fields: never) => Action | readonly Action[] =
+    STEP_TYPES[type].resolve
+  const actions = [
+    read({ context, path: [...at, type], name }, Object.values(fields)[0] as never),
+  ].flat()
+  return withNameAndDuration(
+    context,
+    path,
+    shape,
+    withRoleSelection(context, actions, { as: shape.as, name }),
+  )
 }
 
 /**
- * What finds the leader or a follower before something is done to it. The step's own name is the machine's for
- * later steps, unless it is that of a response.
+ * Prepends a `select` action for each role (leader or follower) that the step uses. The step's `as`
+ * becomes an alias for the selected machine, unless it already names a response.
  */
-function withFound(
-  { roles }: Resolving,
-  does: readonly Action[],
+function withRoleSelection(
+  { roles }: ResolveContext,
+  actions: readonly Action[],
   { as, name }: { readonly as: string | undefined; readonly name: string },
 ): readonly Action[] {
-  if (roles === null || roles.met.size === 0) return does
-  const own = does.some(isAsking) ? undefined : as
+  if (roles === null || roles.used.size === 0) return actions
+  const alias = actions.some(isRequestAction) ? undefined : as
   const names = new Map(
-    [...roles.met].map((role, place) => [
+    [...roles.used].map((role, index) => [
       role,
-      (place === 0 ? own : undefined) ?? `${role}-${name}`,
+      (index === 0 ? alias : undefined) ?? `${role}-${name}`,
     ]),
   )
-  roles.met.clear()
-  for (const found of names.values()) roles.named.add(found)
-  const renamed = (word: string) => {
-    const found = names.get(word as Role)
-    return found === undefined ? undefined : { name: found, ip: found }
+  roles.used.clear()
+  for (const selected of names.values()) roles.aliases.add(selected)
+  const renameRole = (type: string) => {
+    const selected = names.get(type as MachineRole)
+    return selected === undefined ? undefined : { name: selected, ip: selected }
   }
   return [
-    ...[...names].map(([role, found]) => ({ kind: 'find', role, name: found }) as const),
-    ...does.map((done) => renameHosts(done, renamed)),
+    ...[...names].map(([role, selected]) => ({ kind: 'select', role, name: selected }) as const),
+    ...actions.map((action) => renameHosts(action, renameRole)),
   ]
 }
 
-/** Gives faults their name and their end; reports both where nothing can have them. */
-function withLasting(
-  into: Resolving,
-  path: Path,
-  { as: id, lasts }: Omit<StepShape, 'at'>,
-  does: readonly Action[],
+/** Adds `as` and `duration` to the faults. Reports these keys where they have no effect. */
+function withNameAndDuration(
+  context: ResolveContext,
+  path: DocumentPath,
+  { as: id, duration }: Omit<StepShape, 'at'>,
+  actions: readonly Action[],
 ): readonly Action[] {
-  const hasFault = does.some(isFault)
-  // A step without a meaning has a mistake of its own.
-  const isIdle = does.length > 0 && !hasFault
-  const isNamed = does.some((done) => isAsking(done) || done.kind === 'find')
-  if (id !== undefined && isIdle && !isNamed) {
-    into.problems.push(problem('SCENARIO_UNUSED_NAME', [...path, 'as'], { id }))
+  const hasFault = actions.some(isFault)
+  // An empty list means that the step is invalid, which is reported separately.
+  const isInstantaneous = actions.length > 0 && !hasFault
+  const isNamed = actions.some((action) => isRequestAction(action) || action.kind === 'select')
+  if (id !== undefined && isInstantaneous && !isNamed) {
+    context.errors.push(createIssue('SCENARIO_UNUSED_NAME', [...path, 'as'], { id }))
   }
-  if (lasts === undefined && (id === undefined || !hasFault)) return does
-  if (lasts !== undefined && isIdle) {
-    const faults = Object.entries(STEP_WORDS).flatMap(([word, entry]) =>
-      'isFault' in entry && entry.isFault ? [word] : [],
+  if (duration === undefined && (id === undefined || !hasFault)) return actions
+  if (duration !== undefined && isInstantaneous) {
+    const faults = Object.entries(STEP_TYPES).flatMap(([type, entry]) =>
+      'isFault' in entry && entry.isFault ? [type] : [],
     )
-    into.problems.push(problem('SCENARIO_UNUSED_END', [...path, 'lasts'], { faults }, 'key'))
+    context.errors.push(
+      createIssue('SCENARIO_UNUSED_DURATION', [...path, 'duration'], { faults }, 'key'),
+    )
   }
-  const lasting = {
+  const faultOptions = {
     ...(id === undefined ? {} : { id }),
-    ...(lasts === undefined ? {} : { lastsUs: durationAt(into, [...path, 'lasts'], lasts) }),
+    ...(duration === undefined
+      ? {}
+      : { durationUs: resolveDuration(context, [...path, 'duration'], duration) }),
   }
-  return does.map((done) => (isFault(done) ? { ...done, ...lasting } : done))
+  return actions.map((action) => (isFault(action) ? { ...action, ...faultOptions } : action))
 }

@@ -7,96 +7,113 @@ import {
   curlRequest,
   deleteRequest,
   getRequest,
-  type KeyPlace,
+  type KeyTarget,
   putRequest,
   watchRequest,
 } from '../../../etcd/client/v2-requests.ts'
-import { bytesFromText, textFromBytes } from '../../../sim/network/http.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { Action } from '../../../world/runtime/action.ts'
-import { problem } from '../issues.ts'
-import { checkHost, durationAt } from '../resolve/context.ts'
-import { duration, machineName, method, text, writeMethod } from '../schema-primitives.ts'
-import { act, type Of, type Step, short } from './define-step.ts'
-import { asked, askedMember, timeoutOf } from './request-target.ts'
+import { createIssue } from '../issues.ts'
+import { resolveDuration, validateHostName } from '../resolve/context.ts'
+import {
+  durationSchema,
+  machineNameSchema,
+  methodSchema,
+  serializeMethod,
+  stringSchema,
+} from '../schema-primitives.ts'
+import {
+  type ActionOfKind,
+  defineInstantStep,
+  defineShorthandStep,
+  type StepContext,
+} from './define-step.ts'
+import { requestTargetFields, resolveRequestTarget, resolveTimeout } from './request-target.ts'
 
-const place = {
-  key: text.describe('Begins with a slash.'),
-  ...asked,
+const keyRequestFields = {
+  key: stringSchema.describe('The key, starting with a slash.'),
+  ...requestTargetFields,
   redirects: z.int().min(0).max(20).optional(),
 }
 
-const conditions = {
-  'prev-value': text.optional(),
+const conditionFields = {
+  'prev-value': stringSchema.optional(),
   'prev-index': z.int().min(0).optional(),
 }
 
-/** Where a key is and how the call is made: what all requests to a member share. */
-type MemberCall = KeyPlace & CallLimits
+/** The endpoint, key and limits shared by all v2 key requests. */
+type KeyRequestOptions = KeyTarget & CallLimits
 
-/** A request to the key space of one machine, made on a machine (`via`). */
-function askMember(
-  step: Step,
-  said: z.output<z.ZodObject<typeof place>>,
-  build: (call: MemberCall) => ClientRequest,
+/** Resolves a v2 key request to one member, sent from the machine in `from`. */
+function resolveKeyRequest(
+  step: StepContext,
+  input: z.output<z.ZodObject<typeof keyRequestFields>>,
+  build: (call: KeyRequestOptions) => ClientRequest,
 ): Action {
-  const { into, path, name } = step
-  const { via, endpoint } = askedMember(step, said)
-  const { key, redirects } = said
+  const { context, path, name } = step
+  const { from, endpoint } = resolveRequestTarget(step, input)
+  const { key, redirects } = input
   if (!key.startsWith('/')) {
-    into.problems.push(problem('SCENARIO_BAD_KEY', [...path, 'key'], { key }))
+    context.errors.push(createIssue('SCENARIO_BAD_KEY', [...path, 'key'], { key }))
   }
-  const timeoutUs = timeoutOf(step, said.timeout)
-  return { kind: 'request', id: name, via, ...build({ endpoint, key, redirects, timeoutUs }) }
+  const timeoutUs = resolveTimeout(step, input.timeout)
+  return { kind: 'request', id: name, from, ...build({ endpoint, key, redirects, timeoutUs }) }
 }
 
 const curl = z.strictObject({
-  url: text,
-  via: machineName.optional(),
-  method: method.optional(),
-  headers: z.record(z.string(), text).optional(),
-  body: text.optional(),
+  url: stringSchema,
+  from: machineNameSchema.optional(),
+  method: methodSchema.optional(),
+  headers: z.record(z.string(), stringSchema).optional(),
+  body: stringSchema.optional(),
   redirects: z.int().min(0).max(20).optional(),
-  timeout: duration.optional().describe('Limit of the whole call, as -m; 5s when left out.'),
-  'connect-timeout': duration.optional().describe('Limit of each dial; 127s when left out.'),
+  timeout: durationSchema
+    .optional()
+    .describe('Timeout of the whole request, like curl -m. Default: 5s.'),
+  'connect-timeout': durationSchema
+    .optional()
+    .describe('Timeout of each connection attempt. Default: 127s.'),
 })
 
-/** The request of a `curl` step, made outside of all machines unless `via` says where. */
-export function readCurl(step: Step, said: z.output<typeof curl>): Action {
-  const { into, path, name } = step
-  const via = said.via ?? 'operator'
-  if (said.via !== undefined) checkHost(into, [...path, 'via'], via)
-  const parsed = parseUrl(said.url)
-  const why = parsed.kind === 'failed' ? parsed.failure.reason : whatIsMissing(parsed.url)
-  if (why !== null) {
-    into.problems.push(problem('SCENARIO_BAD_URL', [...path, 'url'], { text: said.url, why }))
+/** Resolves a `curl` step. The request is sent from the operator host unless `from` is set. */
+export function resolveCurl(step: StepContext, input: z.output<typeof curl>): Action {
+  const { context, path, name } = step
+  const from = input.from ?? 'operator'
+  if (input.from !== undefined) validateHostName(context, [...path, 'from'], from)
+  const parsed = parseUrl(input.url)
+  const reason = parsed.kind === 'failed' ? parsed.failure.reason : validateHttpUrl(parsed.url)
+  if (reason !== null) {
+    context.errors.push(
+      createIssue('SCENARIO_BAD_URL', [...path, 'url'], { text: input.url, reason }),
+    )
   }
-  const dialLimit = said['connect-timeout']
+  const connectTimeout = input['connect-timeout']
   const request = curlRequest({
-    url: said.url,
-    method: said.method,
-    headers: Object.entries(said.headers ?? {}),
-    body: bytesFromText(said.body ?? ''),
-    redirects: said.redirects ?? 0,
-    timeoutUs: timeoutOf(step, said.timeout),
+    url: input.url,
+    method: input.method,
+    headers: Object.entries(input.headers ?? {}),
+    body: encodeUtf8(input.body ?? ''),
+    redirects: input.redirects ?? 0,
+    timeoutUs: resolveTimeout(step, input.timeout),
     connectTimeoutUs:
-      dialLimit === undefined
+      connectTimeout === undefined
         ? undefined
-        : durationAt(into, [...path, 'connect-timeout'], dialLimit),
+        : resolveDuration(context, [...path, 'connect-timeout'], connectTimeout),
   })
-  return { kind: 'request', id: name, via, ...request }
+  return { kind: 'request', id: name, from, ...request }
 }
 
-const whatIsMissing = (url: { readonly scheme: string; readonly host: string }): string | null =>
-  /^https?$/.test(url.scheme) && url.host !== '' ? null : 'scheme or host is missing'
+const validateHttpUrl = (url: { readonly scheme: string; readonly host: string }): string | null =>
+  /^https?$/.test(url.scheme) && url.host !== '' ? null : 'the scheme or host is missing'
 
-function writeCurl(does: Of<'request'>): z.input<typeof curl> {
-  const { via, url, headers, body, redirects, timeoutUs, connectTimeoutUs } = does
+function serializeCurl(action: ActionOfKind<'request'>): z.input<typeof curl> {
+  const { from, url, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
   return {
     url,
-    via,
-    method: writeMethod(does.method),
+    from,
+    method: serializeMethod(action.method),
     ...(headers.length === 0 ? {} : { headers: Object.fromEntries(headers) }),
-    ...(body === '' ? {} : { body: textFromBytes(body) }),
+    ...(body === '' ? {} : { body: decodeUtf8(body) }),
     redirects,
     timeout: formatDuration(timeoutUs),
     ...(connectTimeoutUs === undefined
@@ -105,72 +122,78 @@ function writeCurl(does: Of<'request'>): z.input<typeof curl> {
   }
 }
 
-/** What clients ask for. All of it is written as a `curl` step. */
-export const CLIENT_WORDS = {
-  put: short({
+/**
+ * HTTP client steps. `put`, `get`, `delete` and `watch` are shorthands that serialize as `curl`.
+ */
+export const CLIENT_STEPS = {
+  put: defineShorthandStep({
     schema: z.strictObject({
-      ...place,
-      ...conditions,
-      value: text.optional(),
-      ttl: z.int().optional().describe('Seconds.'),
+      ...keyRequestFields,
+      ...conditionFields,
+      value: stringSchema.optional(),
+      ttl: z.int().optional().describe('TTL in seconds.'),
       dir: z.boolean().optional(),
       'prev-exist': z.boolean().optional(),
     }),
-    read(step, said) {
-      const { value, ttl, dir } = said
-      const prevValue = said['prev-value']
-      const prevIndex = said['prev-index']
-      const prevExist = said['prev-exist']
-      return askMember(step, said, (call) =>
+    resolve(step, input) {
+      const { value, ttl, dir } = input
+      const prevValue = input['prev-value']
+      const prevIndex = input['prev-index']
+      const prevExist = input['prev-exist']
+      return resolveKeyRequest(step, input, (call) =>
         putRequest({ ...call, value, ttl, dir, prevValue, prevIndex, prevExist }),
       )
     },
   }),
-  get: short({
+  get: defineShorthandStep({
     schema: z.strictObject({
-      ...place,
+      ...keyRequestFields,
       recursive: z.boolean().optional(),
       sorted: z.boolean().optional(),
       consistent: z.boolean().optional(),
       quorum: z.boolean().optional(),
     }),
-    read(step, said) {
-      const { recursive, sorted, consistent, quorum } = said
-      return askMember(step, said, (call) =>
+    resolve(step, input) {
+      const { recursive, sorted, consistent, quorum } = input
+      return resolveKeyRequest(step, input, (call) =>
         getRequest({ ...call, recursive, sorted, consistent, quorum }),
       )
     },
   }),
-  delete: short({
+  delete: defineShorthandStep({
     schema: z.strictObject({
-      ...place,
-      ...conditions,
+      ...keyRequestFields,
+      ...conditionFields,
       recursive: z.boolean().optional(),
       dir: z.boolean().optional(),
     }),
-    read(step, said) {
-      const { recursive, dir } = said
-      const prevValue = said['prev-value']
-      const prevIndex = said['prev-index']
-      return askMember(step, said, (call) =>
+    resolve(step, input) {
+      const { recursive, dir } = input
+      const prevValue = input['prev-value']
+      const prevIndex = input['prev-index']
+      return resolveKeyRequest(step, input, (call) =>
         deleteRequest({ ...call, recursive, dir, prevValue, prevIndex }),
       )
     },
   }),
-  watch: short({
+  watch: defineShorthandStep({
     schema: z.strictObject({
-      ...place,
+      ...keyRequestFields,
       recursive: z.boolean().optional(),
-      after: z.int().min(0).optional().describe('The first index that counts (waitIndex).'),
+      'wait-index': z
+        .int()
+        .min(0)
+        .optional()
+        .describe('Reports changes from this index on (waitIndex).'),
     }),
-    read: (step, said) =>
-      askMember(step, said, (call) =>
-        watchRequest({ ...call, recursive: said.recursive, waitIndex: said.after }),
+    resolve: (step, input) =>
+      resolveKeyRequest(step, input, (call) =>
+        watchRequest({ ...call, recursive: input.recursive, waitIndex: input['wait-index'] }),
       ),
   }),
-  curl: act({
+  curl: defineInstantStep({
     schema: curl,
-    read: readCurl,
-    write: (does: Of<'request'>) => writeCurl(does),
+    resolve: resolveCurl,
+    serialize: (action: ActionOfKind<'request'>) => serializeCurl(action),
   }),
 }

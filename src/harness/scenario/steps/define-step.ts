@@ -1,68 +1,74 @@
 import type * as z from 'zod'
 import type { EtcdVersion } from '../../../base/version.ts'
-import type { Fault, Action } from '../../../world/runtime/action.ts'
+import type { Action, Fault } from '../../../world/runtime/action.ts'
 import type { MachineConfig } from '../../../world/runtime/config.ts'
-import type { Path } from '../issues.ts'
-import { checkMachine, type Resolving } from '../resolve/context.ts'
-import type { WrittenFiles } from '../written-files.ts'
+import type { CompanionFiles } from '../companion-files.ts'
+import type { DocumentPath } from '../issues.ts'
+import { type ResolveContext, validateMachineName } from '../resolve/context.ts'
 
-/** The intervention of a kind. */
-export type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
+export type ActionOfKind<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
-/** One step while it is given its meaning. */
-export interface Step {
-  readonly into: Resolving
-  /** Up to and including the step's own word. */
-  readonly path: Path
-  /** Names the response. */
+/** The context for resolving one step. */
+export interface StepContext {
+  readonly context: ResolveContext
+  /** Location of the step's value, including its type key. */
+  readonly path: DocumentPath
+  /** The name of the response, if the step sends a request. */
   readonly name: string
 }
 
-/** What words lean on when they are written. */
-export interface StepWriting {
-  readonly edition: EtcdVersion
+/** The context for serializing steps. */
+export interface SerializeContext {
+  readonly etcdVersion: EtcdVersion
   readonly machines: readonly MachineConfig[]
-  readonly beside: WrittenFiles
+  readonly companionFiles: CompanionFiles
 }
 
-/** A word of steps: how it is spelled, and what it means. */
-export interface Reading<S extends z.ZodType> {
-  /** What stands behind the word. */
+/** The schema and resolver of a step type. */
+export interface StepResolver<S extends z.ZodType> {
+  /** Schema of the value under the step's type key. */
   readonly schema: S
-  /** What is done. Mistakes are reported to the step, and something is given all the same. */
-  readonly read: (step: Step, said: z.output<S>) => Action | readonly Action[]
+  /**
+   * Converts the value to actions. On invalid input, it reports an error and still returns a value.
+   */
+  readonly resolve: (step: StepContext, input: z.output<S>) => Action | readonly Action[]
 }
 
-/** A word with the way back from what it means. */
-interface Word<S extends z.ZodType, I extends Action> extends Reading<S> {
-  /** Only a machine's name where that says all: then one step can name several machines. */
-  readonly write: (does: I, writing: StepWriting) => z.input<S>
+/** A step type that can also be serialized from its action. */
+interface StepDefinition<S extends z.ZodType, I extends Action> extends StepResolver<S> {
+  /**
+   * Returns just the machine name where possible, so that steps for several machines can be merged.
+   */
+  readonly serialize: (action: I, context: SerializeContext) => z.input<S>
 }
 
-/** A word for what is done in a moment. */
-export const act = <S extends z.ZodType, I extends Exclude<Action, Fault>>(
-  word: Word<S, I>,
-) => ({ ...word, isFault: false }) as const
+/** Defines a step type whose action is instantaneous. */
+export const defineInstantStep = <S extends z.ZodType, I extends Exclude<Action, Fault>>(
+  definition: StepDefinition<S, I>,
+) => ({ ...definition, isFault: false }) as const
 
-/** A word for what has an end: the step can say `lasts`, and `as` names it for `heal`. */
-export const fault = <S extends z.ZodType, I extends Fault>(word: Word<S, I>) =>
-  ({ ...word, isFault: true }) as const
+/**
+ * Defines a step type that injects a fault. It accepts `duration`, and `as` names it for `heal`.
+ */
+export const defineFaultStep = <S extends z.ZodType, I extends Fault>(
+  definition: StepDefinition<S, I>,
+) => ({ ...definition, isFault: true }) as const
 
-/** A word that is short for another one, by which its meaning is written. */
-export const short = <S extends z.ZodType>(word: Reading<S>) => word
+/** Defines a shorthand step type, whose action is serialized as another type. */
+export const defineShorthandStep = <S extends z.ZodType>(definition: StepResolver<S>) => definition
 
-/** One intervention for each machine of a name or a list of names. */
+/** Validates one machine name or a list of names, and creates an action for each. */
 export function forEachMachine(
-  step: Step,
+  step: StepContext,
   names: string | readonly string[],
-  make: (machine: string) => Action,
+  createAction: (machine: string) => Action,
 ): readonly Action[] {
   if (typeof names === 'string') {
-    checkMachine(step.into, step.path, names)
-    return [make(names)]
+    validateMachineName(step.context, step.path, names)
+    return [createAction(names)]
   }
-  return names.map((machine, position) => {
-    checkMachine(step.into, [...step.path, position], machine)
-    return make(machine)
+  return names.map((machine, index) => {
+    validateMachineName(step.context, [...step.path, index], machine)
+    return createAction(machine)
   })
 }

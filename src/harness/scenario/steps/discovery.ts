@@ -1,38 +1,55 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { problem } from '../issues.ts'
-import { checkHost, durationAt } from '../resolve/context.ts'
-import { duration, machineName, method, text, writeMethod } from '../schema-primitives.ts'
-import { readCurl } from './clients.ts'
-import { fault, type Of, type Step } from './define-step.ts'
+import { createIssue } from '../issues.ts'
+import { resolveDuration, validateHostName } from '../resolve/context.ts'
+import {
+  durationSchema,
+  machineNameSchema,
+  methodSchema,
+  serializeMethod,
+  stringSchema,
+} from '../schema-primitives.ts'
+import { resolveCurl } from './clients.ts'
+import { type ActionOfKind, defineFaultStep, type StepContext } from './define-step.ts'
 
-const reply = {
-  from: machineName,
-  method,
-  path: text.describe('Compared without query; a leading * matches any beginning.'),
+const responseFields = {
+  from: machineNameSchema,
+  method: methodSchema,
+  path: stringSchema.describe(
+    'The request path, compared without its query. A leading * matches any prefix.',
+  ),
   nth: z.int().min(1).optional(),
 }
 
-type Reply = z.output<z.ZodObject<typeof reply>>
+type ResponseSelector = z.output<z.ZodObject<typeof responseFields>>
 
-function readReply(step: Step, key: string, { from, method, path, nth = 1 }: Reply) {
-  checkDiscovery(step, key)
-  checkHost(step.into, [...step.path, 'from'], from)
-  return { kind: 'tamper-reply', from, method, path, nth } as const
+function resolveResponseSelector(
+  step: StepContext,
+  key: string,
+  { from, method, path, nth = 1 }: ResponseSelector,
+) {
+  requireDiscovery(step, key)
+  validateHostName(step.context, [...step.path, 'from'], from)
+  return { kind: 'tamper-response', from, method, path, nth } as const
 }
 
-const writeReply = ({ from, method, path, nth }: Of<'tamper-reply'>) => {
-  return { from, method: writeMethod(method), path, nth }
+const serializeResponseSelector = ({
+  from,
+  method,
+  path,
+  nth,
+}: ActionOfKind<'tamper-response'>) => {
+  return { from, method: serializeMethod(method), path, nth }
 }
 
-function checkDiscovery(step: Step, key: string): void {
-  if (step.into.discovery !== null) return
-  step.into.problems.push(problem('SCENARIO_NO_DISCOVERY', step.path, { key }, 'key'))
+function requireDiscovery(step: StepContext, key: string): void {
+  if (step.context.discovery !== null) return
+  step.context.errors.push(createIssue('SCENARIO_NO_DISCOVERY', step.path, { key }, 'key'))
 }
 
-/** What can happen to the discovery service and to what it answers. */
-export const DISCOVERY_WORDS = {
-  discovery: fault({
+/** Faults of the discovery service and of its responses. */
+export const DISCOVERY_STEPS = {
+  discovery: defineFaultStep({
     schema: z.enum([
       'up',
       'refusing',
@@ -42,27 +59,33 @@ export const DISCOVERY_WORDS = {
       'unknown-host',
       'new-token',
     ]),
-    read(step, state) {
-      checkDiscovery(step, 'discovery')
+    resolve(step, state) {
+      requireDiscovery(step, 'discovery')
       if (state !== 'new-token') return { kind: 'discovery', state }
-      return readCurl(step, { url: `http://${step.into.discovery?.ip ?? '0.0.0.0'}/new` })
+      return resolveCurl(step, { url: `http://${step.context.discovery?.ip ?? '0.0.0.0'}/new` })
     },
-    write: ({ state }: Of<'discovery'>) => state,
+    serialize: ({ state }: ActionOfKind<'discovery'>) => state,
   }),
-  'lose-reply': fault({
-    schema: z.strictObject(reply),
-    read: (step, said) => ({ ...readReply(step, 'lose-reply', said), effect: { kind: 'lost' } }),
-    write: (does: Of<'tamper-reply'>) => writeReply(does),
+  'drop-response': defineFaultStep({
+    schema: z.strictObject(responseFields),
+    resolve: (step, input) => ({
+      ...resolveResponseSelector(step, 'drop-response', input),
+      effect: { kind: 'lost' },
+    }),
+    serialize: (action: ActionOfKind<'tamper-response'>) => serializeResponseSelector(action),
   }),
-  'delay-reply': fault({
-    schema: z.strictObject({ ...reply, by: duration }),
-    read(step, said) {
-      const byUs = durationAt(step.into, [...step.path, 'by'], said.by)
-      return { ...readReply(step, 'delay-reply', said), effect: { kind: 'delayed', byUs } }
+  'delay-response': defineFaultStep({
+    schema: z.strictObject({ ...responseFields, by: durationSchema }),
+    resolve(step, input) {
+      const byUs = resolveDuration(step.context, [...step.path, 'by'], input.by)
+      return {
+        ...resolveResponseSelector(step, 'delay-response', input),
+        effect: { kind: 'delayed', byUs },
+      }
     },
-    write(does: Of<'tamper-reply'>) {
-      const byUs = does.effect.kind === 'delayed' ? does.effect.byUs : 0
-      return { ...writeReply(does), by: formatDuration(byUs) }
+    serialize(action: ActionOfKind<'tamper-response'>) {
+      const byUs = action.effect.kind === 'delayed' ? action.effect.byUs : 0
+      return { ...serializeResponseSelector(action), by: formatDuration(byUs) }
     },
   }),
 }

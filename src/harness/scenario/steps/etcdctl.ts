@@ -1,101 +1,123 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { type CommandMistake, readCommandLine } from '../../../etcd/etcdctl/command-line.ts'
-import { splitWords } from '../../../etcd/etcdctl/shell-split.ts'
+import { type CommandLineError, parseEtcdctlArgs } from '../../../etcd/etcdctl/command-line.ts'
+import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
-import { type Path, problem, type ScenarioIssue } from '../issues.ts'
-import { duration, machineName, machines, text } from '../schema-primitives.ts'
-import { versionTraits } from '../version-traits.ts'
-import { act, type Of, type Step, type StepWriting } from './define-step.ts'
-import { askedMember, timeoutOf } from './request-target.ts'
+import { getDefaultPorts } from '../default-ports.ts'
+import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
+import {
+  durationSchema,
+  machineNameSchema,
+  machineNamesSchema,
+  stringSchema,
+} from '../schema-primitives.ts'
+import {
+  type ActionOfKind,
+  defineInstantStep,
+  type SerializeContext,
+  type StepContext,
+} from './define-step.ts'
+import { resolveRequestTarget, resolveTimeout } from './request-target.ts'
 
 const command = z
-  .union([text, z.array(text).min(1)])
-  .describe('What stands behind etcdctl on a command line, or the same as a list of words.')
+  .union([stringSchema, z.array(stringSchema).min(1)])
+  .describe('The etcdctl arguments, as a command line or as a list.')
 
-const whole = z.strictObject({
+const longForm = z.strictObject({
   run: command,
-  via: machineName
+  from: machineNameSchema
     .optional()
     .describe(
-      'Where it is typed; on the first machine when left out, or on the one that is asked.',
+      'The machine that runs etcdctl. Default: the machine in `to`, or else the first machine.',
     ),
-  to: machines.optional().describe('The members that are asked; that of `via` when left out.'),
-  timeout: duration.optional().describe('As --command-timeout; 5s when left out.'),
-  input: text.optional().describe('Standard input: the parts of a txn, or a long value.'),
+  to: machineNamesSchema
+    .optional()
+    .describe('The members to use as endpoints. Default: the machine in `from`.'),
+  timeout: durationSchema.optional().describe('Same as --command-timeout. Default: 5s.'),
+  input: stringSchema
+    .optional()
+    .describe('Standard input, such as the body of a txn or a long value.'),
 })
 
-type Whole = z.output<typeof whole>
+type LongForm = z.output<typeof longForm>
 
 const etcdctl = z
-  .union([text, z.array(text).min(1), whole])
+  .union([stringSchema, z.array(stringSchema).min(1), longForm])
   .describe(
-    'Edition 3.4: a command of etcdctl for keys of version 3. `$name` is the id of the member on a machine, or of the lease that the step of this name takes.',
+    'Runs an etcdctl v3 command (etcd 3.4 only). `$name` expands to the member ID of that machine, or to the ID of the lease granted by that step.',
   )
 
-/** Keys of version 3 in the words that people know. */
-export const ETCDCTL_WORDS = {
-  etcdctl: act({ schema: etcdctl, read: readEtcdctl, write: writeEtcdctl }),
+export const ETCDCTL_STEPS = {
+  etcdctl: defineInstantStep({
+    schema: etcdctl,
+    resolve: resolveEtcdctl,
+    serialize: serializeEtcdctl,
+  }),
 }
 
-function readEtcdctl(step: Step, said: z.output<typeof etcdctl>): readonly Of<'etcdctl'>[] {
-  const { into, path, name } = step
-  if (into.edition === '0.4') {
-    into.problems.push(problem('SCENARIO_NO_VERSION_3', path, {}, 'key'))
+function resolveEtcdctl(
+  step: StepContext,
+  value: z.output<typeof etcdctl>,
+): readonly ActionOfKind<'etcdctl'>[] {
+  const { context, path, name } = step
+  if (context.etcdVersion === '0.4') {
+    context.errors.push(createIssue('SCENARIO_NO_V3_API', path, {}, 'key'))
     return []
   }
-  const isWhole = typeof said === 'object' && 'run' in said
-  const { run, via, to, timeout, input = '' }: Whole = isWhole ? said : { run: said }
-  const at = isWhole ? [...path, 'run'] : path
-  const words = typeof run === 'string' ? splitWords(run) : run
-  if (words === undefined) {
-    into.problems.push(problem('SCENARIO_OPEN_QUOTE', at, { text: String(run) }))
+  const isLongForm = typeof value === 'object' && 'run' in value
+  const { run, from, to, timeout, input = '' }: LongForm = isLongForm ? value : { run: value }
+  const at = isLongForm ? [...path, 'run'] : path
+  const args = typeof run === 'string' ? shellSplit(run) : run
+  if (args === undefined) {
+    context.errors.push(createIssue('SCENARIO_UNCLOSED_QUOTE', at, { text: String(run) }))
     return []
   }
-  const line = readCommandLine(words)
-  if ('kind' in line) into.problems.push(problemOf(line, at))
-  const [first = 'm1'] = into.machines.keys()
-  const asked = [to ?? via ?? first].flat()
-  const members = asked.map((one) => askedMember(step, { via, to: one }))
+  const line = parseEtcdctlArgs(args)
+  if ('kind' in line) context.errors.push(toScenarioIssue(line, at))
+  const [first = 'm1'] = context.machines.keys()
+  const targets = [to ?? from ?? first].flat()
+  const members = targets.map((machine) => resolveRequestTarget(step, { from, to: machine }))
   return [
     {
       kind: 'etcdctl',
       id: name,
-      via: members[0]?.via ?? first,
-      args: words,
+      from: members[0]?.from ?? first,
+      args,
       input,
       endpoints: members.map(({ endpoint }) => endpoint),
-      limitUs: timeoutOf(step, timeout) ?? null,
+      limitUs: resolveTimeout(step, timeout) ?? null,
     },
   ]
 }
 
-function problemOf(mistake: CommandMistake, at: Path): ScenarioIssue {
-  switch (mistake.kind) {
+function toScenarioIssue(error: CommandLineError, at: DocumentPath): ScenarioIssue {
+  switch (error.kind) {
     case 'unknown-command':
-      return problem('SCENARIO_UNKNOWN_COMMAND', at, mistake)
+      return createIssue('SCENARIO_UNKNOWN_COMMAND', at, error)
     case 'unknown-flag':
-      return problem('SCENARIO_UNKNOWN_FLAG', at, mistake)
+      return createIssue('SCENARIO_UNKNOWN_FLAG', at, error)
     case 'flag-without-value':
-      return problem('SCENARIO_EMPTY_FLAG', at, mistake)
+      return createIssue('SCENARIO_EMPTY_FLAG', at, error)
     case 'other-format':
-      return problem('SCENARIO_OTHER_FORMAT', at, mistake)
+      return createIssue('SCENARIO_UNSUPPORTED_FORMAT', at, error)
   }
 }
 
-function writeEtcdctl(
-  { via, args, input, endpoints, limitUs }: Of<'etcdctl'>,
-  { edition, machines }: StepWriting,
+function serializeEtcdctl(
+  { from, args, input, endpoints, limitUs }: ActionOfKind<'etcdctl'>,
+  { etcdVersion, machines }: SerializeContext,
 ): z.input<typeof etcdctl> {
-  const { clientPort } = versionTraits(edition)
+  const { clientPort } = getDefaultPorts(etcdVersion)
   const to = endpoints.map((endpoint) => {
-    const asked = machines.find((one) => endpoint === `http://${addressOf(one)}:${clientPort}`)
-    const [, found = via] = /^http:\/\/([A-Za-z][^:]*):/.exec(endpoint) ?? []
-    return asked?.name ?? found
+    const target = machines.find(
+      (machine) => endpoint === `http://${addressOf(machine)}:${clientPort}`,
+    )
+    const [, alias = from] = /^http:\/\/([A-Za-z][^:]*):/.exec(endpoint) ?? []
+    return target?.name ?? alias
   })
   return {
     run: [...args],
-    via,
+    from,
     to,
     ...(limitUs === null ? {} : { timeout: formatDuration(limitUs) }),
     ...(input === '' ? {} : { input }),

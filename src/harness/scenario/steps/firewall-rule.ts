@@ -1,24 +1,27 @@
 import type { FirewallRule } from '../../../sim/network/firewall.ts'
-import type { Path } from '../issues.ts'
-import { checkHost, type Resolving } from '../resolve/context.ts'
+import type { DocumentPath } from '../issues.ts'
+import { type ResolveContext, validateHostName } from '../resolve/context.ts'
 
-/** A rule as a person writes it. */
-export interface FirewallShape {
+/** A firewall rule as written in a scenario file. */
+export interface FirewallRuleShape {
   readonly from?: string | undefined
   readonly to?: string | undefined
   readonly port?: number | undefined
   readonly action?: FirewallRule['action'] | undefined
 }
 
-/** A rule of a firewall with its hosts checked; what is left out means all hosts and every port. */
-export function firewallRuleOf(into: Resolving, path: Path, shape: FirewallShape): FirewallRule {
-  const { from = '*', to = '*', port = null, action = 'silent' } = shape
-  checkHost(into, [...path, 'from'], from, ['*'])
-  checkHost(into, [...path, 'to'], to, ['*'])
+/** Validates the hosts of a rule. Omitted fields match all hosts and all ports. */
+export function resolveFirewallRule(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: FirewallRuleShape,
+): FirewallRule {
+  const { from = '*', to = '*', port = null, action = 'drop' } = shape
+  validateHostName(context, [...path, 'from'], from, ['*'])
+  validateHostName(context, [...path, 'to'], to, ['*'])
   return { from, to, port, action }
 }
 
-/** The way back; every port when none is named. */
-export function writeRule({ from, to, port, action }: FirewallRule) {
+export function serializeFirewallRule({ from, to, port, action }: FirewallRule) {
   return { from, to, ...(port === null ? {} : { port }), action }
 }

@@ -1,65 +1,91 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Action, MachineChange } from '../../../world/runtime/action.ts'
-import { problem } from '../issues.ts'
-import { checkMachine, durationAt, isIpv4, signedDurationAt } from '../resolve/context.ts'
-import { duration, machineName, machines, program, text } from '../schema-primitives.ts'
-import { userDataAt } from '../user-data.ts'
-import { act, fault, forEachMachine, type Of, type Step, type StepWriting } from './define-step.ts'
+import { createIssue } from '../issues.ts'
+import {
+  isIpv4,
+  resolveDuration,
+  resolveSignedDuration,
+  validateMachineName,
+} from '../resolve/context.ts'
+import {
+  durationSchema,
+  machineNameSchema,
+  machineNamesSchema,
+  programSchema,
+  stringSchema,
+} from '../schema-primitives.ts'
+import { resolveUserData } from '../user-data.ts'
+import {
+  type ActionOfKind,
+  defineFaultStep,
+  defineInstantStep,
+  forEachMachine,
+  type SerializeContext,
+  type StepContext,
+} from './define-step.ts'
 
-type Ordered = 'stop' | 'wipe' | 'pause' | 'resume' | 'copy-disk' | 'full-disk' | 'damage-disk'
+type SimpleMachineStep =
+  | 'stop'
+  | 'wipe'
+  | 'pause'
+  | 'resume'
+  | 'backup-disk'
+  | 'full-disk'
+  | 'corrupt-disk'
 
-/** A word that says nothing but which machines it is about. */
-const order = <K extends Ordered>(kind: K) => ({
-  schema: machines,
-  read: (step: Step, names: string | readonly string[]) =>
+/** A step type whose only argument is one or more machine names. */
+const machineStep = <K extends SimpleMachineStep>(kind: K) => ({
+  schema: machineNamesSchema,
+  resolve: (step: StepContext, names: string | readonly string[]) =>
     forEachMachine(step, names, (machine) => ({ kind, machine }) as Action),
-  write: ({ machine }: { readonly kind: K; readonly machine: string }) => machine,
+  serialize: ({ machine }: { readonly kind: K; readonly machine: string }) => machine,
 })
 
-/** A word that boots machines, and can say what is another on one from then on. */
-const booting = <K extends 'boot' | 'reboot'>(kind: K) => ({
+/** A step type that boots machines, optionally with new addresses or user-data. */
+const bootStep = <K extends 'boot' | 'reboot'>(kind: K) => ({
   schema: z.union([
-    machines,
+    machineNamesSchema,
     z
       .strictObject({
-        machine: machineName,
-        'private-ipv4': text.optional(),
-        'public-ipv4': text.optional(),
-        'user-data': text.optional().describe('A file beside the scenario, or the text itself.'),
+        machine: machineNameSchema,
+        'private-ipv4': stringSchema.optional(),
+        'public-ipv4': stringSchema.optional(),
+        'user-data': stringSchema
+          .optional()
+          .describe('A path relative to the scenario file, or inline multi-line user-data.'),
       })
-      .describe('The machine comes back with other addresses, or finds other user-data.'),
+      .describe('Boots the machine with different addresses or user-data.'),
   ]),
-  read(step: Step, said: string | readonly string[] | BootShape) {
-    if (!isBootShape(said)) {
-      return forEachMachine(step, said, (machine) => ({ kind, machine }) as Action)
+  resolve(step: StepContext, input: string | readonly string[] | BootShape) {
+    if (!isBootShape(input)) {
+      return forEachMachine(step, input, (machine) => ({ kind, machine }) as Action)
     }
-    const { machine } = said
-    checkMachine(step.into, [...step.path, 'machine'], machine)
-    const change = changeOf(step, said)
+    const { machine } = input
+    validateMachineName(step.context, [...step.path, 'machine'], machine)
+    const change = resolveMachineChange(step, input)
     const isChange = Object.keys(change).length > 0
     return { kind, machine, ...(isChange ? { change } : {}) } as Action
   },
-  write({ machine, change }: Booting<K>, { beside }: StepWriting) {
+  serialize({ machine, change }: BootAction<K>, { companionFiles }: SerializeContext) {
     if (change === undefined) return machine
     const { privateIpv4, publicIpv4, userData } = change
     return {
       machine,
       ...(privateIpv4 === undefined ? {} : { 'private-ipv4': privateIpv4 }),
       ...(publicIpv4 === undefined ? {} : { 'public-ipv4': publicIpv4 }),
-      ...(userData === undefined ? {} : { 'user-data': beside.document(userData) }),
+      ...(userData === undefined ? {} : { 'user-data': companionFiles.addUserData(userData) }),
     }
   },
 })
 
-/** A boot, as it is written. */
-export interface Booting<K> {
+export interface BootAction<K> {
   readonly kind: K
   readonly machine: string
   readonly change?: MachineChange
 }
 
-/** What a boot says when it says more than the machine's name. */
+/** The long form of a `boot` or `reboot` step. */
 export interface BootShape {
   readonly machine: string
   readonly 'private-ipv4'?: string | undefined
@@ -67,24 +93,24 @@ export interface BootShape {
   readonly 'user-data'?: string | undefined
 }
 
-const isBootShape = (said: string | readonly string[] | BootShape): said is BootShape =>
-  typeof said === 'object' && 'machine' in said
+const isBootShape = (input: string | readonly string[] | BootShape): input is BootShape =>
+  typeof input === 'object' && 'machine' in input
 
-function changeOf({ into, path }: Step, said: BootShape): MachineChange {
+function resolveMachineChange({ context, path }: StepContext, input: BootShape): MachineChange {
   const address = (key: 'private-ipv4' | 'public-ipv4'): string | undefined => {
-    const text = said[key]
+    const text = input[key]
     const at = [...path, key]
     if (text !== undefined && !isIpv4(text)) {
-      into.problems.push(problem('SCENARIO_BAD_ADDRESS', at, { text }))
-    } else if (text !== undefined && text === into.discovery?.ip) {
+      context.errors.push(createIssue('SCENARIO_BAD_ADDRESS', at, { text }))
+    } else if (text !== undefined && text === context.discovery?.ip) {
       const data = { address: text, other: 'discovery' }
-      into.problems.push(problem('SCENARIO_DUPLICATE_ADDRESS', at, data))
+      context.errors.push(createIssue('SCENARIO_DUPLICATE_ADDRESS', at, data))
     }
     return text
   }
   const privateIpv4 = address('private-ipv4')
   const publicIpv4 = address('public-ipv4')
-  const { userData } = userDataAt(into, [...path, 'user-data'], said['user-data'])
+  const { userData } = resolveUserData(context, [...path, 'user-data'], input['user-data'])
   return {
     ...(privateIpv4 === undefined ? {} : { privateIpv4 }),
     ...(publicIpv4 === undefined ? {} : { publicIpv4 }),
@@ -92,141 +118,163 @@ function changeOf({ into, path }: Step, said: BootShape): MachineChange {
   }
 }
 
-/** What can happen to machines, their clocks and their programs. */
-export const MACHINE_WORDS = {
-  boot: act(booting('boot')),
-  stop: fault(order('stop')),
-  reboot: act(booting('reboot')),
-  wipe: act(order('wipe')),
-  'copy-disk': act(order('copy-disk')),
-  'restore-disk': act({
+/** Steps that act on machines and their disks, clocks and processes. */
+export const MACHINE_STEPS = {
+  boot: defineInstantStep(bootStep('boot')),
+  stop: defineFaultStep(machineStep('stop')),
+  reboot: defineInstantStep(bootStep('reboot')),
+  wipe: defineInstantStep(machineStep('wipe')),
+  'backup-disk': defineInstantStep(machineStep('backup-disk')),
+  'restore-disk': defineInstantStep({
     schema: z
-      .union([machines, z.strictObject({ machine: machineName, of: machineName })])
-      .describe('Puts the last copy of a disk back, or that of another machine in its place.'),
-    read(step, said) {
-      if (typeof said === 'string' || Array.isArray(said)) {
-        return forEachMachine(step, said, (machine) => {
+      .union([
+        machineNamesSchema,
+        z.strictObject({ machine: machineNameSchema, of: machineNameSchema }),
+      ])
+      .describe(
+        'Restores the latest backup of the disk of this machine, or of the machine in `of`.',
+      ),
+    resolve(step, input) {
+      if (typeof input === 'string' || Array.isArray(input)) {
+        return forEachMachine(step, input, (machine) => {
           return { kind: 'restore-disk', machine, of: machine }
         })
       }
-      checkMachine(step.into, [...step.path, 'machine'], said.machine)
-      checkMachine(step.into, [...step.path, 'of'], said.of)
-      return { kind: 'restore-disk', ...said }
+      validateMachineName(step.context, [...step.path, 'machine'], input.machine)
+      validateMachineName(step.context, [...step.path, 'of'], input.of)
+      return { kind: 'restore-disk', ...input }
     },
-    write: ({ machine, of }: Of<'restore-disk'>) => (machine === of ? machine : { machine, of }),
+    serialize: ({ machine, of }: ActionOfKind<'restore-disk'>) =>
+      machine === of ? machine : { machine, of },
   }),
-  pause: fault(order('pause')),
-  resume: act(order('resume')),
-  crash: fault({
+  pause: defineFaultStep(machineStep('pause')),
+  resume: defineInstantStep(machineStep('resume')),
+  crash: defineFaultStep({
     schema: z.union([
-      machines,
+      machineNamesSchema,
       z.strictObject({
-        machine: machineName,
+        machine: machineNameSchema,
         disk: z.enum(['kept', 'unsynced-lost', 'torn', 'wiped']).optional(),
       }),
     ]),
-    read(step, said) {
-      if (typeof said === 'string' || Array.isArray(said)) {
-        return forEachMachine(step, said, (machine) => ({ kind: 'crash', machine, disk: 'kept' }))
+    resolve(step, input) {
+      if (typeof input === 'string' || Array.isArray(input)) {
+        return forEachMachine(step, input, (machine) => ({ kind: 'crash', machine, disk: 'kept' }))
       }
-      const { machine, disk = 'kept' } = said
-      checkMachine(step.into, [...step.path, 'machine'], machine)
+      const { machine, disk = 'kept' } = input
+      validateMachineName(step.context, [...step.path, 'machine'], machine)
       return { kind: 'crash', machine, disk }
     },
-    write: ({ machine, disk }: Of<'crash'>) => (disk === 'kept' ? machine : { machine, disk }),
+    serialize: ({ machine, disk }: ActionOfKind<'crash'>) =>
+      disk === 'kept' ? machine : { machine, disk },
   }),
-  'slow-disk': fault({
+  'slow-disk': defineFaultStep({
     schema: z
-      .strictObject({ machine: machineName, by: duration })
-      .describe("Makes each sync of a machine's disk take longer."),
-    read(step, { machine, by }) {
-      checkMachine(step.into, [...step.path, 'machine'], machine)
-      return { kind: 'slow-disk', machine, byUs: durationAt(step.into, [...step.path, 'by'], by) }
+      .strictObject({ machine: machineNameSchema, by: durationSchema })
+      .describe('Adds latency to every fsync on a machine.'),
+    resolve(step, { machine, by }) {
+      validateMachineName(step.context, [...step.path, 'machine'], machine)
+      return {
+        kind: 'slow-disk',
+        machine,
+        byUs: resolveDuration(step.context, [...step.path, 'by'], by),
+      }
     },
-    write: ({ machine, byUs }: Of<'slow-disk'>) => ({ machine, by: formatDuration(byUs) }),
+    serialize: ({ machine, byUs }: ActionOfKind<'slow-disk'>) => ({
+      machine,
+      by: formatDuration(byUs),
+    }),
   }),
-  'full-disk': fault(order('full-disk')),
-  'damage-disk': act(order('damage-disk')),
-  kill: act({
+  'full-disk': defineFaultStep(machineStep('full-disk')),
+  'corrupt-disk': defineInstantStep(machineStep('corrupt-disk')),
+  kill: defineInstantStep({
     schema: z.union([
-      machines,
+      machineNamesSchema,
       z.strictObject({
-        machine: machineName,
-        program: program.optional(),
+        machine: machineNameSchema,
+        program: programSchema.optional(),
         signal: z.enum(['SIGTERM', 'SIGINT', 'SIGKILL']).optional(),
       }),
     ]),
-    read(step, said) {
-      const usual = { program: 'etcd', signal: 'SIGKILL' } as const
-      if (typeof said === 'string' || Array.isArray(said)) {
-        return forEachMachine(step, said, (machine) => ({ kind: 'kill', machine, ...usual }))
+    resolve(step, input) {
+      const defaults = { program: 'etcd', signal: 'SIGKILL' } as const
+      if (typeof input === 'string' || Array.isArray(input)) {
+        return forEachMachine(step, input, (machine) => ({ kind: 'kill', machine, ...defaults }))
       }
-      const { machine, program = usual.program, signal = usual.signal } = said
-      checkMachine(step.into, [...step.path, 'machine'], machine)
+      const { machine, program = defaults.program, signal = defaults.signal } = input
+      validateMachineName(step.context, [...step.path, 'machine'], machine)
       return { kind: 'kill', machine, program, signal }
     },
-    write({ machine, program, signal }: Of<'kill'>) {
-      const isUsual = program === 'etcd' && signal === 'SIGKILL'
-      return isUsual ? machine : { machine, program, signal }
+    serialize({ machine, program, signal }: ActionOfKind<'kill'>) {
+      const isDefault = program === 'etcd' && signal === 'SIGKILL'
+      return isDefault ? machine : { machine, program, signal }
     },
   }),
-  start: act({
+  start: defineInstantStep({
     schema: z
       .strictObject({
-        machine: machineName,
-        program: program.optional(),
-        env: z.record(z.string(), text).optional(),
-        args: z.array(text).optional(),
+        machine: machineNameSchema,
+        program: programSchema.optional(),
+        env: z.record(z.string(), stringSchema).optional(),
+        args: z.array(stringSchema).optional(),
       })
       .describe(
-        'Starts a program without a unit. A second etcd needs a name, a data directory and ports of its own.',
+        'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports.',
       ),
-    read(step, { machine, program = 'etcd', env = {}, args = [] }) {
-      checkMachine(step.into, [...step.path, 'machine'], machine)
+    resolve(step, { machine, program = 'etcd', env = {}, args = [] }) {
+      validateMachineName(step.context, [...step.path, 'machine'], machine)
       return { kind: 'start', machine, program, env, args }
     },
-    write: ({ machine, program, env, args }: Of<'start'>) => {
+    serialize: ({ machine, program, env, args }: ActionOfKind<'start'>) => {
       return { machine, program, env: { ...env }, args: [...args] }
     },
   }),
-  skew: fault({
+  'clock-skew': defineFaultStep({
     schema: z
       .strictObject({
-        machine: machineName,
-        by: duration.optional(),
-        drift: z.int().min(-100_000).max(100_000).optional().describe('Parts per million.'),
+        machine: machineNameSchema,
+        by: durationSchema.optional(),
+        drift: z
+          .int()
+          .min(-100_000)
+          .max(100_000)
+          .optional()
+          .describe('Clock drift in parts per million.'),
       })
-      .describe('Moves a clock and lets it drift; with neither name nor end it is set for good.'),
-    read(step, { machine, by, drift: driftPpm = 0 }) {
-      checkMachine(step.into, [...step.path, 'machine'], machine)
-      const byUs = by === undefined ? 0 : signedDurationAt(step.into, [...step.path, 'by'], by)
-      return { kind: 'skew', machine, byUs, driftPpm }
+      .describe(
+        'Shifts a clock and sets its drift. Without "as" or "duration", the change is permanent.',
+      ),
+    resolve(step, { machine, by, drift: driftPpm = 0 }) {
+      validateMachineName(step.context, [...step.path, 'machine'], machine)
+      const byUs =
+        by === undefined ? 0 : resolveSignedDuration(step.context, [...step.path, 'by'], by)
+      return { kind: 'clock-skew', machine, byUs, driftPpm }
     },
-    write: ({ machine, byUs, driftPpm }: Of<'skew'>) => {
+    serialize: ({ machine, byUs, driftPpm }: ActionOfKind<'clock-skew'>) => {
       return { machine, by: formatDuration(byUs), drift: driftPpm }
     },
   }),
-  find: act({
+  select: defineInstantStep({
     schema: z
-      .strictObject({ role: z.enum(['leader', 'follower']), as: text })
+      .strictObject({ role: z.enum(['leader', 'follower']), as: stringSchema })
       .describe(
-        'Gives the machine that leads now, or the first that follows, a name for later steps; `crash: leader` with an `as` does the same.',
+        'Defines an alias for the current leader or its first follower, for use in later steps. `crash: leader` with `as` also defines one.',
       ),
-    read({ into }, { role, as: name }) {
-      into.roles?.named.add(name)
-      return { kind: 'find', role, name }
+    resolve({ context }, { role, as: name }) {
+      context.roles?.aliases.add(name)
+      return { kind: 'select', role, name }
     },
-    write: ({ role, name }: Of<'find'>) => ({ role, as: name }),
+    serialize: ({ role, name }: ActionOfKind<'select'>) => ({ role, as: name }),
   }),
-  bug: act({
-    schema: text,
-    read(step, name) {
-      const known = step.into.known.bugs
+  bug: defineInstantStep({
+    schema: stringSchema,
+    resolve(step, name) {
+      const known = step.context.known.bugs
       if (!known.includes(name)) {
-        step.into.problems.push(problem('SCENARIO_UNKNOWN_BUG', step.path, { name, known }))
+        step.context.errors.push(createIssue('SCENARIO_UNKNOWN_BUG', step.path, { name, known }))
       }
       return { kind: 'bug', name }
     },
-    write: ({ name }: Of<'bug'>) => name,
+    serialize: ({ name }: ActionOfKind<'bug'>) => name,
   }),
 }

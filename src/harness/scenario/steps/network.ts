@@ -1,133 +1,176 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Micros } from '../../../base/time.ts'
-import { problem } from '../issues.ts'
-import { checkHost, durationAt, rateAt } from '../resolve/context.ts'
-import { duration, firewallRule, machineName, rate, text } from '../schema-primitives.ts'
-import { act, fault, type Of, type Step } from './define-step.ts'
-import { firewallRuleOf, writeRule } from './firewall-rule.ts'
+import { createIssue } from '../issues.ts'
+import { resolveDuration, resolveRate, validateHostName } from '../resolve/context.ts'
+import {
+  durationSchema,
+  firewallRuleFields,
+  machineNameSchema,
+  rateSchema,
+  stringSchema,
+} from '../schema-primitives.ts'
+import {
+  type ActionOfKind,
+  defineFaultStep,
+  defineInstantStep,
+  type StepContext,
+} from './define-step.ts'
+import { resolveFirewallRule, serializeFirewallRule } from './firewall-rule.ts'
 
-const between = { from: machineName, to: machineName }
+const linkFields = { from: machineNameSchema, to: machineNameSchema }
 
-interface Between {
+interface LinkEnds {
   readonly from: string
   readonly to: string
 }
 
-function readBetween(step: Step, said: Between): Between {
-  checkHost(step.into, [...step.path, 'from'], said.from, ['*'])
-  checkHost(step.into, [...step.path, 'to'], said.to, ['*'])
-  return { from: said.from, to: said.to }
+function resolveLink(step: StepContext, input: LinkEnds): LinkEnds {
+  validateHostName(step.context, [...step.path, 'from'], input.from, ['*'])
+  validateHostName(step.context, [...step.path, 'to'], input.to, ['*'])
+  return { from: input.from, to: input.to }
 }
 
-const writeBetween = ({ from, to }: Between): Between => ({ from, to })
+const serializeLink = ({ from, to }: LinkEnds): LinkEnds => ({ from, to })
 
-const readBy = (step: Step, said: { readonly by: string }): Micros =>
-  durationAt(step.into, [...step.path, 'by'], said.by)
+const resolveDelay = (step: StepContext, input: { readonly by: string }): Micros =>
+  resolveDuration(step.context, [...step.path, 'by'], input.by)
 
-const readRate = (step: Step, said: { readonly rate: string }): number =>
-  rateAt(step.into, [...step.path, 'rate'], said.rate)
+const resolveStepRate = (step: StepContext, input: { readonly rate: string }): number =>
+  resolveRate(step.context, [...step.path, 'rate'], input.rate)
 
-/** Whole millionths as `rateAt` reads them: 12345 is "1.2345%". */
-function writeRate(perMillion: number): string {
+/** Formats parts per million as a percentage: 12345 is "1.2345%". */
+function formatRate(perMillion: number): string {
   const fraction = String(perMillion % 10_000).padStart(4, '0')
   return `${Math.floor(perMillion / 10_000)}.${fraction}%`
 }
 
-function checkGroups(step: Step, groups: readonly (readonly string[])[]): void {
+function validateGroups(step: StepContext, groups: readonly (readonly string[])[]): void {
   const seen = new Set<string>()
   for (const [side, group] of groups.entries()) {
-    for (const [position, name] of group.entries()) {
-      const path = [...step.path, side, position]
-      checkHost(step.into, path, name)
-      if (seen.has(name)) step.into.problems.push(problem('SCENARIO_HOST_TWICE', path, { name }))
+    for (const [index, name] of group.entries()) {
+      const path = [...step.path, side, index]
+      validateHostName(step.context, path, name)
+      if (seen.has(name))
+        step.context.errors.push(createIssue('SCENARIO_DUPLICATE_PARTITION_HOST', path, { name }))
       seen.add(name)
     }
   }
 }
 
-/** What can happen to the network between the hosts, and to how they treat packets. */
-export const NETWORK_WORDS = {
-  partition: fault({
-    schema: z.array(z.array(machineName)).min(2),
-    read(step, groups) {
-      checkGroups(step, groups)
+/** Network faults, and `heal`. */
+export const NETWORK_STEPS = {
+  partition: defineFaultStep({
+    schema: z.array(z.array(machineNameSchema)).min(2),
+    resolve(step, groups) {
+      validateGroups(step, groups)
       return { kind: 'partition', groups }
     },
-    write: ({ groups }: Of<'partition'>) => groups.map((group) => [...group]),
+    serialize: ({ groups }: ActionOfKind<'partition'>) => groups.map((group) => [...group]),
   }),
-  cut: fault({
-    schema: z.strictObject(between),
-    read: (step, said) => ({ kind: 'cut', ...readBetween(step, said) }),
-    write: (does: Of<'cut'>) => writeBetween(does),
+  'partition-oneway': defineFaultStep({
+    schema: z.strictObject(linkFields),
+    resolve: (step, input) => ({ kind: 'partition-oneway', ...resolveLink(step, input) }),
+    serialize: (action: ActionOfKind<'partition-oneway'>) => serializeLink(action),
   }),
-  block: fault({
+  block: defineFaultStep({
     schema: z
-      .strictObject({ ...between, port: z.int().min(1).max(65535).optional() })
-      .describe('A firewall drops dials in this direction; connections that stand go on.'),
-    read(step, said) {
-      const { port } = said
-      return { kind: 'block', ...readBetween(step, said), ...(port === undefined ? {} : { port }) }
+      .strictObject({ ...linkFields, port: z.int().min(1).max(65535).optional() })
+      .describe(
+        'Drops new connection attempts in this direction. Established connections are not affected.',
+      ),
+    resolve(step, input) {
+      const { port } = input
+      return { kind: 'block', ...resolveLink(step, input), ...(port === undefined ? {} : { port }) }
     },
-    write: ({ from, to, port }: Of<'block'>) => {
+    serialize: ({ from, to, port }: ActionOfKind<'block'>) => {
       return { from, to, ...(port === undefined ? {} : { port }) }
     },
   }),
-  firewall: fault({
+  firewall: defineFaultStep({
     schema: z
-      .strictObject(firewallRule)
+      .strictObject(firewallRuleFields)
       .describe(
-        'A rule about dials; the last one that is about a dial decides. Only a heal by its name ends it.',
+        'Adds a firewall rule for new connections. The last matching rule wins. Only a heal step with its name removes it.',
       ),
-    read: (step, said) => ({ kind: 'firewall', ...firewallRuleOf(step.into, step.path, said) }),
-    write: (does: Of<'firewall'>) => writeRule(does),
+    resolve: (step, input) => ({
+      kind: 'firewall',
+      ...resolveFirewallRule(step.context, step.path, input),
+    }),
+    serialize: (action: ActionOfKind<'firewall'>) => serializeFirewallRule(action),
   }),
-  heal: act({
+  heal: defineInstantStep({
     schema: z
-      .union([z.literal(true), z.null(), text])
-      .describe('Ends all faults of links, or those that a step has named by its `as`.'),
-    read: (_, name) => ({ kind: 'heal', ...(typeof name === 'string' ? { id: name } : {}) }),
-    write: ({ id }: Of<'heal'>) => id ?? true,
+      .union([z.literal(true), z.null(), stringSchema])
+      .describe('Heals all link faults, or the faults with this name (set by `as`).'),
+    resolve: (_, name) => ({ kind: 'heal', ...(typeof name === 'string' ? { id: name } : {}) }),
+    serialize: ({ id }: ActionOfKind<'heal'>) => id ?? true,
   }),
-  slow: fault({
-    schema: z.strictObject({ ...between, by: duration }),
-    read: (step, said) => ({ kind: 'slow', ...readBetween(step, said), byUs: readBy(step, said) }),
-    write: (does: Of<'slow'>) => ({ ...writeBetween(does), by: formatDuration(does.byUs) }),
+  delay: defineFaultStep({
+    schema: z.strictObject({ ...linkFields, by: durationSchema }),
+    resolve: (step, input) => ({
+      kind: 'delay',
+      ...resolveLink(step, input),
+      byUs: resolveDelay(step, input),
+    }),
+    serialize: (action: ActionOfKind<'delay'>) => ({
+      ...serializeLink(action),
+      by: formatDuration(action.byUs),
+    }),
   }),
-  lose: fault({
-    schema: z.strictObject({ ...between, rate }),
-    read(step, said) {
-      return { kind: 'lose', ...readBetween(step, said), perMillion: readRate(step, said) }
+  'packet-loss': defineFaultStep({
+    schema: z.strictObject({ ...linkFields, rate: rateSchema }),
+    resolve(step, input) {
+      return {
+        kind: 'packet-loss',
+        ...resolveLink(step, input),
+        perMillion: resolveStepRate(step, input),
+      }
     },
-    write: (does: Of<'lose'>) => ({ ...writeBetween(does), rate: writeRate(does.perMillion) }),
+    serialize: (action: ActionOfKind<'packet-loss'>) => ({
+      ...serializeLink(action),
+      rate: formatRate(action.perMillion),
+    }),
   }),
-  duplicate: fault({
-    schema: z.strictObject({ ...between, rate }),
-    read(step, said) {
-      return { kind: 'duplicate', ...readBetween(step, said), perMillion: readRate(step, said) }
+  duplicate: defineFaultStep({
+    schema: z.strictObject({ ...linkFields, rate: rateSchema }),
+    resolve(step, input) {
+      return {
+        kind: 'duplicate',
+        ...resolveLink(step, input),
+        perMillion: resolveStepRate(step, input),
+      }
     },
-    write: (does: Of<'duplicate'>) => ({ ...writeBetween(does), rate: writeRate(does.perMillion) }),
+    serialize: (action: ActionOfKind<'duplicate'>) => ({
+      ...serializeLink(action),
+      rate: formatRate(action.perMillion),
+    }),
   }),
-  reorder: fault({
-    schema: z.strictObject({ ...between, rate, by: duration }),
-    read(step, said) {
-      const perMillion = readRate(step, said)
-      return { kind: 'reorder', ...readBetween(step, said), perMillion, byUs: readBy(step, said) }
+  reorder: defineFaultStep({
+    schema: z.strictObject({ ...linkFields, rate: rateSchema, by: durationSchema }),
+    resolve(step, input) {
+      const perMillion = resolveStepRate(step, input)
+      return {
+        kind: 'reorder',
+        ...resolveLink(step, input),
+        perMillion,
+        byUs: resolveDelay(step, input),
+      }
     },
-    write(does: Of<'reorder'>) {
-      const { perMillion, byUs } = does
-      return { ...writeBetween(does), rate: writeRate(perMillion), by: formatDuration(byUs) }
+    serialize(action: ActionOfKind<'reorder'>) {
+      const { perMillion, byUs } = action
+      return { ...serializeLink(action), rate: formatRate(perMillion), by: formatDuration(byUs) }
     },
   }),
-  host: fault({
+  host: defineFaultStep({
     schema: z.strictObject({
-      host: machineName,
+      host: machineNameSchema,
       state: z.enum(['up', 'silent', 'refusing', 'absent', 'hanging']),
     }),
-    read(step, said) {
-      checkHost(step.into, [...step.path, 'host'], said.host)
-      return { kind: 'host', ...said }
+    resolve(step, input) {
+      validateHostName(step.context, [...step.path, 'host'], input.host)
+      return { kind: 'host', ...input }
     },
-    write: ({ host, state }: Of<'host'>) => ({ host, state }),
+    serialize: ({ host, state }: ActionOfKind<'host'>) => ({ host, state }),
   }),
 }

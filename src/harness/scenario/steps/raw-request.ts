@@ -1,108 +1,144 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { bytesFromText, type Endpoint, methodOf, textFromBytes } from '../../../sim/network/http.ts'
-import { problem } from '../issues.ts'
-import { checkHost, durationAt } from '../resolve/context.ts'
-import { duration, machineName, text } from '../schema-primitives.ts'
-import { isWritable, type WrittenFiles } from '../written-files.ts'
-import { act, type Of, type Step } from './define-step.ts'
+import {
+  decodeUtf8,
+  type Endpoint,
+  encodeUtf8,
+  parseHttpMethod,
+} from '../../../sim/network/http.ts'
+import { type CompanionFiles, canInline } from '../companion-files.ts'
+import { createIssue } from '../issues.ts'
+import { resolveDuration, validateHostName } from '../resolve/context.ts'
+import { durationSchema, machineNameSchema, stringSchema } from '../schema-primitives.ts'
+import {
+  type ActionOfKind,
+  defineInstantStep,
+  type SerializeContext,
+  type StepContext,
+} from './define-step.ts'
 
-const relay = z
+const rawRequest = z
   .strictObject({
-    to: text.describe('Address and port: 10.10.10.1:4001.'),
-    via: machineName.optional().describe('The host on which it is made; operator when left out.'),
-    method: text.optional().describe('GET when left out.'),
-    path: text.describe('With its query.'),
-    headers: z.array(z.array(text).length(2)).optional().describe('Names with values, in order.'),
-    body: text.optional(),
-    'body-file': text.optional().describe('A file beside the scenario that holds the body.'),
-    'connect-timeout': duration.optional().describe('Limit of the dial; none when left out.'),
-    open: z.boolean().optional().describe('More of the body follows: see send.'),
+    to: stringSchema.describe('Address and port, such as 10.10.10.1:4001.'),
+    from: machineNameSchema
+      .optional()
+      .describe('The host that sends the request. Default: operator.'),
+    method: stringSchema.optional().describe('The HTTP method. Default: GET.'),
+    path: stringSchema.describe('The path, including the query string.'),
+    headers: z
+      .array(z.array(stringSchema).length(2))
+      .optional()
+      .describe('Header name and value pairs, in order.'),
+    body: stringSchema.optional(),
+    'body-file': stringSchema
+      .optional()
+      .describe('A file that contains the body, relative to the scenario file.'),
+    'connect-timeout': durationSchema
+      .optional()
+      .describe('Timeout of the connection attempt. Default: none.'),
+    open: z.boolean().optional().describe('Keeps the request body open for later send steps.'),
   })
-  .describe('One request word for word, without limits of time; `as` names it for hang-up.')
+  .describe(
+    'Sends one HTTP request verbatim, with no timeout. `as` names it for send and disconnect.',
+  )
 
 const send = z
   .strictObject({
-    to: text.describe('Name of the relay step.'),
-    body: text.optional().describe('Its end when left out.'),
+    to: stringSchema.describe('The name of the raw-request step.'),
+    body: stringSchema.optional().describe('The next chunk of the body. Omit it to end the body.'),
   })
-  .describe('More of the body of an open relay step.')
+  .describe('Sends more of the body of an open raw-request step.')
 
-/** Requests of clients outside of the world, as a recorded session has them. */
-export const RELAY_WORDS = {
-  relay: act({ schema: relay, read: readRelay, write: writeRelay }),
-  send: act({
+/** Steps that replay the requests of external clients, as recorded by `etcdsim serve`. */
+export const RAW_REQUEST_STEPS = {
+  'raw-request': defineInstantStep({
+    schema: rawRequest,
+    resolve: resolveRawRequest,
+    serialize: serializeRawRequest,
+  }),
+  send: defineInstantStep({
     schema: send,
-    read: (_, { to, body }) => {
-      return { kind: 'send', id: to, body: body === undefined ? null : bytesFromText(body) }
+    resolve: (_, { to, body }) => {
+      return { kind: 'send', id: to, body: body === undefined ? null : encodeUtf8(body) }
     },
-    write: ({ id, body }: Of<'send'>) => {
-      return body === null ? { to: id } : { to: id, body: textFromBytes(body) }
+    serialize: ({ id, body }: ActionOfKind<'send'>) => {
+      return body === null ? { to: id } : { to: id, body: decodeUtf8(body) }
     },
   }),
-  'hang-up': act({
-    schema: text.describe('The client of this relay step closes its connection, answered or not.'),
-    read: (_, id) => ({ kind: 'hang-up', id }),
-    write: ({ id }: Of<'hang-up'>) => id,
+  disconnect: defineInstantStep({
+    schema: stringSchema.describe(
+      'Closes the connection of the named raw-request step, even if no response has arrived.',
+    ),
+    resolve: (_, id) => ({ kind: 'disconnect', id }),
+    serialize: ({ id }: ActionOfKind<'disconnect'>) => id,
   }),
 }
 
-function readRelay(step: Step, said: z.output<typeof relay>): Of<'relay'> {
-  const { into, path, name } = step
-  const { via = 'operator', method: word = 'GET', 'connect-timeout': limit } = said
-  if (said.via !== undefined) checkHost(into, [...path, 'via'], via)
-  const method = methodOf(word)
+function resolveRawRequest(
+  step: StepContext,
+  input: z.output<typeof rawRequest>,
+): ActionOfKind<'raw-request'> {
+  const { context, path, name } = step
+  const { from = 'operator', method: methodName = 'GET', 'connect-timeout': connectTimeout } = input
+  if (input.from !== undefined) validateHostName(context, [...path, 'from'], from)
+  const method = parseHttpMethod(methodName)
   if (method === undefined) {
-    into.problems.push(problem('SCENARIO_BAD_METHOD', [...path, 'method'], { text: word }))
+    context.errors.push(
+      createIssue('SCENARIO_BAD_METHOD', [...path, 'method'], { text: methodName }),
+    )
   }
   return {
-    kind: 'relay',
+    kind: 'raw-request',
     id: name,
-    via,
-    to: endpointOf(step, said.to),
+    from,
+    to: resolveEndpoint(step, input.to),
     method: method ?? 'GET',
-    path: said.path,
-    headers: (said.headers ?? []).map(([header = '', value = '']) => [header, value] as const),
-    body: bodyOf(step, said),
-    ...(limit === undefined
+    path: input.path,
+    headers: (input.headers ?? []).map(([header = '', value = '']) => [header, value] as const),
+    body: resolveBody(step, input),
+    ...(connectTimeout === undefined
       ? {}
-      : { connectTimeoutUs: durationAt(into, [...path, 'connect-timeout'], limit) }),
-    ...(said.open === true ? { isOpen: true } : {}),
+      : {
+          connectTimeoutUs: resolveDuration(context, [...path, 'connect-timeout'], connectTimeout),
+        }),
+    ...(input.open === true ? { isOpen: true } : {}),
   }
 }
 
-function endpointOf({ into, path }: Step, text: string): Endpoint {
+function resolveEndpoint({ context, path }: StepContext, text: string): Endpoint {
   const [, host, port] = /^([A-Za-z0-9.-]+):(\d{1,5})$/.exec(text) ?? []
   if (host !== undefined && Number(port) <= 65_535) return { host, port: Number(port) }
-  into.problems.push(problem('SCENARIO_BAD_ENDPOINT', [...path, 'to'], { text }))
+  context.errors.push(createIssue('SCENARIO_BAD_ENDPOINT', [...path, 'to'], { text }))
   return { host: '0.0.0.0', port: 0 }
 }
 
-function bodyOf({ into, path }: Step, said: z.output<typeof relay>): string {
-  const file = said['body-file']
-  if (file === undefined) return bytesFromText(said.body ?? '')
-  if (said.body !== undefined) {
-    into.problems.push(problem('SCENARIO_TWO_BODIES', [...path, 'body-file'], {}, 'key'))
+function resolveBody({ context, path }: StepContext, input: z.output<typeof rawRequest>): string {
+  const file = input['body-file']
+  if (file === undefined) return encodeUtf8(input.body ?? '')
+  if (input.body !== undefined) {
+    context.errors.push(createIssue('SCENARIO_TWO_BODIES', [...path, 'body-file'], {}, 'key'))
   }
-  const bytes = into.readBytes(file)
+  const bytes = context.readBytes(file)
   if (bytes === undefined) {
-    into.problems.push(problem('SCENARIO_MISSING_FILE', [...path, 'body-file'], { path: file }))
+    context.errors.push(
+      createIssue('SCENARIO_MISSING_FILE', [...path, 'body-file'], { path: file }),
+    )
   }
   return bytes ?? ''
 }
 
-function writeRelay(
-  does: Of<'relay'>,
-  { beside }: { readonly beside: WrittenFiles },
-): z.input<typeof relay> {
-  const { via, to, method, path, headers, body, connectTimeoutUs, isOpen } = does
+function serializeRawRequest(
+  action: ActionOfKind<'raw-request'>,
+  { companionFiles }: SerializeContext,
+): z.input<typeof rawRequest> {
+  const { from, to, method, path, headers, body, connectTimeoutUs, isOpen } = action
   return {
     to: `${to.host}:${to.port}`,
-    ...(via === 'operator' ? {} : { via }),
+    ...(from === 'operator' ? {} : { from }),
     ...(method === 'GET' ? {} : { method }),
     path,
     ...(headers.length === 0 ? {} : { headers: headers.map(([name, value]) => [name, value]) }),
-    ...writeBody(beside, body),
+    ...serializeBody(companionFiles, body),
     ...(connectTimeoutUs === undefined
       ? {}
       : { 'connect-timeout': formatDuration(connectTimeoutUs) }),
@@ -110,10 +146,10 @@ function writeRelay(
   }
 }
 
-function writeBody(beside: WrittenFiles, body: string) {
+function serializeBody(companionFiles: CompanionFiles, body: string) {
   if (body === '') return {}
-  const text = textFromBytes(body)
-  // What is no UTF-8 has become the replacement character.
-  if (!text.includes('\ufffd') && isWritable(text)) return { body: text }
-  return { 'body-file': beside.add('body', body, 'bin') }
+  const text = decodeUtf8(body)
+  // Invalid UTF-8 decodes to U+FFFD, so such a body must go into a file.
+  if (!text.includes('\ufffd') && canInline(text)) return { body: text }
+  return { 'body-file': companionFiles.add('body', body, 'bin') }
 }

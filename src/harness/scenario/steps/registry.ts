@@ -1,75 +1,86 @@
-import type * as z from 'zod'
-import type { Fault, Action } from '../../../world/runtime/action.ts'
-import { CLIENT_WORDS } from './clients.ts'
-import type { Of, StepWriting } from './define-step.ts'
-import { DISCOVERY_WORDS } from './discovery.ts'
-import { ETCDCTL_WORDS } from './etcdctl.ts'
-import { MACHINE_WORDS } from './machines.ts'
-import { MEMBER_WORDS } from './members.ts'
-import { NETWORK_WORDS } from './network.ts'
-import { RELAY_WORDS } from './raw-request.ts'
+// The step types of a scenario file: the keys allowed under `do`.
+//
+// Each step type is defined with the helpers in `define-step.ts` and has a zod schema, a function
+// that resolves its value to world `Action`s, and usually a function that serializes an action
+// back. The other files group the types by subject. This file combines them into `STEP_TYPES`, from
+// which the scenario schema, the resolver and the serializer are derived.
 
-/** What the word must know that writes a kind of intervention. */
-interface Writer<K extends Action['kind']> {
-  readonly write: (does: Of<K>, writing: StepWriting) => unknown
+import type * as z from 'zod'
+import type { Action, Fault } from '../../../world/runtime/action.ts'
+import { CLIENT_STEPS } from './clients.ts'
+import type { ActionOfKind, SerializeContext } from './define-step.ts'
+import { DISCOVERY_STEPS } from './discovery.ts'
+import { ETCDCTL_STEPS } from './etcdctl.ts'
+import { MACHINE_STEPS } from './machines.ts'
+import { MEMBER_STEPS } from './members.ts'
+import { NETWORK_STEPS } from './network.ts'
+import { RAW_REQUEST_STEPS } from './raw-request.ts'
+
+/** The part of a step definition that serializes one kind of action. */
+interface Serializer<K extends Action['kind']> {
+  readonly serialize: (action: ActionOfKind<K>, context: SerializeContext) => unknown
   readonly isFault: K extends Fault['kind'] ? true : false
 }
 
-/** Every kind of intervention has a word of its name, but for these two. */
-type Writers = {
-  readonly [K in Exclude<Action['kind'], 'request' | 'tamper-reply'>]: Writer<K>
+/**
+ * Each action kind is serialized by the step type of the same name, except `request` and
+ * `tamper-response`.
+ */
+type Serializers = {
+  readonly [K in Exclude<Action['kind'], 'request' | 'tamper-response'>]: Serializer<K>
 } & {
-  readonly curl: Writer<'request'>
-  readonly 'lose-reply': Writer<'tamper-reply'>
-  readonly 'delay-reply': Writer<'tamper-reply'>
+  readonly curl: Serializer<'request'>
+  readonly 'drop-response': Serializer<'tamper-response'>
+  readonly 'delay-response': Serializer<'tamper-response'>
 }
 
-/** Every word of steps: how it is spelled, what it means, and the way back. */
-export const STEP_WORDS = {
-  ...MACHINE_WORDS,
-  ...NETWORK_WORDS,
-  ...DISCOVERY_WORDS,
-  ...CLIENT_WORDS,
-  ...ETCDCTL_WORDS,
-  ...RELAY_WORDS,
-  ...MEMBER_WORDS,
+/** All step types, by their key under `do`. */
+export const STEP_TYPES = {
+  ...MACHINE_STEPS,
+  ...NETWORK_STEPS,
+  ...DISCOVERY_STEPS,
+  ...CLIENT_STEPS,
+  ...ETCDCTL_STEPS,
+  ...RAW_REQUEST_STEPS,
+  ...MEMBER_STEPS,
 }
 
-/** The same by what they write: where one is missing here, an intervention has no word. */
-const WRITERS: Writers = STEP_WORDS
+/** The type annotation makes it a compile error to add an action kind without a step type. */
+const SERIALIZERS: Serializers = STEP_TYPES
 
-/** A word of steps. */
-export type StepWord = keyof typeof STEP_WORDS
+export type StepType = keyof typeof STEP_TYPES
 
-/** What a step can do: exactly one of these keys. */
+/** The schema fields of `do`. A step must set exactly one of them. */
 export const STEP_FIELDS = Object.fromEntries(
-  Object.entries(STEP_WORDS).map(([word, { schema }]) => [word, schema.optional()]),
-) as { readonly [W in StepWord]: z.ZodOptional<(typeof STEP_WORDS)[W]['schema']> }
+  Object.entries(STEP_TYPES).map(([type, { schema }]) => [type, schema.optional()]),
+) as { readonly [W in StepType]: z.ZodOptional<(typeof STEP_TYPES)[W]['schema']> }
 
-/** An intervention as it stands behind `do`. */
-export function writeWord(does: Action, writing: StepWriting): object {
-  const word = wordFor(does)
-  const write: (does: never, writing: StepWriting) => unknown = WRITERS[word].write
-  return { [word]: write(does as never, writing) }
+/** Converts an action to the value of `do`. */
+export function serializeAction(action: Action, context: SerializeContext): object {
+  const type = getStepType(action)
+  const serialize: (action: never, context: SerializeContext) => unknown =
+    SERIALIZERS[type].serialize
+  return { [type]: serialize(action as never, context) }
 }
 
-function wordFor(does: Action): keyof Writers {
-  if (does.kind === 'request') return 'curl'
-  if (does.kind !== 'tamper-reply') return does.kind
-  return does.effect.kind === 'lost' ? 'lose-reply' : 'delay-reply'
+function getStepType(action: Action): keyof Serializers {
+  if (action.kind === 'request') return 'curl'
+  if (action.kind !== 'tamper-response') return action.kind
+  return action.effect.kind === 'lost' ? 'drop-response' : 'delay-response'
 }
 
-/** Whether something is done that has an end. */
-export const isFault = (does: Action): does is Fault => WRITERS[wordFor(does)].isFault
+/** Returns true if the action is a fault, which lasts until it is healed or expires. */
+export const isFault = (action: Action): action is Fault => SERIALIZERS[getStepType(action)].isFault
 
-type Asking = Of<'request' | 'member' | 'etcdctl' | 'relay'>
+type RequestAction = ActionOfKind<'request' | 'member' | 'etcdctl' | 'raw-request'>
 
-const ASKING: ReadonlySet<Action['kind']> = new Set<Asking['kind']>([
+const REQUEST_KINDS: ReadonlySet<Action['kind']> = new Set<RequestAction['kind']>([
   'request',
   'member',
   'etcdctl',
-  'relay',
+  'raw-request',
 ])
 
-/** Whether something is done whose answer has a name. */
-export const isAsking = (does: Action): does is Asking => ASKING.has(does.kind)
+/** Returns true if the action sends a request, and therefore has a named response. */
+export const isRequestAction = (action: Action): action is RequestAction =>
+  REQUEST_KINDS.has(action.kind)

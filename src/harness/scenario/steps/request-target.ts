@@ -1,43 +1,48 @@
 import type { Micros } from '../../../base/time.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
-import { problem } from '../issues.ts'
-import { checkHost, checkMachine, durationAt } from '../resolve/context.ts'
-import { duration, machineName } from '../schema-primitives.ts'
-import { versionTraits } from '../version-traits.ts'
-import type { Step } from './define-step.ts'
+import { getDefaultPorts } from '../default-ports.ts'
+import { createIssue } from '../issues.ts'
+import { resolveDuration, validateHostName, validateMachineName } from '../resolve/context.ts'
+import { durationSchema, machineNameSchema } from '../schema-primitives.ts'
+import type { StepContext } from './define-step.ts'
 
-/** Who is asked, by whom and for how long: what all calls of a member say. */
-export const asked = {
-  via: machineName.optional().describe('The machine on which the request is made.'),
-  to: machineName.optional().describe('The machine that is asked; the same when left out.'),
-  timeout: duration.optional(),
+/** The schema fields shared by all steps that send a request to a member. */
+export const requestTargetFields = {
+  from: machineNameSchema.optional().describe('The machine that sends the request.'),
+  to: machineNameSchema
+    .optional()
+    .describe('The machine that receives the request. Default: the machine in `from`.'),
+  timeout: durationSchema.optional(),
 }
 
-interface Asked {
-  readonly via?: string | undefined
+interface RequestTargetShape {
+  readonly from?: string | undefined
   readonly to?: string | undefined
 }
 
-/** The client URL of the machine that a step asks, and where the request is made. */
-export function askedMember(
-  { into, path }: Step,
-  said: Asked,
-): { readonly via: string; readonly endpoint: string } {
-  const to = said.to ?? said.via
+/** Returns the host that sends the request and the client URL of its target. */
+export function resolveRequestTarget(
+  { context, path }: StepContext,
+  input: RequestTargetShape,
+): { readonly from: string; readonly endpoint: string } {
+  const to = input.to ?? input.from
   if (to === undefined) {
-    into.problems.push(problem('SCENARIO_MISSING_TARGET', path, { thing: 'request' }))
+    context.errors.push(createIssue('SCENARIO_MISSING_TARGET', path, { subject: 'request' }))
   } else {
-    checkMachine(into, [...path, said.to === undefined ? 'via' : 'to'], to)
+    validateMachineName(context, [...path, input.to === undefined ? 'from' : 'to'], to)
   }
-  const via = said.via ?? to ?? 'operator'
-  if (said.via !== undefined && said.to !== undefined) checkHost(into, [...path, 'via'], via)
-  const machine = into.machines.get(to ?? '')
-  // A machine that is found when the step happens stands there by its name.
+  const from = input.from ?? to ?? 'operator'
+  if (input.from !== undefined && input.to !== undefined)
+    validateHostName(context, [...path, 'from'], from)
+  const machine = context.machines.get(to ?? '')
+  // A role or alias stays in the URL as the hostname, and is replaced when the step runs.
   const ip = machine === undefined ? (to ?? '0.0.0.0') : addressOf(machine)
-  return { via, endpoint: `http://${ip}:${versionTraits(into.edition).clientPort}` }
+  return { from, endpoint: `http://${ip}:${getDefaultPorts(context.etcdVersion).clientPort}` }
 }
 
-/** The limit that a step sets for its whole request; undefined when it sets none. */
-export function timeoutOf({ into, path }: Step, text: string | undefined): Micros | undefined {
-  return text === undefined ? undefined : durationAt(into, [...path, 'timeout'], text)
+export function resolveTimeout(
+  { context, path }: StepContext,
+  text: string | undefined,
+): Micros | undefined {
+  return text === undefined ? undefined : resolveDuration(context, [...path, 'timeout'], text)
 }

@@ -1,42 +1,43 @@
-import { rankOf, TIMER } from '../../../sim/kernel/event-priority.ts'
-import type { Fault, FaultInForce } from '../action.ts'
-import { type Core, OUTSIDE } from '../core.ts'
+import { eventRank, TIMER_EVENT } from '../../../sim/kernel/event-priority.ts'
+import type { ActiveFault, Fault } from '../action.ts'
+import { type Core, FAULT_TIMER_OWNER } from '../core.ts'
 
-/** Deadlines of faults; their serials are the faults' numbers. */
-const ENDS = rankOf(TIMER, OUTSIDE)
+/** Queue rank of the timers that heal faults. Their serials are the fault numbers. */
+const HEAL_TIMERS = eventRank(TIMER_EVENT, FAULT_TIMER_OWNER)
 
-/** Puts a fault in force, and sees to its end if it has one. */
-export function enforce(core: Core, does: Fault): FaultInForce {
-  core.faultsBegun += 1
-  const fault = { number: core.faultsBegun, since: core.now, does }
+/** Marks a fault as active and, if it has a duration, arms the timer that heals it. */
+export function activateFault(core: Core, action: Fault): ActiveFault {
+  core.faultCount += 1
+  const fault = { number: core.faultCount, since: core.now, action }
   core.faults = [...core.faults, fault]
-  const { lastsUs } = does
-  if (lastsUs !== undefined) {
-    core.deadlines.arm(ENDS, fault.number, core.now + lastsUs, core.cause)
+  const { durationUs } = action
+  if (durationUs !== undefined) {
+    core.deadlines.arm(HEAL_TIMERS, fault.number, core.now + durationUs, core.cause)
   }
   return fault
 }
 
-/** Takes faults out of force, each with its end; what they have done is for the caller to undo. */
-export function repeal(
+/**
+ * Removes the matching faults and their timers, and returns them. The caller must undo their
+ * effects.
+ */
+export function deactivateFaults(
   core: Core,
-  violationExpected: (fault: FaultInForce) => boolean,
-): readonly FaultInForce[] {
-  const meant = core.faults.filter(violationExpected)
-  if (meant.length === 0) return meant
-  core.faults = core.faults.filter((fault) => !meant.includes(fault))
-  for (const { number } of meant) core.deadlines.disarm(ENDS, number)
-  return meant
+  predicate: (fault: ActiveFault) => boolean,
+): readonly ActiveFault[] {
+  const matching = core.faults.filter(predicate)
+  if (matching.length === 0) return matching
+  core.faults = core.faults.filter((fault) => !matching.includes(fault))
+  for (const { number } of matching) core.deadlines.disarm(HEAL_TIMERS, number)
+  return matching
 }
 
-/** Whether a fault has neither an end nor a name by which it could be healed. */
-export const isForGood = ({ id, lastsUs }: Fault): boolean =>
-  id === undefined && lastsUs === undefined
+/** Returns true if a fault has neither a duration nor an ID by which to heal it. */
+export const isPermanentFault = ({ id, durationUs }: Fault): boolean =>
+  id === undefined && durationUs === undefined
 
-/** Whether a fault keeps a machine without power. */
-export const keepsOff = ({ does }: FaultInForce, machine: string): boolean =>
-  (does.kind === 'stop' || does.kind === 'crash') && does.machine === machine
+export const keepsPoweredOff = ({ action }: ActiveFault, machine: string): boolean =>
+  (action.kind === 'stop' || action.kind === 'crash') && action.machine === machine
 
-/** Whether a fault keeps a machine's processes still. */
-export const keepsStill = ({ does }: FaultInForce, machine: string): boolean =>
-  does.kind === 'pause' && does.machine === machine
+export const keepsPaused = ({ action }: ActiveFault, machine: string): boolean =>
+  action.kind === 'pause' && action.machine === machine

@@ -1,8 +1,12 @@
-import { type Relay, type RelayOptions, relay } from '../../../etcd/client/raw-request.ts'
-import { withIds } from '../../../etcd/etcdctl/id-variables.ts'
+import {
+  type RawRequestOptions,
+  type RawRequestState,
+  rawRequestProgram,
+} from '../../../etcd/client/raw-request.ts'
+import { expandIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { EtcdctlOptions } from '../../../etcd/etcdctl/process-io.ts'
 import { etcdctl } from '../../../etcd/etcdctl/program.ts'
-import { sendFurther } from '../../../sim/network/request-stream.ts'
+import { writeRequestChunk } from '../../../sim/network/request-stream.ts'
 import type { Action } from '../action.ts'
 import { addressOf } from '../config.ts'
 import type { Core } from '../core.ts'
@@ -11,68 +15,64 @@ import type { Process } from '../processes.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
-/** Runs a client on a host, at once. */
+/** Spawns a client program on a host with no start delay. */
 function runClient(core: Core, via: string, program: string, options: object): void {
   const spawned = { program, source: program, options, parent: 0, delayUs: 0 }
-  spawnProcess(core, core.machineNamed(via), spawned)
+  spawnProcess(core, core.machineByName(via), spawned)
 }
 
-/** Makes one HTTP request. */
-export function makeRequest(core: Core, does: Of<'request'>): void {
-  const { id, via, method, url, headers, body, redirects, timeoutUs, connectTimeoutUs } = does
-  const usual = { method, url, headers, body, redirects, timeoutUs }
-  const request = connectTimeoutUs === undefined ? usual : { ...usual, connectTimeoutUs }
-  runClient(core, via, 'curl', { id, request })
+export function sendHttpRequest(core: Core, action: Of<'request'>): void {
+  const { id, from, method, url, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
+  const base = { method, url, headers, body, redirects, timeoutUs }
+  const request = connectTimeoutUs === undefined ? base : { ...base, connectTimeoutUs }
+  runClient(core, from, 'curl', { id, request })
 }
 
-/** Asks a cluster for a change of its members. */
-export function changeMember(core: Core, does: Of<'member'>): void {
-  const { id, via, endpoint, change, timeoutUs } = does
-  runClient(core, via, 'member', { id, endpoint, change, timeoutUs })
+export function changeMembership(core: Core, action: Of<'member'>): void {
+  const { id, from, endpoint, change, timeoutUs } = action
+  runClient(core, from, 'member', { id, endpoint, change, timeoutUs })
 }
 
-/** Runs a command of etcdctl. */
-export function runEtcdctl(core: Core, does: Of<'etcdctl'>): void {
-  const { id, via, limitUs } = does
+export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
+  const { id, from, limitUs } = action
   const addressAt = (name: string): string | undefined => {
     const number = core.hostNumbers.get(name)
-    const worldConfig = number === undefined ? null : core.machine(number).worldConfig
+    const worldConfig = number === undefined ? null : core.machine(number).config
     return worldConfig === null ? undefined : addressOf(worldConfig)
   }
-  const args = does.args.map((word) => withIds(word, addressAt))
-  const input = withIds(does.input, addressAt)
-  const endpoints = does.endpoints.map((url) => url.replace('http://', ''))
-  const typed = { args: does.args, input: does.input }
-  runClient(core, via, etcdctl.name, { id, typed, args, input, endpoints, limitUs })
+  const args = action.args.map((arg) => expandIdVariables(arg, addressAt))
+  const input = expandIdVariables(action.input, addressAt)
+  const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
+  const unexpanded = { args: action.args, input: action.input }
+  runClient(core, from, etcdctl.name, { id, unexpanded, args, input, endpoints, limitUs })
 }
 
-/** Passes on what a client outside of the world asks. */
-export function relayRequest(core: Core, does: Of<'relay'>): void {
-  const { id, via, to, method, path, headers, body, isOpen = false, connectTimeoutUs } = does
+export function sendRawRequest(core: Core, action: Of<'raw-request'>): void {
+  const { id, from, to, method, path, headers, body, isOpen = false, connectTimeoutUs } = action
   const request = { method, path, headers, body, ...(isOpen ? { isOpen } : {}) }
-  const limits = connectTimeoutUs === undefined ? {} : { connectTimeoutUs }
-  runClient(core, via, relay.name, { id, to, request, ...limits })
+  const timeouts = connectTimeoutUs === undefined ? {} : { connectTimeoutUs }
+  runClient(core, from, rawRequestProgram.name, { id, to, request, ...timeouts })
 }
 
 function findRelay(core: Core, id: string): Process | undefined {
   return [...core.processes.values()].find(
-    ({ program, options }) => program === relay.name && (options as RelayOptions).id === id,
+    ({ program, options }) =>
+      program === rawRequestProgram.name && (options as RawRequestOptions).id === id,
   )
 }
 
-/** Sends more of an open relayed request. */
-export function sendMore(core: Core, { id, body }: Of<'send'>): void {
+export function sendRequestChunk(core: Core, { id, body }: Of<'send'>): void {
   const process = findRelay(core, id)
   if (process?.status !== 'running') return
-  sendFurther(core.network, core, (process.state as Relay).exchange, body)
+  writeRequestChunk(core.network, core, (process.state as RawRequestState).exchange, body)
 }
 
-/** Ends a relayed request that waits for its answer, or interrupts a command of etcdctl. */
-export function hangUp(core: Core, id: string): void {
-  const typed = [...core.processes.values()].find(
+/** Aborts a pending raw request, or sends SIGINT to an etcdctl command. */
+export function disconnectClient(core: Core, id: string): void {
+  const command = [...core.processes.values()].find(
     ({ program, options }) => program === etcdctl.name && (options as EtcdctlOptions).id === id,
   )
-  if (typed !== undefined) signalProcess(core, typed, 'SIGINT')
-  const waiting = findRelay(core, id)
-  if (waiting !== undefined) signalProcess(core, waiting, 'SIGKILL')
+  if (command !== undefined) signalProcess(core, command, 'SIGINT')
+  const rawRequest = findRelay(core, id)
+  if (rawRequest !== undefined) signalProcess(core, rawRequest, 'SIGKILL')
 }

@@ -1,64 +1,69 @@
 import type { HostMode } from '../../../sim/network/state.ts'
-import type { Fault, Action } from '../action.ts'
+import type { Action, Fault } from '../action.ts'
 import type { Core } from '../core.ts'
-import { setDiscovery } from '../discovery-host.ts'
-import { isForGood, repeal } from './active-faults.ts'
+import { setDiscoveryState } from '../discovery-host.ts'
+import { deactivateFaults, isPermanentFault } from './active-faults.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
-/** What is a state of a host: of several, the latest that is in force holds. */
+/** A fault that sets a host's state. If several are active, the latest applies. */
 type HostState = Of<'host' | 'discovery'>
 
-/** Brings a host into a state; one without name and end ends those before it. */
-export function beginState(core: Core, does: HostState, number: number): void {
-  if (isForGood(does)) {
-    repeal(core, (fault) => fault.number !== number && isOfSameKind(fault.does, does))
+/** Applies a host-state fault. A permanent one replaces the earlier faults of that host. */
+export function startHostFault(core: Core, action: HostState, number: number): void {
+  if (isPermanentFault(action)) {
+    deactivateFaults(
+      core,
+      (fault) => fault.number !== number && hasSameTarget(fault.action, action),
+    )
   }
-  settleState(core, does)
+  updateHostState(core, action)
 }
 
-const isOfSameKind = (one: Fault, other: HostState): boolean =>
-  one.kind === 'host' && other.kind === 'host' ? one.host === other.host : one.kind === other.kind
+const hasSameTarget = (a: Fault, b: HostState): boolean =>
+  a.kind === 'host' && b.kind === 'host' ? a.host === b.host : a.kind === b.kind
 
-/** Brings a host into the state that its faults make, after one of them has begun or ended. */
-export function settleState(core: Core, does: HostState): void {
-  if (does.kind === 'discovery') {
-    const last = core.faults.findLast((fault) => fault.does.kind === 'discovery')
-    setDiscovery(core, last?.does.kind === 'discovery' ? last.does.state : 'up')
+/** Recomputes a host's state from its active faults. */
+export function updateHostState(core: Core, action: HostState): void {
+  if (action.kind === 'discovery') {
+    const last = core.faults.findLast((fault) => fault.action.kind === 'discovery')
+    setDiscoveryState(core, last?.action.kind === 'discovery' ? last.action.state : 'up')
   }
-  const name = hostOf(does)
+  const name = hostOf(action)
   const host = core.network.hosts[core.hostNumbers.get(name ?? '') ?? -1]
-  const last = core.faults.findLast((fault) => hostOf(fault.does) === name)
-  if (host !== undefined) host.mode = last === undefined ? 'up' : modeOf(last.does)
+  const last = core.faults.findLast((fault) => hostOf(fault.action) === name)
+  if (host !== undefined) host.mode = last === undefined ? 'up' : modeOf(last.action)
 }
 
-/** The host that a fault brings into a state; undefined for any other fault. */
-function hostOf(does: Fault): string | undefined {
-  if (does.kind === 'host') return does.host
-  return does.kind === 'discovery' ? 'discovery' : undefined
+/** Returns the host whose state a fault sets, or undefined for other kinds of fault. */
+function hostOf(action: Fault): string | undefined {
+  if (action.kind === 'host') return action.host
+  return action.kind === 'discovery' ? 'discovery' : undefined
 }
 
-function modeOf(does: Fault): HostMode {
-  if (does.kind !== 'host' && does.kind !== 'discovery') return 'up'
-  const { state } = does
+function modeOf(action: Fault): HostMode {
+  if (action.kind !== 'host' && action.kind !== 'discovery') return 'up'
+  const { state } = action
   return state === 'storage-down' || state === 'unknown-host' ? 'up' : state
 }
 
-/** Lets the firewall have the rules of the blueprint and those that are in force. */
-export function settleFirewall(core: Core): void {
-  const rules = core.faults.flatMap(({ does }) => (does.kind === 'firewall' ? [does] : []))
+/** Rebuilds the firewall from the configured rules and the active firewall faults. */
+export function updateFirewall(core: Core): void {
+  const rules = core.faults.flatMap(({ action }) => (action.kind === 'firewall' ? [action] : []))
   core.network.firewall = [...core.worldConfig.network.firewall, ...rules]
   core.network.blocked.clear()
 }
 
-/** Lets the answer to one exchange to come be lost or late. */
-export function tamperWithReply(core: Core, does: Of<'tamper-reply'>, fault: number): void {
-  const { from, method, path, effect, nth: remaining } = does
-  const tamper = { fault, from: core.machineNamed(from).number, method, path, effect, remaining }
-  core.network.tampers = [...core.network.tampers, tamper]
+/** Arranges for the response to a future request to be dropped or delayed. */
+export function addResponseFault(core: Core, action: Of<'tamper-response'>, fault: number): void {
+  const { from, method, path, effect, nth: remaining } = action
+  const tamper = { fault, from: core.machineByName(from).number, method, path, effect, remaining }
+  core.network.responseFaults = [...core.network.responseFaults, tamper]
 }
 
-/** Forgets an answer that has not been tampered with yet. */
-export function spareReply(core: Core, fault: number): void {
-  core.network.tampers = core.network.tampers.filter((tamper) => tamper.fault !== fault)
+/** Cancels a response fault that has not triggered yet. */
+export function removeResponseFault(core: Core, fault: number): void {
+  core.network.responseFaults = core.network.responseFaults.filter(
+    (tamper) => tamper.fault !== fault,
+  )
 }

@@ -1,13 +1,14 @@
 import type { Link } from '../../../sim/network/link.ts'
-import { linkOf } from '../../../sim/network/state.ts'
+import { getOrCreateLink } from '../../../sim/network/state.ts'
 import type { Core } from '../core.ts'
 
-/** The links of a direction; `*` stands for every other host. */
+/** Returns the directed links from `from` to `to`. `*` means every other host. */
 export function linksBetween(core: Core, from: string, to: string): readonly Link[] {
   const links: Link[] = []
   for (const sender of numbersOf(core, from)) {
     for (const receiver of numbersOf(core, to)) {
-      if (sender !== receiver) links.push(linkOf(core.network, core.chance, sender, receiver))
+      if (sender !== receiver)
+        links.push(getOrCreateLink(core.network, core.prng, sender, receiver))
     }
   }
   return links
@@ -19,10 +20,10 @@ function numbersOf(core: Core, name: string): readonly number[] {
   return number === undefined ? [] : [number]
 }
 
-/** Every link between hosts of different groups, both ways. */
+/** Returns the links between hosts of different groups, in both directions. */
 export function linksAcross(core: Core, groups: readonly (readonly string[])[]): readonly Link[] {
-  return groups.flatMap((group, position) => {
-    const others = groups.filter((_, other) => other !== position).flat()
+  return groups.flatMap((group, index) => {
+    const others = groups.filter((_, other) => other !== index).flat()
     return group.flatMap((from) => others.flatMap((to) => linksBetween(core, from, to)))
   })
 }

@@ -1,50 +1,70 @@
-import { monotonicDelay, TRUE_CLOCK, wallClockAt } from '../../../sim/kernel/clock.ts'
-import type { FaultInForce, Action, MachineChange } from '../action.ts'
+import { TRUE_CLOCK, toMonotonicDelay, wallClockAt } from '../../../sim/kernel/clock.ts'
+import type { Action, ActiveFault, MachineChange } from '../action.ts'
 import type { Core } from '../core.ts'
 import type { Machine } from '../machines.ts'
-import { crash, pause, powerOn, resume, shutDown, skewClock } from '../power.ts'
+import {
+  crashMachine,
+  pauseMachine,
+  powerOn,
+  resumeMachine,
+  shutDown,
+  skewClock,
+} from '../power.ts'
 import { signalProcess, spawnProcess } from '../process-lifecycle.ts'
-import { isForGood, keepsOff, keepsStill, repeal } from './active-faults.ts'
+import {
+  deactivateFaults,
+  isPermanentFault,
+  keepsPaused,
+  keepsPoweredOff,
+} from './active-faults.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
-/** Takes the power from a machine, in good order or at once. */
-export function cutPower(core: Core, does: Of<'stop' | 'crash'>, number: number): void {
-  const machine = core.machineNamed(does.machine)
+/** Powers a machine off, by a clean shutdown or a crash. */
+export function cutPower(core: Core, action: Of<'stop' | 'crash'>, number: number): void {
+  const machine = core.machineByName(action.machine)
   const wasOff = machine.power === 'off'
-  if (does.kind === 'stop') shutDown(core, machine)
-  else crash(core, machine, does.disk)
+  if (action.kind === 'stop') shutDown(core, machine)
+  else crashMachine(core, machine, action.disk)
   const isKeptOff = core.faults.some(
-    (fault) => fault.number !== number && keepsOff(fault, does.machine),
+    (fault) => fault.number !== number && keepsPoweredOff(fault, action.machine),
   )
-  // The end of this fault must not boot a machine that is off for another reason.
-  if (wasOff && !isKeptOff) repeal(core, (fault) => fault.number === number)
+  // Healing this fault must not boot a machine that was off for another reason.
+  if (wasOff && !isKeptOff) deactivateFaults(core, (fault) => fault.number === number)
 }
 
-/** Boots a machine again, unless another fault keeps it off. */
-export function returnPower(core: Core, { machine: name }: Of<'stop' | 'crash'>): void {
-  if (core.faults.some((fault) => keepsOff(fault, name))) return
-  const machine = core.machineNamed(name)
+/** Boots a machine again, unless another fault keeps it powered off. */
+export function restorePower(core: Core, { machine: name }: Of<'stop' | 'crash'>): void {
+  if (core.faults.some((fault) => keepsPoweredOff(fault, name))) return
+  const machine = core.machineByName(name)
   if (machine.power === 'off') powerOn(core, machine)
-  // It is still shutting down.
+  // The machine is still shutting down.
   else machine.rebooting = true
 }
 
-/** Boots a machine that is off, with what is another on it from now on. */
-export function boot(core: Core, machine: Machine, change: MachineChange | null = null): void {
+/** Boots a machine with an optional configuration change. Has no effect unless it is off. */
+export function bootMachine(
+  core: Core,
+  machine: Machine,
+  change: MachineChange | null = null,
+): void {
   if (machine.power !== 'off') return
   machine.change = change
   powerOn(core, machine)
 }
 
-/** Stops a machine, and boots it when it is off, with what is another on it from then on. */
-export function reboot(core: Core, machine: Machine, change: MachineChange | null = null): void {
+/** Shuts a machine down, then boots it with an optional configuration change. */
+export function rebootMachine(
+  core: Core,
+  machine: Machine,
+  change: MachineChange | null = null,
+): void {
   machine.change = change
   if (machine.power !== 'off') {
     machine.rebooting = true
     shutDown(core, machine)
   }
-  // Without a running init it is off at once; otherwise it boots again when init has ended.
+  // Without a running init, the machine is already off. Otherwise it boots when init exits.
   if (isOff(machine)) {
     machine.rebooting = false
     powerOn(core, machine)
@@ -55,71 +75,74 @@ const isOff = (machine: Machine): boolean => machine.power === 'off'
 
 const isOn = (machine: Machine): boolean => machine.power === 'on'
 
-/** Lets a machine stand still, if it is on. */
-export function beginPause(core: Core, { machine: name }: Of<'pause'>, number: number): void {
-  const machine = core.machineNamed(name)
-  if (machine.power === 'off') repeal(core, (fault) => fault.number === number)
-  else pause(core, machine)
+/** Pauses a machine. If the machine is off, discards the fault. */
+export function startPause(core: Core, { machine: name }: Of<'pause'>, number: number): void {
+  const machine = core.machineByName(name)
+  if (machine.power === 'off') deactivateFaults(core, (fault) => fault.number === number)
+  else pauseMachine(core, machine)
 }
 
-/** Lets a machine go on, unless another fault keeps it still. */
+/** Resumes a machine, unless another fault keeps it paused. */
 export function endPause(core: Core, { machine }: Of<'pause'>): void {
-  if (core.faults.some((fault) => keepsStill(fault, machine))) return
-  resume(core, core.machineNamed(machine))
+  if (core.faults.some((fault) => keepsPaused(fault, machine))) return
+  resumeMachine(core, core.machineByName(machine))
 }
 
-/** Sets a machine's clock for good, or changes it for as long as the fault is in force. */
-export function beginSkew(core: Core, does: Of<'skew'>): void {
-  const machine = core.machineNamed(does.machine)
-  if (!isForGood(does)) {
+/** Applies a clock skew, either permanently or for as long as the fault is active. */
+export function startSkew(core: Core, action: Of<'clock-skew'>): void {
+  const machine = core.machineByName(action.machine)
+  if (!isPermanentFault(action)) {
     adjustClock(core, machine)
     return
   }
-  repeal(core, (fault) => changesClock(fault, machine))
-  skewClock(core, machine, does.byUs, does.driftPpm)
-  machine.clockAsSet = machine.clock
+  deactivateFaults(core, (fault) => changesClock(fault, machine))
+  skewClock(core, machine, action.byUs, action.driftPpm)
+  machine.baseClock = machine.clock
 }
 
-/** Takes back what a fault has done to a machine's clock, its drift of all the time included. */
-export function endSkew(core: Core, does: Of<'skew'>): void {
-  adjustClock(core, core.machineNamed(does.machine))
+/** Undoes a clock skew, including the drift accumulated while it was active. */
+export function endSkew(core: Core, action: Of<'clock-skew'>): void {
+  adjustClock(core, core.machineByName(action.machine))
 }
 
-type SkewInForce = FaultInForce & { readonly does: Of<'skew'> }
+type ActiveSkew = ActiveFault & { readonly action: Of<'clock-skew'> }
 
-const changesClock = (fault: FaultInForce, { name }: Machine): fault is SkewInForce =>
-  fault.does.kind === 'skew' && fault.does.machine === name
+const changesClock = (fault: ActiveFault, { name }: Machine): fault is ActiveSkew =>
+  fault.action.kind === 'clock-skew' && fault.action.machine === name
 
-/** Lets a clock show what it was set to and all that faults add to it. */
+/** Recomputes a clock from its base setting and all active skew faults. */
 function adjustClock(core: Core, machine: Machine): void {
   const { now } = core
-  let { driftPpm } = machine.clockAsSet
-  let wallClock = wallClockAt(machine.clockAsSet, now, 0)
-  for (const { since, does } of core.faults.filter((fault) => changesClock(fault, machine))) {
-    const span = now - since
-    wallClock += does.byUs + monotonicDelay({ ...TRUE_CLOCK, driftPpm: does.driftPpm }, span) - span
-    driftPpm += does.driftPpm
+  let { driftPpm } = machine.baseClock
+  let wallClock = wallClockAt(machine.baseClock, now, 0)
+  for (const { since, action } of core.faults.filter((fault) => changesClock(fault, machine))) {
+    const elapsedUs = now - since
+    wallClock +=
+      action.byUs +
+      toMonotonicDelay({ ...TRUE_CLOCK, driftPpm: action.driftPpm }, elapsedUs) -
+      elapsedUs
+    driftPpm += action.driftPpm
   }
-  const possible = Math.max(-MAX_DRIFT_PPM, Math.min(MAX_DRIFT_PPM, driftPpm))
-  skewClock(core, machine, wallClock - wallClockAt(machine.clock, now, 0), possible)
+  const clampedPpm = Math.max(-MAX_DRIFT_PPM, Math.min(MAX_DRIFT_PPM, driftPpm))
+  skewClock(core, machine, wallClock - wallClockAt(machine.clock, now, 0), clampedPpm)
 }
 
-/** A clock that is wrong by more than a tenth is none. */
+/** Drift is capped at 10%. */
 const MAX_DRIFT_PPM = 100_000
 
-/** Starts a program without a unit. */
+/** Starts a program without a systemd unit. */
 export function startProgram(core: Core, { machine: name, program, env, args }: Of<'start'>): void {
-  const machine = core.machineNamed(name)
+  const machine = core.machineByName(name)
   if (machine.power === 'off') powerOn(core, machine)
-  // A machine that boots has no system yet that could start anything.
+  // A machine that is still booting cannot start programs.
   if (!isOn(machine)) return
   const options = { env: new Map(Object.entries(env)), args }
   spawnProcess(core, machine, { program, source: program, options, parent: 0 })
 }
 
-/** Signals all processes of a program on a machine. */
+/** Sends a signal to every process of a program on a machine. */
 export function killProgram(core: Core, { machine, program, signal }: Of<'kill'>): void {
-  const { number } = core.machineNamed(machine)
+  const { number } = core.machineByName(machine)
   for (const process of [...core.processes.values()]) {
     if (process.machine !== number || process.program !== program) continue
     signalProcess(core, process, signal)

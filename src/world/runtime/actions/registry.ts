@@ -1,53 +1,73 @@
+// Action handlers. `HANDLERS` maps each `Action` kind to the hosts it refers to and to its effect.
+// An instant action has an `apply` function. A fault has `start` and `heal` functions, and is
+// listed in `core.faults` in between (active-faults.ts). Faults can overlap, so healing one
+// recomputes the affected state from those that remain.
+//
+// validate.ts checks an action before it is scheduled. The other files implement the effects on
+// machines, hosts, links and clients.
+
 import {
-  addFault,
+  addLinkFault,
   LINK_FAULT_KINDS,
   type LinkFault,
-  removeFault,
+  removeLinkFault,
 } from '../../../sim/network/link-faults.ts'
-import type { Fault, FaultInForce, Action } from '../action.ts'
+import type { Action, ActiveFault, Fault } from '../action.ts'
 import type { Core } from '../core.ts'
-import { copyDisk, restoreDisk, resume, wipe } from '../power.ts'
-import { enforce, keepsStill, repeal } from './active-faults.ts'
-import { changeMember, hangUp, makeRequest, relayRequest, runEtcdctl, sendMore } from './clients.ts'
-import { beginState, settleFirewall, settleState, spareReply, tamperWithReply } from './hosts.ts'
+import { backUpDisk, restoreDisk, resumeMachine, wipeDisk } from '../power.ts'
+import { activateFault, deactivateFaults, keepsPaused } from './active-faults.ts'
+import {
+  changeMembership,
+  disconnectClient,
+  runEtcdctl,
+  sendHttpRequest,
+  sendRawRequest,
+  sendRequestChunk,
+} from './clients.ts'
+import {
+  addResponseFault,
+  removeResponseFault,
+  startHostFault,
+  updateFirewall,
+  updateHostState,
+} from './hosts.ts'
 import { linksAcross, linksBetween } from './links.ts'
 import * as machines from './machines.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
-/** What is done in a moment. */
-interface ActDeed<A> {
-  /** Names of the hosts that it is about; `*` can be among them. */
-  readonly hosts: (does: A) => readonly string[]
-  readonly do: (core: Core, does: A) => void
+interface InstantHandler<A> {
+  /** Returns the host names that the action refers to, possibly including `*`. */
+  readonly hosts: (action: A) => readonly string[]
+  readonly apply: (core: Core, action: A) => void
 }
 
-/** What has an end. */
-interface FaultDeed<F> {
-  readonly hosts: (does: F) => readonly string[]
-  /** @param number Tells the fault from all others; it is in `core.faults` already. */
-  readonly begin: (core: Core, does: F, number: number) => void
-  /** Takes back what this fault has done, and no other; it is not in `core.faults` any more. */
-  readonly end: (core: Core, does: F, number: number) => void
+interface FaultHandler<F> {
+  readonly hosts: (action: F) => readonly string[]
+  /** @param number The unique number of the fault, which is already in `core.faults`. */
+  readonly start: (core: Core, action: F, number: number) => void
+  /** Undoes the effect of this fault only. It has already been removed from `core.faults`. */
+  readonly heal: (core: Core, action: F, number: number) => void
 }
 
-type DeedOf<K extends Action['kind']> =
-  Of<K> extends Fault ? FaultDeed<Of<K>> : ActDeed<Of<K>>
+type HandlerOf<K extends Action['kind']> =
+  Of<K> extends Fault ? FaultHandler<Of<K>> : InstantHandler<Of<K>>
 
 const onMachine = ({ machine }: { readonly machine: string }) => [machine]
-const onVia = ({ via }: { readonly via: string }) => [via]
+const onVia = ({ from }: { readonly from: string }) => [from]
 const onBoth = ({ from, to }: { readonly from: string; readonly to: string }) => [from, to]
-const nowhere = () => []
+const noHosts = () => []
 
-/** What a fault does to its links stands in `network/link-faults.ts`. */
-const LINK_FAULT: FaultDeed<Of<LinkFault['kind']>> = {
+/** The effects of link faults are implemented in `network/link-faults.ts`. */
+const LINK_FAULT: FaultHandler<Of<LinkFault['kind']>> = {
   hosts: onBoth,
-  begin(core, does, number) {
-    if (does.kind === 'block') core.network.blocked.clear()
-    for (const link of linksBetween(core, does.from, does.to)) addFault(link, number, does)
+  start(core, action, number) {
+    if (action.kind === 'block') core.network.blocked.clear()
+    for (const link of linksBetween(core, action.from, action.to))
+      addLinkFault(link, number, action)
   },
-  end(core, { from, to }, number) {
-    for (const link of linksBetween(core, from, to)) removeFault(link, number)
+  heal(core, { from, to }, number) {
+    for (const link of linksBetween(core, from, to)) removeLinkFault(link, number)
   },
 }
 
@@ -55,114 +75,123 @@ const LINK_FAULTS = Object.fromEntries(LINK_FAULT_KINDS.map((kind) => [kind, LIN
   readonly [K in LinkFault['kind']]: typeof LINK_FAULT
 }
 
-/** Every intervention: which hosts it names, and what it does. */
-const DEEDS: { readonly [K in Action['kind']]: DeedOf<K> } = {
+const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   ...LINK_FAULTS,
   partition: {
     hosts: ({ groups }) => groups.flat(),
-    begin(core, { groups }, number) {
-      for (const link of linksAcross(core, groups)) addFault(link, number, { kind: 'cut' })
+    start(core, { groups }, number) {
+      for (const link of linksAcross(core, groups))
+        addLinkFault(link, number, { kind: 'partition-oneway' })
     },
-    end(core, { groups }, number) {
-      for (const link of linksAcross(core, groups)) removeFault(link, number)
+    heal(core, { groups }, number) {
+      for (const link of linksAcross(core, groups)) removeLinkFault(link, number)
     },
   },
   heal: {
-    hosts: nowhere,
-    do(core, { id }) {
-      undo(core, (fault) => (id === undefined ? isOfLinks(fault) : fault.does.id === id))
+    hosts: noHosts,
+    apply(core, { id }) {
+      healFaults(core, (fault) => (id === undefined ? isLinkFault(fault) : fault.action.id === id))
     },
   },
-  firewall: { hosts: onBoth, begin: settleFirewall, end: settleFirewall },
-  'tamper-reply': {
+  firewall: { hosts: onBoth, start: updateFirewall, heal: updateFirewall },
+  'tamper-response': {
     hosts: ({ from }) => [from],
-    begin: tamperWithReply,
-    end: (core, _, number) => spareReply(core, number),
+    start: addResponseFault,
+    heal: (core, _, number) => removeResponseFault(core, number),
   },
-  host: { hosts: ({ host }) => [host], begin: beginState, end: settleState },
-  discovery: { hosts: nowhere, begin: beginState, end: settleState },
+  host: { hosts: ({ host }) => [host], start: startHostFault, heal: updateHostState },
+  discovery: { hosts: noHosts, start: startHostFault, heal: updateHostState },
   boot: {
     hosts: onMachine,
-    do: (core, { machine, change }) => machines.boot(core, core.machineNamed(machine), change),
+    apply: (core, { machine, change }) =>
+      machines.bootMachine(core, core.machineByName(machine), change),
   },
-  stop: { hosts: onMachine, begin: machines.cutPower, end: machines.returnPower },
-  crash: { hosts: onMachine, begin: machines.cutPower, end: machines.returnPower },
+  stop: { hosts: onMachine, start: machines.cutPower, heal: machines.restorePower },
+  crash: { hosts: onMachine, start: machines.cutPower, heal: machines.restorePower },
   reboot: {
     hosts: onMachine,
-    do: (core, { machine, change }) => machines.reboot(core, core.machineNamed(machine), change),
+    apply: (core, { machine, change }) =>
+      machines.rebootMachine(core, core.machineByName(machine), change),
   },
-  wipe: { hosts: onMachine, do: (core, { machine }) => wipe(core, core.machineNamed(machine)) },
-  // Whoever uses the disk looks which faults are in force.
-  'slow-disk': { hosts: onMachine, begin() {}, end() {} },
-  'full-disk': { hosts: onMachine, begin() {}, end() {} },
-  'damage-disk': {
+  wipe: {
     hosts: onMachine,
-    do(core, { machine }) {
-      for (const disk of core.machineNamed(machine).disks.values()) disk.damage()
+    apply: (core, { machine }) => wipeDisk(core, core.machineByName(machine)),
+  },
+  // `ProcessDisk` reads these two faults directly from `core.faults`.
+  'slow-disk': { hosts: onMachine, start() {}, heal() {} },
+  'full-disk': { hosts: onMachine, start() {}, heal() {} },
+  'corrupt-disk': {
+    hosts: onMachine,
+    apply(core, { machine }) {
+      for (const disk of core.machineByName(machine).disks.values()) disk.corrupt()
     },
   },
-  'copy-disk': {
+  'backup-disk': {
     hosts: onMachine,
-    do: (core, { machine }) => copyDisk(core.machineNamed(machine)),
+    apply: (core, { machine }) => backUpDisk(core.machineByName(machine)),
   },
   'restore-disk': {
     hosts: ({ machine, of }) => [machine, of],
-    do: (core, { machine, of }) =>
-      restoreDisk(core, core.machineNamed(machine), core.machineNamed(of)),
+    apply: (core, { machine, of }) =>
+      restoreDisk(core, core.machineByName(machine), core.machineByName(of)),
   },
-  pause: { hosts: onMachine, begin: machines.beginPause, end: machines.endPause },
+  pause: { hosts: onMachine, start: machines.startPause, heal: machines.endPause },
   resume: {
     hosts: onMachine,
-    do(core, { machine }) {
-      repeal(core, (fault) => keepsStill(fault, machine))
-      resume(core, core.machineNamed(machine))
+    apply(core, { machine }) {
+      deactivateFaults(core, (fault) => keepsPaused(fault, machine))
+      resumeMachine(core, core.machineByName(machine))
     },
   },
-  skew: { hosts: onMachine, begin: machines.beginSkew, end: machines.endSkew },
-  start: { hosts: onMachine, do: machines.startProgram },
-  kill: { hosts: onMachine, do: machines.killProgram },
-  request: { hosts: onVia, do: makeRequest },
-  member: { hosts: onVia, do: changeMember },
-  etcdctl: { hosts: onVia, do: runEtcdctl },
-  relay: { hosts: onVia, do: relayRequest },
-  send: { hosts: nowhere, do: sendMore },
-  'hang-up': { hosts: nowhere, do: (core, { id }) => hangUp(core, id) },
-  // The world itself remembers names, and runs other code from now on.
-  find: { hosts: nowhere, do() {} },
-  bug: { hosts: nowhere, do() {} },
+  'clock-skew': { hosts: onMachine, start: machines.startSkew, heal: machines.endSkew },
+  start: { hosts: onMachine, apply: machines.startProgram },
+  kill: { hosts: onMachine, apply: machines.killProgram },
+  request: { hosts: onVia, apply: sendHttpRequest },
+  member: { hosts: onVia, apply: changeMembership },
+  etcdctl: { hosts: onVia, apply: runEtcdctl },
+  'raw-request': { hosts: onVia, apply: sendRawRequest },
+  send: { hosts: noHosts, apply: sendRequestChunk },
+  disconnect: { hosts: noHosts, apply: (core, { id }) => disconnectClient(core, id) },
+  // `World` handles these two actions itself.
+  select: { hosts: noHosts, apply() {} },
+  bug: { hosts: noHosts, apply() {} },
 }
 
-/** A deed of any kind, for an intervention of the same kind. */
-type AnyDeed = ActDeed<never> | FaultDeed<never>
+/** A handler of any kind. It must be called only with an action of its own kind. */
+type AnyHandler = InstantHandler<never> | FaultHandler<never>
 
-/** Names of the hosts that an intervention is about; `*` can be among them. */
-export function hostsOf(does: Action): readonly string[] {
-  const deed: AnyDeed = DEEDS[does.kind]
-  return deed.hosts(does as never)
+/** Returns the host names that an action refers to, possibly including `*`. */
+export function referencedHosts(action: Action): readonly string[] {
+  const handler: AnyHandler = HANDLERS[action.kind]
+  return handler.hosts(action as never)
 }
 
-/** Does what an outsider wants; `checkAction` has let it pass. */
-export function intervene(core: Core, does: Action): void {
+/** Records and applies an action that has passed `validateAction`. */
+export function applyAction(core: Core, action: Action): void {
   core.cause = 0
-  core.tell(null, { kind: 'action.applied', does })
-  const deed: AnyDeed = DEEDS[does.kind]
-  if ('do' in deed) deed.do(core, does as never)
-  // What has no `do` is a fault.
-  else deed.begin(core, does as never, enforce(core, does as Fault).number)
+  core.record(null, { kind: 'action.applied', action })
+  const handler: AnyHandler = HANDLERS[action.kind]
+  if ('apply' in handler) handler.apply(core, action as never)
+  // A handler without `apply` belongs to a fault.
+  else handler.start(core, action as never, activateFault(core, action as Fault).number)
 }
 
-/** Ends the fault of a number: it has lasted as long as it was to. */
-export function endFault(core: Core, number: number): void {
-  undo(core, (fault) => fault.number === number, true)
+/** Heals a fault whose duration has elapsed. */
+export function expireFault(core: Core, number: number): void {
+  healFaults(core, (fault) => fault.number === number, true)
 }
 
-function undo(core: Core, violationExpected: (fault: FaultInForce) => boolean, isTold = false): void {
-  for (const { number, does } of repeal(core, violationExpected)) {
-    if (isTold) core.tell(null, { kind: 'fault.healed', does })
-    const deed: AnyDeed = DEEDS[does.kind]
-    if ('end' in deed) deed.end(core, does as never, number)
+function healFaults(
+  core: Core,
+  predicate: (fault: ActiveFault) => boolean,
+  shouldRecord = false,
+): void {
+  for (const { number, action } of deactivateFaults(core, predicate)) {
+    if (shouldRecord) core.record(null, { kind: 'fault.healed', action })
+    const handler: AnyHandler = HANDLERS[action.kind]
+    if ('heal' in handler) handler.heal(core, action as never, number)
   }
 }
 
-const isOfLinks = ({ does }: FaultInForce): boolean =>
-  does.kind === 'partition' || does.kind in LINK_FAULTS
+const isLinkFault = ({ action }: ActiveFault): boolean =>
+  action.kind === 'partition' || action.kind in LINK_FAULTS

@@ -1,91 +1,90 @@
 import { type Issue, SimError, throwIssue } from '../../../base/errors.ts'
 import { parseUrl } from '../../../base/go/url.ts'
-import { nearestName } from '../../../base/text/suggest.ts'
+import { findClosestName } from '../../../base/text/suggest.ts'
 import { days, NEVER } from '../../../base/time.ts'
 import type { Action } from '../action.ts'
 import type { Core } from '../core.ts'
-import { hostsOf } from './registry.ts'
+import { referencedHosts } from './registry.ts'
 
 /**
- * Refuses what names no host or no program, and numbers that mean nothing, before anything is done.
+ * Validates an action's hosts, program, URL and numeric fields.
  *
  * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_PROGRAM, WORLD_BAD_URL, WORLD_BAD_NUMBER.
  */
-export function checkAction(core: Core, does: Action): void {
-  for (const name of hostsOf(does)) {
-    if (name !== '*' && !core.hostNumbers.has(name)) refuseHost(core, name, does.kind)
+export function validateAction(core: Core, action: Action): void {
+  for (const name of referencedHosts(action)) {
+    if (name !== '*' && !core.hostNumbers.has(name)) throwUnknownHost(core, name, action.kind)
   }
-  if (does.kind === 'start') checkProgram(core, does)
-  const url = urlIn(does)
+  if (action.kind === 'start') validateProgram(core, action)
+  const url = urlIn(action)
   if (url !== undefined && parseUrl(url).kind !== 'url') {
     throwIssue({
       code: 'WORLD_BAD_URL',
-      message: `"${url}" is not a URL.`,
-      hint: 'Write it as http://10.10.10.1:4001/v2/keys/a.',
+      message: `Invalid URL "${url}".`,
+      hint: 'Use a URL such as http://10.10.10.1:4001/v2/keys/a.',
     })
   }
-  checkNumbers(does)
+  validateNumbers(action)
 }
 
 type Start = Extract<Action, { readonly kind: 'start' }>
 
-function checkProgram(core: Core, { machine, program }: Start): void {
-  if (core.programs.find(program, core.machineNamed(machine).edition) !== undefined) return
+function validateProgram(core: Core, { machine, program }: Start): void {
+  if (core.programs.find(program, core.machineByName(machine).etcdVersion) !== undefined) return
   throwIssue({
     code: 'WORLD_UNKNOWN_PROGRAM',
-    message: `No program is called "${program}".`,
+    message: `Unknown program "${program}".`,
     hint: 'Start "etcd".',
   })
 }
 
-function urlIn(does: Action): string | undefined {
-  if (does.kind === 'member') return does.endpoint
-  return does.kind === 'request' ? does.url : undefined
+function urlIn(action: Action): string | undefined {
+  if (action.kind === 'member') return action.endpoint
+  return action.kind === 'request' ? action.url : undefined
 }
 
-/** Host names that a message lists: a fleet has thousands. */
+/** Maximum number of host names in a hint. A world can have thousands. */
 const MAX_LISTED = 12
 
-/** Says that no host has a name that `where` gives. */
-export function refuseHost(core: Core, name: string, where: string): never {
+/** Throws WORLD_UNKNOWN_HOST. `where` describes what referred to the host. */
+export function throwUnknownHost(core: Core, name: string, where: string): never {
   const known = [...core.hostNumbers.keys()]
-  const close = nearestName(name, known)
+  const close = findClosestName(name, known)
   const listed = known.slice(0, MAX_LISTED).join(', ')
   const more = known.length > MAX_LISTED ? ', ...' : ''
   return throwIssue({
     code: 'WORLD_UNKNOWN_HOST',
-    message: `No host is called "${name}" (in ${where}).`,
+    message: `Unknown host "${name}" in ${where}.`,
     hint: `${close === undefined ? '' : `Did you mean "${close}"? `}Use one of ${listed}${more}.`,
   })
 }
 
-/** What a number can be, with an example. */
+/** The allowed range of a numeric field, and an example value for the hint. */
 interface Range {
-  readonly least: number
-  readonly most: number
+  readonly min: number
+  readonly max: number
   readonly example: string
 }
 
-/** A hundred years: beyond, dates have no whole microseconds. */
-const LONGEST = days(36_500)
-const SPAN: Range = { least: 0, most: LONGEST, example: 'ms(50)' }
-const LIMIT: Range = { least: 0, most: NEVER, example: 'seconds(5)' }
+/** 100 years. Later dates could not be represented in exact microseconds. */
+const MAX_DURATION_US = days(36_500)
+const DURATION: Range = { min: 0, max: MAX_DURATION_US, example: 'ms(50)' }
+const TIMEOUT: Range = { min: 0, max: NEVER, example: 'seconds(5)' }
 
-/** By field. */
 const RANGES: ReadonlyMap<string, Range> = new Map([
-  ['lastsUs', { ...SPAN, example: 'seconds(5), or leave it out' }],
-  ['byUs', SPAN],
-  ['timeoutUs', LIMIT],
-  ['connectTimeoutUs', LIMIT],
-  ['perMillion', { least: 0, most: 1_000_000, example: '50_000 for 5 %' }],
-  ['driftPpm', { least: -100_000, most: 100_000, example: '200' }],
-  ['port', { least: 1, most: 65_535, example: '2380' }],
-  ['nth', { least: 1, most: 2 ** 31 - 1, example: '1' }],
+  ['durationUs', { ...DURATION, example: 'seconds(5), or omit the field' }],
+  ['byUs', DURATION],
+  ['timeoutUs', TIMEOUT],
+  ['connectTimeoutUs', TIMEOUT],
+  ['perMillion', { min: 0, max: 1_000_000, example: '50_000 for 5 %' }],
+  ['driftPpm', { min: -100_000, max: 100_000, example: '200' }],
+  ['port', { min: 1, max: 65_535, example: '2380' }],
+  ['nth', { min: 1, max: 2 ** 31 - 1, example: '1' }],
 ])
 
-function checkNumbers(does: Action): void {
+function validateNumbers(action: Action): void {
   const issues: Issue[] = []
-  collectIssues(does.kind, does, issues)
+  collectIssues(action.kind, action, issues)
   if (issues.length > 0) throw new SimError(issues)
 }
 
@@ -98,15 +97,15 @@ function collectIssues(kind: Action['kind'], fields: object, issues: Issue[]): v
     if (typeof value !== 'number') continue
     const range = RANGES.get(field)
     if (range === undefined) continue
-    // Only a clock goes back.
-    const least = kind === 'skew' && field === 'byUs' ? -LONGEST : range.least
-    const isWhole = Number.isInteger(value) || value === NEVER
-    if (isWhole && value >= least && value <= range.most) continue
+    // Only a clock skew can be negative.
+    const min = kind === 'clock-skew' && field === 'byUs' ? -MAX_DURATION_US : range.min
+    const isInteger = Number.isInteger(value) || value === NEVER
+    if (isInteger && value >= min && value <= range.max) continue
     issues.push({
       severity: 'error',
       code: 'WORLD_BAD_NUMBER',
-      message: `"${field}" of ${kind} is ${value}: no whole number from ${least} to ${range.most}.`,
-      hint: `Write one, such as ${range.example}.`,
+      message: `"${field}" of ${kind} must be an integer from ${min} to ${range.max}, but is ${value}.`,
+      hint: `Use a value such as ${range.example}.`,
     })
   }
 }

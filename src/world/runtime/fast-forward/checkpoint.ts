@@ -1,48 +1,47 @@
 import type { SimTime } from '../../../base/time.ts'
-import { connectionsLeft } from '../../../sim/network/exchange.ts'
-import { triesLeft } from '../../../sim/network/link.ts'
-import { isOfDial } from '../../../sim/network/packet.ts'
+import { networkFastForwardLimits } from '../../../sim/network/exchange.ts'
+import { retriesLeft } from '../../../sim/network/link.ts'
+import { isHandshake } from '../../../sim/network/packet.ts'
 import { cloneNetwork, type Network } from '../../../sim/network/state.ts'
 import type { Core } from '../core.ts'
 import { cloneMachine, type Machine } from '../machines.ts'
-import { type Awaited, awaitedBy } from '../pending-events.ts'
+import { listPendingEvents, type PendingEvent } from '../pending-events.ts'
 import { cloneProcess, type Process } from '../processes.ts'
 
-/** All that the future of a world hangs on, but for chance and for what it waits for. */
+/** The state that determines a world's future, apart from the PRNG and the pending events. */
 export type WorldState = readonly [Network, readonly Machine[], ReadonlyMap<number, Process>]
 
-/** A world as it was at the end of a round. */
-export interface Landmark {
+/** A snapshot of a world at the end of a round. */
+export interface RoundCheckpoint {
   readonly at: SimTime
-  /** Events handled until then, events told, draws made, and pinned draws still to come. */
+  /** Counts of handled events, recorded events, PRNG draws, and stubbed draws not yet consumed. */
   readonly counts: {
     readonly handled: number
-    readonly told: number
+    readonly recorded: number
     readonly draws: number
     readonly pinned: number
   }
-  readonly awaited: readonly Awaited[]
-  /** See `Program.leftUntil`. */
+  readonly pending: readonly PendingEvent[]
+  /** See `Program.fastForwardLimits`. */
   readonly fastForwardLimits: readonly number[]
-  /** A copy. */
+  /** A copy, unaffected by later events. */
   readonly state: WorldState
 }
 
-/** The world as it is now. */
-export function landmarkOf(core: Core): Landmark {
-  const { now: at, handled, seq: told, chance } = core
-  const awaited = awaitedBy(core)
+export function takeCheckpoint(core: Core): RoundCheckpoint {
+  const { now: at, handled, seq: recorded, prng } = core
+  const pending = listPendingEvents(core)
   return {
     at,
-    counts: { handled, told, draws: chance.draws, pinned: chance.pinned },
-    awaited,
-    fastForwardLimits: fastForwardLimits(core, awaited),
+    counts: { handled, recorded, draws: prng.draws, pinned: prng.stubCount },
+    pending,
+    fastForwardLimits: fastForwardLimits(core, pending),
     state: copyState(core),
   }
 }
 
-/** The state itself, not a copy. */
-export function stateOf({ network, machines, processes }: Core): WorldState {
+/** Returns the live state, not a copy. */
+export function liveStateOf({ network, machines, processes }: Core): WorldState {
   return [network, machines, processes]
 }
 
@@ -50,20 +49,20 @@ function copyState(core: Core): WorldState {
   const { network, machines, processes } = core
   const copies = new Map<number, Process>()
   for (const [id, process] of processes) {
-    copies.set(id, cloneProcess(process, core.rowOf(process).program))
+    copies.set(id, cloneProcess(process, core.programOf(process).program))
   }
   return [cloneNetwork(network), machines.map(cloneMachine), copies]
 }
 
-function fastForwardLimits(core: Core, awaited: readonly Awaited[]): readonly number[] {
-  const left = [...connectionsLeft(core.network)]
-  for (const { payload } of awaited) {
-    if (payload) left.push(triesLeft(isOfDial(payload.kind), payload.attempt))
+function fastForwardLimits(core: Core, pending: readonly PendingEvent[]): readonly number[] {
+  const limits = [...networkFastForwardLimits(core.network)]
+  for (const { payload } of pending) {
+    if (payload) limits.push(retriesLeft(isHandshake(payload.kind), payload.attempt))
   }
   for (const process of core.processes.values()) {
     if (process.status !== 'running') continue
-    const { row, system } = core.faceOf(process)
-    left.push(...(row.program.fastForwardLimits?.(process.state, system as never) ?? []))
+    const { entry, system } = core.contextOf(process)
+    limits.push(...(entry.program.fastForwardLimits?.(process.state, system as never) ?? []))
   }
-  return left
+  return limits
 }

@@ -1,39 +1,41 @@
-import { FOR_EVER } from '../../../base/extrapolate.ts'
+import { UNLIMITED_PERIODS } from '../../../base/extrapolate.ts'
 import type { Micros } from '../../../base/time.ts'
 import type { Core } from '../core.ts'
-import { type Notes, toldTimes } from '../event-template.ts'
-import { compareAwaited, moveAwaited } from '../pending-events.ts'
-import { type Landmark, stateOf } from './checkpoint.ts'
-import { tellAgain } from './repeat-events.ts'
-import { Comparison, Continuation } from './steady-state.ts'
+import { countEventRepeats, type EventTemplates } from '../event-template.ts'
+import { comparePendingEvents, shiftPendingEvents } from '../pending-events.ts'
+import { liveStateOf, type RoundCheckpoint } from './checkpoint.ts'
+import { repeatEvents } from './repeat-events.ts'
+import { SnapshotComparison, StateExtrapolator } from './steady-state.ts'
 
-/** To leap over fewer events costs more than to live through them. */
-const LEAST_EVENTS = 500
+/** Skipping fewer events than this is slower than executing them. */
+const MIN_SKIPPED_EVENTS = 500
 
-/** A change of the world that has come round twice, and so will again. */
+/** A state change that has occurred twice in a row and can be extrapolated. */
 export interface Cycle {
-  /** The world before the last two, between them, and now. */
-  readonly first: Landmark
-  readonly before: Landmark
-  readonly now: Landmark
+  /** Checkpoints from two cycles ago, one cycle ago, and now. */
+  readonly first: RoundCheckpoint
+  readonly before: RoundCheckpoint
+  readonly now: RoundCheckpoint
   readonly lengthUs: Micros
-  readonly comparison: Comparison
-  /** How often it can come round as far as the world itself is concerned. */
+  readonly comparison: SnapshotComparison
+  /** Maximum number of further repetitions that the world's state allows. */
   readonly times: number
 }
 
-/** The shortest cycle that has come round twice until now. */
+/** Returns the shortest cycle that has just completed twice, if there is one. */
 export function findCycle(
-  trail: readonly Landmark[],
-  now: Landmark,
-  notes: Notes,
+  checkpoints: readonly RoundCheckpoint[],
+  now: RoundCheckpoint,
+  templates: EventTemplates,
 ): Cycle | undefined {
-  for (let place = trail.length - 1; place >= 0; place -= 1) {
-    const before = trail[place]
-    const first = trail.find(({ at }) => before !== undefined && at === 2 * before.at - now.at)
+  for (let index = checkpoints.length - 1; index >= 0; index -= 1) {
+    const before = checkpoints[index]
+    const first = checkpoints.find(
+      ({ at }) => before !== undefined && at === 2 * before.at - now.at,
+    )
     if (before === undefined || first === undefined) continue
-    const comparison = new Comparison()
-    const times = compare(first, before, now, notes, comparison)
+    const comparison = new SnapshotComparison()
+    const times = compare(first, before, now, templates, comparison)
     if (times > 0) {
       return { first, before, now, lengthUs: now.at - before.at, comparison, times }
     }
@@ -41,57 +43,69 @@ export function findCycle(
   return undefined
 }
 
-/** How often the world can change as it did between three landmarks; 0 when that was no cycle. */
+/**
+ * Returns how many more times the change between three checkpoints can repeat, or 0 if it is not a
+ * cycle.
+ */
 function compare(
-  first: Landmark,
-  second: Landmark,
-  third: Landmark,
-  notes: Notes,
-  comparison: Comparison,
+  first: RoundCheckpoint,
+  second: RoundCheckpoint,
+  third: RoundCheckpoint,
+  templates: EventTemplates,
+  comparison: SnapshotComparison,
 ): number {
-  // Most that are no cycles differ in how much happened.
+  // A cheap first test: most candidates differ in their event counts.
   if (comparison.timesOf(first.counts, second.counts, third.counts) === 0) return 0
   const lengthUs = third.at - second.at
-  const awaited = [first.awaited, second.awaited, third.awaited] as const
-  const { times, nextTurn } = compareAwaited(awaited, lengthUs, comparison)
-  const told = third.counts.told - second.counts.told
-  const most = Math.min(
+  const pending = [first.pending, second.pending, third.pending] as const
+  const { times, nextOneOffAt } = comparePendingEvents(pending, lengthUs, comparison)
+  const recorded = third.counts.recorded - second.counts.recorded
+  const maxTimes = Math.min(
     times,
-    Math.floor((nextTurn - 1 - third.at) / lengthUs),
-    toldTimes(notes, told, lengthUs, comparison),
-    timesLeft(first.fastForwardLimits, second.fastForwardLimits, third.fastForwardLimits),
+    Math.floor((nextOneOffAt - 1 - third.at) / lengthUs),
+    countEventRepeats(templates, recorded, lengthUs, comparison),
+    cyclesUntilLimit(first.fastForwardLimits, second.fastForwardLimits, third.fastForwardLimits),
   )
-  if (most * (third.counts.handled - second.counts.handled) < LEAST_EVENTS) return 0
-  return Math.min(most, comparison.timesOf(first.state, second.state, third.state))
+  if (maxTimes * (third.counts.handled - second.counts.handled) < MIN_SKIPPED_EVENTS) return 0
+  return Math.min(maxTimes, comparison.timesOf(first.state, second.state, third.state))
 }
 
-/** How often something can be left, or be over, as before. */
-function timesLeft(
+/** Returns how many more cycles can pass before any of the limits changes sign. */
+function cyclesUntilLimit(
   first: readonly number[],
   second: readonly number[],
   third: readonly number[],
 ): number {
   if (first.length !== third.length || second.length !== third.length) return 0
-  const times = third.map((left, place) => {
-    const [one = left, two = left] = [first[place], second[place]]
-    if (one === left && two === left) return FOR_EVER
-    const by = left - two
-    if (two - one !== by) return 0
-    // What ran out meanwhile may have changed the course.
+  const times = third.map((left, index) => {
+    const [one = left, two = left] = [first[index], second[index]]
+    if (one === left && two === left) return UNLIMITED_PERIODS
+    const delta = left - two
+    if (two - one !== delta) return 0
+    // A limit that has already crossed zero may have changed the program's behaviour.
     if (one >= 0 !== left >= 0) return 0
-    if (left >= 0) return by > 0 ? FOR_EVER : Math.floor(left / -by)
-    return by < 0 ? FOR_EVER : Math.floor((-1 - left) / by)
+    if (left >= 0) return delta > 0 ? UNLIMITED_PERIODS : Math.floor(left / -delta)
+    return delta < 0 ? UNLIMITED_PERIODS : Math.floor((-1 - left) / delta)
   })
-  return Math.min(FOR_EVER, ...times)
+  return Math.min(UNLIMITED_PERIODS, ...times)
 }
 
-/** Lets a cycle come round so many times at once. */
-export function repeat(core: Core, cycle: Cycle, times: number, notes: Notes): void {
+/** Advances the world by `times` cycles in one step. */
+export function skipCycles(
+  core: Core,
+  cycle: Cycle,
+  times: number,
+  templates: EventTemplates,
+): void {
   const { before, now, lengthUs, comparison } = cycle
-  tellAgain(core, notes, { count: now.counts.told - before.counts.told, times, comparison })
-  const continuation = new Continuation(comparison, times)
-  continuation.of(before.state, stateOf(core), now.state)
-  moveAwaited(core, before.awaited, now.awaited, continuation)
+  repeatEvents(core, templates, {
+    count: now.counts.recorded - before.counts.recorded,
+    times,
+    comparison,
+  })
+  const extrapolator = new StateExtrapolator(comparison, times)
+  extrapolator.extrapolate(before.state, liveStateOf(core), now.state)
+  shiftPendingEvents(core, before.pending, now.pending, extrapolator)
   const [handled, draws] = [now.counts.handled, now.counts.draws]
   core.skipTo(
     now.at + times * lengthUs,

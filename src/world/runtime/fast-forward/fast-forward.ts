@@ -1,97 +1,111 @@
-import { GrowingList } from '../../../base/append-only-list.ts'
+// Fast-forwarding skips idle periods. It changes how long a run takes, never its result.
+//
+// An idle cluster is periodic: its timers recur, and `Core` rewinds the PRNG after each idle round.
+// A checkpoint is taken at the end of each round (checkpoint.ts). If three equally spaced
+// checkpoints differ only in clocks and counters that grew linearly, they form a cycle (cycle.ts).
+// The state is then extrapolated over many cycles (steady-state.ts), and the events of those cycles
+// are added to the trace (repeat-events.ts). Anything that does not fit a cycle is executed
+// normally.
+
+import { AppendOnlyList } from '../../../base/append-only-list.ts'
 import { minutes, type SimTime } from '../../../base/time.ts'
 import type { Core } from '../core.ts'
-import type { Notes } from '../event-template.ts'
-import { type Landmark, landmarkOf } from './checkpoint.ts'
-import { type Cycle, findCycle, repeat } from './cycle.ts'
+import type { EventTemplates } from '../event-template.ts'
+import { type RoundCheckpoint, takeCheckpoint } from './checkpoint.ts'
+import { type Cycle, findCycle, skipCycles } from './cycle.ts'
 
-/** How far a leap may go. */
-export interface Horizon {
-  /** It ends here at the latest. */
+/** Limits how far a fast-forward may go. */
+export interface FastForwardBounds {
+  /** The latest time to skip to. */
   readonly until: SimTime
-  /** Whether the run may end with an event of a kind: then it has to be lived through. */
+  /** Returns whether an event of this kind could stop the run. Such events are never skipped. */
   readonly mayEnd: (kind: string) => boolean
 }
 
-/** Shorter times are lived through: they cost little, and each packet can be looked at afterwards. */
-const LEAST_US = minutes(5)
-/** Ends of rounds that are kept in mind: enough for a cycle of twenty rounds. */
-const MAX_LANDMARKS = 40
-/** When more has come or gone in a round, such as packets for a machine that is gone, it is no time to look. */
-const MAX_CHANGED = 64
-/** Most looks that can be had in advance, one a round: a world may need a while to settle. */
-const MAX_LOOKS = 128
-/** For each machine: living through so many events costs ten times as much as a look. */
-const EVENTS_PER_LOOK = 200
+/** Shorter periods are executed normally: they are cheap, and their packets remain available. */
+const MIN_IDLE_US = minutes(5)
+/** Enough checkpoints to detect a cycle of 20 rounds. */
+const MAX_CHECKPOINTS = 40
+/**
+ * Skip cycle detection if the queue size changed by more than this in a round, e.g. because of
+ * packets to a dead machine.
+ */
+const MAX_QUEUE_CHANGE = 64
+/**
+ * Maximum credit, in detection attempts (one per round). A world may need many rounds to settle.
+ */
+const MAX_CREDIT = 128
+/** Executing this many events per machine costs ten times as much as one detection attempt. */
+const EVENTS_PER_ATTEMPT = 200
 
 /**
- * Lets quiet times pass at once.
+ * Detects cycles at the end of idle rounds and skips them.
  *
- * While nothing new happens a cluster repeats itself: timers come round, and so does chance. The ends of
- * rounds are kept in mind. When three of them, equally far apart, differ in nothing but clocks and counters
- * that grew evenly, the next ones differ by the same, and what is told in between does, too. Whatever does
- * not fit is lived through: a leap changes how long a run takes, never what it leads to.
- *
- * Where something new is said again and again, or nothing ever repeats itself, looking would be in vain for
- * ever. So looks are earned by events, those of a leap included: they cost a tenth of the run at most.
+ * Some worlds never become periodic, so detection is rate-limited: handled events, including
+ * skipped ones, earn credit for attempts. Detection therefore takes at most a tenth of the run
+ * time.
  */
-export class QuietTimes {
-  private trail: Landmark[] = []
-  /** Looks that are earned, and the events that were handled until then. */
-  private looks = MAX_LOOKS
+export class FastForwarder {
+  private checkpoints: RoundCheckpoint[] = []
+  /** Remaining detection attempts, and the event count at which they were last topped up. */
+  private credit = MAX_CREDIT
   private handled = 0
-  /** Looks are saved up until they are enough for a long cycle. */
-  private isSaving = false
-  /** How much was pending at the end of the last round. */
+  /** Whether detection is suspended until there is enough credit to find a long cycle. */
+  private isSuspended = false
+  /** Queue size at the end of the previous round. */
   private pending = 0
 
-  /** A quiet round has ended: leaps ahead if the world repeats itself. */
-  endRound(core: Core, horizon: Horizon): void {
-    const isWorthwhile = horizon.until - core.now >= LEAST_US
-    const isSettled = Math.abs(core.queue.size - this.pending) <= MAX_CHANGED
+  /** Handles the end of an idle round, and fast-forwards if a cycle is found. */
+  endRound(core: Core, bounds: FastForwardBounds): void {
+    const isWorthwhile = bounds.until - core.now >= MIN_IDLE_US
+    const isSettled = Math.abs(core.queue.size - this.pending) <= MAX_QUEUE_CHANGE
     this.pending = core.queue.size
-    if (isWorthwhile && isSettled && this.hasLooks(core)) this.look(core, horizon)
+    if (isWorthwhile && isSettled && this.updateCredit(core)) this.trySkip(core, bounds)
   }
 
-  /** Something new has happened. */
-  beginAnew(core: Core): void {
-    this.trail = []
-    core.notes = null
+  /** Discards the checkpoints after new activity. */
+  reset(core: Core): void {
+    this.checkpoints = []
+    core.templates = null
   }
 
-  private hasLooks(core: Core): boolean {
-    const earned = (core.handled - this.handled) / (EVENTS_PER_LOOK * core.machines.length)
+  private updateCredit(core: Core): boolean {
+    const earned = (core.handled - this.handled) / (EVENTS_PER_ATTEMPT * core.machines.length)
     this.handled = core.handled
-    this.looks = Math.min(MAX_LOOKS, this.looks + earned)
-    if (this.isSaving) this.isSaving = this.looks < MAX_LANDMARKS
-    else if (this.looks < 1) {
-      this.isSaving = true
-      this.beginAnew(core)
+    this.credit = Math.min(MAX_CREDIT, this.credit + earned)
+    if (this.isSuspended) this.isSuspended = this.credit < MAX_CHECKPOINTS
+    else if (this.credit < 1) {
+      this.isSuspended = true
+      this.reset(core)
     }
-    return !this.isSaving
+    return !this.isSuspended
   }
 
-  private look(core: Core, horizon: Horizon): void {
-    this.looks -= 1
-    core.notes ??= new GrowingList(core.seq + 1)
-    const now = landmarkOf(core)
-    const cycle = findCycle(this.trail, now, core.notes)
-    const times = cycle === undefined ? 0 : timesWithin(cycle, horizon, core.notes)
+  private trySkip(core: Core, bounds: FastForwardBounds): void {
+    this.credit -= 1
+    core.templates ??= new AppendOnlyList(core.seq + 1)
+    const now = takeCheckpoint(core)
+    const cycle = findCycle(this.checkpoints, now, core.templates)
+    const times = cycle === undefined ? 0 : timesWithin(cycle, bounds, core.templates)
     if (cycle !== undefined && times > 0) {
-      repeat(core, cycle, times, core.notes)
-      // A longer cycle may begin where this one did; the rest of it has served.
-      this.trail.splice(this.trail.indexOf(cycle.first) + 1)
+      skipCycles(core, cycle, times, core.templates)
+      // Keep the checkpoints up to the start of this cycle, since a longer cycle may start there
+      // too.
+      this.checkpoints.splice(this.checkpoints.indexOf(cycle.first) + 1)
       return
     }
-    this.trail.push(now)
-    if (this.trail.length > MAX_LANDMARKS) this.trail.shift()
+    this.checkpoints.push(now)
+    if (this.checkpoints.length > MAX_CHECKPOINTS) this.checkpoints.shift()
   }
 }
 
-function timesWithin(cycle: Cycle, horizon: Horizon, notes: Notes): number {
+function timesWithin(cycle: Cycle, bounds: FastForwardBounds, templates: EventTemplates): number {
   const { before, now, lengthUs, times } = cycle
-  const { until, mayEnd } = horizon
-  const told = notes.slice(notes.next - (now.counts.told - before.counts.told), notes.next)
-  if (told.some(({ event }) => mayEnd(event.kind))) return 0
+  const { until, mayEnd } = bounds
+  const cycleEvents = templates.slice(
+    templates.next - (now.counts.recorded - before.counts.recorded),
+    templates.next,
+  )
+  if (cycleEvents.some(({ event }) => mayEnd(event.kind))) return 0
   return Math.min(times, Math.floor((until - now.at) / lengthUs))
 }

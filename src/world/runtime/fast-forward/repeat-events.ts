@@ -1,51 +1,54 @@
-import { present } from '../../../base/assert.ts'
-import { courseOf } from '../../../base/extrapolate.ts'
+import { assertDefined } from '../../../base/assert.ts'
+import { createExtrapolator } from '../../../base/extrapolate.ts'
 import { foldValue } from '../../../base/hash.ts'
 import type { Micros } from '../../../base/time.ts'
+import type { DomainEvent } from '../../../sim/host/event.ts'
 import { type MachineClock, wallClockAt } from '../../../sim/kernel/clock.ts'
-import { emitAll, type Repetition } from '../../../sim/kernel/sink.ts'
+import { type EventBatch, emitAll } from '../../../sim/kernel/sink.ts'
 import type { Core } from '../core.ts'
-import { dated, type Notes, type Told } from '../event-template.ts'
-import type { StampedEvent } from '../trace-record.ts'
-import type { Comparison } from './steady-state.ts'
+import { type EventTemplate, type EventTemplates, withTimestamp } from '../event-template.ts'
+import type { TraceRecord } from '../trace-record.ts'
+import type { SnapshotComparison } from './steady-state.ts'
 
-/** What is told again. */
-interface Again {
-  /** The last so many events, as often as it says. */
+interface RepeatOptions {
+  /** The last `count` events are repeated `times` times. */
   readonly count: number
   readonly times: number
-  /** What has compared them with those before. */
-  readonly comparison: Comparison
+  /** The comparison of those events with the previous cycles. */
+  readonly comparison: SnapshotComparison
 }
 
 /**
- * Tells the last events again and again, each time as they have changed by then.
- *
- * @param notes They are added here, too.
+ * Records the events of the skipped cycles, extrapolating their changing fields, and appends them
+ * to `templates`.
  */
-export function tellAgain(core: Core, notes: Notes, { count, times, comparison }: Again): void {
+export function repeatEvents(
+  core: Core,
+  templates: EventTemplates,
+  { count, times, comparison }: RepeatOptions,
+): void {
   if (count === 0) return
-  const before = notes.slice(notes.next - 2 * count, notes.next - count)
-  const last = notes.slice(notes.next - count, notes.next)
-  const events = new Retold(core, before, last, times)
-  const digests = last.map(({ event }, place) => {
+  const before = templates.slice(templates.next - 2 * count, templates.next - count)
+  const last = templates.slice(templates.next - count, templates.next)
+  const events = new RepeatedEvents(core, before, last, times)
+  const digests = last.map(({ event }, index) => {
     if (comparison.isConstant(event)) return constantly(foldValue(0, event))
-    const course = courseOf(before[place]?.event ?? event, event)
-    return (time: number) => foldValue(0, course(time))
+    const extrapolation = createExtrapolator(before[index]?.event ?? event, event)
+    return (time: number) => foldValue(0, extrapolation(time))
   })
   for (let time = 1; time <= times; time += 1) {
-    for (let place = 0; place < count; place += 1) {
-      const [was, is, digestAt] = [before[place], last[place], digests[place]]
-      if (was === undefined || is === undefined || digestAt === undefined) break
-      const at = is.at + (is.at - was.at) * time
-      const handled = is.handled + (is.handled - was.handled) * time
-      const draws = is.draws + (is.draws - was.draws) * time
-      core.fingerprint.fold(at, is.host ?? -1, handled, digestAt(time), draws)
+    for (let index = 0; index < count; index += 1) {
+      const [previous, current, digestAt] = [before[index], last[index], digests[index]]
+      if (previous === undefined || current === undefined || digestAt === undefined) break
+      const at = current.at + (current.at - previous.at) * time
+      const handled = current.handled + (current.handled - previous.handled) * time
+      const draws = current.draws + (current.draws - previous.draws) * time
+      core.fingerprint.fold(at, current.host ?? -1, handled, digestAt(time), draws)
     }
   }
   core.seq += events.length
-  notes.repeat(
-    last.map((_, place) => events.told(events.length - count + place)),
+  templates.repeat(
+    last.map((_, index) => events.templateAt(events.length - count + index)),
     times,
   )
   emitAll(core.sink, events)
@@ -53,44 +56,54 @@ export function tellAgain(core: Core, notes: Notes, { count, times, comparison }
 
 const constantly = (digest: number) => () => digest
 
-/** The events of one cycle, as often as it is repeated. */
-class Retold implements Repetition<StampedEvent> {
+/** The events of the skipped cycles, computed on demand. */
+class RepeatedEvents implements EventBatch<TraceRecord<DomainEvent>> {
   readonly length: number
   readonly kinds: ReadonlySet<string>
-  /** How each event of a cycle goes on. */
-  private readonly courses: readonly ((times: number) => Told)[]
-  /** Number of the event before the first. */
+  /** For each event of the cycle, a function that returns its value after some number of cycles. */
+  private readonly extrapolations: readonly ((times: number) => EventTemplate)[]
+  /** The `seq` of the last event before the repetition. */
   private readonly seq: number
   private readonly startUs: Micros
-  /** Name and clock of each host, by its number. */
+  /** Indexed by host number. */
   private readonly hosts: readonly { readonly name: string; readonly clock: MachineClock }[]
 
-  constructor(core: Core, before: readonly Told[], last: readonly Told[], times: number) {
+  constructor(
+    core: Core,
+    before: readonly EventTemplate[],
+    last: readonly EventTemplate[],
+    times: number,
+  ) {
     this.length = last.length * times
     this.kinds = new Set(last.map(({ event }) => event.kind))
-    this.courses = last.map((told, place) => courseOf(before[place] ?? told, told))
+    this.extrapolations = last.map((template, index) =>
+      createExtrapolator(before[index] ?? template, template),
+    )
     this.seq = core.seq
     this.startUs = core.worldConfig.startUs
     this.hosts = core.machines.map(({ name, clock }) => ({ name, clock }))
   }
 
-  told(place: number): Told {
-    const { courses } = this
-    const course = present(courses[place % courses.length], 'a repetition has events')
-    return course(Math.floor(place / courses.length) + 1)
+  templateAt(index: number): EventTemplate {
+    const { extrapolations } = this
+    const extrapolation = assertDefined(
+      extrapolations[index % extrapolations.length],
+      'a repetition has at least one event',
+    )
+    return extrapolation(Math.floor(index / extrapolations.length) + 1)
   }
 
-  at(place: number): StampedEvent {
-    const { at, host, cause, event, date } = this.told(place)
-    const known = host === null ? undefined : this.hosts[host]
-    const wallClock = known === undefined ? 0 : wallClockAt(known.clock, at, this.startUs)
-    const machine = known?.name ?? null
+  at(index: number): TraceRecord<DomainEvent> {
+    const { at, host, cause, event, date } = this.templateAt(index)
+    const hostInfo = host === null ? undefined : this.hosts[host]
+    const wallClock = hostInfo === undefined ? 0 : wallClockAt(hostInfo.clock, at, this.startUs)
+    const machine = hostInfo?.name ?? null
     return {
-      seq: this.seq + place + 1,
+      seq: this.seq + index + 1,
       t: at,
       machine,
       cause,
-      event: dated(event, date, wallClock),
+      event: withTimestamp(event, date, wallClock),
     }
   }
 }

@@ -1,57 +1,63 @@
-import { GrowingList, type Pieces } from '../../../base/append-only-list.ts'
-import { courseOf, FOR_EVER, steadyNumber, steadyText } from '../../../base/extrapolate.ts'
-import { InFlight } from '../../../sim/network/in-flight.ts'
+import { AppendOnlyList, type ListSnapshot } from '../../../base/append-only-list.ts'
+import {
+  createExtrapolator,
+  maxNumberExtrapolation,
+  maxStringExtrapolation,
+  UNLIMITED_PERIODS,
+} from '../../../base/extrapolate.ts'
+import { InFlightMap } from '../../../sim/network/in-flight.ts'
 
-/** More entries of a log than these are not compared one by one. */
+/** A compacted log with more entries than this is treated as not periodic, without comparing it. */
 const MAX_COMPARED = 1000
 
 /**
- * Compares a state with what it was at two former moments, equally far apart, and knows how it goes on when it
- * changed evenly.
+ * Compares three equally spaced snapshots of a state to determine whether it changes linearly.
  *
- * Numbers grow, and so do numerals in texts; lists and maps keep their length, or are logs that grow at their
- * end by things which change evenly themselves. The state of a world is plain data: nothing here needs to
- * know what belongs to whom.
+ * Numbers, including numbers inside strings, may grow by a constant step. Arrays and maps must keep
+ * their size. Logs may grow by entries that themselves change linearly. World state is plain data,
+ * so this needs no knowledge of the programs.
  */
-export class Comparison {
-  /** By the latest of three objects how many more times they can change as they did. */
+export class SnapshotComparison {
+  /** Memoized results of `timesOf`, keyed by the object from the latest snapshot. */
   private readonly results = new Map<unknown, number>()
-  /** By the latest of three objects with fields which of these change. */
+  /** Names of the changing fields, keyed by the object from the latest snapshot. */
   private readonly changes = new Map<unknown, readonly string[]>()
 
   /**
-   * How many more times something can change as it did twice: 0 when the changes differ, `FOR_EVER` when
-   * there were none.
-   *
-   * @param first The same part of the state at three moments, as `second` and `third`.
+   * Given one value from three snapshots, returns how many more times its change can repeat: 0 if
+   * the two changes differ, and unlimited if the value is constant.
    */
   timesOf(first: unknown, second: unknown, third: unknown): number {
-    if (first === third && second === third) return FOR_EVER
+    if (first === third && second === third) return UNLIMITED_PERIODS
     if (typeof first === 'number' && typeof second === 'number' && typeof third === 'number') {
-      return steadyNumber(first, second, third)
+      return maxNumberExtrapolation(first, second, third)
     }
     if (typeof first === 'string' && typeof second === 'string' && typeof third === 'string') {
-      return steadyText(first, second, third)
+      return maxStringExtrapolation(first, second, third)
     }
-    // Functions hold no state: a copy may have its own.
-    if (typeof third === 'function') return FOR_EVER
+    // Functions hold no state, and each snapshot may have its own instance.
+    if (typeof third === 'function') return UNLIMITED_PERIODS
     if (!isObject(first) || !isObject(second) || !isObject(third)) return 0
-    const known = this.results.get(third)
-    if (known !== undefined) return known
-    // One object may stand in several places, and within itself.
-    this.results.set(third, FOR_EVER)
-    const isSameKind = kindOf(first) === kindOf(third) && kindOf(second) === kindOf(third)
+    const cached = this.results.get(third)
+    if (cached !== undefined) return cached
+    // Memoize before recursing, because objects can be shared or cyclic.
+    this.results.set(third, UNLIMITED_PERIODS)
+    const isSameKind =
+      prototypeOf(first) === prototypeOf(third) && prototypeOf(second) === prototypeOf(third)
     const times = isSameKind ? this.timesOfObject(first, second, third) : 0
-    if (times !== FOR_EVER) this.results.set(third, times)
+    if (times !== UNLIMITED_PERIODS) this.results.set(third, times)
     return times
   }
 
-  /** Whether a part of the latest state has not changed. */
+  /** Returns whether an object from the latest snapshot is unchanged. */
   isConstant(third: unknown): boolean {
-    return this.results.get(third) === FOR_EVER
+    return this.results.get(third) === UNLIMITED_PERIODS
   }
 
-  /** The fields that change of an object in the latest state; undefined for what was not compared. */
+  /**
+   * Returns the changing fields of an object from the latest snapshot, or undefined if it was not
+   * compared.
+   */
   changesOf(third: unknown): readonly string[] | undefined {
     return this.changes.get(third)
   }
@@ -62,15 +68,16 @@ export class Comparison {
     if (ones === undefined || twos === undefined || threes === undefined) {
       return this.timesOfFields(first, second, third)
     }
-    let times = ones.length === threes.length && twos.length === threes.length ? FOR_EVER : 0
-    for (let place = 0; place < threes.length && times > 0; place += 1) {
-      times = Math.min(times, this.timesOf(ones[place], twos[place], threes[place]))
+    let times =
+      ones.length === threes.length && twos.length === threes.length ? UNLIMITED_PERIODS : 0
+    for (let index = 0; index < threes.length && times > 0; index += 1) {
+      times = Math.min(times, this.timesOf(ones[index], twos[index], threes[index]))
     }
     return times
   }
 
   private timesOfFields(first: Fields, second: Fields, third: Fields): number {
-    let times = FOR_EVER
+    let times = UNLIMITED_PERIODS
     const count = countFields(third)
     if (countFields(first) !== count || countFields(second) !== count) return 0
     const changes: string[] = []
@@ -78,12 +85,12 @@ export class Comparison {
       const one = first[name]
       const two = second[name]
       const three = third[name]
-      // Most fields stay as they are.
+      // Fast path: most fields are unchanged.
       if (one === three && two === three && three !== undefined) continue
       if (!(name in first) || !(name in second)) return 0
       const left = this.timesOf(one, two, three)
       if (left === 0) return 0
-      if (left === FOR_EVER) continue
+      if (left === UNLIMITED_PERIODS) continue
       times = Math.min(times, left)
       changes.push(name)
     }
@@ -91,16 +98,19 @@ export class Comparison {
     return times
   }
 
-  /** What did not only grow was compacted: what is left must be the like of what was left before. */
+  /**
+   * A log that did more than grow was compacted. Its remaining entries are then compared as a
+   * whole.
+   */
   private timesOfLog(first: Log, second: Log, third: Log): number {
-    if (!third.continues(second)) {
-      const [one, two, three] = [first.pieces(), second.pieces(), third.pieces()]
+    if (!third.isExtensionOf(second)) {
+      const [one, two, three] = [first.snapshot(), second.snapshot(), third.snapshot()]
       return three.newest.items.length > MAX_COMPARED ? 0 : this.timesOf(one, two, three)
     }
     const count = third.next - second.next
-    const isSteady = second.continues(first) && second.next - first.next === count
+    const isSteady = second.isExtensionOf(first) && second.next - first.next === count
     if (!isSteady || first.length < count) return 0
-    let times = FOR_EVER
+    let times = UNLIMITED_PERIODS
     for (let index = second.next; index < third.next; index += 1) {
       const items = [third.at(index - 2 * count), third.at(index - count), third.at(index)]
       times = Math.min(times, this.timesOf(items[0], items[1], items[2]))
@@ -109,37 +119,37 @@ export class Comparison {
   }
 }
 
-/** Lets a state change as often again as it is told to. */
-export class Continuation {
-  private readonly comparison: Comparison
+/** Extrapolates a linearly changing state by a number of cycles. */
+export class StateExtrapolator {
+  private readonly comparison: SnapshotComparison
   private readonly times: number
-  /** What has been made, by what it was made from: what was one object stays one. */
-  private readonly made = new Map<unknown, unknown>()
+  /** Maps each source object to its result, which preserves shared references. */
+  private readonly results = new Map<unknown, unknown>()
 
-  /** @param comparison What has found that the state can go on so many times. */
-  constructor(comparison: Comparison, times: number) {
+  /** @param comparison The comparison that showed that the change can repeat `times` times. */
+  constructor(comparison: SnapshotComparison, times: number) {
     this.comparison = comparison
     this.times = times
   }
 
   /**
-   * Gives what stands in the place of a part of the state afterwards. What its owner may change is changed
-   * in place; what is immutable is made anew where it differs.
+   * Returns the extrapolated value of part of the state. Mutable objects are updated in place, and
+   * immutable ones are copied if they change.
    *
-   * @param before The same part one time before `now`.
-   * @param copy The same part of a copy of the present state, which was compared: whatever the two share is
-   * immutable.
+   * @param before The value one cycle ago.
+   * @param copy The value in the latest snapshot. An object shared by `now` and `copy` is
+   *   immutable.
    */
-  of(before: unknown, now: unknown, copy: unknown): unknown {
+  extrapolate(before: unknown, now: unknown, copy: unknown): unknown {
     if (before === now || typeof now === 'function') return now
     if (!isObject(now) || !isObject(before) || !isObject(copy)) {
-      return courseOf(before, now)(this.times)
+      return createExtrapolator(before, now)(this.times)
     }
     if (this.comparison.isConstant(copy)) return now
-    const known = this.made.get(now)
-    if (known !== undefined) return known
-    const target = now === copy ? anew(now) : now
-    this.made.set(now, target)
+    const cached = this.results.get(now)
+    if (cached !== undefined) return cached
+    const target = now === copy ? shallowCopy(now) : now
+    this.results.set(now, target)
     if (isLog(target) && isLog(before)) this.growLog(before, target)
     else this.growObject(before, target, copy)
     return target
@@ -149,26 +159,26 @@ export class Continuation {
     const items = itemsOf(target)
     if (items === undefined) {
       for (const name of this.comparison.changesOf(copy) ?? Object.keys(target)) {
-        target[name] = this.of(before[name], target[name], copy[name])
+        target[name] = this.extrapolate(before[name], target[name], copy[name])
       }
       return
     }
     const [befores = [], copies = []] = [itemsOf(before), itemsOf(copy)]
-    const grown = items.map((item, place) => this.of(befores[place], item, copies[place]))
-    // What is changed in place stays where it is.
-    if (grown.some((item, place) => item !== items[place])) putItems(target, grown)
+    const grown = items.map((item, index) => this.extrapolate(befores[index], item, copies[index]))
+    // Items that were updated in place need no write-back.
+    if (grown.some((item, index) => item !== items[index])) putItems(target, grown)
   }
 
   private growLog(before: Log, log: Log): void {
-    if (!log.continues(before)) {
-      const pieces = log.pieces()
-      log.restore(this.of(before.pieces(), pieces, pieces) as Pieces<unknown>)
+    if (!log.isExtensionOf(before)) {
+      const pieces = log.snapshot()
+      log.restore(this.extrapolate(before.snapshot(), pieces, pieces) as ListSnapshot<unknown>)
       return
     }
     const { next } = log
     const count = next - before.next
-    const newest = log.slice(next - count, next).map((item, place) => {
-      return this.of(log.at(next - 2 * count + place), item, item)
+    const newest = log.slice(next - count, next).map((item, offset) => {
+      return this.extrapolate(log.at(next - 2 * count + offset), item, item)
     })
     if (count > 0) log.repeat(newest, this.times)
   }
@@ -178,11 +188,11 @@ interface Fields {
   [name: string]: unknown
 }
 
-type Log = GrowingList<unknown>
+type Log = AppendOnlyList<unknown>
 
 const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null
-const isLog = (value: unknown): value is Log => value instanceof GrowingList
-const kindOf = (value: object): object | null => Object.getPrototypeOf(value)
+const isLog = (value: unknown): value is Log => value instanceof AppendOnlyList
+const prototypeOf = (value: object): object | null => Object.getPrototypeOf(value)
 
 function countFields(fields: Fields): number {
   let count = 0
@@ -190,20 +200,20 @@ function countFields(fields: Fields): number {
   return count
 }
 
-/** A shallow copy. Of most objects by spreading: it is laid out like the original then, and as fast. */
-function anew(value: Fields): Fields {
+/** Uses spread for plain objects, which preserves their V8 shape and so their access speed. */
+function shallowCopy(value: Fields): Fields {
   if (Array.isArray(value)) return [...value] as unknown as Fields
-  const kind = kindOf(value)
+  const kind = prototypeOf(value)
   return kind === Object.prototype ? { ...value } : Object.assign(Object.create(kind), value)
 }
 
 /**
- * What a collection holds, keys included, in an order that lasts; undefined for an object with fields. How a
- * collection keeps it is its own affair.
+ * Flattens a collection, including map keys, in a stable order that is independent of its internal
+ * layout. Returns undefined for other objects.
  */
 function itemsOf(value: Fields): readonly unknown[] | undefined {
   if (Array.isArray(value)) return value
-  if (value instanceof Map || value instanceof InFlight) {
+  if (value instanceof Map || value instanceof InFlightMap) {
     const items: unknown[] = []
     for (const key of value.keys()) items.push(key, value.get(key as never))
     return items
@@ -211,18 +221,18 @@ function itemsOf(value: Fields): readonly unknown[] | undefined {
   return value instanceof Set ? [...value] : undefined
 }
 
-/** Lets a collection hold other items, as `itemsOf` gives them. */
+/** Replaces the contents of a collection with items in the format of `itemsOf`. */
 function putItems(target: Fields, items: readonly unknown[]): void {
   if (Array.isArray(target)) {
-    // Gaps stay gaps.
-    for (const [place, item] of items.entries()) if (target[place] !== item) target[place] = item
+    // Write only changed items, to preserve holes in sparse arrays.
+    for (const [index, item] of items.entries()) if (target[index] !== item) target[index] = item
   } else if (target instanceof Set) {
     target.clear()
     for (const item of items) target.add(item)
-  } else if (target instanceof Map || target instanceof InFlight) {
+  } else if (target instanceof Map || target instanceof InFlightMap) {
     target.clear()
-    for (let place = 0; place < items.length; place += 2) {
-      target.set(items[place] as never, items[place + 1])
+    for (let index = 0; index < items.length; index += 2) {
+      target.set(items[index] as never, items[index + 1])
     }
   }
 }

@@ -1,26 +1,26 @@
 import { createFactsBuilder } from '../../../../src/analysis/diagnosis/facts/builder.ts'
-import { observe, toRunFacts } from '../../../../src/analysis/diagnosis/facts/collect.ts'
+import { observeRecord, toRunFacts } from '../../../../src/analysis/diagnosis/facts/collect.ts'
 import type { RunFacts } from '../../../../src/analysis/diagnosis/facts/facts.ts'
 import { RULES } from '../../../../src/analysis/diagnosis/registry.ts'
 import { type Finding, runRule } from '../../../../src/analysis/diagnosis/rule.ts'
-import type { Recorded } from '../../../../src/world/trace/event.ts'
+import type { TraceRecord } from '../../../../src/world/runtime/trace-record.ts'
 
-/** The facts of a hand-written trace. */
-export function factsOf(events: readonly Recorded[]): RunFacts {
+/** Collects the facts of a hand-written trace. */
+export function factsOf(events: readonly TraceRecord[]): RunFacts {
   const builder = createFactsBuilder('3.4')
-  for (const event of events) observe(builder, event)
+  for (const event of events) observeRecord(builder, event)
   return toRunFacts(
     builder,
     {
-      edition: '3.4',
+      etcdVersion: '3.4',
       addresses: new Map(),
-      documents: new Map(),
-      mistakeIn: () => undefined,
+      userData: new Map(),
+      findUserDataError: () => undefined,
       tokens: [],
-      service: [],
+      discoveryHosts: [],
       flags: [],
       bugs: [],
-      syncUs: 0,
+      fsyncUs: 0,
       latencyUs: () => 0,
       now: events.at(-1)?.t ?? 0,
       violated: [],
@@ -30,7 +30,7 @@ export function factsOf(events: readonly Recorded[]): RunFacts {
 }
 
 /** Runs every rule on a hand-written trace, without symptoms and without ranking. */
-export function findingsIn(events: readonly Recorded[]): readonly Finding[] {
+export function findingsIn(events: readonly TraceRecord[]): readonly Finding[] {
   const facts = factsOf(events)
   return RULES.flatMap((rule) => runRule(rule, facts, []))
 }

@@ -2,28 +2,28 @@ import { expect, test } from 'vitest'
 import type { IssueData } from '../../../../src/base/errors.ts'
 import type { BlockReason } from '../../../../src/sim/network/event.ts'
 import type { ConnectionFailure } from '../../../../src/sim/network/http.ts'
-import { runOf, type Told } from '../../../world/trace/run-builder.ts'
+import { type EventSpec, runOf } from '../../../world/trace/run-builder.ts'
 import { findingsIn } from './findings.ts'
 
 const token = 't0'
 const address = '10.0.0.1:7001'
 
-const namesOf = (...told: readonly Told[]): readonly string[] =>
-  findingsIn(runOf(...told)).map(({ name, machine }) => `${name} ${machine}`)
+const namesOf = (...events: readonly EventSpec[]): readonly string[] =>
+  findingsIn(runOf(...events)).map(({ name, machine }) => `${name} ${machine}`)
 
-const sayingsOf = (...told: readonly Told[]): readonly unknown[] =>
-  findingsIn(runOf(...told)).map(({ sentence, evidence }) => [sentence, evidence])
+const causesOf = (...events: readonly EventSpec[]): readonly unknown[] =>
+  findingsIn(runOf(...events)).map(({ causeText, evidence }) => [causeText, evidence])
 
-/** m1 gives out its address; m2 dials it and is barred. */
-function blocked(why: BlockReason, dialled = address): readonly Told[] {
+/** m1 registers its peer address, and m2's dial is blocked. */
+function blocked(why: BlockReason, dialled = address): readonly EventSpec[] {
   return [
     [1, 'm1', { kind: 'discovery.registered', token, name: 'a', url: `http://${address}` }],
-    [2, 'm2', { kind: 'dial.blocked', to: 'm1', address: dialled, why }],
+    [2, 'm2', { kind: 'dial.blocked', to: 'm1', address: dialled, reason: why }],
   ]
 }
 
-/** m1 asks the service in vain, twice, in one life of its etcd. */
-function asksInVain(failure: ConnectionFailure): readonly Told[] {
+/** One etcd process on m1 fails twice to reach the discovery service. */
+function failedRequests(failure: ConnectionFailure): readonly EventSpec[] {
   const failed = { kind: 'http.failed', exchange: 1, to: 'discovery', port: 443, failure } as const
   return [
     [1, 'm1', { kind: 'process.started', process: 2, program: 'etcd' }],
@@ -32,41 +32,41 @@ function asksInVain(failure: ConnectionFailure): readonly Told[] {
   ]
 }
 
-const flawed = (code: string, data: IssueData): Told => [
+const warningEvent = (code: string, data: IssueData): EventSpec => [
   1,
   'm1',
   { kind: 'config.warning', code, line: 8, data },
 ]
 
-test("an address without a route is its owner's mistake, not that of whoever dials it", () => {
-  expect(sayingsOf(...blocked('no-route'))).toEqual([
+test('reports an unroutable peer address on the machine that advertised it', () => {
+  expect(causesOf(...blocked('no-route'))).toEqual([
     [
-      'm1 gave out the peer address 10.0.0.1:7001, which is private to its region: m2 is in another one and has no way there.',
+      'm1 advertised the peer address 10.0.0.1:7001, which is private to its region. m2 is in another region and has no route to it.',
       [1, 2],
     ],
   ])
   expect(namesOf(...blocked('no-route'))).toEqual(['unreachable-peer-address m1'])
 })
 
-test('a firewall is told for the machine that it keeps away', () => {
-  expect(sayingsOf(...blocked('firewall'))).toEqual([
-    ['A firewall keeps m2 from 10.0.0.1:7001, the peer address of m1.', [1, 2]],
+test('reports a firewall on the machine whose dial it blocks', () => {
+  expect(causesOf(...blocked('firewall'))).toEqual([
+    ['A firewall blocks m2 from reaching 10.0.0.1:7001, the peer address of m1.', [1, 2]],
   ])
   expect(namesOf(...blocked('firewall'))).toEqual(['firewall m2'])
 })
 
 test.each(['no-route', 'firewall'] as const)(
-  "a dial to an address that no peer has given out is nobody's trouble (%s)",
+  'ignores a blocked dial to an address that is not a peer address (%s)',
   (why) => {
     expect(namesOf(...blocked(why, '10.0.0.1:22'))).toEqual([])
   },
 )
 
-test('silence of a peer without a bar on the way is neither', () => {
+test('does not report a partition as a firewall or a missing route', () => {
   expect(
     namesOf(
       [1, 'm1', { kind: 'discovery.registered', token, name: 'a', url: `http://${address}` }],
-      [2, null, { kind: 'link.dropping', from: 'm2', to: 'm1', reason: 'cut' }],
+      [2, null, { kind: 'link.dropping', from: 'm2', to: 'm1', reason: 'partition' }],
       [
         3,
         'm2',
@@ -77,37 +77,44 @@ test('silence of a peer without a bar on the way is neither', () => {
 })
 
 test.each([
-  ['dial-timeout', 'nothing answers there'],
-  ['refused', 'its host refuses every call'],
-  ['unknown-host', 'its name does not resolve'],
-  ['reset', 'it breaks every connection, as it does when its own storage is down'],
-] as const)('a service that ends the boot is told with what was seen: %s', (failure, why) => {
-  const refused: Told = [
+  ['dial-timeout', 'the request timed out'],
+  ['refused', 'the connection was refused'],
+  ['unknown-host', 'its host name does not resolve'],
+  ['reset', 'the connection was reset, which happens when the etcd behind the service is down'],
+] as const)(
+  'includes the connection failure when the discovery service is unreachable: %s',
+  (failure, why) => {
+    const discoveryFailure: EventSpec = [
+      4,
+      'm1',
+      { kind: 'discovery.failed', token, reason: 'service-unreachable' },
+    ]
+
+    expect(causesOf(...failedRequests(failure), discoveryFailure)).toEqual([
+      [
+        `m1 could not reach the discovery service: ${why}. It has no existing cluster to rejoin, so etcd exits and systemd restarts it every 10 seconds.`,
+        [2, 3, 4],
+      ],
+    ])
+  },
+)
+
+test('ignores failed requests to the discovery service if discovery itself does not fail', () => {
+  expect(namesOf(...failedRequests('dial-timeout'))).toEqual([])
+})
+
+test('does not report the discovery service as unreachable when it returns an error', () => {
+  const discoveryFailure: EventSpec = [
     4,
     'm1',
-    { kind: 'discovery.failed', token, reason: 'service-unreachable' },
+    { kind: 'discovery.failed', token, reason: 'service-error' },
   ]
 
-  expect(sayingsOf(...asksInVain(failure), refused)).toEqual([
-    [
-      `m1 could not reach the discovery service: ${why}. Without a cluster to go back to, its etcd ends and is started again every ten seconds.`,
-      [2, 3, 4],
-    ],
-  ])
+  expect(namesOf(discoveryFailure)).toEqual([])
 })
 
-test('a member that only misses the service is well', () => {
-  expect(namesOf(...asksInVain('dial-timeout'))).toEqual([])
-})
-
-test('a service that answers with an error is not unreachable', () => {
-  const refused: Told = [4, 'm1', { kind: 'discovery.failed', token, reason: 'service-error' }]
-
-  expect(namesOf(refused)).toEqual([])
-})
-
-test('a standby is told as such, once, and is no other trouble', () => {
-  const full: Told = [1, 'm1', { kind: 'discovery.failed', token, reason: 'cluster-full' }]
+test('reports a standby once, as full-cluster', () => {
+  const full: EventSpec = [1, 'm1', { kind: 'discovery.failed', token, reason: 'cluster-full' }]
 
   expect(namesOf(full, full)).toEqual(['full-cluster m1'])
 })
@@ -154,6 +161,6 @@ test.each<[string, string[], IssueData]>([
     { format: 'butane', key: 'unit', suggestion: 'units', known: ['units'] },
   ],
   ['BUTANE_MODE', [], { report: 'unreasonable mode' }],
-])('a flaw %s of applied user-data is diagnosed as %j', (code, names, data) => {
-  expect(namesOf(flawed(code, data), flawed(code, data))).toEqual(names)
+])('diagnoses the user-data warning %s as %j', (code, names, data) => {
+  expect(namesOf(warningEvent(code, data), warningEvent(code, data))).toEqual(names)
 })

@@ -1,21 +1,22 @@
 import { expect, test } from 'vitest'
 import { readJepsenHistory } from '../../../../src/analysis/linearizability/jepsen.ts'
 import { checkRegisters } from '../../../../src/analysis/linearizability/register-checker.ts'
-import { stormOf } from '../../../../src/harness/fuzz/generate.ts'
+import { generateFuzzScenario } from '../../../../src/harness/fuzz/generate.ts'
 import { runScenario } from '../../../../src/harness/run/run.ts'
 import { exportRun } from '../../../../src/harness/run/view/export.ts'
+import { loadScenario } from '../../../../src/load-scenario.ts'
 
-const run = runScenario(stormOf({ edition: '3.4', isBeyond: false }, '3'))
+const run = runScenario(generateFuzzScenario({ etcdVersion: '3.4', allowQuorumLoss: false }, '3'))
 
-test('ShiViz: clocks begin with 1, grow by one, and know no events to come', () => {
+test('ShiViz: vector clocks start at 1, increment by 1 and never refer to future events', () => {
   const [expression = '', delimiter, ...lines] = [...exportRun(run, 'shiviz')]
   const clocks = new Map<string, number>()
   const entry = new RegExp(`^${expression.replaceAll('\\n', '\n')}$`)
 
   expect(delimiter).toBe('')
-  for (let place = 0; place < lines.length; place += 2) {
+  for (let index = 0; index < lines.length; index += 2) {
     const { host = '', clock = '{}' } =
-      entry.exec(`${lines[place]}\n${lines[place + 1]}`)?.groups ?? {}
+      entry.exec(`${lines[index]}\n${lines[index + 1]}`)?.groups ?? {}
     const counts = new Map(Object.entries(JSON.parse(clock) as Record<string, number>))
     expect(counts.get(host)).toBe((clocks.get(host) ?? 0) + 1)
     clocks.set(host, counts.get(host) ?? 0)
@@ -23,7 +24,7 @@ test('ShiViz: clocks begin with 1, grow by one, and know no events to come', () 
   }
 })
 
-test('Perfetto: spans of a lane follow each other, and each request that ends has begun', () => {
+test('Perfetto: role spans do not overlap, and every request end has a matching begin', () => {
   const { traceEvents } = JSON.parse([...exportRun(run, 'perfetto')].join('')) as {
     traceEvents: { ph: string; pid: number; ts: number; dur: number; id: string }[]
   }
@@ -37,16 +38,33 @@ test('Perfetto: spans of a lane follow each other, and each request that ends ha
   expect(traceEvents.filter(({ ph, id }) => ph === 'e' && !begun.has(id))).toEqual([])
 })
 
-test('Jepsen: the history is read again, and registers could have made it', () => {
+test('Perfetto: every action and invariant violation is exported as an instant', () => {
+  const faulty = runScenario(loadScenario('scenarios/bugs/vote-not-persisted.yaml'))
+  const actions = [...faulty.trace].filter(({ event }) => event.kind === 'action.applied')
+
+  const { traceEvents } = JSON.parse([...exportRun(faulty, 'perfetto')].join('')) as {
+    traceEvents: { ph: string; cat?: string; name: string; ts: number }[]
+  }
+  const instants = (kind: string) => traceEvents.filter(({ ph, cat }) => ph === 'i' && cat === kind)
+
+  expect(actions.length).toBeGreaterThan(0)
+  expect(instants('action.applied').map(({ ts }) => ts)).toEqual(actions.map(({ t }) => t))
+  expect(instants('invariant.violated').map(({ ts }) => ts)).toEqual(
+    faulty.violations.map(({ at }) => at),
+  )
+  expect(instants('invariant.violated')[0]?.name).toContain('election-safety is violated')
+})
+
+test('Jepsen: the exported history parses and is linearizable', () => {
   const history = [...exportRun(run, 'jepsen')].join('\n')
 
-  const operations = readJepsenHistory(history, 'storm.edn')
+  const operations = readJepsenHistory(history, 'fuzz.edn')
 
   expect(operations.length).toBeGreaterThan(5)
   expect(checkRegisters(operations).kind).toBe('linearizable')
 })
 
-test('PlantUML and SVG: every line is whole, and nothing in a text is markup', () => {
+test('PlantUML and SVG: the output is well-formed and text is escaped', () => {
   const [first, ...rest] = [...exportRun(run, 'plantuml')]
   const svg = [...exportRun(run, 'svg')].join('')
   const tags = [...svg.matchAll(/<(\/?)(\w+)[^<>]*?(\/?)>/g)]

@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest'
 import {
-  type Cut,
-  cutBetween,
-  cutsAfter,
-  islandsOf,
+  type ActivePartition,
+  findIsolatedGroups,
+  findPartitionBetween,
+  updatePartitions,
 } from '../../../../src/analysis/render/playback/partitions.ts'
 import type { Action } from '../../../../src/index.ts'
 
-function after(...deeds: readonly Action[]): readonly Cut[] {
-  return deeds.reduce<readonly Cut[]>(
-    (cuts, does) => cutsAfter(cuts, { kind: 'action.applied', does }),
+function after(...actions: readonly Action[]): readonly ActivePartition[] {
+  return actions.reduce<readonly ActivePartition[]>(
+    (partitions, action) => updatePartitions(partitions, { kind: 'action.applied', action }),
     [],
   )
 }
 
-/** Machines with their terms; null for one that is off. */
+/** Creates machines with the given terms; null means powered off. */
 const actorsOf = (...terms: readonly (number | null)[]) =>
   Object.fromEntries(terms.map((term, position) => [`m${position + 1}`, { term }]))
 
@@ -24,38 +24,47 @@ const link = (one: string, other: string): Action => ({
   id: `${one} and ${other}`,
 })
 
-test('a cut link makes no island as long as a member reaches both ends', () => {
-  const cuts = after(link('m1', 'm2'))
+test('isolates no machine while another member reaches both ends of a partitioned link', () => {
+  const partitions = after(link('m1', 'm2'))
 
-  expect(islandsOf(cuts, actorsOf(1, 1, 1))).toEqual([])
-  expect(islandsOf(cuts, actorsOf(1, 1, null))).toEqual([['m2']])
-  expect(islandsOf(after(link('m1', 'm2'), link('m1', 'm3')), actorsOf(1, 1, 1))).toEqual([['m1']])
+  expect(findIsolatedGroups(partitions, actorsOf(1, 1, 1))).toEqual([])
+  expect(findIsolatedGroups(partitions, actorsOf(1, 1, null))).toEqual([['m2']])
+  expect(findIsolatedGroups(after(link('m1', 'm2'), link('m1', 'm3')), actorsOf(1, 1, 1))).toEqual([
+    ['m1'],
+  ])
 })
 
-test('the mainland is where the discovery service is, or else the larger part', () => {
+test('treats the side with the discovery service as the main side, or else the larger one', () => {
   const parts = [['m1'], ['m2', 'm3']]
   const [first = [], ...rest] = parts
 
   const alone = after({ kind: 'partition', groups: parts })
   const listed = after({ kind: 'partition', groups: [[...first, 'discovery'], ...rest] })
 
-  expect(islandsOf(alone, actorsOf(1, 1, 1))).toEqual([['m1']])
-  expect(islandsOf(listed, actorsOf(1, 1, 1))).toEqual([['m2', 'm3']])
+  expect(findIsolatedGroups(alone, actorsOf(1, 1, 1))).toEqual([['m1']])
+  expect(findIsolatedGroups(listed, actorsOf(1, 1, 1))).toEqual([['m2', 'm3']])
 })
 
-test('a cut can be one way, and from one machine to all others', () => {
-  const cuts = after({ kind: 'cut', from: 'm1', to: '*' })
+test('supports a one-way partition from one machine to all others', () => {
+  const partitions = after({ kind: 'partition-oneway', from: 'm1', to: '*' })
 
-  expect(cutBetween(cuts, 'm1', 'm3')).toBeDefined()
-  expect(cutBetween(cuts, 'm3', 'm1')).toBeUndefined()
-  expect(cutBetween(cuts, 'm2', 'm3')).toBeUndefined()
+  expect(findPartitionBetween(partitions, 'm1', 'm3')).toBeDefined()
+  expect(findPartitionBetween(partitions, 'm3', 'm1')).toBeUndefined()
+  expect(findPartitionBetween(partitions, 'm2', 'm3')).toBeUndefined()
 })
 
-test('cuts end by their name, all at once, or by themselves', () => {
-  const cuts = after(link('m1', 'm2'), { kind: 'cut', from: 'm1', to: 'm3', lastsUs: 5 })
-  const over = { kind: 'cut', from: 'm1', to: 'm3', lastsUs: 5 } as const
+test('heals partitions by ID, all at once, or when their duration ends', () => {
+  const partitions = after(link('m1', 'm2'), {
+    kind: 'partition-oneway',
+    from: 'm1',
+    to: 'm3',
+    durationUs: 5,
+  })
+  const over = { kind: 'partition-oneway', from: 'm1', to: 'm3', durationUs: 5 } as const
 
-  expect(cutsAfter(cuts, { kind: 'fault.healed', does: over })).toEqual(after(link('m1', 'm2')))
+  expect(updatePartitions(partitions, { kind: 'fault.healed', action: over })).toEqual(
+    after(link('m1', 'm2')),
+  )
   expect(after(link('m1', 'm2'), { kind: 'heal', id: 'm1 and m2' })).toEqual([])
   expect(after(link('m1', 'm2'), { kind: 'heal', id: 'another' })).toHaveLength(1)
   expect(after(link('m1', 'm2'), { kind: 'heal' })).toEqual([])

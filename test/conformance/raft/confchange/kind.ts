@@ -1,3 +1,8 @@
+// Conformance driver for the datadriven tests of etcd-io/raft's `confchange` package.
+//
+// Each directive applies a simple, enter-joint or leave-joint change and prints the resulting
+// configuration and progress, or upstream's error message.
+
 import {
   type ConfChangeError,
   enterJoint,
@@ -11,13 +16,13 @@ import { type Directive, parseBoolean, requiredValue } from '../datadriven/direc
 import { type Handler, playFile } from '../datadriven/play.ts'
 import { describeConfiguration } from '../format/configuration.ts'
 import { describeProgresses } from '../format/progress.ts'
-import { Refused } from '../rejected.ts'
+import { CommandError } from '../rejected.ts'
 
-/** Nothing here is sent; upstream's tests have a window of ten. */
-const WINDOW = { maxInflightMessages: 10, maxInflightBytes: 0 }
+/** The in-flight limits of upstream's tests. No messages are sent here. */
+const INFLIGHT_LIMITS = { maxInflightMessages: 10, maxInflightBytes: 0 }
 
-/** Upstream's words. */
-const REFUSALS: Readonly<Record<ConfChangeError, string>> = {
+/** Upstream's error messages. */
+const ERROR_MESSAGES: Readonly<Record<ConfChangeError, string>> = {
   'already-joint': 'config is already joint',
   'zero-voter-joint': "can't make a zero-voter config joint",
   'not-joint': "can't leave a non-joint config",
@@ -26,35 +31,34 @@ const REFUSALS: Readonly<Record<ConfChangeError, string>> = {
   'more-than-one-voter': 'more than one voter changed without entering joint config',
 }
 
-/** Test files of configuration changes. */
 export const raftConfChange: ConformanceKind = {
   extension: '.txt',
   play: (text) => playFile(text, confChangeHandler()),
 }
 
-/** A configuration without members that carries out directives. */
+/** Creates a directive handler that starts from an empty configuration. */
 export function confChangeHandler(): Handler {
   let members = NO_MEMBERS
   let lastIndex = 0
   return (directive) => {
     try {
-      members = changed(members, lastIndex, directive)
+      members = applyChange(members, lastIndex, directive)
       const configuration = describeConfiguration(members.configuration)
       return `${configuration}\n${describeProgresses(members.all)}`
     } catch (error) {
-      if (error instanceof Refused) return error.message
+      if (error instanceof CommandError) return error.message
       throw error
     } finally {
-      // Every directive counts, also one that was refused.
+      // The index advances for every directive, including rejected ones.
       lastIndex += 1
     }
   }
 }
 
-/** @throws {Refused} when the change is not possible. */
-function changed(members: Members, lastIndex: number, directive: Directive): Members {
+/** @throws {CommandError} if the change is invalid. */
+function applyChange(members: Members, lastIndex: number, directive: Directive): Members {
   const result = tryChange(members, lastIndex, directive)
-  if (typeof result === 'string') throw new Refused(REFUSALS[result])
+  if (typeof result === 'string') throw new CommandError(ERROR_MESSAGES[result])
   return result
 }
 
@@ -64,19 +68,19 @@ function tryChange(
   directive: Directive,
 ): Members | ConfChangeError {
   const operations = parseOperations(directive.input)
-  const settings = { ...WINDOW, lastIndex }
+  const settings = { ...INFLIGHT_LIMITS, lastIndex }
   switch (directive.command) {
     case 'simple':
       return simpleChange(members, operations, settings)
     case 'enter-joint': {
-      const isGiven = directive.args.length > 0
-      const autoLeave = isGiven && parseBoolean(requiredValue(directive, 'autoleave'))
+      const hasArgs = directive.args.length > 0
+      const autoLeave = hasArgs && parseBoolean(requiredValue(directive, 'autoleave'))
       return enterJoint(members, operations, { ...settings, autoLeave })
     }
     case 'leave-joint':
-      if (operations.length > 0) throw new Refused('this command takes no input')
+      if (operations.length > 0) throw new CommandError('this command takes no input')
       return leaveJoint(members, settings)
     default:
-      throw new Refused('unknown command')
+      throw new CommandError('unknown command')
   }
 }

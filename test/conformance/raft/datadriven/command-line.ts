@@ -1,28 +1,27 @@
 import type { Argument } from './directive.ts'
-import { WrongUse } from './usage-error.ts'
+import { UsageError } from './usage-error.ts'
 
 export interface CommandLine {
   readonly command: string
   readonly args: readonly Argument[]
 }
 
-/** A piece of a line and what follows it. */
-interface Cut<T> {
+/** A parsed value and the unparsed rest of the line. */
+interface Parsed<T> {
   readonly head: T
   readonly rest: string
 }
 
 /**
- * Parses `command key key=value key=(first, second)`; undefined when nothing is written.
+ * Parses `command key key=value key=(first, second)`. Returns undefined for a blank line. Only
+ * spaces separate arguments; tabs do not.
  *
- * Only spaces separate words; tabs belong to them.
- *
- * @throws {WrongUse} for an argument without a key, or a list that is not closed.
+ * @throws {UsageError} for an argument without a key, or an unclosed list.
  *
  * Source: cockroachdb/datadriven v1.0.2, line_parser.go, ParseLine.
  */
-export function parseCommandLine(written: string): CommandLine | undefined {
-  const line = written.trim()
+export function parseCommandLine(text: string): CommandLine | undefined {
+  const line = text.trim()
   if (line === '') return undefined
   const { head: command, rest: afterCommand } = cutBefore(line, / /)
   const args: Argument[] = []
@@ -31,7 +30,7 @@ export function parseCommandLine(written: string): CommandLine | undefined {
     const parsed = parseArgument(rest)
     if (typeof parsed === 'string') {
       const column = line.length - parsed.length + 1
-      throw new WrongUse(`cannot parse directive at column ${column}: ${line}`)
+      throw new UsageError(`cannot parse directive at column ${column}: ${line}`)
     }
     args.push(parsed.head)
     rest = parsed.rest.trim()
@@ -39,8 +38,8 @@ export function parseCommandLine(written: string): CommandLine | undefined {
   return { command, args }
 }
 
-/** The first argument, or the text where parsing stopped. */
-function parseArgument(text: string): Cut<Argument> | string {
+/** Parses the first argument. On failure, returns the remaining text. */
+function parseArgument(text: string): Parsed<Argument> | string {
   const { head: key, rest } = cutBefore(text, /[ =]/)
   if (key === '') return rest
   if (!rest.startsWith('=')) return { head: { key, values: [] }, rest }
@@ -53,8 +52,8 @@ function parseArgument(text: string): Cut<Argument> | string {
   return { head: { key, values: [single.head] }, rest: single.rest }
 }
 
-/** Values of `(first, second(with, more))`; undefined when no parenthesis closes the list. */
-function parseList(text: string): Cut<readonly string[]> | undefined {
+/** Parses a list such as `(first, second(with, more))`. Returns undefined if it is not closed. */
+function parseList(text: string): Parsed<readonly string[]> | undefined {
   const values: string[] = []
   let depth = 1
   let start = 1
@@ -75,7 +74,7 @@ function parseList(text: string): Cut<readonly string[]> | undefined {
   return undefined
 }
 
-function cutBefore(text: string, separator: RegExp): Cut<string> {
+function cutBefore(text: string, separator: RegExp): Parsed<string> {
   const found = text.search(separator)
   const end = found < 0 ? text.length : found
   return { head: text.slice(0, end), rest: text.slice(end) }

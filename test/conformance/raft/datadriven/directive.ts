@@ -1,24 +1,24 @@
-import { WrongUse } from './usage-error.ts'
+import { UsageError } from './usage-error.ts'
 
 /** One argument of a command: `key`, `key=value` or `key=(first, second)`. */
 export interface Argument {
   readonly key: string
-  /** Empty for a bare key; `key=` and `key=()` hold one empty text. */
+  /** Empty for a bare key. `key=` and `key=()` have one empty string. */
   readonly values: readonly string[]
 }
 
-/** One command of a file with what it reads and what it should print. */
+/** One test case in a datadriven file: a command, its input and its expected output. */
 export interface Directive {
-  /** Where the command stands, from 1. */
+  /** The 1-based line number of the command. */
   readonly line: number
   readonly command: string
-  /** In written order; keys may repeat. */
+  /** In source order. Keys may repeat. */
   readonly args: readonly Argument[]
-  /** Trimmed as a whole; lines joined by newlines. */
+  /** The input lines, joined by newlines and then trimmed. */
   readonly input: string
-  /** Ends in a newline unless empty. */
+  /** The expected output. Ends in a newline unless it is empty. */
   readonly expected: string
-  /** The command as written, continuation lines joined. */
+  /** The command's source text, with continuation lines joined. */
   readonly source: string
 }
 
@@ -26,37 +26,37 @@ const INTEGER = /^[+-]?\d+$/
 const TRUE = ['1', 't', 'T', 'TRUE', 'true', 'True']
 const FALSE = ['0', 'f', 'F', 'FALSE', 'false', 'False']
 
-/** @throws {WrongUse} when the text is not a decimal number from 0 to 2^53 - 1. */
+/** @throws {UsageError} if the text is not a decimal integer from 0 to 2^53 - 1. */
 export function parseCount(text: string): number {
   const value = INTEGER.test(text) ? Number(text) : Number.NaN
   if (!Number.isSafeInteger(value) || value < 0) {
-    throw new WrongUse(`"${text}" is not a number from 0`)
+    throw new UsageError(`"${text}" is not a number from 0`)
   }
   return value
 }
 
-/** Go's rule: `1 t T TRUE true True` or `0 f F FALSE false False`. @throws {WrongUse} otherwise. */
+/** Parses a boolean like Go's `strconv.ParseBool`. @throws {UsageError} for invalid input. */
 export function parseBoolean(text: string): boolean {
   if (TRUE.includes(text)) return true
   if (FALSE.includes(text)) return false
-  throw new WrongUse(`"${text}" is neither true nor false`)
+  throw new UsageError(`"${text}" is neither true nor false`)
 }
 
-/** @throws {WrongUse} when the command has no argument at this position, from 0. */
+/** @throws {UsageError} if the command has no argument at this 0-based position. */
 export function argumentAt(directive: Directive, position: number): Argument {
   const argument = directive.args[position]
-  if (argument === undefined) throw new WrongUse(`argument ${position + 1} is missing`)
+  if (argument === undefined) throw new UsageError(`argument ${position + 1} is missing`)
   return argument
 }
 
-/** The one value of the first argument with this key. @throws {WrongUse} when there is none. */
+/** Returns the value of the first argument with this key. @throws {UsageError} if there is none. */
 export function requiredValue(directive: Directive, key: string): string {
   const value = directive.args.find((argument) => argument.key === key)?.values[0]
-  if (value === undefined) throw new WrongUse(`${key}= is missing`)
+  if (value === undefined) throw new UsageError(`${key}= is missing`)
   return value
 }
 
-/** Each value of each argument, in written order; bare keys have none and are left out. */
+/** Flattens arguments into key-value pairs in source order. Bare keys are skipped. */
 export function keyedValues(
   args: readonly Argument[],
 ): readonly { readonly key: string; readonly value: string }[] {

@@ -1,17 +1,23 @@
-import { difference } from './difference.ts'
+// A runner for the datadriven test format (cockroachdb/datadriven), which etcd-io/raft's tests use.
+//
+// reader.ts splits a file into directives: a command line (command-line.ts), its input and the
+// expected output. `playFile` passes each directive to a `Handler` and reports the first mismatch
+// as a diff. The handlers are in ../interaction, ../confchange and ../quorum.
+
+import { diffLines } from './difference.ts'
 import type { Directive } from './directive.ts'
-import { Malformed, readDirectives } from './reader.ts'
+import { ParseError, readDirectives } from './reader.ts'
 
 /**
- * Carries out one directive and gives what it prints.
+ * Executes one directive and returns its output.
  *
- * @throws {WrongUse} when the directive cannot be carried out as written.
+ * @throws {UsageError} if the directive is invalid.
  */
 export type Handler = (directive: Directive) => string
 
 /**
- * Plays a file from top to bottom, up to the first directive that prints something else than
- * expected. Undefined when all is as expected; else `line N` and, on lines of its own, what differs.
+ * Runs the directives of a file until one produces unexpected output. Returns undefined on success,
+ * otherwise `line N` followed by the diff.
  */
 export function playFile(text: string, handle: Handler): string | undefined {
   try {
@@ -20,7 +26,7 @@ export function playFile(text: string, handle: Handler): string | undefined {
       if (failure !== undefined) return `line ${directive.line}${failure}`
     }
   } catch (error) {
-    if (error instanceof Malformed) return `line ${error.line}: ${error.message}`
+    if (error instanceof ParseError) return `line ${error.line}: ${error.message}`
     throw error
   }
   return undefined
@@ -38,5 +44,5 @@ function playDirective(directive: Directive, handle: Handler): string | undefine
   if (actual === directive.expected) return undefined
   const input = directive.input === '' ? [] : directive.input.split('\n')
   const shown = ['', directive.source, ...input, '---- (- expected, + actual)']
-  return [...shown, ...difference(directive.expected, actual)].join('\n    ')
+  return [...shown, ...diffLines(directive.expected, actual)].join('\n    ')
 }

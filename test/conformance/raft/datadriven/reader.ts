@@ -1,24 +1,24 @@
 import { type CommandLine, parseCommandLine } from './command-line.ts'
 import type { Directive } from './directive.ts'
-import { WrongUse } from './usage-error.ts'
+import { UsageError } from './usage-error.ts'
 
 const SEPARATOR = '----'
 
-/** A file that breaks the rules of its format. */
-export class Malformed extends WrongUse {
-  /** Where reading stopped, from 1. */
+/** A syntax error in a datadriven file. */
+export class ParseError extends UsageError {
+  /** The 1-based line number of the error. */
   readonly line: number
 
   constructor(line: number, problem: string) {
     super(problem)
-    this.name = 'Malformed'
+    this.name = 'ParseError'
     this.line = line
   }
 }
 
-/** Reads a text line by line; a final newline ends the last line and starts none. */
+/** Reads text line by line, ignoring a trailing newline. */
 class Lines {
-  /** Number of the line read last; 0 before the first. */
+  /** The number of the last line read, or 0 before the first. */
   number = 0
   readonly #lines: readonly string[]
 
@@ -28,7 +28,7 @@ class Lines {
     this.#lines = lines.map((line) => (line.endsWith('\r') ? line.slice(0, -1) : line))
   }
 
-  /** Undefined at the end of the file. */
+  /** Returns the next line, or undefined at the end of the file. */
   next(): string | undefined {
     const line = this.#lines[this.number]
     if (line !== undefined) this.number += 1
@@ -37,11 +37,10 @@ class Lines {
 }
 
 /**
- * The directives of a file, read one by one, so that those before a mistake are still played.
+ * Yields the directives of a file lazily, so that those before a syntax error still run. `subtest`
+ * lines are validated but not yielded.
  *
- * `subtest` lines structure a file and are checked, but are no directives of their own.
- *
- * @throws {Malformed} where the file breaks the format's rules.
+ * @throws {ParseError} at a syntax error.
  *
  * Source: cockroachdb/datadriven v1.0.2, test_data_reader.go and datadriven.go, runSubTest.
  */
@@ -52,7 +51,7 @@ export function* readDirectives(text: string): Generator<Directive> {
     const head = readHead(lines)
     if (head === undefined) break
     if (head.parsed.command === 'subtest') {
-      nest(open, head)
+      handleSubtest(open, head)
       continue
     }
     const input = readInput(lines)
@@ -67,7 +66,7 @@ export function* readDirectives(text: string): Generator<Directive> {
   }
   const unfinished = open.at(-1)
   if (unfinished !== undefined) {
-    throw new Malformed(lines.number, `subtest ${unfinished} has no subtest end`)
+    throw new ParseError(lines.number, `subtest ${unfinished} has no subtest end`)
   }
 }
 
@@ -77,7 +76,10 @@ interface Head {
   readonly parsed: CommandLine
 }
 
-/** The next command; comments and blank lines before it are skipped. Undefined at the end. */
+/**
+ * Reads the next command, skipping comments and blank lines. Returns undefined at the end of the
+ * file.
+ */
 function readHead(lines: Lines): Head | undefined {
   for (let line = lines.next(); line !== undefined; line = lines.next()) {
     let source = line.trim()
@@ -98,33 +100,33 @@ function parseAt(line: number, source: string): CommandLine | undefined {
   try {
     return parseCommandLine(source)
   } catch (error) {
-    throw error instanceof WrongUse ? new Malformed(line, error.message) : error
+    throw error instanceof UsageError ? new ParseError(line, error.message) : error
   }
 }
 
-/** Opens or closes a subtest; `open` holds the names from the outermost to the innermost. */
-function nest(open: string[], { line, parsed }: Head): void {
+/** Opens or closes a subtest. `open` is the stack of open subtests, outermost first. */
+function handleSubtest(open: string[], { line, parsed }: Head): void {
   const [first, second] = parsed.args
   const current = open.at(-1)
   if (first === undefined || parsed.args.length > 2) {
-    throw new Malformed(line, 'write subtest NAME, subtest end or subtest end NAME')
+    throw new ParseError(line, 'write subtest NAME, subtest end or subtest end NAME')
   }
   if (first.key === 'end') {
-    if (current === undefined) throw new Malformed(line, 'no subtest is open here')
+    if (current === undefined) throw new ParseError(line, 'no subtest is open here')
     if (second !== undefined && second.key !== current) {
-      throw new Malformed(line, `subtest ${current} is open, not ${second.key}`)
+      throw new ParseError(line, `subtest ${current} is open, not ${second.key}`)
     }
     open.pop()
     return
   }
-  if (second !== undefined) throw new Malformed(line, 'a subtest has one name')
+  if (second !== undefined) throw new ParseError(line, 'subtest takes exactly one name')
   if (current !== undefined && !first.key.startsWith(`${current}/`)) {
-    throw new Malformed(line, `the name of a subtest within this one begins with ${current}/`)
+    throw new ParseError(line, `the name of a subtest within this one begins with ${current}/`)
   }
   open.push(first.key)
 }
 
-/** Everything up to the separator, which a file may end without. */
+/** Reads up to the separator or the end of the file. */
 function readInput(lines: Lines): { readonly text: string; readonly isClosed: boolean } {
   const input: string[] = []
   let line = lines.next()
@@ -145,7 +147,10 @@ function readExpected(lines: Lines): string {
   return expected
 }
 
-/** Output with blank lines: ends at two separators in a row, which an empty line follows. */
+/**
+ * Reads expected output that may contain blank lines. It ends with two separators and an empty
+ * line.
+ */
 function readDoubleBlock(lines: Lines): string {
   let expected = ''
   for (let line = lines.next(); line !== undefined; line = lines.next()) {
@@ -155,9 +160,9 @@ function readDoubleBlock(lines: Lines): string {
     if (second === SEPARATOR) {
       const after = lines.next()
       if (after !== undefined && after !== '') {
-        throw new Malformed(
+        throw new ParseError(
           lines.number,
-          'an empty line follows the end of output with blank lines',
+          'expected an empty line after the closing double separator',
         )
       }
       return expected.slice(0, -SEPARATOR.length - 1)

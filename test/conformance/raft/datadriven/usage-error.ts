@@ -1,7 +1,9 @@
-/** A file that cannot be played as written. It fails the file; it is never output of a command. */
-export class WrongUse extends Error {
+/**
+ * An invalid directive. Unlike `CommandError`, it fails the test and is never part of the output.
+ */
+export class UsageError extends Error {
   constructor(problem: string) {
     super(problem)
-    this.name = 'WrongUse'
+    this.name = 'UsageError'
   }
 }

@@ -1,11 +1,11 @@
 import { goQuote } from '../../../../src/base/go/quote.ts'
 
-/** Bytes of a text, one char per byte. */
-export function bytesOf(text: string): string {
+/** Encodes text as a UTF-8 byte string (one character per byte). */
+export function toByteString(text: string): string {
   return Buffer.from(text, 'utf8').toString('latin1')
 }
 
-/** Bytes in quotes as Go's `%q` prints them: text where they are valid UTF-8, else `\xNN`. */
+/** Quotes a byte string like Go's `%q`: valid UTF-8 as text, other bytes as `\xNN`. */
 export function quoteBytes(bytes: string): string {
   let quoted = ''
   let text = ''
@@ -23,7 +23,7 @@ export function quoteBytes(bytes: string): string {
   return `"${quoted}${goQuote(text).slice(1, -1)}"`
 }
 
-/** How many bytes the UTF-8 character at a position has; 0 when there is none. */
+/** Returns the byte length of the UTF-8 character at a position, or 0 if it is invalid. */
 function validLength(bytes: string, position: number): number {
   for (let length = 1; length <= 4; length += 1) {
     const slice = Buffer.from(bytes.slice(position, position + length), 'latin1')

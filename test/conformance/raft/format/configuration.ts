@@ -2,7 +2,7 @@ import type { ConfChange, ConfOperation, ConfState } from '../../../../src/etcd/
 import type { Snapshot } from '../../../../src/etcd/raft/message.ts'
 import { quoteBytes } from './bytes.ts'
 
-/** `voters=(1 2 3)&&(1 2) learners=(4) learners_next=(3) autoleave`; ids in hex. */
+/** Formats as `voters=(1 2 3)&&(1 2) learners=(4) learners_next=(3) autoleave`, with IDs in hex. */
 export function describeConfiguration(configuration: ConfState): string {
   const { voters, votersOutgoing, learners, learnersNext } = configuration
   return [
@@ -14,7 +14,7 @@ export function describeConfiguration(configuration: ConfState): string {
   ].join('')
 }
 
-/** `Voters:[1 2] VotersOutgoing:[] Learners:[] LearnersNext:[] AutoLeave:false`. */
+/** Formats as `Voters:[1 2] VotersOutgoing:[] Learners:[] LearnersNext:[] AutoLeave:false`. */
 export function describeConfState(state: ConfState): string {
   const parts = [
     `Voters:[${ascending(state.voters).join(' ')}]`,
@@ -26,7 +26,7 @@ export function describeConfState(state: ConfState): string {
   return parts.join(' ')
 }
 
-/** `Index:11 Term:1 ConfState:...`. */
+/** Formats as `Index:11 Term:1 ConfState:...`. */
 export function describeSnapshot({ index, term, confState }: Snapshot): string {
   return `Index:${index} Term:${term} ConfState:${describeConfState(confState)}`
 }
@@ -44,7 +44,7 @@ const OPERATIONS: Readonly<Record<ConfOperation['kind'], string>> = {
   'add-learner-node': 'ConfChangeAddLearnerNode',
 }
 
-/** `transition:ConfChangeTransitionAuto changes:{type:ConfChangeAddNode node_id:4}`. */
+/** Formats as `transition:ConfChangeTransitionAuto changes:{type:ConfChangeAddNode node_id:4}`. */
 export function describeConfChange({ transition, operations, context }: ConfChange): string {
   const changes = operations.map(
     ({ kind, node }) => ` changes:{type:${OPERATIONS[kind]} node_id:${node}}`,

@@ -15,18 +15,18 @@ const LETTERS: Readonly<Record<ConfOperation['kind'], string>> = {
   'update-node': 'u',
 }
 
-/** `1/11 EntryNormal "payload"` or `1/4 EntryConfChangeV2 r1 v4`. */
+/** Formats as `1/11 EntryNormal "payload"` or `1/4 EntryConfChangeV2 r1 v4`. */
 export function describeEntry(entry: Entry): string {
-  const text = textOf(entry)
+  const text = describePayload(entry)
   return `${entry.term}/${entry.index} ${TYPES[entry.kind]}${text === '' ? '' : ` ${text}`}`
 }
 
-/** One entry per line, each with its newline. */
+/** Formats one entry per line, with a trailing newline. */
 export function describeEntries(entries: readonly Entry[]): string {
   return entries.map((entry) => `${describeEntry(entry)}\n`).join('')
 }
 
-function textOf(entry: Entry): string {
+function describePayload(entry: Entry): string {
   if (entry.kind === 'normal') return quoteBytes(entry.data)
   const operations = entry.change?.operations ?? []
   return operations.map(({ kind, node }) => `${LETTERS[kind]}${node}`).join(' ')

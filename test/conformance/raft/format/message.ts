@@ -1,3 +1,7 @@
+// Formats Raft messages as etcd-io/raft does. The other files in this folder do the same for
+// entries, configurations, progress and `Ready`. The text must match upstream's `Describe*` and
+// `String` functions exactly, because it appears in the expected output of the datadriven tests.
+
 import {
   APPEND_THREAD,
   APPLY_THREAD,
@@ -5,7 +9,7 @@ import {
   type MessageKind,
   NONE,
 } from '../../../../src/etcd/raft/message.ts'
-import { WrongUse } from '../datadriven/usage-error.ts'
+import { UsageError } from '../datadriven/usage-error.ts'
 import { describeSnapshot } from './configuration.ts'
 import { describeEntry } from './entry.ts'
 
@@ -36,17 +40,17 @@ const TYPES: Readonly<Record<MessageKind, string>> = {
   'forget-leader': 'MsgForgetLeader',
 }
 
-/** `MsgAppResp` for `app-resp`. */
+/** Returns upstream's name for a message kind, such as `MsgAppResp` for `app-resp`. */
 export function messageTypeName(kind: MessageKind): string {
   return TYPES[kind]
 }
 
-/** `app-resp` for `MsgAppResp`. @throws {WrongUse} when no message has this name. */
-export function messageTypeOf(name: string): MessageKind {
+/** The inverse of `messageTypeName`. @throws {UsageError} for an unknown name. */
+export function parseMessageType(name: string): MessageKind {
   const kind = Object.keys(TYPES)
     .filter(isMessageKind)
     .find((known) => TYPES[known] === name)
-  if (kind === undefined) throw new WrongUse(`no message is called "${name}"`)
+  if (kind === undefined) throw new UsageError(`no message is called "${name}"`)
   return kind
 }
 
@@ -54,26 +58,27 @@ function isMessageKind(key: string): key is MessageKind {
   return key in TYPES
 }
 
-/** A node as messages and log lines write it: lowercase hex. */
+/** Formats a node ID in lowercase hex, as upstream's messages and logs do. */
 export function hex(id: number): string {
   return id.toString(16)
 }
 
 /**
- * `1->2 MsgApp Term:1 Log:1/10 Commit:10 Entries:[...]`, without a final newline.
+ * Formats as `1->2 MsgApp Term:1 Log:1/10 Commit:10 Entries:[...]`, without a trailing newline.
+ * Multiple entries, a snapshot and responses go on separate lines. `indent` applies to all lines
+ * but the first.
  *
- * Several entries, a snapshot and responses take lines of their own, indented by `indent` and more;
- * the first line is not. Source: etcd-io/raft, util.go, DescribeMessage.
+ * Source: etcd-io/raft, util.go, DescribeMessage.
  */
 export function describeMessage(message: Message, indent = ''): string {
   const { snapshot } = message
   return [
-    `${party(message.from)}->${party(message.to)} ${TYPES[message.kind]}`,
+    `${describeTarget(message.from)}->${describeTarget(message.to)} ${TYPES[message.kind]}`,
     ` Term:${message.term} Log:${message.logTerm}/${message.index}`,
     message.isRejected ? ` Rejected (Hint: ${message.rejectHint})` : '',
     message.commit === 0 ? '' : ` Commit:${message.commit}`,
     message.vote === 0 ? '' : ` Vote:${message.vote}`,
-    describeCarriedEntries(message, indent),
+    describeMessageEntries(message, indent),
     snapshot === undefined || snapshot.index === 0
       ? ''
       : `\n${indent}  Snapshot: ${describeSnapshot(snapshot)}`,
@@ -81,7 +86,7 @@ export function describeMessage(message: Message, indent = ''): string {
   ].join('')
 }
 
-function describeCarriedEntries({ entries }: Message, indent: string): string {
+function describeMessageEntries({ entries }: Message, indent: string): string {
   const [first, second] = entries
   if (first === undefined) return ''
   if (second === undefined) return ` Entries:[${describeEntry(first)}]`
@@ -96,7 +101,7 @@ function describeResponses({ responses }: Message, indent: string): string {
   return ` Responses:[${lines.join('')}\n${indent}]`
 }
 
-function party(id: number): string {
+function describeTarget(id: number): string {
   if (id === NONE) return 'None'
   if (id === APPEND_THREAD) return 'AppendThread'
   if (id === APPLY_THREAD) return 'ApplyThread'

@@ -6,7 +6,7 @@ const STATES: Readonly<Record<Progress['flow']['state'], string>> = {
   snapshot: 'StateSnapshot',
 }
 
-/** `StateReplicate match=14 next=15 inflight=2[full]`. */
+/** Formats as `StateReplicate match=14 next=15 inflight=2[full]`. */
 export function describeProgress(progress: Progress): string {
   const { flow, limits } = progress
   const inflight = flow.state === 'replicate' ? flow.lastIndexes.length : 0
@@ -21,7 +21,7 @@ export function describeProgress(progress: Progress): string {
   ].join('')
 }
 
-/** `1: StateProbe match=0 next=1`, one line per peer by ascending id. */
+/** Formats one line per peer, sorted by ID: `1: StateProbe match=0 next=1`. */
 export function describeProgresses(peers: Iterable<Progress>): string {
   return [...peers]
     .sort((a, b) => a.id - b.id)

@@ -10,22 +10,22 @@ const ROLES: Readonly<Record<Role, string>> = {
   'pre-candidate': 'StatePreCandidate',
 }
 
-/** `StateLeader` for `leader`. */
+/** Returns upstream's name for a role, such as `StateLeader`. */
 export function roleName(role: Role): string {
   return ROLES[role]
 }
 
 /**
- * The parts of a Ready, each with its newline; `<empty Ready>` without one when there is no part.
+ * Formats the non-empty fields of a Ready, each ending in a newline, or returns `<empty Ready>`.
  *
  * Source: etcd-io/raft, util.go, DescribeReady.
  */
 export function describeReady(ready: Ready): string {
-  const parts = partsOf(ready)
+  const parts = describeFields(ready)
   return parts === '' ? '<empty Ready>' : `Ready MustSync=${ready.mustSync}:\n${parts}`
 }
 
-function partsOf({ softState, hardState, snapshot, ...lists }: Ready): string {
+function describeFields({ softState, hardState, snapshot, ...lists }: Ready): string {
   const vote = hardState === undefined || hardState.vote === 0 ? '' : ` Vote:${hardState.vote}`
   return [
     softState === undefined ? '' : `Lead:${softState.leader} State:${ROLES[softState.role]}\n`,
@@ -33,10 +33,10 @@ function partsOf({ softState, hardState, snapshot, ...lists }: Ready): string {
       ? ''
       : `HardState Term:${hardState.term}${vote} Commit:${hardState.commit}\n`,
     describeReadStates(lists.readStates),
-    titled('Entries', describeEntries(lists.entries)),
+    section('Entries', describeEntries(lists.entries)),
     snapshot === undefined ? '' : `Snapshot ${describeSnapshot(snapshot)}\n`,
-    titled('CommittedEntries', describeEntries(lists.committedEntries)),
-    titled('Messages', lists.messages.map((message) => `${describeMessage(message)}\n`).join('')),
+    section('CommittedEntries', describeEntries(lists.committedEntries)),
+    section('Messages', lists.messages.map((message) => `${describeMessage(message)}\n`).join('')),
   ].join('')
 }
 
@@ -49,6 +49,6 @@ function describeReadStates(states: readonly ReadState[]): string {
   return `ReadStates [${shown.join(' ')}]\n`
 }
 
-function titled(title: string, lines: string): string {
+function section(title: string, lines: string): string {
   return lines === '' ? '' : `${title}:\n${lines}`
 }

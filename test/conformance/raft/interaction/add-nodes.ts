@@ -12,10 +12,10 @@ import {
   parseBoolean,
   parseCount,
 } from '../datadriven/directive.ts'
-import { WrongUse } from '../datadriven/usage-error.ts'
-import { logLineOf } from '../log-line/log-line.ts'
-import { Refused } from '../rejected.ts'
-import { accept, type Cluster } from './cluster.ts'
+import { UsageError } from '../datadriven/usage-error.ts'
+import { toLogLine } from '../log-line/log-line.ts'
+import { CommandError } from '../rejected.ts'
+import { type Cluster, throwIfError } from './cluster.ts'
 import { HistoryStorage } from './history-storage.ts'
 
 /** Source: etcd-io/raft, rafttest/interaction_env_handler_add_nodes.go, raftConfigStub. */
@@ -39,7 +39,7 @@ const DEFAULTS: Omit<RaftConfig, 'id'> = {
   hooks: CORRECT_RAFT_HOOKS,
 }
 
-/** What each key of `add-nodes` sets; keys that are not listed set nothing. */
+/** Maps each `add-nodes` key to the config that it sets. Other keys are ignored. */
 const SETTINGS: ReadonlyMap<string, (value: string) => Partial<RaftConfig>> = new Map<
   string,
   (value: string) => Partial<RaftConfig>
@@ -58,20 +58,21 @@ const SETTINGS: ReadonlyMap<string, (value: string) => Partial<RaftConfig>> = ne
   ['step-down-on-removal', (value) => ({ stepDownOnRemoval: parseBoolean(value) })],
 ])
 
-/** `add-nodes COUNT [key=value ...]`: adds nodes that start from one and the same snapshot. */
+/** `add-nodes COUNT [key=value ...]`: adds nodes that all start from the same snapshot. */
 export function addNodes(cluster: Cluster, directive: Directive): void {
   const count = parseCount(argumentAt(directive, 0).key)
-  const given = keyedValues(directive.args.slice(1))
+  const settings = keyedValues(directive.args.slice(1))
   let config = DEFAULTS
-  for (const { key, value } of given) {
-    if (key === 'content') throw new WrongUse('content= cannot be read by upstream either')
+  for (const { key, value } of settings) {
+    if (key === 'content')
+      throw new UsageError('content= is not supported (upstream cannot parse it either)')
     config = { ...config, ...SETTINGS.get(key)?.(value) }
   }
-  const snapshot = startingSnapshot(config.applied, idsGiven('voters'), idsGiven('learners'))
+  const snapshot = startingSnapshot(config.applied, parseIds('voters'), parseIds('learners'))
   for (let added = 0; added < count; added += 1) addNode(cluster, config, snapshot)
 
-  function idsGiven(wanted: string): readonly number[] {
-    const ids = given.filter(({ key }) => key === wanted).map(({ value }) => parseCount(value))
+  function parseIds(name: string): readonly number[] {
+    const ids = settings.filter(({ key }) => key === name).map(({ value }) => parseCount(value))
     return ids.sort((a, b) => a - b)
   }
 }
@@ -90,16 +91,16 @@ function addNode(cluster: Cluster, shared: Omit<RaftConfig, 'id'>, snapshot: Sna
   const storage = new MemoryStorage()
   if (snapshot.term > 0) {
     if (snapshot.index <= 1) {
-      throw new Refused('index must be specified as > 1 due to bootstrap')
+      throw new CommandError('index must be specified as > 1 due to bootstrap')
     }
-    accept(storage.applySnapshot(snapshot))
+    throwIfError(storage.applySnapshot(snapshot))
   }
   const history = [snapshot]
   const config = { ...shared, id: cluster.nodes.length + 1 }
   const raft = createRaft(config, new HistoryStorage(storage, history), {
     drawElectionTimeout: cluster.drawElectionTimeout,
-    observe: (told) => {
-      const { level, text } = logLineOf(told)
+    observe: (event) => {
+      const { level, text } = toLogLine(event)
       cluster.output.log(level, text)
     },
   })
@@ -108,5 +109,5 @@ function addNode(cluster: Cluster, shared: Omit<RaftConfig, 'id'>, snapshot: Sna
 
 function parseReadOnly(value: string): RaftConfig['readOnly'] {
   if (value === 'safe' || value === 'lease-based') return value
-  throw new Refused(`invalid read-only option ${goQuote(value)}`)
+  throw new CommandError(`invalid read-only option ${goQuote(value)}`)
 }

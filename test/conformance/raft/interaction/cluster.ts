@@ -4,29 +4,29 @@ import type { Message, Snapshot } from '../../../../src/etcd/raft/message.ts'
 import type { Raft } from '../../../../src/etcd/raft/raft.ts'
 import type { StepError } from '../../../../src/etcd/raft/ready.ts'
 import { argumentAt, type Directive, parseCount } from '../datadriven/directive.ts'
-import { WrongUse } from '../datadriven/usage-error.ts'
+import { UsageError } from '../datadriven/usage-error.ts'
 import type { DrawElectionTimeout } from '../election-timeouts.ts'
-import { Refused } from '../rejected.ts'
+import { CommandError } from '../rejected.ts'
 import { Output } from './output.ts'
 
-/** A node with its owner's side: storage, the work of its threads, the application. */
+/** A Raft node with its storage, its thread queues and its application state. */
 export interface Node {
   readonly raft: Raft
   readonly config: RaftConfig
   readonly storage: MemoryStorage
-  /** Snapshots of the application, one per applied entry; never empty. */
+  /** The application's snapshots, one per applied entry. Never empty. */
   readonly history: Snapshot[]
-  /** Messages that wait for the append thread; asynchronous mode only. */
+  /** Messages queued for the append thread. Used only with async storage writes. */
   readonly appendWork: Message[]
-  /** Messages that wait for the apply thread; asynchronous mode only. */
+  /** Messages queued for the apply thread. Used only with async storage writes. */
   readonly applyWork: Message[]
 }
 
-/** All that the directives of one file share. */
+/** The state shared by the directives of one test file. */
 export interface Cluster {
-  /** Node `id` at position `id - 1`. */
+  /** Indexed by node ID minus 1. */
   readonly nodes: Node[]
-  /** Sent and not yet delivered, in order of sending. */
+  /** Undelivered messages, in the order sent. */
   inflight: readonly Message[]
   readonly output: Output
   readonly drawElectionTimeout: DrawElectionTimeout
@@ -36,28 +36,28 @@ export function emptyCluster(drawElectionTimeout: DrawElectionTimeout): Cluster 
   return { nodes: [], inflight: [], output: new Output(), drawElectionTimeout }
 }
 
-/** @throws {WrongUse} when no node has this id. */
+/** @throws {UsageError} if no node has this ID. */
 export function nodeOf(cluster: Cluster, id: number): Node {
   const node = cluster.nodes[id - 1]
-  if (node === undefined) throw new WrongUse(`there is no node ${id}`)
+  if (node === undefined) throw new UsageError(`there is no node ${id}`)
   return node
 }
 
-/** The node that the first argument names. */
+/** Returns the node whose ID is the first argument. */
 export function firstNode(cluster: Cluster, directive: Directive): Node {
   return nodeOf(cluster, parseCount(argumentAt(directive, 0).key))
 }
 
-/** The ids among the arguments: those without values, in written order. */
-export function idsOf(directive: Directive): readonly number[] {
+/** Parses the arguments that have no value as node IDs, in source order. */
+export function parseNodeIds(directive: Directive): readonly number[] {
   return directive.args
     .filter(({ values }) => values.length === 0)
     .map(({ key }) => parseCount(key))
 }
 
-type StorageRefusal = 'compacted' | 'unavailable' | 'snapshot-out-of-date'
+type StorageError = 'compacted' | 'unavailable' | 'snapshot-out-of-date'
 
-const REFUSALS: Readonly<Record<StepError | StorageRefusal, string>> = {
+const ERROR_MESSAGES: Readonly<Record<StepError | StorageError, string>> = {
   'proposal-dropped': 'raft proposal dropped',
   'local-message': 'raft: cannot step raft local message',
   'peer-not-found': 'raft: cannot step as peer not found',
@@ -66,12 +66,12 @@ const REFUSALS: Readonly<Record<StepError | StorageRefusal, string>> = {
   'snapshot-out-of-date': 'requested index is older than the existing snapshot',
 }
 
-/** Upstream's words for a refusal. */
-export function refusalText(refusal: StepError | StorageRefusal): string {
-  return REFUSALS[refusal]
+/** Returns upstream's message for an error. */
+export function formatRaftError(error: StepError | StorageError): string {
+  return ERROR_MESSAGES[error]
 }
 
-/** @throws {Refused} in upstream's words when there is a refusal. */
-export function accept(refusal: StepError | StorageRefusal | undefined): void {
-  if (refusal !== undefined) throw new Refused(REFUSALS[refusal])
+/** @throws {CommandError} with upstream's message if `error` is defined. */
+export function throwIfError(error: StepError | StorageError | undefined): void {
+  if (error !== undefined) throw new CommandError(ERROR_MESSAGES[error])
 }

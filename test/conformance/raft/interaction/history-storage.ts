@@ -5,7 +5,10 @@ import type { Storage } from '../../../../src/etcd/raft/log/storage.ts'
 import type { Snapshot } from '../../../../src/etcd/raft/message.ts'
 import type { HardState } from '../../../../src/etcd/raft/ready.ts'
 
-/** A storage that answers with the application's newest snapshot, whatever was compacted. */
+/**
+ * A storage wrapper whose `snapshot` returns the application's latest snapshot, regardless of
+ * compaction.
+ */
 export class HistoryStorage implements Storage {
   readonly #storage: MemoryStorage
   readonly #history: readonly Snapshot[]

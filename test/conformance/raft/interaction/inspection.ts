@@ -2,17 +2,17 @@ import { argumentAt, type Directive, parseCount } from '../datadriven/directive.
 import { describeEntries } from '../format/entry.ts'
 import { describeProgresses } from '../format/progress.ts'
 import { roleName } from '../format/ready.ts'
-import { accept, type Cluster, firstNode, type Node } from './cluster.ts'
+import { type Cluster, firstNode, type Node, throwIfError } from './cluster.ts'
 
-/** `raft-log ID`: the entries in stable storage. */
+/** `raft-log ID`: prints the entries in stable storage. */
 export function showLog(cluster: Cluster, directive: Directive): void {
   writeLog(cluster, firstNode(cluster, directive))
 }
 
-/** `compact ID INDEX`: drops the entries up to and including an index, and shows the others. */
+/** `compact ID INDEX`: discards the entries up to and including INDEX, and prints the rest. */
 export function compact(cluster: Cluster, directive: Directive): void {
   const node = firstNode(cluster, directive)
-  accept(node.storage.compact(parseCount(argumentAt(directive, 1).key)))
+  throwIfError(node.storage.compact(parseCount(argumentAt(directive, 1).key)))
   writeLog(cluster, node)
 }
 
@@ -26,7 +26,7 @@ function writeLog({ output }: Cluster, { storage }: Node): void {
   output.write(describeEntries(entries))
 }
 
-/** `raft-state`: the role of every node, and whether it has a vote in its own configuration. */
+/** `raft-state`: prints each node's role and whether it is a voter in its own configuration. */
 export function showState({ nodes, output }: Cluster): void {
   for (const { raft, config } of nodes) {
     const { role, term, leader, members } = raft
@@ -35,7 +35,7 @@ export function showState({ nodes, output }: Cluster): void {
   }
 }
 
-/** `status ID`: what a leader knows about its peers; nothing for other roles. */
+/** `status ID`: prints a leader's progress for each peer. Prints nothing for other roles. */
 export function showStatus(cluster: Cluster, directive: Directive): void {
   const { role, members } = firstNode(cluster, directive).raft
   cluster.output.write(describeProgresses(role === 'leader' ? members.all : []))

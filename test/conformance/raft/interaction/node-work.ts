@@ -1,4 +1,4 @@
-import { present } from '../../../../src/base/assert.ts'
+import { assertDefined } from '../../../../src/base/assert.ts'
 import type { Entry } from '../../../../src/etcd/raft/log/entry.ts'
 import { type Message, NO_MESSAGES, type Snapshot } from '../../../../src/etcd/raft/message.ts'
 import { applyConfChange } from '../../../../src/etcd/raft/node.ts'
@@ -6,10 +6,13 @@ import { advance, ready } from '../../../../src/etcd/raft/raw-node.ts'
 import type { HardState } from '../../../../src/etcd/raft/ready.ts'
 import { describeMessage } from '../format/message.ts'
 import { describeReady } from '../format/ready.ts'
-import { Refused } from '../rejected.ts'
-import { accept, type Cluster, type Node } from './cluster.ts'
+import { CommandError } from '../rejected.ts'
+import { type Cluster, type Node, throwIfError } from './cluster.ts'
 
-/** Carries out what a node's next Ready asks for. Asynchronous work goes to its threads. */
+/**
+ * Handles a node's next Ready. With async storage writes, the work is queued for the node's
+ * threads.
+ */
 export function processReady(cluster: Cluster, node: Node): void {
   const work = ready(node.raft)
   cluster.output.write(describeReady(work))
@@ -22,7 +25,7 @@ export function processReady(cluster: Cluster, node: Node): void {
   if (isSynchronous) advance(node.raft)
 }
 
-/** Does the first piece of work of a node's append thread. */
+/** Processes the first message queued for a node's append thread. */
 export function processAppendThread(cluster: Cluster, node: Node): void {
   processThread(cluster, node.appendWork, 'append', (message) => {
     const { term, vote, commit } = message
@@ -30,7 +33,7 @@ export function processAppendThread(cluster: Cluster, node: Node): void {
   })
 }
 
-/** Does the first piece of work of a node's apply thread. */
+/** Processes the first message queued for a node's apply thread. */
 export function processApplyThread(cluster: Cluster, node: Node): void {
   processThread(cluster, node.applyWork, 'apply', (message) => apply(node, message.entries))
 }
@@ -47,8 +50,8 @@ function processThread(
     return
   }
   const { responses } = message
-  const alone = describeMessage({ ...message, responses: NO_MESSAGES })
-  cluster.output.write(`Processing:\n${alone}\n`)
+  const withoutResponses = describeMessage({ ...message, responses: NO_MESSAGES })
+  cluster.output.write(`Processing:\n${withoutResponses}\n`)
   work(message)
   const described = responses.map((response) => `${describeMessage(response)}\n`)
   cluster.output.write(`Responses:\n${described.join('')}`)
@@ -61,30 +64,34 @@ function send(cluster: Cluster, node: Node, message: Message): void {
   else cluster.inflight = [...cluster.inflight, message]
 }
 
-/** Makes durable what one Ready, or one message to the append thread, carries. */
+/** Persists the contents of a Ready or of a MsgStorageAppend. */
 function store(
   { storage }: Node,
   hardState: HardState | undefined,
   entries: readonly Entry[],
   snapshot: Snapshot | undefined,
 ): void {
-  if (hardState !== undefined && !isBlank(hardState)) storage.setHardState(hardState)
+  if (hardState !== undefined && !isEmptyHardState(hardState)) storage.setHardState(hardState)
   if (snapshot === undefined || snapshot.index === 0) {
     storage.append(entries)
     return
   }
-  if (entries.length > 0) throw new Refused("can't apply snapshot and entries at the same time")
-  accept(storage.applySnapshot(snapshot))
+  if (entries.length > 0)
+    throw new CommandError("can't apply snapshot and entries at the same time")
+  throwIfError(storage.applySnapshot(snapshot))
 }
 
-function isBlank({ term, vote, commit }: HardState): boolean {
+function isEmptyHardState({ term, vote, commit }: HardState): boolean {
   return term === 0 && vote === 0 && commit === 0
 }
 
-/** The application strings payloads together and keeps a snapshot after every entry. */
+/**
+ * Applies entries. The test application concatenates payloads and takes a snapshot after every
+ * entry.
+ */
 function apply({ raft, history }: Node, entries: readonly Entry[]): void {
   for (const entry of entries) {
-    const last = present(history.at(-1), 'a history begins with a snapshot')
+    const last = assertDefined(history.at(-1), 'a history begins with a snapshot')
     const changed = entry.change === undefined ? undefined : applyConfChange(raft, entry.change)
     history.push({
       index: entry.index,

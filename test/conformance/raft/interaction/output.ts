@@ -1,14 +1,14 @@
-import { Refused } from '../rejected.ts'
+import { CommandError } from '../rejected.ts'
 
 const LEVELS = ['DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'NONE'] as const
 
 export type OutputLevel = (typeof LEVELS)[number]
 
 /**
- * What the commands and the nodes of one file print.
+ * Buffers the output of commands and the logs of nodes. The log level persists across directives.
+ * At `NONE`, command output is discarded too.
  *
- * The level lasts from one directive to the next. At `NONE` everything is swallowed, also what
- * commands write. Source: etcd-io/raft, rafttest/interaction_env_logger.go, RedirectLogger.
+ * Source: etcd-io/raft, rafttest/interaction_env_logger.go, RedirectLogger.
  */
 export class Output {
   #text = ''
@@ -30,21 +30,21 @@ export class Output {
     if (!this.isQuiet) this.#text += text
   }
 
-  /** Writes one line if the level lets it through. */
+  /** Writes a log line if its level is enabled. */
   log(level: OutputLevel, text: string): void {
     if (LEVELS.indexOf(level) >= LEVELS.indexOf(this.#level)) this.write(`${level} ${text}\n`)
   }
 
-  /** @throws {Refused} when no level has this name, in upper or lower case. */
+  /** Sets the log level. The name is case-insensitive. @throws {CommandError} if it is unknown. */
   setLevel(name: string): void {
     const level = LEVELS.find((known) => known === name.toUpperCase())
     if (level === undefined) {
-      throw new Refused(`log levels must be either of [${LEVELS.join(' ')}]`)
+      throw new CommandError(`log levels must be either of [${LEVELS.join(' ')}]`)
     }
     this.#level = level
   }
 
-  /** Whatever `run` does to the level is undone at its end. */
+  /** Calls `run`, then restores the log level. */
   keepingLevel(run: () => void): void {
     const level = this.#level
     try {
@@ -54,7 +54,7 @@ export class Output {
     }
   }
 
-  /** Puts two spaces before each line that `run` writes, and a newline after its last. */
+  /** Indents the output of `run` by two spaces and ends it with a newline. */
   indented(run: () => void): void {
     const before = this.#text
     this.#text = ''

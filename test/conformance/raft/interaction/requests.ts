@@ -18,24 +18,24 @@ import {
   parseCount,
   requiredValue,
 } from '../datadriven/directive.ts'
-import { WrongUse } from '../datadriven/usage-error.ts'
-import { bytesOf } from '../format/bytes.ts'
+import { UsageError } from '../datadriven/usage-error.ts'
+import { toByteString } from '../format/bytes.ts'
 import { describeMessage } from '../format/message.ts'
-import { Refused } from '../rejected.ts'
-import { accept, type Cluster, firstNode, idsOf, nodeOf } from './cluster.ts'
+import { CommandError } from '../rejected.ts'
+import { type Cluster, firstNode, nodeOf, parseNodeIds, throwIfError } from './cluster.ts'
 
 /** `campaign ID` */
 export function startCampaign(cluster: Cluster, directive: Directive): void {
   campaign(firstNode(cluster, directive).raft)
 }
 
-/** `tick-election ID`: as many ticks as an election timeout has at least. */
+/** `tick-election ID`: ticks a node for the minimum election timeout. */
 export function tickElection(cluster: Cluster, directive: Directive): void {
   const { raft, config } = firstNode(cluster, directive)
   for (let ticked = 0; ticked < config.electionTicks; ticked += 1) tick(raft, 1)
 }
 
-/** `tick-heartbeat ID`: as many ticks as there are between two heartbeats. */
+/** `tick-heartbeat ID`: ticks a node for one heartbeat interval. */
 export function tickHeartbeat(cluster: Cluster, directive: Directive): void {
   const { raft, config } = firstNode(cluster, directive)
   for (let ticked = 0; ticked < config.heartbeatTicks; ticked += 1) tick(raft, 1)
@@ -44,7 +44,7 @@ export function tickHeartbeat(cluster: Cluster, directive: Directive): void {
 /** `set-randomized-election-timeout ID timeout=TICKS` */
 export function overrideElectionTimeout(cluster: Cluster, directive: Directive): void {
   const ticks = parseCount(requiredValue(directive, 'timeout'))
-  if (ticks === 0) throw new WrongUse('timeout= must not be 0')
+  if (ticks === 0) throw new UsageError('timeout= must not be 0')
   firstNode(cluster, directive).raft.electionTimeout = ticks
 }
 
@@ -55,26 +55,29 @@ export function transferLeadership(cluster: Cluster, directive: Directive): void
 }
 
 /** `forget-leader ID` */
-export function forgetTheLeader(cluster: Cluster, directive: Directive): void {
+export function handleForgetLeader(cluster: Cluster, directive: Directive): void {
   forgetLeader(firstNode(cluster, directive).raft)
 }
 
 /** `report-unreachable ID PEER` */
 export function reportPeerUnreachable(cluster: Cluster, directive: Directive): void {
-  const [reporter, peer, ...others] = idsOf(directive)
+  const [reporter, peer, ...others] = parseNodeIds(directive)
   if (reporter === undefined || peer === undefined || others.length > 0) {
-    throw new Refused(
+    throw new CommandError(
       'must specify exactly two node indexes: node on which to report, and reported node',
     )
   }
   reportUnreachable(nodeOf(cluster, reporter).raft, nodeOf(cluster, peer).config.id)
 }
 
-/** `send-snapshot ID PEER`: sends the newest snapshot past the core, which knows nothing of it. */
+/**
+ * `send-snapshot ID PEER`: sends the latest snapshot directly, bypassing the sender's Raft state
+ * machine.
+ */
 export function sendSnapshot(cluster: Cluster, directive: Directive): void {
-  const [from, to, ...others] = idsOf(directive)
+  const [from, to, ...others] = parseNodeIds(directive)
   if (from === undefined || to === undefined || others.length > 0) {
-    throw new WrongUse('write send-snapshot ID PEER')
+    throw new UsageError('usage: send-snapshot ID PEER')
   }
   const { raft, history } = nodeOf(cluster, from)
   const sent = createMessage({ kind: 'snap', from, to, term: raft.term, snapshot: history.at(-1) })
@@ -87,9 +90,9 @@ export function proposeData(cluster: Cluster, directive: Directive): void {
   const { raft } = firstNode(cluster, directive)
   const data = argumentAt(directive, 1)
   if (directive.args.length !== 2 || data.values.length > 0) {
-    throw new WrongUse('write propose ID DATA')
+    throw new UsageError('usage: propose ID DATA')
   }
-  accept(propose(raft, bytesOf(data.key)))
+  throwIfError(propose(raft, toByteString(data.key)))
 }
 
 /** `propose-conf-change ID [v1=BOOL] [transition=auto|implicit|explicit]` */
@@ -100,19 +103,19 @@ export function proposeChange(cluster: Cluster, directive: Directive): void {
   for (const { key, value } of keyedValues(directive.args.slice(1))) {
     if (key === 'v1') isV1 = parseBoolean(value)
     else if (key === 'transition') transition = parseTransition(value)
-    else throw new Refused(`unknown command ${key}`)
+    else throw new CommandError(`unknown command ${key}`)
   }
   const operations = parseOperations(directive.input)
   const change = { transition, operations, context: '' }
   if (!isV1) {
-    accept(proposeConfChange(raft, 'conf-change-v2', change))
+    throwIfError(proposeConfChange(raft, 'conf-change-v2', change))
     return
   }
   if (operations.length > 1 || transition !== 'auto') {
-    throw new Refused('v1 conf change can only have one operation and no transition')
+    throw new CommandError('v1 conf change can only have one operation and no transition')
   }
-  if (operations.length === 0) throw new WrongUse('a v1 conf change has one operation')
-  accept(proposeConfChange(raft, 'conf-change', change))
+  if (operations.length === 0) throw new UsageError('a v1 conf change needs exactly one operation')
+  throwIfError(proposeConfChange(raft, 'conf-change', change))
 }
 
 const TRANSITIONS: ReadonlyMap<string, ConfTransition> = new Map([
@@ -123,6 +126,6 @@ const TRANSITIONS: ReadonlyMap<string, ConfTransition> = new Map([
 
 function parseTransition(value: string): ConfTransition {
   const transition = TRANSITIONS.get(value)
-  if (transition === undefined) throw new Refused(`unknown transition ${value}`)
+  if (transition === undefined) throw new CommandError(`unknown transition ${value}`)
   return transition
 }

@@ -1,6 +1,6 @@
 import { hex, messageTypeName } from '../format/message.ts'
 import { roleName } from '../format/ready.ts'
-import { debug, info, logEnd, type Told, type Wordings, warn } from './line.ts'
+import { debug, type Formatters, formatLastEntry, info, type RaftEventOf, warn } from './line.ts'
 
 type Kind =
   | 'hup-ignored-by-leader'
@@ -18,7 +18,7 @@ type Kind =
   | 'quorum-inactive'
   | 'timeout-now-ignored'
 
-export const ELECTION_LINES: Wordings<Kind> = {
+export const ELECTION_LINES: Formatters<Kind> = {
   'hup-ignored-by-leader': ({ node }) =>
     debug(`${hex(node)} ignoring MsgHup because already leader`),
   unpromotable: ({ node }) => warn(`${hex(node)} is unpromotable and can not campaign`),
@@ -31,16 +31,16 @@ export const ELECTION_LINES: Wordings<Kind> = {
     info(`${hex(node)} is starting a new election at term ${term}`),
   'vote-requested': ({ node, request, last, to, term }) =>
     info(
-      `${hex(node)} ${logEnd(last)} sent ${messageTypeName(request)} request to ${hex(to)} ` +
+      `${hex(node)} ${formatLastEntry(last)} sent ${messageTypeName(request)} request to ${hex(to)} ` +
         `at term ${term}`,
     ),
-  'vote-ignored-in-lease': (told) =>
+  'vote-ignored-in-lease': (event) =>
     info(
-      `${answered(told, 'ignored', 'from')}: lease is not expired ` +
-        `(remaining ticks: ${told.remainingTicks})`,
+      `${formatVote(event, 'ignored', 'from')}: lease is not expired ` +
+        `(remaining ticks: ${event.remainingTicks})`,
     ),
-  'vote-granted': (told) => info(answered(told, 'cast', 'for')),
-  'vote-rejected': (told) => info(answered(told, 'rejected', 'from')),
+  'vote-granted': (event) => info(formatVote(event, 'cast', 'for')),
+  'vote-rejected': (event) => info(formatVote(event, 'rejected', 'from')),
   'vote-received': ({ node, response, from, isRejected, term }) =>
     info(
       `${hex(node)} received ${messageTypeName(response)}${isRejected ? ' rejection' : ''} ` +
@@ -51,8 +51,8 @@ export const ELECTION_LINES: Wordings<Kind> = {
       `${hex(node)} has received ${granted} ${messageTypeName(response)} votes ` +
         `and ${rejected} vote rejections`,
     ),
-  'higher-term': (told) => info(otherTerm(told, 'received', 'higher')),
-  'lower-term-ignored': (told) => info(otherTerm(told, 'ignored', 'lower')),
+  'higher-term': (event) => info(formatTermMismatch(event, 'received', 'higher')),
+  'lower-term-ignored': (event) => info(formatTermMismatch(event, 'ignored', 'lower')),
   'quorum-inactive': ({ node }) =>
     warn(`${hex(node)} stepped down to follower since quorum is not active`),
   'timeout-now-ignored': ({ node, term, role, from }) =>
@@ -61,21 +61,21 @@ export const ELECTION_LINES: Wordings<Kind> = {
     ),
 }
 
-function answered(
-  told: Told<'vote-ignored-in-lease' | 'vote-granted' | 'vote-rejected'>,
+function formatVote(
+  event: RaftEventOf<'vote-ignored-in-lease' | 'vote-granted' | 'vote-rejected'>,
   verb: string,
   preposition: string,
 ): string {
-  const { node, term, message, last, vote } = told
+  const { node, term, message, last, vote } = event
   const candidateLast = { term: message.logTerm, index: message.index }
   return (
-    `${hex(node)} ${logEnd(last, vote)} ${verb} ${messageTypeName(message.kind)} ${preposition} ` +
-    `${hex(message.from)} ${logEnd(candidateLast)} at term ${term}`
+    `${hex(node)} ${formatLastEntry(last, vote)} ${verb} ${messageTypeName(message.kind)} ${preposition} ` +
+    `${hex(message.from)} ${formatLastEntry(candidateLast)} at term ${term}`
   )
 }
 
-function otherTerm(
-  { node, term, message }: Told<'higher-term' | 'lower-term-ignored'>,
+function formatTermMismatch(
+  { node, term, message }: RaftEventOf<'higher-term' | 'lower-term-ignored'>,
   verb: string,
   comparison: string,
 ): string {

@@ -4,18 +4,17 @@ import { hex } from '../format/message.ts'
 
 export type LogLevel = 'DEBUG' | 'INFO' | 'WARN' | 'ERROR'
 
-/** One line as upstream's library logs it, without the newline. */
+/** A log line of etcd-io/raft, without the newline. */
 export interface LogLine {
   readonly level: LogLevel
   readonly text: string
 }
 
-/** An observation of one kind. */
-export type Told<K extends RaftEvent['kind']> = RaftEvent & { readonly kind: K }
+export type RaftEventOf<K extends RaftEvent['kind']> = RaftEvent & { readonly kind: K }
 
-/** How each of some kinds of observations is worded. */
-export type Wordings<K extends RaftEvent['kind']> = {
-  readonly [Kind in K]: (told: Told<Kind>) => LogLine
+/** A log line formatter for each of the given event kinds. */
+export type Formatters<K extends RaftEvent['kind']> = {
+  readonly [Kind in K]: (event: RaftEventOf<Kind>) => LogLine
 }
 
 export function debug(text: string): LogLine {
@@ -34,8 +33,10 @@ export function error(text: string): LogLine {
   return { level: 'ERROR', text }
 }
 
-/** `logterm: 1, index: 10`, or with the vote of the node that owns this log: `, vote: 2`. */
-export function logEnd(end: EntryId, vote?: number): string {
+/**
+ * Formats a log's last entry as `[logterm: 1, index: 10]`, adding `, vote: 2` if a vote is given.
+ */
+export function formatLastEntry(end: EntryId, vote?: number): string {
   const suffix = vote === undefined ? '' : `, vote: ${hex(vote)}`
   return `[logterm: ${end.term}, index: ${end.index}${suffix}]`
 }

@@ -1,6 +1,6 @@
 import { hex } from '../format/message.ts'
 import { describeProgress } from '../format/progress.ts'
-import { debug, info, type Wordings } from './line.ts'
+import { debug, type Formatters, info } from './line.ts'
 
 type Kind =
   | 'no-progress'
@@ -16,8 +16,8 @@ type Kind =
   | 'stable-matches-snapshot'
   | 'stable-mismatch'
 
-/** Appends and what storage acknowledges. */
-export const REPLICATION_LINES: Wordings<Kind> = {
+/** Log lines for replication and for storage acknowledgements. */
+export const REPLICATION_LINES: Formatters<Kind> = {
   'no-progress': ({ node, peer }) => debug(`${hex(node)} no progress available for ${hex(peer)}`),
   'append-rejection-received': ({ node, from, index, hint }) =>
     debug(

@@ -1,6 +1,6 @@
 import { describeConfChange, describeConfiguration } from '../format/configuration.ts'
 import { hex } from '../format/message.ts'
-import { debug, error, info, type Told, type Wordings, warn } from './line.ts'
+import { debug, error, type Formatters, info, type RaftEventOf, warn } from './line.ts'
 
 type Kind =
   | 'transfer-ignored-learner'
@@ -18,10 +18,10 @@ type Kind =
   | 'proposal-dropped-too-large'
   | 'conf-change-ignored'
   | 'read-dropped-leaderless'
-  | 'read-answer-malformed'
+  | 'read-response-malformed'
 
-/** Transfers of leadership, proposals and reads. */
-export const REQUEST_LINES: Wordings<Kind> = {
+/** Log lines for leadership transfers, proposals and reads. */
+export const REQUEST_LINES: Formatters<Kind> = {
   'transfer-ignored-learner': ({ node }) =>
     debug(`${hex(node)} is learner. Ignored transferring leadership`),
   'transfer-ignored-same-target': ({ node, term, target }) =>
@@ -47,8 +47,8 @@ export const REQUEST_LINES: Wordings<Kind> = {
       `${hex(node)} [term ${term}] received MsgTimeoutNow from ${hex(from)} ` +
         'and starts an election to get leadership.',
     ),
-  'transfer-dropped-leaderless': (told) => info(leaderless(told, 'dropping leader transfer msg')),
-  'proposal-dropped-leaderless': (told) => info(leaderless(told, 'dropping proposal')),
+  'transfer-dropped-leaderless': (event) => info(leaderless(event, 'dropping leader transfer msg')),
+  'proposal-dropped-leaderless': (event) => info(leaderless(event, 'dropping proposal')),
   'proposal-not-forwarded': ({ node, leader, term }) =>
     info(`${hex(node)} not forwarding to leader ${hex(leader)} at term ${term}; dropping proposal`),
   'proposal-dropped-in-transfer': ({ node, term, target }) =>
@@ -61,13 +61,13 @@ export const REQUEST_LINES: Wordings<Kind> = {
       `${hex(node)} appending new entries to log would exceed uncommitted entry size limit; ` +
         'dropping proposal',
     ),
-  'conf-change-ignored': (told) =>
+  'conf-change-ignored': (event) =>
     info(
-      `${hex(told.node)} ignoring conf change ${describeConfChange(told.change)} ` +
-        `at config ${describeConfiguration(told.configuration)}: ${why(told)}`,
+      `${hex(event.node)} ignoring conf change ${describeConfChange(event.change)} ` +
+        `at config ${describeConfiguration(event.configuration)}: ${formatReason(event)}`,
     ),
-  'read-dropped-leaderless': (told) => info(leaderless(told, 'dropping index reading msg')),
-  'read-answer-malformed': ({ node, from, count }) =>
+  'read-dropped-leaderless': (event) => info(leaderless(event, 'dropping index reading msg')),
+  'read-response-malformed': ({ node, from, count }) =>
     error(
       `${hex(node)} invalid format of MsgReadIndexResp from ${hex(from)}, entries count: ${count}`,
     ),
@@ -77,7 +77,11 @@ function leaderless({ node, term }: { node: number; term: number }, consequence:
   return `${hex(node)} no leader at term ${term}; ${consequence}`
 }
 
-function why({ reason, pendingIndex, applied }: Told<'conf-change-ignored'>): string {
+function formatReason({
+  reason,
+  pendingIndex,
+  applied,
+}: RaftEventOf<'conf-change-ignored'>): string {
   switch (reason) {
     case 'unapplied':
       return `possible unapplied conf change at index ${pendingIndex} (applied to ${applied})`

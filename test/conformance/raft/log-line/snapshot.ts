@@ -2,7 +2,7 @@ import type { Progress } from '../../../../src/etcd/raft/progress.ts'
 import { describeConfState } from '../format/configuration.ts'
 import { hex } from '../format/message.ts'
 import { describeProgress } from '../format/progress.ts'
-import { debug, info, type LogLine, type Told, type Wordings, warn } from './line.ts'
+import { debug, type Formatters, info, type LogLine, type RaftEventOf, warn } from './line.ts'
 
 type Kind =
   | 'snapshot-held-back'
@@ -19,7 +19,7 @@ type Kind =
   | 'snapshot-ignored'
   | 'snapshot-without-self'
 
-export const SNAPSHOT_LINES: Wordings<Kind> = {
+export const SNAPSHOT_LINES: Formatters<Kind> = {
   'snapshot-held-back': ({ peer }) =>
     debug(`ignore sending snapshot to ${hex(peer)} since it is not recently active`),
   'snapshot-unavailable': ({ node, peer }) =>
@@ -29,26 +29,28 @@ export const SNAPSHOT_LINES: Wordings<Kind> = {
     ),
   'snapshot-sent': ({ node, peer, firstIndex, commit, snapshot, progress }) =>
     debug(
-      `${hex(node)} [firstindex: ${firstIndex}, commit: ${commit}] sent snapshot${end(snapshot)} ` +
+      `${hex(node)} [firstindex: ${firstIndex}, commit: ${commit}] sent snapshot${formatEntryId(snapshot)} ` +
         `to ${hex(peer)} [${describeProgress(progress)}]`,
     ),
-  'snapshot-paused': (told) => replication(told, 'paused sending'),
-  'snapshot-recovered': (told) =>
-    replication(told, 'recovered from needing snapshot, resumed sending'),
-  'snapshot-succeeded': (told) => replication(told, 'snapshot succeeded, resumed sending'),
-  'snapshot-failed': (told) => replication(told, 'snapshot failed, resumed sending'),
-  'snapshot-restoring': (told) =>
-    info(`log [${position(told)}] starts to restore snapshot ${end(told.snapshot)}`),
-  'snapshot-restored': (told) =>
-    info(`${hex(told.node)} ${logState(told)} restored snapshot ${end(told.snapshot)}`),
-  'snapshot-fast-forwarded': (told) =>
+  'snapshot-paused': (event) => replication(event, 'paused sending'),
+  'snapshot-recovered': (event) =>
+    replication(event, 'recovered from needing snapshot, resumed sending'),
+  'snapshot-succeeded': (event) => replication(event, 'snapshot succeeded, resumed sending'),
+  'snapshot-failed': (event) => replication(event, 'snapshot failed, resumed sending'),
+  'snapshot-restoring': (event) =>
+    info(`log [${formatLog(event)}] starts to restore snapshot ${formatEntryId(event.snapshot)}`),
+  'snapshot-restored': (event) =>
     info(
-      `${hex(told.node)} ${logState(told)} fast-forwarded commit to snapshot ${end(told.snapshot)}`,
+      `${hex(event.node)} ${logState(event)} restored snapshot ${formatEntryId(event.snapshot)}`,
+    ),
+  'snapshot-fast-forwarded': (event) =>
+    info(
+      `${hex(event.node)} ${logState(event)} fast-forwarded commit to snapshot ${formatEntryId(event.snapshot)}`,
     ),
   'snapshot-accepted': ({ node, commit, snapshot }) =>
-    info(`${hex(node)} [commit: ${commit}] restored snapshot ${end(snapshot)}`),
+    info(`${hex(node)} [commit: ${commit}] restored snapshot ${formatEntryId(snapshot)}`),
   'snapshot-ignored': ({ node, commit, snapshot }) =>
-    info(`${hex(node)} [commit: ${commit}] ignored snapshot ${end(snapshot)}`),
+    info(`${hex(node)} [commit: ${commit}] ignored snapshot ${formatEntryId(snapshot)}`),
   'snapshot-without-self': ({ node, snapshot }) =>
     warn(
       `${hex(node)} attempted to restore snapshot but it is not in the ConfState ` +
@@ -58,21 +60,21 @@ export const SNAPSHOT_LINES: Wordings<Kind> = {
 
 function replication(
   { node, peer, progress }: { node: number; peer: number; progress: Progress },
-  what: string,
+  action: string,
 ): LogLine {
   const shown = describeProgress(progress)
-  return debug(`${hex(node)} ${what} replication messages to ${hex(peer)} [${shown}]`)
+  return debug(`${hex(node)} ${action} replication messages to ${hex(peer)} [${shown}]`)
 }
 
-function end({ index, term }: { readonly index: number; readonly term: number }): string {
+function formatEntryId({ index, term }: { readonly index: number; readonly term: number }): string {
   return `[index: ${index}, term: ${term}]`
 }
 
-function logState(told: Told<'snapshot-restored' | 'snapshot-fast-forwarded'>): string {
-  return `[commit: ${told.commit}, lastindex: ${told.lastIndex}, lastterm: ${told.lastTerm}]`
+function logState(event: RaftEventOf<'snapshot-restored' | 'snapshot-fast-forwarded'>): string {
+  return `[commit: ${event.commit}, lastindex: ${event.lastIndex}, lastterm: ${event.lastTerm}]`
 }
 
-function position({ log }: Told<'snapshot-restoring'>): string {
+function formatLog({ log }: RaftEventOf<'snapshot-restoring'>): string {
   const { unstable } = log
   return (
     `committed=${log.committed}, applied=${log.applied}, applying=${log.applying}, ` +

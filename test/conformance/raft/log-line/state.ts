@@ -1,7 +1,7 @@
 import type { RaftEvent } from '../../../../src/etcd/raft/trace-events.ts'
 import { describeConfiguration } from '../format/configuration.ts'
 import { hex } from '../format/message.ts'
-import { debug, error, info, type LogLine, type Wordings } from './line.ts'
+import { debug, error, type Formatters, info, type LogLine } from './line.ts'
 
 type Kind =
   | 'switched-configuration'
@@ -11,25 +11,25 @@ type Kind =
   | 'became-leader'
   | 'started'
   | 'leaving-joint'
-  | 'leave-joint-refused'
+  | 'leave-joint-rejected'
   | 'forgot-leader'
   | 'forget-leader-ignored'
 
-/** Start-up and changes of state. */
-export const STATE_LINES: Wordings<Kind> = {
+/** Log lines for start-up, role changes and configuration changes. */
+export const STATE_LINES: Formatters<Kind> = {
   'switched-configuration': ({ node, configuration }) =>
     info(`${hex(node)} switched to configuration ${describeConfiguration(configuration)}`),
-  'became-follower': (told) => became(told, 'follower'),
-  'became-candidate': (told) => became(told, 'candidate'),
-  'became-pre-candidate': (told) => became(told, 'pre-candidate'),
-  'became-leader': (told) => became(told, 'leader'),
+  'became-follower': (event) => became(event, 'follower'),
+  'became-candidate': (event) => became(event, 'candidate'),
+  'became-pre-candidate': (event) => became(event, 'pre-candidate'),
+  'became-leader': (event) => became(event, 'leader'),
   started: ({ node, voters, term, commit, applied, lastIndex, lastTerm }) =>
     info(
       `newRaft ${hex(node)} [peers: [${[...voters].map(hex).join(',')}], term: ${term}, ` +
         `commit: ${commit}, applied: ${applied}, lastindex: ${lastIndex}, lastterm: ${lastTerm}]`,
     ),
   'leaving-joint': ({ configuration }) => info(`initiating ${leaving(configuration)}`),
-  'leave-joint-refused': ({ configuration }) =>
+  'leave-joint-rejected': ({ configuration }) =>
     debug(`not initiating ${leaving(configuration)}: raft proposal dropped`),
   'forgot-leader': ({ node, leader, term }) =>
     info(`${hex(node)} forgetting leader ${hex(leader)} at term ${term}`),

@@ -2,23 +2,30 @@ import { CORRECT_RAFT_HOOKS } from '../../../../src/etcd/raft/bug-hooks.ts'
 import { quorumIndex } from '../../../../src/etcd/raft/quorum.ts'
 import type { QuorumCase } from './quorum-case.ts'
 
-/** Given the id of a voter, what it has acknowledged; 0 when that is not known. */
+/** Returns the index that a voter has acknowledged, or 0 if it is unknown. */
 type IndexOf = (id: number) => number
 
-/** The indexes as a table, and the one that is committed. Source: etcd-io/raft, quorum/. */
+/**
+ * Prints a table of the acknowledged indexes, then the commit index. Source: etcd-io/raft, quorum/.
+ */
 export function describeCommitted({ incoming, outgoing = [], values }: QuorumCase): string {
   const indexOf = (id: number) => values.get(id) ?? 0
   const matches = (ids: readonly number[]) => ids.map((id) => ({ match: indexOf(id) }))
   const halves = { incoming: matches(incoming), outgoing: matches(outgoing) }
   const committed = quorumIndex(halves, CORRECT_RAFT_HOOKS, 0)
-  const defined = Math.min(highestCommon(incoming, indexOf), highestCommon(outgoing, indexOf))
-  const doubt = defined === committed ? '' : `${show(defined)} <-- via the definition\n`
+  const reference = Math.min(
+    referenceCommitIndex(incoming, indexOf),
+    referenceCommitIndex(outgoing, indexOf),
+  )
+  const mismatch = reference === committed ? '' : `${show(reference)} <-- via the definition\n`
   const voters = [...new Set([...incoming, ...outgoing])]
-  return `${table(voters, values)}${show(committed)}\n${doubt}`
+  return `${table(voters, values)}${show(committed)}\n${mismatch}`
 }
 
-/** The committed index by definition: the highest index that more than half of the voters have reached. */
-function highestCommon(voters: readonly number[], indexOf: IndexOf): number {
+/**
+ * Reference implementation of the commit index: the highest index that a majority has acknowledged.
+ */
+function referenceCommitIndex(voters: readonly number[], indexOf: IndexOf): number {
   if (voters.length === 0) return Number.POSITIVE_INFINITY
   const reached = voters
     .map(indexOf)
@@ -30,24 +37,24 @@ function show(index: number): string {
   return index === Number.POSITIVE_INFINITY ? '∞' : String(index)
 }
 
-/** One line per voter by id, with a bar that shows its rank among the indexes. */
+/** Formats one line per voter, sorted by ID, with a bar that shows the rank of its index. */
 function table(voters: readonly number[], values: ReadonlyMap<number, number>): string {
   if (voters.length === 0) return '<empty majority quorum>'
-  const bars = barsOf(voters, values)
+  const bars = barLengths(voters, values)
   const lines = [...voters]
     .sort((a, b) => a - b)
     .map((id) => {
       const bar = bars.get(id) ?? 0
-      const blank = ' '.repeat(voters.length - (values.has(id) ? bar : 0))
-      const drawn = values.has(id) ? `${'x'.repeat(bar)}>${blank}` : `?${blank}`
+      const padding = ' '.repeat(voters.length - (values.has(id) ? bar : 0))
+      const drawn = values.has(id) ? `${'x'.repeat(bar)}>${padding}` : `?${padding}`
       const index = String(values.get(id) ?? 0).padStart(5)
       return `${drawn} ${index}    (id=${id.toString(16)})\n`
     })
   return `${' '.repeat(voters.length + 4)}idx\n${lines.join('')}`
 }
 
-/** How many voters have a smaller index; equal indexes have equal bars. */
-function barsOf(
+/** Returns each voter's bar length: the number of voters with a lower index. */
+function barLengths(
   voters: readonly number[],
   values: ReadonlyMap<number, number>,
 ): ReadonlyMap<number, number> {

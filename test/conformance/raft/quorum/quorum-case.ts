@@ -1,13 +1,13 @@
-/** What one directive asks about. */
+/** The parsed arguments of one directive. */
 export interface QuorumCase {
-  /** In written order. */
+  /** The incoming voters, in source order. */
   readonly incoming: readonly number[]
-  /** Undefined: not joint. Empty: joint with an empty half. */
+  /** Undefined for a simple majority. Empty for a joint configuration with no outgoing voters. */
   readonly outgoing: readonly number[] | undefined
-  /** What was written per voter; voters whose value is `_` have no entry. */
+  /** Each voter's index or vote. Voters whose value is `_` have no entry. */
   readonly values: ReadonlyMap<number, number>
 }
 
-/** Votes as upstream numbers them. */
+/** Upstream's numeric encoding of votes. */
 export const NO = 1
 export const YES = 2

@@ -2,9 +2,12 @@ import { CORRECT_RAFT_HOOKS } from '../../../../src/etcd/raft/bug-hooks.ts'
 import { voteResult } from '../../../../src/etcd/raft/quorum.ts'
 import { type QuorumCase, YES } from './quorum-case.ts'
 
-const WORDS = { won: 'VoteWon', lost: 'VoteLost', pending: 'VotePending' } as const
+const RESULT_NAMES = { won: 'VoteWon', lost: 'VoteLost', pending: 'VotePending' } as const
 
-/** How a vote stands. Source: etcd-io/raft, quorum/. */
+/**
+ * Prints the vote result and checks that swapping the two majorities does not change it. Source:
+ * etcd-io/raft, quorum/.
+ */
 export function describeVote({ incoming, outgoing, values }: QuorumCase): string {
   const voteOf = (id: number) => {
     const value = values.get(id)
@@ -13,6 +16,6 @@ export function describeVote({ incoming, outgoing, values }: QuorumCase): string
   const other = outgoing ?? []
   const result = voteResult({ incoming, outgoing: other }, CORRECT_RAFT_HOOKS, voteOf)
   const mirrored = voteResult({ incoming: other, outgoing: incoming }, CORRECT_RAFT_HOOKS, voteOf)
-  const doubt = mirrored === result ? '' : `${WORDS[mirrored]} <-- via symmetry\n`
-  return `${WORDS[result]}\n${doubt}`
+  const mismatch = mirrored === result ? '' : `${RESULT_NAMES[mirrored]} <-- via symmetry\n`
+  return `${RESULT_NAMES[result]}\n${mismatch}`
 }

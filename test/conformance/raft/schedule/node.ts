@@ -22,54 +22,56 @@ import type { Raft } from '../../../../src/etcd/raft/raft.ts'
 import { advance, hasReady, ready } from '../../../../src/etcd/raft/raw-node.ts'
 import type { Ready, StepError } from '../../../../src/etcd/raft/ready.ts'
 import {
-  changeOf,
-  comparable,
-  confStateOf,
-  entryOf,
-  type HandOut,
-  hardStateOf,
   type Line,
-  showConfState,
-  showReady,
-  snapshotOf,
+  type RecordedReady,
+  toComparableReady,
+  toConfChange,
+  toConfState,
+  toEntry,
+  toHardState,
+  toRecordedConfState,
+  toRecordedReady,
+  toSnapshot,
 } from './recording.ts'
 
-/** What differs, as `what: expected ..., but got ...`; undefined when nothing does. */
-function compare(what: string, expected: unknown, got: unknown): string | undefined {
-  if (isDeepStrictEqual(expected, got)) return undefined
-  return `${what}: expected ${JSON.stringify(expected)}, but got ${JSON.stringify(got)}`
+/** Describes a mismatch, or returns undefined if the values are equal. */
+function compare(label: string, expected: unknown, actual: unknown): string | undefined {
+  if (isDeepStrictEqual(expected, actual)) return undefined
+  return `${label}: expected ${JSON.stringify(expected)}, but got ${JSON.stringify(actual)}`
 }
 
 /**
- * One node of a schedule. It is given the recorded inputs, and its storage what was recorded, whatever it
- * does itself: so a node that once went another way is sound again after its next start.
+ * One node of a schedule. Its storage is written from the recording rather than from its own
+ * output, so a node that diverged is back in sync after its next restart.
  */
 export class RecordedNode {
   private readonly config: RaftConfig
   private storage = new MemoryStorage()
-  /** Undefined after a panic or a difference, until the next start. */
+  /** Undefined after a panic or a difference, until the node restarts. */
   private raft: Raft | undefined
-  /** Handed out and not advanced; its changes of the configuration may be applied already. */
+  /**
+   * The Ready that awaits `advance`. `isApplied` is true if its conf changes were already applied.
+   */
   private open: { readonly given: Ready; readonly isApplied: boolean } | undefined
-  /** Hand-outs of the present line that are still to come. */
-  private expected: HandOut[] = []
+  /** The recorded Ready values of the current line that have not been compared yet. */
+  private expected: RecordedReady[] = []
   private timeouts: number[] = []
-  private drawnTooMany = 0
+  private extraDraws = 0
 
   constructor(config: RaftConfig) {
     this.config = config
   }
 
-  /** Plays a line; gives the first difference. */
+  /** Replays one line and returns the first difference. */
   play(line: Line, messages: ReadonlyMap<number, Message>): string | undefined {
     this.expected = [...(line.ready ?? [])]
     this.timeouts = [...(line.timeouts ?? [])]
-    this.drawnTooMany = 0
+    this.extraDraws = 0
     const isRunning = line.do === 'start' || this.raft !== undefined
     const difference = isRunning ? this.firstDifference(line, messages) : undefined
     if (!isRunning && line.do === 'compact') this.compact(line)
     if (difference !== undefined || line.panic !== undefined) this.raft = undefined
-    for (const handOut of this.expected) this.write(handOut)
+    for (const recorded of this.expected) this.write(recorded)
     return difference
   }
 
@@ -79,16 +81,16 @@ export class RecordedNode {
       const raft = line.do === 'start' ? this.start(line) : this.raft
       if (raft === undefined) return undefined
       this.raft = raft
-      const told =
-        line.do === 'advance' ? this.advance(raft, line) : this.give(raft, line, messages)
-      const difference = told ?? this.handOuts(raft)
+      const inputDifference =
+        line.do === 'advance' ? this.advance(raft, line) : this.checkInput(raft, line, messages)
+      const difference = inputDifference ?? this.processReady(raft)
       if (difference !== undefined) return difference
     } catch (error) {
       if (!(error instanceof AssertionError)) throw error
       panic = error instanceof RaftPanic ? error.reason.kind : error.message
     }
-    const draws = this.drawnTooMany - this.timeouts.length
-    return compare('panic', line.panic, panic) ?? compare('timeouts drawn too many', 0, draws)
+    const draws = this.extraDraws - this.timeouts.length
+    return compare('panic', line.panic, panic) ?? compare('extra timeouts drawn', 0, draws)
   }
 
   private start(line: Line & { do: 'start' }): Raft {
@@ -97,7 +99,7 @@ export class RecordedNode {
     const raft = createRaft(this.config, this.storage, {
       drawElectionTimeout: (electionTicks) => {
         const timeout = this.timeouts.shift()
-        if (timeout === undefined) this.drawnTooMany += 1
+        if (timeout === undefined) this.extraDraws += 1
         return timeout ?? electionTicks
       },
       observe: undefined,
@@ -111,7 +113,10 @@ export class RecordedNode {
     return raft
   }
 
-  /** What a process finds that starts anew: the latest snapshot, and what comes after it. */
+  /**
+   * Rebuilds the storage that a restarted process sees: the latest snapshot and the entries after
+   * it.
+   */
   private storedUpTo({ lastIndex, hardState }: Extract<Line, { how: 'restart' }>): MemoryStorage {
     const { storage } = this
     const stored = new MemoryStorage()
@@ -121,11 +126,15 @@ export class RecordedNode {
     if (firstIndex <= lastIndex) {
       stored.append(storage.entries(firstIndex, lastIndex + 1, Number.POSITIVE_INFINITY))
     }
-    stored.setHardState(hardStateOf(hardState))
+    stored.setHardState(toHardState(hardState))
     return stored
   }
 
-  private give(raft: Raft, line: Line, messages: ReadonlyMap<number, Message>): string | undefined {
+  private checkInput(
+    raft: Raft,
+    line: Line,
+    messages: ReadonlyMap<number, Message>,
+  ): string | undefined {
     return compare('refused', line.refused, this.input(raft, line, messages))
   }
 
@@ -140,14 +149,14 @@ export class RecordedNode {
         return undefined
       case 'step': {
         const message = messages.get(line.message)
-        if (message === undefined) throw new Error(`nobody has sent message ${line.message}`)
+        if (message === undefined) throw new Error(`message ${line.message} was never sent`)
         return step(raft, message)
       }
       case 'propose':
         return propose(raft, line.data)
       case 'change': {
         const [kind, node] = line.change.split(' ') as [ConfOperation['kind'], string]
-        return proposeConfChange(raft, 'conf-change', changeOf([kind, Number(node)]))
+        return proposeConfChange(raft, 'conf-change', toConfChange([kind, Number(node)]))
       }
       case 'read':
         readIndex(raft, line.data)
@@ -170,31 +179,36 @@ export class RecordedNode {
   }
 
   private compact({ index, keepFrom, confState }: Line & { do: 'compact' }): void {
-    this.storage.createSnapshot(index, confStateOf(confState), '')
+    this.storage.createSnapshot(index, toConfState(confState), '')
     this.storage.compact(keepFrom - 1)
   }
 
-  private handOuts(raft: Raft): string | undefined {
+  private processReady(raft: Raft): string | undefined {
     while (this.open === undefined && hasReady(raft)) {
       const given = ready(raft)
-      const handOut = this.expected.shift()
-      if (handOut === undefined) return compare('hand-out', undefined, showReady(given, raft.id))
-      this.write(handOut)
-      const difference = compare('hand-out', comparable(handOut), showReady(given, raft.id))
+      const recorded = this.expected.shift()
+      if (recorded === undefined)
+        return compare('Ready', undefined, toRecordedReady(given, raft.id))
+      this.write(recorded)
+      const difference = compare(
+        'Ready',
+        toComparableReady(recorded),
+        toRecordedReady(given, raft.id),
+      )
       if (difference !== undefined) return difference
-      const { open = false, conf } = handOut
+      const { open = false, conf } = recorded
       const isApplied = !open || conf !== undefined
       const change = isApplied ? this.applyChanges(raft, given, conf) : undefined
       if (change !== undefined) return change
       if (open) this.open = { given, isApplied }
       else advance(raft)
     }
-    return compare('hand-out', this.expected[0], undefined)
+    return compare('Ready', this.expected[0], undefined)
   }
 
   private advance(raft: Raft, { conf }: Line): string | undefined {
     const { open } = this
-    if (open === undefined) throw new Error('no hand-out is open')
+    if (open === undefined) throw new Error('advance without a pending Ready')
     this.open = undefined
     const difference = open.isApplied ? undefined : this.applyChanges(raft, open.given, conf)
     advance(raft)
@@ -203,13 +217,13 @@ export class RecordedNode {
 
   private applyChanges(raft: Raft, given: Ready, conf: Line['conf'] = []): string | undefined {
     const changes = given.committedEntries.flatMap(({ change }) => change ?? [])
-    const applied = changes.map((change) => showConfState(applyConfChange(raft, change)))
+    const applied = changes.map((change) => toRecordedConfState(applyConfChange(raft, change)))
     return compare('conf', conf, applied)
   }
 
-  private write({ hard, snapshot, entries = [] }: HandOut): void {
-    if (snapshot !== undefined) this.storage.applySnapshot(snapshotOf(snapshot))
-    this.storage.append(entries.map(entryOf))
-    if (hard !== undefined) this.storage.setHardState(hardStateOf(hard))
+  private write({ hard, snapshot, entries = [] }: RecordedReady): void {
+    if (snapshot !== undefined) this.storage.applySnapshot(toSnapshot(snapshot))
+    this.storage.append(entries.map(toEntry))
+    if (hard !== undefined) this.storage.setHardState(toHardState(hard))
   }
 }

@@ -3,9 +3,10 @@ import { EMPTY_ENTRY, type Entry } from '../../../../src/etcd/raft/log/entry.ts'
 import { createMessage, type Message, type MessageKind } from '../../../../src/etcd/raft/message.ts'
 import type { HardState, ReadState, Ready, SoftState } from '../../../../src/etcd/raft/ready.ts'
 
-// The format is described in test/fixtures/raft-3.4/README.md. What would be 0, false or empty is left out.
+// The format is described in test/fixtures/raft-3.4/README.md. Fields that are 0, false or empty
+// are omitted.
 
-/** The first line: options of all nodes. */
+/** The first line of a schedule: the Raft options of all nodes. */
 export interface Header {
   readonly electionTicks: number
   readonly heartbeatTicks: number
@@ -15,10 +16,9 @@ export interface Header {
   readonly checkQuorum: boolean
 }
 
-/** Term, vote, commit. */
+/** A HardState as [term, vote, commit]. */
 export type RecordedHardState = readonly [number, number, number]
 
-/** What a node is given. */
 type Input =
   | { readonly do: 'start'; readonly how: 'found'; readonly peers: readonly number[] }
   | { readonly do: 'start'; readonly how: 'join' }
@@ -42,19 +42,18 @@ type Input =
     }
   | { readonly do: 'advance' }
 
-/** Every other line: one input to one node, and what came out of it. */
+/** A line after the header: one input to one node, and its results. */
 export type Line = Input & {
   readonly node: number
   readonly timeouts?: readonly number[]
   readonly refused?: string
   readonly panic?: string
-  readonly ready?: readonly HandOut[]
-  /** Of the changes that wait in an open hand-out until it is advanced. */
+  readonly ready?: readonly RecordedReady[]
+  /** The ConfStates that result from conf changes applied when a pending Ready is advanced. */
   readonly conf?: readonly RecordedConfState[]
 }
 
-/** One hand-out. */
-export interface HandOut {
+export interface RecordedReady {
   readonly soft?: readonly [number, string]
   readonly hard?: RecordedHardState
   readonly entries?: readonly RecordedEntry[]
@@ -82,7 +81,7 @@ interface RecordedSnapshot extends RecordedConfState {
 
 interface RecordedMessage {
   readonly id?: number
-  /** Never recorded: who sends a message is who hands it out. */
+  /** Never recorded: the sender is the node whose Ready contains the message. */
   readonly from?: number
   readonly kind: MessageKind
   readonly to: number
@@ -97,99 +96,100 @@ interface RecordedMessage {
   readonly snapshot?: RecordedSnapshot
 }
 
-/** Reads a change of the configuration with one operation. */
-export function changeOf([kind, node]: Operation): NonNullable<Entry['change']> {
+/** Builds a conf change with a single operation. */
+export function toConfChange([kind, node]: Operation): NonNullable<Entry['change']> {
   return { transition: 'auto', operations: [{ kind, node }], context: '' }
 }
 
-export function entryOf([term, index, content = '']: RecordedEntry): Entry {
+export function toEntry([term, index, content = '']: RecordedEntry): Entry {
   if (typeof content === 'string') return { ...EMPTY_ENTRY, term, index, data: content }
-  return { ...EMPTY_ENTRY, kind: 'conf-change', term, index, change: changeOf(content) }
+  return { ...EMPTY_ENTRY, kind: 'conf-change', term, index, change: toConfChange(content) }
 }
 
-export function confStateOf({ voters = [], learners = [] }: RecordedConfState): ConfState {
+export function toConfState({ voters = [], learners = [] }: RecordedConfState): ConfState {
   return { voters, learners, votersOutgoing: [], learnersNext: [], autoLeave: false }
 }
 
-export function snapshotOf(recorded: RecordedSnapshot): NonNullable<Ready['snapshot']> {
+export function toSnapshot(recorded: RecordedSnapshot): NonNullable<Ready['snapshot']> {
   const { index, term } = recorded
-  return { index, term, confState: confStateOf(recorded), data: '' }
+  return { index, term, confState: toConfState(recorded), data: '' }
 }
 
-export function hardStateOf([term, vote, commit]: RecordedHardState): HardState {
+export function toHardState([term, vote, commit]: RecordedHardState): HardState {
   return { term, vote, commit }
 }
 
-/** A recorded message as its receiver gets it. */
-export function messageOf(recorded: RecordedMessage, from: number): Message {
+export function toMessage(recorded: RecordedMessage, from: number): Message {
   const { id, rejected = false, hint = 0, entries = [], snapshot, ...same } = recorded
   return createMessage({
     ...same,
     from,
     isRejected: rejected,
     rejectHint: hint,
-    entries: entries.map(entryOf),
-    snapshot: snapshot && snapshotOf(snapshot),
+    entries: entries.map(toEntry),
+    snapshot: snapshot && toSnapshot(snapshot),
   })
 }
 
-type Said<Fields> = { [Field in keyof Fields]?: Exclude<Fields[Field], undefined> }
+type NonEmpty<Fields> = { [Field in keyof Fields]?: Exclude<Fields[Field], undefined> }
 
-/** The fields that say something. */
-function compact<Fields extends object>(fields: Fields): Said<Fields> {
-  const isSaid = (value: unknown) => (Array.isArray(value) ? value.length > 0 : Boolean(value))
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => isSaid(value))) as object
+/** Removes the fields that are 0, false or empty, as the recordings do. */
+function omitEmpty<Fields extends object>(fields: Fields): NonEmpty<Fields> {
+  const isNonEmpty = (value: unknown) => (Array.isArray(value) ? value.length > 0 : Boolean(value))
+  return Object.fromEntries(
+    Object.entries(fields).filter(([, value]) => isNonEmpty(value)),
+  ) as object
 }
 
-/** A configuration as it is recorded. */
-export function showConfState({ voters, learners }: ConfState): RecordedConfState {
-  return compact({ voters, learners })
+/** Converts a ConfState to its recorded form. */
+export function toRecordedConfState({ voters, learners }: ConfState): RecordedConfState {
+  return omitEmpty({ voters, learners })
 }
 
-function showEntry({ term, index, data, change }: Entry): RecordedEntry {
+function toRecordedEntry({ term, index, data, change }: Entry): RecordedEntry {
   const [operation] = change?.operations ?? []
   if (operation !== undefined) return [term, index, [operation.kind, operation.node]]
   return data === '' ? [term, index] : [term, index, data]
 }
 
-function showSnapshot(snapshot: Ready['snapshot']): RecordedSnapshot | undefined {
+function toRecordedSnapshot(snapshot: Ready['snapshot']): RecordedSnapshot | undefined {
   if (snapshot === undefined) return undefined
   const { index, term, confState } = snapshot
-  return { index, term, ...showConfState(confState) }
+  return { index, term, ...toRecordedConfState(confState) }
 }
 
-function showMessage({ kind, to, from, ...rest }: Message, node: number): RecordedMessage {
+function toRecordedMessage({ kind, to, from, ...rest }: Message, node: number): RecordedMessage {
   const { term, logTerm, index, commit, context } = rest
   return {
     kind,
     to,
     ...(from !== node && { from }),
-    ...compact({ term, logTerm, index, commit, context, rejected: rest.isRejected }),
-    ...compact({ hint: rest.rejectHint, entries: rest.entries.map(showEntry) }),
-    ...compact({ snapshot: showSnapshot(rest.snapshot) }),
+    ...omitEmpty({ term, logTerm, index, commit, context, rejected: rest.isRejected }),
+    ...omitEmpty({ hint: rest.rejectHint, entries: rest.entries.map(toRecordedEntry) }),
+    ...omitEmpty({ snapshot: toRecordedSnapshot(rest.snapshot) }),
   }
 }
 
-/** A hand-out of a node as it is recorded, but for the numbers of its messages and what becomes of it. */
-export function showReady(given: Ready, node: number): HandOut {
-  const { softState: soft, hardState: hard, committedEntries, readStates, entries } = given
+/** Converts a Ready to its recorded form, without message IDs, `conf` and `open`. */
+export function toRecordedReady(ready: Ready, node: number): RecordedReady {
+  const { softState: soft, hardState: hard, committedEntries, readStates, entries } = ready
   const [first, last] = [committedEntries[0], committedEntries.at(-1)]
   const showSoft = ({ leader, role }: SoftState) => [leader, role] as const
   const showRead = ({ index, token }: ReadState) => [index, token] as const
-  return compact({
+  return omitEmpty({
     soft: soft && showSoft(soft),
     hard: hard && ([hard.term, hard.vote, hard.commit] as const),
-    entries: entries.map(showEntry),
-    snapshot: showSnapshot(given.snapshot),
+    entries: entries.map(toRecordedEntry),
+    snapshot: toRecordedSnapshot(ready.snapshot),
     apply: first && last && ([first.index, last.index] as const),
     reads: readStates.map(showRead),
-    messages: given.messages.map((sent) => showMessage(sent, node)),
-    sync: given.mustSync,
+    messages: ready.messages.map((sent) => toRecordedMessage(sent, node)),
+    sync: ready.mustSync,
   })
 }
 
-/** What of a recorded hand-out `showReady` shows. */
-export function comparable({ conf, open, messages, ...rest }: HandOut): HandOut {
+/** Removes the fields of a recorded Ready that `toRecordedReady` does not produce. */
+export function toComparableReady({ conf, open, messages, ...rest }: RecordedReady): RecordedReady {
   if (messages === undefined) return rest
   return { ...rest, messages: messages.map(({ id, ...sent }) => sent) }
 }

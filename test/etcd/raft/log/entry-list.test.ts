@@ -12,62 +12,65 @@ function listOf(entries: readonly Entry[]): EntryList {
   return list
 }
 
-/** Lists that share what they can, beside plain arrays that share nothing. */
-interface Twin {
+/** An EntryList, whose clones fraction storage, paired with a plain array as its model. */
+interface ModelPair {
   readonly list: EntryList
   plain: Entry[]
 }
 
 type Command =
-  | { readonly kind: 'put'; readonly share: number; readonly terms: readonly number[] }
-  | { readonly kind: 'drop'; readonly share: number }
+  | { readonly kind: 'put'; readonly fraction: number; readonly terms: readonly number[] }
+  | { readonly kind: 'drop'; readonly fraction: number }
   | { readonly kind: 'clone' }
 
-/** Mostly at the end; the least is before all there is. */
-const share = fc.oneof(fc.constant(1), fc.double({ min: -0.1, max: 1, noNaN: true }))
+/**
+ * A position as a fraction of the list's length, often the end. Negative values lie before the
+ * first entry.
+ */
+const fraction = fc.oneof(fc.constant(1), fc.double({ min: -0.1, max: 1, noNaN: true }))
 
 const command: fc.Arbitrary<Command> = fc.oneof(
   fc.record({
     kind: fc.constant('put' as const),
-    share,
+    fraction,
     terms: fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 1, maxLength: 4 }),
   }),
-  fc.record({ kind: fc.constant('drop' as const), share }),
+  fc.record({ kind: fc.constant('drop' as const), fraction }),
   fc.record({ kind: fc.constant('clone' as const) }),
 )
 
-function perform(twins: Twin[], twin: Twin, wanted: Command): void {
-  const { list, plain } = twin
+function runCommand(pairs: ModelPair[], pair: ModelPair, operation: Command): void {
+  const { list, plain } = pair
   const { first, length } = list
-  switch (wanted.kind) {
+  switch (operation.kind) {
     case 'put': {
-      const from = first + Math.floor(wanted.share * length)
-      const added = entriesOf(from, wanted.terms)
+      const from = first + Math.floor(operation.fraction * length)
+      const added = entriesOf(from, operation.terms)
       list.put(added)
-      twin.plain = [...plain.filter(({ index }) => index < from), ...added]
+      pair.plain = [...plain.filter(({ index }) => index < from), ...added]
       return
     }
     case 'drop': {
-      const from = first + Math.max(0, Math.floor(wanted.share * length))
+      const from = first + Math.max(0, Math.floor(operation.fraction * length))
       list.dropBefore(from)
-      twin.plain = plain.filter(({ index }) => index >= from)
+      pair.plain = plain.filter(({ index }) => index >= from)
       return
     }
     case 'clone':
-      twins.push({ list: list.clone(), plain })
+      pairs.push({ list: list.clone(), plain })
   }
 }
 
-test('copies hold what they would hold if they shared nothing', () => {
+test('clones behave like independent arrays', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(), command), { maxLength: 40 }), (commands) => {
-      const twins: Twin[] = [{ list: new EntryList(FIRST), plain: [] }]
-      for (const [pick, wanted] of commands) {
-        const twin = twins[pick % twins.length]
-        if (twin !== undefined) perform(twins, twin, wanted)
+      const pairs: ModelPair[] = [{ list: new EntryList(FIRST), plain: [] }]
+      for (const [pick, operation] of commands) {
+        const pair = pairs[pick % pairs.length]
+        if (pair !== undefined) runCommand(pairs, pair, operation)
       }
 
-      for (const { list, plain } of twins) {
+      for (const { list, plain } of pairs) {
         const { first, next } = list
         expect(list.slice(first, next)).toEqual(plain)
         expect([list.at(first - 1), list.at(first), list.at(next)]).toEqual([
@@ -81,7 +84,7 @@ test('copies hold what they would hold if they shared nothing', () => {
   )
 })
 
-test('dropping thousands of entries keeps those that are left', () => {
+test('dropping thousands of entries keeps the remaining ones and does not affect a clone', () => {
   const list = listOf(entriesOf(1, new Array(5000).fill(1)))
   const copy = list.clone()
   list.dropBefore(4991)

@@ -14,13 +14,14 @@ function entryOf(fields: Partial<Entry>): Entry {
   return { kind: 'normal', term: 1, index: 1, data: '', change: undefined, ...fields }
 }
 
-// Source: etcd-io/raft, raftpb/raft.proto. One byte of tag per field and of type; numbers as varints.
+// Source: etcd-io/raft, raftpb/raft.proto. Each field has a one-byte tag, the type takes one byte,
+// and numbers are varints.
 test.each<[string, number, Partial<Entry>]>([
-  ['nothing', 6, {}],
+  ['no data', 6, {}],
   ['five bytes', 13, { data: 'abcde' }],
-  ['128 bytes, whose length takes two', 137, { data: 'x'.repeat(128) }],
-  ['the last index of one byte', 6, { index: 127 }],
-  ['the first index of two bytes', 7, { index: 128 }],
+  ['128 bytes, which need a two-byte length', 137, { data: 'x'.repeat(128) }],
+  ['the largest one-byte index', 6, { index: 127 }],
+  ['the smallest two-byte index', 7, { index: 128 }],
   ['a term and an index of 2^53-1', 20, { term: 2 ** 53 - 1, index: 2 ** 53 - 1 }],
 ])('an entry with %s is encoded in %i bytes', (_, size, fields) => {
   expect(encodedSize(entryOf(fields))).toBe(size)
@@ -33,13 +34,13 @@ test.each<[string, number, Partial<Entry>]>([
     10,
     { kind: 'conf-change', change: { ...CHANGE, context: 'ab' } },
   ],
-  ['of one node, in the second form', 8, { kind: 'conf-change-v2', change: CHANGE }],
+  ['of one node, as a ConfChangeV2', 8, { kind: 'conf-change-v2', change: CHANGE }],
   [
-    'that leaves a joint configuration by itself',
+    'that leaves a joint configuration automatically',
     0,
     { kind: 'conf-change-v2', change: { ...CHANGE, operations: [] } },
   ],
-])('a change %s has a payload of %i bytes', (_, size, fields) => {
+])('a configuration change %s has a payload of %i bytes', (_, size, fields) => {
   expect(payloadSize(entryOf(fields))).toBe(size)
 })
 
@@ -51,7 +52,7 @@ test.each([
   [26, 2],
   [27, 3],
   [Number.POSITIVE_INFINITY, 3],
-])('of three entries of nine bytes, %d bytes hold %i', (limit, count) => {
+])('limitSize with %d bytes keeps %i of three 9-byte entries', (limit, count) => {
   const entries = entriesOf(1, [1, 1, 1])
 
   expect(limitSize(entries, limit)).toEqual(entries.slice(0, count))

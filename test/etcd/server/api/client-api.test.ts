@@ -1,30 +1,32 @@
 import { expect, test } from 'vitest'
-import { LoneMember, type PORTS } from '../../../conformance/v2-keys/member.ts'
+import { InProcessMember, type PORTS } from '../../../conformance/v2-keys/member.ts'
 import type { Call } from '../../../conformance/v2-keys/probe.ts'
 
-/** The head's first line, the headers that differ between answers, and the body. */
-function shown({ head, body }: Call): readonly string[] {
+/** Reduces a response to its status, the headers that vary, and its body. */
+function summarize({ head, body }: Call): readonly string[] {
   const names = /^(Content-|Transfer-|Connection|Allow|X-Etcd-Index|X-Raft-Term)/
   const headers = (head?.headers ?? []).filter(([name]) => names.test(name))
   return [String(head?.status), ...headers.map(([name, value]) => `${name}: ${value}`), body]
 }
 
-function answers(
-  member: LoneMember,
+function sendAll(
+  member: InProcessMember,
   requests: readonly (readonly [method: string, path: string, body?: string])[],
   port: keyof typeof PORTS = 'client',
 ): readonly (readonly string[])[] {
   return requests.map(([method, path, body]) => {
-    return shown(member.ask({ method, path, ...(body === undefined ? {} : { body }) }, port))
+    return summarize(
+      member.request({ method, path, ...(body === undefined ? {} : { body }) }, port),
+    )
   })
 }
 
-test('HEAD gets the head only, with the length of the body, and long bodies leave in chunks', () => {
-  const member = new LoneMember([], [])
+test('responds to HEAD with Content-Length but no body, and chunks long bodies', () => {
+  const member = new InProcessMember([], [])
   const long = 'v'.repeat(2100)
 
   expect(
-    answers(member, [
+    sendAll(member, [
       ['PUT', '/v2/keys/a?noValueOnSuccess=true', 'value=1'],
       ['HEAD', '/v2/keys/a?quorum=true'],
       ['HEAD', '/v2/keys/none'],
@@ -50,20 +52,20 @@ test('HEAD gets the head only, with the length of the body, and long bodies leav
   ])
 })
 
-test('a fresh member has counted what it did itself', () => {
-  const { body } = new LoneMember([], []).ask({ method: 'GET', path: '/v2/stats/store' })
+test('counts its own startup operations in the store statistics', () => {
+  const { body } = new InProcessMember([], []).request({ method: 'GET', path: '/v2/stats/store' })
 
   expect(JSON.parse(body)).toMatchObject({ getsFail: 1, setsSuccess: 2, createSuccess: 1 })
 })
 
-test('the peer port knows members, version and promotions', () => {
-  const member = new LoneMember([], [])
+test('serves /members, /version and /members/promote on the peer port', () => {
+  const member = new InProcessMember([], [])
   const text = 'Content-Type: text/plain; charset=utf-8'
-  const lone =
+  const memberList =
     '[{"id":13195394291058371180,"peerURLs":["http://127.0.0.1:2380"],"name":"default","clientURLs":["http://127.0.0.1:2379"]}]\n'
 
   expect(
-    answers(
+    sendAll(
       member,
       [
         ['GET', '/members'],
@@ -77,7 +79,7 @@ test('the peer port knows members, version and promotions', () => {
       'peer',
     ),
   ).toEqual([
-    ['200', 'Content-Type: application/json', 'Content-Length: 123', lone],
+    ['200', 'Content-Type: application/json', 'Content-Length: 123', memberList],
     ['405', 'Allow: GET', text, 'Content-Length: 19', 'Method Not Allowed\n'],
     [
       '200',
@@ -92,20 +94,20 @@ test('the peer port knows members, version and promotions', () => {
   ])
 })
 
-test('a member without a quorum says so in three ways', () => {
-  const member = new LoneMember([], [])
+test('times out writes, fails /health and reports no leader without a quorum', () => {
+  const member = new InProcessMember([], [])
   const body = '{"peerURLs":["http://127.0.0.1:9"]}'
   const headers = { 'Content-Type': 'application/json' }
-  const added = member.ask({ method: 'POST', path: '/v2/members', headers, body })
+  const added = member.request({ method: 'POST', path: '/v2/members', headers, body })
 
   expect(added.head?.status).toBe(201)
   const before = member.nowUs
-  expect(member.ask({ method: 'PUT', path: '/v2/keys/a', body: 'value=1' }).body).toBe(
+  expect(member.request({ method: 'PUT', path: '/v2/keys/a', body: 'value=1' }).body).toBe(
     '{"errorCode":300,"message":"Raft Internal Error","cause":"etcdserver: request timed out","index":0}\n',
   )
   expect(member.nowUs - before).toBe(7_000_000)
-  expect(member.ask({ method: 'GET', path: '/health' }).body).toBe('{"health":"false"}\n')
-  expect(member.ask({ method: 'GET', path: '/v2/members/leader' }).body).toBe(
+  expect(member.request({ method: 'GET', path: '/health' }).body).toBe('{"health":"false"}\n')
+  expect(member.request({ method: 'GET', path: '/v2/members/leader' }).body).toBe(
     '{"message":"During election"}',
   )
 })

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { readTarget } from '../../../../src/etcd/server/api/request-target.ts'
+import { parseRequestTarget } from '../../../../src/etcd/server/api/request-target.ts'
 
-test('escapes are bytes, a plus is a plus, and the query stays as it is', () => {
-  expect(readTarget('/v2/keys/a%2Fb%20c+d?x=%zz')).toEqual({
+test('unescapes the path, keeps plus signs and leaves the query unchanged', () => {
+  expect(parseRequestTarget('/v2/keys/a%2Fb%20c+d?x=%zz')).toEqual({
     kind: 'target',
     path: '/v2/keys/a/b c+d',
     query: 'x=%zz',
@@ -17,21 +17,21 @@ test.each([
   ['/v2/keys/%2e%2e/up', '/v2/up'],
   ['/../..', '/'],
   ['/v2/keys/./%C3%BC%3f!?wait=true', '/v2/keys/%C3%BC%3F%21?wait=true'],
-])('%s has moved to %s', (asked, location) => {
-  expect(readTarget(asked)).toEqual({ kind: 'moved', location })
+])('redirects %s to %s', (target, location) => {
+  expect(parseRequestTarget(target)).toEqual({ kind: 'moved', location })
 })
 
-test.each(['/%zz', '/a%', '/a%4'])('%s is malformed', (asked) => {
-  expect(readTarget(asked)).toEqual({ kind: 'malformed' })
+test.each(['/%zz', '/a%', '/a%4'])('rejects %s as malformed', (target) => {
+  expect(parseRequestTarget(target)).toEqual({ kind: 'malformed' })
 })
 
-test('whoever follows a redirect arrives', () => {
+test('redirects at most once', () => {
   const segments = fc.array(fc.constantFrom('', '.', '..', 'a', '%2e', 'b%20c'), { maxLength: 6 })
 
   fc.assert(
     fc.property(segments, (parts) => {
-      const first = readTarget(`/${parts.join('/')}`)
-      const second = first.kind === 'moved' ? readTarget(first.location) : first
+      const first = parseRequestTarget(`/${parts.join('/')}`)
+      const second = first.kind === 'moved' ? parseRequestTarget(first.location) : first
       expect(second.kind).toBe('target')
     }),
   )

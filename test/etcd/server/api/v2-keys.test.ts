@@ -1,15 +1,18 @@
 import { expect, test } from 'vitest'
-import { readKeysRequest } from '../../../../src/etcd/server/api/v2-keys.ts'
+import { parseKeysRequest } from '../../../../src/etcd/server/api/v2-keys.ts'
 import { parseForm } from '../../../../src/etcd/shared/form.ts'
 
 const NOW_US = 1_700_000_000_000_000
 
-function read(query: string, method = 'PUT') {
-  return readKeysRequest({ method, form: parseForm(query), nowUs: NOW_US })
+function parse(query: string, method = 'PUT') {
+  return parseKeysRequest({ method, form: parseForm(query), nowUs: NOW_US })
 }
 
-/** Everything wrong at once; what is refused first is put right, one after the other. */
-const IN_ORDER = [
+/**
+ * Invalid parameters in validation order. Each test sends a suffix of this list and expects its
+ * first error.
+ */
+const INVALID_PARAMS = [
   ['prevIndex=x', 203, 'invalid value for "prevIndex"'],
   ['waitIndex=-1', 203, 'invalid value for "waitIndex"'],
   ['recursive=', 209, 'invalid value for "recursive"'],
@@ -25,32 +28,32 @@ const IN_ORDER = [
   ['refresh=x', 209, 'invalid value for refresh'],
 ] as const
 
-test.each(IN_ORDER.map((wrong, position) => [position, ...wrong] as const))(
-  'check %i finds %s',
+test.each(INVALID_PARAMS.map((invalid, position) => [position, ...invalid] as const))(
+  "validates parameters in upstream's order (%i: %s)",
   (position, _, code, cause) => {
-    const query = IN_ORDER.slice(position)
+    const query = INVALID_PARAMS.slice(position)
       .map(([text]) => text)
       .join('&')
 
-    expect(read(query)).toEqual({ kind: 'refused', code, cause })
+    expect(parse(query)).toEqual({ kind: 'invalid', code, cause })
   },
 )
 
-test.each(['PUT', 'POST', 'DELETE', 'HEAD'])('%s cannot wait', (method) => {
+test.each(['PUT', 'POST', 'DELETE', 'HEAD'])('rejects wait=true on %s', (method) => {
   const cause = '"wait" can only be used with GET requests'
 
-  expect(read('wait=true&prevValue=', method)).toEqual({ kind: 'refused', code: 209, cause })
+  expect(parse('wait=true&prevValue=', method)).toEqual({ kind: 'invalid', code: 209, cause })
 })
 
 test.each([
   ['refresh=1&value=v&ttl=3', 211, 'A value was provided on a refresh'],
   ['refresh=1&value=&ttl=', 212, 'No TTL value set'],
-] as const)('%s is refused', (query, code, cause) => {
-  expect(read(query)).toEqual({ kind: 'refused', code, cause })
+] as const)('rejects %s', (query, code, cause) => {
+  expect(parse(query)).toEqual({ kind: 'invalid', code, cause })
 })
 
-test('nothing given means nothing wanted', () => {
-  expect(read('')).toEqual({
+test('uses defaults when no parameters are given', () => {
+  expect(parse('')).toEqual({
     kind: 'request',
     request: {
       value: '',
@@ -74,16 +77,16 @@ test('nothing given means nothing wanted', () => {
 test.each([
   ['0', 0],
   ['100', 100_000_000],
-  // Nanoseconds of 64 bits wrap around.
+  // The expiration time overflows int64 nanoseconds.
   ['18446744073', -709_552],
   ['18446744074', 290_448],
   ['18446744073709551615', -1_000_000],
-])('ttl=%s ends %i µs from now', (ttl, offset) => {
-  const reading = read(`ttl=${ttl}`)
+])('ttl=%s expires %i µs from now', (ttl, offset) => {
+  const parsed = parse(`ttl=${ttl}`)
 
-  expect(reading.kind === 'request' && reading.request.expirationUs).toBe(NOW_US + offset)
+  expect(parsed.kind === 'request' && parsed.request.expirationUs).toBe(NOW_US + offset)
 })
 
-test('numbers of more than 64 bits are none', () => {
-  expect(read('ttl=18446744073709551616').kind).toBe('refused')
+test('rejects a TTL that exceeds 64 bits', () => {
+  expect(parse('ttl=18446744073709551616').kind).toBe('invalid')
 })

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { jsonComplaint } from '../../../../src/base/go/json-syntax.ts'
-import { readMembersRequest } from '../../../../src/etcd/server/api/v2-members.ts'
+import { validateGoJson } from '../../../../src/base/go/json-syntax.ts'
+import { parseMembersRequest } from '../../../../src/etcd/server/api/v2-members.ts'
 
-function read(body: string, type = 'application/json') {
-  return readMembersRequest({
+function parse(body: string, type = 'application/json') {
+  return parseMembersRequest({
     method: 'POST',
     path: '',
     headers: [['Content-Type', type]],
@@ -14,13 +14,13 @@ function read(body: string, type = 'application/json') {
 
 test.each([
   '{"peerURLs":["http://b:2","http://a:1"]}',
-  '{"PEERURLS":["http://b:2"," http://a:1 "],"name":"passed over"}',
+  '{"PEERURLS":["http://b:2"," http://a:1 "],"name":"ignored"}',
   '{"peerURLs":["http://c:3"],"peerurls":["http://b:2","http://a:1"]}',
-])('%s names two URLs', (body) => {
+])('parses two sorted peer URLs from %s', (body) => {
   const urls = ['http://a:1', 'http://b:2']
 
-  expect(read(body)).toEqual({ kind: 'urls', urls })
-  expect(read(body, 'Application/JSON; charset=utf-8')).toEqual({ kind: 'urls', urls })
+  expect(parse(body)).toEqual({ kind: 'urls', urls })
+  expect(parse(body, 'Application/JSON; charset=utf-8')).toEqual({ kind: 'urls', urls })
 })
 
 test.each([
@@ -54,12 +54,12 @@ test.each([
   ],
   ['{"peerURLs":null}', 'no valid URLs given'],
   ['{"peerURLs":[null]}', 'URL scheme must be http, https, unix, or unixs: '],
-])('%s is refused: %s', (body, message) => {
-  expect(read(body)).toEqual({ kind: 'refused', status: 400, message })
+])('rejects %s with: %s', (body, message) => {
+  expect(parse(body)).toEqual({ kind: 'invalid', status: 400, message })
 })
 
-test('what is no JSON to Go is none to JavaScript, and the other way round', () => {
-  const pieces = fc.constantFrom(
+test('the Go JSON scanner and JSON.parse accept the same inputs', () => {
+  const tokens = fc.constantFrom(
     '{',
     '}',
     '[',
@@ -74,7 +74,7 @@ test('what is no JSON to Go is none to JavaScript, and the other way round', () 
     'e',
     'null',
   )
-  const broken = fc.array(pieces, { maxLength: 8 }).map((parts) => parts.join(''))
+  const tokenSequences = fc.array(tokens, { maxLength: 8 }).map((parts) => parts.join(''))
   const isJson = (text: string): boolean => {
     try {
       JSON.parse(text)
@@ -85,8 +85,8 @@ test('what is no JSON to Go is none to JavaScript, and the other way round', () 
   }
 
   fc.assert(
-    fc.property(fc.oneof(broken, fc.json()), (text) => {
-      expect(jsonComplaint(text) === undefined).toBe(isJson(text))
+    fc.property(fc.oneof(tokenSequences, fc.json()), (text) => {
+      expect(validateGoJson(text) === undefined).toBe(isJson(text))
     }),
   )
 })

@@ -1,24 +1,24 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../../src/base/time.ts'
-import { requestsOf } from './v3-messages.ts'
+import { gatewayRequestArbitrary } from './v3-messages.ts'
 import { startMembers } from './v3-world.ts'
 
-/** What is known to end members is another matter. */
+/** Excludes the endpoints that are known to crash or remove a member. */
 const isHarmless = (path: string): boolean =>
   !/member\/(update|remove)|alarm|role\/grant/.test(path)
 
-const request = requestsOf(isHarmless, { isOdd: true })
+const request = gatewayRequestArbitrary(isHarmless, { allowInvalid: true })
 
-test('no request of any shape ends a member or the run', () => {
+test('survives arbitrary v3 requests without unexpected panics or invariant violations', () => {
   fc.assert(
     fc.property(fc.array(request, { minLength: 100, maxLength: 200 }), (requests) => {
       const run = startMembers(1)
       for (const [position, [path, body]] of requests.entries()) {
         run.apply({
-          kind: 'relay',
+          kind: 'raw-request',
           id: `r${position}`,
-          via: 'operator',
+          from: 'operator',
           to: { host: '10.0.0.1', port: 2379 },
           method: 'POST',
           path: `/v3${path}`,
@@ -29,7 +29,7 @@ test('no request of any shape ends a member or the run', () => {
       }
       run.runUntil(run.now + seconds(10))
 
-      // A transaction may do what ends real members, too.
+      // Some txns also crash real etcd.
       const panics = [...run.trace.of(new Set(['journal.line']))].flatMap(({ event }) =>
         event.kind === 'journal.line' && event.text.startsWith('panic: ') ? [event.text] : [],
       )

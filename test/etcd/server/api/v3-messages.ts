@@ -1,61 +1,78 @@
 import fc from 'fast-check'
-import { fieldsOf, type PlannedField } from '../../../../src/etcd/api/field-descriptors.ts'
-import { METHOD_AT, METHODS } from '../../../../src/etcd/api/methods.ts'
+import { type FieldDescriptor, fieldsOf } from '../../../../src/etcd/api/field-descriptors.ts'
+import { METHOD_BY_GATEWAY_PATH, METHODS } from '../../../../src/etcd/api/methods.ts'
 import type { MessageName } from '../../../../src/etcd/api/schema.ts'
 
-const FITTING = {
+const VALID = {
   bytes: fc.constantFrom('', 'AA==', 'YQ==', 'Yg==', 'YWI=', '/w=='),
   number: fc.constantFrom(0, 1, 2, 3, 4, -1, '7', 100),
   text: fc.constantFrom('', 'root', 'a', 'b', '\0ü<>&'),
 }
-const ODD = {
+const INVALID = {
   bytes: fc.constantFrom('bad', 'Y Q=', 5, null, [97], {}),
   number: fc.constantFrom('9223372036854775807', 1e300, 2.5, 'x', '', ' 5', '0x1', null, {}),
   text: fc.constantFrom(3, null, {}),
 }
 
-/** Of these messages one field is set: Go reads several in no order. */
-const UNIONS: Partial<Readonly<Record<MessageName, readonly string[]>>> = {
+/** The oneof fields. Only one is generated, because Go decodes several in an unspecified order. */
+const ONEOFS: Partial<Readonly<Record<MessageName, readonly string[]>>> = {
   RequestOp: ['requestRange', 'requestPut', 'requestDeleteRange', 'requestTxn'],
   Compare: ['version', 'createRevision', 'modRevision', 'value', 'lease'],
 }
 
-function contentOf({ type, message, values }: PlannedField, isOdd: boolean, depth: number) {
+function valueArbitrary(
+  { type, message, values }: FieldDescriptor,
+  allowInvalid: boolean,
+  depth: number,
+) {
   if (message !== undefined)
-    return depth > 2 ? fc.constant({}) : messageOf(message, isOdd, depth + 1)
-  if (type === 'bool') return isOdd ? fc.oneof(fc.boolean(), ODD.number) : fc.boolean()
-  if (values !== undefined) return isOdd ? fc.constantFrom(0, 1, 'UP', 9) : fc.constantFrom(0, 1, 2)
+    return depth > 2 ? fc.constant({}) : messageArbitrary(message, allowInvalid, depth + 1)
+  if (type === 'bool') return allowInvalid ? fc.oneof(fc.boolean(), INVALID.number) : fc.boolean()
+  if (values !== undefined)
+    return allowInvalid ? fc.constantFrom(0, 1, 'UP', 9) : fc.constantFrom(0, 1, 2)
   const kind = type === 'bytes' ? 'bytes' : type === 'string' ? 'text' : 'number'
-  return isOdd ? fc.oneof<fc.Arbitrary<unknown>[]>(FITTING[kind], ODD[kind]) : FITTING[kind]
+  return allowInvalid ? fc.oneof<fc.Arbitrary<unknown>[]>(VALID[kind], INVALID[kind]) : VALID[kind]
 }
 
-/** A message with some of its fields; with odd values it need not be one. */
-function messageOf(name: MessageName, isOdd: boolean, depth = 0): fc.Arbitrary<unknown> {
-  const union = UNIONS[name] ?? []
-  const arbitraryOf = (field: PlannedField) => {
-    const value = contentOf(field, isOdd, depth)
+/**
+ * Generates a message with a subset of its fields. With `allowInvalid`, values may have the wrong
+ * type.
+ */
+function messageArbitrary(
+  name: MessageName,
+  allowInvalid: boolean,
+  depth = 0,
+): fc.Arbitrary<unknown> {
+  const union = ONEOFS[name] ?? []
+  const arbitraryOf = (field: FieldDescriptor) => {
+    const value = valueArbitrary(field, allowInvalid, depth)
     return [field.name, field.isList ? fc.array(value, { maxLength: 3 }) : value] as const
   }
   const fields = fieldsOf(name)
-  const usual = fields.filter(({ property }) => !union.includes(property)).map(arbitraryOf)
-  const whole = fc.record(Object.fromEntries(usual), { requiredKeys: [] })
+  const regular = fields.filter(({ property }) => !union.includes(property)).map(arbitraryOf)
+  const base = fc.record(Object.fromEntries(regular), { requiredKeys: [] })
   const choices = fields.filter(({ property }) => union.includes(property)).map(arbitraryOf)
-  if (choices.length === 0) return whole
-  const one = fc
+  if (choices.length === 0) return base
+  const oneofField = fc
     .constantFrom(...choices)
     .chain(([field, value]) => value.map((content) => ({ [field]: content })))
-  return fc.tuple(whole, one).map(([rest, chosen]) => ({ ...rest, ...chosen }))
+  return fc.tuple(base, oneofField).map(([rest, chosen]) => ({ ...rest, ...chosen }))
 }
 
-/** Requests to the JSON gateway, at paths that pass: path below `/v3`, and body. */
-export function requestsOf(
-  isWanted: (path: string) => boolean,
-  { isOdd }: { readonly isOdd: boolean },
+/**
+ * Generates JSON gateway requests, as a path below `/v3` and a body, for the paths that pass the
+ * filter.
+ */
+export function gatewayRequestArbitrary(
+  includePath: (path: string) => boolean,
+  { allowInvalid }: { readonly allowInvalid: boolean },
 ): fc.Arbitrary<readonly [path: string, body: string]> {
   return fc
-    .constantFrom(...[...METHOD_AT].filter(([path]) => isWanted(path)))
+    .constantFrom(...[...METHOD_BY_GATEWAY_PATH].filter(([path]) => includePath(path)))
     .chain(([path, method]) => {
-      const body = messageOf(METHODS[method][0], isOdd).map((message) => JSON.stringify(message))
+      const body = messageArbitrary(METHODS[method][0], allowInvalid).map((message) =>
+        JSON.stringify(message),
+      )
       return fc.tuple(fc.constant(path), body)
     })
 }

@@ -1,24 +1,24 @@
 import { seconds } from '../../../../src/base/time.ts'
 import type { MethodName, RequestOf } from '../../../../src/etcd/api/methods.ts'
-import type { Draft } from '../../../../src/etcd/api/schema.ts'
-import { readV3Answer, type V3Answer, v3Call } from '../../../../src/etcd/client/v3-call.ts'
+import type { MessageInit } from '../../../../src/etcd/api/schema.ts'
+import { parseV3Response, type V3Response, v3Call } from '../../../../src/etcd/client/v3-call.ts'
 import { Simulation } from '../../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../../src/harness/scenario/build.ts'
 
-const SETTLED = seconds(12)
+const STARTUP_US = seconds(12)
 
-/** The simulated members `m1`, `m2` ... lead and follow, and nobody has asked them anything. */
+/** Starts members `m1`, `m2`, ... and runs until they have elected a leader. */
 export function startMembers(
   count: number,
   flags: readonly string[] = [],
   bugs: readonly string[] = [],
 ): Simulation {
-  const names = Array.from({ length: count }, (_, place) => `m${place + 1}`)
+  const names = Array.from({ length: count }, (_, index) => `m${index + 1}`)
   const ipOf = (name: string): string => `10.0.0.${name.slice(1)}`
   const cluster = names.map((name) => `${name}=http://${ipOf(name)}:2380`).join(',')
-  const story = scenario({
+  const config = scenario({
     title: 'Members of version 3',
-    edition: '3.4',
+    'etcd-version': '3.4',
     seed: 'v3',
     machines: names.map((name) => ({ name, 'private-ipv4': ipOf(name), bare: true })),
     steps: names.map((name) => {
@@ -35,59 +35,63 @@ export function startMembers(
       return { at: '0s', do: { start: { machine: name, args } } }
     }),
     bugs: [...bugs],
-    ends: '1h',
+    duration: '1h',
   })
-  const run = Simulation.start(story)
-  run.runUntil(SETTLED)
+  const run = Simulation.start(config)
+  run.runUntil(STARTUP_US)
   return run
 }
 
 let calls = 0
 
-/** A call that is under way. */
-export interface Asked<M extends MethodName> {
+/** An in-flight v3 call. */
+export interface PendingCall<M extends MethodName> {
   readonly id: string
-  /** What has come so far. */
-  readonly heard: () => V3Answer<M>
-  readonly isOver: () => boolean
+  /** Returns the response received so far. */
+  readonly received: () => V3Response<M>
+  readonly isDone: () => boolean
 }
 
-/** Begins a call. */
-export function begin<M extends MethodName>(
+/** Starts a v3 call without advancing time. */
+export function startCall<M extends MethodName>(
   run: Simulation,
   member: string,
   method: M,
-  message: Draft<RequestOf<M>>,
-): Asked<M> {
+  message: MessageInit<RequestOf<M>>,
+): PendingCall<M> {
   calls += 1
   const id = `ask-${calls}`
-  let [body, isOver] = ['', false]
-  const take = ({ event }: { readonly event: { readonly id: string; readonly body: string } }) => {
+  let [body, isDone] = ['', false]
+  const onChunk = ({
+    event,
+  }: {
+    readonly event: { readonly id: string; readonly body: string }
+  }) => {
     if (event.id === id) body += event.body
   }
-  const end = ({ event }: { readonly event: { readonly id: string } }): void => {
+  const onEnd = ({ event }: { readonly event: { readonly id: string } }): void => {
     if (event.id !== id) return
-    isOver = true
-    run.off('client.chunk', take)
-    run.off('client.responded', end)
-    run.off('client.failed', end)
+    isDone = true
+    run.off('client.chunk', onChunk)
+    run.off('client.responded', onEnd)
+    run.off('client.failed', onEnd)
   }
-  run.on('client.chunk', take)
-  run.on('client.responded', end)
-  run.on('client.failed', end)
+  run.on('client.chunk', onChunk)
+  run.on('client.responded', onEnd)
+  run.on('client.failed', onEnd)
   const to = { host: `10.0.0.${member.slice(1)}`, port: 2379 }
-  run.apply(v3Call({ id, via: 'operator', to, method, messages: [message], isOpen: true }))
-  return { id, heard: () => readV3Answer(method, body), isOver: () => isOver }
+  run.apply(v3Call({ id, from: 'operator', to, method, messages: [message], isOpen: true }))
+  return { id, received: () => parseV3Response(method, body), isDone: () => isDone }
 }
 
-/** Makes a call, and lets time pass until it is answered. */
-export function ask<M extends MethodName>(
+/** Makes a v3 call and advances time until it completes, for at most 20 s. */
+export function callRpc<M extends MethodName>(
   run: Simulation,
   member: string,
   method: M,
-  message: Draft<RequestOf<M>>,
-): V3Answer<M> {
-  const asked = begin(run, member, method, message)
-  run.runUntil(asked.isOver, { by: run.now + seconds(20) })
-  return asked.heard()
+  message: MessageInit<RequestOf<M>>,
+): V3Response<M> {
+  const pending = startCall(run, member, method, message)
+  run.runUntil(pending.isDone, { by: run.now + seconds(20) })
+  return pending.received()
 }

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest'
 import {
-  foundersOf,
-  judgeCluster,
+  createInitialMembers,
+  matchExistingCluster,
   type UrlsMap,
 } from '../../../../src/etcd/server/boot/bootstrap-mode.ts'
 import type { Member } from '../../../../src/etcd/server/member.ts'
 
 const url = (host: number, port = 2380) => [`http://10.0.0.${host}:${port}`]
-const listOf = (urls: UrlsMap) => foundersOf(urls, 'etcd-cluster')
+const listOf = (urls: UrlsMap) => createInitialMembers(urls, 'etcd-cluster')
 
 const running = ['a1', 'b2', 'c3'].map(
   (id, position): Member => ({
@@ -18,38 +18,41 @@ const running = ['a1', 'b2', 'c3'].map(
     isLearner: false,
   }),
 )
-const found = { clusterId: 'cafe', members: running }
+const existing = { clusterId: 'cafe', members: running }
 
 // Source: etcd v3.4.23, membership/cluster.go, ValidateClusterAndAssignIDs; recording 08a.
-describe('a member that joins a running cluster', () => {
-  test('takes over the id that stands beside its URLs, whatever the others are called', () => {
+describe('joining an existing cluster', () => {
+  test('takes the ID of the member with the same peer URLs, regardless of names', () => {
     const urls = new Map([
       ['mine', url(2)],
       ['x', url(3)],
       ['y', url(1)],
     ])
 
-    expect(judgeCluster('mine', listOf(urls), found)).toEqual({ kind: 'fits', id: 'b2' })
+    expect(matchExistingCluster('mine', listOf(urls), existing)).toEqual({
+      kind: 'match',
+      id: 'b2',
+    })
   })
 
-  test('must list as many members as there are', () => {
-    const verdict = judgeCluster('mine', listOf(new Map([['mine', url(1)]])), found)
+  test('fails if the member count differs', () => {
+    const result = matchExistingCluster('mine', listOf(new Map([['mine', url(1)]])), existing)
 
-    expect(verdict).toMatchObject({ why: expect.stringMatching(/: member count is unequal$/) })
+    expect(result).toMatchObject({ reason: expect.stringMatching(/: member count is unequal$/) })
   })
 
-  test('is told which member it does not list, and what stands last by id in its own list', () => {
+  test('names the unmatched member and compares it with the last local member by ID', () => {
     const urls = new Map([
       ['mine', url(1)],
       ['x', url(2)],
       ['y', url(4)],
     ])
 
-    const verdict = judgeCluster('mine', listOf(urls), found)
+    const result = matchExistingCluster('mine', listOf(urls), existing)
 
     expect(listOf(urls).at(-1)?.peerUrls).toEqual(url(2))
-    expect(verdict).toMatchObject({
-      why: expect.stringContaining(
+    expect(result).toMatchObject({
+      reason: expect.stringContaining(
         'RemovedMemberIDs:[]}: PeerURLs: no match found for existing member ' +
           '(c3, [http://10.0.0.3:2380]), last resolver error ' +
           '(resolved urls: "http://10.0.0.3:2380" != "http://10.0.0.2:2380")',

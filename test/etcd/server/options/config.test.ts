@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type Config, readConfig } from '../../../../src/etcd/server/options/config.ts'
+import { type Config, parseEtcdConfig } from '../../../../src/etcd/server/options/config.ts'
 import type { OutputLine } from '../../../../src/etcd/server/options/output-line.ts'
 
 interface Sources {
@@ -10,19 +10,19 @@ interface Sources {
 }
 
 const read = ({ args = [], env = {}, files = {} }: Sources) =>
-  readConfig({ args, env: new Map(Object.entries(env)), files: (path) => files[path] })
+  parseEtcdConfig({ args, env: new Map(Object.entries(env)), files: (path) => files[path] })
 
 function configOf(sources: Sources): Config | undefined {
-  const reading = read(sources)
-  return reading.kind === 'config' ? reading.config : undefined
+  const result = read(sources)
+  return result.kind === 'config' ? result.config : undefined
 }
 
-/** The reason inside of "error verifying flags, REASON. See 'etcd --help'.". */
-function refusalOf(sources: Sources): string | undefined {
-  const texts = read(sources).lines.map((line: OutputLine) => line.text)
-  const [, why] =
-    /^error verifying flags, (.*)\. See 'etcd --help'\.$/.exec(texts.at(-1) ?? '') ?? []
-  return why
+/** Extracts REASON from "error verifying flags, REASON. See 'etcd --help'.". */
+function validationError(sources: Sources): string | undefined {
+  const lines = read(sources).lines.map((line: OutputLine) => line.text)
+  const [, reason] =
+    /^error verifying flags, (.*)\. See 'etcd --help'\.$/.exec(lines.at(-1) ?? '') ?? []
+  return reason
 }
 
 const WITHOUT_TLS = {
@@ -31,7 +31,7 @@ const WITHOUT_TLS = {
   trustedCaFile: '',
 }
 
-test('without any flag a member called default founds a cluster of its own on localhost', () => {
+test('defaults to a single-member cluster named "default" on localhost', () => {
   expect(configOf({})).toEqual({
     name: 'default',
     dataDir: 'default.etcd',
@@ -70,14 +70,14 @@ test('without any flag a member called default founds a cluster of its own on lo
     isV2Enabled: false,
     v3: {
       isGatewayEnabled: true,
-      mostRequestBytes: 1_572_864,
-      mostOperations: 128,
+      maxRequestBytes: 1_572_864,
+      maxTxnOps: 128,
       quotaBytes: 2 * 1024 ** 3,
       watchProgressUs: 600_000_000,
       checkpoints: 'none',
       compaction: null,
       corruptCheckUs: 0,
-      isStartChecked: false,
+      isInitialCorruptCheckEnabled: false,
     },
     isNewClusterForced: false,
     isInitialElectionTickAdvance: true,
@@ -90,7 +90,7 @@ test('without any flag a member called default founds a cluster of its own on lo
   })
 })
 
-test('a variable says what its flag would say', () => {
+test('an environment variable is equivalent to its flag', () => {
   fc.assert(
     fc.property(
       fc.constantFrom('name', 'data-dir', 'initial-cluster-token', 'discovery'),
@@ -106,7 +106,7 @@ test('a variable says what its flag would say', () => {
   )
 })
 
-test('the default list of members follows a given name and all advertised URLs', () => {
+test('derives the default initial cluster from --name and the advertised peer URLs', () => {
   const urls = 'http://10.0.0.1:2,http://10.0.0.1:1'
 
   expect(
@@ -114,18 +114,18 @@ test('the default list of members follows a given name and all advertised URLs',
   ).toBe('a=http://10.0.0.1:1,a=http://10.0.0.1:2')
 })
 
-test('discovery takes the place of the default list of members', () => {
+test('--discovery clears the default initial cluster', () => {
   expect(configOf({ args: ['--discovery=http://x/y'] })?.initialCluster).toBe('')
 })
 
-test('the first check that fails is told', () => {
+test('reports the first validation error', () => {
   const listen = '--listen-peer-urls=http://node1:2380'
   const times = '--heartbeat-interval=0'
 
-  expect(refusalOf({ args: [listen, times] })).toBe(
+  expect(validationError({ args: [listen, times] })).toBe(
     'expected IP in URL for binding (http://node1:2380)',
   )
-  expect(refusalOf({ args: [times] })).toBe('--heartbeat-interval must be >0 (set to 0ms)')
+  expect(validationError({ args: [times] })).toBe('--heartbeat-interval must be >0 (set to 0ms)')
 })
 
 test.each([
@@ -139,18 +139,18 @@ test.each([
   ],
   ['--auto-compaction-mode=never', 'unknown auto-compaction-mode "never"'],
   ['--logger=syslog', 'unknown logger option "syslog"'],
-])('%s is refused', (arg, why) => {
-  expect(refusalOf({ args: [arg] })).toBe(why)
+])('rejects %s', (arg, reason) => {
+  expect(validationError({ args: [arg] })).toBe(reason)
 })
 
 test.each(['http://[::1]:2380', 'http://[fd00::1.2.3.4]:2380', 'http://[1:2:3:4:5:6:7:8]:2380'])(
-  '%s is an address to listen on',
+  'accepts %s as a listen URL',
   (url) => {
     expect(configOf({ args: [`--listen-peer-urls=${url}`] })).toBeDefined()
   },
 )
 
-test('a file is all there is: flags and variables beside it count for nothing', () => {
+test('a configuration file overrides all flags and environment variables', () => {
   const text =
     'name: f\nheartbeat-interval: 50\nenable-v2: yes\nlisten-client-urls: http://1.2.3.4:1\n'
   const sources = { files: { 'c.yml': text }, env: { ETCD_NAME: 'e' } }
@@ -159,15 +159,15 @@ test('a file is all there is: flags and variables beside it count for nothing', 
   expect(config).toMatchObject({ name: 'f', tickUs: 50_000, isV2Enabled: true, electionTicks: 20 })
 })
 
-test('a variable can name the file', () => {
+test('reads the configuration file named by ETCD_CONFIG_FILE', () => {
   const files = { 'c.yml': 'name: f\n' }
 
   expect(configOf({ files, env: { ETCD_CONFIG_FILE: 'c.yml' } })?.name).toBe('f')
 })
 
-test('help is no error', () => {
-  const reading = read({ args: ['-h'] })
+test('-h prints the usage and exits with code 0', () => {
+  const result = read({ args: ['-h'] })
 
-  expect(reading).toMatchObject({ kind: 'exits', code: 0 })
-  expect(reading.lines[0]).toEqual({ stream: 'stderr', text: 'Usage:' })
+  expect(result).toMatchObject({ kind: 'exits', code: 0 })
+  expect(result.lines[0]).toEqual({ stream: 'stderr', text: 'Usage:' })
 })

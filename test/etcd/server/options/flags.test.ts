@@ -1,37 +1,37 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { readFlags } from '../../../../src/etcd/server/options/flags.ts'
+import { parseEtcdFlags } from '../../../../src/etcd/server/options/flags.ts'
 
 const settingsOf = (...args: readonly string[]) => {
-  const reading = readFlags(args)
-  return reading.kind === 'flags' ? Object.fromEntries(reading.settings) : reading
+  const parsed = parseEtcdFlags(args)
+  return parsed.kind === 'flags' ? Object.fromEntries(parsed.settings) : parsed
 }
 
-const whyOf = (...args: readonly string[]) => {
-  const reading = readFlags(args)
-  return reading.kind === 'failed' ? reading.why : undefined
+const parseError = (...args: readonly string[]) => {
+  const parsed = parseEtcdFlags(args)
+  return parsed.kind === 'failed' ? parsed.reason : undefined
 }
 
-test('one dash or two, a value behind = or in the next word: all the same', () => {
+test('accepts one or two dashes, and a value after = or in the next argument', () => {
   const expected = { name: 'a', 'enable-v2': 'true' }
 
   expect(settingsOf('--name=a', '--enable-v2')).toEqual(expected)
   expect(settingsOf('-name', 'a', '-enable-v2=T')).toEqual(expected)
 })
 
-test('the next word is a value even if it looks like a flag', () => {
+test('takes the next argument as the value even if it looks like a flag', () => {
   expect(settingsOf('--name', '--debug')).toEqual({ name: '--debug' })
 })
 
-test('flags end at two dashes, at one, and at the first word without any', () => {
-  const words = (...args: readonly string[]) => {
-    const reading = readFlags(args)
-    return reading.kind === 'flags' ? reading.words : undefined
+test('stops parsing at "--", "-" or the first non-flag argument', () => {
+  const positionals = (...args: readonly string[]) => {
+    const parsed = parseEtcdFlags(args)
+    return parsed.kind === 'flags' ? parsed.positionals : undefined
   }
 
-  expect(words('--debug', '--', 'x', '--name=a')).toEqual(['x', '--name=a'])
-  expect(words('--debug', '-')).toEqual(['-'])
-  expect(words('--debug', 'false')).toEqual(['false'])
+  expect(positionals('--debug', '--', 'x', '--name=a')).toEqual(['x', '--name=a'])
+  expect(positionals('--debug', '-')).toEqual(['-'])
+  expect(positionals('--debug', 'false')).toEqual(['false'])
 })
 
 test.each([
@@ -48,11 +48,11 @@ test.each([
     ['--grpc-keepalive-timeout=5'],
     'invalid value "5" for flag -grpc-keepalive-timeout: parse error',
   ],
-])('%j is refused in the words of Go', (args, why) => {
-  expect(whyOf(...args)).toBe(why)
+])('rejects %j with the error message from Go', (args, message) => {
+  expect(parseError(...args)).toBe(message)
 })
 
-test('an exception adds no URL, and a URL that is set already takes none away', () => {
+test('an empty value or an already listed URL leaves a URL list unchanged', () => {
   const list = '--listen-client-urls=http://127.0.0.1:2, http://127.0.0.1:1'
   const both = { 'listen-client-urls': 'http://127.0.0.1:1,http://127.0.0.1:2' }
 
@@ -60,8 +60,8 @@ test('an exception adds no URL, and a URL that is set already takes none away', 
   expect(settingsOf(list, '--listen-client-urls=http://127.0.0.1:1')).toEqual(both)
 })
 
-test('a flag of older releases is taken with a warning', () => {
-  expect(readFlags(['--snapshot=anything']).lines).toEqual([
+test('accepts an obsolete flag with a warning', () => {
+  expect(parseEtcdFlags(['--snapshot=anything']).lines).toEqual([
     {
       level: 'W',
       package: 'pkg/flags',
@@ -70,7 +70,7 @@ test('a flag of older releases is taken with a warning', () => {
   ])
 })
 
-test('a number means the same in every base', () => {
+test('parses binary, octal and hex integers', () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), fc.constantFrom(2, 8, 16), (count, base) => {
       const prefix = { 2: '0b', 8: '0', 16: '0x' }[base] ?? ''

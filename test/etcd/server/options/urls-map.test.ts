@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseUrlsMap } from '../../../../src/etcd/server/options/urls-map.ts'
 
-test('a name may come several times; its URLs are sorted', () => {
+test('merges and sorts the URLs of a repeated name', () => {
   expect(parseUrlsMap('b=http://1.1.1.2:1,a=http://1.1.1.1:2,,b=http://1.1.1.1:1')).toEqual({
     kind: 'map',
     urls: new Map([
@@ -16,6 +16,6 @@ test.each([
   ['a=http://1.1.1.1', 'URL address does not have the form "host:port": http://1.1.1.1'],
   ['a=http://1.1.1.1:1/', 'URL must not contain a path: http://1.1.1.1:1/'],
   ['a=1.1.1.1:1', 'parse "1.1.1.1:1": first path segment in URL cannot contain colon'],
-])('%s is refused', (text, message) => {
+])('rejects %s', (text, message) => {
   expect(parseUrlsMap(text)).toEqual({ kind: 'error', message })
 })

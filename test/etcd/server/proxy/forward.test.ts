@@ -2,7 +2,9 @@ import { expect, test } from 'vitest'
 import { forwardedHeaders } from '../../../../src/etcd/server/proxy/forward.ts'
 import type { Headers, Method } from '../../../../src/sim/network/http.ts'
 
-/** As a member behind a proxy of Debian's etcd 3.4.23 received them; the requests are curl's. */
+/**
+ * The expected headers were captured behind a Debian etcd 3.4.23 proxy, with requests sent by curl.
+ */
 const forward = (method: Method, headers: Headers) =>
   forwardedHeaders({ method, path: '/v2/keys/a', headers, body: '' }, '127.0.0.1')
 
@@ -10,28 +12,37 @@ const HOST = ['Host', '127.0.0.1:24802'] as const
 const CURL = ['User-Agent', 'curl/7.88.1'] as const
 const ANY = ['Accept', '*/*'] as const
 const FORWARDED = ['X-Forwarded-For', '127.0.0.1'] as const
-const PACKED = ['Accept-Encoding', 'gzip'] as const
+const GZIP = ['Accept-Encoding', 'gzip'] as const
 
-test('a proxy says whom it asks for, and that it can unpack', () => {
-  expect(forward('GET', [HOST, CURL, ANY])).toEqual([HOST, CURL, ANY, FORWARDED, PACKED])
+test('adds X-Forwarded-For, and Accept-Encoding except for HEAD', () => {
+  expect(forward('GET', [HOST, CURL, ANY])).toEqual([HOST, CURL, ANY, FORWARDED, GZIP])
   expect(forward('HEAD', [HOST, CURL, ANY])).toEqual([HOST, CURL, ANY, FORWARDED])
 })
 
-test('earlier proxies stay in the list, and what is missing is added', () => {
+test('appends to an existing X-Forwarded-For and adds a default User-Agent', () => {
   const sent: Headers = [
-    ...([HOST, ANY, ['X-Forwarded-For', '1.2.3.4'], ['x-forwarded-for', '5.6.7.8']] as const),
-    ...([['TE', 'x'], PACKED, ['Content-Length', '7']] as const),
+    HOST,
+    ANY,
+    ['X-Forwarded-For', '1.2.3.4'],
+    ['x-forwarded-for', '5.6.7.8'],
+    ['TE', 'x'],
+    GZIP,
+    ['Content-Length', '7'],
     ['Content-Type', 'application/x-www-form-urlencoded'],
   ]
 
   expect(forward('PUT', sent)).toEqual([
-    ...[HOST, ['User-Agent', 'Go-http-client/1.1'], ['Content-Length', '7'], ANY, PACKED],
+    HOST,
+    ['User-Agent', 'Go-http-client/1.1'],
+    ['Content-Length', '7'],
+    ANY,
+    GZIP,
     ['Content-Type', 'application/x-www-form-urlencoded'],
     ['X-Forwarded-For', '1.2.3.4, 5.6.7.8, 127.0.0.1'],
   ])
 })
 
-test('headers of one hop stay behind, those that Connection names do not', () => {
+test('strips hop-by-hop headers but not those named in Connection', () => {
   const hop: Headers = [
     ['Connection', 'close, X-Foo'],
     ['X-Foo', '1'],
@@ -40,5 +51,5 @@ test('headers of one hop stay behind, those that Connection names do not', () =>
 
   const passed = forward('DELETE', [HOST, CURL, ANY, ...hop])
 
-  expect(passed).toEqual([HOST, CURL, ANY, ['X-Foo', '1'], FORWARDED, PACKED])
+  expect(passed).toEqual([HOST, CURL, ANY, ['X-Foo', '1'], FORWARDED, GZIP])
 })

@@ -1,16 +1,19 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
-import { DEAF } from '../../../world/runtime/toy.ts'
-import { TalkingWorld } from '../http-world.ts'
+import { NULL_SINK } from '../../../world/runtime/toy.ts'
+import { TransportWorld } from '../http-world.ts'
 
 const ALL = ['a', 'b', 'c'] as const
 
-/** As many numbers without a gap as were heard, beginning with the first one heard. */
-const unbroken = (heard: readonly number[]) =>
-  heard.map((_, position) => (heard[0] ?? 0) + position)
+/**
+ * Returns the consecutive numbers that `received` would contain if no message were lost or
+ * reordered.
+ */
+const consecutive = (received: readonly number[]) =>
+  received.map((_, position) => (received[0] ?? 0) + position)
 
-test('members that dial each other hold four streams per pair, and messages come in order', () => {
-  const world = new TalkingWorld().start(ALL).run(seconds(3))
+test('each pair of members establishes four streams and delivers messages in order', () => {
+  const world = new TransportWorld().start(ALL).run(seconds(3))
 
   const established = world.lines('a', /established/)
   expect([...established].sort()).toEqual(
@@ -23,29 +26,29 @@ test('members that dial each other hold four streams per pair, and messages come
   )
   expect(world.active('a')).toBe('bbbb cccc')
   for (const from of ['bbbb', 'cccc']) {
-    const heard = world.heard('a', from)
-    expect(heard.length).toBeGreaterThan(25)
-    expect(heard).toEqual(unbroken(heard))
+    const received = world.received('a', from)
+    expect(received.length).toBeGreaterThan(25)
+    expect(received).toEqual(consecutive(received))
   }
 })
 
-test('a message is one packet, and the rest of an idle second costs little', () => {
-  const world = new TalkingWorld().start(ALL).run(seconds(3)).forget().run(seconds(20))
+test('each message takes one packet, with little overhead from heartbeats and probes', () => {
+  const world = new TransportWorld().start(ALL).run(seconds(3)).clearEvents().run(seconds(20))
 
   const messages = ALL.length * 2 * 10 * 20
   expect(world.tape.packets).toBeLessThan(messages + 20 * 20)
 })
 
-test('appends take their own stream, and the other one while theirs is down', () => {
-  const world = new TalkingWorld().start(ALL, { KIND: 'app' }).run(seconds(3))
+test('delivers MsgApp messages in order without losing a stream', () => {
+  const world = new TransportWorld().start(ALL, { KIND: 'app' }).run(seconds(3))
 
-  const heard = world.heard('b', 'aaaa')
-  expect(heard).toEqual(unbroken(heard))
+  const received = world.received('b', 'aaaa')
+  expect(received).toEqual(consecutive(received))
   expect(world.lines('b', /lost/)).toEqual([])
 })
 
-test('a process that dies makes its peers inactive at once; its streams fail at the fourth write', () => {
-  const world = new TalkingWorld().start(ALL).run(seconds(3)).forget()
+test('a killed peer becomes inactive, and both its readers and writers are lost', () => {
+  const world = new TransportWorld().start(ALL).run(seconds(3)).clearEvents()
 
   world.signal('c', 'SIGKILL').run(seconds(9))
 
@@ -63,23 +66,23 @@ test('a process that dies makes its peers inactive at once; its streams fail at 
   )
 })
 
-test('a process that is started again is found within a few redials', () => {
-  const world = new TalkingWorld().start(ALL).run(seconds(3))
-  world.signal('c', 'SIGKILL').run(seconds(9)).forget()
+test('reconnects to a restarted peer within a second', () => {
+  const world = new TransportWorld().start(ALL).run(seconds(3))
+  world.signal('c', 'SIGKILL').run(seconds(9)).clearEvents()
 
   world.start(['c']).run(seconds(1))
 
   expect(world.active('a')).toBe('bbbb cccc')
-  expect(world.heard('c', 'aaaa').length).toBeGreaterThan(5)
+  expect(world.received('c', 'aaaa').length).toBeGreaterThan(5)
 })
 
-test('a silent cut is noticed five seconds after the last sign of life, and over soon after it heals', () => {
-  const world = new TalkingWorld().start(ALL).run(seconds(3)).forget()
+test('detects a partition by the 5 s read timeout and reconnects after it heals', () => {
+  const world = new TransportWorld().start(ALL).run(seconds(3)).clearEvents()
 
   world.do({ kind: 'partition', groups: [['a'], ['b', 'c']] })
   const early = world.run(seconds(3)).lines('a', /inactive/)
   const late = world.run(seconds(3)).lines('a', /failed|inactive/)
-  world.do({ kind: 'heal' }).run(seconds(4)).forget().run(seconds(2))
+  world.do({ kind: 'heal' }).run(seconds(4)).clearEvents().run(seconds(2))
 
   expect(early).toEqual([])
   expect(late).toEqual([
@@ -93,13 +96,13 @@ test('a silent cut is noticed five seconds after the last sign of life, and over
     expect.stringMatching(/peer \w+ became inactive \(message send to peer failed\)/),
   ])
   expect(world.active('a')).toBe('bbbb cccc')
-  const heard = world.heard('a', 'bbbb')
-  expect(heard.length).toBeGreaterThan(18)
-  expect(heard).toEqual(unbroken(heard))
+  const received = world.received('a', 'bbbb')
+  expect(received.length).toBeGreaterThan(18)
+  expect(received).toEqual(consecutive(received))
 })
 
-test('a machine without power falls silent, and is heard again after it is back', () => {
-  const world = new TalkingWorld().start(ALL).run(seconds(3)).forget()
+test('a peer becomes inactive after a power failure and active again after a reboot', () => {
+  const world = new TransportWorld().start(ALL).run(seconds(3)).clearEvents()
 
   world.do({ kind: 'crash', machine: 'c', disk: 'kept' }).run(seconds(9))
   const whileOff = world.active('a')
@@ -112,8 +115,8 @@ test('a machine without power falls silent, and is heard again after it is back'
   ])
 })
 
-test('a peer that is not there is told of twice, every five seconds', () => {
-  const world = new TalkingWorld().start(['a', 'b']).run(seconds(21))
+test('both probers log an unreachable peer every 5 s', () => {
+  const world = new TransportWorld().start(['a', 'b']).run(seconds(21))
 
   expect(world.lines('a', /health check/)).toEqual(
     Array(8).fill(
@@ -123,24 +126,24 @@ test('a peer that is not there is told of twice, every five seconds', () => {
   )
 })
 
-test('a probe that has found nothing yet is told of as nil', () => {
-  const world = new TalkingWorld()
-  world.do({ kind: 'cut', from: 'a', to: 'c' }).start(ALL).run(seconds(5.5))
+test('the health check logs <nil> as the error while the first probe is pending', () => {
+  const world = new TransportWorld()
+  world.do({ kind: 'partition-oneway', from: 'a', to: 'c' }).start(ALL).run(seconds(5.5))
 
   expect(world.lines('a', /health check/)).toEqual(
     Array(2).fill('W | rafthttp: health check for peer cccc could not connect: <nil>'),
   )
 })
 
-test('a member of another cluster is refused, with lines on both sides', () => {
-  const world = new TalkingWorld().start(['a']).start(['c'], { CLUSTER: 'c2' }).run(seconds(2))
+test('rejects a member with a different cluster ID and logs it on both sides', () => {
+  const world = new TransportWorld().start(['a']).start(['c'], { CLUSTER: 'c2' }).run(seconds(2))
 
   const ignored = new Set(world.lines('c', /ignored .*aaaa/))
   expect(ignored).toEqual(
     new Set(
       ['peer', 'remote'].map(
-        (who) =>
-          `E | rafthttp: request sent was ignored (cluster ID mismatch: ${who}[aaaa]=c1, local=c2)`,
+        (linkKind) =>
+          `E | rafthttp: request sent was ignored (cluster ID mismatch: ${linkKind}[aaaa]=c1, local=c2)`,
       ),
     ),
   )
@@ -150,8 +153,8 @@ test('a member of another cluster is refused, with lines on both sides', () => {
   expect(world.active('a')).toBe('')
 })
 
-test('a removed member is told so by whoever knows, and stays away', () => {
-  const world = new TalkingWorld().start(ALL).run(seconds(3)).forget()
+test('rejects a removed member, which learns that it was removed', () => {
+  const world = new TransportWorld().start(ALL).run(seconds(3)).clearEvents()
 
   world.signal('a', 'SIGINT').run(seconds(1))
 
@@ -162,8 +165,8 @@ test('a removed member is told so by whoever knows, and stays away', () => {
   expect(world.reports('c')).toContainEqual({ kind: 'removed' })
 })
 
-test('who is not known is answered 404, and its addresses are remembered', () => {
-  const world = new TalkingWorld().start(['a'], { PEERS: 'b' }).start(['b', 'c']).run(seconds(2))
+test('responds 404 to an unknown member but adds it as a remote', () => {
+  const world = new TransportWorld().start(['a'], { PEERS: 'b' }).start(['b', 'c']).run(seconds(2))
 
   expect(world.lines('a', /cccc/).slice(0, 2)).toEqual([
     'I | rafthttp: started HTTP pipelining with peer cccc',
@@ -172,11 +175,11 @@ test('who is not known is answered 404, and its addresses are remembered', () =>
   expect(world.lines('c', /aaaa failed to find/).slice(0, 1)).toEqual([
     'E | rafthttp: failed to dial aaaa on stream MsgApp v2 (peer aaaa failed to find local node cccc)',
   ])
-  expect(world.heard('a', 'cccc').length).toBeGreaterThan(10)
+  expect(world.received('a', 'cccc').length).toBeGreaterThan(10)
 })
 
-test('an orderly end closes streams: nobody takes them for broken', () => {
-  const world = new TalkingWorld().start(ALL).run(seconds(3)).forget()
+test('a graceful shutdown closes streams without an unexpected EOF', () => {
+  const world = new TransportWorld().start(ALL).run(seconds(3)).clearEvents()
 
   world.signal('c', 'SIGTERM').run(seconds(1))
 
@@ -201,22 +204,22 @@ test('an orderly end closes streams: nobody takes them for broken', () => {
   ])
 })
 
-test('what is under way is part of a copy: both go the same way', () => {
-  for (const moment of [0.05, 0.7, 3.2, 8.4, 12.05]) {
-    const story = new TalkingWorld(`fork ${moment}`).start(ALL)
-    story.world.plan(seconds(3), {
+test('a fork with requests in flight runs identically to the original', () => {
+  for (const forkAt of [0.05, 0.7, 3.2, 8.4, 12.05]) {
+    const original = new TransportWorld(`fork ${forkAt}`).start(ALL)
+    original.world.schedule(seconds(3), {
       kind: 'kill',
       machine: 'c',
-      program: 'talker',
+      program: 'sender',
       signal: 'SIGKILL',
     })
-    story.world.plan(seconds(8), { kind: 'cut', from: 'a', to: 'b' })
-    story.world.plan(seconds(12), { kind: 'heal' })
-    const copy = story.run(seconds(moment)).fork(DEAF)
+    original.world.schedule(seconds(8), { kind: 'partition-oneway', from: 'a', to: 'b' })
+    original.world.schedule(seconds(12), { kind: 'heal' })
+    const copy = original.run(seconds(forkAt)).fork(NULL_SINK)
 
-    story.run(seconds(20) - story.world.now)
-    copy.runUntil(story.world.now)
+    original.run(seconds(20) - original.world.now)
+    copy.runUntil(original.world.now)
 
-    expect(copy.fingerprint).toBe(story.world.fingerprint)
+    expect(copy.fingerprint).toBe(original.world.fingerprint)
   }
 })

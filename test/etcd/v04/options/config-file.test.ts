@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { type ConfigResult, readConfig } from '../../../../src/etcd/v04/options/config.ts'
-import { SYSTEM_FILE } from '../../../../src/etcd/v04/options/config-file.ts'
+import { SYSTEM_CONFIG_FILE } from '../../../../src/etcd/v04/options/config-file.ts'
 
-// Configuration sources, in increasing priority.
+// Config files and their precedence relative to environment variables and flags.
 
 function read(
   files: Readonly<Record<string, string>>,
@@ -14,12 +14,12 @@ function read(
 }
 
 function configOf(result: ConfigResult) {
-  if (result.kind !== 'config') throw new Error(`no configuration but ${JSON.stringify(result)}`)
+  if (result.kind !== 'config') throw new Error(`expected a config, got ${JSON.stringify(result)}`)
   return result.config
 }
 
 function lastLine(result: ConfigResult): string | undefined {
-  return result.kind === 'told' ? result.lines.at(-2) : result.kind
+  return result.kind === 'exit' ? result.lines.at(-2) : result.kind
 }
 
 const SYSTEM = `
@@ -39,8 +39,8 @@ active_size = 5
 remove_delay = 60.0
 `
 
-test('the system file is read by itself, with its two sections', () => {
-  expect(configOf(read({ [SYSTEM_FILE]: SYSTEM }))).toMatchObject({
+test('reads the system config file by default, including its peer and cluster sections', () => {
+  expect(configOf(read({ [SYSTEM_CONFIG_FILE]: SYSTEM }))).toMatchObject({
     name: 'from-system',
     client: { url: 'http://10.10.10.1:4001' },
     peer: { url: 'http://10.10.10.1:7001' },
@@ -48,13 +48,13 @@ test('the system file is read by itself, with its two sections', () => {
     heartbeatUs: 100_000,
     maxRetryAttempts: 7,
     retryIntervalSeconds: 3.5,
-    takesSnapshots: false,
+    snapshotsEnabled: false,
     cluster: { activeSize: 5, removeDelay: 60, syncInterval: 5 },
   })
 })
 
-test('each source wins over the ones before it', () => {
-  const files = { [SYSTEM_FILE]: SYSTEM, '/a.conf': 'name = "from-file"' }
+test('flags override variables, which override -config, which overrides the system file', () => {
+  const files = { [SYSTEM_CONFIG_FILE]: SYSTEM, '/a.conf': 'name = "from-file"' }
 
   const names = [
     read(files),
@@ -66,7 +66,7 @@ test('each source wins over the ones before it', () => {
   expect(names).toEqual(['from-system', 'from-file', 'from-variable', 'from-flag'])
 })
 
-test('a flag in front of -config hides it', () => {
+test('ignores -config when another flag precedes it', () => {
   const files = { '/a.conf': 'data_dir = "/x"\naddr = "10.10.10.1:1"' }
 
   const config = configOf(read(files, ['-name', 'n', '-config', '/a.conf']))
@@ -74,7 +74,7 @@ test('a flag in front of -config hides it', () => {
   expect(config.client.url).toBe('http://127.0.0.1:4001')
 })
 
-test('a peers file replaces the list of peers, wherever that came from', () => {
+test('a peers file overrides -peers', () => {
   const files = { '/peers': 'a:1, b:2\n' }
 
   const config = configOf(read(files, ['-peers', 'c:3'], { ETCD_PEERS_FILE: '/peers' }))
@@ -82,14 +82,14 @@ test('a peers file replaces the list of peers, wherever that came from', () => {
   expect(config.peers).toEqual(['a:1', 'b:2'])
 })
 
-test('a file that is missing, broken or of wrong types ends the process with usage and reason', () => {
+test('exits with usage and an error for a missing, malformed or mistyped file', () => {
   const lines = [
     read({}, ['-config', '/nowhere']),
     read({}, ['-peers-file', '/nowhere']),
-    read({ [SYSTEM_FILE]: 'addr = 4001' }),
-    read({ [SYSTEM_FILE]: '[cluster]\nremove_delay = 60' }),
-    read({ [SYSTEM_FILE]: 'peers = "a:1"' }),
-    read({ [SYSTEM_FILE]: 'name = ' }),
+    read({ [SYSTEM_CONFIG_FILE]: 'addr = 4001' }),
+    read({ [SYSTEM_CONFIG_FILE]: '[cluster]\nremove_delay = 60' }),
+    read({ [SYSTEM_CONFIG_FILE]: 'peers = "a:1"' }),
+    read({ [SYSTEM_CONFIG_FILE]: 'name = ' }),
   ].map(lastLine)
 
   expect(lines).toMatchInlineSnapshot(`
@@ -104,6 +104,8 @@ test('a file that is missing, broken or of wrong types ends the process with usa
   `)
 })
 
-test('keys that nobody knows are skipped', () => {
-  expect(configOf(read({ [SYSTEM_FILE]: 'colour = "red"\n[other]\naddr = "x"' })).name).toBe('host')
+test('ignores unknown keys', () => {
+  expect(configOf(read({ [SYSTEM_CONFIG_FILE]: 'colour = "red"\n[other]\naddr = "x"' })).name).toBe(
+    'host',
+  )
 })

@@ -13,11 +13,11 @@ function read(args: readonly string[], env: ReadonlyMap<string, string> = ENV): 
 }
 
 function configOf(result: ConfigResult) {
-  if (result.kind !== 'config') throw new Error(`no configuration but ${result.kind}`)
+  if (result.kind !== 'config') throw new Error(`expected a config, got ${result.kind}`)
   return result.config
 }
 
-test('nothing given means a cluster of one on the loopback address', () => {
+test('defaults to a single member on the loopback address', () => {
   expect(read([], new Map())).toEqual({
     kind: 'config',
     warnings: [],
@@ -32,15 +32,15 @@ test('nothing given means a cluster of one on the loopback address', () => {
       electionUs: 200_000,
       maxRetryAttempts: 3,
       retryIntervalSeconds: null,
-      takesSnapshots: true,
+      snapshotsEnabled: true,
       snapshotCount: 10_000,
       cluster: { activeSize: 9, removeDelay: 1800, syncInterval: 5 },
-      forgetsData: false,
+      force: false,
     },
   })
 })
 
-test('flags win over variables, and blank variables count for nothing', () => {
+test('flags override environment variables, and empty variables are ignored', () => {
   const env = new Map([...ENV, ['ETCD_DISCOVERY', '  '], ['ETCD_PEERS', ' a:1 , b:2,']])
 
   const config = configOf(read(['-name=other', '--peer-election-timeout', '1200'], env))
@@ -51,7 +51,7 @@ test('flags win over variables, and blank variables count for nothing', () => {
   expect(config.peers).toEqual(['a:1', 'b:2'])
 })
 
-test('a bind address without a port takes the advertised one', () => {
+test('a bind address without a port uses the advertised port', () => {
   const config = configOf(read(['-bind-addr', '0.0.0.0', '-peer-bind-addr', '10.0.0.1:7777']))
 
   expect(config.client).toEqual({
@@ -62,7 +62,7 @@ test('a bind address without a port takes the advertised one', () => {
   expect(config.peer.port).toBe(7777)
 })
 
-test('the seed text\'s "--bindaddr" is refused exactly as in the recording', () => {
+test('rejects the misspelled flag --bindaddr with the recorded output', () => {
   const file = new URL('../../../fixtures/etcd-0.4/bad-flags-and-config.json', import.meta.url)
   const recording = JSON.parse(readFileSync(file, 'utf8')) as {
     logs: { m1: { boot: number; line: string }[] }
@@ -71,18 +71,18 @@ test('the seed text\'s "--bindaddr" is refused exactly as in the recording', () 
 
   const result = read(['--bindaddr', '0.0.0.0'])
 
-  expect(result).toEqual({ kind: 'told', lines: recorded, exitCode: 1 })
+  expect(result).toEqual({ kind: 'exit', lines: recorded, exitCode: 1 })
 })
 
-test('-version prints the version and ends well', () => {
+test('-version prints the version and exits with code 0', () => {
   expect(read(['-version'])).toEqual({
-    kind: 'told',
+    kind: 'exit',
     lines: ['etcd version 0.4.9'],
     exitCode: 0,
   })
 })
 
-test('an old flag still works and is told to be old', () => {
+test('a deprecated flag still works and prints a warning', () => {
   const result = read(['-max-cluster-size', '5'])
 
   expect(configOf(result).cluster.activeSize).toBe(5)
@@ -91,7 +91,7 @@ test('an old flag still works and is told to be old', () => {
   })
 })
 
-test('bad addresses are refused in words of their own', () => {
+test('rejects each kind of invalid address with its own error', () => {
   const texts = [
     ['-addr', '10.10.10.1'],
     ['-addr', ':4001'],
@@ -99,7 +99,7 @@ test('bad addresses are refused in words of their own', () => {
     ['-bind-addr', ':4001'],
   ].map((args) => {
     const result = read(args)
-    return result.kind === 'refused' ? result.critical : result.kind
+    return result.kind === 'invalid' ? result.critical : result.kind
   })
 
   expect(texts).toEqual([
@@ -110,13 +110,13 @@ test('bad addresses are refused in words of their own', () => {
   ])
 })
 
-test('values that do not fit their flag or variable end the process with usage and reason', () => {
+test('exits with usage and an error for an invalid flag or variable value', () => {
   const lastLines = [
     read(['-snapshot-count', 'many']),
     read(['-snapshot=perhaps']),
     read(['-name']),
     read([], new Map([['ETCD_CLUSTER_ACTIVE_SIZE', 'nine']])),
-  ].map((result) => (result.kind === 'told' ? result.lines.at(-2) : result.kind))
+  ].map((result) => (result.kind === 'exit' ? result.lines.at(-2) : result.kind))
 
   expect(lastLines).toEqual([
     'invalid value "many" for flag -snapshot-count: strconv.ParseInt: parsing "many": invalid syntax',

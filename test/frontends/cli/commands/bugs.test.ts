@@ -1,27 +1,30 @@
 import { expect, test } from 'vitest'
-import { etcdsim } from '../session.ts'
+import { longTest } from '../../../support/long-suite.ts'
+import { etcdsim } from '../run-cli.ts'
 
-test('a planted bug that storms find is told with the command that repeats it', async () => {
-  const { code, out } = await etcdsim('bugs', 'half-is-a-majority', '--score', '--most', '20')
+longTest('--score reports a detected bug with the command that reproduces it', async () => {
+  const { code, out } = await etcdsim('bugs', 'half-is-a-majority', '--score', '--max-runs', '20')
 
   expect(out).toMatch(
-    /^found {3}half-is-a-majority +after \d+ storms, by election-safety, \d decisions: /,
+    /^found {3}half-is-a-majority +after \d+ runs, by election-safety, \d decisions: /,
   )
-  expect(out).toMatch(/etcdsim run storm:3\.4 --seed \d+ --bug half-is-a-majority\n/)
-  expect(out).toMatch(/\n1 of 1 planted bugs found; median of 1 shrunk stories: \d decisions\n$/)
+  expect(out).toMatch(/etcdsim run fuzz:3\.4 --seed \d+ --bug half-is-a-majority\n/)
+  expect(out).toMatch(
+    /\n1 of 1 injected bugs found; median size of 1 shrunk scenarios: \d decisions\n$/,
+  )
   expect(code).toBe(0)
 })
 
-test('who asks for no score gets a list', async () => {
+test('lists the bugs without --score', async () => {
   const { code, out } = await etcdsim('bugs', 'watch-gap', 'learner-counts')
 
   expect(code).toBe(0)
   expect(out.match(/^\S+/gm)).toEqual(['watch-gap', 'learner-counts'])
 })
 
-test('a bug that storms cannot find is not looked for, and the reason is told', async () => {
+test('--score skips a bug that fuzzing cannot find and prints the reason', async () => {
   const { code, out } = await etcdsim('bugs', 'two-changes-at-once', '--score')
 
   expect(code).toBe(0)
-  expect(out).toMatch(/^not looked for: two-changes-at-once: storms change one voter at a time/)
+  expect(out).toMatch(/^skipped two-changes-at-once: fuzz runs change one voter at a time/)
 })

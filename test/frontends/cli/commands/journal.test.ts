@@ -1,8 +1,15 @@
 import { expect, test } from 'vitest'
-import { etcdsim, fileOf, LONELY } from '../session.ts'
+import { etcdsim, IDLE_MACHINE, writeTempFile } from '../run-cli.ts'
 
-test('a unit has its own lines and what systemd says about it', async () => {
-  const { out } = await etcdsim('journal', 'token-state-without-cluster', '--machine', 'm1', '-u', 'etcd')
+test("-u shows a unit's own entries and systemd's messages about it", async () => {
+  const { out } = await etcdsim(
+    'journal',
+    'token-state-without-cluster',
+    '--machine',
+    'm1',
+    '-u',
+    'etcd',
+  )
 
   expect(out.split('\n').slice(0, 8)).toMatchInlineSnapshot(`
     [
@@ -18,32 +25,32 @@ test('a unit has its own lines and what systemd says about it', async () => {
   `)
 })
 
-test('the lines of a program are chosen by its path', async () => {
-  const words = ['invalid-cloud-config', '--machine', 'm2', '_EXE=/usr/bin/coreos-cloudinit']
-  const { code, out, err } = await etcdsim('journal', ...words)
+test('_EXE filters by executable path', async () => {
+  const args = ['invalid-cloud-config', '--machine', 'm2', '_EXE=/usr/bin/coreos-cloudinit']
+  const { code, out, err } = await etcdsim('journal', ...args)
 
   expect({ code, err }).toEqual({ code: 0, err: '' })
   expect(out).toContain('coreos-cloudinit[411]: Failed to parse user-data: YAML error: line 9')
   expect(out).not.toContain('systemd[1]')
 })
 
-test('a span is given in times of the run or in dates of the machine', async () => {
-  const of = ['journal', 'new-cluster', '--machine', 'm2', '-u', 'etcd.service']
-  const byTime = await etcdsim(...of, '--since', '4s', '--until', '4970ms')
-  const byDate = await etcdsim(...of, '--until', '2014-08-10 14:00:04.970')
-  const none = await etcdsim(...of, '--since', '1h')
+test('--since and --until accept virtual times and dates', async () => {
+  const baseArgs = ['journal', 'new-cluster', '--machine', 'm2', '-u', 'etcd.service']
+  const byTime = await etcdsim(...baseArgs, '--since', '4s', '--until', '4970ms')
+  const byDate = await etcdsim(...baseArgs, '--until', '2014-08-10 14:00:04.970')
+  const none = await etcdsim(...baseArgs, '--since', '1h')
 
   expect(byTime.out.split('\n')).toHaveLength(4)
   expect(byDate.out).toBe(byTime.out)
   expect(none.out).toBe('-- No entries --\n')
 })
 
-test('of a unit that is not there the units are told that are', async () => {
+test('lists the available units when the requested unit has no entries', async () => {
   const { out, err } = await etcdsim('journal', 'new-cluster', '--machine', 'm1', '-u', 'etcdd')
 
   expect({ out, err }).toMatchInlineSnapshot(`
     {
-      "err": "Nothing is from etcdd. This journal has lines of coreos-cloudinit.service, etcd.service, fleet.service.
+      "err": "No entries for etcdd. Units in this journal: coreos-cloudinit.service, etcd.service, fleet.service.
     ",
       "out": "-- No entries --
     ",
@@ -51,12 +58,12 @@ test('of a unit that is not there the units are told that are', async () => {
   `)
 })
 
-test('boots are told apart, and process numbers begin anew', async () => {
-  const path = fileOf(
+test('separates boots with a reboot marker', async () => {
+  const path = writeTempFile(
     'reboot.yaml',
-    `${LONELY}steps: [{ at: 2s, do: { reboot: m1 } }]\n`.replace(
-      'boots: 0s',
-      'boots: 0s, user-data: "#cloud-config\\ncoreos:\\n  units: [{ name: etcd.service, command: start }]\\n"',
+    `${IDLE_MACHINE}steps: [{ at: 2s, do: { reboot: m1 } }]\n`.replace(
+      'boot-at: 0s',
+      'boot-at: 0s, user-data: "#cloud-config\\ncoreos:\\n  units: [{ name: etcd.service, command: start }]\\n"',
     ),
   )
   const { out } = await etcdsim('journal', path, '-u', 'etcd', '-t', 'systemd')
@@ -71,7 +78,7 @@ test('boots are told apart, and process numbers begin anew', async () => {
   `)
 })
 
-test('wrong words get a remedy', async () => {
+test('rejects invalid arguments with a hint', async () => {
   const outcomes = [
     await etcdsim('journal', 'new-cluster'),
     await etcdsim('journal', 'new-cluster', '--machine', 'm11'),
@@ -81,11 +88,11 @@ test('wrong words get a remedy', async () => {
 
   expect(outcomes.map(({ code }) => code)).toEqual([2, 2, 2, 2])
   expect(outcomes.map(({ err }) => err).join('')).toMatchInlineSnapshot(`
-    "The scenario has 3 machines, each with a journal of its own. Name one, as in \`etcdsim journal new-cluster --machine m1\`. [CLI_WHICH_MACHINE]
-    No machine of the scenario is called "m11". Did you mean "m1"? Use one of m1, m2, m3, discovery. [CLI_UNKNOWN_MACHINE]
-    "_EXEC=/usr/bin/etcd" is nothing that journal lines can be chosen by. Did you mean "_EXE"? Write a field and its value, such as _EXE=/usr/bin/coreos-cloudinit; the fields are _EXE, _COMM, _PID, _SYSTEMD_UNIT, SYSLOG_IDENTIFIER. [CLI_BAD_MATCH]
-    error: option '--since <TIME>' argument 'yesterday' is invalid. Write a time of the run such as 7s, or a date such as "2014-08-10 00:00:07". [CLI_BAD_COMMAND]
-    Write it as in \`etcdsim journal new-cluster --machine m1 -u etcd\`; \`etcdsim journal --help\` tells all.
+    "The scenario has 3 machines, so --machine is required. Select one, as in \`etcdsim journal new-cluster --machine m1\`. [CLI_MACHINE_REQUIRED]
+    Unknown machine "m11". Did you mean "m1"? Use one of m1, m2, m3, discovery. [CLI_UNKNOWN_MACHINE]
+    Invalid journal match "_EXEC=/usr/bin/etcd". Did you mean "_EXE"? Use FIELD=VALUE, such as _EXE=/usr/bin/coreos-cloudinit. Supported fields: _EXE, _COMM, _PID, _SYSTEMD_UNIT, SYSLOG_IDENTIFIER. [CLI_BAD_MATCH]
+    error: option '--since <TIME>' argument 'yesterday' is invalid. Expected a virtual time such as 7s, or a date such as "2014-08-10 00:00:07". [CLI_BAD_COMMAND]
+    Example: \`etcdsim journal new-cluster --machine m1 -u etcd\`. See \`etcdsim journal --help\` for all options.
     "
   `)
 })

@@ -1,116 +1,116 @@
 import { expect, test } from 'vitest'
-import { etcdsim, fileOf, session, TWO_REGIONS } from '../session.ts'
+import { etcdsim, runCli, TWO_REGIONS, writeTempFile } from '../run-cli.ts'
 
-const regions = fileOf('two-regions.yaml', TWO_REGIONS)
+const regions = writeTempFile('two-regions.yaml', TWO_REGIONS)
 
-test('private addresses end at their region, and firewalls decide about dials', async () => {
+test('private addresses are unreachable across regions, and firewall rules apply to dials', async () => {
   const { code, out } = await etcdsim('run', regions)
 
   expect({ code, out }).toMatchObject({ code: 0, out: expect.stringContaining('1 passed') })
 })
 
-test('the matrix says who reaches whom, and why not', async () => {
+test('prints the reachability matrix with the reason for each failure', async () => {
   const { code, out, err } = await etcdsim('reach', regions, '--at', '18s')
 
   expect({ code, err }).toEqual({ code: 0, err: '' })
   expect(out).toMatchInlineSnapshot(`
     "two-regions at 18s, seed 1
                       curl from  m1       m2       m3
-     m1 peer 10.0.0.1:7001       ok       ok       silent
-     m1 client 10.0.0.1:4001     ok       ok       silent
+     m1 peer 10.0.0.1:7001       ok       ok       timeout
+     m1 client 10.0.0.1:4001     ok       ok       timeout
      m2 peer 203.0.113.2:7001    ok       ok       ok
      m2 client 203.0.113.2:4001  refused  ok       refused
 
-     refused  203.0.113.2 port 4001 from m1, m3: a firewall rule is in the way
-     silent   10.0.0.1 port 7001, 4001 from m3: a private address of another region:
-              there is no route
-    8 of 12 answered.
+     refused  203.0.113.2 port 4001 from m1, m3: blocked by a firewall rule
+     timeout  10.0.0.1 port 7001, 4001 from m3: no route to a private address in
+              another region
+    8 of 12 requests got a response.
     "
   `)
 })
 
-test('it is asked at the end unless said otherwise, of one port, and of machines that are on', async () => {
+test('defaults to the end of the run, honors --port and skips powered-off sources', async () => {
   const { out } = await etcdsim('reach', 'stale-token', '--port', '7001')
 
   expect(out).toMatchInlineSnapshot(`
     "stale-token at 50s, seed 1
                    curl from  m1       m2       m3       m4       m5
-     m1 port 10.10.10.1:7001  -        -        -        silent   silent
-     m2 port 10.10.10.2:7001  -        -        -        silent   silent
-     m3 port 10.10.10.3:7001  -        -        -        silent   silent
+     m1 port 10.10.10.1:7001  -        -        -        timeout  timeout
+     m2 port 10.10.10.2:7001  -        -        -        timeout  timeout
+     m3 port 10.10.10.3:7001  -        -        -        timeout  timeout
      m4 port 10.10.10.4:7001  -        -        -        refused  refused
      m5 port 10.10.10.5:7001  -        -        -        refused  refused
 
-     -        m1 asks nobody: the machine that should ask is off
-     -        m2 asks nobody: the machine that should ask is off
-     -        m3 asks nobody: the machine that should ask is off
-     silent   10.10.10.1 port 7001 from m4, m5: the machine is off
-     silent   10.10.10.2 port 7001 from m4, m5: the machine is off
-     silent   10.10.10.3 port 7001 from m4, m5: the machine is off
-     refused  10.10.10.4 port 7001 from m4, m5: nothing listens on this port
-     refused  10.10.10.5 port 7001 from m4, m5: nothing listens on this port
-    0 of 10 answered.
+     -        m1 sends no requests: the source machine is off
+     -        m2 sends no requests: the source machine is off
+     -        m3 sends no requests: the source machine is off
+     timeout  10.10.10.1 port 7001 from m4, m5: the machine is off
+     timeout  10.10.10.2 port 7001 from m4, m5: the machine is off
+     timeout  10.10.10.3 port 7001 from m4, m5: the machine is off
+     refused  10.10.10.4 port 7001 from m4, m5: no process listens on this port
+     refused  10.10.10.5 port 7001 from m4, m5: no process listens on this port
+    0 of 10 requests got a response.
     "
   `)
 })
 
-test('where the table does not fit its reasons stand alone', async () => {
-  const place = { isTerminal: true, columns: 40, env: { LANG: 'C' } }
-  const { out } = await session(['reach', regions, '--at', '18s', '--color', 'never'], place)
+test('prints only the reasons when the table is too wide', async () => {
+  const terminal = { isTerminal: true, columns: 40, env: { LANG: 'C' } }
+  const { out } = await runCli(['reach', regions, '--at', '18s', '--color', 'never'], terminal)
 
   expect(out.split('\n').every((line) => line.length <= 40)).toBe(true)
   expect(out).not.toContain('curl from')
 })
 
-test('--json gives every pair', async () => {
+test('--json lists every pair', async () => {
   const { out } = await etcdsim('reach', regions, '--at', '18s', '--json')
   const { pairs, ...rest } = JSON.parse(out)
 
   expect(rest).toMatchObject({ scenario: 'two-regions', seed: '1', atUs: 18_000_000 })
   expect(pairs).toHaveLength(12)
   expect(
-    pairs.filter(({ why }: { why: string | null }) => why === 'no-route'),
+    pairs.filter(({ reason }: { reason: string | null }) => reason === 'no-route'),
   ).toMatchInlineSnapshot(`
     [
       {
         "from": "m3",
         "host": "10.0.0.1",
-        "outcome": "silent",
+        "outcome": "timeout",
         "port": 7001,
+        "reason": "no-route",
         "role": "peer",
         "to": "m1",
-        "why": "no-route",
       },
       {
         "from": "m3",
         "host": "10.0.0.1",
-        "outcome": "silent",
+        "outcome": "timeout",
         "port": 4001,
+        "reason": "no-route",
         "role": "client",
         "to": "m1",
-        "why": "no-route",
       },
     ]
   `)
 })
 
-test('asking changes nothing about the run', async () => {
+test('probing does not change the fingerprint', async () => {
   const { Simulation, seconds } = await import('../../../../src/index.ts')
-  const { reachNow } = await import('../../../../src/harness/run/view/reach.ts')
+  const { probeReachability } = await import('../../../../src/harness/run/view/reach.ts')
   const { loadScenario } = await import('../../../../src/node.ts')
-  const story = loadScenario('scenarios/leader-partition.yaml')
-  const asked = Simulation.start(story)
-  const left = Simulation.start(story)
+  const scenario = loadScenario('scenarios/leader-partition.yaml')
+  const probed = Simulation.start(scenario)
+  const untouched = Simulation.start(scenario)
 
-  asked.runUntil(seconds(35))
-  reachNow(asked)
-  asked.runUntil(seconds(60))
-  left.runUntil(seconds(60))
+  probed.runUntil(seconds(35))
+  probeReachability(probed)
+  probed.runUntil(seconds(60))
+  untouched.runUntil(seconds(60))
 
-  expect(asked.fingerprint).toBe(left.fingerprint)
+  expect(probed.fingerprint).toBe(untouched.fingerprint)
 })
 
-test('wrong words get a remedy', async () => {
+test('rejects invalid arguments with a hint', async () => {
   const outcomes = [
     await etcdsim('reach', 'new-cluster', '--at', '1h'),
     await etcdsim('reach', 'new-cluster', '--port', '70010'),
@@ -118,22 +118,22 @@ test('wrong words get a remedy', async () => {
 
   expect(outcomes.map(({ code }) => code)).toEqual([2, 2])
   expect(outcomes.map(({ err }) => err).join('')).toMatchInlineSnapshot(`
-    "The scenario new-cluster ends at 20s, before 1h. Write an earlier time, such as \`--at 20s\`. [CLI_AFTER_THE_END]
-    error: option '--port <PORT>' argument '70010' is invalid. Write a whole number from 1 to 65535, such as 7001. [CLI_BAD_COMMAND]
-    Write it as in \`etcdsim reach leader-partition --at 40s\`; \`etcdsim reach --help\` tells all.
+    "The scenario new-cluster ends at 20s, before 1h. Use an earlier time, such as \`--at 20s\`. [CLI_TIME_OUT_OF_RANGE]
+    error: option '--port <PORT>' argument '70010' is invalid. Expected an integer from 1 to 65535, such as 7001. [CLI_BAD_COMMAND]
+    Example: \`etcdsim reach leader-partition --at 40s\`. See \`etcdsim reach --help\` for all options.
     "
   `)
 })
 
-test('where all is open at the end, the first fault before it is named with its time', async () => {
+test('mentions the first blocked connection if everything is reachable at the end', async () => {
   const { out } = await etcdsim('reach', 'firewall')
 
   expect(out.split('\n').slice(-3)).toMatchInlineSnapshot(`
     [
-      "18 of 18 answered.",
-      "It was otherwise before: at 4.975s m2 did not reach m1. Look with --at 4.975s.",
+      "18 of 18 requests got a response.",
+      "Earlier, at 4.975s, m2 could not reach m1. Use --at 4.975s for details.",
       "",
     ]
   `)
-  expect((await etcdsim('reach', 'firewall', '--at', '70s')).out).not.toContain('otherwise')
+  expect((await etcdsim('reach', 'firewall', '--at', '70s')).out).not.toContain('Earlier')
 })

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest'
-import { stateOf } from '../../../../src/harness/run/view/state.ts'
+import { captureState } from '../../../../src/harness/run/view/state.ts'
 import { Simulation, seconds } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
-import { etcdsim, fileOf, session } from '../session.ts'
+import { etcdsim, runCli, writeTempFile } from '../run-cli.ts'
 
-/** What `etcdsim state` prints; it must work. */
-async function stateAt(...words: readonly string[]): Promise<string> {
-  const { code, out, err } = await etcdsim('state', ...words)
+/** Runs `etcdsim state`, asserts that it succeeds and returns its output. */
+async function stateAt(...args: readonly string[]): Promise<string> {
+  const { code, out, err } = await etcdsim('state', ...args)
   expect({ code, err }).toEqual({ code: 0, err: '' })
   return out
 }
 
-test('a leader that is cut off is marked where it differs from the new one', async () => {
+test('marks where a partitioned leader differs from the new leader', async () => {
   expect(await stateAt('leader-partition', '--at', '35s')).toMatchInlineSnapshot(`
     "leader-partition at 35s, seed 1
      machine  power  etcd      term  leader  log  committed  applied
@@ -19,22 +19,22 @@ test('a leader that is cut off is marked where it differs from the new one', asy
      m2       on     leader       1  m2       75         74       74
      m3       on     follower     1  m2       74         74       74
 
-     !         m1 differs from m2, the latest leader
+     !         m1 differs from m2, the leader with the highest term
      members   m1 to m3 list m1 to m3
      keys !    m1 holds 1 key at index 5
      keys      m2 and m3 hold 1 key at index 6
-     cut       m1 from m2 and m3
+     partition m1 cannot reach m2 and m3
 
      /_etcd/registry/506f6c1bc729377252232a0121247119
        _state = started
-       25805c8d4c890f468befb6e5cccb15a7 = http://10.10.10.3:7001 (m3, 7d left)
-       86d8dbce002b88755a59334b926a1eb7 = http://10.10.10.1:7001 (m1, 7d left)
-       b92734b4d4736919c5ee8800f9e19569 = http://10.10.10.2:7001 (m2, 7d left)
+       25805c8d4c890f468befb6e5cccb15a7 = http://10.10.10.3:7001 (m3, TTL 7d)
+       86d8dbce002b88755a59334b926a1eb7 = http://10.10.10.1:7001 (m1, TTL 7d)
+       b92734b4d4736919c5ee8800f9e19569 = http://10.10.10.2:7001 (m2, TTL 7d)
     "
   `)
 })
 
-test('two clusters under one token are told apart', async () => {
+test('distinguishes two clusters that share a discovery token', async () => {
   expect(await stateAt('split-brain')).toMatchInlineSnapshot(`
     "split-brain at 2m30s, seed 1
      machine  power  etcd      term  leader  log  committed  applied
@@ -44,8 +44,8 @@ test('two clusters under one token are told apart', async () => {
      m4       on     leader       0  m4      141        141      141
      m5       on     follower     0  m4      141        141      141
 
-     cluster   m1 to m3 are one cluster
-     cluster   m4 and m5 are another
+     cluster   m1 to m3 are in one cluster
+     cluster   m4 and m5 are in another cluster
      members   m1 to m3 list m1 to m3
      members   m4 and m5 list m4 and m5
      keys      m1 to m3 hold 1 key at index 5
@@ -53,16 +53,16 @@ test('two clusters under one token are told apart', async () => {
 
      /_etcd/registry/506f6c1bc729377252232a0121247119
        _state = started
-       25805c8d4c890f468befb6e5cccb15a7 = http://10.10.10.3:7001 (m3, 7d left)
-       86d8dbce002b88755a59334b926a1eb7 = http://10.10.10.1:7001 (m1, 7d left)
-       b7c8af10f96c808d60ba8e4037dade79 = http://10.10.10.5:7001 (m5, 7d left)
-       b92734b4d4736919c5ee8800f9e19569 = http://10.10.10.2:7001 (m2, 7d left)
-       e1ae122f7b567642f0aac100396218b6 = http://10.10.10.4:7001 (m4, 7d left)
+       25805c8d4c890f468befb6e5cccb15a7 = http://10.10.10.3:7001 (m3, TTL 7d)
+       86d8dbce002b88755a59334b926a1eb7 = http://10.10.10.1:7001 (m1, TTL 7d)
+       b7c8af10f96c808d60ba8e4037dade79 = http://10.10.10.5:7001 (m5, TTL 7d)
+       b92734b4d4736919c5ee8800f9e19569 = http://10.10.10.2:7001 (m2, TTL 7d)
+       e1ae122f7b567642f0aac100396218b6 = http://10.10.10.4:7001 (m4, TTL 7d)
     "
   `)
 })
 
-test('a machine that waits for others is discovering, and the list shows who is missing', async () => {
+test('shows members waiting in discovery, and the incomplete registry', async () => {
   expect(await stateAt('half-bootstrap', '--at', '20s')).toMatchInlineSnapshot(`
     "half-bootstrap at 20s, seed 1
      machine  power  etcd         term  leader  log  committed  applied
@@ -77,7 +77,7 @@ test('a machine that waits for others is discovering, and the list shows who is 
   `)
 })
 
-test('standbys, and machines that are off, know no log', async () => {
+test('shows no log for standbys and powered-off machines', async () => {
   const lines = (await stateAt('thirty-machines')).split('\n')
 
   expect(lines.filter((line) => /^ (machine|m5|m9|m10) /.test(line))).toMatchInlineSnapshot(`
@@ -90,7 +90,7 @@ test('standbys, and machines that are off, know no log', async () => {
   `)
 })
 
-test('learners and keys of version 3', async () => {
+test('shows learners and v3 keys', async () => {
   const learner = await stateAt('learner-too-early', '--at', '27s')
 
   expect(learner).toMatch(/^ m4 +on +learner /m)
@@ -109,42 +109,42 @@ test('learners and keys of version 3', async () => {
   `)
 })
 
-test('members that hold as many keys and other values are told apart', async () => {
+test('distinguishes members with the same key count but different values', async () => {
   expect(await stateAt('one-bad-url')).toMatchInlineSnapshot(`
     "one-bad-url at 25s, seed 1
-     machine  power  etcd           term  leader  log  committed  applied
-     m1       on     ended, code 2     -  -         -          -        -
-     m2       on     candidate        13  none!    17         11       11
-     m3       on     ended, code 2     -  -         -          -        -
-     m4       on     follower         13  none!    17         16       16
+     machine  power  etcd            term  leader  log  committed  applied
+     m1       on     exited, code 2     -  -         -          -        -
+     m2       on     candidate         13  none!    17         11       11
+     m3       on     exited, code 2     -  -         -          -        -
+     m4       on     follower          13  none!    17         16       16
 
-     !         nobody leads
+     !         no leader
      members   m2 and m4 list m1 to m4
      keys      m2 holds 1 key at revision 2
-     keys      m4 holds 1 key at revision 2, in another state than m2
+     keys      m4 holds 1 key at revision 2, with different contents than m2
     "
   `)
 })
 
-test('a clock that is off is told', async () => {
-  const file = fileOf(
+test('shows clock skew', async () => {
+  const file = writeTempFile(
     'late-clock.yaml',
     `title: A late clock
-edition: "0.4"
+etcd-version: "0.4"
 seed: "1"
 machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]
-steps: [{ at: 1s, do: { skew: { machine: m1, by: -90s } } }]
-ends: 5s
+steps: [{ at: 1s, do: { clock-skew: { machine: m1, by: -90s } } }]
+duration: 5s
 `,
   )
 
   expect(await stateAt(file)).toMatch(/^ clock +m1 is 1.5min behind$/m)
 })
 
-test('a narrow terminal gets sentences in place of the table', async () => {
-  const place = { isTerminal: true, columns: 44, env: { LANG: 'C' } }
-  const words = ['state', 'leader-partition', '--at', '35s', '--color', 'never']
-  const { out } = await session(words, place)
+test('replaces the table with wrapped text in a narrow terminal', async () => {
+  const terminal = { isTerminal: true, columns: 44, env: { LANG: 'C' } }
+  const args = ['state', 'leader-partition', '--at', '35s', '--color', 'never']
+  const { out } = await runCli(args, terminal)
 
   expect(out.split('\n').every((line) => line.length <= 44)).toBe(true)
   expect(out.split('\n').slice(0, 3)).toMatchInlineSnapshot(`
@@ -156,14 +156,14 @@ test('a narrow terminal gets sentences in place of the table', async () => {
   `)
 })
 
-test('--json is one object with machines, members and the token', async () => {
-  const { machines, members, registry, ...moment } = JSON.parse(
+test('--json prints the machines, members and discovery registry', async () => {
+  const { machines, members, registry, ...header } = JSON.parse(
     await stateAt('late-joiner-v2-discovery', '--at', '50s', '--json'),
   )
 
-  expect(moment).toEqual({
+  expect(header).toEqual({
     scenario: 'late-joiner-v2-discovery',
-    edition: '3.4',
+    etcdVersion: '3.4',
     seed: '1',
     time: seconds(50),
     date: '2022-08-10T14:00:50Z',
@@ -172,17 +172,18 @@ test('--json is one object with machines, members and the token', async () => {
     {
       "machine": {
         "boot": 1,
-        "clockOffUs": 0,
-        "cutFrom": [],
+        "clockOffsetUs": 0,
         "exits": [],
         "ip": "10.10.10.3",
         "name": "m3",
+        "partitionedFrom": [],
         "paused": false,
         "power": "off",
         "programs": [],
       },
       "member": {
         "appliedIndex": 10,
+        "clusterId": "58e1c2ce6df3ab89",
         "commitIndex": 10,
         "isLearner": false,
         "keys": {
@@ -195,7 +196,6 @@ test('--json is one object with machines, members and the token', async () => {
         },
         "lastIndex": 10,
         "leader": "m2",
-        "lineage": "58e1c2ce6df3ab89",
         "machine": "m1",
         "members": [
           "m2",
@@ -233,7 +233,7 @@ test('--json is one object with machines, members and the token', async () => {
             "url": "http://10.10.10.1:2380",
           },
         ],
-        "isFounded": false,
+        "hasState": false,
         "size": "3",
         "token": "6a28e078895c5ec737174db2419bb2f3",
       },
@@ -241,20 +241,20 @@ test('--json is one object with machines, members and the token', async () => {
   `)
 })
 
-test('looking changes nothing about the run', () => {
-  const story = loadScenario('scenarios/two-counters.yaml')
-  const [seen, left] = [Simulation.start(story), Simulation.start(story)]
+test('reading the state does not change the fingerprint', () => {
+  const scenario = loadScenario('scenarios/two-counters.yaml')
+  const [inspected, untouched] = [Simulation.start(scenario), Simulation.start(scenario)]
 
-  seen.runUntil(seconds(15))
-  stateOf(seen)
-  seen.runUntil(seconds(20))
-  left.runUntil(seconds(20))
+  inspected.runUntil(seconds(15))
+  captureState(inspected)
+  inspected.runUntil(seconds(20))
+  untouched.runUntil(seconds(20))
 
-  expect(seen.fingerprint).toBe(left.fingerprint)
+  expect(inspected.fingerprint).toBe(untouched.fingerprint)
 })
 
-test('a moment after the end and a saved trace get a remedy', async () => {
-  const trace = fileOf('new-cluster-1.ndjson', (await etcdsim('trace', 'new-cluster')).out)
+test('rejects a time after the end and a trace file, with hints', async () => {
+  const trace = writeTempFile('new-cluster-1.ndjson', (await etcdsim('trace', 'new-cluster')).out)
   const outcomes = [
     await etcdsim('state', 'new-cluster', '--at', '1h'),
     await etcdsim('state', trace, '--at', '5s'),
@@ -264,8 +264,8 @@ test('a moment after the end and a saved trace get a remedy', async () => {
   expect(
     outcomes.map(({ err }) => err.replace(/"[^"]*\/new-cluster-1/, '"new-cluster-1')).join(''),
   ).toMatchInlineSnapshot(`
-    "The scenario new-cluster ends at 20s, before 1h. Write an earlier time, such as \`--at 20s\`. [CLI_AFTER_THE_END]
-    "new-cluster-1.ndjson" tells what has happened, and not all that each machine knew. Name its scenario, new-cluster, and \`--seed 1\`. [CLI_SCENARIO_REQUIRED]
+    "The scenario new-cluster ends at 20s, before 1h. Use an earlier time, such as \`--at 20s\`. [CLI_TIME_OUT_OF_RANGE]
+    "new-cluster-1.ndjson" is a trace file, which records events but not the state of each machine. Pass its scenario instead: new-cluster with \`--seed 1\`. [CLI_SCENARIO_REQUIRED]
     "
   `)
 })

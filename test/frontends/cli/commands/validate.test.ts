@@ -1,24 +1,27 @@
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { SEED } from '../../../machine/cloudinit/seed.ts'
-import { BUTANE_SEED } from '../../../machine/ignition/butane-seed.ts'
-import { etcdsim, fileOf, LONELY, steady } from '../session.ts'
+import { EXAMPLE_CLOUD_CONFIG } from '../../../machine/cloudinit/example-config.ts'
+import { EXAMPLE_BUTANE } from '../../../machine/ignition/example-butane.ts'
+import { etcdsim, IDLE_MACHINE, normalizeOutput, writeTempFile } from '../run-cli.ts'
 
-const BROKEN = SEED.replace('  etcd:', '\tetcd:').replace('command: start', 'command: strat')
+const BROKEN = EXAMPLE_CLOUD_CONFIG.replace('  etcd:', '\tetcd:').replace(
+  'command: start',
+  'command: strat',
+)
 
-test('every mistake of a file is printed with its line, a caret and a remedy', async () => {
-  const file = fileOf('broken.yaml', BROKEN)
+test('prints every error with its line, a caret and a hint', async () => {
+  const file = writeTempFile('invalid.yaml', BROKEN)
 
   const { code, out, err } = await etcdsim('validate', file)
 
   expect(code).toBe(2)
-  expect(steady(err)).toBe('broken.yaml (user-data): 2 errors, no warnings\n')
-  expect(steady(out)).toMatchInlineSnapshot(`
-    "error: broken.yaml:4:1: A tab stands where the line is indented; YAML allows blanks only. Replace each tab by two blanks. [CLOUD_CONFIG_TAB]
+  expect(normalizeOutput(err)).toBe('invalid.yaml (user-data): 2 errors, no warnings\n')
+  expect(normalizeOutput(out)).toMatchInlineSnapshot(`
+    "error: invalid.yaml:4:1: The line is indented with a tab. YAML allows only spaces. Replace each tab with two spaces. [CLOUD_CONFIG_TAB]
        3 | coreos:
        4 | \\tetcd:
          | ^
-    error: broken.yaml:12:16: No command of systemd is called "strat": applying stops there, and no later unit is started. Write "start". [CLOUD_CONFIG_INVALID_VALUE]
+    error: invalid.yaml:12:16: Unknown unit command "strat". coreos-cloudinit stops here and starts no later units. Use "start". [CLOUD_CONFIG_INVALID_VALUE]
       11 |     - name: etcd.service
       12 |       command: strat
          |                ^
@@ -26,15 +29,15 @@ test('every mistake of a file is printed with its line, a caret and a remedy', a
   `)
 })
 
-test('a good file says so, packed or not, and a scenario is looked through as one', async () => {
-  const plain = fileOf('good.yaml', SEED)
-  const packed = fileOf('good.yaml.gz', gzipSync(SEED))
-  const scenario = fileOf('lonely.yaml', LONELY)
+test('accepts valid user-data, gzipped user-data and scenarios', async () => {
+  const plain = writeTempFile('good.yaml', EXAMPLE_CLOUD_CONFIG)
+  const gzipped = writeTempFile('good.yaml.gz', gzipSync(EXAMPLE_CLOUD_CONFIG))
+  const scenario = writeTempFile('lonely.yaml', IDLE_MACHINE)
 
-  const { code, out, err } = await etcdsim('validate', plain, packed, scenario)
+  const { code, out, err } = await etcdsim('validate', plain, gzipped, scenario)
 
   expect({ code, out }).toEqual({ code: 0, out: '' })
-  expect(steady(err).split('\n')).toEqual([
+  expect(normalizeOutput(err).split('\n')).toEqual([
     'good.yaml (user-data): no errors, no warnings',
     'good.yaml.gz (user-data): no errors, no warnings',
     'lonely.yaml (scenario): no errors, no warnings',
@@ -42,8 +45,8 @@ test('a good file says so, packed or not, and a scenario is looked through as on
   ])
 })
 
-test('warnings are no mistakes unless they are to be; a provider may know no addresses', async () => {
-  const file = fileOf('addresses.yaml', SEED)
+test('fails on warnings only with --strict, such as when the provider supplies no addresses', async () => {
+  const file = writeTempFile('addresses.yaml', EXAMPLE_CLOUD_CONFIG)
 
   const lenient = await etcdsim('validate', '--provider', 'config-drive', file)
   const strict = await etcdsim('validate', '--strict', '--provider', 'config-drive', file)
@@ -53,9 +56,9 @@ test('warnings are no mistakes unless they are to be; a provider may know no add
   expect(lenient.out.match(/CLOUD_CONFIG_EMPTY_ADDRESS/g)).toHaveLength(2)
 })
 
-test('the report of the real tool is printed as it is, with its exit code', async () => {
-  const broken = await etcdsim('validate', '--as-upstream', fileOf('upstream.yaml', BROKEN))
-  const script = await etcdsim('validate', '--as-upstream', fileOf('run.sh', '#!/bin/sh\n'))
+test('--as-upstream reproduces the output and exit code of coreos-cloudinit', async () => {
+  const broken = await etcdsim('validate', '--as-upstream', writeTempFile('upstream.yaml', BROKEN))
+  const script = await etcdsim('validate', '--as-upstream', writeTempFile('run.sh', '#!/bin/sh\n'))
 
   expect(broken).toEqual({
     code: 1,
@@ -65,26 +68,26 @@ test('the report of the real tool is printed as it is, with its exit code', asyn
   expect(script).toEqual({ code: 0, out: '', err: '' })
 })
 
-test('a Butane document is told by its keys; its report and exit code are those of Butane', async () => {
-  const file = fileOf('config.bu', BUTANE_SEED.replace('enabled:', 'enable:'))
+test('detects a Butane config by its keys, and --as-upstream matches Butane', async () => {
+  const file = writeTempFile('config.bu', EXAMPLE_BUTANE.replace('enabled:', 'enable:'))
 
   const ours = await etcdsim('validate', file)
   const strict = await etcdsim('validate', '--strict', file)
   const upstream = await etcdsim('validate', '--as-upstream', file)
 
-  expect(steady(ours.out)).toMatchInlineSnapshot(`
-    "warning: config.bu:5:7: The drop-ins of etcd-member.service are written, but nothing starts it. Add "enabled: true" to the unit. [BUTANE_NEVER_STARTED]
+  expect(normalizeOutput(ours.out)).toMatchInlineSnapshot(`
+    "warning: config.bu:5:7: etcd-member.service has drop-ins but is never started. Add "enabled: true" to the unit. [BUTANE_NEVER_STARTED]
        4 |   units:
        5 |     - name: etcd-member.service
          |       ^
-    warning: config.bu:6:7: Butane knows no key "enable" here: it is left out, with all below it. Write "enabled". [BUTANE_UNKNOWN_KEY]
+    warning: config.bu:6:7: Unknown key "enable". Butane ignores it and everything under it. Did you mean "enabled"? [BUTANE_UNKNOWN_KEY]
        5 |     - name: etcd-member.service
        6 |       enable: true
          |       ^
     "
   `)
   expect([ours.code, strict.code]).toEqual([0, 2])
-  expect(steady(ours.err)).toBe('config.bu (butane): no errors, 2 warnings\n')
+  expect(normalizeOutput(ours.err)).toBe('config.bu (butane): no errors, 2 warnings\n')
   expect(upstream).toEqual({
     code: 0,
     out: 'warning at $.systemd.units.0.enable, line 6 col 7: Unused key enable\n',
@@ -92,9 +95,14 @@ test('a Butane document is told by its keys; its report and exit code are those 
   })
 })
 
-test('wrong words and files that are not there end with 2', async () => {
+test('exits with 2 for invalid arguments and missing files', async () => {
   const missing = await etcdsim('validate', '/nowhere/at-all.yaml')
-  const provider = await etcdsim('validate', '--provider', 'ec3', fileOf('any.yaml', SEED))
+  const provider = await etcdsim(
+    'validate',
+    '--provider',
+    'ec3',
+    writeTempFile('any.yaml', EXAMPLE_CLOUD_CONFIG),
+  )
   const nothing = await etcdsim('validate')
 
   expect([missing.code, provider.code, nothing.code]).toEqual([2, 2, 2])

@@ -3,11 +3,11 @@ import { type IncomingHttpHeaders, request } from 'node:http'
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { afterEach, describe, expect, test } from 'vitest'
-import { ManualGateway, type Opened, open } from '../control-harness.ts'
+import { type ControlHarness, ManualGateway, startControlServer } from '../control-harness.ts'
 
-const opened: Opened[] = []
-const start = async (...parts: Parameters<typeof open>): Promise<Opened> => {
-  const control = await open(...parts)
+const opened: ControlHarness[] = []
+const start = async (...parts: Parameters<typeof startControlServer>): Promise<ControlHarness> => {
+  const control = await startControlServer(...parts)
   opened.push(control)
   return control
 }
@@ -20,109 +20,116 @@ afterEach(async () => {
   }
 })
 
-interface Sent {
+interface RawRequest {
   readonly method?: string
   readonly path?: string
   readonly headers?: Record<string, string>
   readonly body?: string
 }
 
-interface Heard {
+interface RawResponse {
   readonly status: number | undefined
   readonly headers: IncomingHttpHeaders
   readonly body: string
 }
 
-/** Sends a request with the very headers that are given, as fetch would not. */
-async function ask({ port }: Opened, sent: Sent): Promise<Heard> {
+/** Sends a request with exactly the given headers, which fetch does not allow. */
+async function sendRequest({ port }: ControlHarness, sent: RawRequest): Promise<RawResponse> {
   const { method = 'GET', path = '/_sim/', headers = {}, body = '' } = sent
-  const asked = request({ host: '127.0.0.1', port, method, path, headers })
-  asked.end(body)
-  const [answer] = await once(asked, 'response')
-  return { status: answer.statusCode, headers: answer.headers, body: await text(answer) }
+  const outgoing = request({ host: '127.0.0.1', port, method, path, headers })
+  outgoing.end(body)
+  const [response] = await once(outgoing, 'response')
+  return { status: response.statusCode, headers: response.headers, body: await text(response) }
 }
 
-describe('who may ask', () => {
+describe('origin checks', () => {
   test.each([
-    ['a page from elsewhere', { origin: 'https://example.com' }],
-    ['a page without a place', { origin: 'null' }],
-    ['a page of another port', { origin: 'http://127.0.0.1:1' }],
-    ['a picture or link on a page from elsewhere', { 'sec-fetch-site': 'cross-site' }],
-    ['a page of another local server', { 'sec-fetch-site': 'same-site' }],
-    ['a page whose name leads here', { host: 'rebound.example.com' }],
-    ['a name that only begins like an address', { host: '127.0.0.1.example.com:80' }],
-    ['a name that only ends like one', { host: 'example.com#localhost' }],
+    ['a cross-origin page', { origin: 'https://example.com' }],
+    ['an opaque origin', { origin: 'null' }],
+    ['an origin with another port', { origin: 'http://127.0.0.1:1' }],
+    ['a cross-site image or link', { 'sec-fetch-site': 'cross-site' }],
+    ['a same-site page on another local server', { 'sec-fetch-site': 'same-site' }],
+    ['a DNS rebinding host', { host: 'rebound.example.com' }],
+    ['a host that only starts with a loopback address', { host: '127.0.0.1.example.com:80' }],
+    ['a host that only ends with localhost', { host: 'example.com#localhost' }],
     [
-      'a form',
+      'a cross-site form',
       {
         origin: 'https://example.com',
         'sec-fetch-site': 'cross-site',
         'content-type': 'text/plain',
       },
     ],
-  ])('%s is refused and changes nothing', async (_, headers) => {
+  ])('rejects %s and applies no action', async (_, headers) => {
     const control = await start()
 
     const sent = { method: 'POST', path: '/_sim/faults', headers, body: '{"heal": true}' }
-    const answer = await ask(control, sent)
+    const response = await sendRequest(control, sent)
 
-    expect([answer.status, answer.headers['access-control-allow-origin']]).toEqual([403, undefined])
-    expect(JSON.parse(answer.body)).toMatchObject({
-      issues: [{ code: expect.stringMatching(/^CONTROL_FOREIGN/) }],
+    expect([response.status, response.headers['access-control-allow-origin']]).toEqual([
+      403,
+      undefined,
+    ])
+    expect(JSON.parse(response.body)).toMatchObject({
+      issues: [{ code: expect.stringMatching(/^CONTROL_(INVALID_HOST|CROSS_ORIGIN)$/) }],
     })
     expect(control.gateway.session.run.actions).toEqual([])
   })
 
-  test('a browser that asks first is refused as well', async () => {
+  test('rejects a CORS preflight request', async () => {
     const control = await start()
 
     const headers = { origin: 'https://example.com', 'access-control-request-method': 'POST' }
-    const answer = await ask(control, { method: 'OPTIONS', path: '/_sim/faults', headers })
+    const response = await sendRequest(control, {
+      method: 'OPTIONS',
+      path: '/_sim/faults',
+      headers,
+    })
 
-    expect(answer.status).toBe(403)
-    expect(Object.keys(answer.headers).filter((name) => name.startsWith('access'))).toEqual([])
+    expect(response.status).toBe(403)
+    expect(Object.keys(response.headers).filter((name) => name.startsWith('access'))).toEqual([])
   })
 
   test.each([
-    ['curl, whatever type it names', { 'content-type': 'application/x-www-form-urlencoded' }],
-    ['curl by name', { host: 'localhost:8080' }],
-    ['curl by an address of version 6', { host: '[::1]' }],
-    ['an address that is typed into a browser', { 'sec-fetch-site': 'none' }],
-  ])('%s is answered', async (_, headers) => {
+    ['curl with any content type', { 'content-type': 'application/x-www-form-urlencoded' }],
+    ['the host localhost', { host: 'localhost:8080' }],
+    ['the IPv6 loopback address', { host: '[::1]' }],
+    ['a URL typed into the address bar', { 'sec-fetch-site': 'none' }],
+  ])('accepts %s', async (_, headers) => {
     const control = await start()
 
     const sent = { method: 'POST', path: '/_sim/faults', headers, body: '{"heal": true}' }
-    expect((await ask(control, sent)).status).toBe(200)
+    expect((await sendRequest(control, sent)).status).toBe(200)
   })
 
-  test('a page of its own is answered', async () => {
+  test('accepts a same-origin request', async () => {
     const control = await start()
 
     const headers = { origin: control.url, 'sec-fetch-site': 'same-origin' }
-    expect((await ask(control, { headers })).status).toBe(200)
+    expect((await sendRequest(control, { headers })).status).toBe(200)
   })
 })
 
-describe('what can be asked', () => {
-  test('the first page lists everything', async () => {
+describe('routing', () => {
+  test('GET /_sim/ lists all routes', async () => {
     const control = await start()
     const headers = { host: 'localhost:8080' }
 
-    const whole = await ask(control, { headers })
-    const bare = await ask(control, { headers, path: '/_sim' })
+    const full = await sendRequest(control, { headers })
+    const bare = await sendRequest(control, { headers, path: '/_sim' })
 
-    expect(whole.headers['content-type']).toBe('text/plain; charset=utf-8')
-    expect(whole.body).toMatchSnapshot()
-    expect(bare.body).toBe(whole.body)
+    expect(full.headers['content-type']).toBe('text/plain; charset=utf-8')
+    expect(full.body).toMatchSnapshot()
+    expect(bare.body).toBe(full.body)
   })
 
-  test('another path, and another method, are refused with the right ones', async () => {
+  test('responds with 404 or 405 and names the valid paths or method', async () => {
     const control = await start()
 
     const [path, method, get] = [
-      await ask(control, { path: '/_sim/stat?x' }),
-      await ask(control, { path: '/_sim/advance', headers: { host: 'localhost:8080' } }),
-      await ask(control, { path: '/_sim/state', method: 'DELETE' }),
+      await sendRequest(control, { path: '/_sim/stat?x' }),
+      await sendRequest(control, { path: '/_sim/advance', headers: { host: 'localhost:8080' } }),
+      await sendRequest(control, { path: '/_sim/state', method: 'DELETE' }),
     ]
 
     expect([path.status, method.status, method.headers.allow]).toEqual([404, 405, 'POST'])
@@ -130,54 +137,54 @@ describe('what can be asked', () => {
     expect([path.body, method.body]).toMatchSnapshot()
   })
 
-  test('HEAD gives the head of what GET gives', async () => {
+  test('HEAD returns the headers of GET without a body', async () => {
     const control = await start()
 
-    const { status, headers, body } = await ask(control, { method: 'HEAD' })
+    const { status, headers, body } = await sendRequest(control, { method: 'HEAD' })
 
-    const { headers: whole } = await ask(control, {})
-    expect([status, headers['content-length'], body]).toEqual([200, whole['content-length'], ''])
+    const { headers: full } = await sendRequest(control, {})
+    expect([status, headers['content-length'], body]).toEqual([200, full['content-length'], ''])
   })
 })
 
-describe('a body', () => {
+describe('request bodies', () => {
   const large = ' '.repeat(1_048_577)
 
   test.each([
-    ['that says so', { 'content-length': String(large.length) }],
-    ['that does not say so', { 'transfer-encoding': 'chunked' }],
-  ])('larger than 1 MiB is refused, and the next request answered: %s', async (_, headers) => {
+    ['with Content-Length', { 'content-length': String(large.length) }],
+    ['chunked', { 'transfer-encoding': 'chunked' }],
+  ])('rejects a body over 1 MiB and serves the next request: %s', async (_, headers) => {
     const control = await start()
 
     const sent = { method: 'POST', path: '/_sim/faults', headers, body: large }
-    const answer = await ask(control, sent)
+    const response = await sendRequest(control, sent)
 
-    expect(answer.status).toBe(413)
-    expect(answer.body).toContain('more than 1 MiB')
-    expect((await ask(control, {})).status).toBe(200)
+    expect(response.status).toBe(413)
+    expect(response.body).toContain('larger than 1 MiB')
+    expect((await sendRequest(control, {})).status).toBe(200)
   })
 
-  test('of just 1 MiB is taken', async () => {
+  test('accepts a body of exactly 1 MiB', async () => {
     const { post } = await start()
 
     const body = '{"heal": true}'.padEnd(1_048_576)
     expect((await post('/_sim/faults', body)).status).toBe(200)
   })
 
-  test('is asked for only when it will be read', async () => {
+  test('sends 100 Continue only for a body that it will read', async () => {
     const control = await start()
     const head = 'POST /_sim/faults HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n'
-    const talk = async (rest: string): Promise<string> => {
+    const sendRaw = async (rest: string): Promise<string> => {
       const socket = connect(control.port, '127.0.0.1')
       socket.write(head + rest)
       return (await text(socket)).slice(0, 40)
     }
 
-    expect(await talk('Content-Length: 9999999\r\n\r\n')).toContain('HTTP/1.1 413')
-    expect(await talk('Content-Length: 4\r\n\r\nheal')).toContain('HTTP/1.1 100 Continue')
+    expect(await sendRaw('Content-Length: 9999999\r\n\r\n')).toContain('HTTP/1.1 413')
+    expect(await sendRaw('Content-Length: 4\r\n\r\nheal')).toContain('HTTP/1.1 100 Continue')
   })
 
-  test('that does not come is not waited for', async () => {
+  test('responds with 408 if the body does not arrive in time', async () => {
     const control = await start(undefined, 50)
 
     const socket = connect(control.port, '127.0.0.1')
@@ -188,7 +195,7 @@ describe('a body', () => {
   })
 })
 
-test('a defect is told as one, and the server goes on', async () => {
+test('responds with 500 to an internal error and keeps serving', async () => {
   const gateway = new ManualGateway()
   gateway.advance = () => Promise.reject(new TypeError('nothing there'))
   const control = await start(gateway)

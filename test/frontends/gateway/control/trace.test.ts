@@ -2,12 +2,12 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { afterEach, expect, test } from 'vitest'
-import { formatEvent } from '../../../../src/world/trace/ndjson.ts'
-import { type Opened, open } from '../control-harness.ts'
+import { serializeRecord } from '../../../../src/world/trace/ndjson.ts'
+import { type ControlHarness, startControlServer } from '../control-harness.ts'
 
-const opened: Opened[] = []
-const start = async (): Promise<Opened> => {
-  const control = await open()
+const opened: ControlHarness[] = []
+const start = async (): Promise<ControlHarness> => {
+  const control = await startControlServer()
   opened.push(control)
   await control.post('/_sim/advance', '{"ms": 10000}')
   return control
@@ -21,26 +21,29 @@ afterEach(async () => {
   }
 })
 
-const linesOf = async ({ url }: Opened, query: string): Promise<readonly string[]> => {
+const fetchTraceLines = async (
+  { url }: ControlHarness,
+  query: string,
+): Promise<readonly string[]> => {
   const text = await (await fetch(`${url}/_sim/trace${query}`)).text()
   return text.split('\n').slice(0, -1)
 }
 
-test('the trace has the lines that `etcdsim trace` prints', async () => {
+test('returns the same lines as `etcdsim trace`', async () => {
   const control = await start()
 
-  const all = [...control.gateway.session.run.trace].map(formatEvent)
+  const all = [...control.gateway.session.run.trace].map(serializeRecord)
 
-  expect(await linesOf(control, '')).toEqual(all)
-  expect(await linesOf(control, '?from=5')).toEqual(all.slice(4))
-  expect(await linesOf(control, `?from=${all.length + 1}`)).toEqual([])
-  expect(await linesOf(control, '?only=raft.*,server.listening&from=2')).toEqual(
+  expect(await fetchTraceLines(control, '')).toEqual(all)
+  expect(await fetchTraceLines(control, '?from=5')).toEqual(all.slice(4))
+  expect(await fetchTraceLines(control, `?from=${all.length + 1}`)).toEqual([])
+  expect(await fetchTraceLines(control, '?only=raft.*,server.listening&from=2')).toEqual(
     all.slice(1).filter((line) => /"kind":"(raft\.|server\.listening)/.test(line)),
   )
 })
 
 test.each(['?from=x', '?from=-1', '?only=raft.became-laeder', '?folow'])(
-  'a query that makes no sense is refused with a remedy: %s',
+  'rejects an invalid query with a hint: %s',
   async (query) => {
     const control = await start()
 
@@ -48,22 +51,22 @@ test.each(['?from=x', '?from=-1', '?only=raft.became-laeder', '?folow'])(
   },
 )
 
-test('events that are not kept any more are said, and the rest is told', async () => {
+test('reports dropped events and returns the retained ones', async () => {
   const control = await start()
   const { session } = control.gateway
-  for (let count = 0; count < 110_000; count += 1) session.act({ kind: 'heal' })
+  for (let count = 0; count < 110_000; count += 1) session.apply({ kind: 'heal' })
   session.run.runUntil(session.run.now + 1)
 
-  const lines = await linesOf(control, '?from=2')
+  const lines = await fetchTraceLines(control, '?from=2')
 
   const { length } = session.run.trace
-  const kept = JSON.parse(lines[1] ?? '').seq as number
-  expect(JSON.parse(lines[0] ?? '')).toEqual({ kind: 'dropped', from: 2, to: kept - 1 })
-  expect(lines.length).toBe(length - kept + 2)
-  expect(kept).toBeGreaterThan(2)
+  const firstRetained = JSON.parse(lines[1] ?? '').seq as number
+  expect(JSON.parse(lines[0] ?? '')).toEqual({ kind: 'dropped', from: 2, to: firstRetained - 1 })
+  expect(lines.length).toBe(length - firstRetained + 2)
+  expect(firstRetained).toBeGreaterThan(2)
 })
 
-test('whoever follows is told what comes, until the world is reset', async () => {
+test('streams new events with follow until the simulation is reset', async () => {
   const control = await start()
   const { length } = control.gateway.session.run.trace
   const query = `?from=${length + 1}&follow&only=action.applied`

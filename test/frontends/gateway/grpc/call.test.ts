@@ -3,12 +3,15 @@ import { connect as dial } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
 import { METHODS, type MethodName } from '../../../../src/etcd/api/methods.ts'
 import { fromWire, type JsonMessage, toWire } from '../../../../src/etcd/api/protobuf.ts'
-import { threeMembers } from '../../../../src/frontends/gateway/default-scenario.ts'
-import { framed, Unframer } from '../../../../src/frontends/gateway/grpc/framing.ts'
-import { type Serving, serveScenario } from '../../../../src/frontends/gateway/serve.ts'
-import { ownAddresses } from '../own-addresses.ts'
+import { createDefaultScenario } from '../../../../src/frontends/gateway/default-scenario.ts'
+import {
+  encodeGrpcFrame,
+  GrpcFrameDecoder,
+} from '../../../../src/frontends/gateway/grpc/framing.ts'
+import { type RunningServer, serveScenario } from '../../../../src/frontends/gateway/serve.ts'
+import { allocateIpPrefix } from '../ip-prefix.ts'
 
-let serving: Serving | undefined
+let serving: RunningServer | undefined
 let session: ClientHttp2Session | undefined
 
 afterEach(() => {
@@ -16,23 +19,23 @@ afterEach(() => {
   serving?.close()
 })
 
-/** A connection to the first of three members, in a world without a clock. */
+/** Serves three members at manual speed and connects to the first. Returns its IP address. */
 async function open(): Promise<string> {
-  const base = ownAddresses()
-  serving = await serveScenario(threeMembers(), {
-    pace: { kind: 'manual' },
-    base,
+  const ipPrefix = allocateIpPrefix()
+  serving = await serveScenario(createDefaultScenario(), {
+    speed: { kind: 'manual' },
+    ipPrefix,
     control: 0,
     isRecording: false,
-    onTrouble: (trouble) => expect.fail(trouble.message),
+    onError: (error) => expect.fail(error.message),
   })
-  session = connect(`http://${base}.11:2379`)
+  session = connect(`http://${ipPrefix}.11:2379`)
   session.on('error', () => {})
-  return `${base}.11`
+  return `${ipPrefix}.11`
 }
 
-/** What a client hears of one call. */
-interface Heard {
+/** The response of one call, as received so far. */
+interface CallResult {
   readonly stream: ClientHttp2Stream
   readonly messages: readonly (JsonMessage | undefined)[]
   status: string
@@ -41,74 +44,82 @@ interface Heard {
 }
 
 function request(path: string, headers: Readonly<Record<string, string>> = {}): ClientHttp2Stream {
-  if (session === undefined) throw new Error('Nothing is open.')
+  if (session === undefined) throw new Error('No HTTP/2 session is open.')
   const type = { 'content-type': 'application/grpc', te: 'trailers' }
   return session.request({ ':method': 'POST', ':path': path, ...type, ...headers })
 }
 
-function call(path: string, headers: Readonly<Record<string, string>> = {}): Heard {
+function call(path: string, headers: Readonly<Record<string, string>> = {}): CallResult {
   const stream = request(path, headers)
   const messages: (JsonMessage | undefined)[] = []
-  const unframer = new Unframer(undefined)
-  const hearStatus = (trailers: Readonly<Record<string, unknown>>): void => {
-    heard.status = String(trailers['grpc-status'] ?? heard.status)
-    heard.text = String(trailers['grpc-message'] ?? heard.text)
+  const unframer = new GrpcFrameDecoder(undefined)
+  const recordStatus = (trailers: Readonly<Record<string, unknown>>): void => {
+    result.status = String(trailers['grpc-status'] ?? result.status)
+    result.text = String(trailers['grpc-message'] ?? result.text)
   }
-  stream.on('response', hearStatus)
-  stream.on('trailers', hearStatus)
+  stream.on('response', recordStatus)
+  stream.on('trailers', recordStatus)
   stream.on('error', (error) => {
-    heard.text = error.message
+    result.text = error.message
   })
-  stream.on('data', (piece: Buffer) => {
-    unframer.add(piece)
-    for (let found = unframer.next(); found.kind === 'message'; found = unframer.next()) {
+  stream.on('data', (chunk: Buffer) => {
+    unframer.add(chunk)
+    for (let frame = unframer.next(); frame.kind === 'message'; frame = unframer.next()) {
       messages.push(
-        fromWire(METHODS[path.slice(1) as MethodName][1], found.bytes.toString('latin1')),
+        fromWire(METHODS[path.slice(1) as MethodName][1], frame.bytes.toString('latin1')),
       )
     }
   })
   const ended = new Promise<void>((resolve) => stream.on('close', () => resolve()))
-  const heard: Heard = { stream, messages, status: '', text: '', ended }
-  return heard
+  const result: CallResult = { stream, messages, status: '', text: '', ended }
+  return result
 }
 
-async function ask(method: MethodName, message: JsonMessage, headers = {}): Promise<Heard> {
-  const heard = call(`/${method}`, headers)
-  heard.stream.end(framed(toWire(METHODS[method][0], message)))
-  await heard.ended
-  return heard
+async function unaryCall(
+  method: MethodName,
+  message: JsonMessage,
+  headers = {},
+): Promise<CallResult> {
+  const result = call(`/${method}`, headers)
+  result.stream.end(encodeGrpcFrame(toWire(METHODS[method][0], message)))
+  await result.ended
+  return result
 }
 
 const A = { key: 'YQ==' }
 
-test('what was put is read, by a client that names a whole URL as its host', async () => {
+test('accepts a whole URL as :authority', async () => {
   const ip = await open()
 
-  await ask('etcdserverpb.KV/Put', { ...A, value: 'Yg==' }, { ':authority': `http://${ip}:2379` })
-  const { messages, status } = await ask('etcdserverpb.KV/Range', A)
+  await unaryCall(
+    'etcdserverpb.KV/Put',
+    { ...A, value: 'Yg==' },
+    { ':authority': `http://${ip}:2379` },
+  )
+  const { messages, status } = await unaryCall('etcdserverpb.KV/Range', A)
 
   expect(messages).toMatchObject([{ kvs: [{ ...A, value: 'Yg==' }], count: '1' }])
   expect(status).toBe('0')
 })
 
-test('a watch whose client has said all goes on', async () => {
+test('a watch continues after the client half-closes', async () => {
   await open()
   const watch = call('/etcdserverpb.Watch/Watch')
-  watch.stream.end(framed(toWire('WatchRequest', { create_request: A })))
+  watch.stream.end(encodeGrpcFrame(toWire('WatchRequest', { create_request: A })))
   await new Promise((resolve) => watch.stream.once('data', resolve))
 
-  await ask('etcdserverpb.KV/Put', { ...A, value: 'Yg==' })
+  await unaryCall('etcdserverpb.KV/Put', { ...A, value: 'Yg==' })
   if (watch.messages.length < 2) await new Promise((go) => watch.stream.once('data', go))
 
   expect(watch.messages).toMatchObject([{ created: true }, { events: [{ kv: A }] }])
 })
 
-test('leases are kept alive one after the other, and the stream ends with its client', async () => {
+test('answers LeaseKeepAlive requests in order and ends the stream when the client does', async () => {
   await open()
   const renewal = call('/etcdserverpb.Lease/LeaseKeepAlive')
 
-  renewal.stream.write(framed(toWire('LeaseRequest', { ID: '7' })))
-  renewal.stream.end(framed(toWire('LeaseRequest', { ID: '9223372036854775807' })))
+  renewal.stream.write(encodeGrpcFrame(toWire('LeaseRequest', { ID: '7' })))
+  renewal.stream.end(encodeGrpcFrame(toWire('LeaseRequest', { ID: '9223372036854775807' })))
   await renewal.ended
 
   expect(renewal.messages).toMatchObject([{ ID: '7' }, { ID: '9223372036854775807' }])
@@ -120,19 +131,19 @@ test.each([
   ['/etcdserverpb.KV/Nosuch', '12', 'unknown method Nosuch for service etcdserverpb.KV'],
   ['/x', '8', 'malformed method name: "/x"'],
   ['/etcdserverpb.KV/Put', '2', 'EOF'],
-])('a call of %s without a message is refused by %s %s', async (path, status, text) => {
+])('rejects a call of %s without a message with status %s: %s', async (path, status, text) => {
   await open()
-  const heard = call(path)
-  heard.stream.end()
-  await heard.ended
+  const result = call(path)
+  result.stream.end()
+  await result.ended
 
-  expect([heard.status, heard.text]).toEqual([status, text])
+  expect([result.status, result.text]).toEqual([status, text])
 })
 
-test('a failure has the words that clients know it by', async () => {
+test("returns etcd's status code and message for a failed call", async () => {
   await open()
 
-  const { status, text } = await ask('etcdserverpb.KV/Put', { ...A, lease: '5' })
+  const { status, text } = await unaryCall('etcdserverpb.KV/Put', { ...A, lease: '5' })
 
   expect([status, text]).toEqual(['5', 'etcdserver: requested lease not found'])
 })
@@ -141,79 +152,82 @@ test('rejects a transaction with 40,000 empty comparisons as etcd 3.4.23 does', 
   await open()
   const response = call('/etcdserverpb.KV/Txn')
 
-  response.stream.end(framed('\x0a\x00'.repeat(40_000)))
+  response.stream.end(encodeGrpcFrame('\x0a\x00'.repeat(40_000)))
   await response.ended
 
   expect(response.status).toBe('3')
   expect(response.text).toBe('etcdserver: too many operations in txn request')
 })
 
-test('who watches the health of a server hears of it at once, and goes on listening', async () => {
+test('a health watch responds immediately and stays open', async () => {
   await open()
   const watch = async (service: string) => {
     const stream = request('/grpc.health.v1.Health/Watch')
-    // A message with a name and nothing else.
-    stream.end(framed(toWire('AuthNameRequest', { name: service })))
-    const said = await new Promise<Buffer>((resolve) => stream.once('data', resolve))
-    return { stream, said }
+    // `AuthNameRequest` has the same wire format as `HealthCheckRequest`.
+    stream.end(encodeGrpcFrame(toWire('AuthNameRequest', { name: service })))
+    const message = await new Promise<Buffer>((resolve) => stream.once('data', resolve))
+    return { stream, message }
   }
 
   const [server, other] = [await watch(''), await watch('etcdserverpb.KV')]
-  await ask('etcdserverpb.KV/Put', { ...A, value: 'Yg==' })
+  await unaryCall('etcdserverpb.KV/Put', { ...A, value: 'Yg==' })
 
-  // SERVING, and SERVICE_UNKNOWN: etcd knows its server as a whole only.
-  expect([server.said, other.said]).toEqual([framed('\x08\x01'), framed('\x08\x03')])
+  // SERVING and SERVICE_UNKNOWN: etcd reports only the health of the whole server.
+  expect([server.message, other.message]).toEqual([
+    encodeGrpcFrame('\x08\x01'),
+    encodeGrpcFrame('\x08\x03'),
+  ])
   expect([server.stream.closed, other.stream.closed]).toEqual([false, false])
 })
 
-test('who asks too often whether the server is there is sent away', async () => {
+test('sends GOAWAY to a client that pings too often', async () => {
   await open()
-  const away = new Promise<unknown[]>((resolve) => {
-    session?.on('goaway', (code, _, why) => resolve([code, String(why)]))
+  const goaway = new Promise<unknown[]>((resolve) => {
+    session?.on('goaway', (code, _, debugData) => resolve([code, String(debugData)]))
   })
   await new Promise((resolve) => session?.once('connect', resolve))
 
   for (let count = 0; count < 4; count += 1) session?.ping(() => {})
 
-  expect(await away).toEqual([11, 'too_many_pings'])
+  expect(await goaway).toEqual([11, 'too_many_pings'])
 })
 
-test('a connection that breaks the rules ends without a word, and no other does', async () => {
+test('closes only the offending connection on a protocol error, without GOAWAY', async () => {
   const ip = await open()
   const socket = dial(2379, ip)
-  const pieces: Buffer[] = []
-  socket.on('data', (piece) => pieces.push(piece))
+  const chunks: Buffer[] = []
+  socket.on('data', (chunk) => chunks.push(chunk))
   const ended = new Promise((resolve) => socket.once('end', resolve))
 
   socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n and then something else')
   await ended
-  const { status } = await ask('etcdserverpb.KV/Range', A)
+  const { status } = await unaryCall('etcdserverpb.KV/Range', A)
 
-  const [settings, ...further] = pieces
-  expect([settings?.at(3), further, status]).toEqual([4, [], '0'])
+  const [settings, ...rest] = chunks
+  expect([settings?.at(3), rest, status]).toEqual([4, [], '0'])
 })
 
-test('HTTP/1.1 and HTTP/2 are told apart though their first bytes come one by one', async () => {
+test('distinguishes HTTP/1.1 from HTTP/2 when the first bytes arrive one at a time', async () => {
   const ip = await open()
   const first = async (text: string): Promise<string> => {
     const socket = dial(2379, ip).setNoDelay(true)
-    const answer = new Promise<string>((resolve) => {
-      socket.once('data', (piece) => resolve(piece.toString('latin1')))
+    const response = new Promise<string>((resolve) => {
+      socket.once('data', (chunk) => resolve(chunk.toString('latin1')))
     })
     for (const letter of text) {
       socket.write(letter)
       await new Promise((resolve) => setImmediate(resolve))
     }
-    const heard = await answer
+    const result = await response
     socket.destroy()
-    return heard
+    return result
   }
 
-  const answers = [
+  const responses = [
     await first('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
     await first('PUT /version HTTP/1.1\r\nHost: a\r\n\r\n'),
   ]
 
-  expect(answers[0]?.charCodeAt(3)).toBe(4)
-  expect(answers[1]).toMatch(/^HTTP\/1\.1 405 /)
+  expect(responses[0]?.charCodeAt(3)).toBe(4)
+  expect(responses[1]).toMatch(/^HTTP\/1\.1 405 /)
 })

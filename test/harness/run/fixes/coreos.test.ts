@@ -1,15 +1,20 @@
 import { expect, test } from 'vitest'
-import { runScenario, type ScenarioInput, scenario, renderWalkthrough } from '../../../../src/index.ts'
+import {
+  renderWalkthrough,
+  runScenario,
+  type ScenarioInput,
+  scenario,
+} from '../../../../src/index.ts'
 
-// Troubles of CoreOS machines that people reported in public from 2014 to 2017: each is one change to a
-// cloud-config that works.
+// Problems that CoreOS users reported publicly from 2014 to 2017. Each is one change to a working
+// cloud-config.
 
 const OLD = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
 const NEW = 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3'
 
 const OWN_SERVICE = 'http://10.10.10.200:4001/v2/keys/_etcd/registry'
 
-const OF_2014 = `#cloud-config
+const CONFIG_2014 = `#cloud-config
 coreos:
   etcd:
     discovery: ${OLD}
@@ -19,7 +24,7 @@ coreos:
     - name: etcd.service
       command: start
 `
-const OF_2015 = `#cloud-config
+const CONFIG_2015 = `#cloud-config
 coreos:
   etcd2:
     discovery: ${NEW}
@@ -42,89 +47,105 @@ interface World extends Partial<Omit<ScenarioInput, 'machines'>> {
   readonly machine?: (number: number) => Partial<Machine>
 }
 
-/** Machines with a document of their time, changed; two of 2014, three of 2015. */
+/**
+ * A scenario with an edited cloud-config: by default two machines for the 2014 config, three for
+ * the 2015 one.
+ */
 function worldOf(document: string, edit: Edit, { count, machine, ...more }: World = {}) {
-  const isOld = document === OF_2014
+  const isOld = document === CONFIG_2014
   return scenario({
-    title: 'A trouble of CoreOS',
-    edition: isOld ? '0.4' : '3.4',
+    title: 'A CoreOS problem',
+    'etcd-version': isOld ? '0.4' : '3.4',
     seed: '1',
     discovery: isOld ? { url: OLD } : { url: NEW, size: 3 },
-    machines: Array.from({ length: count ?? (isOld ? 2 : 3) }, (_, place) => ({
-      name: `m${place + 1}`,
-      'private-ipv4': `10.10.10.${place + 1}`,
-      boots: `${place * 4}s`,
-      'user-data': edit(document, place + 1),
-      ...machine?.(place + 1),
+    machines: Array.from({ length: count ?? (isOld ? 2 : 3) }, (_, index) => ({
+      name: `m${index + 1}`,
+      'private-ipv4': `10.10.10.${index + 1}`,
+      'boot-at': `${index * 4}s`,
+      'user-data': edit(document, index + 1),
+      ...machine?.(index + 1),
     })),
-    ends: '40s',
+    duration: '40s',
     ...more,
   })
 }
 
-/** Name, machines and what came of the cure, a line for each trouble. */
-const told = (world: ReturnType<typeof worldOf>): readonly string[] =>
+const summarize = (world: ReturnType<typeof worldOf>): readonly string[] =>
   runScenario(world)
     .verifyFixes()
-    .map(({ name, machines, tried }) => {
-      return `${name} ${machines.join('+')}: ${tried?.replace(/ after .*/, '') ?? 'not tried'}`
+    .map(({ name, machines, verification }) => {
+      return `${name} ${machines.join('+')}: ${verification?.replace(/ after .*/, '') ?? 'not verified'}`
     })
 
-const WORKS = 'tried: writes work again'
-const FROM_THE_START = 'tried: the same run goes well with it'
+const WORKS = 'verified: writes work again'
+const FROM_THE_START = 'verified: the scenario succeeds when rerun with this fix'
 
-/** One text in place of another. */
 const put =
   (find: string, text: string): Edit =>
   (document) =>
     document.replaceAll(find, text)
-const asItIs: Edit = (document) => document
+const unchanged: Edit = (document) => document
 
-/** What is wrong, the change that makes it so, its cause and machines, and what else is special. */
+/**
+ * A title, the edit that causes the problem, the expected diagnosis and machines, and scenario
+ * overrides.
+ */
 type Row = [claim: string, edit: Edit, cause: string, more?: World]
 const dropIn = (section: string, lines: string): string =>
   `start\n      drop-ins:\n        - name: 30-own.conf\n          content: |\n            [${section}]\n            ${lines}`
 
 test.each<Row>([
-  ['one name for all', put('etcd:\n', 'etcd:\n    name: node\n'), 'duplicate-name m2'],
-  ['both addresses have a scheme', put('addr: $', 'addr: http://$'), 'user-data-error m1+m2'],
-  ['the URL that makes tokens', put(OLD.slice(-32), 'new'), 'user-data-error m1+m2'],
-  ['settings below etcd2', put('etcd:', 'etcd2:'), 'user-data-error m2'],
   [
-    'no settings at all',
+    'every machine has the same name',
+    put('etcd:\n', 'etcd:\n    name: node\n'),
+    'duplicate-name m2',
+  ],
+  ['both addresses have a scheme', put('addr: $', 'addr: http://$'), 'user-data-error m1+m2'],
+  ['the discovery URL ends in /new', put(OLD.slice(-32), 'new'), 'user-data-error m1+m2'],
+  ['the settings are under etcd2', put('etcd:', 'etcd2:'), 'user-data-error m2'],
+  [
+    'there are no etcd settings',
     (text) => text.replace(/ {2}etcd:[\s\S]*7001\n/, ''),
     'user-data-error m2',
   ],
   ['a misspelt key', put('discovery:', 'dicsovery:'), 'invalid-cloud-config m1+m2'],
   ['a colon is missing', put('discovery:', 'discovery'), 'invalid-cloud-config m1+m2'],
-  ['a tab', put('    addr', '\taddr'), 'invalid-cloud-config m1+m2'],
-  ['a header with a blank', put('#cloud', '# cloud'), 'invalid-cloud-config m1+m2'],
-  ['a map of units', put('- name', '  name'), 'invalid-cloud-config m1+m2'],
-  ['a unit that is only enabled', put('command: start', 'enable: true'), 'user-data-error m1+m2'],
-  ['units below etcd', put('  units:\n', '    units:\n'), 'user-data-error m1+m2'],
+  ['a line is indented with a tab', put('    addr', '\taddr'), 'invalid-cloud-config m1+m2'],
   [
-    'the address of one in the document of all',
+    'the #cloud-config header contains a space',
+    put('#cloud', '# cloud'),
+    'invalid-cloud-config m1+m2',
+  ],
+  ['units is a map instead of a list', put('- name', '  name'), 'invalid-cloud-config m1+m2'],
+  [
+    'the unit is enabled but not started',
+    put('command: start', 'enable: true'),
+    'user-data-error m1+m2',
+  ],
+  ['units is nested under etcd', put('  units:\n', '    units:\n'), 'user-data-error m1+m2'],
+  [
+    'every machine advertises the address of m1',
     put('$private_ipv4', '10.10.10.1'),
     'address-not-local m2',
   ],
   [
-    'a token for each',
+    'each machine has a different token',
     (text, number) => text.replace(OLD.slice(-32), `${number}`.repeat(32)),
-    'tokens-differ m2+m1',
+    'token-mismatch m2+m1',
     { discovery: { url: OLD, tokens: ['1'.repeat(32), '2'.repeat(32)] } },
   ],
   [
-    'a member as discovery service',
+    'the discovery URL points at a member',
     put(OLD, 'http://10.10.10.1:4001/v2/keys/_etcd/machines'),
     'discovery-on-member m1+m2',
   ],
   [
-    'all peers and nobody to begin',
+    'every machine has peers, so none bootstraps',
     put(`discovery: ${OLD}`, 'peers: 10.10.10.1:7001,10.10.10.2:7001'),
     'no-bootstrap-member m1',
   ],
   [
-    'heartbeats slower than elections',
+    'the heartbeat interval exceeds the election timeout',
     put(
       'addr: $private_ipv4:4001',
       'addr: $private_ipv4:4001\n    peer-heartbeat-interval: 1000\n    peer-election-timeout: 400',
@@ -133,7 +154,7 @@ test.each<Row>([
     { count: 3 },
   ],
   [
-    'a drop-in has another token',
+    'a drop-in overrides the token',
     (text, number) =>
       number > 1
         ? text
@@ -144,41 +165,41 @@ test.each<Row>([
     'user-data-error m1',
   ],
   [
-    'a command before etcd fails',
+    'an ExecStartPre command fails',
     put('start', dropIn('Service', 'ExecStartPre=/usr/bin/false')),
-    'command-before-failed m1+m2',
+    'exec-start-pre-failed m1+m2',
   ],
   [
-    'a required unit is not there',
+    'a required unit does not exist',
     put('start', dropIn('Unit', 'Requires=disk.service')),
     'required-unit-failed m1+m2',
   ],
   [
-    'a value that is refused',
+    'the reboot strategy is invalid',
     put('  units:', '  update:\n    reboot-strategy: etcd_lock\n  units:'),
     'config-not-applied m1+m2',
   ],
   [
-    'the NAT interface of Vagrant',
-    asItIs,
+    'machines advertise the shared Vagrant NAT address',
+    unchanged,
     'shared-address m1+m2',
     { machine: (number) => ({ 'private-ipv4': '10.0.2.15', 'public-ipv4': `172.17.8.${number}` }) },
   ],
   [
-    'a clone of a machine',
-    asItIs,
+    'cloned machines share a machine ID',
+    unchanged,
     'duplicate-name m2',
     { machine: () => ({ 'machine-id': '0123456789abcdef0123456789abcdef' }) },
   ],
   [
-    'the peer port is closed',
-    asItIs,
+    'a firewall blocks the peer port',
+    unchanged,
     'firewall m2',
-    { network: { firewall: [{ to: '*', port: 7001, action: 'silent' }] } },
+    { network: { firewall: [{ to: '*', port: 7001, action: 'drop' }] } },
   ],
   [
-    'all are made anew with the old token',
-    asItIs,
+    'all machines are reprovisioned with the old token',
+    unchanged,
     'stale-token m2+m1',
     {
       steps: [
@@ -186,15 +207,19 @@ test.each<Row>([
         { at: '20s', do: { crash: { machine: 'm2', disk: 'wiped' } } },
         { at: '25s', do: { boot: ['m1', 'm2'] } },
       ],
-      ends: '60s',
+      duration: '60s',
     },
   ],
 ])('etcd 0.4: %s', (_, edit, cause, more) => {
-  expect(told(worldOf(OF_2014, edit, more))).toEqual([`${cause}: ${WORKS}`])
+  expect(summarize(worldOf(CONFIG_2014, edit, more))).toEqual([`${cause}: ${WORKS}`])
 })
 
 test.each<Row>([
-  ['the place of a token', put(NEW.slice(-32), '<token>'), 'token-placeholder m1+m2+m3'],
+  [
+    'the token placeholder was not replaced',
+    put(NEW.slice(-32), '<token>'),
+    'token-placeholder m1+m2+m3',
+  ],
   [
     'etcd.service with the settings of etcd2',
     put('name: etcd2', 'name: etcd'),
@@ -206,50 +231,54 @@ test.each<Row>([
     'user-data-error m1+m2+m3',
   ],
   [
-    'one machine starts nothing',
+    'one machine has no units',
     (text, number) => (number < 3 ? text : text.replace(/ {2}units:[\s\S]*/, '')),
     'user-data-error m3',
   ],
   [
-    "a discovery service of one's own without a size",
+    'a self-hosted discovery service has no size key',
     put(NEW, `${OWN_SERVICE}/ab1e078895c5ec737174db2419bb2f3c`),
     'unknown-token m1+m2+m3',
     { discovery: { url: `${OWN_SERVICE}/${NEW.slice(-32)}`, ip: '10.10.10.200', size: 3 } },
   ],
-  ['URLs without a scheme', put('http://$', '$'), 'wrong-value m1+m2+m3'],
+  ['URLs without a scheme', put('http://$', '$'), 'invalid-flag-value m1+m2+m3'],
   [
     'TLS without a certificate',
     put('peer-urls: http:', 'peer-urls: https:'),
     'no-certificate m1+m2+m3',
   ],
-  ['one name for all', put('etcd2:\n', 'etcd2:\n    name: core\n'), 'duplicate-name m2+m1+m3'],
   [
-    'one machine has another token',
+    'every machine has the same name',
+    put('etcd2:\n', 'etcd2:\n    name: core\n'),
+    'duplicate-name m2+m1+m3',
+  ],
+  [
+    'one machine has a different token',
     (text, number) => (number < 3 ? text : text.replace(NEW.slice(-32), 'f'.repeat(32))),
-    'tokens-differ m1+m2+m3',
+    'token-mismatch m1+m2+m3',
     { discovery: { url: NEW, size: 3, tokens: ['f'.repeat(32)] } },
   ],
   [
-    'programs on the machine itself are refused',
+    'etcd does not listen on loopback for local clients',
     put('http://0.0.0.0', 'http://$private_ipv4'),
     'listen-address-mismatch m1',
-    { steps: [{ at: '20s', do: { curl: { url: 'http://127.0.0.1:2379/version', via: 'm1' } } }] },
+    { steps: [{ at: '20s', do: { curl: { url: 'http://127.0.0.1:2379/version', from: 'm1' } } }] },
   ],
   [
-    'etcd2 is enabled',
+    'etcd2 is enabled and starts before it is configured',
     put('start\n    - name: fleet', 'start\n      enable: true\n    - name: fleet'),
     'started-too-early m3',
     { steps: [{ at: '20s', do: { reboot: 'm3' } }] },
   ],
   [
-    'it listens on the public address of EC2',
+    'etcd listens on the EC2 public address',
     put('private', 'public'),
     'address-not-local m1+m2+m3',
     { machine: (number) => ({ 'public-ipv4': `203.0.113.${number}`, provider: 'ec2' }) },
   ],
   [
-    'machines in two regions',
-    asItIs,
+    'private peer addresses are used across two regions',
+    unchanged,
     'unreachable-peer-address m1+m2+m3',
     {
       machine: (number) => ({
@@ -259,33 +288,35 @@ test.each<Row>([
     },
   ],
   [
-    'newcomers with the token of a cluster that is gone',
-    asItIs,
+    'new machines use a stale token',
+    unchanged,
     'stale-token m4+m5+m6',
-    { count: 6, steps: [{ at: '11s', do: { crash: ['m1', 'm2', 'm3'] } }], ends: '60s' },
+    { count: 6, steps: [{ at: '11s', do: { crash: ['m1', 'm2', 'm3'] } }], duration: '60s' },
   ],
 ])('etcd 2: %s', (_, edit, cause, more) => {
-  expect(told(worldOf(OF_2015, edit, more))).toEqual([`${cause}: ${WORKS}`])
+  expect(summarize(worldOf(CONFIG_2015, edit, more))).toEqual([`${cause}: ${WORKS}`])
 })
 
-test('a drop-in that takes the address away needs the whole run anew', () => {
+test('verifies the fix for a drop-in that overrides the peer URL by rerunning the scenario', () => {
   const line = 'Environment="ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2380"'
   const edit: Edit = (text) => text.replace('start', dropIn('Service', line))
 
-  expect(told(worldOf(OF_2015, edit))).toEqual([`user-data-error m1+m2+m3: ${FROM_THE_START}`])
+  expect(summarize(worldOf(CONFIG_2015, edit))).toEqual([
+    `user-data-error m1+m2+m3: ${FROM_THE_START}`,
+  ])
 })
 
-test('a discovery URL in a story without a discovery service leads to that service', () => {
+test('reports a discovery URL in a scenario that has no discovery service', () => {
   const alone = (document: string) => {
-    const { discovery: _, ...world } = worldOf(document, asItIs)
-    return told({ ...world, discovery: null })
+    const { discovery: _, ...world } = worldOf(document, unchanged)
+    return summarize({ ...world, discovery: null })
   }
 
-  expect(alone(OF_2014)).toEqual([`no-discovery-service m1+m2: ${FROM_THE_START}`])
-  expect(alone(OF_2015)).toEqual([`no-discovery-service m1+m2+m3: ${FROM_THE_START}`])
+  expect(alone(CONFIG_2014)).toEqual([`no-discovery-service m1+m2: ${FROM_THE_START}`])
+  expect(alone(CONFIG_2015)).toEqual([`no-discovery-service m1+m2+m3: ${FROM_THE_START}`])
 })
 
-test('an enabled unit that requires etcd leads a cluster of 2014 to itself', () => {
+test('reports an enabled unit that starts etcd 0.4 before it is configured', () => {
   const unit = `start
     - name: web.service
       enable: true
@@ -298,25 +329,25 @@ test('an enabled unit that requires etcd leads a cluster of 2014 to itself', () 
         WantedBy=multi-user.target`
   const steps = [{ at: '20s', do: { reboot: 'm3' } }]
 
-  expect(told(worldOf(OF_2014, put('start', unit), { count: 3, steps }))).toEqual([
+  expect(summarize(worldOf(CONFIG_2014, put('start', unit), { count: 3, steps }))).toEqual([
     `started-too-early m3: ${WORKS}`,
   ])
 })
 
-test('documents that work have no diagnosis, and --explain says so on one screen', () => {
-  expect(told(worldOf(OF_2014, asItIs))).toEqual([])
-  const run = runScenario(worldOf(OF_2015, asItIs))
+test('reports no diagnosis for working cloud-configs, and --explain says so', () => {
+  expect(summarize(worldOf(CONFIG_2014, unchanged))).toEqual([])
+  const run = runScenario(worldOf(CONFIG_2015, unchanged))
 
   expect(run.verdict.kind).toBe('passed')
   expect(renderWalkthrough(run, { explain: true }).slice(1, 4)).toEqual([
     '',
-    ' well         Nobody has a trouble. Without --explain the whole run is drawn.',
+    ' result       No problems found. Omit --explain to see the full diagram.',
     ' checks       ✓ all 15 checks hold',
   ])
 })
 
-test('etcds without settings have one cluster id, and break no rule of each other', () => {
+test('unconfigured members that share a cluster ID do not violate any invariant', () => {
   const edit: Edit = (text) => text.replace(/ {2}etcd2:[\s\S]*2380\n/, '')
 
-  expect(runScenario(worldOf(OF_2015, edit)).violations).toEqual([])
+  expect(runScenario(worldOf(CONFIG_2015, edit)).violations).toEqual([])
 })

@@ -1,11 +1,20 @@
 import { expect, test } from 'vitest'
 import { runScenario } from '../../../../src/index.ts'
-import { type At, bareWorld, EXISTING, founded, peerUrl, start, told, WORKS } from './clusters.ts'
+import {
+  bareWorld,
+  bootstrapSteps,
+  EXISTING,
+  peerUrl,
+  start,
+  summarize,
+  type TimedStep,
+  WORKS,
+} from './clusters.ts'
 
-const etcdctl = (run: string, via = 'm1') => ({ etcdctl: { run, via } })
-const THREE = founded(1, 2, 3)
+const etcdctl = (run: string, via = 'm1') => ({ etcdctl: { run, from: via } })
+const THREE = bootstrapSteps(1, 2, 3)
 
-test('a founder with a wrong list joins the others, who keep what clients have written', () => {
+test('joins a member with a wrong --initial-cluster to the working cluster without losing keys', () => {
   const typo = `m1=${peerUrl(1)},m2=${peerUrl(22)},m3=${peerUrl(3)}`
   const world = bareWorld(3, [
     [0, start(1, [1, 2, 3])],
@@ -13,43 +22,43 @@ test('a founder with a wrong list joins the others, who keep what clients have w
     [0, start(3, [1, 2, 3], { ETCD_INITIAL_CLUSTER: typo })],
     [10, etcdctl('put /colour green')],
   ])
-  const [trouble, ...others] = runScenario(world).verifyFixes()
+  const [diagnosis, ...others] = runScenario(world).verifyFixes()
 
   expect(others).toEqual([])
-  expect(trouble?.sentence).toMatch(
-    /of m1 and m2 has m2=http:\/\/10.10.10.2:2380, that of m3 has m2=http:\/\/10.10.10.22:2380\.$/,
+  expect(diagnosis?.cause).toMatch(
+    /on m1 and m2 has m2=http:\/\/10.10.10.2:2380, but the value on m3 has m2=http:\/\/10.10.10.22:2380\.$/,
   )
-  expect(trouble?.remedy).toMatch(
-    /^Stop m3, empty its data directory \(m3.etcd\), and start it with --initial-cluster-state=existing/,
+  expect(diagnosis?.fix).toMatch(
+    /^Stop m3, clear its data directory \(m3.etcd\), and start it with --initial-cluster-state=existing/,
   )
-  expect(trouble?.tried).toMatch(WORKS)
-  expect(trouble?.tried).not.toMatch(/gone/)
+  expect(diagnosis?.verification).toMatch(WORKS)
+  expect(diagnosis?.verification).not.toMatch(/gone/)
 })
 
-test('a member that is down is started again, though another one has never come', () => {
+test('restores quorum by restarting the crashed member when another was added but never started', () => {
   const stray = etcdctl('member add m4 --peer-urls=http://10.10.10.44:2380')
   const world = bareWorld(3, [...THREE, [10, stray], [15, { crash: 'm2' }]])
-  const [trouble] = runScenario(world).verifyFixes()
+  const [diagnosis] = runScenario(world).verifyFixes()
 
-  expect(trouble?.remedy).toMatch(/^Bring m2 back/)
-  expect(trouble?.tried).toMatch(WORKS)
+  expect(diagnosis?.fix).toMatch(/^Bring m2 back/)
+  expect(diagnosis?.verification).toMatch(WORKS)
 })
 
-const LOST: readonly At[] = [
+const LOST: readonly TimedStep[] = [
   ...THREE,
   [10, { crash: { machine: 'm3', disk: 'wiped' } }],
   [12, { boot: 'm3' }],
   [13, start(3, [1, 2, 3], EXISTING)],
 ]
 
-test('who lost its disk is told to empty what a start in vain has left there', () => {
-  const [trouble] = runScenario(bareWorld(3, LOST)).verifyFixes()
+test('advises clearing the data directory after a failed start on a wiped disk', () => {
+  const [diagnosis] = runScenario(bareWorld(3, LOST)).verifyFixes()
 
-  expect(trouble?.name).toBe('lost-disk')
-  expect(trouble?.remedy).toMatch(/empty its data directory \(m3.etcd\)/)
+  expect(diagnosis?.name).toBe('lost-disk')
+  expect(diagnosis?.fix).toMatch(/clear its data directory \(m3.etcd\)/)
 })
 
-test('a cure that was left half done has one cause, which comes before its effect', () => {
+test('reports one cause for a partly applied fix, with only the effects that follow it', () => {
   const world = bareWorld(3, [
     ...LOST,
     [20, etcdctl('member remove $m3')],
@@ -57,6 +66,6 @@ test('a cure that was left half done has one cause, which comes before its effec
     [24, start(3, [1, 2, 3], EXISTING)],
   ])
 
-  expect(told(world)).toEqual([`removed-member m3: ${WORKS}`])
-  expect(runScenario(world).verifyFixes()[0]?.follows).toEqual(['the etcd of m3 ended at 24.1 s'])
+  expect(summarize(world)).toEqual([`removed-member m3: ${WORKS}`])
+  expect(runScenario(world).verifyFixes()[0]?.effects).toEqual(['etcd on m3 exited at 24.1 s'])
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { scenario } from '../../../../src/index.ts'
-import { told as toldOf, WORKS } from './clusters.ts'
+import { summarize as summarizeScenario, WORKS } from './clusters.ts'
 
 const OLD = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
 const NEW = 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3'
@@ -38,26 +38,30 @@ const PEERS = [
   '--initial-advertise-peer-urls=http://10.10.10.1:2380',
 ]
 
-/** Machines with these documents: what is told of them, a line for each trouble. */
-function told(edition: '0.4' | '3.4', documents: readonly string[], size = 1): readonly string[] {
+/** Diagnoses a scenario with one machine per user-data document. */
+function summarize(
+  etcdVersion: '0.4' | '3.4',
+  documents: readonly string[],
+  size = 1,
+): readonly string[] {
   const built = scenario({
     title: 'Documents',
-    edition,
+    'etcd-version': etcdVersion,
     seed: '1',
-    discovery: edition === '0.4' ? { url: OLD } : { url: NEW, size },
-    machines: documents.map((text, place) => ({
-      name: `m${place + 1}`,
-      'private-ipv4': `10.10.10.${place + 1}`,
-      boots: `${place * 4}s`,
+    discovery: etcdVersion === '0.4' ? { url: OLD } : { url: NEW, size },
+    machines: documents.map((text, index) => ({
+      name: `m${index + 1}`,
+      'private-ipv4': `10.10.10.${index + 1}`,
+      'boot-at': `${index * 4}s`,
       'user-data': text,
     })),
-    ends: '40s',
+    duration: '40s',
   })
-  return toldOf(built)
+  return summarizeScenario(built)
 }
 
 test.each([
-  ['nothing starts etcd', 'user-data-error', [cloudConfig(GOOD, 'name: docker.service')]],
+  ['no unit starts etcd', 'user-data-error', [cloudConfig(GOOD, 'name: docker.service')]],
   [
     'an address has a scheme',
     'user-data-error',
@@ -65,23 +69,24 @@ test.each([
   ],
   ['an address has no port', 'user-data-error', [cloudConfig(['addr: $private_ipv4'])]],
   [
-    'the provider has no such address',
+    'the provider does not supply the address variable',
     'no-private-address',
     [cloudConfig([...GOOD.slice(0, 1), 'addr: $public_ipv4:4001'])],
   ],
 ])('cloud-config: %s', (_, cause, documents) => {
-  expect(told('0.4', documents)).toEqual([`${cause} m1: ${WORKS}`])
+  expect(summarize('0.4', documents)).toEqual([`${cause} m1: ${WORKS}`])
 })
 
-test('cloud-configs that keep machines apart: no token, one name, a misspelt token, a loopback address', () => {
+test('diagnoses a missing token, a duplicate name, a loopback address and a mistyped token', () => {
   const [, ...addresses] = GOOD
   const wrong = GOOD.map((line) => line.replace('7119', '7191'))
-  const twice = (lines: readonly string[]) => told('0.4', [cloudConfig(lines), cloudConfig(lines)])
+  const twice = (lines: readonly string[]) =>
+    summarize('0.4', [cloudConfig(lines), cloudConfig(lines)])
 
   expect(twice(addresses)).toEqual([`user-data-error m2: ${WORKS}`])
   expect(twice(['name: node', ...GOOD])).toEqual([`duplicate-name m2: ${WORKS}`])
   expect(twice(GOOD.slice(0, 1))).toEqual([`unreachable-peer-address m1+m2: ${WORKS}`])
-  expect(told('0.4', [cloudConfig(GOOD), cloudConfig(wrong)])).toEqual([
+  expect(summarize('0.4', [cloudConfig(GOOD), cloudConfig(wrong)])).toEqual([
     `misspelt-token m2: ${WORKS}`,
   ])
   expect(twice(GOOD)).toEqual([])
@@ -89,22 +94,22 @@ test('cloud-configs that keep machines apart: no token, one name, a misspelt tok
 
 test.each([
   [
-    'nothing enables the unit',
+    'the unit is not enabled',
     'user-data-error',
     butane([...PEERS, `--discovery=${NEW}`], 'mask: false'),
   ],
   [
-    'a flag and a variable say the same',
+    'a flag conflicts with an environment variable',
     'user-data-error',
     butane([...PEERS, `--discovery=${NEW}`, '--data-dir=/srv/etcd']),
   ],
   [
-    'nobody writes the file with the addresses',
-    'missing-file',
+    'the metadata environment file is missing',
+    'missing-environment-file',
     butane([...PEERS, `--discovery=${NEW}`], undefined, 'EnvironmentFile=/run/metadata/flatcar'),
   ],
   [
-    'the address is foreign',
+    'the listen address is not local',
     'address-not-local',
     butane(['--listen-peer-urls=http://203.0.113.7:2380']),
   ],
@@ -115,7 +120,7 @@ test.each([
     butane([...PEERS, `--discovery=${NEW.replace('b2f3', 'b2f4')}`]),
   ],
   [
-    'nobody says what the addresses are',
+    'the address variable is unset',
     'empty-address',
     butane([`--listen-peer-urls=http://\${COREOS_EC2_IPV4_LOCAL}:2380`, `--discovery=${NEW}`]),
   ],
@@ -127,13 +132,18 @@ test.each([
       '--advertise-client-urls=http://10.10.10.1:2379 $&',
     ),
   ],
-  ['the token wants two more', 'incomplete-cluster', butane([...PEERS, `--discovery=${NEW}`]), 3],
+  [
+    'only one of three machines registers',
+    'incomplete-cluster',
+    butane([...PEERS, `--discovery=${NEW}`]),
+    3,
+  ],
 ])('Butane: %s', (_, cause, document, size = 1) => {
-  expect(told('3.4', [document], size)).toEqual([`${cause} m1: ${WORKS}`])
+  expect(summarize('3.4', [document], size)).toEqual([`${cause} m1: ${WORKS}`])
 })
 
-test('a program that is not simulated is told as such', () => {
+test('reports a unit that starts a program that is not simulated', () => {
   const document = butane([]).replace(/\/usr\/lib.*/, '/usr/bin/python3 /opt/etcd.py')
 
-  expect(told('3.4', [document])).toEqual(['not-simulated m1: not tried'])
+  expect(summarize('3.4', [document])).toEqual(['not-simulated m1: not verified'])
 })

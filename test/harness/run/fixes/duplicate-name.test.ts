@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { bareWorld, start, told, WORKS } from './clusters.ts'
+import { bareWorld, start, summarize, WORKS } from './clusters.ts'
 
 test('reports and fixes a member that has the name of another one in --initial-cluster', () => {
   const world = bareWorld(3, [
@@ -8,5 +8,5 @@ test('reports and fixes a member that has the name of another one in --initial-c
     [2, start(3, [1, 2, 3], {}, ['--name=m1'])],
   ])
 
-  expect(told(world)).toEqual([`duplicate-name m3: ${WORKS}`])
+  expect(summarize(world)).toEqual([`duplicate-name m3: ${WORKS}`])
 })

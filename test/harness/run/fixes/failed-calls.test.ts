@@ -1,76 +1,80 @@
 import { expect, test } from 'vitest'
-import { runScenario, renderWalkthrough } from '../../../../src/index.ts'
-import { type At, bareWorld, founded, start, told, WORKS } from './clusters.ts'
+import { renderWalkthrough, runScenario } from '../../../../src/index.ts'
+import { bareWorld, bootstrapSteps, start, summarize, type TimedStep, WORKS } from './clusters.ts'
 
-const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, via, ...more } })
-const THREE = founded(1, 2, 3)
-const ONE: At = [0, start(1, [1])]
-const SLOW: At = [10, { 'slow-disk': { machine: 'leader', by: '3s' } }]
+const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, from: via, ...more } })
+const THREE = bootstrapSteps(1, 2, 3)
+const ONE: TimedStep = [0, start(1, [1])]
+const SLOW: TimedStep = [10, { 'slow-disk': { machine: 'leader', by: '3s' } }]
 
-test.each<readonly [string, string, readonly At[]]>([
+test.each<readonly [string, string, readonly TimedStep[]]>([
   [
-    'the disk of the leader is slow, and a command runs out of time',
+    'a command times out because the leader has a slow disk',
     'slow-disk m1',
     [...THREE, SLOW, [12, etcdctl('put /a 1', 'm1', { timeout: '2s' })]],
   ],
   [
-    'a machine is asked whose member was taken off the list',
-    'member-gone m3',
+    'a command is sent to a removed member',
+    'member-unavailable m3',
     [...THREE, [10, etcdctl('member remove $m3')], [15, etcdctl('put /a 1', 'm3')]],
   ],
 ])('%s', (_, cause, steps) => {
-  expect(told(bareWorld(3, steps))).toEqual([`${cause}: ${WORKS}`])
+  expect(summarize(bareWorld(3, steps))).toEqual([`${cause}: ${WORKS}`])
 })
 
-test('a slow disk from which nobody suffers any more is told as it is, and not as over', () => {
+test('does not describe a slow disk as resolved while the fault is still active', () => {
   const steps = [SLOW, [12, etcdctl('put /a 1', 'm1', { timeout: '2s' })]] as const
-  const later: At = [25, etcdctl('put /a 2', 'm2')]
-  const [trouble, ...others] = runScenario(bareWorld(3, [...THREE, ...steps, later])).verifyFixes()
+  const later: TimedStep = [25, etcdctl('put /a 2', 'm2')]
+  const [diagnosis, ...others] = runScenario(
+    bareWorld(3, [...THREE, ...steps, later]),
+  ).verifyFixes()
 
   expect(others).toEqual([])
-  expect(trouble?.until).not.toBeNull()
-  expect(trouble?.sentence).toMatch(/^Since 10 s the disk of m1 .*\(100ms\)\.$/)
+  expect(diagnosis?.resolvedAt).not.toBeNull()
+  expect(diagnosis?.cause).toMatch(/^Since 10 s the fsync latency on m1 .*\(100ms\)\.$/)
 })
 
-test('a slow disk is still the cause when it has ended by itself', () => {
+test('reports a slow disk as resolved after the fault ends', () => {
   const write = etcdctl('put /a 1', 'm1', { timeout: '2s' })
-  const story = [...THREE, [12, write]] as const
+  const timedSteps = [...THREE, [12, write]] as const
   const steps = [
-    ...story.map(([second, done]) => ({ at: `${second}s`, do: done })),
-    { at: '10s', do: SLOW[1], lasts: '10s' },
+    ...timedSteps.map(([second, action]) => ({ at: `${second}s`, do: action })),
+    { at: '10s', do: SLOW[1], duration: '10s' },
   ]
-  const [trouble] = runScenario(bareWorld(3, story, { ends: '30s', steps })).verifyFixes()
+  const [diagnosis] = runScenario(
+    bareWorld(3, timedSteps, { duration: '30s', steps }),
+  ).verifyFixes()
 
-  expect(trouble?.name).toBe('slow-disk')
-  expect(trouble?.sentence).toMatch(/By 20 s it was over\.$/)
+  expect(diagnosis?.name).toBe('slow-disk')
+  expect(diagnosis?.cause).toMatch(/This was resolved by 20 s\.$/)
 })
 
-test('an expectation that fails without a known cause is not called well', () => {
+test('--explain does not report a healthy run when an expectation fails without a diagnosis', () => {
   const world = bareWorld(1, [ONE], { expect: [{ at: '5s', leader: 'none' }] })
   const text = renderWalkthrough(runScenario(world), { explain: true }).join('\n')
 
-  expect(text).toMatch(/ failed {7}Expected \{ at: 5s, leader: none \}, but m1 leader/)
-  expect(text).toMatch(/ cause {8}etcdsim knows none\./)
-  expect(text).not.toMatch(/Nobody has a trouble/)
+  expect(text).toMatch(/ failed {7}Expected \{ at: 5s, leader: none \}, but m1 is leader/)
+  expect(text).toMatch(/ cause {8}Unknown\./)
+  expect(text).not.toMatch(/No problems found/)
 })
 
-test('a database that is full of keys as they are now needs a larger quota', () => {
+test('advises a larger quota when live keys fill the database', () => {
   const input = 'x'.repeat(4_000)
-  const writes = Array.from({ length: 16 }, (_, place): At => {
-    return [5 + place, etcdctl(`put /k${place}`, 'm1', { input })]
+  const writes = Array.from({ length: 16 }, (_, index): TimedStep => {
+    return [5 + index, etcdctl(`put /k${index}`, 'm1', { input })]
   })
-  const full: At = [0, start(1, [1], { ETCD_QUOTA_BACKEND_BYTES: '60000' })]
-  const [trouble] = runScenario(bareWorld(1, [full, ...writes])).verifyFixes()
+  const full: TimedStep = [0, start(1, [1], { ETCD_QUOTA_BACKEND_BYTES: '60000' })]
+  const [diagnosis] = runScenario(bareWorld(1, [full, ...writes])).verifyFixes()
 
-  expect(trouble?.sentence).toMatch(/with the keys as they are now/)
-  expect(trouble?.remedy).toMatch(/^Start every member with a larger quota/)
-  expect(trouble?.tried).toMatch(/the command succeeds/)
+  expect(diagnosis?.cause).toMatch(/mostly with live keys/)
+  expect(diagnosis?.fix).toMatch(/^Start every member with a larger quota/)
+  expect(diagnosis?.verification).toMatch(/the command succeeds/)
 })
 
-test('a compaction to a revision that has not come is told as such', () => {
-  const steps: readonly At[] = [ONE, [5, etcdctl('put /a 1')], [6, etcdctl('compaction 14')]]
-  const [trouble] = runScenario(bareWorld(1, steps)).verifyFixes()
+test('reports a compaction at a future revision', () => {
+  const steps: readonly TimedStep[] = [ONE, [5, etcdctl('put /a 1')], [6, etcdctl('compaction 14')]]
+  const [diagnosis] = runScenario(bareWorld(1, steps)).verifyFixes()
 
-  expect(trouble?.sentence).toMatch(/before revision 14, and there have been fewer changes yet/)
-  expect(trouble?.remedy).toMatch(/^Name a revision that is there/)
+  expect(diagnosis?.cause).toMatch(/up to revision 14, which does not exist yet/)
+  expect(diagnosis?.fix).toMatch(/^Use an existing revision/)
 })

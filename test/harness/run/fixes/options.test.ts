@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { withOptions } from '../../../../src/harness/run/fixes/options.ts'
+import { withEtcdSettings } from '../../../../src/harness/run/fixes/options.ts'
 
 const CLOUD_CONFIG = `coreos:
   etcd2:
@@ -9,10 +9,10 @@ const CLOUD_CONFIG = `coreos:
     - name: etcd2.service
 `
 
-test('settings are changed where they stand, taken away, and added where they are missing', () => {
+test('replaces, removes and adds cloud-config options', () => {
   const flags = { name: null, 'listen-peer-urls': 'http://0.0.0.0:2380', debug: 'true' }
 
-  expect(withOptions(CLOUD_CONFIG, flags)).toBe(`coreos:
+  expect(withEtcdSettings(CLOUD_CONFIG, flags)).toBe(`coreos:
   etcd2:
     debug: true
     listen_peer_urls: http://0.0.0.0:2380
@@ -21,11 +21,11 @@ test('settings are changed where they stand, taken away, and added where they ar
 `)
 })
 
-test('so are flags and variables of a unit', () => {
+test('replaces, removes and adds the flags and environment variables of a unit', () => {
   const unit =
     'Environment="ETCD_NAME=a" ETCD_DEBUG=1\nExecStart=/bin/etcd-wrapper --name=a --debug=true\n'
 
-  expect(withOptions(unit, { name: 'b', debug: null, proxy: 'on' })).toBe(
+  expect(withEtcdSettings(unit, { name: 'b', debug: null, proxy: 'on' })).toBe(
     'Environment="ETCD_NAME=b" ETCDCTL_API=2\nExecStart=/bin/etcd-wrapper --proxy=on --name=b\n',
   )
 })

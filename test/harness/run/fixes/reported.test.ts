@@ -1,38 +1,54 @@
 import { describe, expect, test } from 'vitest'
 import { runScenario } from '../../../../src/index.ts'
-import { type At, bareWorld, EXISTING, founded, peerUrl, start, told, WORKS } from './clusters.ts'
+import {
+  bareWorld,
+  bootstrapSteps,
+  EXISTING,
+  peerUrl,
+  start,
+  summarize,
+  type TimedStep,
+  WORKS,
+} from './clusters.ts'
 
 /**
- * Troubles that people reported in public, made small. Source: issues of etcd (2780, 4101, 5244, 8847, 12227, 13462,
- * 13509), kubeadm 1432, bitnami-docker-etcd 33 and flannel 1191, among others.
+ * A minimal reproduction of a publicly reported problem.
+ *
+ * Source: issues of etcd (2780, 4101, 5244, 8847, 12227, 13462, 13509), kubeadm 1432,
+ * bitnami-docker-etcd 33 and flannel 1191, among others.
  */
-type Reported = readonly [title: string, told: string, machines: number, steps: readonly At[]]
+type ReportedProblem = readonly [
+  title: string,
+  told: string,
+  machines: number,
+  steps: readonly TimedStep[],
+]
 
-const THREE = founded(1, 2, 3)
-const put = (via = 'm1') => ({ put: { key: '/a', value: '1', via } })
-const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, via, ...more } })
-const add = (member: string) => ({ member: { add: member, via: 'm1' } })
+const THREE = bootstrapSteps(1, 2, 3)
+const put = (via = 'm1') => ({ put: { key: '/a', value: '1', from: via } })
+const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, from: via, ...more } })
+const add = (member: string) => ({ member: { add: member, from: 'm1' } })
 const wiped = (machine: string) => ({ crash: { machine, disk: 'wiped' as const } })
 const listed = (list: string) => ({ ETCD_INITIAL_CLUSTER: list })
-const again = (second: number, ...numbers: readonly number[]): readonly At[] =>
+const again = (second: number, ...numbers: readonly number[]): readonly TimedStep[] =>
   numbers.map((number) => [second, start(number, [1, 2, 3])])
 
-const MEMBERS: readonly Reported[] = [
+const MEMBERSHIP_PROBLEMS: readonly ReportedProblem[] = [
   [
-    'two began anew without their disks, and the third came back',
+    'two members bootstrap again after losing their disks, then the third restarts',
     'rebootstrapped m2+m3',
     3,
     [
       ...THREE,
       [9, { crash: 'm1' }],
-      ...['m2', 'm3'].map((name): At => [9, wiped(name)]),
+      ...['m2', 'm3'].map((name): TimedStep => [9, wiped(name)]),
       [11, { boot: ['m1', 'm2', 'm3'] }],
       ...again(12, 2, 3),
       ...again(20, 1),
     ],
   ],
   [
-    'one was forced to go alone, and the others came back with old data',
+    'members restart with old data after --force-new-cluster',
     'force-new-cluster-split m1',
     3,
     [
@@ -45,7 +61,7 @@ const MEMBERS: readonly Reported[] = [
     ],
   ],
   [
-    'two were added at once',
+    'two members are added at once',
     'member-add-rejected m3',
     3,
     [
@@ -57,13 +73,13 @@ const MEMBERS: readonly Reported[] = [
     ],
   ],
   [
-    'a living one was to go before the dead one',
+    'a healthy member is removed before a failed one',
     'member-remove-rejected m3+m2',
     3,
     [...THREE, [9, wiped('m3')], [15, etcdctl('member remove $m2')]],
   ],
   [
-    'a newcomer has the name of another one',
+    'a joining member has the name of an existing one',
     'duplicate-name-in-initial-cluster m4',
     4,
     [
@@ -76,7 +92,9 @@ const MEMBERS: readonly Reported[] = [
             machine: 'm4',
             env: listed(`m1=${peerUrl(1)},m2=${peerUrl(2)},m3=${peerUrl(3)},m3=${peerUrl(4)}`),
             args: [
-              ...['--name=m3', '--initial-cluster-state=existing', '--enable-v2'],
+              '--name=m3',
+              '--initial-cluster-state=existing',
+              '--enable-v2',
               ...['listen-peer-urls', 'initial-advertise-peer-urls'].map(
                 (flag) => `--${flag}=${peerUrl(4)}`,
               ),
@@ -87,24 +105,24 @@ const MEMBERS: readonly Reported[] = [
     ],
   ],
   [
-    'a newcomer was made from the disk of a member',
-    'copied-disk m4',
+    'a joining member has a copy of the disk of another member',
+    'copied-data-dir m4',
     4,
     [
       ...THREE,
-      [9, { 'copy-disk': 'm1' }],
+      [9, { 'backup-disk': 'm1' }],
       [10, { 'restore-disk': { machine: 'm4', of: 'm1' } }],
       [11, add('m4')],
       [12, start(4, [1, 2, 3, 4], { ...EXISTING, ETCD_DATA_DIR: 'm1.etcd' })],
     ],
   ],
   [
-    'an old copy of a disk was put back',
+    'a disk is restored from an old backup',
     'stale-data-dir m3',
     3,
     [
       ...THREE,
-      [9, { 'copy-disk': 'm3' }],
+      [9, { 'backup-disk': 'm3' }],
       [10, put()],
       [11, { crash: 'm3' }],
       [12, { 'restore-disk': 'm3' }],
@@ -113,19 +131,19 @@ const MEMBERS: readonly Reported[] = [
     ],
   ],
   [
-    'a log is damaged',
-    'damaged-disk m2',
+    'the WAL is corrupt',
+    'corrupt-wal m2',
     3,
-    [...THREE, [9, { kill: 'm2' }], [10, { 'damage-disk': 'm2' }], ...again(11, 2)],
+    [...THREE, [9, { kill: 'm2' }], [10, { 'corrupt-disk': 'm2' }], ...again(11, 2)],
   ],
   [
-    'all machines came back with other addresses',
+    'all machines reboot with different addresses',
     'quorum-lost m2',
     3,
     [
       ...THREE,
       [9, { crash: ['m1', 'm2', 'm3'] }],
-      ...[1, 2, 3].flatMap((number): readonly At[] => {
+      ...[1, 2, 3].flatMap((number): readonly TimedStep[] => {
         const address = `10.10.10.${number + 20}`
         const env = {
           ETCD_INITIAL_ADVERTISE_PEER_URLS: `http://${address}:2380`,
@@ -139,18 +157,18 @@ const MEMBERS: readonly Reported[] = [
     ],
   ],
   [
-    'all lost their disks, and were told to join',
+    'all members lose their disks and restart as joining members',
     'no-bootstrap-member m1+m2',
     2,
     [
-      ...founded(1, 2),
-      ...['m1', 'm2'].map((name): At => [9, wiped(name)]),
+      ...bootstrapSteps(1, 2),
+      ...['m1', 'm2'].map((name): TimedStep => [9, wiped(name)]),
       [10, { boot: ['m1', 'm2'] }],
-      ...[1, 2].map((number): At => [11 + number, start(number, [1, 2], EXISTING)]),
+      ...[1, 2].map((number): TimedStep => [11 + number, start(number, [1, 2], EXISTING)]),
     ],
   ],
   [
-    'a newcomer has a cluster of its own',
+    'an added member already runs its own cluster',
     'quorum-lost m2',
     2,
     [
@@ -160,7 +178,7 @@ const MEMBERS: readonly Reported[] = [
     ],
   ],
   [
-    'names lead nowhere',
+    'peer host names do not resolve',
     'dns-failure m1+m2',
     2,
     [1, 2].map((number) => {
@@ -174,11 +192,11 @@ const MEMBERS: readonly Reported[] = [
 ]
 
 const HTTPS = `m1=${peerUrl(1)},m2=https://10.10.10.2:2380,m3=${peerUrl(3)}`
-const ELSEWHERE = { ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2381' }
+const OTHER_PEER_PORT = { ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2381' }
 
-const FOUNDERS: readonly Reported[] = [
+const BOOTSTRAP_PROBLEMS: readonly ReportedProblem[] = [
   [
-    'two lists have https for a member, and its own has http',
+    'a member uses http, but its peers list it with https',
     'bootstrap-mismatch m2+m1+m3',
     3,
     [1, 2, 3].map((number) => [
@@ -187,19 +205,19 @@ const FOUNDERS: readonly Reported[] = [
     ]),
   ],
   [
-    'two began without the third, whose list has all',
+    'two members bootstrap without the third, which lists all three',
     'bootstrapped-separately m3',
     3,
     [1, 2, 3].map((number) => [number, start(number, number < 3 ? [1, 2] : [1, 2, 3])]),
   ],
   [
-    'all listen on another port than they give out',
-    'ports-differ m1+m2+m3',
+    'all members advertise a peer port that they do not listen on',
+    'peer-port-mismatch m1+m2+m3',
     3,
-    [1, 2, 3].map((number) => [number, start(number, [1, 2, 3], ELSEWHERE)]),
+    [1, 2, 3].map((number) => [number, start(number, [1, 2, 3], OTHER_PEER_PORT)]),
   ],
   [
-    'all give out addresses that nobody has, and never were a cluster',
+    'all initial members advertise addresses that no machine has',
     'quorum-lost m2',
     3,
     [1, 2, 3].map((number) => {
@@ -209,25 +227,28 @@ const FOUNDERS: readonly Reported[] = [
     }),
   ],
   [
-    'two listen on another port than they give out',
-    'ports-differ m2+m3',
+    'two members advertise a peer port that they do not listen on',
+    'peer-port-mismatch m2+m3',
     3,
-    [1, 2, 3].map((number) => [number, start(number, [1, 2, 3], number < 2 ? {} : ELSEWHERE)]),
+    [1, 2, 3].map((number) => [
+      number,
+      start(number, [1, 2, 3], number < 2 ? {} : OTHER_PEER_PORT),
+    ]),
   ],
 ]
 
-const CLIENTS: readonly Reported[] = [
+const CLIENT_PROBLEMS: readonly ReportedProblem[] = [
   [
-    'a key is read by the other API',
+    'a v3 key is read with the v2 API',
     'wrong-api-version m1',
     1,
     [
       [5, etcdctl('put /a 1')],
-      [6, { get: { key: '/a', via: 'm1' } }],
+      [6, { get: { key: '/a', from: 'm1' } }],
     ],
   ],
   [
-    'the same the other way',
+    'a v2 key is read with the v3 API',
     'wrong-api-version m1',
     1,
     [
@@ -236,7 +257,7 @@ const CLIENTS: readonly Reported[] = [
     ],
   ],
   [
-    'a revision is forgotten',
+    'a compacted revision is read',
     'compacted-revision m1',
     1,
     [
@@ -246,7 +267,12 @@ const CLIENTS: readonly Reported[] = [
       [8, etcdctl('get /a --rev=2')],
     ],
   ],
-  ['a lease is over', 'lease-expired m1', 1, [[5, etcdctl('put /a 1 --lease=123abc')]]],
+  [
+    'a put uses a lease that does not exist',
+    'lease-expired m1',
+    1,
+    [[5, etcdctl('put /a 1 --lease=123abc')]],
+  ],
   [
     'a value is too large',
     'request-too-large m1',
@@ -254,20 +280,20 @@ const CLIENTS: readonly Reported[] = [
     [[5, etcdctl('put /a', 'm1', { input: 'x'.repeat(1_600_000) })]],
   ],
   [
-    'etcdctl asks the port of members',
+    'etcdctl connects to the peer port',
     'wrong-port m1',
     1,
     [[5, etcdctl('put /a 1 --endpoints=http://10.10.10.1:2380')]],
   ],
   [
-    'a client of CoreOS asks its old port',
+    'a client connects to the legacy port 4001',
     'wrong-port m1',
     1,
-    [[5, { curl: { url: 'http://10.10.10.1:4001/v2/keys/', via: 'm1' } }]],
+    [[5, { curl: { url: 'http://10.10.10.1:4001/v2/keys/', from: 'm1' } }]],
   ],
   [
-    'a learner is to vote before it has come',
-    'learner-behind m2',
+    'a learner is promoted before it has started',
+    'learner-not-ready m2',
     2,
     [
       [5, etcdctl('member add m2 --learner --peer-urls=http://10.10.10.2:2380')],
@@ -276,21 +302,23 @@ const CLIENTS: readonly Reported[] = [
   ],
 ]
 
-const COMMAND = 'tried: the command succeeds'
+const COMMAND = 'verified: the command succeeds'
 
-describe('reported in public', () => {
-  test.each([...MEMBERS, ...FOUNDERS])('%s', (_, cause, machines, steps) => {
-    expect(told(bareWorld(machines, steps))).toEqual([`${cause}: ${WORKS}`])
+describe('publicly reported problems', () => {
+  test.each([...MEMBERSHIP_PROBLEMS, ...BOOTSTRAP_PROBLEMS])('%s', (_, cause, machines, steps) => {
+    expect(summarize(bareWorld(machines, steps))).toEqual([`${cause}: ${WORKS}`])
   })
 
-  test.each(CLIENTS)('%s', (_, cause, machines, steps) => {
+  test.each(CLIENT_PROBLEMS)('%s', (_, cause, machines, steps) => {
     const world = bareWorld(machines, [[0, start(1, [1])], ...steps])
 
-    expect(told(world).map((line) => line.replace(COMMAND, WORKS))).toEqual([`${cause}: ${WORKS}`])
+    expect(summarize(world).map((line) => line.replace(COMMAND, WORKS))).toEqual([
+      `${cause}: ${WORKS}`,
+    ])
   })
 
-  test('values that etcd does not take are put into words, and mended', () => {
-    const wrong: readonly At[] = [
+  test('diagnoses and fixes invalid flag values', () => {
+    const wrong: readonly TimedStep[] = [
       [0, start(1, [1], { ETCD_ELECTION_TIMEOUT: '60000' })],
       [0, start(2, [2], listed(`m2=${peerUrl(2)}/`))],
       [0, start(3, [3], listed(`"m3=${peerUrl(3)}"`))],
@@ -298,43 +326,45 @@ describe('reported in public', () => {
       [0, start(5, [5], { ETCD_LISTEN_CLIENT_URLS: 'http://0.0.0.0:2380' })],
     ]
     const names = ['address-in-use m5', 'unexpected-argument m4']
-    const values = ['wrong-value m1', 'wrong-value m2', 'wrong-value m3']
+    const values = ['invalid-flag-value m1', 'invalid-flag-value m2', 'invalid-flag-value m3']
 
-    expect([...told(bareWorld(5, wrong))].sort()).toEqual(
-      [...names, ...values].map((name) => `${name}: ${WORKS}`),
+    expect([...summarize(bareWorld(5, wrong))].sort()).toEqual(
+      [...names, ...values].sort().map((name) => `${name}: ${WORKS}`),
     )
   })
 
-  test('what hurts a cluster is told before a call that is refused', () => {
-    const steps = [1, 2, 3].map((number): At => {
+  test('reports a cluster problem before a failed client request', () => {
+    const steps = [1, 2, 3].map((number): TimedStep => {
       const own = number === 2 ? {} : listed(HTTPS)
       return [number, start(number, [1, 2, 3], { ...own, ETCD_ENABLE_V2: null })]
     })
 
-    expect(told(bareWorld(3, [...steps, [20, put()]]))).toEqual([
+    expect(summarize(bareWorld(3, [...steps, [20, put()]]))).toEqual([
       `bootstrap-mismatch m2+m1+m3: ${WORKS}`,
-      `v2-api-off m1: ${WORKS}`,
+      `v2-api-disabled m1: ${WORKS}`,
     ])
   })
 
-  test('what does not help is not called a cure', () => {
-    const steps: readonly At[] = [
+  test('marks a fix that fails verification as insufficient', () => {
+    const steps: readonly TimedStep[] = [
       [0, start(1, [1], { ETCD_ELECTION_TIMEOUT: '60000' }, ['--unheard-of=1'])],
     ]
-    const [trouble] = runScenario(bareWorld(1, steps)).verifyFixes()
+    const [diagnosis] = runScenario(bareWorld(1, steps)).verifyFixes()
 
-    expect(trouble?.remedy).toMatch(/^Not enough by itself: /)
-    expect(trouble?.tried).toMatch(/^tried in vain/)
+    expect(diagnosis?.fix).toMatch(/^Not sufficient on its own: /)
+    expect(diagnosis?.verification).toMatch(/^verification failed/)
   })
 
-  test('a full database takes writes again', () => {
+  test('verifies the fix for a full database', () => {
     const input = 'x'.repeat(9_000)
-    const writes = [5, 6, 7, 8, 9].map((second): At => [second, etcdctl('put /a', 'm1', { input })])
+    const writes = [5, 6, 7, 8, 9].map(
+      (second): TimedStep => [second, etcdctl('put /a', 'm1', { input })],
+    )
     const world = bareWorld(1, [
       [0, start(1, [1], { ETCD_QUOTA_BACKEND_BYTES: '40000' })],
       ...writes,
     ])
 
-    expect(told(world)).toEqual([`database-full m1: ${COMMAND}`])
+    expect(summarize(world)).toEqual([`database-full m1: ${COMMAND}`])
   })
 })

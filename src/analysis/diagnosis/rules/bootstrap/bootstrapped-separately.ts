@@ -1,46 +1,51 @@
-import type { Start } from '../../facts/facts.ts'
-import { mainClusterId, membersOf, urlsIn } from '../../facts/members.ts'
-import { quorumOf } from '../../facts/quorum.ts'
-import { isListed, joinInTurn } from '../../fixes/sequential-join.ts'
+import type { EtcdStart } from '../../facts/facts.ts'
+import { mainClusterId, membersOf, parseInitialClusterUrls } from '../../facts/members.ts'
+import { computeQuorum } from '../../facts/quorum.ts'
+import { isListed, sequentialJoinSteps } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
-/** Somebody who was added began a cluster of the same people instead. */
+/** A member that should have joined an existing cluster bootstrapped or resumed a different one. */
 export const bootstrappedSeparately: DiagnosisRule = {
   names: ['bootstrapped-separately'],
   detect(facts, symptoms) {
     const main = mainClusterId(facts)
     const urls = membersOf(facts, main).map(({ url }) => url)
-    const unbegun = quorumOf(facts, main).missing.flatMap(({ why, machine = '' }) =>
-      why === 'not-begun' ? [machine] : [],
+    const unstarted = computeQuorum(facts, main).missing.flatMap(({ reason, machine = '' }) =>
+      reason === 'never-bootstrapped' ? [machine] : [],
     )
-    const namesOthers = ({ config, founded }: Start): boolean =>
-      founded &&
-      urlsIn(config.cluster).some((url) => urls.includes(url) && !config.peerUrls.includes(url))
+    const namesOthers = ({ config, bootstrapped }: EtcdStart): boolean =>
+      bootstrapped &&
+      parseInitialClusterUrls(config.cluster).some(
+        (url) => urls.includes(url) && !config.peerUrls.includes(url),
+      )
     const apart = facts.starts.filter((start) => {
       const { config, clusterId } = start
       if (clusterId === '' || clusterId === main || config.discovery !== '') return false
-      // Who was to found that cluster with the others was to join nobody.
-      if (unbegun.includes(start.machine)) return false
-      // Its own list names members of a cluster that was there already, or that cluster's list names it.
-      return namesOthers(start) || (start.end === null && isListed(facts, main, start))
+      // An initial member of the main cluster was meant to bootstrap, not to join.
+      if (unstarted.includes(start.machine)) return false
+      // Either its `--initial-cluster` has members of the main cluster, or it is in that cluster's
+      // member list.
+      return namesOthers(start) || (start.exit === null && isListed(facts, main, start))
     })
-    const joining = joinInTurn(facts, main, apart)
-    return apart.map((start, place): Finding => {
+    const joining = sequentialJoinSteps(facts, main, apart)
+    return apart.map((start, index): Finding => {
       const { machine, config, clusterId, at, seq } = start
       return {
         name: 'bootstrapped-separately',
         machine,
         at,
         seq,
-        sentence: namesOthers(start)
-          ? `${machine} was to join, and has founded a cluster of its own: it was started with --initial-cluster-state=new, which is the default.`
-          : `${machine} was to join, and its data directory belongs to another cluster, in which it goes on.`,
-        remedyParams: [config.dataDir],
-        remedy: `Stop ${machine}, empty its data directory (${config.dataDir}), and start it with --initial-cluster-state=existing. The flag alone changes nothing: the disk counts.`,
+        causeText: namesOthers(start)
+          ? `${machine} bootstrapped a new cluster instead of joining the existing one: it was started with --initial-cluster-state=new, which is the default.`
+          : `${machine} did not join the existing cluster: its data directory belongs to a different cluster, which it continues to run.`,
+        fixParams: [config.dataDir],
+        fixText: `Stop ${machine}, clear its data directory (${config.dataDir}), and start it with --initial-cluster-state=existing. The flag alone is not enough: etcd ignores it if the data directory has a WAL.`,
         explains: symptoms.filter(
-          (one) => one.machine === machine || ('clusterId' in one && one.clusterId === clusterId),
+          (symptom) =>
+            symptom.machine === machine ||
+            ('clusterId' in symptom && symptom.clusterId === clusterId),
         ),
-        fixes: [{ kind: 'now', moves: joining[place] ?? [] }],
+        fixes: [{ kind: 'now', steps: joining[index] ?? [] }],
       }
     })
   },

@@ -1,23 +1,26 @@
-import { ownerOf } from '../../facts/members.ts'
-import { inTurn, startAgain } from '../../fixes/fix.ts'
+import { findMachineByUrl } from '../../facts/members.ts'
+import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { endings, on } from '../../symptom.ts'
+import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
-/** `--initial-cluster` has one name for two members: to etcd 3.4 that is one member with two addresses. */
-export const nameTwice: DiagnosisRule = {
+/**
+ * `--initial-cluster` uses one name for two machines, which etcd 3.4 reads as one member with two
+ * peer URLs.
+ */
+export const duplicateNameInInitialCluster: DiagnosisRule = {
   names: ['duplicate-name-in-initial-cluster'],
   detect: (facts, symptoms) =>
-    endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       const { config, at, seq } = start
       const pairs = config.cluster.split(',').map((pair) => pair.split('='))
       const own = pairs.find(([, url = '']) => config.peerUrls.includes(url))
       const [name = ''] = own ?? []
-      const other = pairs.find(([one, url = '']) => {
-        const owner = ownerOf(facts, url)
-        return one === name && owner !== undefined && owner !== machine
+      const other = pairs.find(([candidate, url = '']) => {
+        const owner = findMachineByUrl(facts, url)
+        return candidate === name && owner !== undefined && owner !== machine
       })
-      if (facts.edition === '0.4' || own === undefined || other === undefined) return []
-      const free = pairs.some(([one]) => one === machine) ? `${machine}-new` : machine
+      if (facts.etcdVersion === '0.4' || own === undefined || other === undefined) return []
+      const free = pairs.some(([candidate]) => candidate === machine) ? `${machine}-new` : machine
       const list = pairs.map((pair) => (pair === own ? [free, pair[1]] : pair).join('=')).join(',')
       return [
         {
@@ -25,12 +28,14 @@ export const nameTwice: DiagnosisRule = {
           machine,
           at,
           seq,
-          sentence: `--initial-cluster of ${machine} has the name "${name}" for ${other[1]} and for ${own[1]}: etcd takes them for one member with two addresses.`,
-          remedyParams: [free, list],
-          remedy: `Give ${machine} a name of its own: --name=${free} and --initial-cluster=${list}.`,
-          explains: on(symptoms, machine),
+          causeText: `On ${machine}, --initial-cluster uses the name "${name}" for both ${other[1]} and ${own[1]}, so etcd treats them as one member with two peer URLs.`,
+          fixParams: [free, list],
+          fixText: `Give ${machine} a unique name: --name=${free} and --initial-cluster=${list}.`,
+          explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [inTurn([[startAgain(start, { name: free, 'initial-cluster': list })]])],
+          fixes: [
+            fixFromSequence([[startEtcdAgain(start, { name: free, 'initial-cluster': list })]]),
+          ],
         },
       ]
     }),

@@ -1,24 +1,29 @@
-import { type V2Refusal, v2Refusals } from '../../facts/discovery-v2.ts'
+import { type FailedV2Discovery, findFailedV2Discoveries } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { involvedMachines } from '../../facts/members.ts'
 import { rebuildWith, userDataChange, withToken } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
-import { bootSymptoms, endings, on, type Symptom } from '../../symptom.ts'
-import { failedStarts, restartFixes } from '../config/startup-error/flag-fixes.ts'
+import { bootSymptoms, exitSymptoms, type Symptom, symptomsOn } from '../../symptom.ts'
+import { findFailedStarts, restartFixes } from '../config/startup-error/flag-fixes.ts'
 import {
+  findNameClash,
   LISTED_URL_NOT_ADVERTISED,
-  nameClash,
 } from '../config/startup-error/initial-cluster-errors.ts'
 
-/** 0.4: whoever comes with a name that is taken overwrites its owner on the token's list. */
+/**
+ * 0.4 discovery: the registry is keyed by name, so a duplicate overwrites the first machine's
+ * entry.
+ */
 const in04Discovery: DiagnosisRule['detect'] = (facts, symptoms) =>
-  endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+  exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
     const { name, discovery } = start.config
-    const { starts, edition } = facts
-    const other = starts.find((one) => one.config.name === name && one.machine !== machine)
-    if (edition !== '0.4' || discovery === '' || other === undefined) return []
+    const { starts, etcdVersion } = facts
+    const other = starts.find(
+      (candidate) => candidate.config.name === name && candidate.machine !== machine,
+    )
+    if (etcdVersion !== '0.4' || discovery === '' || other === undefined) return []
     const isClone = /^[0-9a-f]{32}$/.test(name)
-    const as = isClone ? `has the machine id of ${other.machine}, as a clone has, and is` : 'is'
+    const as = isClone ? `was cloned with the machine ID of ${other.machine}, so it has` : 'has'
     const changes = isClone
       ? [
           {
@@ -35,12 +40,12 @@ const in04Discovery: DiagnosisRule['detect'] = (facts, symptoms) =>
         machine,
         at: start.at,
         seq: start.seq,
-        sentence: `${machine} ${as} called "${name}", as ${other.machine} is: it wrote its address over that of ${other.machine}, and then found nobody else on the list.`,
-        remedy: isClone
-          ? `Give ${machine} an id of its own ("rm /etc/machine-id", then reboot), and begin again with a new token.`
-          : 'Leave "name" out of the cloud-config, so that each machine is called by its own id, and begin again with a new token.',
-        explains: on(symptoms, machine),
-        remedyParams: ['0.4', isClone],
+        causeText: `${machine} ${as} the same name as ${other.machine}, "${name}". It overwrote the peer address of ${other.machine} at the discovery URL and then found no other peer to join.`,
+        fixText: isClone
+          ? `Give ${machine} a unique machine ID ("rm /etc/machine-id", then reboot), and bootstrap again with a new discovery token.`
+          : 'Remove "name" from the cloud-config so that each member is named after its machine ID, and bootstrap again with a new discovery token.',
+        explains: symptomsOn(symptoms, machine),
+        fixParams: ['0.4', isClone],
         isProven: true,
         fixes: [
           {
@@ -54,33 +59,35 @@ const in04Discovery: DiagnosisRule['detect'] = (facts, symptoms) =>
 
 /** v2 discovery: every member that reads a registry with a duplicate name exits. */
 const inV2Discovery: DiagnosisRule['detect'] = (facts, symptoms) =>
-  oncePerMachine(v2Refusals(facts.events).filter(({ reason }) => reason === 'duplicate-name')).map(
-    (one) => diagnose(facts, symptoms, one),
-  )
+  oncePerMachine(
+    findFailedV2Discoveries(facts.events).filter(({ reason }) => reason === 'duplicate-name'),
+  ).map((attempt) => diagnose(facts, symptoms, attempt))
 
 /** Static bootstrap: a member has the name that `--initial-cluster` gives to another machine, and exits. */
 const inInitialCluster: DiagnosisRule['detect'] = (facts, symptoms) =>
-  failedStarts(facts, symptoms).flatMap(({ symptom, refused, words }): readonly Finding[] => {
-    const [, listed] = LISTED_URL_NOT_ADVERTISED.exec(words) ?? []
-    const clash = listed === undefined ? undefined : nameClash(refused, listed)
-    if (clash === undefined) return []
-    const { machine, at, seq } = symptom
-    const { owner, own } = clash
-    return [
-      {
-        name: 'duplicate-name',
-        machine,
-        at,
-        seq,
-        sentence: `The etcd of ${machine} has the name that --initial-cluster gives to ${owner}.`,
-        remedy: `Start it under its own name: --name=${own}.`,
-        remedyParams: ['static', own],
-        explains: on(symptoms, machine),
-        isProven: true,
-        fixes: restartFixes(facts, symptom, { name: own }),
-      },
-    ]
-  })
+  findFailedStarts(facts, symptoms).flatMap(
+    ({ symptom, failure, errorMessage }): readonly Finding[] => {
+      const [, listed] = LISTED_URL_NOT_ADVERTISED.exec(errorMessage) ?? []
+      const clash = listed === undefined ? undefined : findNameClash(failure, listed)
+      if (clash === undefined) return []
+      const { machine, at, seq } = symptom
+      const { owner, ownName } = clash
+      return [
+        {
+          name: 'duplicate-name',
+          machine,
+          at,
+          seq,
+          causeText: `etcd on ${machine} uses the name that --initial-cluster assigns to ${owner}.`,
+          fixText: `Start it with its own name: --name=${ownName}.`,
+          fixParams: ['static', ownName],
+          explains: symptomsOn(symptoms, machine),
+          isProven: true,
+          fixes: restartFixes(facts, symptom, { name: ownName }),
+        },
+      ]
+    },
+  )
 
 /** Two machines use the same member name. The effect depends on how the cluster is bootstrapped. */
 export const duplicateName: DiagnosisRule = {
@@ -92,17 +99,17 @@ export const duplicateName: DiagnosisRule = {
 function diagnose(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { machine, evidence }: V2Refusal,
+  { machine, evidence }: FailedV2Discovery,
 ): Finding {
   const explains = bootSymptoms(symptoms, ...involvedMachines(facts, machine, evidence))
-  const affected = [...new Set([machine, ...explains.map((one) => one.machine)])]
+  const affected = [...new Set([machine, ...explains.map((symptom) => symptom.machine)])]
   const name = facts.starts.find((start) => start.machine === machine)?.config.name ?? ''
   return {
     name: 'duplicate-name',
     machine,
-    sentence: `${machine} read a list on which two machines have one name, so there is no cluster for any of them.`,
-    remedy:
-      'Leave --name out of the document, so that each machine is called by its own id, and boot all of them with a new token.',
+    causeText: `${machine} found two machines registered with the same name at the discovery URL, so none of them can bootstrap the cluster.`,
+    fixText:
+      'Remove --name from the user-data so that each member is named after its machine ID, and boot all machines with a new discovery token.',
     ...fromEvidence(facts, evidence),
     explains,
     fixes: [

@@ -1,38 +1,40 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { inTurn, startAgain } from '../../fixes/fix.ts'
+import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule } from '../../rule.ts'
-import { endings, on } from '../../symptom.ts'
+import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
-/** Everybody joins, and nobody founds. */
+/** Every member tries to join an existing cluster, but there is none. */
 export const noBootstrapMember: DiagnosisRule = {
   names: ['no-bootstrap-member'],
   detect(facts, symptoms) {
     const { starts, lostDisks } = facts
-    const joiners = endings(symptoms).filter(({ start }) => start.config.begins === 'existing')
+    const joiners = exitSymptoms(symptoms).filter(
+      ({ start }) => start.config.bootstrapMode === 'existing',
+    )
     const [first] = joiners
-    const founders = starts.filter(({ founded }) => founded)
-    const isGone = founders.every((one) =>
-      lostDisks.some((disk) => disk.machine === one.machine && disk.at >= one.at),
+    const initialMembers = starts.filter(({ bootstrapped }) => bootstrapped)
+    const isGone = initialMembers.every((start) =>
+      lostDisks.some((disk) => disk.machine === start.machine && disk.at >= start.at),
     )
     if (first === undefined || !isGone) return []
     const machines = joiners.map(({ machine }) => machine)
-    const isLost = founders.length > 0
+    const isLost = initialMembers.length > 0
     const flags = { 'initial-cluster-state': 'new' }
     return [
       {
         name: 'no-bootstrap-member',
         machine: first.machine,
-        also: machines,
+        otherMachines: machines,
         at: first.start.at,
         seq: first.start.seq,
-        sentence: `${formatNameList(machines)} ${machines.length === 1 ? 'was' : 'were all'} started with --initial-cluster-state=existing, and ${isLost ? 'everybody who was in the cluster has lost their disk: nobody is left to join' : 'there is no cluster yet that could be joined'}.`,
+        causeText: `${formatNameList(machines)} ${machines.length === 1 ? 'was' : 'were all'} started with --initial-cluster-state=existing, but ${isLost ? 'every initial member has lost its disk, so there is no cluster left to join' : 'no cluster has been bootstrapped yet'}.`,
         mentionsBackup: isLost,
-        remedy: isLost
-          ? 'Begin again: start all with --initial-cluster-state=new, and write the keys back from a backup.'
-          : 'Start the first members with --initial-cluster-state=new; whoever comes later joins them.',
-        explains: on(symptoms, ...machines),
+        fixText: isLost
+          ? 'Bootstrap a new cluster: start all members with --initial-cluster-state=new, and restore the keys from a backup.'
+          : 'Start the initial members with --initial-cluster-state=new. Use "existing" only for members that join later.',
+        explains: symptomsOn(symptoms, ...machines),
         isProven: true,
-        fixes: [inTurn([joiners.map(({ start }) => startAgain(start, flags))])],
+        fixes: [fixFromSequence([joiners.map(({ start }) => startEtcdAgain(start, flags))])],
       },
     ]
   },

@@ -1,65 +1,80 @@
 import type { ClientRequest } from '../../facts/facts.ts'
-import { isLoopback, placeOf, portOf, runningOn } from '../../facts/members.ts'
-import { isHidden } from '../../facts/reachability.ts'
-import { clientFlags, type Flags, inTurn, startAgain, stopEtcd } from '../../fixes/fix.ts'
+import { hostPortOf, isLoopback, portOf, runningEtcdOn } from '../../facts/members.ts'
+import { isLoopbackListener } from '../../facts/reachability.ts'
+import {
+  clientFlags,
+  type EtcdFlags,
+  fixFromSequence,
+  startEtcdAgain,
+  stopEtcd,
+} from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
-/** A call that an etcd refuses which listens on the port that was called, on other addresses. */
-interface Unheard {
+/**
+ * A connection that was refused because etcd listens on the requested port, but on other addresses.
+ */
+interface RefusedConnection {
   readonly machine: string
-  readonly asked: ClientRequest
-  /** Where it listens on that port; at least one. */
-  readonly places: readonly string[]
-  /** With which it would hear everybody. */
-  readonly flags: Flags
+  readonly request: ClientRequest
+  /** The addresses on which etcd listens on that port. Never empty. */
+  readonly listenAddresses: readonly string[]
+  /** Flags that make etcd listen on all interfaces. */
+  readonly flags: EtcdFlags
 }
 
-type Description = Pick<Finding, 'name' | 'sentence' | 'remedy' | 'remedyParams'>
+type Description = Pick<Finding, 'name' | 'causeText' | 'fixText' | 'fixParams'>
 
-/** @param tell What is said of a call; undefined for what is no such trouble. */
-const unheardCalls =
-  (describe: (call: Unheard) => Description | undefined): DiagnosisRule['detect'] =>
+/**
+ * Builds a detector for refused connections. `describe` returns undefined if its rule does not
+ * apply.
+ */
+const detectRefusedConnections =
+  (describe: (call: RefusedConnection) => Description | undefined): DiagnosisRule['detect'] =>
   (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
-      if (symptom.kind !== 'refused' || symptom.asked.failure !== 'refused') return []
-      const { machine, asked } = symptom
-      const start = runningOn(facts, machine)
-      const port = portOf(asked.url)
-      const places = start?.config.clientListen.filter((place) => portOf(place) === port) ?? []
-      if (start === undefined || places.length === 0) return []
+      if (symptom.kind !== 'request-failed' || symptom.request.failure !== 'refused') return []
+      const { machine, request } = symptom
+      const start = runningEtcdOn(facts, machine)
+      const port = portOf(request.url)
+      const listenAddresses =
+        start?.config.clientListen.filter((address) => portOf(address) === port) ?? []
+      if (start === undefined || listenAddresses.length === 0) return []
       const flags = clientFlags(facts, machine, port)
-      const described = describe({ machine, asked, places, flags })
+      const described = describe({ machine, request, listenAddresses, flags })
       if (described === undefined) return []
-      const fix = inTurn([[stopEtcd(start)], [startAgain(start, flags)]])
+      const fix = fixFromSequence([[stopEtcd(start)], [startEtcdAgain(start, flags)]])
       const common = { machine, at: start.at, seq: start.seq, explains: [symptom] }
       return [{ ...described, ...common, isProven: true, fixes: [fix] }]
     })
 
-/** A client outside calls an etcd that hears its own machine only. */
-export const listensToItself: DiagnosisRule = {
+/** A remote client connects to an etcd that listens only on loopback. */
+export const listensOnLoopback: DiagnosisRule = {
   names: ['listens-on-loopback'],
-  detect: unheardCalls(({ machine, asked, places, flags }) => {
-    if (!places.some(isHidden) || asked.via === machine) return undefined
-    const written = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
+  detect: detectRefusedConnections(({ machine, request, listenAddresses, flags }) => {
+    if (!listenAddresses.some(isLoopbackListener) || request.via === machine) return undefined
+    const formatted = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
     return {
       name: 'listens-on-loopback',
-      sentence: `The etcd of ${machine} listens on ${places.join(', ')}: it can only be reached from ${machine} itself, not from ${asked.via}.`,
-      remedyParams: [flags],
-      remedy: `Start it with ${written.join(' and ')}.`,
+      causeText: `etcd on ${machine} listens on ${listenAddresses.join(', ')}, so it is reachable only from ${machine} itself and not from ${request.via}.`,
+      fixParams: [flags],
+      fixText: `Start it with ${formatted.join(' and ')}.`,
     }
   }),
 }
 
-/** A program on the machine itself, such as fleet, calls an etcd that listens on another address only. */
-export const listensElsewhere: DiagnosisRule = {
+/**
+ * A local client, such as fleet, connects over loopback to an etcd that listens only on another
+ * address.
+ */
+export const listenAddressMismatch: DiagnosisRule = {
   names: ['listen-address-mismatch'],
-  detect: unheardCalls(({ machine, asked, places, flags }) => {
-    if (!isLoopback(asked.url)) return undefined
+  detect: detectRefusedConnections(({ machine, request, listenAddresses, flags }) => {
+    if (!isLoopback(request.url)) return undefined
     return {
       name: 'listen-address-mismatch',
-      sentence: `The etcd of ${machine} listens for clients on ${places.join(', ')} only: whoever calls ${placeOf(asked.url)} on ${machine} itself, as fleet and etcdctl do, is refused.`,
-      remedyParams: [flags],
-      remedy: `Let it listen on all addresses: listen-client-urls=${flags['listen-client-urls']}.`,
+      causeText: `etcd on ${machine} listens for clients only on ${listenAddresses.join(', ')}, so local clients that use ${hostPortOf(request.url)}, such as fleet and etcdctl, get "connection refused".`,
+      fixParams: [flags],
+      fixText: `Listen on all interfaces: listen-client-urls=${flags['listen-client-urls']}.`,
     }
   }),
 }

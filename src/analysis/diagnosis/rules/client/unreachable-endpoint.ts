@@ -1,31 +1,33 @@
-import { ownerOf, placeOf, portOf, runningOn } from '../../facts/members.ts'
-import { blockedPlace } from '../../facts/reachability.ts'
+import { findMachineByUrl, hostPortOf, portOf, runningEtcdOn } from '../../facts/members.ts'
+import { findBlockedAddress } from '../../facts/reachability.ts'
 import { OPEN_FIREWALLS } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
-/** A client calls where no packet of its own arrives, or where nobody has started an etcd. */
+/** A client's endpoint is firewalled, has no route, or is on a machine that never started etcd. */
 export const unreachableEndpoint: DiagnosisRule = {
   names: ['firewall', 'wrong-port', 'not-running'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
-      if (symptom.kind !== 'refused' || symptom.asked.status !== null) return []
-      const { machine, asked, at, seq } = symptom
-      const place = blockedPlace(facts, asked) ?? placeOf(asked.url)
-      const blocked = facts.blocked.get(asked.via)?.get(place)
-      const owner = ownerOf(facts, place) ?? machine
-      const start = runningOn(facts, machine)
-      const isForClients = start?.config.clientListen.some((one) => portOf(one) === portOf(place))
-      // What keeps members from each other is told of them, not of whoever looks into it.
+      if (symptom.kind !== 'request-failed' || symptom.request.status !== null) return []
+      const { machine, request, at, seq } = symptom
+      const address = findBlockedAddress(facts, request) ?? hostPortOf(request.url)
+      const blocked = facts.blocked.get(request.via)?.get(address)
+      const owner = findMachineByUrl(facts, address) ?? machine
+      const start = runningEtcdOn(facts, machine)
+      const isForClients = start?.config.clientListen.some(
+        (other) => portOf(other) === portOf(address),
+      )
+      // A blocked peer port is reported for the members, not for a client that probes it.
       if (blocked !== undefined && isForClients !== true) return []
       const common = { machine, at, seq, explains: [symptom], isProven: true }
-      if (blocked?.why === 'firewall') {
+      if (blocked?.reason === 'firewall') {
         return [
           {
             ...common,
             name: 'firewall',
-            sentence: `A firewall keeps ${asked.via} from ${place}, where ${owner} listens for clients.`,
-            remedyParams: [portOf(place), owner],
-            remedy: `Open port ${portOf(place)} of ${owner} for its clients.`,
+            causeText: `A firewall blocks ${request.via} from reaching ${address}, the client address of ${owner}.`,
+            fixParams: [portOf(address), owner],
+            fixText: `Open port ${portOf(address)} on ${owner} to its clients.`,
             fixes: [OPEN_FIREWALLS],
           },
         ]
@@ -35,8 +37,8 @@ export const unreachableEndpoint: DiagnosisRule = {
           {
             ...common,
             name: 'wrong-port',
-            sentence: `${place} is a private address of another region: ${asked.via} has no way there.`,
-            remedy: `Call ${machine} by its public address, and let it listen and advertise there.`,
+            causeText: `${address} is a private address in another region, so ${request.via} has no route to it.`,
+            fixText: `Connect to the public address of ${machine}, and make etcd listen on and advertise that address.`,
             fixes: [],
           },
         ]
@@ -46,8 +48,9 @@ export const unreachableEndpoint: DiagnosisRule = {
         {
           ...common,
           name: 'not-running',
-          sentence: `"${asked.id}" calls ${machine}, and no etcd has ever been started there.`,
-          remedy: `Start one there, or call a machine that has one. A unit is only started at boot when it is enabled.`,
+          causeText: `"${request.id}" was sent to ${machine}, where etcd has never been started.`,
+          fixText:
+            'Start etcd there, or use a machine that runs it. systemd starts a unit at boot only if it is enabled.',
           fixes: [],
         },
       ]

@@ -1,32 +1,35 @@
-import { portOf, runningOn } from '../../facts/members.ts'
-import { elsewhere } from '../../fixes/retry-endpoint.ts'
+import { portOf, runningEtcdOn } from '../../facts/members.ts'
+import { retryAtEndpoint } from '../../fixes/retry-endpoint.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
-/** A call goes to a port on which no etcd listens for clients, though one runs there. */
+/** A client connects to a machine that runs etcd, but not on its client port. */
 export const wrongPort: DiagnosisRule = {
   names: ['wrong-port'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
-      if (symptom.kind !== 'refused') return []
-      const { machine, asked, at, seq } = symptom
-      const start = runningOn(facts, machine)
-      const port = portOf(asked.url)
-      if (start === undefined || start.config.clientListen.some((one) => portOf(one) === port))
+      if (symptom.kind !== 'request-failed') return []
+      const { machine, request, at, seq } = symptom
+      const start = runningEtcdOn(facts, machine)
+      const port = portOf(request.url)
+      if (
+        start === undefined ||
+        start.config.clientListen.some((address) => portOf(address) === port)
+      )
         return []
-      const isPeer = start.config.peerListen.some((one) => portOf(one) === port)
-      if (asked.failure !== 'refused' && !(isPeer && asked.status === 404)) return []
-      const where = isPeer ? ', where members speak with each other' : ''
+      const isPeer = start.config.peerListen.some((address) => portOf(address) === port)
+      if (request.failure !== 'refused' && !(isPeer && request.status === 404)) return []
+      const where = isPeer ? ' (the peer port)' : ''
       return [
         {
           name: 'wrong-port',
           machine,
           at,
           seq,
-          sentence: `"${asked.id}" calls ${machine} on port ${port || '80'}${where}, and its etcd listens for clients on ${start.config.clientListen.join(', ')}.`,
-          remedyParams: [start.config.clientUrls],
-          remedy: `Call ${start.config.clientUrls.join(' or ')} instead.`,
+          causeText: `"${request.id}" was sent to port ${port || '80'}${where} on ${machine}, but etcd listens for clients on ${start.config.clientListen.join(', ')}.`,
+          fixParams: [start.config.clientUrls],
+          fixText: `Use ${start.config.clientUrls.join(' or ')} instead.`,
           explains: [symptom],
-          fixes: elsewhere(facts, asked, start.config.clientUrls[0] ?? ''),
+          fixes: retryAtEndpoint(facts, request, start.config.clientUrls[0] ?? ''),
         },
       ]
     }),

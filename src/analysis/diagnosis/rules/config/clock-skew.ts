@@ -4,11 +4,11 @@ import type { DiagnosisRule } from '../../rule.ts'
 import { isRunning } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** Lifetimes are counted by the leader's wall clock. */
-export const wrongClock: DiagnosisRule = {
+/** Keys expire early because v2 TTLs are measured against the leader's wall clock. */
+export const clockSkew: DiagnosisRule = {
   names: ['clock-skew'],
   detect(facts, symptoms) {
-    const early = symptoms.filter(({ kind }) => kind === 'short-lived')
+    const early = symptoms.filter(({ kind }) => kind === 'expired-early')
     const wrong = [...facts.skews]
       .filter(([machine, { byUs }]) => Math.abs(byUs) >= seconds(1) && isRunning(facts, machine))
       .sort(([, a], [, b]) => Math.abs(b.byUs) - Math.abs(a.byUs))
@@ -21,8 +21,9 @@ export const wrongClock: DiagnosisRule = {
         machine,
         at,
         seq,
-        sentence: `The clock of ${machine} has been ${formatElapsed(Math.abs(byUs))} ${byUs > 0 ? 'ahead' : 'behind'} since ${formatTime(at)}, and the leader's clock says when a key's time is over.`,
-        remedy: `Let all machines ask one time server ("timedatectl set-ntp true"), and write the keys again.`,
+        causeText: `The clock on ${machine} has been ${formatElapsed(Math.abs(byUs))} ${byUs > 0 ? 'ahead' : 'behind'} since ${formatTime(at)}, and TTLs expire according to the leader's clock.`,
+        fixText:
+          'Synchronize all clocks with NTP ("timedatectl set-ntp true"), and write the keys again.',
         explains: early,
         fixes: [],
       },

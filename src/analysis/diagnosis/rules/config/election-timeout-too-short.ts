@@ -1,20 +1,23 @@
 import { formatElapsed } from '../../../../base/text/format-time.ts'
-import { inTurn, startAgain } from '../../fixes/fix.ts'
+import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
-/** Heartbeats that come later than a leader is waited for: everybody stands for election again and again. */
-export const electionTooSoon: DiagnosisRule = {
+/**
+ * The election timeout is too short for the heartbeat interval, so followers keep starting
+ * elections.
+ */
+export const electionTimeoutTooShort: DiagnosisRule = {
   names: ['election-timeout-too-short'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
-      if (symptom.kind !== 'unsteady') return []
+      if (symptom.kind !== 'frequent-elections') return []
       const members = facts.starts.filter(
-        ({ clusterId, end }) => clusterId === symptom.clusterId && end === null,
+        ({ clusterId, exit }) => clusterId === symptom.clusterId && exit === null,
       )
       const start = members.find(({ config }) => config.electionUs < 3 * config.heartbeatUs)
       if (start === undefined) return []
       const { heartbeatUs, electionUs } = start.config
-      const flag = facts.edition === '0.4' ? 'peer-election-timeout' : 'election-timeout'
+      const flag = facts.etcdVersion === '0.4' ? 'peer-election-timeout' : 'election-timeout'
       const value = `${(heartbeatUs / 1000) * 10}`
       return [
         {
@@ -22,13 +25,17 @@ export const electionTooSoon: DiagnosisRule = {
           machine: start.machine,
           at: start.at,
           seq: start.seq,
-          sentence: `A leader that is not heard for ${formatElapsed(electionUs)} is given up, and its heartbeats come every ${formatElapsed(heartbeatUs)} only.`,
-          remedyParams: [value],
+          causeText: `The election timeout (${formatElapsed(electionUs)}) is too short for the heartbeat interval (${formatElapsed(heartbeatUs)}), so followers start elections while the leader is healthy.`,
+          fixParams: [value],
           problemKey: `${heartbeatUs} ${electionUs}`,
-          remedy: `Write ${flag}: ${value} on every machine: ten heartbeats.`,
-          explains: symptoms.filter((one) => one.kind === 'unsteady' || one.kind === 'slow'),
+          fixText: `Set ${flag}: ${value} on every machine, which is ten heartbeat intervals.`,
+          explains: symptoms.filter(
+            (other) => other.kind === 'frequent-elections' || other.kind === 'slow',
+          ),
           isProven: true,
-          fixes: [inTurn([members.map((one) => startAgain(one, { [flag]: value }))])],
+          fixes: [
+            fixFromSequence([members.map((other) => startEtcdAgain(other, { [flag]: value }))]),
+          ],
         },
       ]
     }),

@@ -1,11 +1,11 @@
-import type { ConfigFlawed, ConfigRejected } from '../../../../machine/cloudinit/event.ts'
+import type { ConfigRejected, ConfigWarning } from '../../../../machine/cloudinit/event.ts'
 import { describeWarning } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { rebuildWith } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
-/** A machine's user-data could not be parsed, or a part of it was silently left out. */
+/** A machine's user-data could not be parsed, or part of it was silently ignored. */
 export const invalidCloudConfig: DiagnosisRule = {
   names: ['invalid-cloud-config'],
   hasNotes: true,
@@ -13,7 +13,7 @@ export const invalidCloudConfig: DiagnosisRule = {
     const problems = facts.events.flatMap(({ machine, seq, event }) => {
       const isInvalid =
         event.kind === 'config.rejected' ||
-        (event.kind === 'config.warning' && LEFT_OUT.has(event.code))
+        (event.kind === 'config.warning' && IGNORED_CONFIG_CODES.has(event.code))
       return isInvalid && machine !== null ? [{ machine, seq, event }] : []
     })
     return oncePerMachine(problems).map(({ machine, seq, event }) => ({
@@ -22,7 +22,7 @@ export const invalidCloudConfig: DiagnosisRule = {
       ...fromEvidence(facts, [seq]),
       ...(event.kind === 'config.rejected'
         ? describeRejected(facts, machine, event)
-        : partlyLeftOut(machine, event)),
+        : describeIgnored(machine, event)),
       explains: explainedBy(facts, machine, event, symptoms),
       isNote: true,
       isProven: true,
@@ -31,8 +31,11 @@ export const invalidCloudConfig: DiagnosisRule = {
   },
 }
 
-/** Flaws that leave a part of the document out; the others are applied as they stand. */
-const LEFT_OUT: ReadonlySet<string> = new Set([
+/**
+ * Codes of the warnings about ignored user-data. With any other warning, the user-data is applied
+ * as written.
+ */
+const IGNORED_CONFIG_CODES: ReadonlySet<string> = new Set([
   'CLOUD_CONFIG_ROOT',
   'CLOUD_CONFIG_UNKNOWN_KEY',
   'CLOUD_CONFIG_WRONG_TYPE',
@@ -41,54 +44,57 @@ const LEFT_OUT: ReadonlySet<string> = new Set([
 ])
 
 function explainedBy(
-  { flaws }: RunFacts,
+  { warnings }: RunFacts,
   machine: string,
-  event: ConfigRejected | ConfigFlawed,
+  event: ConfigRejected | ConfigWarning,
   symptoms: readonly Symptom[],
 ): readonly Symptom[] {
   // Settings for the other etcd version are unknown keys too, but have their own diagnosis.
-  if (flaws.some((one) => one.machine === machine && one.code.endsWith('_OTHER_ETCD'))) return []
+  if (
+    warnings.some((warning) => warning.machine === machine && warning.code.endsWith('_OTHER_ETCD'))
+  )
+    return []
   // An ignored setting does not prevent a unit from starting.
   const isSetting =
     event.kind === 'config.warning' && /^coreos\.(?!units)/.test(String(event.data.path))
   return bootSymptoms(symptoms, machine).filter(({ kind }) => kind !== 'not-started' || !isSetting)
 }
 
-type Description = Pick<Finding, 'sentence' | 'remedy' | 'remedyParams'>
+type Description = Pick<Finding, 'causeText' | 'fixText' | 'fixParams'>
 
 /** Prefers the validator's message, because the parser's own line and message are often misleading. */
 function describeRejected(
-  { mistakeIn }: RunFacts,
+  { findUserDataError }: RunFacts,
   machine: string,
   event: ConfigRejected,
 ): Description {
-  const issue = mistakeIn(machine)
+  const issue = findUserDataError(machine)
   if (issue !== undefined) {
     const { code, line = 1, message, hint } = issue
     return {
-      sentence: `The user-data of ${machine} is not valid, so nothing of it was applied, and etcd was never started. Line ${line}: ${message}`,
-      remedy: `${hint} Then boot ${machine} again.`,
-      remedyParams: [code, line],
+      causeText: `The user-data of ${machine} is invalid, so none of it was applied and etcd was never started. Line ${line}: ${message}`,
+      fixText: `${hint} Then reboot ${machine}.`,
+      fixParams: [code, line],
     }
   }
-  const place = event.line === 0 ? '' : `line ${event.line}: `
+  const location = event.line === 0 ? '' : `line ${event.line}: `
   return {
-    sentence: `The user-data of ${machine} is not valid (${place}${event.message}), so nothing of it was applied: etcd was never configured and its unit never started.`,
-    remedy: `Correct ${event.line === 0 ? 'the file' : `line ${event.line}`} and boot ${machine} again; on the machine "journalctl _EXE=/usr/bin/coreos-cloudinit" tells the same.`,
-    remedyParams: [event.line],
+    causeText: `The user-data of ${machine} is invalid (${location}${event.message}), so none of it was applied and etcd was never configured or started.`,
+    fixText: `Correct ${event.line === 0 ? 'the file' : `line ${event.line}`} and reboot ${machine}. On the machine, "journalctl _EXE=/usr/bin/coreos-cloudinit" shows this error.`,
+    fixParams: [event.line],
   }
 }
 
-function partlyLeftOut(machine: string, event: ConfigFlawed): Description {
+function describeIgnored(machine: string, event: ConfigWarning): Description {
   const { message, hint } = describeWarning(event)
   return {
-    sentence: `The user-data of ${machine} was applied, but not all of it. Line ${event.line}: ${message}`,
-    remedy: `${hint} Then ${again(machine, event.code)}; its journal says nothing of it, "etcdsim validate" does.`,
-    remedyParams: [event.code, event.line, JSON.stringify(event.data)],
+    causeText: `Part of the user-data of ${machine} was ignored. Line ${event.line}: ${message}`,
+    fixText: `${hint} Then ${formatReapplyAdvice(machine, event.code)}. The journal does not report this problem, but "etcdsim validate" does.`,
+    fixParams: [event.code, event.line, JSON.stringify(event.data)],
   }
 }
 
-/** Ignition runs on the first boot only: what it made is changed by making the machine anew. */
-function again(machine: string, code: string): string {
-  return code.startsWith('BUTANE_') ? `provision ${machine} anew` : `boot ${machine} again`
+/** Ignition runs only on the first boot, so a changed Butane config requires reprovisioning. */
+function formatReapplyAdvice(machine: string, code: string): string {
+  return code.startsWith('BUTANE_') ? `reprovision ${machine}` : `reboot ${machine}`
 }

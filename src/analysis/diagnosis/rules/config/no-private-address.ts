@@ -1,26 +1,26 @@
-import type { ConfigFlawed } from '../../../../machine/cloudinit/event.ts'
+import type { ConfigWarning } from '../../../../machine/cloudinit/event.ts'
 import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
-import type { Recorded } from '../../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { type Change, type Fix, rebuildWith, userDataChange } from '../../fixes/fix.ts'
+import { type ConfigChange, type Fix, rebuildWith, userDataChange } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
-import { fixesForFlaw } from './user-data.ts'
+import { fixesForWarning } from './user-data.ts'
 
 /**
- * The provider supplies no address for a variable of the cloud-config: it became the empty text, and
- * etcd was given an address without a host.
+ * The provider does not supply an address variable in the user-data. It expands to an empty string,
+ * so etcd gets an address without a host.
  */
 export const noPrivateAddress: DiagnosisRule = {
   names: ['no-private-address'],
   detect: (facts, symptoms) =>
-    oncePerMachine(facts.events.flatMap((one) => diagnose(facts, symptoms, one))),
+    oncePerMachine(facts.events.flatMap((record) => diagnose(facts, symptoms, record))),
 }
 
 function diagnose(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { machine, seq, event }: Recorded,
+  { machine, seq, event }: TraceRecord,
 ): readonly Finding[] {
   if (event.kind !== 'config.warning' || machine === null) return []
   if (event.code === 'BUTANE_UNKNOWN_VARIABLE')
@@ -30,10 +30,10 @@ function diagnose(
     {
       name: 'no-private-address',
       machine,
-      sentence: `The cloud-config of ${machine} asks for an address that its provider does not supply, so line ${event.line} is left with an empty one. ${describeWarning(event).message}`,
-      remedy: `Write the address itself into line ${event.line}, or use a variable that this provider fills.`,
+      causeText: `Line ${event.line} of the cloud-config of ${machine} uses an address variable that the provider does not supply. ${describeWarning(event).message}`,
+      fixText: `Put the IP address itself on line ${event.line}, or use a variable that this provider supports.`,
       ...fromEvidence(facts, [seq]),
-      remedyParams: [event.code, event.line],
+      fixParams: [event.code, event.line],
       explains: hasNoHost(facts, machine) ? bootSymptoms(symptoms, machine) : [],
       isProven: true,
       fixes: fillAddresses(facts, machine),
@@ -46,43 +46,45 @@ function unknownVariable(
   symptoms: readonly Symptom[],
   machine: string,
   seq: number,
-  event: ConfigFlawed,
+  event: ConfigWarning,
 ): Finding {
   return {
     name: 'no-private-address',
     machine,
-    sentence: `The Butane document of ${machine} asks for an address that its platform's metadata do not hold, so line ${event.line} is left with an empty one. ${describeWarning(event).message}`,
-    remedy: `Use the name of ${machine}'s platform in line ${event.line} and provision ${machine} anew; "etcdsim validate --provider NAME" tells the names.`,
+    causeText: `Line ${event.line} of the Butane config of ${machine} uses an address variable that is not in the platform's metadata. ${describeWarning(event).message}`,
+    fixText: `Use this platform's variable on line ${event.line} and reprovision ${machine}. "etcdsim validate --provider NAME" lists the variables.`,
     ...fromEvidence(facts, [seq]),
-    remedyParams: [event.code, event.line],
+    fixParams: [event.code, event.line],
     explains: hasNoHost(facts, machine) ? bootSymptoms(symptoms, machine) : [],
     isProven: true,
     fixes: fillAddresses(facts, machine),
   }
 }
 
-/** An empty variable explains an address without a host, and nothing else. */
+/** An empty variable explains a failure only if etcd was given an address without a host. */
 const hasNoHost = ({ starts }: RunFacts, machine: string): boolean =>
   starts
     .filter((start) => start.machine === machine)
-    .every(({ config, words }) =>
+    .every(({ config, errorMessage }) =>
       /:\/\/:|:\/\/$|"":|^:|no host/m.test(
-        [...config.peerUrls, ...config.clientUrls, ...config.peerListen, words].join('\n'),
+        [...config.peerUrls, ...config.clientUrls, ...config.peerListen, errorMessage].join('\n'),
       ),
     )
 
-const isEmptied = ({ code }: RunFacts['flaws'][number]): boolean =>
+const isEmptyVariable = ({ code }: RunFacts['warnings'][number]): boolean =>
   /_(?:EMPTY_ADDRESS|UNKNOWN_VARIABLE)$/.test(code)
 
 function fillAddresses(facts: RunFacts, machine: string): readonly Fix[] {
   const own = facts.addresses.get(machine)?.find((address) => address !== '') ?? ''
-  const changes = facts.flaws
-    .filter((flaw) => flaw.machine === machine && isEmptied(flaw))
-    .flatMap((flaw): readonly Change[] => {
-      const match = matchRule(flaw)
+  const changes = facts.warnings
+    .filter((warning) => warning.machine === machine && isEmptyVariable(warning))
+    .flatMap((warning): readonly ConfigChange[] => {
+      const match = matchRule(warning)
       if (match?.rule === 'EMPTY_ADDRESS')
         return [userDataChange(machine, `$${match.data.variable}`, own)]
-      return fixesForFlaw(flaw, facts).flatMap((fix) => (fix.kind === 'rebuild' ? fix.changes : []))
+      return fixesForWarning(warning, facts).flatMap((fix) =>
+        fix.kind === 'rebuild' ? fix.changes : [],
+      )
     })
   return changes.length === 0 ? [] : [rebuildWith(...changes)]
 }

@@ -1,12 +1,12 @@
 import type { DatasourceFailed } from '../../../../machine/cloudinit/event.ts'
-import type { Recorded } from '../../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /**
- * A datasource was not there in time, or failed to give what it was asked for, and no later boot of
- * the machine has applied a cloud-config.
+ * A datasource was unavailable or failed, and no later boot of the machine has applied a
+ * cloud-config.
  */
 export const noUserData: DiagnosisRule = {
   names: ['no-user-data'],
@@ -18,7 +18,7 @@ export const noUserData: DiagnosisRule = {
       if (isServed && machine !== null) servedAt.set(machine, seq)
     }
     return oncePerMachine(
-      events.flatMap(({ machine, seq, event }: Recorded): readonly Finding[] => {
+      events.flatMap(({ machine, seq, event }: TraceRecord): readonly Finding[] => {
         if (event.kind !== 'datasource.failed' || machine === null) return []
         return seq < (servedAt.get(machine) ?? 0)
           ? []
@@ -38,10 +38,10 @@ function diagnose(
   return {
     name: 'no-user-data',
     machine,
-    sentence: `The ${event.unit} of ${machine} got nothing from its datasource (${event.why}), and does not ask again before the next boot.`,
-    remedy: `Look whether that datasource answers on ${machine}, then boot ${machine} again or restart ${event.unit}.`,
+    causeText: `${event.unit} on ${machine} could not fetch user-data from its datasource (${event.reason}) and does not retry until the next boot.`,
+    fixText: `Check that the datasource is reachable from ${machine}, then reboot ${machine} or restart ${event.unit}.`,
     ...fromEvidence(facts, [seq]),
-    remedyParams: [event.unit],
+    fixParams: [event.unit],
     explains: bootSymptoms(symptoms, machine),
     isProven: true,
     fixes: [],

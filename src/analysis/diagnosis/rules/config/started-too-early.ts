@@ -1,32 +1,38 @@
 import { minutes } from '../../../../base/time.ts'
-import { etcdMachines, isLoopback, lastOn } from '../../facts/members.ts'
-import { type Fix, inTurn, stopEtcd, userDataChange, withToken } from '../../fixes/fix.ts'
+import { etcdMachines, isLoopback, lastEtcdOn } from '../../facts/members.ts'
+import { type Fix, fixFromSequence, stopEtcd, userDataChange, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { endings, isConnectivitySymptom, on } from '../../symptom.ts'
+import { exitSymptoms, isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** Longer than cloud-init needs, even where it waits for its data. */
+/** Longer than coreos-cloudinit takes, even when it waits for a datasource. */
 const BOOT_US = minutes(10)
 
-/** An enabled unit brought etcd up before cloud-init had written its settings. */
+/** An enabled unit started etcd before coreos-cloudinit had written its configuration. */
 export const startedTooEarly: DiagnosisRule = {
   names: ['started-too-early'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       const { machine } = symptom
-      const start = lastOn(facts, machine)
-      const written = facts.wanted.get(machine)
-      if (symptom.kind !== 'unheard' || start?.byHand !== null || written === undefined) return []
+      const start = lastEtcdOn(facts, machine)
+      const applied = facts.expectsEtcd.get(machine)
+      if (
+        symptom.kind !== 'peer-unreachable' ||
+        start?.startAction !== null ||
+        applied === undefined
+      )
+        return []
       const isBare = [...start.config.peerListen, ...start.config.peerUrls].some(isLoopback)
-      if (!isBare || written.seq <= start.begun || written.at > start.at + BOOT_US) return []
+      if (!isBare || applied.seq <= start.launchSeq || applied.at > start.at + BOOT_US) return []
       const { at, seq } = start
-      const later = symptoms.filter((one) => one.at >= at && isConnectivitySymptom(one))
-      // Members of 0.4 that are led to themselves end, and do not find each other again.
-      const isWrecked = facts.edition === '0.4' && endings(later).length > 0
-      const unit = facts.edition === '0.4' ? 'etcd' : 'etcd2'
+      const later = symptoms.filter((other) => other.at >= at && isConnectivitySymptom(other))
+      // In etcd 0.4, a peer that dials the loopback address reaches itself and exits, and the
+      // cluster does not recover.
+      const isUnrecoverable = facts.etcdVersion === '0.4' && exitSymptoms(later).length > 0
+      const unit = facts.etcdVersion === '0.4' ? 'etcd' : 'etcd2'
       const all = etcdMachines(facts)
-      const advice = `Enable nothing that requires etcd ("command: start" is enough)`
-      const anew: Fix = {
+      const advice = 'Do not enable units that require etcd ("command: start" is enough)'
+      const rebuildFix: Fix = {
         kind: 'rebuild',
         changes: [...withToken(facts, all), userDataChange('*', 'enable: true\n', '\n')],
       }
@@ -36,15 +42,17 @@ export const startedTooEarly: DiagnosisRule = {
           machine,
           at,
           seq,
-          sentence: `An enabled unit started the etcd of ${machine} at ${formatTime(at)}, before cloud-init had written its settings: it runs with the default ones, and gives out or listens on 127.0.0.1.`,
-          remedyParams: [isWrecked],
-          mentionsBackup: isWrecked,
-          remedy: isWrecked
-            ? `${advice}. Now copy the keys, and begin again with a new token: the others call themselves in place of ${machine}, and end.`
-            : `Restart it ("systemctl restart ${unit}"): the settings are there by now. ${advice}, or it comes back at the next boot.`,
-          explains: isWrecked ? later : on(later, machine),
+          causeText: `An enabled unit started etcd on ${machine} at ${formatTime(at)}, before coreos-cloudinit had written its configuration. etcd is running with the defaults, so it advertises or listens on 127.0.0.1.`,
+          fixParams: [isUnrecoverable],
+          mentionsBackup: isUnrecoverable,
+          fixText: isUnrecoverable
+            ? `${advice}. Back up the keys and bootstrap again with a new discovery token, because the other members now dial themselves instead of ${machine} and exit.`
+            : `Restart etcd ("systemctl restart ${unit}") to load the configuration. ${advice}, or the problem will recur at the next boot.`,
+          explains: isUnrecoverable ? later : symptomsOn(later, machine),
           isProven: true,
-          fixes: isWrecked ? [anew] : [inTurn([[stopEtcd(start)]]), anew],
+          fixes: isUnrecoverable
+            ? [rebuildFix]
+            : [fixFromSequence([[stopEtcd(start)]]), rebuildFix],
         },
       ]
     }),

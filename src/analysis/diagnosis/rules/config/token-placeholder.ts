@@ -1,26 +1,29 @@
-import type { Recorded } from '../../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { FRESH_TOKEN, rebuildWith, userDataChange } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
-/** The discovery URL in a machine's user-data still holds the placeholder of the document. */
+/**
+ * The discovery URL in a machine's user-data still has the `<token>` placeholder from the
+ * documentation.
+ */
 export const tokenPlaceholder: DiagnosisRule = {
   names: ['token-placeholder'],
   detect: (facts, symptoms) =>
-    oncePerMachine(facts.events.flatMap((one) => diagnose(facts, symptoms, one))),
+    oncePerMachine(facts.events.flatMap((record) => diagnose(facts, symptoms, record))),
 }
 
-/** What the user-data are, by the code of the flaw. */
+/** The name of the user-data format, by warning code. */
 const DOCUMENTS: ReadonlyMap<string, string> = new Map([
   ['CLOUD_CONFIG_TOKEN_PLACEHOLDER', 'cloud-config'],
-  ['BUTANE_TOKEN_PLACEHOLDER', 'Butane document'],
+  ['BUTANE_TOKEN_PLACEHOLDER', 'Butane config'],
 ])
 
 function diagnose(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { machine, seq, event }: Recorded,
+  { machine, seq, event }: TraceRecord,
 ): readonly Finding[] {
   if (event.kind !== 'config.warning' || machine === null) return []
   const document = DOCUMENTS.get(event.code)
@@ -29,9 +32,9 @@ function diagnose(
     {
       name: 'token-placeholder',
       machine,
-      sentence: `Line ${event.line} of ${machine}'s ${document} has no token, only the place for one: the discovery service knows nothing of it and answers 404.`,
-      remedy:
-        'Ask for a token ("curl https://discovery.etcd.io/new") and write it there, the same for every machine of the cluster.',
+      causeText: `The discovery URL on line ${event.line} of ${machine}'s ${document} has a placeholder instead of a token, so the discovery service returns 404.`,
+      fixText:
+        'Generate a discovery URL ("curl https://discovery.etcd.io/new") and use the same one on every machine in the cluster.',
       ...fromEvidence(facts, [seq]),
       explains: bootSymptoms(symptoms, machine),
       isProven: true,

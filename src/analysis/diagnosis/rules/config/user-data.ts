@@ -1,25 +1,41 @@
 import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { lastOn } from '../../facts/members.ts'
+import { lastEtcdOn } from '../../facts/members.ts'
 import { type Fix, FRESH_TOKEN } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { on, type Symptom } from '../../symptom.ts'
+import { type Symptom, symptomsOn } from '../../symptom.ts'
 
-/** Flaws that keep etcd from what it was to do, the most decisive first. */
-const DECISIVE: readonly string[] = [
-  ...['UNIT_REFUSED', 'FLAG_AND_VARIABLE', 'UNIT_SUFFIX', 'INVALID_VALUE'],
-  ...['NEVER_STARTED', 'MASKED_AND_STARTED'],
-  ...['OTHER_ETCD', 'BOTH_ETCDS', 'SET_TWICE', 'NO_SETTINGS'],
-  ...['ADDRESS_WITH_SCHEME', 'ADDRESS_WITHOUT_PORT', 'ADDRESS_WITHOUT_HOST', 'DISCOVERY_URL'],
-  ...['TOKEN_SHAPE', 'UNKNOWN_VARIABLE', 'BLANK_BEHIND_BACKSLASH', 'IGNORED_LINE'],
-  ...['QUOTE_IN_OPTION', 'DROP_IN_SKIPPED', 'DROP_IN_SUFFIX', 'NO_DISCOVERY'],
+/** Code suffixes of the warnings that can break etcd, most serious first. */
+const SERIOUS_WARNINGS: readonly string[] = [
+  'UNIT_LOAD_FAILED',
+  'FLAG_AND_VARIABLE',
+  'UNIT_SUFFIX',
+  'INVALID_VALUE',
+  'NEVER_STARTED',
+  'MASKED_AND_STARTED',
+  'OTHER_ETCD',
+  'BOTH_ETCDS',
+  'SET_TWICE',
+  'NO_SETTINGS',
+  'ADDRESS_WITH_SCHEME',
+  'ADDRESS_WITHOUT_PORT',
+  'ADDRESS_WITHOUT_HOST',
+  'DISCOVERY_URL',
+  'TOKEN_SHAPE',
+  'UNKNOWN_VARIABLE',
+  'SPACE_AFTER_BACKSLASH',
+  'IGNORED_LINE',
+  'QUOTE_IN_OPTION',
+  'DROP_IN_SKIPPED',
+  'DROP_IN_SUFFIX',
+  'NO_DISCOVERY',
 ]
 
-type Flaw = RunFacts['flaws'][number]
+type UserDataWarning = RunFacts['warnings'][number]
 
 /** The names and values that a warning is about, to look for in the last log lines of etcd. */
-function subjectsOf({ data }: Flaw): readonly string[] {
+function subjectsOf({ data }: UserDataWarning): readonly string[] {
   const { section, option, flag, variable, value, reason } = data
   const inSystemdMessage = String(reason ?? '').match(/--[a-z][a-z-]+|ETCD_\w+/g) ?? []
   return [section, option, flag, variable, value, ...inSystemdMessage].filter(
@@ -27,43 +43,47 @@ function subjectsOf({ data }: Flaw): readonly string[] {
   )
 }
 
-/** What `validate` knows of a document whose etcd has trouble: of several flaws the one that matters. */
-export const flawedDocument: DiagnosisRule = {
+/**
+ * Explains an etcd failure with the most relevant validation warning about the machine's user-data.
+ */
+export const userDataError: DiagnosisRule = {
   names: ['user-data-error'],
   hasNotes: true,
   detect(facts, symptoms) {
-    const machines = new Set(facts.flaws.map(({ machine }) => machine))
+    const machines = new Set(facts.warnings.map(({ machine }) => machine))
     return [...machines].flatMap((machine): readonly Finding[] => {
-      const affected = on(symptoms, machine).filter(({ kind }) =>
-        isOneOf(kind, 'ended', 'not-started', 'waits', 'apart', 'unheard'),
+      const affected = symptomsOn(symptoms, machine).filter(({ kind }) =>
+        isOneOf(kind, 'exited', 'not-started', 'waiting', 'separate-cluster', 'peer-unreachable'),
       )
       const [first] = affected
-      if (first === undefined) return symptoms.length === 0 ? unread(facts, machine) : []
-      const words = wordsOf(facts, first)
-      const isNamed = (flaw: Flaw): boolean => subjectsOf(flaw).some((name) => words.includes(name))
-      const rankOf = ({ code }: Flaw): number =>
-        DECISIVE.findIndex((end) => code.endsWith(`_${end}`))
-      const own = facts.flaws.filter((one) => one.machine === machine)
-      const [flaw] = own
-        .filter((one) => rankOf(one) >= 0)
-        .filter((one) => fits(one, first))
+      if (first === undefined)
+        return symptoms.length === 0 ? findIgnoredSettings(facts, machine) : []
+      const errorMessage = errorTextOf(facts, first)
+      const isNamed = (warning: UserDataWarning): boolean =>
+        subjectsOf(warning).some((name) => errorMessage.includes(name))
+      const rankOf = ({ code }: UserDataWarning): number =>
+        SERIOUS_WARNINGS.findIndex((suffix) => code.endsWith(`_${suffix}`))
+      const own = facts.warnings.filter((other) => other.machine === machine)
+      const [warning] = own
+        .filter((other) => rankOf(other) >= 0)
+        .filter((other) => canExplain(other, first))
         .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))
-      if (flaw === undefined) return []
-      const { at, seq, line } = flaw
-      const { message, hint } = describeWarning(flaw)
+      if (warning === undefined) return []
+      const { at, seq, line } = warning
+      const { message, hint } = describeWarning(warning)
       return [
         {
           name: 'user-data-error',
           machine,
           at,
           seq,
-          sentence: `Line ${line} of ${machine}'s user-data: ${message}`,
-          remedyParams: [flaw.code, line],
-          remedy: `${hint} Then make ${machine} anew.`,
+          causeText: `Line ${line} of ${machine}'s user-data: ${message}`,
+          fixParams: [warning.code, line],
+          fixText: `${hint} Then reprovision ${machine}.`,
           explains: affected,
           isProven: true,
-          fixes: fixesForFlaws(
-            own.filter(({ code }) => code === flaw.code),
+          fixes: fixesForWarnings(
+            own.filter(({ code }) => code === warning.code),
             facts,
           ),
         },
@@ -72,48 +92,54 @@ export const flawedDocument: DiagnosisRule = {
   },
 }
 
-/** Settings that no etcd reads are worth a word although a machine alone misses nobody. */
-function unread(facts: RunFacts, machine: string): readonly Finding[] {
-  const flaw = facts.flaws.find(
-    (one) => one.machine === machine && /_(?:OTHER|BOTH)_ETCDS?$/.test(one.code),
+/**
+ * Notes settings that the running etcd version ignores, even though a single machine works without
+ * them.
+ */
+function findIgnoredSettings(facts: RunFacts, machine: string): readonly Finding[] {
+  const warning = facts.warnings.find(
+    (other) => other.machine === machine && /_(?:OTHER|BOTH)_ETCDS?$/.test(other.code),
   )
-  if (flaw === undefined || lastOn(facts, machine)?.config.discovery !== '') return []
-  const { at, seq, line } = flaw
-  const { message, hint } = describeWarning(flaw)
-  const sentence = `Line ${line} of ${machine}'s user-data: ${message}`
+  if (warning === undefined || lastEtcdOn(facts, machine)?.config.discovery !== '') return []
+  const { at, seq, line } = warning
+  const { message, hint } = describeWarning(warning)
+  const causeText = `Line ${line} of ${machine}'s user-data: ${message}`
   const common = {
     name: 'user-data-error',
     machine,
     at,
     seq,
-    sentence,
-    remedy: hint,
-    remedyParams: ['unread', flaw.code, line],
+    causeText,
+    fixText: hint,
+    fixParams: ['unread', warning.code, line],
   }
   return [{ ...common, explains: [], isNote: true, fixes: [] }]
 }
 
-function wordsOf(facts: RunFacts, symptom: Symptom): string {
-  const said = symptom.kind === 'not-started' ? symptom.words : ''
-  return `${said} ${lastOn(facts, symptom.machine)?.words ?? ''}`
+function errorTextOf(facts: RunFacts, symptom: Symptom): string {
+  const message = symptom.kind === 'not-started' ? symptom.errorMessage : ''
+  return `${message} ${lastEtcdOn(facts, symptom.machine)?.errorMessage ?? ''}`
 }
 
-/** What starts etcd late or never says nothing about one that runs, and the other way round. */
-function fits({ code, data }: Flaw, { kind }: Symptom): boolean {
+/**
+ * Whether a warning can explain a symptom. For example, a unit that is never started cannot explain
+ * a running etcd.
+ */
+function canExplain({ code, data }: UserDataWarning, { kind }: Symptom): boolean {
   if (code.endsWith('_UNIT_SUFFIX'))
     return kind === 'not-started' && String(data.value).startsWith('etcd')
   if (code.endsWith('_INVALID_VALUE')) return kind === 'not-started' && data.key === 'command'
-  if (/_NO_(?:DISCOVERY|SETTINGS)$/.test(code)) return kind === 'apart'
-  if (kind === 'unheard') return /_(?:OTHER_ETCD|BOTH_ETCDS|SET_TWICE)$/.test(code)
+  if (/_NO_(?:DISCOVERY|SETTINGS)$/.test(code)) return kind === 'separate-cluster'
+  if (kind === 'peer-unreachable') return /_(?:OTHER_ETCD|BOTH_ETCDS|SET_TWICE)$/.test(code)
   return !/_(?:NEVER_STARTED|MASKED_AND_STARTED)$/.test(code) || kind === 'not-started'
 }
 
-/** The section that the etcd of an edition reads, and what it needs in it to be found. */
-const OLD_SETTINGS = [
+/** The cloud-config section for etcd 0.4, and the minimal settings that make it reachable. */
+const ETCD_04_SETTINGS = [
   'etcd',
   'etcd:\n  addr: $private_ipv4:4001\n  peer-addr: $private_ipv4:7001\n',
 ] as const
-const NEW_SETTINGS = [
+const ETCD2_SETTINGS = [
   'etcd2',
   `etcd2:
   initial-advertise-peer-urls: http://$private_ipv4:2380
@@ -123,26 +149,30 @@ const NEW_SETTINGS = [
 `,
 ] as const
 
-/** What mends flaws of one kind, all at once. */
-function fixesForFlaws(flaws: readonly Flaw[], facts: RunFacts): readonly Fix[] {
-  const all = flaws.map((flaw) => fixesForFlaw(flaw, facts))
+/** Combines the fixes for several warnings with the same code. */
+function fixesForWarnings(warnings: readonly UserDataWarning[], facts: RunFacts): readonly Fix[] {
+  const all = warnings.map((warning) => fixesForWarning(warning, facts))
   const changes = all.flatMap(([first]) => (first?.kind === 'rebuild' ? first.changes : []))
   const others = all.length === 1 ? (all[0] ?? []).slice(1) : []
   return [...(changes.length === 0 ? [] : [{ kind: 'rebuild' as const, changes }]), ...others]
 }
 
-/** What mends a flaw, where that can be written for somebody. */
-export function fixesForFlaw(flaw: Flaw, { edition, documents }: RunFacts): readonly Fix[] {
-  const { machine } = flaw
+/** Returns the user-data changes that fix a warning, or none if the intent cannot be guessed. */
+export function fixesForWarning(
+  warning: UserDataWarning,
+  { etcdVersion, userData }: RunFacts,
+): readonly Fix[] {
+  const { machine } = warning
   const replaceOn = (target: string, find: string, put: string): readonly Fix[] => [
     { kind: 'rebuild', changes: [{ kind: 'user-data', machine: target, find, put }] },
   ]
   const replace = (find: string, put: string) => replaceOn(machine, find, put)
-  // The machines of a cluster share one document, so what kept them apart is fixed on all of them.
+  // The machines of a cluster share their user-data, so discovery settings are fixed on all of
+  // them.
   const replaceOnAll = (find: string, put: string) => replaceOn('*', find, put)
-  const [section, settings] = edition === '0.4' ? OLD_SETTINGS : NEW_SETTINGS
+  const [section, settings] = etcdVersion === '0.4' ? ETCD_04_SETTINGS : ETCD2_SETTINGS
   const discoveryUrl = `https://discovery.etcd.io/${FRESH_TOKEN}`
-  const match = matchRule(flaw)
+  const match = matchRule(warning)
   if (match === undefined) return []
   const { rule, data } = match
   switch (rule) {
@@ -162,7 +192,7 @@ export function fixesForFlaw(flaw: Flaw, { edition, documents }: RunFacts): read
         return replace(`${data.option}: ${data.value}\n`, `${data.option}: ${data.replacement}\n`)
       }
       return data.known.length === 0 ? [] : replace(`{${data.variable}}`, `{${data.known[0]}}`)
-    case 'UNIT_REFUSED':
+    case 'UNIT_LOAD_FAILED':
       return data.hasSeveralCommands ? replace('ExecStart=/', 'ExecStart=\nExecStart=/') : []
     case 'BOTH_ETCDS':
       // Any unit that does not affect etcd will do.
@@ -197,7 +227,7 @@ export function fixesForFlaw(flaw: Flaw, { edition, documents }: RunFacts): read
       if (data.cause === 'masked') return replace('mask: true', 'command: start')
       if (data.cause === 'only-enabled') return replace('enable: true', 'command: start')
       const units = `units:\n  - ${name}    command: start\n`
-      const hasUnits = /^ {1,3}units:\n/m.test(documents.get(machine) ?? '')
+      const hasUnits = /^ {1,3}units:\n/m.test(userData.get(machine) ?? '')
       return hasUnits ? replace('units:\n', units) : replace('coreos:\n', `coreos:\n  ${units}`)
     }
     default:
@@ -207,104 +237,111 @@ export function fixesForFlaw(flaw: Flaw, { edition, documents }: RunFacts): read
 
 interface ErrorPattern {
   readonly name: string
-  readonly words: RegExp
-  readonly sentence: (machine: string, match: readonly string[]) => string
-  readonly remedy: (match: readonly string[]) => string
+  readonly pattern: RegExp
+  readonly causeText: (machine: string, match: readonly string[]) => string
+  readonly fixText: (match: readonly string[]) => string
   readonly change?: (match: readonly string[]) => readonly [find: string, put: string]
 }
 
-/** Lets the service run that writes the machine's addresses, and waits for it. */
-export const METADATA = 'Requires=coreos-metadata.service\nAfter=coreos-metadata.service\n'
+/** Unit dependencies on the service that writes the machine's addresses to an environment file. */
+export const METADATA_DEPENDENCY =
+  'Requires=coreos-metadata.service\nAfter=coreos-metadata.service\n'
 
-/** What systemd says of units that do not start. Source: systemd 252 (run). */
+/**
+ * Messages about units that fail to start.
+ *
+ * Source: systemd 252 (run).
+ */
 const PATTERNS: readonly ErrorPattern[] = [
   {
     name: 'required-unit-failed',
-    words: /Failed to apply cloud-config: Unit (\S+) not found/,
-    sentence: (machine, [, unit]) =>
-      `A unit of ${machine} requires ${unit}, and there is no such unit: systemd refuses to start it.`,
-    remedy: ([, unit]) => `Write ${unit} into the user-data, too, or Wants= in place of Requires=.`,
+    pattern: /Failed to apply cloud-config: Unit (\S+) not found/,
+    causeText: (machine, [, unit]) =>
+      `A unit on ${machine} requires ${unit}, which does not exist, so systemd does not start it.`,
+    fixText: ([, unit]) => `Add ${unit} to the user-data, or use Wants= instead of Requires=.`,
     change: ([, unit]) => [`Requires=${unit}`, `Wants=${unit}`],
   },
   {
     name: 'config-not-applied',
-    words: /Failed to apply cloud-config: (.*)/,
-    sentence: (machine, [, why = '']) =>
-      `coreos-cloudinit on ${machine} gave up before it had started any unit: ${why.replace(/\.$/, '')}.`,
-    remedy: ([, why = '']) =>
-      why.includes('RebootStrategy')
-        ? 'Write "reboot-strategy: etcd-lock", or reboot, or off, in small letters, and boot it again.'
-        : 'Correct that value and boot it again: one mistake there keeps everything behind it from being done.',
-    change([, why = '']) {
-      const value = /"([^"]*)"/.exec(why)?.[1] ?? ''
-      return why.includes('permissions')
+    pattern: /Failed to apply cloud-config: (.*)/,
+    causeText: (machine, [, reason = '']) =>
+      `coreos-cloudinit on ${machine} failed before starting any unit: ${reason.replace(/\.$/, '')}.`,
+    fixText: ([, reason = '']) =>
+      reason.includes('RebootStrategy')
+        ? 'Set "reboot-strategy" to etcd-lock, reboot or off, in lower case, and reboot the machine.'
+        : 'Correct that value and reboot the machine. coreos-cloudinit stops at the first error and skips the remaining steps.',
+    change([, reason = '']) {
+      const value = /"([^"]*)"/.exec(reason)?.[1] ?? ''
+      return reason.includes('permissions')
         ? [`permissions: ${value}\n`, 'permissions: "0644"\n']
         : [`reboot-strategy: ${value}\n`, 'reboot-strategy: etcd-lock\n']
     },
   },
   {
-    name: 'command-before-failed',
-    words: /^\S*etcd\S*: Control process exited/,
-    sentence: (machine) =>
-      `A command that the unit of ${machine} runs before etcd (ExecStartPre=) fails: so etcd is not started.`,
-    remedy: () =>
-      'Run that command by hand to see why; where its failure does not matter, write "-" before its path (ExecStartPre=-/usr/bin/...).',
+    name: 'exec-start-pre-failed',
+    pattern: /^\S*etcd\S*: Control process exited/,
+    causeText: (machine) =>
+      `An ExecStartPre= command of the etcd unit on ${machine} failed, so systemd did not start etcd.`,
+    fixText: () =>
+      'Run the command manually to see why it fails. To ignore its failure, prefix the path with "-" (ExecStartPre=-/usr/bin/...).',
     change: () => ['ExecStartPre=/', 'ExecStartPre=-/'],
   },
   {
-    name: 'missing-file',
-    words: /Failed to load environment files/,
-    sentence: (machine) =>
-      `The unit of ${machine} reads an EnvironmentFile= that nobody has written.`,
-    remedy: () =>
-      'Write "Requires=coreos-metadata.service" and "After=coreos-metadata.service" below [Unit]: that service writes /run/metadata/flatcar, and runs only when something requires it.',
-    change: () => ['[Service]\n', `[Unit]\n${METADATA}[Service]\n`],
+    name: 'missing-environment-file',
+    pattern: /Failed to load environment files/,
+    causeText: (machine) =>
+      `The etcd unit on ${machine} has an EnvironmentFile= that does not exist.`,
+    fixText: () =>
+      'Add "Requires=coreos-metadata.service" and "After=coreos-metadata.service" under [Unit]. That service writes /run/metadata/flatcar, and runs only if another unit requires it.',
+    change: () => ['[Service]\n', `[Unit]\n${METADATA_DEPENDENCY}[Service]\n`],
   },
   {
     name: 'required-unit-failed',
-    words: /^(\S*etcd\S*): Job \S+ failed with result 'dependency'/,
-    sentence: (machine, [, unit, , other = 'another unit']) =>
-      `${unit} of ${machine} requires ${other}, which has failed: so systemd does not start it.`,
-    remedy: ([, unit, , other = 'the other one']) =>
-      `Mend ${other} ("journalctl -u ${other}" says why it failed), or write Wants= in place of Requires= into ${unit}.`,
+    pattern: /^(\S*etcd\S*): Job \S+ failed with result 'dependency'/,
+    causeText: (machine, [, unit, , other = 'another unit']) =>
+      `${unit} on ${machine} requires ${other}, which failed, so systemd did not start it.`,
+    fixText: ([, unit, , other = 'the required unit']) =>
+      `Fix ${other} ("journalctl -u ${other}" shows why it failed), or use Wants= instead of Requires= in ${unit}.`,
     change: ([, , , other = '']) => [`Requires=${other}`, `Wants=${other}`],
   },
   {
     name: 'missing-program',
-    words: /status=203/,
-    sentence: (machine) =>
-      `The unit of ${machine} starts a program that is not there: systemd cannot execute it (status 203).`,
-    remedy: () => 'Correct the path behind ExecStart=, or write the program to the disk before.',
+    pattern: /status=203/,
+    causeText: (machine) =>
+      `systemd cannot execute the program in the etcd unit on ${machine}, because it does not exist (status 203).`,
+    fixText: () => 'Correct the path in ExecStart=, or install the program first.',
   },
   {
     name: 'unknown-specifier',
-    words: /Failed to resolve (?:unit )?specifiers in '?([^',]+)/,
-    sentence: (machine, [, text]) =>
-      `systemd on ${machine} leaves a line out, as it knows no specifier in "${text}".`,
-    remedy: () =>
-      'Write "%%" where a percent sign is meant; "man systemd.unit" lists the specifiers.',
+    pattern: /Failed to resolve (?:unit )?specifiers in '?([^',]+)/,
+    causeText: (machine, [, text]) =>
+      `systemd on ${machine} ignored a line because of an unknown specifier in "${text}".`,
+    fixText: () =>
+      'Write "%%" for a literal percent sign. "man systemd.unit" lists the specifiers.',
   },
 ]
 
-/** What systemd itself says when a unit cannot be started. */
+/** Explains why the etcd unit did not start, from the messages of systemd and coreos-cloudinit. */
 export const failedUnit: DiagnosisRule = {
   names: [
     'required-unit-failed',
     'config-not-applied',
-    'command-before-failed',
-    'missing-file',
+    'exec-start-pre-failed',
+    'missing-environment-file',
     'missing-program',
     'unknown-specifier',
     'not-simulated',
   ],
-  detect: ({ unitErrors, standIns }, symptoms) =>
+  detect: ({ unitErrors, stubUnits }, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'not-started') return []
       const { machine, at, seq } = symptom
       const common = { machine, at, seq, explains: [symptom], isProven: true }
       const texts = (unitErrors.get(machine) ?? []).map(({ text }) => text)
       for (const known of PATTERNS) {
-        const match = texts.map((text) => known.words.exec(text)).find((one) => one !== null)
+        const match = texts
+          .map((text) => known.pattern.exec(text))
+          .find((candidate) => candidate !== null)
         if (match == null) continue
         const other = texts
           .map((text) => /^(\S+): Failed with result/.exec(text)?.[1])
@@ -320,24 +357,24 @@ export const failedUnit: DiagnosisRule = {
           {
             ...common,
             name,
-            sentence: known.sentence(machine, found),
-            remedyParams: [
+            causeText: known.causeText(machine, found),
+            fixParams: [
               PATTERNS.indexOf(known),
               known.name === 'unknown-specifier' ? [] : found.slice(1),
             ],
-            remedy: known.remedy(found),
+            fixText: known.fixText(found),
             fixes,
           },
         ]
       }
-      const standIn = standIns.get(machine)
-      if (standIn === undefined) return []
+      const stubUnit = stubUnits.get(machine)
+      if (stubUnit === undefined) return []
       return [
         {
           ...common,
           name: 'not-simulated',
-          sentence: `${standIn.unit} of ${machine} starts ${standIn.program}, a program that etcdsim does not play: a real machine may well run it.`,
-          remedy: 'Start etcd from the unit as the examples do, or leave the unit out.',
+          causeText: `${stubUnit.unit} on ${machine} starts ${stubUnit.program}, which etcdsim does not simulate. It may work on a real machine.`,
+          fixText: 'Start etcd from the unit as the examples do, or remove the unit.',
           fixes: [],
         },
       ]

@@ -1,46 +1,46 @@
-import { type RefusedAttempt, refusedAttempts } from '../../facts/discovery-04.ts'
+import { type FailedDiscovery, findFailedDiscoveries } from '../../facts/discovery-04.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { rebuildWith, withToken } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /**
- * A machine was given a token whose cluster left nothing but the note that it was founded: every
- * address has expired, or the only ones listed are those of machines that were refused before.
+ * A discovery URL has a `_state` key but no members: every peer address has expired, or the only
+ * ones left belong to machines that failed to join.
  */
 export const deadCluster: DiagnosisRule = {
   names: ['dead-cluster'],
   detect: (facts, symptoms) =>
-    oncePerMachine(refusedAttempts(facts.events).filter(isDead)).map((one) =>
-      diagnose(facts, symptoms, one),
+    oncePerMachine(findFailedDiscoveries(facts.events).filter(isDead)).map((member) =>
+      diagnose(facts, symptoms, member),
     ),
 }
 
-function isDead({ reason, listed, founder, isStateReplyLost }: RefusedAttempt): boolean {
-  if (founder?.isAlive === true || (founder === null && isStateReplyLost)) return false
+function isDead({ reason, listed, bootstrapper, isStateReplyLost }: FailedDiscovery): boolean {
+  if (bootstrapper?.isAlive === true || (bootstrapper === null && isStateReplyLost)) return false
   if (reason === 'no-peer-listed') return true
-  return reason === 'no-peer-answers' && listed.length > 0 && listed.every(isRefusedMachine)
+  return reason === 'no-peer-answers' && listed.length > 0 && listed.every(failedToJoin)
 }
 
-function isRefusedMachine(peer: RefusedAttempt['listed'][number]): boolean {
+function failedToJoin(peer: FailedDiscovery['listed'][number]): boolean {
   return peer.owner !== null && !peer.wasMember && !peer.isAlive
 }
 
 function diagnose(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { machine, token, listed, evidence }: RefusedAttempt,
+  { machine, token, listed, evidence }: FailedDiscovery,
 ): Finding {
   const found =
     listed.length === 0
-      ? 'nobody else is listed there any more'
-      : `only machines that were refused themselves are listed there (${listed.map((peer) => peer.owner).join(', ')})`
+      ? 'no other peer address is registered any more'
+      : `the only registered peers (${listed.map((peer) => peer.owner).join(', ')}) also failed to join`
   return {
     name: 'dead-cluster',
     machine,
-    sentence: `${machine} was given the token ${token} of a dead cluster: it was founded once, but ${found}.`,
-    remedy:
-      'Discard the token for good: ask for a new one ("curl https://discovery.etcd.io/new") and give it to every machine.',
+    causeText: `${machine} uses the discovery token of a dead cluster, ${token}: its _state key shows that a cluster was bootstrapped, but ${found}.`,
+    fixText:
+      'Discard the discovery URL. Generate a new one ("curl https://discovery.etcd.io/new") and use it on every machine.',
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
     fixes: [rebuildWith(...withToken(facts, [machine]))],

@@ -1,21 +1,21 @@
-import { ownerOf } from '../../facts/members.ts'
-import { type Change, FRESH_TOKEN, userDataChange } from '../../fixes/fix.ts'
+import { findMachineByUrl } from '../../facts/members.ts'
+import { type ConfigChange, FRESH_TOKEN, userDataChange } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { endings, on } from '../../symptom.ts'
+import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
-/** The discovery URL leads to a machine that is itself to find its cluster by it. */
+/** The discovery URL points at a machine that needs the same URL to bootstrap. */
 export const discoveryOnMember: DiagnosisRule = {
   names: ['discovery-on-member'],
   detect: (facts, symptoms) =>
-    endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       const { discovery } = start.config
-      const owner = discovery === '' ? undefined : ownerOf(facts, discovery)
+      const owner = discovery === '' ? undefined : findMachineByUrl(facts, discovery)
       const isToJoin = facts.starts.some(
-        (one) => one.machine === owner && one.config.discovery === discovery,
+        (other) => other.machine === owner && other.config.discovery === discovery,
       )
       if (owner === undefined || !isToJoin) return []
       const url = `https://discovery.etcd.io/${FRESH_TOKEN}`
-      const changes: readonly Change[] = [
+      const changes: readonly ConfigChange[] = [
         userDataChange('*', discovery, url),
         { kind: 'flags', machine, from: 0, flags: { discovery: url } },
       ]
@@ -25,11 +25,11 @@ export const discoveryOnMember: DiagnosisRule = {
           machine,
           at: start.at,
           seq: start.seq,
-          sentence: `The discovery URL leads to ${owner}, which is to find its cluster by the same URL: nobody can answer there before the cluster is there.`,
+          causeText: `The discovery URL points at ${owner}, which needs the same URL to bootstrap. It cannot serve discovery requests until the cluster exists.`,
           problemKey: owner,
-          remedy:
-            'Use the public service ("curl https://discovery.etcd.io/new"), or an etcd that runs already and is no part of this cluster.',
-          explains: on(symptoms, machine),
+          fixText:
+            'Use the public discovery service ("curl https://discovery.etcd.io/new"), or a separate etcd cluster that is already running.',
+          explains: symptomsOn(symptoms, machine),
           isProven: true,
           fixes: [{ kind: 'rebuild', changes }],
         },

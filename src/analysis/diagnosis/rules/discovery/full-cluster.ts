@@ -1,38 +1,45 @@
-import type { Recorded } from '../../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { MachineFact } from '../../facts/builder.ts'
-import { isOfGoneCluster, type V2Refusal, v2Refusals } from '../../facts/discovery-v2.ts'
+import {
+  type FailedV2Discovery,
+  findFailedV2Discoveries,
+  isStaleV2Token,
+} from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /**
- * A machine came to a cluster that has all the members it wants, and does not become one. Nothing is
- * broken, but etcd 0.4 says so only with `-v`, and 3.4 does not say what to do.
+ * A machine did not become a member because the cluster is full. This is not a failure, but etcd
+ * 0.4 logs it only with `-v`, and 3.4 suggests no fix.
  */
 export const fullCluster: DiagnosisRule = {
   names: ['full-cluster'],
   hasNotes: true,
   detect(facts, symptoms) {
     const { events } = facts
-    const refusals = v2Refusals(events)
-    const v2Machines = new Set(refusals.map(({ machine }) => machine))
+    const failures = findFailedV2Discoveries(events)
+    const v2Machines = new Set(failures.map(({ machine }) => machine))
     const standbys = events.flatMap(({ machine, seq, event }) => {
       const isFull = event.kind === 'discovery.failed' && event.reason === 'cluster-full'
       return isFull && machine !== null && !v2Machines.has(machine) ? [{ machine, seq }] : []
     })
     const members = new Set(events.filter(isServing).map(({ machine }) => machine))
-    const full = refusals.filter(
-      (one) => one.reason === 'cluster-full' && !isOfGoneCluster(one) && !members.has(one.machine),
+    const full = failures.filter(
+      (attempt) =>
+        attempt.reason === 'cluster-full' &&
+        !isStaleV2Token(attempt) &&
+        !members.has(attempt.machine),
     )
     return [
-      ...oncePerMachine(standbys).map((one) => diagnoseStandby(facts, symptoms, one)),
-      ...oncePerMachine(full).map((one) => diagnoseV2(facts, symptoms, one)),
+      ...oncePerMachine(standbys).map((standby) => diagnoseStandby(facts, symptoms, standby)),
+      ...oncePerMachine(full).map((attempt) => diagnoseV2(facts, symptoms, attempt)),
     ]
   },
 }
 
-/** Proxies serve, too, and do not say so by this event. */
-const isServing = ({ event }: Recorded): boolean => event.kind === 'server.listening'
+/** Proxies also serve clients, but only members emit this event. */
+const isServing = ({ event }: TraceRecord): boolean => event.kind === 'server.listening'
 
 function diagnoseStandby(
   facts: RunFacts,
@@ -42,10 +49,11 @@ function diagnoseStandby(
   return {
     name: 'full-cluster',
     machine,
-    sentence: `${machine} found its cluster full: it runs as a standby, sends clients on to the leader and holds no data.`,
-    remedy: `Leave it: it takes the next free place by itself. To have it as a member, raise "activeSize" by PUT to /v2/admin/config on a member's peer port.`,
+    causeText: `The cluster was full when ${machine} tried to join, so it runs as a standby: it holds no data and redirects clients to the leader.`,
+    fixText:
+      'No action is needed: a standby joins automatically when a member is removed. To make it a member now, raise "activeSize" with a PUT to /v2/admin/config on a member\'s peer port.',
     ...fromEvidence(facts, [seq]),
-    remedyParams: ['standby'],
+    fixParams: ['standby'],
     isNote: true,
     explains: bootSymptoms(symptoms, machine),
     fixes: [],
@@ -55,13 +63,14 @@ function diagnoseStandby(
 function diagnoseV2(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { machine, evidence }: V2Refusal,
+  { machine, evidence }: FailedV2Discovery,
 ): Finding {
   return {
     name: 'full-cluster',
     machine,
-    sentence: `${machine} found as many machines under its token as the token wants: it is no member and holds no data. It never becomes one by itself, not even when a member dies.`,
-    remedy: `To have it as a member, add it by the members API, empty its data directory and start it without the token, with --initial-cluster-state=existing.`,
+    causeText: `The discovery token had already reached its cluster size when ${machine} registered, so ${machine} is not a member and holds no data. It is never promoted automatically, even if a member fails.`,
+    fixText:
+      'To make it a member, add it through the members API, clear its data directory, and start it with --initial-cluster-state=existing and without the discovery URL.',
     ...fromEvidence(facts, evidence),
     isNote: true,
     explains: bootSymptoms(symptoms, machine),

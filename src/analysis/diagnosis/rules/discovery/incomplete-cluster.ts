@@ -1,5 +1,5 @@
 import { seconds } from '../../../../base/time.ts'
-import type { Recorded } from '../../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../../world/trace/is-etcd.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { etcdMachines } from '../../facts/members.ts'
@@ -7,22 +7,25 @@ import { rebuildWith, withToken } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
-/** Machines of one group boot within this time: one that does not is missing. */
+/** The machines of a cluster are assumed to boot within this time of each other. */
 const TIMEOUT_US = seconds(30)
 
 /**
- * What etcd 3.4 says before it waits, by either of its loggers.
+ * The line that etcd 3.4 logs before it waits for peers, in capnslog or zap format.
  *
  * Source: etcd v3.4.23, discovery/discovery.go, waitNodes.
  */
 const WAITING = /(?:discovery: found \d+ peer\(s\), waiting for |"needed-peers":)(\d+)(?: more|\})$/
 
-/** A machine has registered and waits for others that never come: etcd has no limit for that. */
+/**
+ * Fewer machines have registered than the token's cluster size. etcd waits for the rest without a
+ * timeout.
+ */
 export const incompleteCluster: DiagnosisRule = {
   names: ['incomplete-cluster'],
   detect(facts, symptoms) {
     const { events, now } = facts
-    const waiting = new Map<string, Recorded & { readonly missing: number }>()
+    const waiting = new Map<string, TraceRecord & { readonly missing: number }>()
     for (const recorded of events) {
       const { machine, event } = recorded
       if (machine === null) continue
@@ -38,7 +41,7 @@ export const incompleteCluster: DiagnosisRule = {
   },
 }
 
-function isOver(event: Recorded['event']): boolean {
+function isOver(event: TraceRecord['event']): boolean {
   if (event.kind === 'process.exited') return isEtcd(event.program)
   return event.kind === 'cluster.bootstrapped' || event.kind === 'machine.crashed'
 }
@@ -55,9 +58,9 @@ function diagnose(
   return {
     name: 'incomplete-cluster',
     machine,
-    sentence: `${machine} waits for ${more} to register under its token, and will do so for ever: its ports take connections and answer nothing.`,
-    remedy:
-      'Boot as many machines as the token wants, or begin again with a token of the right size ("curl https://discovery.etcd.io/new?size=N").',
+    causeText: `${machine} is waiting for ${more} to register at the discovery URL, and never times out. Until then, its ports accept connections but do not respond.`,
+    fixText:
+      'Boot enough machines to reach the token\'s cluster size, or bootstrap again with a token of the right size ("curl https://discovery.etcd.io/new?size=N").',
     ...fromEvidence(facts, [seq]),
     explains: bootSymptoms(symptoms, machine),
     fixes: [rebuildWith({ kind: 'token-size', size: all.length }, ...withToken(facts, all))],

@@ -1,75 +1,86 @@
-import type { TraceEvent } from '../../../../world/trace/event.ts'
-import type { RunFacts, Start } from '../../facts/facts.ts'
-import { hostOf, isLoopback, ownerOf } from '../../facts/members.ts'
-import { type Fix, inTurn, startAgain } from '../../fixes/fix.ts'
+import type { TraceEvent } from '../../../../world/runtime/trace-record.ts'
+import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
+import { findMachineByUrl, hostOf, isLoopback } from '../../facts/members.ts'
+import { type Fix, fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { on } from '../../symptom.ts'
+import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** An etcd that is to find its cluster by a discovery service gets no answer from it. */
+/** etcd gets no response from the host in its discovery URL. */
 export const noServiceResponse: DiagnosisRule = {
   names: ['no-discovery-service', 'service-unreachable'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
-      if (symptom.kind !== 'waits' && symptom.kind !== 'ended') return []
+      if (symptom.kind !== 'waiting' && symptom.kind !== 'exited') return []
       const { start, machine } = symptom
       const { discovery } = start.config
       const host = hostOf(discovery)
-      // A token on one of the machines is another trouble, and so is a URL that is none.
-      const isElsewhere = ownerOf(facts, discovery) !== undefined || isLoopback(discovery)
-      if (!/^https?:\/\/[^/<]/.test(discovery) || isElsewhere) return []
-      const common = { machine, at: start.at, seq: start.seq, explains: on(symptoms, machine) }
-      const { service } = facts
-      if (!service.includes(host)) {
-        return [{ ...common, ...notInStory(facts, start), name: 'no-discovery-service' }]
+      // Other rules handle malformed URLs and URLs that point at one of the machines.
+      const isClusterAddress =
+        findMachineByUrl(facts, discovery) !== undefined || isLoopback(discovery)
+      if (!/^https?:\/\/[^/<]/.test(discovery) || isClusterAddress) return []
+      const common = {
+        machine,
+        at: start.at,
+        seq: start.seq,
+        explains: symptomsOn(symptoms, machine),
       }
-      // Members of 0.4 end, and are told of by what their client said last.
-      const failure = symptom.kind === 'waits' ? lastFailure(facts, start) : undefined
+      const { discoveryHosts } = facts
+      if (!discoveryHosts.includes(host)) {
+        return [
+          { ...common, ...describeMissingService(facts, start), name: 'no-discovery-service' },
+        ]
+      }
+      // etcd 0.4 exits instead of retrying, which `serviceUnreachable` handles.
+      const failure = symptom.kind === 'waiting' ? lastFailure(facts, start) : undefined
       if (failure === undefined) return []
       return [
         {
           ...common,
           name: 'service-unreachable',
-          sentence: `${machine} has not got through to the discovery service since ${formatTime(start.at)}, and without it finds no cluster. It tries again and again, after longer and longer pauses.`,
-          remedyParams: [host],
-          remedy: `Give it a way to ${host}, then start etcd again: that ends its pause.`,
+          causeText: `${machine} has been unable to reach the discovery service since ${formatTime(start.at)}, so it cannot bootstrap. It keeps retrying with exponential backoff.`,
+          fixParams: [host],
+          fixText: `Make ${host} reachable from the machine, then restart etcd to skip the backoff.`,
           isProven: true,
           fixes: [
-            inTurn([[{ kind: 'discovery', state: 'up' }, { kind: 'heal' }], [startAgain(start)]]),
+            fixFromSequence([
+              [{ kind: 'discovery', state: 'up' }, { kind: 'heal' }],
+              [startEtcdAgain(start)],
+            ]),
           ],
         },
       ]
     }),
 }
 
-/** The story has no discovery service, or has it under another name. */
-function notInStory(
-  { service, starts, edition }: RunFacts,
-  { machine, config: { discovery } }: Start,
-): Pick<Finding, 'sentence' | 'remedy' | 'remedyParams' | 'isProven' | 'fixes'> {
+/** Describes a scenario that has no discovery service, or has it under a different host name. */
+function describeMissingService(
+  { discoveryHosts, starts, etcdVersion }: RunFacts,
+  { machine, config: { discovery } }: EtcdStart,
+): Pick<Finding, 'causeText' | 'fixText' | 'fixParams' | 'isProven' | 'fixes'> {
   const host = hostOf(discovery)
-  const [own] = service
-  const asks = `${machine} asks ${host} for its cluster`
+  const [own] = discoveryHosts
+  const intro = `The discovery URL of ${machine} points at ${host}`
   if (own === undefined) {
     const size = new Set(
-      starts.filter(({ config }) => config.discovery === discovery).map((one) => one.machine),
+      starts.filter(({ config }) => config.discovery === discovery).map((start) => start.machine),
     ).size
     const fix: Fix = { kind: 'rebuild', changes: [{ kind: 'service', url: discovery, size }] }
-    // Without a size a token is for three.
-    const sized = edition === '0.4' || size === 3 ? '' : `, size: ${size}`
+    // The default cluster size is 3.
+    const sized = etcdVersion === '0.4' || size === 3 ? '' : `, size: ${size}`
     return {
-      sentence: `${asks}, as its discovery URL says, and this story has no discovery service: nobody answers.`,
-      remedyParams: [discovery, size],
-      remedy: `Add \`discovery: { url: ${discovery}${sized} }\` to the story.`,
+      causeText: `${intro}, but this scenario has no discovery service.`,
+      fixParams: [discovery, size],
+      fixText: `Add \`discovery: { url: ${discovery}${sized} }\` to the scenario.`,
       isProven: true,
       fixes: [fix],
     }
   }
   const url = discovery.replace(host, own)
   return {
-    sentence: `${asks}, and the discovery service of this story is ${own}.`,
-    remedyParams: [host],
-    remedy: `Write ${own} in place of ${host} into the discovery URL.`,
+    causeText: `${intro}, but this scenario's discovery service is ${own}.`,
+    fixParams: [host],
+    fixText: `Replace ${host} with ${own} in the discovery URL.`,
     isProven: true,
     fixes: [
       {
@@ -83,10 +94,12 @@ function notInStory(
   }
 }
 
-type Failed = Extract<TraceEvent, { readonly kind: 'http.failed' }>
+type HttpFailure = Extract<TraceEvent, { readonly kind: 'http.failed' }>
 
-/** How the last request to the service failed; undefined when it was answered, or is on its way. */
-function lastFailure({ events }: RunFacts, start: Start): Failed | undefined {
+/**
+ * Returns the outcome of the last completed request to the discovery service, if it was a failure.
+ */
+function lastFailure({ events }: RunFacts, start: EtcdStart): HttpFailure | undefined {
   const last = events.findLast(
     ({ machine, seq, event }) =>
       machine === start.machine &&

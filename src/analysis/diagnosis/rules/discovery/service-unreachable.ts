@@ -1,39 +1,40 @@
 import { unreachable } from '../../../../base/unreachable.ts'
 import type { ConnectionFailure } from '../../../../sim/network/http.ts'
-import type { Recorded } from '../../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../../world/trace/is-etcd.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { inTurn } from '../../fixes/fix.ts'
+import { fixFromSequence } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /**
- * A machine that has no cluster yet got no answer from the discovery service, so its etcd ended.
+ * etcd exited because it could not reach the discovery service to bootstrap.
  *
- * A member that restarts is only warned: it knows its cluster from its log. Only a machine whose
- * boot failed is diagnosed.
+ * A restarting member is not reported: it logs a warning and finds its peers in its Raft log.
  */
 export const serviceUnreachable: DiagnosisRule = {
   names: ['service-unreachable'],
   detect: (facts, symptoms) =>
-    oncePerMachine(refusals(facts.events)).map((one) => diagnose(facts, symptoms, one)),
+    oncePerMachine(findUnreachableFailures(facts.events)).map((record) =>
+      diagnose(facts, symptoms, record),
+    ),
 }
 
-/** The last failure of a machine's own requests, and the number of the event. */
+/** A failed HTTP request and the sequence number of its event. */
 interface Failure {
   readonly seq: number
   readonly failure: ConnectionFailure
 }
 
-interface Unreached {
+interface UnreachableFailure {
   readonly machine: string
-  readonly refusedAt: number
+  readonly failedSeq: number
   readonly failures: readonly Failure[]
 }
 
-function refusals(events: readonly Recorded[]): readonly Unreached[] {
+function findUnreachableFailures(events: readonly TraceRecord[]): readonly UnreachableFailure[] {
   const failures = new Map<string, Failure[]>()
-  const found: Unreached[] = []
+  const found: UnreachableFailure[] = []
   for (const { machine, seq, event } of events) {
     if (machine === null) continue
     if (event.kind === 'process.started' && isEtcd(event.program)) {
@@ -44,7 +45,7 @@ function refusals(events: readonly Recorded[]): readonly Unreached[] {
       failures.set(machine, [...(failures.get(machine) ?? []), { seq, failure }])
     }
     if (event.kind !== 'discovery.failed' || event.reason !== 'service-unreachable') continue
-    found.push({ machine, refusedAt: seq, failures: failures.get(machine) ?? [] })
+    found.push({ machine, failedSeq: seq, failures: failures.get(machine) ?? [] })
   }
   return found
 }
@@ -52,18 +53,18 @@ function refusals(events: readonly Recorded[]): readonly Unreached[] {
 function diagnose(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { machine, refusedAt, failures }: Unreached,
+  { machine, failedSeq, failures }: UnreachableFailure,
 ): Finding {
   const tries = failures.slice(-TRIES)
   return {
     name: 'service-unreachable',
     machine,
-    sentence: `${machine} could not reach the discovery service${tries.map(formatFailure).at(-1) ?? ''}. Without a cluster to go back to, its etcd ends and is started again every ten seconds.`,
-    remedy:
-      'Give the machine a way out to the service, or run a discovery service of your own that it can reach and write its URL into the user-data.',
-    ...fromEvidence(facts, [...tries.map(({ seq }) => seq), refusedAt]),
+    causeText: `${machine} could not reach the discovery service${tries.map(formatFailure).at(-1) ?? ''}. It has no existing cluster to rejoin, so etcd exits and systemd restarts it every 10 seconds.`,
+    fixText:
+      'Give the machine network access to the discovery service, or run your own discovery service that it can reach and put that URL in the user-data.',
+    ...fromEvidence(facts, [...tries.map(({ seq }) => seq), failedSeq]),
     explains: bootSymptoms(symptoms, machine),
-    fixes: [inTurn([[{ kind: 'discovery', state: 'up' }, { kind: 'heal' }]])],
+    fixes: [fixFromSequence([[{ kind: 'discovery', state: 'up' }, { kind: 'heal' }]])],
   }
 }
 
@@ -73,17 +74,17 @@ const TRIES = 2
 function formatFailure({ failure }: Failure): string {
   switch (failure) {
     case 'refused':
-      return ': its host refuses every call'
+      return ': the connection was refused'
     case 'no-route':
-      return ': no host has its address'
+      return ': there is no route to the host'
     case 'unknown-host':
-      return ': its name does not resolve'
+      return ': its host name does not resolve'
     case 'dial-timeout':
     case 'header-timeout':
     case 'total-timeout':
-      return ': nothing answers there'
+      return ': the request timed out'
     case 'reset':
-      return ': it breaks every connection, as it does when its own storage is down'
+      return ': the connection was reset, which happens when the etcd behind the service is down'
     default:
       return unreachable(failure)
   }

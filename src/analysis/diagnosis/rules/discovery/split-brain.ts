@@ -1,77 +1,78 @@
-import type { Recorded } from '../../../../world/trace/event.ts'
+import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { involvedMachines, lastOn, mainClusterId } from '../../facts/members.ts'
-import { type Fix, rebuildWith, rejoinEmpty, userDataChange } from '../../fixes/fix.ts'
+import { involvedMachines, lastEtcdOn, mainClusterId } from '../../facts/members.ts'
+import { type Fix, rebuildWith, rejoinWithEmptyDisk, userDataChange } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
-/** A machine's beginning of a cluster under a token. */
-interface Beginning {
+/** One machine's bootstrap through v2 discovery. */
+interface Bootstrap {
   readonly machine: string
   readonly token: string
   readonly clusterId: string
-  /** Ids. */
+  /** Member IDs. */
   readonly members: readonly string[]
   readonly seq: number
 }
 
 /**
- * Under one token a machine began another cluster than the others. Each side sees the other at a
- * known address and drops what it sends ("cluster ID mismatch").
+ * Machines bootstrapped different clusters with one discovery token, and drop each other's messages
+ * ("cluster ID mismatch").
  *
- * An id is made of the discovery URL and the peer addresses. If the clusters share no member the URL
- * was spelled in two ways; if they share some, the token's list was changed after the first founding.
+ * Member IDs are derived from the discovery URL and the peer URLs. If the clusters share no member
+ * ID, the discovery URL was spelled in two ways. If they share some, the registry changed after the
+ * first bootstrap.
  */
-export const rivalCluster: DiagnosisRule = {
+export const splitBrain: DiagnosisRule = {
   names: ['split-brain'],
   detect(facts, symptoms) {
-    const all = facts.events.flatMap(beginningOf)
+    const all = facts.events.flatMap(toBootstraps)
     return oncePerMachine(
-      all.flatMap((one) => {
-        const main = mainOf(all.filter(({ token }) => token === one.token))
-        return main === undefined || main.clusterId === one.clusterId
+      all.flatMap((bootstrap) => {
+        const main = findMainBootstrap(all.filter(({ token }) => token === bootstrap.token))
+        return main === undefined || main.clusterId === bootstrap.clusterId
           ? []
-          : [diagnose(facts, symptoms, one, main)]
+          : [diagnose(facts, symptoms, bootstrap, main)]
       }),
     )
   },
 }
 
-function beginningOf({ machine, seq, event }: Recorded): readonly Beginning[] {
+function toBootstraps({ machine, seq, event }: TraceRecord): readonly Bootstrap[] {
   if (event.kind !== 'cluster.bootstrapped' || event.token === null || machine === null) return []
   const { token, clusterId, members } = event
   return [{ machine, token, clusterId, members, seq }]
 }
 
-/** The cluster that most machines have begun; of equal ones the first. */
-function mainOf(beginnings: readonly Beginning[]): Beginning | undefined {
-  const sizeOf = (one: Beginning) =>
-    beginnings.filter(({ clusterId }) => clusterId === one.clusterId).length
-  const most = Math.max(...beginnings.map(sizeOf))
-  return beginnings.find((one) => sizeOf(one) === most)
+/** Returns the first bootstrap of the cluster that the most machines bootstrapped. */
+function findMainBootstrap(bootstraps: readonly Bootstrap[]): Bootstrap | undefined {
+  const sizeOf = (bootstrap: Bootstrap) =>
+    bootstraps.filter(({ clusterId }) => clusterId === bootstrap.clusterId).length
+  const maxSize = Math.max(...bootstraps.map(sizeOf))
+  return bootstraps.find((bootstrap) => sizeOf(bootstrap) === maxSize)
 }
 
 function diagnose(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  one: Beginning,
-  main: Beginning,
+  bootstrap: Bootstrap,
+  main: Bootstrap,
 ): Finding {
-  const { machine } = one
-  const evidence = [one.seq, main.seq].sort((a, b) => a - b)
-  const isShared = one.members.some((id) => main.members.includes(id))
-  const begun = `${machine} has begun another cluster than ${main.machine} under the same token`
+  const { machine } = bootstrap
+  const evidence = [bootstrap.seq, main.seq].sort((a, b) => a - b)
+  const isShared = bootstrap.members.some((id) => main.members.includes(id))
+  const summary = `${machine} and ${main.machine} bootstrapped different clusters with the same discovery token (a split-brain)`
   return {
     name: 'split-brain',
     machine,
-    sentence: isShared
-      ? `${begun}: the token's list was changed after that one had been founded. Its members drop what ${machine} sends.`
-      : `${begun}: their discovery URLs are not the same letter for letter, and the ids of all members are made of them.`,
-    remedy: isShared
-      ? `Stop ${machine} and empty its data directory. Add it by the members API, and start it without the token, with --initial-cluster-state=existing.`
-      : 'Write the URL in one way on all machines, without a slash at its end, and boot them with a new token.',
+    causeText: isShared
+      ? `${summary}. The discovery registry changed between the two bootstraps. The members of the other cluster drop messages from ${machine}.`
+      : `${summary}. Their discovery URLs are spelled differently, and member IDs are derived from the exact URL.`,
+    fixText: isShared
+      ? `Stop ${machine} and clear its data directory. Add it through the members API, and start it with --initial-cluster-state=existing and without the discovery URL.`
+      : 'Use an identical discovery URL on all machines, without a trailing slash, and boot them with a new token.',
     ...fromEvidence(facts, evidence),
-    remedyParams: [isShared],
+    fixParams: [isShared],
     explains: bootSymptoms(symptoms, ...involvedMachines(facts, machine, evidence)),
     fixes: joinMainCluster(facts, machine),
   }
@@ -83,6 +84,6 @@ function joinMainCluster(facts: RunFacts, machine: string): readonly Fix[] {
   const main = facts.starts.find((start) => start.clusterId === clusterId)?.config.discovery
   if (own !== undefined && main !== undefined && own !== main)
     return [rebuildWith(userDataChange(machine, own, main))]
-  const start = lastOn(facts, machine)
-  return start === undefined ? [] : [rejoinEmpty(facts, clusterId, start, 'not-at-all')]
+  const start = lastEtcdOn(facts, machine)
+  return start === undefined ? [] : [rejoinWithEmptyDisk(facts, clusterId, start, 'absent')]
 }

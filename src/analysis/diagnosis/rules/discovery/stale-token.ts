@@ -1,51 +1,57 @@
-import { type RefusedAttempt, refusedAttempts } from '../../facts/discovery-04.ts'
-import { isOfGoneCluster, type V2Refusal, v2Refusals } from '../../facts/discovery-v2.ts'
+import { type FailedDiscovery, findFailedDiscoveries } from '../../facts/discovery-04.ts'
+import {
+  type FailedV2Discovery,
+  findFailedV2Discoveries,
+  isStaleV2Token,
+} from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { rebuildWith, withToken } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /**
- * A machine was given the token of a cluster that is gone.
+ * A machine uses the discovery token of a cluster that no longer exists.
  *
- * etcd cannot tell this from a partition, so it only refuses. We can: no address that it read back
- * belongs to a living member, and the founder does not live either.
+ * etcd cannot distinguish this from a network partition, so it aborts discovery rather than risk a
+ * split-brain. The trace can: no registered address belongs to a running member, and the machine
+ * that bootstrapped the cluster is down too.
  */
 export const staleToken: DiagnosisRule = {
   names: ['stale-token'],
   detect: (facts, symptoms) =>
     oncePerMachine([
-      ...oncePerMachine(refusedAttempts(facts.events).filter(isStale)).map((one) =>
-        diagnose(facts, symptoms, one),
+      ...oncePerMachine(findFailedDiscoveries(facts.events).filter(isStale)).map((member) =>
+        diagnose(facts, symptoms, member),
       ),
-      ...oncePerMachine(v2Refusals(facts.events).filter(isOfGoneCluster)).map((one) =>
-        diagnoseV2(facts, symptoms, one),
+      ...oncePerMachine(findFailedV2Discoveries(facts.events).filter(isStaleV2Token)).map(
+        (attempt) => diagnoseV2(facts, symptoms, attempt),
       ),
     ]),
 }
 
-function isStale(attempt: RefusedAttempt): boolean {
-  const { reason, listed, founder } = attempt
+function isStale(attempt: FailedDiscovery): boolean {
+  const { reason, listed, bootstrapper } = attempt
   if (reason !== 'no-peer-answers' || listed.length === 0) return false
-  if (founder?.isAlive === true || listed.some((peer) => peer.isAlive)) return false
-  // Addresses of refused machines only are what a dead cluster leaves behind.
+  if (bootstrapper?.isAlive === true || listed.some((peer) => peer.isAlive)) return false
+  // If every address belongs to a machine that failed to join, the dead-cluster rule applies
+  // instead.
   return listed.some((peer) => peer.wasMember || peer.owner === null)
 }
 
-const REMEDY =
-  'Ask for a new token ("curl https://discovery.etcd.io/new") and give it to every machine of the new cluster.'
+const FIX_TEXT =
+  'Generate a new discovery URL ("curl https://discovery.etcd.io/new") and use it on every machine in the new cluster.'
 
 function diagnose(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { machine, token, listed, evidence }: RefusedAttempt,
+  { machine, token, listed, evidence }: FailedDiscovery,
 ): Finding {
   const addresses = listed.map((peer) => peer.address).join(', ')
   return {
     name: 'stale-token',
     machine,
-    sentence: `${machine} was given the stale token ${token}: the cluster it belongs to is gone, and none of the addresses listed there (${addresses}) is a living member's.`,
-    remedy: REMEDY,
+    causeText: `${machine} uses the stale token ${token}: its cluster no longer exists, and none of the registered peer addresses (${addresses}) belongs to a running member.`,
+    fixText: FIX_TEXT,
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
     fixes: [rebuildWith(...withToken(facts, [machine]))],
@@ -55,13 +61,13 @@ function diagnose(
 function diagnoseV2(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { machine, token, evidence }: V2Refusal,
+  { machine, token, evidence }: FailedV2Discovery,
 ): Finding {
   return {
     name: 'stale-token',
     machine,
-    sentence: `${machine} was given the stale token ${token}: it has made its cluster, and none of those members runs any more.`,
-    remedy: REMEDY,
+    causeText: `${machine} uses the stale token ${token}: it has already bootstrapped a cluster, and none of that cluster's initial members is running.`,
+    fixText: FIX_TEXT,
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
     fixes: [rebuildWith(...withToken(facts, [machine]))],

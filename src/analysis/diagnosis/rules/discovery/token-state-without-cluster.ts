@@ -1,4 +1,4 @@
-import { type RefusedAttempt, refusedAttempts } from '../../facts/discovery-04.ts'
+import { type FailedDiscovery, findFailedDiscoveries } from '../../facts/discovery-04.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { etcdMachines } from '../../facts/members.ts'
 import { rebuildWith, withToken } from '../../fixes/fix.ts'
@@ -6,33 +6,39 @@ import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
 /**
- * The token says that a cluster was founded, but nobody founded it: the service carried out the
- * founder's creation of `_state`, and the founder never heard of it.
+ * A token has a `_state` key but no cluster: the discovery service created the key, and its
+ * response never reached the first machine.
  */
-export const burntToken: DiagnosisRule = {
+export const tokenStateWithoutCluster: DiagnosisRule = {
   names: ['token-state-without-cluster'],
   detect: (facts, symptoms) =>
-    oncePerMachine(refusedAttempts(facts.events).filter(isBurnt)).map((one) =>
-      diagnose(facts, symptoms, one),
+    oncePerMachine(findFailedDiscoveries(facts.events).filter(hasStateWithoutCluster)).map(
+      (member) => diagnose(facts, symptoms, member),
     ),
 }
 
-function isBurnt({ reason, listed, founder, isStateReplyLost }: RefusedAttempt): boolean {
-  if (founder !== null || !isStateReplyLost || listed.some((peer) => peer.isAlive)) return false
+function hasStateWithoutCluster({
+  reason,
+  listed,
+  bootstrapper,
+  isStateReplyLost,
+}: FailedDiscovery): boolean {
+  if (bootstrapper !== null || !isStateReplyLost || listed.some((peer) => peer.isAlive))
+    return false
   return reason === 'no-peer-listed' || reason === 'no-peer-answers'
 }
 
 function diagnose(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { machine, token, evidence }: RefusedAttempt,
+  { machine, token, evidence }: FailedDiscovery,
 ): Finding {
   return {
     name: 'token-state-without-cluster',
     machine,
-    sentence: `${machine} was given the burnt token ${token}: an answer of the discovery service was lost, so the token counts as used although no cluster was founded.`,
-    remedy:
-      'Discard the token: ask for a new one ("curl https://discovery.etcd.io/new") and boot every machine with it.',
+    causeText: `${machine} cannot use the discovery token ${token}: the discovery service created the _state key, but its response was lost. The token now appears used, although no cluster was bootstrapped.`,
+    fixText:
+      'Discard the discovery URL. Generate a new one ("curl https://discovery.etcd.io/new") and boot every machine with it.',
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
     fixes: [rebuildWith(...withToken(facts, etcdMachines(facts)))],

@@ -1,43 +1,45 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { ownerOf, runningOn } from '../../facts/members.ts'
+import { findMachineByUrl, runningEtcdOn } from '../../facts/members.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** Source: etcd v3.4.23, api/rafthttp/transport.go, UpdatePeer. */
-const WORDS = /newURLs \[(.*?)\] should never fail/
+const PANIC_MESSAGE = /newURLs \[(.*?)\] should never fail/
 
 /**
- * A member was given an address that is none. All others end when they read it in their logs, whenever they start.
+ * A member was updated with an invalid peer URL. Its peers panic when they apply that entry, and
+ * again at every restart.
  */
 export const badPeerUrl: DiagnosisRule = {
   names: ['bad-peer-url'],
   detect(facts, symptoms) {
     const ended = symptoms.filter(
-      (one) => one.kind === 'ended' && WORDS.test(one.start.words),
-    ) as readonly Extract<(typeof symptoms)[number], { readonly kind: 'ended' }>[]
+      (symptom) => symptom.kind === 'exited' && PANIC_MESSAGE.test(symptom.start.errorMessage),
+    ) as readonly Extract<(typeof symptoms)[number], { readonly kind: 'exited' }>[]
     const [first] = ended
     if (first === undefined) return []
-    const [, url = ''] = WORDS.exec(first.start.words) ?? []
+    const [, url = ''] = PANIC_MESSAGE.exec(first.start.errorMessage) ?? []
     const machines = ended.map(({ machine }) => machine)
-    const owner = ownerOf(facts, `http://${url.replace(/^\w*:?\/*/, '')}`)
+    const owner = findMachineByUrl(facts, `http://${url.replace(/^\w*:?\/*/, '')}`)
     const survivor = facts.starts.find(
-      ({ machine }) => !machines.includes(machine) && runningOn(facts, machine) !== undefined,
+      ({ machine }) => !machines.includes(machine) && runningEtcdOn(facts, machine) !== undefined,
     )?.machine
-    const whose = owner === undefined ? 'A member' : `The member of ${owner}`
+    const whose = owner === undefined ? 'A member' : `The member on ${owner}`
     const backup =
       survivor === undefined
-        ? 'Take the last backup'
-        : `${survivor} still runs: save what it has ("etcdctl snapshot save FILE" there)`
+        ? 'Take the latest backup'
+        : `${survivor} is still running, so take a snapshot there ("etcdctl snapshot save FILE")`
     const finding: Finding = {
       name: 'bad-peer-url',
       machine: first.machine,
-      also: machines.slice(1),
+      otherMachines: machines.slice(1),
       at: first.at,
       seq: first.seq,
-      sentence: `${whose} was given the peer URL "${url}", which is none without http:// in front. It stands in the log now, and ${formatNameList(machines)} ${machines.length === 1 ? 'ends' : 'end'} at each start when they come to it.`,
-      remedy: `No start mends that, and no other URL. ${backup}, make a new cluster of it on empty disks ("etcdctl snapshot restore FILE" on each machine), and change members by "etcdctl member update", which looks at the URL first.`,
+      causeText: `${whose} was given the peer URL "${url}", which is invalid without http://. The change is now in the Raft log, so ${formatNameList(machines)} ${machines.length === 1 ? 'panics' : 'panic'} when applying it at every start.`,
+      fixText: `Neither a restart nor another update fixes this. ${backup} and restore it into a new cluster with empty data directories ("etcdctl snapshot restore FILE" on each machine). In future, use "etcdctl member update", which validates the URL.`,
       explains: symptoms.filter(
-        (one) =>
-          ended.some((end) => end === one) || (one.kind === 'no-quorum' && one.at >= first.at),
+        (other) =>
+          ended.some((symptom) => symptom === other) ||
+          (other.kind === 'no-quorum' && other.at >= first.at),
       ),
       isProven: true,
       fixes: [],

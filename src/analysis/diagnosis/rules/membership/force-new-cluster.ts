@@ -1,26 +1,29 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { joinInTurn } from '../../fixes/sequential-join.ts'
+import { sequentialJoinSteps } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { endings } from '../../symptom.ts'
+import { exitSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** One member struck the others off while they lived. */
+/**
+ * `--force-new-cluster` removed the other members, which lost committed entries or made those
+ * members exit.
+ */
 export const forceNewCluster: DiagnosisRule = {
   names: ['force-new-cluster-single', 'force-new-cluster-split'],
   detect: (facts, symptoms) =>
     facts.starts.flatMap((start): readonly Finding[] => {
       const { machine, at, seq, config, clusterId } = start
-      if (!config.traits.includes('forced')) return []
-      const struck = [...(facts.lists.get(clusterId)?.values() ?? [])].filter(
+      if (!config.traits.includes('force-new-cluster')) return []
+      const removedMembers = [...(facts.memberLists.get(clusterId)?.values() ?? [])].filter(
         ({ removed }) =>
           removed?.by === machine &&
           removed.at >= at &&
-          (start.end === null || removed.at <= start.end.at),
+          (start.exit === null || removed.at <= start.exit.at),
       )
-      const gone = endings(symptoms).filter(
-        (one) => struck.some(({ id }) => id === one.start.id) && one.at >= at,
+      const gone = exitSymptoms(symptoms).filter(
+        (symptom) => removedMembers.some(({ id }) => id === symptom.start.id) && symptom.at >= at,
       )
-      const broken = symptoms.filter((one) => one.kind === 'violated' && one.at >= at)
+      const broken = symptoms.filter((symptom) => symptom.kind === 'violated' && symptom.at >= at)
       if (gone.length === 0) {
         return [
           {
@@ -28,31 +31,32 @@ export const forceNewCluster: DiagnosisRule = {
             machine,
             at,
             seq,
-            sentence: `${machine} was started with --force-new-cluster at ${formatTime(at)}: it goes on alone, and what the others had agreed to without it is lost.`,
-            remedy: 'That is what the flag does. Let nobody else come back with old data.',
+            causeText: `${machine} was started with --force-new-cluster at ${formatTime(at)}. It is now a single-member cluster, and entries that the other members committed without it are lost.`,
+            fixText:
+              'This is the intended effect of the flag. Do not restart the other members with their old data.',
             explains: broken,
             fixes: [],
           },
         ]
       }
-      const names = formatNameList(gone.map((one) => one.machine))
-      const ended = gone.map((one) => one.start)
-      const moves = joinInTurn(facts, clusterId, ended).flat()
-      const isReturn = ended.every((one) => one.at > at)
+      const names = formatNameList(gone.map((symptom) => symptom.machine))
+      const ended = gone.map((symptom) => symptom.start)
+      const steps = sequentialJoinSteps(facts, clusterId, ended).flat()
+      const isReturn = ended.every((other) => other.at > at)
       return [
         {
           name: 'force-new-cluster-split',
           machine,
           at,
           seq,
-          sentence: isReturn
-            ? `${machine} was started with --force-new-cluster at ${formatTime(at)}: it struck ${names} off the list. Now ${gone.length === 1 ? 'it has' : 'they have'} come back with old data, and nobody lets ${gone.length === 1 ? 'it' : 'them'} in.`
-            : `${machine} was started with --force-new-cluster at ${formatTime(at)} while ${names} still ran: it struck them off the list, so they shut down.`,
-          remedyParams: [isReturn, gone.map((one) => one.machine)],
-          remedy: `${isReturn ? 'Add' : 'Use that flag once, when all others are stopped for good. Now add'} ${names} again, one by one, with empty disks.`,
+          causeText: isReturn
+            ? `${machine} was started with --force-new-cluster at ${formatTime(at)}, which removed ${names} from the member list. ${gone.length === 1 ? 'That member has' : 'Those members have'} since restarted with old data and cannot rejoin.`
+            : `${machine} was started with --force-new-cluster at ${formatTime(at)} while etcd was still running on ${names}. That removed them from the member list, so they shut down.`,
+          fixParams: [isReturn, gone.map((symptom) => symptom.machine)],
+          fixText: `${isReturn ? 'Add' : 'Use that flag only once, after all other members have been stopped permanently. Now add'} ${names} again, one member at a time, with empty data directories.`,
           explains: [...gone, ...symptoms.filter(({ kind }) => kind === 'violated')],
           isProven: true,
-          fixes: [{ kind: 'now', moves }],
+          fixes: [{ kind: 'now', steps }],
         },
       ]
     }),

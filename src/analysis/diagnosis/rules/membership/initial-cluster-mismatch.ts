@@ -1,40 +1,42 @@
-import { mainClusterId, membersOf, urlsIn } from '../../facts/members.ts'
-import { clusterText, inTurn, startAgain } from '../../fixes/fix.ts'
+import { mainClusterId, membersOf, parseInitialClusterUrls } from '../../facts/members.ts'
+import { fixFromSequence, formatInitialCluster, startEtcdAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { endings, on } from '../../symptom.ts'
+import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
 const isOrAre = ({ length }: readonly unknown[]): string => (length === 1 ? 'is' : 'are')
 
-/** `--initial-cluster` of a newcomer is not the cluster's list. */
-export const listsDiffer: DiagnosisRule = {
+/** A joining member's `--initial-cluster` does not match the cluster's member list. */
+export const initialClusterMismatch: DiagnosisRule = {
   names: ['initial-cluster-mismatch'],
   detect: (facts, symptoms) =>
-    endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       const { config, at, seq } = start
       const clusterId = mainClusterId(facts)
       const urls = membersOf(facts, clusterId).map(({ url }) => url)
-      const named = urlsIn(config.cluster)
+      const named = parseInitialClusterUrls(config.cluster)
       const extra = named.filter((url) => !urls.includes(url))
       const left = urls.filter((url) => !named.includes(url))
       const isJoiner =
-        config.begins === 'existing' && config.peerUrls.some((url) => urls.includes(url))
+        config.bootstrapMode === 'existing' && config.peerUrls.some((url) => urls.includes(url))
       if (!isJoiner || extra.length + left.length === 0) return []
-      const what = [
-        ...(extra.length === 0 ? [] : [`${extra.join(', ')} ${isOrAre(extra)} too many`]),
+      const differences = [
+        ...(extra.length === 0
+          ? []
+          : [`${extra.join(', ')} ${isOrAre(extra)} not in the member list`]),
         ...(left.length === 0 ? [] : [`${left.join(', ')} ${isOrAre(left)} missing`]),
       ]
-      const list = clusterText(facts, clusterId, start)
+      const list = formatInitialCluster(facts, clusterId, start)
       return [
         {
           name: 'initial-cluster-mismatch',
           machine,
           at,
           seq,
-          sentence: `${machine} was started with a list of ${named.length} ${named.length === 1 ? 'member' : 'members'}, and the cluster has ${urls.length}: ${what.join('; ')}.`,
-          remedyParams: [list],
-          remedy: `Start ${machine} with the list that "member add" printed: --initial-cluster=${list}. Whoever is still to come is added after it.`,
-          explains: on(symptoms, machine),
-          fixes: [inTurn([[startAgain(start, { 'initial-cluster': list })]])],
+          causeText: `${machine} was started with ${named.length} ${named.length === 1 ? 'member' : 'members'} in --initial-cluster, and the cluster has ${urls.length}: ${differences.join('; ')}.`,
+          fixParams: [list],
+          fixText: `Start ${machine} with the value that "member add" printed: --initial-cluster=${list}. Add any further members after it has joined.`,
+          explains: symptomsOn(symptoms, machine),
+          fixes: [fixFromSequence([[startEtcdAgain(start, { 'initial-cluster': list })]])],
         },
       ]
     }),

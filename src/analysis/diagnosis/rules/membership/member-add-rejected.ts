@@ -1,119 +1,143 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { MemberChange } from '../../../../etcd/client/member-change.ts'
-import type { ClientRequest, RunFacts, Start } from '../../facts/facts.ts'
-import { mainClusterId, membersOf, ownerOf } from '../../facts/members.ts'
-import { type Missing, quorumOf } from '../../facts/quorum.ts'
-import { newcomerIn } from '../../facts/rejected-requests.ts'
-import { clusterText, inTurn, memberMove, startAgain } from '../../fixes/fix.ts'
-import { startNewcomer } from '../../fixes/start-added-member.ts'
+import type { ClientRequest, EtcdStart, RunFacts } from '../../facts/facts.ts'
+import { findMachineByUrl, mainClusterId, membersOf } from '../../facts/members.ts'
+import { computeQuorum, type MissingMember } from '../../facts/quorum.ts'
+import { parseAddedPeerUrl } from '../../facts/rejected-requests.ts'
+import {
+  fixFromSequence,
+  formatInitialCluster,
+  memberCommand,
+  startEtcdAgain,
+} from '../../fixes/fix.ts'
+import { startAddedMemberFix } from '../../fixes/start-added-member.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { on } from '../../symptom.ts'
+import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** A newcomer was refused, as somebody on the list was not there. */
-export const additionRefused: DiagnosisRule = {
+/**
+ * The strict reconfiguration check rejected `member add` because an existing member was down or had
+ * not started.
+ */
+export const memberAddRejected: DiagnosisRule = {
   names: ['member-add-rejected'],
   detect(facts, symptoms) {
     const clusterId = mainClusterId(facts)
-    const { present, missing, needed } = quorumOf(facts, clusterId)
-    // Without a quorum nobody would have been added, dead ones on the list or not.
+    const { present, missing, needed } = computeQuorum(facts, clusterId)
+    // Without quorum, the request would have failed anyway.
     if (present.length < needed) return []
-    return facts.refusals.flatMap((asked): readonly Finding[] => {
-      const url = newcomerIn(asked)
-      const machine = url === undefined ? undefined : ownerOf(facts, url)
+    return facts.failedRequests.flatMap((request): readonly Finding[] => {
+      const url = parseAddedPeerUrl(request)
+      const machine = url === undefined ? undefined : findMachineByUrl(facts, url)
       const isIn = membersOf(facts, clusterId).some((listed) => listed.url === url)
       if (url === undefined || machine === undefined || isIn) return []
-      const newcomer: Newcomer = { asked, machine, url, clusterId }
-      const dead = missing.find((one) => one.machine !== undefined && one.why !== 'never-started')
+      const joiner: JoiningMember = { request, machine, url, clusterId }
+      const dead = missing.find(
+        (member) => member.machine !== undefined && member.reason !== 'never-started',
+      )
       const described =
         dead === undefined
-          ? oneAtATime(facts, newcomer, missing[0], present[0])
-          : removeFirst(facts, newcomer, dead, missing)
-      const { at, seq } = asked
-      const explains = on(symptoms, machine)
+          ? oneAtATime(facts, joiner, missing[0], present[0])
+          : removeFirst(facts, joiner, dead, missing)
+      const { at, seq } = request
+      const explains = symptomsOn(symptoms, machine)
       return [{ ...described, name: 'member-add-rejected', at, seq, explains, isProven: true }]
     })
   },
 }
 
-interface Newcomer {
-  readonly asked: ClientRequest
+interface JoiningMember {
+  readonly request: ClientRequest
   readonly machine: string
   readonly url: string
   readonly clusterId: string
 }
 
-type Advice = Pick<Finding, 'machine' | 'sentence' | 'remedy' | 'remedyParams' | 'fixes'>
+type Advice = Pick<Finding, 'machine' | 'causeText' | 'fixText' | 'fixParams' | 'fixes'>
 
-const addingOf = ({ machine, url }: Newcomer): MemberChange => ({
+const toMemberAdd = ({ machine, url }: JoiningMember): MemberChange => ({
   kind: 'add',
   member: machine,
   peerUrls: [url],
 })
 
-const lastStart = ({ starts }: RunFacts, machine: string): Start | undefined =>
-  starts.findLast((one) => one.machine === machine)
+const lastStart = ({ starts }: RunFacts, machine: string): EtcdStart | undefined =>
+  starts.findLast((start) => start.machine === machine)
 
 function removeFirst(
   facts: RunFacts,
-  newcomer: Newcomer,
-  { machine: dead = '', listed }: Missing,
-  missing: readonly Missing[],
+  joiner: JoiningMember,
+  { machine: dead = '', listed }: MissingMember,
+  missing: readonly MissingMember[],
 ): Advice {
-  const { asked, machine, clusterId } = newcomer
+  const { request, machine, clusterId } = joiner
   const hosts = facts.addresses.get(dead) ?? []
   const start = lastStart(facts, machine)
-  const text = start === undefined ? '' : clusterText(facts, clusterId, start)
+  const text = start === undefined ? '' : formatInitialCluster(facts, clusterId, start)
   const list = text.split(',').filter((pair) => !pair.endsWith(`=${listed.url}`))
-  const asking = [
-    [memberMove(facts, clusterId, { kind: 'remove', member: dead, hosts })],
-    [memberMove(facts, clusterId, addingOf(newcomer))],
+  const memberCommands = [
+    [memberCommand(facts, clusterId, { kind: 'remove', member: dead, hosts })],
+    [memberCommand(facts, clusterId, toMemberAdd(joiner))],
   ]
   const isOne = missing.length === 1
   return {
     machine: dead,
-    sentence: `The cluster refused to add ${machine} at ${formatTime(asked.at)}: ${formatNameList(missing.map((one) => one.machine ?? ''))} ${isOne ? 'is still on its list and does' : 'are still on its list and do'} not answer.`,
-    remedyParams: ['remove', machine],
-    remedy: `First "member remove" ${dead}, then "member add" ${machine}, then start it.`,
+    causeText: `The cluster rejected adding ${machine} at ${formatTime(request.at)}, because ${formatNameList(missing.map((member) => member.machine ?? ''))} ${isOne ? 'is' : 'are'} still in the member list but not responding.`,
+    fixParams: ['remove', machine],
+    fixText: `First "member remove" ${dead}, then "member add" ${machine}, then start it.`,
     fixes: [
       start === undefined
-        ? inTurn(asking)
-        : inTurn([...asking, [startAgain(start, { 'initial-cluster': list.join(',') })]]),
+        ? fixFromSequence(memberCommands)
+        : fixFromSequence([
+            ...memberCommands,
+            [startEtcdAgain(start, { 'initial-cluster': list.join(',') })],
+          ]),
     ],
   }
 }
 
-/** Several were added at once: a cluster takes the next one when the last one has been there for five seconds. */
+/**
+ * Describes adding several members at once. The leader accepts the next one only after the previous
+ * one has been connected for 5 s.
+ */
 function oneAtATime(
   facts: RunFacts,
-  newcomer: Newcomer,
-  absent: Missing | undefined,
-  survivor: Start | undefined,
+  joiner: JoiningMember,
+  absent: MissingMember | undefined,
+  survivor: EtcdStart | undefined,
 ): Advice {
-  const { asked, machine, clusterId } = newcomer
+  const { request, machine, clusterId } = joiner
   const late = membersOf(facts, clusterId)
-    .filter(({ at }) => at <= asked.at)
+    .filter(({ at }) => at <= request.at)
     .at(-1)
-  const before = absent?.machine ?? ownerOf(facts, late?.url ?? '') ?? 'the last one'
+  const before =
+    absent?.machine ?? findMachineByUrl(facts, late?.url ?? '') ?? 'the previous member'
   const start = lastStart(facts, machine)
   const joining = [
-    [memberMove(facts, clusterId, addingOf(newcomer))],
+    [memberCommand(facts, clusterId, toMemberAdd(joiner))],
     ...(start === undefined
       ? []
-      : [[startAgain(start, { 'initial-cluster': clusterText(facts, clusterId, start) })]]),
+      : [
+          [
+            startEtcdAgain(start, {
+              'initial-cluster': formatInitialCluster(facts, clusterId, start),
+            }),
+          ],
+        ]),
   ]
   const [first] =
     absent === undefined || survivor === undefined
       ? []
-      : startNewcomer(facts, clusterId, survivor, { url: absent.listed.url, machine: before }).fixes
-  const joins = inTurn(joining).moves
+      : startAddedMemberFix(facts, clusterId, survivor, { url: absent.listed.url, machine: before })
+          .fixes
+  const joins = fixFromSequence(joining).steps
   const later = joins.map((move) => ({ ...move, afterUs: move.afterUs + seconds(8) }))
   return {
     machine,
-    sentence: `The cluster refused to add ${machine} at ${formatTime(asked.at)}: ${before} had been added before it and was not there yet.`,
-    remedyParams: ['wait', absent === undefined ? null : before],
-    remedy: `One at a time: ${absent === undefined ? '' : `start the etcd of ${before}, wait some seconds, `}"member add" ${machine}, then start it with the list that this prints.`,
-    fixes: [{ kind: 'now', moves: first?.kind === 'now' ? [...first.moves, ...later] : joins }],
+    causeText: `The cluster rejected adding ${machine} at ${formatTime(request.at)}, because ${before} had been added before it and had not finished joining.`,
+    fixParams: ['wait', absent === undefined ? null : before],
+    fixText: `Add one member at a time: ${absent === undefined ? '' : `start etcd on ${before}, wait a few seconds, `}"member add" ${machine}, then start it with the --initial-cluster value that the command prints.`,
+    fixes: [{ kind: 'now', steps: first?.kind === 'now' ? [...first.steps, ...later] : joins }],
   }
 }

@@ -1,19 +1,19 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { Action } from '../../../../world/runtime/action.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { hostOf, runningOn } from '../../facts/members.ts'
-import type { Missing, Quorum } from '../../facts/quorum.ts'
-import { startAgain } from '../../fixes/fix.ts'
+import { hostOf, runningEtcdOn } from '../../facts/members.ts'
+import type { MissingMember, Quorum } from '../../facts/quorum.ts'
+import { startEtcdAgain } from '../../fixes/fix.ts'
 import { formatTime } from '../../text.ts'
 
 /** Formats which members are missing and why. Members that are missing for the same reason share a clause. */
 export function formatMissing(facts: RunFacts, { missing }: Pick<Quorum, 'missing'>): string {
   const groups = new Map<string, { readonly absence: Absence; readonly machines: string[] }>()
-  for (const one of missing) {
-    const absence = classifyAbsence(facts, one)
+  for (const member of missing) {
+    const absence = classifyAbsence(facts, member)
     const key = JSON.stringify(absence)
     const group = groups.get(key) ?? { absence, machines: [] }
-    group.machines.push(one.machine ?? hostOf(one.listed.url))
+    group.machines.push(member.machine ?? hostOf(member.listed.url))
     groups.set(key, group)
   }
   return [...groups.values()]
@@ -24,13 +24,16 @@ export function formatMissing(facts: RunFacts, { missing }: Pick<Quorum, 'missin
     .join('; ')
 }
 
-/** Why a member is missing. `since` is rounded as it is shown. */
+/**
+ * Why a member is missing. `since` is already formatted, so that times that print the same are
+ * grouped.
+ */
 type Absence =
-  | { readonly why: 'not-begun' }
-  | { readonly why: 'never-started'; readonly since: string; readonly url: string }
-  | { readonly why: 'exited'; readonly since: string; readonly words: string }
+  | { readonly reason: 'never-bootstrapped' }
+  | { readonly reason: 'never-started'; readonly since: string; readonly url: string }
+  | { readonly reason: 'exited'; readonly since: string; readonly errorMessage: string }
   | {
-      readonly why:
+      readonly reason:
         | 'other-cluster'
         | 'disk-lost'
         | 'partitioned'
@@ -42,61 +45,63 @@ type Absence =
       readonly since: string
     }
 
-function classifyAbsence(facts: RunFacts, { machine, listed, why, at }: Missing): Absence {
+function classifyAbsence(facts: RunFacts, { machine, listed, reason, at }: MissingMember): Absence {
   const since = formatTime(at)
-  if (why === 'not-begun') return { why }
-  if (why === 'never-started') {
-    const isRunning = runningOn(facts, machine ?? '') !== undefined
-    return isRunning ? { why: 'other-cluster', since } : { why, since, url: listed.url }
+  if (reason === 'never-bootstrapped') return { reason }
+  if (reason === 'never-started') {
+    const isRunning = runningEtcdOn(facts, machine ?? '') !== undefined
+    return isRunning ? { reason: 'other-cluster', since } : { reason, since, url: listed.url }
   }
-  if (why !== 'stopped' && why !== 'off') return { why, since }
-  const start = facts.starts.findLast((one) => one.machine === machine && one.id === listed.id)
-  if (why === 'stopped' && start?.end?.violationExpected === false && start.words !== '')
-    return { why: 'exited', since, words: start.words }
-  return { why: isIdle(facts, machine) ? 'idle' : 'down', since }
+  if (reason !== 'stopped' && reason !== 'off') return { reason, since }
+  const start = facts.starts.findLast(
+    (other) => other.machine === machine && other.id === listed.id,
+  )
+  if (reason === 'stopped' && start?.exit?.isExpected === false && start.errorMessage !== '')
+    return { reason: 'exited', since, errorMessage: start.errorMessage }
+  return { reason: isUpWithoutEtcd(facts, machine) ? 'idle' : 'down', since }
 }
 
 function formatAbsence(absence: Absence, isPlural: boolean): string {
   const [has, was] = isPlural ? ['have', 'were'] : ['has', 'was']
-  if (absence.why === 'not-begun') return `${has} never been started`
+  if (absence.reason === 'never-bootstrapped') return `${has} never been started`
   const { since } = absence
-  switch (absence.why) {
+  switch (absence.reason) {
     case 'other-cluster':
-      return `${was} added at ${since}, and the etcd there belongs to another cluster by its data`
+      return `${was} added at ${since}, but the data directory there belongs to another cluster`
     case 'never-started':
-      return `${was} added at ${since}, and nobody has answered at ${absence.url} yet`
+      return `${was} added at ${since}, but nothing has responded at ${absence.url} yet`
     case 'disk-lost':
       return isPlural
-        ? `lost their disks at ${since} and have been strangers since`
-        : `lost its disk at ${since} and has been a stranger since`
+        ? `lost their disks at ${since} and have not rejoined`
+        : `lost its disk at ${since} and has not rejoined`
     case 'partitioned':
-      return `${has} been cut off since ${since}`
+      return `${has} been partitioned from the cluster since ${since}`
     case 'moved':
-      return `${has} been at another address than the list says since ${since}`
+      return `${has} been unreachable at the peer URL in the member list since ${since}`
     case 'paused':
-      return `${has} been frozen since ${since}`
+      return `${has} been paused since ${since}`
     case 'removed':
-      return `${was} taken off the list at ${since}, so that no etcd runs there any more`
+      return `${was} removed from the cluster at ${since}, so etcd has stopped there`
     case 'exited':
-      return `ended by ${isPlural ? 'themselves' : 'itself'} at ${since} ("${absence.words}")`
+      return `exited unexpectedly at ${since} ("${absence.errorMessage}")`
     case 'idle':
-      return `${has} run no etcd since ${since}`
+      return `${has} not been running etcd since ${since}`
     case 'down':
       return `${has} been down since ${since}`
   }
 }
 
-/** Whether a machine is on, but nothing has started its etcd again. */
-export const isIdle = (facts: RunFacts, machine = ''): boolean =>
-  !facts.down.has(machine) && runningOn(facts, machine) === undefined
+/** Whether a machine is up but not running etcd. */
+export const isUpWithoutEtcd = (facts: RunFacts, machine = ''): boolean =>
+  !facts.down.has(machine) && runningEtcdOn(facts, machine) === undefined
 
-export function bringBack(
+export function recoveryActions(
   { starts }: RunFacts,
-  { machine = '', why }: Missing,
+  { machine = '', reason }: MissingMember,
 ): readonly Action[] {
   const last = starts.findLast((start) => start.machine === machine)
-  if (why === 'paused') return [{ kind: 'resume', machine }]
-  if (why === 'partitioned') return []
+  if (reason === 'paused') return [{ kind: 'resume', machine }]
+  if (reason === 'partitioned') return []
   const boot = { kind: 'boot', machine } as const
-  return last?.byHand == null ? [boot] : [boot, startAgain(last)]
+  return last?.startAction == null ? [boot] : [boot, startEtcdAgain(last)]
 }

@@ -1,26 +1,26 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { Action } from '../../../../world/runtime/action.ts'
-import type { RunFacts, Start } from '../../facts/facts.ts'
-import { etcdMachines, hasFormed, hostOf, membersOf, runningOn } from '../../facts/members.ts'
-import { type Missing, type Quorum, quorumOf } from '../../facts/quorum.ts'
-import { isFound } from '../../facts/reachability.ts'
-import { inTurn, rejoinEmpty, startAgain, withToken } from '../../fixes/fix.ts'
-import { beginWithOne } from '../../fixes/sequential-join.ts'
-import { startNewcomer } from '../../fixes/start-added-member.ts'
+import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
+import { etcdMachines, hasFormed, hostOf, membersOf, runningEtcdOn } from '../../facts/members.ts'
+import { computeQuorum, type MissingMember, type Quorum } from '../../facts/quorum.ts'
+import { isRemotelyReachable } from '../../facts/reachability.ts'
+import { fixFromSequence, rejoinWithEmptyDisk, startEtcdAgain, withToken } from '../../fixes/fix.ts'
+import { forceNewClusterFix } from '../../fixes/sequential-join.ts'
+import { startAddedMemberFix } from '../../fixes/start-added-member.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { uncapitalize } from '../../text.ts'
-import { bringBack, formatMissing, isIdle } from './missing-members.ts'
+import { formatMissing, isUpWithoutEtcd, recoveryActions } from './missing-members.ts'
 
-/** Fewer members are there than have to agree. */
+/** Fewer than a majority of the voting members are available. */
 export const quorumLost: DiagnosisRule = {
   names: ['quorum-lost'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'no-quorum') return []
       const { clusterId, at, seq } = symptom
-      const quorum = quorumOf(facts, clusterId)
+      const quorum = computeQuorum(facts, clusterId)
       const gone = quorum.missing.map(({ machine = '' }) => machine)
       return [
         {
@@ -28,14 +28,14 @@ export const quorumLost: DiagnosisRule = {
           machine: gone.find((name) => name !== '') ?? symptom.machine,
           at,
           seq,
-          sentence: `${formatPresent(quorum)}: ${formatMissing(facts, quorum)}.`,
-          ...remedyOf(facts, clusterId, quorum),
-          remedyParams: [quorum.present.length, quorum.missing.map(({ why }) => why)],
+          causeText: `${formatPresent(quorum)}: ${formatMissing(facts, quorum)}.`,
+          ...chooseFix(facts, clusterId, quorum),
+          fixParams: [quorum.present.length, quorum.missing.map(({ reason }) => reason)],
           explains: symptoms.filter(
-            (one) =>
-              one === symptom ||
-              (one.kind === 'waits' && one.start.clusterId === clusterId) ||
-              (one.kind !== 'no-quorum' && gone.includes(one.machine) && one.at >= at),
+            (other) =>
+              other === symptom ||
+              (other.kind === 'waiting' && other.start.clusterId === clusterId) ||
+              (other.kind !== 'no-quorum' && gone.includes(other.machine) && other.at >= at),
           ),
         },
       ]
@@ -44,101 +44,119 @@ export const quorumLost: DiagnosisRule = {
 
 function formatPresent({ needed, members, present }: Quorum): string {
   const here = formatNameList(present.map(({ machine }) => machine))
-  const who =
-    present.length === 0 ? 'nobody is' : `only ${here} ${present.length === 1 ? 'is' : 'are'}`
-  return `${needed} of ${members.length} members have to agree, and ${who} there`
+  const subject =
+    present.length === 0 ? 'none is' : `only ${here} ${present.length === 1 ? 'is' : 'are'}`
+  return `Quorum requires ${needed} of ${members.length} members, but ${subject} available`
 }
 
-type Remedy = Pick<Finding, 'remedy' | 'mentionsBackup' | 'fixes'>
+type QuorumFix = Pick<Finding, 'fixText' | 'mentionsBackup' | 'fixes'>
 
-function remedyOf(facts: RunFacts, clusterId: string, { present, missing, needed }: Quorum): Remedy {
+function chooseFix(
+  facts: RunFacts,
+  clusterId: string,
+  { present, missing, needed }: Quorum,
+): QuorumFix {
   const [survivor] = present
-  const lost = missing.filter(({ why }) => why === 'disk-lost')
-  // Who still has a disk brings the majority back without anything being given up.
-  const isBeyondReturn = present.length + missing.length - lost.length < needed
+  const lost = missing.filter(({ reason }) => reason === 'disk-lost')
+  // Members that still have their disk can restore quorum without data loss.
+  const isUnrecoverable = present.length + missing.length - lost.length < needed
   const [first] = lost
-  if (first !== undefined && isBeyondReturn && survivor !== undefined) {
-    return facts.edition === '0.4'
-      ? lostForGood(facts, survivor, first)
-      : beginWithOne(facts, survivor, [...present.slice(1), ...lastOf(facts, lost)])
+  if (first !== undefined && isUnrecoverable && survivor !== undefined) {
+    return facts.etcdVersion === '0.4'
+      ? unrecoverableQuorumFix(facts, survivor, first)
+      : forceNewClusterFix(facts, survivor, [...present.slice(1), ...lastStartsOf(facts, lost)])
   }
-  const back = missing.filter(({ why }) => isOneOf(why, 'off', 'stopped', 'paused', 'partitioned'))
+  const back = missing.filter(({ reason }) =>
+    isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned'),
+  )
   const isEnough = present.length + back.length >= needed
-  if (back.length > 0 && isEnough) return returning(facts, back)
-  const moved = missing.filter(({ why }) => why === 'moved')
+  if (back.length > 0 && isEnough) return recoverMembersFix(facts, back)
+  const moved = missing.filter(({ reason }) => reason === 'moved')
   if (moved.length > 0 && survivor !== undefined) {
-    const { remedy, fixes } = beginWithOne(facts, survivor, lastOf(facts, moved))
-    if (!hasFormed(facts, clusterId)) return { remedy, fixes }
-    const old = 'Give the machines back the addresses that the list has. Where that cannot be:'
-    return { remedy: `${old} ${uncapitalize(remedy)}`, fixes }
+    const { fixText, fixes } = forceNewClusterFix(facts, survivor, lastStartsOf(facts, moved))
+    if (!hasFormed(facts, clusterId)) return { fixText, fixes }
+    const old = 'Give the machines back the addresses in the member list. If that is not possible,'
+    return { fixText: `${old} ${uncapitalize(fixText)}`, fixes }
   }
-  const unbegun = missing.filter(({ why }) => why === 'not-begun')
-  if (unbegun.length > 0 && survivor !== undefined) return startFounders(survivor, unbegun)
-  const absent = missing.filter(({ why }) => why === 'never-started')
-  if (absent.length > 0 && survivor !== undefined && facts.edition === '3.4') {
-    return awaited(facts, clusterId, [survivor, ...present.slice(1)], absent)
+  const unstarted = missing.filter(({ reason }) => reason === 'never-bootstrapped')
+  if (unstarted.length > 0 && survivor !== undefined)
+    return startInitialMembersFix(survivor, unstarted)
+  const absent = missing.filter(({ reason }) => reason === 'never-started')
+  if (absent.length > 0 && survivor !== undefined && facts.etcdVersion === '3.4') {
+    return addedMemberFix(facts, clusterId, [survivor, ...present.slice(1)], absent)
   }
   if (back.length === 0) {
-    const remedy = 'Begin again with a new cluster, and write the keys back from a backup.'
-    return { remedy, fixes: [] }
+    const fixText = 'Bootstrap a new cluster and restore the keys from a backup.'
+    return { fixText, fixes: [] }
   }
-  return returning(facts, back)
+  return recoverMembersFix(facts, back)
 }
 
-function returning(facts: RunFacts, back: readonly Missing[]): Remedy {
+function recoverMembersFix(facts: RunFacts, back: readonly MissingMember[]): QuorumFix {
   const names = formatNameList(back.map(({ machine = '' }) => machine))
-  const moves = back.flatMap((one) => bringBack(facts, one))
-  const areIdle = back.every(({ machine, why }) => {
-    return (why === 'off' || why === 'stopped') && isIdle(facts, machine)
+  const steps = back.flatMap((member) => recoveryActions(facts, member))
+  const areIdle = back.every(({ machine, reason }) => {
+    return (reason === 'off' || reason === 'stopped') && isUpWithoutEtcd(facts, machine)
   })
-  const how = areIdle ? `Start the etcd of ${names} again` : `Bring ${names} back`
+  const advice = areIdle ? `Restart etcd on ${names}` : `Bring ${names} back`
   return {
-    remedy: `${how}: whoever has its disk still takes its old place by itself.`,
-    fixes: [inTurn([[{ kind: 'heal' }, ...moves]])],
+    fixText: `${advice}. A member with its data directory intact rejoins automatically.`,
+    fixes: [fixFromSequence([[{ kind: 'heal' }, ...steps]])],
   }
 }
 
-/** The last etcds of those who are missing, as far as their machines run. */
-const lastOf = ({ starts, down }: RunFacts, missing: readonly Missing[]): readonly Start[] =>
+/** Returns the most recent etcd process of each missing member whose machine is up. */
+const lastStartsOf = (
+  { starts, down }: RunFacts,
+  missing: readonly MissingMember[],
+): readonly EtcdStart[] =>
   missing.flatMap(({ machine = '' }) => {
     const last = starts.findLast((start) => start.machine === machine)
     return last === undefined || down.has(machine) ? [] : [last]
   })
 
-/** Somebody was added and has not come, or not as a member of this cluster. */
-function awaited(
+/**
+ * Returns the fix for a member that was added but never started, or that started in a different
+ * cluster.
+ */
+function addedMemberFix(
   facts: RunFacts,
   clusterId: string,
-  [survivor, ...others]: readonly [Start, ...(readonly Start[])],
-  absent: readonly Missing[],
-): Remedy {
+  [survivor, ...others]: readonly [EtcdStart, ...(readonly EtcdStart[])],
+  absent: readonly MissingMember[],
+): QuorumFix {
   const own = membersOf(facts, clusterId).find(({ id }) => id === survivor.id)
-  if (own !== undefined && !isFound(facts, own, survivor)) {
-    const { remedy, fixes } = beginWithOne(facts, survivor, lastOf(facts, absent))
-    const why = `Nobody else can call ${survivor.machine} at ${own.url}: give it an address that leads to it before another one is added.`
-    return { remedy: `${why} Now ${uncapitalize(remedy)}`, fixes }
+  if (own !== undefined && !isRemotelyReachable(facts, own, survivor)) {
+    const { fixText, fixes } = forceNewClusterFix(facts, survivor, lastStartsOf(facts, absent))
+    const reason = `Other members cannot reach ${survivor.machine} at ${own.url}. A member needs a reachable peer URL before a second one is added.`
+    return { fixText: `${reason} To recover, ${uncapitalize(fixText)}`, fixes }
   }
-  const stranger = absent
-    .map((one) => runningOn(facts, one.machine ?? ''))
+  const outsider = absent
+    .map((member) => runningEtcdOn(facts, member.machine ?? ''))
     .find((start) => start !== undefined && start.clusterId !== clusterId)
-  if (stranger !== undefined) {
-    const { machine, config } = stranger
+  if (outsider !== undefined) {
+    const { machine, config } = outsider
     return {
-      remedy: `Stop ${machine}, empty its data directory (${config.dataDir}), and start it with --initial-cluster-state=existing and the list that "member add" printed.`,
-      fixes: [rejoinEmpty(facts, clusterId, stranger, 'anew')],
+      fixText: `Stop ${machine}, clear its data directory (${config.dataDir}), and start it with --initial-cluster-state=existing and the --initial-cluster value that "member add" printed.`,
+      fixes: [rejoinWithEmptyDisk(facts, clusterId, outsider, 're-added')],
     }
   }
-  const [{ listed, machine } = {}] = absent.filter((one) => one.machine !== undefined)
+  const [{ listed, machine } = {}] = absent.filter((member) => member.machine !== undefined)
   return listed !== undefined && machine !== undefined
-    ? startNewcomer(facts, clusterId, survivor, { url: listed.url, machine })
-    : beginWithOne(facts, survivor, others)
+    ? startAddedMemberFix(facts, clusterId, survivor, { url: listed.url, machine })
+    : forceNewClusterFix(facts, survivor, others)
 }
 
-/** Those who founded a cluster together wait for a majority of them. */
-function startFounders(founder: Start, unbegun: readonly Missing[]): Remedy {
-  const { cluster } = founder.config
-  const names = formatNameList(unbegun.map(({ machine, listed }) => machine ?? hostOf(listed.url)))
-  const steps = unbegun.flatMap(({ machine, listed: { url } }): readonly Action[] => {
+/** Returns the fix for a static bootstrap in which too few initial members were started. */
+function startInitialMembersFix(
+  bootstrapper: EtcdStart,
+  unstarted: readonly MissingMember[],
+): QuorumFix {
+  const { cluster } = bootstrapper.config
+  const names = formatNameList(
+    unstarted.map(({ machine, listed }) => machine ?? hostOf(listed.url)),
+  )
+  const steps = unstarted.flatMap(({ machine, listed: { url } }): readonly Action[] => {
     const name = cluster
       .split(',')
       .find((pair) => pair.endsWith(`=${url}`))
@@ -152,21 +170,25 @@ function startFounders(founder: Start, unbegun: readonly Missing[]): Remedy {
       'listen-client-urls': clients,
       'advertise-client-urls': clients,
     }
-    const step = startAgain(founder, flags)
+    const step = startEtcdAgain(bootstrapper, flags)
     return step.kind === 'start' && machine !== undefined ? [{ ...step, machine }] : []
   })
   return {
-    remedy: `Start the etcd of ${names}, too, with the same --initial-cluster as that of ${founder.machine}.`,
-    fixes: [inTurn([steps])],
+    fixText: `Also start etcd on ${names}, with the same --initial-cluster as on ${bootstrapper.machine}.`,
+    fixes: [fixFromSequence([steps])],
   }
 }
 
-/** 0.4 has no way back: what is not on the list when the disk goes is there for ever. */
-const lostForGood = (facts: RunFacts, survivor: Start, { listed: { id } }: Missing): Remedy => ({
+/** etcd 0.4 cannot recover from this: removing the member that lost its disk requires quorum. */
+const unrecoverableQuorumFix = (
+  facts: RunFacts,
+  survivor: EtcdStart,
+  { listed: { id } }: MissingMember,
+): QuorumFix => ({
   mentionsBackup: true,
-  remedy: `Take a machine off the list before its disk goes. Now copy the keys from ${survivor.machine}, and begin again with a new token and at least three machines.`,
+  fixText: `Remove a member from the cluster before discarding its disk. To recover, back up the keys from ${survivor.machine}, and bootstrap again with a new discovery token and at least three machines.`,
   fixes: [
-    { ...inTurn([[takingOff(survivor, id)]]), kind: 'earlier' },
+    { ...fixFromSequence([[removeMemberRequest(survivor, id)]]), kind: 'earlier' },
     {
       kind: 'rebuild',
       changes: withToken(facts, etcdMachines(facts)),
@@ -174,11 +196,11 @@ const lostForGood = (facts: RunFacts, survivor: Start, { listed: { id } }: Missi
   ],
 })
 
-/** 0.4: the peer port of a member takes another one off the list. */
-const takingOff = ({ machine, config }: Start, id: string): Action => ({
+/** Builds an etcd 0.4 admin API request, on the peer port, that removes a member. */
+const removeMemberRequest = ({ machine, config }: EtcdStart, id: string): Action => ({
   kind: 'request',
-  id: `cure:remove-${id}`,
-  via: machine,
+  id: `fix:remove-${id}`,
+  from: machine,
   method: 'DELETE',
   url: `${config.peerUrls[0]}/v2/admin/machines/${id}`,
   headers: [],

@@ -1,22 +1,23 @@
-import { lastOn, mainClusterId } from '../../facts/members.ts'
-import { rejoinEmpty } from '../../fixes/fix.ts'
+import { lastEtcdOn, mainClusterId } from '../../facts/members.ts'
+import { rejoinWithEmptyDisk } from '../../fixes/fix.ts'
 import { isListed } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { endings, on } from '../../symptom.ts'
+import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** The id on the disk was removed: it is never let in again. */
+/** A data directory holds the ID of a removed member, which can never rejoin. */
 export const removedMember: DiagnosisRule = {
   names: ['removed-member'],
   detect: (facts, symptoms) =>
-    endings(symptoms).flatMap((symptom): readonly Finding[] => {
+    exitSymptoms(symptoms).flatMap((symptom): readonly Finding[] => {
       const { machine } = symptom
-      const start = lastOn(facts, machine) ?? symptom.start
-      const removed = facts.lists.get(start.clusterId)?.get(start.id)?.removed
+      const start = lastEtcdOn(facts, machine) ?? symptom.start
+      const removed = facts.memberLists.get(start.clusterId)?.get(start.id)?.removed
       const isForced = facts.starts.some(
-        (one) => one.machine === removed?.by && one.config.traits.includes('forced'),
+        (other) =>
+          other.machine === removed?.by && other.config.traits.includes('force-new-cluster'),
       )
-      if (removed == null || isForced || start.config.onDisk !== start.id) return []
+      if (removed == null || isForced || start.config.storedMemberId !== start.id) return []
       const { at, seq } = removed
       const clusterId = mainClusterId(facts)
       const isBack = isListed(facts, clusterId, start)
@@ -26,12 +27,12 @@ export const removedMember: DiagnosisRule = {
           machine,
           at,
           seq,
-          sentence: `${machine} still has the data of the member that was removed at ${formatTime(at)}, and a removed member is never let in again.`,
-          remedyParams: [start.config.dataDir, isBack],
-          remedy: `Empty the data directory of ${machine} (${start.config.dataDir}) and start it once more${isBack ? '' : ', after "member add"'}.`,
-          explains: on(symptoms, machine),
+          causeText: `${machine} still has the data directory of the member that was removed at ${formatTime(at)}, and a removed member ID can never rejoin.`,
+          fixParams: [start.config.dataDir, isBack],
+          fixText: `Clear the data directory of ${machine} (${start.config.dataDir})${isBack ? '' : ', "member add" it,'} and start it again.`,
+          explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [rejoinEmpty(facts, clusterId, start, isBack ? 'anew' : 'not-at-all')],
+          fixes: [rejoinWithEmptyDisk(facts, clusterId, start, isBack ? 're-added' : 'absent')],
         },
       ]
     }),

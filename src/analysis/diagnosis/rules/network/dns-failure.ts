@@ -1,24 +1,25 @@
-import { addressOf, hostOf, isLoopback, ownerOf, portOf } from '../../facts/members.ts'
-import type { Change } from '../../fixes/fix.ts'
+import { addressOf, findMachineByUrl, hostOf, isLoopback, portOf } from '../../facts/members.ts'
+import type { ConfigChange } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { on } from '../../symptom.ts'
+import { symptomsOn } from '../../symptom.ts'
 
 const isName = (host: string): boolean => /[a-z]/i.test(host)
 
-/** Members give out names that no name service knows. */
-export const unknownName: DiagnosisRule = {
+/** Members advertise host names that do not resolve. */
+export const dnsFailure: DiagnosisRule = {
   names: ['dns-failure'],
   detect(facts, symptoms) {
-    const { starts, edition } = facts
+    const { starts, etcdVersion } = facts
     const lost = starts.filter(
-      ({ end, config: { peerUrls } }) =>
-        end === null &&
+      ({ exit, config: { peerUrls } }) =>
+        exit === null &&
         peerUrls.some(
-          (url) => isName(hostOf(url)) && !isLoopback(url) && ownerOf(facts, url) === undefined,
+          (url) =>
+            isName(hostOf(url)) && !isLoopback(url) && findMachineByUrl(facts, url) === undefined,
         ),
     )
     const [first] = lost
-    if (edition === '0.4' || first === undefined) return []
+    if (etcdVersion === '0.4' || first === undefined) return []
     const urls = new Map(
       lost.map(({ machine, config }) => {
         const [url = ''] = config.peerUrls
@@ -26,7 +27,7 @@ export const unknownName: DiagnosisRule = {
       }),
     )
     const machines = [...new Set(lost.map(({ machine }) => machine))]
-    const changes = lost.map(({ machine, config }): Change => {
+    const changes = lost.map(({ machine, config }): ConfigChange => {
       const list = config.cluster.split(',').map((pair) => {
         const [name = '', url = ''] = pair.split('=')
         return `${name}=${urls.get(url) ?? url}`
@@ -39,14 +40,14 @@ export const unknownName: DiagnosisRule = {
     const finding: Finding = {
       name: 'dns-failure',
       machine: first.machine,
-      also: machines,
+      otherMachines: machines,
       at: first.at,
       seq: first.seq,
-      sentence: `${first.machine} gives out ${url} as its peer address, and nobody finds the name ${hostOf(url)}: "no such host".`,
-      remedy: `Make the names known to every machine (DNS, or /etc/hosts), or write addresses: ${address}.`,
+      causeText: `${first.machine} advertises the peer URL ${url}, but ${hostOf(url)} does not resolve ("no such host").`,
+      fixText: `Make the host names resolvable on every machine (DNS or /etc/hosts), or use IP addresses such as ${address}.`,
       explains: [
         ...new Set([
-          ...on(symptoms, ...machines),
+          ...symptomsOn(symptoms, ...machines),
           ...symptoms.filter(({ kind }) => kind === 'no-quorum'),
         ]),
       ],

@@ -1,22 +1,22 @@
-import { type BlockedPeer, blockedPeers } from '../../facts/blocked-peers.ts'
+import { type BlockedPeer, findBlockedPeers } from '../../facts/blocked-peers.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { involvedMachines } from '../../facts/members.ts'
 import { OPEN_FIREWALLS } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
-import { bootSymptoms, on, type Symptom } from '../../symptom.ts'
+import { bootSymptoms, type Symptom, symptomsOn } from '../../symptom.ts'
 
 /**
- * A firewall stands between a machine and another one's peer port.
+ * A firewall blocks a machine from another machine's peer port.
  *
- * etcd cannot tell a dropped packet from a dead machine, or a rejected one from a port where nobody
- * listens. We see the rule.
+ * To etcd, a dropped packet looks like a dead machine and a rejected one like a closed port. The
+ * trace shows that a firewall was responsible.
  */
 export const firewall: DiagnosisRule = {
   names: ['firewall'],
   detect: (facts, symptoms) =>
-    oncePerMachine(blockedPeers(facts.events).filter(({ why }) => why === 'firewall')).map((one) =>
-      diagnose(facts, symptoms, one),
-    ),
+    oncePerMachine(
+      findBlockedPeers(facts.events).filter(({ reason }) => reason === 'firewall'),
+    ).map((peer) => diagnose(facts, symptoms, peer)),
 }
 
 function diagnose(
@@ -25,17 +25,17 @@ function diagnose(
   { machine, owner, address, evidence }: BlockedPeer,
 ): Finding {
   const involved = involvedMachines(facts, machine, evidence)
-  const blocked = on(symptoms, ...involved).filter(({ kind }) => kind === 'barred')
+  const blocked = symptomsOn(symptoms, ...involved).filter(({ kind }) => kind === 'peer-blocked')
   const failed = bootSymptoms(symptoms, ...involved)
   const port = address.slice(address.lastIndexOf(':') + 1)
   return {
     name: 'firewall',
     machine,
-    sentence: `A firewall keeps ${machine} from ${address}, the peer address of ${owner}.`,
-    remedy: `Open port ${port} between all machines of the cluster, both ways; "curl http://${address}/version" on ${machine} shows when it is open.`,
-    remedyParams: [port],
+    causeText: `A firewall blocks ${machine} from reaching ${address}, the peer address of ${owner}.`,
+    fixText: `Open port ${port} in both directions between all machines in the cluster. To check, run "curl http://${address}/version" on ${machine}.`,
+    fixParams: [port],
     ...fromEvidence(facts, evidence),
-    explains: symptoms.filter((one) => blocked.includes(one) || failed.includes(one)),
+    explains: symptoms.filter((symptom) => blocked.includes(symptom) || failed.includes(symptom)),
     fixes: [OPEN_FIREWALLS],
   }
 }

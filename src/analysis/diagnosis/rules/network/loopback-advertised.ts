@@ -1,26 +1,27 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { addressOf, isLoopback } from '../../facts/members.ts'
-import { type Change, withToken } from '../../fixes/fix.ts'
+import { type ConfigChange, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { on } from '../../symptom.ts'
+import { symptomsOn } from '../../symptom.ts'
 
-/** Everybody gives out the address of their own loopback. */
+/** Several machines register a loopback peer address at the discovery URL. */
 export const loopbackAdvertised: DiagnosisRule = {
   names: ['unreachable-peer-address'],
   detect(facts, symptoms) {
-    const { starts, edition } = facts
+    const { starts, etcdVersion } = facts
     const all = starts.filter(
       ({ config }) => config.peerUrls.some(isLoopback) && config.discovery !== '',
     )
     const machines = [...new Set(all.map(({ machine }) => machine))]
     const [first] = all
-    // Who has written it well elsewhere is told of the place that counts.
-    const isTwice = facts.flaws.some(
+    // If a correct peer address was overridden, the user-data rule reports the line that overrides
+    // it.
+    const isTwice = facts.warnings.some(
       ({ code, data }) => code.endsWith('_SET_TWICE') && String(data.variable).includes('PEER'),
     )
     if (first === undefined || machines.length < 2 || isTwice) return []
-    const isOld = edition === '0.4'
-    const settings = machines.map((machine): Change => {
+    const isOld = etcdVersion === '0.4'
+    const settings = machines.map((machine): ConfigChange => {
       const host = addressOf(facts, machine)
       const own = `http://${host}:2380`
       const flags = isOld
@@ -32,14 +33,14 @@ export const loopbackAdvertised: DiagnosisRule = {
     const finding: Finding = {
       name: 'unreachable-peer-address',
       machine: first.machine,
-      also: machines,
+      otherMachines: machines,
       at: first.at,
       seq: first.seq,
-      sentence: `${formatNameList(machines)} ${machines.length === 2 ? 'both' : 'all'} give out ${first.config.peerUrls[0]} as their peer address. ${isOld ? 'It leads each of them to itself.' : 'To the discovery service that is one member, which came several times.'}`,
-      remedy: isOld
-        ? 'Write "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" into the cloud-config, and begin again with a new token.'
-        : 'Give each an address of its own (--initial-advertise-peer-urls=http://ADDRESS:2380), and begin again with a new token.',
-      explains: on(symptoms, ...machines),
+      causeText: `${formatNameList(machines)} ${machines.length === 2 ? 'both' : 'all'} advertise ${first.config.peerUrls[0]} as their peer address. ${isOld ? 'Each machine that dials it reaches itself.' : 'The discovery service sees one member registering several times.'}`,
+      fixText: isOld
+        ? 'Set "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" in the cloud-config, and bootstrap again with a new discovery token.'
+        : "Advertise each machine's own address (--initial-advertise-peer-urls=http://ADDRESS:2380), and bootstrap again with a new discovery token.",
+      explains: symptomsOn(symptoms, ...machines),
       isProven: true,
       fixes: [{ kind: 'rebuild', changes }],
     }

@@ -3,16 +3,20 @@ import { withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { isConnectivitySymptom } from '../../symptom.ts'
 
-/** 0.4: a member that has joined with its loopback address leads the leader to itself, which ends it. */
+/** etcd 0.4: a member joined with a loopback peer address, so the leader dials itself and exits. */
 export const loopbackJoiner: DiagnosisRule = {
   names: ['unreachable-peer-address'],
   detect: (facts, symptoms) =>
     facts.starts.flatMap((start): readonly Finding[] => {
-      const { machine, config, founded, at, seq } = start
+      const { machine, config, bootstrapped, at, seq } = start
       const [url = ''] = config.peerUrls
-      const isListed = [...facts.lists.values()].some((list) => list.get(config.name)?.url === url)
-      const affected = symptoms.filter((one) => one.at >= at && isConnectivitySymptom(one))
-      if (facts.edition !== '0.4' || founded || !isLoopback(url) || !isListed) return []
+      const isListed = [...facts.memberLists.values()].some(
+        (list) => list.get(config.name)?.url === url,
+      )
+      const affected = symptoms.filter(
+        (symptom) => symptom.at >= at && isConnectivitySymptom(symptom),
+      )
+      if (facts.etcdVersion !== '0.4' || bootstrapped || !isLoopback(url) || !isListed) return []
       if (affected.length === 0) return []
       const own = addressOf(facts, machine)
       const flags = { addr: `${own}:4001`, 'peer-addr': `${own}:7001` }
@@ -23,8 +27,8 @@ export const loopbackJoiner: DiagnosisRule = {
           machine,
           at,
           seq,
-          sentence: `${machine} has joined with ${url} as its peer address: there the leader finds itself, takes its own messages for those of another one, and ends.`,
-          remedy: `Begin again, and start ${machine} with -addr=${flags.addr} and -peer-addr=${flags['peer-addr']}.`,
+          causeText: `${machine} joined with ${url} as its peer address. The leader dials that address, receives its own messages as if from another leader, and exits.`,
+          fixText: `Bootstrap the cluster again, and start ${machine} with -addr=${flags.addr} and -peer-addr=${flags['peer-addr']}.`,
           explains: affected,
           isProven: true,
           fixes: [

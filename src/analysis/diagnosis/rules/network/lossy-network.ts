@@ -2,32 +2,40 @@ import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { timingSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** So many lost packets are noticed by a cluster: each is sent again a fifth of a second later. */
-const MANY_LOST_PPM = 50_000
+/**
+ * The loss rate at which a cluster is affected, given that each lost packet is retransmitted after
+ * 200 ms.
+ */
+const HIGH_LOSS_PPM = 50_000
 
-/** A link that loses packets makes heartbeats late. */
+/** Packet loss delays heartbeats. */
 export const lossyNetwork: DiagnosisRule = {
   names: ['lossy-network'],
   detect(facts, symptoms) {
     const affected = timingSymptoms(symptoms)
-    return facts.faults.flatMap(({ does, at, seq }): readonly Finding[] => {
-      if (does.kind !== 'lose' || does.perMillion < MANY_LOST_PPM || affected.length === 0)
+    return facts.faults.flatMap(({ action, at, seq }): readonly Finding[] => {
+      if (
+        action.kind !== 'packet-loss' ||
+        action.perMillion < HIGH_LOSS_PPM ||
+        affected.length === 0
+      )
         return []
       const where =
-        does.from === '*' && does.to === '*'
+        action.from === '*' && action.to === '*'
           ? 'between all machines'
-          : `from ${does.from} to ${does.to}`
+          : `from ${action.from} to ${action.to}`
       return [
         {
           name: 'lossy-network',
-          machine: does.from === '*' ? (affected[0]?.machine ?? '') : does.from,
+          machine: action.from === '*' ? (affected[0]?.machine ?? '') : action.from,
           at,
           seq,
-          sentence: `${does.perMillion / 10_000} % of all packets ${where.replaceAll('*', 'everybody')} have been lost since ${formatTime(at)}: heartbeats come late, and leaders are given up.`,
+          causeText: `${action.perMillion / 10_000}% of packets ${where.replaceAll('*', 'any machine')} have been lost since ${formatTime(at)}. Heartbeats arrive late, so followers start elections.`,
           problemKey: `${seq}`,
-          remedy: 'Mend the network: look at cables, cards and the load of the hosts in between.',
+          fixText:
+            'Repair the network: check the cables, the network cards and the load on intermediate hosts.',
           explains: affected,
-          fixes: [{ kind: 'now', moves: [{ afterUs: 0, does: { kind: 'heal' } }] }],
+          fixes: [{ kind: 'now', steps: [{ afterUs: 0, action: { kind: 'heal' } }] }],
         },
       ]
     })

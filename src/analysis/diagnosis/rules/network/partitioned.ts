@@ -1,16 +1,16 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { inTurn, startAgain } from '../../fixes/fix.ts'
+import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { endings, on } from '../../symptom.ts'
+import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** A fault of the network keeps somebody from everybody else. */
+/** etcd exited on a machine that is cut off by a network partition. */
 export const partitioned: DiagnosisRule = {
   names: ['partitioned'],
   detect: (facts, symptoms) =>
-    endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
-      // Whoever is cut off from the discovery service alone has a trouble of its own name.
-      const faults = [...facts.cut].filter(
+    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+      // The service-unreachable rule handles a partition from the discovery service.
+      const faults = [...facts.partitionedLinks].filter(
         ([pair]) => pair.split('>').includes(machine) && !pair.includes('discovery'),
       )
       const [first] = faults.map(([, fact]) => fact).sort((a, b) => a.at - b.at)
@@ -22,10 +22,15 @@ export const partitioned: DiagnosisRule = {
           name: 'partitioned',
           machine,
           ...first,
-          sentence: `${machine} has been cut off from ${formatNameList([...others])} since ${formatTime(first.at)}.`,
-          remedy: `Mend the network between them, then start the etcd of ${machine} again. A unit does so by itself.`,
-          explains: on(symptoms, machine),
-          fixes: [inTurn([[{ kind: 'heal' }], start.byHand === null ? [] : [startAgain(start)]])],
+          causeText: `${machine} has been partitioned from ${formatNameList([...others])} since ${formatTime(first.at)}.`,
+          fixText: `Repair the network between them, then restart etcd on ${machine}. A systemd unit restarts it automatically.`,
+          explains: symptomsOn(symptoms, machine),
+          fixes: [
+            fixFromSequence([
+              [{ kind: 'heal' }],
+              start.startAction === null ? [] : [startEtcdAgain(start)],
+            ]),
+          ],
         },
       ]
     }),

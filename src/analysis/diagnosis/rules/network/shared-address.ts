@@ -1,11 +1,11 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { addressOf, hostOf, isLoopback, lastOn } from '../../facts/members.ts'
-import { type Change, userDataChange, withToken } from '../../fixes/fix.ts'
+import { addressOf, hostOf, isLoopback, lastEtcdOn } from '../../facts/members.ts'
+import { type ConfigChange, userDataChange, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { isConnectivitySymptom, on } from '../../symptom.ts'
+import { isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
 
-/** Several machines have one address, or give out that of another one. */
+/** Several machines have the same IP address, or a machine advertises another machine's address. */
 export const sharedAddress: DiagnosisRule = {
   names: ['shared-address', 'address-not-local'],
   detect(facts, symptoms) {
@@ -20,10 +20,10 @@ export const sharedAddress: DiagnosisRule = {
       )
       const users = [...new Set(given.map(({ machine }) => machine))]
       const owners = ownersOf(host)
-      const affected = on(symptoms, ...users).filter(isConnectivitySymptom)
-      const strangers = users.filter((machine) => !owners.includes(machine))
+      const affected = symptomsOn(symptoms, ...users).filter(isConnectivitySymptom)
+      const nonOwners = users.filter((machine) => !owners.includes(machine))
       const [first] = given.filter(
-        ({ machine }) => owners.length > 1 || strangers.includes(machine),
+        ({ machine }) => owners.length > 1 || nonOwners.includes(machine),
       )
       if (first === undefined || isLoopback(host) || owners.length === 0 || affected.length === 0)
         return []
@@ -36,25 +36,26 @@ export const sharedAddress: DiagnosisRule = {
             ...common,
             name: 'shared-address',
             machine: first.machine,
-            also: users,
-            sentence: `${formatNameList(users)} ${users.length === 2 ? 'both' : 'all'} have the address ${host}, and give it out as their own: whoever calls it reaches itself. So it is with the NAT interface of virtual machines.`,
-            remedy: `Write $public_ipv4 in place of $private_ipv4, or the address at which the others reach each machine, and begin again with a new token.`,
+            otherMachines: users,
+            causeText: `${formatNameList(users)} ${users.length === 2 ? 'both' : 'all'} have the address ${host} and advertise it as their peer address, so each machine that dials it reaches itself. This is typical of a virtual machine's NAT interface.`,
+            fixText:
+              'Use $public_ipv4 instead of $private_ipv4, or another address that all peers can reach, and bootstrap again with a new discovery token.',
             fixes: [{ kind: 'rebuild', changes }],
           },
         ]
       }
       const [owner = ''] = owners
-      if (strangers.length === 0 || owners.length > 1) return []
+      if (nonOwners.length === 0 || owners.length > 1) return []
       return [
         {
           ...common,
           name: 'address-not-local',
-          machine: strangers[0] ?? '',
-          also: strangers,
-          sentence: `${formatNameList(strangers)} ${strangers.length === 1 ? 'gives' : 'give'} out ${host} as ${strangers.length === 1 ? 'its' : 'their'} peer address, and that is ${owner}.`,
-          remedy: `Write $private_ipv4 in place of ${host} into the user-data, so that each machine gives out its own address, and begin again with a new token.`,
+          machine: nonOwners[0] ?? '',
+          otherMachines: nonOwners,
+          causeText: `${formatNameList(nonOwners)} ${nonOwners.length === 1 ? 'advertises' : 'advertise'} ${host} as ${nonOwners.length === 1 ? 'its' : 'their'} peer address, but that address belongs to ${owner}.`,
+          fixText: `Replace ${host} with $private_ipv4 in the user-data so that each machine advertises its own address, and bootstrap again with a new discovery token.`,
           fixes: [
-            { kind: 'rebuild', changes: [...token, ...ownAddresses(facts, strangers, host)] },
+            { kind: 'rebuild', changes: [...token, ...ownAddresses(facts, nonOwners, host)] },
           ],
         },
       ]
@@ -62,19 +63,19 @@ export const sharedAddress: DiagnosisRule = {
   },
 }
 
-/** Each machine's own address where that of another one stood. */
+/** Returns the changes that replace `host` with each machine's own address. */
 const ownAddresses = (
   facts: RunFacts,
   machines: readonly string[],
   host: string,
-): readonly Change[] =>
-  machines.flatMap((machine): readonly Change[] => {
+): readonly ConfigChange[] =>
+  machines.flatMap((machine): readonly ConfigChange[] => {
     const own = addressOf(facts, machine)
-    const start = lastOn(facts, machine)
-    const flags = Object.entries({ ...start?.byHand?.env }).flatMap(([name, value]) =>
+    const start = lastEtcdOn(facts, machine)
+    const flags = Object.entries({ ...start?.startAction?.env }).flatMap(([name, value]) =>
       value.includes(host) ? [[flagOf(name), value.replaceAll(host, own)] as const] : [],
     )
-    const args = (start?.byHand?.args ?? []).flatMap((arg) => {
+    const args = (start?.startAction?.args ?? []).flatMap((arg) => {
       const [, flag, value = ''] = /^--?([^=]+)=(.*)$/.exec(arg) ?? []
       return flag !== undefined && value.includes(host)
         ? [[flag, value.replaceAll(host, own)] as const]

@@ -1,75 +1,88 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { lastOn, mainClusterId, membersOf } from '../../facts/members.ts'
-import { rejoinEmpty } from '../../fixes/fix.ts'
-import { beginWithOne, isListed } from '../../fixes/sequential-join.ts'
+import { lastEtcdOn, mainClusterId, membersOf } from '../../facts/members.ts'
+import { rejoinWithEmptyDisk } from '../../fixes/fix.ts'
+import { forceNewClusterFix, isListed } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { on, type Symptom } from '../../symptom.ts'
+import { type Symptom, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** A member runs on files that it has not written: another one's, its own of long ago, or damaged ones. */
+/**
+ * A member's data directory is corrupt, restored from an old backup, or copied from another member.
+ */
 export const badDataDir: DiagnosisRule = {
-  names: ['stale-data-dir', 'damaged-disk', 'copied-disk'],
+  names: ['stale-data-dir', 'corrupt-wal', 'copied-data-dir'],
   detect(facts, symptoms) {
-    const most = mostAreOld(facts, symptoms)
-    return most === undefined ? ofEach(facts, symptoms) : [most]
+    const staleMajority = detectStaleMajority(facts, symptoms)
+    return staleMajority === undefined ? detectPerMachine(facts, symptoms) : [staleMajority]
   },
 }
 
-/** More than half of a cluster got old copies: what only the others still know is outvoted. */
-function mostAreOld(facts: RunFacts, symptoms: readonly Symptom[]): Finding | undefined {
+/**
+ * Detects that a majority was restored from old backups, which overrides the entries that only the
+ * minority still has.
+ */
+function detectStaleMajority(facts: RunFacts, symptoms: readonly Symptom[]): Finding | undefined {
   const clusterId = mainClusterId(facts)
-  const old = [...facts.odd].filter(([machine, { of }]) => of === machine)
+  const old = [...facts.alteredDisks].filter(([machine, { of }]) => of === machine)
   const machines = old.map(([machine]) => machine)
   const [first] = old
-  const running = facts.starts.filter((one) => one.end === null && one.clusterId === clusterId)
+  const running = facts.starts.filter(
+    (start) => start.exit === null && start.clusterId === clusterId,
+  )
   const isMost = old.length * 2 > membersOf(facts, clusterId).length
-  if (first === undefined || facts.edition === '0.4' || !isMost) return undefined
+  if (first === undefined || facts.etcdVersion === '0.4' || !isMost) return undefined
   const [machine, { at, seq }] = first
-  const witness = running.find((one) => !machines.includes(one.machine))
+  const survivor = running.find((start) => !machines.includes(start.machine))
   const common = {
     name: 'stale-data-dir',
     machine,
-    also: machines,
+    otherMachines: machines,
     at,
     seq,
-    sentence: `${formatNameList(machines)} got old copies of their disks back at ${formatTime(at)}. They are the majority, so whatever was written after those copies were made is undone.`,
-    explains: [...on(symptoms, ...machines), ...symptoms.filter(({ kind }) => kind === 'violated')],
+    causeText: `The disks of ${formatNameList(machines)} were restored from old backups at ${formatTime(at)}. These members form a quorum, so all writes since the backups are rolled back.`,
+    explains: [
+      ...symptomsOn(symptoms, ...machines),
+      ...symptoms.filter(({ kind }) => kind === 'violated'),
+    ],
     isProven: true,
   }
-  if (witness === undefined) {
-    const remedy =
-      'Write again what is missing. A backup of one moment is made by "etcdctl snapshot save".'
-    return { ...common, remedy, fixes: [] }
+  if (survivor === undefined) {
+    const fixText =
+      'Write the missing keys again. Use "etcdctl snapshot save" to take a consistent point-in-time backup.'
+    return { ...common, fixText, fixes: [] }
   }
-  const others = running.filter((one) => one !== witness)
-  const { remedy, fixes } = beginWithOne(facts, witness, others)
-  return { ...common, remedy: `${witness.machine} still has it all. ${remedy}`, fixes }
+  const others = running.filter((start) => start !== survivor)
+  const { fixText, fixes } = forceNewClusterFix(facts, survivor, others)
+  return { ...common, fixText: `${survivor.machine} still has all the data. ${fixText}`, fixes }
 }
 
-const ofEach: DiagnosisRule['detect'] = (facts, symptoms) =>
-  [...facts.odd].flatMap(([machine, { of, at, seq }]): readonly Finding[] => {
-    const start = lastOn(facts, machine)
-    if (start === undefined || start.at < at || facts.edition === '0.4') return []
+const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
+  [...facts.alteredDisks].flatMap(([machine, { of, at, seq }]): readonly Finding[] => {
+    const start = lastEtcdOn(facts, machine)
+    if (start === undefined || start.at < at || facts.etcdVersion === '0.4') return []
     const clusterId = mainClusterId(facts)
     const isOnList = isListed(facts, clusterId, start)
     const common = {
       machine,
       at,
       seq,
-      explains: [...on(symptoms, machine), ...symptoms.filter(({ kind }) => kind === 'violated')],
+      explains: [
+        ...symptomsOn(symptoms, machine),
+        ...symptoms.filter(({ kind }) => kind === 'violated'),
+      ],
       isProven: true,
-      fixes: [rejoinEmpty(facts, clusterId, start, isOnList ? 'as-itself' : 'not-at-all')],
+      fixes: [rejoinWithEmptyDisk(facts, clusterId, start, isOnList ? 'old-id' : 'absent')],
     }
-    const anew = `${isOnList ? `"member remove" ${machine}, "member add" it again,` : `"member add" ${machine},`} and start it with an empty data directory and --initial-cluster-state=existing.`
+    const rejoinAdvice = `${isOnList ? `"member remove" ${machine}, "member add" it again,` : `"member add" ${machine},`} and start it with an empty data directory and --initial-cluster-state=existing.`
     if (of === null) {
       return [
         {
           ...common,
-          name: 'damaged-disk',
-          sentence: `The log on the disk of ${machine} has been damaged since ${formatTime(at)}: etcd does not start with it.`,
-          remedyParams: [isOnList],
-          remedy: `The others have all that it had. ${anew[0]?.toUpperCase()}${anew.slice(1)}`,
+          name: 'corrupt-wal',
+          causeText: `The WAL on ${machine} was corrupted at ${formatTime(at)}, so etcd cannot start.`,
+          fixParams: [isOnList],
+          fixText: `The other members have all of its data. Replace the member: ${rejoinAdvice}`,
         },
       ]
     }
@@ -78,19 +91,19 @@ const ofEach: DiagnosisRule['detect'] = (facts, symptoms) =>
         {
           ...common,
           name: 'stale-data-dir',
-          sentence: `${machine} got an old copy of its disk back at ${formatTime(at)}: it has forgotten what it has agreed to since that copy was made, and the others rely on it.`,
-          remedyParams: [isOnList],
-          remedy: `Never put a copy back beside members that live. ${anew}`,
+          causeText: `The disk of ${machine} was restored from an old backup at ${formatTime(at)}. It has lost log entries that it had acknowledged since then, and that the other members rely on.`,
+          fixParams: [isOnList],
+          fixText: `Never restore one member's data directory into a running cluster. Replace the member: ${rejoinAdvice}`,
         },
       ]
     }
     return [
       {
         ...common,
-        name: 'copied-disk',
-        sentence: `${machine} was started with a copy of the disk of ${of}: the data directory says who a member is, so now there are two of ${of}.`,
-        remedyParams: [isOnList],
-        remedy: `A newcomer needs no data, it gets all from the others: ${anew}`,
+        name: 'copied-data-dir',
+        causeText: `${machine} was started with a copy of the disk of ${of}. The data directory holds the member ID, so two machines now claim to be ${of}.`,
+        fixParams: [isOnList],
+        fixText: `A new member needs no data, because the leader replicates it. To recover, ${rejoinAdvice}`,
       },
     ]
   })

@@ -1,19 +1,21 @@
 import { mainClusterId } from '../../facts/members.ts'
-import { rejoinEmpty } from '../../fixes/fix.ts'
+import { rejoinWithEmptyDisk } from '../../fixes/fix.ts'
 import { isListed } from '../../fixes/sequential-join.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { endings, on } from '../../symptom.ts'
+import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** The others know a member that knows nothing any more. */
+/** A member lost its data directory but is still in the member list. */
 export const lostDisk: DiagnosisRule = {
   names: ['lost-disk'],
   detect: (facts, symptoms) =>
-    endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
-      const disk = facts.lostDisks.findLast((one) => one.machine === machine && one.at < start.at)
+    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+      const disk = facts.lostDisks.findLast(
+        (wiped) => wiped.machine === machine && wiped.at < start.at,
+      )
       const clusterId = mainClusterId(facts)
       const isKnown = isListed(facts, clusterId, start)
-      if (disk === undefined || !isKnown || facts.edition === '0.4') return []
+      if (disk === undefined || !isKnown || facts.etcdVersion === '0.4') return []
       const { at, seq } = disk
       return [
         {
@@ -21,11 +23,11 @@ export const lostDisk: DiagnosisRule = {
           machine,
           at,
           seq,
-          sentence: `${machine} lost its disk at ${formatTime(at)}. The others expect the member that it was, and it remembers nothing.`,
-          remedyParams: [start.config.dataDir],
-          remedy: `"member remove" ${machine}, "member add" it again, empty its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing. That flag alone ends in a panic.`,
-          explains: on(symptoms, machine),
-          fixes: [rejoinEmpty(facts, clusterId, start, 'as-itself')],
+          causeText: `${machine} lost its disk at ${formatTime(at)}. It is still in the member list, but no longer has the log that the other members expect it to have.`,
+          fixParams: [start.config.dataDir],
+          fixText: `Replace the member: "member remove" ${machine}, "member add" it again, clear its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing. Setting only that flag makes etcd panic.`,
+          explains: symptomsOn(symptoms, machine),
+          fixes: [rejoinWithEmptyDisk(facts, clusterId, start, 'old-id')],
         },
       ]
     }),

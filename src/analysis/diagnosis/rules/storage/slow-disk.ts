@@ -1,20 +1,20 @@
 import { formatElapsed } from '../../../../base/text/format-time.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { runningIn } from '../../facts/members.ts'
-import { quorumOf } from '../../facts/quorum.ts'
-import { inTurn, stopEtcd } from '../../fixes/fix.ts'
+import { runningEtcdsIn } from '../../facts/members.ts'
+import { computeQuorum } from '../../facts/quorum.ts'
+import { fixFromSequence, stopEtcd } from '../../fixes/fix.ts'
 import { restartWithTimeouts, timeoutFlags } from '../../fixes/timeouts.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { timingSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
-/** The disk that a step has slowed. */
+/** Returns the first active slow-disk fault. */
 const slowedDisk = ({ faults }: RunFacts) =>
-  faults.flatMap(({ does, at, seq }) =>
-    does.kind === 'slow-disk' ? [{ machine: does.machine, byUs: does.byUs, at, seq }] : [],
+  faults.flatMap(({ action, at, seq }) =>
+    action.kind === 'slow-disk' ? [{ machine: action.machine, byUs: action.byUs, at, seq }] : [],
   )[0]
 
-/** Every write waits for a disk that is slower than the heartbeat. */
+/** The fsync latency exceeds the heartbeat interval, which delays every write. */
 export const slowDisk: DiagnosisRule = {
   names: ['slow-disk'],
   detect: (facts, symptoms) =>
@@ -22,28 +22,28 @@ export const slowDisk: DiagnosisRule = {
       const { clusterId } = symptom
       const fault = slowedDisk(facts)
       const { machine, at, seq } = fault ?? symptom
-      const syncUs = facts.syncUs + (fault?.byUs ?? 0)
-      const members = runningIn(facts, clusterId)
+      const fsyncUs = facts.fsyncUs + (fault?.byUs ?? 0)
+      const members = runningEtcdsIn(facts, clusterId)
       const heartbeatUs = members[0]?.config.heartbeatUs ?? 0
       const isWarned = symptom.kind === 'slow' && facts.overloaded.has(machine)
       const since = fault === undefined ? '' : `Since ${formatTime(at)} `
-      if (syncUs < 5 * heartbeatUs && !isWarned) return []
-      const [written, flags] = timeoutFlags(facts, Math.max(syncUs, 5 * heartbeatUs))
-      const span = syncUs > heartbeatUs ? ` (up to ${formatElapsed(syncUs)})` : ''
+      if (fsyncUs < 5 * heartbeatUs && !isWarned) return []
+      const [formatted, flags] = timeoutFlags(facts, Math.max(fsyncUs, 5 * heartbeatUs))
+      const latencyNote = fsyncUs > heartbeatUs ? ` (up to ${formatElapsed(fsyncUs)})` : ''
       const own = members.find((start) => start.machine === machine)
-      const isSpare =
+      const isDispensable =
         symptom.kind === 'slow' &&
         symptom.call !== undefined &&
-        quorumOf(facts, clusterId).needed < members.length
-      const advice: Pick<Finding, 'remedy' | 'remedyParams' | 'fixes'> =
-        own !== undefined && isSpare
+        computeQuorum(facts, clusterId).needed < members.length
+      const advice: Pick<Finding, 'fixText' | 'fixParams' | 'fixes'> =
+        own !== undefined && isDispensable
           ? {
-              remedy: `Give ${machine} a fast disk that it shares with nobody. Until then, stop its etcd: the others go on without it.`,
-              fixes: [inTurn([[stopEtcd(own)]])],
+              fixText: `Give ${machine} a fast, dedicated disk. Until then, stop etcd there: the other members have quorum without it.`,
+              fixes: [fixFromSequence([[stopEtcd(own)]])],
             }
           : {
-              remedyParams: [flags],
-              remedy: `Give etcd a fast disk that it shares with nobody. Until then, start every member with ${written}.`,
+              fixParams: [flags],
+              fixText: `Give etcd a fast, dedicated disk. Until then, start every member with ${formatted}.`,
               fixes: [restartWithTimeouts(members, flags)],
             }
       return [
@@ -52,8 +52,8 @@ export const slowDisk: DiagnosisRule = {
           machine,
           at,
           seq,
-          sentence: `${since}${since === '' ? 'The' : 'the'} disk of ${machine} ${since === '' ? 'needs' : 'has needed'} longer for a write${span} than the leader has between two heartbeats (${formatElapsed(heartbeatUs)}).`,
-          explains: timingSymptoms(symptoms).filter((one) => one.clusterId === clusterId),
+          causeText: `${since}${since === '' ? 'The' : 'the'} fsync latency on ${machine}${latencyNote} ${since === '' ? 'exceeds' : 'has exceeded'} the heartbeat interval (${formatElapsed(heartbeatUs)}).`,
+          explains: timingSymptoms(symptoms).filter((other) => other.clusterId === clusterId),
           ...advice,
         },
       ]

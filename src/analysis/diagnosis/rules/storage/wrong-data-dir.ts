@@ -1,19 +1,23 @@
-import { inTurn, startAgain } from '../../fixes/fix.ts'
+import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { endings, on } from '../../symptom.ts'
+import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
-/** A member is started beside its log, which lies in another directory. */
-export const otherDirectory: DiagnosisRule = {
+/** A member was restarted with a different data directory from the one that holds its WAL. */
+export const wrongDataDir: DiagnosisRule = {
   names: ['wrong-data-dir'],
   detect: (facts, symptoms) =>
-    endings(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       const { config, at, seq } = start
       const was = facts.starts.findLast(
-        (one) => one.machine === machine && one.serving !== null && one.end !== null && one.at < at,
+        (other) =>
+          other.machine === machine &&
+          other.servingSince !== null &&
+          other.exit !== null &&
+          other.at < at,
       )
       const isLost = facts.lostDisks.some((disk) => disk.machine === machine && disk.at < at)
-      const isElsewhere = was !== undefined && was.config.dataDir !== config.dataDir
-      if (!isElsewhere || isLost || config.onDisk !== '' || was.id === '') return []
+      const hasDataDirChanged = was !== undefined && was.config.dataDir !== config.dataDir
+      if (!hasDataDirChanged || isLost || config.storedMemberId !== '' || was.id === '') return []
       const { dataDir } = was.config
       return [
         {
@@ -21,12 +25,12 @@ export const otherDirectory: DiagnosisRule = {
           machine,
           at,
           seq,
-          sentence: `${machine} was started with the data directory ${config.dataDir}, and its log lies in ${dataDir}: it takes itself for a new member.`,
-          remedyParams: [dataDir],
-          remedy: `Start it with --data-dir=${dataDir}. Without that flag the directory follows the name.`,
-          explains: on(symptoms, machine),
+          causeText: `${machine} was started with the data directory ${config.dataDir}, but its WAL is in ${dataDir}, so it behaves like a new member.`,
+          fixParams: [dataDir],
+          fixText: `Start it with --data-dir=${dataDir}. Without that flag, the directory is derived from the member name.`,
+          explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [inTurn([[startAgain(start, { 'data-dir': dataDir })]])],
+          fixes: [fixFromSequence([[startEtcdAgain(start, { 'data-dir': dataDir })]])],
         },
       ]
     }),

@@ -1,72 +1,78 @@
 import type { System } from '../../../../sim/host/system.ts'
-import { refuseLogin } from '../../../auth/store.ts'
-import type { OperationKind, Operations } from '../../apply/v3/internal-raft-request.ts'
-import { say } from '../../logger.ts'
-import type { Call } from '../../raft/continuation.ts'
+import { checkPassword } from '../../../auth/store.ts'
+import type { V3OperationKind, V3OperationRequests } from '../../apply/v3/internal-raft-request.ts'
+import { logLine } from '../../logger.ts'
+import type { V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
-import type { Handlers } from './handler.ts'
-import { propose, whenReadable } from './propose.ts'
-import { fail } from './reply.ts'
+import type { RpcHandlers } from './handler.ts'
+import { proposeForCall, startLinearizableRead } from './propose.ts'
+import { failCall } from './reply.ts'
 
-/** Letters of a token. Source: etcd v3.4.23, auth/simple_token.go. */
+/** Alphabet of simple tokens. Source: etcd v3.4.23, auth/simple_token.go. */
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
-const TOKEN_LETTERS = 16
+const TOKEN_PREFIX_LENGTH = 16
 
-function drawPrefix(system: System): string {
+function randomTokenPrefix(system: System): string {
   let prefix = ''
-  while (prefix.length < TOKEN_LETTERS) {
-    prefix += LETTERS.charAt(system.draw('auth-token', 0, LETTERS.length - 1))
+  while (prefix.length < TOKEN_PREFIX_LENGTH) {
+    prefix += LETTERS.charAt(system.randomInt('auth-token', 0, LETTERS.length - 1))
   }
   return prefix
 }
 
-/** Looks at a password; whoever knows it gets a token. Source: etcdserver/v3_server.go, Authenticate. */
-export function logIn(
+/**
+ * Checks the password and, if it is correct, proposes the entry that issues a token. Source:
+ * etcdserver/v3_server.go, Authenticate.
+ */
+export function authenticate(
   server: ApiMember,
-  call: Call,
-  request: Operations['user-change-password'],
+  call: V3Call,
+  request: V3OperationRequests['user-change-password'],
   system: System,
 ): void {
-  const refused = refuseLogin(server.backend.users, request)
-  if (refused !== undefined) {
-    if (refused !== 'auth-not-enabled') {
-      const what = `invalid authentication request to user ${request.name} was issued`
-      say(system, 'E', 'etcdserver', what)
+  const error = checkPassword(server.backend.users, request)
+  if (error !== undefined) {
+    if (error !== 'auth-not-enabled') {
+      const message = `invalid authentication request to user ${request.name} was issued`
+      logLine(system, 'E', 'etcdserver', message)
     }
-    fail(server, call, refused, system)
+    failCall(server, call, error, system)
     return
   }
   const operation = {
     kind: 'authenticate',
-    // The password has done its duty: it does not enter the log.
-    request: { name: request.name, password: '', prefix: drawPrefix(system) },
+    // The password is already verified and must not be written to the log.
+    request: { name: request.name, password: '', prefix: randomTokenPrefix(system) },
   } as const
-  propose(server, { call, operation }, system)
+  proposeForCall(server, { call, operation }, system)
 }
 
-/** Users and roles live in the log: reading them takes an entry, too. */
-const logged =
-  <K extends OperationKind>(kind: K) =>
-  (server: ApiMember, call: Call, request: Operations[K], system: System): void =>
-    propose(server, { call, operation: { kind, request } as never }, system)
+/**
+ * Creates a handler that proposes the request. Even reads of users and roles go through the Raft
+ * log.
+ */
+const viaRaft =
+  <K extends V3OperationKind>(kind: K) =>
+  (server: ApiMember, call: V3Call, request: V3OperationRequests[K], system: System): void =>
+    proposeForCall(server, { call, operation: { kind, request } as never }, system)
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/auth.go; etcdserver/v3_server.go, Authenticate. */
-export const USER_HANDLERS: Handlers<'etcdserverpb.Auth/'> = {
+export const AUTH_HANDLERS: RpcHandlers<'etcdserverpb.Auth/'> = {
   'etcdserverpb.Auth/Authenticate': (server, call, request, system) =>
-    whenReadable(server, call, { kind: 'log-in', call, request }, system),
-  'etcdserverpb.Auth/AuthEnable': logged('auth-enable'),
-  'etcdserverpb.Auth/AuthDisable': logged('auth-disable'),
-  'etcdserverpb.Auth/UserAdd': logged('user-add'),
-  'etcdserverpb.Auth/UserGet': logged('user-get'),
-  'etcdserverpb.Auth/UserList': logged('user-list'),
-  'etcdserverpb.Auth/UserDelete': logged('user-delete'),
-  'etcdserverpb.Auth/UserChangePassword': logged('user-change-password'),
-  'etcdserverpb.Auth/UserGrantRole': logged('user-grant-role'),
-  'etcdserverpb.Auth/UserRevokeRole': logged('user-revoke-role'),
-  'etcdserverpb.Auth/RoleAdd': logged('role-add'),
-  'etcdserverpb.Auth/RoleGet': logged('role-get'),
-  'etcdserverpb.Auth/RoleList': logged('role-list'),
-  'etcdserverpb.Auth/RoleDelete': logged('role-delete'),
-  'etcdserverpb.Auth/RoleGrantPermission': logged('role-grant-permission'),
-  'etcdserverpb.Auth/RoleRevokePermission': logged('role-revoke-permission'),
+    startLinearizableRead(server, call, { kind: 'authenticate', call, request }, system),
+  'etcdserverpb.Auth/AuthEnable': viaRaft('auth-enable'),
+  'etcdserverpb.Auth/AuthDisable': viaRaft('auth-disable'),
+  'etcdserverpb.Auth/UserAdd': viaRaft('user-add'),
+  'etcdserverpb.Auth/UserGet': viaRaft('user-get'),
+  'etcdserverpb.Auth/UserList': viaRaft('user-list'),
+  'etcdserverpb.Auth/UserDelete': viaRaft('user-delete'),
+  'etcdserverpb.Auth/UserChangePassword': viaRaft('user-change-password'),
+  'etcdserverpb.Auth/UserGrantRole': viaRaft('user-grant-role'),
+  'etcdserverpb.Auth/UserRevokeRole': viaRaft('user-revoke-role'),
+  'etcdserverpb.Auth/RoleAdd': viaRaft('role-add'),
+  'etcdserverpb.Auth/RoleGet': viaRaft('role-get'),
+  'etcdserverpb.Auth/RoleList': viaRaft('role-list'),
+  'etcdserverpb.Auth/RoleDelete': viaRaft('role-delete'),
+  'etcdserverpb.Auth/RoleGrantPermission': viaRaft('role-grant-permission'),
+  'etcdserverpb.Auth/RoleRevokePermission': viaRaft('role-revoke-permission'),
 }

@@ -1,102 +1,106 @@
-import { goDuration } from '../../../../base/go/duration.ts'
+import { formatGoDuration } from '../../../../base/go/duration.ts'
 import { type Micros, minutes } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import { NOBODY } from '../../../auth/permission.ts'
-import { say } from '../../logger.ts'
-import type { AutomaticCompaction } from '../../options/v3-config.ts'
-import type { Outcome } from '../../raft/pending-requests.ts'
-import { proposeOperation } from '../../raft/propose.ts'
+import { ANONYMOUS } from '../../../auth/permission.ts'
+import { logLine } from '../../logger.ts'
+import type { AutoCompaction } from '../../options/v3-config.ts'
+import type { RequestOutcome } from '../../raft/pending-requests.ts'
+import { proposeV3Request } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
 
-/** The timer of the next look whether the history is to be compacted. */
+/** Timer that checks whether an auto-compaction is due. */
 export const COMPACTOR_TIMER = 'compactor'
 
-const MAX_US = minutes(60)
-const REVISION_ROUND_US = minutes(5)
-/** Revisions are noted so often within the span that is kept. */
-const NOTES = 10
+const MAX_PERIOD_US = minutes(60)
+const REVISION_INTERVAL_US = minutes(5)
+/** Number of revision samples per retention period. */
+const SAMPLES_PER_PERIOD = 10
 
-function roundOf(compaction: AutomaticCompaction): Micros {
-  if (compaction.kind === 'revision') return REVISION_ROUND_US
-  return Math.floor(Math.min(compaction.keptUs, MAX_US) / NOTES)
+function checkInterval(compaction: AutoCompaction): Micros {
+  if (compaction.kind === 'revision') return REVISION_INTERVAL_US
+  return Math.floor(Math.min(compaction.retentionUs, MAX_PERIOD_US) / SAMPLES_PER_PERIOD)
 }
 
-/** Begins to look after the history, if flags want it. */
+/** Starts auto-compaction, if it is configured. */
 export function startCompactor(server: ApiMember, system: System): void {
   const { compaction } = server.config.v3
   if (compaction === null) return
-  if (compaction.kind === 'periodic') noteRevision(server, compaction.keptUs)
-  system.setTimer(COMPACTOR_TIMER, 0, roundOf(compaction))
+  if (compaction.kind === 'periodic') sampleRevision(server, compaction.retentionUs)
+  system.setTimer(COMPACTOR_TIMER, 0, checkInterval(compaction))
 }
 
-function noteRevision({ calls, backend }: ApiMember, keptUs: Micros): void {
-  const most = Math.floor(keptUs / roundOf({ kind: 'periodic', keptUs })) + 1
+function sampleRevision({ calls, backend }: ApiMember, retentionUs: Micros): void {
+  const maxSamples = Math.floor(retentionUs / checkInterval({ kind: 'periodic', retentionUs })) + 1
   const { compactor } = calls
-  compactor.revisions = [...compactor.revisions, backend.keys.revision].slice(-most)
+  compactor.revisions = [...compactor.revisions, backend.keys.revision].slice(-maxSamples)
 }
 
 /**
- * Compacts if this member leads and it is time.
- *
+ * Proposes a compaction if this member is the leader and one is due.
  * Source: etcd v3.4.23, etcdserver/api/v3compactor, periodic.go and revision.go.
  */
 export function onCompactorTimer(server: ApiMember, system: System): void {
   const { compaction } = server.config.v3
   if (compaction === null) return
-  if (server.leadership.isOwn) {
+  if (server.leadership.isLeader) {
     const revision = dueRevision(server, compaction, system)
     if (revision !== undefined) compact(server, compaction, revision, system)
   }
-  if (compaction.kind === 'periodic') noteRevision(server, compaction.keptUs)
-  system.setTimer(COMPACTOR_TIMER, 0, roundOf(compaction))
+  if (compaction.kind === 'periodic') sampleRevision(server, compaction.retentionUs)
+  system.setTimer(COMPACTOR_TIMER, 0, checkInterval(compaction))
 }
 
 function dueRevision(
   { calls, backend }: ApiMember,
-  compaction: AutomaticCompaction,
+  compaction: AutoCompaction,
   system: System,
 ): number | undefined {
   const { compactor } = calls
   if (compaction.kind === 'revision') {
-    const revision = backend.keys.revision - compaction.kept
-    return revision > 0 && revision !== compactor.done ? revision : undefined
+    const revision = backend.keys.revision - compaction.retainedRevisions
+    return revision > 0 && revision !== compactor.lastRevision ? revision : undefined
   }
-  const { keptUs } = compaction
-  const pauseUs = compactor.isFirst ? keptUs : Math.min(keptUs, MAX_US)
-  return system.monotonic() - compactor.lastUs < pauseUs ? undefined : compactor.revisions[0]
+  const { retentionUs } = compaction
+  const intervalUs = compactor.isFirst ? retentionUs : Math.min(retentionUs, MAX_PERIOD_US)
+  return system.monotonic() - compactor.lastUs < intervalUs ? undefined : compactor.revisions[0]
 }
 
-const retentionOf = (compaction: AutomaticCompaction): string =>
-  compaction.kind === 'revision' ? String(compaction.kept) : goDuration(compaction.keptUs)
+const retentionOf = (compaction: AutoCompaction): string =>
+  compaction.kind === 'revision'
+    ? String(compaction.retainedRevisions)
+    : formatGoDuration(compaction.retentionUs)
 
 function compact(
   server: ApiMember,
-  compaction: AutomaticCompaction,
+  compaction: AutoCompaction,
   revision: number,
   system: System,
 ): void {
   server.calls.compactor.isFirst = false
-  const what = `Starting auto-compaction at revision ${revision}`
-  say(system, 'N', 'compactor', `${what} (retention: ${retentionOf(compaction)})`)
+  const message = `Starting auto-compaction at revision ${revision}`
+  logLine(system, 'N', 'compactor', `${message} (retention: ${retentionOf(compaction)})`)
   const operation = { kind: 'compaction', request: { revision, physical: false } } as const
-  const purpose = { kind: 'v3', task: { kind: 'compact', revision } } as const
-  const waiting = { exchange: 0, purpose, startedUs: system.monotonic() }
-  proposeOperation(server, { asker: NOBODY, operation }, waiting, system)
+  const context = { kind: 'v3', task: { kind: 'compact', revision } } as const
+  const pending = { exchange: 0, context, startedUs: system.monotonic() }
+  proposeV3Request(server, { authInfo: ANONYMOUS, operation }, pending, system)
 }
 
-/** The compaction is done, or has failed; that all is compacted already is as good as done. */
-export function noteCompacted(
+/**
+ * Records and logs the result of an auto-compaction. An "already compacted" error counts as
+ * success.
+ */
+export function finishAutoCompaction(
   { calls }: ApiMember,
   revision: number,
-  outcome: Outcome,
+  outcome: RequestOutcome,
   system: System,
 ): void {
-  const refused = outcome.kind === 'v3' && 'refused' in outcome.result ? outcome.result.refused : ''
-  if (outcome.kind !== 'v3' || (refused !== '' && refused !== 'compacted')) {
-    say(system, 'N', 'compactor', `Failed auto-compaction at revision ${revision} (${refused})`)
+  const error = outcome.kind === 'v3' && 'error' in outcome.result ? outcome.result.error : ''
+  if (outcome.kind !== 'v3' || (error !== '' && error !== 'compacted')) {
+    logLine(system, 'N', 'compactor', `Failed auto-compaction at revision ${revision} (${error})`)
     return
   }
   calls.compactor.lastUs = system.monotonic()
-  calls.compactor.done = revision
-  say(system, 'N', 'compactor', `Finished auto-compaction at revision ${revision}`)
+  calls.compactor.lastRevision = revision
+  logLine(system, 'N', 'compactor', `Finished auto-compaction at revision ${revision}`)
 }

@@ -1,83 +1,86 @@
 import type { System } from '../../../../sim/host/system.ts'
-import type { Failure } from '../../../api/errors.ts'
-import { written } from '../../../api/typed-message.ts'
-import { CHANGE_REFUSALS } from '../../apply/membership.ts'
-import type { Call, Task, TaskKind } from '../../raft/continuation.ts'
-import type { Outcome } from '../../raft/pending-requests.ts'
+import type { RpcStatus } from '../../../api/errors.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
+import { MEMBER_CHANGE_ERRORS } from '../../apply/membership.ts'
+import type { Continuation, ContinuationKind, V3Call } from '../../raft/continuation.ts'
+import type { RequestOutcome } from '../../raft/pending-requests.ts'
 import type { ApiMember } from '../state.ts'
-import { logIn } from './auth.ts'
-import { noteCompacted } from './compactor.ts'
-import { compareHashes } from './corruption.ts'
-import { observe, speak } from './election.ts'
-import { answerRenewal } from './forward-to-leader.ts'
-import { answer, readNow, readTransactionNow } from './kv.ts'
-import { sayNotEnded } from './lease-expiry.ts'
+import { authenticate } from './auth.ts'
+import { finishAutoCompaction } from './compactor.ts'
+import { finishPeriodicCheck } from './corruption.ts'
+import { observeElection, proposeLeaderUpdate } from './election.ts'
+import { sendKeepAliveResponse } from './forward-to-leader.ts'
+import { rangeLocally, readTxnLocally, sendRpcResult } from './kv.ts'
+import { logRevokeFailure } from './lease-expiry.ts'
 import {
-  awaitTurn,
-  enter,
-  hasSucceeded,
-  look,
-  oldestUnder,
-  revisionOf,
-  takePlace,
+  awaitCandidateTurn,
+  checkCandidateTurn,
+  createCandidateKey,
+  findPrefixOwner,
+  onCandidateKeyCreated,
+  responseRevision,
+  txnSucceeded,
 } from './mutex.ts'
-import { changeFailure, memberMessage, membersMessage } from './promotion.ts'
-import { endStream, fail, reply } from './reply.ts'
-import { saySlowRead } from './slow-read.ts'
+import { toMemberMessage, toMemberMessages, toMembershipRpcStatus } from './promotion.ts'
+import { closeRpcStream, failCall, sendRpcResponse } from './reply.ts'
+import { warnIfSlowRead } from './slow-read.ts'
 
-type Doing<K extends TaskKind> = (
+type ContinuationHandler<K extends ContinuationKind> = (
   server: ApiMember,
-  task: Task<K>,
-  outcome: Outcome,
+  task: Continuation<K>,
+  outcome: RequestOutcome,
   system: System,
 ) => void
 
-/** Why a request has come to nothing; undefined when it has not. */
-function failureIn(outcome: Outcome): Failure | undefined {
+/** Returns the gRPC error for a timeout or leader change, and undefined for any other outcome. */
+function toRpcStatus(outcome: RequestOutcome): RpcStatus | undefined {
   if (outcome.kind === 'leader-changed') return { code: 14, text: 'etcdserver: leader changed' }
   if (outcome.kind !== 'timed-out') return undefined
   const { cause } = outcome
   return { code: cause.startsWith('etcdserver: ') ? 14 : 2, text: cause }
 }
 
-/** Serves a read; the journal tells of a slow one. */
+/** Serves a linearizable read after its ReadIndex completes, and logs it if it was slow. */
 function serveRead(
   server: ApiMember,
-  task: Task<'range'> | Task<'read-transaction'>,
-  outcome: Outcome,
+  task: Continuation<'range'> | Continuation<'read-transaction'>,
+  outcome: RequestOutcome,
   system: System,
 ): void {
   const { call } = task
-  const failure = failureIn(outcome)
+  const failure = toRpcStatus(outcome)
   if (failure !== undefined) {
-    saySlowRead(task, failure.text, system)
-    fail(server, call, failure, system)
+    warnIfSlowRead(task, failure.text, system)
+    failCall(server, call, failure, system)
     return
   }
   const result =
     task.kind === 'range'
-      ? readNow(server, call, task.request, system)
-      : readTransactionNow(server, call, task.request, system)
-  saySlowRead(task, result, system)
-  answer(server, call, result, system)
+      ? rangeLocally(server, call, task.request, system)
+      : readTxnLocally(server, call, task.request, system)
+  warnIfSlowRead(task, result, system)
+  sendRpcResult(server, call, result, system)
 }
 
-/** Goes on only when the read may be served. */
-const whenServed =
-  <K extends TaskKind>(act: Doing<K>, callOf: (task: Task<K>) => Call): Doing<K> =>
+/** Wraps a continuation so that it runs only if the ReadIndex succeeded. */
+const afterReadIndex =
+  <K extends ContinuationKind>(
+    handler: ContinuationHandler<K>,
+    callOf: (task: Continuation<K>) => V3Call,
+  ): ContinuationHandler<K> =>
   (server, task, outcome, system) => {
-    if (failureIn(outcome) === undefined) act(server, task, outcome, system)
-    else giveUp(server, callOf(task), outcome, system)
+    if (toRpcStatus(outcome) === undefined) handler(server, task, outcome, system)
+    else failLockOrElection(server, callOf(task), outcome, system)
   }
 
-/** What goes on when an entry is applied or a read may be served. */
-const TASKS: { readonly [K in TaskKind]: Doing<K> } = {
-  answer: (server, { call }, outcome, system) => {
-    const failure = failureIn(outcome)
-    if (failure !== undefined) fail(server, call, failure, system)
-    else if (outcome.kind === 'v3') answer(server, call, outcome.result, system)
+/** The continuations, by kind. Each runs when its entry is applied or its ReadIndex completes. */
+const CONTINUATIONS: { readonly [K in ContinuationKind]: ContinuationHandler<K> } = {
+  respond: (server, { call }, outcome, system) => {
+    const failure = toRpcStatus(outcome)
+    if (failure !== undefined) failCall(server, call, failure, system)
+    else if (outcome.kind === 'v3') sendRpcResult(server, call, outcome.result, system)
   },
-  'refuse-write': (server, { call }, _, system) => fail(server, call, 'no-space', system),
+  'reject-write': (server, { call }, _, system) => failCall(server, call, 'no-space', system),
   panic: (server, _, __, system) => {
     const text = 'panic: runtime error: invalid memory address or nil pointer dereference'
     system.log(text)
@@ -86,107 +89,118 @@ const TASKS: { readonly [K in TaskKind]: Doing<K> } = {
   },
   range: serveRead,
   'read-transaction': serveRead,
-  'log-in': (server, { call, request }, outcome, system) => {
-    const failure = failureIn(outcome)
-    if (failure === undefined) logIn(server, call, request, system)
-    else fail(server, call, failure, system)
+  authenticate: (server, { call, request }, outcome, system) => {
+    const failure = toRpcStatus(outcome)
+    if (failure === undefined) authenticate(server, call, request, system)
+    else failCall(server, call, failure, system)
   },
   'change-members': (server, { call, added }, outcome, system) => {
     const failure =
-      outcome.kind === 'refused'
-        ? changeFailure(CHANGE_REFUSALS[outcome.reason])
-        : failureIn(outcome)
+      outcome.kind === 'rejected'
+        ? toMembershipRpcStatus(MEMBER_CHANGE_ERRORS[outcome.reason])
+        : toRpcStatus(outcome)
     if (failure !== undefined) {
-      fail(server, call, failure, system)
+      failCall(server, call, failure, system)
       return
     }
-    const members = membersMessage(server)
-    const answered =
+    const members = toMemberMessages(server)
+    const response =
       added === undefined
-        ? written('MembersResponse', { header: {}, members })
-        : written('MemberAddResponse', { header: {}, member: memberMessage(added), members })
-    reply(server, call, answered, system)
+        ? typedMessage('MembersResponse', { header: {}, members })
+        : typedMessage('MemberAddResponse', { header: {}, member: toMemberMessage(added), members })
+    sendRpcResponse(server, call, response, system)
   },
-  'end-lease': (server, { id }, outcome, system) => {
-    server.calls.ending.delete(id)
-    const failure = failureIn(outcome)
-    if (failure !== undefined) sayNotEnded(id, failure.text, system)
+  'revoke-expired-lease': (server, { id }, outcome, system) => {
+    server.calls.revoking.delete(id)
+    const failure = toRpcStatus(outcome)
+    if (failure !== undefined) logRevokeFailure(id, failure.text, system)
     const { revision } = server.backend.keys
-    // Who asked for more time too late learns that the lease is gone.
+    // Keep-alives that arrived after the lease expired now get TTL 0.
     for (const [exchange, { renewals }] of server.calls.streams) {
       if (failure === undefined && renewals[0] === id) {
-        answerRenewal(server, exchange, { id, ttl: 0, revision }, system)
+        sendKeepAliveResponse(server, exchange, { id, ttl: 0, revision }, system)
       }
     }
   },
   'compare-hashes': (server, _, outcome, system) =>
-    compareHashes(server, failureIn(outcome) === undefined, system),
+    finishPeriodicCheck(server, toRpcStatus(outcome) === undefined, system),
   compact: (server, { revision }, outcome, system) =>
-    noteCompacted(server, revision, outcome, system),
+    finishAutoCompaction(server, revision, outcome, system),
   'begin-candidacy': (server, { candidate }, outcome, system) => {
-    if (outcome.kind === 'v3' && !('refused' in outcome.result)) enter(server, candidate, system)
-    else giveUp(server, candidate.call, outcome, system)
+    if (outcome.kind === 'v3' && !('error' in outcome.result))
+      createCandidateKey(server, candidate, system)
+    else failLockOrElection(server, candidate.call, outcome, system)
   },
   'enter-candidacy': (server, { candidate }, outcome, system) => {
-    if (outcome.kind === 'v3' && !('refused' in outcome.result)) {
-      takePlace(server, candidate, outcome.result, system)
-    } else giveUp(server, candidate.call, outcome, system)
+    if (outcome.kind === 'v3' && !('error' in outcome.result)) {
+      onCandidateKeyCreated(server, candidate, outcome.result, system)
+    } else failLockOrElection(server, candidate.call, outcome, system)
   },
   'change-value': (server, { candidate }, outcome, system) => {
-    if (outcome.kind === 'v3' && !('refused' in outcome.result)) {
-      if (hasSucceeded(outcome.result)) awaitTurn(server, candidate, system)
-      else fail(server, candidate.call, 'election-not-leader', system)
-    } else giveUp(server, candidate.call, outcome, system)
+    if (outcome.kind === 'v3' && !('error' in outcome.result)) {
+      if (txnSucceeded(outcome.result)) awaitCandidateTurn(server, candidate, system)
+      else failCall(server, candidate.call, 'election-not-leader', system)
+    } else failLockOrElection(server, candidate.call, outcome, system)
   },
-  'await-turn': whenServed(
-    (server, { candidate }, _, system) => look(server, candidate, system),
+  'await-turn': afterReadIndex(
+    (server, { candidate }, _, system) => checkCandidateTurn(server, candidate, system),
     ({ candidate }) => candidate.call,
   ),
-  speak: (server, { call, speech }, outcome, system) => {
-    if (outcome.kind === 'v3' && !('refused' in outcome.result)) speak(server, call, speech, system)
-    else giveUp(server, call, outcome, system)
+  'update-leader-key': (server, { call, update }, outcome, system) => {
+    if (outcome.kind === 'v3' && !('error' in outcome.result))
+      proposeLeaderUpdate(server, call, update, system)
+    else failLockOrElection(server, call, outcome, system)
   },
-  'speak-as-leader': (server, { call, isStrict }, outcome, system) => {
-    if (outcome.kind !== 'v3' || 'refused' in outcome.result) giveUp(server, call, outcome, system)
-    else if (isStrict && !hasSucceeded(outcome.result)) {
-      fail(server, call, 'election-not-leader', system)
+  'leader-key-txn': (server, { call, isStrict }, outcome, system) => {
+    if (outcome.kind !== 'v3' || 'error' in outcome.result)
+      failLockOrElection(server, call, outcome, system)
+    else if (isStrict && !txnSucceeded(outcome.result)) {
+      failCall(server, call, 'election-not-leader', system)
     } else {
-      const header = { revision: revisionOf(outcome.result) }
-      reply(server, call, written('HeaderResponse', { header }), system)
+      const header = { revision: responseRevision(outcome.result) }
+      sendRpcResponse(server, call, typedMessage('HeaderResponse', { header }), system)
     }
   },
-  'find-leader': whenServed(
+  'find-leader': afterReadIndex(
     (server, { call, prefix }, _, system) => {
-      const kv = oldestUnder(server, call, prefix, system)
+      const kv = findPrefixOwner(server, call, prefix, system)
       const header = { revision: server.backend.keys.revision }
-      if (kv === undefined) fail(server, call, 'election-no-leader', system)
-      else if ('refused' in kv) fail(server, call, kv.refused, system)
-      else reply(server, call, written('LeaderResponse', { header, kv }), system)
+      if (kv === undefined) failCall(server, call, 'election-no-leader', system)
+      else if ('error' in kv) failCall(server, call, kv.error, system)
+      else sendRpcResponse(server, call, typedMessage('LeaderResponse', { header, kv }), system)
     },
     ({ call }) => call,
   ),
   observe: (server, { call, prefix }, outcome, system) => {
-    // Who cannot find out who leads hears nothing more, not even why.
-    if (failureIn(outcome) === undefined) observe(server, call, prefix, system)
-    else endStream(server, call, system)
+    // If the leader lookup fails, the Observe stream closes without an error.
+    if (toRpcStatus(outcome) === undefined) observeElection(server, call, prefix, system)
+    else closeRpcStream(server, call, system)
   },
 }
 
-/** What locks and elections ask they ask as clients do: the code is lost on the way. */
-function giveUp(server: ApiMember, call: Call, outcome: Outcome, system: System): void {
-  const failure = failureIn(outcome)
-  if (failure !== undefined) fail(server, call, { ...failure, code: 2 }, system)
-  else if (outcome.kind === 'v3' && 'refused' in outcome.result) {
-    fail(server, call, outcome.result.refused, system)
+/**
+ * Fails a lock or election call. These services use an in-process client, so the gRPC code becomes
+ * Unknown.
+ */
+function failLockOrElection(
+  server: ApiMember,
+  call: V3Call,
+  outcome: RequestOutcome,
+  system: System,
+): void {
+  const failure = toRpcStatus(outcome)
+  if (failure !== undefined) failCall(server, call, { ...failure, code: 2 }, system)
+  else if (outcome.kind === 'v3' && 'error' in outcome.result) {
+    failCall(server, call, outcome.result.error, system)
   }
 }
 
-/** Generic, so that the compiler sees that task and deed belong together. */
-export function goOn<K extends TaskKind>(
+/** Runs a continuation. Generic so that the compiler can match each kind to its handler. */
+export function runContinuation<K extends ContinuationKind>(
   server: ApiMember,
-  task: Task<K>,
-  outcome: Outcome,
+  task: Continuation<K>,
+  outcome: RequestOutcome,
   system: System,
 ): void {
-  TASKS[task.kind](server, task, outcome, system)
+  CONTINUATIONS[task.kind](server, task, outcome, system)
 }

@@ -1,239 +1,282 @@
-import { goDuration } from '../../../../base/go/duration.ts'
+import { formatGoDuration } from '../../../../base/go/duration.ts'
 import { NEVER } from '../../../../base/time.ts'
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { HttpRequest } from '../../../../sim/network/http.ts'
 import { hashKeys, type KeyHash } from '../../../mvcc/key-hash.ts'
-import { isRefused } from '../../../mvcc/response.ts'
+import { isRejected } from '../../../mvcc/response.ts'
 import { ALARM_TYPE } from '../../apply/v3/backend.ts'
-import { say } from '../../logger.ts'
+import { logLine } from '../../logger.ts'
 import { type Member, sortedMembers } from '../../member.ts'
-import { awaitReadable, requestLimitUs } from '../../raft/propose.ts'
-import { requestFailure } from '../../transport/failure.ts'
-import { askMember } from '../../transport/request.ts'
-import { clusterHeader } from '../cluster.ts'
-import { type Answer, json, methodNotAllowed, type Recipient, sendAnswer } from '../responses.ts'
+import { awaitLinearizableRead, requestTimeoutUs } from '../../raft/propose.ts'
+import { formatRequestFailure } from '../../transport/failure.ts'
+import { sendPeerRequest } from '../../transport/request.ts'
+import { clusterIdHeader } from '../cluster.ts'
+import {
+  type ApiResponse,
+  jsonResponse,
+  methodNotAllowed,
+  type ResponseRecipient,
+  sendResponse,
+} from '../responses.ts'
 import type { ApiMember } from '../state.ts'
-import { proposeAlone } from './propose.ts'
-import type { Comparison, HashedKeys } from './state.ts'
+import { proposeInternal } from './propose.ts'
+import type { CorruptionCheck, RevisionHash } from './state.ts'
 
-// Members compare the hashes of their keys. Source: etcd v3.4.23, etcdserver/corrupt.go; recorded with a database
-// in which a value was changed by hand.
+// Corruption checks: members compare their KV hashes, at startup and periodically.
+// Source: etcd v3.4.23, etcdserver/corrupt.go; recorded with a database in which one value was
+// edited by hand.
 
-/** The timer of the leader's next comparison. */
+/** Timer for the leader's periodic corruption check. */
 export const CORRUPTION_TIMER = 'corruption-check'
 
-/** Where members ask each other for hashes. */
-export const HASH_PATH = '/members/hashkv'
+/** Peer endpoint that returns a member's KV hash. */
+export const HASH_KV_PATH = '/members/hashkv'
 
-function ownKeys({ backend: { keys } }: ApiMember): HashedKeys {
+function localHash({ backend: { keys } }: ApiMember): RevisionHash {
   const found = hashKeys(keys, 0)
   const { revision, compacted: compactRevision } = keys
-  return isRefused(found) ? { hash: 0, compactRevision, revision } : { ...found, revision }
+  return isRejected(found) ? { hash: 0, compactRevision, revision } : { ...found, revision }
 }
 
-/** Begins to compare now and then, if a flag wants it. Source: monitorKVHash. */
-export function startComparing(server: ApiMember, system: System): void {
+/** Starts the periodic corruption check, if it is configured. Source: monitorKVHash. */
+export function startCorruptionMonitor(server: ApiMember, system: System): void {
   const { corruptCheckUs } = server.config.v3
   if (corruptCheckUs <= 0) return
-  const what = `enabled corruption checking with ${goDuration(corruptCheckUs)} interval`
-  say(system, 'I', 'etcdserver', what)
+  const message = `enabled corruption checking with ${formatGoDuration(corruptCheckUs)} interval`
+  logLine(system, 'I', 'etcdserver', message)
   system.setTimer(CORRUPTION_TIMER, 0, corruptCheckUs)
 }
 
 /**
- * Compares a member that starts again with the others, if a flag wants it. It knows them from a snapshot of its log
- * only: without one it finds that all is well.
- *
- * Departure: it serves meanwhile.
- *
+ * Runs the initial corruption check of a restarting member. The peers are known only from a Raft
+ * snapshot, so without one the check trivially passes.
+ * Departure: the member serves requests during the check.
  * Source: CheckInitialHashKV; embed/etcd.go, StartEtcd.
  */
-export function compareAtStart(server: ApiMember, known: readonly Member[], system: System): void {
-  const limit = goDuration(requestLimitUs(server))
-  const what = `starting initial corruption check with timeout ${limit}...`
-  say(system, 'I', 'etcdserver', `${server.id} ${what}`)
-  beginComparison(server, true, known, system)
+export function startInitialCorruptionCheck(
+  server: ApiMember,
+  peers: readonly Member[],
+  system: System,
+): void {
+  const timeout = formatGoDuration(requestTimeoutUs(server))
+  const message = `starting initial corruption check with timeout ${timeout}...`
+  logLine(system, 'I', 'etcdserver', `${server.id} ${message}`)
+  startCheck(server, true, peers, system)
 }
 
-/** The leader compares; the others wait for their turn. */
+/** Starts a check on the leader. Other members only reschedule the timer. */
 export function onCorruptionTimer(server: ApiMember, system: System): void {
-  if (server.raft.leader !== server.raft.id) rest(server, system)
-  else beginComparison(server, false, [...server.membership.members.values()], system)
+  if (server.raft.leader !== server.raft.id) scheduleNextCheck(server, system)
+  else startCheck(server, false, [...server.membership.members.values()], system)
 }
 
-function rest({ calls, config }: ApiMember, system: System): void {
-  calls.comparison = null
+function scheduleNextCheck({ calls, config }: ApiMember, system: System): void {
+  calls.corruptionCheck = null
   const { corruptCheckUs } = config.v3
   if (corruptCheckUs > 0) system.setTimer(CORRUPTION_TIMER, 0, corruptCheckUs)
 }
 
-function beginComparison(
+function startCheck(
   server: ApiMember,
   isAtStart: boolean,
   members: readonly Member[],
   system: System,
 ): void {
   const left = sortedMembers(members).filter(({ id }) => id !== server.id)
-  askNext(
+  requestNextHash(
     server,
-    { isAtStart, own: ownKeys(server), asked: null, exchange: 0, left, found: [] },
+    {
+      isInitial: isAtStart,
+      local: localHash(server),
+      current: null,
+      exchange: 0,
+      remaining: left,
+      peerHashes: [],
+    },
     system,
   )
 }
 
-function askNext(server: ApiMember, comparison: Comparison, system: System): void {
-  const [member, ...left] = comparison.left
+function requestNextHash(server: ApiMember, check: CorruptionCheck, system: System): void {
+  const [member, ...left] = check.remaining
   if (member !== undefined) {
-    ask(server, { ...comparison, left }, { member, position: 0 }, system)
+    requestHash(server, { ...check, remaining: left }, { member, position: 0 }, system)
     return
   }
-  server.calls.comparison = { ...comparison, asked: null, exchange: 0 }
-  if (comparison.isAtStart) judgeStart(server, comparison, system)
+  server.calls.corruptionCheck = { ...check, current: null, exchange: 0 }
+  if (check.isInitial) finishInitialCheck(server, check, system)
   else {
-    const purpose = { kind: 'v3', task: { kind: 'compare-hashes' } } as const
-    awaitReadable(server, { exchange: 0, purpose, startedUs: system.monotonic() }, system)
+    const context = { kind: 'v3', task: { kind: 'compare-hashes' } } as const
+    awaitLinearizableRead(server, { exchange: 0, context, startedUs: system.monotonic() }, system)
   }
 }
 
-function ask(
+function requestHash(
   server: ApiMember,
-  comparison: Comparison,
-  asked: { readonly member: Member; readonly position: number },
+  check: CorruptionCheck,
+  current: { readonly member: Member; readonly position: number },
   system: System,
 ): void {
-  const { revision } = comparison.own
+  const { revision } = check.local
   const body = { kind: 'peer-call', message: { revision } } as const
-  const request = { method: 'GET', path: HASH_PATH, body } as const
-  const limits = { dial: NEVER, header: NEVER, total: requestLimitUs(server) }
-  const exchange = askMember(asked.member.peerUrls[asked.position] ?? '', request, limits, system)
-  server.calls.comparison = { ...comparison, asked, exchange }
+  const request = { method: 'GET', path: HASH_KV_PATH, body } as const
+  const limits = { dial: NEVER, header: NEVER, total: requestTimeoutUs(server) }
+  const exchange = sendPeerRequest(
+    current.member.peerUrls[current.position] ?? '',
+    request,
+    limits,
+    system,
+  )
+  server.calls.corruptionCheck = { ...check, current, exchange }
 }
 
-/** Whether an input is about a hash that was asked for. */
-export function isHashInput({ calls }: ApiMember, input: ProgramInput): boolean {
-  const exchange = calls.comparison?.exchange ?? 0
+/** Whether the input belongs to a pending KV hash request. */
+export function isPeerHashInput({ calls }: ApiMember, input: ProgramInput): boolean {
+  const exchange = calls.corruptionCheck?.exchange ?? 0
   return 'exchange' in input && exchange !== 0 && input.exchange === exchange
 }
 
-/** Takes the hash of another member. Source: getPeerHashKVs. */
-export function takeHashInput(server: ApiMember, input: ProgramInput, system: System): void {
-  const { comparison } = server.calls
-  const asked = comparison?.asked ?? null
-  if (comparison === null || asked === null) return
-  const { member, position } = asked
-  if (input.kind === 'answered' && input.status === 200 && typeof input.body === 'string') {
+/**
+ * Handles a peer's KV hash response. On failure, tries the peer's next URL. Source: getPeerHashKVs.
+ */
+export function handlePeerHashInput(server: ApiMember, input: ProgramInput, system: System): void {
+  const { corruptionCheck: check } = server.calls
+  const current = check?.current ?? null
+  if (check === null || current === null) return
+  const { member, position } = current
+  if (input.kind === 'response' && input.status === 200 && typeof input.body === 'string') {
     const { header, hash, compact_revision: compactRevision } = JSON.parse(input.body)
     const keys = { revision: header.revision, hash, compactRevision }
-    askNext(server, { ...comparison, found: [...comparison.found, { member, keys }] }, system)
-  } else if (input.kind === 'answered' || input.kind === 'failed') {
+    requestNextHash(
+      server,
+      { ...check, peerHashes: [...check.peerHashes, { member, keys }] },
+      system,
+    )
+  } else if (input.kind === 'response' || input.kind === 'failed') {
     const url = member.peerUrls[position] ?? ''
-    const why =
+    const reason =
       input.kind === 'failed'
-        ? requestFailure('GET', `${url}${HASH_PATH}`, input.failure)
+        ? formatRequestFailure('GET', `${url}${HASH_KV_PATH}`, input.failure)
         : 'unknown error'
-    const what = `hash-kv error ${JSON.stringify(why)} on peer "${url}"`
-    say(system, 'W', 'etcdserver', `${server.id} ${what} with revision ${comparison.own.revision}`)
-    if (position + 1 === member.peerUrls.length) askNext(server, comparison, system)
-    else ask(server, comparison, { member, position: position + 1 }, system)
+    const message = `hash-kv error ${JSON.stringify(reason)} on peer "${url}"`
+    logLine(
+      system,
+      'W',
+      'etcdserver',
+      `${server.id} ${message} with revision ${check.local.revision}`,
+    )
+    if (position + 1 === member.peerUrls.length) requestNextHash(server, check, system)
+    else requestHash(server, check, { member, position: position + 1 }, system)
   }
 }
 
 /** Source: CheckInitialHashKV. */
-function judgeStart(server: ApiMember, { own, found }: Comparison, system: System): void {
+function finishInitialCheck(
+  server: ApiMember,
+  { local, peerHashes }: CorruptionCheck,
+  system: System,
+): void {
   const { id } = server
-  let differing = 0
-  for (const { member, keys } of found) {
-    if (keys.hash === own.hash) continue
-    if (keys.compactRevision !== own.compactRevision) {
-      const why = `peer has a different compact revision ${keys.compactRevision}`
-      const what = `${id} cannot check hash of peer(${member.id}): ${why}`
-      say(system, 'W', 'etcdserver', `${what} (revision:${own.revision})`)
+  let mismatchCount = 0
+  for (const { member, keys } of peerHashes) {
+    if (keys.hash === local.hash) continue
+    if (keys.compactRevision !== local.compactRevision) {
+      const reason = `peer has a different compact revision ${keys.compactRevision}`
+      const message = `${id} cannot check hash of peer(${member.id}): ${reason}`
+      logLine(system, 'W', 'etcdserver', `${message} (revision:${local.revision})`)
       continue
     }
-    differing += 1
-    const what = `${id}'s hash ${own.hash} != ${member.id}'s hash ${keys.hash}`
-    const revisions = `revision ${own.revision}, peer revision ${keys.revision}`
-    const where = `(${revisions}, compact revision ${own.compactRevision})`
-    say(system, 'E', 'etcdserver', `${what} ${where}`)
+    mismatchCount += 1
+    const message = `${id}'s hash ${local.hash} != ${member.id}'s hash ${keys.hash}`
+    const revisions = `revision ${local.revision}, peer revision ${keys.revision}`
+    const details = `(${revisions}, compact revision ${local.compactRevision})`
+    logLine(system, 'E', 'etcdserver', `${message} ${details}`)
   }
-  server.calls.comparison = null
-  if (differing > 0) {
-    say(system, 'C', 'etcdmain', `${id} found data inconsistency with peers`)
+  server.calls.corruptionCheck = null
+  if (mismatchCount > 0) {
+    logLine(system, 'C', 'etcdmain', `${id} found data inconsistency with peers`)
     server.driver.isStopped = true
     system.exit(1)
     return
   }
-  const what = 'succeeded on initial corruption checking: no corruption'
-  say(system, 'I', 'etcdserver', `${id} ${what}`)
+  const message = 'succeeded on initial corruption checking: no corruption'
+  logLine(system, 'I', 'etcdserver', `${id} ${message}`)
 }
 
 /**
- * The leader is sure that it leads, and judges: the first member that differs raises the alarm, which names nobody.
- *
+ * Runs after the leader's ReadIndex. Compares the peers' KV hashes and, on any mismatch, raises a
+ * CORRUPT alarm without a member ID.
  * Source: checkHashKV.
  */
-export function compareHashes(server: ApiMember, isServed: boolean, system: System): void {
-  const { comparison } = server.calls
-  if (comparison === null) return
-  if (isServed) judge(server, comparison, system)
-  rest(server, system)
+export function finishPeriodicCheck(
+  server: ApiMember,
+  isLeaderConfirmed: boolean,
+  system: System,
+): void {
+  const { corruptionCheck: check } = server.calls
+  if (check === null) return
+  if (isLeaderConfirmed) comparePeerHashes(server, check, system)
+  scheduleNextCheck(server, system)
 }
 
-function judge(server: ApiMember, { own, found }: Comparison, system: System): void {
-  const now = ownKeys(server)
-  const complaints: string[] = []
-  for (const { member, keys } of found) {
+function comparePeerHashes(
+  server: ApiMember,
+  { local, peerHashes }: CorruptionCheck,
+  system: System,
+): void {
+  const latest = localHash(server)
+  const mismatches: string[] = []
+  for (const { member, keys } of peerHashes) {
     const { revision, compactRevision, hash } = keys
     const by = `from member ${member.id}, expected`
-    if (revision > now.revision) {
-      complaints.push(`revision ${revision} ${by} at most ${now.revision}`)
+    if (revision > latest.revision) {
+      mismatches.push(`revision ${revision} ${by} at most ${latest.revision}`)
     }
-    if (compactRevision > now.compactRevision) {
-      const most = `at most ${now.compactRevision}`
-      complaints.push(`compact revision ${compactRevision} ${by} ${most}`)
+    if (compactRevision > latest.compactRevision) {
+      const bound = `at most ${latest.compactRevision}`
+      mismatches.push(`compact revision ${compactRevision} ${by} ${bound}`)
     }
-    if (compactRevision === own.compactRevision && hash !== own.hash) {
-      complaints.push(`hash ${hash} at revision ${own.revision} ${by} hash ${own.hash}`)
+    if (compactRevision === local.compactRevision && hash !== local.hash) {
+      mismatches.push(`hash ${hash} at revision ${local.revision} ${by} hash ${local.hash}`)
     }
   }
-  for (const complaint of complaints) say(system, 'W', 'etcdserver', complaint)
-  say(system, 'I', 'etcdserver', 'finished peer corruption check')
-  if (complaints.length === 0) return
+  for (const mismatch of mismatches) logLine(system, 'W', 'etcdserver', mismatch)
+  logLine(system, 'I', 'etcdserver', 'finished peer corruption check')
+  if (mismatches.length === 0) return
   const request = { action: 1, memberId: '0', alarm: ALARM_TYPE.CORRUPT }
-  proposeAlone(server, { kind: 'alarm', request }, system)
+  proposeInternal(server, { kind: 'alarm', request }, system)
 }
 
 /**
- * Answers another member, or whoever asks at its port. A revision that cannot be hashed ends the connection without
- * an answer: the handler uses a log that is not there.
- *
+ * Handles a KV hash request on the peer port. If the revision cannot be hashed, the connection is
+ * dropped, because the upstream handler panics on a nil logger.
  * Source: hashKVHandler; measured.
  */
-export function answerHash(
+export function handleHashKvRequest(
   server: ApiMember,
-  recipient: Recipient,
+  recipient: ResponseRecipient,
   { method, body }: Pick<HttpRequest, 'method' | 'body'>,
   system: System,
 ): void {
   if (method !== 'GET') {
-    sendAnswer(system, recipient, methodNotAllowed('GET'))
+    sendResponse(system, recipient, methodNotAllowed('GET'))
     return
   }
-  const revision = revisionIn(body)
+  const revision = parseRevision(body)
   const found = revision === undefined ? undefined : hashKeys(server.backend.keys, revision)
-  if (found === undefined || isRefused(found)) system.drop(recipient.exchange)
-  else sendAnswer(system, recipient, hashAnswer(server, found))
+  if (found === undefined || isRejected(found)) system.drop(recipient.exchange)
+  else sendResponse(system, recipient, hashResponse(server, found))
 }
 
-function hashAnswer(server: ApiMember, { hash, compactRevision }: KeyHash): Answer {
+function hashResponse(server: ApiMember, { hash, compactRevision }: KeyHash): ApiResponse {
   const { revision } = server.backend.keys
   const fields = { header: { revision }, hash, compact_revision: compactRevision }
-  const answer = json(JSON.stringify(fields))
-  return { ...answer, headers: [...answer.headers, clusterHeader(server)] }
+  const response = jsonResponse(JSON.stringify(fields))
+  return { ...response, headers: [...response.headers, clusterIdHeader(server)] }
 }
 
-function revisionIn(body: HttpRequest['body']): number | undefined {
+function parseRevision(body: HttpRequest['body']): number | undefined {
   if (typeof body !== 'string') {
     return (body.message as { readonly revision?: number }).revision ?? 0
   }

@@ -1,125 +1,149 @@
 import type { System } from '../../../../sim/host/system.ts'
 import type { Message } from '../../../api/schema.ts'
-import { written } from '../../../api/typed-message.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
 import type { Change } from '../../../mvcc/event.ts'
-import type { Call, Speech, Task } from '../../raft/continuation.ts'
+import type { Continuation, LeaderKeyUpdate, V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
-import type { Handlers } from './handler.ts'
+import type { RpcHandlers } from './handler.ts'
 import {
-  awaitTurn,
-  beginCandidacy,
-  deletionOf,
-  oldestUnder,
-  putOf,
-  sessionLease,
-  wasCreatedAt,
+  awaitCandidateTurn,
+  compareCreateRevision,
+  createSessionLease,
+  deleteOp,
+  findPrefixOwner,
+  putOp,
+  startLockOrCampaign,
 } from './mutex.ts'
-import { propose, whenReadable } from './propose.ts'
-import { endStream, fail, reply } from './reply.ts'
+import { proposeForCall, startLinearizableRead } from './propose.ts'
+import { closeRpcStream, failCall, sendRpcResponse } from './reply.ts'
 
 /** Source: etcd v3.4.23, etcdserver/api/v3lock and v3election. */
-export const ELECTION_HANDLERS: Handlers<'v3lockpb.'> & Handlers<'v3electionpb.'> = {
+export const ELECTION_HANDLERS: RpcHandlers<'v3lockpb.'> & RpcHandlers<'v3electionpb.'> = {
   'v3lockpb.Lock/Lock': (server, call, { name, lease }, system) =>
-    beginCandidacy(server, call, { name, lease, value: '' }, system),
+    startLockOrCampaign(server, call, { name, lease, value: '' }, system),
   'v3lockpb.Lock/Unlock': (server, call, { key }, system) => {
     if (key === '') {
-      fail(server, call, 'key-not-provided', system)
+      failCall(server, call, 'key-not-provided', system)
       return
     }
     const request = { key, rangeEnd: '', prevKv: false }
-    const task: Task = { kind: 'speak-as-leader', call, isStrict: false }
-    propose(server, { call, operation: { kind: 'delete-range', request }, task }, system)
+    const task: Continuation = { kind: 'leader-key-txn', call, isStrict: false }
+    proposeForCall(server, { call, operation: { kind: 'delete-range', request }, task }, system)
   },
   'v3electionpb.Election/Campaign': (server, call, request, system) =>
-    beginCandidacy(server, call, request, system),
+    startLockOrCampaign(server, call, request, system),
   'v3electionpb.Election/Proclaim': (server, call, { leader, value }, system) =>
-    beginSpeech(server, call, leader, value, system),
+    startLeaderUpdate(server, call, leader, value, system),
   'v3electionpb.Election/Resign': (server, call, { leader }, system) =>
-    beginSpeech(server, call, leader, null, system),
+    startLeaderUpdate(server, call, leader, null, system),
   'v3electionpb.Election/Leader': (server, call, { name }, system) =>
-    whenReadable(server, call, { kind: 'find-leader', call, prefix: `${name}/` }, system),
+    startLinearizableRead(server, call, { kind: 'find-leader', call, prefix: `${name}/` }, system),
   'v3electionpb.Election/Observe': (server, call, { name }, system) =>
-    whenReadable(server, call, { kind: 'observe', call, prefix: `${name}/` }, system),
+    startLinearizableRead(server, call, { kind: 'observe', call, prefix: `${name}/` }, system),
 }
 
-/** A session needs a lease: who names none gets one, which nobody renews. */
-function beginSpeech(
+/**
+ * Starts a Proclaim, or a Resign if `value` is null. A session needs a lease, so a request without
+ * one is first granted a lease that is never renewed.
+ */
+function startLeaderUpdate(
   server: ApiMember,
-  call: Call,
+  call: V3Call,
   leader: Message<'LeaderKey'> | undefined,
   value: string | null,
   system: System,
 ): void {
   if (leader === undefined) {
-    fail(server, call, 'leader-missing', system)
+    failCall(server, call, 'leader-missing', system)
     return
   }
   const { key, rev: createRevision, lease } = leader
-  const speech = { key, createRevision, lease, value }
-  if (lease !== '0') speak(server, call, speech, system)
+  const update = { key, createRevision, lease, value }
+  if (lease !== '0') proposeLeaderUpdate(server, call, update, system)
   else {
-    const { id, operation } = sessionLease(system)
-    const task: Task = { kind: 'speak', call, speech: { ...speech, lease: id } }
-    propose(server, { call, operation, task }, system)
+    const { id, operation } = createSessionLease(system)
+    const task: Continuation = { kind: 'update-leader-key', call, update: { ...update, lease: id } }
+    proposeForCall(server, { call, operation, task }, system)
   }
 }
 
-/** Changes or deletes the key of a leader, if it is still the same. */
-export function speak(server: ApiMember, call: Call, speech: Speech, system: System): void {
-  const { key, createRevision, lease, value } = speech
+/**
+ * Updates (Proclaim) or deletes (Resign) the leader key, provided that its create revision is
+ * unchanged.
+ */
+export function proposeLeaderUpdate(
+  server: ApiMember,
+  call: V3Call,
+  update: LeaderKeyUpdate,
+  system: System,
+): void {
+  const { key, createRevision, lease, value } = update
   if (key === '') {
-    fail(server, call, 'key-not-provided', system)
+    failCall(server, call, 'key-not-provided', system)
     return
   }
-  const success = [value === null ? deletionOf(key) : putOf(key, value, lease)]
-  const request = { compare: [wasCreatedAt(key, createRevision)], success, failure: [] }
-  const task: Task = { kind: 'speak-as-leader', call, isStrict: value !== null }
-  propose(server, { call, operation: { kind: 'txn', request }, task }, system)
+  const success = [value === null ? deleteOp(key) : putOp(key, value, lease)]
+  const request = { compare: [compareCreateRevision(key, createRevision)], success, failure: [] }
+  const task: Continuation = { kind: 'leader-key-txn', call, isStrict: value !== null }
+  proposeForCall(server, { call, operation: { kind: 'txn', request }, task }, system)
 }
 
-/** Tells who leads now, and follows that key; or waits for somebody to lead. */
-export function observe(server: ApiMember, call: Call, prefix: string, system: System): void {
+/**
+ * Sends the current leader, if there is one, and registers the call as an observer of the election.
+ */
+export function observeElection(
+  server: ApiMember,
+  call: V3Call,
+  prefix: string,
+  system: System,
+): void {
   const { backend, calls } = server
-  const leader = oldestUnder(server, call, prefix, system)
-  if (leader !== undefined && 'refused' in leader) {
-    endStream(server, call, system)
+  const leader = findPrefixOwner(server, call, prefix, system)
+  if (leader !== undefined && 'error' in leader) {
+    closeRpcStream(server, call, system)
     return
   }
   backend.isWatched = true
   calls.observers.set(call.exchange, { call, prefix, key: leader?.key ?? '' })
   if (leader === undefined) return
   const header = { revision: backend.keys.revision }
-  reply(server, call, written('LeaderResponse', { header, kv: leader }), system)
+  sendRpcResponse(server, call, typedMessage('LeaderResponse', { header, kv: leader }), system)
 }
 
-/** Locks and elections go on when keys have changed. */
-export function followChanges(server: ApiMember, changes: readonly Change[], system: System): void {
+/**
+ * Wakes lock waiters and election candidates, and notifies election observers, after keys change.
+ */
+export function notifyLocksAndElections(
+  server: ApiMember,
+  changes: readonly Change[],
+  system: System,
+): void {
   const { calls } = server
   for (const change of changes) {
     for (const [exchange, { candidate, before }] of calls.queued) {
       if (!change.isDelete || change.key !== before) continue
       calls.queued.delete(exchange)
-      awaitTurn(server, candidate, system)
+      awaitCandidateTurn(server, candidate, system)
     }
     for (const exchange of [...calls.observers.keys()]) {
-      showChange(server, exchange, change, system)
+      notifyObserver(server, exchange, change, system)
     }
   }
 }
 
-function showChange(server: ApiMember, exchange: number, change: Change, system: System): void {
+function notifyObserver(server: ApiMember, exchange: number, change: Change, system: System): void {
   const { calls } = server
   const observer = calls.observers.get(exchange)
   if (observer === undefined) return
   const { call, prefix, key } = observer
-  const violationExpected = key === '' ? change.key.startsWith(prefix) : change.key === key
-  if (!violationExpected || (key === '' && change.isDelete)) return
+  const isRelevant = key === '' ? change.key.startsWith(prefix) : change.key === key
+  if (!isRelevant || (key === '' && change.isDelete)) return
   if (change.isDelete) {
     calls.observers.delete(exchange)
-    whenReadable(server, call, { kind: 'observe', call, prefix }, system)
+    startLinearizableRead(server, call, { kind: 'observe', call, prefix }, system)
     return
   }
   calls.observers.set(exchange, { ...observer, key: change.key })
   const header = { revision: change.modRevision }
-  reply(server, call, written('LeaderResponse', { header, kv: change }), system)
+  sendRpcResponse(server, call, typedMessage('LeaderResponse', { header, kv: change }), system)
 }

@@ -2,159 +2,178 @@ import { NEVER } from '../../../../base/time.ts'
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../../sim/network/http.ts'
-import { written } from '../../../api/typed-message.ts'
-import { idOf } from '../../apply/membership.ts'
-import { decimalId } from '../../ids.ts'
-import { requestLimitUs } from '../../raft/propose.ts'
-import { askMember } from '../../transport/request.ts'
-import { json, sendAnswer, textError } from '../responses.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
+import { toMemberId } from '../../apply/membership.ts'
+import { formatDecimalId } from '../../ids.ts'
+import { requestTimeoutUs } from '../../raft/propose.ts'
+import { sendPeerRequest } from '../../transport/request.ts'
+import { jsonResponse, sendResponse, textError } from '../responses.ts'
 import type { ApiMember } from '../state.ts'
-import { renewHere, timeToLive } from './lease-expiry.ts'
-import { answerPromotion, promoteHere } from './promotion.ts'
-import { endStream, fail, reply } from './reply.ts'
-import type { Errand } from './state.ts'
+import { leaseTimeToLive, renewLeaseLocally } from './lease-expiry.ts'
+import { relayPromotionResponse, tryPromoteLocally } from './promotion.ts'
+import { closeRpcStream, failCall, sendRpcResponse } from './reply.ts'
+import type { ForwardedRequest } from './state.ts'
 import { updateStream } from './stream.ts'
 
-/** The timer of the next try of those who wait for a leader. */
-export const ERRAND_TIMER = 'errands'
+/** Timer that retries the forwarded requests that are waiting for a leader. */
+export const FORWARD_RETRY_TIMER = 'forward-retry'
 
-/** Where members ask the leader about leases. Source: etcd v3.4.23, lease/leasehttp/http.go. */
-export const RENEW_PATH = '/leases'
-/** The same for what a lease has left. */
-export const TIME_TO_LIVE_PATH = '/leases/internal'
+/** Peer endpoint for lease renewals. Source: etcd v3.4.23, lease/leasehttp/http.go. */
+export const LEASE_RENEW_PATH = '/leases'
+/** Peer endpoint for lease TTL queries. */
+export const LEASE_TTL_PATH = '/leases/internal'
 
 /**
- * Does what only the leader can: here if this member leads, else by asking it, for as long as a request may take.
- *
- * Source: etcd v3.4.23, etcdserver/v3_server.go, LeaseRenew and LeaseTimeToLive; server.go, PromoteMember.
+ * Handles a leader-only request: locally on the leader, otherwise by forwarding it and retrying
+ * until the request timeout.
+ * Source: etcd v3.4.23, etcdserver/v3_server.go, LeaseRenew and LeaseTimeToLive; server.go,
+ * PromoteMember.
  */
-export function runErrand(
+export function forwardToLeader(
   server: ApiMember,
-  asked: Pick<Errand, 'call' | 'kind' | 'id' | 'hasKeys'>,
+  request: Pick<ForwardedRequest, 'call' | 'kind' | 'id' | 'withKeys'>,
   system: System,
 ): void {
-  const dueUs = system.monotonic() + requestLimitUs(server)
+  const deadlineUs = system.monotonic() + requestTimeoutUs(server)
   const { revision } = server.backend.keys
-  const nothing = { urls: [], position: 0, status: 0, body: '' }
-  pursue(server, { ...asked, revision, dueUs, ...nothing }, system)
+  const initial = { urls: [], urlIndex: 0, status: 0, body: '' }
+  attemptForward(server, { ...request, revision, deadlineUs, ...initial }, system)
 }
 
-function pursue(server: ApiMember, errand: Errand, system: System): void {
+function attemptForward(server: ApiMember, forwarded: ForwardedRequest, system: System): void {
   const { membership, raft, calls, config } = server
-  if (doHere(server, errand, system)) return
-  const leader = membership.members.get(idOf(membership, raft.leader))
+  if (tryLocally(server, forwarded, system)) return
+  const leader = membership.members.get(toMemberId(membership, raft.leader))
   if (leader !== undefined && leader.id !== server.id) {
-    askLeader(server, { ...errand, urls: leader.peerUrls, position: 0 }, system)
+    sendToLeader(server, { ...forwarded, urls: leader.peerUrls, urlIndex: 0 }, system)
     return
   }
-  calls.waiting = [...calls.waiting, errand]
-  const leftUs = errand.dueUs - system.monotonic()
-  const roundUs = config.electionTicks * config.tickUs
-  if (calls.waiting.length === 1) {
-    system.setTimer(ERRAND_TIMER, 0, Math.max(0, Math.min(leftUs, roundUs)))
+  calls.awaitingLeader = [...calls.awaitingLeader, forwarded]
+  const remainingUs = forwarded.deadlineUs - system.monotonic()
+  const electionTimeoutUs = config.electionTicks * config.tickUs
+  if (calls.awaitingLeader.length === 1) {
+    system.setTimer(FORWARD_RETRY_TIMER, 0, Math.max(0, Math.min(remainingUs, electionTimeoutUs)))
   }
 }
 
-/** Gives whether this member could do it. */
-function doHere(server: ApiMember, errand: Errand, system: System): boolean {
-  const { call, kind, id, hasKeys, revision } = errand
-  if (kind === 'promote') return promoteHere(server, call, id, system)
-  if (!server.backend.leases.isCounting) return false
+/** Handles the request if this member is the leader. Returns whether it did. */
+function tryLocally(server: ApiMember, forwarded: ForwardedRequest, system: System): boolean {
+  const { call, kind, id, withKeys, revision } = forwarded
+  if (kind === 'promote') return tryPromoteLocally(server, call, id, system)
+  if (!server.backend.leases.isPrimary) return false
   if (kind === 'renew') {
-    const ttl = renewHere(server, id, system)
-    // When its time is over the answer waits for its end.
-    if (ttl !== undefined) answerRenewal(server, call.exchange, { id, ttl, revision }, system)
-  } else answerTimeToLive(server, errand, timeToLive(server, id, hasKeys, system), system)
+    const ttl = renewLeaseLocally(server, id, system)
+    // For an expired lease, the response is deferred until the lease is revoked.
+    if (ttl !== undefined)
+      sendKeepAliveResponse(server, call.exchange, { id, ttl, revision }, system)
+  } else sendTimeToLive(server, forwarded, leaseTimeToLive(server, id, withKeys, system), system)
   return true
 }
 
-function answerTimeToLive(
+function sendTimeToLive(
   server: ApiMember,
-  { call, id }: Errand,
-  found: ReturnType<typeof timeToLive>,
+  { call, id }: ForwardedRequest,
+  result: ReturnType<typeof leaseTimeToLive>,
   system: System,
 ): void {
   const header = { revision: server.backend.keys.revision }
-  reply(server, call, written('LeaseTimeToLiveResponse', { header, id, ...found }), system)
+  sendRpcResponse(
+    server,
+    call,
+    typedMessage('LeaseTimeToLiveResponse', { header, id, ...result }),
+    system,
+  )
 }
 
-/** Who waited for a leader tries again. */
-export function onErrandTimer(server: ApiMember, system: System): void {
+/** Retries the requests that are waiting for a leader, and fails those past their deadline. */
+export function onForwardRetryTimer(server: ApiMember, system: System): void {
   const { calls } = server
-  const { waiting } = calls
-  calls.waiting = []
-  for (const errand of waiting) {
-    if (errand.dueUs > system.monotonic()) pursue(server, errand, system)
-    else fail(server, errand.call, 'no-leader', system)
+  const { awaitingLeader } = calls
+  calls.awaitingLeader = []
+  for (const forwarded of awaitingLeader) {
+    if (forwarded.deadlineUs > system.monotonic()) attemptForward(server, forwarded, system)
+    else failCall(server, forwarded.call, 'no-leader', system)
   }
 }
 
-const PATHS = { renew: RENEW_PATH, 'time-to-live': TIME_TO_LIVE_PATH } as const
+const PATHS = { renew: LEASE_RENEW_PATH, 'time-to-live': LEASE_TTL_PATH } as const
 
-function askLeader(server: ApiMember, errand: Errand, system: System): void {
-  const { kind, id, hasKeys, urls, position, dueUs } = errand
-  const path = kind === 'promote' ? `/members/promote/${decimalId(id)}` : PATHS[kind]
-  const body = { kind: 'peer-call', message: { id, hasKeys } } as const
-  const total = Math.max(1, dueUs - system.monotonic())
+function sendToLeader(server: ApiMember, forwarded: ForwardedRequest, system: System): void {
+  const { kind, id, withKeys, urls, urlIndex, deadlineUs } = forwarded
+  const path = kind === 'promote' ? `/members/promote/${formatDecimalId(id)}` : PATHS[kind]
+  const body = { kind: 'peer-call', message: { id, withKeys } } as const
+  const total = Math.max(1, deadlineUs - system.monotonic())
   const request = { method: 'POST', path, body } as const
   const limits = { dial: NEVER, header: NEVER, total }
-  server.calls.errands.set(askMember(urls[position] ?? '', request, limits, system), errand)
+  server.calls.forwarded.set(
+    sendPeerRequest(urls[urlIndex] ?? '', request, limits, system),
+    forwarded,
+  )
 }
 
-/** Whether an input is about something that the leader was asked. */
-export function isErrandInput({ calls }: ApiMember, input: ProgramInput): boolean {
-  return 'exchange' in input && input.kind !== 'request' && calls.errands.has(input.exchange)
+/** Whether the input belongs to a request that was forwarded to the leader. */
+export function isForwardedInput({ calls }: ApiMember, input: ProgramInput): boolean {
+  return 'exchange' in input && input.kind !== 'request' && calls.forwarded.has(input.exchange)
 }
 
-/** Takes the leader's answer; who gets none asks at the next URL, and then again. */
-export function takeErrandInput(server: ApiMember, input: ProgramInput, system: System): void {
-  if (input.kind !== 'answered' && input.kind !== 'failed') return
-  const errand = server.calls.errands.get(input.exchange)
-  if (errand === undefined) return
-  server.calls.errands.delete(input.exchange)
-  if (input.kind === 'answered' && isAnswer(server, errand, input, system)) return
-  const position = errand.position + 1
-  if (position < errand.urls.length) askLeader(server, { ...errand, position }, system)
-  else waitForOther(server, errand, system)
+/**
+ * Handles the leader's response. On failure, tries the leader's next URL and then schedules a
+ * retry.
+ */
+export function handleForwardedInput(server: ApiMember, input: ProgramInput, system: System): void {
+  if (input.kind !== 'response' && input.kind !== 'failed') return
+  const forwarded = server.calls.forwarded.get(input.exchange)
+  if (forwarded === undefined) return
+  server.calls.forwarded.delete(input.exchange)
+  if (input.kind === 'response' && relayResponse(server, forwarded, input, system)) return
+  const urlIndex = forwarded.urlIndex + 1
+  if (urlIndex < forwarded.urls.length) sendToLeader(server, { ...forwarded, urlIndex }, system)
+  else scheduleRetry(server, forwarded, system)
 }
 
-/** The leader that was known is none, or cannot be reached. */
-function waitForOther(server: ApiMember, errand: Errand, system: System): void {
+/**
+ * Queues a retry after the presumed leader turned out to be unreachable or no longer the leader.
+ */
+function scheduleRetry(server: ApiMember, forwarded: ForwardedRequest, system: System): void {
   const { calls, config } = server
-  calls.waiting = [...calls.waiting, errand]
-  if (calls.waiting.length > 1) return
-  const leftUs = errand.dueUs - system.monotonic()
-  system.setTimer(ERRAND_TIMER, 0, Math.max(0, Math.min(leftUs, config.tickUs)))
+  calls.awaitingLeader = [...calls.awaitingLeader, forwarded]
+  if (calls.awaitingLeader.length > 1) return
+  const remainingUs = forwarded.deadlineUs - system.monotonic()
+  system.setTimer(FORWARD_RETRY_TIMER, 0, Math.max(0, Math.min(remainingUs, config.tickUs)))
 }
 
-function isAnswer(
+/** Relays the leader's response to the client. Returns false if the request should be retried. */
+function relayResponse(
   server: ApiMember,
-  errand: Errand,
-  { status, body }: Extract<ProgramInput, { kind: 'answered' }>,
+  forwarded: ForwardedRequest,
+  { status, body }: Extract<ProgramInput, { kind: 'response' }>,
   system: System,
 ): boolean {
-  const { call, kind, id, revision } = errand
+  const { call, kind, id, revision } = forwarded
   const text = typeof body === 'string' ? body : ''
-  if (kind === 'promote') return answerPromotion(server, errand, { status, text }, system)
+  if (kind === 'promote') return relayPromotionResponse(server, forwarded, { status, text }, system)
   if (status !== 200) return false
-  const found = JSON.parse(text)
-  if (kind === 'time-to-live') answerTimeToLive(server, errand, found, system)
-  else answerRenewal(server, call.exchange, { id, ttl: found.ttl, revision }, system)
+  const result = JSON.parse(text)
+  if (kind === 'time-to-live') sendTimeToLive(server, forwarded, result, system)
+  else sendKeepAliveResponse(server, call.exchange, { id, ttl: result.ttl, revision }, system)
   return true
 }
 
-/** Renews the lease that a stream asks for next: each is answered before the one behind it. */
-export function renewNext(server: ApiMember, exchange: number, system: System): void {
+/**
+ * Starts the next queued renewal of a keep-alive stream. Renewals are processed one at a time, in
+ * order.
+ */
+export function renewNextLease(server: ApiMember, exchange: number, system: System): void {
   const stream = server.calls.streams.get(exchange)
   if (stream === undefined) return
   const [id] = stream.renewals
   if (id !== undefined) {
-    runErrand(server, { call: stream.call, kind: 'renew', id, hasKeys: false }, system)
-  } else if (stream.isHalfClosed) endStream(server, stream.call, system)
+    forwardToLeader(server, { call: stream.call, kind: 'renew', id, withKeys: false }, system)
+  } else if (stream.isHalfClosed) closeRpcStream(server, stream.call, system)
 }
 
-/** Answers a renewal, and goes on with the next one. `ttl`: 0 for an unknown lease. */
-export function answerRenewal(
+/** Sends a keep-alive response and starts the next renewal. `ttl` is 0 for an unknown lease. */
+export function sendKeepAliveResponse(
   server: ApiMember,
   exchange: number,
   { id, ttl, revision }: { readonly id: string; readonly ttl: number; readonly revision: number },
@@ -163,32 +182,36 @@ export function answerRenewal(
   const stream = server.calls.streams.get(exchange)
   if (stream === undefined) return
   const message = { header: { revision }, id, ttl }
-  reply(server, stream.call, written('LeaseKeepAliveResponse', message), system)
+  sendRpcResponse(server, stream.call, typedMessage('LeaseKeepAliveResponse', message), system)
   updateStream(server, exchange, { renewals: stream.renewals.slice(1) })
-  renewNext(server, exchange, system)
+  renewNextLease(server, exchange, system)
 }
 
 /**
- * Answers another member that takes this one for the leader.
- *
+ * Handles a lease renewal or TTL query forwarded by another member.
  * Source: etcd v3.4.23, lease/leasehttp/http.go, ServeHTTP.
  */
-export function answerMember(
+export function handlePeerLeaseRequest(
   server: ApiMember,
   exchange: ExchangeId,
   { path, body }: Pick<HttpRequest, 'path' | 'body'>,
   system: System,
 ): void {
   const recipient = { exchange, port: 'peer', isHead: false } as const
-  const asked = typeof body === 'string' ? {} : body.message
-  const { id = '0', hasKeys = false } = asked as { id?: string; hasKeys?: boolean }
-  if (!server.backend.leases.isCounting) {
-    sendAnswer(system, recipient, textError(400, 'not a primary lessor'))
-  } else if (path === TIME_TO_LIVE_PATH) {
-    sendAnswer(system, recipient, json(JSON.stringify(timeToLive(server, id, hasKeys, system))))
+  const message = typeof body === 'string' ? {} : body.message
+  const { id = '0', withKeys = false } = message as { id?: string; withKeys?: boolean }
+  if (!server.backend.leases.isPrimary) {
+    sendResponse(system, recipient, textError(400, 'not a primary lessor'))
+  } else if (path === LEASE_TTL_PATH) {
+    sendResponse(
+      system,
+      recipient,
+      jsonResponse(JSON.stringify(leaseTimeToLive(server, id, withKeys, system))),
+    )
   } else {
-    // Departure: upstream waits for the end of a lease whose time is over; it is as good as gone.
-    const ttl = renewHere(server, id, system) ?? 0
-    sendAnswer(system, recipient, json(JSON.stringify({ ttl })))
+    // Departure: upstream waits until an expired lease is revoked; here it is reported as gone
+    // immediately.
+    const ttl = renewLeaseLocally(server, id, system) ?? 0
+    sendResponse(system, recipient, jsonResponse(JSON.stringify({ ttl })))
   }
 }

@@ -1,7 +1,7 @@
 import type { System } from '../../../../sim/host/system.ts'
 
-/** A positive number of 63 bits for a lease without one, made of two draws. */
-export function drawLeaseId(system: System): string {
-  const high = BigInt(system.draw('lease-id', 1, 2 ** 31 - 1))
-  return String((high << 32n) | BigInt(system.draw('lease-id', 0, 2 ** 32 - 1)))
+/** Returns a random positive 63-bit lease ID, built from two PRNG draws. */
+export function randomLeaseId(system: System): string {
+  const high = BigInt(system.randomInt('lease-id', 1, 2 ** 31 - 1))
+  return String((high << 32n) | BigInt(system.randomInt('lease-id', 0, 2 ** 32 - 1)))
 }

@@ -1,152 +1,162 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import type { System } from '../../../../sim/host/system.ts'
-import { innerText } from '../../../api/errors.ts'
-import { written } from '../../../api/typed-message.ts'
-import { refuseAdministration } from '../../../auth/permission.ts'
+import { internalErrorMessage } from '../../../api/errors.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
+import { checkAdminPermission } from '../../../auth/permission.ts'
 import { hashKeys } from '../../../mvcc/key-hash.ts'
-import { isRefused } from '../../../mvcc/response.ts'
+import { isRejected } from '../../../mvcc/response.ts'
 import { transferLeader } from '../../../raft/node.ts'
-import { idOf } from '../../apply/membership.ts'
-import { alarmText } from '../../apply/v3/alarms.ts'
+import { toMemberId } from '../../apply/membership.ts'
+import { formatAlarm } from '../../apply/v3/alarms.ts'
 import { digestBackend } from '../../apply/v3/backend.ts'
-import { databaseFile } from '../../apply/v3/snapshot-db.ts'
-import { decimalId, idOfDecimal, raftIdOf, SERVER_VERSION } from '../../ids.ts'
-import { say } from '../../logger.ts'
-import type { Call } from '../../raft/continuation.ts'
-import { askRaft } from '../../raft/raft-node.ts'
+import { buildSnapshotDb } from '../../apply/v3/snapshot-db.ts'
+import { formatDecimalId, parseDecimalId, SERVER_VERSION, toRaftId } from '../../ids.ts'
+import { logLine } from '../../logger.ts'
+import type { V3Call } from '../../raft/continuation.ts'
+import { runRaftAction } from '../../raft/raft-node.ts'
 import type { ApiMember } from '../state.ts'
-import type { Handlers } from './handler.ts'
-import { propose, whoAsks } from './propose.ts'
-import { endStream, fail, reply } from './reply.ts'
+import type { RpcHandlers } from './handler.ts'
+import { proposeForCall, resolveAuthInfo } from './propose.ts'
+import { closeRpcStream, failCall, sendRpcResponse } from './reply.ts'
 
-/** The timer of the next look whether leadership has arrived. */
-export const TRANSFER_TIMER = 'move-leader'
+/** Timer that polls for the completion of a MoveLeader request. */
+export const LEADER_TRANSFER_TIMER = 'move-leader'
 
 const RPC = 'etcdserver/api/v3rpc'
 
 /**
- * Refuses everybody but `root`; the text is the server's own.
- *
+ * Fails the call and returns true unless the caller has the root role. The error is the server's
+ * internal message, not its gRPC translation.
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go, isAuthenticated.
  */
-function isClosed(server: ApiMember, call: Call, system: System): boolean {
-  const asker = whoAsks(server, call, system)
-  const refused =
-    'refused' in asker ? asker.refused : refuseAdministration(server.backend.users, asker)
-  if (refused !== undefined) fail(server, call, { code: 2, text: innerText(refused) }, system)
-  return refused !== undefined
+function rejectNonAdmin(server: ApiMember, call: V3Call, system: System): boolean {
+  const authInfo = resolveAuthInfo(server, call, system)
+  const error =
+    'error' in authInfo ? authInfo.error : checkAdminPermission(server.backend.users, authInfo)
+  if (error !== undefined)
+    failCall(server, call, { code: 2, text: internalErrorMessage(error) }, system)
+  return error !== undefined
 }
 
-const MAX_ACTION = 2
+const MAX_ALARM_ACTION = 2
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go. */
-export const MAINTENANCE_HANDLERS: Handlers<'etcdserverpb.Maintenance/'> = {
+export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
   'etcdserverpb.Maintenance/Alarm': (server, call, request, system) => {
-    const isKnown = request.action <= MAX_ACTION && request.action >= 0
-    const task = isKnown ? ({ kind: 'answer', call } as const) : ({ kind: 'panic' } as const)
-    propose(server, { call, operation: { kind: 'alarm', request }, task }, system)
+    const isKnown = request.action <= MAX_ALARM_ACTION && request.action >= 0
+    const task = isKnown ? ({ kind: 'respond', call } as const) : ({ kind: 'panic' } as const)
+    proposeForCall(server, { call, operation: { kind: 'alarm', request }, task }, system)
   },
   'etcdserverpb.Maintenance/Status': (server, call, _, system) => {
-    reply(server, call, written('StatusResponse', statusOf(server)), system)
+    sendRpcResponse(server, call, typedMessage('StatusResponse', buildStatus(server)), system)
   },
   'etcdserverpb.Maintenance/Defragment': (server, call, _, system) => {
-    if (isClosed(server, call, system)) return
+    if (rejectNonAdmin(server, call, system)) return
     const { backend } = server
-    say(system, 'N', RPC, 'starting to defragment the storage backend...')
+    logLine(system, 'N', RPC, 'starting to defragment the storage backend...')
     backend.size = { used: backend.size.used, file: backend.size.used }
-    say(system, 'N', RPC, 'finished defragmenting the storage backend')
-    reply(server, call, written('HeaderResponse', {}), system)
+    logLine(system, 'N', RPC, 'finished defragmenting the storage backend')
+    sendRpcResponse(server, call, typedMessage('HeaderResponse', {}), system)
   },
   'etcdserverpb.Maintenance/Hash': (server, call, _, system) => {
-    if (isClosed(server, call, system)) return
+    if (rejectNonAdmin(server, call, system)) return
     const header = { revision: server.backend.keys.revision }
     const hash = digestBackend(server.backend) >>> 0 || 1
-    reply(server, call, written('HashResponse', { header, hash }), system)
+    sendRpcResponse(server, call, typedMessage('HashResponse', { header, hash }), system)
   },
   'etcdserverpb.Maintenance/HashKV': (server, call, { revision }, system) => {
-    if (isClosed(server, call, system)) return
+    if (rejectNonAdmin(server, call, system)) return
     const { keys } = server.backend
-    const found = hashKeys(keys, revision)
-    if (isRefused(found)) fail(server, call, found.refused, system)
+    const result = hashKeys(keys, revision)
+    if (isRejected(result)) failCall(server, call, result.error, system)
     else {
       const header = { revision: keys.revision }
-      reply(server, call, written('HashKVResponse', { header, ...found }), system)
+      sendRpcResponse(server, call, typedMessage('HashKVResponse', { header, ...result }), system)
     }
   },
   'etcdserverpb.Maintenance/Snapshot': (server, call, _, system) => {
-    if (!isClosed(server, call, system)) sendSnapshot(server, call, system)
+    if (!rejectNonAdmin(server, call, system)) sendSnapshot(server, call, system)
   },
   'etcdserverpb.Maintenance/MoveLeader': (server, call, { targetId }, system) =>
-    moveLeader(server, call, idOfDecimal(targetId) ?? '', system),
+    moveLeader(server, call, parseDecimalId(targetId) ?? '', system),
 }
 
-function statusOf({ backend, raft, applied, membership, id }: ApiMember) {
+function buildStatus({ backend, raft, applied, membership, id }: ApiMember) {
   const { keys, size, alarms } = backend
-  const leader = idOf(membership, raft.leader)
+  const leader = toMemberId(membership, raft.leader)
   const errors = raft.leader === 0 ? ['etcdserver: no leader'] : []
   return {
     header: { revision: keys.revision },
     version: SERVER_VERSION,
     dbSize: size.file,
-    leader: leader === '' ? '0' : decimalId(leader),
+    leader: leader === '' ? '0' : formatDecimalId(leader),
     raftIndex: raft.log.committed,
     raftTerm: applied.term,
     raftAppliedIndex: applied.index,
-    errors: [...errors, ...alarms.map(alarmText)],
+    errors: [...errors, ...alarms.map(formatAlarm)],
     dbSizeInUse: size.used,
     isLearner: membership.members.get(id)?.isLearner ?? false,
   }
 }
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go, snapshotSendBufferSize. */
-const PIECE_BYTES = 32 * 1024
+const CHUNK_BYTES = 32 * 1024
 
-/** Sends the database in pieces, then the SHA-256 of all of them. */
-function sendSnapshot(server: ApiMember, call: Call, system: System): void {
-  const data = databaseFile(server)
+/** Streams the database file in chunks, followed by its SHA-256. */
+function sendSnapshot(server: ApiMember, call: V3Call, system: System): void {
+  const data = buildSnapshotDb(server)
   const size = `${Math.round(data.length / 1000)} kB [${data.length} bytes]`
-  say(system, 'I', RPC, `sending database snapshot to client ${size}`)
+  logLine(system, 'I', RPC, `sending database snapshot to client ${size}`)
   const hash = sha256.create()
-  for (let from = 0; from < data.length; from += PIECE_BYTES) {
-    const piece = data.slice(from, from + PIECE_BYTES)
-    const remainingBytes = Math.max(0, data.length - from - PIECE_BYTES)
-    hash.update(Uint8Array.from(piece, (byte) => byte.charCodeAt(0)))
-    reply(server, call, written('SnapshotResponse', { remainingBytes, blob: piece }), system)
+  for (let from = 0; from < data.length; from += CHUNK_BYTES) {
+    const chunk = data.slice(from, from + CHUNK_BYTES)
+    const remainingBytes = Math.max(0, data.length - from - CHUNK_BYTES)
+    hash.update(Uint8Array.from(chunk, (byte) => byte.charCodeAt(0)))
+    sendRpcResponse(
+      server,
+      call,
+      typedMessage('SnapshotResponse', { remainingBytes, blob: chunk }),
+      system,
+    )
   }
-  say(system, 'I', RPC, 'sending database sha256 checksum to client [32 bytes]')
+  logLine(system, 'I', RPC, 'sending database sha256 checksum to client [32 bytes]')
   const digest = String.fromCharCode(...hash.digest())
-  reply(server, call, written('SnapshotResponse', { blob: digest }), system)
-  say(system, 'I', RPC, `successfully sent database snapshot to client ${size}`)
-  endStream(server, call, system)
+  sendRpcResponse(server, call, typedMessage('SnapshotResponse', { blob: digest }), system)
+  logLine(system, 'I', RPC, `successfully sent database snapshot to client ${size}`)
+  closeRpcStream(server, call, system)
 }
 
 /** Source: etcd v3.4.23, etcdserver/server.go, MoveLeader. */
-function moveLeader(server: ApiMember, call: Call, target: string, system: System): void {
+function moveLeader(server: ApiMember, call: V3Call, target: string, system: System): void {
   const { raft, membership, id } = server
   const member = membership.members.get(target)
-  if (raft.leader !== raft.id) fail(server, call, 'not-leader', system)
-  else if (member === undefined || member.isLearner) fail(server, call, 'bad-transferee', system)
+  if (raft.leader !== raft.id) failCall(server, call, 'not-leader', system)
+  else if (member === undefined || member.isLearner)
+    failCall(server, call, 'bad-transferee', system)
   else {
-    const to = raftIdOf(target)
-    say(system, 'I', 'etcdserver', `${id} starts leadership transfer from ${id} to ${target}`)
-    askRaft(server, () => transferLeader(raft, to), system)
+    const to = toRaftId(target)
+    logLine(system, 'I', 'etcdserver', `${id} starts leadership transfer from ${id} to ${target}`)
+    runRaftAction(server, () => transferLeader(raft, to), system)
     const transfer = { call, to, sinceUs: system.monotonic() }
     server.calls.transfers = [...server.calls.transfers, transfer]
-    onTransferTimer(server, system)
+    onLeaderTransferTimer(server, system)
   }
 }
 
-/** Answers who waited for another leader that has come; looked at as often as the leader's heart beats. */
-export function onTransferTimer(server: ApiMember, system: System): void {
+/**
+ * Responds to the MoveLeader calls whose target has become the leader. Polls once per heartbeat
+ * interval.
+ */
+export function onLeaderTransferTimer(server: ApiMember, system: System): void {
   const { calls, raft, id, membership, config } = server
   const { transfers } = calls
   calls.transfers = transfers.filter(({ to }) => to !== raft.leader)
   for (const { call, to, sinceUs } of transfers) {
     if (to !== raft.leader) continue
     const tookMs = (system.monotonic() - sinceUs) / 1000
-    const what = `finished leadership transfer from ${id} to ${idOf(membership, to)}`
-    say(system, 'I', 'etcdserver', `${id} ${what} (took ${tookMs}ms)`)
-    reply(server, call, written('HeaderResponse', {}), system)
+    const message = `finished leadership transfer from ${id} to ${toMemberId(membership, to)}`
+    logLine(system, 'I', 'etcdserver', `${id} ${message} (took ${tookMs}ms)`)
+    sendRpcResponse(server, call, typedMessage('HeaderResponse', {}), system)
   }
-  if (calls.transfers.length > 0) system.setTimer(TRANSFER_TIMER, 0, config.tickUs)
+  if (calls.transfers.length > 0) system.setTimer(LEADER_TRANSFER_TIMER, 0, config.tickUs)
 }

@@ -1,72 +1,76 @@
 import type { System } from '../../../../sim/host/system.ts'
-import type { FailureName } from '../../../api/errors.ts'
+import type { RpcErrorName } from '../../../api/errors.ts'
 import type { Message } from '../../../api/schema.ts'
-import { type Written, written } from '../../../api/typed-message.ts'
-import { refuseAccess } from '../../../auth/permission.ts'
+import { type TypedMessage, typedMessage } from '../../../api/typed-message.ts'
+import { checkKeyPermission } from '../../../auth/permission.ts'
 import type { KeyValue } from '../../../mvcc/event.ts'
 import { prefixRange } from '../../../mvcc/key-range.ts'
 import { keyAt, keysAt } from '../../../mvcc/range.ts'
 import {
   COMPARE_RESULT,
   COMPARE_TARGET,
-  PLAIN_RANGE,
+  DEFAULT_RANGE_REQUEST,
   SORT_ORDER,
   SORT_TARGET,
 } from '../../../mvcc/request.ts'
-import type { Call, Candidate, Task } from '../../raft/continuation.ts'
+import type { Continuation, LockCandidate, V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
-import { drawLeaseId } from './lease-id.ts'
-import { propose, whenReadable, whoAsks } from './propose.ts'
-import { fail, reply } from './reply.ts'
+import { randomLeaseId } from './lease-id.ts'
+import { proposeForCall, resolveAuthInfo, startLinearizableRead } from './propose.ts'
+import { failCall, sendRpcResponse } from './reply.ts'
 
-// Locks and elections: who wants one puts a key of its own under a prefix, and has it when no key there is older.
+// The queue behind locks and elections. Each candidate creates its own key under a shared prefix,
+// and the key with the lowest create revision holds the lock or leadership.
 // Source: etcd v3.4.23, clientv3/concurrency, mutex.go and election.go.
 
 /** Source: etcd v3.4.23, clientv3/concurrency/session.go, defaultSessionTTL. */
-const SESSION_SECONDS = 60
+const SESSION_TTL_SECONDS = 60
 
-/** The revision that an answer shows in its header. */
-export function revisionOf({ fields }: Written): number {
+/** Returns the revision in a response's header, or 0. */
+export function responseRevision({ fields }: TypedMessage): number {
   return (fields.header as { readonly revision?: number } | undefined)?.revision ?? 0
 }
 
-/** Whether a transaction's conditions held. */
-export const hasSucceeded = ({ fields }: Written): boolean => fields.succeeded === true
+export const txnSucceeded = ({ fields }: TypedMessage): boolean => fields.succeeded === true
 
-/** The lease of somebody who has named none. */
-export function sessionLease(system: System) {
-  const id = drawLeaseId(system)
-  const operation = { kind: 'lease-grant', request: { id, ttl: SESSION_SECONDS } } as const
+/** Builds the lease grant for a lock or election request that carries no lease ID. */
+export function createSessionLease(system: System) {
+  const id = randomLeaseId(system)
+  const operation = { kind: 'lease-grant', request: { id, ttl: SESSION_TTL_SECONDS } } as const
   return { id, operation }
 }
 
-/** Begins to want a lock or the lead; without a lease it gets one that nobody renews. */
-export function beginCandidacy(
+/**
+ * Starts a Lock or Campaign request. Without a lease ID, it first grants a lease that is never
+ * renewed.
+ */
+export function startLockOrCampaign(
   server: ApiMember,
-  call: Call,
+  call: V3Call,
   { name, lease, value }: { readonly name: string; readonly lease: string; readonly value: string },
   system: System,
 ): void {
-  const nothing = { key: '', revision: 0, headerRevision: 0 }
-  const candidate: Candidate = { call, prefix: `${name}/`, lease, value, ...nothing }
+  const initial = { key: '', revision: 0, headerRevision: 0 }
+  const candidate: LockCandidate = { call, prefix: `${name}/`, lease, value, ...initial }
   if (lease !== '0') {
-    enter(server, candidate, system)
+    createCandidateKey(server, candidate, system)
     return
   }
-  const { id, operation } = sessionLease(system)
-  const task: Task = { kind: 'begin-candidacy', candidate: { ...candidate, lease: id } }
-  propose(server, { call, operation, task }, system)
+  const { id, operation } = createSessionLease(system)
+  const task: Continuation = { kind: 'begin-candidacy', candidate: { ...candidate, lease: id } }
+  proposeForCall(server, { call, operation, task }, system)
 }
 
-/** Whether a key was made at a revision; 0: that it is not there. */
-export function wasCreatedAt(key: string, createRevision: number): Message<'Compare'> {
+/**
+ * Builds a txn compare on a key's create revision. Revision 0 means that the key does not exist.
+ */
+export function compareCreateRevision(key: string, createRevision: number): Message<'Compare'> {
   const others = { version: 0, modRevision: 0, value: '', lease: '0' }
   const { CREATE: target } = COMPARE_TARGET
   return { result: COMPARE_RESULT.EQUAL, target, key, rangeEnd: '', createRevision, ...others }
 }
 
-/** The write of a key with a lease. */
-export function putOf(key: string, value: string, lease: string): Message<'RequestOp'> {
+export function putOp(key: string, value: string, lease: string): Message<'RequestOp'> {
   const flags = { prevKv: false, ignoreValue: false, ignoreLease: false }
   return {
     requestRange: undefined,
@@ -76,8 +80,7 @@ export function putOf(key: string, value: string, lease: string): Message<'Reque
   }
 }
 
-/** The deletion of a key. */
-export function deletionOf(key: string): Message<'RequestOp'> {
+export function deleteOp(key: string): Message<'RequestOp'> {
   return {
     requestRange: undefined,
     requestPut: undefined,
@@ -86,110 +89,137 @@ export function deletionOf(key: string): Message<'RequestOp'> {
   }
 }
 
-function rangeOf(range: Partial<Message<'RangeRequest'>>): Message<'RequestOp'> {
+function rangeOp(range: Partial<Message<'RangeRequest'>>): Message<'RequestOp'> {
   return {
-    requestRange: { ...PLAIN_RANGE, ...range },
+    requestRange: { ...DEFAULT_RANGE_REQUEST, ...range },
     requestPut: undefined,
     requestDeleteRange: undefined,
     requestTxn: undefined,
   }
 }
 
-const isLock = ({ call }: Candidate): boolean => call.method === 'v3lockpb.Lock/Lock'
+const isLock = ({ call }: LockCandidate): boolean => call.method === 'v3lockpb.Lock/Lock'
 
-/** Puts the candidate's key, unless it is there from an earlier time. */
-export function enter(server: ApiMember, candidate: Candidate, system: System): void {
+/** Creates the candidate's key, unless an earlier request with the same lease already did. */
+export function createCandidateKey(
+  server: ApiMember,
+  candidate: LockCandidate,
+  system: System,
+): void {
   const { call, prefix, lease, value } = candidate
   const key = prefix + BigInt(lease).toString(16)
-  const oldest = rangeOf({
+  const oldest = rangeOp({
     ...prefixRange(prefix),
     sortOrder: SORT_ORDER.ASCEND,
     sortTarget: SORT_TARGET.CREATE,
     limit: 1,
   })
-  const also = isLock(candidate) ? [oldest] : []
+  const ownerQuery = isLock(candidate) ? [oldest] : []
   const request = {
-    compare: [wasCreatedAt(key, 0)],
-    success: [putOf(key, value, lease), ...also],
-    failure: [rangeOf({ key }), ...also],
+    compare: [compareCreateRevision(key, 0)],
+    success: [putOp(key, value, lease), ...ownerQuery],
+    failure: [rangeOp({ key }), ...ownerQuery],
   }
-  const task: Task = { kind: 'enter-candidacy', candidate: { ...candidate, key } }
-  propose(server, { call, operation: { kind: 'txn', request }, task }, system)
+  const task: Continuation = { kind: 'enter-candidacy', candidate: { ...candidate, key } }
+  proposeForCall(server, { call, operation: { kind: 'txn', request }, task }, system)
 }
 
-/** The keys under a prefix, oldest first. */
+/** Returns the keys under a prefix, ordered by create revision. */
 function oldestFirst({ backend }: ApiMember, prefix: string): readonly KeyValue[] {
   const { keys } = backend
   const found = keysAt(keys, prefixRange(prefix), keys.revision)
-  return [...found].sort((one, other) => one.createRevision - other.createRevision)
+  return [...found].sort((a, b) => a.createRevision - b.createRevision)
 }
 
-/** Who has the lock, or leads; or why somebody may not know. */
-export function oldestUnder(
+/**
+ * Returns the key of the lock holder or election leader, or an error if the caller may not read the
+ * prefix.
+ */
+export function findPrefixOwner(
   server: ApiMember,
-  call: Call,
+  call: V3Call,
   prefix: string,
   system: System,
-): KeyValue | undefined | { readonly refused: FailureName } {
-  const refused = refuseReading(server, call, prefix, system)
-  return refused === undefined ? oldestFirst(server, prefix)[0] : { refused }
+): KeyValue | undefined | { readonly error: RpcErrorName } {
+  const error = checkReadPermission(server, call, prefix, system)
+  return error === undefined ? oldestFirst(server, prefix)[0] : { error }
 }
 
-function refuseReading(
+function checkReadPermission(
   server: ApiMember,
-  call: Call,
+  call: V3Call,
   prefix: string,
   system: System,
-): FailureName | undefined {
-  const asker = whoAsks(server, call, system)
-  if ('refused' in asker) return asker.refused
-  return refuseAccess(server.backend.users, asker, { kind: 'read', ...prefixRange(prefix) })
+): RpcErrorName | undefined {
+  const authInfo = resolveAuthInfo(server, call, system)
+  if ('error' in authInfo) return authInfo.error
+  return checkKeyPermission(server.backend.users, authInfo, {
+    kind: 'read',
+    ...prefixRange(prefix),
+  })
 }
 
-/** Its key is there: who finds no older one has a lock at once; a leader may have to change its value. */
-export function takePlace(
+/**
+ * Continues once the candidate's key exists. A lock is acquired immediately if the key is the
+ * oldest. A campaign that reuses a key first updates its value if it differs.
+ */
+export function onCandidateKeyCreated(
   server: ApiMember,
-  candidate: Candidate,
-  result: Written,
+  candidate: LockCandidate,
+  result: TypedMessage,
   system: System,
 ): void {
   const { keys } = server.backend
   const { key, prefix, value, lease, call } = candidate
-  const headerRevision = revisionOf(result)
-  const own = keyAt(keys, key, headerRevision)
-  const revision = own?.createRevision ?? headerRevision
-  const placed = { ...candidate, revision, headerRevision }
+  const headerRevision = responseRevision(result)
+  const ownKey = keyAt(keys, key, headerRevision)
+  const revision = ownKey?.createRevision ?? headerRevision
+  const queued = { ...candidate, revision, headerRevision }
   const [oldest] = keysAt(keys, prefixRange(prefix), headerRevision).toSorted(
-    (one, other) => one.createRevision - other.createRevision,
+    (a, b) => a.createRevision - b.createRevision,
   )
   if (isLock(candidate)) {
-    if (oldest?.createRevision === revision) grant(server, placed, headerRevision, system)
-    else awaitTurn(server, placed, system)
-  } else if (own === undefined || own.value === value) awaitTurn(server, placed, system)
+    if (oldest?.createRevision === revision) grant(server, queued, headerRevision, system)
+    else awaitCandidateTurn(server, queued, system)
+  } else if (ownKey === undefined || ownKey.value === value)
+    awaitCandidateTurn(server, queued, system)
   else {
-    const success = [putOf(key, value, lease)]
-    const request = { compare: [wasCreatedAt(key, revision)], success, failure: [] }
-    const task: Task = { kind: 'change-value', candidate: placed }
-    propose(server, { call, operation: { kind: 'txn', request }, task }, system)
+    const success = [putOp(key, value, lease)]
+    const request = { compare: [compareCreateRevision(key, revision)], success, failure: [] }
+    const task: Continuation = { kind: 'change-value', candidate: queued }
+    proposeForCall(server, { call, operation: { kind: 'txn', request }, task }, system)
   }
 }
 
-/** Looks who is before it as soon as that cannot be an old answer. */
-export function awaitTurn(server: ApiMember, candidate: Candidate, system: System): void {
-  whenReadable(server, candidate.call, { kind: 'await-turn', candidate }, system)
+/**
+ * Checks the candidate's position in the queue after a ReadIndex, so that the read is linearizable.
+ */
+export function awaitCandidateTurn(
+  server: ApiMember,
+  candidate: LockCandidate,
+  system: System,
+): void {
+  startLinearizableRead(server, candidate.call, { kind: 'await-turn', candidate }, system)
 }
 
-/** Nobody is before it, or it waits for the youngest of those. */
-export function look(server: ApiMember, candidate: Candidate, system: System): void {
+/**
+ * Grants the lock or leadership if no older key exists. Otherwise waits for the preceding key to be
+ * deleted.
+ */
+export function checkCandidateTurn(
+  server: ApiMember,
+  candidate: LockCandidate,
+  system: System,
+): void {
   const { prefix, revision, call } = candidate
-  const refused = refuseReading(server, call, prefix, system)
-  if (refused !== undefined) {
-    withdraw(server, candidate, system)
-    fail(server, call, refused, system)
+  const error = checkReadPermission(server, call, prefix, system)
+  if (error !== undefined) {
+    withdrawCandidate(server, candidate, system)
+    failCall(server, call, error, system)
     return
   }
-  const elder = oldestFirst(server, prefix).filter((one) => one.createRevision < revision)
-  const before = elder.at(-1)
+  const older = oldestFirst(server, prefix).filter((a) => a.createRevision < revision)
+  const before = older.at(-1)
   if (before === undefined) {
     grant(server, candidate, server.backend.keys.revision, system)
     return
@@ -198,22 +228,35 @@ export function look(server: ApiMember, candidate: Candidate, system: System): v
   server.calls.queued.set(call.exchange, { candidate, before: before.key })
 }
 
-function grant(server: ApiMember, candidate: Candidate, lookedAt: number, system: System): void {
+function grant(
+  server: ApiMember,
+  candidate: LockCandidate,
+  readRevision: number,
+  system: System,
+): void {
   const { call, prefix, key, lease, revision, headerRevision } = candidate
   if (isLock(candidate)) {
-    const message = written('LockResponse', { header: { revision: lookedAt }, key })
-    reply(server, call, message, system)
+    const message = typedMessage('LockResponse', { header: { revision: readRevision }, key })
+    sendRpcResponse(server, call, message, system)
     return
   }
   const leader = { name: prefix.slice(0, -1), key, rev: revision, lease }
-  const message = written('CampaignResponse', { header: { revision: headerRevision }, leader })
-  reply(server, call, message, system)
+  const message = typedMessage('CampaignResponse', { header: { revision: headerRevision }, leader })
+  sendRpcResponse(server, call, message, system)
 }
 
-/** A client has gone away while it waited: its key goes, too. */
-export function withdraw(server: ApiMember, { call, key }: Candidate, system: System): void {
+/** Deletes the key of a candidate that has stopped waiting. */
+export function withdrawCandidate(
+  server: ApiMember,
+  { call, key }: LockCandidate,
+  system: System,
+): void {
   if (key === '') return
   const request = { key, rangeEnd: '', prevKv: false }
-  const nobody = { ...call, exchange: 0 }
-  propose(server, { call: nobody, operation: { kind: 'delete-range', request } }, system)
+  const detachedCall = { ...call, exchange: 0 }
+  proposeForCall(
+    server,
+    { call: detachedCall, operation: { kind: 'delete-range', request } },
+    system,
+  )
 }

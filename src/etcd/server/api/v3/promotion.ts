@@ -1,34 +1,32 @@
 import type { System } from '../../../../sim/host/system.ts'
-import type { Failure } from '../../../api/errors.ts'
-import type { Draft } from '../../../api/schema.ts'
-import { written } from '../../../api/typed-message.ts'
-import { decimalId, idOfDecimal } from '../../ids.ts'
+import type { RpcStatus } from '../../../api/errors.ts'
+import type { MessageInit } from '../../../api/schema.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
+import { formatDecimalId, parseDecimalId } from '../../ids.ts'
 import { type Member, sortedMembers } from '../../member.ts'
-import type { Call } from '../../raft/continuation.ts'
-import { proposePromotionFor, reasonAgainst } from '../promotion.ts'
+import type { V3Call } from '../../raft/continuation.ts'
+import { proposePromotionFor, validatePromotion } from '../promotion.ts'
 import type { ApiMember } from '../state.ts'
-import { fail, reply } from './reply.ts'
-import type { Errand } from './state.ts'
+import { failCall, sendRpcResponse } from './reply.ts'
+import type { ForwardedRequest } from './state.ts'
 
-/** A member as messages show it. */
-export function memberMessage(member: Member): Draft<'Member'> {
+export function toMemberMessage(member: Member): MessageInit<'Member'> {
   const { id, name, peerUrls, clientUrls, isLearner } = member
-  return { id: decimalId(id), name, peerUrls, clientUrls, isLearner }
+  return { id: formatDecimalId(id), name, peerUrls, clientUrls, isLearner }
 }
 
-/** All members; the header of such answers has no revision. */
-export function membersMessage({ membership }: ApiMember): readonly Draft<'Member'>[] {
-  return sortedMembers(membership.members.values()).map(memberMessage)
+/** Returns all members as v3 `Member` messages, sorted by ID. */
+export function toMemberMessages({ membership }: ApiMember): readonly MessageInit<'Member'>[] {
+  return sortedMembers(membership.members.values()).map(toMemberMessage)
 }
 
 const UNHEALTHY = 'etcdserver: unhealthy cluster'
 
 /**
- * What clients are told of a change that is refused, by what the server calls it.
- *
+ * Maps the server's membership errors to gRPC errors.
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/util.go, toGRPCErrorMap.
  */
-const REFUSALS: Readonly<Record<string, Failure>> = {
+const MEMBERSHIP_ERRORS: Readonly<Record<string, RpcStatus>> = {
   'membership: ID removed': { code: 5, text: 'etcdserver: member not found' },
   'membership: ID not found': { code: 5, text: 'etcdserver: member not found' },
   'membership: ID exists': { code: 9, text: 'etcdserver: member ID already exist' },
@@ -48,46 +46,57 @@ const REFUSALS: Readonly<Record<string, Failure>> = {
   [UNHEALTHY]: { code: 14, text: UNHEALTHY },
 }
 
-/** What a client is told; what has no words of its own is passed on. */
-export function changeFailure(reason: string): Failure {
-  return REFUSALS[reason] ?? { code: 2, text: reason }
+/**
+ * Converts a membership error to a gRPC error. An unmapped error keeps its message and gets the
+ * code Unknown.
+ */
+export function toMembershipRpcStatus(reason: string): RpcStatus {
+  return MEMBERSHIP_ERRORS[reason] ?? { code: 2, text: reason }
 }
 
-/** Promotes a learner if this member leads; gives whether it does. */
-export function promoteHere(server: ApiMember, call: Call, id: string, system: System): boolean {
+/** Handles a promotion if this member is the leader. Returns whether it did. */
+export function tryPromoteLocally(
+  server: ApiMember,
+  call: V3Call,
+  id: string,
+  system: System,
+): boolean {
   if (server.raft.role !== 'leader') return false
-  const reason = reasonAgainst(server, id, system)
-  if (reason !== undefined) fail(server, call, changeFailure(reason), system)
+  const reason = validatePromotion(server, id, system)
+  if (reason !== undefined) failCall(server, call, toMembershipRpcStatus(reason), system)
   else {
     const task = { kind: 'change-members', call, added: undefined } as const
     proposePromotionFor(
       server,
       id,
-      { exchange: call.exchange, purpose: { kind: 'v3', task } },
+      { exchange: call.exchange, context: { kind: 'v3', task } },
       system,
     )
   }
   return true
 }
 
-/** Takes what the leader says about a promotion; false when it says nothing useful. */
-export function answerPromotion(
+/**
+ * Relays the leader's response to a forwarded promotion. Returns false if the request should be
+ * retried.
+ */
+export function relayPromotionResponse(
   server: ApiMember,
-  { call, id }: Errand,
+  { call, id }: ForwardedRequest,
   { status, text }: { readonly status: number; readonly text: string },
   system: System,
 ): boolean {
   if (status === 200) {
-    const members = membersMessage(server).map((member) =>
-      idOfDecimal(member.id ?? '') === id ? { ...member, isLearner: false } : member,
+    const members = toMemberMessages(server).map((member) =>
+      parseDecimalId(member.id ?? '') === id ? { ...member, isLearner: false } : member,
     )
-    reply(server, call, written('MembersResponse', { header: {}, members }), system)
+    sendRpcResponse(server, call, typedMessage('MembersResponse', { header: {}, members }), system)
     return true
   }
-  const reason = Object.keys(REFUSALS)
+  const reason = Object.keys(MEMBERSHIP_ERRORS)
     .reverse()
-    .find((known) => text.includes(known))
+    .find((message) => text.includes(message))
   if (reason === undefined && status !== 404) return false
-  fail(server, call, changeFailure(reason ?? 'membership: ID not found'), system)
+  failCall(server, call, toMembershipRpcStatus(reason ?? 'membership: ID not found'), system)
   return true
 }

@@ -1,124 +1,130 @@
 import type { System } from '../../../../sim/host/system.ts'
-import type { FailureName } from '../../../api/errors.ts'
-import { sizeOfMessage, withLength } from '../../../api/size.ts'
-import { type Asker, NOBODY } from '../../../auth/permission.ts'
-import { TOKEN_LIFE_US } from '../../apply/v3/auth.ts'
+import type { RpcErrorName } from '../../../api/errors.ts'
+import { sizeOfMessage, withLengthPrefix } from '../../../api/size.ts'
+import { ANONYMOUS, type AuthInfo } from '../../../auth/permission.ts'
+import { TOKEN_TTL_US } from '../../apply/v3/auth.ts'
 import { ALARM_TYPE } from '../../apply/v3/backend.ts'
-import { LOG_FIELDS, type Operation } from '../../apply/v3/internal-raft-request.ts'
-import { hasRoom } from '../../apply/v3/quota.ts'
-import { decimalId } from '../../ids.ts'
-import { say } from '../../logger.ts'
-import type { Call, Task } from '../../raft/continuation.ts'
-import { awaitReadable, proposeOperation } from '../../raft/propose.ts'
+import { RAFT_REQUEST_FIELDS, type V3Operation } from '../../apply/v3/internal-raft-request.ts'
+import { isWithinQuota } from '../../apply/v3/quota.ts'
+import { formatDecimalId } from '../../ids.ts'
+import { logLine } from '../../logger.ts'
+import type { Continuation, V3Call } from '../../raft/continuation.ts'
+import { awaitLinearizableRead, proposeV3Request } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
-import { fail } from './reply.ts'
+import { failCall } from './reply.ts'
 
 /**
- * Who asks, by the token of the call; using it prolongs its life.
- *
+ * Resolves the call's auth token to a user, and refreshes the token's TTL.
  * Source: etcd v3.4.23, auth/store.go, AuthInfoFromCtx; auth/simple_token.go, info.
  */
-export function whoAsks(
+export function resolveAuthInfo(
   { backend }: ApiMember,
-  { token }: Call,
+  { token }: V3Call,
   system: System,
-): Asker | { readonly refused: FailureName } {
-  if (token === '') return NOBODY
+): AuthInfo | { readonly error: RpcErrorName } {
+  if (token === '') return ANONYMOUS
   const { tokens, users } = backend
   const now = system.monotonic()
-  const known = tokens.get(token)
-  if (known === undefined || known.untilUs < now) {
-    say(system, 'W', 'auth', `invalid auth token: ${token}`)
-    return { refused: 'invalid-token' }
+  const entry = tokens.get(token)
+  if (entry === undefined || entry.expiresUs < now) {
+    logLine(system, 'W', 'auth', `invalid auth token: ${token}`)
+    return { error: 'invalid-token' }
   }
-  tokens.set(token, { ...known, untilUs: now + TOKEN_LIFE_US })
-  return { user: known.user, revision: users.revision }
+  tokens.set(token, { ...entry, expiresUs: now + TOKEN_TTL_US })
+  return { user: entry.user, revision: users.revision }
 }
 
-/** Entries that may be committed and not applied yet. Source: maxGapBetweenApplyAndCommitIndex. */
-const LONGEST_BACKLOG = 5000
+/** Maximum number of committed but unapplied entries. Source: maxGapBetweenApplyAndCommitIndex. */
+const MAX_APPLY_BACKLOG = 5000
 
 /**
- * Puts an operation into the log; the task goes on when it is applied here.
- *
+ * Proposes a v3 operation. The continuation runs when this member applies the entry or the request
+ * times out.
  * Source: etcd v3.4.23, etcdserver/v3_server.go, processInternalRaftRequestOnce.
  */
-export function propose(
+export function proposeForCall(
   server: ApiMember,
-  { call, operation, task = { kind: 'answer', call } }: Proposing,
+  { call, operation, task = { kind: 'respond', call } }: CallProposal,
   system: System,
 ): void {
   const { raft, applied, config } = server
-  if (raft.log.committed > applied.index + LONGEST_BACKLOG) {
-    fail(server, call, 'too-many-requests', system)
+  if (raft.log.committed > applied.index + MAX_APPLY_BACKLOG) {
+    failCall(server, call, 'too-many-requests', system)
     return
   }
-  const asker = whoAsks(server, call, system)
-  if ('refused' in asker) {
-    fail(server, call, asker.refused, system)
+  const authInfo = resolveAuthInfo(server, call, system)
+  if ('error' in authInfo) {
+    failCall(server, call, authInfo.error, system)
     return
   }
-  if (server.leaving?.kind === 'expelled') {
-    fail(server, call, { code: 2, text: 'raft: stopped' }, system)
+  if (server.leaving?.kind === 'removed-by-peer') {
+    failCall(server, call, { code: 2, text: 'raft: stopped' }, system)
     return
   }
-  if (loggedSize(operation) > config.v3.mostRequestBytes) {
-    fail(server, call, 'request-too-large', system)
+  if (entrySize(operation) > config.v3.maxRequestBytes) {
+    failCall(server, call, 'request-too-large', system)
     return
   }
   const { exchange } = call
-  const purpose = { kind: 'v3', task } as const
-  const waiting = { exchange, purpose, startedUs: system.monotonic() }
-  proposeOperation(server, { asker, operation }, waiting, system)
+  const context = { kind: 'v3', task } as const
+  const pending = { exchange, context, startedUs: system.monotonic() }
+  proposeV3Request(server, { authInfo, operation }, pending, system)
 }
 
-/** What a call puts into the log. */
-interface Proposing {
-  readonly call: Call
-  readonly operation: Operation
-  /** The call is answered by the result when it is left out. */
-  readonly task?: Task
+interface CallProposal {
+  readonly call: V3Call
+  readonly operation: V3Operation
+  /** Default: send the result to the caller. */
+  readonly task?: Continuation
 }
 
-/** Of the log's entry: its header with a number of 64 bits. */
+/** Encoded size of the entry's `RequestHeader`, which holds a 64-bit request ID. */
 const HEADER_BYTES = 14
 
-function loggedSize({ kind, request }: Operation): number {
-  const [field, message] = LOG_FIELDS[kind]
+function entrySize({ kind, request }: V3Operation): number {
+  const [field, message] = RAFT_REQUEST_FIELDS[kind]
   const tag = field.startsWith('auth') ? 2 : 1
-  return HEADER_BYTES + tag + withLength(sizeOfMessage(message, request))
+  return HEADER_BYTES + tag + withLengthPrefix(sizeOfMessage(message, request))
 }
 
 /**
- * Refuses what the database has no room for, and raises the alarm; gives whether it did.
- *
+ * If the operation would exceed the backend quota, raises the NOSPACE alarm, fails the call and
+ * returns true.
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/quota.go, check.
  */
-export function refuseForQuota(
+export function rejectOverQuota(
   server: ApiMember,
-  call: Call,
-  operation: Operation,
+  call: V3Call,
+  operation: V3Operation,
   system: System,
 ): boolean {
-  if (hasRoom(server.backend, server.config, operation)) return false
-  const memberId = decimalId(server.id)
+  if (isWithinQuota(server.backend, server.config, operation)) return false
+  const memberId = formatDecimalId(server.id)
   const request = { action: 1, memberId, alarm: ALARM_TYPE.NOSPACE }
-  const task = { kind: 'refuse-write', call } as const
-  propose(server, { call, operation: { kind: 'alarm', request }, task }, system)
+  const task = { kind: 'reject-write', call } as const
+  proposeForCall(server, { call, operation: { kind: 'alarm', request }, task }, system)
   return true
 }
 
-/** Puts an operation of this member itself into the log; nobody waits for what comes of it. */
-export function proposeAlone(server: ApiMember, operation: Operation, system: System): void {
-  const call = { exchange: 0, method: 'etcdserverpb.KV/Range', face: 'rpc', token: '' } as const
-  const purpose = { kind: 'v3', task: { kind: 'answer', call } } as const
-  const waiting = { exchange: 0, purpose, startedUs: system.monotonic() }
-  proposeOperation(server, { asker: NOBODY, operation }, waiting, system)
+/** Proposes an operation on the member's own behalf and discards the result. */
+export function proposeInternal(server: ApiMember, operation: V3Operation, system: System): void {
+  const call = { exchange: 0, method: 'etcdserverpb.KV/Range', protocol: 'rpc', token: '' } as const
+  const context = { kind: 'v3', task: { kind: 'respond', call } } as const
+  const pending = { exchange: 0, context, startedUs: system.monotonic() }
+  proposeV3Request(server, { authInfo: ANONYMOUS, operation }, pending, system)
 }
 
-/** The task goes on when a read would not be older than this moment. */
-export function whenReadable(server: ApiMember, call: Call, task: Task, system: System): void {
+/**
+ * Starts a ReadIndex. The continuation runs once local state is recent enough for a linearizable
+ * read.
+ */
+export function startLinearizableRead(
+  server: ApiMember,
+  call: V3Call,
+  task: Continuation,
+  system: System,
+): void {
   const { exchange } = call
-  const purpose = { kind: 'v3', task } as const
-  awaitReadable(server, { exchange, purpose, startedUs: system.monotonic() }, system)
+  const context = { kind: 'v3', task } as const
+  awaitLinearizableRead(server, { exchange, context, startedUs: system.monotonic() }, system)
 }

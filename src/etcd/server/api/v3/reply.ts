@@ -1,24 +1,32 @@
 import { memoize } from '../../../../base/memoize.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { Headers } from '../../../../sim/network/http.ts'
-import { type Failure, type FailureName, failureOf, statusOfCode } from '../../../api/errors.ts'
+import {
+  grpcCodeToHttpStatus,
+  type RpcErrorName,
+  type RpcStatus,
+  toRpcStatus,
+} from '../../../api/errors.ts'
 import { METHODS } from '../../../api/methods.ts'
-import { textOf, type Written } from '../../../api/typed-message.ts'
+import { encodeTypedMessage, type TypedMessage } from '../../../api/typed-message.ts'
 import { dateHeader } from '../../../shared/date-header.ts'
 import { quoteJson } from '../../../v2store/go-json-quote.ts'
-import { decimalId } from '../../ids.ts'
-import type { Call } from '../../raft/continuation.ts'
-import { CORS_HEADERS, json, openAnswer, sendAnswer } from '../responses.ts'
+import { formatDecimalId } from '../../ids.ts'
+import type { V3Call } from '../../raft/continuation.ts'
+import { CORS_HEADERS, jsonResponse, sendResponse, startChunkedResponse } from '../responses.ts'
 import type { ApiMember } from '../state.ts'
 import { removeWatcher } from './remove-watcher.ts'
 
-/** Ids as messages have them. The members of a cluster are asked for again and again. */
-const decimalOf = memoize(decimalId)
+/** Converts a hex ID to decimal. Memoized because every response header repeats the same IDs. */
+const decimalOf = memoize(formatDecimalId)
 
-/** The header of a message as this member completes it. Source: etcd v3.4.23, v3rpc/header.go, fill. */
-function completed({ id, membership, applied }: ApiMember, written: Written): Written {
-  const { name, fields } = written
-  if (fields.header === undefined) return written
+/**
+ * Fills in the cluster ID, member ID and Raft term of a response header. Source: etcd v3.4.23,
+ * v3rpc/header.go, fill.
+ */
+function fillHeader({ id, membership, applied }: ApiMember, message: TypedMessage): TypedMessage {
+  const { name, fields } = message
+  if (fields.header === undefined) return message
   const header = {
     clusterId: decimalOf(membership.clusterId),
     memberId: decimalOf(id),
@@ -28,7 +36,7 @@ function completed({ id, membership, applied }: ApiMember, written: Written): Wr
   return { name, fields: { ...fields, header } }
 }
 
-const isStream = ({ method }: Call): boolean => METHODS[method][2] === 'stream'
+const isStream = ({ method }: V3Call): boolean => METHODS[method][2] === 'stream'
 
 const JSON_TYPE = ['Content-Type', 'application/json'] as const
 const GRPC_TYPE = ['Grpc-Metadata-Content-Type', 'application/grpc'] as const
@@ -36,74 +44,99 @@ const TRAILER = ['Trailer', 'Grpc-Trailer-Content-Type'] as const
 const CHUNKED = ['Transfer-Encoding', 'chunked'] as const
 const RPC_HEADERS: Headers = [['Content-Type', 'application/grpc']]
 
-/** Answers a call; a stream goes on. Nothing happens when nobody waits any more. */
-export function reply(server: ApiMember, call: Call, written: Written, system: System): void {
-  const { exchange, face } = call
+/** Sends a response message. A stream stays open. Does nothing if the call has no client. */
+export function sendRpcResponse(
+  server: ApiMember,
+  call: V3Call,
+  message: TypedMessage,
+  system: System,
+): void {
+  const { exchange, protocol } = call
   if (exchange === 0) return
-  const text = textOf(completed(server, written))
+  const text = encodeTypedMessage(fillHeader(server, message))
   if (isStream(call)) {
-    sendOn(server, call, `{"result":${text}}\n`, system)
+    writeToStream(server, call, `{"result":${text}}\n`, system)
     return
   }
-  server.calls.limited.delete(exchange)
-  if (face === 'rpc') {
-    system.answer(exchange, { status: 200, headers: RPC_HEADERS }, `{"result":${text}}\n`)
+  server.calls.withDeadline.delete(exchange)
+  if (protocol === 'rpc') {
+    system.sendResponse(exchange, { status: 200, headers: RPC_HEADERS }, `{"result":${text}}\n`)
   } else {
     const headers = [JSON_TYPE, GRPC_TYPE]
     const recipient = { exchange, port: 'client', isHead: false } as const
-    sendAnswer(system, recipient, { status: 200, headers, body: text })
+    sendResponse(system, recipient, { status: 200, headers, body: text })
   }
 }
 
-function sendOn(server: ApiMember, { exchange, face }: Call, line: string, system: System): void {
-  const { begun } = server.calls
-  if (!begun.has(exchange)) {
-    begun.add(exchange)
-    if (face === 'rpc') system.respond(exchange, { status: 200, headers: RPC_HEADERS })
-    else openAnswer(system, exchange, [JSON_TYPE, GRPC_TYPE])
+function writeToStream(
+  server: ApiMember,
+  { exchange, protocol }: V3Call,
+  line: string,
+  system: System,
+): void {
+  const { headersSent } = server.calls
+  if (!headersSent.has(exchange)) {
+    headersSent.add(exchange)
+    if (protocol === 'rpc') system.writeHead(exchange, { status: 200, headers: RPC_HEADERS })
+    else startChunkedResponse(system, exchange, [JSON_TYPE, GRPC_TYPE])
   }
   system.write(exchange, line)
 }
 
-/** Said of a call before its service has it. */
-const AT_THE_DOOR: ReadonlySet<FailureName> = new Set(['not-capable', 'learner', 'no-leader'])
+/** Errors raised by the interceptor, before a call reaches its service. */
+const INTERCEPTOR_ERRORS: ReadonlySet<RpcErrorName> = new Set([
+  'not-capable',
+  'learner',
+  'no-leader',
+])
 
 /**
- * Locks and elections ask the member as clients do: what it refuses them has lost its code.
- *
+ * Returns the error as the client sees it. The lock and election services use an in-process client,
+ * so their errors get the code Unknown.
  * Source: etcd v3.4.23, etcdserver/api/v3lock and v3election.
  */
-function seenBy({ method }: Call, why: FailureName): Failure {
-  const failure = failureOf(why)
-  const isClient = /^v3(?:lock|election)pb/.test(method) && !AT_THE_DOOR.has(why)
+function toClientStatus({ method }: V3Call, error: RpcErrorName): RpcStatus {
+  const failure = toRpcStatus(error)
+  const isClient = /^v3(?:lock|election)pb/.test(method) && !INTERCEPTOR_ERRORS.has(error)
   return isClient ? { ...failure, code: 2 } : failure
 }
 
-/** Answers a call by a failure; a stream ends with it. */
-export function fail(
+/** Fails a call. A stream is closed with the error. */
+export function failCall(
   server: ApiMember,
-  call: Call,
-  why: FailureName | Failure,
+  call: V3Call,
+  error: RpcErrorName | RpcStatus,
   system: System,
 ): void {
-  const { exchange, face } = call
+  const { exchange, protocol } = call
   if (exchange === 0) return
-  const failure = typeof why === 'string' ? seenBy(call, why) : why
-  server.calls.limited.delete(exchange)
-  if (face === 'rpc' || isStream(call)) failStream(server, call, failure, system)
+  const failure = typeof error === 'string' ? toClientStatus(call, error) : error
+  server.calls.withDeadline.delete(exchange)
+  if (protocol === 'rpc' || isStream(call)) failStream(server, call, failure, system)
   else {
     const headers = [...CORS_HEADERS, JSON_TYPE, TRAILER, dateHeader(system), CHUNKED]
-    system.answer(exchange, { status: statusOfCode(failure.code), headers }, errorText(failure))
+    system.sendResponse(
+      exchange,
+      { status: grpcCodeToHttpStatus(failure.code), headers },
+      formatGatewayError(failure),
+    )
   }
 }
 
-/** What the gateway finds out by itself. Source: grpc-gateway v1.9.5, runtime/errors.go. */
-export function refuseText(call: Call, failure: Failure, system: System): void {
+/**
+ * Sends an error that the JSON gateway detects itself, such as a malformed body. Source:
+ * grpc-gateway v1.9.5, runtime/errors.go.
+ */
+export function sendGatewayError(call: V3Call, failure: RpcStatus, system: System): void {
   const recipient = { exchange: call.exchange, port: 'client', isHead: false } as const
-  sendAnswer(system, recipient, json(errorText(failure), statusOfCode(failure.code)))
+  sendResponse(
+    system,
+    recipient,
+    jsonResponse(formatGatewayError(failure), grpcCodeToHttpStatus(failure.code)),
+  )
 }
 
-function errorText({ code, text }: Failure): string {
+function formatGatewayError({ code, text }: RpcStatus): string {
   const quoted = quoteJson(text)
   return `{"error":${quoted},"message":${quoted},"code":${code}}`
 }
@@ -125,43 +158,49 @@ const STATUS_TEXTS: Readonly<Record<number, string>> = {
 }
 
 /** Source: grpc-gateway v1.9.5, runtime/handler.go, handleForwardResponseStreamError. */
-function failStream(server: ApiMember, call: Call, { code, text }: Failure, system: System): void {
-  const { exchange, face } = call
-  const status = statusOfCode(code)
+function failStream(
+  server: ApiMember,
+  call: V3Call,
+  { code, text }: RpcStatus,
+  system: System,
+): void {
+  const { exchange, protocol } = call
+  const status = grpcCodeToHttpStatus(code)
   const codes = `"grpc_code":${code},"http_code":${status}`
-  const words = `"message":${quoteJson(text)},"http_status":"${STATUS_TEXTS[status] ?? ''}"`
-  const line = `{"error":{${codes},${words}}}`
-  if (server.calls.begun.has(exchange)) {
+  const messages = `"message":${quoteJson(text)},"http_status":"${STATUS_TEXTS[status] ?? ''}"`
+  const line = `{"error":{${codes},${messages}}}`
+  if (server.calls.headersSent.has(exchange)) {
     system.write(exchange, line)
     system.end(exchange)
-  } else if (face === 'rpc') {
-    system.answer(exchange, { status: 200, headers: RPC_HEADERS }, line)
+  } else if (protocol === 'rpc') {
+    system.sendResponse(exchange, { status: 200, headers: RPC_HEADERS }, line)
   } else {
     const headers = [...CORS_HEADERS, JSON_TYPE, dateHeader(system), CHUNKED]
-    system.answer(exchange, { status, headers }, line)
+    system.sendResponse(exchange, { status, headers }, line)
   }
-  forgetCall(server, exchange, system)
+  releaseCall(server, exchange, system)
 }
 
-/** Ends a stream in good order. */
-export function endStream(server: ApiMember, call: Call, system: System): void {
-  const { exchange, face } = call
-  if (server.calls.begun.has(exchange)) system.end(exchange)
-  else if (face === 'rpc') system.answer(exchange, { status: 200, headers: RPC_HEADERS }, '')
+/** Closes a stream without an error. */
+export function closeRpcStream(server: ApiMember, call: V3Call, system: System): void {
+  const { exchange, protocol } = call
+  if (server.calls.headersSent.has(exchange)) system.end(exchange)
+  else if (protocol === 'rpc')
+    system.sendResponse(exchange, { status: 200, headers: RPC_HEADERS }, '')
   else {
     const headers = [...CORS_HEADERS, JSON_TYPE, dateHeader(system), CHUNKED]
-    system.answer(exchange, { status: 200, headers }, '')
+    system.sendResponse(exchange, { status: 200, headers }, '')
   }
-  forgetCall(server, exchange, system)
+  releaseCall(server, exchange, system)
 }
 
-/** Forgets what is known of a call that is over, and whoever watched on it. */
-export function forgetCall(server: ApiMember, exchange: number, system: System): void {
+/** Releases the state of a finished call, including its watchers. */
+export function releaseCall(server: ApiMember, exchange: number, system: System): void {
   const { calls } = server
   for (const number of calls.streams.get(exchange)?.watchers.values() ?? []) {
     removeWatcher(server, number, system)
   }
-  calls.begun.delete(exchange)
+  calls.headersSent.delete(exchange)
   calls.streams.delete(exchange)
-  calls.limited.delete(exchange)
+  calls.withDeadline.delete(exchange)
 }

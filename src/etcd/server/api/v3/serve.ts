@@ -1,117 +1,135 @@
+// The v3 API, served over gRPC and over the JSON gateway.
+//
+// This file decodes each request and dispatches it to the handlers of its service: kv.ts, watch.ts,
+// leases.ts, cluster.ts, maintenance.ts, auth.ts and election.ts. A handler either responds
+// immediately (reply.ts), or starts a proposal or ReadIndex (propose.ts) and finishes in
+// continuations.ts. `V3ApiState` (state.ts) holds the open streams, watchers and forwarded
+// requests.
+//
+// Background loops run on timers: watchable-store.ts, lease-expiry.ts, compactor.ts and
+// corruption.ts. Inside the simulation, a gRPC message is one line of JSON.
+//
+// Upstream: etcd v3.4.23, etcdserver/api/v3rpc and etcdserver/v3_server.go.
+
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import { type Headers, type HttpRequest, headerOf } from '../../../../sim/network/http.ts'
-import type { FailureName } from '../../../api/errors.ts'
-import { readTimeout } from '../../../api/grpc-timeout.ts'
-import { METHOD_AT, METHODS, type MethodName } from '../../../api/methods.ts'
-import { NOTHING_THERE, readMessage, readMessages } from '../../../api/read-json.ts'
+import { getHeader, type Headers, type HttpRequest } from '../../../../sim/network/http.ts'
+import type { RpcErrorName } from '../../../api/errors.ts'
+import { parseGrpcTimeout } from '../../../api/grpc-timeout.ts'
+import { METHOD_BY_GATEWAY_PATH, METHODS, type MethodName } from '../../../api/methods.ts'
+import { NULL_ELEMENT_ERROR, parseJsonMessage, parseJsonMessages } from '../../../api/read-json.ts'
 import type { MessageName } from '../../../api/schema.ts'
-import type { Call } from '../../raft/continuation.ts'
-import { forgetReader } from '../../raft/read-index.ts'
-import { type Recipient, sendAnswer, textError } from '../responses.ts'
+import type { V3Call } from '../../raft/continuation.ts'
+import { cancelClientReads } from '../../raft/read-index.ts'
+import { type ResponseRecipient, sendResponse, textError } from '../responses.ts'
 import type { ApiMember, RoutedRequest } from '../state.ts'
-import { USER_HANDLERS } from './auth.ts'
+import { AUTH_HANDLERS } from './auth.ts'
 import { CLUSTER_HANDLERS } from './cluster.ts'
-import { limitCall } from './deadline.ts'
-import { ELECTION_HANDLERS, followChanges } from './election.ts'
-import { renewNext } from './forward-to-leader.ts'
-import type { Handler, Handlers } from './handler.ts'
-import { KEY_HANDLERS } from './kv.ts'
-import { followLeadership } from './lease-expiry.ts'
+import { setCallDeadline } from './deadline.ts'
+import { ELECTION_HANDLERS, notifyLocksAndElections } from './election.ts'
+import { renewNextLease } from './forward-to-leader.ts'
+import type { RpcHandler, RpcHandlers } from './handler.ts'
+import { KV_HANDLERS } from './kv.ts'
+import { syncLessorWithLeadership } from './lease-expiry.ts'
 import { LEASE_HANDLERS } from './leases.ts'
 import { MAINTENANCE_HANDLERS } from './maintenance.ts'
-import { withdraw } from './mutex.ts'
-import { fail, forgetCall, refuseText } from './reply.ts'
-import { saySlowRead } from './slow-read.ts'
+import { withdrawCandidate } from './mutex.ts'
+import { failCall, releaseCall, sendGatewayError } from './reply.ts'
+import { warnIfSlowRead } from './slow-read.ts'
 import { openStream, updateStream } from './stream.ts'
 import { WATCH_HANDLERS } from './watch.ts'
-import { restartWatchers, tellWatchers } from './watchable-store.ts'
+import { notifyWatchers, restartWatchers } from './watchable-store.ts'
 
-const HANDLERS: Handlers<''> = {
-  ...KEY_HANDLERS,
+const HANDLERS: RpcHandlers<''> = {
+  ...KV_HANDLERS,
   ...WATCH_HANDLERS,
   ...LEASE_HANDLERS,
   ...CLUSTER_HANDLERS,
   ...MAINTENANCE_HANDLERS,
-  ...USER_HANDLERS,
+  ...AUTH_HANDLERS,
   ...ELECTION_HANDLERS,
 }
 
-/** What a call says of itself besides its message. */
+/** The gRPC metadata that etcd reads. */
 interface Metadata {
   readonly token: string
   readonly needsLeader: boolean
 }
 
 /**
- * Answers a request to the JSON gateway.
- *
+ * Handles a request to the JSON gateway.
  * Source: grpc-gateway v1.9.5, runtime/mux.go, ServeHTTP.
  */
-export function handleGateway(server: ApiMember, asked: RoutedRequest, system: System): void {
-  const { recipient, request, path } = asked
-  const method = METHOD_AT.get(path.replace(/^\/v3(?:beta)?/, ''))
-  if (method === undefined) sendAnswer(system, recipient, textError(404, 'Not Found'))
+export function handleGateway(server: ApiMember, routed: RoutedRequest, system: System): void {
+  const { recipient, request, path } = routed
+  const method = METHOD_BY_GATEWAY_PATH.get(path.replace(/^\/v3(?:beta)?/, ''))
+  if (method === undefined) sendResponse(system, recipient, textError(404, 'Not Found'))
   else if (request.method !== 'POST') {
-    sendAnswer(system, recipient, textError(405, 'Method Not Allowed'))
+    sendResponse(system, recipient, textError(405, 'Method Not Allowed'))
   } else {
-    const metadata = metadataOf(request.headers, 'Grpc-Metadata-')
+    const metadata = parseMetadata(request.headers, 'Grpc-Metadata-')
     const { exchange } = recipient
-    const call: Call = { exchange, method, face: 'gateway', token: metadata.token }
-    const timeout = headerOf(request.headers, 'Grpc-Timeout')
-    const timeoutUs = readTimeout(timeout ?? '')
-    if (timeoutUs !== undefined) limitCall(server, call, timeoutUs, system)
+    const call: V3Call = { exchange, method, protocol: 'gateway', token: metadata.token }
+    const timeout = getHeader(request.headers, 'Grpc-Timeout')
+    const timeoutUs = parseGrpcTimeout(timeout ?? '')
+    if (timeoutUs !== undefined) setCallDeadline(server, call, timeoutUs, system)
     else if (timeout !== undefined) {
-      refuseText(call, { code: 3, text: `invalid grpc-timeout: ${timeout}` }, system)
+      sendGatewayError(call, { code: 3, text: `invalid grpc-timeout: ${timeout}` }, system)
       return
     }
-    begin(server, call, request, metadata, system)
+    startCall(server, call, request, metadata, system)
   }
 }
 
-function metadataOf(headers: Headers, prefix: string): Metadata {
-  const given = headerOf(headers, `${prefix}Token`) ?? headerOf(headers, 'Authorization')
-  const needsLeader = headerOf(headers, `${prefix}Hasleader`) === 'true'
-  return { token: given ?? '', needsLeader }
+function parseMetadata(headers: Headers, prefix: string): Metadata {
+  const token = getHeader(headers, `${prefix}Token`) ?? getHeader(headers, 'Authorization')
+  const needsLeader = getHeader(headers, `${prefix}Hasleader`) === 'true'
+  return { token: token ?? '', needsLeader }
 }
 
-/** No client of HTTP/1.1 can send it: with it a request is one of gRPC. Each message is a line of JSON. */
-const RPC_MARK = ':scheme'
+/** An HTTP/2 pseudo-header that marks a request as gRPC. HTTP/1.1 clients cannot send it. */
+const GRPC_HEADER = ':scheme'
 
-/** Whether a request is a call of gRPC. */
-export function isRpc({ headers }: HttpRequest): boolean {
-  return headers[0]?.[0] === RPC_MARK
+export function isGrpcRequest({ headers }: HttpRequest): boolean {
+  return headers[0]?.[0] === GRPC_HEADER
 }
 
-/** Answers a call of gRPC. Source: grpc-go v1.33.3, server.go, handleStream. */
-export function handleRpc(
+/** Handles a gRPC call. Source: grpc-go v1.33.3, server.go, handleStream. */
+export function handleGrpcRequest(
   server: ApiMember,
-  { exchange }: Recipient,
+  { exchange }: ResponseRecipient,
   request: HttpRequest,
   system: System,
 ): void {
   const name = request.path.slice(1)
-  const metadata = metadataOf(request.headers, '')
+  const metadata = parseMetadata(request.headers, '')
   if (name in METHODS) {
     const method = name as MethodName
-    const call: Call = { exchange, method, face: 'rpc', token: metadata.token }
-    const timeoutUs = readTimeout(headerOf(request.headers, 'Grpc-Timeout') ?? '')
-    if (timeoutUs !== undefined) limitCall(server, call, timeoutUs, system)
-    begin(server, call, request, metadata, system)
+    const call: V3Call = { exchange, method, protocol: 'rpc', token: metadata.token }
+    const timeoutUs = parseGrpcTimeout(getHeader(request.headers, 'Grpc-Timeout') ?? '')
+    if (timeoutUs !== undefined) setCallDeadline(server, call, timeoutUs, system)
+    startCall(server, call, request, metadata, system)
     return
   }
   const [service = '', method = ''] = name.split('/')
-  const isKnown = Object.keys(METHODS).some((known) => known.startsWith(`${service}/`))
-  const text = isKnown
+  const isKnownService = Object.keys(METHODS).some((candidate) =>
+    candidate.startsWith(`${service}/`),
+  )
+  const text = isKnownService
     ? `unknown method ${method} for service ${service}`
     : `unknown service ${service}`
-  const nowhere: Call = { exchange, method: 'etcdserverpb.KV/Range', face: 'rpc', token: '' }
-  fail(server, nowhere, { code: 12, text }, system)
+  const placeholder: V3Call = {
+    exchange,
+    method: 'etcdserverpb.KV/Range',
+    protocol: 'rpc',
+    token: '',
+  }
+  failCall(server, placeholder, { code: 12, text }, system)
 }
 
-function begin(
+function startCall(
   server: ApiMember,
-  call: Call,
+  call: V3Call,
   request: HttpRequest,
   { needsLeader }: Metadata,
   system: System,
@@ -119,55 +137,55 @@ function begin(
   const [requestName, , kind] = METHODS[call.method]
   const isStream = kind === 'stream'
   const body = typeof request.body === 'string' ? request.body : ''
-  const { messages, complaint } = isStream
-    ? readMessages(requestName, body)
-    : readOne(requestName, body)
-  if (complaint === NOTHING_THERE && call.face === 'gateway') {
+  const { messages, error } = isStream
+    ? parseJsonMessages(requestName, body)
+    : parseUnary(requestName, body)
+  if (error === NULL_ELEMENT_ERROR && call.protocol === 'gateway') {
     system.drop(call.exchange)
     return
   }
-  if (complaint !== undefined && messages.length === 0) {
-    refuseText(call, { code: isStream ? 2 : 3, text: complaint }, system)
+  if (error !== undefined && messages.length === 0) {
+    sendGatewayError(call, { code: isStream ? 2 : 3, text: error }, system)
     return
   }
-  const refusal = refusalOf(server, call, messages[0], needsLeader)
-  if (refusal !== undefined) {
-    fail(server, call, refusal, system)
+  const rejection = intercept(server, call, messages[0], needsLeader)
+  if (rejection !== undefined) {
+    failCall(server, call, rejection, system)
     return
   }
   if (isStream) openStream(server, call, needsLeader, system)
-  for (const message of messages) take(server, call, message, system)
+  for (const message of messages) dispatch(server, call, message, system)
   if (isStream && request.isOpen !== true) closeSend(server, call.exchange, system)
 }
 
-function readOne(name: MessageName, body: string): ReturnType<typeof readMessages> {
-  const reading = readMessage(name, body)
-  return reading.kind === 'message'
-    ? { messages: [reading.message], complaint: undefined }
-    : { messages: [], complaint: reading.complaint }
+function parseUnary(name: MessageName, body: string): ReturnType<typeof parseJsonMessages> {
+  const parsed = parseJsonMessage(name, body)
+  return parsed.kind === 'message'
+    ? { messages: [parsed.message], error: undefined }
+    : { messages: [], error: parsed.error }
 }
 
-/** Whoever found the method found what takes its messages. */
-function take(server: ApiMember, call: Call, message: object, system: System): void {
-  const handler = HANDLERS[call.method] as Handler<never>
+/** The casts are safe: the message was decoded with the request type of `call.method`. */
+function dispatch(server: ApiMember, call: V3Call, message: object, system: System): void {
+  const handler = HANDLERS[call.method] as RpcHandler<never>
   handler(server, call, message as never, system)
 }
 
 /**
- * Why a member takes no call at all.
- *
- * Source: etcd v3.4.23, etcdserver/api/v3rpc/interceptor.go, newUnaryInterceptor and newStreamInterceptor.
+ * Returns the error with which the interceptor rejects a call, if any.
+ * Source: etcd v3.4.23, etcdserver/api/v3rpc/interceptor.go, newUnaryInterceptor and
+ * newStreamInterceptor.
  */
-function refusalOf(
+function intercept(
   { membership, id, raft }: ApiMember,
-  { method }: Call,
+  { method }: V3Call,
   message: object | undefined,
   needsLeader: boolean,
-): FailureName | undefined {
+): RpcErrorName | undefined {
   if (membership.version === null) return 'not-capable'
   if (membership.members.get(id)?.isLearner === true) {
-    const isOldRead = method === 'etcdserverpb.KV/Range' && isSerializable(message)
-    if (!isOldRead && method !== 'etcdserverpb.Maintenance/Status') return 'learner'
+    const isSerializableRead = method === 'etcdserverpb.KV/Range' && isSerializable(message)
+    if (!isSerializableRead && method !== 'etcdserverpb.Maintenance/Status') return 'learner'
   }
   return needsLeader && raft.leader === 0 ? 'no-leader' : undefined
 }
@@ -175,21 +193,21 @@ function refusalOf(
 const isSerializable = (message: object | undefined): boolean =>
   message !== undefined && 'serializable' in message && message.serializable === true
 
-/** Streams that end when the client has sent everything; a watch goes on. */
-const ENDING: ReadonlySet<MethodName> = new Set(['etcdserverpb.Lease/LeaseKeepAlive'])
+/** Streams that close when the client half-closes. A watch stream stays open. */
+const CLOSED_ON_HALF_CLOSE: ReadonlySet<MethodName> = new Set(['etcdserverpb.Lease/LeaseKeepAlive'])
 
 function closeSend(server: ApiMember, exchange: number, system: System): void {
   const stream = server.calls.streams.get(exchange)
   if (stream === undefined) return
   updateStream(server, exchange, { isHalfClosed: true })
-  if (!ENDING.has(stream.call.method)) return
-  if (stream.renewals.length === 0) renewNext(server, exchange, system)
+  if (!CLOSED_ON_HALF_CLOSE.has(stream.call.method)) return
+  if (stream.renewals.length === 0) renewNextLease(server, exchange, system)
 }
 
-/** Takes a further message of an open stream, or its end. */
-export function takeFurther(
+/** Handles more messages on an open stream, or the client's half-close. */
+export function handleStreamInput(
   server: ApiMember,
-  input: Extract<ProgramInput, { kind: 'further' | 'half-closed' }>,
+  input: Extract<ProgramInput, { kind: 'request-chunk' | 'half-closed' }>,
   system: System,
 ): void {
   const call = server.calls.streams.get(input.exchange)?.call
@@ -199,45 +217,47 @@ export function takeFurther(
     return
   }
   const body = typeof input.body === 'string' ? input.body : ''
-  const { messages, complaint } = readMessages(METHODS[call.method][0], body)
-  for (const message of messages) take(server, call, message, system)
-  if (complaint !== undefined) fail(server, call, { code: 13, text: complaint }, system)
+  const { messages, error } = parseJsonMessages(METHODS[call.method][0], body)
+  for (const message of messages) dispatch(server, call, message, system)
+  if (error !== undefined) failCall(server, call, { code: 13, text: error }, system)
 }
 
-/** After each input: what was applied is told, and leases follow the leadership. */
-export function settleCalls(server: ApiMember, system: System): void {
+/**
+ * Runs after each input: notifies watchers of applied changes, and promotes or demotes the lessor.
+ */
+export function runPostApply(server: ApiMember, system: System): void {
   const { backend } = server
   if (backend.isReplaced) {
     backend.isReplaced = false
     restartWatchers(server, system)
   }
-  if (backend.untold.length > 0) {
-    const { untold } = backend
-    backend.untold = []
-    tellWatchers(server, untold, system)
-    followChanges(server, untold, system)
+  if (backend.pendingChanges.length > 0) {
+    const { pendingChanges } = backend
+    backend.pendingChanges = []
+    notifyWatchers(server, pendingChanges, system)
+    notifyLocksAndElections(server, pendingChanges, system)
   }
   const { leases } = backend
-  if (leases.isCounting || leases.byId.size > 0 || server.leadership.isOwn) {
-    followLeadership(server, system)
+  if (leases.isPrimary || leases.byId.size > 0 || server.leadership.isLeader) {
+    syncLessorWithLeadership(server, system)
   }
 }
 
-/** A client went away: nobody waits for its answers. */
-export function forgetCaller(server: ApiMember, exchange: number, system: System): void {
+/** Cancels everything that a disconnected client was waiting for. */
+export function cancelClientCalls(server: ApiMember, exchange: number, system: System): void {
   const { calls } = server
   const queued = calls.queued.get(exchange)
   calls.queued.delete(exchange)
   calls.observers.delete(exchange)
-  calls.waiting = calls.waiting.filter(({ call }) => call.exchange !== exchange)
+  calls.awaitingLeader = calls.awaitingLeader.filter(({ call }) => call.exchange !== exchange)
   calls.transfers = calls.transfers.filter(({ call }) => call.exchange !== exchange)
-  forgetCall(server, exchange, system)
-  if (queued !== undefined) withdraw(server, queued.candidate, system)
-  for (const { purpose } of forgetReader(server, exchange)) {
-    const task = purpose.kind === 'v3' ? purpose.task : undefined
-    if (task?.kind === 'await-turn') withdraw(server, task.candidate, system)
+  releaseCall(server, exchange, system)
+  if (queued !== undefined) withdrawCandidate(server, queued.candidate, system)
+  for (const { context } of cancelClientReads(server, exchange)) {
+    const task = context.kind === 'v3' ? context.task : undefined
+    if (task?.kind === 'await-turn') withdrawCandidate(server, task.candidate, system)
     if (task?.kind === 'range' || task?.kind === 'read-transaction') {
-      saySlowRead(task, 'context canceled', system)
+      warnIfSlowRead(task, 'context canceled', system)
     }
   }
 }

@@ -1,47 +1,54 @@
-import { goDuration } from '../../../../base/go/duration.ts'
+import { formatGoDuration } from '../../../../base/go/duration.ts'
 import { goQuote } from '../../../../base/go/quote.ts'
 import { ms } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import { innerText } from '../../../api/errors.ts'
+import { internalErrorMessage } from '../../../api/errors.ts'
 import { sizeOfMessage } from '../../../api/size.ts'
-import type { Result, Written } from '../../../api/typed-message.ts'
-import { fieldsText, txnText } from '../../apply/v3/request-stringer.ts'
-import { say } from '../../logger.ts'
-import type { Task } from '../../raft/continuation.ts'
+import type { RpcResult, TypedMessage } from '../../../api/typed-message.ts'
+import { formatProtoText, formatTxnRequest } from '../../apply/v3/request-stringer.ts'
+import { logLine } from '../../logger.ts'
+import type { Continuation } from '../../raft/continuation.ts'
 
 /** Source: etcd v3.4.23, etcdserver/server.go, warnApplyDuration. */
-const LONG_US = ms(100)
+const SLOW_READ_US = ms(100)
 
 /**
- * Says that a read has taken long, the time counted in which it waited for the leader.
- *
- * @param result Its answer, or why there is none.
- *
+ * Logs a warning if a read was slow. The duration includes the wait for the ReadIndex.
+ * @param result The read's result, or an error message.
  * Source: etcd v3.4.23, etcdserver/util.go, warnOfExpensiveReadOnlyRangeRequest; recorded.
  */
-export function saySlowRead(
-  task: Task<'range'> | Task<'read-transaction'>,
-  result: Result | string,
+export function warnIfSlowRead(
+  task: Continuation<'range'> | Continuation<'read-transaction'>,
+  result: RpcResult | string,
   system: System,
 ): void {
   const tookUs = system.monotonic() - task.sinceUs
-  if (tookUs <= LONG_US) return
-  const asked =
-    task.kind === 'range' ? fieldsText('RangeRequest', task.request) : txnText(task.request)
-  const what = `read-only range request ${goQuote(asked)} with result ${goQuote(resultText(result))}`
-  say(system, 'W', 'etcdserver', `${what} took too long (${goDuration(tookUs)}) to execute`)
+  if (tookUs <= SLOW_READ_US) return
+  const request =
+    task.kind === 'range'
+      ? formatProtoText('RangeRequest', task.request)
+      : formatTxnRequest(task.request)
+  const message = `read-only range request ${goQuote(request)} with result ${goQuote(formatResult(result))}`
+  logLine(
+    system,
+    'W',
+    'etcdserver',
+    `${message} took too long (${formatGoDuration(tookUs)}) to execute`,
+  )
 }
 
-function resultText(result: Result | string): string {
+function formatResult(result: RpcResult | string): string {
   if (typeof result === 'string') return `error:${result}`
-  if ('refused' in result) return `error:${innerText(result.refused)}`
+  if ('error' in result) return `error:${internalErrorMessage(result.error)}`
   const { name, fields } = result
   const size = `size:${sizeOfMessage(name, fields)}`
-  if (name === 'RangeResponse') return `${countText(fields)} ${size}`
-  const responses = fields.responses as readonly { readonly responseRange: Written['fields'] }[]
-  const counts = responses.map(({ responseRange }) => countText(responseRange))
+  if (name === 'RangeResponse') return `${formatCount(fields)} ${size}`
+  const responses = fields.responses as readonly {
+    readonly responseRange: TypedMessage['fields']
+  }[]
+  const counts = responses.map(({ responseRange }) => formatCount(responseRange))
   return `responses:<${counts.join(' ')}> ${size}`
 }
 
-const countText = ({ kvs }: Written['fields']): string =>
+const formatCount = ({ kvs }: TypedMessage['fields']): string =>
   `range_response_count:${(kvs as readonly unknown[]).length}`

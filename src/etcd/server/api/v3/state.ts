@@ -1,190 +1,188 @@
 import type { Micros } from '../../../../base/time.ts'
 import type { ExchangeId } from '../../../../sim/network/http.ts'
 import type { KeyHash } from '../../../mvcc/key-hash.ts'
-import type { Interest } from '../../../mvcc/watch.ts'
+import type { WatchFilter } from '../../../mvcc/watch.ts'
 import type { Member } from '../../member.ts'
-import type { Call, Candidate } from '../../raft/continuation.ts'
+import type { LockCandidate, V3Call } from '../../raft/continuation.ts'
 
-/** A stream that clients send messages on. Immutable, as all records here: a fork shares them. */
+/**
+ * An open gRPC stream. Immutable, like the other records here, so that forked simulations can share
+ * it.
+ */
 export interface OpenStream {
-  readonly call: Call
-  /** It ends when no leader is known for long. */
+  readonly call: V3Call
+  /** The `hasleader` metadata was set: the stream fails after a prolonged loss of the leader. */
   readonly needsLeader: boolean
-  /** The client will send nothing more. */
+  /** The client has finished sending. */
   readonly isHalfClosed: boolean
-  /** Number of its timer. */
+  /** Key of the stream's progress timer. */
   readonly number: number
-  /** Monotonic clock. */
+  /** Monotonic time at which the stream was opened. */
   readonly openedUs: Micros
-  /** Watchers by the ids that the client knows; cancelled ones are gone. */
+  /** Maps client-visible watch IDs to watcher numbers. Cancelled watchers are removed. */
   readonly watchers: ReadonlyMap<string, number>
-  /** The id that the next watcher without one may get. */
+  /** The next candidate for an auto-assigned watch ID. */
   readonly nextId: number
-  /** How often it tells that nothing happens; null as long as no watcher wants to know. */
+  /** Interval of progress notifications; null until a watcher requests them. */
   readonly progressUs: Micros | null
-  /** Leases that wait for being renewed; the first one is under way. */
+  /** Lease IDs queued for renewal. The first one is in progress. */
   readonly renewals: readonly string[]
 }
 
-/** Somebody who wants to hear of changes. */
-export interface Watcher extends Interest {
+/** A v3 watcher on a key or range. */
+export interface Watcher extends WatchFilter {
   readonly exchange: ExchangeId
   readonly id: string
-  /** First revision that it has not been told of. */
+  /** The first revision that has not been sent to the watcher. */
   readonly next: number
-  readonly hasPrevious: boolean
+  readonly withPrevKv: boolean
   readonly isFragmented: boolean
   readonly wantsProgress: boolean
 }
 
-/** A question that only the leader can answer, on its way to it. */
-export interface Errand {
-  readonly call: Call
+/** A LeaseKeepAlive, LeaseTimeToLive or MemberPromote request being forwarded to the leader. */
+export interface ForwardedRequest {
+  readonly call: V3Call
   readonly kind: 'renew' | 'time-to-live' | 'promote'
-  /** Of the lease, or of the member. */
+  /** The lease ID or member ID. */
   readonly id: string
-  readonly hasKeys: boolean
-  /** Revision when the call came. */
+  readonly withKeys: boolean
+  /** The store revision when the call arrived. */
   readonly revision: number
-  /** Monotonic clock. */
-  readonly dueUs: Micros
-  /** The leader's, in order; which one is asked now; and what it has answered so far. */
+  /** Deadline on the monotonic clock. */
+  readonly deadlineUs: Micros
+  /** The leader's peer URLs, tried in order. */
   readonly urls: readonly string[]
-  readonly position: number
+  readonly urlIndex: number
   readonly status: number
   readonly body: string
 }
 
-/** Somebody who watches an election. `key`: of the leader; empty while there is none. */
-export interface Observer {
-  readonly call: Call
+/** An election Observe stream. `key` is the leader's key, or empty while there is no leader. */
+export interface ElectionObserver {
+  readonly call: V3Call
   readonly prefix: string
   readonly key: string
 }
 
-/** A candidate that waits for the key of the one before it to go. */
-export interface Queued {
-  readonly candidate: Candidate
+/** A lock or election candidate waiting for the preceding key, `before`, to be deleted. */
+export interface QueuedCandidate {
+  readonly candidate: LockCandidate
   readonly before: string
 }
 
-/** Leadership that is on its way to another member; `to`: its number inside Raft. */
-export interface Transfer {
-  readonly call: Call
+/** A pending MoveLeader call. `to` is the target's Raft ID. */
+export interface LeaderTransfer {
+  readonly call: V3Call
   readonly to: number
-  /** Monotonic clock. */
+  /** Monotonic time at which the transfer started. */
   readonly sinceUs: Micros
 }
 
-/** The keys of a member at a revision. */
-export interface HashedKeys extends KeyHash {
+/** A member's KV hash at a revision. */
+export interface RevisionHash extends KeyHash {
   readonly revision: number
 }
 
-/** Members compare the hashes of their keys. */
-export interface Comparison {
-  /** `start`: of a member with all others before it serves; else of the leader, again and again. */
-  readonly isAtStart: boolean
-  readonly own: HashedKeys
-  /** The member that is asked, at one of its URLs; null when all have answered. */
-  readonly asked: { readonly member: Member; readonly position: number } | null
+/** A corruption check in progress. */
+export interface CorruptionCheck {
+  /** True for the initial check at startup, false for the leader's periodic check. */
+  readonly isInitial: boolean
+  readonly local: RevisionHash
+  /** The peer being queried and the index of its URL; null once all peers have been queried. */
+  readonly current: { readonly member: Member; readonly position: number } | null
   readonly exchange: ExchangeId
-  readonly left: readonly Member[]
-  readonly found: readonly { readonly member: Member; readonly keys: HashedKeys }[]
+  readonly remaining: readonly Member[]
+  readonly peerHashes: readonly { readonly member: Member; readonly keys: RevisionHash }[]
 }
 
-/** What version 3's API keeps between two messages. */
-export interface Calls {
-  /** Streams whose answer has begun. */
-  readonly begun: Set<ExchangeId>
+/** State of the v3 API that persists between messages. */
+export interface V3ApiState {
+  /** Streams whose response headers have been sent. */
+  readonly headersSent: Set<ExchangeId>
   readonly streams: Map<ExchangeId, OpenStream>
-  /** Those whose clients have said how long they wait. */
-  readonly limited: Map<ExchangeId, Call>
+  /** Calls that have a `grpc-timeout` deadline. */
+  readonly withDeadline: Map<ExchangeId, V3Call>
   nextStream: number
-  /** By number, in the order in which they came. */
+  /** Watchers by number, in creation order. */
   readonly watchers: Map<number, Watcher>
   nextWatcher: number
-  /** Watchers of one key, and of ranges; those that are late are in `late`, too. */
-  readonly ofKey: Map<string, readonly number[]>
-  readonly ofRanges: Set<number>
-  readonly late: Set<number>
-  /** Who was told of a change since the last tick of progress. */
-  readonly heard: Set<number>
-  /** Revision up to which everybody who keeps up was told. */
-  toldTo: number
-  readonly queued: Map<ExchangeId, Queued>
-  readonly observers: Map<ExchangeId, Observer>
-  /** By the exchange with the leader. */
-  readonly errands: Map<ExchangeId, Errand>
-  /** Those that wait for a leader. */
-  waiting: readonly Errand[]
-  /** Ends of leases that are proposed, and when: monotonic clock. */
-  readonly ending: Map<string, Micros>
-  /** Hash of the leases when the next round was set. */
-  leasesSeen: number
-  /** Who waits for another leader. */
-  transfers: readonly Transfer[]
-  /** How often in a row there was no leader when streams were looked at. */
+  /** Single-key watchers by key. This index and `rangeWatchers` also include unsynced watchers. */
+  readonly keyWatchers: Map<string, readonly number[]>
+  readonly rangeWatchers: Set<number>
+  readonly unsynced: Set<number>
+  /** Watchers that received an event since the last progress tick. */
+  readonly recentlyNotified: Set<number>
+  /** The revision up to which all synced watchers have been notified. */
+  notifiedRevision: number
+  readonly queued: Map<ExchangeId, QueuedCandidate>
+  readonly observers: Map<ExchangeId, ElectionObserver>
+  /** Forwarded requests in flight, keyed by the exchange with the leader. */
+  readonly forwarded: Map<ExchangeId, ForwardedRequest>
+  /** Forwarded requests waiting for a leader. */
+  awaitingLeader: readonly ForwardedRequest[]
+  /** Expired leases with a pending revoke, and the monotonic time of each proposal. */
+  readonly revoking: Map<string, Micros>
+  /** Digest of the leases when the next expiry scan was scheduled. */
+  scannedLeaseDigest: number
+  transfers: readonly LeaderTransfer[]
+  /** Number of consecutive leader checks that found no leader. */
   leaderlessCount: number
-  readonly compactor: Compactor
-  /** Members compare their keys; null when they do not. */
-  comparison: Comparison | null
+  readonly compactor: CompactorState
+  corruptionCheck: CorruptionCheck | null
 }
 
-/** What the leader's own compaction remembers. */
-export interface Compactor {
-  /** Revisions noted in the last times, oldest first. */
+/** State of auto-compaction. */
+export interface CompactorState {
+  /** Recently sampled revisions, oldest first. */
   revisions: readonly number[]
-  /** Monotonic clock of the last success. */
+  /** Monotonic time of the last successful compaction. */
   lastUs: Micros
   isFirst: boolean
-  /** Revision compacted last. */
-  done: number
+  lastRevision: number
 }
 
-/** Nobody has called. */
-export function createCalls(nowUs: Micros): Calls {
+export function createV3ApiState(nowUs: Micros): V3ApiState {
   return {
-    begun: new Set(),
+    headersSent: new Set(),
     streams: new Map(),
-    limited: new Map(),
+    withDeadline: new Map(),
     nextStream: 1,
     watchers: new Map(),
     nextWatcher: 1,
-    ofKey: new Map(),
-    ofRanges: new Set(),
-    late: new Set(),
-    heard: new Set(),
-    toldTo: 1,
+    keyWatchers: new Map(),
+    rangeWatchers: new Set(),
+    unsynced: new Set(),
+    recentlyNotified: new Set(),
+    notifiedRevision: 1,
     queued: new Map(),
     observers: new Map(),
-    errands: new Map(),
-    waiting: [],
-    ending: new Map(),
-    leasesSeen: 0,
+    forwarded: new Map(),
+    awaitingLeader: [],
+    revoking: new Map(),
+    scannedLeaseDigest: 0,
     transfers: [],
     leaderlessCount: 0,
-    compactor: { revisions: [], lastUs: nowUs, isFirst: true, done: 0 },
-    comparison: null,
+    compactor: { revisions: [], lastUs: nowUs, isFirst: true, lastRevision: 0 },
+    corruptionCheck: null,
   }
 }
 
-/** A copy that goes its own way. */
-export function cloneCalls(calls: Calls): Calls {
+export function cloneV3ApiState(calls: V3ApiState): V3ApiState {
   return {
     ...calls,
-    begun: new Set(calls.begun),
+    headersSent: new Set(calls.headersSent),
     streams: new Map(calls.streams),
-    limited: new Map(calls.limited),
+    withDeadline: new Map(calls.withDeadline),
     watchers: new Map(calls.watchers),
-    ofKey: new Map(calls.ofKey),
-    ofRanges: new Set(calls.ofRanges),
-    late: new Set(calls.late),
-    heard: new Set(calls.heard),
+    keyWatchers: new Map(calls.keyWatchers),
+    rangeWatchers: new Set(calls.rangeWatchers),
+    unsynced: new Set(calls.unsynced),
+    recentlyNotified: new Set(calls.recentlyNotified),
     queued: new Map(calls.queued),
     observers: new Map(calls.observers),
-    errands: new Map(calls.errands),
-    ending: new Map(calls.ending),
+    forwarded: new Map(calls.forwarded),
+    revoking: new Map(calls.revoking),
     compactor: { ...calls.compactor },
   }
 }

@@ -1,21 +1,21 @@
 import type { Micros } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../../sim/network/http.ts'
-import type { Call } from '../../raft/continuation.ts'
+import type { V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
-import { fail } from './reply.ts'
+import { failCall } from './reply.ts'
 import type { OpenStream } from './state.ts'
 
-/** The timer of the next look whether there is a leader, for streams that need one. */
-export const LEADER_TIMER = 'stream-leader'
+/** Timer that checks for a leader on behalf of the streams that require one. */
+export const LEADER_MONITOR_TIMER = 'stream-leader'
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/interceptor.go, maxNoLeaderCnt. */
-const MAX_LEADERLESS = 3
+const MAX_LEADERLESS_CHECKS = 3
 
-/** Notes a stream that has just been opened. */
+/** Registers a newly opened stream. */
 export function openStream(
   server: ApiMember,
-  call: Call,
+  call: V3Call,
   needsLeader: boolean,
   system: System,
 ): void {
@@ -36,7 +36,7 @@ export function openStream(
   if (needsLeader) armLeaderTimer(server, system)
 }
 
-/** Replaces what is known of a stream that is still open. */
+/** Updates a stream's state. Does nothing if the stream is closed. */
 export function updateStream(
   { calls }: ApiMember,
   exchange: ExchangeId,
@@ -46,34 +46,39 @@ export function updateStream(
   if (stream !== undefined) calls.streams.set(exchange, { ...stream, ...changed })
 }
 
-/** An election timeout after the other, counted from the start of the process. */
+/**
+ * Schedules the next leader check. Checks run once per election timeout, aligned to the process
+ * start.
+ */
 function armLeaderTimer({ config, serving }: ApiMember, system: System): void {
   system.setTimer(
-    LEADER_TIMER,
+    LEADER_MONITOR_TIMER,
     0,
-    untilNext(system.monotonic() - serving.processStartUs, config.electionTicks * config.tickUs),
+    timeToNextPeriod(
+      system.monotonic() - serving.processStartUs,
+      config.electionTicks * config.tickUs,
+    ),
   )
 }
 
-/** Time from a moment to the next multiple of a period. */
-export function untilNext(sinceUs: Micros, periodUs: Micros): Micros {
+/** Returns the time from `sinceUs` to the next multiple of `periodUs`. */
+export function timeToNextPeriod(sinceUs: Micros, periodUs: Micros): Micros {
   return periodUs - (sinceUs % periodUs)
 }
 
 /**
- * Ends the streams that need a leader when there was none three times in a row.
- *
+ * Fails the streams that require a leader after three consecutive checks without one.
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/interceptor.go, monitorLeader.
  */
-export function onLeaderTimer(server: ApiMember, system: System): void {
+export function onLeaderMonitorTimer(server: ApiMember, system: System): void {
   const { calls, raft } = server
-  const needing = [...calls.streams.values()].filter(({ needsLeader }) => needsLeader)
+  const requiringLeader = [...calls.streams.values()].filter(({ needsLeader }) => needsLeader)
   calls.leaderlessCount = raft.leader === 0 ? calls.leaderlessCount + 1 : 0
-  if (needing.length === 0) {
+  if (requiringLeader.length === 0) {
     calls.leaderlessCount = 0
     return
   }
   armLeaderTimer(server, system)
-  if (calls.leaderlessCount < MAX_LEADERLESS) return
-  for (const { call } of needing) fail(server, call, 'no-leader', system)
+  if (calls.leaderlessCount < MAX_LEADERLESS_CHECKS) return
+  for (const { call } of requiringLeader) failCall(server, call, 'no-leader', system)
 }

@@ -1,45 +1,45 @@
 import type { System } from '../../../../sim/host/system.ts'
-import { failureOf, printedFailure } from '../../../api/errors.ts'
-import type { Draft, Message } from '../../../api/schema.ts'
-import { written } from '../../../api/typed-message.ts'
-import { refuseAccess } from '../../../auth/permission.ts'
-import { TO_THE_END } from '../../../mvcc/key-range.ts'
-import type { Call } from '../../raft/continuation.ts'
+import { formatRpcStatus, toRpcStatus } from '../../../api/errors.ts'
+import type { Message, MessageInit } from '../../../api/schema.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
+import { checkKeyPermission } from '../../../auth/permission.ts'
+import { OPEN_RANGE_END } from '../../../mvcc/key-range.ts'
+import type { V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
-import type { Handlers } from './handler.ts'
-import { whoAsks } from './propose.ts'
+import type { RpcHandlers } from './handler.ts'
+import { resolveAuthInfo } from './propose.ts'
 import { removeWatcher } from './remove-watcher.ts'
-import { reply } from './reply.ts'
+import { sendRpcResponse } from './reply.ts'
 import type { OpenStream, Watcher } from './state.ts'
 import { updateStream } from './stream.ts'
-import { addWatcher, armProgress } from './watchable-store.ts'
+import { addWatcher, startProgressNotify } from './watchable-store.ts'
 
-/** Who asks for no id gets the next free one. */
-const AUTOMATIC = '0'
-const NO_WATCHER = '-1'
+/** Watch ID with which a client requests an auto-assigned ID. */
+const AUTO_WATCH_ID = '0'
+const INVALID_WATCH_ID = '-1'
 
 const FILTER = { NOPUT: 0, NODELETE: 1 } as const
 
-type Create = Message<'WatchCreateRequest'>
+type CreateRequest = Message<'WatchCreateRequest'>
 
-/** Sends a message of a watch stream; its header shows the present revision unless told otherwise. */
-function tell(
+/** Sends a watch response. The header defaults to the current revision. */
+function sendWatchResponse(
   server: ApiMember,
-  call: Call,
-  message: Draft<'WatchResponse'>,
+  call: V3Call,
+  message: MessageInit<'WatchResponse'>,
   system: System,
 ): void {
   const header = { revision: server.backend.keys.revision }
-  reply(server, call, written('WatchResponse', { header, ...message }), system)
+  sendRpcResponse(server, call, typedMessage('WatchResponse', { header, ...message }), system)
 }
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/watch.go, recvLoop. */
-export const WATCH_HANDLERS: Handlers<'etcdserverpb.Watch/'> = {
+export const WATCH_HANDLERS: RpcHandlers<'etcdserverpb.Watch/'> = {
   'etcdserverpb.Watch/Watch': (server, call, request, system) => {
     const { createRequest, cancelRequest, progressRequest } = request
     const stream = server.calls.streams.get(call.exchange)
     if (stream === undefined) return
-    if (createRequest !== undefined) create(server, stream, createRequest, system)
+    if (createRequest !== undefined) createWatch(server, stream, createRequest, system)
     else if (cancelRequest !== undefined) {
       const { watchId } = cancelRequest
       const number = stream.watchers.get(watchId)
@@ -48,55 +48,71 @@ export const WATCH_HANDLERS: Handlers<'etcdserverpb.Watch/'> = {
       const watchers = new Map(stream.watchers)
       watchers.delete(watchId)
       updateStream(server, call.exchange, { watchers })
-      tell(server, call, { watchId, canceled: true }, system)
-    } else if (progressRequest !== undefined) tell(server, call, { watchId: NO_WATCHER }, system)
+      sendWatchResponse(server, call, { watchId, canceled: true }, system)
+    } else if (progressRequest !== undefined)
+      sendWatchResponse(server, call, { watchId: INVALID_WATCH_ID }, system)
   },
 }
 
-function create(server: ApiMember, stream: OpenStream, asked: Create, system: System): void {
+function createWatch(
+  server: ApiMember,
+  stream: OpenStream,
+  original: CreateRequest,
+  system: System,
+): void {
   const { call, watchers } = stream
-  const request = { ...asked, key: asked.key === '' ? '\0' : asked.key }
-  const refusal = refusalOf(server, stream, request, system)
-  if (refusal !== undefined) {
-    const refused = { watchId: NO_WATCHER, created: true, canceled: true, cancelReason: refusal }
-    tell(server, call, refused, system)
+  const request = { ...original, key: original.key === '' ? '\0' : original.key }
+  const error = validateCreate(server, stream, request, system)
+  if (error !== undefined) {
+    const rejection = {
+      watchId: INVALID_WATCH_ID,
+      created: true,
+      canceled: true,
+      cancelReason: error,
+    }
+    sendWatchResponse(server, call, rejection, system)
     return
   }
   let { nextId } = stream
   let id = request.watchId
-  if (id === AUTOMATIC) {
+  if (id === AUTO_WATCH_ID) {
     while (watchers.has(String(nextId))) nextId += 1
     id = String(nextId)
     nextId += 1
   }
   const { revision } = server.backend.keys
-  const number = addWatcher(server, watcherOf(call, id, request, revision), system)
-  const known = new Map(watchers).set(id, number)
-  updateStream(server, call.exchange, { watchers: known, nextId })
-  if (request.progressNotify) armProgress(server, call.exchange, system)
-  tell(server, call, { watchId: id, created: true }, system)
+  const number = addWatcher(server, toWatcher(call, id, request, revision), system)
+  const updated = new Map(watchers).set(id, number)
+  updateStream(server, call.exchange, { watchers: updated, nextId })
+  if (request.progressNotify) startProgressNotify(server, call.exchange, system)
+  sendWatchResponse(server, call, { watchId: id, created: true }, system)
 }
 
-function refusalOf(
+function validateCreate(
   server: ApiMember,
   { call, watchers }: OpenStream,
-  { key, rangeEnd, watchId }: Create,
+  { key, rangeEnd, watchId }: CreateRequest,
   system: System,
 ): string | undefined {
-  const asker = whoAsks(server, call, system)
-  const refused =
-    'refused' in asker
-      ? asker.refused
-      : refuseAccess(server.backend.users, asker, { kind: 'read', key, rangeEnd })
-  if (refused !== undefined) return printedFailure(failureOf(refused))
-  if (rangeEnd !== '' && rangeEnd !== TO_THE_END && rangeEnd <= key) {
+  const authInfo = resolveAuthInfo(server, call, system)
+  const error =
+    'error' in authInfo
+      ? authInfo.error
+      : checkKeyPermission(server.backend.users, authInfo, { kind: 'read', key, rangeEnd })
+  if (error !== undefined) return formatRpcStatus(toRpcStatus(error))
+  if (rangeEnd !== '' && rangeEnd !== OPEN_RANGE_END && rangeEnd <= key) {
     return 'mvcc: watcher range is empty'
   }
-  const isDouble = watchId !== AUTOMATIC && watchers.has(watchId)
-  return isDouble ? 'mvcc: duplicate watch ID provided on the WatchStream' : undefined
+  const isDuplicate = watchId !== AUTO_WATCH_ID && watchers.has(watchId)
+  return isDuplicate ? 'mvcc: duplicate watch ID provided on the WatchStream' : undefined
 }
 
-function watcherOf({ exchange }: Call, id: string, request: Create, revision: number): Watcher {
+function toWatcher(
+  { exchange }: V3Call,
+  id: string,
+  request: CreateRequest,
+  revision: number,
+): Watcher {
   const { key, rangeEnd, startRevision, filters, prevKv, fragment, progressNotify } = request
   return {
     exchange,
@@ -106,7 +122,7 @@ function watcherOf({ exchange }: Call, id: string, request: Create, revision: nu
     isWithoutPuts: filters.includes(FILTER.NOPUT),
     isWithoutDeletes: filters.includes(FILTER.NODELETE),
     next: startRevision === 0 ? revision + 1 : startRevision,
-    hasPrevious: prevKv,
+    withPrevKv: prevKv,
     isFragmented: fragment,
     wantsProgress: progressNotify,
   }

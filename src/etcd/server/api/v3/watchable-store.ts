@@ -1,55 +1,57 @@
 import { ms } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../../sim/network/http.ts'
-import type { Draft } from '../../../api/schema.ts'
+import type { MessageInit } from '../../../api/schema.ts'
 import { sizeOfMessage } from '../../../api/size.ts'
-import { written } from '../../../api/typed-message.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
 import type { Change } from '../../../mvcc/event.ts'
-import { historyFrom, isOfInterest, keyBefore } from '../../../mvcc/watch.ts'
-import { tellRoutine } from '../../../shared/emit.ts'
+import { findPrevKv, matchesWatchFilter, readChangeBatch } from '../../../mvcc/watch.ts'
+import { emitTransientEvent } from '../../../shared/emit.ts'
 import type { ApiMember } from '../state.ts'
 import { removeWatcher } from './remove-watcher.ts'
-import { reply } from './reply.ts'
+import { sendRpcResponse } from './reply.ts'
 import type { Watcher } from './state.ts'
-import { untilNext, updateStream } from './stream.ts'
+import { timeToNextPeriod, updateStream } from './stream.ts'
 
-/** The timer of the next round in which late watchers are told of old changes. */
-export const HISTORY_TIMER = 'watch-history'
-/** The timer of a stream's next message that nothing has happened. */
-export const PROGRESS_TIMER = 'watch-progress'
+/** Timer that sends past events to unsynced watchers. */
+export const SYNC_WATCHERS_TIMER = 'watch-history'
+/** Timer for a watch stream's progress notifications. */
+export const WATCH_PROGRESS_TIMER = 'watch-progress'
 
 /** Source: etcd v3.4.23, mvcc/watchable_store.go, syncWatchersLoop and maxWatchersPerSync. */
-const ROUND_US = ms(100)
-const MAX_WATCHERS = 512
+const SYNC_INTERVAL_US = ms(100)
+const MAX_WATCHERS_PER_SYNC = 512
 /** Source: etcd v3.4.23, mvcc/watcher_group.go, watchBatchMaxRevs. */
 const MAX_REVISIONS = 1000
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/grpc.go, grpcOverheadBytes. */
 const OVERHEAD_BYTES = 512 * 1024
 
-/** Takes in a watcher; gives its number. One that begins in the past is late. */
+/**
+ * Registers a watcher and returns its number. A watcher that starts at a past revision is unsynced.
+ */
 export function addWatcher(server: ApiMember, watcher: Watcher, system: System): number {
   const { calls, backend } = server
   if (!backend.isWatched) {
     backend.isWatched = true
-    calls.toldTo = backend.keys.revision
+    calls.notifiedRevision = backend.keys.revision
   }
   const number = calls.nextWatcher
   calls.nextWatcher += 1
   const { revision } = backend.keys
-  const next = server.rules.member.watchesKeysFrom(watcher.next, revision)
+  const next = server.rules.member.watchStartRevision(watcher.next, revision)
   calls.watchers.set(number, { ...watcher, next })
   const { key, rangeEnd } = watcher
-  tellBegan(server, number, watcher, system)
-  if (rangeEnd !== '') calls.ofRanges.add(number)
-  else calls.ofKey.set(key, [...(calls.ofKey.get(key) ?? []), number])
+  emitWatcherStarted(server, number, watcher, system)
+  if (rangeEnd !== '') calls.rangeWatchers.add(number)
+  else calls.keyWatchers.set(key, [...(calls.keyWatchers.get(key) ?? []), number])
   if (next <= revision) {
-    calls.late.add(number)
-    armRound(server, system)
+    calls.unsynced.add(number)
+    scheduleSync(server, system)
   }
   return number
 }
 
-function tellBegan(
+function emitWatcherStarted(
   { backend, config }: ApiMember,
   watcher: number,
   { key, rangeEnd, next, isWithoutPuts, isWithoutDeletes }: Watcher,
@@ -57,54 +59,59 @@ function tellBegan(
 ): void {
   const { name } = config
   const { revision } = backend.keys
-  const wanted = { key, rangeEnd, next, isWithoutPuts, isWithoutDeletes }
-  tellRoutine(system, { kind: 'watcher.started', name, watcher, revision, ...wanted })
+  const options = { key, rangeEnd, next, isWithoutPuts, isWithoutDeletes }
+  emitTransientEvent(system, { kind: 'watcher.started', name, watcher, revision, ...options })
 }
 
-/** The rounds are counted from the start of the process. */
-function armRound({ serving }: ApiMember, system: System): void {
+/** Schedules the next sync of unsynced watchers, aligned to the process start. */
+function scheduleSync({ serving }: ApiMember, system: System): void {
   const sinceUs = system.monotonic() - serving.processStartUs
-  system.setTimer(HISTORY_TIMER, 0, untilNext(sinceUs, ROUND_US))
+  system.setTimer(SYNC_WATCHERS_TIMER, 0, timeToNextPeriod(sinceUs, SYNC_INTERVAL_US))
 }
 
-/** All that watchers will hear of changes: one message a revision, in the order of execution. */
-export function tellWatchers(server: ApiMember, changes: readonly Change[], system: System): void {
+/** Sends changes to the synced watchers: one response per revision, with events in apply order. */
+export function notifyWatchers(
+  server: ApiMember,
+  changes: readonly Change[],
+  system: System,
+): void {
   const { calls } = server
   for (let from = 0; from < changes.length; ) {
     const revision = changes[from]?.modRevision ?? 0
     let to = from + 1
     while (changes[to]?.modRevision === revision) to += 1
-    tellRevision(server, changes.slice(from, to), revision, system)
-    calls.toldTo = revision
+    notifyRevision(server, changes.slice(from, to), revision, system)
+    calls.notifiedRevision = revision
     from = to
   }
 }
 
-function tellRevision(
+function notifyRevision(
   server: ApiMember,
   changes: readonly Change[],
   revision: number,
   system: System,
 ): void {
   const { calls } = server
-  const told = new Map<number, Change[]>()
+  const changesByWatcher = new Map<number, Change[]>()
   for (const change of changes) {
-    for (const number of [...(calls.ofKey.get(change.key) ?? []), ...calls.ofRanges]) {
+    for (const number of [...(calls.keyWatchers.get(change.key) ?? []), ...calls.rangeWatchers]) {
       const watcher = calls.watchers.get(number)
-      if (watcher === undefined || calls.late.has(number) || watcher.next > revision) continue
-      if (!isOfInterest(watcher, change)) continue
-      const own = told.get(number)
-      if (own === undefined) told.set(number, [change])
-      else own.push(change)
+      if (watcher === undefined || calls.unsynced.has(number) || watcher.next > revision) continue
+      if (!matchesWatchFilter(watcher, change)) continue
+      const matching = changesByWatcher.get(number)
+      if (matching === undefined) changesByWatcher.set(number, [change])
+      else matching.push(change)
     }
   }
-  for (const [number, own] of told) tellChanges(server, number, own, revision, system)
+  for (const [number, matching] of changesByWatcher)
+    sendEvents(server, number, matching, revision, system)
   const { name } = server.config
-  tellRoutine(system, { kind: 'watcher.synced', name, watcher: null, revision })
+  emitTransientEvent(system, { kind: 'watcher.synced', name, watcher: null, revision })
 }
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/watch.go, sendLoop. */
-function tellChanges(
+function sendEvents(
   server: ApiMember,
   number: number,
   changes: readonly Change[],
@@ -115,37 +122,44 @@ function tellChanges(
   const watcher = calls.watchers.get(number)
   const call = calls.streams.get(watcher?.exchange ?? 0)?.call
   if (watcher === undefined || call === undefined) return
-  calls.heard.add(number)
-  tellRoutine(system, { kind: 'watcher.notified', name: config.name, watcher: number, changes })
+  calls.recentlyNotified.add(number)
+  emitTransientEvent(system, {
+    kind: 'watcher.notified',
+    name: config.name,
+    watcher: number,
+    changes,
+  })
   const events = changes.map((change) => ({
     type: change.isDelete ? 1 : 0,
     kv: change,
-    prevKv: watcher.hasPrevious ? keyBefore(backend.keys, change) : undefined,
+    prevKv: watcher.withPrevKv ? findPrevKv(backend.keys, change) : undefined,
   }))
   const message = { header: { revision }, watchId: watcher.id, events }
-  const most = config.v3.mostRequestBytes + OVERHEAD_BYTES
-  const parts = watcher.isFragmented ? fragmentsOf(message, most) : [message]
-  for (const part of parts) reply(server, call, written('WatchResponse', part), system)
+  const maxBytes = config.v3.maxRequestBytes + OVERHEAD_BYTES
+  const parts = watcher.isFragmented ? splitIntoFragments(message, maxBytes) : [message]
+  for (const part of parts)
+    sendRpcResponse(server, call, typedMessage('WatchResponse', part), system)
 }
 
-type WatchMessage = Draft<'WatchResponse'> & { readonly events: readonly Draft<'Event'>[] }
+type WatchMessage = MessageInit<'WatchResponse'> & {
+  readonly events: readonly MessageInit<'Event'>[]
+}
 
 /**
- * Cuts a message that is too large between its events; all parts but the last one say so.
- *
+ * Splits an oversized response between events. All parts but the last have `fragment` set.
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/watch.go, sendFragments.
  */
-function fragmentsOf(message: WatchMessage, mostBytes: number): readonly WatchMessage[] {
-  if (message.events.length < 2 || sizeOfMessage('WatchResponse', message) < mostBytes) {
+function splitIntoFragments(message: WatchMessage, maxBytes: number): readonly WatchMessage[] {
+  if (message.events.length < 2 || sizeOfMessage('WatchResponse', message) < maxBytes) {
     return [message]
   }
   const parts: WatchMessage[] = []
-  let events: Draft<'Event'>[] = []
+  let events: MessageInit<'Event'>[] = []
   const emptySize = sizeOfMessage('WatchResponse', { ...message, fragment: true, events: [] })
   let size = emptySize
   for (const event of message.events) {
     const eventSize = sizeOfMessage('WatchResponse', { events: [event] })
-    if (events.length > 0 && size + eventSize >= mostBytes) {
+    if (events.length > 0 && size + eventSize >= maxBytes) {
       parts.push({ ...message, fragment: true, events })
       events = []
       size = emptySize
@@ -157,37 +171,39 @@ function fragmentsOf(message: WatchMessage, mostBytes: number): readonly WatchMe
 }
 
 /**
- * Tells late watchers of old changes, up to a thousand revisions each; who has caught up is told at once from then
- * on.
- *
+ * Sends past events to unsynced watchers, up to 1000 revisions each. A watcher that catches up
+ * becomes synced.
  * Source: etcd v3.4.23, mvcc/watchable_store.go, syncWatchers.
  */
-export function onHistoryTimer(server: ApiMember, system: System): void {
+export function onSyncWatchersTimer(server: ApiMember, system: System): void {
   const { calls, backend } = server
   const { keys } = backend
-  for (const number of [...calls.late].slice(0, MAX_WATCHERS)) {
+  for (const number of [...calls.unsynced].slice(0, MAX_WATCHERS_PER_SYNC)) {
     const watcher = calls.watchers.get(number)
     if (watcher === undefined) continue
     if (watcher.next < keys.compacted) {
-      tellCompacted(server, number, watcher, system)
+      cancelCompacted(server, number, watcher, system)
       continue
     }
-    const wanted = { from: watcher.next, mostRevisions: MAX_REVISIONS }
-    const { changes, next } = historyFrom(keys, watcher, wanted)
+    const options = { from: watcher.next, maxRevisions: MAX_REVISIONS }
+    const { changes, next } = readChangeBatch(keys, watcher, options)
     calls.watchers.set(number, { ...watcher, next })
-    const own = changes.filter((change) => isOfInterest(watcher, change))
-    if (own.length > 0) tellChanges(server, number, own, keys.revision, system)
+    const matching = changes.filter((change) => matchesWatchFilter(watcher, change))
+    if (matching.length > 0) sendEvents(server, number, matching, keys.revision, system)
     if (next <= keys.revision) continue
-    calls.late.delete(number)
+    calls.unsynced.delete(number)
     const { name } = server.config
     const { revision } = keys
-    tellRoutine(system, { kind: 'watcher.synced', name, watcher: number, revision })
+    emitTransientEvent(system, { kind: 'watcher.synced', name, watcher: number, revision })
   }
-  if (calls.late.size > 0) armRound(server, system)
+  if (calls.unsynced.size > 0) scheduleSync(server, system)
 }
 
-/** What it wants to hear is forgotten. Its id stays taken until the client gives it up. */
-function tellCompacted(
+/**
+ * Cancels a watcher whose next revision has been compacted. Its watch ID stays in use until the
+ * client cancels it.
+ */
+function cancelCompacted(
   server: ApiMember,
   number: number,
   { exchange, id }: Watcher,
@@ -198,50 +214,53 @@ function tellCompacted(
   if (call === undefined) return
   const { compacted: compactRevision } = server.backend.keys
   const message = { header: {}, watchId: id, canceled: true, compactRevision }
-  reply(server, call, written('WatchResponse', message), system)
+  sendRpcResponse(server, call, typedMessage('WatchResponse', message), system)
 }
 
-/** Another state has come in a snapshot: everybody goes on from the place where it was. */
+/** After a snapshot has replaced the store, resumes each watcher from its first unsent revision. */
 export function restartWatchers(server: ApiMember, system: System): void {
   const { calls, backend } = server
   for (const [number, watcher] of calls.watchers) {
-    const next = calls.late.has(number) ? watcher.next : Math.max(watcher.next, calls.toldTo + 1)
+    const next = calls.unsynced.has(number)
+      ? watcher.next
+      : Math.max(watcher.next, calls.notifiedRevision + 1)
     calls.watchers.set(number, { ...watcher, next })
-    tellBegan(server, number, { ...watcher, next }, system)
-    if (next <= backend.keys.revision) calls.late.add(number)
+    emitWatcherStarted(server, number, { ...watcher, next }, system)
+    if (next <= backend.keys.revision) calls.unsynced.add(number)
   }
-  calls.toldTo = backend.keys.revision
-  if (calls.late.size > 0) armRound(server, system)
+  calls.notifiedRevision = backend.keys.revision
+  if (calls.unsynced.size > 0) scheduleSync(server, system)
 }
 
-/** A stream tells from now on when nothing happens. */
-export function armProgress(server: ApiMember, exchange: ExchangeId, system: System): void {
+/** Starts progress notifications on a stream, unless they are already running. */
+export function startProgressNotify(server: ApiMember, exchange: ExchangeId, system: System): void {
   const stream = server.calls.streams.get(exchange)
   if (stream === undefined || stream.progressUs !== null) return
   const { watchProgressUs } = server.config.v3
-  // Each stream has its own pace, so that they do not all speak at once.
-  const laterUs = system.draw('watch-progress', 0, Math.floor(watchProgressUs / 10) - 1)
-  const progressUs = watchProgressUs + laterUs
+  // Jitter keeps the streams from all sending at the same time.
+  const jitterUs = system.randomInt('watch-progress', 0, Math.floor(watchProgressUs / 10) - 1)
+  const progressUs = watchProgressUs + jitterUs
   updateStream(server, exchange, { progressUs })
   const sinceUs = system.monotonic() - stream.openedUs
-  system.setTimer(PROGRESS_TIMER, stream.number, untilNext(sinceUs, progressUs))
+  system.setTimer(WATCH_PROGRESS_TIMER, stream.number, timeToNextPeriod(sinceUs, progressUs))
 }
 
 /**
- * Tells the watchers of a stream that nothing has happened: those that want to know, keep up, and have heard nothing
- * since the last time.
+ * Sends a progress notification to each synced watcher that requested them and has had no events
+ * since the last tick.
  */
-export function onProgressTimer(server: ApiMember, number: number, system: System): void {
+export function onWatchProgressTimer(server: ApiMember, number: number, system: System): void {
   const { calls, backend } = server
-  const stream = [...calls.streams.values()].find((one) => one.number === number)
+  const stream = [...calls.streams.values()].find((open) => open.number === number)
   if (stream === undefined || stream.progressUs === null) return
-  system.setTimer(PROGRESS_TIMER, number, stream.progressUs)
-  for (const own of stream.watchers.values()) {
-    const watcher = calls.watchers.get(own)
+  system.setTimer(WATCH_PROGRESS_TIMER, number, stream.progressUs)
+  for (const watcherNumber of stream.watchers.values()) {
+    const watcher = calls.watchers.get(watcherNumber)
     if (watcher === undefined || !watcher.wantsProgress) continue
-    const isQuiet = !calls.heard.delete(own) && !calls.late.has(own)
+    const isIdle =
+      !calls.recentlyNotified.delete(watcherNumber) && !calls.unsynced.has(watcherNumber)
     const header = { revision: backend.keys.revision }
-    const message = written('WatchResponse', { header, watchId: watcher.id })
-    if (isQuiet) reply(server, stream.call, message, system)
+    const message = typedMessage('WatchResponse', { header, watchId: watcher.id })
+    if (isIdle) sendRpcResponse(server, stream.call, message, system)
   }
 }

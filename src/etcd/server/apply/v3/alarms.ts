@@ -1,74 +1,82 @@
 import { ENUMS } from '../../../api/schema.ts'
-import { written } from '../../../api/typed-message.ts'
-import { idOfDecimal } from '../../ids.ts'
-import { say } from '../../logger.ts'
-import { endBroken } from '../fatal.ts'
-import type { Carrier } from './applier.ts'
-import { ALARM_TYPE, type Alarm, type Backend, type Guard, OPEN_GATE } from './backend.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
+import { parseDecimalId } from '../../ids.ts'
+import { logLine } from '../../logger.ts'
+import { crashDuringApply } from '../fatal.ts'
+import type { Applier } from './applier.ts'
+import {
+  ALARM_TYPE,
+  type Alarm,
+  type AlarmGuard,
+  type Backend,
+  DEFAULT_APPLY_CHECKS,
+} from './backend.ts'
 
-const GUARDS: ReadonlyMap<number, Guard> = new Map([
+const GUARDS: ReadonlyMap<number, AlarmGuard> = new Map([
   [ALARM_TYPE.NOSPACE, 'no-space'],
   [ALARM_TYPE.CORRUPT, 'corrupt'],
 ] as const)
 
 const ACTION = { GET: 0, ACTIVATE: 1, DEACTIVATE: 2 } as const
 
-const nameOf = (type: number): string => ENUMS.AlarmType.names[type] ?? String(type)
+const alarmTypeName = (type: number): string => ENUMS.AlarmType.names[type] ?? String(type)
 
-/** An alarm as status and journal show it, with a blank at the end. */
-export function alarmText({ memberId, alarm }: Alarm): string {
+/** Formats an alarm as in the status response and the log, with a trailing space. */
+export function formatAlarm({ memberId, alarm }: Alarm): string {
   const member = memberId === '0' ? '' : `memberID:${memberId} `
-  return alarm === ALARM_TYPE.NONE ? member : `${member}alarm:${nameOf(alarm)} `
+  return alarm === ALARM_TYPE.NONE ? member : `${member}alarm:${alarmTypeName(alarm)} `
 }
 
-/** Type NONE stands for all. */
+/** The type NONE matches all alarms. */
 const alarmsOf = ({ alarms }: Backend, type: number): readonly Alarm[] =>
   type === ALARM_TYPE.NONE ? alarms : alarms.filter(({ alarm }) => alarm === type)
 
 /**
- * Raises, clears or lists alarms. The first of a type puts up its guard; when the last one goes, no guard is left,
- * whatever other alarms there are.
- *
+ * Activates, deactivates or lists alarms. The first alarm of a type installs its guard. Clearing
+ * the last alarm of a type removes all guards, even if alarms of other types remain.
  * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Alarm.
  */
-export const changeAlarms: Carrier<'alarm'> = (replica, request, system) => {
+export const applyAlarm: Applier<'alarm'> = (replica, request, system) => {
   const { backend, applied } = replica
   const { action, memberId, alarm } = request
-  const isNew = applied.index > backend.replaysTo
+  const isNew = applied.index > backend.replayEndIndex
   const before = alarmsOf(backend, alarm).length
-  const known = backend.alarms.find((one) => one.memberId === memberId && one.alarm === alarm)
-  if (action === ACTION.GET) return answer(alarmsOf(backend, alarm))
+  const existing = backend.alarms.find(
+    (active) => active.memberId === memberId && active.alarm === alarm,
+  )
+  if (action === ACTION.GET) return alarmResponse(alarmsOf(backend, alarm))
   if (action === ACTION.ACTIVATE) {
-    const raised = known ?? { memberId, alarm }
+    const raised = existing ?? { memberId, alarm }
     if (memberId === '0' && alarm === ALARM_TYPE.NONE) {
-      // Stored as a message without any field: no bytes, and so no key.
+      // An alarm with only zero fields encodes to an empty key, which bbolt rejects.
       const text = 'cannot put key into bucket (key required)'
-      endBroken(replica, { kind: 'fatal', source: 'mvcc/backend', text }, system)
+      crashDuringApply(replica, { kind: 'fatal', source: 'mvcc/backend', text }, system)
     }
-    if (known === undefined) backend.alarms = [...backend.alarms, raised]
-    if (before > 0 || alarmsOf(backend, alarm).length !== 1) return answer([raised])
-    const by = idOfDecimal(memberId) ?? ''
-    if (isNew) say(system, 'W', 'etcdserver', `alarm ${nameOf(alarm)} raised by peer ${by}`)
+    if (existing === undefined) backend.alarms = [...backend.alarms, raised]
+    if (before > 0 || alarmsOf(backend, alarm).length !== 1) return alarmResponse([raised])
+    const raisedBy = parseDecimalId(memberId) ?? ''
+    if (isNew)
+      logLine(system, 'W', 'etcdserver', `alarm ${alarmTypeName(alarm)} raised by peer ${raisedBy}`)
     const guard = GUARDS.get(alarm)
-    if (guard !== undefined) backend.gate = { guards: [guard], isChecked: false }
+    if (guard !== undefined) backend.checks = { guards: [guard], isChecked: false }
     else if (isNew) {
-      say(system, 'E', 'etcdserver', `unimplemented alarm activation (${alarmText(raised)})`)
+      logLine(system, 'E', 'etcdserver', `unimplemented alarm activation (${formatAlarm(raised)})`)
     }
-    return answer([raised])
+    return alarmResponse([raised])
   }
-  if (known === undefined) return answer([])
-  backend.alarms = backend.alarms.filter((one) => one !== known)
-  if (alarmsOf(backend, alarm).length > 0) return answer([known])
+  if (existing === undefined) return alarmResponse([])
+  backend.alarms = backend.alarms.filter((active) => active !== existing)
+  if (alarmsOf(backend, alarm).length > 0) return alarmResponse([existing])
   if (alarm === ALARM_TYPE.NONE) {
-    const text = `unimplemented alarm deactivation (${alarmText(known)})`
-    if (isNew) say(system, 'E', 'etcdserver', text)
-    return answer([known])
+    const text = `unimplemented alarm deactivation (${formatAlarm(existing)})`
+    if (isNew) logLine(system, 'E', 'etcdserver', text)
+    return alarmResponse([existing])
   }
-  backend.gate = OPEN_GATE
+  backend.checks = DEFAULT_APPLY_CHECKS
   if (isNew) {
-    say(system, 'I', 'etcdserver', `alarm disarmed action:DEACTIVATE ${alarmText(known)}`)
+    logLine(system, 'I', 'etcdserver', `alarm disarmed action:DEACTIVATE ${formatAlarm(existing)}`)
   }
-  return answer([known])
+  return alarmResponse([existing])
 }
 
-const answer = (alarms: readonly Alarm[]) => written('AlarmResponse', { alarms })
+const alarmResponse = (alarms: readonly Alarm[]) => typedMessage('AlarmResponse', { alarms })

@@ -1,13 +1,13 @@
 import type { System } from '../../../../sim/host/system.ts'
-import type { Result } from '../../../api/typed-message.ts'
-import type { Asker } from '../../../auth/permission.ts'
+import type { RpcResult } from '../../../api/typed-message.ts'
+import type { AuthInfo } from '../../../auth/permission.ts'
 import type { Replica } from '../state-machine.ts'
-import type { OperationKind, Operations } from './internal-raft-request.ts'
+import type { V3OperationKind, V3OperationRequests } from './internal-raft-request.ts'
 
-/** What carries out one kind of operation on a member. */
-export type Carrier<K extends OperationKind> = (
+/** Applies one kind of v3 operation to a member's state. */
+export type Applier<K extends V3OperationKind> = (
   replica: Replica,
-  request: Operations[K],
+  request: V3OperationRequests[K],
   system: System,
-  asker: Asker,
-) => Result
+  authInfo: AuthInfo,
+) => RpcResult

@@ -1,70 +1,84 @@
-import type { System } from '../../../../sim/host/system.ts'
-import type { FailureName } from '../../../api/errors.ts'
-import type { Result } from '../../../api/typed-message.ts'
-import type { Asker } from '../../../auth/permission.ts'
-import { tellRoutine } from '../../../shared/emit.ts'
-import type { Applied, Replica } from '../state-machine.ts'
-import { changeAlarms } from './alarms.ts'
-import type { Carrier } from './applier.ts'
-import { USER_OPERATIONS } from './auth.ts'
-import { type Guard, gateAfterStart } from './backend.ts'
-import type { LoggedOperation, Operation, OperationKind } from './internal-raft-request.ts'
-import { compact, deleteRange, put, transact } from './kv.ts'
-import { grant, noteLeft, revoke } from './leases.ts'
-import { refuseOperation } from './permission.ts'
-import { costOf, hasRoom } from './quota.ts'
-import { sayFailed } from './request-stringer.ts'
+// Applies v3 requests from the Raft log to a member's `Backend` (backend.ts).
+//
+// internal-raft-request.ts defines the operations and their encoding. `applyOperation` checks
+// alarms, permissions (permission.ts) and the quota (quota.ts), then calls the operation's
+// `Applier` in kv.ts, leases.ts, auth.ts or alarms.ts. request-stringer.ts formats requests for the
+// log. snapshot-db.ts and bolt-file.ts export the backend as a bbolt file that real etcd can
+// restore.
+//
+// Upstream: etcd v3.4.23, etcdserver/apply.go and apply_auth.go.
 
-const CARRIERS: { readonly [K in OperationKind]: Carrier<K> } = {
-  put,
-  'delete-range': deleteRange,
-  txn: transact,
-  compaction: compact,
-  'lease-grant': grant,
-  'lease-revoke': revoke,
-  'lease-checkpoint': noteLeft,
-  alarm: changeAlarms,
-  ...USER_OPERATIONS,
+import type { System } from '../../../../sim/host/system.ts'
+import type { RpcErrorName } from '../../../api/errors.ts'
+import type { RpcResult } from '../../../api/typed-message.ts'
+import type { AuthInfo } from '../../../auth/permission.ts'
+import { emitTransientEvent } from '../../../shared/emit.ts'
+import type { ApplyResult, Replica } from '../state-machine.ts'
+import { applyAlarm } from './alarms.ts'
+import type { Applier } from './applier.ts'
+import { AUTH_APPLIERS } from './auth.ts'
+import { type AlarmGuard, checksAfterRestart } from './backend.ts'
+import type { InternalRaftRequest, V3Operation, V3OperationKind } from './internal-raft-request.ts'
+import { compactionApplier, deleteRangeApplier, putApplier, txnApplier } from './kv.ts'
+import { leaseCheckpointApplier, leaseGrantApplier, leaseRevokeApplier } from './leases.ts'
+import { checkOperationPermission } from './permission.ts'
+import { isWithinQuota, quotaCost } from './quota.ts'
+import { logFailedApply } from './request-stringer.ts'
+
+const APPLIERS: { readonly [K in V3OperationKind]: Applier<K> } = {
+  put: putApplier,
+  'delete-range': deleteRangeApplier,
+  txn: txnApplier,
+  compaction: compactionApplier,
+  'lease-grant': leaseGrantApplier,
+  'lease-revoke': leaseRevokeApplier,
+  'lease-checkpoint': leaseCheckpointApplier,
+  alarm: applyAlarm,
+  ...AUTH_APPLIERS,
 }
 
 /**
- * Applies a request of version 3: permission, quota, then the state itself. An alarm puts a guard in the place of
- * the first two.
- *
+ * Applies a v3 request after checking permissions and the quota. Once an alarm is raised, only its
+ * restrictions apply, and both checks are skipped.
  * Source: etcd v3.4.23, etcdserver/apply.go, newApplierV3 and Apply.
  */
-export function applyOperation(replica: Replica, logged: LoggedOperation, system: System): Applied {
+export function applyOperation(
+  replica: Replica,
+  logged: InternalRaftRequest,
+  system: System,
+): ApplyResult {
   const { backend, config } = replica
-  const { operation, asker } = logged
-  const isReplay = replica.applied.index <= backend.replaysTo
+  const { operation, authInfo } = logged
+  const isReplay = replica.applied.index <= backend.replayEndIndex
   if (backend.isReplaying && !isReplay) {
     backend.isReplaying = false
-    backend.gate = gateAfterStart(backend.alarms)
+    backend.checks = checksAfterRestart(backend.alarms)
   }
-  const { guards, isChecked } = backend.gate
-  const refused =
-    refuseByGuards(guards, operation) ??
-    (isChecked ? refuseOperation(backend, asker, operation) : undefined)
-  const isRoomy = !isChecked || hasRoom(backend, config, operation)
+  const { guards, isChecked } = backend.checks
+  const error =
+    checkGuards(guards, operation) ??
+    (isChecked ? checkOperationPermission(backend, authInfo, operation) : undefined)
+  const fitsQuota = !isChecked || isWithinQuota(backend, config, operation)
   const before = backend.keys.revision
   const changesBefore = backend.keys.revision + backend.users.revision
-  const result = refused === undefined ? carry(replica, logged, system) : { refused }
-  if (!('refused' in result)) tellChanged(replica, operation, before, system)
-  // What exceeds the quota is done, and answered with the error all the same.
-  const told: Result = isRoomy || 'refused' in result ? result : { refused: 'no-space' }
-  // A start keeps no token that is older than the last change of keys or users: those entries are not applied again.
+  const result = error === undefined ? runApplier(replica, logged, system) : { error }
+  if (!('error' in result)) emitKvChanged(replica, operation, before, system)
+  // As upstream, a request that exceeds the quota is applied but still returns the error.
+  const finalResult: RpcResult = fitsQuota || 'error' in result ? result : { error: 'no-space' }
+  // After a restart, etcd does not replay entries up to the last change of keys or users, so the
+  // tokens that they issued are lost.
   const isChanged = changesBefore !== backend.keys.revision + backend.users.revision
   if (isReplay && isChanged) backend.tokens.clear()
-  if ('refused' in told && !isReplay && replica.leaving?.kind !== 'broken') {
-    sayFailed(logged, told.refused, system)
+  if ('error' in finalResult && !isReplay && replica.leaving?.kind !== 'broken') {
+    logFailedApply(logged, finalResult.error, system)
   }
-  return { kind: 'v3', result: told }
+  return { kind: 'v3', result: finalResult }
 }
 
-/** Tells the checks what became of the keys. */
-function tellChanged(
+/** Emits the operation's key changes for the invariant checkers. */
+function emitKvChanged(
   { backend, config }: Replica,
-  operation: Operation,
+  operation: V3Operation,
   before: number,
   system: System,
 ): void {
@@ -74,25 +88,39 @@ function tellChanged(
   let from = changes.length
   while (revision > before && changes[from - 1]?.modRevision === revision) from -= 1
   const { name } = config
-  tellRoutine(system, { kind: 'kv.changed', name, revision, changes: changes.slice(from), ends })
+  emitTransientEvent(system, {
+    kind: 'kv.changed',
+    name,
+    revision,
+    changes: changes.slice(from),
+    revokedLease: ends,
+  })
 }
 
-/** Generic, so that the compiler sees that operation and carrier belong together. */
-function carry<K extends OperationKind>(
+/** Generic so that the compiler can match each operation to its applier. */
+function runApplier<K extends V3OperationKind>(
   replica: Replica,
-  { operation, asker }: { readonly operation: Operation<K>; readonly asker: Asker },
+  { operation, authInfo }: { readonly operation: V3Operation<K>; readonly authInfo: AuthInfo },
   system: System,
-): Result {
-  return CARRIERS[operation.kind](replica, operation.request, system, asker)
+): RpcResult {
+  return APPLIERS[operation.kind](replica, operation.request, system, authInfo)
 }
 
-const CORRUPTIBLE: ReadonlySet<OperationKind> = new Set([
-  ...(['put', 'delete-range', 'txn', 'compaction', 'lease-grant', 'lease-revoke'] as const),
+const BLOCKED_WHEN_CORRUPT: ReadonlySet<V3OperationKind> = new Set([
+  'put',
+  'delete-range',
+  'txn',
+  'compaction',
+  'lease-grant',
+  'lease-revoke',
 ])
 
 /** Source: etcd v3.4.23, etcdserver/apply.go, applierV3Capped; etcdserver/corrupt.go, applierV3Corrupt. */
-function refuseByGuards(guards: readonly Guard[], operation: Operation): FailureName | undefined {
+function checkGuards(
+  guards: readonly AlarmGuard[],
+  operation: V3Operation,
+): RpcErrorName | undefined {
   return guards.find((guard) =>
-    guard === 'corrupt' ? CORRUPTIBLE.has(operation.kind) : costOf(operation) > 0,
+    guard === 'corrupt' ? BLOCKED_WHEN_CORRUPT.has(operation.kind) : quotaCost(operation) > 0,
   )
 }

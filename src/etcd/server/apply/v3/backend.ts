@@ -1,17 +1,17 @@
-import { fold32, foldValue } from '../../../../base/hash.ts'
+import { foldValue, hashCombine } from '../../../../base/hash.ts'
 import {
-  cloneUsers,
-  createUsers,
-  digestUsers,
-  recoverUsers,
-  type SavedUsers,
-  saveUsers,
-  type Users,
+  type AuthStore,
+  cloneAuthStore,
+  createAuthStore,
+  digestAuthStore,
+  recoverAuthStore,
+  type SavedAuthStore,
+  saveAuthStore,
 } from '../../../auth/store.ts'
 import {
-  cloneLeases,
-  createLeases,
-  type Leases,
+  cloneLessor,
+  createLessor,
+  type Lessor,
   recoverLeases,
   type SavedLeases,
   saveLeases,
@@ -26,129 +26,124 @@ import {
   saveMvcc,
 } from '../../../mvcc/mvcc.ts'
 
-/** An alarm that stands. `memberId`: unsigned decimal, as given; nobody checks it. */
+/** An active alarm. `memberId` is an unsigned decimal string, which is not validated. */
 export interface Alarm {
   readonly memberId: string
   readonly alarm: number
 }
 
-/** What an alarm lets refuse many requests. */
-export type Guard = 'no-space' | 'corrupt'
+/** A restriction that an active alarm places on requests. */
+export type AlarmGuard = 'no-space' | 'corrupt'
 
 /**
- * What stands before the state. An alarm that is raised takes the place of all checks; after a start alarms stand in
- * front of them.
- *
+ * The checks that run before a request is applied. A newly raised alarm replaces the permission and
+ * quota checks; after a restart, alarm guards run in addition to them.
  * Source: etcd v3.4.23, etcdserver/apply.go, Alarm; server.go, restoreAlarms.
  */
-export interface Gate {
-  readonly guards: readonly Guard[]
-  /** Whether permissions and the quota are looked at. */
+export interface ApplyChecks {
+  readonly guards: readonly AlarmGuard[]
+  /** Whether permissions and the quota are checked. */
   readonly isChecked: boolean
 }
 
-/** Nothing but the usual checks. */
-export const OPEN_GATE: Gate = { guards: [], isChecked: true }
+/** Permission and quota checks, with no alarm guards. */
+export const DEFAULT_APPLY_CHECKS: ApplyChecks = { guards: [], isChecked: true }
 
-/** Who holds a token, and until when without using it: monotonic clock. */
-export interface Token {
+/** An auth token's user, and the monotonic time at which it expires unless it is used. */
+export interface AuthToken {
   readonly user: string
-  readonly untilUs: number
+  readonly expiresUs: number
 }
 
-/** What the log makes of version 3's requests, and what only this member knows of them. */
+/** The replicated v3 state, plus member-local bookkeeping. */
 export interface Backend {
   keys: Mvcc
-  leases: Leases
-  users: Users
-  /** 32-bit hash of the users; 0 before their first change. */
+  leases: Lessor
+  users: AuthStore
+  /** 32-bit hash of the auth store; 0 until it first changes. */
   usersDigest: number
   alarms: readonly Alarm[]
-  gate: Gate
-  /** Bytes of the database file, and how many of them are in use. */
+  checks: ApplyChecks
+  /** Size of the database file and of the part in use, in bytes. */
   size: { readonly file: number; readonly used: number }
-  readonly tokens: Map<string, Token>
-  /** Changes that watchers here have not been told of. */
-  untold: Change[]
-  /** Somebody watches: changes are worth remembering. */
+  readonly tokens: Map<string, AuthToken>
+  /** Changes that have not yet been sent to local watchers. */
+  pendingChanges: Change[]
+  /** True while any watcher, lock waiter or observer exists. Changes are buffered only then. */
   isWatched: boolean
-  /** All of it came in a snapshot just now. */
+  /** Set when a snapshot has replaced the state, until watchers have been restarted. */
   isReplaced: boolean
-  /** Up to this index the log is only gone through again after a start: nothing is said. */
-  readonly replaysTo: number
-  /** The log is being gone through again. */
+  /** Entries up to this index are replayed from the WAL after a restart, without logging. */
+  readonly replayEndIndex: number
   isReplaying: boolean
 }
 
-/** Bytes of an empty database. */
+/** Size of an empty database, in bytes. */
 const EMPTY_SIZE = { file: 20_480, used: 16_384 } as const
 
-/** No keys, leases, users or alarms. */
-export function createBackend(replaysTo: number): Backend {
+export function createBackend(replayEndIndex: number): Backend {
   return {
     keys: createMvcc(),
-    leases: createLeases(),
-    users: createUsers(),
+    leases: createLessor(),
+    users: createAuthStore(),
     usersDigest: 0,
     alarms: [],
-    gate: OPEN_GATE,
+    checks: DEFAULT_APPLY_CHECKS,
     size: EMPTY_SIZE,
     tokens: new Map(),
-    untold: [],
+    pendingChanges: [],
     isWatched: false,
     isReplaced: false,
-    replaysTo,
-    isReplaying: replaysTo > 0,
+    replayEndIndex,
+    isReplaying: replayEndIndex > 0,
   }
 }
 
-/** A copy that goes its own way. */
 export function cloneBackend(backend: Backend): Backend {
-  const { keys, leases, users, tokens, untold } = backend
+  const { keys, leases, users, tokens, pendingChanges } = backend
   return {
     ...backend,
     keys: cloneMvcc(keys),
-    leases: cloneLeases(leases),
-    users: cloneUsers(users),
+    leases: cloneLessor(leases),
+    users: cloneAuthStore(users),
     tokens: new Map(tokens),
-    untold: [...untold],
+    pendingChanges: [...pendingChanges],
   }
 }
 
-/** 32-bit hash of what all members agree on; 0 as long as nobody has used version 3. */
+/** Returns a 32-bit hash of the replicated v3 state, or 0 if the v3 API has never been used. */
 export function digestBackend({ keys, leases, usersDigest, alarms }: Backend): number {
   const { digest, compacted } = keys
   const isUsed = digest !== 0 || compacted !== -1 || leases.digest !== 0 || usersDigest !== 0
   if (!isUsed && alarms.length === 0) return 0
-  const hash = fold32(fold32(digest, compacted), leases.digest)
-  return foldValue(fold32(hash, usersDigest), alarms)
+  const hash = hashCombine(hashCombine(digest, compacted), leases.digest)
+  return foldValue(hashCombine(hash, usersDigest), alarms)
 }
 
-/** Everything of version 3 that a snapshot holds. */
+/** The v3 state in a snapshot. */
 export interface SavedBackend {
   readonly keys: SavedMvcc
   readonly leases: SavedLeases
-  readonly users: SavedUsers
+  readonly users: SavedAuthStore
   readonly alarms: readonly Alarm[]
   readonly size: Backend['size']
 }
 
-/** What a snapshot holds; undefined as long as nobody has used version 3. */
+/** Returns the v3 state for a snapshot, or undefined if the v3 API has never been used. */
 export function saveBackend(backend: Backend): SavedBackend | undefined {
   if (digestBackend(backend) === 0) return undefined
   const { keys, leases, users, alarms, size } = backend
   return {
     keys: saveMvcc(keys),
     leases: saveLeases(leases),
-    users: saveUsers(users),
+    users: saveAuthStore(users),
     alarms,
     size,
   }
 }
 
 /**
- * Takes over what was saved. Alarms stand guard again.
- *
+ * Restores the v3 state from a snapshot, and reinstalls the guards of active alarms.
  * Source: etcd v3.4.23, etcdserver/server.go, applySnapshot and restoreAlarms.
  */
 export function recoverBackend(backend: Backend, saved: SavedBackend | undefined): void {
@@ -156,34 +151,32 @@ export function recoverBackend(backend: Backend, saved: SavedBackend | undefined
   const { keys, leases, users, alarms, size } = saved ?? {}
   backend.keys = keys === undefined ? fresh.keys : recoverMvcc(keys)
   backend.leases = leases === undefined ? fresh.leases : recoverLeases(leases)
-  backend.users = users === undefined ? fresh.users : recoverUsers(users)
-  backend.usersDigest = digestUsers(backend.users)
+  backend.users = users === undefined ? fresh.users : recoverAuthStore(users)
+  backend.usersDigest = digestAuthStore(backend.users)
   backend.alarms = alarms ?? []
   backend.size = size ?? EMPTY_SIZE
-  backend.gate = gateAfterStart(backend.alarms)
-  backend.untold = []
+  backend.checks = checksAfterRestart(backend.alarms)
+  backend.pendingChanges = []
   backend.isReplaced = true
 }
 
-/** What stands before the state after a start. */
-export function gateAfterStart(alarms: readonly Alarm[]): Gate {
+/** Returns the checks that apply after a restart with these alarms active. */
+export function checksAfterRestart(alarms: readonly Alarm[]): ApplyChecks {
   const isRaised = (type: number): boolean => alarms.some(({ alarm }) => alarm === type)
-  const guards: Guard[] = []
+  const guards: AlarmGuard[] = []
   if (isRaised(ALARM_TYPE.CORRUPT)) guards.push('corrupt')
   if (isRaised(ALARM_TYPE.NOSPACE)) guards.push('no-space')
-  return guards.length === 0 ? OPEN_GATE : { guards, isChecked: true }
+  return guards.length === 0 ? DEFAULT_APPLY_CHECKS : { guards, isChecked: true }
 }
 
-/** Kinds of alarms, as messages number them. */
 export const ALARM_TYPE = { NONE: 0, NOSPACE: 1, CORRUPT: 2 } as const
 
-/** Bytes of a page of the file. */
 const PAGE_BYTES = 4096
 
-/** The size of a file with so much in it. */
-export const fileSize = (used: number): number => Math.ceil(used / PAGE_BYTES) * PAGE_BYTES
+/** Rounds the bytes in use up to whole pages. */
+export const dbFileSize = (used: number): number => Math.ceil(used / PAGE_BYTES) * PAGE_BYTES
 
-/** Bytes that a change takes in the file, as measured. */
+/** Estimates the bytes that a change occupies in the database file. The constants are measured. */
 export function storedSize({ key, value }: Change): number {
   return Math.ceil((key.length + value.length + 110) * 1.088)
 }

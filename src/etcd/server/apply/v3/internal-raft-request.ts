@@ -1,18 +1,18 @@
 import type { Message, MessageName } from '../../../api/schema.ts'
-import type { Asker } from '../../../auth/permission.ts'
+import type { AuthInfo } from '../../../auth/permission.ts'
 
-/** What a request of version 3 asks of all members, by its name in the log. */
-export interface Operations {
+/** The request type of each v3 operation that goes through the Raft log. */
+export interface V3OperationRequests {
   readonly put: Message<'PutRequest'>
   readonly 'delete-range': Message<'DeleteRangeRequest'>
   readonly txn: Message<'TxnRequest'>
   readonly compaction: Message<'CompactionRequest'>
   readonly 'lease-grant': Message<'LeaseGrantRequest'>
   readonly 'lease-revoke': Message<'LeaseRequest'>
-  /** What the leader knows of the time that leases have left. */
+  /** The remaining TTLs of leases, as recorded by the leader. */
   readonly 'lease-checkpoint': Message<'LeaseCheckpointRequest'>
   readonly alarm: Message<'AlarmRequest'>
-  /** `prefix`: the sixteen letters that the token begins with. */
+  /** `prefix` is the token's 16 random letters. */
   readonly authenticate: Message<'AuthenticateRequest'> & { readonly prefix: string }
   readonly 'auth-enable': Message<'EmptyRequest'>
   readonly 'auth-disable': Message<'EmptyRequest'>
@@ -31,16 +31,14 @@ export interface Operations {
   readonly 'role-revoke-permission': Message<'AuthRoleRevokePermissionRequest'>
 }
 
-/** Names of operations. */
-export type OperationKind = keyof Operations
+export type V3OperationKind = keyof V3OperationRequests
 
 /**
- * The field of the log that holds a request, and the message it is on the wire.
- *
+ * The `InternalRaftRequest` field and the protobuf message of each operation.
  * Source: etcd v3.4.23, etcdserver/etcdserverpb/raft_internal.proto.
  */
-export const LOG_FIELDS: {
-  readonly [K in OperationKind]: readonly [field: string, message: MessageName]
+export const RAFT_REQUEST_FIELDS: {
+  readonly [K in V3OperationKind]: readonly [field: string, message: MessageName]
 } = {
   put: ['put', 'PutRequest'],
   'delete-range': ['delete_range', 'DeleteRangeRequest'],
@@ -68,39 +66,37 @@ export const LOG_FIELDS: {
   'role-revoke-permission': ['auth_role_revoke_permission', 'AuthRoleRevokePermissionRequest'],
 }
 
-/** One request; of one kind, or of any. */
-export type Operation<K extends OperationKind = OperationKind> = {
-  [Kind in K]: { readonly kind: Kind; readonly request: Operations[Kind] }
+/** A v3 operation, discriminated by `kind`. */
+export type V3Operation<K extends V3OperationKind = V3OperationKind> = {
+  [Kind in K]: { readonly kind: Kind; readonly request: V3OperationRequests[Kind] }
 }[K]
 
-/** A request of version 3 as it stands in the log. */
-export interface LoggedOperation {
-  /** Unique within the cluster; who waits for the outcome knows it. */
+/** A v3 request as stored in the Raft log. */
+export interface InternalRaftRequest {
+  /** Unique within the cluster. The proposer uses it to match the result to the pending request. */
   readonly id: string
-  readonly asker: Asker
-  readonly operation: Operation
+  readonly authInfo: AuthInfo
+  readonly operation: V3Operation
 }
 
-const START = '{"v3":'
+const V3_PAYLOAD_PREFIX = '{"v3":'
 
 /**
- * The request as the payload of an entry.
- *
+ * Encodes a v3 request as an entry payload.
  * Source: etcd v3.4.23, etcdserver/etcdserverpb/raft_internal.proto, InternalRaftRequest.
  */
-export function encodeOperation({ id, asker, operation }: LoggedOperation): string {
+export function encodeOperation({ id, authInfo, operation }: InternalRaftRequest): string {
   const { kind: v3, request } = operation
-  const { user, revision } = asker
+  const { user, revision } = authInfo
   return JSON.stringify(revision === 0 ? { v3, id, request } : { v3, id, user, revision, request })
 }
 
-/** Whether the payload of an entry is of version 3. */
-export function isOperation(data: string): boolean {
-  return data.startsWith(START)
+/** Whether an entry payload is a v3 request. */
+export function isV3Payload(data: string): boolean {
+  return data.startsWith(V3_PAYLOAD_PREFIX)
 }
 
-/** Reads back what `encodeOperation` wrote. */
-export function decodeOperation(data: string): LoggedOperation {
+export function decodeOperation(data: string): InternalRaftRequest {
   const { v3: kind, id, user = '', revision = 0, request } = JSON.parse(data)
-  return { id, asker: { user, revision }, operation: { kind, request } }
+  return { id, authInfo: { user, revision }, operation: { kind, request } }
 }

@@ -1,100 +1,107 @@
-import { written } from '../../../api/typed-message.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
 import { attachKey } from '../../../lease/lessor.ts'
 import { compactTo } from '../../../mvcc/compaction.ts'
-import { isRefused } from '../../../mvcc/response.ts'
+import { isRejected } from '../../../mvcc/response.ts'
 import {
   applyDeleteRange,
   applyPut,
   applyTransaction,
   type LeaseCheck,
 } from '../../../mvcc/transaction.ts'
-import { beginWriting, endWriting, type Writing } from '../../../mvcc/write.ts'
-import { say } from '../../logger.ts'
-import { endBroken } from '../fatal.ts'
+import { beginWriteTxn, endWriteTxn, type WriteTxn } from '../../../mvcc/write.ts'
+import { logLine } from '../../logger.ts'
+import { crashDuringApply } from '../fatal.ts'
 import type { Replica } from '../state-machine.ts'
-import type { Carrier } from './applier.ts'
-import { type Backend, fileSize, storedSize } from './backend.ts'
+import type { Applier } from './applier.ts'
+import { type Backend, dbFileSize, storedSize } from './backend.ts'
 
 const leaseCheck =
   ({ leases }: Backend): LeaseCheck =>
   (id) =>
     leases.byId.has(id)
 
-/** Ends what was written: keys hang on their leases, and watchers will hear of it. */
-export function finishWriting({ backend, rules }: Replica, writing: Writing): void {
+/**
+ * Commits a write: attaches keys to their leases, queues the changes for watchers and grows the
+ * database.
+ */
+export function commitWrite({ backend, rules }: Replica, writing: WriteTxn): void {
   const { leases } = backend
-  const changes = endWriting(writing)
+  const changes = endWriteTxn(writing)
   let size = 0
   for (const change of changes) {
-    const isMoving = rules.member.movesKeys || change.isDelete || !leases.byKey.has(change.key)
-    if (isMoving) attachKey(leases, change.key, change.lease)
-    if (backend.isWatched) backend.untold.push(change)
+    const shouldAttach =
+      rules.member.detachesFromOldLease || change.isDelete || !leases.byKey.has(change.key)
+    if (shouldAttach) attachKey(leases, change.key, change.lease)
+    if (backend.isWatched) backend.pendingChanges.push(change)
     size += storedSize(change)
   }
   grow(backend, size)
 }
 
-/** New data fills what is free before the file grows. */
+/** New data uses free space before the file grows. */
 function grow(backend: Backend, bytes: number): void {
   const used = backend.size.used + bytes
-  backend.size = { used, file: Math.max(backend.size.file, fileSize(used)) }
+  backend.size = { used, file: Math.max(backend.size.file, dbFileSize(used)) }
 }
 
-/** Source of all four: etcd v3.4.23, etcdserver/apply.go, applierV3backend. */
-export const put: Carrier<'put'> = (replica, request) => {
+/**
+ * Source, also for the other appliers in this file: etcd v3.4.23, etcdserver/apply.go,
+ * applierV3backend.
+ */
+export const putApplier: Applier<'put'> = (replica, request) => {
   const { backend } = replica
-  const writing = beginWriting(backend.keys)
+  const writing = beginWriteTxn(backend.keys)
   const response = applyPut(writing, request, leaseCheck(backend))
-  if (isRefused(response)) return response
-  finishWriting(replica, writing)
-  return written('PutResponse', response)
+  if (isRejected(response)) return response
+  commitWrite(replica, writing)
+  return typedMessage('PutResponse', response)
 }
 
-/** Deletes a range; nothing there is no mistake. */
-export const deleteRange: Carrier<'delete-range'> = (replica, request) => {
+/** Deletes a range. An empty range is not an error. */
+export const deleteRangeApplier: Applier<'delete-range'> = (replica, request) => {
   const { backend } = replica
-  const writing = beginWriting(backend.keys)
+  const writing = beginWriteTxn(backend.keys)
   const response = applyDeleteRange(writing, request)
-  finishWriting(replica, writing)
-  return written('DeleteRangeResponse', response)
+  commitWrite(replica, writing)
+  return typedMessage('DeleteRangeResponse', response)
 }
 
 /** Applies a transaction, or exits the process in the cases where etcd 3.4.23 panics. */
-export const transact: Carrier<'txn'> = (replica, request, system) => {
+export const txnApplier: Applier<'txn'> = (replica, request, system) => {
   const { backend } = replica
-  const writing = beginWriting(backend.keys)
+  const writing = beginWriteTxn(backend.keys)
   const response = applyTransaction(writing, request, leaseCheck(backend))
   if ('kind' in response) {
-    // Half of it cannot be taken back.
+    // A partially applied txn cannot be rolled back, so etcd panics.
     const text = 'unexpected error during txn: etcdserver: key not found'
-    endBroken(replica, { kind: 'panic', source: 'etcdserver', text }, system)
-    return { refused: response.why }
+    crashDuringApply(replica, { kind: 'panic', source: 'etcdserver', text }, system)
+    return { error: response.reason }
   }
-  if (isRefused(response)) return response
-  finishWriting(replica, writing)
-  return written('TxnResponse', response)
+  if (isRejected(response)) return response
+  commitWrite(replica, writing)
+  return typedMessage('TxnResponse', response)
 }
 
-/** How long a removal of old changes takes at most, in microseconds. */
-const MAX_REMOVAL_US = 900
+/** Upper bound of the compaction time that is reported in the log. */
+const MAX_COMPACTION_US = 900
 
 /**
- * Compacts the history. The removal is done at once.
- *
- * Departure: upstream removes 1000 changes every 10 ms beside its work; nobody can read them meanwhile.
+ * Compacts the key history in a single step.
+ * Departure: upstream deletes 1000 revisions every 10 ms in the background. They are already
+ * unreadable during that time.
  */
-export const compact: Carrier<'compaction'> = (replica, { revision }, system) => {
+export const compactionApplier: Applier<'compaction'> = (replica, { revision }, system) => {
   const { backend, applied, rules } = replica
   const { keys } = backend
-  const refusal = compactTo(keys, revision, rules.member.keepsLatest)
-  if (refusal !== undefined) return refusal
+  const error = compactTo(keys, revision, rules.member.keepsLatest)
+  if (error !== undefined) return error
   let used = 0
   for (const change of keys.changes) used += storedSize(change)
   backend.size = { ...backend.size, used: Math.min(backend.size.file, 16_384 + used) }
-  if (applied.index > backend.replaysTo) {
-    const tookUs = system.draw('compaction-time', 100, MAX_REMOVAL_US)
-    say(system, 'I', 'mvcc', `store.index: compact ${revision}`)
-    say(system, 'I', 'mvcc', `finished scheduled compaction at ${revision} (took ${tookUs}µs)`)
+  if (applied.index > backend.replayEndIndex) {
+    const tookUs = system.randomInt('compaction-time', 100, MAX_COMPACTION_US)
+    logLine(system, 'I', 'mvcc', `store.index: compact ${revision}`)
+    logLine(system, 'I', 'mvcc', `finished scheduled compaction at ${revision} (took ${tookUs}µs)`)
   }
-  return written('HeaderResponse', { header: { revision: keys.revision } })
+  return typedMessage('HeaderResponse', { header: { revision: keys.revision } })
 }

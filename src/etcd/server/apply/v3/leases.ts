@@ -1,58 +1,69 @@
-import { written } from '../../../api/typed-message.ts'
-import { grantLease, planNote, revokeLease } from '../../../lease/lessor.ts'
-import { beginWriting, deleteKeys } from '../../../mvcc/write.ts'
-import { tellRoutine } from '../../../shared/emit.ts'
+import { typedMessage } from '../../../api/typed-message.ts'
+import { grantLease, revokeLease, scheduleCheckpoint } from '../../../lease/lessor.ts'
+import { beginWriteTxn, deleteKeys } from '../../../mvcc/write.ts'
+import { emitTransientEvent } from '../../../shared/emit.ts'
 import type { Config } from '../../options/config.ts'
-import type { Carrier } from './applier.ts'
-import { finishWriting } from './kv.ts'
+import type { Applier } from './applier.ts'
+import { commitWrite } from './kv.ts'
 
 const SECOND_US = 1_000_000
 
-/** The least lifetime of leases. Source: etcd v3.4.23, etcdserver/server.go, NewServer, minTTL. */
-function leastSeconds({ electionTicks, tickUs }: Config): number {
+/**
+ * Returns the minimum lease TTL: 1.5 election timeouts, rounded up. Source: etcd v3.4.23,
+ * etcdserver/server.go, NewServer, minTTL.
+ */
+function minTtlSeconds({ electionTicks, tickUs }: Config): number {
   return Math.ceil((Math.floor((3 * electionTicks) / 2) * tickUs) / SECOND_US)
 }
 
-/** Grants a lease; its time runs on the member that leads. */
-export const grant: Carrier<'lease-grant'> = ({ backend, config }, { id, ttl }, system) => {
+/** Grants a lease. Its TTL counts down only on the leader. */
+export const leaseGrantApplier: Applier<'lease-grant'> = (
+  { backend, config },
+  { id, ttl },
+  system,
+) => {
   const { leases, keys } = backend
-  const times = { leastSeconds: leastSeconds(config), nowUs: system.monotonic() }
+  const times = { minTtlSeconds: minTtlSeconds(config), nowUs: system.monotonic() }
   const lease = grantLease(leases, { id, ttlSeconds: ttl }, times)
-  if ('refused' in lease) return lease
+  if ('error' in lease) return lease
   const { ttlSeconds } = lease
   const { name, v3 } = config
-  if (leases.isCounting && v3.checkpoints !== 'none') planNote(lease, times.nowUs)
+  if (leases.isPrimary && v3.checkpoints !== 'none') scheduleCheckpoint(lease, times.nowUs)
   const clockUs = times.nowUs
-  tellRoutine(system, { kind: 'lease.renewed', name, lease: id, ttlSeconds, clockUs })
+  emitTransientEvent(system, { kind: 'lease.renewed', name, lease: id, ttlSeconds, clockUs })
   const header = { revision: keys.revision }
-  return written('LeaseGrantResponse', { header, id, ttl: lease.ttlSeconds })
+  return typedMessage('LeaseGrantResponse', { header, id, ttl: lease.ttlSeconds })
 }
 
 /**
- * Notes what leases have left. Without a further flag a restart forgets it.
- *
+ * Records the remaining TTLs of leases. They survive a restart only with
+ * `--experimental-enable-lease-checkpoint-persist`.
  * Source: etcd v3.4.23, lease/lessor.go, Checkpoint.
  */
-export const noteLeft: Carrier<'lease-checkpoint'> = (replica, { checkpoints }, system) => {
+export const leaseCheckpointApplier: Applier<'lease-checkpoint'> = (
+  replica,
+  { checkpoints },
+  system,
+) => {
   const { backend, config, applied } = replica
   const { leases, keys } = backend
-  const isKept = config.v3.checkpoints === 'kept'
+  const isPersisted = config.v3.checkpoints === 'persisted'
   for (const { id, remainingTtl: seconds } of checkpoints) {
     const lease = leases.byId.get(id)
-    if (lease === undefined || (!isKept && applied.index <= backend.replaysTo)) continue
-    lease.noted = { seconds, isKept }
-    if (leases.isCounting) planNote(lease, system.monotonic())
+    if (lease === undefined || (!isPersisted && applied.index <= backend.replayEndIndex)) continue
+    lease.checkpoint = { seconds, isPersisted }
+    if (leases.isPrimary) scheduleCheckpoint(lease, system.monotonic())
   }
-  return written('HeaderResponse', { header: { revision: keys.revision } })
+  return typedMessage('HeaderResponse', { header: { revision: keys.revision } })
 }
 
-/** The keys of a lease go in one revision. */
-export const revoke: Carrier<'lease-revoke'> = (replica, { id }) => {
+/** Revokes a lease and deletes its attached keys in a single revision. */
+export const leaseRevokeApplier: Applier<'lease-revoke'> = (replica, { id }) => {
   const { backend } = replica
   const attached = revokeLease(backend.leases, id)
-  if (attached === undefined) return { refused: 'lease-not-found' }
-  const writing = beginWriting(backend.keys)
+  if (attached === undefined) return { error: 'lease-not-found' }
+  const writing = beginWriteTxn(backend.keys)
   for (const key of attached) deleteKeys(writing, { key, rangeEnd: '' })
-  finishWriting(replica, writing)
-  return written('HeaderResponse', { header: { revision: backend.keys.revision } })
+  commitWrite(replica, writing)
+  return typedMessage('HeaderResponse', { header: { revision: backend.keys.revision } })
 }

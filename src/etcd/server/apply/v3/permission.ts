@@ -1,63 +1,78 @@
 import {
   type Access,
-  type Asker,
-  refuseAccess,
-  refuseAdministration,
+  type AuthInfo,
+  checkAdminPermission,
+  checkKeyPermission,
 } from '../../../auth/permission.ts'
-import type { AuthRefusal, Users } from '../../../auth/store.ts'
+import type { AuthError, AuthStore } from '../../../auth/store.ts'
 import type { KeyRange } from '../../../mvcc/key-range.ts'
 import type { RequestOp, TxnRequest } from '../../../mvcc/request.ts'
 import type { Backend } from './backend.ts'
-import type { Operation, OperationKind } from './internal-raft-request.ts'
-
-/** Only `root` may do these. Source: etcd v3.4.23, etcdserver/apply_auth.go, needAdminPermission. */
-const ADMINISTRATION: ReadonlySet<OperationKind> = new Set([
-  ...(['auth-enable', 'auth-disable', 'user-add', 'user-delete', 'user-change-password'] as const),
-  ...(['user-grant-role', 'user-revoke-role', 'role-add', 'role-grant-permission'] as const),
-  ...(['role-revoke-permission', 'role-delete', 'user-list', 'role-list'] as const),
-])
-
-type Backed = Pick<Backend, 'users' | 'leases'>
+import type { V3Operation, V3OperationKind } from './internal-raft-request.ts'
 
 /**
- * Why somebody may not do something when it is applied; undefined when all is well.
- *
+ * Operations that require the root role. Source: etcd v3.4.23, etcdserver/apply_auth.go,
+ * needAdminPermission.
+ */
+const ADMIN_OPERATIONS: ReadonlySet<V3OperationKind> = new Set([
+  'auth-enable',
+  'auth-disable',
+  'user-add',
+  'user-delete',
+  'user-change-password',
+  'user-grant-role',
+  'user-revoke-role',
+  'role-add',
+  'role-grant-permission',
+  'role-revoke-permission',
+  'role-delete',
+  'user-list',
+  'role-list',
+])
+
+type AuthState = Pick<Backend, 'users' | 'leases'>
+
+/**
+ * Checks at apply time that the user may perform the operation. Returns the error, if any.
  * Source: etcd v3.4.23, etcdserver/apply_auth.go, authApplierV3.
  */
-export function refuseOperation(
-  backend: Backed,
-  asker: Asker,
-  operation: Operation,
-): AuthRefusal | undefined {
+export function checkOperationPermission(
+  backend: AuthState,
+  authInfo: AuthInfo,
+  operation: V3Operation,
+): AuthError | undefined {
   const { users } = backend
   if (!users.isEnabled) return undefined
-  if (ADMINISTRATION.has(operation.kind)) return refuseAdministration(users, asker)
+  if (ADMIN_OPERATIONS.has(operation.kind)) return checkAdminPermission(users, authInfo)
   switch (operation.kind) {
     case 'put': {
       const { key, lease, prevKv } = operation.request
       return (
-        refuseAccess(users, asker, write({ key, rangeEnd: '' })) ??
-        refuseLease(backend, asker, lease) ??
-        (prevKv ? refuseAccess(users, asker, read({ key, rangeEnd: '' })) : undefined)
+        checkKeyPermission(users, authInfo, write({ key, rangeEnd: '' })) ??
+        checkLeasePermission(backend, authInfo, lease) ??
+        (prevKv ? checkKeyPermission(users, authInfo, read({ key, rangeEnd: '' })) : undefined)
       )
     }
     case 'delete-range': {
       const { request } = operation
-      const refusal = refuseAccess(users, asker, write(request))
-      return refusal ?? (request.prevKv ? refuseAccess(users, asker, read(request)) : undefined)
+      const error = checkKeyPermission(users, authInfo, write(request))
+      return (
+        error ?? (request.prevKv ? checkKeyPermission(users, authInfo, read(request)) : undefined)
+      )
     }
     case 'txn':
-      return refuseTransaction(users, asker, operation.request)
+      return checkTxnPermission(users, authInfo, operation.request)
     case 'lease-revoke':
-      return refuseLease(backend, asker, operation.request.id)
+      return checkLeasePermission(backend, authInfo, operation.request.id)
     case 'user-get': {
-      // Whoever has no name may ask for the user without one, who is not there.
-      const isOwn = operation.request.name === asker.user
-      return isOwn ? undefined : refuseAdministration(users, asker)
+      // An anonymous caller passes this check for the empty user name, and then gets "user not
+      // found".
+      const isOwn = operation.request.name === authInfo.user
+      return isOwn ? undefined : checkAdminPermission(users, authInfo)
     }
     case 'role-get': {
-      const isOwn = users.users.get(asker.user)?.roles.includes(operation.request.role)
-      return isOwn === true ? undefined : refuseAdministration(users, asker)
+      const isOwn = users.users.get(authInfo.user)?.roles.includes(operation.request.role)
+      return isOwn === true ? undefined : checkAdminPermission(users, authInfo)
     }
     default:
       return undefined
@@ -67,29 +82,36 @@ export function refuseOperation(
 const read = ({ key, rangeEnd }: KeyRange): Access => ({ kind: 'read', key, rangeEnd })
 const write = ({ key, rangeEnd }: KeyRange): Access => ({ kind: 'write', key, rangeEnd })
 
-/** A lease that holds a key which one may not write can neither be used nor revoked. */
-function refuseLease({ users, leases }: Backed, asker: Asker, id: string): AuthRefusal | undefined {
+/** Using or revoking a lease requires write permission on all keys attached to it. */
+function checkLeasePermission(
+  { users, leases }: AuthState,
+  authInfo: AuthInfo,
+  id: string,
+): AuthError | undefined {
   for (const key of leases.byId.get(id)?.keys ?? []) {
-    const refusal = refuseAccess(users, asker, write({ key, rangeEnd: '' }))
-    if (refusal !== undefined) return refusal
+    const error = checkKeyPermission(users, authInfo, write({ key, rangeEnd: '' }))
+    if (error !== undefined) return error
   }
   return undefined
 }
 
-/** Both branches count. Nested transactions are not looked at. Source: checkTxnAuth. */
-export function refuseTransaction(
-  users: Users,
-  asker: Asker,
+/**
+ * Checks the compares and both branches of a txn. Nested txns are not checked. Source:
+ * checkTxnAuth.
+ */
+export function checkTxnPermission(
+  users: AuthStore,
+  authInfo: AuthInfo,
   { compare, success, failure }: TxnRequest,
-): AuthRefusal | undefined {
+): AuthError | undefined {
   for (const range of compare) {
-    const refusal = refuseAccess(users, asker, read(range))
-    if (refusal !== undefined) return refusal
+    const error = checkKeyPermission(users, authInfo, read(range))
+    if (error !== undefined) return error
   }
-  for (const does of [...success, ...failure]) {
-    for (const access of accessesOf(does)) {
-      const refusal = refuseAccess(users, asker, access)
-      if (refusal !== undefined) return refusal
+  for (const action of [...success, ...failure]) {
+    for (const access of accessesOf(action)) {
+      const error = checkKeyPermission(users, authInfo, access)
+      if (error !== undefined) return error
     }
   }
   return undefined

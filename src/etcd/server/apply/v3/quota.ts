@@ -1,19 +1,19 @@
 import type { Config } from '../../options/config.ts'
 import type { Backend } from './backend.ts'
-import type { Operation } from './internal-raft-request.ts'
+import type { V3Operation } from './internal-raft-request.ts'
 
 /** Source: etcd v3.4.23, etcdserver/quota.go, kvOverhead and leaseOverhead. */
 const KEY_OVERHEAD = 256
 const LEASE_COST = 64
 
-type Txn = Extract<Operation, { kind: 'txn' }>['request']
+type Txn = Extract<V3Operation, { kind: 'txn' }>['request']
 
 /**
- * Bytes that an operation is reckoned to need; of a transaction the dearer branch, nested ones not counted.
- *
+ * Estimates the bytes that an operation adds. A txn costs as much as its more expensive branch;
+ * nested txns are ignored.
  * Source: etcd v3.4.23, etcdserver/quota.go, Cost.
  */
-export function costOf(operation: Operation): number {
+export function quotaCost(operation: V3Operation): number {
   switch (operation.kind) {
     case 'put': {
       const { key, value } = operation.request
@@ -40,8 +40,8 @@ function costOfPuts(operations: Txn['success']): number {
   return cost
 }
 
-/** Whether the database has room for an operation. Only what adds something is asked. */
-export function hasRoom({ size }: Backend, { v3 }: Config, operation: Operation): boolean {
-  const cost = costOf(operation)
+/** Whether an operation fits in the backend quota. Operations with zero cost always do. */
+export function isWithinQuota({ size }: Backend, { v3 }: Config, operation: V3Operation): boolean {
+  const cost = quotaCost(operation)
   return cost === 0 || size.file + cost < v3.quotaBytes
 }

@@ -1,54 +1,61 @@
 import { goQuote } from '../../../../base/go/quote.ts'
-import { hashDigits } from '../../../../base/hash.ts'
+import { hashToHexId } from '../../../../base/hash.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import { type FailureName, innerText } from '../../../api/errors.ts'
-import { fieldsOf, isZero, type PlannedField } from '../../../api/field-descriptors.ts'
+import { internalErrorMessage, type RpcErrorName } from '../../../api/errors.ts'
+import { type FieldDescriptor, fieldsOf, isDefaultValue } from '../../../api/field-descriptors.ts'
 import type { MessageName } from '../../../api/schema.ts'
-import type { Asker } from '../../../auth/permission.ts'
-import { say } from '../../logger.ts'
+import type { AuthInfo } from '../../../auth/permission.ts'
+import { logLine } from '../../logger.ts'
 import {
-  LOG_FIELDS,
-  type LoggedOperation,
-  type Operation,
-  type Operations,
+  type InternalRaftRequest,
+  RAFT_REQUEST_FIELDS,
+  type V3Operation,
+  type V3OperationRequests,
 } from './internal-raft-request.ts'
 
-/** Microseconds that a refused request takes at most. */
-const MAX_US = 80
+/** Upper bound of the duration that is logged for a failed request. */
+const MAX_FAILED_APPLY_US = 80
 
 /**
- * Says that a request was refused when it was applied; every member does.
- *
+ * Logs a request that failed at apply time. Every member logs it.
  * Source: etcd v3.4.23, etcdserver/util.go, warnOfFailedRequest.
  */
-export function sayFailed(logged: LoggedOperation, why: FailureName, system: System): void {
-  const took = `${system.draw('refusal-time', 8, MAX_US)}.${system.draw('refusal-time', 1, 999)}µs`
-  const what = `failed to apply request ${goQuote(requestText(logged))} with response ""`
-  say(system, 'W', 'etcdserver', `${what} took (${took}) to execute, err is ${innerText(why)}`)
+export function logFailedApply(
+  logged: InternalRaftRequest,
+  error: RpcErrorName,
+  system: System,
+): void {
+  const took = `${system.randomInt('refusal-time', 8, MAX_FAILED_APPLY_US)}.${system.randomInt('refusal-time', 1, 999)}µs`
+  const message = `failed to apply request ${goQuote(formatRaftRequest(logged))} with response ""`
+  logLine(
+    system,
+    'W',
+    'etcdserver',
+    `${message} took (${took}) to execute, err is ${internalErrorMessage(error)}`,
+  )
 }
 
 /**
- * A request of the log as the journal shows it, values replaced by their size.
- *
+ * Formats a request as etcd logs it, with values replaced by their sizes.
  * Source: etcd v3.4.23, etcdserver/etcdserverpb/raft_internal_stringer.go.
  */
-export function requestText({ id, asker, operation }: LoggedOperation): string {
-  return `header:<${headerText(id, asker)}> ${operationText(operation)}`
+export function formatRaftRequest({ id, authInfo, operation }: InternalRaftRequest): string {
+  return `header:<${formatHeader(id, authInfo)}> ${formatOperation(operation)}`
 }
 
-function headerText(id: string, { user, revision }: Asker): string {
-  // Upstream's ids are numbers of 64 bits.
-  const number = BigInt(`0x${hashDigits(id).slice(0, 15)}`)
-  const who = revision === 0 ? '' : `username:${goQuote(user)} auth_revision:${revision} `
-  return `ID:${number} ${who}`
+function formatHeader(id: string, { user, revision }: AuthInfo): string {
+  // Upstream request IDs are 64-bit numbers, so derive one from the string ID.
+  const number = BigInt(`0x${hashToHexId(id).slice(0, 15)}`)
+  const userFields = revision === 0 ? '' : `username:${goQuote(user)} auth_revision:${revision} `
+  return `ID:${number} ${userFields}`
 }
 
-function operationText(operation: Operation): string {
+function formatOperation(operation: V3Operation): string {
   switch (operation.kind) {
     case 'put':
-      return `put:<${putText(operation.request)}>`
+      return `put:<${formatPut(operation.request)}>`
     case 'txn':
-      return `txn:<${txnText(operation.request)}>`
+      return `txn:<${formatTxnRequest(operation.request)}>`
     case 'lease-grant':
       return `lease_grant:<ttl:${operation.request.ttl}-second id:${hexId(operation.request.id)}>`
     case 'lease-revoke':
@@ -60,8 +67,8 @@ function operationText(operation: Operation): string {
     case 'user-change-password':
       return `auth_user_change_password:<name:${operation.request.name}>`
     default: {
-      const [field, name] = LOG_FIELDS[operation.kind]
-      return `${field}:<${fieldsText(name, operation.request)}> `
+      const [field, name] = RAFT_REQUEST_FIELDS[operation.kind]
+      return `${field}:<${formatProtoText(name, operation.request)}> `
     }
   }
 }
@@ -72,45 +79,49 @@ function hexId(id: string): string {
   return value < 0n ? `-${digits.padStart(15, '0')}` : digits.padStart(16, '0')
 }
 
-function putText(request: Operations['put']): string {
+function formatPut(request: V3OperationRequests['put']): string {
   const { key, value, ...rest } = request
   const size = value.length === 0 ? '' : `value_size:${value.length} `
-  return `${fieldsText('PutRequest', { key })}${size}${fieldsText('PutRequest', rest)}`
+  return `${formatProtoText('PutRequest', { key })}${size}${formatProtoText('PutRequest', rest)}`
 }
 
-/** A transaction, values replaced by their size. */
-export function txnText({ compare, success, failure }: Operations['txn']): string {
+/** Formats a txn, with values replaced by their sizes. */
+export function formatTxnRequest({
+  compare,
+  success,
+  failure,
+}: V3OperationRequests['txn']): string {
   const conditions = compare.map(({ value, ...rest }) => {
     const size = value.length === 0 ? '' : `value_size:${value.length} `
-    return `${fieldsText('Compare', rest)}${size}`
+    return `${formatProtoText('Compare', rest)}${size}`
   })
-  const parts = [conditions, success.map(stepText), failure.map(stepText)]
-  const [asked, then, otherwise] = parts.map((texts) => texts.join(' '))
-  return `compare:<${asked}> success:<${then}> failure:<${otherwise}>`
+  const parts = [conditions, success.map(formatRequestOp), failure.map(formatRequestOp)]
+  const [compares, then, otherwise] = parts.map((items) => items.join(' '))
+  return `compare:<${compares}> success:<${then}> failure:<${otherwise}>`
 }
 
-function stepText(does: Operations['txn']['success'][number]): string {
-  if (does.requestPut !== undefined) return `request_put:<${putText(does.requestPut)}>`
-  if (does.requestTxn !== undefined) return `request_txn:<${txnText(does.requestTxn)}>`
-  return fieldsText('RequestOp', does)
+function formatRequestOp(action: V3OperationRequests['txn']['success'][number]): string {
+  if (action.requestPut !== undefined) return `request_put:<${formatPut(action.requestPut)}>`
+  if (action.requestTxn !== undefined) return `request_txn:<${formatTxnRequest(action.requestTxn)}>`
+  return formatProtoText('RequestOp', action)
 }
 
-/** A message in protobuf's text form: `key:"a" limit:1 `. */
-export function fieldsText(name: MessageName, message: object): string {
+/** Formats a message in protobuf text format: `key:"a" limit:1 `. */
+export function formatProtoText(name: MessageName, message: object): string {
   let text = ''
   const values = message as Readonly<Record<string, unknown>>
   for (const field of fieldsOf(name)) {
     const value = values[field.property]
     const items = field.isList ? ((value ?? []) as readonly unknown[]) : [value]
-    for (const item of items) text += itemText(field, item)
+    for (const item of items) text += formatField(field, item)
   }
   return text
 }
 
-function itemText({ name, message, values, type }: PlannedField, value: unknown): string {
+function formatField({ name, message, values, type }: FieldDescriptor, value: unknown): string {
   if (value === undefined) return ''
-  if (message !== undefined) return `${name}:<${fieldsText(message, value as object)}> `
-  if (isZero(type, value)) return ''
+  if (message !== undefined) return `${name}:<${formatProtoText(message, value as object)}> `
+  if (isDefaultValue(type, value)) return ''
   if (values !== undefined) return `${name}:${values.names[value as number] ?? value} `
   const isText = type === 'bytes' || type === 'string'
   return `${name}:${isText ? goQuote(value as string) : value} `

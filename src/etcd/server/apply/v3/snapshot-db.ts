@@ -1,64 +1,64 @@
 import { hashSync } from 'bcryptjs'
-import { hashDigits } from '../../../../base/hash.ts'
+import { hashToHexId } from '../../../../base/hash.ts'
 import { encodeVarint } from '../../../../base/varint.ts'
-import { textFromBytes } from '../../../../sim/network/http.ts'
-import type { Permission, User, Users } from '../../../auth/store.ts'
-import type { Leases } from '../../../lease/lessor.ts'
-import { bigEndian, revisionBytes, valueBytes } from '../../../mvcc/encoding.ts'
+import { decodeUtf8 } from '../../../../sim/network/http.ts'
+import type { AuthStore, Permission, User } from '../../../auth/store.ts'
+import type { Lessor } from '../../../lease/lessor.ts'
+import { encodeKeyValue, encodeRevision, encodeUint64BE } from '../../../mvcc/encoding.ts'
 import type { Int64Text } from '../../../mvcc/event.ts'
 import type { Mvcc } from '../../../mvcc/mvcc.ts'
-import { decimalId } from '../../ids.ts'
+import { formatDecimalId } from '../../ids.ts'
 import type { Member } from '../../member.ts'
 import type { Replica } from '../state-machine.ts'
 import type { Alarm } from './backend.ts'
-import { type Bucket, boltFile } from './bolt-file.ts'
+import { type Bucket, buildBoltFile } from './bolt-file.ts'
 
 type Entries = Bucket['entries']
 
 /**
- * The database of a member as a file that a real etcd goes on with, in bytes with one character each.
- *
- * Source: etcd v3.4.23, mvcc/kvstore.go, lease/lessor.go, auth/store.go, etcdserver/api/membership/store.go and
- * etcdserver/api/v3alarm/alarms.go; etcdctl's `snapshot restore` takes it.
+ * Exports a member's backend as a bbolt file (a byte string) that real `etcdctl snapshot restore`
+ * accepts.
+ * Source: etcd v3.4.23, mvcc/kvstore.go, lease/lessor.go, auth/store.go,
+ * etcdserver/api/membership/store.go and etcdserver/api/v3alarm/alarms.go.
  */
-export function databaseFile({ backend, membership, applied }: Replica): string {
+export function buildSnapshotDb({ backend, membership, applied }: Replica): string {
   const { keys, leases, users, alarms, size } = backend
   const { members, removed, version } = membership
   const buckets: Readonly<Record<string, Entries>> = {
-    key: keys.changes.map((change) => [revisionBytes(change), valueBytes(change)]),
-    meta: [['consistent_index', bigEndian(applied.index)], ...compactionOf(keys)],
-    lease: leasesOf(leases),
+    key: keys.changes.map((change) => [encodeRevision(change), encodeKeyValue(change)]),
+    meta: [['consistent_index', encodeUint64BE(applied.index)], ...compactionEntries(keys)],
+    lease: leaseEntries(leases),
     alarm: alarms.map((alarm) => [alarmBytes(alarm), '']),
     auth: [
       ['authEnabled', users.isEnabled ? '\x01' : '\0'],
-      ['authRevision', bigEndian(users.revision)],
+      ['authRevision', encodeUint64BE(users.revision)],
     ],
-    authUsers: usersOf(users),
+    authUsers: userEntries(users),
     authRoles: [...users.roles].map(([name, permissions]) => [name, roleBytes(name, permissions)]),
     members: [...members.values()].map((member) => [member.id, memberJson(member)]),
     members_removed: [...removed].map((id) => [id, 'removed']),
     cluster: version === null ? [] : [['clusterVersion', version]],
   }
-  const listed = Object.entries(buckets).map(([name, entries]) => ({ name, entries }))
-  return boltFile(listed, size.file)
+  const bucketList = Object.entries(buckets).map(([name, entries]) => ({ name, entries }))
+  return buildBoltFile(bucketList, size.file)
 }
 
-function compactionOf({ compacted }: Mvcc): Entries {
+function compactionEntries({ compacted }: Mvcc): Entries {
   if (compacted < 0) return []
-  const revision = revisionBytes({ modRevision: compacted, sub: 0, isDelete: false })
+  const revision = encodeRevision({ modRevision: compacted, sub: 0, isDelete: false })
   return [
     ['finishedCompactRev', revision],
     ['scheduledCompactRev', revision],
   ]
 }
 
-const leasesOf = ({ byId }: Leases): Entries =>
+const leaseEntries = ({ byId }: Lessor): Entries =>
   [...byId.values()].map(({ id, ttlSeconds }) => [
-    eightBytes(id),
+    encodeLeaseId(id),
     `\x08${encodeVarint(id)}\x10${encodeVarint(ttlSeconds)}`,
   ])
 
-function eightBytes(id: Int64Text): string {
+function encodeLeaseId(id: Int64Text): string {
   const digits = BigInt.asUintN(64, BigInt(id)).toString(16).padStart(16, '0')
   return digits.replace(/../g, (pair) => String.fromCharCode(Number.parseInt(pair, 16)))
 }
@@ -66,10 +66,10 @@ function eightBytes(id: Int64Text): string {
 const alarmBytes = ({ memberId, alarm }: Alarm): string =>
   `${memberId === '0' ? '' : `\x08${encodeVarint(memberId)}`}\x10${encodeVarint(alarm)}`
 
-const usersOf = ({ users }: Users): Entries =>
+const userEntries = ({ users }: AuthStore): Entries =>
   [...users].map(([name, user]) => [name, userBytes(name, user)])
 
-/** A field of a message with bytes in it; nothing of empty ones. */
+/** Encodes a length-delimited protobuf field. An empty value is omitted. */
 const field = (number: number, bytes: string): string =>
   bytes === '' ? '' : `${encodeVarint(number * 8 + 2)}${encodeVarint(bytes.length)}${bytes}`
 
@@ -81,16 +81,16 @@ function userBytes(name: string, { password, roles }: User): string {
 }
 
 /**
- * Departure: the least cost that there is, and a salt that follows from the name: nothing here is worth stealing, and
- * the same world gives the same file.
+ * Departure: uses the minimum bcrypt cost and a salt derived from the user name. Simulated
+ * passwords need no protection, and the file must be deterministic.
  */
 function hashPassword(name: string, password: string): string {
-  const salt = hashDigits(name).slice(0, 21)
-  return hashSync(textFromBytes(password), `$2a$04$${salt}.`)
+  const salt = hashToHexId(name).slice(0, 21)
+  return hashSync(decodeUtf8(password), `$2a$04$${salt}.`)
 }
 
 const roleBytes = (name: string, permissions: readonly Permission[]): string =>
-  `${field(1, name)}${permissions.map((one) => field(2, permissionBytes(one))).join('')}`
+  `${field(1, name)}${permissions.map((permission) => field(2, permissionBytes(permission))).join('')}`
 
 const permissionBytes = ({ permType, key, rangeEnd }: Permission): string =>
   `${permType === 0 ? '' : `\x08${encodeVarint(permType)}`}${field(2, key)}${field(3, rangeEnd)}`
@@ -99,5 +99,5 @@ const permissionBytes = ({ permType, key, rangeEnd }: Permission): string =>
 function memberJson({ id, peerUrls, isLearner, name, clientUrls }: Member): string {
   const raft = { peerURLs: peerUrls, ...(isLearner ? { isLearner } : {}) }
   const published = { ...(name === '' ? {} : { name }), clientURLs: clientUrls }
-  return `{"id":${decimalId(id)},${JSON.stringify({ ...raft, ...published }).slice(1)}`
+  return `{"id":${formatDecimalId(id)},${JSON.stringify({ ...raft, ...published }).slice(1)}`
 }

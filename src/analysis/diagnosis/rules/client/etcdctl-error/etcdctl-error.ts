@@ -1,65 +1,70 @@
+// Diagnoses etcdctl commands that the server rejected.
+//
+// This file matches etcdctl's output against etcd's error messages and defines the rule. quota.ts
+// explains an exceeded space quota, and revision.ts explains errors about revisions.
+
 import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
-import { commandOf } from '../../../facts/rejected-requests.ts'
-import { type Fix, inTurn } from '../../../fixes/fix.ts'
-import { type CommandFinding, restarting, retyped } from '../../../fixes/retry-command.ts'
+import { formatCommand } from '../../../facts/rejected-requests.ts'
+import { type Fix, fixFromSequence } from '../../../fixes/fix.ts'
+import { type CommandFinding, restartAllSteps, retryCommand } from '../../../fixes/retry-command.ts'
 import type { DiagnosisRule, Finding } from '../../../rule.ts'
 import type { Symptom } from '../../../symptom.ts'
-import { databaseFull } from './quota.ts'
-import { wrongRevision } from './revision.ts'
+import { describeDatabaseFull } from './quota.ts'
+import { describeBadRevision } from './revision.ts'
 
-type Rejected = Extract<Symptom, { readonly kind: 'rejected' }>
+type CommandFailure = Extract<Symptom, { readonly kind: 'command-failed' }>
 
 interface ErrorPattern {
-  readonly words: RegExp
+  readonly pattern: RegExp
   readonly describe: (facts: RunFacts, command: FailedCommand) => CommandFinding
 }
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/rpctypes/error.go. */
 const PATTERNS: readonly ErrorPattern[] = [
-  { words: /database space exceeded/, describe: databaseFull },
-  { words: /has been compacted|is a future revision/, describe: wrongRevision },
+  { pattern: /database space exceeded/, describe: describeDatabaseFull },
+  { pattern: /has been compacted|is a future revision/, describe: describeBadRevision },
   {
-    words: /request is too large|message larger than max/,
+    pattern: /request is too large|message larger than max/,
     describe(facts, command) {
-      const moves = restarting(facts, { 'max-request-bytes': '10485760' })
+      const steps = restartAllSteps(facts, { 'max-request-bytes': '10485760' })
       return {
         name: 'request-too-large',
-        sentence: `"${commandOf(command)}" sends more than a request may have: 1.5 MiB without --max-request-bytes.`,
-        remedy:
-          'Write it in pieces, or keep it elsewhere and its address here. Where it must be: start every member with --max-request-bytes=10485760.',
-        fixes: [{ kind: 'now', moves }],
+        causeText: `"${formatCommand(command)}" exceeds the request size limit (--max-request-bytes), which is 1.5 MiB by default.`,
+        fixText:
+          'Split the value, or store it elsewhere and keep a reference in etcd. If neither is possible, start every member with --max-request-bytes=10485760.',
+        fixes: [{ kind: 'now', steps }],
       }
     },
   },
   {
-    words: /user name is empty|permission denied/,
+    pattern: /user name is empty|permission denied/,
     describe: (_, command) => ({
       name: 'permission-denied',
-      sentence: `"${commandOf(command)}" comes without a user that may do it, and "auth enable" has made etcd ask for one.`,
-      remedy: 'Write --user=NAME:PASSWORD, and give that user a role that reaches the key.',
+      causeText: `Authentication is enabled ("auth enable"), and "${formatCommand(command)}" was not run as a user with the required permission.`,
+      fixText: 'Pass --user=NAME:PASSWORD, and grant that user a role with permission for the key.',
       fixes: [],
     }),
   },
   {
-    words: /Peer URLs already exists/,
+    pattern: /Peer URLs already exists/,
     describe: (_, command) => ({
-      name: 'listed-already',
-      sentence: `"${commandOf(command)}" adds an address that is on the list already.`,
-      remedy:
-        'Look at "etcdctl member list": start the etcd of that address if it has never run; where its disk is lost, "member remove" it first.',
+      name: 'peer-url-exists',
+      causeText: `"${formatCommand(command)}" adds a peer URL that is already in the member list.`,
+      fixText:
+        'Check "etcdctl member list". If that member is unstarted, start it. If it has lost its disk, "member remove" it first.',
       fixes: [],
     }),
   },
   {
-    words: /requested lease not found/,
+    pattern: /requested lease not found/,
     describe(_, command) {
       const { args } = command
-      const lease = 'cure:lease'
+      const lease = 'fix:lease'
       return {
         name: 'lease-expired',
-        sentence: `"${commandOf(command)}" names a lease that is over: nobody renewed it in time, and its keys went with it.`,
-        remedy:
-          'Take a new one ("etcdctl lease grant SECONDS"), renew it ("etcdctl lease keep-alive"), and let it live for longer than an election and a pause of your program.',
+        causeText: `"${formatCommand(command)}" uses an expired lease. The lease was not renewed within its TTL, and its keys were deleted with it.`,
+        fixText:
+          'Grant a new lease ("etcdctl lease grant SECONDS") and keep it alive ("etcdctl lease keep-alive"). Choose a TTL that outlasts a leader election and any pause of your program.',
         fixes: leaseFixes(command, args, lease),
       }
     },
@@ -74,31 +79,34 @@ function leaseFixes(
   if (args[0] !== 'put') return []
   const name = lease.replace(':', '-')
   const again = args.map((arg) => (arg.startsWith('--lease=') ? `--lease=$${name}` : arg))
-  const grant = retyped(command, ['lease', 'grant', '60'])
-  return [inTurn([[{ ...grant, id: name }], [retyped(command, again)]])]
+  const grant = retryCommand(command, ['lease', 'grant', '60'])
+  return [fixFromSequence([[{ ...grant, id: name }], [retryCommand(command, again)]])]
 }
 
-/** etcdctl was told what is wrong, in words that not everybody understands. */
+/**
+ * Explains the server errors that etcdctl prints. The first pattern that matches the output
+ * applies.
+ */
 export const etcdctlError: DiagnosisRule = {
   names: [
     'request-too-large',
     'permission-denied',
-    'listed-already',
+    'peer-url-exists',
     'lease-expired',
     'database-full',
     'compacted-revision',
   ],
   detect: (facts, symptoms) =>
     symptoms
-      .filter((one): one is Rejected => one.kind === 'rejected')
+      .filter((symptom): symptom is CommandFailure => symptom.kind === 'command-failed')
       .flatMap((symptom): readonly Finding[] => {
         const { machine, at, seq, command } = symptom
-        const known = PATTERNS.find(({ words }) => words.test(command.output))
+        const known = PATTERNS.find(({ pattern }) => pattern.test(command.output))
         if (known === undefined) return []
         const described = known.describe(facts, command)
         return [
           {
-            problemKey: commandOf(command),
+            problemKey: formatCommand(command),
             ...described,
             machine,
             at,

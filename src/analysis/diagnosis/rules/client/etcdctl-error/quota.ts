@@ -1,63 +1,71 @@
 import { seconds } from '../../../../../base/time.ts'
 import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
-import { type FixStep, inTurn } from '../../../fixes/fix.ts'
-import { type CommandFinding, restarting, retyped } from '../../../fixes/retry-command.ts'
-import { revisionOf } from './revision.ts'
+import { type FixStep, fixFromSequence } from '../../../fixes/fix.ts'
+import { type CommandFinding, restartAllSteps, retryCommand } from '../../../fixes/retry-command.ts'
+import { estimateRevision } from './revision.ts'
 
-const SENTENCE_END = 'An alarm (NOSPACE) refuses all writes until somebody takes it back.'
+const ALARM_NOTE = 'The NOSPACE alarm rejects all writes until it is disarmed.'
 
-/** The database has reached its quota: by versions that nobody needs any more, or by the keys themselves. */
-export function databaseFull(facts: RunFacts, command: FailedCommand): CommandFinding {
+/**
+ * Describes an exceeded space quota. The fix depends on whether live keys or old revisions fill the
+ * database.
+ */
+export function describeDatabaseFull(facts: RunFacts, command: FailedCommand): CommandFinding {
   const commands: readonly (readonly string[])[] = [
-    ['compaction', `${revisionOf(facts)}`],
+    ['compaction', `${estimateRevision(facts)}`],
     ['defrag', '--cluster'],
     ['alarm', 'disarm'],
   ]
-  const tidying = inTurn(commands.map((words) => [retyped(command, words, words[0])])).moves
-  const larger = restarting(facts, { 'quota-backend-bytes': '8589934592' })
-  const later = tidying.map((move): FixStep => ({ ...move, afterUs: move.afterUs + seconds(12) }))
-  const raising = { kind: 'now', moves: [...larger, ...later] } as const
+  const cleanup = fixFromSequence(
+    commands.map((args) => [retryCommand(command, args, args[0])]),
+  ).steps
+  const larger = restartAllSteps(facts, { 'quota-backend-bytes': '8589934592' })
+  const later = cleanup.map((move): FixStep => ({ ...move, afterUs: move.afterUs + seconds(12) }))
+  const raiseQuota = { kind: 'now', steps: [...larger, ...later] } as const
   const { all, live } = writtenBytes(facts)
-  // Half of the room at least has to come back, or the next writes fill it again.
+  // Compaction must free at least half of the space, or the next writes fill it again.
   if (live * 2 > all) {
     return {
       name: 'database-full',
-      sentence: `The database has reached --quota-backend-bytes with the keys as they are now; old versions take little of it. ${SENTENCE_END}`,
-      remedyParams: ['raise-quota'],
+      causeText: `The database has reached its space quota (--quota-backend-bytes), mostly with live keys rather than old revisions. ${ALARM_NOTE}`,
+      fixParams: ['raise-quota'],
       problemKey: 'live-keys',
-      remedy:
-        'Start every member with a larger quota (--quota-backend-bytes=8589934592 at most), or delete keys, then "etcdctl compaction REVISION" and "etcdctl defrag --cluster". Afterwards "etcdctl alarm disarm".',
-      fixes: [raising],
+      fixText:
+        'Start every member with a larger quota (at most --quota-backend-bytes=8589934592), or delete keys and run "etcdctl compaction REVISION" and "etcdctl defrag --cluster". Then run "etcdctl alarm disarm".',
+      fixes: [raiseQuota],
     }
   }
   return {
     name: 'database-full',
-    sentence: `The database has reached --quota-backend-bytes, as every old version of every key is kept. ${SENTENCE_END}`,
+    causeText: `The database has reached its space quota (--quota-backend-bytes), because etcd keeps every revision of every key until compaction. ${ALARM_NOTE}`,
     problemKey: 'old-versions',
-    remedy:
-      'Forget old versions ("etcdctl compaction REVISION"), make the files small ("etcdctl defrag --cluster"), then "etcdctl alarm disarm". --auto-compaction-retention=1 keeps it from coming back; where the keys themselves are too many, raise the quota first.',
-    fixes: [{ kind: 'now', moves: tidying }, raising],
+    fixText:
+      'Compact old revisions ("etcdctl compaction REVISION"), defragment ("etcdctl defrag --cluster"), then run "etcdctl alarm disarm". Set --auto-compaction-retention=1 to prevent a recurrence. If the live keys alone are too large, raise the quota first.',
+    fixes: [{ kind: 'now', steps: cleanup }, raiseQuota],
   }
 }
 
-/** How much etcdctl has written in all, and how much of it is the last version of a key. */
+/**
+ * Returns the total bytes that etcdctl has written, and the bytes in the latest version of each
+ * key.
+ */
 function writtenBytes({ events }: RunFacts): { readonly all: number; readonly live: number } {
-  const asked = new Map<string, { readonly key: string; readonly size: number }>()
+  const commands = new Map<string, { readonly key: string; readonly size: number }>()
   const latest = new Map<string, number>()
   let all = 0
   for (const { event } of events) {
-    if (event.kind === 'action.applied' && event.does.kind === 'etcdctl') {
-      const { id, args, input } = event.does
+    if (event.kind === 'action.applied' && event.action.kind === 'etcdctl') {
+      const { id, args, input } = event.action
       const [verb, key = '', value = input] = args.filter((arg) => !arg.startsWith('-'))
       if (verb === 'put' || verb === 'del') {
-        asked.set(id, { key, size: verb === 'put' ? key.length + value.length : 0 })
+        commands.set(id, { key, size: verb === 'put' ? key.length + value.length : 0 })
       }
     }
-    const done =
-      event.kind === 'etcdctl.exited' && event.code === 0 ? asked.get(event.id) : undefined
-    if (done === undefined) continue
-    all += done.size
-    latest.set(done.key, done.size)
+    const write =
+      event.kind === 'etcdctl.exited' && event.code === 0 ? commands.get(event.id) : undefined
+    if (write === undefined) continue
+    all += write.size
+    latest.set(write.key, write.size)
   }
   return { all, live: [...latest.values()].reduce((sum, size) => sum + size, 0) }
 }

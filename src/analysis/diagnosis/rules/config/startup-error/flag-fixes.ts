@@ -1,80 +1,106 @@
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
-import type { RunFacts, StartStep } from '../../../facts/facts.ts'
-import { hostOf, mainClusterId, placeOf, portOf } from '../../../facts/members.ts'
-import { type Fix, type Flags, inTurn, startAgain, withFlags } from '../../../fixes/fix.ts'
+import type { RunFacts, StartAction } from '../../../facts/facts.ts'
+import { hostOf, hostPortOf, mainClusterId, portOf } from '../../../facts/members.ts'
+import {
+  type EtcdFlags,
+  type Fix,
+  fixFromSequence,
+  startEtcdAgain,
+  withFlags,
+} from '../../../fixes/fix.ts'
 import type { Symptom } from '../../../symptom.ts'
 
-/** What a refused setting means, and the flags that mend it; no flags: nothing can be tried. */
-interface Refusal {
-  /** False: the words may as well be an effect of something else. True when left out. */
+/**
+ * The explanation of a start-up error. Its fix can be verified only if `flags` or `fixes` is set.
+ */
+interface ErrorExplanation {
+  /** False if the error could also be an effect of another problem. Default: true. */
   readonly isProven?: boolean
   readonly name: string
-  readonly sentence: string
-  readonly remedy: string
-  readonly remedyParams?: readonly unknown[]
+  readonly causeText: string
+  readonly fixText: string
+  readonly fixParams?: readonly unknown[]
   readonly problemKey?: string
-  readonly flags?: Flags
-  /** In place of flags where more than this machine has to change. */
+  readonly flags?: EtcdFlags
+  /** Used instead of `flags` if the fix is more than changing this machine's flags. */
   readonly fixes?: readonly Fix[]
 }
 
-/** An etcd that refused its settings; `byHand` is the step that started it, if one did. */
-export interface Refused {
+/** An etcd that failed at start-up. `startAction` is null if systemd started it. */
+export interface FailedStart {
   readonly facts: RunFacts
   readonly machine: string
-  readonly byHand: StartStep | null
-  /** Null when it has not come so far as to read its settings. */
+  readonly startAction: StartAction | null
+  /** Null if etcd exited before loading its configuration. */
   readonly config: EtcdConfigured | null
 }
 
-/** Words of a refusal, and what they mean; undefined when they mean something else this time. */
+/**
+ * Matches an etcd error message. `describe` returns undefined to leave the case to another pattern
+ * or rule.
+ */
 export interface ErrorPattern {
-  readonly words: RegExp
-  readonly describe: (refused: Refused, match: readonly string[]) => Refusal | undefined
+  readonly pattern: RegExp
+  readonly describe: (
+    failure: FailedStart,
+    match: readonly string[],
+  ) => ErrorExplanation | undefined
 }
 
-/** The value of a flag as a step or the user-data gave it, by flag, variable or option. */
-export function given({ facts, machine, byHand, config }: Refused, flag: string): string {
-  if (byHand === null) {
-    const known = config === null ? '' : readBy(config, flag)
-    return known === '' ? written(facts, machine, flag) : known
+/**
+ * Returns the value that a `start` action or the user-data gives a flag, also as an environment
+ * variable or cloud-config option. Empty if unset.
+ */
+export function configuredValue(
+  { facts, machine, startAction, config }: FailedStart,
+  flag: string,
+): string {
+  if (startAction === null) {
+    const known = config === null ? '' : loadedValue(config, flag)
+    return known === '' ? findInUserData(facts, machine, flag) : known
   }
   const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
-  const place =
-    byHand?.args.findIndex((arg) => arg.replace(/^--?/, '').split('=')[0] === flag) ?? -1
-  const arg = byHand?.args[place] ?? ''
-  return arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : (byHand?.env[variable] ?? '')
+  const index =
+    startAction?.args.findIndex((arg) => arg.replace(/^--?/, '').split('=')[0] === flag) ?? -1
+  const arg = startAction?.args[index] ?? ''
+  return arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : (startAction?.env[variable] ?? '')
 }
 
-function written({ documents, addresses }: RunFacts, machine: string, flag: string): string {
+function findInUserData({ userData, addresses }: RunFacts, machine: string, flag: string): string {
   const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
-  const places = [`^\\s+${flag.replaceAll('-', '[-_]')}: *`, `\\s--?${flag}=`, `${variable}=`]
+  const prefixes = [`^\\s+${flag.replaceAll('-', '[-_]')}: *`, `\\s--?${flag}=`, `${variable}=`]
   const [own = '', other = own] = addresses.get(machine) ?? []
-  const value = new RegExp(`(?:${places.join('|')})"?([^"\\s]+)`, 'm').exec(
-    documents.get(machine) ?? '',
+  const value = new RegExp(`(?:${prefixes.join('|')})"?([^"\\s]+)`, 'm').exec(
+    userData.get(machine) ?? '',
   )?.[1]
   return (value ?? '').replaceAll('$private_ipv4', own).replaceAll('$public_ipv4', other)
 }
 
-/** The value that counted, where a unit has started it. */
-function readBy({ cluster, name, peerUrls }: EtcdConfigured, flag: string): string {
+/** Returns the value that etcd actually loaded, for the flags that `etcd.configured` reports. */
+function loadedValue({ cluster, name, peerUrls }: EtcdConfigured, flag: string): string {
   if (flag === 'initial-cluster') return cluster
   if (flag === 'name') return name
   return flag === 'initial-advertise-peer-urls' ? peerUrls.join(',') : ''
 }
 
-/** All flags that hold URLs. */
+/** The flags whose values contain URLs. */
 export const URL_FLAGS: readonly string[] = [
-  ...['initial-cluster', 'listen-peer-urls', 'initial-advertise-peer-urls'],
-  ...['listen-client-urls', 'advertise-client-urls'],
+  'initial-cluster',
+  'listen-peer-urls',
+  'initial-advertise-peer-urls',
+  'listen-client-urls',
+  'advertise-client-urls',
 ]
 
 const withPort = (url: string, port: string): string =>
   portOf(url) === '' ? `${url}:${port}` : url
 
-/** The same for the list of members, where URLs lack their port there, too. */
-export function withPorts(refused: Refused): Flags {
-  const cluster = given(refused, 'initial-cluster')
+/**
+ * Adds the default peer port to the URLs in `--initial-cluster`. Returns no flags if none is
+ * missing.
+ */
+export function withPorts(failure: FailedStart): EtcdFlags {
+  const cluster = configuredValue(failure, 'initial-cluster')
   const corrected = cluster
     .split(',')
     .map((pair) => {
@@ -85,57 +111,80 @@ export function withPorts(refused: Refused): Flags {
   return cluster === '' || corrected === cluster ? {} : { 'initial-cluster': corrected }
 }
 
-/** What somebody most likely meant; undefined when nobody can tell. */
+/** Guesses the intended value of an invalid flag. Returns undefined if there is no good guess. */
 export function correctedValue(facts: RunFacts, flag: string, value: string): string | undefined {
   if (flag === 'initial-cluster-state') return mainClusterId(facts) === '' ? 'new' : 'existing'
   if (flag.endsWith('-urls')) {
     const port = flag.includes('peer') ? '2380' : '2379'
-    const urls = value.split(',').map((url) => withPort(`http://${placeOf(url.trim())}`, port))
+    const urls = value.split(',').map((url) => withPort(`http://${hostPortOf(url.trim())}`, port))
     return urls.every((url) => portOf(url) !== '') ? urls.join(',') : undefined
   }
   if (/^(?:yes|on|enabled?)$/i.test(value)) return 'true'
   return /^(?:no|off|disabled?)$/i.test(value) ? 'false' : undefined
 }
 
-/** Flags with URLs that lack their scheme, with it: whoever forgot it once did so everywhere. */
-export const correctedUrls = (refused: Refused): Flags =>
+/**
+ * Corrects every URL flag that lacks a scheme. etcd reports only the first, but the error is
+ * usually repeated.
+ */
+export const correctedUrls = (failure: FailedStart): EtcdFlags =>
   Object.fromEntries(
     URL_FLAGS.flatMap((flag) => {
-      const value = given(refused, flag)
+      const value = configuredValue(failure, flag)
       if (!flag.endsWith('-urls') || value === '' || value.includes('://')) return []
-      const corrected = correctedValue(refused.facts, flag, value)
+      const corrected = correctedValue(failure.facts, flag, value)
       return corrected === undefined ? [] : [[flag, corrected]]
     }),
   )
 
-/** Flags by which a member listens on a URL, and gives it out. */
-export const peerFlags = (url: string): Flags => ({
+/** Returns the flags that listen on and advertise a peer URL. */
+export const peerFlags = (url: string): EtcdFlags => ({
   'listen-peer-urls': url,
   'initial-advertise-peer-urls': url,
 })
 
-/** The entry of a list that leads to a machine; undefined when none does. */
-export const entryOf = ({ facts, machine }: Refused, cluster: string): string | undefined =>
+/**
+ * Returns the `name=url` entry of an `--initial-cluster` value whose host belongs to the failed
+ * machine.
+ */
+export const findOwnClusterEntry = (
+  { facts, machine }: FailedStart,
+  cluster: string,
+): string | undefined =>
   cluster
     .split(',')
     .find((pair) => (facts.addresses.get(machine) ?? []).includes(hostOf(pair.split('=')[1] ?? '')))
 
-/** An etcd that ended by itself, or never began. */
-export type Failed = Extract<Symptom, { readonly kind: 'ended' | 'not-started' }>
+/** An etcd that exited unexpectedly or never started. */
+export type StartupSymptom = Extract<Symptom, { readonly kind: 'exited' | 'not-started' }>
 
-/** Starts the etcd with other settings; whoever never was a member is made anew with them in its user-data. */
-export function restartFixes({ starts }: RunFacts, symptom: Failed, flags: Flags): readonly Fix[] {
+/**
+ * Builds a fix that restarts etcd with changed flags. If systemd starts it and it never served
+ * clients, reprovisions the machine instead.
+ */
+export function restartFixes(
+  { starts }: RunFacts,
+  symptom: StartupSymptom,
+  flags: EtcdFlags,
+): readonly Fix[] {
   const { machine } = symptom
-  const { byHand } = symptom.kind === 'ended' ? symptom.start : symptom
-  if (byHand !== null) return [inTurn([[withFlags(byHand, flags)]])]
-  const hasServed = starts.some((start) => start.machine === machine && start.serving !== null)
-  return hasServed && symptom.kind === 'ended'
-    ? [inTurn([[startAgain(symptom.start, flags)]])]
+  const { startAction } = symptom.kind === 'exited' ? symptom.start : symptom
+  if (startAction !== null) return [fixFromSequence([[withFlags(startAction, flags)]])]
+  const hasServed = starts.some((start) => start.machine === machine && start.servingSince !== null)
+  return hasServed && symptom.kind === 'exited'
+    ? [fixFromSequence([[startEtcdAgain(symptom.start, flags)]])]
     : [{ kind: 'rebuild', changes: [{ kind: 'flags', machine, from: 0, flags }] }]
 }
 
-/** Gives all machines whose `--initial-cluster` has a text another one in its place, and makes them anew. */
-export const relisted = ({ starts }: RunFacts, find: string, put: string): readonly Fix[] => [
+/**
+ * Builds a fix that replaces a string in every machine's `--initial-cluster` and reprovisions those
+ * machines.
+ */
+export const replaceInInitialCluster = (
+  { starts }: RunFacts,
+  find: string,
+  put: string,
+): readonly Fix[] => [
   {
     kind: 'rebuild',
     changes: starts
@@ -147,15 +196,29 @@ export const relisted = ({ starts }: RunFacts, find: string, put: string): reado
   },
 ]
 
-/** The etcds that exited or never started, each with its settings and its last message. */
-export const failedStarts = (
+/**
+ * Returns the etcd processes that exited or never started, each with its configuration and error
+ * message.
+ */
+export const findFailedStarts = (
   facts: RunFacts,
   symptoms: readonly Symptom[],
-): readonly { readonly symptom: Failed; readonly refused: Refused; readonly words: string }[] =>
+): readonly {
+  readonly symptom: StartupSymptom
+  readonly failure: FailedStart
+  readonly errorMessage: string
+}[] =>
   symptoms
-    .filter((one): one is Failed => one.kind === 'ended' || one.kind === 'not-started')
+    .filter(
+      (symptom): symptom is StartupSymptom =>
+        symptom.kind === 'exited' || symptom.kind === 'not-started',
+    )
     .map((symptom) => {
-      const { byHand, words } = symptom.kind === 'ended' ? symptom.start : symptom
-      const config = symptom.kind === 'ended' ? symptom.start.config : null
-      return { symptom, words, refused: { facts, machine: symptom.machine, byHand, config } }
+      const { startAction, errorMessage } = symptom.kind === 'exited' ? symptom.start : symptom
+      const config = symptom.kind === 'exited' ? symptom.start.config : null
+      return {
+        symptom,
+        errorMessage,
+        failure: { facts, machine: symptom.machine, startAction, config },
+      }
     })

@@ -1,95 +1,101 @@
-import { inTurn } from '../../../fixes/fix.ts'
-import { type ErrorPattern, given } from './flag-fixes.ts'
+import { fixFromSequence } from '../../../fixes/fix.ts'
+import { configuredValue, type ErrorPattern } from './flag-fixes.ts'
 
 /**
- * What etcd 3.4 says of values that it understands and does not take. Source: etcd v3.4.23, embed/config.go,
- * etcdmain/config.go.
+ * etcd 3.4 errors about flag values that parse but fail validation.
+ *
+ * Source: etcd v3.4.23, embed/config.go, etcdmain/config.go.
  */
 export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
   {
-    words: /--election-timeout\[(\d+)ms\] is too long/,
+    pattern: /--election-timeout\[(\d+)ms\] is too long/,
     describe: ({ machine }, [, election]) => ({
-      name: 'wrong-value',
-      sentence: `${machine} is to wait ${election} ms for a leader, and etcd takes 50000 at most.`,
-      remedy:
-        'Start every member with ten heartbeats: --election-timeout=1000 where nothing else is said.',
+      name: 'invalid-flag-value',
+      causeText: `The election timeout on ${machine} is ${election} ms, but etcd allows at most 50000 ms.`,
+      fixText:
+        'Set the election timeout on every member to ten heartbeat intervals: --election-timeout=1000 for the default interval.',
       flags: { 'election-timeout': null },
     }),
   },
   {
-    words: /--(heartbeat-interval|election-timeout) must be >0/,
+    pattern: /--(heartbeat-interval|election-timeout) must be >0/,
     describe: ({ machine }, [, flag = '']) => ({
-      name: 'wrong-value',
-      sentence: `--${flag} of ${machine} is nothing at all, and every member needs one.`,
-      remedy: 'Leave it out: 100 ms between heartbeats and 1000 ms until an election are usual.',
+      name: 'invalid-flag-value',
+      causeText: `--${flag} on ${machine} must be greater than zero.`,
+      fixText:
+        'Remove the flag to use the defaults: a heartbeat interval of 100 ms and an election timeout of 1000 ms.',
       flags: { [flag]: null },
     }),
   },
   {
-    words: /unknown auto-compaction-mode "(.*?)"/,
+    pattern: /unknown auto-compaction-mode "(.*?)"/,
     describe: ({ machine }, [, mode]) => ({
-      name: 'wrong-value',
-      sentence: `${machine} is to compact by the mode "${mode}", and there are "periodic" and "revision" only.`,
-      remedy: 'Write --auto-compaction-mode=periodic: then the retention is a time.',
+      name: 'invalid-flag-value',
+      causeText: `--auto-compaction-mode on ${machine} is "${mode}", but the only valid modes are "periodic" and "revision".`,
+      fixText: 'Use --auto-compaction-mode=periodic, in which the retention is a duration.',
       flags: { 'auto-compaction-mode': 'periodic' },
     }),
   },
   {
-    words: /no space left on device/,
+    pattern: /no space left on device/,
     describe: ({ machine }) => ({
       name: 'full-disk',
-      sentence: `The disk of ${machine} is full: etcd can write no new file, and does not start without one.`,
-      remedy: 'Make room ("df -h" shows where), and start it again. Give etcd a disk of its own.',
+      causeText: `The disk on ${machine} is full, so etcd cannot create the files that it needs to start.`,
+      fixText:
+        'Free some space (check with "df -h") and restart etcd. Consider giving etcd a dedicated disk.',
     }),
   },
   {
-    words: /unknown level "(.*?)"/,
+    pattern: /unknown level "(.*?)"/,
     describe: ({ machine }, [, level]) => ({
-      name: 'wrong-value',
-      sentence: `${machine} is to log at the level "${level}", which etcd does not know.`,
-      remedy: 'Write --log-level=info, or debug, warn, error, panic or fatal.',
+      name: 'invalid-flag-value',
+      causeText: `The log level "${level}" on ${machine} is not valid.`,
+      fixText: 'Use --log-level=info, or one of debug, warn, error, panic and fatal.',
       flags: { 'log-level': 'info' },
     }),
   },
   {
-    words: /'(.*?)' is not a valid flag/,
-    describe({ machine, byHand }, [, word = '']) {
-      const args = byHand?.args.filter((arg) => arg !== word) ?? []
+    pattern: /'(.*?)' is not a valid flag/,
+    describe({ machine, startAction }, [, word = '']) {
+      const args = startAction?.args.filter((arg) => arg !== word) ?? []
       return {
         name: 'unexpected-argument',
-        sentence: `The word "${word}" stands alone on the command line of the etcd of ${machine}, which takes nothing but options.`,
-        remedy: `Leave it out, or write it behind the option that it belongs to, in quotes if it has blanks.`,
-        fixes: byHand === null ? [] : [inTurn([[{ ...byHand, args }]])],
+        causeText: `The etcd command line on ${machine} has the positional argument "${word}", but etcd accepts only flags.`,
+        fixText:
+          'Remove it, or attach it to the flag that it belongs to. Quote values that contain spaces.',
+        fixes: startAction === null ? [] : [fixFromSequence([[{ ...startAction, args }]])],
       }
     },
   },
   {
-    words: /error querying DNS SRV records for (\S+)/,
-    describe(refused, [, service]) {
-      const name = given(refused, 'name') || 'default'
-      const list = `${name}=${given(refused, 'initial-advertise-peer-urls')}`
+    pattern: /error querying DNS SRV records for (\S+)/,
+    describe(failure, [, service]) {
+      const name = configuredValue(failure, 'name') || 'default'
+      const list = `${name}=${configuredValue(failure, 'initial-advertise-peer-urls')}`
       return {
         name: 'no-srv-record',
-        sentence: `${refused.machine} is to find its cluster by --discovery-srv, and the name service has no record ${service}.`,
-        remedyParams: [list],
-        remedy: `Write the records of all members, or name the members yourself: --initial-cluster=${list}.`,
+        causeText: `${failure.machine} uses DNS discovery (--discovery-srv), but there is no SRV record for ${service}.`,
+        fixParams: [list],
+        fixText: `Create SRV records for all members, or list the members statically: --initial-cluster=${list}.`,
         flags: { 'discovery-srv': null, 'initial-cluster': list },
       }
     },
   },
   {
-    words:
+    pattern:
       /error verifying flags, (?!conflicting|expected IP|--election-timeout\[\d+ms\] should)(.*?)\. See 'etcd --help'/,
-    describe({ machine }, [, why = '']) {
-      // Others know these words better.
+    describe({ machine }, [, reason = '']) {
+      // More specific patterns handle these errors.
       if (
-        /invalid (?:boolean )?value|advertise-client-urls is required|multiple discovery/.test(why)
+        /invalid (?:boolean )?value|advertise-client-urls is required|multiple discovery/.test(
+          reason,
+        )
       )
         return undefined
       return {
-        name: 'wrong-value',
-        sentence: `The etcd of ${machine} refuses its settings: ${why}.`,
-        remedy: 'Correct that one; "etcd --help" says what each takes.',
+        name: 'invalid-flag-value',
+        causeText: `etcd on ${machine} rejected its configuration: ${reason}.`,
+        fixText: 'Correct that setting. "etcd --help" describes each flag.',
       }
     },
   },

@@ -1,112 +1,125 @@
-import { addressOf, hostOf, mainClusterId, ownerOf, portOf } from '../../../facts/members.ts'
 import {
+  addressOf,
+  findMachineByUrl,
+  hostOf,
+  mainClusterId,
+  portOf,
+} from '../../../facts/members.ts'
+import {
+  configuredValue,
   type ErrorPattern,
-  entryOf,
-  given,
+  type FailedStart,
+  findOwnClusterEntry,
   peerFlags,
-  type Refused,
-  relisted,
+  replaceInInitialCluster,
 } from './flag-fixes.ts'
 
 /** Captures the URL that `--initial-cluster` has for the member's name, and the URL that the member advertises. */
 export const LISTED_URL_NOT_ADVERTISED =
   /--initial-cluster has \S*?=(\S+) but missing from --initial-advertise-peer-urls=(\S+)/
 
-/** Checks whether the URL listed under a member's name is another machine's (`owner`), while its own is listed as `own`. */
-export function nameClash(
-  refused: Refused,
+/**
+ * Detects that the URL listed under a member's name belongs to another machine (`owner`), while the
+ * member's own URL is listed under the name `ownName`.
+ */
+export function findNameClash(
+  failure: FailedStart,
   listed: string,
-): { readonly owner: string; readonly own: string } | undefined {
-  const owner = ownerOf(refused.facts, listed)
-  const own = entryOf(refused, given(refused, 'initial-cluster'))?.split('=')[0]
-  return owner === undefined || owner === refused.machine || own === undefined
+): { readonly owner: string; readonly ownName: string } | undefined {
+  const owner = findMachineByUrl(failure.facts, listed)
+  const ownName = findOwnClusterEntry(failure, configuredValue(failure, 'initial-cluster'))?.split(
+    '=',
+  )[0]
+  return owner === undefined || owner === failure.machine || ownName === undefined
     ? undefined
-    : { owner, own }
+    : { owner, ownName }
 }
 
 /**
- * What etcd 3.4 says when `--initial-cluster` does not fit to the member itself. Source: etcd v3.4.23,
- * etcdserver/config.go.
+ * etcd 3.4 errors about an `--initial-cluster` that does not match the local member.
+ *
+ * Source: etcd v3.4.23, etcdserver/config.go.
  */
 export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
   {
-    words: /couldn't find local name "(.*?)" in the initial cluster/,
-    describe(refused, [, name = '']) {
-      const entry = entryOf(refused, given(refused, 'initial-cluster'))
-      const own = entry?.split('=')[0]
-      const url = given(refused, 'initial-advertise-peer-urls')
-      // Whoever joins has to be added first; that is told by another cause.
-      const isJoiner = refused.config?.begins === 'existing' && mainClusterId(refused.facts) !== ''
-      if (own === undefined && isJoiner) return undefined
-      if (own === undefined && url !== '') {
-        const list = `${given(refused, 'initial-cluster')},${name}=${url}`
+    pattern: /couldn't find local name "(.*?)" in the initial cluster/,
+    describe(failure, [, name = '']) {
+      const entry = findOwnClusterEntry(failure, configuredValue(failure, 'initial-cluster'))
+      const ownName = entry?.split('=')[0]
+      const url = configuredValue(failure, 'initial-advertise-peer-urls')
+      // A joining member must be added first, which the member-not-added rule reports.
+      const isJoiner =
+        failure.config?.bootstrapMode === 'existing' && mainClusterId(failure.facts) !== ''
+      if (ownName === undefined && isJoiner) return undefined
+      if (ownName === undefined && url !== '') {
+        const list = `${configuredValue(failure, 'initial-cluster')},${name}=${url}`
         return {
-          name: 'name-not-listed',
-          sentence: `${refused.machine} is not among the members of its own --initial-cluster.`,
-          remedyParams: [list],
-          remedy: `Write all members into it, on every machine the same: --initial-cluster=${list}.`,
+          name: 'name-not-in-initial-cluster',
+          causeText: `${failure.machine} is missing from its own --initial-cluster.`,
+          fixParams: [list],
+          fixText: `List all members, and use the same value on every machine: --initial-cluster=${list}.`,
           flags: { 'initial-cluster': list },
         }
       }
       return {
-        name: 'name-not-listed',
-        sentence: `The etcd of ${refused.machine} is called "${name}", and --initial-cluster has no such name${own === undefined ? '' : `: there its address is that of "${own}"`}.`,
-        remedy: `Write one name into --name and into the entry of ${refused.machine} in --initial-cluster.`,
-        ...(own === undefined ? {} : { flags: { name: own } }),
+        name: 'name-not-in-initial-cluster',
+        causeText: `etcd on ${failure.machine} is named "${name}", but that name is not in --initial-cluster${ownName === undefined ? '' : `, which lists its peer URL under "${ownName}"`}.`,
+        fixText: `Use the same name in --name and in the --initial-cluster entry for ${failure.machine}.`,
+        ...(ownName === undefined ? {} : { flags: { name: ownName } }),
       }
     },
   },
   {
-    words: LISTED_URL_NOT_ADVERTISED,
-    describe(refused, [, listed = '', advertised = '']) {
-      const { facts, machine } = refused
+    pattern: LISTED_URL_NOT_ADVERTISED,
+    describe(failure, [, listed = '', advertised = '']) {
+      const { facts, machine } = failure
       // The duplicate-name rule reports this case.
-      if (nameClash(refused, listed) !== undefined) return undefined
+      if (findNameClash(failure, listed) !== undefined) return undefined
       if (listed === advertised.replace('http:', 'https:')) {
         return {
-          name: 'addresses-differ',
-          sentence: `--initial-cluster has https:// for ${machine}, and its peer address is ${advertised}: without certificates it speaks plain HTTP.`,
-          remedyParams: ['scheme', advertised],
-          remedy: `Write ${advertised} for ${machine} into --initial-cluster of every machine, and empty the data directories of those that have run with the other one.`,
-          fixes: relisted(facts, listed, advertised),
+          name: 'peer-url-mismatch',
+          causeText: `--initial-cluster lists ${machine} with https://, but it advertises ${advertised}. Without certificates, it serves plain HTTP.`,
+          fixParams: ['scheme', advertised],
+          fixText: `Use ${advertised} for ${machine} in --initial-cluster on every machine, and clear the data directories of members that have already run with the https:// URL.`,
+          fixes: replaceInInitialCluster(facts, listed, advertised),
         }
       }
-      const sentence = `--initial-cluster has ${listed} for ${machine}, and --initial-advertise-peer-urls says ${advertised}.`
+      const causeText = `--initial-cluster lists ${machine} as ${listed}, but its --initial-advertise-peer-urls is ${advertised}.`
       const addresses = facts.addresses.get(machine) ?? []
       if (!addresses.includes(hostOf(listed)) && addresses.includes(hostOf(advertised))) {
         return {
-          name: 'addresses-differ',
-          sentence: `${sentence} The second is right.`,
-          remedyParams: ['list', advertised],
-          remedy: `Write ${advertised} into --initial-cluster, on every machine, and begin again with empty disks.`,
-          fixes: relisted(facts, listed, advertised),
+          name: 'peer-url-mismatch',
+          causeText: `${causeText} The advertised URL is the correct one.`,
+          fixParams: ['list', advertised],
+          fixText: `Use ${advertised} in --initial-cluster on every machine, and bootstrap again with empty data directories.`,
+          fixes: replaceInInitialCluster(facts, listed, advertised),
         }
       }
       return {
-        name: 'addresses-differ',
-        sentence,
-        remedyParams: ['advertise', listed],
-        remedy: `Write the same URL into both, such as --initial-advertise-peer-urls=${listed}.`,
+        name: 'peer-url-mismatch',
+        causeText,
+        fixParams: ['advertise', listed],
+        fixText: `Use the same URL in both flags, for example --initial-advertise-peer-urls=${listed}.`,
         flags: peerFlags(listed),
       }
     },
   },
   {
-    words: /--initial-advertise-peer-urls has (\S+) but missing from --initial-cluster=(\S+)/,
-    describe(refused, [, advertised = '', whole = '']) {
+    pattern: /--initial-advertise-peer-urls has (\S+) but missing from --initial-cluster=(\S+)/,
+    describe(failure, [, advertised = '', whole = '']) {
       const name = whole.split('=')[0] ?? ''
-      const listed = given(refused, 'initial-cluster')
+      const listed = configuredValue(failure, 'initial-cluster')
         .split(',')
         .flatMap((pair) => (pair.startsWith(`${name}=`) ? [pair.slice(name.length + 1)] : []))
-      const { machine } = refused
+      const { machine } = failure
       return {
-        name: 'addresses-differ',
-        sentence: `${machine} gives out ${advertised} as its peer address, and --initial-cluster does not have it.`,
-        remedyParams: listed.length === 0 ? [advertised] : [advertised, name, listed],
-        remedy:
+        name: 'peer-url-mismatch',
+        causeText: `${machine} advertises the peer URL ${advertised}, which is not in --initial-cluster.`,
+        fixParams: listed.length === 0 ? [advertised] : [advertised, name, listed],
+        fixText:
           listed.length === 0
-            ? `Write ${advertised} into the entry of ${machine} in --initial-cluster.`
-            : `Give out what the list has: --initial-advertise-peer-urls=${listed.join(',')}; or write ${name}=${advertised} into the --initial-cluster of every machine.`,
+            ? `Use ${advertised} in the --initial-cluster entry for ${machine}.`
+            : `Advertise the listed URL (--initial-advertise-peer-urls=${listed.join(',')}), or add ${name}=${advertised} to --initial-cluster on every machine.`,
         ...(listed.length === 0
           ? {}
           : { flags: { 'initial-advertise-peer-urls': listed.join(',') } }),
@@ -114,23 +127,23 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
     },
   },
   {
-    words: /failed to resolve \S+ to match --initial-cluster=/,
-    describe(refused) {
+    pattern: /failed to resolve \S+ to match --initial-cluster=/,
+    describe(failure) {
       const flags = ['initial-advertise-peer-urls', 'initial-cluster'].flatMap((flag) => {
-        const value = given(refused, flag)
+        const value = configuredValue(failure, flag)
         return value === '' ? [] : [[flag, [...new Set(value.split(','))].join(',')] as const]
       })
       return {
-        name: 'addresses-differ',
-        sentence: `One peer address of ${refused.machine} is written twice, in --initial-cluster or in --initial-advertise-peer-urls, and etcd counts them.`,
-        remedyParams: flags,
-        remedy: `Write it once: ${flags.map(([flag, value]) => `--${flag}=${value}`).join(' and ')}.`,
+        name: 'peer-url-mismatch',
+        causeText: `A peer URL of ${failure.machine} is repeated in --initial-cluster or --initial-advertise-peer-urls, and etcd requires the same number of URLs in both.`,
+        fixParams: flags,
+        fixText: `Remove the duplicate: ${flags.map(([flag, value]) => `--${flag}=${value}`).join(' and ')}.`,
         flags: Object.fromEntries(flags),
       }
     },
   },
   {
-    words: /initial cluster (\S+) has duplicate url/,
+    pattern: /initial cluster (\S+) has duplicate url/,
     describe({ facts, machine }, [, cluster = '']) {
       const owners = new Map(
         facts.starts.map((start) => [start.config.name, addressOf(facts, start.machine)]),
@@ -140,18 +153,18 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         const owner = owners.get(name)
         return [name, owner === undefined ? url : `http://${owner}:${portOf(url)}`] as const
       })
-      const own = pairs.find(([, url]) => hostOf(url) === addressOf(facts, machine))?.[1]
+      const ownName = pairs.find(([, url]) => hostOf(url) === addressOf(facts, machine))?.[1]
       const list = pairs.map((pair) => pair.join('=')).join(',')
       return {
-        name: 'one-address-for-all',
-        sentence:
-          '--initial-cluster has one URL for several members, and each needs one that leads to it alone.',
-        remedyParams: [list],
+        name: 'duplicate-peer-url',
+        causeText:
+          '--initial-cluster uses the same peer URL for several members, but each member needs a unique one.',
+        fixParams: [list],
         problemKey: 'initial-cluster',
-        remedy: `Write the address of each machine: --initial-cluster=${list}, and the same into --initial-advertise-peer-urls.`,
-        ...(own === undefined
+        fixText: `Use each machine's own address, both in --initial-cluster=${list} and in --initial-advertise-peer-urls.`,
+        ...(ownName === undefined
           ? {}
-          : { flags: { 'initial-cluster': list, 'initial-advertise-peer-urls': own } }),
+          : { flags: { 'initial-cluster': list, 'initial-advertise-peer-urls': ownName } }),
       }
     },
   },

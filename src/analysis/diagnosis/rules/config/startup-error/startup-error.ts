@@ -1,15 +1,21 @@
-import { nearestName } from '../../../../../base/text/suggest.ts'
+// Diagnoses an etcd that rejects its configuration and exits at start-up.
+//
+// This file matches the error message against a list of patterns and defines the rule.
+// flag-value-errors.ts and initial-cluster-errors.ts contribute more patterns, and flag-fixes.ts
+// builds the fixes that correct a flag.
+
+import { findClosestName } from '../../../../../base/text/suggest.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
-import { addressOf, hostOf, placeOf, portOf } from '../../../facts/members.ts'
+import { addressOf, hostOf, hostPortOf, portOf } from '../../../facts/members.ts'
 import type { DiagnosisRule, Finding } from '../../../rule.ts'
-import { on } from '../../../symptom.ts'
-import { METADATA } from '../user-data.ts'
+import { symptomsOn } from '../../../symptom.ts'
+import { METADATA_DEPENDENCY } from '../user-data.ts'
 import {
+  configuredValue,
   correctedUrls,
   correctedValue,
   type ErrorPattern,
-  failedStarts,
-  given,
+  findFailedStarts,
   restartFixes,
   URL_FLAGS,
   withPorts,
@@ -19,41 +25,44 @@ import { INITIAL_CLUSTER_PATTERNS } from './initial-cluster-errors.ts'
 
 const CLIENT_PORT = { 'listen-client-urls': 'http://0.0.0.0:2379' } as const
 
-/** Whether an etcd takes the same port twice. */
-const isForBoth = (config: EtcdConfigured | null, port: string): boolean =>
+/** Whether etcd is configured to use this port for both clients and peers. */
+const isClientAndPeerPort = (config: EtcdConfigured | null, port: string): boolean =>
   config !== null &&
-  [config.clientListen, config.peerListen].every((places) =>
-    places.some((place) => portOf(place) === port),
+  [config.clientListen, config.peerListen].every((listenAddresses) =>
+    listenAddresses.some((address) => portOf(address) === port),
   )
 
-const WITH_METADATA = `[Unit]\n${METADATA}[Service]\nEnvironmentFile=/run/metadata/flatcar\n`
+const WITH_METADATA = `[Unit]\n${METADATA_DEPENDENCY}[Service]\nEnvironmentFile=/run/metadata/flatcar\n`
 
 /**
- * What etcd 3.4 says when it refuses its settings. Source: etcd v3.4.23, embed/config.go, etcdmain/config.go,
- * pkg/flags/flag.go, etcdserver/config.go.
+ * The errors with which etcd rejects its configuration.
+ *
+ * Source: etcd v3.4.23, embed/config.go, etcdmain/config.go, pkg/flags/flag.go,
+ * etcdserver/config.go.
  */
 const PATTERNS: readonly ErrorPattern[] = [
   ...INITIAL_CLUSTER_PATTERNS,
   ...FLAG_VALUE_PATTERNS,
   {
-    words: /listen tcp (\S+): bind: cannot assign requested address/,
-    describe({ facts, machine, config }, [, place = '']) {
+    pattern: /listen tcp (\S+): bind: cannot assign requested address/,
+    describe({ facts, machine, config }, [, hostPort = '']) {
       const all = facts.addresses.get(machine) ?? []
-      const own = all.filter((address) => address !== hostOf(place)).join(' and ')
-      const why = all.includes(hostOf(place))
-        ? 'which its provider leads to it, and which no interface of it has'
-        : 'which is no address of its own'
-      const isPeer = !/(?:2379|4001)$/.test(place)
+      const own = all.filter((address) => address !== hostOf(hostPort)).join(' and ')
+      const reason = all.includes(hostOf(hostPort))
+        ? 'which the provider maps to it by NAT but which is not on any of its interfaces'
+        : 'which is not one of its addresses'
+      const isPeer = !/(?:2379|4001)$/.test(hostPort)
       const flag = isPeer ? 'listen-peer-urls' : 'listen-client-urls'
-      const url = `http://0.0.0.0:${portOf(place)}`
-      // The other port is opened later, and would be refused next.
-      const clients = config?.clientListen.filter((one) => hostOf(one) === hostOf(place)) ?? []
-      const more = clients.map((one) => `http://0.0.0.0:${portOf(one)}`)
+      const url = `http://0.0.0.0:${portOf(hostPort)}`
+      // The client listener opens later and would fail in the same way, so fix it too.
+      const clients =
+        config?.clientListen.filter((address) => hostOf(address) === hostOf(hostPort)) ?? []
+      const more = clients.map((address) => `http://0.0.0.0:${portOf(address)}`)
       return {
         name: 'address-not-local',
-        sentence: `${machine} is to listen on ${hostOf(place)}, ${why}: it has ${own}.`,
-        remedyParams: [flag, url],
-        remedy: `Start it with --${flag}=${url}; what others call is said by the flags with "advertise".`,
+        causeText: `${machine} is configured to listen on ${hostOf(hostPort)}, ${reason}. It has ${own}.`,
+        fixParams: [flag, url],
+        fixText: `Start it with --${flag}=${url}. The "advertise" flags set the address that other machines connect to.`,
         flags: {
           ...(more.length === 0 ? {} : { 'listen-client-urls': more.join(',') }),
           [flag]: url,
@@ -62,174 +71,175 @@ const PATTERNS: readonly ErrorPattern[] = [
     },
   },
   {
-    words: /listen tcp (\S+): bind: address already in use/,
-    describe: ({ machine, config }, [, place = '']) => ({
-      ...(isForBoth(config, portOf(place)) ? { flags: CLIENT_PORT } : {}),
+    pattern: /listen tcp (\S+): bind: address already in use/,
+    describe: ({ machine, config }, [, address = '']) => ({
+      ...(isClientAndPeerPort(config, portOf(address)) ? { flags: CLIENT_PORT } : {}),
       name: 'address-in-use',
-      sentence: isForBoth(config, portOf(place))
-        ? `The etcd of ${machine} is to listen on port ${portOf(place)} both for clients and for other members.`
-        : `Another program of ${machine} listens on port ${portOf(place)} already, most likely an etcd that was started before.`,
-      remedyParams: [isForBoth(config, portOf(place))],
-      remedy: isForBoth(config, portOf(place))
-        ? `Give clients a port of their own: --listen-client-urls=${CLIENT_PORT['listen-client-urls']}.`
-        : `Stop the other one ("ss -ltnp" names it), or give this one ports, a name and a --data-dir of its own.`,
+      causeText: isClientAndPeerPort(config, portOf(address))
+        ? `etcd on ${machine} is configured to use port ${portOf(address)} for both clients and peers.`
+        : `Another process on ${machine} is already listening on port ${portOf(address)}, most likely an etcd that was started earlier.`,
+      fixParams: [isClientAndPeerPort(config, portOf(address))],
+      fixText: isClientAndPeerPort(config, portOf(address))
+        ? `Use a separate client port: --listen-client-urls=${CLIENT_PORT['listen-client-urls']}.`
+        : 'Stop the other process ("ss -ltnp" shows it), or give this etcd its own ports, name and --data-dir.',
     }),
   },
   {
-    words: /conflicting environment variable "?(ETCD_\w+)"? is shadowed/,
-    describe(refused, [, variable = '']) {
+    pattern: /conflicting environment variable "?(ETCD_\w+)"? is shadowed/,
+    describe(failure, [, variable = '']) {
       const flag = variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-')
-      const value = given(refused, flag)
+      const value = configuredValue(failure, flag)
       return {
-        name: 'flag-and-variable',
-        sentence: `The flag --${flag} and the variable ${variable} are both set on ${refused.machine}, and etcd refuses to choose.`,
-        remedy: `Remove one of the two.`,
+        name: 'flag-env-conflict',
+        causeText: `The flag --${flag} and the environment variable ${variable} are both set on ${failure.machine}, which etcd rejects as a conflict.`,
+        fixText: `Remove one of the two.`,
         ...(value === '' ? {} : { flags: { [flag]: value } }),
       }
     },
   },
   {
-    words: /--advertise-client-urls is required when --listen-client-urls is set/,
+    pattern: /--advertise-client-urls is required when --listen-client-urls is set/,
     describe({ facts, machine }) {
       const url = `http://${addressOf(facts, machine)}:2379`
       return {
-        name: 'not-advertised',
-        sentence: `${machine} is told where to listen for clients, and not under which address they find it.`,
-        remedy: `Add --advertise-client-urls=${url}.`,
+        name: 'missing-advertise-client-urls',
+        causeText: `${machine} sets --listen-client-urls without --advertise-client-urls, the URLs that clients should connect to.`,
+        fixText: `Add --advertise-client-urls=${url}.`,
         flags: { 'advertise-client-urls': url },
       }
     },
   },
   {
-    words: /flag provided but not defined: -+(\S+)/,
-    describe(refused, [, flag = '']) {
-      const near = nearestName(flag, refused.facts.flags)
-      const isFree = near !== undefined && given(refused, near) === ''
+    pattern: /flag provided but not defined: -+(\S+)/,
+    describe(failure, [, flag = '']) {
+      const near = findClosestName(flag, failure.facts.flags)
+      const isFree = near !== undefined && configuredValue(failure, near) === ''
       return {
         name: 'unknown-flag',
-        sentence: `The etcd of ${refused.machine} is started with the flag --${flag}, which it does not know.`,
-        remedyParams: [isFree ? near : null],
-        remedy: isFree
-          ? `Write --${near} in its place.`
-          : `Correct its name or leave it out; "etcd --help" lists all flags.`,
-        flags: { [flag]: null, ...(isFree ? { [near]: given(refused, flag) } : {}) },
+        causeText: `etcd on ${failure.machine} was started with the unknown flag --${flag}.`,
+        fixParams: [isFree ? near : null],
+        fixText: isFree
+          ? `Use --${near} instead.`
+          : 'Correct or remove the flag. "etcd --help" lists all flags.',
+        flags: { [flag]: null, ...(isFree ? { [near]: configuredValue(failure, flag) } : {}) },
       }
     },
   },
   {
-    words: /invalid (?:boolean )?value "(.*?)" for (?:flag )?-{0,2}(\S+?): (.*?)(?:\. See 'etcd|$)/,
-    describe(refused, [, value = '', setting = '', why = '']) {
-      const { facts, machine } = refused
+    pattern:
+      /invalid (?:boolean )?value "(.*?)" for (?:flag )?-{0,2}(\S+?): (.*?)(?:\. See 'etcd|$)/,
+    describe(failure, [, value = '', setting = '', reason = '']) {
+      const { facts, machine } = failure
       const flag = setting
         .replace(/^ETCD_/, '')
         .toLowerCase()
         .replaceAll('_', '-')
       const corrected = correctedValue(facts, flag, value)
       return {
-        name: 'wrong-value',
-        sentence: `The etcd of ${machine} does not understand ${setting}, which is "${value}": ${why}.`,
-        remedyParams: [corrected ?? flag],
-        remedy:
+        name: 'invalid-flag-value',
+        causeText: `etcd on ${machine} rejected the value "${value}" for ${setting}: ${reason}.`,
+        fixParams: [corrected ?? flag],
+        fixText:
           corrected === undefined
-            ? `Correct it; "etcd --help" says what --${flag} takes.`
-            : `Write ${corrected}.`,
+            ? `Correct the value. "etcd --help" describes --${flag}.`
+            : `Use ${corrected}.`,
         ...(corrected === undefined
           ? {}
-          : { flags: { ...correctedUrls(refused), ...withPorts(refused), [flag]: corrected } }),
+          : { flags: { ...correctedUrls(failure), ...withPorts(failure), [flag]: corrected } }),
       }
     },
   },
   {
-    words: /error setting up initial cluster: (.*)/,
-    describe(refused, [, why = '']) {
-      const cluster = given(refused, 'initial-cluster')
-      const name = given(refused, 'name') || 'default'
+    pattern: /error setting up initial cluster: (.*)/,
+    describe(failure, [, reason = '']) {
+      const cluster = configuredValue(failure, 'initial-cluster')
+      const name = configuredValue(failure, 'name') || 'default'
       const list = `${name}=${cluster}`
       if (/["']/.test(cluster)) {
         const plain = cluster.replace(/["']/g, '')
         return {
-          name: 'wrong-value',
-          sentence: `--initial-cluster of ${refused.machine} has quotes in it, ${cluster}: etcd takes them for a part of the first name and the last address.`,
-          remedyParams: ['quotes', plain],
-          remedy: `Leave them out: --initial-cluster=${plain}.`,
+          name: 'invalid-flag-value',
+          causeText: `--initial-cluster on ${failure.machine} contains literal quotes (${cluster}), which etcd reads as part of the first name and the last URL.`,
+          fixParams: ['quotes', plain],
+          fixText: `Remove the quotes: --initial-cluster=${plain}.`,
           flags: { 'initial-cluster': plain },
         }
       }
-      if (why.includes('must not contain a path')) {
+      if (reason.includes('must not contain a path')) {
         const short = cluster.replace(/\/+(?=,|$)/g, '')
         return {
-          name: 'wrong-value',
-          sentence: `The etcd of ${refused.machine} takes no URL with a path in --initial-cluster, and a slash at the end is one: "${cluster}".`,
-          remedyParams: ['path', short],
-          remedy: `Leave the slash out: --initial-cluster=${short}.`,
+          name: 'invalid-flag-value',
+          causeText: `--initial-cluster on ${failure.machine} is "${cluster}", but peer URLs must not have a path, not even a trailing slash.`,
+          fixParams: ['path', short],
+          fixText: `Remove the trailing slash: --initial-cluster=${short}.`,
           flags: { 'initial-cluster': short },
         }
       }
       return {
-        name: 'wrong-value',
-        sentence: `The etcd of ${refused.machine} cannot read its --initial-cluster, "${cluster}": ${why.replace(/: $/, '')}.`,
-        remedyParams: cluster.includes('=') ? [] : [list],
-        remedy: `Write a name before each URL, as in --initial-cluster=${cluster.includes('=') ? 'm1=http://10.10.10.1:2380' : list}.`,
+        name: 'invalid-flag-value',
+        causeText: `etcd on ${failure.machine} cannot parse --initial-cluster "${cluster}": ${reason.replace(/: $/, '')}.`,
+        fixParams: cluster.includes('=') ? [] : [list],
+        fixText: `Put a member name before each URL, as in --initial-cluster=${cluster.includes('=') ? 'm1=http://10.10.10.1:2380' : list}.`,
         ...(cluster.includes('=') ? {} : { flags: { 'initial-cluster': list } }),
       }
     },
   },
   {
-    words: /address (\S+): (too many colons in address|missing port in address)/,
-    describe({ machine }, [, address = '', why]) {
-      const place = placeOf(address)
+    pattern: /address (\S+): (too many colons in address|missing port in address)/,
+    describe({ machine }, [, address = '', reason]) {
+      const hostPort = hostPortOf(address)
       return {
-        name: 'wrong-value',
-        sentence: `The addresses of etcd 0.4 are host and port, and ${machine} has "${address}": ${why}.`,
-        remedyParams: [hostOf(place)],
-        remedy: `Write -addr=${hostOf(place)}:4001 and -peer-addr=${hostOf(place)}:7001.`,
-        flags: { addr: `${hostOf(place)}:4001`, 'peer-addr': `${hostOf(place)}:7001` },
+        name: 'invalid-flag-value',
+        causeText: `etcd 0.4 expects addresses as host:port, but ${machine} has "${address}": ${reason}.`,
+        fixParams: [hostOf(hostPort)],
+        fixText: `Use -addr=${hostOf(hostPort)}:4001 and -peer-addr=${hostOf(hostPort)}:7001.`,
+        flags: { addr: `${hostOf(hostPort)}:4001`, 'peer-addr': `${hostOf(hostPort)}:7001` },
       }
     },
   },
   {
-    words: /fail joining the cluster via given peers/,
-    describe(refused) {
-      // Those that a token names are the business of others.
-      if (given(refused, 'peers') === '') return undefined
-      const peers = refused.facts.starts
-        .filter(({ end, serving }) => end === null && serving !== null)
-        .flatMap(({ config }) => config.peerUrls.map(placeOf))
-      const { machine, facts } = refused
+    pattern: /fail joining the cluster via given peers/,
+    describe(failure) {
+      // The discovery rules handle peers that came from a discovery URL.
+      if (configuredValue(failure, 'peers') === '') return undefined
+      const peers = failure.facts.starts
+        .filter(({ exit, servingSince }) => exit === null && servingSince !== null)
+        .flatMap(({ config }) => config.peerUrls.map(hostPortOf))
+      const { machine, facts } = failure
       if (peers.length === 0 && facts.starts[0]?.machine === machine) {
         return {
           name: 'no-bootstrap-member',
           isProven: false,
-          sentence: `${machine} was given peers to join (${given(refused, 'peers')}), and no member runs anywhere: in etcd 0.4 one machine has to begin without any.`,
-          remedy: `Leave "peers" out on ${machine}, which then founds the cluster; the others join it.`,
+          causeText: `${machine} was given peers to join (${configuredValue(failure, 'peers')}), but no member is running. In etcd 0.4, one machine must start without peers to bootstrap the cluster.`,
+          fixText: `Remove "peers" on ${machine} so that it bootstraps the cluster. The other machines then join it.`,
           flags: { peers: null },
         }
       }
       return {
-        name: 'no-peer-answers',
+        name: 'peers-unreachable',
         isProven: false,
-        sentence: `None of the peers that ${refused.machine} was given (${given(refused, 'peers')}) lets it in.`,
-        remedy: `Give it the peer address of a running member${peers.length === 0 ? '' : `: -peers=${peers.join(',')}`}.`,
+        causeText: `${failure.machine} could not join the cluster through any of its configured peers (${configuredValue(failure, 'peers')}).`,
+        fixText: `Use the peer address of a running member${peers.length === 0 ? '' : `: -peers=${peers.join(',')}`}.`,
         ...(peers.length === 0 ? {} : { flags: { peers: peers.join(',') } }),
       }
     },
   },
   {
-    words: /multiple discovery or bootstrap flags are set/,
+    pattern: /multiple discovery or bootstrap flags are set/,
     describe: ({ machine }) => ({
       name: 'conflicting-bootstrap-flags',
-      sentence: `${machine} is told its members twice: by --initial-cluster and by --discovery.`,
-      remedy: 'Leave one of the two out.',
+      causeText: `${machine} is configured with two bootstrap methods: --initial-cluster and --discovery.`,
+      fixText: 'Remove one of the two flags.',
       flags: { discovery: null },
     }),
   },
   {
-    words: /expected IP in URL for binding \((\w+:\/\/:\d+)\)/,
+    pattern: /expected IP in URL for binding \((\w+:\/\/:\d+)\)/,
     describe: ({ machine }, [, url = '']) => ({
       name: 'empty-address',
-      sentence: `The address on which ${machine} is to listen is empty ("${url}"): the variable in it has no value when etcd starts.`,
-      remedy:
-        'Below [Service] write "EnvironmentFile=/run/metadata/flatcar", and below [Unit] "Requires=coreos-metadata.service" and "After=coreos-metadata.service".',
+      causeText: `A listen URL on ${machine} has no host ("${url}"), because the variable in it is unset when etcd starts.`,
+      fixText:
+        'Add "EnvironmentFile=/run/metadata/flatcar" under [Service], and "Requires=coreos-metadata.service" and "After=coreos-metadata.service" under [Unit].',
       fixes: [
         {
           kind: 'rebuild',
@@ -239,48 +249,50 @@ const PATTERNS: readonly ErrorPattern[] = [
     }),
   },
   {
-    words: /expected IP in URL for binding \((\S+)\)/,
+    pattern: /expected IP in URL for binding \((\S+)\)/,
     describe: ({ machine }, [, url = '']) => ({
       name: 'hostname-in-listen-url',
-      sentence: `${machine} is to listen on ${url}, and etcd listens on addresses only, not on names.`,
-      remedyParams: [hostOf(url)],
-      remedy: `Write 0.0.0.0 in place of ${hostOf(url)} in the flags with "listen"; those with "advertise" take names.`,
+      causeText: `${machine} is configured to listen on ${url}, but a listen URL needs an IP address, not a host name.`,
+      fixParams: [hostOf(url)],
+      fixText: `Use 0.0.0.0 instead of ${hostOf(url)} in the "listen" flags. The "advertise" flags accept host names.`,
       flags: {
-        [placeOf(url).endsWith(':2379') ? 'listen-client-urls' : 'listen-peer-urls']:
+        [hostPortOf(url).endsWith(':2379') ? 'listen-client-urls' : 'listen-peer-urls']:
           `http://0.0.0.0:${portOf(url)}`,
       },
     }),
   },
   {
-    words:
+    pattern:
       /--election-timeout\[(\d+)ms\] should be at least as 5 times as --heartbeat-interval\[(\d+)ms\]/,
     describe: ({ machine }, [, election, heartbeat = '']) => ({
       name: 'election-timeout-too-short',
-      sentence: `${machine} is to give a leader up after ${election} ms, and heartbeats come every ${heartbeat} ms.`,
-      remedyParams: [heartbeat],
-      remedy: `Start every member with --election-timeout=${Number(heartbeat) * 10}: ten heartbeats.`,
+      causeText: `The election timeout on ${machine} (${election} ms) must be at least five times the heartbeat interval (${heartbeat} ms).`,
+      fixParams: [heartbeat],
+      fixText: `Start every member with --election-timeout=${Number(heartbeat) * 10}, which is ten heartbeat intervals.`,
       flags: { 'election-timeout': `${Number(heartbeat) * 10}` },
     }),
   },
   {
-    words: /open (\S+\.ya?ml): no such file or directory/,
+    pattern: /open (\S+\.ya?ml): no such file or directory/,
     describe: ({ machine }, [, file = '']) => ({
       name: 'no-config-file',
-      sentence: `The etcd of ${machine} is to read its settings from ${file}, and there is no such file.`,
-      remedy: 'Write the file, or leave --config-file out: then flags and variables count.',
+      causeText: `The configuration file ${file} does not exist on ${machine}.`,
+      fixText:
+        'Create the file, or remove --config-file so that etcd uses flags and environment variables.',
       flags: { 'config-file': null },
     }),
   },
   {
-    words:
+    pattern:
       /KeyFile and CertFile|open (\S+): no such file or directory|must be provided for client url/,
-    describe: (refused, [, file]) => ({
+    describe: (failure, [, file]) => ({
       name: 'no-certificate',
-      sentence: `The etcd of ${refused.machine} is to speak TLS, and ${file === undefined ? 'has no certificate' : `there is no ${file}`}.`,
-      remedy: 'Put certificate and key there and name both, or write http:// in place of https://.',
+      causeText: `etcd on ${failure.machine} is configured for TLS, but ${file === undefined ? 'has no certificate' : `${file} does not exist`}.`,
+      fixText:
+        'Install a certificate and key and configure both, or use http:// instead of https://.',
       flags: Object.fromEntries(
         URL_FLAGS.flatMap((flag) => {
-          const value = given(refused, flag)
+          const value = configuredValue(failure, flag)
           return value.includes('https://') ? [[flag, value.replaceAll('https://', 'http://')]] : []
         }),
       ),
@@ -288,23 +300,26 @@ const PATTERNS: readonly ErrorPattern[] = [
   },
 ]
 
-/** etcd rejects its settings at start-up. The first pattern that matches its last message explains why. */
+/**
+ * etcd rejects its configuration at start-up. The first pattern that matches its error message
+ * explains why.
+ */
 export const startupError: DiagnosisRule = {
   names: [
-    'wrong-value',
+    'invalid-flag-value',
     'full-disk',
     'unexpected-argument',
     'no-srv-record',
-    'name-not-listed',
-    'addresses-differ',
-    'one-address-for-all',
+    'name-not-in-initial-cluster',
+    'peer-url-mismatch',
+    'duplicate-peer-url',
     'address-not-local',
     'address-in-use',
-    'flag-and-variable',
-    'not-advertised',
+    'flag-env-conflict',
+    'missing-advertise-client-urls',
     'unknown-flag',
     'no-bootstrap-member',
-    'no-peer-answers',
+    'peers-unreachable',
     'conflicting-bootstrap-flags',
     'empty-address',
     'hostname-in-listen-url',
@@ -313,26 +328,28 @@ export const startupError: DiagnosisRule = {
     'no-certificate',
   ],
   detect: (facts, symptoms) =>
-    failedStarts(facts, symptoms).flatMap(({ symptom, refused, words }): readonly Finding[] => {
-      const { machine, at, seq } = symptom
-      for (const [index, pattern] of PATTERNS.entries()) {
-        const match = pattern.words.exec(words)
-        const refusal = match === null ? undefined : pattern.describe(refused, match)
-        if (refusal === undefined) continue
-        const { flags, fixes, isProven = true, remedyParams = [], ...described } = refusal
-        return [
-          {
-            ...described,
-            machine,
-            at,
-            seq,
-            isProven,
-            remedyParams: [index, ...remedyParams],
-            explains: on(symptoms, machine),
-            fixes: fixes ?? (flags === undefined ? [] : restartFixes(facts, symptom, flags)),
-          },
-        ]
-      }
-      return []
-    }),
+    findFailedStarts(facts, symptoms).flatMap(
+      ({ symptom, failure, errorMessage }): readonly Finding[] => {
+        const { machine, at, seq } = symptom
+        for (const [index, { pattern, describe }] of PATTERNS.entries()) {
+          const match = pattern.exec(errorMessage)
+          const error = match === null ? undefined : describe(failure, match)
+          if (error === undefined) continue
+          const { flags, fixes, isProven = true, fixParams = [], ...described } = error
+          return [
+            {
+              ...described,
+              machine,
+              at,
+              seq,
+              isProven,
+              fixParams: [index, ...fixParams],
+              explains: symptomsOn(symptoms, machine),
+              fixes: fixes ?? (flags === undefined ? [] : restartFixes(facts, symptom, flags)),
+            },
+          ]
+        }
+        return []
+      },
+    ),
 }

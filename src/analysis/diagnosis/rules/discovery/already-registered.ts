@@ -1,0 +1,46 @@
+import {
+  type FailedV2Discovery,
+  findFailedV2Discoveries,
+  isStaleV2Token,
+} from '../../facts/discovery-v2.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import { etcdMachines } from '../../facts/members.ts'
+import { rebuildWith, withToken } from '../../fixes/fix.ts'
+import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
+import { bootSymptoms, type Symptom } from '../../symptom.ts'
+
+/**
+ * A machine is in the discovery registry from an earlier start but has no WAL to restart from: it
+ * was killed while waiting for peers, or lost its disk.
+ */
+export const alreadyRegistered: DiagnosisRule = {
+  names: ['already-registered'],
+  detect: (facts, symptoms) =>
+    // A machine that was first rejected for another reason gets the diagnosis for that one.
+    oncePerMachine(findFailedV2Discoveries(facts.events))
+      .filter(isAlreadyRegistered)
+      .map((attempt) => diagnose(facts, symptoms, attempt)),
+}
+
+const isAlreadyRegistered = (failure: FailedV2Discovery): boolean =>
+  failure.reason === 'previously-registered' && !isStaleV2Token(failure)
+
+function diagnose(
+  facts: RunFacts,
+  symptoms: readonly Symptom[],
+  { machine, initialMembers, evidence }: FailedV2Discovery,
+): Finding {
+  const isMember = initialMembers.includes(machine)
+  return {
+    name: 'already-registered',
+    machine,
+    causeText: `${machine} already registered at the discovery URL during an earlier start, and has no WAL to restart from. Discovery rejects it as a duplicate on every start.`,
+    fixText: isMember
+      ? `Remove ${machine} from the member list, add it again through the members API, and start it with --initial-cluster-state=existing and without the discovery URL.`
+      : 'Generate a new discovery URL and boot every machine in the cluster with it.',
+    ...fromEvidence(facts, evidence),
+    fixParams: [isMember],
+    explains: bootSymptoms(symptoms, machine),
+    fixes: [rebuildWith(...withToken(facts, etcdMachines(facts)))],
+  }
+}

@@ -1,0 +1,38 @@
+import { hostOf, isLoopback, mainClusterId, membersOf, runningEtcdOn } from '../../facts/members.ts'
+import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { exitSymptoms, symptomsOn } from '../../symptom.ts'
+
+/**
+ * etcd 0.4: a machine rejoins with a new name, but the member list has its peer address under the
+ * old one.
+ */
+export const memberNameChanged: DiagnosisRule = {
+  names: ['member-name-changed'],
+  detect: (facts, symptoms) =>
+    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+      const { config, at, seq } = start
+      const holder = membersOf(facts, mainClusterId(facts)).find(
+        ({ url, id }) => config.peerUrls.includes(url) && id !== config.name,
+      )
+      if (facts.etcdVersion !== '0.4' || holder === undefined || isLoopback(holder.url)) return []
+      // If the address belongs to another machine, this is not a renamed member.
+      if (facts.addresses.get(machine)?.includes(hostOf(holder.url)) !== true) return []
+      // If the listed member is still running here, this is a second etcd and not a renamed one.
+      if (runningEtcdOn(facts, machine)?.id === holder.id) return []
+      return [
+        {
+          name: 'member-name-changed',
+          machine,
+          at,
+          seq,
+          causeText: `${machine} cannot join as "${config.name}", because the member list has its peer address under the name "${holder.id}".`,
+          fixParams: [holder.id],
+          fixText: `Start it with its old name, or first remove the old member ("curl -L -X DELETE http://LEADER:7001/v2/admin/machines/${holder.id}").`,
+          explains: symptomsOn(symptoms, machine),
+          isProven: true,
+          fixes: [fixFromSequence([[startEtcdAgain(start, { name: holder.id })]])],
+        },
+      ]
+    }),
+}

@@ -1,0 +1,130 @@
+import { seconds } from '../../../../base/time.ts'
+import type { MemberChange } from '../../../../etcd/client/member-change.ts'
+import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
+import { addressOf, hostOf, isLoopback, portOf, runningEtcdOn } from '../../facts/members.ts'
+import { isLoopbackListener, isPeerReachable } from '../../facts/reachability.ts'
+import {
+  type Fix,
+  fixFromSequence,
+  memberCommand,
+  startEtcdAgain,
+  stopEtcd,
+} from '../../fixes/fix.ts'
+import { isOneOf } from '../../one-of.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { exitSymptoms } from '../../symptom.ts'
+import { formatTime } from '../../text.ts'
+
+/** A member is not reachable at its peer URL in the member list. */
+export const peerAddressChanged: DiagnosisRule = {
+  names: ['peer-address-changed', 'unreachable-peer-address'],
+  detect: (facts, symptoms) =>
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      const start = runningEtcdOn(facts, symptom.machine)
+      if (symptom.kind !== 'peer-unreachable' || start === undefined) return []
+      const { machine, at, seq, listed } = symptom
+      if (isPeerReachable(facts, listed, start)) return []
+      const common = { machine, at, seq, explains: [symptom] }
+      const { peerUrls, peerListen } = start.config
+      if (isLoopback(listed.url) || peerListen.every(isLoopbackListener)) {
+        // An etcd 0.4 member panics if it dials a peer and reaches itself.
+        const later = symptoms.filter(
+          (other) => other.at >= at && isOneOf(other.kind, 'exited', 'no-quorum'),
+        )
+        const consequences = facts.etcdVersion === '0.4' ? later : []
+        const ended = exitSymptoms(consequences).map((other) => other.start)
+        const explains = [symptom, ...consequences]
+        return [{ ...common, explains, ...describeLoopbackPeer(facts, start, listed, ended) }]
+      }
+      const own = facts.addresses.get(machine) ?? []
+      const hosts = [...own, hostOf(listed.url)]
+      const isMoved = own[0] !== undefined && !own.includes(hostOf(listed.url))
+      // The member list already has the advertised URL, so there is nothing to update.
+      if (!isMoved && peerUrls.includes(listed.url)) return []
+      const urls = isMoved ? [`http://${own[0]}:${portOf(peerListen[0] ?? '')}`] : peerUrls
+      const description = isMoved
+        ? `had the address ${own[0]}`
+        : `listened on ${peerListen.join(', ')}`
+      const change: MemberChange = { kind: 'update', member: machine, hosts, peerUrls: urls }
+      return [
+        {
+          ...common,
+          name: 'peer-address-changed',
+          causeText: `The member list has ${listed.url} for ${machine}, but it has ${description} since ${formatTime(at)}. The other members cannot connect to it, so it depends on the connections that it opens to them.`,
+          fixParams: [urls],
+          fixText: `Use "member update" to set the peer URL of ${machine} to ${urls.join(', ')}. --initial-advertise-peer-urls applies only to the first start.`,
+          fixes: [fixFromSequence([[memberCommand(facts, start.clusterId, change)]])],
+        },
+      ]
+    }),
+}
+
+type LoopbackFinding = Pick<Finding, 'name' | 'causeText' | 'fixText' | 'fixParams' | 'fixes'>
+
+/** Describes a member that advertises a loopback peer address or listens only on loopback. */
+function describeLoopbackPeer(
+  facts: RunFacts,
+  start: EtcdStart,
+  { url }: MemberEntry,
+  ended: readonly EtcdStart[],
+): LoopbackFinding {
+  const { machine, clusterId, startAction } = start
+  const name = 'unreachable-peer-address'
+  const causeText = isLoopback(url)
+    ? `${machine} advertised ${url} as its peer address, so each member that dials it reaches itself instead of ${machine}.`
+    : `${machine} listens for peers on ${start.config.peerListen.join(', ')}, which is reachable only from ${machine} itself.`
+  const own = addressOf(facts, machine)
+  if (facts.etcdVersion === '0.4') {
+    const flags = { addr: `${own}:4001`, 'peer-addr': `${own}:7001` }
+    return startAction === null
+      ? {
+          name,
+          causeText,
+          fixParams: ['cloud-config'],
+          fixText:
+            'Set "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" in its cloud-config, and reboot it.',
+          fixes: [fixFromSequence([[startEtcdAgain(start, flags)]]), restartAllFix(facts, start)],
+        }
+      : {
+          name,
+          causeText,
+          fixText: `Start it with -addr=${flags.addr} and -peer-addr=${flags['peer-addr']}.`,
+          fixes: [
+            fixFromSequence([
+              [stopEtcd(start)],
+              [startEtcdAgain(start, flags), ...ended.map((other) => startEtcdAgain(other))],
+            ]),
+          ],
+        }
+  }
+  const peerUrls = [`http://${own}:${portOf(url)}`]
+  const change: MemberChange = {
+    kind: 'update',
+    member: machine,
+    hosts: [own, hostOf(url)],
+    peerUrls,
+  }
+  const flags = { 'listen-peer-urls': `http://0.0.0.0:${portOf(url)}` }
+  const update = isLoopback(url) ? [[memberCommand(facts, clusterId, change)]] : []
+  return {
+    name,
+    causeText,
+    fixParams: [flags, isLoopback(url)],
+    fixText: `Start ${machine} with --listen-peer-urls=${flags['listen-peer-urls']}${isLoopback(url) ? `, and set its peer URL to ${peerUrls[0]} with "member update"` : ''}.`,
+    fixes: [fixFromSequence([...update, [stopEtcd(start)], [startEtcdAgain(start, flags)]])],
+  }
+}
+
+/**
+ * Stops this etcd so that systemd restarts it, then does the same for the other members, which may
+ * have dialled themselves.
+ */
+function restartAllFix({ starts }: RunFacts, start: EtcdStart): Fix {
+  const others = starts.filter(({ exit, machine }) => exit === null && machine !== start.machine)
+  return {
+    kind: 'now',
+    steps: [start, ...others].map((other, position) => {
+      return { afterUs: position * seconds(15), action: stopEtcd(other) }
+    }),
+  }
+}

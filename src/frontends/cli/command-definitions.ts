@@ -1,0 +1,386 @@
+// Declares every command with its arguments, options and help text. Each action imports its
+// implementation on demand, so that `--help` and usage errors do not load the simulator.
+
+import { type Command, Option } from 'commander'
+import { EXPORT_FORMATS } from '../../harness/run/view/formats.ts'
+import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
+import {
+  bugOption,
+  collectValues,
+  formatUsageHint,
+  parseJobs,
+  parseJournalTime,
+  parseListenPort,
+  parsePort,
+  parsePositiveInteger,
+  parseReporter,
+  parseSeedRange,
+  parseShard,
+  parseSpeed,
+  parseTime,
+  parseWidth,
+  seedOption,
+} from './option-parsers.ts'
+import { REPORTERS } from './reporters/reporter.ts'
+import type { ExitCode, Terminal } from './terminal.ts'
+
+export interface CommandContext {
+  readonly program: Command
+  readonly terminal: Terminal
+  readonly setExitCode: (code: ExitCode) => void
+}
+
+/** Adds all commands to the program, in the order that `--help` lists them. */
+export function defineCommands(context: CommandContext): void {
+  defineRun(context)
+  defineFuzz(context)
+  defineNew(context)
+  defineWalk(context)
+  defineJournal(context)
+  defineState(context)
+  defineReach(context)
+  defineTrace(context)
+  defineSchema(context)
+  defineValidate(context)
+  defineServe(context)
+  definePlayground(context)
+  defineShrink(context)
+  defineMergeReports(context)
+  defineCheckHistory(context)
+  defineBugs(context)
+}
+
+function defineRun({ program, terminal, setExitCode }: CommandContext): void {
+  const command = program
+    .command('run')
+    .description('run scenarios and check their expectations')
+    .showHelpAfterError(formatUsageHint(terminal, 'run', 'scenarios'))
+    .argument('[FILE|DIR...]', 'scenario files, directories or built-in scenario names')
+    .option('--builtin', 'run all built-in scenarios')
+    .option('--failed <FILE>', 'rerun the failures in a report written by --reporter json=FILE')
+    .addOption(seedOption())
+  addJobOptions(command)
+    .option('--watch', 'run again when a scenario or its user-data changes')
+    .option('--update', 'update expected values in the scenario file to match the actual results')
+    .action(async (files: string[], options) => {
+      const { runCommand } = await import('./run/command.ts')
+      setExitCode(await runCommand(files, options, terminal))
+    })
+}
+
+function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
+  const command = program
+    .command('fuzz')
+    .description('run a random fault schedule and workload generated from each seed')
+    .showHelpAfterError(formatUsageHint(terminal, 'fuzz', '--etcd-version 3.4 --seeds 1..100'))
+    .allowExcessArguments(false)
+    .addOption(
+      new Option('--etcd-version <VERSION>', 'etcd version to simulate')
+        .choices(['3.4', '0.4'])
+        .default('3.4'),
+    )
+    .option('--allow-quorum-loss', 'let faults affect a majority of the members')
+    .addOption(seedOption('run a single seed (default: 1)'))
+  addJobOptions(command).action(async (options) => {
+    const { fuzzCommand } = await import('./run/command.ts')
+    setExitCode(await fuzzCommand(options, terminal))
+  })
+}
+
+/** Adds the options that `run` and `fuzz` share. */
+function addJobOptions(command: Command): Command {
+  return command
+    .addOption(
+      new Option('--seeds <A..B>', 'run once for each seed from A to B')
+        .argParser(parseSeedRange)
+        .conflicts('seed'),
+    )
+    .option('--shard <I/N>', 'split the runs into N shards and run only shard I', parseShard)
+    .option('--jobs <N>', 'number of worker processes (default: one per CPU core)', parseJobs)
+    .option('--resume <FILE>', 'record finished runs in this file, and skip those already in it')
+    .option('--bail <N>', 'stop after N failures', parsePositiveInteger)
+    .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
+    .option('--check-determinism', 'run everything twice and report the first event that differs')
+    .addOption(
+      new Option(
+        '--reporter <NAME[=FILE]>',
+        `output format, optionally written to a file: ${REPORTERS.join(', ')} (repeatable)`,
+      ).argParser(parseReporter),
+    )
+    .option('--trace <DIR>', 'write an NDJSON trace of each run to this directory')
+    .addOption(
+      new Option('--trace-on <RUNS>', 'which runs --trace applies to').choices(['all', 'failed']),
+    )
+    .option('--baseline <DIR>', 'compare each run with its trace in this directory')
+    .addOption(bugOption())
+}
+
+function defineNew({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('new')
+    .description('create a scenario file and its user-data')
+    .showHelpAfterError(formatUsageHint(terminal, 'new', 'my-scenario.yaml'))
+    .allowExcessArguments(false)
+    .argument('<FILE>')
+    .option('--from <SCENARIO>', 'copy this built-in scenario or file')
+    .addOption(
+      new Option('--minimal', 'one write and one expectation, without narration').conflicts('from'),
+    )
+    .addOption(
+      new Option(
+        '--static',
+        'like --minimal, but bootstrap with --initial-cluster instead of discovery',
+      ).conflicts(['from', 'minimal']),
+    )
+    .action(async (file: string, options) => {
+      const { newCommand } = await import('./commands/new.ts')
+      setExitCode(await newCommand(file, options, terminal))
+    })
+}
+
+function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
+  const command = program
+    .command('walk')
+    .description('narrate a scenario step by step, with a lane for each machine')
+    .showHelpAfterError(formatUsageHint(terminal, 'walk', 'new-cluster'))
+    .allowExcessArguments(false)
+    .argument('[FILE]', 'omit to list the built-in scenarios')
+    .option('--no-pause', 'print everything at once, even in a terminal')
+    .option('--cast <FILE>', 'write an asciicast recording in virtual time (- for stdout)')
+    .option('--all', 'show the cluster bootstrap even if the scenario collapses it')
+    .option('--explain', 'compare the documented behavior with what etcd actually does')
+  addStyleOptions(command)
+    .addOption(seedOption())
+    .addOption(bugOption())
+    .action(async (file: string | undefined, options) => {
+      const { walkCommand } = await import('./walk/command.ts')
+      setExitCode(await walkCommand(file, options, terminal))
+    })
+}
+
+function addStyleOptions(command: Command): Command {
+  return command
+    .option('--width <COLUMNS>', 'output width', parseWidth)
+    .option('--ascii', 'use only ASCII characters')
+    .addOption(
+      new Option('--color <WHEN>', 'when to use colors')
+        .choices(['auto', 'always', 'never'])
+        .default('auto'),
+    )
+}
+
+function defineJournal({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('journal')
+    .description("print a machine's journal, like journalctl")
+    .showHelpAfterError(formatUsageHint(terminal, 'journal', 'new-cluster --machine m1 -u etcd'))
+    .argument('<FILE>')
+    .argument('[FIELD=VALUE...]', 'filter by field, e.g. _EXE=/usr/bin/coreos-cloudinit')
+    .option('--machine <NAME>', 'machine to show; required if there are several')
+    .option('-u, --unit <UNIT>', 'filter by systemd unit (repeatable)', collectValues)
+    .option('-t, --identifier <NAME>', 'filter by syslog identifier (repeatable)', collectValues)
+    .option('--since <TIME>', 'start time: 7s, or "2014-08-10 00:00:07"', parseJournalTime)
+    .option('--until <TIME>', 'end time, inclusive', parseJournalTime)
+    .addOption(seedOption())
+    .addOption(bugOption())
+    .action(async (file: string, fields: string[], options) => {
+      const { journalCommand } = await import('./commands/journal.ts')
+      setExitCode(await journalCommand(file, fields, options, terminal))
+    })
+}
+
+function defineState({ program, terminal, setExitCode }: CommandContext): void {
+  addPointInTimeCommand(program, 'state')
+    .description("show each member's leader, log, member list and keys at a given time")
+    .showHelpAfterError(formatUsageHint(terminal, 'state', 'leader-partition --at 35s'))
+    .action(async (file: string, options) => {
+      const { stateCommand } = await import('./commands/state.ts')
+      setExitCode(await stateCommand(file, options, terminal))
+    })
+}
+
+function defineReach({ program, terminal, setExitCode }: CommandContext): void {
+  addPointInTimeCommand(program, 'reach')
+    .description('show which machines can reach each advertised address, and why others cannot')
+    .showHelpAfterError(formatUsageHint(terminal, 'reach', 'leader-partition --at 40s'))
+    .option('--port <PORT>', 'probe this port instead of the peer and client ports', parsePort)
+    .action(async (file: string, options) => {
+      const { reachCommand } = await import('./commands/reach.ts')
+      setExitCode(await reachCommand(file, options, terminal))
+    })
+}
+
+/** Adds a command that inspects a run at one virtual time. */
+function addPointInTimeCommand(program: Command, name: string): Command {
+  const command = program
+    .command(name)
+    .allowExcessArguments(false)
+    .argument('<FILE>')
+    .option('--at <TIME>', 'virtual time to inspect (default: the end of the scenario)', parseTime)
+    .option('--json', 'print JSON')
+  return addStyleOptions(command).addOption(seedOption()).addOption(bugOption())
+}
+
+function defineTrace({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('trace')
+    .description('print the events of a run as NDJSON or as a diagram')
+    .showHelpAfterError(formatUsageHint(terminal, 'trace', 'new-cluster'))
+    .allowExcessArguments(false)
+    .argument('<FILE>')
+    .addOption(
+      new Option('--format <FORMAT>', 'output format')
+        .choices(['ndjson', 'mermaid', ...EXPORT_FORMATS])
+        .default('ndjson'),
+    )
+    .option('--from <TIME>', 'start at this virtual time, e.g. 7d', parseTime)
+    .option('--to <TIME>', 'end at this virtual time, inclusive', parseTime)
+    .option('--only <KIND>', "filter by event kind, e.g. 'raft.*' (repeatable)", collectValues)
+    .addOption(seedOption())
+    .addOption(bugOption())
+    .action(async (file: string, options) => {
+      const { traceCommand } = await import('./commands/trace.ts')
+      setExitCode(await traceCommand(file, options, terminal))
+    })
+}
+
+function defineSchema({ program, terminal }: CommandContext): void {
+  program
+    .command('schema')
+    .description('print the JSON Schema of scenario files, for editors')
+    .allowExcessArguments(false)
+    .action(async () => {
+      const { scenarioJsonSchema } = await import('../../harness/scenario/schema.ts')
+      terminal.out(`${JSON.stringify(scenarioJsonSchema(), null, 2)}\n`)
+    })
+}
+
+function defineValidate({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('validate')
+    .description('check user-data and scenario files for errors')
+    .showHelpAfterError(formatUsageHint(terminal, 'validate', 'user-data.yaml'))
+    .argument('<FILE...>', 'cloud-config (optionally gzipped), Butane or scenario files')
+    .addOption(
+      new Option('--provider <NAME>', 'cloud provider that supplies $private_ipv4').choices(
+        PROVIDER_NAMES,
+      ),
+    )
+    .option('--strict', 'treat warnings as errors')
+    .addOption(
+      new Option(
+        '--as-upstream',
+        "reproduce the output and exit code of coreos-cloudinit's validator or Butane",
+      ).conflicts(['strict', 'provider']),
+    )
+    .addHelpText('after', '\nPartitions, RAID and LUKS in Butane configs are not checked.')
+    .action(async (files: string[], options) => {
+      const { validateCommand } = await import('./commands/validate.ts')
+      setExitCode(await validateCommand(files, options, terminal))
+    })
+}
+
+function defineServe({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('serve')
+    .description('serve a simulated cluster to real clients on loopback addresses')
+    .showHelpAfterError(formatUsageHint(terminal, 'serve', 'new-cluster-v2-discovery'))
+    .allowExcessArguments(false)
+    .argument('[FILE]', 'scenario to serve (default: a healthy three-member etcd 3.4 cluster)')
+    .option(
+      '--speed <SPEED>',
+      'speed of virtual time: real, a factor such as 10, or manual',
+      parseSpeed,
+      parseSpeed('real'),
+    )
+    .option(
+      '--at <TIME>',
+      'virtual time to start at (default: once the machines are up)',
+      parseTime,
+    )
+    .option('--ip-prefix <A.B.C>', 'first three octets of the loopback addresses', '127.0.0')
+    .option('--control <PORT>', 'port of the /_sim API; 0 for any free port', parseListenPort, 7379)
+    .option('--json', 'print the endpoints as one line of JSON')
+    .option('--record <FILE>', 'save the session as a scenario on exit')
+    .addOption(seedOption())
+    .addOption(bugOption())
+    .action(async (file: string | undefined, options) => {
+      const { serveCommand } = await import('./commands/serve.ts')
+      setExitCode(await serveCommand(file, options, terminal))
+    })
+}
+
+function definePlayground({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('playground')
+    .description('open a scenario in the browser to pause, rewind and inject faults')
+    .showHelpAfterError(formatUsageHint(terminal, 'playground', 'new-cluster'))
+    .allowExcessArguments(false)
+    .argument('[FILE]')
+    .option('--port <PORT>', 'port on 127.0.0.1; 0 for any free port', parseListenPort, 7380)
+    .option('--no-open', 'print the URL without opening a browser')
+    .option('--save <FILE>', 'save the playground as a standalone HTML file')
+    .addOption(seedOption())
+    .action(async (file: string | undefined, options) => {
+      const { playgroundCommand } = await import('./commands/playground.ts')
+      setExitCode(await playgroundCommand(file, options, terminal))
+    })
+}
+
+function defineShrink({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('shrink')
+    .description('reduce a failing scenario to a minimal one that fails the same way')
+    .showHelpAfterError(formatUsageHint(terminal, 'shrink', 'fuzz:3.4 --seed 17'))
+    .allowExcessArguments(false)
+    .argument('<FILE>', 'a failing scenario, or a fuzz run such as fuzz:3.4 with --seed')
+    .option('--output <FILE>', 'where to write the shrunk scenario', 'shrunk.yaml')
+    .option('--max-time <TIME>', 'stop after this much real time (default: 30s)', parseTime)
+    .addOption(seedOption())
+    .addOption(bugOption())
+    .action(async (file: string, options) => {
+      const { shrinkCommand } = await import('./commands/shrink.ts')
+      setExitCode(await shrinkCommand(file, options, terminal))
+    })
+}
+
+function defineMergeReports({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('merge-reports')
+    .description('merge the files written by --resume into one report')
+    .showHelpAfterError(formatUsageHint(terminal, 'merge-reports', 'out'))
+    .argument('<DIR|FILE...>')
+    .action(async (paths: string[]) => {
+      const { mergeReportsCommand } = await import('./commands/merge-reports.ts')
+      setExitCode(mergeReportsCommand(paths, terminal))
+    })
+}
+
+function defineCheckHistory({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('check-history')
+    .description('check register histories (EDN, JSON or Jepsen logs) for linearizability')
+    .showHelpAfterError(formatUsageHint(terminal, 'check-history', 'history.edn'))
+    .argument('<HISTORY...>')
+    .action(async (files: string[]) => {
+      const { checkHistoryCommand } = await import('./commands/check-history.ts')
+      setExitCode(checkHistoryCommand(files, terminal))
+    })
+}
+
+function defineBugs({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('bugs')
+    .description('list the injected bugs, or measure how quickly fuzzing finds them')
+    .showHelpAfterError(formatUsageHint(terminal, 'bugs', '--score --max-time 10m'))
+    .argument('[NAME...]', 'injected bugs (default: all)')
+    .option('--score', 'fuzz each bug and report how many runs it takes to find')
+    .option('--max-runs <N>', 'maximum fuzz runs per bug (default: 1000)', parsePositiveInteger)
+    .option('--max-time <TIME>', 'stop after this much real time, e.g. 10m', parseTime)
+    .option('--jobs <N>', 'number of worker processes (default: one per CPU core)', parseJobs)
+    .addOption(new Option('--worker').hideHelp())
+    .action(async (names: string[], options) => {
+      const { bugsCommand } = await import('./commands/bugs.ts')
+      setExitCode(await bugsCommand(names, options, terminal))
+    })
+}

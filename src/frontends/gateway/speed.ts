@@ -1,0 +1,89 @@
+import type { SimTime } from '../../base/time.ts'
+import type { Session } from './session.ts'
+
+/** The speed of virtual time relative to real time. */
+export type Speed =
+  /** `factor` virtual seconds pass per real second. */
+  | { readonly kind: 'scaled'; readonly factor: number }
+  /** Time advances only to serve an external request, or through `POST /_sim/advance`. */
+  | { readonly kind: 'manual' }
+
+/** Formats a speed as a value of `--speed`. */
+export function formatSpeed(speed: Speed): string {
+  if (speed.kind === 'manual') return 'manual'
+  return speed.factor === 1 ? 'real' : String(speed.factor)
+}
+
+/** Events to process before yielding to the event loop. */
+const MAX_EVENTS_PER_TICK = 5_000
+/** Maximum sleep between ticks, since faults and ports can change without a request. */
+const MAX_SLEEP_MS = 200
+/** If the simulation falls further behind real time than this, it stops trying to catch up. */
+const MAX_LAG_US = 2_000_000
+
+/** Advances a session's virtual time in step with real time. Does nothing at manual speed. */
+export class Ticker {
+  private readonly session: Session
+  private readonly factor: number
+  /** Called after each tick. */
+  private readonly onTick: () => void
+  private timer: NodeJS.Timeout | undefined
+  private isTickScheduled = false
+  private isStopped = false
+  /** The virtual time that corresponds to `performance.now() === 0`. */
+  private offsetUs = 0
+
+  constructor(session: Session, speed: Speed, onTick: () => void) {
+    this.session = session
+    this.factor = speed.kind === 'scaled' ? speed.factor : 0
+    this.onTick = onTick
+    this.anchor()
+  }
+
+  /**
+   * The virtual time that corresponds to the current real time. At manual speed, the simulation's
+   * current time.
+   */
+  get presentUs(): SimTime {
+    const { now } = this.session.run
+    if (this.factor === 0) return now
+    return Math.max(now, Math.floor(performance.now() * 1000 * this.factor + this.offsetUs))
+  }
+
+  /** Aligns the current virtual time with the current real time, at startup or after a reset. */
+  anchor(): void {
+    this.offsetUs = this.session.run.now - performance.now() * 1000 * this.factor
+    this.kick()
+  }
+
+  /** Schedules a tick for when pending socket input has been read. */
+  kick(): void {
+    if (this.factor === 0 || this.isStopped || this.isTickScheduled) return
+    this.isTickScheduled = true
+    clearTimeout(this.timer)
+    setImmediate(this.tick)
+  }
+
+  /** Stops the ticker permanently. */
+  stop(): void {
+    this.isStopped = true
+    clearTimeout(this.timer)
+  }
+
+  private readonly tick = (): void => {
+    this.isTickScheduled = false
+    if (this.isStopped) return
+    const { run } = this.session
+    const end = this.session.runGuarded(() => {
+      return run.runUntil(this.presentUs, { maxEvents: MAX_EVENTS_PER_TICK })
+    })
+    this.onTick()
+    if (end.kind === 'max-events') {
+      if (this.presentUs - run.now > MAX_LAG_US) this.anchor()
+      else this.kick()
+      return
+    }
+    const sleepMs = (run.nextEventAt - this.presentUs) / 1000 / this.factor
+    this.timer = setTimeout(this.tick, Math.min(Math.max(sleepMs, 0), MAX_SLEEP_MS))
+  }
+}

@@ -1,0 +1,53 @@
+import type { Issue } from '../../base/errors.ts'
+import { SimError } from '../../base/errors.ts'
+import { ETCD_FLAGS } from '../../etcd/server/options/flag-table.ts'
+import type { Datasource } from '../../machine/cloudinit/datasource.ts'
+import { isButane } from '../../machine/cloudinit/user-data.ts'
+import { lintButane } from '../../machine/lint/butane.ts'
+import { lintUserData } from '../../machine/lint/lint.ts'
+import { parseScenarioWithWarnings } from './parse.ts'
+
+export type DocumentKind = 'user-data' | 'butane' | 'scenario'
+
+export interface LintDocumentOptions {
+  /** Reads the files that a scenario refers to, as for `parseScenario`. */
+  readonly read?: (file: string) => string | undefined
+  /** The datasource whose addresses are substituted for variables in user-data. */
+  readonly datasource?: Datasource
+}
+
+/** Top-level keys that only occur in scenario files. */
+const SCENARIO_KEYS = /^(title|etcd-version|seed|machines|steps|expect|narration|duration):/m
+
+/** Detects the kind of a document from its keys. Falls back to user-data. */
+export function detectDocumentKind(raw: string): DocumentKind {
+  if (raw.startsWith('#cloud-config')) return 'user-data'
+  if (isButane(raw)) return 'butane'
+  return SCENARIO_KEYS.test(raw) ? 'scenario' : 'user-data'
+}
+
+/**
+ * Returns all errors and warnings in a scenario, user-data or Butane file, in file order. The codes
+ * are those of `parseScenario`, `lintUserData` and `lintButane`.
+ *
+ * @param raw - The text, or gzip-compressed bytes with one character per byte.
+ */
+export function lintDocument(
+  file: string,
+  raw: string,
+  options: LintDocumentOptions = {},
+): readonly Issue[] {
+  const { read, datasource } = options
+  const kind = detectDocumentKind(raw)
+  if (kind === 'butane') return lintButane(file, raw, { datasource, flags: [...ETCD_FLAGS.keys()] })
+  if (kind === 'user-data') {
+    return lintUserData(file, raw, datasource === undefined ? {} : { datasource })
+  }
+  try {
+    const { warnings } = parseScenarioWithWarnings(raw, { file, read: read ?? (() => undefined) })
+    return warnings
+  } catch (error) {
+    if (!(error instanceof SimError)) throw error
+    return error.issues
+  }
+}

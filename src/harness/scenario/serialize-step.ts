@@ -1,0 +1,60 @@
+import { formatDuration } from '../../base/text/duration.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import type { ScenarioStep } from './scenario.ts'
+import type { ScenarioInput } from './schema.ts'
+import type { SerializeContext } from './steps/define-step.ts'
+import { isFault, isRequestAction, serializeAction } from './steps/registry.ts'
+
+/** One item of `steps`, as written in a scenario file. */
+export type StepInput = NonNullable<ScenarioInput['steps']>[number]
+
+/** Converts a step back to one or more items of `steps`. The inverse of `resolveSteps`. */
+export function serializeStep(
+  context: SerializeContext,
+  { at, actions }: ScenarioStep,
+): readonly StepInput[] {
+  const time = formatDuration(at)
+  const items = actions.map((action) => {
+    const isPlainHeal = action.kind === 'heal' && action.id === undefined
+    return {
+      do: isPlainHeal ? 'heal' : serializeAction(action, context),
+      ...serializeNameAndDuration(action),
+    } as const
+  })
+  return (mergeByMachine(actions, items) ?? items).map((item) => ({ at: time, ...item }))
+}
+
+type UntimedStep = Omit<StepInput, 'at'>
+
+/** Returns the `as` and `duration` keys of an action. */
+function serializeNameAndDuration(action: Action): Omit<UntimedStep, 'do'> {
+  if (isRequestAction(action)) return { as: action.id }
+  if (!isFault(action)) return {}
+  const { id, durationUs } = action
+  return {
+    ...(id === undefined ? {} : { as: id }),
+    ...(durationUs === undefined ? {} : { duration: formatDuration(durationUs) }),
+  }
+}
+
+/**
+ * Merges items that apply the same action to different machines into one. Returns undefined if they
+ * differ.
+ */
+function mergeByMachine(
+  actions: readonly Action[],
+  items: readonly UntimedStep[],
+): readonly UntimedStep[] | undefined {
+  const [first] = items
+  if (first === undefined) return [{ do: { boot: [] } }]
+  const machines = actions.flatMap((action) => ('machine' in action ? action.machine : []))
+  if (items.length === 1 || machines.length < items.length) return undefined
+  const [stepType = ''] = Object.keys(first.do)
+  // Only items whose value is just the machine name can be merged.
+  const expectedJson = (machine: string): string =>
+    JSON.stringify({ ...first, do: { [stepType]: machine } })
+  const canMerge = items.every(
+    (item, index) => JSON.stringify(item) === expectedJson(machines[index] ?? ''),
+  )
+  return canMerge ? [{ ...first, do: { [stepType]: machines } }] : undefined
+}

@@ -1,0 +1,237 @@
+import { Document, isMap, visit } from 'yaml'
+import { formatRfc3339 } from '../../base/date.ts'
+import { formatDuration, formatDurationRange } from '../../base/text/duration.ts'
+import type { Bytes } from '../../sim/network/http.ts'
+import {
+  type DatasourceConfig,
+  DEFAULT_NETWORK,
+  type DiscoveryConfig,
+  type MachineConfig,
+  type NetworkConfig,
+} from '../../world/runtime/config.ts'
+import { machineIdOf } from '../../world/runtime/machine-id.ts'
+import { applyAddressChanges, findAddressChanges } from './address-changes.ts'
+import { CompanionFiles, inlineOrStoreSteps } from './companion-files.ts'
+import type { Scenario } from './scenario.ts'
+import type { ScenarioInput } from './schema.ts'
+import { serializeExpectation } from './serialize-assertions.ts'
+import { serializeStep } from './serialize-step.ts'
+import { serializeFirewallRule } from './steps/firewall-rule.ts'
+
+/** The result of {@link serializeScenario}. */
+export interface SerializedScenario {
+  /** The text of the scenario file. */
+  readonly yaml: string
+  /** Files to save in the same directory as the scenario file, by name. */
+  readonly files: ReadonlyMap<string, Bytes>
+}
+
+/**
+ * Serializes a scenario to YAML. Parsing the result yields the same scenario, except for its name,
+ * the names of user-data files and the source locations of expectations.
+ *
+ * @example
+ * ```ts
+ * import { seconds, serializeScenario, Simulation } from 'etcdsim'
+ * import { loadScenario } from 'etcdsim/node'
+ *
+ * const simulation = Simulation.start(loadScenario('scenarios/new-cluster.yaml'))
+ * simulation.runUntil(seconds(15))
+ * simulation.apply({ kind: 'crash', machine: 'm1', disk: 'kept' })
+ * const { yaml, files } = serializeScenario(simulation.toScenario())
+ * ```
+ */
+export function serializeScenario(scenario: Scenario): SerializedScenario {
+  const companionFiles = new CompanionFiles()
+  const document = new Document(toScenarioInput(scenario, companionFiles), {
+    aliasDuplicateObjects: false,
+  })
+  visit(document, {
+    // Put each machine, step and expectation on one line, unless it contains a multi-line string.
+    Collection: (_, node, path) => {
+      const isEntry = path.length >= 4 || (path.length === 3 && isMap(node))
+      if (isEntry && !hasNewline(node.toJSON())) node.flow = true
+    },
+    Scalar: (_, node) => {
+      if (typeof node.value === 'string' && NEEDS_ESCAPE.test(node.value))
+        node.type = 'QUOTE_DOUBLE'
+    },
+  })
+  const yaml = document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: 1e9 })
+  return {
+    yaml: yaml.replace(new RegExp(NEEDS_ESCAPE, 'gu'), escapeCharacter),
+    files: companionFiles.files,
+  }
+}
+
+/** Control and other special characters, which must be escaped in a double-quoted string. */
+const NEEDS_ESCAPE = /(?![\t\n])[\p{Cc}\p{Cs}\u2028\u2029\ufeff\ufffd]/u
+
+const escapeCharacter = (character: string): string =>
+  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+
+const hasNewline = (value: unknown): boolean => JSON.stringify(value).includes('\\n')
+
+function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): ScenarioInput {
+  const { title, source, etcdVersion, seed, startUs, network, discovery, machines } = scenario
+  const { steps, bugs, expect, narration, endsAt } = scenario
+  const machinesByName = new Map(machines.map((machine) => [machine.name, machine]))
+  const addressChanges = findAddressChanges(steps)
+  return {
+    title,
+    ...(narration.description === '' ? {} : { description: narration.description }),
+    ...(source === null ? {} : { source }),
+    'etcd-version': etcdVersion,
+    seed,
+    ...(scenario.fixedSeed ? { 'fixed-seed': true } : {}),
+    ...(scenario.expectedFailure === null ? {} : { 'expected-failure': scenario.expectedFailure }),
+    start: formatRfc3339(startUs, 6),
+    ...unlessEmptyObject('network', toNetworkInput(network)),
+    ...(discovery === null ? {} : { discovery: toDiscoveryInput(discovery, etcdVersion) }),
+    machines: machines.map((machine) => toMachineInput(machine, companionFiles)),
+    ...inlineOrStoreSteps(
+      companionFiles,
+      steps.flatMap((step) => {
+        const current =
+          addressChanges.length === 0
+            ? machinesByName
+            : applyAddressChanges(machinesByName, addressChanges, step.at)
+        return serializeStep({ etcdVersion, machines: [...current.values()], companionFiles }, step)
+      }),
+    ),
+    ...unlessEmptyList('bugs', [...bugs]),
+    ...unlessEmptyList('expect', expect.map(serializeExpectation)),
+    ...unlessEmptyList(
+      'narration',
+      narration.steps.map(({ step, text, when, clauses = [], collapse = false }) => ({
+        step,
+        text,
+        when: { ...when },
+        ...unlessEmptyList(
+          'clauses',
+          clauses.map((clause) => ({ text: clause.text, when: { ...clause.when } })),
+        ),
+        ...(collapse ? { collapse } : {}),
+      })),
+    ),
+    ...(narration.takeaway === '' ? {} : { takeaway: narration.takeaway }),
+    duration: formatDuration(endsAt),
+  }
+}
+
+const unlessEmptyObject = <K extends string, V extends object>(
+  key: K,
+  value: V,
+): { [P in K]?: V } =>
+  Object.keys(value).length === 0 ? {} : ({ [key]: value } as { [P in K]?: V })
+
+const unlessEmptyList = <K extends string, V>(key: K, list: readonly V[]): { [P in K]?: V[] } =>
+  list.length === 0 ? {} : ({ [key]: list } as { [P in K]?: V[] })
+
+const NETWORK_RANGES = [
+  ['latency', 'latency'],
+  ['inter-region-latency', 'interRegionLatency'],
+  ['loopback', 'loopback'],
+  ['service-time', 'serviceTime'],
+  ['start-time', 'startTime'],
+  ['boot-time', 'bootTime'],
+  ['fsync-latency', 'fsyncLatency'],
+] as const
+
+function toNetworkInput(network: NetworkConfig): NonNullable<ScenarioInput['network']> {
+  const ranges = NETWORK_RANGES.flatMap(([inputKey, key]) => {
+    const range = formatDurationRange(network[key])
+    return range === formatDurationRange(DEFAULT_NETWORK[key]) ? [] : [[inputKey, range]]
+  })
+  const links = network.links.map(({ from, to, latency }) => {
+    return { from, to, latency: formatDurationRange(latency) }
+  })
+  return {
+    ...Object.fromEntries(ranges),
+    ...unlessEmptyList('links', links),
+    ...unlessEmptyList('firewall', network.firewall.map(serializeFirewallRule)),
+  }
+}
+
+function toDiscoveryInput(
+  discovery: DiscoveryConfig,
+  etcdVersion: Scenario['etcdVersion'],
+): NonNullable<ScenarioInput['discovery']> {
+  const { ip, names, tokens, service, size, members, extraIps, publicUrl } = discovery
+  const [token = '', ...extraTokens] = tokens
+  return {
+    url: `${discoveryBaseUrl(discovery)}/${token}`,
+    ...unlessEmptyList('names', [...names]),
+    ...unlessEmptyList('tokens', extraTokens),
+    ...(service === undefined ? {} : { service: service.kind }),
+    // etcd 0.4 scenarios do not accept `size`; the resolver supplies it where the service needs
+    // one.
+    ...(size === undefined || etcdVersion === '0.4' ? {} : { size }),
+    ...(members === undefined ? {} : { members }),
+    ...(extraIps === undefined ? {} : { 'extra-ips': [...extraIps] }),
+    ...(publicUrl === undefined ? {} : { 'public-url': publicUrl }),
+    ip,
+  }
+}
+
+/**
+ * Returns the discovery URL without its token. It uses the IP address, because hostnames are
+ * serialized under `names`.
+ */
+function discoveryBaseUrl({ ip, service, publicUrl }: DiscoveryConfig): string {
+  if (service?.kind === 'registry')
+    return `http://${ip}:${service.port}/v2/keys${service.directory}`
+  return publicUrl?.startsWith(`http://${ip}:`) === true ? publicUrl : `http://${ip}`
+}
+
+function toMachineInput(
+  machine: MachineConfig,
+  companionFiles: CompanionFiles,
+): ScenarioInput['machines'][number] {
+  const { name, machineId, privateIpv4, publicIpv4, names, region } = machine
+  const { provider, bootAt, bare } = machine
+  const sources = (machine.datasources ?? []).map((source) =>
+    toDatasourceInput(source, companionFiles),
+  )
+  return {
+    name,
+    ...(privateIpv4 === '' ? {} : { 'private-ipv4': privateIpv4 }),
+    ...(publicIpv4 === null ? {} : { 'public-ipv4': publicIpv4 }),
+    ...(names === undefined ? {} : { names: [...names] }),
+    ...(region === undefined ? {} : { region }),
+    ...(provider === undefined ? {} : { provider }),
+    ...(machineId === machineIdOf(name) ? {} : { 'machine-id': machineId }),
+    ...(bootAt === null ? {} : { 'boot-at': formatDuration(bootAt) }),
+    ...(bare ? { bare } : {}),
+    ...toUserDataInput(machine.userData, companionFiles),
+    ...unlessEmptyList('datasources', sources),
+  }
+}
+
+type DatasourceInput = NonNullable<ScenarioInput['machines'][number]['datasources']>[number]
+
+function toDatasourceInput(
+  source: DatasourceConfig,
+  companionFiles: CompanionFiles,
+): DatasourceInput {
+  const { provider, userData, path, url, availableAt, status, metadataStatus } = source
+  const { recoversAt } = source
+  return {
+    provider: provider as DatasourceInput['provider'],
+    ...toUserDataInput(userData, companionFiles),
+    ...(path === undefined ? {} : { path }),
+    ...(url === undefined ? {} : { url }),
+    ...(availableAt === undefined
+      ? {}
+      : { available: availableAt === null ? 'never' : formatDuration(availableAt) }),
+    ...(status === undefined ? {} : { status }),
+    ...(metadataStatus === undefined ? {} : { 'metadata-status': metadataStatus }),
+    ...(recoversAt === undefined ? {} : { 'recovers-at': formatDuration(recoversAt) }),
+  }
+}
+
+const toUserDataInput = (
+  text: string | null,
+  companionFiles: CompanionFiles,
+): { 'user-data'?: string } =>
+  text === null ? {} : { 'user-data': companionFiles.addUserData(text) }

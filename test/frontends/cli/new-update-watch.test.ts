@@ -1,0 +1,127 @@
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from './run-cli.ts'
+
+const folder = mkdtempSync(join(dirname(writeTempFile('lonely.yaml', IDLE_MACHINE)), 'writing-'))
+
+describe('new', () => {
+  test('writes a runnable scenario with its user-data', async () => {
+    const file = join(folder, 'mine', 'first.yaml')
+    const { code, out } = await etcdsim('new', file)
+
+    expect({ code, out }).toEqual({
+      code: 0,
+      out: `${file}\n${join(dirname(file), 'user-data/new-cluster.butane.yaml')}\n`,
+    })
+    expect((await etcdsim('run', file)).out).toContain('1 passed, 0 failed')
+  })
+
+  test('--static writes a runnable scenario without user-data', async () => {
+    const file = join(folder, 'plain.yaml')
+    const { code, out } = await etcdsim('new', file, '--static')
+
+    expect({ code, out }).toEqual({ code: 0, out: `${file}\n` })
+    expect((await etcdsim('run', file)).out).toContain('1 passed, 0 failed')
+  })
+
+  test('--from copies a file with its user-data and does not duplicate the schema comment', async () => {
+    const mine = join(folder, 'own', 'mine.yaml')
+    const copy = join(folder, 'other', 'again.yaml')
+    await etcdsim('new', mine, '--minimal')
+    const { code, out } = await etcdsim('new', copy, '--from', mine)
+
+    const userData = join(dirname(copy), 'user-data/new-cluster.butane.yaml')
+    expect({ code, out }).toEqual({ code: 0, out: `${copy}\n${userData}\n` })
+    expect(readFileSync(copy, 'utf8').match(/yaml-language-server/g)?.length ?? 0).toBeLessThan(2)
+    expect((await etcdsim('run', copy)).out).toContain('1 passed, 0 failed')
+  })
+
+  test('rejects an existing file and an unknown --from scenario', async () => {
+    const existing = await etcdsim('new', writeTempFile('there.yaml', IDLE_MACHINE))
+    const unknown = await etcdsim('new', join(folder, 'b.yaml'), '--from', 'new-clutser')
+
+    expect([existing.code, unknown.code]).toEqual([2, 2])
+    expect(unknown.err).toContain('Did you mean "new-cluster"?')
+  })
+})
+
+describe('run --update', () => {
+  const yaml = `title: One member
+etcd-version: "3.4"
+seed: 1
+machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]
+steps:
+  - at: 1s
+    do:
+      start:
+        machine: m1
+        args: [--name=m1, "--initial-cluster=m1=http://10.10.10.1:2380", --enable-v2,
+          "--initial-advertise-peer-urls=http://10.10.10.1:2380",
+          "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://10.10.10.1:2379"]
+  - { at: 5s, do: { put: { key: /a, value: new, from: m1 } }, as: write }
+expect:
+  - { at: 9s, response: write, status: 200 } # The first time.
+  - at: 9s
+    on: m1
+    store:
+      /a: old # It was.
+      /b: gone
+  - at: 9s
+    members:
+      - m1
+duration: 10s
+`
+
+  test('replaces failed expectations with the actual values and preserves the rest', async () => {
+    const file = writeTempFile('update.yaml', yaml)
+    const { code, err } = await etcdsim('run', file, '--update')
+
+    expect({ code, err: err.replace(/^.*\//, '') }).toEqual({
+      code: 0,
+      err: 'update.yaml: 3 values updated\n',
+    })
+    expect(readFileSync(file, 'utf8')).toBe(
+      yaml
+        .replace('status: 200', 'status: 201')
+        .replace('/a: old', '/a: new')
+        .replace('/b: gone', '/b: null'),
+    )
+  })
+
+  test('is rejected in CI', async () => {
+    const file = writeTempFile('in-ci.yaml', yaml)
+    const { code, err } = await runCli(['run', file, '--update'], { env: { CI: 'true' } })
+
+    expect({ code, hasErrorCode: err.includes('[CLI_UPDATE_IN_CI]') }).toEqual({
+      code: 2,
+      hasErrorCode: true,
+    })
+    expect(readFileSync(file, 'utf8')).toBe(yaml)
+  })
+})
+
+test('run --watch runs again when a file changes', async () => {
+  const file = writeTempFile('watched.yaml', IDLE_MACHINE)
+  let out = ''
+  let end = (): void => undefined
+  const interrupted = new Promise<void>((resolve) => {
+    end = resolve
+  })
+  await runCli(['run', file, '--watch'], {
+    interrupted: () => interrupted,
+    out: (text) => {
+      out += text
+    },
+    err: () => {
+      if (out.includes('5s'))
+        writeFileSync(file, IDLE_MACHINE.replace('duration: 5s', 'duration: 7.5s'))
+      if (out.includes('7.5s')) end()
+    },
+  })
+
+  expect(out.match(/^ok .* seed 1 {2}[\d.]+s/gm)?.map((line) => line.split(' ').at(-1))).toEqual([
+    '5s',
+    '7.5s',
+  ])
+})

@@ -1,0 +1,71 @@
+import { expect, test } from 'vitest'
+import { SimError } from '../../../src/base/errors.ts'
+import {
+  type CheckId,
+  listFailures,
+  reproduceFailure,
+  runToEnd,
+} from '../../../src/harness/explore/failure.ts'
+import {
+  listOptionalFlags,
+  replaceFlag,
+  scenarioSize,
+} from '../../../src/harness/explore/scenario-size.ts'
+import { shrink } from '../../../src/harness/explore/shrink.ts'
+import { withoutMachine } from '../../../src/harness/explore/shrink-steps.ts'
+import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
+import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
+import { loadScenario } from '../../../src/load-scenario.ts'
+
+/**
+ * Returns whether a scenario fails a check only because of its injected bug. False if it is
+ * invalid.
+ */
+function demonstratesBug(scenario: Scenario, check: CheckId): boolean {
+  try {
+    const failure = reproduceFailure(scenario, check)
+    if (failure === undefined) return false
+    const endsAt = Math.max(scenario.endsAt, failure.at + 1000)
+    return listFailures(runToEnd({ ...scenario, bugs: [], endsAt }, [])).length === 0
+  } catch (error) {
+    if (error instanceof SimError) return false
+    throw error
+  }
+}
+
+/** Returns every variant of a scenario with one step, machine or flag removed. */
+function smallerByOne(scenario: Scenario): readonly Scenario[] {
+  const { steps, machines } = scenario
+  return [
+    ...steps.map((_, index) => ({ ...scenario, steps: steps.toSpliced(index, 1) })),
+    ...listOptionalFlags(scenario).map((flag) => replaceFlag(scenario, flag, null)),
+    ...machines.flatMap(({ name }) =>
+      machines.flatMap(({ name: substitute }) =>
+        substitute === name ? [] : [withoutMachine(scenario, name, substitute)],
+      ),
+    ),
+  ]
+}
+
+test.each([
+  ['half-is-a-majority', '3'],
+  ['watch-gap', '6'],
+  ['lease-not-refreshed-on-promote', '9'],
+])('shrinks a fuzz run that detects %s to a minimal scenario of size 8 or less', (bug, seed) => {
+  const fuzzScenario = generateFuzzScenario({ etcdVersion: '3.4', allowQuorumLoss: false }, seed)
+
+  const { scenario, failure, size, isMinimal } = shrink(fuzzScenario, { bugs: [bug] })
+
+  expect({ isMinimal, isSmall: size <= 8 }).toEqual({ isMinimal: true, isSmall: true })
+  expect(demonstratesBug(scenario, failure.check)).toBe(true)
+  expect(
+    smallerByOne(scenario).filter((smaller) => demonstratesBug(smaller, failure.check)),
+  ).toEqual([])
+})
+
+test('scenarioSize counts extra machines, steps after bootstrap and optional flags', () => {
+  const scenario = loadScenario('scenarios/bugs/half-is-a-majority.yaml')
+
+  // Two extra machines, one partition, and --enable-v2.
+  expect(scenarioSize(scenario)).toBe(4)
+})

@@ -1,0 +1,39 @@
+import { decodeUtf8Lossless } from '../../../src/base/text/utf8.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { parseScenario, type Scenario } from '../../../src/index.ts'
+
+/** Removes file names and source locations, which a round trip does not preserve. */
+export function withoutSourceInfo(scenario: Scenario) {
+  const withoutFile = <T extends { readonly userDataFile: string | null }>(source: T) => ({
+    ...source,
+    userDataFile: null,
+  })
+  return {
+    ...scenario,
+    name: '',
+    file: null,
+    machines: scenario.machines.map((machine) => ({
+      ...withoutFile(machine),
+      ...(machine.datasources && { datasources: machine.datasources.map(withoutFile) }),
+    })),
+    expect: scenario.expect.map(({ timing, assertions }) => ({
+      moment: timing,
+      claims: assertions,
+    })),
+  }
+}
+
+/** Serializes a scenario and parses the result. */
+export function roundTrip(scenario: Scenario): Scenario {
+  const { yaml, files } = serializeScenario(scenario)
+  return parseScenario(yaml, {
+    file: 'again.yaml',
+    read: (name) => {
+      const bytes = files.get(name)
+      return bytes === undefined || bytes.startsWith('\x1f\x8b')
+        ? bytes
+        : decodeUtf8Lossless(Buffer.from(bytes, 'latin1'))
+    },
+    readBytes: (name) => files.get(name),
+  })
+}
