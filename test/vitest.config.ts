@@ -1,21 +1,52 @@
+// `npm test` runs the default mode. `npm run test:long` runs `--mode long`: the same tests with
+// full property run counts (support/long-suite.ts), plus LONG_ONLY.
+
+import { randomInt } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { defineConfig } from 'vitest/config'
 
-const root = fileURLToPath(new URL('..', import.meta.url))
+/** These need real etcd or Chromium, and have configurations of their own. */
+const OTHER_SUITES = ['test/interop/**', 'test/page/**']
 
-export default defineConfig({
-  test: {
-    root,
-    include: ['test/**/*.test.ts'],
-    // They need real etcds and a browser: `npm run test:interop`, `npm run test:page`.
-    exclude: ['test/interop/**', 'test/page/**'],
-    globalSetup: ['test/support/temporary-folder.ts'],
-    setupFiles: ['test/support/setup.ts'],
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
-    // Modules are loaded once per worker, not once per file: nothing in them changes.
-    isolate: false,
-    maxWorkers: '100%',
-    experimental: { fsModuleCache: true },
-  },
+const LONG_ONLY = ['test/property/**', 'test/**/*.long.test.ts']
+
+/** Fixed by default, so that a property that fails in CI fails on every machine. */
+const DEFAULT_PROPERTY_SEED = '20140810'
+
+/** Reads `ETCDSIM_PROPERTY_SEED`: an integer, or `random`. */
+function choosePropertySeed(): string {
+  const requested = process.env.ETCDSIM_PROPERTY_SEED ?? DEFAULT_PROPERTY_SEED
+  if (requested === 'random') return String(randomInt(2 ** 31))
+  if (/^-?\d+$/.test(requested)) return requested
+  throw new Error(`ETCDSIM_PROPERTY_SEED must be an integer or "random", not "${requested}".`)
+}
+
+export default defineConfig(({ mode }) => {
+  const isLong = mode === 'long'
+  const seed = choosePropertySeed()
+  if (isLong || seed !== DEFAULT_PROPERTY_SEED) {
+    console.error(`Property tests use ETCDSIM_PROPERTY_SEED=${seed}`)
+  }
+  return {
+    test: {
+      root: fileURLToPath(new URL('..', import.meta.url)),
+      include: ['test/**/*.test.ts'],
+      exclude: isLong ? OTHER_SUITES : [...OTHER_SUITES, ...LONG_ONLY],
+      env: { ETCDSIM_SUITE: isLong ? 'long' : 'default', ETCDSIM_PROPERTY_SEED: seed },
+      globalSetup: ['test/support/temporary-folder.ts'],
+      setupFiles: ['test/support/setup.ts'],
+      testTimeout: 600_000,
+      hookTimeout: 600_000,
+      // Load the sources once per worker instead of once per file. They hold no state between runs.
+      isolate: false,
+      maxWorkers: '100%',
+      experimental: { fsModuleCache: true },
+      coverage: {
+        include: ['src/**/*.ts'],
+        // The playground is tested in Chromium, where no coverage is collected.
+        exclude: ['src/frontends/web/**'],
+        reporter: ['text-summary', 'html', 'lcovonly'],
+      },
+    },
+  }
 })
