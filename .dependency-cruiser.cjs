@@ -77,6 +77,8 @@ module.exports = {
       { path: '^src/(world/trace|analysis/(diagnosis|render))/' },
       {
         path: '^src/(sim/(network|host)|etcd|machine|world/(runtime|bugs))/',
+        // The wording of user-data warnings, which the trace records as a code and data.
+        pathNot: '^src/machine/lint/messages\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
     ),
