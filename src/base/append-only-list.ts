@@ -22,6 +22,7 @@ interface ExtrapolatedSegment<T> {
   readonly last: readonly T[]
 }
 
+/** Consecutive items, either stored or computed on demand. */
 type Segment<T> = StoredSegment<T> | ExtrapolatedSegment<T>
 
 /** The contents of a list. Items of the oldest segment that precede `first` have been dropped. */
@@ -97,6 +98,7 @@ export class AppendOnlyList<T> {
     this.base = first
   }
 
+  /** The number of items, not counting dropped ones. */
   get length(): number {
     return this.next - this.first
   }
@@ -115,6 +117,7 @@ export class AppendOnlyList<T> {
     return items
   }
 
+  /** Appends an item. */
   push(item: T): void {
     if (this.items.length > this.next - this.base) this.unshare(this.next)
     this.items.push(item)
@@ -155,6 +158,7 @@ export class AppendOnlyList<T> {
     this.older = older
   }
 
+  /** Returns a copy that shares the existing items with this list. */
   clone(): AppendOnlyList<T> {
     return Object.assign(new AppendOnlyList<T>(this.first), this)
   }

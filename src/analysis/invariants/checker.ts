@@ -88,6 +88,7 @@ export class Checker implements WorldSink {
     }))
   }
 
+  /** Returns an independent copy, for a forked simulation. */
   fork(): Checker {
     this.flush()
     const copy = new Checker(this.checks.map((check) => check.fork()))

@@ -100,6 +100,7 @@ export interface RunningCheck {
   readonly kinds: readonly string[]
   /** See `Invariant.onEvent`. */
   onEvent(record: CheckerEvent, isTransient: boolean): Violation | undefined
+  /** Returns an independent copy of the check in its current state. */
   fork(): RunningCheck
 }
 

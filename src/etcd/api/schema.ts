@@ -272,8 +272,10 @@ export const MESSAGES = {
  */
 export const MAX_MESSAGE_DEPTH = 500
 
+/** The name of a protobuf message of the v3 API, such as `PutRequest`. */
 export type MessageName = keyof typeof MESSAGES
 
+/** The name of a protobuf enum of the v3 API. */
 export type EnumName = keyof typeof ENUMS
 
 /** The TypeScript representation of each scalar type. */

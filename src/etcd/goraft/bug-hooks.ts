@@ -21,6 +21,7 @@ export interface AppendPosition {
   readonly ownTerm: number
 }
 
+/** The leader's view of replication, from which it computes the commit index. */
 export interface CommitState {
   /** The leader's last index and each peer's `prevLogIndex`, in any order. */
   readonly matchIndexes: readonly number[]
@@ -46,6 +47,7 @@ export interface GoRaftRules {
   mayCampaign(lastIndex: number): boolean
   /** Whether a vote request is considered. If not, the reply carries `REMOVED_TERM`. */
   acceptsCandidate(isMember: boolean): boolean
+  /** Whether a node votes for a candidate, given its earlier vote and both logs. */
   mayGrantVote(ballot: Ballot): boolean
   /** `voteCount` includes the candidate's own vote. */
   winsElection(voteCount: number, quorum: number): boolean

@@ -29,6 +29,7 @@ export interface RangeRequest extends KeyRange {
   readonly maxCreateRevision: number
 }
 
+/** A request to write one key. */
 export interface PutRequest {
   readonly key: string
   readonly value: string

@@ -47,12 +47,15 @@ export interface RaftHooks {
   readonly respondsToStaleTerms: boolean
   /** Returns the quorum size for a number of voters. */
   majority(voters: number): number
+  /** Whether a node grants a vote or pre-vote. */
   grantsVote(request: VoteRequest): boolean
   /** Whether a vote request is ignored because the current leader was heard from recently. */
   isLeased(lease: LeaderLease): boolean
+  /** Whether a node may start an election. */
   mayCampaign(hasUnappliedConfChange: boolean): boolean
   /** Whether a leader may commit an entry that a quorum has acknowledged. */
   mayCommit(entryTerm: number, currentTerm: number): boolean
+  /** Decides whether a leader accepts a proposed configuration change. */
   validateConfChange(proposal: ConfProposal): ConfVerdict
   /** Whether a leader may now propose to leave a joint configuration that has `autoLeave`. */
   mayLeaveJoint(applied: number, pendingIndex: number): boolean
@@ -64,6 +67,7 @@ export interface RaftHooks {
   applicableUpTo(committed: number, stable: number, isAsynchronous: boolean): number
   /** The consistency check of an append. `ownTerm` is negative if the follower lacks the entry. */
   appendFits(ownTerm: number, claimedTerm: number): boolean
+  /** Whether a leader may send a snapshot to a follower. */
   maySendSnapshot(isRecentlyActive: boolean): boolean
   /** Whether a follower considers a snapshot. `isListed`: its configuration has the follower. */
   acceptsSnapshot(snapshotIndex: number, committed: number, isListed: boolean): boolean

@@ -45,9 +45,13 @@ export type RequestFailure =
  * come at any point and is final.
  */
 export interface ResponseHandler {
+  /** Receives the status and headers. */
   head(status: number, headers: HeaderList): void
+  /** Receives the next chunk of the body. */
   data(bytes: Buffer): void
+  /** Called when the body is complete. */
   end(): void
+  /** Called when the request fails. */
   fail(failure: RequestFailure): void
 }
 
@@ -70,6 +74,7 @@ export interface AppInstance {
    * the timer.
    */
   setTimer(after: SimTime, callback: () => void): () => void
+  /** Sends a request from this machine and passes the response to `handler`. */
   send(request: AppRequest, handler: ResponseHandler): RequestHandle
   /** Fails the test with an error that the application did not catch. */
   fail(value: unknown): void

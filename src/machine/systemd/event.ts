@@ -5,6 +5,7 @@ export type UnitEvent =
   | { readonly kind: 'unit.started'; readonly unit: string; readonly process: ProcessId }
   | UnitExited
 
+/** A unit's process exited or was killed by a signal. */
 export interface UnitExited {
   readonly kind: 'unit.exited'
   readonly unit: string

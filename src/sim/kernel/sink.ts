@@ -1,5 +1,6 @@
 /** A consumer of events. A sink cannot affect the run. */
 export interface Sink<E> {
+  /** Receives one event. */
   emit(event: E): void
   /** Receives a batch of repeated events. If absent, `emitAll` calls `emit` for each one. */
   repeat?(events: EventBatch<E>): void

@@ -95,12 +95,14 @@ export class Connection {
     })
   }
 
+  /** Registers a call, and starts to dial if the connection is idle. */
   addCall(call: ActiveCall): void {
     this.calls.add(call)
     if (this.current === 'idle') this.beginDial()
     this.keepAlive()
   }
 
+  /** Unregisters a call that has ended. */
   removeCall(call: ActiveCall): void {
     this.calls.delete(call)
   }
