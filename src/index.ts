@@ -11,37 +11,115 @@
  */
 
 export type { Diagnosis } from './analysis/diagnosis/diagnosis.ts'
-export type { Invariant, Violation } from './analysis/invariants/invariant.ts'
+export type {
+  CheckerEvent,
+  Invariant,
+  Violation,
+  ViolationData,
+} from './analysis/invariants/invariant.ts'
 export { INVARIANTS } from './analysis/invariants/registry.ts'
 export {
   checkV2Linearizability,
+  type LinearizabilityLimits,
   type LinearizabilityResult,
 } from './analysis/linearizability/v2-checker.ts'
-export { type ClientHistory, clientHistory } from './analysis/linearizability/v2-history.ts'
-export { checkV3Linearizability } from './analysis/linearizability/v3-checker.ts'
-export { type Issue, SimError } from './base/errors.ts'
-export { days, hours, minutes, ms, type SimTime, seconds } from './base/time.ts'
-export { checkDeterminism } from './harness/run/determinism-check.ts'
+export {
+  type ClientHistory,
+  type ClientOperation,
+  type ClientOutcome,
+  clientHistory,
+  type KnownChange,
+} from './analysis/linearizability/v2-history.ts'
+export {
+  checkV3Linearizability,
+  type V3LinearizabilityOptions,
+} from './analysis/linearizability/v3-checker.ts'
+export type { Divergence } from './analysis/render/divergence.ts'
+export {
+  type Issue,
+  type IssueData,
+  type Severity,
+  SimError,
+  type TextEdit,
+} from './base/errors.ts'
+export { days, hours, type Micros, minutes, ms, type SimTime, seconds } from './base/time.ts'
+export type { EtcdVersion } from './base/version.ts'
+export type { TokenEntry, TokenView } from './etcd/discovery/token-view.ts'
+export { checkDeterminism, type DeterminismResult } from './harness/run/determinism-check.ts'
+export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
 export type { VerifiedDiagnosis } from './harness/run/fixes/verified-diagnoses.ts'
-export { type Run, type RunOptions, runScenario, type Verdict } from './harness/run/run.ts'
+export type { MemberUrls } from './harness/run/member-names.ts'
+export {
+  type Run,
+  type RunCheck,
+  type RunOptions,
+  runScenario,
+  type Verdict,
+} from './harness/run/run.ts'
 export { Simulation } from './harness/run/simulation.ts'
-export type { SimulationOptions } from './harness/run/simulation-options.ts'
-export { renderMermaid } from './harness/run/view/mermaid.ts'
-export { serializeTrace } from './harness/run/view/trace.ts'
+export type { SimulationLimits, SimulationOptions } from './harness/run/simulation-options.ts'
+export { type MermaidWindow, renderMermaid } from './harness/run/view/mermaid.ts'
+export { serializeTrace, type TraceOptions } from './harness/run/view/trace.ts'
 export { renderWalkthrough } from './harness/run/view/walk.ts'
-export { scenario } from './harness/scenario/build.ts'
+export type { WalkthroughOptions } from './harness/run/view/walk-style.ts'
+export { type BuildOptions, scenario } from './harness/scenario/build.ts'
 export { type ParseOptions, parseScenario } from './harness/scenario/parse.ts'
-export type { Scenario } from './harness/scenario/scenario.ts'
+export type {
+  Expectation,
+  FuzzOptions,
+  Scenario,
+  ScenarioStep,
+  SourceLocation,
+} from './harness/scenario/scenario.ts'
 export type { ScenarioInput } from './harness/scenario/schema.ts'
-export { serializeScenario } from './harness/scenario/serialize.ts'
-export type { MemberView } from './sim/host/member-view.ts'
+export { type SerializedScenario, serializeScenario } from './harness/scenario/serialize.ts'
+export type { Disk, WriteId } from './sim/host/disk.ts'
+export type { DomainEvent } from './sim/host/event.ts'
+export type {
+  KeyRevision,
+  KeyStats,
+  ListedMember,
+  MemberRole,
+  MemberView,
+} from './sim/host/member-view.ts'
+export type { ProcessId, Signal, StartOptions, TimerName } from './sim/host/process.ts'
 export type { Program, ProgramInput } from './sim/host/program.ts'
-export type { System } from './sim/host/system.ts'
+export type { ListenResult, System, TimestampFormatter } from './sim/host/system.ts'
 export type { StopReason } from './sim/kernel/run-loop.ts'
+export type { NetworkInput } from './sim/network/environment.ts'
+export type { FirewallAction, FirewallRule } from './sim/network/firewall.ts'
+export type {
+  Body,
+  Bytes,
+  ConnectionFailure,
+  Endpoint,
+  ExchangeId,
+  ExtensionMethod,
+  Headers,
+  HttpRequest,
+  Method,
+  ResponseHead,
+  Timeouts,
+} from './sim/network/http.ts'
+export type { Reachability } from './sim/network/reachability.ts'
+export type { HostMode } from './sim/network/state.ts'
 export { BUGS } from './world/bugs/registry.ts'
 export type { Action } from './world/runtime/action.ts'
-export type { InjectedBug } from './world/runtime/bug-hooks.ts'
+export type { InjectedBug, WorldHooks } from './world/runtime/bug-hooks.ts'
+export type {
+  DiscoveryConfig,
+  DiscoveryService,
+  MachineConfig,
+  MicrosRange,
+  NetworkConfig,
+  ScheduledStep,
+} from './world/runtime/config.ts'
+export type { ProcessExit } from './world/runtime/machines.ts'
+export type { AnyProgram } from './world/runtime/processes.ts'
+export type { UnresolvedRole } from './world/runtime/role-aliases.ts'
 export type { TraceEvent, TraceRecord } from './world/runtime/trace-record.ts'
-export type { MachineView } from './world/runtime/view.ts'
-export type { EventPattern } from './world/trace/pattern.ts'
+export type { MachineView, OpenPort, RunningMember } from './world/runtime/view.ts'
+export type { EventKind, RunListener, TraceRecordOf } from './world/trace/emitter.ts'
+export type { IdlePeriod, Packet, PacketLevel, PacketLog } from './world/trace/packets.ts'
+export type { EventPattern, PatternValue } from './world/trace/pattern.ts'
 export type { Trace } from './world/trace/trace-store.ts'

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { seconds } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { scenario } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -27,9 +28,6 @@ const ETCD_VERSIONS = {
     boots: 0,
   },
 } as const
-
-/** The etcd version that the machines run. */
-export type EtcdVersion = keyof typeof ETCD_VERSIONS
 
 const MAX_CLUSTER_SIZE = 9
 

@@ -12,12 +12,17 @@
  * @module etcdsim/testing
  */
 
+export type { MethodName, RequestOf, ResponseOf } from '../../etcd/api/methods.ts'
+export type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
+export type { HeaderList } from './app-context.ts'
 export { type Coverage, coverage } from './coverage.ts'
 export type { Fault } from './fault-injector.ts'
+export type { SimulatedEtcd3 } from './grpc/etcd3.ts'
 export type { EtcdctlResult, EtcdctlStep, HttpResult, RequestStep } from './request.ts'
 export { simulate, type WorldOptions } from './simulate.ts'
 export {
   type Compare,
+  type KeyRangeOptions,
   type Operation,
   RpcError,
   type Transaction,

@@ -32,6 +32,7 @@ export class RpcError extends Error {
   /** The gRPC status code, such as 14 (UNAVAILABLE) or 4 (DEADLINE_EXCEEDED). */
   readonly code: number
 
+  /** @internal */
   constructor({ code, text }: RpcStatus) {
     super(text)
     this.name = 'RpcError'
@@ -126,6 +127,7 @@ export class V3Client {
   private readonly host: string
   private readonly options: V3Options
 
+  /** @internal */
   constructor(instance: AppInstance, host: string, options: V3Options) {
     this.instance = instance
     this.host = host

@@ -112,6 +112,7 @@ export class World {
   private readonly checkInvariants: () => void
   private readonly requestIds = new Set<string>()
 
+  /** @internal */
   constructor({ run, faults, scheduler, checkInvariants }: WorldParts) {
     this.checkInvariants = checkInvariants
     this.simulation = run

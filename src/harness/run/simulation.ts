@@ -173,7 +173,11 @@ export class Simulation implements RunView {
     return this.parts.packets
   }
 
-  /** The invariant checker. */
+  /**
+   * The invariant checker.
+   *
+   * @internal
+   */
   get checks(): Checker {
     return this.parts.checker
   }

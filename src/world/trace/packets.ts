@@ -58,6 +58,7 @@ export class PacketLog implements WorldSink {
   private skipped: readonly IdlePeriod[] = []
   private readonly level: PacketLevel
 
+  /** @internal */
   constructor(level: PacketLevel = 'last') {
     this.level = level
   }
@@ -81,10 +82,13 @@ export class PacketLog implements WorldSink {
     return this.skipped.filter(({ to }) => to > first)
   }
 
+  /** @internal */
   emit(_event: TraceRecord<DomainEvent>): void {}
 
+  /** @internal */
   emitTransient(_event: TraceRecord<DomainEvent>): void {}
 
+  /** @internal */
   packet(
     at: SimTime,
     from: number,
@@ -97,7 +101,11 @@ export class PacketLog implements WorldSink {
     this.record(at, from, to, kind, exchange, fate, size)
   }
 
-  /** Records a fast-forwarded period, merging it with an adjacent previous one. */
+  /**
+   * Records a fast-forwarded period, merging it with an adjacent previous one.
+   *
+   * @internal
+   */
   skip(from: SimTime, to: SimTime): void {
     const last = this.skipped.at(-1)
     const isAdjacent = last?.to === from
@@ -108,6 +116,8 @@ export class PacketLog implements WorldSink {
   /**
    * Appends a packet. Values outside the ranges documented on `Packet` are truncated to their low
    * bits.
+   *
+   * @internal
    */
   record(
     at: SimTime,
@@ -145,7 +155,11 @@ export class PacketLog implements WorldSink {
     }
   }
 
-  /** Returns an independent copy. Sealed blocks are shared, so at most one block is copied. */
+  /**
+   * Returns an independent copy. Sealed blocks are shared, so at most one block is copied.
+   *
+   * @internal
+   */
   fork(): PacketLog {
     const copy = new PacketLog(this.level)
     copy.sealed = [...this.sealed]
