@@ -45,7 +45,7 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
   reorder: {
     shows: 'note',
     format: ({ from, to, perMillion, byUs }) =>
-      `${from} to ${to}: ${perMillion} packets per million are delayed by up to ${formatElapsed(byUs)}`,
+      `${from} to ${to}: ${perMillion / 10_000}% of packets are delayed by up to ${formatElapsed(byUs)}`,
   },
   partition: {
     shows: 'note',
@@ -171,7 +171,7 @@ interface ClockChange {
 }
 
 function formatRate({ from, to, kind, perMillion }: Of<'packet-loss' | 'duplicate'>): string {
-  return `${from} to ${to}: ${kind}, ${perMillion} packets per million`
+  return `${from} to ${to}: ${kind}, ${perMillion / 10_000}% of packets`
 }
 
 /**

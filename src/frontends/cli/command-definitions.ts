@@ -54,7 +54,7 @@ function defineRun({ program, terminal, setExitCode }: CommandContext): void {
   const command = program
     .command('run')
     .description('run scenarios and check their expectations')
-    .showHelpAfterError(formatUsageHint(terminal, 'run', 'scenarios'))
+    .showHelpAfterError(formatUsageHint(terminal, 'run', 'new-cluster'))
     .argument('[FILE|DIR...]', 'scenario files, directories or built-in scenario names')
     .option('--builtin', 'run all built-in scenarios')
     .option('--failed <FILE>', 'rerun the failures in a report written by --reporter json=FILE')
@@ -148,7 +148,10 @@ function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
     .option('--no-pause', 'print everything at once, even in a terminal')
     .option('--cast <FILE>', 'write an asciicast recording in virtual time (- for stdout)')
     .option('--all', 'show the cluster bootstrap even if the scenario collapses it')
-    .option('--explain', 'compare the documented behavior with what etcd actually does')
+    .option(
+      '--explain',
+      'add a diagnosis with a verified fix, and notes on documented versus actual behaviour',
+    )
   addStyleOptions(command)
     .addOption(seedOption())
     .addOption(bugOption())
@@ -287,11 +290,10 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
     .showHelpAfterError(formatUsageHint(terminal, 'serve', 'new-cluster-v2-discovery'))
     .allowExcessArguments(false)
     .argument('[FILE]', 'scenario to serve (default: a healthy three-member etcd 3.4 cluster)')
-    .option(
-      '--speed <SPEED>',
-      'speed of virtual time: real, a factor such as 10, or manual',
-      parseSpeed,
-      parseSpeed('real'),
+    .addOption(
+      new Option('--speed <SPEED>', 'speed of virtual time: real, a factor such as 10, or manual')
+        .argParser(parseSpeed)
+        .default(parseSpeed('real'), 'real'),
     )
     .option(
       '--at <TIME>',

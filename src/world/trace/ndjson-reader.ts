@@ -1,4 +1,4 @@
-import { type Issue, SimError } from '../../base/errors.ts'
+import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import { NEVER } from '../../base/time.ts'
 import type { TraceEvent, TraceRecord } from '../runtime/trace-record.ts'
@@ -64,6 +64,22 @@ function parseRow(state: ReaderState, row: string, line: number): Fields | undef
   return undefined
 }
 
+/**
+ * Rejects a trace of another schema as a whole, since all its events may be invalid.
+ *
+ * @throws {SimError} TRACE_OTHER_SCHEMA.
+ */
+export function validateTraceSchema(schema: number, file: string): void {
+  if (schema === TRACE_SCHEMA) return
+  throwIssue({
+    code: 'TRACE_OTHER_SCHEMA',
+    file,
+    line: 1,
+    message: `The file has schema version ${schema}; this etcdsim reads version ${TRACE_SCHEMA}.`,
+    hint: 'Regenerate the trace with this version of etcdsim, or use the version that wrote it.',
+  })
+}
+
 function readHeader(state: ReaderState, fields: Fields): TraceHeader | undefined {
   const { kind, schema, version, seed, scenario } = Object.fromEntries(fields)
   const isNamed = typeof version === 'string' && typeof seed === 'string' && isJson(scenario)
@@ -75,13 +91,7 @@ function readHeader(state: ReaderState, fields: Fields): TraceHeader | undefined
     })
     return undefined
   }
-  if (schema !== TRACE_SCHEMA) {
-    report(state, 1, {
-      code: 'TRACE_OTHER_SCHEMA',
-      message: `The file has schema version ${schema}; this etcdsim reads version ${TRACE_SCHEMA}.`,
-      hint: `Regenerate the trace with this version of etcdsim, or read it with etcdsim ${version}.`,
-    })
-  }
+  validateTraceSchema(schema, state.file)
   return { kind, schema, version, seed, scenario }
 }
 

@@ -104,7 +104,7 @@ describe('reporters', () => {
       {
         "code": 2,
         "err": "error: option '--reporter <NAME[=FILE]>' argument 'xml' is invalid. Expected one of pretty, tap, junit, github, json, ndjson, optionally with a file: junit=out/junit.xml. [CLI_BAD_COMMAND]
-      Example: \`etcdsim run scenarios\`. See \`etcdsim run --help\` for all options.
+      Example: \`etcdsim run new-cluster\`. See \`etcdsim run --help\` for all options.
       ",
       }
     `)
@@ -457,4 +457,52 @@ test('rejects a baseline directory without traces before any run, with or withou
   expect(first).toMatchObject({ code: 2, out: '' })
   expect(first.err).toContain('[CLI_NO_TRACES]')
   expect(several).toEqual(first)
+})
+
+describe('--resume', () => {
+  const runWithResume = (file: string, seeds: string) =>
+    etcdsim('run', good, '--seeds', seeds, '--resume', file)
+
+  test('runs only the seeds that the file does not have yet', async () => {
+    const file = writeTempFile('part.ndjson', '')
+    await runWithResume(file, '1..2')
+
+    const { code } = await runWithResume(file, '1..3')
+
+    const lines = readFileSync(file, 'utf8').trimEnd().split('\n')
+    expect(code).toBe(0)
+    expect(lines.map((line) => JSON.parse(line).seed)).toEqual(['1', '2', '3'])
+  })
+
+  test('writes files that merge-reports combines', async () => {
+    const [first, second] = [writeTempFile('1.ndjson', ''), writeTempFile('2.ndjson', '')]
+    await runWithResume(first, '1..2')
+    await runWithResume(second, '2..4')
+
+    expect(await etcdsim('merge-reports', first, second)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('4 passed, 0 failed'),
+    })
+  })
+})
+
+describe('a trace of another schema', () => {
+  const header = { kind: 'etcdsim-trace', schema: 1, version: '0.1.0', seed: '1', scenario: {} }
+  const text = `${JSON.stringify(header)}\n{"kind":"intervention.applied"}\n`
+
+  test('is rejected with a single error', async () => {
+    const { code, err } = await etcdsim('walk', writeTempFile('good-1.ndjson', text))
+
+    expect([code, err.match(/\[TRACE_\w+\]/g)]).toEqual([2, ['[TRACE_OTHER_SCHEMA]']])
+  })
+
+  test('is rejected as a baseline', async () => {
+    const folder = mkdtempSync(join(dirname(good), 'baseline-'))
+    writeFileSync(join(folder, 'good-1.ndjson'), text)
+
+    expect(await etcdsim('run', good, '--baseline', folder)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('[TRACE_OTHER_SCHEMA]'),
+    })
+  })
 })

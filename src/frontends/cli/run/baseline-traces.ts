@@ -4,7 +4,8 @@ import { gunzipSync } from 'node:zlib'
 import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Run } from '../../../harness/run/run.ts'
-import { serializeRecord } from '../../../world/trace/ndjson.ts'
+import { serializeRecord, type TraceHeader } from '../../../world/trace/ndjson.ts'
+import { validateTraceSchema } from '../../../world/trace/ndjson-reader.ts'
 import type { BaselineComparison } from '../reporters/run-report.ts'
 import { traceName } from './trace-folder.ts'
 
@@ -13,11 +14,18 @@ export class BaselineTraces {
   private readonly folder: string
   private readonly names: ReadonlySet<string>
 
-  /** @throws {SimError} CLI_NO_TRACES if the directory contains no traces. */
+  /** @throws {SimError} CLI_NO_TRACES if the directory contains no traces, or TRACE_OTHER_SCHEMA. */
   constructor(folder: string) {
     this.folder = folder
     this.names = new Set(listTraces(folder))
-    if (this.names.size > 0) return
+    const [first] = this.names
+    if (first !== undefined) {
+      // One run writes the whole directory, so one file shows the schema.
+      const path = join(folder, first)
+      const { schema } = parseHeader(readLines(path))
+      if (schema !== undefined) validateTraceSchema(schema, path)
+      return
+    }
     throwIssue({
       code: 'CLI_NO_TRACES',
       message: `No traces found in "${folder}".`,
@@ -30,10 +38,8 @@ export class BaselineTraces {
     const name = `${traceName(run)}.ndjson`
     const found = [name, `${name}.gz`].find((candidate) => this.names.has(candidate))
     if (found === undefined) return { kind: 'missing', version: '' }
-    const bytes = readFileSync(join(this.folder, found))
-    const text = (found.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString('utf8')
-    const lines = text.trimEnd().split('\n')
-    const version = parseVersion(lines[0] ?? '')
+    const lines = readLines(join(this.folder, found))
+    const { version = 'unknown' } = parseHeader(lines)
     const baseline = lines.slice(1, -1)
     let index = 0
     for (const record of run.trace) {
@@ -61,9 +67,18 @@ function listTraces(folder: string): readonly string[] {
   }
 }
 
-function parseVersion(header: string): string {
-  const { version } = JSON.parse(header) as { readonly version?: string }
-  return version ?? 'unknown'
+function readLines(path: string): readonly string[] {
+  const bytes = readFileSync(path)
+  return (path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString('utf8').trimEnd().split('\n')
+}
+
+/** Returns no fields for a file that does not start with a JSON object. */
+function parseHeader([header = '']: readonly string[]): Partial<TraceHeader> {
+  try {
+    return JSON.parse(header) ?? {}
+  } catch {
+    return {}
+  }
 }
 
 function formatDifference(

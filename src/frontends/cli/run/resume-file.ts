@@ -58,9 +58,9 @@ const keyOf = ({ reproCommand }: RunReport): string =>
 export function parseResumeFile(text: string): readonly RunReport[] {
   return text.split('\n').flatMap((line): readonly RunReport[] => {
     try {
-      const report = JSON.parse(line)
-      return typeof report?.command === 'string' && typeof report.verdict === 'string'
-        ? [report]
+      const report: Partial<RunReport> | null = JSON.parse(line)
+      return typeof report?.reproCommand === 'string' && typeof report.verdict === 'string'
+        ? [report as RunReport]
         : []
     } catch {
       return []
