@@ -1,7 +1,7 @@
 import { accessSync, constants, readFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { PACKAGE_FOLDER } from '../../src/package.ts'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
@@ -9,7 +9,9 @@ const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
 export const PAGE = pathToFileURL(resolve(PACKAGE_FOLDER, 'dist/playground.html')).href
 
 /** Launches the system's Chromium with background networking disabled. */
-export function startBrowser(): Promise<Browser> {
+export async function startBrowser(): Promise<Browser> {
+  // Imported on demand: the benchmarks bundle this file, and Playwright's heap slows their other cases.
+  const { chromium } = await import('playwright-core')
   const isRoot = process.getuid?.() === 0
   return chromium.launch({
     executablePath: findBrowser(),
