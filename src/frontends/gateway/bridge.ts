@@ -7,6 +7,7 @@ import {
   submitRequest,
 } from './external-request.ts'
 import type { ExposedPort } from './ports.ts'
+import { resetSocket } from './reset-socket.ts'
 
 /**
  * Bytes of a request body beyond this limit are read and discarded. Go's server reads 10 MiB plus
@@ -42,7 +43,7 @@ export async function forwardHttpRequest(
     isWatch,
     request: { method: method as 'GET', path, headers: toHeaderList(request), body },
     onEvent: (event) => writeResponseEvent(event, response),
-    reset: () => response.socket?.resetAndDestroy(),
+    reset: () => resetSocket(response.socket),
   })
   response.on('close', () => cancelRequest(context, external))
 }
@@ -86,7 +87,7 @@ function writeResponseEvent(
       response.end()
       return 'all'
     default:
-      response.socket?.resetAndDestroy()
+      resetSocket(response.socket)
       return 'all'
   }
 }

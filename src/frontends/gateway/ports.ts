@@ -17,6 +17,7 @@ import {
   withHostCheck,
 } from './malformed.ts'
 import { createProtocolMux, type StreamListener } from './protocol-mux.ts'
+import { resetSocket } from './reset-socket.ts'
 
 /** A simulated port that is exposed as a real one at the same address. */
 export interface ExposedPort {
@@ -183,7 +184,7 @@ export class PortListeners {
 
   private close(key: string): void {
     this.servers.get(key)?.close()
-    for (const socket of this.sockets.get(key) ?? []) socket.resetAndDestroy()
+    for (const socket of this.sockets.get(key) ?? []) resetSocket(socket)
     this.endpoints.delete(key)
     this.servers.delete(key)
     this.sockets.delete(key)
