@@ -23,7 +23,7 @@ const GROUPS = {
   world: ['runtime', 'bugs', 'trace'],
   analysis: ['invariants', 'linearizability', 'diagnosis', 'render'],
   harness: ['scenario', 'fuzz', 'run', 'explore'],
-  frontends: ['testing', 'gateway', 'web', 'cli'],
+  frontends: ['wire', 'testing', 'gateway', 'web', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
 const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'
@@ -86,7 +86,7 @@ module.exports = {
       'engine-runs-in-a-browser',
       {
         path: '^src/',
-        pathNot: '^src/(frontends/(testing|gateway|cli)/|(package|load-scenario)\\.ts$)',
+        pathNot: '^src/(frontends/(wire|testing|gateway|cli)/|(package|load-scenario)\\.ts$)',
       },
       { dependencyTypes: ['core'] },
     ),

@@ -3,7 +3,7 @@ import { connect as dial } from 'node:net'
 import seedrandom from 'seedrandom'
 import { METHODS, type MethodName } from '../../src/etcd/api/methods.ts'
 import { fromWire, type JsonMessage, toWire } from '../../src/etcd/api/protobuf.ts'
-import { encodeGrpcFrame, GrpcFrameDecoder } from '../../src/frontends/gateway/grpc/framing.ts'
+import { encodeGrpcFrame, GrpcFrameDecoder } from '../../src/frontends/wire/grpc/framing.ts'
 
 export interface HostileOptions {
   /** The client URL of each member. */

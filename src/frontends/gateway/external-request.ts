@@ -1,5 +1,4 @@
-import type { Action } from '../../world/runtime/action.ts'
-import type { TraceEvent } from '../../world/runtime/trace-record.ts'
+import type { Received, Upstream, UpstreamRequest } from '../wire/upstream.ts'
 import type { ExposedPort } from './ports.ts'
 import type { Session } from './session.ts'
 
@@ -8,8 +7,7 @@ export interface ExternalRequest {
   readonly id: string
   /** True for a watch or stream, which is not expected to complete. */
   readonly isWatch: boolean
-  /** How much of the response has arrived. `all` is also set after a failure or disconnect. */
-  received: 'none' | 'head' | 'all'
+  received: Received
   /** Resets the client's connection, for example because the simulation was reset. */
   readonly abort: () => void
 }
@@ -28,25 +26,25 @@ export interface BridgeContext {
   readonly onComplete: (request: ExternalRequest) => void
 }
 
-type RawRequestAction = Extract<Action, { readonly kind: 'raw-request' }>
-
-/** An external request to submit, with the callbacks for its response. */
-export interface SubmitOptions {
-  readonly isWatch: boolean
-  readonly request: Pick<RawRequestAction, 'method' | 'path' | 'headers' | 'body' | 'isOpen'>
-  /**
-   * Handles a `client.*` event of the request, and returns how much of the response has arrived.
-   */
-  readonly onEvent: (event: TraceEvent) => ExternalRequest['received']
-  /** Resets the client's connection. */
-  readonly reset: () => void
+/** Returns the upstream of an exposed port. */
+export function createUpstream(context: BridgeContext, endpoint: ExposedPort): Upstream {
+  return {
+    submit(request) {
+      context.catchUp('new')
+      const external = submitRequest(context, endpoint, request)
+      return {
+        send: (body) => sendChunk(context, external, body),
+        cancel: () => cancelRequest(context, external),
+      }
+    },
+  }
 }
 
 /** Sends an external request into the simulation, from the host `operator`. */
-export function submitRequest(
+function submitRequest(
   { session, onScheduled, onComplete }: BridgeContext,
   { address, port }: ExposedPort,
-  { isWatch, request, onEvent, reset }: SubmitOptions,
+  { isWatch, request, onEvent, reset }: UpstreamRequest,
 ): ExternalRequest {
   const id = session.nextId()
   const abort = (): void => {
@@ -71,11 +69,15 @@ export function submitRequest(
   return external
 }
 
+function sendChunk(context: BridgeContext, external: ExternalRequest, body: string | null): void {
+  if (external.received === 'all') return
+  context.catchUp('more')
+  context.session.apply({ kind: 'send', id: external.id, body })
+  context.onScheduled(external)
+}
+
 /** Handles a client disconnect. Does nothing if the response is already complete. */
-export function cancelRequest(
-  { session, onScheduled }: BridgeContext,
-  external: ExternalRequest,
-): void {
+function cancelRequest({ session, onScheduled }: BridgeContext, external: ExternalRequest): void {
   if (external.received === 'all') return
   external.received = 'all'
   session.unsubscribe(external.id)

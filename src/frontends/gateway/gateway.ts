@@ -3,19 +3,16 @@
 //
 // serve.ts is the entry point. It moves the scenario to loopback addresses, opens a `Gateway` and
 // starts the control API (control.ts). The gateway keeps one real listener for each simulated port
-// (ports.ts) and turns HTTP requests (bridge.ts) and gRPC calls (grpc/) into actions on a
+// (ports.ts) and turns the requests that ../wire/ decodes into actions (external-request.ts) on a
 // `Session`, which owns the simulation. Since all input is actions, a session can be saved as a
 // scenario and replayed (recording.ts). Virtual time follows real time at some speed, or advances
 // only on demand (speed.ts).
-//
-// The wire behaviour follows Go's net/http, cmux and grpc-go as used in etcd's embed/serve.go.
 
 import { setImmediate as nextOneOffAt } from 'node:timers/promises'
 import type { SimTime } from '../../base/time.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { forwardHttpRequest } from './bridge.ts'
-import type { BridgeContext, ExternalRequest } from './external-request.ts'
-import { handleGrpcCall } from './grpc/call.ts'
+import { createWireServer } from '../wire/server.ts'
+import { type BridgeContext, createUpstream, type ExternalRequest } from './external-request.ts'
 import { type ExposedPort, PortListeners } from './ports.ts'
 import { Session } from './session.ts'
 import { type Speed, Ticker } from './speed.ts'
@@ -80,18 +77,15 @@ export class Gateway {
       onComplete: (request) => void this.open.delete(request),
     }
     this.listeners = new PortListeners({
-      createHttpHandler: (endpoint) => (request, response) => {
-        forwardHttpRequest(context, endpoint, request, response).catch((thrown: Error) => {
-          response.destroy()
-          onError(thrown)
-        })
-      },
-      createGrpcHandler: (endpoint) => {
+      createServer: (endpoint) => {
         const { host, port } = endpoint
         const servesGrpc =
           scenario.etcdVersion === '3.4' && host !== 'discovery' && port !== PEER_PORT
-        if (!servesGrpc) return undefined
-        return (stream, headers) => handleGrpcCall(context, endpoint, stream, headers)
+        return createWireServer({
+          upstream: createUpstream(context, endpoint),
+          servesGrpc,
+          onError,
+        })
       },
       isDefaultEndpoint: ({ host, port }) =>
         usesDefaultEndpoint &&

@@ -1,23 +1,7 @@
-import {
-  createServer,
-  type Server as HttpServer,
-  type RequestListener,
-  type ServerResponse,
-} from 'node:http'
 import type { AddressInfo, Server, Socket } from 'node:net'
 import { throwIssue } from '../../base/errors.ts'
 import type { OpenPort } from '../../world/runtime/view.ts'
-import {
-  type HttpParseError,
-  handleDetachedRequest,
-  looksLikeHttp1,
-  parseLenientRequest,
-  rejectMalformedRequest,
-  sendExpectationFailed,
-  withHostCheck,
-} from './malformed.ts'
-import { createProtocolMux, type StreamListener } from './protocol-mux.ts'
-import { resetSocket } from './reset-socket.ts'
+import { resetSocket } from '../wire/reset-socket.ts'
 
 /** A simulated port that is exposed as a real one at the same address. */
 export interface ExposedPort {
@@ -27,17 +11,9 @@ export interface ExposedPort {
   readonly port: number
 }
 
-/** Creates the HTTP request handler for a port. */
-export type HttpHandlerFactory = (endpoint: ExposedPort) => RequestListener
-
 export interface PortListenersOptions {
-  readonly createHttpHandler: HttpHandlerFactory
-  /**
-   * Creates the gRPC handler for a port that multiplexes HTTP/1.1 and gRPC. Such a port closes
-   * connections with any other protocol without a response. Returns undefined for a port that
-   * serves only HTTP/1.1.
-   */
-  readonly createGrpcHandler: (endpoint: ExposedPort) => StreamListener | undefined
+  /** Creates the server for a port, not yet listening. */
+  readonly createServer: (endpoint: ExposedPort) => Server
   /** Selects the port that is also exposed at `DEFAULT_ENDPOINT`. */
   readonly isDefaultEndpoint?: (endpoint: ExposedPort) => boolean
   /** Called when a port cannot be opened. Not called again for failed retries. */
@@ -49,12 +25,6 @@ const DEFAULT_ENDPOINT = '127.0.0.1:2379'
 
 /** Delay before retrying a port that could not be opened. */
 const RETRY_MS = 1000
-
-/**
- * Maximum size of the request line and headers.
- * Source: Go 1.19, net/http, DefaultMaxHeaderBytes.
- */
-const MAX_HEADER_BYTES = 1_048_576
 
 /**
  * Keeps one real listener open for each simulated one. Clients therefore get "connection refused"
@@ -125,9 +95,7 @@ export class PortListeners {
   }
 
   private open(key: string, endpoint: ExposedPort): void {
-    const onStream = this.options.createGrpcHandler(endpoint)
-    const http = this.createHttpServer(endpoint, onStream !== undefined)
-    const server = onStream === undefined ? http : createProtocolMux(http, onStream)
+    const server = this.options.createServer(endpoint)
     const sockets = new Set<Socket>()
     server.on('connection', (socket: Socket) => {
       // A response is written in many small chunks, which Nagle's algorithm would delay.
@@ -145,34 +113,6 @@ export class PortListeners {
       (error: Error) => this.handleListenError(key, server, error),
     )
     this.opening.push(opened)
-  }
-
-  private createHttpServer(endpoint: ExposedPort, isMultiplexed: boolean): HttpServer {
-    const options = { maxHeaderSize: MAX_HEADER_BYTES, requireHostHeader: false }
-    // Go accepts bare LF line endings, and chunked encoding together with Content-Length.
-    const lenient = { ...options, insecureHTTPParser: true }
-    const server = createServer({ ...lenient, keepAliveTimeout: 0, requestTimeout: 0 })
-    server.headersTimeout = 0
-    // A client may half-close the connection after its request and still read the response.
-    Object.assign(server, { httpAllowHalfOpen: true })
-    const handler = serializePerConnection(withHostCheck(this.options.createHttpHandler(endpoint)))
-    server.on('request', handler)
-    server.on('checkContinue', (request, response) => {
-      response.writeContinue()
-      handler(request, response)
-    })
-    server.on('checkExpectation', (request) => sendExpectationFailed(request.socket))
-    server.on('connect', (request, socket) =>
-      handleDetachedRequest(handler, request, socket as Socket),
-    )
-    server.on('clientError', (error: HttpParseError, socket) => {
-      const request = parseLenientRequest(error, socket as Socket)
-      if (request === undefined && isMultiplexed && !looksLikeHttp1(error)) {
-        socket.destroy()
-      } else if (request === undefined) rejectMalformedRequest(error, socket)
-      else handleDetachedRequest(handler, request, socket as Socket)
-    })
-    return server
   }
 
   private handleListenError(key: string, server: Server, error: Error): void {
@@ -232,21 +172,5 @@ function throwListenError(address: string, port: number, error: NodeJS.ErrnoExce
         message: `Cannot listen on ${hostPort}: ${error.message}.`,
         hint: 'Choose other addresses, for example with `--ip-prefix 127.0.7`.',
       })
-  }
-}
-
-/**
- * Wraps a handler so that the requests on one connection are handled in order. With pipelining, a
- * read that follows a write must see that write.
- * Source: Go 1.19, net/http/server.go, conn.serve.
- */
-function serializePerConnection(handler: RequestListener): RequestListener {
-  const last = new WeakMap<Socket, ServerResponse>()
-  return (request, response) => {
-    const previous = last.get(request.socket)
-    last.set(request.socket, response)
-    const isFree = previous === undefined || previous.writableFinished || previous.destroyed
-    if (isFree) handler(request, response)
-    else previous.once('close', () => handler(request, response))
   }
 }

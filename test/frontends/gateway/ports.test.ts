@@ -11,8 +11,7 @@ test('retries a port that is in use and reports the error once', async () => {
   const port = (other.address() as { readonly port: number }).port
   const errors: string[] = []
   const listeners = new PortListeners({
-    createHttpHandler: () => (_, response) => void response.end(),
-    createGrpcHandler: () => undefined,
+    createServer: () => createServer(),
     onError: ({ message }) => void errors.push(message),
   })
   const wanted = [{ host: 'm1', addresses: [address], port, mode: 'up' }] as const

@@ -4,11 +4,8 @@ import { afterEach, expect, test } from 'vitest'
 import { METHODS, type MethodName } from '../../../../src/etcd/api/methods.ts'
 import { fromWire, type JsonMessage, toWire } from '../../../../src/etcd/api/protobuf.ts'
 import { createDefaultScenario } from '../../../../src/frontends/gateway/default-scenario.ts'
-import {
-  encodeGrpcFrame,
-  GrpcFrameDecoder,
-} from '../../../../src/frontends/gateway/grpc/framing.ts'
 import { type RunningServer, serveScenario } from '../../../../src/frontends/gateway/serve.ts'
+import { encodeGrpcFrame, GrpcFrameDecoder } from '../../../../src/frontends/wire/grpc/framing.ts'
 import { allocateIpPrefix } from '../ip-prefix.ts'
 
 let serving: RunningServer | undefined

@@ -9,7 +9,7 @@ import { GrpcConnection } from './grpc/connection.ts'
 import { enforceKeepalivePolicy } from './grpc/pings.ts'
 
 /** Handles one HTTP/2 stream. */
-export type StreamListener = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void
+type StreamListener = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void
 
 /**
  * The HTTP/2 client connection preface.

@@ -1,7 +1,7 @@
 // Serves gRPC to real clients on top of Node's HTTP/2 server.
 //
 // Simulated members exchange JSON lines, so each call is translated here: framing.ts splits the
-// stream into protobuf messages, which are converted to JSON and submitted as an external request,
+// stream into protobuf messages, which are converted to JSON and submitted to the upstream,
 // and responses go the opposite way. health.ts answers the gRPC health service. connection.ts and
 // pings.ts reproduce the connection-level behaviour of the upstream counterpart, grpc-go v1.33.3.
 
@@ -16,13 +16,7 @@ import {
   LineSplitter,
 } from '../../../etcd/client/v3-call.ts'
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
-import {
-  type BridgeContext,
-  cancelRequest,
-  type ExternalRequest,
-  submitRequest,
-} from '../external-request.ts'
-import type { ExposedPort } from '../ports.ts'
+import type { Exchange, Received, Upstream } from '../upstream.ts'
 import { encodeGrpcFrame, encodeGrpcMessage, GrpcFrameDecoder } from './framing.ts'
 import {
   type HealthMethod,
@@ -47,8 +41,7 @@ const OK: RpcStatus = { code: 0, text: '' }
  * handleStream.
  */
 export function handleGrpcCall(
-  context: BridgeContext,
-  endpoint: ExposedPort,
+  upstream: Upstream,
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
 ): void {
@@ -60,12 +53,11 @@ export function handleGrpcCall(
     stream.close(constants.NGHTTP2_PROTOCOL_ERROR)
     return
   }
-  new ServerCall({ context, endpoint, stream, headers, type }).start()
+  new ServerCall({ upstream, stream, headers, type }).start()
 }
 
 interface CallOptions {
-  readonly context: BridgeContext
-  readonly endpoint: ExposedPort
+  readonly upstream: Upstream
   readonly stream: ServerHttp2Stream
   readonly headers: IncomingHttpHeaders
   readonly type: string
@@ -79,7 +71,7 @@ class ServerCall {
   private readonly health: HealthMethod | RpcStatus | undefined
   private readonly isStream: boolean
   private readonly unframer: GrpcFrameDecoder
-  private external: ExternalRequest | undefined
+  private exchange: Exchange | undefined
   private readonly lines = new LineSplitter()
   /**
    * The response of a unary call. It is sent together with the end of the stream, which halves the
@@ -102,7 +94,7 @@ class ServerCall {
   }
 
   start(): void {
-    const { stream, context } = this.options
+    const { stream } = this.options
     if (!/^\/.*\//.test(this.path)) {
       this.end({ code: 8, text: `malformed method name: ${JSON.stringify(this.path)}` })
       return
@@ -113,7 +105,7 @@ class ServerCall {
     }
     stream.on('close', () => {
       this.isEnded = true
-      if (this.external !== undefined) cancelRequest(context, this.external)
+      this.exchange?.cancel()
     })
     // An unknown method is forwarded too, so that the simulated member produces the error.
     const isUnary = this.method !== undefined && !this.isStream
@@ -128,7 +120,7 @@ class ServerCall {
   }
 
   private get acceptsInput(): boolean {
-    return !this.isEnded && (this.isStream || this.external === undefined)
+    return !this.isEnded && (this.isStream || this.exchange === undefined)
   }
 
   private readMessages(): void {
@@ -150,7 +142,7 @@ class ServerCall {
       this.abort(unmarshalError(this.isStream))
       return
     }
-    if (this.isStream) this.forwardChunk(line)
+    if (this.isStream) this.exchange?.send(line)
     else this.submit(line)
   }
 
@@ -162,9 +154,8 @@ class ServerCall {
   }
 
   private submit(body: string): void {
-    const { context, endpoint, stream } = this.options
-    context.catchUp('new')
-    this.external = submitRequest(context, endpoint, {
+    const { upstream, stream } = this.options
+    this.exchange = upstream.submit({
       isWatch: this.isStream,
       request: {
         method: 'POST',
@@ -186,24 +177,15 @@ class ServerCall {
     })
   }
 
-  private forwardChunk(body: string | null): void {
-    const { context } = this.options
-    const { external } = this
-    if (external === undefined || external.received === 'all') return
-    context.catchUp('more')
-    context.session.apply({ kind: 'send', id: external.id, body })
-    context.onScheduled(external)
-  }
-
   private halfClose(): void {
     if (this.isEnded) return
-    if (this.isStream && this.external !== undefined) this.forwardChunk(null)
-    else if (this.external === undefined && !this.headersSent) {
+    if (this.isStream && this.exchange !== undefined) this.exchange.send(null)
+    else if (this.exchange === undefined && !this.headersSent) {
       this.end({ code: 2, text: this.unframer.hasPartialMessage ? 'unexpected EOF' : 'EOF' })
     }
   }
 
-  private handleEvent(event: TraceEvent): ExternalRequest['received'] {
+  private handleEvent(event: TraceEvent): Received {
     switch (event.kind) {
       case 'client.head':
         return 'head'
@@ -249,7 +231,7 @@ class ServerCall {
   /** Ends the call with an error and cancels it in the simulation. */
   private abort(status: RpcStatus): void {
     this.end(status)
-    if (this.external !== undefined) cancelRequest(this.options.context, this.external)
+    this.exchange?.cancel()
   }
 
   private end({ code, text }: RpcStatus): void {

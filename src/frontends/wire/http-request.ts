@@ -1,13 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TraceEvent } from '../../world/runtime/trace-record.ts'
-import {
-  type BridgeContext,
-  cancelRequest,
-  type ExternalRequest,
-  submitRequest,
-} from './external-request.ts'
-import type { ExposedPort } from './ports.ts'
 import { resetSocket } from './reset-socket.ts'
+import type { Received, Upstream } from './upstream.ts'
 
 /**
  * Bytes of a request body beyond this limit are read and discarded. Go's server reads 10 MiB plus
@@ -22,16 +16,14 @@ const MAX_BUFFERED_BYTES = 16 * 1024 * 1024
 
 type HeaderList = readonly (readonly [name: string, value: string])[]
 
-/** Forwards one real HTTP/1.x request to the simulation and streams the response back. */
+/** Forwards one HTTP/1.x request to the simulation and streams the response back. */
 export async function forwardHttpRequest(
-  context: BridgeContext,
-  endpoint: ExposedPort,
+  upstream: Upstream,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   const body = await readBody(request)
   if (body === undefined || response.destroyed) return
-  context.catchUp('new')
   const { method = 'GET', url = '/' } = request
   // A client that treats the server as a proxy sends an absolute URL.
   const path = url.replace(/^https?:\/\/[^/?]*/i, '') || '/'
@@ -39,13 +31,13 @@ export async function forwardHttpRequest(
   // Treat a half-close during a watch as a disconnect: TCP offers no other way to detect that the
   // client has gone.
   if (isWatch) request.socket.once('end', () => request.socket.destroy())
-  const external = submitRequest(context, endpoint, {
+  const exchange = upstream.submit({
     isWatch,
     request: { method: method as 'GET', path, headers: toHeaderList(request), body },
     onEvent: (event) => writeResponseEvent(event, response),
     reset: () => resetSocket(response.socket),
   })
-  response.on('close', () => cancelRequest(context, external))
+  response.on('close', () => exchange.cancel())
 }
 
 /** Returns the body as a latin1 string, or undefined if the client disconnected before its end. */
@@ -71,10 +63,7 @@ function toHeaderList({ rawHeaders }: IncomingMessage): HeaderList {
   return headers
 }
 
-function writeResponseEvent(
-  event: TraceEvent,
-  response: ServerResponse,
-): ExternalRequest['received'] {
+function writeResponseEvent(event: TraceEvent, response: ServerResponse): Received {
   switch (event.kind) {
     case 'client.head':
       writeHead(response, event.status, event.headers)

@@ -1,0 +1,35 @@
+import type { Action } from '../../world/runtime/action.ts'
+import type { TraceEvent } from '../../world/runtime/trace-record.ts'
+
+/** One simulated port, as the translation sees it. Each front end has its own implementation. */
+export interface Upstream {
+  /** Sends a request into the simulation. */
+  submit(request: UpstreamRequest): Exchange
+}
+
+/** How much of a response has arrived. `all` is also the state after a failure or disconnect. */
+export type Received = 'none' | 'head' | 'all'
+
+type RawRequestAction = Extract<Action, { readonly kind: 'raw-request' }>
+
+/** A request to submit, with the callbacks for its response. */
+export interface UpstreamRequest {
+  /** True for a watch or stream, which is not expected to complete. */
+  readonly isWatch: boolean
+  readonly request: Pick<RawRequestAction, 'method' | 'path' | 'headers' | 'body' | 'isOpen'>
+  /**
+   * Handles a `client.*` event of the request. May throw, because Node rejects some headers that a
+   * simulated server can send; the upstream then calls `reset`.
+   */
+  readonly onEvent: (event: TraceEvent) => Received
+  /** Resets the client's connection. */
+  readonly reset: () => void
+}
+
+/** A request in flight. Both methods do nothing once the response is complete. */
+export interface Exchange {
+  /** Sends the next chunk of a request that has `isOpen`, or ends the request if null. */
+  send(body: string | null): void
+  /** Reports that the client has gone. */
+  cancel(): void
+}
