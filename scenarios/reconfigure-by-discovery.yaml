@@ -23,6 +23,8 @@ expect:
   - { at: 21s, response: deregister, status: 200 }
   # One token bootstraps two clusters, which is the failure that this scenario demonstrates.
   - { by: 25s, violated: discovery-size-respected }
+  - { by: 25s, violated: one-bootstrap-per-token }
+  - { by: 25s, violated: one-cluster-per-token }
   - { at: 29s, response: others, status: 201 }
   - { at: 31s, response: list, status: 200, body: "http://10.10.10.3:2380" }
   - { at: 34s, members: [m1, m2, m3], on: m1 }

@@ -13,6 +13,8 @@ expect:
   - { at: 20s, registry: [m1, m2, m3] }
   - { at: 30s, journal: "cluster ID mismatch", on: m3 }
   - { by: 10s, violated: discovery-size-respected }
+  - { by: 10s, violated: one-bootstrap-per-token }
+  - { by: 10s, violated: one-cluster-per-token }
   - { at: 40s, diagnosis: split-brain, on: m3 }
 narration:
   - step: 1

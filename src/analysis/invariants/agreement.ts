@@ -73,6 +73,7 @@ function recordAndCompare(
 }
 
 export interface AgreementState {
+  checked: number
   /** By cluster ID. */
   readonly observed: Map<string, ObservedValues>
   /** Violations already reported, as `clusterId machine`. */
@@ -84,6 +85,7 @@ export interface AgreementState {
 export interface AgreementOptions {
   readonly name: string
   readonly description: string
+  readonly unit: string
   readonly kind: TraceEvent['kind']
   /** Extracts the index and value from an event. Returns undefined to skip the event. */
   readonly read: (
@@ -111,6 +113,7 @@ function getObservedValues(state: AgreementState, clusterId: string): ObservedVa
 export function createAgreementInvariant({
   name,
   description,
+  unit,
   kind,
   read,
   formatMessage,
@@ -127,6 +130,7 @@ export function createAgreementInvariant({
       ? clusterOfLeader(state.epochs, memberOf(event, machine), observation.clusterId)
       : observation.clusterId
     const observed = getObservedValues(state, clusterId)
+    if (observed.indexes[index & (WINDOW - 1)] === index) state.checked += 1
     if (!recordAndCompare(observed, { index, value, machine, seq })) return undefined
     if (state.reported.has(`${clusterId} ${machine}`)) return undefined
     state.reported.add(`${clusterId} ${machine}`)
@@ -146,8 +150,16 @@ export function createAgreementInvariant({
     name,
     description,
     kinds: [kind, ...EPOCH_KINDS],
-    create: () => ({ observed: new Map(), reported: new Set(), epochs: createEpochs() }),
-    clone: ({ observed, reported, epochs }) => ({
+    unit,
+    countChecked: ({ checked }) => checked,
+    create: () => ({
+      checked: 0,
+      observed: new Map(),
+      reported: new Set(),
+      epochs: createEpochs(),
+    }),
+    clone: ({ checked, observed, reported, epochs }) => ({
+      checked,
       observed: new Map(
         [...observed].map(([clusterId, known]) => [clusterId, cloneObservedValues(known)]),
       ),

@@ -19,8 +19,9 @@ const NO_SUBSCRIBERS: readonly number[] = []
 export interface CheckResult {
   readonly name: string
   readonly description: string
-  /** Number of events that the invariant received. */
-  readonly eventCount: number
+  /** See `Invariant.countChecked`. */
+  readonly checked: number
+  readonly unit: string
   readonly violations: readonly Violation[]
 }
 
@@ -34,7 +35,6 @@ export class Checker implements WorldSink {
   private readonly checks: readonly RunningCheck[]
   /** Indexes into `checks`, by subscribed event kind. */
   private readonly subscribers: ReadonlyMap<string, readonly number[]>
-  private readonly eventCounts: number[]
   private readonly retained: Violation[] = []
   /** The current batch of unchecked events. It is flushed before any result is read. */
   private batch: TraceRecord<DomainEvent>[] = []
@@ -45,7 +45,6 @@ export class Checker implements WorldSink {
   constructor(checks: readonly RunningCheck[] = startChecks()) {
     this.checks = checks
     this.subscribers = indexByKind(checks)
-    this.eventCounts = checks.map(() => 0)
   }
 
   emit(event: TraceRecord<DomainEvent>): void {
@@ -80,10 +79,11 @@ export class Checker implements WorldSink {
   /** One result per invariant, in the order of `checks`. */
   get results(): readonly CheckResult[] {
     this.flush()
-    return this.checks.map(({ name, description }, position) => ({
+    return this.checks.map(({ name, description, checked, unit }) => ({
       name,
       description,
-      eventCount: this.eventCounts[position] ?? 0,
+      checked,
+      unit,
       violations: this.retained.filter((violation) => violation.invariant === name),
     }))
   }
@@ -94,7 +94,6 @@ export class Checker implements WorldSink {
     const copy = new Checker(this.checks.map((check) => check.fork()))
     copy.retained.push(...this.retained)
     copy.dropped = this.dropped
-    for (const [position, count] of this.eventCounts.entries()) copy.eventCounts[position] = count
     return copy
   }
 
@@ -117,7 +116,6 @@ export class Checker implements WorldSink {
 
   private dispatch(event: TraceRecord<DomainEvent>, isTransient: boolean): void {
     for (const position of this.subscribers.get(event.event.kind) ?? NO_SUBSCRIBERS) {
-      this.eventCounts[position] = (this.eventCounts[position] ?? 0) + 1
       // Sinks are typed with the base event type, but the world only emits checker events.
       const violation = this.checks[position]?.onEvent(event as CheckerEvent, isTransient)
       if (violation !== undefined) this.recordViolation(violation)

@@ -56,6 +56,7 @@ interface Member {
 }
 
 interface State {
+  checked: number
   /** The first entry committed at each index, by cluster ID. */
   readonly committed: Map<string, LogWindow>
   /** By member. */
@@ -85,7 +86,10 @@ export const committedEntriesDurable: Invariant<State> = {
     'cluster.id-learned',
     ...PROCESS_LIFECYCLE_KINDS,
   ],
+  unit: 'commits',
+  countChecked: ({ checked }) => checked,
   create: () => ({
+    checked: 0,
     committed: new Map(),
     members: new Map(),
     running: createRunningMembers(),
@@ -94,6 +98,7 @@ export const committedEntriesDurable: Invariant<State> = {
     epochs: createEpochs(),
   }),
   clone: (state) => ({
+    checked: state.checked,
     committed: new Map([...state.committed].map(([key, window]) => [key, cloneWindow(window)])),
     members: new Map(
       [...state.members].map(([key, member]) => [
@@ -191,6 +196,7 @@ function checkCommit(
   commit: Commit,
   recorded: TraceRecord,
 ): Violation | undefined {
+  state.checked += 1
   const clusterId = clusterOfLog(state.epochs, key, rawClusterId)
   const window = committedIn(state, clusterId)
   const member = memberOf(state, key)

@@ -11,6 +11,7 @@ interface Bootstrap {
 }
 
 interface State {
+  checked: number
   /** The first bootstrap under each token. */
   readonly bootstraps: Map<string, Bootstrap>
   /** Violations already reported, as `token machine`. */
@@ -28,8 +29,11 @@ export const discoverySizeRespected: Invariant<State> = {
   description:
     'A cluster bootstrapped by v2 discovery has exactly the members selected by its token.',
   kinds: ['cluster.bootstrapped'],
-  create: () => ({ bootstraps: new Map(), reported: new Set() }),
-  clone: ({ bootstraps, reported }) => ({
+  unit: 'bootstraps',
+  countChecked: ({ checked }) => checked,
+  create: () => ({ checked: 0, bootstraps: new Map(), reported: new Set() }),
+  clone: ({ checked, bootstraps, reported }) => ({
+    checked,
     bootstraps: new Map(
       [...bootstraps].map(([token, bootstrap]) => [
         token,
@@ -46,6 +50,7 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   if (event.kind !== 'cluster.bootstrapped' || machine === null) return undefined
   const { token, id, members } = event
   if (token === null) return undefined
+  state.checked += 1
   const first = state.bootstraps.get(token) ?? {
     members: members.join(' '),
     size: members.length,

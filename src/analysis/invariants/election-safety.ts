@@ -23,6 +23,7 @@ interface Leadership {
 }
 
 interface State {
+  checked: number
   /** By cluster ID, then by term. */
   readonly leaders: Map<string, Map<number, Leadership>>
   /** By member: elections won before it knew its cluster ID. */
@@ -41,8 +42,11 @@ export const electionSafety: Invariant<State> = {
   name: 'election-safety',
   description: 'At most one leader is elected in a given term.',
   kinds: [...EPOCH_KINDS, 'cluster.created', 'cluster.id-learned'],
-  create: () => ({ leaders: new Map(), pending: new Map(), epochs: createEpochs() }),
+  unit: 'elections',
+  countChecked: ({ checked }) => checked,
+  create: () => ({ checked: 0, leaders: new Map(), pending: new Map(), epochs: createEpochs() }),
   clone: (state) => ({
+    checked: state.checked,
     leaders: new Map([...state.leaders].map(([clusterId, terms]) => [clusterId, new Map(terms)])),
     pending: new Map([...state.pending].map(([member, won]) => [member, [...won]])),
     epochs: cloneEpochs(state.epochs),
@@ -98,6 +102,7 @@ function checkLeader(
   leadership: Leadership,
   recorded: TraceRecord,
 ): Violation | undefined {
+  state.checked += 1
   const terms = state.leaders.get(clusterId) ?? new Map<number, Leadership>()
   state.leaders.set(clusterId, terms)
   const { member, term, seq } = leadership

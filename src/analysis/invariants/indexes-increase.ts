@@ -16,6 +16,7 @@ interface Change {
 }
 
 interface State {
+  checked: number
   /** The latest store change, by member. */
   readonly last: Map<string, Change>
   readonly running: RunningMembers
@@ -32,8 +33,14 @@ export const indexesIncrease: Invariant<State> = {
   name: 'indexes-increase',
   description: 'The v2 store index increases with every change.',
   kinds: ['store.changed', 'store.expired', 'standby.promoted', ...PROCESS_LIFECYCLE_KINDS],
-  create: () => ({ last: new Map(), running: createRunningMembers() }),
-  clone: ({ last, running }) => ({ last: new Map(last), running: cloneRunningMembers(running) }),
+  unit: 'changes',
+  countChecked: ({ checked }) => checked,
+  create: () => ({ checked: 0, last: new Map(), running: createRunningMembers() }),
+  clone: ({ checked, last, running }) => ({
+    checked,
+    last: new Map(last),
+    running: cloneRunningMembers(running),
+  }),
   onEvent,
 }
 
@@ -49,6 +56,7 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   }
   if (event.kind !== 'store.changed' && event.kind !== 'store.expired') return undefined
   const member = observeMember(state.running, machine, event.name)
+  state.checked += 1
   const before = state.last.get(member)
   state.last.set(member, { index: event.index, seq })
   if (before === undefined || before.index < event.index) return undefined

@@ -82,6 +82,13 @@ export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
   readonly description: string
   /** The event kinds for which `onEvent` is called. */
   readonly kinds: readonly H['event']['kind'][]
+  /** What `countChecked` counts, as a plural noun such as "elections". Default: "events". */
+  readonly unit?: string
+  /**
+   * Returns how many things the invariant has checked so far. 0 means that it did not apply to the
+   * run. Default: the number of events that it received.
+   */
+  countChecked?(state: S): number
   /** Returns the initial state. */
   create(): S
   /** Returns an independent copy of the state, for a forked run. */
@@ -98,6 +105,9 @@ export interface RunningCheck {
   readonly name: string
   readonly description: string
   readonly kinds: readonly string[]
+  readonly unit: string
+  /** See `Invariant.countChecked`. */
+  readonly checked: number
   /** See `Invariant.onEvent`. */
   onEvent(record: CheckerEvent, isTransient: boolean): Violation | undefined
   /** Returns an independent copy of the check in its current state. */
@@ -114,6 +124,7 @@ class InvariantCheck<S> implements RunningCheck {
   readonly kinds: readonly string[]
   private readonly invariant: Invariant<S, TraceRecord<DomainEvent>>
   private readonly state: S
+  private eventCount = 0
 
   constructor(invariant: Invariant<S, TraceRecord<DomainEvent>>, state: S) {
     this.name = invariant.name
@@ -123,12 +134,23 @@ class InvariantCheck<S> implements RunningCheck {
     this.state = state
   }
 
+  get unit(): string {
+    return this.invariant.unit ?? 'events'
+  }
+
+  get checked(): number {
+    return this.invariant.countChecked?.(this.state) ?? this.eventCount
+  }
+
   onEvent(record: CheckerEvent, isTransient: boolean): Violation | undefined {
+    this.eventCount += 1
     return this.invariant.onEvent(this.state, record, isTransient)
   }
 
   fork(): RunningCheck {
-    return new InvariantCheck(this.invariant, this.invariant.clone(this.state))
+    const copy = new InvariantCheck(this.invariant, this.invariant.clone(this.state))
+    copy.eventCount = this.eventCount
+    return copy
   }
 }
 

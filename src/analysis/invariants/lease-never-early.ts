@@ -18,6 +18,8 @@ export const leaseNeverEarly = createMemberInvariant({
   name: 'lease-never-early',
   description: 'A lease never expires before its TTL has elapsed since its last renewal.',
   kinds: ['lease.renewed', 'lease.expired', 'kv.changed'],
+  unit: 'expirations',
+  isCounted: (event) => event.kind === 'lease.expired',
   create: () => ({ leases: new Map<string, LeaseTtl>() }),
   clone: ({ leases }) => ({ leases: new Map(leases) }),
   check({ leases }, { event, seq }) {

@@ -9,6 +9,8 @@ export const leaseRevokeAtomic = createMemberInvariant({
   name: 'lease-revoke-atomic',
   description: 'Revoking a lease deletes all its attached keys in one revision.',
   kinds: ['kv.changed'],
+  unit: 'revocations',
+  isCounted: (event) => event.kind === 'kv.changed' && event.revokedLease !== null,
   create: () => ({ last: 0, leases: new Map<string, string>() }),
   clone: ({ last, leases }) => ({ last, leases: new Map(leases) }),
   check(member, { event, seq }) {

@@ -36,6 +36,7 @@ interface MemberLog {
 }
 
 interface State {
+  checked: number
   /** By member. */
   readonly logs: Map<string, MemberLog>
   readonly leaderships: LeadersByTerm
@@ -65,13 +66,17 @@ export const logMatching: Invariant<State> = {
     'cluster.id-learned',
     'machine.wiped',
   ],
+  unit: 'entry comparisons',
+  countChecked: ({ checked }) => checked,
   create: () => ({
+    checked: 0,
     logs: new Map(),
     leaderships: new Map(),
     reported: new Set(),
     epochs: createEpochs(),
   }),
   clone: (state) => ({
+    checked: state.checked,
     logs: new Map(
       [...state.logs].map(([member, log]) => [member, { ...log, window: cloneWindow(log.window) }]),
     ),
@@ -157,6 +162,7 @@ function compareAll(
   for (const other of state.logs.values()) {
     if (other === log || other.clusterId !== log.clusterId) continue
     if (index > other.window.last || index === 0) continue
+    state.checked += 1
     const difference = differenceAt(log.window, other.window, index)
     if (difference === undefined || !markReported(state, log.clusterId, member, other.member))
       continue

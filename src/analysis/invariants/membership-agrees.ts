@@ -8,6 +8,7 @@ import { createAgreementInvariant } from './agreement.ts'
 export const membershipAgrees = createAgreementInvariant({
   name: 'membership-agrees',
   description: 'Members that have applied the same configuration change have the same member list.',
+  unit: 'member list comparisons',
   kind: 'membership.applied',
   read: (event) => {
     if (event.kind !== 'membership.applied') return undefined

@@ -12,10 +12,13 @@ interface InitialMember {
   readonly machine: string
   /** The member name. Null if the machine has only created `_state` so far. */
   readonly name: string | null
+  /** The cluster that several members bootstrap together. Null if one machine does it alone. */
+  readonly clusterId: string | null
   readonly seq: number
 }
 
 interface State {
+  checked: number
   /** The first member to bootstrap under each token. */
   readonly initialMembers: Map<string, InitialMember>
   readonly histories: DiscoveryHistories
@@ -24,16 +27,27 @@ interface State {
 }
 
 /**
- * At most one machine creates `_state` and bootstraps a cluster under a discovery token.
+ * A discovery token bootstraps at most one cluster. In etcd 0.4, one machine creates `_state` and
+ * bootstraps alone. In later versions the initial members bootstrap together, so all of them must
+ * arrive at the same cluster ID.
  *
- * Source: etcd 0.4.9, discovery/discovery.go: `_state` is created with `prevExist=false`.
+ * Source: etcd 0.4.9, discovery/discovery.go: `_state` is created with `prevExist=false`; etcd
+ * v3.4.23, etcdserver/api/membership/cluster.go, genID.
  */
 export const oneBootstrapPerToken: Invariant<State> = {
   name: 'one-bootstrap-per-token',
-  description: 'At most one machine bootstraps a cluster with a given discovery token.',
-  kinds: [...DISCOVERY_HISTORY_KINDS, 'cluster.created'],
-  create: () => ({ initialMembers: new Map(), histories: new Map(), reported: new Set() }),
+  description: 'At most one cluster is bootstrapped with a given discovery token.',
+  kinds: [...DISCOVERY_HISTORY_KINDS, 'cluster.created', 'cluster.bootstrapped'],
+  unit: 'bootstraps',
+  countChecked: ({ checked }) => checked,
+  create: () => ({
+    checked: 0,
+    initialMembers: new Map(),
+    histories: new Map(),
+    reported: new Set(),
+  }),
   clone: (state) => ({
+    checked: state.checked,
     initialMembers: new Map(state.initialMembers),
     histories: cloneDiscoveryHistories(state.histories),
     reported: new Set(state.reported),
@@ -44,16 +58,24 @@ export const oneBootstrapPerToken: Invariant<State> = {
 function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   const { event, machine } = recorded
   trackDiscovery(state.histories, recorded)
-  const isBootstrap = event.kind === 'cluster.created' || event.kind === 'discovery.state-created'
+  const isBootstrap =
+    event.kind === 'cluster.created' ||
+    event.kind === 'cluster.bootstrapped' ||
+    event.kind === 'discovery.state-created'
   if (machine === null || !isBootstrap || event.token === null) return undefined
   const { token } = event
-  const name = event.kind === 'cluster.created' ? event.name : null
+  const name = 'name' in event ? event.name : null
+  const clusterId = event.kind === 'cluster.bootstrapped' ? event.clusterId : null
+  if (name !== null) state.checked += 1
   const first = state.initialMembers.get(token)
   if (first === undefined) {
-    state.initialMembers.set(token, { machine, name, seq: recorded.seq })
+    state.initialMembers.set(token, { machine, name, clusterId, seq: recorded.seq })
     return undefined
   }
-  const isFirst = first.machine === machine && isSameName(first.name, name)
+  const isFirst =
+    clusterId === null
+      ? first.machine === machine && isSameName(first.name, name)
+      : first.clusterId === clusterId
   if (isFirst && first.name === null) state.initialMembers.set(token, { ...first, name })
   if (isFirst || state.reported.has(`${token} ${machine}`)) return undefined
   state.reported.add(`${token} ${machine}`)

@@ -31,6 +31,7 @@ interface Cluster {
 }
 
 interface State {
+  checked: number
   /** By cluster ID, in bootstrap order. */
   readonly clusters: Map<string, Cluster>
   readonly histories: DiscoveryHistories
@@ -55,12 +56,16 @@ export const oneClusterPerToken: Invariant<State> = {
   kinds: [
     ...DISCOVERY_HISTORY_KINDS,
     'cluster.created',
+    'cluster.bootstrapped',
     'cluster.id-learned',
     ...PROCESS_LIFECYCLE_KINDS,
     'action.applied',
     'fault.healed',
   ],
+  unit: 'member starts',
+  countChecked: ({ checked }) => checked,
   create: () => ({
+    checked: 0,
     clusters: new Map(),
     histories: new Map(),
     running: createRunningMembers(),
@@ -68,6 +73,7 @@ export const oneClusterPerToken: Invariant<State> = {
     reported: new Set(),
   }),
   clone: (state) => ({
+    checked: state.checked,
     clusters: new Map(
       [...state.clusters].map(([name, cluster]) => [
         name,
@@ -87,6 +93,7 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   trackDiscovery(state.histories, recorded)
   switch (event.kind) {
     case 'cluster.created':
+    case 'cluster.bootstrapped':
       if (machine === null) return undefined
       if (event.token !== null)
         recordBootstrap(state, event.clusterId, event.token, machine, recorded.seq)
@@ -140,6 +147,7 @@ function addRunningMember(
   removeMembers(state, (other) => other === member)
   const cluster = state.clusters.get(name)
   if (cluster === undefined) return undefined
+  state.checked += 1
   cluster.alive.add(member)
   for (const [otherName, other] of state.clusters) {
     const isSplitBrain = otherName !== name && other.token === cluster.token && other.alive.size > 0

@@ -28,12 +28,16 @@ interface MemberInvariantOptions<M> {
   readonly description: string
   /** Event kinds to subscribe to. Each must carry the member's name. */
   readonly kinds: readonly CheckerEventKind[]
+  readonly unit: string
+  /** Whether an event counts as one checked `unit`. */
+  readonly isCounted: (event: CheckerEvent['event']) => boolean
   readonly create: () => M
   readonly clone: (member: M) => M
   readonly check: (member: M, record: CheckerEvent) => MemberViolation | undefined
 }
 
 export interface MemberStates<M> {
+  checked: number
   readonly members: Map<string, M>
   readonly running: RunningMembers
 }
@@ -45,17 +49,21 @@ export interface MemberStates<M> {
 export function createMemberInvariant<M>(
   options: MemberInvariantOptions<M>,
 ): Invariant<MemberStates<M>> {
-  const { name, description, kinds, create, clone, check } = options
+  const { name, description, kinds, unit, isCounted, create, clone, check } = options
   return {
     name,
     description,
     kinds: [...kinds, ...PROCESS_LIFECYCLE_KINDS],
-    create: () => ({ members: new Map(), running: createRunningMembers() }),
-    clone: ({ members, running }) => ({
+    unit,
+    countChecked: ({ checked }) => checked,
+    create: () => ({ checked: 0, members: new Map(), running: createRunningMembers() }),
+    clone: ({ checked, members, running }) => ({
+      checked,
       members: new Map([...members].map(([key, member]) => [key, clone(member)])),
       running: cloneRunningMembers(running),
     }),
-    onEvent({ members, running }, record) {
+    onEvent(state, record) {
+      const { members, running } = state
       const { event, machine } = record
       const stopped = trackProcesses(running, record)
       if (stopped !== undefined) {
@@ -65,6 +73,7 @@ export function createMemberInvariant<M>(
       const key = observeMember(running, machine, event.name)
       const member = members.get(key) ?? create()
       members.set(key, member)
+      if (isCounted(event)) state.checked += 1
       const violation = check(member, record)
       if (violation === undefined) return undefined
       const { text, data, causes } = violation

@@ -10,6 +10,8 @@ export const revisionsIncrease = createMemberInvariant({
   name: 'revisions-increase',
   description: 'The v3 store revision increases with every change.',
   kinds: ['kv.changed'],
+  unit: 'revisions',
+  isCounted: (event) => event.kind === 'kv.changed' && event.changes.length > 0,
   create: () => ({ last: 0, seq: 0 }),
   clone: (member) => ({ ...member }),
   check(member, { event, seq }) {

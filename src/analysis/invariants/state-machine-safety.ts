@@ -9,6 +9,7 @@ import { createAgreementInvariant } from './agreement.ts'
 export const stateMachineSafety = createAgreementInvariant({
   name: 'state-machine-safety',
   description: 'Members that have applied the same log index have the same state machine contents.',
+  unit: 'state comparisons',
   kind: 'raft.applied',
   read: (event) => {
     if (event.kind !== 'raft.applied' || event.clusterId === '') return undefined

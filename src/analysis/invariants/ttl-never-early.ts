@@ -11,6 +11,7 @@ export const ttlNeverEarly: Invariant<null> = {
   name: 'ttl-never-early',
   description: "A v2 key never expires before its TTL has elapsed on the leader's clock.",
   kinds: ['store.ttl-elapsed'],
+  unit: 'expirations',
   create: () => null,
   clone: () => null,
   onEvent,

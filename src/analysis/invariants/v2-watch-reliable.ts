@@ -37,6 +37,7 @@ interface MemberState {
 }
 
 interface State {
+  checked: number
   /** By member. */
   readonly members: Map<string, MemberState>
   readonly running: RunningMembers
@@ -65,8 +66,11 @@ export const v2WatchReliable: Invariant<State> = {
     'v2watch.ended',
     ...PROCESS_LIFECYCLE_KINDS,
   ],
-  create: () => ({ members: new Map(), running: createRunningMembers() }),
-  clone: ({ members, running }) => ({
+  unit: 'watches',
+  countChecked: ({ checked }) => checked,
+  create: () => ({ checked: 0, members: new Map(), running: createRunningMembers() }),
+  clone: ({ checked, members, running }) => ({
+    checked,
     members: new Map(
       [...members].map(([name, memberState]) => [name, cloneMemberState(memberState)]),
     ),
@@ -89,6 +93,7 @@ function onEvent(state: State, record: CheckerEvent): Violation | undefined {
   }
   if (machine === null || !('name' in event)) return undefined
   const memberState = getMemberState(state, observeMember(state.running, machine, event.name))
+  if (event.kind === 'v2watch.started' || event.kind === 'v2watch.rejected') state.checked += 1
   const violation = checkEvent(memberState, record)
   if (violation === undefined) return undefined
   const { text, data, causes } = violation

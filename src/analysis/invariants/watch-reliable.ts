@@ -40,6 +40,8 @@ export const watchReliable = createMemberInvariant<Member>({
   name: 'watch-reliable',
   description: 'A v3 watcher receives every matching change exactly once and in revision order.',
   kinds: ['kv.changed', 'watcher.started', 'watcher.notified', 'watcher.synced', 'watcher.ended'],
+  unit: 'notifications',
+  isCounted: (event) => event.kind === 'watcher.notified',
   create: () => ({ recent: [], from: 0, last: 0, watchers: new Map() }),
   clone: (member) => ({
     ...member,

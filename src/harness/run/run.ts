@@ -75,6 +75,10 @@ export interface Run {
 export interface RunCheck {
   readonly name: string
   readonly holds: boolean
+  /** How many things the invariant had to check. 0 means that it did not apply to this run. */
+  readonly checked: number
+  /** What `checked` counts, as a plural noun such as "elections". */
+  readonly unit: string
   /** True if the scenario expects this invariant to be violated. */
   readonly violationExpected: boolean
 }
@@ -161,8 +165,10 @@ function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
       ),
     ),
   )
-  return simulation.checks.results.map(({ name, violations }) => ({
+  return simulation.checks.results.map(({ name, checked, unit, violations }) => ({
     name,
+    checked,
+    unit,
     holds: violations.length === 0,
     violationExpected: expected.has(name),
   }))

@@ -42,7 +42,11 @@ export function parseSavedRun(text: string, file: string): Run {
     trace.emit(recorded)
     checker.emit(recorded)
   }
-  const checks = footer.verdicts.filter(({ name }) => INVARIANT_NAMES.includes(name))
+  const checks = checker.results.flatMap(({ name, checked, unit }) =>
+    footer.verdicts
+      .filter((verdict) => verdict.name === name)
+      .map((verdict) => ({ checked, unit, ...verdict })),
+  )
   const violated = new Set(checks.filter(({ holds }) => !holds).map(({ name }) => name))
   const { kind, at } = footer.end
   // Transient events are not in the trace, so rechecking can report false violations. Keep those of

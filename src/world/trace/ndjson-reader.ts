@@ -254,6 +254,7 @@ function isVerdicts(value: unknown): value is TraceFooter['verdicts'] {
 
 function isVerdict(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || !('name' in value)) return false
+  if ('checked' in value && !isCount(value.checked)) return false
   return typeof value.name === 'string' && 'holds' in value && typeof value.holds === 'boolean'
 }
 

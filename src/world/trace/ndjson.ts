@@ -33,7 +33,12 @@ export interface TraceFooter {
   /** A hash of the event lines; see `TraceHash`. Optional when reading. */
   readonly eventsHash?: string
   /** One verdict per invariant and expectation, in order. */
-  readonly verdicts: readonly { readonly name: string; readonly holds: boolean }[]
+  readonly verdicts: readonly {
+    readonly name: string
+    readonly holds: boolean
+    /** How many things an invariant checked. Optional when reading. */
+    readonly checked?: number
+  }[]
   /** Why the run stopped, and when (in microseconds). */
   readonly end: { readonly kind: string; readonly at: number }
 }

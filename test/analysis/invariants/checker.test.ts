@@ -6,7 +6,7 @@ import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
 import { appended, becameLeader, committed } from './raft-events.ts'
 
-test('dispatches events to every subscribed invariant and counts them', () => {
+test('dispatches events to every subscribed invariant and counts what each checked', () => {
   const checker = new Checker()
 
   for (const recorded of runOf([1, 'm1', becameLeader('a', 1)], [2, 'm2', becameLeader('b', 1)])) {
@@ -30,8 +30,8 @@ test('dispatches events to every subscribed invariant and counts them', () => {
     'lease-revoke-atomic',
     'watch-reliable',
   ])
-  expect(checker.results.map(({ eventCount }) => eventCount)).toEqual([
-    2, 2, 2, 0, 0, 0, 2, 2, 0, 0, 0, 0, 0, 0, 0,
+  expect(checker.results.map(({ checked }) => checked)).toEqual([
+    2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
   ])
   expect(checker.results.map(({ violations }) => violations.length)).toEqual([
     1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { oneBootstrapPerToken } from '../../../src/analysis/invariants/one-bootstrap-per-token.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
-import { clusterCreated } from './raft-events.ts'
+import { bootstrapped, clusterCreated } from './raft-events.ts'
 import { violationsOf } from './verdict.ts'
 
 test('reports a second bootstrap with the same token once, with its causes', () => {
@@ -37,4 +37,14 @@ test('allows one bootstrap per token, and any number without a token', () => {
   )
 
   expect(violationsOf(oneBootstrapPerToken, run)).toEqual([])
+})
+
+test('allows members to bootstrap one cluster together, and reports a second cluster', () => {
+  const run = runOf(
+    [1, 'm1', bootstrapped('a', 'c1', 't')],
+    [2, 'm2', bootstrapped('b', 'c1', 't')],
+    [3, 'm3', bootstrapped('c', 'c2', 't')],
+  )
+
+  expect(violationsOf(oneBootstrapPerToken, run).map(({ seq }) => seq)).toEqual([3])
 })

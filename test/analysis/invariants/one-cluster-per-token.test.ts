@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { oneClusterPerToken } from '../../../src/analysis/invariants/one-cluster-per-token.ts'
 import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
-import { clusterCreated, exited, learnedClusterId } from './raft-events.ts'
+import { bootstrapped, clusterCreated, exited, learnedClusterId } from './raft-events.ts'
 import { violationsOf } from './verdict.ts'
 
 const FIRST: readonly EventSpec[] = [
@@ -63,4 +63,14 @@ test('ignores pauses, exits of other programs and clusters with other tokens', (
   )
 
   expect(violationsOf(oneClusterPerToken, run)).toEqual([])
+})
+
+test('allows members to bootstrap one cluster together, and reports a second cluster', () => {
+  const run = runOf(
+    [1, 'm1', bootstrapped('a', 'c1', 't')],
+    [2, 'm2', bootstrapped('b', 'c1', 't')],
+    [3, 'm3', bootstrapped('c', 'c2', 't')],
+  )
+
+  expect(violationsOf(oneClusterPerToken, run).map(({ seq }) => seq)).toEqual([3])
 })

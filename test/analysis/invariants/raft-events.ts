@@ -36,6 +36,10 @@ export function clusterCreated(name: string, clusterId: string, token: string | 
   return { kind: 'cluster.created', name, clusterId, token }
 }
 
+export function bootstrapped(name: string, clusterId: string, token: string | null): TraceEvent {
+  return { kind: 'cluster.bootstrapped', name, id: name, clusterId, token, members: [name] }
+}
+
 export function exited(program: string): TraceEvent {
   return { kind: 'process.exited', process: 1, program, code: 1, signal: null }
 }

@@ -42,7 +42,7 @@ export function serializeTrace(run: Run, options: TraceOptions): Generator<strin
     },
   } as const
   const verdicts = [
-    ...run.checks.map(({ name, holds }) => ({ name, holds })),
+    ...run.checks.map(({ name, holds, checked }) => ({ name, holds, checked })),
     ...run.expectations.map(({ expectation, holds }) => ({ name: expectation.text, holds })),
   ]
   const footer = { fingerprint, verdicts, end: { kind: end.kind, at: end.at } }
