@@ -126,7 +126,10 @@ const OTHER_ACTIONS: {
   disconnect: { shows: 'lane', format: ({ id }) => `client of ${id} disconnects` },
   select: {
     shows: 'note',
-    format: ({ role, name, machine }) => `${machine ?? 'no machine'} is the ${role} (${name})`,
+    format: ({ role, machines = [] }) =>
+      machines.length > 1
+        ? `the followers are ${machines.join(', ')}`
+        : `${machines[0] ?? 'no machine'} is ${role === 'leader' ? 'the leader' : 'a follower'}`,
   },
   bug: { shows: 'note', format: ({ name }) => `bug "${name}" is injected` },
 }
@@ -179,11 +182,12 @@ function formatRate({ from, to, kind, perMillion }: Of<'packet-loss' | 'duplicat
  * 10.10.10.9".
  */
 function formatBoot(action: Of<'boot' | 'reboot'>): string {
-  const { privateIpv4, publicIpv4, userData } = action.change ?? {}
+  const { privateIpv4, publicIpv4, userData, etcd } = action.change ?? {}
   const changes = [
     privateIpv4 === undefined ? '' : `private address ${privateIpv4}`,
     publicIpv4 === undefined ? '' : `public address ${publicIpv4}`,
     userData === undefined ? '' : 'new user-data',
+    etcd === undefined ? '' : 'new etcd configuration',
   ].filter((change) => change !== '')
   return changes.length === 0
     ? formatCommand(action)

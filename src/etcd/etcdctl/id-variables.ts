@@ -17,6 +17,10 @@ const ID_VARIABLE = /\$([A-Za-z][\w-]*)/g
 export const findIdVariables = (text: string): readonly string[] =>
   [...text.matchAll(ID_VARIABLE)].map(([, name = '']) => name)
 
+/** Replaces the name of each `$name` variable in a string. */
+export const renameIdVariables = (text: string, rename: (name: string) => string): string =>
+  text.replace(ID_VARIABLE, (_, name: string) => `$${rename(name)}`)
+
 /**
  * Replaces each `$name` with a reference to the member on that machine, or else with the lease ID
  * of that step.

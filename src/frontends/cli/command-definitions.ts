@@ -127,10 +127,9 @@ function defineNew({ program, terminal, setExitCode }: CommandContext): void {
       new Option('--minimal', 'one write and one expectation, without narration').conflicts('from'),
     )
     .addOption(
-      new Option(
-        '--static',
-        'like --minimal, but bootstrap with --initial-cluster instead of discovery',
-      ).conflicts(['from', 'minimal']),
+      new Option('--static', 'like --minimal, with the flags of each member written out').conflicts(
+        ['from', 'minimal'],
+      ),
     )
     .action(async (file: string, options) => {
       const { newCommand } = await import('./commands/new.ts')

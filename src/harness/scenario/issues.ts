@@ -74,6 +74,31 @@ const ISSUES = {
     message: (d) => `"${d.text}" is not an IPv4 address.`,
     hint: () => 'Use four numbers from 0 to 255 separated by dots, such as 10.10.10.1.',
   }),
+  SCENARIO_SEVERAL_MACHINES: defineIssue<{ name: string }>({
+    message: (d) => `"${d.name}" stands for several machines, but one is needed here.`,
+    hint: () => 'Use "follower" for the first follower, or name a machine.',
+  }),
+  SCENARIO_BAD_ALIAS: defineIssue<{ name: string }>({
+    message: (d) => `"${d.name}" already names a host or a role, so it cannot be an alias.`,
+    hint: () => 'Choose another name, such as `as: old-leader`.',
+  }),
+  SCENARIO_NO_MACHINES: defineIssue<object>({
+    message: () => 'The scenario has no machines.',
+    hint: () => 'Add `cluster: 3`, or list them under "machines".',
+  }),
+  SCENARIO_VERSION_CONFLICT: defineIssue<{ cluster: string; scenario: string }>({
+    message: (d) => `The cluster has version ${d.cluster}, but "etcd-version" is ${d.scenario}.`,
+    hint: () => 'Remove one of them.',
+  }),
+  SCENARIO_UNUSED_WITH_SERVICE: defineIssue<{ key: string }>({
+    message: (d) => `"${d.key}" cannot be combined with "etcd", which replaces provisioning.`,
+    hint: (d) => `Remove "${d.key}" or "etcd".`,
+  }),
+  SCENARIO_NO_SERVICE_TO_CHANGE: defineIssue<{ machine: string }>({
+    message: (d) =>
+      `${d.machine} was not declared with an etcd service, so there is none to change.`,
+    hint: () => 'Change its "user-data", or run etcd with a "start" step.',
+  }),
   SCENARIO_UNUSED_ON_BARE_MACHINE: defineIssue<{ key: string }>({
     message: (d) =>
       `"${d.key}" has no effect on a bare machine, which is on from the start and reads no user-data.`,

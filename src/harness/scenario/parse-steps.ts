@@ -5,7 +5,7 @@ import type { Action } from '../../world/runtime/action.ts'
 import { createIssue, type DocumentPath } from './issues.ts'
 import { locateIssues, stripByteOrderMark } from './parse.ts'
 import { getRegistryNames } from './registry-names.ts'
-import type { ResolveContext } from './resolve/context.ts'
+import { createRoleScope, type ResolveContext } from './resolve/context.ts'
 import {
   collectFaultNames,
   resolveStepActions,
@@ -105,7 +105,7 @@ function createContext(
   return {
     errors: [],
     warnings: [],
-    roles: { used: new Set(), aliases: new Set(usedNames) },
+    roles: createRoleScope(usedNames),
     etcdVersion,
     machines: new Map(machines.map((machine) => [machine.name, machine])),
     discovery,

@@ -75,4 +75,14 @@ export const firewallRuleFields = {
     .describe('What happens to matching connection attempts, as in iptables. Default: drop.'),
 }
 
+/** The configuration of an etcd service; see `EtcdService`. */
+export const etcdServiceSchema = z.strictObject({
+  args: z.array(stringSchema).optional().describe('Command-line flags, such as --name=m4.'),
+  env: z.record(z.string(), stringSchema).optional().describe('Environment variables.'),
+  files: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('The content of files on the machine, such as a configuration file, by path.'),
+})
+
 export const machineNamesSchema = z.union([z.string(), z.array(z.string())])

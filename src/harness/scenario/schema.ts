@@ -7,6 +7,7 @@ import {
   durationRangeSchema,
   durationSchema,
   enumHintSchema,
+  etcdServiceSchema,
   firewallRuleFields,
   ipv4Schema,
   machineNameSchema,
@@ -14,6 +15,9 @@ import {
   stringSchema,
 } from './schema-primitives.ts'
 import { STEP_FIELDS } from './steps/registry.ts'
+
+/** The last member gets 10.10.10.99, which leaves addresses for other machines. */
+const MAX_CLUSTER_SIZE = 99
 
 const network = z.strictObject({
   latency: durationRangeSchema.optional().describe('One-way latency between two hosts.'),
@@ -131,7 +135,9 @@ const machine = z.strictObject({
   'machine-id': stringSchema.optional().describe('32 lowercase hexadecimal digits.'),
   'boot-at': durationSchema
     .optional()
-    .describe('Power-on time. Without it, the machine stays off until a boot step.'),
+    .describe(
+      'Power-on time, or "never" to keep the machine off until a boot step. Default: 0s with "etcd", otherwise never.',
+    ),
   'user-data': stringSchema
     .optional()
     .describe('A path relative to the scenario file, or inline multi-line user-data.'),
@@ -146,7 +152,30 @@ const machine = z.strictObject({
     .boolean()
     .optional()
     .describe('If true, the machine is not provisioned and only runs programs from start steps.'),
+  etcd: etcdServiceSchema
+    .optional()
+    .describe(
+      'Installs etcd as a systemd service, instead of user-data. It starts at boot, and again 10s after it exits.',
+    ),
 })
+
+const clusterSize = z.int().min(1).max(MAX_CLUSTER_SIZE).describe('The number of members.')
+
+const cluster = z
+  .union([
+    clusterSize,
+    z.strictObject({
+      size: clusterSize,
+      version: z.union([stringSchema, z.number()]).optional().describe('Same as etcd-version.'),
+      flags: z
+        .array(stringSchema)
+        .optional()
+        .describe('Additional flags for every member, such as --pre-vote=false.'),
+    }),
+  ])
+  .describe(
+    'Declares the members m1, m2, ... at 10.10.10.1, 10.10.10.2, ... They boot at the start and run etcd as a service.',
+  )
 
 const pattern = z
   .looseObject({ kind: enumHintSchema(EVENT_KINDS) })
@@ -280,14 +309,15 @@ const narrationStep = z.strictObject({
  * The structure of a scenario file. References and durations are validated later, in `resolve/`.
  */
 export const scenarioSchema = z.strictObject({
-  title: stringSchema,
+  title: stringSchema.optional().describe('One line. Default: the name of the file.'),
   description: stringSchema.optional().describe('A sentence or two on what the scenario is about.'),
   source: stringSchema.optional(),
   'etcd-version': z
     .union([stringSchema, z.number()])
     .meta({ enum: ['0.4', '3.4', 0.4, 3.4] })
+    .optional()
     .describe('"0.4" or "3.4".'),
-  seed: stringSchema,
+  seed: stringSchema.optional().describe('Each seed gives a different run. Default: 1.'),
   'fixed-seed': z
     .boolean()
     .optional()
@@ -304,7 +334,8 @@ export const scenarioSchema = z.strictObject({
     .describe('Wall-clock start time in RFC 3339 format. Default: 2014-08-10T00:00:00Z.'),
   network: network.optional(),
   discovery: discovery.optional(),
-  machines: z.array(machine).min(1),
+  cluster: cluster.optional(),
+  machines: z.array(machine).min(1).optional().describe('Machines other than those of `cluster`.'),
   steps: z.array(stepSchema).optional(),
   'steps-file': stringSchema
     .optional()
@@ -334,6 +365,9 @@ export type AssertionsShape = Omit<
   ExpectationShape,
   'by' | 'at' | 'always' | 'never' | 'from' | 'until'
 >
+export type MachineShape = z.output<typeof machine>
+export type MachineInput = z.input<typeof machine>
+export type ClusterShape = z.output<typeof cluster>
 export type StepShape = z.output<typeof stepSchema>
 export type ClauseShape = z.output<typeof clause>
 export type PatternShape = z.output<typeof pattern>

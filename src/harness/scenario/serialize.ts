@@ -12,8 +12,9 @@ import {
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
 import { applyAddressChanges, findAddressChanges } from './address-changes.ts'
 import { CompanionFiles, inlineOrStoreSteps } from './companion-files.ts'
+import { serializeEtcdService } from './etcd-service.ts'
 import type { Scenario } from './scenario.ts'
-import type { ScenarioInput } from './schema.ts'
+import type { MachineInput, ScenarioInput } from './schema.ts'
 import { serializeExpectation } from './serialize-assertions.ts'
 import { serializeStep } from './serialize-step.ts'
 import { serializeFirewallRule } from './steps/firewall-rule.ts'
@@ -184,12 +185,9 @@ function discoveryBaseUrl({ ip, service, publicUrl }: DiscoveryConfig): string {
   return publicUrl?.startsWith(`http://${ip}:`) === true ? publicUrl : `http://${ip}`
 }
 
-function toMachineInput(
-  machine: MachineConfig,
-  companionFiles: CompanionFiles,
-): ScenarioInput['machines'][number] {
+function toMachineInput(machine: MachineConfig, companionFiles: CompanionFiles): MachineInput {
   const { name, machineId, privateIpv4, publicIpv4, names, region } = machine
-  const { provider, bootAt, bare } = machine
+  const { provider, bootAt, bare, etcd } = machine
   const sources = (machine.datasources ?? []).map((source) =>
     toDatasourceInput(source, companionFiles),
   )
@@ -202,13 +200,15 @@ function toMachineInput(
     ...(provider === undefined ? {} : { provider }),
     ...(machineId === machineIdOf(name) ? {} : { 'machine-id': machineId }),
     ...(bootAt === null ? {} : { 'boot-at': formatDuration(bootAt) }),
+    ...(bootAt === null && etcd !== undefined ? { 'boot-at': 'never' } : {}),
     ...(bare ? { bare } : {}),
+    ...(etcd === undefined ? {} : { etcd: serializeEtcdService(etcd) }),
     ...toUserDataInput(machine.userData, companionFiles),
     ...unlessEmptyList('datasources', sources),
   }
 }
 
-type DatasourceInput = NonNullable<ScenarioInput['machines'][number]['datasources']>[number]
+type DatasourceInput = NonNullable<MachineInput['datasources']>[number]
 
 function toDatasourceInput(
   source: DatasourceConfig,

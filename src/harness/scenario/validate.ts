@@ -39,9 +39,16 @@ function findRemainingErrors(
   return dropSpuriousErrors(pruned, resolveScenario(shape.data, options).errors)
 }
 
+const MACHINE_CODES: ReadonlySet<string> = new Set([
+  'SCENARIO_UNKNOWN_MACHINE',
+  'SCENARIO_MISSING_TARGET',
+  'SCENARIO_NO_MACHINES',
+])
+
 /** For each top-level key, the errors that may be spurious when part of its value was dropped. */
 const DEPENDENT_CODES: ReadonlyMap<string, ReadonlySet<string>> = new Map([
-  ['machines', new Set(['SCENARIO_UNKNOWN_MACHINE', 'SCENARIO_MISSING_TARGET'])],
+  ['cluster', MACHINE_CODES],
+  ['machines', MACHINE_CODES],
   ['steps', new Set(['SCENARIO_UNKNOWN_RESPONSE', 'SCENARIO_UNKNOWN_FAULT'])],
   ['discovery', new Set(['SCENARIO_NO_DISCOVERY', 'SCENARIO_UNKNOWN_MACHINE'])],
 ])
@@ -57,9 +64,6 @@ interface PrunedScenario {
 
 /** Placeholders for required keys. Errors about them are not reported. */
 const PLACEHOLDERS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
-  ['title', 'untitled'],
-  ['etcd-version', '0.4'],
-  ['seed', '1'],
   ['duration', '36500d'],
 ])
 /** Lists whose invalid items can be removed individually. */

@@ -27,6 +27,7 @@ import {
 import { legacyDropIns } from '../systemd/shipped-units.ts'
 import { type AgentStep, findUnit, type Supervisor, type Systemd } from '../systemd/state.ts'
 import type { UnitDefinition } from '../systemd/unit.ts'
+import { type EtcdService, installEtcdService } from './etcd-service.ts'
 import { type MetadataRun, stepMetadataAgent } from './metadata.ts'
 import { startProgram } from './programs.ts'
 
@@ -41,6 +42,8 @@ export interface InitOptions extends StartOptions {
   readonly hasOldFleet: boolean
   /** Datasources that share a unit are polled together, and the first available one is used. */
   readonly sources: readonly UserDataSource[]
+  /** The preinstalled etcd, on a machine that has no datasources. */
+  readonly etcd?: EtcdService
 }
 
 interface InitState extends Systemd {
@@ -79,7 +82,8 @@ export const INIT_PROGRAM: Program<InitState, InitOptions, InitSystem> = {
     const stored = system.disk.value('files') as
       | { entries: readonly [string, string][] }
       | undefined
-    const files = new Map(stored?.entries)
+    const files =
+      options.etcd === undefined ? new Map(stored?.entries) : installEtcdService(options.etcd)
     if (options.hasOldFleet) {
       for (const [path, text] of legacyDropIns(system.wallClock())) files.set(path, text)
     }

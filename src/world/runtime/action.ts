@@ -1,5 +1,6 @@
 import type { Micros, SimTime } from '../../base/time.ts'
 import type { MemberChange } from '../../etcd/client/member-change.ts'
+import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { DiskCrashMode } from '../../machine/init/event.ts'
 import type { Signal } from '../../sim/host/program.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
@@ -125,6 +126,8 @@ export interface MachineChange {
   readonly publicIpv4?: string
   /** The user-data that the datasource serves from this boot on. */
   readonly userData?: string
+  /** The configuration of the machine's etcd service from this boot on. */
+  readonly etcd?: EtcdService
 }
 
 /** An action that takes effect once and has nothing to heal. */
@@ -145,15 +148,15 @@ export type InstantAction =
   /** Corrupts the last record of each log file. A running process notices at its next start. */
   | { readonly kind: 'corrupt-disk'; readonly machine: string }
   /**
-   * Binds `name` to the current leader or the first follower. Later actions can use that alias as a
-   * machine name or as the host of a URL.
+   * Binds `name` to the current leader, the first follower or all followers. Later actions can use
+   * that alias as a machine name or as the host of a URL.
    */
   | {
       readonly kind: 'select'
-      readonly role: 'leader' | 'follower'
+      readonly role: 'leader' | 'follower' | 'followers'
       readonly name: string
-      /** The selected machine, or null if none had the role. Set only in the trace. */
-      readonly machine?: string | null
+      /** The selected machines; empty if none had the role. Set only in the trace. */
+      readonly machines?: readonly string[]
     }
   /** Ends all `pause` faults of a machine. */
   | { readonly kind: 'resume'; readonly machine: string }

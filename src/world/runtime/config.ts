@@ -1,6 +1,7 @@
 import type { Micros } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { FetchStatus } from '../../machine/cloudinit/user-data-source.ts'
+import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
 import type { Action } from './action.ts'
 
@@ -120,6 +121,8 @@ export interface MachineConfig {
   readonly bootAt: Micros | null
   /** If true, the machine is not provisioned and runs only programs launched by `start` actions. */
   readonly bare: boolean
+  /** An etcd that starts at every boot. A machine that has one reads no user-data. */
+  readonly etcd?: EtcdService
   readonly userData: string | null
   /** File name of the user-data, for use in messages. Null if there is none. */
   readonly userDataFile: string | null

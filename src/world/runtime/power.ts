@@ -54,7 +54,9 @@ export function powerOn(core: Core, machine: Machine): void {
 }
 
 function initOptions(core: Core, machine: Machine, config: MachineConfig): InitOptions {
-  const sources = createUserDataSources(config, { clock: machine.clock, now: core.now })
+  const { etcd } = config
+  const sources =
+    etcd === undefined ? createUserDataSources(config, { clock: machine.clock, now: core.now }) : []
   const isForIgnition = sources.some(
     ({ userData }) => userData !== null && (isButane(userData) || looksLikeIgnition(userData)),
   )
@@ -64,7 +66,16 @@ function initOptions(core: Core, machine: Machine, config: MachineConfig): InitO
   // Infer the CoreOS image from the etcd version, not from the simulated date (2014 by default).
   // Only images with etcd 0.4 have the old fleet unit.
   const hasOldFleet = core.worldConfig.etcdVersion === '0.4'
-  return { env: new Map(), args: [], machineId, bootId, setUpBy, hasOldFleet, sources }
+  const options = {
+    env: new Map(),
+    args: [],
+    machineId,
+    bootId,
+    setUpBy,
+    hasOldFleet,
+    sources,
+  } as const
+  return etcd === undefined ? options : { ...options, etcd }
 }
 
 /** Connects a host to the network: when init starts, or immediately for hosts that do not boot. */

@@ -1,4 +1,6 @@
 import type { SimTime } from '../../base/time.ts'
+import type { MemberChange } from '../../etcd/client/member-change.ts'
+import { renameIdVariables } from '../../etcd/etcdctl/id-variables.ts'
 import type { Action } from './action.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
@@ -19,10 +21,13 @@ export interface HostRef {
   readonly ip: string
 }
 
-/** Aliases that `select` actions bind to the leader or a follower at run time. */
+/** Returns the machines that an alias stands for, or undefined if the name is not an alias. */
+type AliasLookup = (name: string) => readonly HostRef[] | undefined
+
+/** Aliases that `select` actions bind to the leader or to followers at run time. */
 export class RoleAliases {
-  /** An alias maps to null if no machine had the role. */
-  private readonly machines: Map<string, HostRef | null>
+  /** An alias maps to an empty list if no machine had the role. */
+  private readonly machines: Map<string, readonly HostRef[]>
   /** Aliases declared by `select` actions, including those that have not run yet. */
   private readonly declared: Set<string>
   readonly unresolved: UnresolvedRole[]
@@ -31,6 +36,11 @@ export class RoleAliases {
     this.machines = new Map(from?.machines)
     this.declared = new Set(from?.declared)
     this.unresolved = [...(from?.unresolved ?? [])]
+  }
+
+  /** Returns the machines that an alias is bound to, or undefined if it is not bound yet. */
+  machinesOf(alias: string): readonly string[] | undefined {
+    return this.machines.get(alias)?.map(({ name }) => name)
   }
 
   /**
@@ -45,27 +55,21 @@ export class RoleAliases {
   }
 
   /**
-   * Replaces aliases with the selected machines. Returns undefined if the action uses an alias that
-   * matched no machine.
+   * Replaces aliases with the selected machines. Returns one action for each machine of an alias,
+   * and so none if the alias matched no machine.
    */
-  resolve(core: Core, action: Action): Action | undefined {
-    if (action.kind === 'select') return this.select(core, action)
-    if (this.machines.size === 0) return action
-    let isUnresolved = false
-    const resolved = renameHosts(action, (name) => {
-      const found = this.machines.get(name)
-      if (found === null) isUnresolved = true
-      return found ?? undefined
-    })
-    return isUnresolved ? undefined : resolved
+  resolve(core: Core, action: Action): readonly Action[] {
+    if (action.kind === 'select') return [this.select(core, action)]
+    if (this.machines.size === 0) return [action]
+    return expandAliases(action, (name) => this.machines.get(name))
   }
 
   private select(core: Core, action: SelectAction): SelectAction {
-    const machine = findMachineWithRole(core, action.role)
-    const number = core.hostNumbers.get(machine ?? '')
-    this.machines.set(action.name, number === undefined ? null : hostRefOf(core, number))
-    if (machine === null) this.unresolved.push({ at: core.now, role: action.role })
-    return { ...action, machine }
+    const machines = findMachinesWithRole(core, action.role)
+    const hosts = machines.map((name) => hostRefOf(core, core.machineByName(name).number))
+    this.machines.set(action.name, hosts)
+    if (machines.length === 0) this.unresolved.push({ at: core.now, role: action.role })
+    return { ...action, machines }
   }
 }
 
@@ -74,38 +78,113 @@ function hostRefOf(core: Core, number: number): HostRef {
   return { name, ip: worldConfig === null ? '' : addressOf(worldConfig) }
 }
 
-/** Returns the machine with a role. For followers, returns the first in machine order. */
-function findMachineWithRole(core: Core, role: SelectAction['role']): string | null {
+/** Returns the machines with a role, in machine order. `follower` selects only the first. */
+function findMachinesWithRole(core: Core, role: SelectAction['role']): readonly string[] {
   const members = listRunningMembers(core)
-  if (role === 'leader') return findLeaderMachine(members)
-  const follower = members.find(({ view }) => view.role === 'follower' && view.leader !== '')
-  return follower?.machine ?? null
+  if (role === 'leader') return [findLeaderMachine(members) ?? []].flat()
+  const followers = members.filter(({ view }) => view.role === 'follower' && view.leader !== '')
+  const machines = [...new Set(followers.map(({ machine }) => machine))]
+  return role === 'follower' ? machines.slice(0, 1) : machines
 }
+
+/**
+ * Replaces an action's aliases. A field that lists hosts gets all machines of an alias. For a field
+ * that holds one host, the action is repeated for each machine.
+ */
+function expandAliases(action: Action, lookup: AliasLookup): readonly Action[] {
+  const aliases = listHosts(action).filter((name) => lookup(name) !== undefined)
+  if (aliases.some((alias) => lookup(alias)?.length === 0)) return []
+  const listed = expandHostLists(action, lookup)
+  const alias = listHosts(listed).find((name) => aliases.includes(name))
+  if (alias === undefined) return [listed]
+  return (lookup(alias) ?? []).flatMap((host) =>
+    expandAliases(
+      renameHosts(listed, (name) => (name === alias ? host : undefined)),
+      (name) => (name === alias ? undefined : lookup(name)),
+    ),
+  )
+}
+
+function expandHostLists(action: Action, lookup: AliasLookup): Action {
+  if (action.kind === 'partition') return { ...action, groups: expandGroups(action.groups, lookup) }
+  if (!('endpoints' in action)) return action
+  const endpoints = action.endpoints.flatMap(
+    (url) => lookup(URL_HOST.exec(url)?.[2] ?? '')?.map((to) => renameInUrl(url, () => to)) ?? url,
+  )
+  return { ...action, endpoints }
+}
+
+/**
+ * A machine that an alias selects belongs to that group only, so `[[leader], [m1, m2, m3]]`
+ * separates the leader from the other two.
+ */
+function expandGroups(
+  groups: readonly (readonly string[])[],
+  lookup: AliasLookup,
+): readonly (readonly string[])[] {
+  const machinesOf = (alias: string) => lookup(alias)?.map(({ name }) => name)
+  const selected = new Set(groups.flat().flatMap((name) => machinesOf(name) ?? []))
+  return groups.map((group) =>
+    group.flatMap((name) => machinesOf(name) ?? (selected.has(name) ? [] : name)),
+  )
+}
+
+/** Returns every name in an action that may be an alias. */
+export function listHosts(action: Action): readonly string[] {
+  const names: string[] = []
+  renameHosts(action, (name) => void names.push(name))
+  return names
+}
+
+type HostLookup = (name: string) => HostRef | undefined
 
 const HOST_FIELDS: ReadonlySet<string> = new Set(['machine', 'of', 'host', 'from', 'to'])
 /** Fields that contain a URL, whose host may be an alias. */
 const URL_FIELDS: ReadonlySet<string> = new Set(['url', 'endpoint'])
 
 /** Returns a copy of the action in which every host that `lookup` resolves is replaced. */
-export function renameHosts(action: Action, lookup: (name: string) => HostRef | undefined): Action {
-  const renamed = Object.entries(action).map(([field, value]: [string, unknown]) => {
-    if (field === 'groups' && 'groups' in action) {
-      const groups = action.groups.map((group) => group.map((name) => lookup(name)?.name ?? name))
-      return [field, groups]
-    }
-    if (field === 'endpoints' && 'endpoints' in action) {
-      return [field, action.endpoints.map((url) => renameInUrl(url, lookup))]
-    }
+export function renameHosts(action: Action, lookup: HostLookup): Action {
+  const rename = (name: string): string => lookup(name)?.name ?? name
+  const fields = Object.entries(action).map(([field, value]: [string, unknown]) => {
     if (typeof value !== 'string') return [field, value]
-    if (HOST_FIELDS.has(field)) return [field, lookup(value)?.name ?? value]
+    if (HOST_FIELDS.has(field)) return [field, rename(value)]
     return [field, URL_FIELDS.has(field) ? renameInUrl(value, lookup) : value]
   })
   // The cast is safe: field names and value types are unchanged.
-  return Object.fromEntries(renamed) as Action
+  const renamed = Object.fromEntries(fields) as Action
+  switch (renamed.kind) {
+    case 'partition':
+      return { ...renamed, groups: renamed.groups.map((group) => group.map(rename)) }
+    case 'member':
+      return { ...renamed, change: renameInMemberChange(renamed.change, lookup) }
+    case 'etcdctl':
+      return {
+        ...renamed,
+        endpoints: renamed.endpoints.map((url) => renameInUrl(url, lookup)),
+        args: renamed.args.map((arg) => renameIdVariables(arg, rename)),
+      }
+    default:
+      return renamed
+  }
 }
 
-const renameInUrl = (url: string, lookup: (name: string) => HostRef | undefined): string =>
-  url.replace(/^(https?:\/\/)([^/:]+)/, (match, scheme: string, host: string) => {
+function renameInMemberChange(change: MemberChange, lookup: HostLookup): MemberChange {
+  const host = lookup(change.member)
+  if (host === undefined) return change
+  return {
+    ...change,
+    member: host.name,
+    ...('hosts' in change ? { hosts: [host.ip] } : {}),
+    ...('peerUrls' in change
+      ? { peerUrls: change.peerUrls.map((url) => renameInUrl(url, lookup)) }
+      : {}),
+  }
+}
+
+const URL_HOST = /^(https?:\/\/)([^/:]+)/
+
+const renameInUrl = (url: string, lookup: HostLookup): string =>
+  url.replace(URL_HOST, (match, scheme: string, host: string) => {
     const found = lookup(host)
     return found === undefined ? match : `${scheme}${found.ip}`
   })

@@ -223,10 +223,15 @@ export class World {
   }
 
   private execute(unresolved: Action): void {
-    const action = this.aliases.resolve(this.core, unresolved)
-    if (action === undefined) return
-    applyAction(this.core, action)
-    if (action.kind === 'bug') this.injectBug(action.name)
+    for (const action of this.aliases.resolve(this.core, unresolved)) {
+      applyAction(this.core, action)
+      if (action.kind === 'bug') this.injectBug(action.name)
+    }
+  }
+
+  /** Returns the machines that an alias is bound to, or undefined if it is not bound yet. */
+  machinesOf(alias: string): readonly string[] | undefined {
+    return this.aliases.machinesOf(alias)
   }
 
   /** The `select` actions that found no leader or follower. */

@@ -28,7 +28,7 @@ describe('new', () => {
   test('--from copies a file with its user-data and does not duplicate the schema comment', async () => {
     const mine = join(folder, 'own', 'mine.yaml')
     const copy = join(folder, 'other', 'again.yaml')
-    await etcdsim('new', mine, '--minimal')
+    await etcdsim('new', mine)
     const { code, out } = await etcdsim('new', copy, '--from', mine)
 
     const userData = join(dirname(copy), 'user-data/new-cluster.butane.yaml')

@@ -4,7 +4,7 @@ import { runScenario, scenario } from '../../../src/index.ts'
 // Real-world problems with systemd units, each reproduced as a scenario.
 
 type ScenarioInput = Parameters<typeof scenario>[0]
-type Machines = ScenarioInput['machines']
+type Machines = NonNullable<ScenarioInput['machines']>
 type Expectations = NonNullable<ScenarioInput['expect']>
 
 const ETCD = {

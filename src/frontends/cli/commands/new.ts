@@ -11,17 +11,13 @@ import { writeOutputFile } from '../write-file.ts'
 /** The scenario to copy when `--from` is not given. */
 const DEFAULT_SCENARIO = 'new-cluster-v2-discovery'
 
-/** Template for `--minimal`. Its machines use the user-data of the default scenario. */
-const MINIMAL_TEMPLATE = `title: My first scenario
-etcd-version: "3.4" # Or "0.4", the etcd of CoreOS in 2014.
+/** Returns a short scenario around a declaration of its machines. */
+const formatTemplate = (machines: string): string => `title: My first scenario
+etcd-version: "3.4"
 seed: "1" # Each seed gives a different run. Try: run --seeds 1..50
-discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
-machines: # User-data may be Butane, Ignition or cloud-config.
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
+${machines}
 steps:
-  # Inject a fault: crash, reboot, pause, partition, delay, full-disk, ...
+  # Inject a fault: crash, isolate, pause, kill, delay, full-disk, ...
   # - { at: 15s, do: { crash: leader }, duration: 10s }
   - { at: 20s, do: { etcdctl: put /colour green }, as: write }
 expect:
@@ -31,46 +27,31 @@ duration: 30s
 # Add \`narration\` to get a walkthrough. \`etcdsim schema\` lists all keys.
 `
 
-const formatStartStep = (number: number): string => `  - at: 0s
-    do:
-      start:
-        machine: m${number}
-        args:
-          - --name=m${number}
-          - --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
-          - --initial-advertise-peer-urls=http://10.10.10.${number}:2380
-          - --listen-peer-urls=http://10.10.10.${number}:2380
-          - --advertise-client-urls=http://10.10.10.${number}:2379
-          - --listen-client-urls=http://10.10.10.${number}:2379
-`
+const MINIMAL_TEMPLATE = formatTemplate(
+  'cluster: 3 # Members m1, m2 and m3. With flags: { size: 3, flags: [--snapshot-count=100] }',
+)
 
-/**
- * Template for `--static`: a static bootstrap with `--initial-cluster`, on machines without
- * user-data.
- */
-const STATIC_TEMPLATE = `title: My first cluster
-etcd-version: "3.4"
-seed: "1" # Each seed gives a different run. Try: run --seeds 1..50
-machines: # A bare machine runs only the programs that steps start on it.
-  - { name: m1, private-ipv4: 10.10.10.1, bare: true }
-  - { name: m2, private-ipv4: 10.10.10.2, bare: true }
-  - { name: m3, private-ipv4: 10.10.10.3, bare: true }
-steps:
-${[1, 2, 3].map(formatStartStep).join('')}  # Inject a fault: pause, partition, delay, full-disk, ...
-  # - { at: 8s, do: { pause: leader }, duration: 10s }
-  - { at: 10s, do: { etcdctl: put /colour green }, as: write }
-expect:
-  # Other expectations: leader, members, journal, never, always, ...
-  - { by: 15s, response: write, output: OK }
-duration: 20s
-`
+const formatMachine = (number: number): string => `
+  - name: m${number}
+    private-ipv4: 10.10.10.${number}
+    etcd:
+      args:
+        - --name=m${number}
+        - --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
+        - --initial-advertise-peer-urls=http://10.10.10.${number}:2380
+        - --listen-peer-urls=http://10.10.10.${number}:2380
+        - --advertise-client-urls=http://10.10.10.${number}:2379
+        - --listen-client-urls=http://10.10.10.${number}:2379`
+
+/** The same cluster with each member's flags written out, so that they can be edited. */
+const STATIC_TEMPLATE = formatTemplate(`machines:${[1, 2, 3].map(formatMachine).join('')}`)
 
 export interface NewCommandOptions {
   /** The built-in scenario or file to copy. */
   readonly from?: string
   /** Write a minimal scenario instead of a copy. */
   readonly minimal?: boolean
-  /** Write a minimal scenario that bootstraps with `--initial-cluster` and needs no user-data. */
+  /** Write a minimal scenario with the flags of each member written out. */
   readonly static?: boolean
 }
 
@@ -88,7 +69,7 @@ export async function newCommand(
   const { path: source } = resolveScenarioFile(from)
   if (pathKind(source) !== 'file') throwInvalidSource(from)
   const folder = dirname(source)
-  const machines = isStatic ? [] : (await openScenario(from)).machines
+  const machines = isStatic || minimal ? [] : (await openScenario(from)).machines
   const referenced = machines.flatMap(({ userDataFile, datasources = [] }) => [
     userDataFile,
     ...datasources.map((source) => source.userDataFile),

@@ -10,7 +10,7 @@ export interface ResolveContext {
   /** In the order they were found. */
   readonly errors: ScenarioIssue[]
   readonly warnings: ScenarioIssue[]
-  /** Null where `leader`, `follower` and selected names are not allowed. */
+  /** Null where roles and aliases are not allowed. */
   readonly roles: RoleScope | null
   readonly etcdVersion: EtcdVersion
   readonly machines: ReadonlyMap<string, MachineConfig>
@@ -23,8 +23,13 @@ export interface ResolveContext {
   readonly readBytes: (path: string) => string | undefined
 }
 
-/** Stands for a machine that is only determined when the step runs. */
-export type MachineRole = 'leader' | 'follower'
+/** Names for machines that are only determined when a step runs. */
+export const MACHINE_ROLES = ['leader', 'follower', 'followers'] as const
+
+export type MachineRole = (typeof MACHINE_ROLES)[number]
+
+export const isMachineRole = (name: string): name is MachineRole =>
+  MACHINE_ROLES.some((role) => role === name)
 
 /** Tracks roles and machine aliases while steps are resolved in file order. */
 export interface RoleScope {
@@ -32,7 +37,25 @@ export interface RoleScope {
   readonly used: Set<MachineRole>
   /** The aliases that earlier steps defined for selected machines. */
   readonly aliases: Set<string>
+  /** The aliases that stand for all followers. */
+  readonly groups: Set<string>
 }
+
+export const createRoleScope = (aliases: Iterable<string> = []): RoleScope => ({
+  used: new Set(),
+  aliases: new Set(aliases),
+  groups: new Set(),
+})
+
+/** Declares an alias for the machines that have a role. */
+export function declareAlias(roles: RoleScope, alias: string, role: MachineRole): void {
+  roles.aliases.add(alias)
+  if (role === 'followers') roles.groups.add(alias)
+}
+
+/** Returns true if the name stands for several machines. */
+export const isMachineGroup = ({ roles }: ResolveContext, name: string): boolean =>
+  name === 'followers' || roles?.groups.has(name) === true
 
 /** The names of all registered invariants, diagnoses and injectable bugs. */
 export interface RegistryNames {
@@ -105,10 +128,10 @@ export function validateMachineName(
 }
 
 /** Returns true for a role or an alias, and records the use of a role. */
-function isRoleOrAlias({ roles }: ResolveContext, name: string): boolean {
+export function isRoleOrAlias({ roles }: ResolveContext, name: string): boolean {
   if (roles === null) return false
-  if (name === 'leader' || name === 'follower') roles.used.add(name)
-  return name === 'leader' || name === 'follower' || roles.aliases.has(name)
+  if (isMachineRole(name)) roles.used.add(name)
+  return isMachineRole(name) || roles.aliases.has(name)
 }
 
 /**
@@ -130,7 +153,7 @@ export function validateHostName(
   ])
 }
 
-function discoveryHostNames({ discovery }: ResolveContext): readonly string[] {
+export function discoveryHostNames({ discovery }: ResolveContext): readonly string[] {
   if (discovery === null) return []
   return discovery.members === 3 ? ['discovery', 'discovery-2', 'discovery-3'] : ['discovery']
 }

@@ -7,11 +7,10 @@ import {
 import { CUSTOM_URL_PROVIDERS, METADATA_SERVICES } from '../../../machine/cloudinit/fetch-urls.ts'
 import type { DatasourceConfig } from '../../../world/runtime/config.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
-import type { ScenarioShape } from '../schema.ts'
+import type { MachineShape } from '../schema.ts'
 import { resolveUserData } from '../user-data.ts'
 import { type ResolveContext, resolveDuration } from './context.ts'
 
-type MachineShape = ScenarioShape['machines'][number]
 type DatasourceShape = NonNullable<MachineShape['datasources']>[number]
 type Key = keyof DatasourceShape
 

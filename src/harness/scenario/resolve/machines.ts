@@ -1,12 +1,12 @@
 import type { DiscoveryConfig, MachineConfig } from '../../../world/runtime/config.ts'
 import { machineIdOf } from '../../../world/runtime/machine-id.ts'
+import { resolveEtcdService } from '../etcd-service.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
-import type { ScenarioShape } from '../schema.ts'
+import type { MachineShape, ScenarioShape } from '../schema.ts'
 import { resolveUserData } from '../user-data.ts'
-import { isIpv4, type ResolveContext, resolveDuration } from './context.ts'
+import { expandCluster } from './cluster.ts'
+import { isIpv4, MACHINE_ROLES, type ResolveContext, resolveDuration } from './context.ts'
 import { resolveDatasources } from './datasources.ts'
-
-type MachineShape = ScenarioShape['machines'][number]
 
 const RESERVED_NAMES = new Set([
   'discovery',
@@ -15,19 +15,32 @@ const RESERVED_NAMES = new Set([
   'operator',
   'none',
   'any',
-  'leader',
-  'follower',
+  ...MACHINE_ROLES,
   '*',
 ])
 
+/** Returns true if no host or role has this name. */
+export const isFreeName = ({ machines }: ResolveContext, name: string): boolean =>
+  !machines.has(name) && !RESERVED_NAMES.has(name)
+
+/** Returns the location at which a machine is declared. */
+export function findMachinePath({ machines = [] }: ScenarioShape, name: string): DocumentPath {
+  const index = machines.findIndex((machine) => machine.name === name)
+  return index < 0 ? ['cluster'] : ['machines', index]
+}
+
 /**
- * Returns the machines by name, in file order. If a name is duplicated, the first machine is kept.
+ * Returns the machines by name: those of `cluster`, then the others in file order. If a name is
+ * duplicated, the first machine is kept.
  */
 export function resolveMachines(
   context: ResolveContext,
-  shapes: readonly MachineShape[],
+  scenario: ScenarioShape,
   service: DiscoveryConfig | null,
 ): ReadonlyMap<string, MachineConfig> {
+  const members = expandCluster(scenario.cluster, context.etcdVersion)
+  const shapes = [...members, ...(scenario.machines ?? [])]
+  if (shapes.length === 0) context.errors.push(createIssue('SCENARIO_NO_MACHINES', [], {}))
   const machines = new Map<string, MachineConfig>()
   const owners: AddressOwners = {
     addresses: new Map(service === null ? [] : [[service.ip, 'discovery']]),
@@ -35,7 +48,8 @@ export function resolveMachines(
   }
   const natAddresses = findNatAddresses(shapes)
   for (const [index, shape] of shapes.entries()) {
-    const path: DocumentPath = ['machines', index]
+    const path: DocumentPath =
+      index < members.length ? ['cluster'] : ['machines', index - members.length]
     validateName(context, path, shape.name, machines)
     const isBehindNat = natAddresses.has(shape['private-ipv4'])
     registerAddresses(
@@ -45,6 +59,7 @@ export function resolveMachines(
       owners,
     )
     validateBareMachine(context, path, shape)
+    validateServiceMachine(context, path, shape)
     if (machines.has(shape.name)) continue
     const machine = resolveMachine(context, path, shape)
     machines.set(shape.name, isBehindNat ? { ...machine, isBehindNat } : machine)
@@ -80,19 +95,18 @@ function resolveMachine(
     context.errors.push(createIssue('SCENARIO_BAD_MACHINE_ID', at, { text: machineId }))
   }
   const datasources = resolveDatasources(context, path, shape)
+  const bootAt = shape['boot-at'] ?? (shape.etcd === undefined ? 'never' : '0s')
   return {
     name: shape.name,
     machineId,
     privateIpv4: shape['private-ipv4'] ?? '',
     publicIpv4: shape['public-ipv4'] ?? null,
     ...(shape.names === undefined ? {} : { names: shape.names }),
-    bootAt:
-      shape['boot-at'] === undefined
-        ? null
-        : resolveDuration(context, [...path, 'boot-at'], shape['boot-at']),
+    bootAt: bootAt === 'never' ? null : resolveDuration(context, [...path, 'boot-at'], bootAt),
     ...(shape.region === undefined ? {} : { region: shape.region }),
     ...(shape.provider === undefined ? {} : { provider: shape.provider }),
     bare: shape.bare ?? false,
+    ...(shape.etcd === undefined ? {} : { etcd: resolveEtcdService(shape.etcd) }),
     ...resolveUserData(context, [...path, 'user-data'], shape['user-data']),
     ...(datasources.length === 0 ? {} : { datasources }),
   }
@@ -123,6 +137,18 @@ function validateBareMachine(
     context.errors.push(
       createIssue('SCENARIO_UNUSED_ON_BARE_MACHINE', [...path, key], { key }, 'key'),
     )
+  }
+}
+
+function validateServiceMachine(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: MachineShape,
+): void {
+  if (shape.etcd === undefined) return
+  for (const key of ['bare', 'user-data', 'datasources', 'provider'] as const) {
+    if (shape[key] === undefined) continue
+    context.errors.push(createIssue('SCENARIO_UNUSED_WITH_SERVICE', [...path, key], { key }, 'key'))
   }
 }
 

@@ -9,14 +9,10 @@
 import type { NarrationClause } from '../../../analysis/render/narration.ts'
 import { parseRfc3339 } from '../../../base/date.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
-import type { EtcdVersion } from '../../../base/version.ts'
+import { DEFAULT_ETCD_VERSION, type EtcdVersion } from '../../../base/version.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { Action } from '../../../world/runtime/action.ts'
-import {
-  DEFAULT_NETWORK,
-  type MachineConfig,
-  type NetworkConfig,
-} from '../../../world/runtime/config.ts'
+import { DEFAULT_NETWORK, type NetworkConfig } from '../../../world/runtime/config.ts'
 import { isEtcdVersion } from '../default-ports.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import { findStartablePrograms } from '../programs.ts'
@@ -32,7 +28,7 @@ import {
 } from '../upgrade-legacy.ts'
 import { resolveEventPattern } from './assertions.ts'
 import {
-  type MachineRole,
+  createRoleScope,
   type RegistryNames,
   type ResolveContext,
   resolveDuration,
@@ -41,7 +37,7 @@ import {
 } from './context.ts'
 import { resolveDiscovery } from './discovery.ts'
 import { resolveExpectations } from './expectations.ts'
-import { resolveMachines } from './machines.ts'
+import { findMachinePath, resolveMachines } from './machines.ts'
 import { resolveSteps } from './steps.ts'
 
 /** The date of the CoreOS discovery documents that the built-in scenarios follow. */
@@ -84,29 +80,31 @@ export function resolveScenario(
     readBytes,
   }
   const { service, token } = resolveDiscovery(initialContext, shape.discovery)
-  const machines = resolveMachines(initialContext, shape.machines, service)
+  const machines = resolveMachines(initialContext, shape, service)
   const context: ResolveContext = { ...initialContext, machines, discovery: service }
   validateVersionAndSeed(context, shape)
   const endsAt = resolveDuration(context, ['duration'], shape.duration)
   if (parseDuration(shape.duration) === 0)
     errors.push(createIssue('SCENARIO_ZERO_DURATION', ['duration'], {}))
-  const roles = { used: new Set<MachineRole>(), aliases: new Set<string>() }
+  const roles = createRoleScope()
   const steps = resolveSteps({ ...context, roles }, [
     ...(shape.steps ?? []),
     ...readStepsFile(context, shape['steps-file']),
   ])
-  validateSchedule(context, endsAt, { steps: steps.map(({ step }) => step), machines })
+  validateSchedule(context, endsAt, { steps: steps.map(({ step }) => step), shape })
   const responses = steps.flatMap(({ response }) => (response === null ? [] : [response]))
   const actions = steps.flatMap(({ step }) => step.actions)
-  warnIfNeverBooted(context, actions)
+  warnIfNeverBooted(context, shape, actions)
   const programs = findStartablePrograms([...machines.values()], actions)
+  const name = options.file === null ? (shape.title ?? 'untitled') : baseName(options.file)
+  const title = shape.title ?? name
   const scenario: Scenario = {
-    name: options.file === null ? shape.title : baseName(options.file),
+    name,
     file: options.file,
-    title: shape.title,
+    title,
     source: shape.source ?? null,
     etcdVersion,
-    seed: shape.seed,
+    seed: shape.seed ?? '1',
     fixedSeed: shape['fixed-seed'] ?? false,
     expectedFailure: shape['expected-failure'] ?? null,
     startUs: resolveStartTime(context, shape.start ?? DEFAULT_START),
@@ -117,7 +115,7 @@ export function resolveScenario(
     steps: sortByTime(steps.map(({ step }) => step)),
     bugs: resolveBugs(context, shape.bugs ?? []),
     expect: resolveExpectations(context, shape.expect ?? [], { endsAt, responses, programs }),
-    narration: resolveNarration(context, shape),
+    narration: resolveNarration(context, shape, title),
     endsAt,
   }
   return { scenario, errors, warnings }
@@ -125,6 +123,7 @@ export function resolveScenario(
 
 function warnIfNeverBooted(
   { machines, warnings }: ResolveContext,
+  shape: ScenarioShape,
   actions: readonly Action[],
 ): void {
   const booted = new Set(
@@ -134,10 +133,10 @@ function warnIfNeverBooted(
         : [],
     ),
   )
-  for (const [index, { name, bare, bootAt }] of [...machines.values()].entries()) {
+  for (const { name, bare, bootAt } of machines.values()) {
     if (bare || bootAt !== null || booted.has(name)) continue
     warnings.push({
-      ...createIssue('SCENARIO_NEVER_BOOTED', ['machines', index], { name }),
+      ...createIssue('SCENARIO_NEVER_BOOTED', findMachinePath(shape, name), { name }),
       severity: 'warning',
     })
   }
@@ -151,16 +150,31 @@ function baseName(file: string): string {
   return base.replace(/\.ya?ml$/, '')
 }
 
-/** Falls back to 0.4 for an invalid version, so that the rest can still be validated. */
+/** Returns the etcd version as written, and where it is written. */
+function findEtcdVersion(shape: ScenarioShape): {
+  readonly text: string
+  readonly path: DocumentPath
+} {
+  const version = typeof shape.cluster === 'object' ? shape.cluster.version : undefined
+  return version === undefined
+    ? { text: String(shape['etcd-version'] ?? DEFAULT_ETCD_VERSION), path: ['etcd-version'] }
+    : { text: String(version), path: ['cluster', 'version'] }
+}
+
+/** Falls back to the default for an invalid version, so that the rest can still be validated. */
 function resolveEtcdVersion(shape: ScenarioShape): EtcdVersion {
-  const text = String(shape['etcd-version'])
-  return isEtcdVersion(text) ? text : '0.4'
+  const { text } = findEtcdVersion(shape)
+  return isEtcdVersion(text) ? text : DEFAULT_ETCD_VERSION
 }
 
 function validateVersionAndSeed(context: ResolveContext, shape: ScenarioShape): void {
-  const text = String(shape['etcd-version'])
+  const { text, path } = findEtcdVersion(shape)
   if (!isEtcdVersion(text))
-    context.errors.push(createIssue('SCENARIO_BAD_ETCD_VERSION', ['etcd-version'], { text }))
+    context.errors.push(createIssue('SCENARIO_BAD_ETCD_VERSION', path, { text }))
+  const scenario = String(shape['etcd-version'] ?? text)
+  if (scenario !== text) {
+    context.errors.push(createIssue('SCENARIO_VERSION_CONFLICT', path, { cluster: text, scenario }))
+  }
   if (shape.seed === '') context.errors.push(createIssue('SCENARIO_EMPTY_SEED', ['seed'], {}))
 }
 
@@ -215,7 +229,11 @@ function sortByTime(steps: readonly ScenarioStep[]): readonly ScenarioStep[] {
   return [...steps].sort((a, b) => a.at - b.at)
 }
 
-function resolveNarration(context: ResolveContext, shape: ScenarioShape): Scenario['narration'] {
+function resolveNarration(
+  context: ResolveContext,
+  shape: ScenarioShape,
+  title: string,
+): Scenario['narration'] {
   const steps = (shape.narration ?? []).map(({ step, text, when, clauses, collapse }, index) => ({
     step,
     text,
@@ -230,7 +248,7 @@ function resolveNarration(context: ResolveContext, shape: ScenarioShape): Scenar
         }),
     ...(collapse === undefined ? {} : { collapse }),
   }))
-  const { title, source = '', description = '', takeaway = '' } = shape
+  const { source = '', description = '', takeaway = '' } = shape
   return { title, source, description, takeaway, steps }
 }
 
@@ -253,7 +271,7 @@ function resolveClauses(
 
 interface Schedule {
   readonly steps: readonly ScenarioStep[]
-  readonly machines: ReadonlyMap<string, MachineConfig>
+  readonly shape: ScenarioShape
 }
 
 /** Reports boots, datasource changes and steps that are scheduled after the end of the scenario. */
@@ -265,8 +283,8 @@ function validateSchedule(context: ResolveContext, endsAt: number, schedule: Sch
   }
   // An `endsAt` of 0 means that `duration` is invalid, which is reported separately.
   if (endsAt === 0) return
-  for (const [index, machine] of [...schedule.machines.values()].entries()) {
-    const path: DocumentPath = ['machines', index]
+  for (const machine of context.machines.values()) {
+    const path = findMachinePath(schedule.shape, machine.name)
     validateTime([...path, 'boot-at'], machine.bootAt ?? 0)
     for (const [sourceIndex, source] of (machine.datasources ?? []).entries()) {
       validateTime([...path, 'datasources', sourceIndex, 'available'], source.availableAt ?? 0)

@@ -1,7 +1,7 @@
 import { NEVER, type SimTime } from '../../../base/time.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { Action } from '../../../world/runtime/action.ts'
-import { renameHosts } from '../../../world/runtime/role-aliases.ts'
+import { listHosts, renameHosts } from '../../../world/runtime/role-aliases.ts'
 import { applyAddressChanges, findAddressChanges } from '../address-changes.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioStep } from '../scenario.ts'
@@ -14,7 +14,14 @@ import {
   STEP_TYPES,
   type StepType,
 } from '../steps/registry.ts'
-import { type MachineRole, type ResolveContext, resolveDuration } from './context.ts'
+import {
+  declareAlias,
+  isMachineGroup,
+  type MachineRole,
+  type ResolveContext,
+  resolveDuration,
+} from './context.ts'
+import { isFreeName } from './machines.ts'
 
 export interface ResolvedStep {
   readonly step: ScenarioStep
@@ -118,7 +125,8 @@ export function validateIdVariables(
   for (const action of actions) {
     if (action.kind !== 'etcdctl') continue
     for (const name of [...action.args, action.input].flatMap(findIdVariables)) {
-      if (context.machines.has(name) || known.has(name)) continue
+      if (context.machines.has(name) || context.roles?.aliases.has(name) || known.has(name))
+        continue
       const data = { name, known: [...context.machines.keys(), ...known] }
       context.errors.push(createIssue('SCENARIO_UNKNOWN_ID', [...path, 'do', 'etcdctl'], data))
     }
@@ -154,16 +162,32 @@ export function resolveStepActions(
   const actions = [
     read({ context, path: [...at, type], name }, Object.values(fields)[0] as never),
   ].flat()
-  return withNameAndDuration(
-    context,
-    path,
-    shape,
-    withRoleSelection(context, actions, { as: shape.as, name }),
-  )
+  validateSingleRequest(context, [...at, type], actions)
+  const selected = withRoleSelection(context, actions, { as: shape.as, name })
+  for (const action of selected) {
+    if (action.kind !== 'select' || isFreeName(context, action.name)) continue
+    const keyPath = type === 'select' ? [...at, type, 'as'] : [...path, 'as']
+    context.errors.push(createIssue('SCENARIO_BAD_ALIAS', keyPath, { name: action.name }))
+  }
+  return withNameAndDuration(context, path, shape, selected)
+}
+
+/** A step has one response, so only the endpoints of etcdctl may name several machines. */
+function validateSingleRequest(
+  context: ResolveContext,
+  path: DocumentPath,
+  actions: readonly Action[],
+): void {
+  for (const action of actions.filter(isRequestAction)) {
+    const hosts = listHosts(action.kind === 'etcdctl' ? { ...action, endpoints: [] } : action)
+    const name = hosts.find((host) => isMachineGroup(context, host))
+    if (name !== undefined)
+      context.errors.push(createIssue('SCENARIO_SEVERAL_MACHINES', path, { name }))
+  }
 }
 
 /**
- * Prepends a `select` action for each role (leader or follower) that the step uses. The step's `as`
+ * Prepends a `select` action for each role that the step uses. The step's `as`
  * becomes an alias for the selected machine, unless it already names a response.
  */
 function withRoleSelection(
@@ -180,7 +204,7 @@ function withRoleSelection(
     ]),
   )
   roles.used.clear()
-  for (const selected of names.values()) roles.aliases.add(selected)
+  for (const [role, selected] of names) declareAlias(roles, selected, role)
   const renameRole = (type: string) => {
     const selected = names.get(type as MachineRole)
     return selected === undefined ? undefined : { name: selected, ip: selected }

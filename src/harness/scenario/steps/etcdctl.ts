@@ -1,10 +1,12 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { type CommandLineError, parseEtcdctlArgs } from '../../../etcd/etcdctl/command-line.ts'
+import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
 import { getDefaultPorts } from '../default-ports.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
+import { isMachineGroup, isRoleOrAlias, type ResolveContext } from '../resolve/context.ts'
 import {
   durationSchema,
   machineNameSchema,
@@ -28,11 +30,13 @@ const longForm = z.strictObject({
   from: machineNameSchema
     .optional()
     .describe(
-      'The machine that runs etcdctl. Default: the machine in `to`, or else the first machine.',
+      'The machine that runs etcdctl. Default: the first machine in `to`. Without `to`, the operator if the scenario has a `cluster`, or else the first machine.',
     ),
   to: machineNamesSchema
     .optional()
-    .describe('The members to use as endpoints. Default: the machine in `from`.'),
+    .describe(
+      'The members to use as endpoints. Default: the machine in `from`, or else all members of `cluster`.',
+    ),
   timeout: durationSchema.optional().describe('Same as --command-timeout. Default: 5s.'),
   input: stringSchema
     .optional()
@@ -74,20 +78,41 @@ function resolveEtcdctl(
   }
   const line = parseEtcdctlArgs(args)
   if ('kind' in line) context.errors.push(toScenarioIssue(line, at))
-  const [first = 'm1'] = context.machines.keys()
-  const targets = [to ?? from ?? first].flat()
-  const members = targets.map((machine) => resolveRequestTarget(step, { from, to: machine }))
+  // Records the use of `$leader` or `$follower`.
+  for (const variable of args.flatMap(findIdVariables)) isRoleOrAlias(context, variable)
+  const route = chooseRoute(context, from, to)
+  const members = route.to.map((machine) =>
+    resolveRequestTarget(step, { from: route.from, to: machine }),
+  )
   return [
     {
       kind: 'etcdctl',
       id: name,
-      from: members[0]?.from ?? first,
+      from: members[0]?.from ?? 'operator',
       args,
       input,
       endpoints: members.map(({ endpoint }) => endpoint),
       limitUs: resolveTimeout(step, timeout) ?? null,
     },
   ]
+}
+
+/** Applies the defaults of `from` and `to`. An undefined `from` means the first endpoint. */
+function chooseRoute(
+  context: ResolveContext,
+  from: LongForm['from'],
+  to: LongForm['to'],
+): { readonly from: string | undefined; readonly to: readonly string[] } {
+  const named = [to ?? from ?? []].flat()
+  const [first] = named
+  if (first !== undefined) {
+    return { from: from ?? (isMachineGroup(context, first) ? 'operator' : undefined), to: named }
+  }
+  const machines = [...context.machines.values()]
+  const services = machines.filter(({ etcd, bootAt }) => etcd !== undefined && bootAt !== null)
+  return services.length > 0
+    ? { from: 'operator', to: services.map(({ name }) => name) }
+    : { from, to: [machines[0]?.name ?? 'm1'] }
 }
 
 function toScenarioIssue(error: CommandLineError, at: DocumentPath): ScenarioIssue {

@@ -1,15 +1,19 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Action, MachineChange } from '../../../world/runtime/action.ts'
+import { type EtcdServiceShape, resolveEtcdService, serializeEtcdService } from '../etcd-service.ts'
 import { createIssue } from '../issues.ts'
 import {
+  declareAlias,
   isIpv4,
+  MACHINE_ROLES,
   resolveDuration,
   resolveSignedDuration,
   validateMachineName,
 } from '../resolve/context.ts'
 import {
   durationSchema,
+  etcdServiceSchema,
   machineNameSchema,
   machineNamesSchema,
   programSchema,
@@ -54,8 +58,11 @@ const bootStep = <K extends 'boot' | 'reboot'>(kind: K) => ({
         'user-data': stringSchema
           .optional()
           .describe('A path relative to the scenario file, or inline multi-line user-data.'),
+        etcd: etcdServiceSchema
+          .optional()
+          .describe('Replaces the configuration of the etcd service.'),
       })
-      .describe('Boots the machine with different addresses or user-data.'),
+      .describe('Boots the machine with different addresses, user-data or etcd flags.'),
   ]),
   resolve(step: StepContext, input: string | readonly string[] | BootShape) {
     if (!isBootShape(input)) {
@@ -69,12 +76,13 @@ const bootStep = <K extends 'boot' | 'reboot'>(kind: K) => ({
   },
   serialize({ machine, change }: BootAction<K>, { companionFiles }: SerializeContext) {
     if (change === undefined) return machine
-    const { privateIpv4, publicIpv4, userData } = change
+    const { privateIpv4, publicIpv4, userData, etcd } = change
     return {
       machine,
       ...(privateIpv4 === undefined ? {} : { 'private-ipv4': privateIpv4 }),
       ...(publicIpv4 === undefined ? {} : { 'public-ipv4': publicIpv4 }),
       ...(userData === undefined ? {} : { 'user-data': companionFiles.addUserData(userData) }),
+      ...(etcd === undefined ? {} : { etcd: serializeEtcdService(etcd) }),
     }
   },
 })
@@ -91,6 +99,7 @@ export interface BootShape {
   readonly 'private-ipv4'?: string | undefined
   readonly 'public-ipv4'?: string | undefined
   readonly 'user-data'?: string | undefined
+  readonly etcd?: EtcdServiceShape | undefined
 }
 
 const isBootShape = (input: string | readonly string[] | BootShape): input is BootShape =>
@@ -111,10 +120,22 @@ function resolveMachineChange({ context, path }: StepContext, input: BootShape):
   const privateIpv4 = address('private-ipv4')
   const publicIpv4 = address('public-ipv4')
   const { userData } = resolveUserData(context, [...path, 'user-data'], input['user-data'])
+  const { etcd, machine } = input
+  const declared = context.machines.get(machine)
+  if (etcd !== undefined && declared !== undefined && declared.etcd === undefined) {
+    context.errors.push(
+      createIssue('SCENARIO_NO_SERVICE_TO_CHANGE', [...path, 'etcd'], { machine }, 'key'),
+    )
+  }
+  if (userData !== null && declared?.etcd !== undefined) {
+    const key = 'user-data'
+    context.errors.push(createIssue('SCENARIO_UNUSED_WITH_SERVICE', [...path, key], { key }, 'key'))
+  }
   return {
     ...(privateIpv4 === undefined ? {} : { privateIpv4 }),
     ...(publicIpv4 === undefined ? {} : { publicIpv4 }),
     ...(userData === null ? {} : { userData }),
+    ...(etcd === undefined ? {} : { etcd: resolveEtcdService(etcd) }),
   }
 }
 
@@ -256,12 +277,12 @@ export const MACHINE_STEPS = {
   }),
   select: defineInstantStep({
     schema: z
-      .strictObject({ role: z.enum(['leader', 'follower']), as: stringSchema })
+      .strictObject({ role: z.enum(MACHINE_ROLES), as: stringSchema })
       .describe(
-        'Defines an alias for the current leader or its first follower, for use in later steps. `crash: leader` with `as` also defines one.',
+        'Defines an alias for the current leader, its first follower or all followers, for use in later steps. `crash: leader` with `as` also defines one.',
       ),
     resolve({ context }, { role, as: name }) {
-      context.roles?.aliases.add(name)
+      if (context.roles !== null) declareAlias(context.roles, name, role)
       return { kind: 'select', role, name }
     },
     serialize: ({ role, name }: ActionOfKind<'select'>) => ({ role, as: name }),

@@ -86,10 +86,10 @@ function resolveMemberChange(
   kind: MemberChange['kind'],
 ): MemberChange {
   const name = input[kind] ?? ''
-  // Roles are not allowed here, because the address is needed at parse time.
-  validateMachineName({ ...context, roles: null }, [...path, kind], name)
+  validateMachineName(context, [...path, kind], name)
   const machine = context.machines.get(name)
-  const ip = machine === undefined ? '0.0.0.0' : addressOf(machine)
+  // A role or alias stands in for the address, and is replaced when the step runs.
+  const ip = machine === undefined ? name : addressOf(machine)
   const hosts = [...new Set([ip, machine?.publicIpv4 ?? ip])]
   const explicitUrls = input['peer-urls']
   const peerUrls = explicitUrls ?? [`http://${ip}:${getDefaultPorts(context.etcdVersion).peerPort}`]

@@ -2,7 +2,12 @@ import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Micros } from '../../../base/time.ts'
 import { createIssue } from '../issues.ts'
-import { resolveDuration, resolveRate, validateHostName } from '../resolve/context.ts'
+import {
+  discoveryHostNames,
+  resolveDuration,
+  resolveRate,
+  validateHostName,
+} from '../resolve/context.ts'
 import {
   durationSchema,
   firewallRuleFields,
@@ -14,6 +19,7 @@ import {
   type ActionOfKind,
   defineFaultStep,
   defineInstantStep,
+  defineShorthandStep,
   type StepContext,
 } from './define-step.ts'
 import { resolveFirewallRule, serializeFirewallRule } from './firewall-rule.ts'
@@ -58,6 +64,19 @@ function validateGroups(step: StepContext, groups: readonly (readonly string[])[
   }
 }
 
+function resolveIsolate(
+  step: StepContext,
+  input: string | readonly string[],
+): ActionOfKind<'partition'> {
+  const { context, path } = step
+  const isolated = [input].flat()
+  for (const [index, name] of isolated.entries()) {
+    validateHostName(context, typeof input === 'string' ? path : [...path, index], name)
+  }
+  const hosts = [...context.machines.keys(), ...discoveryHostNames(context)]
+  return { kind: 'partition', groups: [isolated, hosts.filter((name) => !isolated.includes(name))] }
+}
+
 /** Network faults, and `heal`. */
 export const NETWORK_STEPS = {
   partition: defineFaultStep({
@@ -68,6 +87,17 @@ export const NETWORK_STEPS = {
     },
     serialize: ({ groups }: ActionOfKind<'partition'>) => groups.map((group) => [...group]),
   }),
+  isolate: {
+    ...defineShorthandStep({
+      schema: z
+        .union([machineNameSchema, z.array(machineNameSchema).min(1)])
+        .describe(
+          'Partitions these machines from all other machines and from the discovery service. The operator can still reach them.',
+        ),
+      resolve: resolveIsolate,
+    }),
+    isFault: true,
+  },
   'partition-oneway': defineFaultStep({
     schema: z.strictObject(linkFields),
     resolve: (step, input) => ({ kind: 'partition-oneway', ...resolveLink(step, input) }),

@@ -1,0 +1,69 @@
+import type { EtcdVersion } from '../../../base/version.ts'
+import { getDefaultPorts } from '../default-ports.ts'
+import type { ClusterShape, MachineShape } from '../schema.ts'
+
+interface ClusterMember {
+  readonly name: string
+  readonly ip: string
+}
+
+/** Expands `cluster` into machines that run etcd as a service. */
+export function expandCluster(
+  shape: ClusterShape | undefined,
+  version: EtcdVersion,
+): readonly MachineShape[] {
+  if (shape === undefined) return []
+  const { size, flags = [] } = typeof shape === 'number' ? { size: shape } : shape
+  const members = Array.from({ length: size }, (_, index) => ({
+    name: `m${index + 1}`,
+    ip: `10.10.10.${index + 1}`,
+  }))
+  const joinsFirstMember = version === '0.4'
+  const listFlags = joinsFirstMember ? listJoinFlags : listStaticFlags
+  return members.map((member, index) => ({
+    name: member.name,
+    'private-ipv4': member.ip,
+    // A member of etcd 0.4 must find the first one running, and members join one at a time.
+    'boot-at': `${joinsFirstMember ? index : 0}s`,
+    etcd: { args: [...listFlags(member, members, version), ...flags] },
+  }))
+}
+
+/** The flags of a static bootstrap, in which every member lists all members. */
+function listStaticFlags(
+  { name, ip }: ClusterMember,
+  members: readonly ClusterMember[],
+  version: EtcdVersion,
+): readonly string[] {
+  const { clientPort, peerPort } = getDefaultPorts(version)
+  const peers = members.map((member) => `${member.name}=http://${member.ip}:${peerPort}`)
+  return [
+    `--name=${name}`,
+    `--initial-cluster=${peers.join()}`,
+    `--listen-peer-urls=http://${ip}:${peerPort}`,
+    `--initial-advertise-peer-urls=http://${ip}:${peerPort}`,
+    `--listen-client-urls=http://${ip}:${clientPort}`,
+    `--advertise-client-urls=http://${ip}:${clientPort}`,
+  ]
+}
+
+/** The flags of etcd 0.4, where the first member starts a cluster and the others join it. */
+function listJoinFlags(
+  { name, ip }: ClusterMember,
+  members: readonly ClusterMember[],
+  version: EtcdVersion,
+): readonly string[] {
+  const { clientPort, peerPort } = getDefaultPorts(version)
+  const earlier = members.slice(
+    0,
+    members.findIndex((member) => member.name === name),
+  )
+  const peers = earlier.map((member) => `${member.ip}:${peerPort}`)
+  return [
+    `-name=${name}`,
+    '-data-dir=/var/lib/etcd',
+    `-addr=${ip}:${clientPort}`,
+    `-peer-addr=${ip}:${peerPort}`,
+    ...(peers.length === 0 ? [] : [`-peers=${peers.join()}`]),
+  ]
+}
