@@ -104,7 +104,7 @@ export type {
 export type { Reachability } from './sim/network/reachability.ts'
 export type { HostMode } from './sim/network/state.ts'
 export { BUGS } from './world/bugs/registry.ts'
-export type { Action } from './world/runtime/action.ts'
+export type { Action, Trigger } from './world/runtime/action.ts'
 export type { InjectedBug, WorldHooks } from './world/runtime/bug-hooks.ts'
 export type {
   DiscoveryConfig,
@@ -115,11 +115,12 @@ export type {
   ScheduledStep,
 } from './world/runtime/config.ts'
 export type { ProcessExit } from './world/runtime/machines.ts'
+export type { EventPattern, PatternValue } from './world/runtime/pattern.ts'
 export type { AnyProgram } from './world/runtime/processes.ts'
 export type { UnresolvedRole } from './world/runtime/role-aliases.ts'
 export type { TraceEvent, TraceRecord } from './world/runtime/trace-record.ts'
+export type { ArmedTrigger } from './world/runtime/triggers.ts'
 export type { MachineView, OpenPort, RunningMember } from './world/runtime/view.ts'
 export type { EventKind, RunListener, TraceRecordOf } from './world/trace/emitter.ts'
 export type { IdlePeriod, Packet, PacketLevel, PacketLog } from './world/trace/packets.ts'
-export type { EventPattern, PatternValue } from './world/trace/pattern.ts'
 export type { Trace } from './world/trace/trace-store.ts'

@@ -1,6 +1,7 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import type { Micros } from '../../base/time.ts'
 import type { Action, Fault } from '../../world/runtime/action.ts'
+import { formatPattern } from '../../world/runtime/pattern.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
@@ -98,6 +99,8 @@ const OTHER_ACTIONS: {
   'corrupt-disk': { shows: 'note', format: ({ machine }) => `the disk of ${machine} is corrupted` },
   resume: { shows: 'lane', format: formatCommand },
   start: { shows: 'lane', format: ({ program, machine }) => `start ${program} on ${machine}` },
+  respawn: { shows: 'lane', format: formatCommand },
+  trigger: { shows: 'lane', format: formatTrigger },
   kill: {
     shows: 'note',
     format: ({ signal, program, machine }) => `${signal} to ${program} on ${machine}`,
@@ -204,4 +207,11 @@ function formatFirewall({ from, to, port, action }: Of<'firewall'>): string {
   const formatHost = (host: string): string => (host === '*' ? 'any host' : host)
   const where = port === null ? '' : ` port ${port}`
   return `firewall: ${formatHost(from)} ${FIREWALL_VERBS[action]} ${formatHost(to)}${where}`
+}
+
+/** Formats a trigger, e.g. `1ms after raft.voted (number 2): pause event-machine`. */
+function formatTrigger({ when, nth, afterUs, action }: Of<'trigger'>): string {
+  const time = afterUs === 0 ? 'on' : `${formatElapsed(afterUs)} after`
+  const count = nth === 1 ? '' : ` (number ${nth})`
+  return `${time} ${when.map(formatPattern).join(', then ')}${count}: ${formatAction(action)}`
 }

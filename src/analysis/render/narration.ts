@@ -1,5 +1,5 @@
+import { type EventPattern, matchesPattern } from '../../world/runtime/pattern.ts'
 import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
-import { type EventPattern, matchesPattern } from '../../world/trace/pattern.ts'
 
 /**
  * The text that accompanies a scenario in walkthroughs and the playground. Steps are in

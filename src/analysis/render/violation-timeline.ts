@@ -1,7 +1,7 @@
 import { formatTime } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
+import type { EventPattern } from '../../world/runtime/pattern.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import type { EventPattern } from '../../world/trace/pattern.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
 import { formatRecord } from './format-event.ts'
 

@@ -9,6 +9,8 @@ export interface RawRequestOptions {
   readonly id: string
   readonly to: Endpoint
   readonly request: HttpRequest
+  /** Timeout of the whole request. Default: none. */
+  readonly timeoutUs?: Micros
   /** Dial timeout. Default: none. */
   readonly connectTimeoutUs?: Micros
 }
@@ -21,11 +23,6 @@ export interface RawRequestState {
   body: string
 }
 
-/** No timeout here: the external client enforces its own. */
-const NO_TIMEOUTS = { header: NEVER, total: NEVER }
-/** Limit on the body buffered for `client.responded`, since a stream may never end. */
-const MAX_BUFFERED_BYTES = 1_048_576
-
 /**
  * Forwards an external client's request unchanged and emits the response chunk by chunk. Killing
  * the process closes the connection.
@@ -33,7 +30,7 @@ const MAX_BUFFERED_BYTES = 1_048_576
 export const rawRequestProgram: Program<RawRequestState, RawRequestOptions> = {
   name: 'relay',
   timers: [],
-  start(system, { id, to, request, connectTimeoutUs: dial = NEVER }) {
+  start(system, { id, to, request, connectTimeoutUs: dial = NEVER, timeoutUs: total = NEVER }) {
     const { method, path, body } = request
     const url = `http://${to.host}:${to.port}${path}`
     emit(system, {
@@ -45,7 +42,7 @@ export const rawRequestProgram: Program<RawRequestState, RawRequestOptions> = {
     })
     return {
       id,
-      exchange: system.request(to, request, { ...NO_TIMEOUTS, dial }),
+      exchange: system.request(to, request, { dial, header: NEVER, total }),
       head: null,
       body: '',
     }

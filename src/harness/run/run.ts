@@ -18,7 +18,7 @@ import {
 import { formatDuration } from '../../base/text/duration.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
-import type { UnresolvedRole } from '../../world/runtime/role-aliases.ts'
+import { formatPattern } from '../../world/runtime/pattern.ts'
 import type { RunListener } from '../../world/trace/emitter.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -144,7 +144,7 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
       verified ??= snapshot.isTraceComplete ? diagnoseAndVerify(snapshot) : []
       return verified
     },
-    verdict: computeVerdict(parts, simulation.unresolvedRoles),
+    verdict: computeVerdict(parts, simulation),
   }
 }
 
@@ -174,11 +174,19 @@ function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
   }))
 }
 
-function computeVerdict(run: VerdictInput, unresolvedRoles: readonly UnresolvedRole[]): Verdict {
+function computeVerdict(
+  run: VerdictInput,
+  { unresolvedRoles, armedTriggers }: Simulation,
+): Verdict {
   // Fuzz runs target the current leader, and it is normal for there to be none.
   const missed = (run.scenario.fuzz === undefined ? unresolvedRoles : []).map(
     ({ at, role }) => `A step at ${formatDuration(at)} was skipped because there was no ${role}.`,
   )
+  for (const { trigger, since } of armedTriggers) {
+    if (trigger.withinUs !== undefined) continue
+    const events = trigger.when.map(formatPattern).join(', then ')
+    missed.push(`A step at ${formatDuration(since)} never ran: it is still waiting for ${events}.`)
+  }
   const reasons = [...endReasons(run), ...missed, ...expectationReasons(run), ...checkReasons(run)]
   if (run.narration === null) {
     reasons.push(

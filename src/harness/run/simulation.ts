@@ -13,6 +13,7 @@ import type { ScheduledStep } from '../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discovery-storage.ts'
 import type { UnresolvedRole } from '../../world/runtime/role-aliases.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { ArmedTrigger } from '../../world/runtime/triggers.ts'
 import type { MachineView, OpenPort, RunningMember } from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
 import { type EventKind, RunEvents, type RunListener } from '../../world/trace/emitter.ts'
@@ -158,6 +159,11 @@ export class Simulation implements RunView {
   /** Steps that were skipped because they selected a leader or follower when there was none. */
   get unresolvedRoles(): readonly UnresolvedRole[] {
     return this.world.unresolvedRoles
+  }
+
+  /** The triggers that are still waiting for their events. */
+  get armedTriggers(): readonly ArmedTrigger[] {
+    return this.world.armedTriggers
   }
 
   /** True if the trace still holds every event since the start. */

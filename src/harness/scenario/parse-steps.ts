@@ -2,6 +2,7 @@ import { type Issue, SimError } from '../../base/errors.ts'
 import { createSourceText } from '../../base/text/source.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
 import type { Action } from '../../world/runtime/action.ts'
+import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import { createIssue, type DocumentPath } from './issues.ts'
 import { locateIssues, stripByteOrderMark } from './parse.ts'
 import { getRegistryNames } from './registry-names.ts'
@@ -12,6 +13,7 @@ import {
   validateHealTargets,
   validateIdVariables,
 } from './resolve/steps.ts'
+import { resolveTrigger } from './resolve/triggers.ts'
 import type { Scenario } from './scenario.ts'
 import { type StepShape, scenarioSchema } from './schema.ts'
 import { isRequestAction } from './steps/registry.ts'
@@ -64,7 +66,8 @@ const withStepHint = (issue: Issue): Issue =>
 /**
  * Returns the name that an action defines for its response, its fault or the machine it selects.
  */
-export function namesDefinedBy(action: Action): readonly string[] {
+export function namesDefinedBy(outer: Action): readonly string[] {
+  const action = withoutTrigger(outer)
   if (action.kind === 'select') return [action.name]
   return 'id' in action && action.id !== undefined ? [action.id] : []
 }
@@ -159,5 +162,5 @@ function resolveNamedStep(
   validateHealTargets(context, ['steps', 0], actions, names.used)
   validateIdVariables(context, ['steps', 0], actions, names.used)
   for (const name of collectFaultNames(actions)) names.used.add(name)
-  return actions
+  return resolveTrigger(context, ['steps', 0], step, actions)
 }

@@ -11,7 +11,7 @@ import type { SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { DiscoveryConfig, MachineConfig, NetworkConfig } from '../../world/runtime/config.ts'
-import type { EventPattern } from '../../world/trace/pattern.ts'
+import type { EventPattern } from '../../world/runtime/pattern.ts'
 
 /** A validated scenario. It is plain data, and all times are in whole microseconds. */
 export interface Scenario {

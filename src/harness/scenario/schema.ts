@@ -276,6 +276,19 @@ const expectation = z.strictObject({
 /** One item of `steps`. */
 export const stepSchema = z.strictObject({
   at: durationSchema,
+  when: z
+    .union([pattern, z.array(pattern).min(1)])
+    .optional()
+    .describe(
+      'Delays the step from `at` until this event, or these events in order. In `do`, event-machine names the machine of the event.',
+    ),
+  nth: z.int().min(1).optional().describe('Which occurrence of `when` to wait for. Default: 1.'),
+  after: durationSchema.optional().describe('Time from the event to the step. Default: 0s.'),
+  within: durationSchema
+    .optional()
+    .describe(
+      'Skips the step if the event does not occur this soon. Default: the run fails without it.',
+    ),
   do: z.union([z.literal('heal'), z.strictObject(STEP_FIELDS)]),
   duration: durationSchema
     .optional()

@@ -1,5 +1,7 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
+import { withoutTrigger } from '../../world/runtime/triggers.ts'
+import { serializeTrigger } from './resolve/triggers.ts'
 import type { ScenarioStep } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import type { SerializeContext } from './steps/define-step.ts'
@@ -14,9 +16,11 @@ export function serializeStep(
   { at, actions }: ScenarioStep,
 ): readonly StepInput[] {
   const time = formatDuration(at)
-  const items = actions.map((action) => {
+  const items = actions.map((outer) => {
+    const action = withoutTrigger(outer)
     const isPlainHeal = action.kind === 'heal' && action.id === undefined
     return {
+      ...(outer.kind === 'trigger' ? serializeTrigger(outer) : {}),
       do: isPlainHeal ? 'heal' : serializeAction(action, context),
       ...serializeNameAndDuration(action),
     } as const

@@ -133,8 +133,9 @@ function receiveAsServer(
     }
     case 'request':
       // The kernel accepted the connection, but the hung process never reads the request.
-      if (network.hosts[connection.serverHost]?.mode === 'hanging') return
-      receiveRequest(network, env, connection, packet)
+      if (network.hosts[connection.serverHost]?.mode === 'hanging')
+        connection.hasUnreadRequest = true
+      else receiveRequest(network, env, connection, packet)
       return
     case 'chunk':
     case 'end': {

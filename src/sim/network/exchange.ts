@@ -323,6 +323,7 @@ function createConnection(
     established: false,
     exchange: 0,
     serving: 0,
+    hasUnreadRequest: false,
     idleSince: now,
     sentToServer: 0,
     sentToClient: 0,

@@ -57,3 +57,14 @@ export function dropHostConnections(network: Network, env: NetworkEnv, host: num
     if (!connection.clientOpen && isUnused) removeConnection(network, connection)
   }
 }
+
+/**
+ * Resets the connections whose requests a host left unread while it was hanging. Otherwise a client
+ * without a timeout would wait for ever, although the host has recovered.
+ */
+export function resetUnreadConnections(network: Network, env: NetworkEnv, host: number): void {
+  const unread = network.connections.matching(
+    ({ serverHost, hasUnreadRequest }) => serverHost === host && hasUnreadRequest,
+  )
+  for (const connection of unread) closeAsServer(network, env, connection)
+}

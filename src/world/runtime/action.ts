@@ -6,6 +6,7 @@ import type { Signal } from '../../sim/host/program.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
 import type { Endpoint, Headers, Method } from '../../sim/network/http.ts'
 import type { LinkFault } from '../../sim/network/link-faults.ts'
+import type { EventPattern } from './pattern.ts'
 
 // To add an action, declare it here, or in `network/link-faults.ts` if it is a link fault. The
 // compiler then requires a handler in `actions/registry.ts` (except for link faults), a description
@@ -53,7 +54,8 @@ export type Fault = (
    * - `silent`: drops all packets.
    * - `refusing`: resets new connections.
    * - `absent`: drops all packets, and dials fail after 3 s because no host has the address.
-   * - `hanging`: accepts connections but never reads the requests.
+   * - `hanging`: accepts connections but never reads the requests. When the fault ends, those
+   *   connections are reset.
    */
   | {
       readonly kind: 'host'
@@ -130,8 +132,33 @@ export interface MachineChange {
   readonly etcd?: EtcdService
 }
 
+/**
+ * Applies an action when an event occurs, instead of at a fixed time. It fires at most once, and
+ * counts only the events that are recorded after it was armed.
+ */
+export interface Trigger {
+  readonly kind: 'trigger'
+  /** The event to wait for. Several patterns must be matched by different events, in order. */
+  readonly when: readonly EventPattern[]
+  /** Fires when `when` has been matched this many times. At least 1. */
+  readonly nth: number
+  /** Microseconds from the event to the action. 0 means the start of the next microsecond. */
+  readonly afterUs: Micros
+  /**
+   * Microseconds for which the trigger stays armed. Default: until it fires, and a run in which it
+   * never does fails.
+   */
+  readonly withinUs?: Micros
+  /**
+   * Any action but another trigger. The machine name `event-machine` stands for the machine on
+   * which the last event occurred.
+   */
+  readonly action: Action
+}
+
 /** An action that takes effect once and has nothing to heal. */
 export type InstantAction =
+  | Trigger
   /** Powers a machine on, which reads its user-data again. Has no effect if it is already on. */
   | ({ readonly kind: 'boot'; readonly machine: string } & BootOptions)
   /** Shuts a machine down cleanly, then boots it. */
@@ -172,6 +199,11 @@ export type InstantAction =
       readonly env: Readonly<Record<string, string>>
       readonly args: readonly string[]
     }
+  /**
+   * Repeats the last `start` action of a machine. Has no effect if that program is still running,
+   * if the machine is off, or if there was no such action.
+   */
+  | { readonly kind: 'respawn'; readonly machine: string }
   /** Sends a signal to every process of a program, whether or not a unit started it. */
   | {
       readonly kind: 'kill'
@@ -225,7 +257,7 @@ export type InstantAction =
     }
   /**
    * Forwards an external client's request verbatim from the host `from`. The response is emitted as
-   * it streams in, with no timeout.
+   * it streams in.
    */
   | {
       readonly kind: 'raw-request'
@@ -238,6 +270,8 @@ export type InstantAction =
       readonly path: string
       readonly headers: Headers
       readonly body: string
+      /** Timeout of the whole request. Default: none. */
+      readonly timeoutUs?: Micros
       /** Dial timeout. Default: none. */
       readonly connectTimeoutUs?: Micros
       /** Keeps the request body open for `send` actions, as in a gRPC stream. */

@@ -28,7 +28,7 @@ import { buildMachines, buildNetwork } from './hosts.ts'
 import { cloneMachine, type Machine } from './machines.ts'
 import { cloneProcess, type Process } from './processes.ts'
 import type { ProgramEntry, ProgramTable } from './programs.ts'
-import type { WorldSink } from './trace-record.ts'
+import type { TraceRecord, WorldSink } from './trace-record.ts'
 
 /** Timer number reserved for network timeouts. A program's own timers start at 1. */
 const NETWORK_TIMER = 0
@@ -121,6 +121,8 @@ export class Core implements NetworkEnv {
   /** Active faults, in order of activation. */
   faults: readonly ActiveFault[] = []
   faultCount = 0
+  /** Called for each recorded event. Unlike the sink, it may schedule steps. */
+  observe: (record: TraceRecord<DomainEvent>) => void = () => undefined
   /** Cache of contexts for live processes only, because a run can spawn millions of clients. */
   private contexts = new InFlightMap<ProcessContext>()
   private readonly makeHost: HostFactory
@@ -326,13 +328,15 @@ export class Core implements NetworkEnv {
     const machine = host === null ? undefined : this.machine(host)
     const wallClock = date && machine ? wallClockAt(machine.clock, at, this.worldConfig.startUs) : 0
     const timestamped = date === undefined ? event : withTimestamp(event, date, wallClock)
-    this.sink.emit({
+    const record = {
       seq: this.seq,
       t: at,
       machine: machine?.name ?? null,
       cause,
       event: timestamped,
-    })
+    }
+    this.sink.emit(record)
+    this.observe(record)
     this.cause = this.seq
   }
 

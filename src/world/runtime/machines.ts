@@ -3,7 +3,7 @@ import { StoredDisk } from '../../machine/init/disk.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import { type MachineClock, TRUE_CLOCK } from '../../sim/kernel/clock.ts'
 import type { Packet } from '../../sim/network/packet.ts'
-import type { MachineChange } from './action.ts'
+import type { Action, MachineChange } from './action.ts'
 import type { MachineConfig } from './config.ts'
 
 /** An event that became due while its machine was paused. Handled in order on resume. */
@@ -22,6 +22,8 @@ export interface Machine {
   config: MachineConfig | null
   /** Configuration change to apply at the next boot. */
   change: MachineChange | null
+  /** The latest `start` action, which `respawn` repeats. */
+  lastStart: Extract<Action, { readonly kind: 'start' }> | null
   /** The latest disk backup, keyed like `disks`. Its content is never modified. */
   backup: ReadonlyMap<string, StoredDisk> | null
   /** The version that the program "etcd" runs on this host. */
@@ -87,6 +89,7 @@ export function createMachine({
     config,
     etcdVersion,
     change: null,
+    lastStart: null,
     backup: null,
     power: 'off',
     paused: false,

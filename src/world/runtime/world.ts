@@ -34,6 +34,7 @@ import { createProgramTable } from './programs.ts'
 import { RoleAliases, type UnresolvedRole } from './role-aliases.ts'
 import { ScheduledSteps } from './scheduled-steps.ts'
 import type { WorldSink } from './trace-record.ts'
+import { type ArmedTrigger, bindEventMachine, Triggers } from './triggers.ts'
 import {
   listMachines,
   listOpenPorts,
@@ -70,6 +71,13 @@ export interface WorldLimits {
   readonly isComplete?: boolean
 }
 
+/**
+ * Queue ranks of steps. At equal times, those that react to an event run last, so that their order
+ * does not depend on whether the others were scheduled in advance.
+ */
+const PLANNED = eventRank(STEP_EVENT, 0)
+const REACTION = eventRank(STEP_EVENT, 1)
+
 const MAX_EVENTS = 1_000_000_000
 const makeHost: HostFactory = (core, process, row) => new ProcessHost(core, process, row)
 
@@ -82,6 +90,7 @@ export class World {
   private readonly bugs: Set<string>
   private readonly fastForwarder = new FastForwarder()
   private readonly aliases: RoleAliases
+  private readonly triggers: Triggers
 
   private constructor(core: Core, extensions: WorldExtensions, from?: World) {
     this.core = core
@@ -90,6 +99,10 @@ export class World {
     this.steps = new ScheduledSteps(from?.steps)
     this.aliases = new RoleAliases(from?.aliases)
     this.bugs = new Set(from?.bugs ?? core.worldConfig.bugs)
+    this.triggers = new Triggers(from?.triggers)
+    core.observe = (record) => {
+      for (const { at, action } of this.triggers.observe(core, record)) this.enqueue(at, action, REACTION)
+    }
   }
 
   /**
@@ -185,7 +198,7 @@ export class World {
       if (!canFastForward || end.kind !== 'time-reached' || end.at === last) {
         return { kind: end.kind, at: end.at, events: this.eventCount - from }
       }
-      const bounds = { until: Math.min(last, this.steps.nextAt - 1), mayEnd }
+      const bounds = { until: Math.min(last, this.steps.nextAt - 1), mayEnd: (kind: string) => mayEnd(kind) || this.triggers.awaits(kind, this.now) }
       if (this.core.isIdle) this.fastForwarder.endRound(this.core, bounds)
       else this.fastForwarder.reset(this.core)
     }
@@ -218,7 +231,7 @@ export class World {
    * @throws {SimError} If the action is invalid. The world is left unchanged.
    */
   apply(action: Action): void {
-    validateAction(this.core, this.aliases.withPlaceholders(this.core, action))
+    this.validate(action)
     this.execute(action)
   }
 
@@ -226,6 +239,7 @@ export class World {
     for (const action of this.aliases.resolve(this.core, unresolved)) {
       applyAction(this.core, action)
       if (action.kind === 'bug') this.injectBug(action.name)
+      if (action.kind === 'trigger') this.triggers.arm(action, this.now)
     }
   }
 
@@ -248,10 +262,25 @@ export class World {
    */
   schedule(at: SimTime, action: Action): number {
     assert(at >= this.now, 'a step must not be scheduled in the past')
+    this.validate(action)
+    return this.enqueue(at, action, PLANNED)
+  }
+
+  private validate(action: Action): void {
     validateAction(this.core, this.aliases.withPlaceholders(this.core, action))
     if (action.kind === 'bug') getBug(action.name, this.extensions.bugs)
+    if (action.kind !== 'trigger') return
+    this.validate(bindEventMachine(this.core, action.action, this.core.machine(FIRST_MACHINE).name))
+  }
+
+  /** The triggers that have not fired. */
+  get armedTriggers(): readonly ArmedTrigger[] {
+    return this.triggers.armed
+  }
+
+  private enqueue(at: SimTime, action: Action, rank: number): number {
     const stepId = this.steps.add(at, action)
-    this.core.queue.push(at, eventRank(STEP_EVENT, 0), stepId, null, 0)
+    this.core.queue.push(at, rank, stepId, null, 0)
     return stepId
   }
 

@@ -1,6 +1,6 @@
 import { formatElapsed, formatTime } from '../../../base/text/format-time.ts'
 import { seconds } from '../../../base/time.ts'
-import { formatPattern } from '../../../world/trace/pattern.ts'
+import { formatPattern } from '../../../world/runtime/pattern.ts'
 import { renderDiagnosis } from '../format-diagnosis.ts'
 import { abbreviateHost, hostOf } from '../format-http.ts'
 import { type LineLayout, packItems, wrapText } from '../line.ts'

@@ -1,5 +1,5 @@
+import { matchesPattern } from '../../../world/runtime/pattern.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
-import { matchesPattern } from '../../../world/trace/pattern.ts'
 import type { Assertion, CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
 
 /** An assertion about past events, evaluated by counting the events that match it. */

@@ -1,5 +1,5 @@
+import type { EventPattern, PatternValue } from '../../../world/runtime/pattern.ts'
 import { EVENT_KINDS, eventFieldsOf } from '../../../world/trace/event-schema.ts'
-import type { EventPattern, PatternValue } from '../../../world/trace/pattern.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { StartablePrograms } from '../programs.ts'
 import type { Assertion } from '../scenario.ts'

@@ -39,6 +39,7 @@ import { resolveDiscovery } from './discovery.ts'
 import { resolveExpectations } from './expectations.ts'
 import { findMachinePath, resolveMachines } from './machines.ts'
 import { resolveSteps } from './steps.ts'
+import { resolveTrigger } from './triggers.ts'
 
 /** The date of the CoreOS discovery documents that the built-in scenarios follow. */
 const DEFAULT_START = '2014-08-10T00:00:00Z'
@@ -87,10 +88,14 @@ export function resolveScenario(
   if (parseDuration(shape.duration) === 0)
     errors.push(createIssue('SCENARIO_ZERO_DURATION', ['duration'], {}))
   const roles = createRoleScope()
-  const steps = resolveSteps({ ...context, roles }, [
+  const stepShapes = [
     ...(shape.steps ?? []),
     ...readStepsFile(context, shape['steps-file']),
-  ])
+  ]
+  const steps = resolveSteps({ ...context, roles }, stepShapes)
+  const triggered = steps.map(({ step: { at, actions } }, index) => {
+ return { at, actions: resolveTrigger(context, ['steps', index], stepShapes[index] ?? {}, actions) }
+})
   validateSchedule(context, endsAt, { steps: steps.map(({ step }) => step), shape })
   const responses = steps.flatMap(({ response }) => (response === null ? [] : [response]))
   const actions = steps.flatMap(({ step }) => step.actions)
@@ -112,7 +117,7 @@ export function resolveScenario(
     discovery: service,
     token,
     machines: [...machines.values()],
-    steps: sortByTime(steps.map(({ step }) => step)),
+    steps: sortByTime(triggered),
     bugs: resolveBugs(context, shape.bugs ?? []),
     expect: resolveExpectations(context, shape.expect ?? [], { endsAt, responses, programs }),
     narration: resolveNarration(context, shape, title),

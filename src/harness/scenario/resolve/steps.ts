@@ -2,6 +2,7 @@ import { NEVER, type SimTime } from '../../../base/time.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { listHosts, renameHosts } from '../../../world/runtime/role-aliases.ts'
+import { EVENT_MACHINE } from '../../../world/runtime/triggers.ts'
 import { applyAddressChanges, findAddressChanges } from '../address-changes.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioStep } from '../scenario.ts'
@@ -146,6 +147,8 @@ export function resolveStepActions(
   name: string,
 ): readonly Action[] {
   const at: DocumentPath = [...path, 'do']
+  if (shape.when === undefined) context.roles?.aliases.delete(EVENT_MACHINE)
+  else context.roles?.aliases.add(EVENT_MACHINE)
   const fields = shape.do === 'heal' ? { heal: true } : shape.do
   const types = Object.keys(fields) as StepType[]
   const [type] = types

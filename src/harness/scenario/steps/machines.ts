@@ -34,6 +34,7 @@ type SimpleMachineStep =
   | 'wipe'
   | 'pause'
   | 'resume'
+  | 'respawn'
   | 'backup-disk'
   | 'full-disk'
   | 'corrupt-disk'
@@ -170,6 +171,7 @@ export const MACHINE_STEPS = {
   }),
   pause: defineFaultStep(machineStep('pause')),
   resume: defineInstantStep(machineStep('resume')),
+  respawn: defineInstantStep(machineStep('respawn')),
   crash: defineFaultStep({
     schema: z.union([
       machineNamesSchema,

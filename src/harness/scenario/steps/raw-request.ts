@@ -33,14 +33,13 @@ const rawRequest = z
     'body-file': stringSchema
       .optional()
       .describe('A file that contains the body, relative to the scenario file.'),
+    timeout: durationSchema.optional().describe('Timeout of the whole request. Default: none.'),
     'connect-timeout': durationSchema
       .optional()
       .describe('Timeout of the connection attempt. Default: none.'),
     open: z.boolean().optional().describe('Keeps the request body open for later send steps.'),
   })
-  .describe(
-    'Sends one HTTP request verbatim, with no timeout. `as` names it for send and disconnect.',
-  )
+  .describe('Sends one HTTP request verbatim. `as` names it for send and disconnect.')
 
 const send = z
   .strictObject({
@@ -96,6 +95,9 @@ function resolveRawRequest(
     path: input.path,
     headers: (input.headers ?? []).map(([header = '', value = '']) => [header, value] as const),
     body: resolveBody(step, input),
+    ...(input.timeout === undefined
+      ? {}
+      : { timeoutUs: resolveDuration(context, [...path, 'timeout'], input.timeout) }),
     ...(connectTimeout === undefined
       ? {}
       : {
@@ -139,6 +141,7 @@ function serializeRawRequest(
     path,
     ...(headers.length === 0 ? {} : { headers: headers.map(([name, value]) => [name, value]) }),
     ...serializeBody(companionFiles, body),
+    ...(action.timeoutUs === undefined ? {} : { timeout: formatDuration(action.timeoutUs) }),
     ...(connectTimeoutUs === undefined
       ? {}
       : { 'connect-timeout': formatDuration(connectTimeoutUs) }),

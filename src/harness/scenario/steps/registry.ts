@@ -6,6 +6,7 @@
 // which the scenario schema, the resolver and the serializer are derived.
 
 import type * as z from 'zod'
+import { assert } from '../../../base/assert.ts'
 import type { Action, Fault } from '../../../world/runtime/action.ts'
 import { CLIENT_STEPS } from './clients.ts'
 import type { ActionOfKind, SerializeContext } from './define-step.ts'
@@ -24,10 +25,10 @@ interface Serializer<K extends Action['kind']> {
 
 /**
  * Each action kind is serialized by the step type of the same name, except `request` and
- * `tamper-response`.
+ * `tamper-response`. A trigger is not a step type, but the `when` key of any step.
  */
 type Serializers = {
-  readonly [K in Exclude<Action['kind'], 'request' | 'tamper-response'>]: Serializer<K>
+  readonly [K in Exclude<Action['kind'], 'request' | 'tamper-response' | 'trigger'>]: Serializer<K>
 } & {
   readonly curl: Serializer<'request'>
   readonly 'drop-response': Serializer<'tamper-response'>
@@ -64,13 +65,15 @@ export function serializeAction(action: Action, context: SerializeContext): obje
 }
 
 function getStepType(action: Action): keyof Serializers {
+  assert(action.kind !== 'trigger', 'a trigger has no step type')
   if (action.kind === 'request') return 'curl'
   if (action.kind !== 'tamper-response') return action.kind
   return action.effect.kind === 'lost' ? 'drop-response' : 'delay-response'
 }
 
 /** Returns true if the action is a fault, which lasts until it is healed or expires. */
-export const isFault = (action: Action): action is Fault => SERIALIZERS[getStepType(action)].isFault
+export const isFault = (action: Action): action is Fault =>
+  action.kind !== 'trigger' && SERIALIZERS[getStepType(action)].isFault
 
 type RequestAction = ActionOfKind<'request' | 'member' | 'etcdctl' | 'raw-request'>
 

@@ -48,9 +48,20 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
 }
 
 export function sendRawRequest(core: Core, action: Of<'raw-request'>): void {
-  const { id, from, to, method, path, headers, body, isOpen = false, connectTimeoutUs } = action
+  const {
+    id,
+    from,
+    to,
+    method,
+    path,
+    headers,
+    body,
+    isOpen = false,
+    connectTimeoutUs,
+    timeoutUs,
+  } = action
   const request = { method, path, headers, body, ...(isOpen ? { isOpen } : {}) }
-  const timeouts = connectTimeoutUs === undefined ? {} : { connectTimeoutUs }
+  const timeouts = { connectTimeoutUs, timeoutUs }
   runClient(core, from, rawRequestProgram.name, { id, to, request, ...timeouts })
 }
 

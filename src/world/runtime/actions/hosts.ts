@@ -1,4 +1,5 @@
 import type { HostMode } from '../../../sim/network/state.ts'
+import { resetUnreadConnections } from '../../../sim/network/teardown.ts'
 import type { Action, Fault } from '../action.ts'
 import type { Core } from '../core.ts'
 import { setDiscoveryState } from '../discovery-host.ts'
@@ -30,9 +31,12 @@ export function updateHostState(core: Core, action: HostState): void {
     setDiscoveryState(core, last?.action.kind === 'discovery' ? last.action.state : 'up')
   }
   const name = hostOf(action)
-  const host = core.network.hosts[core.hostNumbers.get(name ?? '') ?? -1]
+  const number = core.hostNumbers.get(name ?? '') ?? -1
+  const host = core.network.hosts[number]
   const last = core.faults.findLast((fault) => hostOf(fault.action) === name)
-  if (host !== undefined) host.mode = last === undefined ? 'up' : modeOf(last.action)
+  if (host === undefined) return
+  host.mode = last === undefined ? 'up' : modeOf(last.action)
+  if (host.mode !== 'hanging') resetUnreadConnections(core.network, core, number)
 }
 
 /** Returns the host whose state a fault sets, or undefined for other kinds of fault. */

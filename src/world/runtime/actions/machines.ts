@@ -131,13 +131,26 @@ function adjustClock(core: Core, machine: Machine): void {
 const MAX_DRIFT_PPM = 100_000
 
 /** Starts a program without a systemd unit. */
-export function startProgram(core: Core, { machine: name, program, env, args }: Of<'start'>): void {
-  const machine = core.machineByName(name)
+export function startProgram(core: Core, action: Of<'start'>): void {
+  const { program, env, args } = action
+  const machine = core.machineByName(action.machine)
+  machine.lastStart = action
   if (machine.power === 'off') powerOn(core, machine)
   // A machine that is still booting cannot start programs.
   if (!isOn(machine)) return
   const options = { env: new Map(Object.entries(env)), args }
   spawnProcess(core, machine, { program, source: program, options, parent: 0 })
+}
+
+/** Starts the program of a machine's last `start` action again, unless it is running. */
+export function respawnProgram(core: Core, action: Of<'respawn'>): void {
+  const { lastStart, number, power } = core.machineByName(action.machine)
+  if (lastStart === null || power !== 'on') return
+  const isRunning = [...core.processes.values()].some(
+    ({ machine, program, status }) =>
+      machine === number && program === lastStart.program && status !== 'ended',
+  )
+  if (!isRunning) startProgram(core, lastStart)
 }
 
 /** Sends a signal to every process of a program on a machine. */

@@ -145,6 +145,7 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   },
   'clock-skew': { hosts: onMachine, start: machines.startSkew, heal: machines.endSkew },
   start: { hosts: onMachine, apply: machines.startProgram },
+  respawn: { hosts: onMachine, apply: machines.respawnProgram },
   kill: { hosts: onMachine, apply: machines.killProgram },
   request: { hosts: onVia, apply: sendHttpRequest },
   member: { hosts: onVia, apply: changeMembership },
@@ -152,7 +153,8 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   'raw-request': { hosts: onVia, apply: sendRawRequest },
   send: { hosts: noHosts, apply: sendRequestChunk },
   disconnect: { hosts: noHosts, apply: (core, { id }) => disconnectClient(core, id) },
-  // `World` handles these two actions itself.
+  // `World` handles these actions itself.
+  trigger: { hosts: noHosts, apply() {} },
   select: { hosts: noHosts, apply() {} },
   bug: { hosts: noHosts, apply() {} },
 }

@@ -9,13 +9,21 @@ import { referencedHosts } from './registry.ts'
 /**
  * Validates an action's hosts, program, URL and numeric fields.
  *
- * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_PROGRAM, WORLD_BAD_URL, WORLD_BAD_NUMBER.
+ * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_PROGRAM, WORLD_BAD_URL, WORLD_BAD_NUMBER,
+ *   WORLD_BAD_TRIGGER.
  */
 export function validateAction(core: Core, action: Action): void {
   for (const name of referencedHosts(action)) {
     if (name !== '*' && !core.hostNumbers.has(name)) throwUnknownHost(core, name, action.kind)
   }
   if (action.kind === 'start') validateProgram(core, action)
+  if (action.kind === 'trigger' && (action.when.length === 0 || action.action.kind === 'trigger')) {
+    throwIssue({
+      code: 'WORLD_BAD_TRIGGER',
+      message: 'A trigger needs at least one event pattern, and cannot contain another trigger.',
+      hint: 'List the events to wait for in "when", in order.',
+    })
+  }
   const url = urlIn(action)
   if (url !== undefined && parseUrl(url).kind !== 'url') {
     throwIssue({
@@ -74,6 +82,8 @@ const TIMEOUT: Range = { min: 0, max: NEVER, example: 'seconds(5)' }
 const RANGES: ReadonlyMap<string, Range> = new Map([
   ['durationUs', { ...DURATION, example: 'seconds(5), or omit the field' }],
   ['byUs', DURATION],
+  ['afterUs', DURATION],
+  ['withinUs', DURATION],
   ['timeoutUs', TIMEOUT],
   ['connectTimeoutUs', TIMEOUT],
   ['perMillion', { min: 0, max: 1_000_000, example: '50_000 for 5 %' }],

@@ -1,4 +1,10 @@
-import type { TraceRecord } from '../runtime/trace-record.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+
+/** The parts of a trace record that a pattern can match. */
+export interface ObservedEvent {
+  readonly machine: string | null
+  readonly event: DomainEvent
+}
 
 /** The expected value of an event field: an exact value, or a `contains` or `matches` condition. */
 export type PatternValue =
@@ -26,7 +32,7 @@ export interface EventPattern {
   readonly [field: string]: PatternValue
 }
 
-export function matchesPattern(pattern: EventPattern, record: TraceRecord): boolean {
+export function matchesPattern(pattern: EventPattern, record: ObservedEvent): boolean {
   if (record.event.kind !== pattern.kind) return false
   for (const field of Object.keys(pattern)) {
     const expected = pattern[field]
@@ -46,7 +52,7 @@ export function formatPattern(pattern: EventPattern): string {
   return `${kind}${location}${rest.length === 0 ? '' : ` with ${rest.join(', ')}`}`
 }
 
-function fieldOf(record: TraceRecord, field: string): unknown {
+function fieldOf(record: ObservedEvent, field: string): unknown {
   if (field === 'machine') return record.machine
   let value: unknown = record.event
   for (const part of field.split('.')) {

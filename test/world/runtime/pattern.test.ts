@@ -3,8 +3,8 @@ import {
   type EventPattern,
   formatPattern,
   matchesPattern,
-} from '../../../src/world/trace/pattern.ts'
-import { runOf } from './run-builder.ts'
+} from '../../../src/world/runtime/pattern.ts'
+import { runOf } from '../trace/run-builder.ts'
 
 const [listed, booted] = runOf(
   [5, 'm2', { kind: 'discovery.peers-listed', token: 't0', peers: ['10.10.10.1:7001'] }],

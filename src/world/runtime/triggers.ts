@@ -1,0 +1,73 @@
+import { NEVER, type SimTime } from '../../base/time.ts'
+import type { Action, Trigger } from './action.ts'
+import { addressOf, type ScheduledStep } from './config.ts'
+import type { Core } from './core.ts'
+import { matchesPattern, type ObservedEvent } from './pattern.ts'
+import { renameHosts } from './role-aliases.ts'
+
+/** In the action of a trigger, the name of the machine on which the triggering event occurred. */
+export const EVENT_MACHINE = 'event-machine'
+
+/** A trigger that is waiting for events. */
+export interface ArmedTrigger {
+  readonly trigger: Trigger
+  /** When it was armed, in microseconds. */
+  readonly since: SimTime
+  /** The number of events that have matched so far. */
+  readonly matched: number
+}
+
+/** The triggers of a world that have not fired yet. */
+export class Triggers {
+  /** In the order in which they were armed. Replaced on each change, so forks can share it. */
+  armed: readonly ArmedTrigger[]
+
+  constructor(from?: Triggers) {
+    this.armed = from?.armed ?? []
+  }
+
+  arm(trigger: Trigger, since: SimTime): void {
+    this.armed = [...this.armed, { trigger, since, matched: 0 }]
+  }
+
+  /** Returns whether an event of this kind could advance a trigger. */
+  awaits(kind: string, now: SimTime): boolean {
+    return this.armed.some((armed) => now <= expiryOf(armed) && nextPattern(armed)?.kind === kind)
+  }
+
+  /** Counts a recorded event, and returns the steps of the triggers that it fires. */
+  observe(core: Core, record: ObservedEvent): readonly ScheduledStep[] {
+    if (!this.awaits(record.event.kind, core.now)) return NO_STEPS
+    const steps: ScheduledStep[] = []
+    this.armed = this.armed.flatMap((armed) => {
+      if (core.now > expiryOf(armed)) return []
+      const pattern = nextPattern(armed)
+      if (pattern === undefined || !matchesPattern(pattern, record)) return [armed]
+      const { when, nth, afterUs, action } = armed.trigger
+      const matched = armed.matched + 1
+      if (matched < nth * when.length) return [{ ...armed, matched }]
+      // A step runs before the other events of its microsecond, so the next one is the earliest.
+      const at = core.now + Math.max(1, afterUs)
+      steps.push({ at, action: bindEventMachine(core, action, record.machine ?? 'operator') })
+      return []
+    })
+    return steps
+  }
+}
+
+const NO_STEPS: readonly ScheduledStep[] = []
+
+const expiryOf = ({ since, trigger }: ArmedTrigger): SimTime => since + (trigger.withinUs ?? NEVER)
+
+const nextPattern = ({ trigger: { when }, matched }: ArmedTrigger) => when[matched % when.length]
+
+/** Replaces `event-machine` in an action. */
+export function bindEventMachine(core: Core, action: Action, name: string): Action {
+  const { config } = core.machineByName(name)
+  const host = { name, ip: config === null ? name : addressOf(config) }
+  return renameHosts(action, (candidate) => (candidate === EVENT_MACHINE ? host : undefined))
+}
+
+/** Returns the action that a trigger applies, or the action itself if it is not a trigger. */
+export const withoutTrigger = (action: Action): Action =>
+  action.kind === 'trigger' ? action.action : action
