@@ -41,6 +41,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   'restore-disk': fc.oneof(machines, fc.record({ machine, of: machine })),
   pause: machines,
   resume: machines,
+  respawn: machines,
   'slow-disk': fc.record({ machine, by: duration }),
   'full-disk': machines,
   'corrupt-disk': machines,

@@ -23,6 +23,9 @@ export interface RawRequestState {
   body: string
 }
 
+/** Limit on the body buffered for `client.responded`, since a stream may never end. */
+const MAX_BUFFERED_BYTES = 1_048_576
+
 /**
  * Forwards an external client's request unchanged and emits the response chunk by chunk. Killing
  * the process closes the connection.

@@ -101,7 +101,8 @@ export class World {
     this.bugs = new Set(from?.bugs ?? core.worldConfig.bugs)
     this.triggers = new Triggers(from?.triggers)
     core.observe = (record) => {
-      for (const { at, action } of this.triggers.observe(core, record)) this.enqueue(at, action, REACTION)
+      for (const { at, action } of this.triggers.observe(core, record))
+        this.enqueue(at, action, REACTION)
     }
   }
 
@@ -198,7 +199,10 @@ export class World {
       if (!canFastForward || end.kind !== 'time-reached' || end.at === last) {
         return { kind: end.kind, at: end.at, events: this.eventCount - from }
       }
-      const bounds = { until: Math.min(last, this.steps.nextAt - 1), mayEnd: (kind: string) => mayEnd(kind) || this.triggers.awaits(kind, this.now) }
+      const bounds = {
+        until: Math.min(last, this.steps.nextAt - 1),
+        mayEnd: (kind: string) => mayEnd(kind) || this.triggers.awaits(kind, this.now),
+      }
       if (this.core.isIdle) this.fastForwarder.endRound(this.core, bounds)
       else this.fastForwarder.reset(this.core)
     }

@@ -88,14 +88,14 @@ export function resolveScenario(
   if (parseDuration(shape.duration) === 0)
     errors.push(createIssue('SCENARIO_ZERO_DURATION', ['duration'], {}))
   const roles = createRoleScope()
-  const stepShapes = [
-    ...(shape.steps ?? []),
-    ...readStepsFile(context, shape['steps-file']),
-  ]
+  const stepShapes = [...(shape.steps ?? []), ...readStepsFile(context, shape['steps-file'])]
   const steps = resolveSteps({ ...context, roles }, stepShapes)
   const triggered = steps.map(({ step: { at, actions } }, index) => {
- return { at, actions: resolveTrigger(context, ['steps', index], stepShapes[index] ?? {}, actions) }
-})
+    return {
+      at,
+      actions: resolveTrigger(context, ['steps', index], stepShapes[index] ?? {}, actions),
+    }
+  })
   validateSchedule(context, endsAt, { steps: steps.map(({ step }) => step), shape })
   const responses = steps.flatMap(({ response }) => (response === null ? [] : [response]))
   const actions = steps.flatMap(({ step }) => step.actions)
