@@ -93,6 +93,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
     },
     { requiredKeys: ['run'] },
   ),
+  etcdutl: fc.record({ run: fc.constant('snapshot restore a.db --name=m1'), from: machine }),
   'raw-request': fc.record(
     {
       to: fc.constantFrom('127.0.0.11:4001', 'discovery.etcd.io:80'),

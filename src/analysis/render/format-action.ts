@@ -115,7 +115,7 @@ const OTHER_ACTIONS: {
   },
   etcdctl: {
     shows: 'lane',
-    format: ({ args, from: via }) => `etcdctl ${args.join(' ')} on ${via}`,
+    format: ({ tool = 'etcdctl', args, from: via }) => `${tool} ${args.join(' ')} on ${via}`,
   },
   'raw-request': {
     shows: 'lane',

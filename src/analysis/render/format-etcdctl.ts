@@ -50,6 +50,9 @@ export function describeEtcdctlCall({
   const [name = '', ...operands] = args
   const [target = '', value = ''] = operands.filter((arg) => !arg.startsWith('-'))
   if (name === 'txn') return describeTxn(input)
+  if (name === 'snapshot' && (target === 'save' || target === 'restore')) {
+    return { name, target, description: `${target}s snapshot ${truncateValue(value)}`, value: '' }
+  }
   const verb = VERBS[name]
   if (verb === undefined) {
     return { name, target, description: truncateValue(`etcdctl ${args.join(' ')}`), value: '' }
@@ -104,7 +107,7 @@ export function formatEtcdctlExit(
   if (name === 'txn' && lines[0] === 'FAILURE') return formatFailedCall(command, 'compare failed')
   if (name === 'get') return `${description}: ${extractValue(lines)}`
   if (name === 'del' && lines[0] === '0') return formatFailedCall(command, 'key not found')
-  const isShort = VERBS[name] === undefined && name !== 'txn' && lines.length === 1
+  const isShort = VERBS[name] === undefined && !['txn', 'snapshot'].includes(name) && lines.length === 1
   const result = value || (isShort && output.length <= MAX_VALUE_LENGTH ? lines[0] : '')
   return result ? `${description}: ${result}` : description
 }

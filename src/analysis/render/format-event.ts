@@ -119,6 +119,10 @@ function formatEvent(event: TraceEvent): string {
       return `etcdctl prints ${oneLine(event.text)}`
     case 'etcdctl.exited':
       return `etcdctl exits with code ${event.code}: ${oneLine(event.output)}`
+    case 'snapshot.saved':
+      return `saves revision ${event.revision} to ${event.file}`
+    case 'snapshot.restored':
+      return `restores ${event.file} to ${event.dataDir} at revision ${event.revision}`
     case 'etcd.configured':
       return `etcd ${event.name} loads its configuration (${event.bootstrapMode})`
     case 'action.applied':

@@ -5,10 +5,11 @@ import { KEY_COMMANDS } from './keys.ts'
 import { LEASE_COMMANDS } from './leases.ts'
 import { SESSION_COMMANDS } from './lock-elect.ts'
 import { MEMBER_COMMANDS } from './members.ts'
+import { ETCDUTL_COMMANDS, SNAPSHOT_COMMANDS } from './snapshot.ts'
 import { TXN_COMMANDS } from './txn.ts'
 import { USER_COMMANDS } from './users.ts'
 
-const COMMANDS: ReadonlyMap<string, Command> = new Map(
+const ETCDCTL_COMMANDS: ReadonlyMap<string, Command> = new Map(
   Object.entries({
     ...KEY_COMMANDS,
     ...TXN_COMMANDS,
@@ -17,11 +18,12 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
     ...CLUSTER_COMMANDS,
     ...SESSION_COMMANDS,
     ...USER_COMMANDS,
+    ...SNAPSHOT_COMMANDS,
   } satisfies Readonly<Record<string, Command>>),
 )
 
-/** The names of all simulated commands, such as `put` and `lease grant`. */
-const COMMAND_NAMES: readonly string[] = [...COMMANDS.keys()]
+/** The simulated commands of each tool, by names such as `put` and `lease grant`. */
+const TOOLS = { etcdctl: ETCDCTL_COMMANDS, etcdutl: new Map(Object.entries(ETCDUTL_COMMANDS)) }
 
 /** A parsed command line and the command that it selects. */
 export interface CommandLine extends ParsedFlags {
@@ -43,19 +45,21 @@ export type CommandLineError =
   | { readonly kind: 'other-format'; readonly name: string }
 
 /**
- * Parses the arguments of `etcdctl`.
+ * Parses the arguments of `etcdctl` or `etcdutl`.
  *
  * Departure: flags must follow the command name.
  */
-export function parseEtcdctlArgs(args: readonly string[]): CommandLine | CommandLineError {
+export function parseEtcdctlArgs(args: readonly string[], tool: keyof typeof TOOLS = 'etcdctl'): CommandLine | CommandLineError {
+  const commands = TOOLS[tool]
   const [first = '', second = ''] = args
-  const name = COMMANDS.has(first) ? first : `${first} ${second}`.trim()
-  const command = COMMANDS.get(name)
+  const name = commands.has(first) ? first : `${first} ${second}`.trim()
+  const command = commands.get(name)
   if (command === undefined) {
-    const subcommands = COMMAND_NAMES.filter((known) => known.startsWith(`${first} `))
+    const names = [...commands.keys()]
+    const subcommands = names.filter((known) => known.startsWith(`${first} `))
     return subcommands.length > 0
       ? { kind: 'unknown-command', name, known: subcommands }
-      : { kind: 'unknown-command', name: first, known: COMMAND_NAMES }
+      : { kind: 'unknown-command', name: first, known: names }
   }
   const table = { ...command.flags, ...GLOBAL_FLAGS }
   const parsed = parseEtcdctlFlags(args.slice(name.split(' ').length), table)

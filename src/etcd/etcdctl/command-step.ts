@@ -1,4 +1,5 @@
 import type { Micros } from '../../base/time.ts'
+import type { ToolSystem } from '../../sim/host/system.ts'
 import type { MethodName, RequestOf, ResponseOf } from '../api/methods.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
 
@@ -8,7 +9,7 @@ import type { Message, MessageInit } from '../api/schema.ts'
  * task.
  */
 export type Task = TaskEffects &
-  (RpcTask | SleepTask | StreamTask | KeepAliveTask | HoldTask | EndTask)
+  (RpcTask | SleepTask | StreamTask | KeepAliveTask | HoldTask | FileTask | EndTask)
 
 /** Effects that precede a task. `out` (stdout) and `errors` (stderr) are byte strings. */
 interface TaskEffects {
@@ -73,6 +74,12 @@ interface HoldTask {
   readonly kind: 'hold'
 }
 
+/** Reads or writes files. It is the last step of a command: `run` returns the exit. */
+interface FileTask {
+  readonly kind: 'files'
+  readonly run: (system: ToolSystem) => Task
+}
+
 interface EndTask {
   readonly kind: 'end'
   readonly code: number
@@ -133,6 +140,7 @@ export type ExitTask = Extract<Task, { readonly kind: 'end' }>
 export function chainTask(task: Task, next: (ended: ExitTask) => Task): Task {
   if (task.kind === 'end') return next(task)
   if (task.kind === 'wait') return { ...task, andThen: () => chainTask(task.andThen(), next) }
+  if (task.kind === 'files') return { ...task, run: (system) => chainTask(task.run(system), next) }
   if (task.kind !== 'rpc') return task
   return { ...task, andThen: (outcome) => chainTask(task.andThen(outcome), next) }
 }

@@ -18,3 +18,18 @@ export type EtcdctlEvent =
       readonly code: number
       readonly output: string
     }
+
+/** Trace events of `snapshot save` and `snapshot restore`. `file` is the path as given. */
+export type SnapshotEvent =
+  | { readonly kind: 'snapshot.saved'; readonly file: string; readonly revision: number }
+  /**
+   * A data directory was created for a member of the new cluster `clusterId`, whose store starts at
+   * `revision`. Writes made after the snapshot was saved are not in it.
+   */
+  | {
+      readonly kind: 'snapshot.restored'
+      readonly file: string
+      readonly dataDir: string
+      readonly clusterId: string
+      readonly revision: number
+    }

@@ -25,19 +25,26 @@ export const renameIdVariables = (text: string, rename: (name: string) => string
  * Replaces each `$name` with a reference to the member on that machine, or else with the lease ID
  * of that step.
  *
- * @param addressOf Returns a machine's address, or undefined if there is no such machine.
+ * @param hostsOf Returns a machine's addresses and DNS names, or undefined if there is no such machine.
  */
 export const expandIdVariables = (
   text: string,
-  addressOf: (name: string) => string | undefined,
+  hostsOf: (name: string) => readonly string[] | undefined,
 ): string =>
   text.replace(ID_VARIABLE, (_, name: string) => {
-    const address = addressOf(name)
-    return address === undefined ? deriveLeaseId(name) : `${MEMBER_ADDRESS_PREFIX}${address}`
+    const hosts = hostsOf(name)
+    return hosts === undefined ? deriveLeaseId(name) : `$${[name, ...hosts].join(',')}`
   })
 
-/**
- * Prefix of a machine address that stands for a member ID. The command resolves it through the
- * member list.
- */
-export const MEMBER_ADDRESS_PREFIX = '$'
+/** A machine that stands for a member ID. The command resolves it through the member list. */
+interface MemberReference {
+  readonly machine: string
+  readonly hosts: readonly string[]
+}
+
+/** Parses a reference written by `expandIdVariables`. Returns undefined for any other text. */
+export function parseMemberReference(text: string): MemberReference | undefined {
+  if (!text.startsWith('$')) return undefined
+  const [machine = '', ...hosts] = text.slice(1).split(',')
+  return { machine, hosts }
+}

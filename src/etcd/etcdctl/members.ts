@@ -2,7 +2,7 @@ import { parseUrl } from '../../base/go/url.ts'
 import type { Message } from '../api/schema.ts'
 import { type Command, formatHexId, type Invocation, isFlagSet, parseGoInt } from './args.ts'
 import { exitOk, exitWithBadArgs, exitWithError, type Task, unaryRpc } from './command-step.ts'
-import { MEMBER_ADDRESS_PREFIX } from './id-variables.ts'
+import { parseMemberReference } from './id-variables.ts'
 
 type Member = Message<'Member'>
 
@@ -17,7 +17,8 @@ function withMember({ args }: Invocation, andThen: (id: string) => Task): Task {
 }
 
 /**
- * Resolves a hex ID or a `$address` reference, and continues with the decimal member ID.
+ * Resolves a hex ID or a `$machine` reference, and continues with the decimal member ID. A machine
+ * refers to the member whose peer URL points at it, or else to the member that has its name.
  *
  * @param formatError Formats the error for an invalid ID.
  */
@@ -26,19 +27,22 @@ export function resolveMemberId(
   andThen: (id: string) => Task,
   formatError: (error: string) => string,
 ): Task {
-  const withId = (): Task => {
-    const id = parseGoInt(text, 16, 'unsigned')
+  const withId = (hex: string): Task => {
+    const id = parseGoInt(hex, 16, 'unsigned')
     return 'number' in id ? andThen(id.number) : exitWithBadArgs(formatError(id.error))
   }
-  if (!text.startsWith(MEMBER_ADDRESS_PREFIX)) return withId()
+  const reference = parseMemberReference(text)
+  if (reference === undefined) return withId(text)
+  const { machine, hosts } = reference
   return unaryRpc(
     'etcdserverpb.Cluster/MemberList',
     {},
     {
       andThen({ members }) {
-        const host = text.slice(MEMBER_ADDRESS_PREFIX.length)
-        const found = members.find(({ peerUrls }) => peerUrls.some((url) => hostOf(url) === host))
-        return found === undefined ? withId() : andThen(found.id)
+        const found =
+          members.find(({ peerUrls }) => peerUrls.some((url) => hosts.includes(hostOf(url)))) ??
+          members.find(({ name }) => name === machine)
+        return found === undefined ? withId(`$${machine}`) : andThen(found.id)
       },
     },
   )

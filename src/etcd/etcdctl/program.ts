@@ -11,7 +11,7 @@ import { AppendOnlyList } from '../../base/append-only-list.ts'
 import { parseGoDuration } from '../../base/go/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { Program, ProgramInput, Signal } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
+import type { ToolSystem } from '../../sim/host/system.ts'
 import { parseEtcdctlArgs } from './command-line.ts'
 import { exitWithError, type RpcOutcome, type Task } from './command-step.ts'
 import {
@@ -57,7 +57,7 @@ const RETRY_BACKOFF_US = ms(25)
 const RECONNECT_BACKOFF_US = seconds(1)
 
 /** Runs one `etcdctl` 3.4.23 command, with the `simple` output format. */
-export const etcdctl: Program<EtcdctlState, EtcdctlOptions> = {
+export const etcdctl: Program<EtcdctlState, EtcdctlOptions, ToolSystem> = {
   name: 'etcdctl',
   timers: ['limit', 'resend', 'renew', 'session-expiry'],
   handlesSignals: true,
@@ -90,8 +90,9 @@ export const etcdctl: Program<EtcdctlState, EtcdctlOptions> = {
 }
 
 /** Starts the current task. */
-function advance(state: EtcdctlState, system: System): void {
-  const task = currentTask(state)
+function advance(state: EtcdctlState, system: ToolSystem): void {
+  const next = currentTask(state)
+  const task = next.kind === 'files' ? next.run(system) : next
   if (task.token !== undefined) state.token = task.token
   if (task.session !== undefined && state.session === null)
     beginSession(state, task.session, system)
@@ -117,9 +118,9 @@ function commandTimeoutUs({ options }: EtcdctlState): Micros {
 }
 
 /** Sends or resends the task's request. */
-function send(state: EtcdctlState, task: Task, system: System): void {
+function send(state: EtcdctlState, task: Task, system: ToolSystem): void {
   const { token, next } = state
-  if (task.kind === 'hold' || task.kind === 'wait' || task.kind === 'end') return
+  if (task.kind !== 'rpc' && task.kind !== 'stream' && task.kind !== 'renew') return
   const request =
     task.kind === 'renew'
       ? keepAliveRequest(task)
@@ -130,7 +131,7 @@ function send(state: EtcdctlState, task: Task, system: System): void {
 
 type NetworkInput = Extract<ProgramInput, { readonly exchange: number }>
 
-function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: System): void {
+function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: ToolSystem): void {
   const { call: pending, keepAliveStream } = state
   if (keepAliveStream?.exchange === input.exchange) {
     handleKeepAliveInput(state, keepAliveStream, input, system)
@@ -154,12 +155,12 @@ function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: Sy
   }
 }
 
-function scheduleRetry(state: EtcdctlState, inUs: Micros, system: System): void {
+function scheduleRetry(state: EtcdctlState, inUs: Micros, system: ToolSystem): void {
   state.call = null
   system.setTimer('resend', 0, inUs)
 }
 
-function completeTask(state: EtcdctlState, outcome: RpcOutcome, system: System): void {
+function completeTask(state: EtcdctlState, outcome: RpcOutcome, system: ToolSystem): void {
   if (state.isSessionExpired) {
     exitIfEnded(state, sessionExpiredExit(state, 'lock lost on init'), system)
     return
@@ -170,7 +171,7 @@ function completeTask(state: EtcdctlState, outcome: RpcOutcome, system: System):
   advance(state, system)
 }
 
-function handleResponse(state: EtcdctlState, pending: PendingRpc, system: System): void {
+function handleResponse(state: EtcdctlState, pending: PendingRpc, system: ToolSystem): void {
   const task = currentTask(state)
   const { messages, failure } = parseRpcResponse(pending)
   const [message] = messages
@@ -190,7 +191,7 @@ function handleResponse(state: EtcdctlState, pending: PendingRpc, system: System
 }
 
 /** Processes the complete messages buffered on a stream. */
-function handleStreamMessages(state: EtcdctlState, pending: PendingRpc, system: System): void {
+function handleStreamMessages(state: EtcdctlState, pending: PendingRpc, system: ToolSystem): void {
   const task = currentTask(state)
   if (task.kind !== 'stream' && task.kind !== 'renew') return
   const { messages, rest } = takeCompleteMessages(pending)
@@ -207,7 +208,7 @@ function handleStreamMessages(state: EtcdctlState, pending: PendingRpc, system: 
   }
 }
 
-function onTimer(state: EtcdctlState, timer: string, system: System): void {
+function onTimer(state: EtcdctlState, timer: string, system: ToolSystem): void {
   const { call: pending, session } = state
   const task = currentTask(state)
   if (timer === 'session-expiry') handleSessionExpired(state, system)
@@ -225,7 +226,7 @@ function onTimer(state: EtcdctlState, timer: string, system: System): void {
   }
 }
 
-function interrupt(state: EtcdctlState, signal: Exclude<Signal, 'SIGKILL'>, system: System): void {
+function interrupt(state: EtcdctlState, signal: Exclude<Signal, 'SIGKILL'>, system: ToolSystem): void {
   if (state.session === null || state.isInterrupted) {
     system.exitBySignal(signal)
     return

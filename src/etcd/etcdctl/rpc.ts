@@ -6,6 +6,7 @@ import { formatRpcStatus } from '../api/errors.ts'
 import { METHODS, type MethodName } from '../api/methods.ts'
 import { encodeTypedMessage } from '../api/typed-message.ts'
 import { parseV3Response } from '../client/v3-call.ts'
+import { PLAIN_SNAPSHOT_HEADER } from '../server/apply/v3/snapshot-db.ts'
 
 /** An RPC in progress. */
 export interface PendingRpc {
@@ -55,6 +56,7 @@ export function startRpc(
     ...(token === '' ? [] : [['token', token] as const]),
     // Makes the server close the stream when it has no leader.
     ...(isOpen ? [['hasleader', 'true'] as const] : []),
+    ...(method === 'etcdserverpb.Maintenance/Snapshot' ? [[PLAIN_SNAPSHOT_HEADER, 'true'] as const] : []),
   ]
   const path = `/${method}`
   const request = { method: 'POST', path, headers, body, ...(isOpen ? { isOpen } : {}) } as const

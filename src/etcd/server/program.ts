@@ -63,7 +63,7 @@ import {
   TICK_TIMER,
 } from './raft/raft-node.ts'
 import { READ_INDEX_TIMER } from './raft/read-index.ts'
-import { snapshotCountOf } from './raft/storage.ts'
+import { closeDatabase, snapshotCountOf } from './raft/storage.ts'
 import { onV2SyncTimer, updateV2SyncTimer, V2_SYNC_TIMER } from './raft/v2-sync.ts'
 import {
   handleVersionMonitorInput,
@@ -129,6 +129,9 @@ export function createEtcd34(rules: Etcd34Rules): Program<Etcd34> {
     handlesSignals: true,
     start: (system, options) => ({ phase: startEtcd(rules, system, options) }),
     handle,
+    persist({ phase }, disk) {
+      if (phase.kind === 'member') closeDatabase(phase.server, disk)
+    },
     fastForwardLimits: ({ phase }, host) =>
       phase.kind === 'member' ? fastForwardLimits(phase.server, host) : [],
     inspect: inspectEtcd34,

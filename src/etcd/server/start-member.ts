@@ -3,20 +3,20 @@ import type { System } from '../../sim/host/system.ts'
 import { discoveryToken } from '../discovery/discovery-url.ts'
 import { MemoryStorage } from '../raft/log/memory-storage.ts'
 import { bootstrap } from '../raft/node.ts'
-import { emitEvent } from '../shared/emit.ts'
+import { emitEvent, emitTransientEvent } from '../shared/emit.ts'
 import { publishAttributes, respondToCompleted, routeRequest } from './api/router.ts'
 import { startCompactor } from './api/v3/compactor.ts'
 import { startCorruptionMonitor, startInitialCorruptionCheck } from './api/v3/corruption.ts'
 import { encodeConfChangeContext, panicOnInvalidUrls } from './apply/conf-change.ts'
 import type { Boot, RaftPlan } from './boot/state.ts'
-import { SERVER_VERSION, toRaftId } from './ids.ts'
+import { compareIds, SERVER_VERSION, toRaftId } from './ids.ts'
 import { logLine } from './logger.ts'
 import type { Config } from './options/config.ts'
 import { printOutputLines } from './options/output-line.ts'
 import { formatBoundAddress } from './options/urls.ts'
 import { flushRaftEvents } from './raft/events.ts'
 import { advanceTicks, driveRaft, startTicker } from './raft/raft-node.ts'
-import { createWal, forceNewCluster, loadMember, logCompactedRevision } from './raft/storage.ts'
+import { createWal, forceNewCluster, loadMember, logCompactedRevision, takeRestoredMark } from './raft/storage.ts'
 import { createServer } from './server.ts'
 import type { Server } from './state.ts'
 import { activeSince, addPeer } from './transport/transport.ts'
@@ -112,9 +112,15 @@ function restartMember(boot: Boot, system: System): Server {
   const position = `in cluster ${loaded.clusterId} at commit index ${loaded.storage.hardState.commit}`
   logLine(system, 'I', 'etcdserver', `${verb} member ${loaded.id} ${position}`)
   const server = createServer(boot, loaded, system)
-  if (config.isNewClusterForced) {
+  const isRestored = takeRestoredMark(config, system)
+  if (isRestored) {
+    const { index } = server.applied
+    emitTransientEvent(system, { kind: 'raft.restored', name: config.name, index })
+  }
+  if (isRestored || config.isNewClusterForced) {
     const { id, clusterId } = loaded
-    const details = { id, clusterId, token: null, members: [id] }
+    const members = config.isNewClusterForced ? [id] : [...server.membership.members.keys()]
+    const details = { id, clusterId, token: null, members: members.sort(compareIds) }
     emitEvent(system, { kind: 'cluster.bootstrapped', name: config.name, ...details })
   }
   return server

@@ -50,6 +50,11 @@ export class StoredDisk {
     return this.put(file, { kind: 'value', value })
   }
 
+  /** Replaces the value of a file durably. The file must have no pending write. */
+  commit(file: string, value: object): void {
+    this.files.set(file, { kind: 'value', value })
+  }
+
   /** Replaces all records of a log file. */
   rewrite(file: string, records: readonly object[] | AppendOnlyList<object>): WriteId {
     const list = records instanceof AppendOnlyList ? records.clone() : listOf(records)

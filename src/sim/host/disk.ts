@@ -16,6 +16,11 @@ export interface Disk {
   truncate(file: string, length: number): WriteId
   /** Replaces the content of a file atomically (write, then rename). */
   replace(file: string, value: object): WriteId
+  /**
+   * Replaces the content of a file in a transaction with its own fsync, as a database does. The new
+   * content is durable at once, and writes to other files are not affected.
+   */
+  commit(file: string, value: object): void
   /** Replaces all records of a log file atomically, as in log compaction. */
   rewrite(file: string, records: readonly object[] | AppendOnlyList<object>): WriteId
   /**

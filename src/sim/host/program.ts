@@ -8,7 +8,7 @@
 
 import type { EtcdVersion } from '../../base/version.ts'
 import type { NetworkInput } from '../network/environment.ts'
-import type { WriteId } from './disk.ts'
+import type { Disk, WriteId } from './disk.ts'
 import type { MemberView } from './member-view.ts'
 import type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
 import type { System } from './system.ts'
@@ -75,6 +75,11 @@ export interface Program<S, O = StartOptions, H extends System = System> {
   start(system: H, options: O): S
   /** Handles one input, updating `state` in place. Not called after `system.exit`. */
   handle(state: S, input: ProgramInput, system: H): void
+  /**
+   * Called when the process ends for any reason, even a power loss. Writes to the disk the part of
+   * `state` that the real program keeps in a database file, which saves a copy at every change.
+   */
+  persist?(state: S, disk: Disk): void
   /**
    * Limits how far an idle period may be fast-forwarded. Needed if the program acts when a counter
    * or clock passes a threshold, rather than on a timer.

@@ -107,6 +107,14 @@ export interface System {
   exitBySignal(signal: Signal): void
 }
 
+/** The additional privileges of an operator's tool: access to files that are not its own. */
+export interface ToolSystem extends System {
+  /** Returns the files of another program on this machine. */
+  diskOf(program: string): Disk
+  /** Returns the backup storage, which all hosts share and no fault affects. */
+  backupStorage(): Disk
+}
+
 /** The additional privileges of init: starting and killing other processes on its machine. */
 export interface InitSystem extends System {
   /**

@@ -243,6 +243,8 @@ export type InstantAction =
   /** Runs one etcdctl command (v3 API) on the host `from`. */
   | {
       readonly kind: 'etcdctl'
+      /** Runs the command with etcdutl, which has `snapshot restore` and `snapshot status`. */
+      readonly tool?: 'etcdutl'
       /** Identifies the output in expectations and tests. */
       readonly id: string
       readonly from: string

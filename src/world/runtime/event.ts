@@ -1,6 +1,6 @@
 import type { ClientEvent } from '../../etcd/client/event.ts'
 import type { DiscoveryEvent } from '../../etcd/discovery/event.ts'
-import type { EtcdctlEvent } from '../../etcd/etcdctl/event.ts'
+import type { EtcdctlEvent, SnapshotEvent } from '../../etcd/etcdctl/event.ts'
 import type { EtcdEvent } from '../../etcd/shared/event.ts'
 import type { ProvisioningEvent } from '../../machine/cloudinit/event.ts'
 import type { MachineEvent } from '../../machine/init/event.ts'
@@ -33,5 +33,6 @@ export type WorldEvent =
   | EtcdEvent
   | ClientEvent
   | EtcdctlEvent
+  | SnapshotEvent
   | ActionApplied
   | FaultHealed

@@ -7,15 +7,18 @@ import type { Core } from './core.ts'
 import { getOrCreateDisk, type Machine } from './machines.ts'
 import type { Process } from './processes.ts'
 
+/** A process, and the program whose files it accesses. */
+type DiskUser = Pick<Process, 'id' | 'program'>
+
 /** A process's view of its machine's disk. */
 export class ProcessDisk implements Disk {
   private readonly core: Core
   private readonly machine: Machine
-  private readonly process: Process
+  private readonly process: DiskUser
   /** PRNG stream for fsync latencies, or -1 before the first fsync. */
   private syncStream = -1
 
-  constructor(core: Core, machine: Machine, process: Process) {
+  constructor(core: Core, machine: Machine, process: DiskUser) {
     this.core = core
     this.machine = machine
     this.process = process
@@ -35,6 +38,10 @@ export class ProcessDisk implements Disk {
 
   replace(file: string, value: object): WriteId {
     return this.stored.replace(file, value)
+  }
+
+  commit(file: string, value: object): void {
+    this.stored.commit(file, value)
   }
 
   rewrite(file: string, records: readonly object[] | AppendOnlyList<object>): WriteId {

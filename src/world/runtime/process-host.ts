@@ -3,7 +3,7 @@ import { type Micros, NEVER } from '../../base/time.ts'
 import type { Disk } from '../../sim/host/disk.ts'
 import type { DomainEvent, JournalLine } from '../../sim/host/event.ts'
 import type { ProcessId, Signal, StartOptions } from '../../sim/host/program.ts'
-import type { InitSystem, ListenResult, TimestampFormatter } from '../../sim/host/system.ts'
+import type { InitSystem, ListenResult, TimestampFormatter, ToolSystem } from '../../sim/host/system.ts'
 import { type MachineClock, monotonicAt, toTrueDelay, wallClockAt } from '../../sim/kernel/clock.ts'
 import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
 import { destinationAddress, isWildcardAddress, resolveHost } from '../../sim/network/dns.ts'
@@ -25,6 +25,7 @@ import {
   sendResponseHead,
 } from '../../sim/network/server.ts'
 import { type Core, timerSerial } from './core.ts'
+import { OPERATOR } from './hosts.ts'
 import { CLOUD_INIT_PID, INIT_PID, type Machine } from './machines.ts'
 import { ProcessDisk } from './process-disk.ts'
 import { signalProcess, spawnProcess, terminateProcess } from './process-lifecycle.ts'
@@ -41,7 +42,7 @@ const NAT_PROVIDERS: ReadonlySet<string> = new Set(['ec2', 'gce', 'azure'])
  * The operating-system interface of one process. Holds no world state, so a fork creates new
  * instances.
  */
-export class ProcessHost implements InitSystem {
+export class ProcessHost implements InitSystem, ToolSystem {
   readonly process: ProcessId
   readonly machine: string
   readonly disk: Disk
@@ -198,6 +199,14 @@ export class ProcessHost implements InitSystem {
 
   exitBySignal(signal: Signal): void {
     terminateProcess(this.core, this.self, { code: null, signal })
+  }
+
+  diskOf(program: string): Disk {
+    return new ProcessDisk(this.core, this.host, { id: this.process, program })
+  }
+
+  backupStorage(): Disk {
+    return new ProcessDisk(this.core, this.core.machine(OPERATOR), this.self)
   }
 
   spawn(program: string, source: string, options: StartOptions): ProcessId {

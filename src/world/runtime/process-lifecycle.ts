@@ -95,6 +95,10 @@ export function releaseProcess(
   process: Process,
   exit: { readonly code: number | null; readonly signal: Signal | null },
 ): void {
+  if (process.status === 'running') {
+    const { entry, system } = core.contextOf(process)
+    entry.program.persist?.(process.state, system.disk)
+  }
   process.status = 'ended'
   process.code = exit.code
   process.signal = exit.signal

@@ -161,6 +161,8 @@ const TABLE: FieldTable = {
   'etcdctl.started': { id: 'text', args: 'texts', input: 'text' },
   'etcdctl.output': { id: 'text', text: 'text' },
   'etcdctl.exited': { id: 'text', code: 'number', output: 'text' },
+  'snapshot.saved': { file: 'text', revision: 'number' },
+  'snapshot.restored': { file: 'text', dataDir: 'text', clusterId: 'text', revision: 'number' },
   'action.applied': { action: 'object' },
   'fault.healed': { action: 'object' },
   'invariant.violated': { invariant: 'text', message: 'text', causes: 'numbers' },

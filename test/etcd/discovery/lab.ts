@@ -158,6 +158,7 @@ export class Lab {
         isFull: false,
         truncate: unsupported,
         replace: unsupported,
+        commit: unsupported,
         rewrite: unsupported,
         flush: unsupported,
         sync: unsupported,

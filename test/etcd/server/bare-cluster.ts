@@ -3,7 +3,7 @@ import { type Run, runScenario, type ScenarioInput, scenario } from '../../../sr
 type Steps = NonNullable<ScenarioInput['steps']>
 type Step = Steps[number]
 
-const addressOf = (name: string): string => `10.10.10.${name.slice(1)}`
+export const addressOf = (name: string): string => `10.10.10.${name.slice(1)}`
 
 /**
  * Returns the action that starts a machine (m1, m2, ...) as a member of the listed initial cluster.

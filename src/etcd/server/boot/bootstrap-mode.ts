@@ -8,6 +8,8 @@ import type { BootstrapPlan } from './state.ts'
 /** Peer URLs by member name, as in `--initial-cluster`. */
 export type UrlsMap = ReadonlyMap<string, readonly string[]>
 
+type LocalMember = Pick<Config, 'name' | 'advertisePeerUrls' | 'discovery'>
+
 /** How a process starts, as determined by its data directory and flags. */
 export type BootstrapMode =
   | { readonly kind: 'proxy' }
@@ -78,7 +80,7 @@ export function hasDuplicateUrl(urls: UrlsMap): boolean {
  *
  * Source: etcd v3.4.23, etcdserver/config.go, VerifyBootstrap.
  */
-export function validateBootstrap(config: Config, urls: UrlsMap): string | undefined {
+export function validateBootstrap(config: LocalMember, urls: UrlsMap): string | undefined {
   const error = validateLocalName(config, urls) ?? validateAdvertisedUrls(config, urls)
   if (error !== undefined) return error
   if (hasDuplicateUrl(urls)) return `initial cluster ${formatUrlsMap(urls)} has duplicate url`
@@ -103,13 +105,13 @@ export function validateJoinExisting(config: Config, urls: UrlsMap): string | un
   return undefined
 }
 
-function validateLocalName({ name }: Config, urls: UrlsMap): string | undefined {
+function validateLocalName({ name }: LocalMember, urls: UrlsMap): string | undefined {
   if (urls.has(name)) return undefined
   return `couldn't find local name ${JSON.stringify(name)} in the initial cluster configuration`
 }
 
 /** Source: etcd v3.4.23, etcdserver/config.go, advertiseMatchesCluster; pkg/netutil, URLStringsEqual. */
-function validateAdvertisedUrls(config: Config, urls: UrlsMap): string | undefined {
+function validateAdvertisedUrls(config: LocalMember, urls: UrlsMap): string | undefined {
   const { name } = config
   const listed = [...(urls.get(name) ?? [])].sort(compareBytes)
   const advertised = [...config.advertisePeerUrls].sort(compareBytes)

@@ -9,7 +9,7 @@ import { digestBackend } from '../apply/v3/backend.ts'
 import { completeRequest } from './pending-requests.ts'
 import { logSlowApply } from './slow-disk.ts'
 import type { RaftMember } from './state.ts'
-import { saveCompactedRevision } from './storage.ts'
+import { commitDatabase } from './storage.ts'
 
 /** Applies a committed entry and completes the local request that is waiting for it, if any. */
 export function applyEntry(server: RaftMember, entry: Entry, system: System): void {
@@ -21,16 +21,13 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   const { command, id, isSync, digest } = decodeEntry(entry)
   server.applied = { index, term }
   const { rules, backend } = server
-  const { keys, replayEndIndex } = backend
-  const { compacted } = keys
+  const { replayEndIndex } = backend
   const applied = applyCommand(server, command, system)
   completeRequest(server.requests, id, applied, system)
   if (command.api === 'v3' && rules.member.appliesAgain(index, replayEndIndex)) {
     applyCommand(server, command, system)
   }
-  if (keys.compacted !== compacted && index > replayEndIndex) {
-    saveCompactedRevision(server.config, keys.compacted, system)
-  }
+  if (command.api === 'v3' && index > replayEndIndex) commitDatabase(server, system)
   if (command.api === 'v3') logSlowApply(server, command.logged, applied, system)
   const emit = isSync ? emitTransientEvent : emitEvent
   const store = digestState(server)

@@ -15,6 +15,8 @@ export interface V3Call {
   readonly protocol: 'gateway' | 'rpc'
   /** Auth token, or empty if the client sent none. */
   readonly token: string
+  /** Set if a Snapshot call has the `PLAIN_SNAPSHOT_HEADER`. */
+  readonly wantsPlainSnapshot?: true
 }
 
 /** The state of a Lock or Campaign request. */

@@ -1,16 +1,19 @@
 import { memoize } from '../../../base/memoize.ts'
-import { DAMAGED_RECORD, TORN_RECORD } from '../../../sim/host/disk.ts'
+import { DAMAGED_RECORD, type Disk, TORN_RECORD } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { createLessor } from '../../lease/lessor.ts'
-import type { ConfChange } from '../../raft/conf-change.ts'
-import { type Entry, NO_ENTRIES } from '../../raft/log/entry.ts'
+import { EMPTY_ENTRY, type Entry, NO_ENTRIES } from '../../raft/log/entry.ts'
 import { MemoryStorage } from '../../raft/log/memory-storage.ts'
 import type { Snapshot } from '../../raft/message.ts'
 import type { Ready } from '../../raft/ready.ts'
 import { emitEvent } from '../../shared/emit.ts'
-import { encodeSnapshotState } from '../apply/apply.ts'
-import { decodeConfChangeContext, toConfChange } from '../apply/conf-change.ts'
+import { decodeSnapshotState, encodeSnapshotState } from '../apply/apply.ts'
+import { toConfChange } from '../apply/conf-change.ts'
+import { decodeEntry } from '../apply/entry.ts'
+import { createMembership, recoverMembership } from '../apply/membership.ts'
+import { type DatabaseSnapshot, saveDatabase } from '../apply/v3/snapshot-db.ts'
 import type { HexId } from '../ids.ts'
+import type { Member } from '../member.ts'
 import { logLine } from '../logger.ts'
 import type { Config } from '../options/config.ts'
 import { DEFAULT_SNAPSHOT_COUNT } from '../options/config-check.ts'
@@ -27,12 +30,15 @@ export interface SnapshotFile {
   readonly snapshot: Snapshot
 }
 
-const walFile = ({ dataDir }: Config): string => walPathInDir(dataDir)
+type InDataDir = Pick<Config, 'dataDir'>
+
+const walFile = ({ dataDir }: InDataDir): string => walPathInDir(dataDir)
 /** Memoized because every WAL write needs the path. */
 const walPathInDir = memoize((dataDir: string) => `${dataDir}/member/wal`)
-const snapshotFile = ({ dataDir }: Config): string => `${dataDir}/member/snap`
+const snapshotFile = ({ dataDir }: InDataDir): string => `${dataDir}/member/snap`
 /** Returns the path of the backend (bbolt) database. */
-export const databaseFile = ({ dataDir }: Config): string => `${dataDir}/member/snap/db`
+export const databaseFile = ({ dataDir }: InDataDir): string => databasePathInDir(dataDir)
+const databasePathInDir = memoize((dataDir: string) => `${dataDir}/member/snap/db`)
 /** Returns the path of the file in which a proxy stores the cluster's peer URLs. */
 export const proxyFile = ({ dataDir }: Config): string => `${dataDir}/proxy/cluster`
 
@@ -102,20 +108,76 @@ const NO_SPACE = 'no space left on device'
 
 /** Creates the backend database file. etcd does this early, even before discovery. */
 export function createDatabase(config: Config, system: System): void {
-  // Keep the contents of an existing database.
-  const file = databaseFile(config)
-  system.disk.replace(file, system.disk.value(file) ?? {})
+  system.disk.commit(databaseFile(config), readDatabase(config, system.disk))
   system.disk.flush()
 }
 
-/** The only backend state that is needed before WAL replay: the compacted revision. */
+/** The backend state that is needed before WAL replay, which rebuilds the rest. */
 interface DatabaseFile {
-  readonly compacted?: number
+  readonly compacted: number
+  /** Index of the last v3 request that was applied. */
+  readonly consistentIndex: number
+  /** True from `snapshot restore` until the member's first start. */
+  readonly isRestored: boolean
+  /** Set when a member exits, and dropped at the next change. */
+  readonly content?: DatabaseSnapshot
 }
 
-/** Stores the compacted revision in the backend database. */
-export function saveCompactedRevision(config: Config, compacted: number, system: System): void {
-  system.disk.replace(databaseFile(config), { compacted } satisfies DatabaseFile)
+const EMPTY_DATABASE: DatabaseFile = { compacted: -1, consistentIndex: 0, isRestored: false }
+
+const readDatabase = (config: Config, disk: Disk): DatabaseFile =>
+  (disk.value(databaseFile(config)) as DatabaseFile | undefined) ?? EMPTY_DATABASE
+
+/**
+ * Records in the backend database that a v3 request has been applied.
+ *
+ * Departure: etcd commits the database in batches, up to 100 ms later.
+ */
+export function commitDatabase({ config, backend, applied }: RaftMember, system: System): void {
+  const { compacted } = backend.keys
+  const file: DatabaseFile = { compacted, consistentIndex: applied.index, isRestored: false }
+  system.disk.commit(databaseFile(config), file)
+}
+
+/** Stores the content of the backend in its database, unless WAL replay has yet to catch up. */
+export function closeDatabase(server: RaftMember, disk: Disk): void {
+  const stored = readDatabase(server.config, disk)
+  if (server.applied.index < stored.consistentIndex) return
+  const file: DatabaseFile = { ...stored, content: saveDatabase(server) }
+  disk.commit(databaseFile(server.config), file)
+}
+
+/**
+ * Returns the content of a member's backend database, or undefined if there is no such file.
+ *
+ * Departure: the content is unavailable (`in-use`) between a change and the member's exit.
+ */
+export function readDatabaseContent(path: string, disk: Disk): DatabaseSnapshot | 'in-use' | undefined {
+  const stored = disk.value(path)
+  if (stored === undefined || !('consistentIndex' in stored)) return undefined
+  return (stored as DatabaseFile).content ?? 'in-use'
+}
+
+/** Returns true at the first start on a restored data directory, and false from then on. */
+export function takeRestoredMark(config: Config, system: System): boolean {
+  const stored = readDatabase(config, system.disk)
+  if (stored.isRestored) system.disk.commit(databaseFile(config), { ...stored, isRestored: false })
+  return stored.isRestored
+}
+
+/** Creates a data directory whose whole state is in a snapshot. */
+export function writeRestoredMember(
+  location: InDataDir,
+  metadata: WalMetadata,
+  { snapshot, compacted }: SnapshotFile & Pick<DatabaseFile, 'compacted'>,
+  disk: Disk,
+): void {
+  const { index, term } = snapshot
+  const database: DatabaseFile = { compacted, consistentIndex: index, isRestored: true }
+  disk.commit(databaseFile(location), database)
+  disk.replace(snapshotFile(location), { snapshot } satisfies SnapshotFile)
+  disk.rewrite(walFile(location), [metadata, { term, vote: 0, commit: index }])
+  disk.flush()
 }
 
 /**
@@ -124,8 +186,8 @@ export function saveCompactedRevision(config: Config, compacted: number, system:
  * Source: mvcc/kvstore.go, restore.
  */
 export function logCompactedRevision(config: Config, system: System): void {
-  const { compacted } = (system.disk.value(databaseFile(config)) ?? {}) as DatabaseFile
-  if (compacted !== undefined) logLine(system, 'I', 'mvcc', `restore compact to ${compacted}`)
+  const { compacted } = readDatabase(config, system.disk)
+  if (compacted >= 0) logLine(system, 'I', 'mvcc', `restore compact to ${compacted}`)
 }
 
 /** Creates the WAL of a new member. */
@@ -270,6 +332,11 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
  * Implements `--force-new-cluster`: discards uncommitted entries and appends committed ConfChanges
  * that remove all other members.
  *
+ * The commit index in the WAL can lag behind the backend, because it is written without an fsync.
+ * A v3 request that the backend has applied survives even if its entry is discarded.
+ *
+ * Departure: the backend is rebuilt from the log, so such entries are kept and later indexes are
+ * higher than in etcd.
  * Source: etcd v3.4.23, etcdserver/raft.go, restartAsStandaloneNode, getIDs,
  * createConfigChangeEnts.
  */
@@ -278,15 +345,21 @@ export function forceNewCluster(
   loaded: LoadedMember,
   system: System,
 ): LoadedMember {
-  const { term, vote, commit } = loaded.storage.hardState
-  const kept = entriesUpTo(loaded.storage, commit)
-  const lost = loaded.storage.lastIndex - commit
+  const { term, vote, commit: storedCommit } = loaded.storage.hardState
+  const { lastIndex } = loaded.storage
+  const { consistentIndex } = readDatabase(config, system.disk)
+  const commit = Math.max(storedCommit, Math.min(consistentIndex, lastIndex))
+  const kept = entriesUpTo(loaded.storage, commit).map((entry) =>
+    entry.index <= storedCommit || decodeEntry(entry).command.api === 'v3'
+      ? entry
+      : { ...EMPTY_ENTRY, term: entry.term, index: entry.index },
+  )
+  const lost = lastIndex - storedCommit
   if (lost > 0) {
     logLine(system, 'I', 'etcdserver', `discarding ${lost} uncommitted WAL entries `)
   }
-  const others = [...replayMembership(kept)].filter(([id]) => id !== loaded.id)
-  const removals = others.map(([, added], position): Entry => {
-    const { member } = decodeConfChangeContext(added).change
+  const others = replayMembership(loaded, kept).filter(({ id }) => id !== loaded.id)
+  const removals = others.map((member, position): Entry => {
     const change = toConfChange({ id: '', change: { kind: 'remove', member } })
     return { kind: 'conf-change', term, index: commit + 1 + position, data: '', change }
   })
@@ -308,16 +381,20 @@ function entriesUpTo(storage: MemoryStorage, commit: number): readonly Entry[] {
   return storage.entries(firstIndex, commit + 1, Number.POSITIVE_INFINITY)
 }
 
-/**
- * Replays the ConfChange entries and returns, for each remaining member, the change that added it.
- */
-function replayMembership(entries: readonly Entry[]): ReadonlyMap<HexId, ConfChange> {
-  const members = new Map<HexId, ConfChange>()
-  for (const { change } of entries) {
-    if (change === undefined || change.context === '') continue
-    const { kind, member } = decodeConfChangeContext(change).change
-    if (kind === 'add') members.set(member.id, change)
+/** Returns the members of the snapshot, updated by the ConfChange entries that follow it. */
+function replayMembership(
+  { id, clusterId, snapshot }: LoadedMember,
+  entries: readonly Entry[],
+): readonly Member[] {
+  const membership = createMembership(clusterId, id)
+  if (snapshot !== null) recoverMembership(membership, decodeSnapshotState(snapshot.data).nodes)
+  const { members } = membership
+  for (const entry of entries) {
+    const { command } = decodeEntry(entry)
+    if (command.api !== 'members') continue
+    const { kind, member } = command.memberChange
+    if (kind === 'add') members.set(member.id, member)
     if (kind === 'remove') members.delete(member.id)
   }
-  return members
+  return [...members.values()]
 }

@@ -51,7 +51,21 @@ const etcdctl = z
     'Runs an etcdctl v3 command (etcd 3.4 only). `$name` expands to the member ID of that machine, or to the ID of the lease granted by that step.',
   )
 
+const etcdutl = z
+  .strictObject({
+    run: command.describe('The etcdutl arguments, as a command line or as a list.'),
+    from: machineNameSchema.describe('The machine that runs etcdutl.'),
+  })
+  .describe(
+    'Runs `etcdutl snapshot restore` or `etcdutl snapshot status` on a file that `etcdctl snapshot save` wrote on any machine.',
+  )
+
 export const ETCDCTL_STEPS = {
+  etcdutl: defineInstantStep({
+    schema: etcdutl,
+    resolve: (step, value) => resolveEtcdctl(step, value, 'etcdutl'),
+    serialize: ({ args, from }: ActionOfKind<'etcdctl'>) => ({ run: [...args], from }),
+  }),
   etcdctl: defineInstantStep({
     schema: etcdctl,
     resolve: resolveEtcdctl,
@@ -62,6 +76,7 @@ export const ETCDCTL_STEPS = {
 function resolveEtcdctl(
   step: StepContext,
   value: z.output<typeof etcdctl>,
+  tool?: 'etcdutl',
 ): readonly ActionOfKind<'etcdctl'>[] {
   const { context, path, name } = step
   if (context.etcdVersion === '0.4') {
@@ -76,7 +91,7 @@ function resolveEtcdctl(
     context.errors.push(createIssue('SCENARIO_UNCLOSED_QUOTE', at, { text: String(run) }))
     return []
   }
-  const line = parseEtcdctlArgs(args)
+  const line = parseEtcdctlArgs(args, tool)
   if ('kind' in line) context.errors.push(toScenarioIssue(line, at))
   // Records the use of `$leader` or `$follower`.
   for (const variable of args.flatMap(findIdVariables)) isRoleOrAlias(context, variable)
@@ -87,6 +102,7 @@ function resolveEtcdctl(
   return [
     {
       kind: 'etcdctl',
+      ...(tool === undefined ? {} : { tool }),
       id: name,
       from: members[0]?.from ?? 'operator',
       args,

@@ -24,12 +24,14 @@ interface Serializer<K extends Action['kind']> {
 }
 
 /**
- * Each action kind is serialized by the step type of the same name, except `request` and
- * `tamper-response`. A trigger is not a step type, but the `when` key of any step.
+ * Each action kind is serialized by the step type of the same name, except `request`,
+ * `tamper-response` and an `etcdctl` action that runs etcdutl. A trigger is not a step type, but
+ * the `when` key of any step.
  */
 type Serializers = {
   readonly [K in Exclude<Action['kind'], 'request' | 'tamper-response' | 'trigger'>]: Serializer<K>
 } & {
+  readonly etcdutl: Serializer<'etcdctl'>
   readonly curl: Serializer<'request'>
   readonly 'drop-response': Serializer<'tamper-response'>
   readonly 'delay-response': Serializer<'tamper-response'>
@@ -67,6 +69,7 @@ export function serializeAction(action: Action, context: SerializeContext): obje
 function getStepType(action: Action): keyof Serializers {
   assert(action.kind !== 'trigger', 'a trigger has no step type')
   if (action.kind === 'request') return 'curl'
+  if (action.kind === 'etcdctl') return action.tool ?? 'etcdctl'
   if (action.kind !== 'tamper-response') return action.kind
   return action.effect.kind === 'lost' ? 'drop-response' : 'delay-response'
 }

@@ -35,13 +35,15 @@ export function changeMembership(core: Core, action: Of<'member'>): void {
 
 export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
   const { id, from, limitUs } = action
-  const addressAt = (name: string): string | undefined => {
+  const hostsOf = (name: string): readonly string[] | undefined => {
     const number = core.hostNumbers.get(name)
-    const worldConfig = number === undefined ? null : core.machine(number).config
-    return worldConfig === null ? undefined : addressOf(worldConfig)
+    const config = number === undefined ? null : core.machine(number).config
+    if (config === null) return undefined
+    const { publicIpv4, names = [] } = config
+    return [addressOf(config), ...(publicIpv4 === null ? [] : [publicIpv4]), ...names]
   }
-  const args = action.args.map((arg) => expandIdVariables(arg, addressAt))
-  const input = expandIdVariables(action.input, addressAt)
+  const args = action.args.map((arg) => expandIdVariables(arg, hostsOf))
+  const input = expandIdVariables(action.input, hostsOf)
   const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
   const unexpanded = { args: action.args, input: action.input }
   runClient(core, from, etcdctl.name, { id, unexpanded, args, input, endpoints, limitUs })

@@ -1,5 +1,6 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import type { System } from '../../../../sim/host/system.ts'
+import { encodeUtf8 } from '../../../../sim/network/http.ts'
 import { internalErrorMessage } from '../../../api/errors.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { checkAdminPermission } from '../../../auth/permission.ts'
@@ -9,7 +10,7 @@ import { transferLeader } from '../../../raft/node.ts'
 import { toMemberId } from '../../apply/membership.ts'
 import { formatAlarm } from '../../apply/v3/alarms.ts'
 import { digestBackend } from '../../apply/v3/backend.ts'
-import { buildSnapshotDb } from '../../apply/v3/snapshot-db.ts'
+import { buildSnapshotDb, saveDatabase } from '../../apply/v3/snapshot-db.ts'
 import { formatDecimalId, parseDecimalId, SERVER_VERSION, toRaftId } from '../../ids.ts'
 import { logLine } from '../../logger.ts'
 import type { V3Call } from '../../raft/continuation.ts'
@@ -75,7 +76,13 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
     }
   },
   'etcdserverpb.Maintenance/Snapshot': (server, call, _, system) => {
-    if (!rejectNonAdmin(server, call, system)) sendSnapshot(server, call, system)
+    if (rejectNonAdmin(server, call, system)) return
+    if (call.wantsPlainSnapshot !== true) sendSnapshot(server, call, system)
+    else {
+      const blob = encodeUtf8(JSON.stringify(saveDatabase(server)))
+      sendRpcResponse(server, call, typedMessage('SnapshotResponse', { blob }), system)
+      closeRpcStream(server, call, system)
+    }
   },
   'etcdserverpb.Maintenance/MoveLeader': (server, call, { targetId }, system) =>
     moveLeader(server, call, parseDecimalId(targetId) ?? '', system),

@@ -19,6 +19,7 @@ import { parseGrpcTimeout } from '../../../api/grpc-timeout.ts'
 import { METHOD_BY_GATEWAY_PATH, METHODS, type MethodName } from '../../../api/methods.ts'
 import { NULL_ELEMENT_ERROR, parseJsonMessage, parseJsonMessages } from '../../../api/read-json.ts'
 import type { MessageName } from '../../../api/schema.ts'
+import { PLAIN_SNAPSHOT_HEADER } from '../../apply/v3/snapshot-db.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import { cancelClientReads } from '../../raft/read-index.ts'
 import { type ResponseRecipient, sendResponse, textError } from '../responses.ts'
@@ -105,7 +106,9 @@ export function handleGrpcRequest(
   const metadata = parseMetadata(request.headers, '')
   if (name in METHODS) {
     const method = name as MethodName
-    const call: V3Call = { exchange, method, protocol: 'rpc', token: metadata.token }
+    const plain: V3Call = { exchange, method, protocol: 'rpc', token: metadata.token }
+    const wantsPlainSnapshot = getHeader(request.headers, PLAIN_SNAPSHOT_HEADER) !== undefined
+    const call = wantsPlainSnapshot ? { ...plain, wantsPlainSnapshot } : plain
     const timeoutUs = parseGrpcTimeout(getHeader(request.headers, 'Grpc-Timeout') ?? '')
     if (timeoutUs !== undefined) setCallDeadline(server, call, timeoutUs, system)
     startCall(server, call, request, metadata, system)

@@ -10,10 +10,29 @@ import type { Mvcc } from '../../../mvcc/mvcc.ts'
 import { formatDecimalId } from '../../ids.ts'
 import type { Member } from '../../member.ts'
 import type { Replica } from '../state-machine.ts'
-import type { Alarm } from './backend.ts'
+import { type Alarm, type SavedBackend, saveBackend } from './backend.ts'
 import { type Bucket, buildBoltFile } from './bolt-file.ts'
 
 type Entries = Bucket['entries']
+
+/**
+ * gRPC metadata with which the simulated etcdctl asks for a `DatabaseSnapshot`, which is cheaper to
+ * write and read than the bbolt file that other clients receive.
+ */
+export const PLAIN_SNAPSHOT_HEADER = 'plain-snapshot'
+
+/** The content of a file written by `snapshot save`. It has no v2 data. */
+export interface DatabaseSnapshot {
+  /** Absent if the v3 API has never been used. */
+  readonly v3?: SavedBackend | undefined
+  readonly clusterVersion: string | null
+  readonly sizeBytes: number
+}
+
+export function saveDatabase({ backend, membership }: Replica): DatabaseSnapshot {
+  const { version: clusterVersion } = membership
+  return { v3: saveBackend(backend), clusterVersion, sizeBytes: backend.size.file }
+}
 
 /**
  * Exports a member's backend as a bbolt file (a byte string) that real `etcdctl snapshot restore`

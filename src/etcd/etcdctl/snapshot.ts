@@ -1,0 +1,151 @@
+// `snapshot save`, `status` and `restore`. Snapshot files are kept in the backup storage, so a file
+// saved on one machine can be restored on any other and survives the loss of any disk.
+//
+// Upstream: etcd v3.5.16, etcdctl/ctlv3/command/snapshot_command.go and etcdutl/etcdutl.
+
+import { goQuote } from '../../base/go/quote.ts'
+import type { ToolSystem } from '../../sim/host/system.ts'
+import { decodeUtf8 } from '../../sim/network/http.ts'
+import type { DatabaseSnapshot } from '../server/apply/v3/snapshot-db.ts'
+import { restoreDataDir } from '../server/boot/restore.ts'
+import { readDatabaseContent } from '../server/raft/storage.ts'
+import { type Command, type Invocation, isFlagSet } from './args.ts'
+import {
+  EXIT,
+  exitOk,
+  exitWithBadArgs,
+  exitWithError,
+  type Task,
+  unaryRpc,
+} from './command-step.ts'
+import type { SnapshotEvent } from './event.ts'
+import type { FlagTable } from './flags.ts'
+import { humanizeBytes } from './printer.ts'
+
+const revisionOf = ({ v3 }: DatabaseSnapshot): number => v3?.keys.revision ?? 1
+
+/** A database to restore. Only a file written by `snapshot save` ends with a checksum. */
+type SnapshotSource =
+  | { readonly snapshot: DatabaseSnapshot; readonly hasChecksum: boolean }
+  | { readonly error: string }
+
+/** Reads a saved snapshot, or else the `member/snap/db` of a stopped member on this machine. */
+function readSnapshot(file: string, call: 'open' | 'stat', system: ToolSystem): SnapshotSource {
+  const saved = system.backupStorage().value(file) as DatabaseSnapshot | undefined
+  if (saved !== undefined) return { snapshot: saved, hasChecksum: true }
+  const snapshot = readDatabaseContent(file, system.diskOf('etcd'))
+  if (snapshot === undefined) return { error: `${call} ${file}: no such file or directory` }
+  if (snapshot !== 'in-use') return { snapshot, hasChecksum: false }
+  return { error: `${file} is in use; etcdsim can read it only after the member has exited` }
+}
+
+/** Departure: the default command timeout applies; real etcdctl waits indefinitely. */
+function save({ args: [file, ...more], endpoints }: Invocation): Task {
+  if (file === undefined || more.length > 0) {
+    return exitWithBadArgs('snapshot save expects one argument')
+  }
+  if (endpoints.length > 1) {
+    const text = `snapshot must be requested to one selected node, not multiple [${endpoints.join(' ')}]`
+    return exitWithError(text, EXIT.interrupted)
+  }
+  const write = (blob: string, system: ToolSystem): Task => {
+    const snapshot: DatabaseSnapshot = JSON.parse(decodeUtf8(blob))
+    system.backupStorage().commit(file, snapshot)
+    system.emit<SnapshotEvent>({ kind: 'snapshot.saved', file, revision: revisionOf(snapshot) })
+    return exitOk(`Snapshot saved at ${file}\n`)
+  }
+  return unaryRpc(
+    'etcdserverpb.Maintenance/Snapshot',
+    {},
+    {
+      failed: (reason) => exitWithError(reason, EXIT.interrupted),
+      andThen: ({ blob }) => ({ kind: 'files', run: (system) => write(blob, system) }),
+    },
+  )
+}
+
+/** Departure: the hash differs from etcd's, and the key count covers only the key bucket. */
+function status({ args: [file, ...more] }: Invocation, system: ToolSystem): Task {
+  if (file === undefined || more.length > 0) {
+    return exitWithBadArgs('snapshot status requires exactly one argument')
+  }
+  const source = readSnapshot(file, 'stat', system)
+  if ('error' in source) return exitWithError(source.error)
+  const { snapshot } = source
+  const { digest = 0, changes = [] } = snapshot.v3?.keys ?? {}
+  const size = humanizeBytes(snapshot.sizeBytes)
+  return exitOk(`${[(digest >>> 0).toString(16), revisionOf(snapshot), changes.length, size].join(', ')}\n`)
+}
+
+const DEFAULT_PEER_URL = 'http://localhost:2380'
+
+function restore(invocation: Invocation, system: ToolSystem): Task {
+  const { args, flags } = invocation
+  const [file, ...more] = args
+  if (file === undefined || more.length > 0) {
+    return exitWithBadArgs('snapshot restore requires exactly one argument')
+  }
+  const bump = flags.get('bump-revision') ?? '0'
+  if (!/^\d{1,15}$/.test(bump)) {
+    return exitWithError(`invalid argument ${goQuote(bump)} for "--bump-revision" flag`)
+  }
+  const revisionBump = Number(bump)
+  if (revisionBump > 0 !== isFlagSet(invocation, 'mark-compacted')) {
+    return exitWithBadArgs('--mark-compacted required if --revision-bump > 0')
+  }
+  const name = flags.get('name') ?? 'default'
+  const dataDir = flags.get('data-dir') || `${name}.etcd`
+  const disk = system.diskOf('etcd')
+  if (disk.files().some((path) => path.startsWith(`${dataDir}/`) && path !== `${dataDir}/`)) {
+    return exitWithError(`data-dir ${goQuote(dataDir)} not empty or could not be read`)
+  }
+  const source = readSnapshot(file, 'open', system)
+  if ('error' in source) return exitWithError(source.error)
+  if (!source.hasChecksum && !isFlagSet(invocation, 'skip-hash-check')) {
+    return exitWithError('snapshot missing hash but --skip-hash-check=false')
+  }
+  if (disk.isFull) return exitWithError(`mkdir ${dataDir}: no space left on device`)
+  const options = {
+    name,
+    dataDir,
+    initialCluster: flags.get('initial-cluster') ?? `default=${DEFAULT_PEER_URL}`,
+    initialClusterToken: flags.get('initial-cluster-token') ?? 'etcd-cluster',
+    advertisePeerUrls: flags.get('initial-advertise-peer-urls') ?? DEFAULT_PEER_URL,
+    revisionBump,
+  }
+  const result = restoreDataDir(source.snapshot, options, disk)
+  if (result.kind === 'error') return exitWithError(result.message)
+  const { clusterId, revision } = result
+  system.emit<SnapshotEvent>({ kind: 'snapshot.restored', file, dataDir, clusterId, revision })
+  return exitOk()
+}
+
+const offline = (
+  flags: FlagTable,
+  run: (invocation: Invocation, system: ToolSystem) => Task,
+): Command => ({
+  flags,
+  run: (invocation) => ({ kind: 'files', run: (system) => run(invocation, system) }),
+})
+
+const RESTORE_FLAGS: FlagTable = {
+  'bump-revision': 'text',
+  'data-dir': 'text',
+  'initial-advertise-peer-urls': 'text',
+  'initial-cluster': 'text',
+  'initial-cluster-token': 'text',
+  'mark-compacted': 'switch',
+  name: 'text',
+  'skip-hash-check': 'switch',
+}
+
+/** The commands of `etcdutl`, which work on files and contact no member. */
+export const ETCDUTL_COMMANDS = {
+  'snapshot restore': offline(RESTORE_FLAGS, restore),
+  'snapshot status': offline({}, status),
+} as const satisfies Readonly<Record<string, Command>>
+
+export const SNAPSHOT_COMMANDS = {
+  'snapshot save': { flags: {}, run: save },
+  ...ETCDUTL_COMMANDS,
+} as const satisfies Readonly<Record<string, Command>>

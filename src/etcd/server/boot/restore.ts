@@ -1,0 +1,71 @@
+import type { Disk } from '../../../sim/host/disk.ts'
+import { compactTo } from '../../mvcc/compaction.ts'
+import { NO_MEMBERS } from '../../raft/tracker.ts'
+import { createStore } from '../../v2store/store.ts'
+import { encodeSnapshotState } from '../apply/apply.ts'
+import { addMember, createMembership } from '../apply/membership.ts'
+import { createBackend, recoverBackend } from '../apply/v3/backend.ts'
+import type { DatabaseSnapshot } from '../apply/v3/snapshot-db.ts'
+import { type HexId, toRaftId } from '../ids.ts'
+import { parseEtcdUrls } from '../options/urls.ts'
+import { parseUrlsMap } from '../options/urls-map.ts'
+import { writeRestoredMember } from '../raft/storage.ts'
+import { createBootstrapPlan, createInitialMembers, validateBootstrap } from './bootstrap-mode.ts'
+
+/** The flags of `snapshot restore`. */
+export interface RestoreOptions {
+  readonly name: string
+  readonly dataDir: string
+  readonly initialCluster: string
+  readonly initialClusterToken: string
+  readonly advertisePeerUrls: string
+  /** If positive, it is added to the revision, and the store is marked as compacted there. */
+  readonly revisionBump: number
+}
+
+export type RestoreResult =
+  | { readonly kind: 'restored'; readonly clusterId: HexId; readonly revision: number }
+  | { readonly kind: 'error'; readonly message: string }
+
+/**
+ * Creates the data directory of one member of a new cluster that starts with the snapshot's keys,
+ * leases, users and alarms. The old membership is dropped.
+ *
+ * Source: etcd v3.5.16, etcdutl/snapshot/v3_snapshot.go, Restore.
+ */
+export function restoreDataDir(
+  saved: DatabaseSnapshot,
+  options: RestoreOptions,
+  disk: Disk,
+): RestoreResult {
+  const { name, revisionBump } = options
+  const advertised = parseEtcdUrls(options.advertisePeerUrls.split(','))
+  if (advertised.kind === 'error') return advertised
+  const cluster = parseUrlsMap(options.initialCluster)
+  if (cluster.kind === 'error') return cluster
+  const local = { name, advertisePeerUrls: advertised.urls, discovery: '' }
+  const message = validateBootstrap(local, cluster.urls)
+  if (message !== undefined) return { kind: 'error', message }
+
+  const members = createInitialMembers(cluster.urls, options.initialClusterToken)
+  const { id, clusterId } = createBootstrapPlan(name, members)
+  const store = createStore('3.4')
+  const membership = createMembership(clusterId, id)
+  for (const member of members) addMember(membership, store, member)
+  const backend = createBackend(0)
+  recoverBackend(backend, saved.v3)
+  const { keys } = backend
+  if (revisionBump > 0) {
+    keys.revision += revisionBump
+    compactTo(keys, keys.revision)
+  }
+  const snapshot = {
+    // As at any bootstrap, the log has one entry of term 1 for each member.
+    index: members.length,
+    term: 1,
+    confState: { ...NO_MEMBERS.configuration, voters: members.map((member) => toRaftId(member.id)) },
+    data: encodeSnapshotState(store, backend),
+  }
+  writeRestoredMember(options, { id, clusterId }, { snapshot, compacted: keys.compacted }, disk)
+  return { kind: 'restored', clusterId, revision: keys.revision }
+}
