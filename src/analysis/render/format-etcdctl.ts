@@ -107,7 +107,8 @@ export function formatEtcdctlExit(
   if (name === 'txn' && lines[0] === 'FAILURE') return formatFailedCall(command, 'compare failed')
   if (name === 'get') return `${description}: ${extractValue(lines)}`
   if (name === 'del' && lines[0] === '0') return formatFailedCall(command, 'key not found')
-  const isShort = VERBS[name] === undefined && !['txn', 'snapshot'].includes(name) && lines.length === 1
+  const isShort =
+    VERBS[name] === undefined && !['txn', 'snapshot'].includes(name) && lines.length === 1
   const result = value || (isShort && output.length <= MAX_VALUE_LENGTH ? lines[0] : '')
   return result ? `${description}: ${result}` : description
 }

@@ -49,7 +49,10 @@ export type CommandLineError =
  *
  * Departure: flags must follow the command name.
  */
-export function parseEtcdctlArgs(args: readonly string[], tool: keyof typeof TOOLS = 'etcdctl'): CommandLine | CommandLineError {
+export function parseEtcdctlArgs(
+  args: readonly string[],
+  tool: keyof typeof TOOLS = 'etcdctl',
+): CommandLine | CommandLineError {
   const commands = TOOLS[tool]
   const [first = '', second = ''] = args
   const name = commands.has(first) ? first : `${first} ${second}`.trim()

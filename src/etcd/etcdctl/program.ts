@@ -226,7 +226,11 @@ function onTimer(state: EtcdctlState, timer: string, system: ToolSystem): void {
   }
 }
 
-function interrupt(state: EtcdctlState, signal: Exclude<Signal, 'SIGKILL'>, system: ToolSystem): void {
+function interrupt(
+  state: EtcdctlState,
+  signal: Exclude<Signal, 'SIGKILL'>,
+  system: ToolSystem,
+): void {
   if (state.session === null || state.isInterrupted) {
     system.exitBySignal(signal)
     return

@@ -56,7 +56,9 @@ export function startRpc(
     ...(token === '' ? [] : [['token', token] as const]),
     // Makes the server close the stream when it has no leader.
     ...(isOpen ? [['hasleader', 'true'] as const] : []),
-    ...(method === 'etcdserverpb.Maintenance/Snapshot' ? [[PLAIN_SNAPSHOT_HEADER, 'true'] as const] : []),
+    ...(method === 'etcdserverpb.Maintenance/Snapshot'
+      ? [[PLAIN_SNAPSHOT_HEADER, 'true'] as const]
+      : []),
   ]
   const path = `/${method}`
   const request = { method: 'POST', path, headers, body, ...(isOpen ? { isOpen } : {}) } as const

@@ -74,7 +74,9 @@ function status({ args: [file, ...more] }: Invocation, system: ToolSystem): Task
   const { snapshot } = source
   const { digest = 0, changes = [] } = snapshot.v3?.keys ?? {}
   const size = humanizeBytes(snapshot.sizeBytes)
-  return exitOk(`${[(digest >>> 0).toString(16), revisionOf(snapshot), changes.length, size].join(', ')}\n`)
+  return exitOk(
+    `${[(digest >>> 0).toString(16), revisionOf(snapshot), changes.length, size].join(', ')}\n`,
+  )
 }
 
 const DEFAULT_PEER_URL = 'http://localhost:2380'

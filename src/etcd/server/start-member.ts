@@ -16,7 +16,13 @@ import { printOutputLines } from './options/output-line.ts'
 import { formatBoundAddress } from './options/urls.ts'
 import { flushRaftEvents } from './raft/events.ts'
 import { advanceTicks, driveRaft, startTicker } from './raft/raft-node.ts'
-import { createWal, forceNewCluster, loadMember, logCompactedRevision, takeRestoredMark } from './raft/storage.ts'
+import {
+  createWal,
+  forceNewCluster,
+  loadMember,
+  logCompactedRevision,
+  takeRestoredMark,
+} from './raft/storage.ts'
 import { createServer } from './server.ts'
 import type { Server } from './state.ts'
 import { activeSince, addPeer } from './transport/transport.ts'

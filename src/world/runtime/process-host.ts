@@ -3,7 +3,12 @@ import { type Micros, NEVER } from '../../base/time.ts'
 import type { Disk } from '../../sim/host/disk.ts'
 import type { DomainEvent, JournalLine } from '../../sim/host/event.ts'
 import type { ProcessId, Signal, StartOptions } from '../../sim/host/program.ts'
-import type { InitSystem, ListenResult, TimestampFormatter, ToolSystem } from '../../sim/host/system.ts'
+import type {
+  InitSystem,
+  ListenResult,
+  TimestampFormatter,
+  ToolSystem,
+} from '../../sim/host/system.ts'
 import { type MachineClock, monotonicAt, toTrueDelay, wallClockAt } from '../../sim/kernel/clock.ts'
 import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
 import { destinationAddress, isWildcardAddress, resolveHost } from '../../sim/network/dns.ts'

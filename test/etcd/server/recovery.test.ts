@@ -48,7 +48,10 @@ const restored = (flags: string): Steps => [
   ...BACKED_UP,
   { at: '10s', do: { kill: ALL } },
   { at: '11s', do: { wipe: ALL } },
-  ...ALL.map((from) => ({ at: '12s', do: { etcdutl: { run: restoreCommand(from, flags), from } } })),
+  ...ALL.map((from) => ({
+    at: '12s',
+    do: { etcdutl: { run: restoreCommand(from, flags), from } },
+  })),
   ...startAll('13s'),
 ]
 

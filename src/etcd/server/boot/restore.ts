@@ -63,7 +63,10 @@ export function restoreDataDir(
     // As at any bootstrap, the log has one entry of term 1 for each member.
     index: members.length,
     term: 1,
-    confState: { ...NO_MEMBERS.configuration, voters: members.map((member) => toRaftId(member.id)) },
+    confState: {
+      ...NO_MEMBERS.configuration,
+      voters: members.map((member) => toRaftId(member.id)),
+    },
     data: encodeSnapshotState(store, backend),
   }
   writeRestoredMember(options, { id, clusterId }, { snapshot, compacted: keys.compacted }, disk)

@@ -13,8 +13,8 @@ import { decodeEntry } from '../apply/entry.ts'
 import { createMembership, recoverMembership } from '../apply/membership.ts'
 import { type DatabaseSnapshot, saveDatabase } from '../apply/v3/snapshot-db.ts'
 import type { HexId } from '../ids.ts'
-import type { Member } from '../member.ts'
 import { logLine } from '../logger.ts'
+import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { DEFAULT_SNAPSHOT_COUNT } from '../options/config-check.ts'
 import type { RaftMember, WalRecord } from './state.ts'
@@ -152,7 +152,10 @@ export function closeDatabase(server: RaftMember, disk: Disk): void {
  *
  * Departure: the content is unavailable (`in-use`) between a change and the member's exit.
  */
-export function readDatabaseContent(path: string, disk: Disk): DatabaseSnapshot | 'in-use' | undefined {
+export function readDatabaseContent(
+  path: string,
+  disk: Disk,
+): DatabaseSnapshot | 'in-use' | undefined {
   const stored = disk.value(path)
   if (stored === undefined || !('consistentIndex' in stored)) return undefined
   return (stored as DatabaseFile).content ?? 'in-use'
