@@ -1,5 +1,88 @@
-/** The simulated etcd release: 0.4.9 or 3.4.23. */
-export type EtcdVersion = '0.4' | '3.4'
+// The simulated etcd releases, and what the rest of the simulator needs to know about each. Code
+// tests a capability, never a version number. The switches that only the server reads are in
+// `etcd/server/profile.ts`.
+
+/** The simulated minor versions of etcd, oldest first. */
+export const ETCD_VERSIONS = ['0.4', '3.4', '3.5', '3.6', '3.7'] as const
+
+/** A simulated minor version of etcd. They run as 0.4.9, 3.4.23, 3.5.30, 3.6.14 and 3.7.1. */
+export type EtcdVersion = '0.4' | '3.4' | '3.5' | '3.6' | '3.7'
 
 /** The version that is simulated unless another one is chosen. */
 export const DEFAULT_ETCD_VERSION: EtcdVersion = '3.4'
+
+/** What one release of etcd can do. */
+export interface EtcdCapabilities {
+  /** The patch release that is simulated, such as `3.5.30`. */
+  readonly release: string
+  /** The default ports. */
+  readonly clientPort: number
+  readonly peerPort: number
+  /** Whether this is the 3.x server: gRPC, etcdctl, the members API and etcd-io/raft. */
+  readonly hasV3Api: boolean
+  /** Whether `/v2/keys` can be served. The 3.x server needs `--enable-v2` for it. */
+  readonly hasV2Api: boolean
+  /** Whether the process can run as a v2 proxy. */
+  readonly hasProxy: boolean
+  /** Whether `--discovery` takes the URL of a token with a cluster size. */
+  readonly hasV2Discovery: boolean
+  /** Whether `--discovery-token` and `--discovery-endpoints` exist. */
+  readonly hasV3Discovery: boolean
+  /** Whether each log line is a JSON object. */
+  readonly hasJsonLogs: boolean
+}
+
+const V0_4: EtcdCapabilities = {
+  release: '0.4.9',
+  clientPort: 4001,
+  peerPort: 7001,
+  hasV3Api: false,
+  hasV2Api: true,
+  hasProxy: false,
+  hasV2Discovery: false,
+  hasV3Discovery: false,
+  hasJsonLogs: false,
+}
+const V3_4: EtcdCapabilities = {
+  ...V0_4,
+  release: '3.4.23',
+  clientPort: 2379,
+  peerPort: 2380,
+  hasV3Api: true,
+  hasProxy: true,
+  hasV2Discovery: true,
+}
+const V3_5: EtcdCapabilities = { ...V3_4, release: '3.5.30', hasJsonLogs: true }
+const V3_6: EtcdCapabilities = {
+  ...V3_5,
+  release: '3.6.14',
+  hasV2Api: false,
+  hasProxy: false,
+  hasV3Discovery: true,
+}
+const V3_7: EtcdCapabilities = { ...V3_6, release: '3.7.1', hasV2Discovery: false }
+
+const CAPABILITIES: Readonly<Record<EtcdVersion, EtcdCapabilities>> = {
+  '0.4': V0_4,
+  '3.4': V3_4,
+  '3.5': V3_5,
+  '3.6': V3_6,
+  '3.7': V3_7,
+}
+
+export const capabilitiesOf = (version: EtcdVersion): EtcdCapabilities => CAPABILITIES[version]
+
+/** Returns true for the 3.x server, and false for etcd 0.4. */
+export const hasV3Api = (version: EtcdVersion): boolean => CAPABILITIES[version].hasV3Api
+
+/** The versions of the 3.x server, oldest first. */
+export const V3_VERSIONS: readonly EtcdVersion[] = ETCD_VERSIONS.filter(hasV3Api)
+
+/**
+ * Returns the simulated version for `3.5`, `3.5.16` or `v3.5.16-arm64`, or undefined if that minor
+ * version is not simulated.
+ */
+export function parseEtcdVersion(text: string): EtcdVersion | undefined {
+  const minor = /^v?(\d+\.\d+)(?:\.\d+(?:-[\w.-]+)?)?$/.exec(text)?.[1]
+  return ETCD_VERSIONS.find((version) => version === minor)
+}

@@ -1,4 +1,5 @@
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
+import { hasV3Api } from '../../base/version.ts'
 import type {
   ClientRequest,
   EarlyExpiry,
@@ -314,7 +315,7 @@ function detectSlowWrites(facts: RunFacts, start: EtcdStart): readonly SymptomOf
     const { machine } = members.find((other) => other.machine !== slowed) ?? start
     return [{ ...took, at, seq, call, machine }]
   }
-  const isSlow = etcdVersion === '3.4' && members.length > 1 && fsyncUs >= 5 * config.heartbeatUs
+  const isSlow = hasV3Api(etcdVersion) && members.length > 1 && fsyncUs >= 5 * config.heartbeatUs
   if (!isSlow || servingSince === null) return []
   return [{ ...took, machine: start.machine, at: servingSince, seq: start.seq }]
 }

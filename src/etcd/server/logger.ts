@@ -1,17 +1,86 @@
+// The server's log. A call site describes what happened as a `LogEvent`, and the profile of the
+// process selects the renderer: capnslog text for 3.4, one JSON object per line from 3.5 on.
+
 import { formatStampMicros } from '../../base/date.ts'
 import type { Micros } from '../../base/time.ts'
-import type { System } from '../../sim/host/system.ts'
+import type { System, TimestampFormatter } from '../../sim/host/system.ts'
+import { profileOf } from './profile.ts'
 
 /** capnslog levels: debug, info, notice, warning, error, critical. */
 export type LogLevel = 'D' | 'I' | 'N' | 'W' | 'E' | 'C'
 
+type ZapLevel = 'debug' | 'info' | 'warn' | 'error' | 'panic' | 'fatal'
+
+/** A line as etcd 3.4 words it. */
+export type CapnslogLine = readonly [level: LogLevel, source: string, text: string]
+
+/** The fields of a structured record, in output order. Undefined values are left out. */
+export type LogFields = Readonly<
+  Record<string, string | number | boolean | readonly string[] | undefined>
+>
+
+/** Something that the server logs. Plain data. */
+export interface LogEvent {
+  readonly level: ZapLevel
+  /** The name of a sub-logger, such as `raft`. */
+  readonly logger?: string
+  /** The constant message of the structured record. If it is absent, only 3.4 logs the event. */
+  readonly msg?: string
+  readonly fields?: LogFields
+  /** The lines that 3.4 logs instead. Default: none. */
+  readonly capnslog?: readonly CapnslogLine[]
+}
+
+/** Writes an event to the journal, timestamped with the machine's wall clock. */
+export function logEvent(system: System, event: LogEvent): void {
+  if (profileOf(system).hasJsonLogs) renderJson(system, event)
+  else for (const line of event.capnslog ?? []) renderCapnslog(system, line)
+}
+
+const ZAP_LEVELS: Readonly<Record<LogLevel, ZapLevel>> = {
+  D: 'debug',
+  I: 'info',
+  N: 'info',
+  W: 'warn',
+  E: 'error',
+  C: 'fatal',
+}
+
 /**
- * Writes a line to the journal in capnslog format, timestamped with the machine's wall clock:
- * `2026-11-23 17:21:53.556012 I | etcdserver: text`.
+ * Creates the event for a line that is known only in the wording of 3.4.
+ *
+ * Departure: later versions omit such a line if it is informational, and otherwise print its text
+ * as `msg`.
+ */
+export function createLogLine(level: LogLevel, source: string, text: string): LogEvent {
+  const zapLevel = ZAP_LEVELS[level]
+  const capnslog = [[level, source, text]] as const
+  const isInformational = zapLevel === 'debug' || zapLevel === 'info'
+  return isInformational ? { level: zapLevel, capnslog } : { level: zapLevel, msg: text, capnslog }
+}
+
+/** Logs a line that is known only in the wording of 3.4. See `createLogLine`. */
+export function logLine(system: System, level: LogLevel, source: string, text: string): void {
+  logEvent(system, createLogLine(level, source, text))
+}
+
+/** Logs a line of the Raft library, whose wording is the same in both formats. */
+export function logRaftLine(system: System, level: LogLevel, text: string): void {
+  const zapLevel = level === 'C' ? 'panic' : ZAP_LEVELS[level]
+  logEvent(system, {
+    level: zapLevel,
+    logger: 'raft',
+    msg: text,
+    capnslog: [[level, 'raft', text]],
+  })
+}
+
+/**
+ * `2026-11-23 17:21:53.556012 I | etcdserver: text`
  *
  * Source: coreos/pkg capnslog, formatters.go, PrettyFormatter.
  */
-export function logLine(system: System, level: LogLevel, source: string, text: string): void {
+function renderCapnslog(system: System, [level, source, text]: CapnslogLine): void {
   const line = `${level} | ${source}: ${text}`
   if (!line.includes('\n')) system.log(line, formatTimestamp)
   else {
@@ -25,11 +94,42 @@ export function logLine(system: System, level: LogLevel, source: string, text: s
 const formatTimestamp = (us: Micros): string => `${formatStampMicros(us)} `
 
 /**
+ * `{"level":"info","ts":"2026-11-23T17:21:53.556012Z","msg":"text","field":1}`
+ *
+ * Departure: there is no `caller` and no `stacktrace`.
+ * Source: etcd v3.5.30, client/pkg/logutil/zap.go, DefaultZapLoggerConfig.
+ */
+function renderJson(system: System, { level, logger, msg, fields }: LogEvent): void {
+  if (msg === undefined) return
+  system.log(JSON.stringify({ logger, msg, ...fields }).slice(1), JSON_PREFIXES[level])
+}
+
+const jsonPrefix =
+  (level: ZapLevel): TimestampFormatter =>
+  (us) =>
+    `{"level":"${level}","ts":"${formatStampMicros(us).replace(' ', 'T')}Z",`
+
+/** Constant functions, because fast-forwarding recognizes a repeated line by its formatter. */
+const JSON_PREFIXES: Readonly<Record<ZapLevel, TimestampFormatter>> = {
+  debug: jsonPrefix('debug'),
+  info: jsonPrefix('info'),
+  warn: jsonPrefix('warn'),
+  error: jsonPrefix('error'),
+  panic: jsonPrefix('panic'),
+  fatal: jsonPrefix('fatal'),
+}
+
+/**
  * Logs the receipt of a handled signal.
  *
  * Source: etcd v3.4.23, pkg/osutil/interrupt_unix.go, HandleInterrupts.
  */
 export function logInterrupt(signal: 'SIGTERM' | 'SIGINT', system: System): void {
   const name = signal === 'SIGTERM' ? 'terminated' : 'interrupt'
-  logLine(system, 'N', 'pkg/osutil', `received ${name} signal, shutting down...`)
+  logEvent(system, {
+    level: 'info',
+    msg: 'received signal; shutting down',
+    fields: { signal: name },
+    capnslog: [['N', 'pkg/osutil', `received ${name} signal, shutting down...`]],
+  })
 }

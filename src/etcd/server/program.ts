@@ -12,6 +12,7 @@
 // bug can override.
 
 import { NEVER } from '../../base/time.ts'
+import { V3_VERSIONS } from '../../base/version.ts'
 import type { Program, ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
 import { V2_DISCOVERY_TIMERS } from '../discovery/v2-client.ts'
@@ -116,7 +117,7 @@ type V3TimerHandler = (server: Server, system: System, key: number) => void
 export function createEtcd34(rules: Etcd34Rules): Program<Etcd34> {
   return {
     name: 'etcd',
-    etcdVersion: '3.4',
+    etcdVersions: V3_VERSIONS,
     timers: [
       ...TIMER_HANDLERS.keys(),
       RAFT_START_TIMER,

@@ -10,6 +10,7 @@
 
 import { setImmediate as nextOneOffAt } from 'node:timers/promises'
 import type { SimTime } from '../../base/time.ts'
+import { hasV3Api } from '../../base/version.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { createWireServer } from '../wire/server.ts'
 import { type BridgeContext, createUpstream, type ExternalRequest } from './external-request.ts'
@@ -80,7 +81,7 @@ export class Gateway {
       createServer: (endpoint) => {
         const { host, port } = endpoint
         const servesGrpc =
-          scenario.etcdVersion === '3.4' && host !== 'discovery' && port !== PEER_PORT
+          hasV3Api(scenario.etcdVersion) && host !== 'discovery' && port !== PEER_PORT
         return createWireServer({
           upstream: createUpstream(context, endpoint),
           servesGrpc,
@@ -89,7 +90,7 @@ export class Gateway {
       },
       isDefaultEndpoint: ({ host, port }) =>
         usesDefaultEndpoint &&
-        scenario.etcdVersion === '3.4' &&
+        hasV3Api(scenario.etcdVersion) &&
         host === scenario.machines[0]?.name &&
         port === CLIENT_PORT,
       onError,

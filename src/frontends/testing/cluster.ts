@@ -2,27 +2,25 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { seconds } from '../../base/time.ts'
-import type { EtcdVersion } from '../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { scenario } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { PACKAGE_FOLDER } from '../../package.ts'
 
 /**
- * For each etcd version: the client port, the discovery token, the bundled user-data file and the
+ * For each server: the discovery token, the bundled user-data file and the
  * delay between boots.
  */
-const ETCD_VERSIONS = {
+const BOOTSTRAPS = {
   '0.4': {
-    port: 4001,
     token: '506f6c1bc729377252232a0121247119',
     file: 'new-cluster.cloud-config.yaml',
     // Boots are staggered: a member that registers while another is still bootstrapping the cluster
     // waits a long time.
     boots: seconds(4),
   },
-  '3.4': {
-    port: 2379,
+  '3.x': {
     token: '6a28e078895c5ec737174db2419bb2f3',
     file: 'new-cluster.butane.yaml',
     boots: 0,
@@ -55,7 +53,7 @@ function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
       hint: `Use an integer from 1 to ${MAX_CLUSTER_SIZE}, such as 3, or pass a scenario.`,
     })
   }
-  const { token, file, boots } = ETCD_VERSIONS[etcdVersion]
+  const { token, file, boots } = hasV3Api(etcdVersion) ? BOOTSTRAPS['3.x'] : BOOTSTRAPS['0.4']
   const userData = readFileSync(join(PACKAGE_FOLDER, 'scenarios/user-data', file), 'utf8')
   return scenario({
     title: `A cluster of ${size}`,
@@ -63,7 +61,7 @@ function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
     seed: '0',
     discovery: {
       url: `https://discovery.etcd.io/${token}`,
-      ...(etcdVersion === '3.4' ? { size } : {}),
+      ...(hasV3Api(etcdVersion) ? { size } : {}),
     },
     machines: Array.from({ length: size }, (_, index) => ({
       name: `m${index + 1}`,
@@ -79,7 +77,7 @@ function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
 export function clientUrl({ machines, etcdVersion }: Scenario, name: string): string {
   const machine = machines.find((candidate) => candidate.name === name)
   if (machine !== undefined) {
-    return `http://${machine.privateIpv4 || machine.publicIpv4}:${ETCD_VERSIONS[etcdVersion].port}`
+    return `http://${machine.privateIpv4 || machine.publicIpv4}:${capabilitiesOf(etcdVersion).clientPort}`
   }
   const names = machines.map((candidate) => candidate.name).join(', ')
   return throwIssue({

@@ -7,6 +7,7 @@ import { checkV3Linearizability } from '../../analysis/linearizability/v3-checke
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { minutes, type SimTime, seconds } from '../../base/time.ts'
+import { hasV3Api } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import {
   type AppInstance,
@@ -297,7 +298,7 @@ export class World {
   }
 
   private requireV3Api(): void {
-    if (this.simulation.scenario.etcdVersion !== '0.4') return
+    if (hasV3Api(this.simulation.scenario.etcdVersion)) return
     throwIssue({
       code: 'TESTING_NO_V3_API',
       message: 'etcd 0.4 has no v3 API.',

@@ -1,3 +1,4 @@
+import { parseEtcdVersion } from '../../base/version.ts'
 import type { FuzzOptions } from '../scenario/scenario.ts'
 
 /** Returns the name of a fuzz scenario, such as `fuzz:3.4`. Commands accept it in place of a file. */
@@ -6,7 +7,8 @@ export const formatFuzzName = ({ etcdVersion, allowQuorumLoss }: FuzzOptions): s
 
 /** Parses the name of a fuzz scenario. Returns undefined for any other string. */
 export function parseFuzzName(name: string): FuzzOptions | undefined {
-  const [, etcdVersion, suffix] = /^fuzz:(0\.4|3\.4)(:allow-quorum-loss)?$/.exec(name) ?? []
-  if (etcdVersion !== '0.4' && etcdVersion !== '3.4') return undefined
+  const [, version = '', suffix] = /^fuzz:(\d\.\d)(:allow-quorum-loss)?$/.exec(name) ?? []
+  const etcdVersion = parseEtcdVersion(version)
+  if (etcdVersion === undefined) return undefined
   return { etcdVersion, allowQuorumLoss: suffix !== undefined }
 }

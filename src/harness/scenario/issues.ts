@@ -1,4 +1,5 @@
 import type { Issue, IssueData } from '../../base/errors.ts'
+import { ETCD_VERSIONS, V3_VERSIONS } from '../../base/version.ts'
 import { EXPECTATION_ISSUES } from './expectation-issues.ts'
 import {
   defineIssue,
@@ -159,7 +160,11 @@ const ISSUES = {
   }),
   SCENARIO_BAD_ETCD_VERSION: defineIssue<{ text: string }>({
     message: (d) => `Unsupported etcd version "${d.text}".`,
-    hint: () => 'Write `etcd-version: "0.4"` or `etcd-version: "3.4"`.',
+    hint: () => `Use one of ${ETCD_VERSIONS.map((version) => `"${version}"`).join(', ')}.`,
+  }),
+  SCENARIO_MIXED_MAJOR_VERSIONS: defineIssue<{ version: string; main: string }>({
+    message: (d) => `etcd ${d.version} cannot run in a scenario for etcd ${d.main}.`,
+    hint: () => `Only these versions can be mixed: ${V3_VERSIONS.join(', ')}.`,
   }),
   SCENARIO_REQUIRES_ETCD_34: defineIssue<{ key: string }>({
     message: (d) =>

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { ETCD_VERSIONS } from '../../base/version.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 
 /** A string. Integers are converted, so that `seed: 1` needs no quotes. */
@@ -86,3 +87,8 @@ export const etcdServiceSchema = z.strictObject({
 })
 
 export const machineNamesSchema = z.union([z.string(), z.array(z.string())])
+
+/** An etcd version. The resolver validates it, so that its error can list the supported ones. */
+export const etcdVersionSchema = z
+  .union([stringSchema, z.number()])
+  .meta({ examples: [...ETCD_VERSIONS] })

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { ETCD_VERSIONS } from '../../base/version.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import { getRegistryNames } from './registry-names.ts'
@@ -8,6 +9,7 @@ import {
   durationSchema,
   enumHintSchema,
   etcdServiceSchema,
+  etcdVersionSchema,
   firewallRuleFields,
   ipv4Schema,
   machineNameSchema,
@@ -125,6 +127,9 @@ const machine = z.strictObject({
     .array(stringSchema)
     .optional()
     .describe('Hostnames that resolve to this machine, such as etcd-1.example.com.'),
+  'etcd-version': etcdVersionSchema
+    .optional()
+    .describe("The etcd version installed on this machine. Default: the scenario's."),
   region: stringSchema
     .optional()
     .describe('Private addresses are only reachable within the same region.'),
@@ -325,11 +330,9 @@ export const scenarioSchema = z.strictObject({
   title: stringSchema.optional().describe('One line. Default: the name of the file.'),
   description: stringSchema.optional().describe('A sentence or two on what the scenario is about.'),
   source: stringSchema.optional(),
-  'etcd-version': z
-    .union([stringSchema, z.number()])
-    .meta({ enum: ['0.4', '3.4', 0.4, 3.4] })
-    .optional()
-    .describe('"0.4" or "3.4".'),
+  'etcd-version': etcdVersionSchema.optional().describe(
+    `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one.`,
+  ),
   seed: stringSchema.optional().describe('Each seed gives a different run. Default: 1.'),
   'fixed-seed': z
     .boolean()

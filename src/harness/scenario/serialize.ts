@@ -1,6 +1,7 @@
 import { Document, isMap, visit } from 'yaml'
 import { formatRfc3339 } from '../../base/date.ts'
 import { formatDuration, formatDurationRange } from '../../base/text/duration.ts'
+import { hasV3Api } from '../../base/version.ts'
 import type { Bytes } from '../../sim/network/http.ts'
 import {
   type DatasourceConfig,
@@ -167,7 +168,7 @@ function toDiscoveryInput(
     ...(service === undefined ? {} : { service: service.kind }),
     // etcd 0.4 scenarios do not accept `size`; the resolver supplies it where the service needs
     // one.
-    ...(size === undefined || etcdVersion === '0.4' ? {} : { size }),
+    ...(size === undefined || !hasV3Api(etcdVersion) ? {} : { size }),
     ...(members === undefined ? {} : { members }),
     ...(extraIps === undefined ? {} : { 'extra-ips': [...extraIps] }),
     ...(publicUrl === undefined ? {} : { 'public-url': publicUrl }),
@@ -197,6 +198,7 @@ function toMachineInput(machine: MachineConfig, companionFiles: CompanionFiles):
     ...(publicIpv4 === null ? {} : { 'public-ipv4': publicIpv4 }),
     ...(names === undefined ? {} : { names: [...names] }),
     ...(region === undefined ? {} : { region }),
+    ...(machine.etcdVersion === undefined ? {} : { 'etcd-version': machine.etcdVersion }),
     ...(provider === undefined ? {} : { provider }),
     ...(machineId === machineIdOf(name) ? {} : { 'machine-id': machineId }),
     ...(bootAt === null ? {} : { 'boot-at': formatDuration(bootAt) }),

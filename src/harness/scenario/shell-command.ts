@@ -1,4 +1,5 @@
 import { throwIssue } from '../../base/errors.ts'
+import { hasV3Api } from '../../base/version.ts'
 import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
 import { shellSplit } from '../../etcd/etcdctl/shell-split.ts'
 import type { Action } from '../../world/runtime/action.ts'
@@ -31,7 +32,7 @@ export function parseShellCommand(
   const [program, ...rest] = args ?? line.split(/\s+/)
   const from = machine
   const action =
-    program === 'etcdctl' && rest.length > 0 && scenario.etcdVersion !== '0.4'
+    program === 'etcdctl' && rest.length > 0 && hasV3Api(scenario.etcdVersion)
       ? { etcdctl: { run: args === undefined ? line.replace(/^\s*etcdctl/, '') : rest, from } }
       : program === 'curl'
         ? { curl: { ...parseCurlArgs(rest), from } }
@@ -46,7 +47,7 @@ export function parseShellCommand(
 
 function throwUnknownCommand(args: readonly string[], { etcdVersion }: Scenario): never {
   const [program = ''] = args
-  const isEtcd04 = etcdVersion === '0.4'
+  const isEtcd04 = !hasV3Api(etcdVersion)
   // A line such as `put color blue` is a valid etcdctl command without the program name.
   const isSubcommand = !isEtcd04 && !('kind' in parseEtcdctlArgs(args))
   const example = isEtcd04

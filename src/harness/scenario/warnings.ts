@@ -1,5 +1,6 @@
 import type { Issue } from '../../base/errors.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
+import { hasV3Api } from '../../base/version.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { Scenario } from './scenario.ts'
 
@@ -51,7 +52,7 @@ function findUnknownDiscoveryHosts(file: string, scenario: Scenario): readonly I
 /** Only checks etcd processes from `start` steps, not those configured by user-data. */
 function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issue[] {
   const { etcdVersion, steps, machines } = scenario
-  if (etcdVersion !== '3.4') return []
+  if (!hasV3Api(etcdVersion)) return []
   const all = steps.flatMap(({ actions }) => actions)
   const starts = all.filter((action): action is StartAction => action.kind === 'start')
   const withoutV2 = machines.filter(({ name }) => {

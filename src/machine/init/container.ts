@@ -9,6 +9,13 @@ export interface CommandContext {
   readonly environmentFiles: readonly string[]
 }
 
+/** An etcd container, as the equivalent plain command. */
+interface EtcdContainer {
+  readonly command: Command
+  /** Such as `3.5.16`. Empty if the image has no version tag. */
+  readonly imageTag: string
+}
+
 type Files = ReadonlyMap<string, string>
 
 const FOLLOW_SUBCOMMANDS: ReadonlySet<string> = new Set(['logs', 'attach', 'wait', 'start'])
@@ -20,7 +27,7 @@ const BOOLEAN_FLAGS =
  * Matches etcd images, e.g. "quay.io/coreos/etcd:v2.0.8" or
  * "docker://gcr.io/etcd-development/etcd".
  */
-const ETCD_IMAGE = /(?:^|\/)etcd(?::v?(\d+)\.[\w.-]+)?(?:@\S+)?$/
+const ETCD_IMAGE = /(?:^|\/)etcd(?::v?((\d+)\.[\w.-]+))?(?:@\S+)?$/
 
 /** Returns true if the command exits without waiting for its container. */
 export const isDetached = ({ args }: Command): boolean =>
@@ -38,7 +45,7 @@ export function unwrapEtcdContainer(
   command: Command,
   unit: CommandContext,
   files: Files,
-): Command | undefined {
+): EtcdContainer | undefined {
   const { program, args, path } = command
   if (program === 'rkt') return args[0] === 'run' ? unwrapRkt(command, files) : undefined
   if (program !== 'docker' && program !== 'podman') return undefined
@@ -62,7 +69,7 @@ function unwrapFollowedContainer(
   { args, program }: Command,
   unit: CommandContext,
   files: Files,
-): Command | undefined {
+): EtcdContainer | undefined {
   const name = args.at(-1)
   for (const line of unit.preCommands) {
     const command = line.program === program ? expandCommand(line, unit, files) : undefined
@@ -74,7 +81,7 @@ function unwrapFollowedContainer(
   return undefined
 }
 
-function unwrapRkt({ args, path }: Command, files: Files): Command | undefined {
+function unwrapRkt({ args, path }: Command, files: Files): EtcdContainer | undefined {
   const image = args.map((arg) => ETCD_IMAGE.exec(arg)).find((match) => match !== null)
   if (image === undefined) return undefined
   const environment = new Map<string, string>()
@@ -96,14 +103,15 @@ interface ContainerSpec extends Pick<Command, 'path' | 'environment'> {
 function toEtcdCommand(
   { path, image, words, environment }: ContainerSpec,
   toHost: (text: string) => string,
-): Command {
+): EtcdContainer {
   const flags = words[0]?.startsWith('-') === false ? words.slice(1) : words
-  return {
+  const command: Command = {
     path,
-    program: image[1] === '2' ? 'etcd2' : 'etcd',
+    program: image[2] === '2' ? 'etcd2' : 'etcd',
     args: flags.map(toHost),
     environment: new Map([...environment].map(([name, value]) => [name, toHost(value)])),
   }
+  return { command, imageTag: image[1] ?? '' }
 }
 
 type Option = readonly [name: string, value: string]

@@ -1,4 +1,5 @@
 import { NEVER } from '../../base/time.ts'
+import { capabilitiesOf, parseEtcdVersion } from '../../base/version.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
 import type { Command } from '../systemd/commands.ts'
@@ -20,15 +21,20 @@ export function startProgram(
   { unit, type, files }: LaunchContext,
   system: InitSystem,
 ): ProcessId {
-  const etcdCommand = unwrapEtcdContainer(command, unit, files)
+  const container = unwrapEtcdContainer(command, unit, files)
   const { program, args } = command
   // A oneshot command only starts the container; the unit's main command attaches to it.
   const staysInBackground = type === 'oneshot' && isDetached(command)
-  if (etcdCommand !== undefined && !staysInBackground) {
-    return startProgram(etcdCommand, { unit, type, files }, system)
+  if (container !== undefined && !staysInBackground) {
+    const { command: etcd, imageTag } = container
+    const options = { args: etcd.args, env: buildEnvironment(etcd, system), files: new Map(files) }
+    return system.spawn(etcd.program, etcd.program, options, parseEtcdVersion(imageTag))
   }
-  const options = { args, env: buildEnvironment(command), files: new Map(files) }
-  if (program === 'etcd-wrapper') return system.spawn('etcd', program, options)
+  const options = { args, env: buildEnvironment(command, system), files: new Map(files) }
+  if (program === 'etcd-wrapper') {
+    const imageTag = command.environment.get('ETCD_IMAGE_TAG') ?? ''
+    return system.spawn('etcd', program, options, parseEtcdVersion(imageTag))
+  }
   if (program === 'etcd' || program === 'etcd2') return system.spawn(program, program, options)
   const end = decideStubExit(command, type, files)
   const stub: StubOptions = { ...options, notifiesReady: type === 'notify' && end === null, end }
@@ -41,13 +47,19 @@ export function startProgram(
  * and it mounts the data directory at /var/lib/etcd.
  *
  * Departures: etcd 2 is simulated by etcd 3.4 with the v2 API enabled. The container image is
- * always available.
+ * always available, and its default tag is the machine's etcd version.
  * Source: Flatcar, etcd-wrapper.
  */
-function buildEnvironment({ program, args, environment }: Command): ReadonlyMap<string, string> {
+function buildEnvironment(
+  { program, args, environment }: Command,
+  system: InitSystem,
+): ReadonlyMap<string, string> {
   if (program === 'etcd2') return new Map([...environment, ['ETCD_ENABLE_V2', 'true']])
   if (program !== 'etcd-wrapper') return environment
-  const containerEnv = new Map(environment)
+  const containerEnv = new Map([
+    ['ETCD_IMAGE_TAG', `v${capabilitiesOf(system.etcdVersion).release}`],
+    ...environment,
+  ])
   if (args.some((arg) => /^-?-name/.test(arg))) containerEnv.delete('ETCD_NAME')
   return containerEnv.set('ETCD_DATA_DIR', '/var/lib/etcd')
 }

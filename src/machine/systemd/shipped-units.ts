@@ -90,7 +90,6 @@ RestartSec=10s
 TimeoutStartSec=0
 LimitNOFILE=40000
 Environment=ETCD_IMAGE_URL=quay.io/coreos/etcd
-Environment=ETCD_IMAGE_TAG=v3.5.0
 Environment=ETCD_NAME=%m
 Environment=ETCD_USER=etcd
 Environment=ETCD_DATA_DIR=/var/lib/etcd

@@ -57,10 +57,10 @@ export interface Program<S, O = StartOptions, H extends System = System> {
   /** The name by which a unit or a `start` action refers to the program: "etcd", "fleet". */
   readonly name: string
   /**
-   * Restricts the program to hosts with this etcd version, where it takes precedence over an
+   * Restricts the program to these etcd versions, where it takes precedence over an
    * unrestricted program of the same name. This distinguishes the two programs called "etcd".
    */
-  readonly etcdVersion?: EtcdVersion
+  readonly etcdVersions?: readonly EtcdVersion[]
   /**
    * The names of the program's timers, at most 100. Timers that are due at the same time fire in
    * this order.

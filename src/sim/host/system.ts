@@ -1,4 +1,5 @@
 import type { Micros } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type {
   Body,
   Endpoint,
@@ -31,6 +32,8 @@ export interface System {
    * not depend on it.
    */
   readonly machine: string
+  /** The etcd version of this process: its machine's, unless it was started with another. */
+  readonly etcdVersion: EtcdVersion
   /** Returns the machine's monotonic clock in microseconds. It is subject to clock drift. */
   monotonic(): Micros
   /** Returns the machine's wall clock in microseconds since the Unix epoch. */
@@ -120,8 +123,15 @@ export interface InitSystem extends System {
   /**
    * Starts a program by name, after a random startup delay. `source` identifies its lines in the
    * journal.
+   *
+   * @param etcdVersion Default: the machine's.
    */
-  spawn(program: string, source: string, options: StartOptions): ProcessId
+  spawn(
+    program: string,
+    source: string,
+    options: StartOptions,
+    etcdVersion?: EtcdVersion,
+  ): ProcessId
   kill(process: ProcessId, signal: Signal): void
   /**
    * Writes a journal line on behalf of another source, such as "systemd".

@@ -1,4 +1,5 @@
 import type { Micros, SimTime } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { MemberChange } from '../../etcd/client/member-change.ts'
 import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { DiskCrashMode } from '../../machine/init/event.ts'
@@ -198,6 +199,8 @@ export type InstantAction =
       readonly program: string
       readonly env: Readonly<Record<string, string>>
       readonly args: readonly string[]
+      /** The version of etcd to run. Default: the one installed on the machine. */
+      readonly etcdVersion?: EtcdVersion
     }
   /**
    * Repeats the last `start` action of a machine. Has no effect if that program is still running,

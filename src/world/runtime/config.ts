@@ -93,6 +93,8 @@ export type DiscoveryService =
 /** Configuration of one machine. */
 export interface MachineConfig {
   readonly name: string
+  /** The version of etcd that is installed at the start. Default: the world's. */
+  readonly etcdVersion?: EtcdVersion
   /** Content of `/etc/machine-id` (32 lowercase hex digits), also used as the etcd member name. */
   readonly machineId: string
   /** Empty if the machine has only a public address. */

@@ -1,5 +1,6 @@
 import { assert, assertDefined } from '../../base/assert.ts'
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
+import { hasV3Api } from '../../base/version.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { ProcessId, ProgramInput } from '../../sim/host/program.ts'
 import type { InitSystem, TimestampFormatter } from '../../sim/host/system.ts'
@@ -63,7 +64,7 @@ export const PROCESS_SERIALS = { start: 0, end: 1, ready: 4 } as const
  * 50 ms, 0.5 s and 1 s for etcd 0.4, and 100 ms, 5/3 s, 4 s, 5 s and 30 s for etcd 3.4.
  */
 const roundLengthUs = ({ etcdVersion }: WorldConfig): Micros =>
-  seconds(etcdVersion === '0.4' ? 1 : 60)
+  seconds(!hasV3Api(etcdVersion) ? 1 : 60)
 
 /**
  * Event kinds that recur in an idle cluster and do not count as new activity. Log lines and etcdctl
@@ -212,8 +213,8 @@ export class Core implements NetworkEnv {
     return this.machine(this.hostNumbers.get(name) ?? -1)
   }
 
-  programOf({ program, machine }: Process): ProgramEntry {
-    return this.programs.findOrStub(program, this.machine(machine).etcdVersion)
+  programOf({ program, etcdVersion }: Process): ProgramEntry {
+    return this.programs.findOrStub(program, etcdVersion)
   }
 
   contextOf(process: Process): ProcessContext {

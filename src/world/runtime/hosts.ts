@@ -21,7 +21,11 @@ export function buildMachines(worldConfig: WorldConfig): Machine[] {
   return [
     { name: 'operator', config: null, etcdVersion },
     { name: 'discovery', ...service },
-    ...machines.map((machine) => ({ name: machine.name, config: machine, etcdVersion })),
+    ...machines.map((machine) => ({
+      name: machine.name,
+      config: machine,
+      etcdVersion: machine.etcdVersion ?? etcdVersion,
+    })),
     ...extraDiscoveryHosts(worldConfig).map(({ name }) => ({ name, ...service })),
   ].map((host, number) => createMachine({ number, ...host }))
 }

@@ -1,6 +1,7 @@
 import { assert } from '../../base/assert.ts'
 import { hashToHexId } from '../../base/hash.ts'
 import type { Micros } from '../../base/time.ts'
+import { hasV3Api } from '../../base/version.ts'
 import { isButane, looksLikeIgnition } from '../../machine/cloudinit/user-data.ts'
 import type { InitOptions } from '../../machine/init/boot.ts'
 import type { DiskCrashMode, MachineEvent } from '../../machine/init/event.ts'
@@ -60,12 +61,12 @@ function initOptions(core: Core, machine: Machine, config: MachineConfig): InitO
   const isForIgnition = sources.some(
     ({ userData }) => userData !== null && (isButane(userData) || looksLikeIgnition(userData)),
   )
-  const setUpBy = core.worldConfig.etcdVersion === '3.4' && isForIgnition ? 'ignition' : 'cloudinit'
+  const setUpBy = hasV3Api(core.worldConfig.etcdVersion) && isForIgnition ? 'ignition' : 'cloudinit'
   const { machineId } = config
   const bootId = hashToHexId(`boot-id ${machineId} ${machine.boot}`)
   // Infer the CoreOS image from the etcd version, not from the simulated date (2014 by default).
   // Only images with etcd 0.4 have the old fleet unit.
-  const hasOldFleet = core.worldConfig.etcdVersion === '0.4'
+  const hasOldFleet = !hasV3Api(core.worldConfig.etcdVersion)
   const options = {
     env: new Map(),
     args: [],

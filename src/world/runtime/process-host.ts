@@ -1,5 +1,6 @@
 import { assertDefined } from '../../base/assert.ts'
 import { type Micros, NEVER } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Disk } from '../../sim/host/disk.ts'
 import type { DomainEvent, JournalLine } from '../../sim/host/event.ts'
 import type { ProcessId, Signal, StartOptions } from '../../sim/host/program.ts'
@@ -50,6 +51,7 @@ const NAT_PROVIDERS: ReadonlySet<string> = new Set(['ec2', 'gce', 'azure'])
 export class ProcessHost implements InitSystem, ToolSystem {
   readonly process: ProcessId
   readonly machine: string
+  readonly etcdVersion: EtcdVersion
   readonly disk: Disk
   private readonly core: Core
   private readonly self: Process
@@ -67,6 +69,7 @@ export class ProcessHost implements InitSystem, ToolSystem {
     this.process = self.id
     this.timerRank = eventRank(TIMER_EVENT, self.id)
     this.machine = this.host.name
+    this.etcdVersion = self.etcdVersion
     this.disk = new ProcessDisk(core, this.host, self)
   }
 
@@ -214,8 +217,19 @@ export class ProcessHost implements InitSystem, ToolSystem {
     return new ProcessDisk(this.core, this.core.machine(OPERATOR), this.self)
   }
 
-  spawn(program: string, source: string, options: StartOptions): ProcessId {
-    return spawnProcess(this.core, this.host, { program, source, options, parent: this.process })
+  spawn(
+    program: string,
+    source: string,
+    options: StartOptions,
+    etcdVersion?: EtcdVersion,
+  ): ProcessId {
+    return spawnProcess(this.core, this.host, {
+      program,
+      source,
+      options,
+      parent: this.process,
+      etcdVersion,
+    })
   }
 
   kill(process: ProcessId, signal: Signal): void {

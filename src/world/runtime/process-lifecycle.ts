@@ -1,3 +1,4 @@
+import type { EtcdVersion } from '../../base/version.ts'
 import type { MachineEvent } from '../../machine/init/event.ts'
 import type { ProcessId, Signal } from '../../sim/host/program.ts'
 import { eventRank, PROCESS_EVENT, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
@@ -5,6 +6,7 @@ import { closeProcessConnections } from '../../sim/network/teardown.ts'
 import type { Core } from './core.ts'
 import { INIT_PID, type Machine } from './machines.ts'
 import type { Process } from './processes.ts'
+import { ETCD2_VERSION } from './programs.ts'
 
 /** Maximum number of process exits retained per machine. */
 const MAX_RETAINED_EXITS = 64
@@ -14,6 +16,8 @@ export interface SpawnOptions {
   readonly source: string
   readonly options: unknown
   readonly parent: ProcessId
+  /** Default: the machine's. */
+  readonly etcdVersion?: EtcdVersion | undefined
   /** Microseconds until the program starts. Default: random, within `startTime`. */
   readonly delayUs?: number
 }
@@ -27,6 +31,8 @@ export function spawnProcess(core: Core, machine: Machine, spawn: SpawnOptions):
     machine: machine.number,
     parent: spawn.parent,
     program: spawn.program,
+    etcdVersion:
+      spawn.program === 'etcd2' ? ETCD2_VERSION : (spawn.etcdVersion ?? machine.etcdVersion),
     source: spawn.source,
     pid: spawn.program === 'init' ? INIT_PID : machine.nextPid,
     options: spawn.options,
@@ -37,14 +43,14 @@ export function spawnProcess(core: Core, machine: Machine, spawn: SpawnOptions):
   }
   if (spawn.program !== 'init') machine.nextPid += 1
   core.processes.set(id, process)
-  const delay = spawn.delayUs ?? drawStartTime(core, machine, spawn.program)
+  const delay = spawn.delayUs ?? drawStartTime(core, machine, process)
   core.queueProcess(id, core.now + delay, 'start')
   return id
 }
 
-function drawStartTime(core: Core, machine: Machine, program: string): number {
+function drawStartTime(core: Core, machine: Machine, { program, etcdVersion }: Process): number {
   const { from, to } = core.worldConfig.network.startTime
-  const key = core.programs.find(program, machine.etcdVersion)?.key ?? program
+  const key = core.programs.find(program, etcdVersion)?.key ?? program
   return core.prng.between(core.prng.stream(`start-time ${key} ${machine.name}`), from, to)
 }
 

@@ -1,3 +1,4 @@
+import type { EtcdVersion } from '../../base/version.ts'
 import type { ProcessId, Program } from '../../sim/host/program.ts'
 
 /** A simulated process. The world owns this record, and the program owns `state`. */
@@ -8,6 +9,8 @@ export interface Process {
   /** The process to notify on exit, or 0 for none. */
   readonly parent: ProcessId
   readonly program: string
+  /** Selects the implementation of the program and its version profile. */
+  readonly etcdVersion: EtcdVersion
   /** The syslog identifier of its journal lines. */
   readonly source: string
   readonly pid: number

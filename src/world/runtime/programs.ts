@@ -15,6 +15,9 @@ import type { System } from '../../sim/host/system.ts'
 import type { WorldHooks } from './bug-hooks.ts'
 import type { AnyProgram } from './processes.ts'
 
+/** Departure: etcd 2 is simulated by etcd 3.4 with the v2 API. */
+export const ETCD2_VERSION: EtcdVersion = '3.4'
+
 /** Maps program names to implementations. */
 export interface ProgramTable {
   /**
@@ -47,10 +50,15 @@ export function createProgramTable(hooks: WorldHooks, extra: readonly AnyProgram
     eraseProgramTypes(etcdctl),
     ...extra,
   ]
-  const entries = new Map(programs.map(toEntry).map((entry) => [entry.key, entry] as const))
+  const entries = new Map(
+    programs
+      .flatMap((program) =>
+        (program.etcdVersions ?? [undefined]).map((version) => toEntry(program, version)),
+      )
+      .map((entry) => [entry.key, entry] as const),
+  )
   const find = (name: string, etcdVersion: EtcdVersion) => {
-    // Departure: etcd 2 is simulated by etcd 3.4 with the v2 API.
-    if (name === 'etcd2') return entries.get('etcd-3.4')
+    if (name === 'etcd2') return entries.get(`etcd-${ETCD2_VERSION}`)
     const entry = entries.get(`${name}-${etcdVersion}`) ?? entries.get(name)
     return entry?.program.name === name ? entry : undefined
   }
@@ -66,9 +74,9 @@ export function eraseProgramTypes<S, O, H extends System>(program: Program<S, O,
   return program as unknown as AnyProgram
 }
 
-function toEntry(program: AnyProgram): ProgramEntry {
+function toEntry(program: AnyProgram, etcdVersion?: EtcdVersion): ProgramEntry {
   assert(program.timers.length <= 100, `${program.name} has at most 100 timers`)
-  const { name, etcdVersion } = program
+  const { name } = program
   return {
     program,
     key: etcdVersion === undefined ? name : `${name}-${etcdVersion}`,

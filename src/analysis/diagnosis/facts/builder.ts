@@ -1,5 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { EtcdVersion } from '../../../base/version.ts'
+import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
 import type {
@@ -187,10 +187,10 @@ export function recordMemberAdded(
   // Replaying the log repeats every membership change. etcd 3.4 never reuses a member ID. In 0.4 a
   // removed name can rejoin, and the leader applies that change first.
   const isBack =
-    builder.etcdVersion === '0.4' && builder.leaders.get(clusterId)?.machine === machine
+    !hasV3Api(builder.etcdVersion) && builder.leaders.get(clusterId)?.machine === machine
   if (known === undefined || (known.removed !== null && isBack)) {
     list.set(id, { ...fact, id, url, removed: null })
-  } else if (builder.etcdVersion === '0.4' && id === ownId && url !== '') known.url = url
+  } else if (!hasV3Api(builder.etcdVersion) && id === ownId && url !== '') known.url = url
 }
 
 /**
@@ -205,7 +205,7 @@ export function recordMemberRemoved(
   const own = findRunningMember(builder, machine, name)
   const listed = builder.memberLists.get(own?.clusterId ?? '')?.get(id)
   if (own === undefined || listed === undefined || listed.removed !== null) return
-  if (builder.etcdVersion === '0.4' && builder.leaders.get(own.clusterId)?.machine !== machine)
+  if (!hasV3Api(builder.etcdVersion) && builder.leaders.get(own.clusterId)?.machine !== machine)
     return
   listed.removed = { at, seq, by: machine }
   if (own.config.traits.includes('force-new-cluster')) return

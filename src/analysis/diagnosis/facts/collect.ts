@@ -1,4 +1,5 @@
 import { seconds } from '../../../base/time.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
@@ -152,7 +153,7 @@ function handleConfigured(
     config,
     launchSeq: process?.launchSeq ?? origin.seq,
     startAction: process?.startAction ?? null,
-    id: builder.etcdVersion === '0.4' ? config.name : config.storedMemberId,
+    id: !hasV3Api(builder.etcdVersion) ? config.name : config.storedMemberId,
     clusterId: '',
     bootstrapped: false,
     servingSince: null,
@@ -268,7 +269,7 @@ function handleJoined(
   const own = findRunningMember(builder, machine, name)
   if (own === undefined) return null
   own.clusterId = clusterId
-  if (builder.etcdVersion === '0.4')
+  if (!hasV3Api(builder.etcdVersion))
     recordMemberAdded(builder, own, { at, seq }, [own.id, own.config.peerUrls[0] ?? ''])
   return own
 }

@@ -1,4 +1,5 @@
 import { seconds } from '../../../base/time.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import type { EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
 import { findMachineByUrl, lastEtcdOn, membersOf } from './members.ts'
 import { isPeerReachable } from './reachability.ts'
@@ -55,7 +56,7 @@ export function computeQuorum(facts: RunFacts, clusterId: string): Quorum {
   const lost = new Set(
     alive.filter((start) => {
       const listed = members.find(({ id }) => id === start.id)
-      return etcdVersion === '3.4' && listed !== undefined && !isPeerReachable(facts, listed, start)
+      return hasV3Api(etcdVersion) && listed !== undefined && !isPeerReachable(facts, listed, start)
     }),
   )
   const isCut = (a: EtcdStart, b: EtcdStart): boolean =>
@@ -95,7 +96,7 @@ export const findMembersInOtherClusters = (
 /** Returns the removed members of an etcd 3.4 cluster whose machines no longer run etcd. */
 export function findRemovedMembers(facts: RunFacts, clusterId: string): readonly MissingMember[] {
   const { memberLists, starts, etcdVersion } = facts
-  if (etcdVersion !== '3.4') return []
+  if (!hasV3Api(etcdVersion)) return []
   return [...(memberLists.get(clusterId)?.values() ?? [])].flatMap(
     (listed): readonly MissingMember[] => {
       const { removed, id } = listed

@@ -1,4 +1,5 @@
 import { seconds } from '../../../base/time.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import type { ClientRequest, EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
 import {
   findMachineByUrl,
@@ -75,7 +76,7 @@ export function isOrphanedProxy(
 ): boolean {
   const { exit, servingSince, clusterId, config, machine } = start
   const isProxy = servingSince !== null && clusterId === '' && config.discovery !== ''
-  if (etcdVersion !== '3.4' || !isProxy || exit !== null || down.has(machine)) return false
+  if (!hasV3Api(etcdVersion) || !isProxy || exit !== null || down.has(machine)) return false
   if (now - servingSince < seconds(25)) return false
   const members = starts.filter(
     (other) => other.clusterId !== '' && other.config.discovery === config.discovery,
@@ -94,7 +95,7 @@ export function findBlockedAddress(
   const listenAddresses = [...(blocked.get(via)?.keys() ?? [])]
   const address = hostPortOf(url)
   if (listenAddresses.includes(address)) return address
-  return etcdVersion === '0.4'
+  return !hasV3Api(etcdVersion)
     ? listenAddresses.find((other) => portOf(other) === portOf(address))
     : undefined
 }

@@ -1,4 +1,5 @@
 import { type Micros, ms, seconds } from '../../../base/time.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import type { EtcdStart, RunFacts } from '../facts/facts.ts'
 import { type EtcdFlags, type Fix, startEtcdAgain, stopEtcd } from './fix.ts'
 
@@ -11,7 +12,7 @@ export function timeoutFlags(
   minUs: Micros,
 ): readonly [string, EtcdFlags] {
   const heartbeat = Math.min(5_000, Math.ceil(minUs / ms(50)) * 50)
-  const prefix = etcdVersion === '0.4' ? 'peer-' : ''
+  const prefix = !hasV3Api(etcdVersion) ? 'peer-' : ''
   const flags = {
     [`${prefix}heartbeat-interval`]: `${heartbeat}`,
     [`${prefix}election-timeout`]: `${heartbeat * 10}`,

@@ -1,6 +1,7 @@
 import { goQuote } from '../../../base/go/quote.ts'
+import { createLogLine } from '../logger.ts'
 import { getSetting, getUrlsSetting, type Settings } from './flags.ts'
-import { createLogLine, type OutputLine } from './output-line.ts'
+import type { OutputLine } from './output-line.ts'
 import { parseUrlAddress } from './urls.ts'
 
 /** Source: etcd v3.4.23, embed/config.go, maxElectionMs. */

@@ -8,6 +8,7 @@
 
 import { memoize } from '../../../base/memoize.ts'
 import { type Micros, ms } from '../../../base/time.ts'
+import { createLogLine } from '../logger.ts'
 import {
   createConfigWarnings,
   createServerStartNotices,
@@ -25,13 +26,7 @@ import {
   type Settings,
   setFlagsFromEnv,
 } from './flags.ts'
-import {
-  createLogLine,
-  ETCD_USAGE,
-  type OutputLine,
-  toOutputLines,
-  VERSION_LINES,
-} from './output-line.ts'
+import { ETCD_USAGE, type OutputLine, toOutputLines, VERSION_LINES } from './output-line.ts'
 import { getTlsSettings, type TlsSettings, type TlsSide } from './tls.ts'
 import { parseUrlAddress } from './urls.ts'
 import { parseV3Config, type V3Config } from './v3-config.ts'

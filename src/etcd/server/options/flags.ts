@@ -1,7 +1,8 @@
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
+import { createLogLine } from '../logger.ts'
 import { ETCD_FLAGS, type FlagSpec } from './flag-table.ts'
-import { createLogLine, type OutputLine } from './output-line.ts'
+import type { OutputLine } from './output-line.ts'
 import { parseEtcdUrls } from './urls.ts'
 
 /** The normalized values of the flags that are set, by flag name. */

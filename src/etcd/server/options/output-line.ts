@@ -1,18 +1,16 @@
 import type { System } from '../../../sim/host/system.ts'
-import { type LogLevel, logLine } from '../logger.ts'
+import { type LogEvent, logEvent } from '../logger.ts'
 
 /**
  * A line of process output: raw text on a stream, or a log line that is timestamped when it is
  * printed.
  */
-export type OutputLine =
-  | { readonly stream: 'stdout' | 'stderr'; readonly text: string }
-  | { readonly level: LogLevel; readonly package: string; readonly text: string }
+export type OutputLine = { readonly stream: 'stdout' | 'stderr'; readonly text: string } | LogEvent
 
 /** Writes lines to the journal, which receives both stdout and stderr. */
 export function printOutputLines(lines: readonly OutputLine[], system: System): void {
   for (const line of lines) {
-    if ('level' in line) logLine(system, line.level, line.package, line.text)
+    if ('level' in line) logEvent(system, line)
     else system.log(line.text)
   }
 }
@@ -20,10 +18,6 @@ export function printOutputLines(lines: readonly OutputLine[], system: System): 
 /** Splits a string into raw output lines. */
 export function toOutputLines(stream: 'stdout' | 'stderr', text: string): readonly OutputLine[] {
   return text.split('\n').map((line) => ({ stream, text: line }))
-}
-
-export function createLogLine(level: LogLevel, source: string, text: string): OutputLine {
-  return { level, package: source, text }
 }
 
 /**

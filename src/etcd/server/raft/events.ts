@@ -6,7 +6,7 @@ import type { RaftEvent } from '../../raft/trace-events.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { decodeEntry } from '../apply/entry.ts'
 import { toMemberId } from '../apply/membership.ts'
-import { logLine } from '../logger.ts'
+import { logLine, logRaftLine } from '../logger.ts'
 import { formatRaftEvent } from './log-line.ts'
 import { failReadsOnLeaderChange } from './read-index.ts'
 import type { Leadership, RaftMember } from './state.ts'
@@ -27,7 +27,7 @@ function reportRaftEvents(server: RaftMember, system: System): void {
     const isTransfer = events[position - 1]?.kind === 'timeout-now-received'
     if (event.kind === 'starting-election' && isTransfer) continue
     const line = formatRaftEvent(event, (raftId) => toMemberId(server.membership, raftId))
-    if (line !== undefined) logLine(system, line.level, 'raft', line.text)
+    if (line !== undefined) logRaftLine(system, line.level, line.text)
     // A bootstrapping member becomes a follower at term 0 and then at term 1. Emit only the last
     // transition.
     const isSuperseded =
@@ -123,7 +123,7 @@ function logLeaderChange(server: RaftMember, leader: number, system: System): vo
       : leadership.leader === 0
         ? `${localId} elected leader ${after} at term ${term}`
         : `${localId} changed leader from ${before} to ${after} at term ${term}`
-  logLine(system, 'I', 'raft', `raft.node: ${text}`)
+  logRaftLine(system, 'I', `raft.node: ${text}`)
 }
 
 /** Creates the leadership state with no known leader. `startedUs` is wall-clock time. */

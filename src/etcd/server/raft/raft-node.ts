@@ -30,7 +30,7 @@ import type { Ready } from '../../raft/ready.ts'
 import { emitTransientEvent } from '../../shared/emit.ts'
 import { applySnapshot, recordSnapshotMemberIds } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
-import { logLine } from '../logger.ts'
+import { logRaftLine } from '../logger.ts'
 import { sendToPeers } from '../transport/send.ts'
 import type { TransportReport } from '../transport/state.ts'
 import { applyEntry } from './apply-entry.ts'
@@ -152,7 +152,7 @@ function handleRaftPanic(server: RaftMember, error: unknown, system: System): vo
   server.driver.isStopped = true
   const { reason } = error
   const text = formatRaftPanic(reason)
-  if (!UNLOGGED_PANICS.has(reason.kind)) logLine(system, 'C', 'raft', text)
+  if (!UNLOGGED_PANICS.has(reason.kind)) logRaftLine(system, 'C', text)
   system.log(`panic: ${text}`)
   system.exit(2)
 }

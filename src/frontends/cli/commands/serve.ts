@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { createDefaultScenario } from '../../gateway/default-scenario.ts'
@@ -108,7 +109,7 @@ function formatClientHints(
   { machines }: ServedEndpoints,
 ): readonly string[] {
   const clients = machines.flatMap(({ client }) => client ?? [])
-  if (session.scenario.etcdVersion !== '3.4' || clients.length === 0) return []
+  if (!hasV3Api(session.scenario.etcdVersion) || clients.length === 0) return []
   const variables = `export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${clients.slice(0, 3).join(',')}`
   return [
     'To connect etcdctl or any other etcd 3.4 client, set',

@@ -5,6 +5,7 @@ import {
   withFlags,
 } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { ms, seconds } from '../../../base/time.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import { autofixCloudConfig } from '../../../machine/lint/autofix.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../../world/runtime/discovery-storage.ts'
@@ -23,7 +24,7 @@ export function applyConfigChange(scenario: Scenario, change: ConfigChange): Sce
     case 'service': {
       const { etcdVersion } = scenario
       const service = change.url.includes('/v2/keys/') ? { service: 'registry' as const } : {}
-      const size = etcdVersion === '3.4' ? { size: change.size } : {}
+      const size = hasV3Api(etcdVersion) ? { size: change.size } : {}
       const shape = { url: change.url, ...service, ...size }
       return {
         ...scenario,

@@ -7,10 +7,10 @@ import type {
 import { throwIssue } from '../../../base/errors.ts'
 import { parseUrl } from '../../../base/go/url.ts'
 import { ms, type SimTime, seconds } from '../../../base/time.ts'
+import { capabilitiesOf } from '../../../base/version.ts'
 import type { Reachability } from '../../../sim/network/reachability.ts'
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
 import type { MachineView } from '../../../world/runtime/view.ts'
-import { getDefaultPorts } from '../../scenario/default-ports.ts'
 import type { Simulation } from '../simulation.ts'
 
 export interface ReachOptions {
@@ -173,7 +173,7 @@ function listEndpoints(simulation: Simulation): readonly Endpoints[] {
   const servers = simulation.servers()
   const registry = simulation.registry()
   const registered = registry?.entries.map(({ name, url }) => ({ name, url }))
-  const { peerPort, clientPort } = getDefaultPorts(simulation.scenario.etcdVersion)
+  const { peerPort, clientPort } = capabilitiesOf(simulation.scenario.etcdVersion)
   const all = registered ?? [...servers].map(([name, { peerUrl }]) => ({ name, url: peerUrl }))
   return all.map(({ name, url }) => {
     const peer = parseEndpoint(url, peerPort)

@@ -1,5 +1,4 @@
-import type { EtcdVersion } from '../../../base/version.ts'
-import { getDefaultPorts } from '../default-ports.ts'
+import { type EtcdVersion, capabilitiesOf } from '../../../base/version.ts'
 import type { ClusterShape, MachineShape } from '../schema.ts'
 
 interface ClusterMember {
@@ -35,7 +34,7 @@ function listStaticFlags(
   members: readonly ClusterMember[],
   version: EtcdVersion,
 ): readonly string[] {
-  const { clientPort, peerPort } = getDefaultPorts(version)
+  const { clientPort, peerPort } = capabilitiesOf(version)
   const peers = members.map((member) => `${member.name}=http://${member.ip}:${peerPort}`)
   return [
     `--name=${name}`,
@@ -53,7 +52,7 @@ function listJoinFlags(
   members: readonly ClusterMember[],
   version: EtcdVersion,
 ): readonly string[] {
-  const { clientPort, peerPort } = getDefaultPorts(version)
+  const { clientPort, peerPort } = capabilitiesOf(version)
   const earlier = members.slice(
     0,
     members.findIndex((member) => member.name === name),

@@ -1,6 +1,6 @@
 import { parseDuration, parseDurationRange } from '../../../base/text/duration.ts'
 import { days, type Micros } from '../../../base/time.ts'
-import type { EtcdVersion } from '../../../base/version.ts'
+import { type EtcdVersion, hasV3Api, parseEtcdVersion } from '../../../base/version.ts'
 import type { DiscoveryConfig, MachineConfig, MicrosRange } from '../../../world/runtime/config.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import type { SourceLocation } from '../scenario.ts'
@@ -171,4 +171,26 @@ function reportUnknownMachine(
 export function isIpv4(text: string): boolean {
   const parts = text.split('.')
   return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && +part < 256)
+}
+
+/**
+ * Resolves the etcd version of one machine or process. The result can be spread into its
+ * configuration, and is empty if no valid version is given.
+ */
+export function resolveOwnEtcdVersion(
+  context: ResolveContext,
+  path: DocumentPath,
+  input: string | number | undefined,
+): { readonly etcdVersion?: EtcdVersion } {
+  if (input === undefined) return {}
+  const version = parseEtcdVersion(String(input))
+  const main = context.etcdVersion
+  if (version === undefined) {
+    context.errors.push(createIssue('SCENARIO_BAD_ETCD_VERSION', path, { text: String(input) }))
+    return {}
+  }
+  if (hasV3Api(version) !== hasV3Api(main)) {
+    context.errors.push(createIssue('SCENARIO_MIXED_MAJOR_VERSIONS', path, { version, main }))
+  }
+  return { etcdVersion: version }
 }

@@ -1,3 +1,4 @@
+import { hasV3Api } from '../../../base/version.ts'
 import type { DiscoveryConfig, DiscoveryService } from '../../../world/runtime/config.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioShape } from '../schema.ts'
@@ -43,7 +44,7 @@ function resolveSize(
   path: DocumentPath,
   { size, service }: DiscoveryShape,
 ): { size?: number } {
-  if (context.etcdVersion === '3.4') return { size: size ?? DEFAULT_SIZE }
+  if (hasV3Api(context.etcdVersion)) return { size: size ?? DEFAULT_SIZE }
   if (size !== undefined) {
     const key = 'size'
     context.errors.push(createIssue('SCENARIO_REQUIRES_ETCD_34', [...path, key], { key }, 'key'))

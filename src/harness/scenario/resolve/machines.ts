@@ -5,7 +5,7 @@ import { createIssue, type DocumentPath } from '../issues.ts'
 import type { MachineShape, ScenarioShape } from '../schema.ts'
 import { resolveUserData } from '../user-data.ts'
 import { expandCluster } from './cluster.ts'
-import { isIpv4, MACHINE_ROLES, type ResolveContext, resolveDuration } from './context.ts'
+import { isIpv4, MACHINE_ROLES, type ResolveContext, resolveDuration, resolveOwnEtcdVersion } from './context.ts'
 import { resolveDatasources } from './datasources.ts'
 
 const RESERVED_NAMES = new Set([
@@ -99,6 +99,7 @@ function resolveMachine(
   return {
     name: shape.name,
     machineId,
+    ...resolveOwnEtcdVersion(context, [...path, 'etcd-version'], shape['etcd-version']),
     privateIpv4: shape['private-ipv4'] ?? '',
     publicIpv4: shape['public-ipv4'] ?? null,
     ...(shape.names === undefined ? {} : { names: shape.names }),

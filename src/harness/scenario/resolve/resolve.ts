@@ -9,11 +9,10 @@
 import type { NarrationClause } from '../../../analysis/render/narration.ts'
 import { parseRfc3339 } from '../../../base/date.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
-import { DEFAULT_ETCD_VERSION, type EtcdVersion } from '../../../base/version.ts'
+import { DEFAULT_ETCD_VERSION, type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { DEFAULT_NETWORK, type NetworkConfig } from '../../../world/runtime/config.ts'
-import { isEtcdVersion } from '../default-ports.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import { findStartablePrograms } from '../programs.ts'
 import type { Scenario, ScenarioStep, SourceLocation } from '../scenario.ts'
@@ -169,12 +168,12 @@ function findEtcdVersion(shape: ScenarioShape): {
 /** Falls back to the default for an invalid version, so that the rest can still be validated. */
 function resolveEtcdVersion(shape: ScenarioShape): EtcdVersion {
   const { text } = findEtcdVersion(shape)
-  return isEtcdVersion(text) ? text : DEFAULT_ETCD_VERSION
+  return parseEtcdVersion(text) ?? DEFAULT_ETCD_VERSION
 }
 
 function validateVersionAndSeed(context: ResolveContext, shape: ScenarioShape): void {
   const { text, path } = findEtcdVersion(shape)
-  if (!isEtcdVersion(text))
+  if (parseEtcdVersion(text) === undefined)
     context.errors.push(createIssue('SCENARIO_BAD_ETCD_VERSION', path, { text }))
   const scenario = String(shape['etcd-version'] ?? text)
   if (scenario !== text) {

@@ -1,10 +1,10 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { type CommandLineError, parseEtcdctlArgs } from '../../../etcd/etcdctl/command-line.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
-import { getDefaultPorts } from '../default-ports.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import { isMachineGroup, isRoleOrAlias, type ResolveContext } from '../resolve/context.ts'
 import {
@@ -79,7 +79,7 @@ function resolveEtcdctl(
   tool?: 'etcdutl',
 ): readonly ActionOfKind<'etcdctl'>[] {
   const { context, path, name } = step
-  if (context.etcdVersion === '0.4') {
+  if (!hasV3Api(context.etcdVersion)) {
     context.errors.push(createIssue('SCENARIO_NO_V3_API', path, {}, 'key'))
     return []
   }
@@ -148,7 +148,7 @@ function serializeEtcdctl(
   { from, args, input, endpoints, limitUs }: ActionOfKind<'etcdctl'>,
   { etcdVersion, machines }: SerializeContext,
 ): z.input<typeof etcdctl> {
-  const { clientPort } = getDefaultPorts(etcdVersion)
+  const { clientPort } = capabilitiesOf(etcdVersion)
   const to = endpoints.map((endpoint) => {
     const target = machines.find(
       (machine) => endpoint === `http://${addressOf(machine)}:${clientPort}`,

@@ -8,12 +8,14 @@ import {
   isIpv4,
   MACHINE_ROLES,
   resolveDuration,
+  resolveOwnEtcdVersion,
   resolveSignedDuration,
   validateMachineName,
 } from '../resolve/context.ts'
 import {
   durationSchema,
   etcdServiceSchema,
+  etcdVersionSchema,
   machineNameSchema,
   machineNamesSchema,
   programSchema,
@@ -240,16 +242,21 @@ export const MACHINE_STEPS = {
         program: programSchema.optional(),
         env: z.record(z.string(), stringSchema).optional(),
         args: z.array(stringSchema).optional(),
+        'etcd-version': etcdVersionSchema
+          .optional()
+          .describe('Default: the version installed on the machine.'),
       })
       .describe(
         'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports.',
       ),
-    resolve(step, { machine, program = 'etcd', env = {}, args = [] }) {
+    resolve(step, { machine, program = 'etcd', env = {}, args = [], 'etcd-version': version }) {
       validateMachineName(step.context, [...step.path, 'machine'], machine)
-      return { kind: 'start', machine, program, env, args }
+      const own = resolveOwnEtcdVersion(step.context, [...step.path, 'etcd-version'], version)
+      return { kind: 'start', machine, program, env, args, ...own }
     },
-    serialize: ({ machine, program, env, args }: ActionOfKind<'start'>) => {
-      return { machine, program, env: { ...env }, args: [...args] }
+    serialize: ({ machine, program, env, args, etcdVersion }: ActionOfKind<'start'>) => {
+      const own = etcdVersion === undefined ? {} : { 'etcd-version': etcdVersion }
+      return { machine, program, env: { ...env }, args: [...args], ...own }
     },
   }),
   'clock-skew': defineFaultStep({

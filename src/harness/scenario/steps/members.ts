@@ -1,9 +1,9 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { seconds } from '../../../base/time.ts'
+import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import type { MemberChange } from '../../../etcd/client/member-change.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
-import { getDefaultPorts } from '../default-ports.ts'
 import { createIssue } from '../issues.ts'
 import { validateMachineName } from '../resolve/context.ts'
 import { machineNameSchema, stringSchema } from '../schema-primitives.ts'
@@ -55,7 +55,7 @@ function resolveMemberStep(
   input: MemberShape,
 ): readonly ActionOfKind<'member'>[] {
   const { context, path, name } = step
-  if (context.etcdVersion === '0.4') {
+  if (!hasV3Api(context.etcdVersion)) {
     context.errors.push(createIssue('SCENARIO_NO_MEMBERS_API', path, {}, 'key'))
     return []
   }
@@ -92,7 +92,7 @@ function resolveMemberChange(
   const ip = machine === undefined ? name : addressOf(machine)
   const hosts = [...new Set([ip, machine?.publicIpv4 ?? ip])]
   const explicitUrls = input['peer-urls']
-  const peerUrls = explicitUrls ?? [`http://${ip}:${getDefaultPorts(context.etcdVersion).peerPort}`]
+  const peerUrls = explicitUrls ?? [`http://${ip}:${capabilitiesOf(context.etcdVersion).peerPort}`]
   if (kind === 'add') return { kind, member: name, peerUrls }
   if (kind !== 'update') {
     const at = [...path, 'peer-urls']
@@ -112,7 +112,7 @@ function serializeMemberStep(
   { from, endpoint, change, timeoutUs }: ActionOfKind<'member'>,
   { etcdVersion, machines }: SerializeContext,
 ): z.input<typeof member> {
-  const { clientPort } = getDefaultPorts(etcdVersion)
+  const { clientPort } = capabilitiesOf(etcdVersion)
   const target = machines.find(
     (machine) => endpoint === `http://${addressOf(machine)}:${clientPort}`,
   )

@@ -1,6 +1,6 @@
 import type { Micros } from '../../../base/time.ts'
+import { capabilitiesOf } from '../../../base/version.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
-import { getDefaultPorts } from '../default-ports.ts'
 import { createIssue } from '../issues.ts'
 import { resolveDuration, validateHostName, validateMachineName } from '../resolve/context.ts'
 import { durationSchema, machineNameSchema } from '../schema-primitives.ts'
@@ -37,7 +37,7 @@ export function resolveRequestTarget(
   const machine = context.machines.get(to ?? '')
   // A role or alias stays in the URL as the hostname, and is replaced when the step runs.
   const ip = machine === undefined ? (to ?? '0.0.0.0') : addressOf(machine)
-  return { from, endpoint: `http://${ip}:${getDefaultPorts(context.etcdVersion).clientPort}` }
+  return { from, endpoint: `http://${ip}:${capabilitiesOf(context.etcdVersion).clientPort}` }
 }
 
 export function resolveTimeout(

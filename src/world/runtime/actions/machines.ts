@@ -132,14 +132,14 @@ const MAX_DRIFT_PPM = 100_000
 
 /** Starts a program without a systemd unit. */
 export function startProgram(core: Core, action: Of<'start'>): void {
-  const { program, env, args } = action
+  const { program, env, args, etcdVersion } = action
   const machine = core.machineByName(action.machine)
   machine.lastStart = action
   if (machine.power === 'off') powerOn(core, machine)
   // A machine that is still booting cannot start programs.
   if (!isOn(machine)) return
   const options = { env: new Map(Object.entries(env)), args }
-  spawnProcess(core, machine, { program, source: program, options, parent: 0 })
+  spawnProcess(core, machine, { program, source: program, options, parent: 0, etcdVersion })
 }
 
 /** Starts the program of a machine's last `start` action again, unless it is running. */

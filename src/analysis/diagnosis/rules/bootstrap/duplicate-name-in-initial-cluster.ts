@@ -1,3 +1,4 @@
+import { hasV3Api } from '../../../../base/version.ts'
 import { findMachineByUrl } from '../../facts/members.ts'
 import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -19,7 +20,7 @@ export const duplicateNameInInitialCluster: DiagnosisRule = {
         const owner = findMachineByUrl(facts, url)
         return candidate === name && owner !== undefined && owner !== machine
       })
-      if (facts.etcdVersion === '0.4' || own === undefined || other === undefined) return []
+      if (!hasV3Api(facts.etcdVersion) || own === undefined || other === undefined) return []
       const free = pairs.some(([candidate]) => candidate === machine) ? `${machine}-new` : machine
       const list = pairs.map((pair) => (pair === own ? [free, pair[1]] : pair).join('=')).join(',')
       return [

@@ -1,3 +1,4 @@
+import { hasV3Api } from '../../../../base/version.ts'
 import { type FailedV2Discovery, findFailedV2Discoveries } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { involvedMachines } from '../../facts/members.ts'
@@ -21,7 +22,7 @@ const in04Discovery: DiagnosisRule['detect'] = (facts, symptoms) =>
     const other = starts.find(
       (candidate) => candidate.config.name === name && candidate.machine !== machine,
     )
-    if (etcdVersion !== '0.4' || discovery === '' || other === undefined) return []
+    if (hasV3Api(etcdVersion) || discovery === '' || other === undefined) return []
     const isClone = /^[0-9a-f]{32}$/.test(name)
     const as = isClone ? `was cloned with the machine ID of ${other.machine}, so it has` : 'has'
     const changes = isClone

@@ -1,4 +1,5 @@
 import { formatElapsed } from '../../../../base/text/format-time.ts'
+import { hasV3Api } from '../../../../base/version.ts'
 import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
@@ -17,7 +18,7 @@ export const electionTimeoutTooShort: DiagnosisRule = {
       const start = members.find(({ config }) => config.electionUs < 3 * config.heartbeatUs)
       if (start === undefined) return []
       const { heartbeatUs, electionUs } = start.config
-      const flag = facts.etcdVersion === '0.4' ? 'peer-election-timeout' : 'election-timeout'
+      const flag = !hasV3Api(facts.etcdVersion) ? 'peer-election-timeout' : 'election-timeout'
       const value = `${(heartbeatUs / 1000) * 10}`
       return [
         {

@@ -1,4 +1,5 @@
 import { minutes } from '../../../../base/time.ts'
+import { hasV3Api } from '../../../../base/version.ts'
 import { etcdMachines, isLoopback, lastEtcdOn } from '../../facts/members.ts'
 import { type Fix, fixFromSequence, stopEtcd, userDataChange, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -28,8 +29,8 @@ export const startedTooEarly: DiagnosisRule = {
       const later = symptoms.filter((other) => other.at >= at && isConnectivitySymptom(other))
       // In etcd 0.4, a peer that dials the loopback address reaches itself and exits, and the
       // cluster does not recover.
-      const isUnrecoverable = facts.etcdVersion === '0.4' && exitSymptoms(later).length > 0
-      const unit = facts.etcdVersion === '0.4' ? 'etcd' : 'etcd2'
+      const isUnrecoverable = !hasV3Api(facts.etcdVersion) && exitSymptoms(later).length > 0
+      const unit = !hasV3Api(facts.etcdVersion) ? 'etcd' : 'etcd2'
       const all = etcdMachines(facts)
       const advice = 'Do not enable units that require etcd ("command: start" is enough)'
       const rebuildFix: Fix = {

@@ -1,3 +1,4 @@
+import { hasV3Api } from '../../../../base/version.ts'
 import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn } from '../../facts/members.ts'
@@ -170,7 +171,7 @@ export function fixesForWarning(
   // The machines of a cluster share their user-data, so discovery settings are fixed on all of
   // them.
   const replaceOnAll = (find: string, put: string) => replaceOn('*', find, put)
-  const [section, settings] = etcdVersion === '0.4' ? ETCD_04_SETTINGS : ETCD2_SETTINGS
+  const [section, settings] = !hasV3Api(etcdVersion) ? ETCD_04_SETTINGS : ETCD2_SETTINGS
   const discoveryUrl = `https://discovery.etcd.io/${FRESH_TOKEN}`
   const match = matchRule(warning)
   if (match === undefined) return []

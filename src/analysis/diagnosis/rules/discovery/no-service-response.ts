@@ -1,3 +1,4 @@
+import { hasV3Api } from '../../../../base/version.ts'
 import type { TraceEvent } from '../../../../world/runtime/trace-record.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, hostOf, isLoopback } from '../../facts/members.ts'
@@ -67,7 +68,7 @@ function describeMissingService(
     ).size
     const fix: Fix = { kind: 'rebuild', changes: [{ kind: 'service', url: discovery, size }] }
     // The default cluster size is 3.
-    const sized = etcdVersion === '0.4' || size === 3 ? '' : `, size: ${size}`
+    const sized = !hasV3Api(etcdVersion) || size === 3 ? '' : `, size: ${size}`
     return {
       causeText: `${intro}, but this scenario has no discovery service.`,
       fixParams: [discovery, size],

@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
+import { hasV3Api } from '../../../../base/version.ts'
 import type { EtcdStart } from '../../facts/facts.ts'
 import { tokenOf } from '../../facts/separate-cluster.ts'
 import { fixFromSequence } from '../../fixes/fix.ts'
@@ -13,7 +14,7 @@ export const secondCluster: DiagnosisRule = {
   names: ['second-cluster'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
-      if (symptom.kind !== 'separate-cluster' || facts.etcdVersion !== '0.4') return []
+      if (symptom.kind !== 'separate-cluster' || hasV3Api(facts.etcdVersion)) return []
       const { machine, config, clusterId, at, seq } = symptom.start
       const running = facts.starts.filter(({ exit }) => exit === null)
       const first = running.find(

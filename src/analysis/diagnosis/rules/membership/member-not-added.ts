@@ -1,4 +1,5 @@
 import { seconds } from '../../../../base/time.ts'
+import { hasV3Api } from '../../../../base/version.ts'
 import type { MemberChange } from '../../../../etcd/client/member-change.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, hostOf, mainClusterId, membersOf } from '../../facts/members.ts'
@@ -41,7 +42,7 @@ export const memberNotAdded: DiagnosisRule = {
       ({ start }) =>
         start.config.bootstrapMode === 'existing' && !isListed(facts, clusterId, start),
     )
-    if (facts.etcdVersion === '0.4') return []
+    if (!hasV3Api(facts.etcdVersion)) return []
     return joiners.flatMap(({ machine, start }, index): readonly Finding[] => {
       const { config, at, seq } = start
       const { peerUrls } = config

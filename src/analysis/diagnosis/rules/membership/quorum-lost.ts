@@ -1,5 +1,6 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
+import { hasV3Api } from '../../../../base/version.ts'
 import type { Action } from '../../../../world/runtime/action.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { etcdMachines, hasFormed, hostOf, membersOf, runningEtcdOn } from '../../facts/members.ts'
@@ -62,7 +63,7 @@ function chooseFix(
   const isUnrecoverable = present.length + missing.length - lost.length < needed
   const [first] = lost
   if (first !== undefined && isUnrecoverable && survivor !== undefined) {
-    return facts.etcdVersion === '0.4'
+    return !hasV3Api(facts.etcdVersion)
       ? unrecoverableQuorumFix(facts, survivor, first)
       : forceNewClusterFix(facts, survivor, [...present.slice(1), ...lastStartsOf(facts, lost)])
   }
@@ -82,7 +83,7 @@ function chooseFix(
   if (unstarted.length > 0 && survivor !== undefined)
     return startInitialMembersFix(survivor, unstarted)
   const absent = missing.filter(({ reason }) => reason === 'never-started')
-  if (absent.length > 0 && survivor !== undefined && facts.etcdVersion === '3.4') {
+  if (absent.length > 0 && survivor !== undefined && hasV3Api(facts.etcdVersion)) {
     return addedMemberFix(facts, clusterId, [survivor, ...present.slice(1)], absent)
   }
   if (back.length === 0) {

@@ -1,3 +1,4 @@
+import { hasV3Api } from '../../../../base/version.ts'
 import { addressOf, findMachineByUrl, hostOf, isLoopback, portOf } from '../../facts/members.ts'
 import type { ConfigChange } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -19,7 +20,7 @@ export const dnsFailure: DiagnosisRule = {
         ),
     )
     const [first] = lost
-    if (etcdVersion === '0.4' || first === undefined) return []
+    if (!hasV3Api(etcdVersion) || first === undefined) return []
     const urls = new Map(
       lost.map(({ machine, config }) => {
         const [url = ''] = config.peerUrls

@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
+import { hasV3Api } from '../../../../base/version.ts'
 import { addressOf, isLoopback } from '../../facts/members.ts'
 import { type ConfigChange, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -20,7 +21,7 @@ export const loopbackAdvertised: DiagnosisRule = {
       ({ code, data }) => code.endsWith('_SET_TWICE') && String(data.variable).includes('PEER'),
     )
     if (first === undefined || machines.length < 2 || isTwice) return []
-    const isOld = etcdVersion === '0.4'
+    const isOld = !hasV3Api(etcdVersion)
     const settings = machines.map((machine): ConfigChange => {
       const host = addressOf(facts, machine)
       const own = `http://${host}:2380`

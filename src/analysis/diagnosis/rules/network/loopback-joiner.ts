@@ -1,3 +1,4 @@
+import { hasV3Api } from '../../../../base/version.ts'
 import { addressOf, etcdMachines, isLoopback } from '../../facts/members.ts'
 import { withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -16,7 +17,7 @@ export const loopbackJoiner: DiagnosisRule = {
       const affected = symptoms.filter(
         (symptom) => symptom.at >= at && isConnectivitySymptom(symptom),
       )
-      if (facts.etcdVersion !== '0.4' || bootstrapped || !isLoopback(url) || !isListed) return []
+      if (hasV3Api(facts.etcdVersion) || bootstrapped || !isLoopback(url) || !isListed) return []
       if (affected.length === 0) return []
       const own = addressOf(facts, machine)
       const flags = { addr: `${own}:4001`, 'peer-addr': `${own}:7001` }

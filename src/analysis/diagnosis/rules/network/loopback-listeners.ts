@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
+import { hasV3Api } from '../../../../base/version.ts'
 import { membersOf, portOf } from '../../facts/members.ts'
 import { isLoopbackListener } from '../../facts/reachability.ts'
 import { fixFromSequence, startEtcdAgain, stopEtcd } from '../../fixes/fix.ts'
@@ -10,7 +11,7 @@ export const loopbackListeners: DiagnosisRule = {
   names: ['unreachable-peer-address'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
-      if (symptom.kind !== 'no-quorum' || facts.etcdVersion === '0.4') return []
+      if (symptom.kind !== 'no-quorum' || !hasV3Api(facts.etcdVersion)) return []
       const { clusterId } = symptom
       const listeners = facts.starts.filter(
         (start) =>

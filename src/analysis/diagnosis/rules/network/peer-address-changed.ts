@@ -1,4 +1,5 @@
 import { seconds } from '../../../../base/time.ts'
+import { hasV3Api } from '../../../../base/version.ts'
 import type { MemberChange } from '../../../../etcd/client/member-change.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
 import { addressOf, hostOf, isLoopback, portOf, runningEtcdOn } from '../../facts/members.ts'
@@ -31,7 +32,7 @@ export const peerAddressChanged: DiagnosisRule = {
         const later = symptoms.filter(
           (other) => other.at >= at && isOneOf(other.kind, 'exited', 'no-quorum'),
         )
-        const consequences = facts.etcdVersion === '0.4' ? later : []
+        const consequences = !hasV3Api(facts.etcdVersion) ? later : []
         const ended = exitSymptoms(consequences).map((other) => other.start)
         const explains = [symptom, ...consequences]
         return [{ ...common, explains, ...describeLoopbackPeer(facts, start, listed, ended) }]
@@ -74,7 +75,7 @@ function describeLoopbackPeer(
     ? `${machine} advertised ${url} as its peer address, so each member that dials it reaches itself instead of ${machine}.`
     : `${machine} listens for peers on ${start.config.peerListen.join(', ')}, which is reachable only from ${machine} itself.`
   const own = addressOf(facts, machine)
-  if (facts.etcdVersion === '0.4') {
+  if (!hasV3Api(facts.etcdVersion)) {
     const flags = { addr: `${own}:4001`, 'peer-addr': `${own}:7001` }
     return startAction === null
       ? {

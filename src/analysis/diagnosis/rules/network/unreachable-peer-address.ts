@@ -1,3 +1,4 @@
+import { hasV3Api } from '../../../../base/version.ts'
 import { type BlockedPeer, findBlockedPeers } from '../../facts/blocked-peers.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { etcdMachines, involvedMachines, portOf } from '../../facts/members.ts'
@@ -55,7 +56,7 @@ const reachableAt = (own: string): EtcdFlags => ({
 })
 
 function publicAddresses(facts: RunFacts, token: readonly ConfigChange[]): readonly Fix[] {
-  if (facts.etcdVersion === '3.4') {
+  if (hasV3Api(facts.etcdVersion)) {
     const flags = [...facts.addresses].flatMap(([machine, [, own]]): readonly ConfigChange[] =>
       own === undefined ? [] : [{ kind: 'flags', machine, from: 0, flags: reachableAt(own) }],
     )

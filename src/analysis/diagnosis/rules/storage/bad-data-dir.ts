@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
+import { hasV3Api } from '../../../../base/version.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn, mainClusterId, membersOf } from '../../facts/members.ts'
 import { rejoinWithEmptyDisk } from '../../fixes/fix.ts'
@@ -31,7 +32,7 @@ function detectStaleMajority(facts: RunFacts, symptoms: readonly Symptom[]): Fin
     (start) => start.exit === null && start.clusterId === clusterId,
   )
   const isMost = old.length * 2 > membersOf(facts, clusterId).length
-  if (first === undefined || facts.etcdVersion === '0.4' || !isMost) return undefined
+  if (first === undefined || !hasV3Api(facts.etcdVersion) || !isMost) return undefined
   const [machine, { at, seq }] = first
   const survivor = running.find((start) => !machines.includes(start.machine))
   const common = {
@@ -60,7 +61,7 @@ function detectStaleMajority(facts: RunFacts, symptoms: readonly Symptom[]): Fin
 const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
   [...facts.alteredDisks].flatMap(([machine, { of, at, seq }]): readonly Finding[] => {
     const start = lastEtcdOn(facts, machine)
-    if (start === undefined || start.at < at || facts.etcdVersion === '0.4') return []
+    if (start === undefined || start.at < at || !hasV3Api(facts.etcdVersion)) return []
     const clusterId = mainClusterId(facts)
     const isOnList = isListed(facts, clusterId, start)
     const common = {

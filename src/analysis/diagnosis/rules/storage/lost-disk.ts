@@ -1,3 +1,4 @@
+import { hasV3Api } from '../../../../base/version.ts'
 import { mainClusterId } from '../../facts/members.ts'
 import { rejoinWithEmptyDisk } from '../../fixes/fix.ts'
 import { isListed } from '../../fixes/sequential-join.ts'
@@ -15,7 +16,7 @@ export const lostDisk: DiagnosisRule = {
       )
       const clusterId = mainClusterId(facts)
       const isKnown = isListed(facts, clusterId, start)
-      if (disk === undefined || !isKnown || facts.etcdVersion === '0.4') return []
+      if (disk === undefined || !isKnown || !hasV3Api(facts.etcdVersion)) return []
       const { at, seq } = disk
       return [
         {
