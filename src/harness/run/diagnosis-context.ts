@@ -1,6 +1,6 @@
 import type { DiagnosisContext } from '../../analysis/diagnosis/facts/facts.ts'
 import { hasV3Api } from '../../base/version.ts'
-import { ETCD_FLAGS as FLAGS_34 } from '../../etcd/server/options/flag-table.ts'
+import { flagsOf } from '../../etcd/server/options/flag-table.ts'
 import { FLAGS as FLAGS_04 } from '../../etcd/v04/options/flag-table.ts'
 import { lintUserData } from '../../machine/lint/lint.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -37,7 +37,7 @@ export function createDiagnosisContext(
     },
     tokens: discovery?.tokens ?? [],
     discoveryHosts: discovery === null ? [] : [...discovery.names, discovery.ip],
-    flags: [...(hasV3Api(etcdVersion) ? FLAGS_34 : FLAGS_04).keys()],
+    flags: [...(hasV3Api(etcdVersion) ? flagsOf(etcdVersion) : FLAGS_04).keys()],
     bugs: scenario.bugs,
     fsyncUs: network.fsyncLatency.to,
     latencyUs(from, to) {

@@ -1,6 +1,6 @@
 import type { Issue } from '../../base/errors.ts'
 import { SimError } from '../../base/errors.ts'
-import { ETCD_FLAGS } from '../../etcd/server/options/flag-table.ts'
+import { flagsOf } from '../../etcd/server/options/flag-table.ts'
 import type { Datasource } from '../../machine/cloudinit/datasource.ts'
 import { isButane } from '../../machine/cloudinit/user-data.ts'
 import { lintButane } from '../../machine/lint/butane.ts'
@@ -39,7 +39,8 @@ export function lintDocument(
 ): readonly Issue[] {
   const { read, datasource } = options
   const kind = detectDocumentKind(raw)
-  if (kind === 'butane') return lintButane(file, raw, { datasource, flags: [...ETCD_FLAGS.keys()] })
+  if (kind === 'butane')
+    return lintButane(file, raw, { datasource, flags: [...flagsOf('3.5').keys()] })
   if (kind === 'user-data') {
     return lintUserData(file, raw, datasource === undefined ? {} : { datasource })
   }

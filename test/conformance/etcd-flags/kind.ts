@@ -21,6 +21,7 @@ export const etcdFlags: SyncConformanceKind = {
       return differ('exit code', runEtcd34(vector).exitCode, vector.exitCode)
     }
     const result = parseEtcdConfig({
+      etcdVersion: '3.4',
       args: vector.input.argv,
       env: new Map(Object.entries(vector.input.env)),
       files: (path) => vector.input.files?.[path],
@@ -61,7 +62,9 @@ function printedOn(stream: 'stdout' | 'stderr', lines: readonly OutputLine[]): r
   return lines.flatMap((line) => {
     if ('stream' in line) return line.stream === stream ? [line.text] : []
     return stream === 'stderr'
-      ? [maskCpuCounts(`${line.level} | ${line.package}: ${line.text}`)]
+      ? (line.capnslog ?? []).map(([level, source, text]) =>
+          maskCpuCounts(`${level} | ${source}: ${text}`),
+        )
       : []
   })
 }

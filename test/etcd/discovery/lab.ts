@@ -167,6 +167,7 @@ export class Lab {
         remove: unsupported,
         files: unsupported,
       },
+      etcdVersion: '3.4',
       randomInt: () => this.draws.shift() ?? 0,
       log: (text) => void this.journal.push({ t: this.now, ip, text }),
       emit: (event) => void this.events.push({ t: this.now, ip, event }),

@@ -26,7 +26,7 @@ const WITH_CUSTOM_AGENT = `${EXAMPLE_BUTANE}    - name: coreos-metadata.service
  */
 const FAKE_ETCD: Program<{ readonly kind: 'up' }> = {
   name: 'etcd',
-  etcdVersion: '3.4',
+  etcdVersions: ['3.4'],
   timers: [],
   start(system, { args, env }) {
     for (const arg of args) system.log(arg)

@@ -94,7 +94,11 @@ function readAndBoot(
   system: System,
   options: StartOptions,
 ): NonMemberPhase | undefined {
-  const parsed = parseEtcdConfig({ ...options, files: (path) => options.files?.get(path) })
+  const parsed = parseEtcdConfig({
+    ...options,
+    etcdVersion: system.etcdVersion,
+    files: (path) => options.files?.get(path),
+  })
   printOutputLines(parsed.lines, system)
   if (parsed.kind === 'exits') {
     system.exit(parsed.code)

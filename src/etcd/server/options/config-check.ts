@@ -1,5 +1,7 @@
 import { goQuote } from '../../../base/go/quote.ts'
 import { createLogLine } from '../logger.ts'
+import type { ServerProfile } from '../profile.ts'
+import { flagsOf } from './flag-table.ts'
 import { getSetting, getUrlsSetting, type Settings } from './flags.ts'
 import type { OutputLine } from './output-line.ts'
 import { parseUrlAddress } from './urls.ts'
@@ -13,6 +15,7 @@ export const ERR_UNSET_ADVERTISE_CLIENT_URLS =
 
 /** Validation inputs that cannot be derived from the settings alone. */
 interface ValidationContext {
+  readonly profile: ServerProfile
   /** The effective initial cluster. Empty if discovery overrides the default. */
   readonly initialCluster: string
   /** True if `--listen-client-urls` is set without `--advertise-client-urls`. */
@@ -26,7 +29,7 @@ interface ValidationContext {
  */
 export function validateSettings(
   settings: Settings,
-  { initialCluster, isAdvertiseMissing }: ValidationContext,
+  { initialCluster, isAdvertiseMissing, profile }: ValidationContext,
 ): string | undefined {
   const clientUrls = isAdvertiseMissing ? [] : getUrlsSetting(settings, 'advertise-client-urls')
   return (
@@ -42,7 +45,8 @@ export function validateSettings(
     validateTimeouts(settings) ??
     (isAdvertiseMissing ? ERR_UNSET_ADVERTISE_CLIENT_URLS : undefined) ??
     validateCompactionMode(getSetting(settings, 'auto-compaction-mode')) ??
-    validateCheckpointFlags(settings)
+    validateCheckpointFlags(settings, profile) ??
+    validateFallback(settings, profile)
   )
 }
 
@@ -103,10 +107,18 @@ function validateCompactionMode(mode: string): string | undefined {
 const CHECKPOINTS = 'experimental-enable-lease-checkpoint'
 const isOn = (settings: Settings, flag: string): boolean => getSetting(settings, flag) === 'true'
 
-function validateCheckpointFlags(settings: Settings): string | undefined {
+function validateCheckpointFlags(settings: Settings, profile: ServerProfile): string | undefined {
   const persists = isOn(settings, `${CHECKPOINTS}-persist`)
-  const isInvalid = persists && !isOn(settings, CHECKPOINTS)
-  return isInvalid ? `setting ${CHECKPOINTS}-persist requires ${CHECKPOINTS}` : undefined
+  if (!persists || isOn(settings, CHECKPOINTS)) return undefined
+  return flagsOf(profile.version).has('feature-gates')
+    ? 'enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint'
+    : `setting ${CHECKPOINTS}-persist requires ${CHECKPOINTS}`
+}
+
+/** Source: etcd v3.6.14, etcdmain/config.go, validate. */
+function validateFallback(settings: Settings, { hasProxy }: ServerProfile): string | undefined {
+  if (hasProxy || getSetting(settings, 'discovery-fallback') !== 'proxy') return undefined
+  return `v2 proxy is deprecated, and --discovery-fallback can't be configured as "proxy"`
 }
 
 /**
@@ -160,11 +172,11 @@ const DEPRECATED: OutputLine = {
  * Validates the logging flags. etcd does this twice: when it parses its configuration and when the
  * server starts.
  *
- * Departure: `--logger=zap` is accepted, but lines are still printed in capnslog format, with all
- * levels going to one output. Flags that only cause a warning upstream are accepted silently.
+ * Departure: the format depends on the version alone, not on `--logger` or `--log-format`, and all
+ * levels go to one output. Flags that only cause a warning upstream are accepted silently.
  * Source: etcd v3.4.23, embed/config_logging.go, setupLogging.
  */
-export function setUpLogging(settings: Settings): LoggingSetup {
+export function setUpLogging(settings: Settings, { hasJsonLogs }: ServerProfile): LoggingSetup {
   const logger = getSetting(settings, 'logger')
   const outputs = outputsOf(settings, 'log-outputs')
   if (areBothSet(outputsOf(settings, 'log-output'), outputs)) {
@@ -172,14 +184,18 @@ export function setUpLogging(settings: Settings): LoggingSetup {
     return { lines: [], error, panic: undefined }
   }
   const level = getSetting(settings, 'log-level')
-  const panic = LEVELS.has(level) ? undefined : `panic: unknown level ${goQuote(level)}`
+  const problem = hasJsonLogs ? 'unrecognized level:' : 'unknown level'
+  const panic = LEVELS.has(level) ? undefined : `panic: ${problem} ${goQuote(level)}`
   if (logger === 'zap') {
-    const error = validateZapOutputs(outputs)
+    const error =
+      validateZapOutputs(outputs) ?? validateLogFormat(getSetting(settings, 'log-format'))
     return { lines: [], error, panic: error === undefined ? panic : undefined }
   }
   if (logger !== 'capnslog') {
     return { lines: [], error: `unknown logger option ${goQuote(logger)}`, panic: undefined }
   }
+  if (hasJsonLogs)
+    return { lines: [], error: '--logger=capnslog is removed in v3.5', panic: undefined }
   const isDebug = getSetting(settings, 'debug') === 'true'
   return {
     lines: [DEPRECATED],
@@ -200,6 +216,11 @@ function outputsOf(settings: Settings, flag: string): readonly string[] {
 function areBothSet(older: readonly string[], outputs: readonly string[]): boolean {
   if (older.length !== outputs.length) return false
   return older.length > 1 || (older[0] === outputs[0] && older[0] !== DEFAULT_OUTPUT)
+}
+
+function validateLogFormat(format: string): string | undefined {
+  if (['', 'json', 'console'].includes(format)) return undefined
+  return `unknown log format: ${format}, supported values json, console`
 }
 
 function validateZapOutputs(outputs: readonly string[]): string | undefined {

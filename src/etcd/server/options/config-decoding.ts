@@ -100,6 +100,16 @@ export const SERVER_CONFIG_FIELDS: ReadonlyMap<string, GoType> = new Map([
   ...fieldsOf('int64', ['quota-backend-bytes']),
   ...fieldsOf('uint32', ['max-concurrent-streams']),
   ...fieldsOf('uint64', ['snapshot-count']),
+  // The simulated settings that later versions added.
+  ...fieldsOf('string', ['feature-gates', 'log-format', 'v2-deprecation']),
+  ...fieldsOf('int', ['max-learners']),
+  ...fieldsOf('uint64', ['experimental-snapshot-catchup-entries', 'snapshot-catchup-entries']),
+  ...fieldsOf('time.Duration', [
+    'corrupt-check-time',
+    'downgrade-check-time',
+    'experimental-downgrade-check-time',
+    'watch-progress-notify-interval',
+  ]),
   ...fieldsOf('embed.securityConfig', ['client-transport-security', 'peer-transport-security']),
 ])
 

@@ -5,11 +5,12 @@ import { decodeYamlDocument } from '../../../base/go/yaml-value.ts'
 import {
   decodeFields,
   formatUnmarshalError,
+  type GoStruct,
   jsonTypeName,
   PROXY_CONFIG_FIELDS,
   SERVER_CONFIG_FIELDS,
 } from './config-decoding.ts'
-import { ETCD_FLAGS } from './flag-table.ts'
+import { ALL_FLAGS, type FlagTable } from './flag-table.ts'
 import type { Settings } from './flags.ts'
 import type { OutputLine } from './output-line.ts'
 import { parseEtcdUrls } from './urls.ts'
@@ -41,7 +42,11 @@ export type ConfigFileResult =
  *
  * Source: etcd v3.4.23, embed/config.go, configFromFile; etcdmain/config.go, configFromFile.
  */
-export function parseConfigFile(path: string, text: string | undefined): ConfigFileResult {
+export function parseConfigFile(
+  path: string,
+  text: string | undefined,
+  flags: FlagTable,
+): ConfigFileResult {
   if (text === undefined) return failed(`open ${path}: no such file or directory`)
   const document = parseGoYaml(text, 'v3')
   if (document.kind === 'failed') return yamlError(formatGoYamlV2Error(document))
@@ -56,13 +61,22 @@ export function parseConfigFile(path: string, text: string | undefined): ConfigF
       formatUnmarshalError({ found: jsonTypeName(value), type: 'embed.configYAML' }, 'value'),
     )
   }
-  const server = { name: 'configYAML', fields: SERVER_CONFIG_FIELDS, isLenient: false }
+  const server = {
+    name: 'configYAML',
+    fields: fieldsFor(SERVER_CONFIG_FIELDS, flags),
+    isLenient: false,
+  }
   const decoded = decodeFields(entries, server)
   if (decoded.error !== undefined) return failed(decoded.error)
   const settings = new Map(decoded.settings)
   const error = parseUrlLists(settings)
   if (error !== undefined) return error
-  return { kind: 'settings', settings, proxyError: decodeProxySettings(entries, settings) }
+  return { kind: 'settings', settings, proxyError: decodeProxySettings(entries, settings, flags) }
+}
+
+/** Drops the keys whose flag this version does not have. Like any unknown key, they are ignored. */
+function fieldsFor(fields: GoStruct['fields'], flags: FlagTable): GoStruct['fields'] {
+  return new Map([...fields].filter(([name]) => flags.has(name) || !ALL_FLAGS.has(name)))
 }
 
 const failed = (reason: string): ConfigFileError => ({ kind: 'failed', reason })
@@ -118,8 +132,13 @@ function parseUrlLists(settings: Map<string, string>): ConfigFileError | undefin
 function decodeProxySettings(
   entries: ReadonlyMap<string, YamlValue>,
   settings: Map<string, string>,
+  flags: FlagTable,
 ): ConfigFileError | undefined {
-  const proxy = { name: 'configProxy', fields: PROXY_CONFIG_FIELDS, isLenient: true }
+  const proxy = {
+    name: 'configProxy',
+    fields: fieldsFor(PROXY_CONFIG_FIELDS, flags),
+    isLenient: true,
+  }
   const decoded = decodeFields(entries, proxy)
   if (decoded.error !== undefined) return failed(decoded.error)
   for (const [name, text] of decoded.settings) {
@@ -133,7 +152,7 @@ function decodeProxySettings(
  * logger.
  */
 function validateChoice(settings: Settings, name: string): ConfigFileError | undefined {
-  const type = ETCD_FLAGS.get(name)?.type
+  const type = ALL_FLAGS.get(name)?.type
   const text = settings.get(name)
   if (text === undefined || (type?.kind === 'choice' && type.choices.includes(text)))
     return undefined

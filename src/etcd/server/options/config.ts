@@ -1,4 +1,4 @@
-// Parses etcd 3.4's flags, `ETCD_*` variables and configuration file into a validated `Config`.
+// Parses the server's flags, `ETCD_*` variables and configuration file into a validated `Config`.
 // Upstream: etcdmain/config.go, embed/config.go and pkg/flags.
 //
 // `flags.ts` (with `flag-table.ts`) and `config-file.ts` (with `config-decoding.ts`) produce
@@ -6,9 +6,13 @@
 // `Config`. Parsing has no side effects: the lines that etcd would print, including its exact error
 // messages, are returned as `OutputLine`s.
 
+import { parseGoDuration } from '../../../base/go/duration.ts'
+import { goQuote } from '../../../base/go/quote.ts'
 import { memoize } from '../../../base/memoize.ts'
 import { type Micros, ms } from '../../../base/time.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import { createLogLine } from '../logger.ts'
+import { profileOf, type ServerProfile } from '../profile.ts'
 import {
   createConfigWarnings,
   createServerStartNotices,
@@ -18,15 +22,17 @@ import {
   validateSettings,
 } from './config-check.ts'
 import { type ConfigFileError, parseConfigFile } from './config-file.ts'
-import { ETCD_FLAGS } from './flag-table.ts'
+import { applyNewSpellings } from './feature-gates.ts'
+import { ALL_FLAGS, flagsOf } from './flag-table.ts'
 import {
   getSetting,
   getUrlsSetting,
   parseEtcdFlags,
   type Settings,
   setFlagsFromEnv,
+  withDefaults,
 } from './flags.ts'
-import { ETCD_USAGE, type OutputLine, toOutputLines, VERSION_LINES } from './output-line.ts'
+import { ETCD_USAGE, type OutputLine, toOutputLines, versionLines } from './output-line.ts'
 import { getTlsSettings, type TlsSettings, type TlsSide } from './tls.ts'
 import { parseUrlAddress } from './urls.ts'
 import { parseV3Config, type V3Config } from './v3-config.ts'
@@ -39,7 +45,7 @@ export interface ListenAddress {
   readonly port: number
 }
 
-/** The validated configuration of an etcd 3.4 process. */
+/** The validated configuration of a process. */
 export interface Config {
   readonly name: string
   readonly dataDir: string
@@ -74,6 +80,13 @@ export interface Config {
   readonly tickUs: Micros
   readonly electionTicks: number
   readonly snapshotCount: number
+  /** Entries kept for slow followers when the log is compacted. */
+  readonly catchUpEntries: number
+  readonly maxLearners: number
+  /** Whether to refuse a snapshot that has v2 keys. */
+  readonly refusesV2Data: boolean
+  /** Interval at which the leader checks whether a downgrade is complete. */
+  readonly downgradeCheckUs: Micros
   readonly isPreVote: boolean
   readonly isStrictReconfig: boolean
   readonly isV2Enabled: boolean
@@ -99,6 +112,7 @@ export type ConfigResult =
 
 /** The arguments, environment and files that a process starts with. */
 export interface ConfigSources {
+  readonly etcdVersion: EtcdVersion
   readonly args: readonly string[]
   /** Environment variables, in the process's order. */
   readonly env: ReadonlyMap<string, string>
@@ -108,6 +122,7 @@ export interface ConfigSources {
 
 /** Parsed command-line flags and the environment. */
 interface CommandLine {
+  readonly profile: ServerProfile
   readonly given: Settings
   readonly env: ReadonlyMap<string, string>
 }
@@ -118,8 +133,8 @@ interface CommandLine {
  */
 type Origin = 'file' | 'command-line'
 
-const DEFAULT_NAME = ETCD_FLAGS.get('name')?.defaultValue ?? ''
-const DEFAULT_CLUSTER = ETCD_FLAGS.get('initial-cluster')?.defaultValue ?? ''
+const DEFAULT_NAME = ALL_FLAGS.get('name')?.defaultValue ?? ''
+const DEFAULT_CLUSTER = ALL_FLAGS.get('initial-cluster')?.defaultValue ?? ''
 const SEE_HELP = "See 'etcd --help'."
 const ADVERTISE_ADVICE =
   'When listening on specific address(es), this etcd process must advertise ' +
@@ -138,7 +153,8 @@ const PROCESSORS = 2
  * Source: etcd v3.4.23, etcdmain/config.go, parse; etcdmain/etcd.go, startEtcdOrProxyV2.
  */
 export function parseEtcdConfig(sources: ConfigSources): ConfigResult {
-  const flags = parseEtcdFlags(sources.args)
+  const profile = profileOf(sources)
+  const flags = parseEtcdFlags(sources.args, flagsOf(profile.version))
   const usage = toOutputLines('stderr', ETCD_USAGE)
   // Departure: the help text omits the list of flags.
   if (flags.kind === 'help') return { kind: 'exits', code: 0, lines: [...flags.lines, ...usage] }
@@ -147,39 +163,44 @@ export function parseEtcdConfig(sources: ConfigSources): ConfigResult {
     return { kind: 'exits', code: 2, lines: [...flags.lines, reason, ...usage] }
   }
   const [extraArgument] = flags.positionals
-  if (extraArgument !== undefined)
-    return flagError(`'${extraArgument}' is not a valid flag`, flags.lines)
+  if (extraArgument !== undefined) {
+    const quoted = profile.doubleQuotesArguments ? goQuote(extraArgument) : `'${extraArgument}'`
+    return flagError(`${quoted} is not a valid flag`, flags.lines)
+  }
   if (getSetting(flags.settings, 'version') === 'true') {
-    const version = VERSION_LINES.map((text): OutputLine => ({ stream: 'stdout', text }))
+    const version = versionLines(profile).map((text): OutputLine => ({ stream: 'stdout', text }))
     return { kind: 'exits', code: 0, lines: [...flags.lines, ...version] }
   }
   const path =
     getSetting(flags.settings, 'config-file') || sources.env.get('ETCD_CONFIG_FILE') || ''
   const result =
     path === ''
-      ? fromCommandLine({ given: flags.settings, env: sources.env })
-      : fromFile(path, sources.files(path))
+      ? fromCommandLine({ profile, given: flags.settings, env: sources.env })
+      : fromFile(path, sources.files(path), profile)
   return withLines(flags.lines, result)
 }
 
 /** Memoized because members restart many times with the same arguments. */
 const fromCommandLine = memoize(
-  ({ given, env }: CommandLine): ConfigResult => {
-    const result = setFlagsFromEnv(given, env)
+  ({ profile, given, env }: CommandLine): ConfigResult => {
+    const result = setFlagsFromEnv(given, env, flagsOf(profile.version))
     switch (result.kind) {
       case 'conflict':
         return { kind: 'exits', code: 1, lines: result.lines }
       case 'failed':
         return flagError(result.reason, result.lines)
       case 'settings':
-        return withLines(result.lines, validateAndBuild(result.settings, 'command-line', []))
+        return withLines(
+          result.lines,
+          validateAndBuild(result.settings, 'command-line', [], profile),
+        )
     }
   },
-  { key: ({ given, env }) => JSON.stringify([...given, '', ...env]) },
+  { key: ({ profile, given, env }) => JSON.stringify([profile.version, ...given, '', ...env]) },
 )
 
-function fromFile(path: string, text: string | undefined): ConfigResult {
-  const file = parseConfigFile(path, text)
+function fromFile(path: string, text: string | undefined, profile: ServerProfile): ConfigResult {
+  const file = parseConfigFile(path, text, flagsOf(profile.version))
   const note = 'Other configuration command line flags and environment variables will be ignored'
   const loading = `Loading server configuration from "${path}". ${note} if provided.`
   const lines = [createLogLine('I', 'etcdmain', loading)]
@@ -189,7 +210,11 @@ function fromFile(path: string, text: string | undefined): ConfigResult {
     case 'failed':
       return flagError(file.reason, lines)
     case 'settings':
-      return applyProxyError(validateAndBuild(file.settings, 'file', lines), file.proxyError, lines)
+      return applyProxyError(
+        validateAndBuild(file.settings, 'file', lines, profile),
+        file.proxyError,
+        lines,
+      )
   }
 }
 
@@ -207,10 +232,14 @@ function applyProxyError(
 
 /** Validates the parsed settings and builds the configuration with its start-up log lines. */
 function validateAndBuild(
-  settings: Settings,
+  given: Settings,
   origin: Origin,
   before: readonly OutputLine[],
+  profile: ServerProfile,
 ): ConfigResult {
+  const settings = withDefaults(given, flagsOf(profile.version))
+  const conflict = applyNewSpellings(settings)
+  if (conflict !== undefined) return flagError(conflict, before)
   const get = (flag: string): string => getSetting(settings, flag)
   const discovers =
     [get('discovery'), get('discovery-srv')].some((text) => text !== '') ||
@@ -220,7 +249,7 @@ function validateAndBuild(
       ? get('initial-cluster') === DEFAULT_CLUSTER
       : !settings.has('initial-cluster')
   const initialCluster = discovers && isClusterDefault ? '' : get('initial-cluster')
-  const logging = setUpLogging(settings)
+  const logging = setUpLogging(settings, profile)
   const warned = [...logging.lines, ...before]
   if (logging.panic !== undefined) {
     const line: OutputLine = { stream: 'stderr', text: logging.panic }
@@ -228,7 +257,7 @@ function validateAndBuild(
   }
   if (logging.error !== undefined) return flagError(logging.error, warned)
   const isAdvertiseMissing = lacksAdvertiseClientUrls(settings, origin)
-  const error = validateSettings(settings, { initialCluster, isAdvertiseMissing })
+  const error = validateSettings(settings, { initialCluster, isAdvertiseMissing, profile })
   if (error !== undefined) return flagError(error, warned)
   if (panicsOnCheckpointWarning(settings)) {
     return {
@@ -238,7 +267,7 @@ function validateAndBuild(
     }
   }
   const config = buildConfig(settings, initialCluster, logging.lines)
-  const lines = [...warned, ...startLines(config, get('data-dir') === '')]
+  const lines = [...warned, ...startLines(config, get('data-dir') === '', profile)]
   return { kind: 'config', config, lines }
 }
 
@@ -304,6 +333,10 @@ function buildConfig(
     tickUs: ms(heartbeatMs),
     electionTicks: Math.floor(Number(get('election-timeout')) / heartbeatMs),
     snapshotCount: Number(get('snapshot-count')),
+    catchUpEntries: Number(get('experimental-snapshot-catchup-entries')),
+    maxLearners: Number(get('max-learners')),
+    refusesV2Data: get('v2-deprecation') === 'write-only',
+    downgradeCheckUs: parseGoDuration(get('experimental-downgrade-check-time')) ?? 0,
     isPreVote: isOn('pre-vote'),
     isStrictReconfig: isOn('strict-reconfig-check'),
     isV2Enabled: isOn('enable-v2'),
@@ -332,28 +365,46 @@ function updateDefaultCluster(cluster: string, name: string, urls: readonly stri
 }
 
 /** Source: etcdmain/etcd.go, startEtcdOrProxyV2. */
-function startLines({ dataDir }: Config, isDefaultDirectory: boolean): readonly OutputLine[] {
+function startLines(
+  { dataDir }: Config,
+  isDefaultDirectory: boolean,
+  profile: ServerProfile,
+): readonly OutputLine[] {
   const processors = `setting maximum number of CPUs to ${PROCESSORS}`
   const messages = [
-    ...VERSION_LINES,
+    ...versionLines(profile),
     `${processors}, total number of available CPUs is ${PROCESSORS}`,
   ]
   const lines = messages.map((text) => createLogLine('I', 'etcdmain', text))
   if (!isDefaultDirectory) return lines
   const text = `no data-dir provided, using default data-dir ./${dataDir}`
-  return [...lines, createLogLine('W', 'etcdmain', text)]
+  return [
+    ...lines,
+    {
+      level: 'warn',
+      msg: "'data-dir' was empty; using default",
+      fields: { 'data-dir': dataDir },
+      capnslog: [['W', 'etcdmain', text]],
+    },
+  ]
 }
 
 function flagError(
   reason: string,
   before: readonly OutputLine[],
 ): Extract<ConfigResult, { kind: 'exits' }> {
+  const warn = (msg: string, text: string): OutputLine => ({
+    level: 'warn',
+    msg,
+    fields: { error: reason },
+    capnslog: [['E', 'etcdmain', text]],
+  })
   const lines = [
     ...before,
-    createLogLine('E', 'etcdmain', `error verifying flags, ${reason}. ${SEE_HELP}`),
+    warn('failed to verify flags', `error verifying flags, ${reason}. ${SEE_HELP}`),
   ]
   if (reason === ERR_UNSET_ADVERTISE_CLIENT_URLS)
-    lines.push(createLogLine('E', 'etcdmain', ADVERTISE_ADVICE))
+    lines.push(warn('advertise client URLs are not set', ADVERTISE_ADVICE))
   return { kind: 'exits', code: 1, lines }
 }
 

@@ -1,4 +1,6 @@
-/** The value type of an etcd 3.4.23 flag. */
+import type { EtcdVersion } from '../../../base/version.ts'
+
+/** The value type of a flag. */
 export type FlagType =
   | { readonly kind: 'text' }
   | { readonly kind: 'switch' }
@@ -11,6 +13,8 @@ export type FlagType =
   | { readonly kind: 'duration' }
   | { readonly kind: 'urls'; readonly exceptions: readonly string[] }
   | { readonly kind: 'choice'; readonly choices: readonly string[] }
+  /** A list such as `InitialCorruptCheck=true,LeaseCheckpoint=false`. */
+  | { readonly kind: 'feature-gates' }
   /** A flag from an older release, which is accepted with a warning and ignored. */
   | { readonly kind: 'ignored' }
 
@@ -164,7 +168,7 @@ function createSpecs(flags: Readonly<Record<string, string>>, type: FlagType): r
   return Object.entries(flags).map(([name, defaultValue]) => createSpec(name, type, defaultValue))
 }
 
-const ALL: readonly FlagSpec[] = [
+const FLAGS_3_4: readonly FlagSpec[] = [
   ...createSpecs(STRINGS, { kind: 'text' }),
   ...createSpecs(BOOLEANS, { kind: 'switch' }),
   ...createSpecs(UNSIGNED, { kind: 'unsigned' }),
@@ -179,11 +183,188 @@ const ALL: readonly FlagSpec[] = [
   ...IGNORED.map((name) => createSpec(name, { kind: 'ignored' }, '')),
 ]
 
-/**
- * All etcd 3.4.23 flags by name, in the byte order in which Go's `FlagSet` visits them.
- *
- * Source: etcd v3.4.23, etcdmain/config.go, newConfig; Go, flag/flag.go, VisitAll.
- */
-export const ETCD_FLAGS: ReadonlyMap<string, FlagSpec> = new Map(
-  [...ALL].sort((a, b) => (a.name < b.name ? -1 : 1)).map((spec) => [spec.name, spec]),
+/** The flags of one version by name, in the byte order in which Go's `FlagSet` visits them. */
+export type FlagTable = ReadonlyMap<string, FlagSpec>
+
+const choice = (name: string, choices: readonly string[]): FlagSpec =>
+  createSpec(name, { kind: 'choice', choices }, choices[0] ?? '')
+
+/** Derives a version's flags from its predecessor's. An added flag replaces one of the same name. */
+function changeFlags(
+  previous: FlagTable,
+  removed: readonly string[],
+  added: readonly FlagSpec[],
+): FlagTable {
+  const specs = [...previous.values(), ...added].filter(({ name }) => !removed.includes(name))
+  const byName = new Map(specs.map((spec) => [spec.name, spec]))
+  return new Map([...byName].sort(([a], [b]) => (a < b ? -1 : 1)))
+}
+
+const V3_4 = changeFlags(new Map(), [], FLAGS_3_4)
+
+/** Source: etcd v3.5.30, etcdmain/config.go, newConfig. */
+const V3_5 = changeFlags(
+  V3_4,
+  ['debug', 'experimental-backend-bbolt-freelist-type', 'log-output', 'log-package-levels'],
+  [
+    ...createSpecs(
+      {
+        'backend-bbolt-freelist-type': '',
+        'client-cert-file': '',
+        'client-key-file': '',
+        'experimental-distributed-tracing-address': '',
+        'experimental-distributed-tracing-instance-id': '',
+        'experimental-distributed-tracing-service-name': '',
+        'log-rotation-config-json': '',
+        'peer-client-cert-file': '',
+        'peer-client-key-file': '',
+        'tls-max-version': '',
+        'tls-min-version': '',
+      },
+      { kind: 'text' },
+    ),
+    ...createSpecs(
+      {
+        'enable-log-rotation': 'false',
+        'experimental-compact-hash-check-enabled': 'false',
+        'experimental-enable-distributed-tracing': 'false',
+        'experimental-memory-mlock': 'false',
+        'experimental-stop-grpc-service-on-defrag': 'false',
+        'experimental-txn-mode-write-with-shared-buffer': 'true',
+        'socket-reuse-address': 'false',
+        'socket-reuse-port': 'false',
+      },
+      { kind: 'switch' },
+    ),
+    ...createSpecs(
+      {
+        'experimental-bootstrap-defrag-threshold-megabytes': '0',
+        'experimental-snapshot-catchup-entries': '5000',
+        'self-signed-cert-validity': '1',
+      },
+      { kind: 'unsigned' },
+    ),
+    ...createSpecs(
+      {
+        'experimental-compact-hash-check-time': '1m',
+        'experimental-compaction-sleep-interval': '0s',
+        'experimental-downgrade-check-time': '5s',
+        'raft-read-timeout': '5s',
+        'raft-write-timeout': '5s',
+      },
+      { kind: 'duration' },
+    ),
+    ...createSpecs(
+      {
+        'experimental-distributed-tracing-sampling-rate': '0',
+      },
+      { kind: 'signed' },
+    ),
+    createSpec('listen-client-http-urls', { kind: 'urls', exceptions: [''] }, ''),
+    choice('v2-deprecation', ['not-yet', 'write-only', 'write-only-drop-data', 'gone']),
+    createSpec('logger', { kind: 'text' }, 'zap'),
+    createSpec('pre-vote', { kind: 'switch' }, 'true'),
+  ],
+)
+
+/** Source: etcd v3.6.14, embed/config.go, AddFlags; etcdmain/config.go, newConfig. */
+const V3_6 = changeFlags(
+  V3_5,
+  [
+    'enable-v2',
+    'experimental-enable-v2v3',
+    'proxy',
+    'proxy-dial-timeout',
+    'proxy-failure-wait',
+    'proxy-read-timeout',
+    'proxy-refresh-interval',
+    'proxy-write-timeout',
+  ],
+  [
+    ...createSpecs(
+      {
+        'bootstrap-defrag-threshold-megabytes': '0',
+        'snapshot-catchup-entries': '5000',
+      },
+      { kind: 'unsigned' },
+    ),
+    ...createSpecs(
+      {
+        'compact-hash-check-time': '1m',
+        'compaction-sleep-interval': '0s',
+        'corrupt-check-time': '0s',
+        'discovery-dial-timeout': '2s',
+        'discovery-keepalive-time': '2s',
+        'discovery-keepalive-timeout': '6s',
+        'discovery-request-timeout': '5s',
+        'downgrade-check-time': '5s',
+        'experimental-warning-unary-request-duration': '0s',
+        'warning-apply-duration': '100ms',
+        'warning-unary-request-duration': '0s',
+        'watch-progress-notify-interval': '10m',
+      },
+      { kind: 'duration' },
+    ),
+    ...createSpecs(
+      {
+        'compaction-batch-limit': '1000',
+        'distributed-tracing-sampling-rate': '0',
+        'max-learners': '1',
+      },
+      { kind: 'signed' },
+    ),
+    ...createSpecs(
+      {
+        'discovery-cacert': '',
+        'discovery-cert': '',
+        'discovery-endpoints': '',
+        'discovery-key': '',
+        'discovery-password': '',
+        'discovery-token': '',
+        'discovery-user': '',
+        'distributed-tracing-address': '',
+        'distributed-tracing-instance-id': '',
+        'distributed-tracing-service-name': '',
+        'log-format': 'json',
+      },
+      { kind: 'text' },
+    ),
+    ...createSpecs(
+      {
+        'discovery-insecure-skip-tls-verify': 'false',
+        'discovery-insecure-transport': 'true',
+        'enable-distributed-tracing': 'false',
+        'memory-mlock': 'false',
+        'peer-skip-client-san-verification': 'false',
+      },
+      { kind: 'switch' },
+    ),
+    createSpec('feature-gates', { kind: 'feature-gates' }, ''),
+    choice('v2-deprecation', [
+      'write-only',
+      'write-only-skip-check',
+      'write-only-drop-data',
+      'gone',
+    ]),
+    choice('discovery-fallback', ['exit', 'proxy']),
+    createSpec('snapshot-count', { kind: 'unsigned' }, '10000'),
+  ],
+)
+
+const EXPERIMENTAL = [...V3_6.keys()].filter((name) => name.startsWith('experimental-'))
+const V3_7 = changeFlags(V3_6, ['discovery', 'discovery-proxy', ...EXPERIMENTAL], [])
+
+const TABLES = new Map<EtcdVersion, FlagTable>([
+  ['3.4', V3_4],
+  ['3.5', V3_5],
+  ['3.6', V3_6],
+  ['3.7', V3_7],
+])
+
+/** Returns the flags of a version of the 3.x server. */
+export const flagsOf = (version: EtcdVersion): FlagTable => TABLES.get(version) ?? new Map()
+
+/** Every flag of any version, with the default of the first version that has it. */
+export const ALL_FLAGS: FlagTable = new Map(
+  [...TABLES.values()].reverse().flatMap((table) => [...table]),
 )

@@ -1,7 +1,8 @@
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
 import { createLogLine } from '../logger.ts'
-import { ETCD_FLAGS, type FlagSpec } from './flag-table.ts'
+import { validateFeatureGates } from './feature-gates.ts'
+import { ALL_FLAGS, type FlagSpec, type FlagTable } from './flag-table.ts'
 import type { OutputLine } from './output-line.ts'
 import { parseEtcdUrls } from './urls.ts'
 
@@ -35,7 +36,7 @@ type Argument =
  *
  * Source: Go 1.19, flag/flag.go, FlagSet.parseOne.
  */
-export function parseEtcdFlags(args: readonly string[]): ParsedFlags {
+export function parseEtcdFlags(args: readonly string[], flags: FlagTable): ParsedFlags {
   const settings = new Map<string, string>()
   const lines: OutputLine[] = []
   let position = 0
@@ -49,7 +50,7 @@ export function parseEtcdFlags(args: readonly string[]): ParsedFlags {
     if (argument.kind === 'bad-syntax') {
       return { kind: 'failed', reason: `bad flag syntax: ${text}`, lines }
     }
-    const spec = ETCD_FLAGS.get(argument.name)
+    const spec = flags.get(argument.name)
     if (spec === undefined) return unknownFlag(argument.name, lines)
     let value = argument.value
     if (value === undefined && !isBooleanFlag(spec)) {
@@ -90,9 +91,20 @@ function setFlag(
   return undefined
 }
 
+/** Adds the defaults that differ from the ones that `getSetting` falls back to. */
+export function withDefaults(given: Settings, flags: FlagTable): Map<string, string> {
+  const changed = [...flags.values()].filter(
+    ({ name, defaultValue }) => defaultValue !== ALL_FLAGS.get(name)?.defaultValue,
+  )
+  return new Map([
+    ...changed.map(({ name, defaultValue }) => [name, defaultValue] as const),
+    ...given,
+  ])
+}
+
 /** Returns a flag's value, or its default if it is not set. */
 export function getSetting(settings: Settings, flag: string): string {
-  return settings.get(flag) ?? ETCD_FLAGS.get(flag)?.defaultValue ?? ''
+  return settings.get(flag) ?? ALL_FLAGS.get(flag)?.defaultValue ?? ''
 }
 
 /** Returns the URLs in a comma-separated flag. */
@@ -160,6 +172,11 @@ function parseFlagValue(spec: FlagSpec, text: string, current: string): ParsedVa
       return DURATION.test(text) && fitsDuration(text)
         ? { kind: 'value', value: text }
         : invalid('parse error')
+    case 'feature-gates': {
+      const reason = validateFeatureGates(text)
+      const value = current === '' ? text : `${current},${text}`
+      return reason === undefined ? { kind: 'value', value } : invalid(reason)
+    }
     case 'choice':
       return type.choices.includes(text) ? { kind: 'value', value: text } : invalid('invalid value')
     case 'urls': {
@@ -231,13 +248,14 @@ export type EnvironmentResult =
 export function setFlagsFromEnv(
   given: Settings,
   env: ReadonlyMap<string, string>,
+  flags: FlagTable,
 ): EnvironmentResult {
   const settings = new Map(given)
   const lines: OutputLine[] = []
   const used = new Set<string>()
-  const flagVariables = new Set([...given.keys()].map((name) => ETCD_FLAGS.get(name)?.variable))
+  const flagVariables = new Set([...given.keys()].map((name) => flags.get(name)?.variable))
   let failure: string | undefined
-  for (const spec of ETCD_FLAGS.values()) {
+  for (const spec of flags.values()) {
     const { variable } = spec
     const value = env.get(variable) ?? ''
     if (value === '' || flagVariables.has(variable)) continue
@@ -245,8 +263,13 @@ export function setFlagsFromEnv(
     const reason = setFlag(settings, lines, { spec, value })
     if (reason !== undefined) failure = `invalid value ${goQuote(value)} for ${variable}: ${reason}`
     else {
-      const text = `recognized and used environment variable ${variable}=${value}`
-      lines.push(createLogLine('I', 'pkg/flags', text))
+      const msg = 'recognized and used environment variable'
+      lines.push({
+        level: 'info',
+        msg,
+        fields: { 'variable-name': variable, 'variable-value': value },
+        capnslog: [['I', 'pkg/flags', `${msg} ${variable}=${value}`]],
+      })
     }
   }
   for (const [variable, value] of env) {
@@ -255,8 +278,13 @@ export function setFlagsFromEnv(
       return { kind: 'conflict', lines: [...lines, conflictLine(variable)] }
     }
     if (variable.startsWith('ETCD_')) {
-      const text = `unrecognized environment variable ${variable}=${value}`
-      lines.push(createLogLine('W', 'pkg/flags', text))
+      const msg = 'unrecognized environment variable'
+      lines.push({
+        level: 'warn',
+        msg,
+        fields: { 'environment-variable': `${variable}=${value}` },
+        capnslog: [['W', 'pkg/flags', `${msg} ${variable}=${value}`]],
+      })
     }
   }
   if (failure !== undefined) return { kind: 'failed', reason: failure, lines }
@@ -264,7 +292,15 @@ export function setFlagsFromEnv(
 }
 
 function conflictLine(variable: string): OutputLine {
-  const detail = `conflicting environment variable ${goQuote(variable)} is shadowed by`
-  const advice = 'either unset environment variable or disable flag'
-  return createLogLine('C', 'pkg/flags', `${detail} corresponding command-line flag (${advice})`)
+  const detail =
+    'is shadowed by corresponding command-line flag (either unset environment variable or disable flag)'
+  return {
+    level: 'fatal',
+    // The second parenthesis is upstream's.
+    msg: `conflicting environment variable ${detail})`,
+    fields: { 'environment-variable': variable },
+    capnslog: [
+      ['C', 'pkg/flags', `conflicting environment variable ${goQuote(variable)} ${detail}`],
+    ],
+  }
 }

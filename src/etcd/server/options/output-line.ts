@@ -1,5 +1,6 @@
 import type { System } from '../../../sim/host/system.ts'
 import { type LogEvent, logEvent } from '../logger.ts'
+import type { ServerProfile } from '../profile.ts'
 
 /**
  * A line of process output: raw text on a stream, or a log line that is timestamped when it is
@@ -52,9 +53,9 @@ other command line flags and environment variables will be ignored.
  *
  * Source: etcdmain/config.go, parse.
  */
-export const VERSION_LINES: readonly string[] = [
-  'etcd Version: 3.4.23',
+export const versionLines = ({ release, goVersion }: ServerProfile): readonly string[] => [
+  `etcd Version: ${release}`,
   'Git SHA: Not provided (use ./build instead of go build)',
-  'Go Version: go1.19.8',
+  `Go Version: ${goVersion}`,
   'Go OS/Arch: linux/amd64',
 ]

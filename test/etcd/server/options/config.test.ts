@@ -10,7 +10,12 @@ interface Sources {
 }
 
 const read = ({ args = [], env = {}, files = {} }: Sources) =>
-  parseEtcdConfig({ args, env: new Map(Object.entries(env)), files: (path) => files[path] })
+  parseEtcdConfig({
+    etcdVersion: '3.4',
+    args,
+    env: new Map(Object.entries(env)),
+    files: (path) => files[path],
+  })
 
 function configOf(sources: Sources): Config | undefined {
   const result = read(sources)
@@ -19,7 +24,9 @@ function configOf(sources: Sources): Config | undefined {
 
 /** Extracts REASON from "error verifying flags, REASON. See 'etcd --help'.". */
 function validationError(sources: Sources): string | undefined {
-  const lines = read(sources).lines.map((line: OutputLine) => line.text)
+  const lines = read(sources).lines.map((line: OutputLine) =>
+    'stream' in line ? line.text : line.capnslog?.[0]?.[2],
+  )
   const [, reason] =
     /^error verifying flags, (.*)\. See 'etcd --help'\.$/.exec(lines.at(-1) ?? '') ?? []
   return reason

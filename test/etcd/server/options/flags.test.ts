@@ -1,14 +1,16 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { createLogLine } from '../../../../src/etcd/server/logger.ts'
+import { flagsOf } from '../../../../src/etcd/server/options/flag-table.ts'
 import { parseEtcdFlags } from '../../../../src/etcd/server/options/flags.ts'
 
 const settingsOf = (...args: readonly string[]) => {
-  const parsed = parseEtcdFlags(args)
+  const parsed = parseEtcdFlags(args, flagsOf('3.4'))
   return parsed.kind === 'flags' ? Object.fromEntries(parsed.settings) : parsed
 }
 
 const parseError = (...args: readonly string[]) => {
-  const parsed = parseEtcdFlags(args)
+  const parsed = parseEtcdFlags(args, flagsOf('3.4'))
   return parsed.kind === 'failed' ? parsed.reason : undefined
 }
 
@@ -25,7 +27,7 @@ test('takes the next argument as the value even if it looks like a flag', () => 
 
 test('stops parsing at "--", "-" or the first non-flag argument', () => {
   const positionals = (...args: readonly string[]) => {
-    const parsed = parseEtcdFlags(args)
+    const parsed = parseEtcdFlags(args, flagsOf('3.4'))
     return parsed.kind === 'flags' ? parsed.positionals : undefined
   }
 
@@ -61,12 +63,8 @@ test('an empty value or an already listed URL leaves a URL list unchanged', () =
 })
 
 test('accepts an obsolete flag with a warning', () => {
-  expect(parseEtcdFlags(['--snapshot=anything']).lines).toEqual([
-    {
-      level: 'W',
-      package: 'pkg/flags',
-      text: 'flag "-snapshot" is no longer supported - ignoring.',
-    },
+  expect(parseEtcdFlags(['--snapshot=anything'], flagsOf('3.4')).lines).toEqual([
+    createLogLine('W', 'pkg/flags', 'flag "-snapshot" is no longer supported - ignoring.'),
   ])
 })
 
