@@ -330,9 +330,11 @@ export const scenarioSchema = z.strictObject({
   title: stringSchema.optional().describe('One line. Default: the name of the file.'),
   description: stringSchema.optional().describe('A sentence or two on what the scenario is about.'),
   source: stringSchema.optional(),
-  'etcd-version': etcdVersionSchema.optional().describe(
-    `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one.`,
-  ),
+  'etcd-version': etcdVersionSchema
+    .optional()
+    .describe(
+      `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one.`,
+    ),
   seed: stringSchema.optional().describe('Each seed gives a different run. Default: 1.'),
   'fixed-seed': z
     .boolean()

@@ -1,4 +1,4 @@
-import { type EtcdVersion, capabilitiesOf } from '../../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion } from '../../../base/version.ts'
 import type { ClusterShape, MachineShape } from '../schema.ts'
 
 interface ClusterMember {

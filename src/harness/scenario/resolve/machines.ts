@@ -5,7 +5,13 @@ import { createIssue, type DocumentPath } from '../issues.ts'
 import type { MachineShape, ScenarioShape } from '../schema.ts'
 import { resolveUserData } from '../user-data.ts'
 import { expandCluster } from './cluster.ts'
-import { isIpv4, MACHINE_ROLES, type ResolveContext, resolveDuration, resolveOwnEtcdVersion } from './context.ts'
+import {
+  isIpv4,
+  MACHINE_ROLES,
+  type ResolveContext,
+  resolveDuration,
+  resolveOwnEtcdVersion,
+} from './context.ts'
 import { resolveDatasources } from './datasources.ts'
 
 const RESERVED_NAMES = new Set([

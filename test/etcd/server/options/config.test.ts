@@ -42,6 +42,10 @@ test('defaults to a single-member cluster named "default" on localhost', () => {
   expect(configOf({})).toEqual({
     name: 'default',
     dataDir: 'default.etcd',
+    catchUpEntries: 5000,
+    maxLearners: 1,
+    refusesV2Data: false,
+    downgradeCheckUs: 5_000_000,
     walDir: '',
     tls: { client: WITHOUT_TLS, peer: WITHOUT_TLS },
     cipherSuites: [],
