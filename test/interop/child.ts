@@ -4,6 +4,9 @@ import { readFileSync } from 'node:fs'
 /** `setpriv` arguments that kill the child when the test process exits, even if a test fails. */
 const KILL_WITH_PARENT = ['--pdeathsig', 'KILL'] as const
 
+/** How long a process may take to exit after a signal. */
+const STOP_TIMEOUT_MS = 30_000
+
 /** The exit status and complete output of a process. */
 export interface ProcessResult {
   readonly code: number | null
@@ -101,10 +104,23 @@ export class Child {
     this.child.kill(signal)
   }
 
-  /** Sends a signal and waits for the process to exit. */
-  stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<ProcessResult> {
+  /**
+   * Sends a signal and waits for the process to exit.
+   * @throws {Error} if it does not exit in time. It is killed then.
+   */
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<ProcessResult> {
     this.kill(signal)
-    return this.ended
+    let isStuck = false
+    const timer = setTimeout(() => {
+      isStuck = true
+      this.kill('SIGKILL')
+    }, STOP_TIMEOUT_MS)
+    const result = await this.ended.finally(() => clearTimeout(timer))
+    if (!isStuck) return result
+    const command = this.child.spawnargs.slice(1 + KILL_WITH_PARENT.length).join(' ')
+    throw new Error(
+      `${command} did not exit after ${signal} and was killed:\n${result.err.slice(-2000)}`,
+    )
   }
 
   private handleOutput(stream: 'out' | 'err', text: string): void {

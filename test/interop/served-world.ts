@@ -1,17 +1,12 @@
 import { fileURLToPath } from 'node:url'
+import type { ServedCluster } from '../../src/node.ts'
 import { Child, type ProcessResult } from './child.ts'
 
 /** The JSON line that `etcdsim serve --json` prints once it is ready. */
-export interface ServeInfo {
-  readonly control: string
-  readonly discovery: string | null
-  readonly machines: readonly {
-    readonly name: string
-    readonly ip: string
-    /** The client URL. */
-    readonly client: string
-  }[]
-}
+type ServeInfo = Pick<
+  ServedCluster,
+  'endpoints' | 'machines' | 'control' | 'discovery' | 'certificate'
+>
 
 /** A running `etcdsim serve` process. */
 export interface ServedWorld extends ServeInfo {
@@ -22,19 +17,20 @@ export interface ServedWorld extends ServeInfo {
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
-/** Starts `etcdsim serve` as a child process and waits until it is ready. */
-export async function serve(scenario: string, ...options: string[]): Promise<ServedWorld> {
-  const command = [
-    '--import',
-    'tsx',
-    'src/frontends/cli/main.ts',
-    'serve',
-    scenario,
-    '--json',
-    '--control',
-    '0',
-  ]
-  const child = new Child([process.execPath, ...command, ...options], { cwd: ROOT })
+/** Runs the `etcdsim` command from its sources. */
+export function startCli(...args: string[]): Child {
+  return new Child([process.execPath, '--import', 'tsx', 'src/frontends/cli/main.ts', ...args], {
+    cwd: ROOT,
+  })
+}
+
+/**
+ * Starts `etcdsim serve` as a child process and waits until it is ready. It takes free ports unless
+ * the arguments have `--ip-prefix`.
+ */
+export async function serve(...args: string[]): Promise<ServedWorld> {
+  const ports = args.includes('--ip-prefix') ? ['--control', '0'] : ['--port', '0']
+  const child = startCli('serve', '--json', ...ports, ...args)
   await child.waitForOutput('\n')
   const ready: ServeInfo = JSON.parse(child.out.slice(0, child.out.indexOf('\n')))
   return { ...ready, process: child, stop: () => child.stop('SIGINT') }

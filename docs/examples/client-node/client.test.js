@@ -6,7 +6,9 @@ import { test } from 'node:test'
 
 test('writes and reads a key', { timeout: 60_000 }, async (t) => {
   // `npm test` puts etcdsim on the PATH. With --json it prints its addresses once it is listening.
-  const server = spawn('etcdsim', ['serve', '--json'], { stdio: ['ignore', 'pipe', 'inherit'] })
+  const server = spawn('etcdsim', ['serve', '--json', '--port', '0'], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
   t.after(() => server.kill())
   const [line] = await once(createInterface(server.stdout), 'line')
   const [member] = JSON.parse(line).machines

@@ -292,15 +292,31 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
     .addOption(
       new Option('--speed <SPEED>', 'speed of virtual time: real, a factor such as 10, or manual')
         .argParser(parseSpeed)
-        .default(parseSpeed('real'), 'real'),
+        .default(1, 'real'),
     )
     .option(
       '--at <TIME>',
       'virtual time to start at (default: once the machines are up)',
       parseTime,
     )
-    .option('--ip-prefix <A.B.C>', 'first three octets of the loopback addresses', '127.0.0')
-    .option('--control <PORT>', 'port of the /_sim API; 0 for any free port', parseListenPort, 7379)
+    .option(
+      '--port <PORT>',
+      'port of the first machine, then 10 higher each; 0 for free ports (default: 2379)',
+      parseListenPort,
+    )
+    .option('--listen-host <ADDRESS>', 'address of the client ports (default: 127.0.0.1)')
+    .option('--advertise-host <HOST>', 'host in the URLs that clients are told')
+    .option('--ip-prefix <A.B.C>', 'give machine n the loopback address A.B.C.(10+n), not a port')
+    .option(
+      '--control <PORT>',
+      'port of the /_sim API (default: 7379, or a free one with --port 0)',
+      parseListenPort,
+    )
+    .option('--control-host <ADDRESS>', 'address of the /_sim API (default: 127.0.0.1)')
+    .option('--cert-file <FILE>', 'serve TLS with this certificate')
+    .option('--key-file <FILE>', 'private key of the certificate')
+    .option('--auto-tls', 'serve TLS with a self-signed certificate')
+    .option('--trusted-ca-file <FILE>', 'require client certificates that this CA has signed')
     .option('--json', 'print the endpoints as one line of JSON')
     .option('--record <FILE>', 'save the session as a scenario on exit')
     .addOption(seedOption())

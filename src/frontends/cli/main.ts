@@ -35,8 +35,7 @@ process.exitCode = await runCommandLine(process.argv.slice(2), {
   keyboard: isInteractive ? createTtyKeyboard(stdin, stdout) : undefined,
   interrupted: () =>
     new Promise((resolve) => {
-      process.once('SIGINT', () => resolve())
-      process.once('SIGTERM', () => resolve())
+      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => resolve())
     }),
   cores: availableParallelism(),
   selfCommand: [process.execPath, ...process.execArgv, process.argv[1] ?? ''],

@@ -3,7 +3,7 @@ import type { JournalTime } from '../../analysis/render/journal.ts'
 import { parseRfc3339 } from '../../base/date.ts'
 import { parseDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Speed as ServePace } from '../gateway/speed.ts'
+import { MAX_SPEED_FACTOR } from '../gateway/speed.ts'
 import type { ReporterSpec } from './reporters/open-reporter.ts'
 import { REPORTERS } from './reporters/reporter.ts'
 import type { Shard } from './run/plan.ts'
@@ -68,17 +68,14 @@ export function parsePort(text: string): number {
 export const parseListenPort = (text: string): number => (text === '0' ? 0 : parsePort(text))
 
 /** Parses `--speed`: the ratio of virtual time to real time, or `manual`. */
-export function parseSpeed(text: string): ServePace {
-  if (text === 'manual') return { kind: 'manual' }
+export function parseSpeed(text: string): number | 'manual' {
+  if (text === 'manual') return text
   const factor = text === 'real' ? 1 : Number(text)
-  if (factor > 0 && factor <= MAX_SPEED_FACTOR) return { kind: 'scaled', factor }
+  if (factor > 0 && factor <= MAX_SPEED_FACTOR) return factor
   throw new InvalidArgumentError(
     `Expected real, manual, or a factor up to ${MAX_SPEED_FACTOR}, such as 10.`,
   )
 }
-
-/** The simulation cannot keep up with higher speeds. */
-const MAX_SPEED_FACTOR = 10_000
 
 /**
  * Parses either a virtual time (`7s`) or a UTC date on the machine's clock, in `journalctl` format.

@@ -21,8 +21,8 @@ export interface Terminal {
   /** Undefined if the session is not interactive. */
   readonly keyboard?: Keyboard | undefined
   /**
-   * Resolves on SIGINT or SIGTERM. Only long-running commands call it, because it installs signal
-   * handlers.
+   * Resolves on SIGINT, SIGTERM or SIGHUP. Only long-running commands call it, because it installs
+   * signal handlers.
    */
   readonly interrupted?: (() => Promise<void>) | undefined
   /** Number of CPU cores available to worker processes. Default: 1. */

@@ -1,5 +1,6 @@
 import type { Received, Upstream, UpstreamRequest } from '../wire/upstream.ts'
-import type { ExposedPort } from './ports.ts'
+import type { SimulatedPort } from './listeners.ts'
+import { withRealUrls } from './real-urls.ts'
 import type { Session } from './session.ts'
 
 /** A request from a real client that is in flight in the simulation. */
@@ -20,18 +21,21 @@ export interface BridgeContext {
    * submitted.
    */
   readonly catchUp: (input: 'new' | 'more') => void
+  /** Replaces the simulated client URLs in a text that the host `sender` wrote. */
+  readonly translateUrls: (sender: string, text: string) => string
   /** Called after an action was scheduled for the request: its start, a chunk or a disconnect. */
   readonly onScheduled: (request: ExternalRequest) => void
   /** Called when the response is complete or has failed. */
   readonly onComplete: (request: ExternalRequest) => void
 }
 
-/** Returns the upstream of an exposed port. */
-export function createUpstream(context: BridgeContext, endpoint: ExposedPort): Upstream {
+/** Returns the upstream of a simulated port. */
+export function createUpstream(context: BridgeContext, endpoint: SimulatedPort): Upstream {
+  const translate = (text: string): string => context.translateUrls(endpoint.host, text)
   return {
     submit(request) {
       context.catchUp('new')
-      const external = submitRequest(context, endpoint, request)
+      const external = submitRequest(context, endpoint, withRealUrls(request, translate))
       return {
         send: (body) => sendChunk(context, external, body),
         cancel: () => cancelRequest(context, external),
@@ -43,7 +47,7 @@ export function createUpstream(context: BridgeContext, endpoint: ExposedPort): U
 /** Sends an external request into the simulation, from the host `operator`. */
 function submitRequest(
   { session, onScheduled, onComplete }: BridgeContext,
-  { address, port }: ExposedPort,
+  { address, port }: SimulatedPort,
   { isWatch, request, onEvent, reset }: UpstreamRequest,
 ): ExternalRequest {
   const id = session.nextId()

@@ -1,22 +1,26 @@
-// Exposes a simulation on real TCP ports, so that unmodified etcd clients can connect to it
-// (`etcdsim serve`).
+// Exposes a simulation on real TCP ports, so that unmodified etcd clients can connect to it.
 //
-// serve.ts is the entry point. It moves the scenario to loopback addresses, opens a `Gateway` and
-// starts the control API (control.ts). The gateway keeps one real listener for each simulated port
-// (ports.ts) and turns the requests that ../wire/ decodes into actions (external-request.ts) on a
+// serve.ts is the entry point, for the library and for `etcdsim serve`. It opens a `Gateway`, and a
+// `Controller` for faults, which the control API (control.ts) offers over HTTP. The gateway listens
+// (listeners.ts) on the real ports that a `Router` assigns to simulated ones, terminates TLS
+// (tls.ts), and turns the requests that ../wire/ decodes into actions (external-request.ts) on a
 // `Session`, which owns the simulation. Since all input is actions, a session can be saved as a
 // scenario and replayed (recording.ts). Virtual time follows real time at some speed, or advances
 // only on demand (speed.ts).
 
-import { setImmediate as nextOneOffAt } from 'node:timers/promises'
+import type { Socket } from 'node:net'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { SimTime } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { createWireServer } from '../wire/server.ts'
 import { type BridgeContext, createUpstream, type ExternalRequest } from './external-request.ts'
-import { type ExposedPort, PortListeners } from './ports.ts'
+import { Listeners, type RealPort, type Route } from './listeners.ts'
+import { DISCOVERY_HOST, listHosts, Router } from './router.ts'
+import type { TlsOptions } from './serve.ts'
 import { Session } from './session.ts'
 import { type Speed, Ticker } from './speed.ts'
+import { TlsTerminator } from './tls.ts'
 
 export interface GatewayOptions {
   readonly speed: Speed
@@ -27,14 +31,22 @@ export interface GatewayOptions {
   readonly from: SimTime
   /** Whether to retain all external actions, so that the session can be saved as a scenario. */
   readonly isRecording: boolean
-  /** Whether to expose the first machine's etcd 3.4 at 127.0.0.1:2379 too, if that port is free. */
-  readonly usesDefaultEndpoint?: boolean
+  /** Where to listen. See `Addressing`. */
+  readonly binding:
+    | { readonly kind: 'ports'; readonly first: RealPort; readonly advertiseHost: string }
+    | { readonly kind: 'loopback'; readonly ipPrefix: string }
+  readonly tls: TlsOptions | undefined
   /** Called for non-fatal errors, such as a port that cannot be opened after startup. */
   readonly onError: (error: Error) => void
 }
 
 const PEER_PORT = 2380
-const CLIENT_PORT = 2379
+/** The distance between the hosts' real ports. It leaves etcd's peer port free. */
+const PORT_STEP = 10
+/** A port that no machine has, held to keep other gateways out of an IP prefix. */
+const PREFIX_LOCK = { octet: 7, port: 7378 }
+/** Minimum real time between two looks for opened and closed ports while time is running. */
+const SYNC_INTERVAL_MS = 20
 
 /** At manual speed, the maximum virtual time that one external request advances. */
 const MAX_REQUEST_US = 10_000_000
@@ -53,54 +65,43 @@ const BATCH_WINDOW_US = 500
 /** Events to process before yielding to the event loop. */
 const MAX_EVENTS_PER_TURN = 50_000
 
-/**
- * Connects real listeners at the machines' addresses to a simulation, and advances its virtual
- * time.
- */
+/** Connects real listeners to a simulation, and advances its virtual time. */
 export class Gateway {
   readonly session: Session
   readonly speed: Speed
-  private readonly from: SimTime
+  readonly router: Router
+  readonly tls: TlsTerminator
+  private readonly options: GatewayOptions
   private readonly ticker: Ticker
-  private readonly listeners: PortListeners
+  private readonly listeners: Listeners
+  private readonly ports = new Map<string, RealPort>()
   private readonly open = new Set<ExternalRequest>()
+  private lastSyncMs = 0
 
   private constructor(scenario: Scenario, options: GatewayOptions) {
-    const { speed, from, isRecording, usesDefaultEndpoint = false, onError } = options
+    const { speed, from, isRecording, binding, tls, onError } = options
+    this.options = options
     this.speed = speed
-    this.from = from
+    const hosts =
+      binding.kind === 'ports'
+        ? [binding.advertiseHost]
+        : scenario.machines.map(({ privateIpv4 }) => privateIpv4)
+    this.tls = new TlsTerminator(tls ?? {}, [...new Set([...hosts, '127.0.0.1', 'localhost'])])
+    this.router = new Router(
+      binding.kind === 'ports' ? { ...binding, ports: this.ports } : binding,
+      tls !== undefined,
+    )
     this.session = new Session(scenario, { isRecording, onError })
     this.session.run.runUntil(from)
-    const context: BridgeContext = {
-      session: this.session,
-      catchUp: (input) => this.catchUp(input),
-      onScheduled: (request) => this.handleScheduled(request),
-      onComplete: (request) => void this.open.delete(request),
-    }
-    this.listeners = new PortListeners({
-      createServer: (endpoint) => {
-        const { host, port } = endpoint
-        const servesGrpc =
-          hasV3Api(scenario.etcdVersion) && host !== 'discovery' && port !== PEER_PORT
-        return createWireServer({
-          upstream: createUpstream(context, endpoint),
-          servesGrpc,
-          onError,
-        })
-      },
-      isDefaultEndpoint: ({ host, port }) =>
-        usesDefaultEndpoint &&
-        hasV3Api(scenario.etcdVersion) &&
-        host === scenario.machines[0]?.name &&
-        port === CLIENT_PORT,
-      onError,
+    this.listeners = new Listeners({ createHandler: (route) => this.createHandler(route), onError })
+    this.ticker = new Ticker(this.session, speed, () => {
+      if (performance.now() - this.lastSyncMs >= SYNC_INTERVAL_MS) void this.syncListeners()
     })
-    this.ticker = new Ticker(this.session, speed, () => void this.syncListeners())
   }
 
   /**
-   * Opens real ports for a scenario that has loopback addresses (see `relocateToLoopback`).
-   * @throws {SimError} GATEWAY_ADDRESS_IN_USE, GATEWAY_ADDRESS_NOT_AVAILABLE, GATEWAY_CANNOT_LISTEN.
+   * Runs a scenario to the time at which serving starts, and opens its real ports.
+   * @throws {SimError} GATEWAY_BAD_TLS, or the codes of `listen`. No port is left open then.
    */
   static async open(scenario: Scenario, options: GatewayOptions): Promise<Gateway> {
     const failures: Error[] = []
@@ -110,22 +111,12 @@ export class Gateway {
       else failures.push(error)
     }
     const gateway = new Gateway(scenario, { ...options, onError })
-    await gateway.syncListeners()
+    await gateway.openPorts().catch(onError)
     isOpen = true
     const [failure] = failures
     if (failure === undefined) return gateway
-    gateway.close()
+    await gateway.close()
     throw failure
-  }
-
-  /** The ports that are currently open, by host in scenario order. */
-  get ports(): readonly ExposedPort[] {
-    return this.listeners.ports
-  }
-
-  /** True if the first machine is reachable at 127.0.0.1:2379. */
-  get usesDefaultEndpoint(): boolean {
-    return this.listeners.isDefaultEndpointOpen
   }
 
   /** See `ControlTarget`. */
@@ -133,10 +124,12 @@ export class Gateway {
     return this.listeners.portsInUse
   }
 
-  /** Aborts all external requests and closes all ports. */
-  close(): void {
+  /** Stops virtual time and closes all ports and connections. */
+  close(): Promise<void> {
     this.ticker.stop()
-    this.listeners.closeAll()
+    // The simulation is not told of the disconnects, so a recording ends with the session.
+    for (const request of this.open) request.received = 'all'
+    return this.listeners.close()
   }
 
   /**
@@ -148,7 +141,7 @@ export class Gateway {
     while (run.now < toUs && this.session.run === run) {
       this.session.runGuarded(() => run.runUntil(toUs, { maxEvents: MAX_EVENTS_PER_TURN }))
       await this.syncListeners()
-      await nextOneOffAt()
+      await nextTurn()
     }
   }
 
@@ -160,16 +153,54 @@ export class Gateway {
     if (!this.session.reset(forkId)) return false
     for (const request of this.open) request.abort()
     this.open.clear()
-    if (forkId === undefined) this.session.run.runUntil(this.from)
+    if (forkId === undefined) this.session.run.runUntil(this.options.from)
     this.ticker.anchor()
     await this.syncListeners()
     return true
   }
 
-  /** Runs the actions scheduled by `session.apply`. */
-  kick(): void {
+  /** See `ControlTarget`. */
+  async settle(): Promise<void> {
     if (this.speed.kind === 'manual') this.advanceBy(PROPAGATION_US)
-    else this.ticker.kick()
+    else this.catchUp('more')
+    this.ticker.kick()
+    await this.syncListeners()
+  }
+
+  private async openPorts(): Promise<void> {
+    const { binding } = this.options
+    if (binding.kind === 'loopback') {
+      const address = `${binding.ipPrefix}.${PREFIX_LOCK.octet}`
+      await this.listeners.reserve({ address, port: PREFIX_LOCK.port })
+    } else {
+      const { address, port: first } = binding.first
+      for (const [index, host] of listHosts(this.session.scenario).entries()) {
+        const port = first === 0 ? 0 : first + PORT_STEP * index
+        this.ports.set(host, await this.listeners.reserve({ address, port }))
+      }
+    }
+    await this.syncListeners()
+    this.ticker.anchor()
+  }
+
+  private createHandler({ to, isTls }: Route): (socket: Socket) => void {
+    const { session, router } = this
+    const context: BridgeContext = {
+      session,
+      catchUp: (input) => this.catchUp(input),
+      translateUrls: (sender, text) => router.translateUrls(session.run, sender, text),
+      onScheduled: (request) => this.handleScheduled(request),
+      onComplete: (request) => void this.open.delete(request),
+    }
+    const server = createWireServer({
+      upstream: createUpstream(context, to),
+      servesGrpc:
+        hasV3Api(session.scenario.etcdVersion) &&
+        to.host !== DISCOVERY_HOST &&
+        to.port !== PEER_PORT,
+      onError: this.options.onError,
+    })
+    return isTls ? this.tls.wrap(server) : (socket) => void server.emit('connection', socket)
   }
 
   private catchUp(input: 'new' | 'more'): void {
@@ -209,6 +240,7 @@ export class Gateway {
   }
 
   private syncListeners(): Promise<void> {
-    return this.listeners.sync(this.session.run.openPorts())
+    this.lastSyncMs = performance.now()
+    return this.listeners.sync(this.router.routes(this.session.run))
   }
 }

@@ -3,7 +3,7 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { extraDiscoveryHosts } from '../../world/runtime/hosts.ts'
 
 /** The port of the discovery service's own HTTP server, behind its TLS front end. */
-const SERVICE_PORT = 8087
+export const SERVICE_PORT = 8087
 /**
  * Last octet of the discovery service's address. Its extra hosts use lower octets, and the machines
  * higher ones.

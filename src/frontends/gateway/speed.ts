@@ -8,6 +8,9 @@ export type Speed =
   /** Time advances only to serve an external request, or through `POST /_sim/advance`. */
   | { readonly kind: 'manual' }
 
+/** The simulation cannot keep up with higher speeds. */
+export const MAX_SPEED_FACTOR = 10_000
+
 /** Formats a speed as a value of `--speed`. */
 export function formatSpeed(speed: Speed): string {
   if (speed.kind === 'manual') return 'manual'
@@ -31,13 +34,12 @@ export class Ticker {
   private isTickScheduled = false
   private isStopped = false
   /** The virtual time that corresponds to `performance.now() === 0`. */
-  private offsetUs = 0
+  private offsetUs = Number.NEGATIVE_INFINITY
 
   constructor(session: Session, speed: Speed, onTick: () => void) {
     this.session = session
     this.factor = speed.kind === 'scaled' ? speed.factor : 0
     this.onTick = onTick
-    this.anchor()
   }
 
   /**
@@ -50,7 +52,7 @@ export class Ticker {
     return Math.max(now, Math.floor(performance.now() * 1000 * this.factor + this.offsetUs))
   }
 
-  /** Aligns the current virtual time with the current real time, at startup or after a reset. */
+  /** Aligns the current virtual time with the current real time. The first call starts the ticker. */
   anchor(): void {
     this.offsetUs = this.session.run.now - performance.now() * 1000 * this.factor
     this.kick()

@@ -1,13 +1,14 @@
 import { once } from 'node:events'
 import type { Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { type ControlTarget, createControlServer } from '../../../src/frontends/gateway/control.ts'
+import { createControlServer } from '../../../src/frontends/gateway/control.ts'
+import { Controller, type ControlTarget } from '../../../src/frontends/gateway/controller.ts'
 import { Session } from '../../../src/frontends/gateway/session.ts'
 import type { Speed } from '../../../src/frontends/gateway/speed.ts'
 import { type SimTime, scenario } from '../../../src/index.ts'
 
 /** Returns a scenario with three bare machines, of which m1 runs etcd. */
-export const createSmallScenario = (ipPrefix: string) =>
+const createSmallScenario = (ipPrefix: string) =>
   scenario({
     title: 'Small',
     'etcd-version': '0.4',
@@ -48,7 +49,7 @@ export class ManualGateway implements ControlTarget {
     return this.session.reset(forkId)
   }
 
-  kick(): void {
+  async settle(): Promise<void> {
     this.session.run.runUntil(this.session.run.now + 1)
   }
 }
@@ -69,7 +70,10 @@ export async function startControlServer(
   gateway: ControlTarget = new ManualGateway(),
   requestMs?: number,
 ): Promise<ControlHarness> {
-  const server = createControlServer(gateway, requestMs === undefined ? undefined : { requestMs })
+  const server = createControlServer(
+    new Controller(gateway),
+    requestMs === undefined ? {} : { requestMs },
+  )
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo

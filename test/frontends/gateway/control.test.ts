@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { afterEach, describe, expect, test } from 'vitest'
-import type { ControlTarget } from '../../../src/frontends/gateway/control.ts'
+import type { ControlTarget } from '../../../src/frontends/gateway/controller.ts'
 import type { SimTime } from '../../../src/index.ts'
 import { type ControlHarness, ManualGateway, startControlServer } from './control-harness.ts'
 
@@ -123,7 +123,15 @@ describe('faults', () => {
     const { gateway, post } = await start()
 
     const body = '[{"heal": true},\n {"kil": "m1"},\n {"kill": "m9"}]'
-    expect(await post('/_sim/faults', body)).toMatchSnapshot()
+    expect(await post('/_sim/faults', body)).toMatchObject({
+      status: 400,
+      body: {
+        issues: [
+          { file: 'body', line: 2, message: 'Unknown key "kil".' },
+          { line: 3, code: 'SCENARIO_UNKNOWN_MACHINE' },
+        ],
+      },
+    })
     expect(gateway.session.run.actions).toEqual([])
   })
 

@@ -2,49 +2,40 @@ import { request } from 'node:http'
 import { connect } from 'node:net'
 import { afterEach, describe, expect, test } from 'vitest'
 import {
-  type RunningServer,
+  loadScenario,
+  type ServedCluster,
   type ServeOptions,
-  serveScenario,
-} from '../../../src/frontends/gateway/serve.ts'
-import { loadScenario, seconds } from '../../../src/node.ts'
+  seconds,
+  serve,
+} from '../../../src/node.ts'
 import { allocateIpPrefix } from './ip-prefix.ts'
 
 /** Each test uses its own IP prefix, because fetch keeps the previous test's connections alive. */
 let ipPrefix = ''
 let [M1, M2] = ['', '']
 const FORM = { 'Content-Type': 'application/x-www-form-urlencoded' }
+const scenario = loadScenario('scenarios/new-cluster-v2-discovery.yaml')
 
-let serving: RunningServer | undefined
+let cluster: ServedCluster | undefined
+afterEach(() => cluster?.close())
 
-afterEach(() => {
-  serving?.close()
-  serving = undefined
-})
-
-async function serve(options: Partial<ServeOptions> = {}): Promise<RunningServer> {
+async function start(options: ServeOptions = {}): Promise<ServedCluster> {
   ipPrefix = allocateIpPrefix()
   M1 = `http://${ipPrefix}.11:2379`
   M2 = `http://${ipPrefix}.12:2379`
-  serving = await serveScenario(loadScenario('scenarios/new-cluster-v2-discovery.yaml'), {
-    speed: { kind: 'manual' },
-    ipPrefix,
-    control: 0,
-    isRecording: false,
-    onError: (error) => expect.fail(error.message),
-    ...options,
-  })
-  return serving
+  cluster = await serve({ scenario, speed: 'manual', ipPrefix, ...options })
+  return cluster
 }
 
 const put = (url: string, value: string): Promise<Response> =>
   fetch(url, { method: 'PUT', body: `value=${value}`, headers: FORM })
 
 describe.each([
-  ['at manual speed', { kind: 'manual' }],
-  ['in real time', { kind: 'scaled', factor: 1 }],
+  ['at manual speed', 'manual'],
+  ['in real time', 1],
 ] as const)('%s', (_, speed) => {
   test('a value written to one member can be read from another', async () => {
-    await serve({ speed })
+    await start({ speed })
 
     const written = await put(`${M1}/v2/keys/colour`, 'green')
     const read = await fetch(`${M2}/v2/keys/colour?quorum=true`)
@@ -54,7 +45,7 @@ describe.each([
   })
 
   test('a watch receives only the change to its key', async () => {
-    await serve({ speed })
+    await start({ speed })
 
     const waiting = await fetch(`${M2}/v2/keys/colour?wait=true`)
     await put(`${M1}/v2/keys/other`, '1')
@@ -65,24 +56,23 @@ describe.each([
 })
 
 test('a key expires when time is advanced past its TTL', async () => {
-  const { gateway } = await serve()
+  const etcd = await start()
   await fetch(`${M1}/v2/keys/short`, { method: 'PUT', body: 'value=1&ttl=5', headers: FORM })
 
-  await gateway.advance(gateway.session.run.now + seconds(4))
+  await etcd.advance(seconds(4))
   const before = await fetch(`${M1}/v2/keys/short`)
-  await gateway.advance(gateway.session.run.now + seconds(3))
+  await etcd.advance(seconds(3))
   const after = await fetch(`${M1}/v2/keys/short`)
 
   expect([before.status, after.status]).toEqual([200, 404])
 })
 
 test('refuses connections while etcd is down and accepts them after it restarts', async () => {
-  const { gateway } = await serve()
+  const etcd = await start()
 
-  gateway.session.apply({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
-  gateway.kick()
+  await etcd.apply({ kill: 'm1' })
   const refused = await fetch(`${M1}/health`).catch((error: Error) => error.cause)
-  await gateway.advance(gateway.session.run.now + seconds(30))
+  await etcd.advance(seconds(30))
   const again = await fetch(`${M1}/health`)
 
   expect(refused).toMatchObject({ code: 'ECONNREFUSED' })
@@ -90,8 +80,8 @@ test('refuses connections while etcd is down and accepts them after it restarts'
 })
 
 test('removes the watcher of a client that disconnects', async () => {
-  const { gateway } = await serve()
-  const before = gateway.session.run.machines().length
+  const etcd = await start()
+  const before = etcd.simulation.machines().length
 
   await new Promise<void>((resolve) => {
     const waiting = request(`${M1}/v2/keys/never?wait=true`, (response) => {
@@ -106,15 +96,15 @@ test('removes the watcher of a client that disconnects', async () => {
   const watchers = await (await fetch(`${M1}/v2/stats/store`)).json()
 
   expect(watchers).toMatchObject({ watchers: 0 })
-  expect(gateway.session.run.machines().length).toBe(before)
+  expect(etcd.simulation.machines().length).toBe(before)
 })
 
 test('a reset discards written keys and aborts open watches', async () => {
-  const { gateway } = await serve()
+  const etcd = await start()
   await put(`${M1}/v2/keys/colour`, 'green')
   const waiting = await fetch(`${M2}/v2/keys/colour?wait=true`)
 
-  await gateway.reset()
+  await etcd.reset()
   const read = await fetch(`${M1}/v2/keys/colour`)
 
   expect(read.status).toBe(404)
@@ -122,7 +112,7 @@ test('a reset discards written keys and aborts open watches', async () => {
 })
 
 test("rejects malformed HTTP with the same response as Go's server", async () => {
-  await serve()
+  await start()
 
   const response = await new Promise<string>((resolve) => {
     const socket = connect(2380, `${ipPrefix}.11`, () => socket.write('nonsense\r\n\r\n'))
@@ -138,16 +128,23 @@ test("rejects malformed HTTP with the same response as Go's server", async () =>
   )
 })
 
-test('fails to start if an address is already in use', async () => {
-  await serve()
+test('real clients and the control API act on the same simulation', async () => {
+  const { control } = await start()
+  const post = (path: string, body: string) =>
+    fetch(`${control}/_sim/${path}`, { method: 'POST', body })
 
-  const second = serveScenario(loadScenario('scenarios/new-cluster-v2-discovery.yaml'), {
-    speed: { kind: 'manual' },
-    ipPrefix,
-    control: 0,
-    isRecording: false,
-    onError: () => undefined,
-  })
+  await post('faults', 'put: { key: /b, value: y, ttl: 10, from: m1 }')
+  await post('advance', '{"ms": 1000}')
+  const expiry = await fetch(`${M1}/v2/keys/b?wait=true`)
+  await post('advance', '{"ms": 11000}')
 
-  await expect(second).rejects.toThrow(/Address 127\.\d+\.\d+\.\d+:\d+ is already in use/)
+  expect(await expiry.json()).toMatchObject({ action: 'expire', prevNode: { value: 'y' } })
+})
+
+test('holds its IP prefix even while all of its hosts are down', async () => {
+  const etcd = await start()
+  for (const { name } of etcd.machines) await etcd.apply({ crash: name })
+  await etcd.apply({ discovery: 'refusing' })
+
+  await expect(serve({ scenario, ipPrefix })).rejects.toThrow('GATEWAY_ADDRESS_IN_USE')
 })

@@ -1,23 +1,17 @@
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type RunningServer, serveScenario } from '../../../src/frontends/gateway/serve.ts'
-import { loadScenario } from '../../../src/node.ts'
+import { loadScenario, type ServedCluster, serve } from '../../../src/node.ts'
 import { allocateIpPrefix } from './ip-prefix.ts'
 
 const IP_PREFIX = allocateIpPrefix()
 const HOST = 'Host: localhost\r\n'
 
-let serving: RunningServer | undefined
+let serving: ServedCluster | undefined
 
 beforeAll(async () => {
-  serving = await serveScenario(loadScenario('scenarios/one-member.yaml'), {
-    speed: { kind: 'manual' },
-    ipPrefix: IP_PREFIX,
-    control: 0,
-    isRecording: false,
-    onError: (error) => expect.fail(error.message),
-  })
+  const scenario = loadScenario('scenarios/one-member.yaml')
+  serving = await serve({ scenario, speed: 'manual', ipPrefix: IP_PREFIX })
 })
 afterAll(() => serving?.close())
 

@@ -7,7 +7,7 @@ import { throwIssue } from '../../../base/errors.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import { readDocument, readRelativeDocument } from '../../../load-scenario.ts'
 import { builtinScenarios, PACKAGE_FOLDER } from '../../../package.ts'
-import { listen } from '../../gateway/ports.ts'
+import { listen } from '../../gateway/listeners.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
@@ -61,7 +61,7 @@ export async function playgroundCommand(
     response.end(isPage ? html : '')
   })
   const interrupted = terminal.interrupted?.()
-  const address = `http://127.0.0.1:${await listen(server, '127.0.0.1', port)}/`
+  const address = `http://127.0.0.1:${await listen(server, { address: '127.0.0.1', port })}/`
   terminal.out(`${address}#${params}\n`)
   terminal.err('Press Ctrl-C to stop.\n')
   if (open) startBrowser(`${address}#${params}`)

@@ -2,25 +2,31 @@ import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
 import { formatDuration } from '../../../base/text/duration.ts'
-import type { SimTime } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
-import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { readDocument } from '../../../load-scenario.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { createDefaultScenario } from '../../gateway/default-scenario.ts'
-import type { ServedEndpoints } from '../../gateway/endpoints.ts'
-import type { Gateway } from '../../gateway/gateway.ts'
-import { type RunningServer, serveScenario } from '../../gateway/serve.ts'
-import { formatSpeed, type Speed } from '../../gateway/speed.ts'
+import {
+  type ServedCluster,
+  type ServeOptions,
+  serve,
+  type TlsOptions,
+} from '../../gateway/serve.ts'
 import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { checkWritable, writeOutputFile } from '../write-file.ts'
 
-export interface ServeCommandOptions {
-  readonly speed: Speed
-  readonly ipPrefix: string
-  readonly control: number
-  readonly at?: SimTime
+export interface ServeCommandOptions
+  extends Pick<
+    ServeOptions,
+    'speed' | 'at' | 'port' | 'listenHost' | 'advertiseHost' | 'ipPrefix' | 'controlHost'
+  > {
+  readonly control?: number
+  readonly certFile?: string
+  readonly keyFile?: string
+  readonly trustedCaFile?: string
+  readonly autoTls?: boolean
   readonly json?: boolean
   /** File to which the session is saved as a scenario. */
   readonly record?: string
@@ -35,6 +41,10 @@ export interface ServeCommandOptions {
  */
 const MAX_GARBAGE_PERCENT = 50
 
+/** The port that etcd clients try by default. */
+const DEFAULT_PORT = 2379
+const DEFAULT_CONTROL_PORT = 7379
+
 const RECORD_EXAMPLE = '--record session.yaml'
 
 /**
@@ -46,7 +56,7 @@ export async function serveCommand(
   options: ServeCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { speed, ipPrefix, control, at, record, bug: bugs = [] } = options
+  const { port, record, bug: bugs = [] } = options
   findBugs(bugs)
   setFlagsFromString(`--heap-growing-percent=${MAX_GARBAGE_PERCENT}`)
   const opened = file === undefined ? createDefaultScenario() : await openScenario(file, terminal)
@@ -54,84 +64,93 @@ export async function serveCommand(
   const scenario = { ...opened, seed, bugs: [...new Set([...opened.bugs, ...bugs])] }
   if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })
   const interrupted = terminal.interrupted?.()
-  const serving = await serveScenario(scenario, {
-    speed,
-    ipPrefix,
-    control,
-    at,
-    isRecording: record !== undefined,
-    usesDefaultEndpoint: true,
+  const cluster = await serve({
+    ...options,
+    scenario,
+    port: port ?? (options.ipPrefix === undefined ? DEFAULT_PORT : undefined),
+    controlPort: options.control ?? (port === 0 ? 0 : DEFAULT_CONTROL_PORT),
+    tls: readTlsOptions(options),
+    record: record !== undefined,
     onError: (error) => void handleCommandError(error, terminal),
   })
-  terminal.out(
-    options.json === true
-      ? `${JSON.stringify(serving.endpoints)}\n`
-      : formatBanner(serving, scenario),
-  )
+  terminal.out(options.json === true ? formatJson(cluster) : formatBanner(cluster, options))
   await interrupted
-  serving.close()
-  if (record !== undefined) await saveRecording(serving, record, terminal)
+  // A second signal must not cost the recording: npm forwards the Ctrl-C that we also receive.
+  void terminal.interrupted?.()
+  await cluster.close()
+  if (record !== undefined) saveRecording(cluster, record, terminal)
   return 0
 }
 
-async function saveRecording(
-  { gateway }: RunningServer,
-  path: string,
-  terminal: Terminal,
-): Promise<void> {
-  const { serializeSession } = await import('../../gateway/recording.ts')
-  const { yaml, files } = serializeSession(gateway.session)
+function readTlsOptions(options: ServeCommandOptions): TlsOptions | undefined {
+  const files = [options.certFile, options.keyFile, options.trustedCaFile]
+  if (options.autoTls !== true && files.every((path) => path === undefined)) return undefined
+  const [cert, key, trustedCa] = files.map((path) =>
+    path === undefined ? path : readDocument(path),
+  )
+  return { cert, key, trustedCa }
+}
+
+function saveRecording(cluster: ServedCluster, path: string, terminal: Terminal): void {
+  const { yaml, files } = cluster.recording()
   for (const [name, bytes] of files) writeFileSync(join(dirname(path), name), bytes, 'latin1')
   writeOutputFile({ path, example: RECORD_EXAMPLE }, yaml)
-  const { run } = gateway.session
-  const summary = `${run.actions.length} steps, fingerprint ${run.fingerprint}`
+  const { actions, fingerprint } = cluster.simulation
+  const summary = `${actions.length} steps, fingerprint ${fingerprint}`
   terminal.err(`Saved ${summary}. Replay them with \`${terminal.name} run ${path}\`.\n`)
 }
 
-function formatBanner({ gateway, endpoints }: RunningServer, scenario: Scenario): string {
-  const { name, title, seed } = scenario
-  const { machines, discovery, control } = endpoints
-  const at = formatDuration(gateway.session.run.now)
-  const speed = formatSpeed(gateway.speed)
-  const width = Math.max(...machines.map((machine) => machine.name.length), 'discovery'.length)
-  const rows = machines.map(({ name: machine, ip, client, ports }) => {
-    const address = client ?? (ports.length === 0 ? `${ip}, no open port` : `${ip}, peer port only`)
-    return `  ${machine.padEnd(width)}  ${address}`
-  })
-  if (discovery !== null) rows.push(`  ${'discovery'.padEnd(width)}  ${discovery}`)
-  rows.push(`  ${'control'.padEnd(width)}  ${control}/_sim/`)
-  return `${[`${name || title}, seed ${seed}, starting at ${at}, speed ${speed}. Press Ctrl-C to stop.`, '', ...rows, '', ...formatClientHints(gateway, endpoints), ...formatExamples(endpoints)].join('\n')}\n`
+function formatJson({
+  endpoints,
+  control,
+  discovery,
+  machines,
+  certificate,
+}: ServedCluster): string {
+  return `${JSON.stringify({ ready: true, endpoints, control, discovery, machines, certificate })}\n`
 }
 
-/** Explains how to connect v3 API clients. Returns no lines for etcd 0.4, which has no v3 API. */
-function formatClientHints(
-  { session, usesDefaultEndpoint }: Gateway,
-  { machines }: ServedEndpoints,
-): readonly string[] {
-  const clients = machines.flatMap(({ client }) => client ?? [])
-  if (!hasV3Api(session.scenario.etcdVersion) || clients.length === 0) return []
-  const variables = `export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${clients.slice(0, 3).join(',')}`
-  return [
-    'To connect etcdctl or any other etcd 3.4 client, set',
-    `  ${variables}`,
-    ...(usesDefaultEndpoint
-      ? [`or use the default endpoint 127.0.0.1:2379, which is ${machines[0]?.name}.`]
-      : []),
-    '',
+function formatBanner(cluster: ServedCluster, { speed }: ServeCommandOptions): string {
+  const { machines, discovery, control, simulation } = cluster
+  const { name, title, seed } = simulation.scenario
+  const rows = [
+    ...machines.map(({ name: machine, client, isListening }) => {
+      return [machine, isListening ? client : `${client} (not listening)`] as const
+    }),
+    ...(discovery === null ? [] : [['discovery', discovery] as const]),
+    ['control', `${control}/_sim/`] as const,
   ]
+  const width = Math.max(...rows.map(([label]) => label.length))
+  const start = `starting at ${formatDuration(simulation.now)}, speed ${speed === 1 ? 'real' : speed}`
+  return [
+    `${name || title}, seed ${seed}, ${start}. Press Ctrl-C to stop.`,
+    '',
+    ...rows.map(([label, url]) => `  ${label.padEnd(width)}  ${url}`),
+    '',
+    'Try',
+    ...listExamples(cluster).map((line) => `  ${line}`),
+    '',
+  ].join('\n')
 }
 
-function formatExamples({ machines, discovery, control }: ServedEndpoints): readonly string[] {
-  const clients = machines.flatMap(({ client }) => client ?? [])
+function listExamples(cluster: ServedCluster): readonly string[] {
+  const { machines, discovery, control } = cluster
   const [first] = machines
-  const [client] = clients
-  const examples = [
+  return [
     ...(discovery === null ? [] : [`curl ${discovery}`]),
-    ...(client === undefined ? [] : [`curl ${client}/v2/keys/message -XPUT -d value=hello`]),
-    ...(client === undefined
-      ? []
-      : [`ETCDCTL_API=2 etcdctl --endpoints ${clients.slice(0, 3).join(',')} cluster-health`]),
+    ...listClientExamples(cluster),
     ...(first === undefined ? [] : [`curl ${control}/_sim/faults -d '{"kill": "${first.name}"}'`]),
   ]
-  return ['Try', ...examples.map((line) => `  ${line}`)]
+}
+
+function listClientExamples({ endpoints, simulation }: ServedCluster): readonly string[] {
+  const [endpoint] = endpoints
+  if (endpoint === undefined) return []
+  if (!hasV3Api(simulation.scenario.etcdVersion))
+    return [`curl -L ${endpoint}/v2/keys/message -XPUT -d value=hello`]
+  const flag = endpoint.startsWith('https:') ? ' --insecure-skip-tls-verify' : ''
+  return [
+    `export ETCDCTL_ENDPOINTS=${endpoints.slice(0, 3).join(',')}`,
+    `etcdctl${flag} put message hello`,
+  ]
 }

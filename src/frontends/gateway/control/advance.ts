@@ -30,7 +30,11 @@ export function parseAdvanceRequest(body: string): AdvanceRequest {
       hint: `Send exactly one of them, such as '${EXAMPLE}'.`,
     })
   }
-  if (until !== undefined) return parseUntil(String(until))
+  return until === undefined ? toAdvanceRequest(durationMs) : parseUntil(String(until))
+}
+
+/** @throws {SimError} CONTROL_BAD_DURATION. */
+export function toAdvanceRequest(durationMs: unknown): AdvanceRequest {
   if (typeof durationMs === 'number' && durationMs >= 0 && durationMs <= MAX_MS) {
     return { kind: 'by', us: Math.round(ms(durationMs)) }
   }

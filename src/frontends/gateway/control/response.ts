@@ -22,9 +22,15 @@ export function errorResponse(status: number, issues: readonly Issue[]): Control
   return jsonResponse({ issues: issues.map(({ excerpt: _, ...issue }) => issue) }, status)
 }
 
-/** Converts an exception to a response: 400 for invalid input, 500 for a bug in etcdsim. */
+/** The errors of a valid request that conflicts with the state of the server. */
+const CONFLICTS = ['CONTROL_SPEED_NOT_MANUAL', 'CONTROL_ADVANCE_ABORTED']
+
+/** Converts an exception to a response: 400 or 409 for the client's errors, 500 for our own. */
 export function exceptionToResponse(thrown: unknown): ControlResponse {
-  if (thrown instanceof SimError) return errorResponse(400, thrown.issues)
+  if (thrown instanceof SimError) {
+    const isConflict = thrown.issues.some(({ code }) => CONFLICTS.includes(code))
+    return errorResponse(isConflict ? 409 : 400, thrown.issues)
+  }
   const reason = thrown instanceof Error ? thrown.message : String(thrown)
   const issue: Issue = {
     severity: 'error',

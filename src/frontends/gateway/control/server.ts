@@ -11,6 +11,7 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http'
+import { isIP } from 'node:net'
 import type { Issue } from '../../../base/errors.ts'
 import { isBodyTooLarge, MAX_BODY_BYTES, readBody } from './body.ts'
 import {
@@ -37,16 +38,23 @@ export interface Route {
   readonly handle: (request: ControlRequest) => ControlResponse | Promise<ControlResponse>
 }
 
-export interface ServerLimits {
-  /** Timeout for receiving a whole request, including its body. */
-  readonly requestMs: number
+export interface ServerOptions {
+  /** Timeout for receiving a whole request, including its body. Default: 30 s. */
+  readonly requestMs?: number
+  /**
+   * Accepts connections from other computers, which may address the server by any IP address or by
+   * one of these names. Default: loopback only.
+   */
+  readonly remoteNames?: readonly string[]
 }
 
 /**
- * Creates a server that accepts only loopback connections and rejects cross-origin browser
- * requests. The caller starts it listening.
+ * Creates a server that rejects cross-origin browser requests. The caller starts it listening.
  */
-export function createLocalServer(routes: readonly Route[], { requestMs }: ServerLimits): Server {
+export function createLocalServer(
+  routes: readonly Route[],
+  { requestMs = 30_000, remoteNames }: ServerOptions,
+): Server {
   const options = {
     headersTimeout: requestMs,
     requestTimeout: requestMs,
@@ -57,7 +65,7 @@ export function createLocalServer(routes: readonly Route[], { requestMs }: Serve
     response: ServerResponse,
     sendContinue: () => void,
   ): void => {
-    routeRequest(routes, { request, response, sendContinue })
+    routeRequest(routes, { request, response, sendContinue }, remoteNames)
       .catch(exceptionToResponse)
       .then((result) => sendControlResponse(response, result))
       // The client disconnected or a streamed body failed, so truncate the response.
@@ -73,7 +81,7 @@ export function createLocalServer(routes: readonly Route[], { requestMs }: Serve
     serve(request, response, () => response.writeContinue())
   })
   server.on('connection', (socket) => {
-    if (!isLoopback(socket.remoteAddress)) socket.destroy()
+    if (remoteNames === undefined && !isLoopback(socket.remoteAddress)) socket.destroy()
   })
   return server
 }
@@ -88,9 +96,10 @@ interface Exchange {
 async function routeRequest(
   routes: readonly Route[],
   { request, response, sendContinue }: Exchange,
+  remoteNames: ServerOptions['remoteNames'],
 ): Promise<ControlResponse> {
   const { headers, url = '/', method = 'GET' } = request
-  const originIssue = validateOrigin(headers)
+  const originIssue = validateOrigin(headers, remoteNames)
   if (originIssue !== undefined) return errorResponse(403, [originIssue])
   const [path = '/', ...query] = url.split('?')
   const origin = `http://${headers.host ?? 'localhost'}`
@@ -145,6 +154,17 @@ function tooLarge(): ControlResponse {
 const LOOPBACK_HOST = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d{1,5})?$/i
 const LOOPBACK_ADDRESS = /^(?:::1|(?:::ffff:)?127(?:\.\d{1,3}){3})$/i
 
+/** DNS rebinding needs a name that the attacker controls, so any IP address is safe. */
+function isOwnHost(host: string, remoteNames: ServerOptions['remoteNames']): boolean {
+  if (LOOPBACK_HOST.test(host)) return true
+  const name = host
+    .replace(/:\d+$/, '')
+    .replace(/^\[(.*)\]$/, '$1')
+    .toLowerCase()
+  const isName = (candidate: string): boolean => candidate.toLowerCase() === name
+  return remoteNames !== undefined && (isIP(name) !== 0 || remoteNames.some(isName))
+}
+
 function isLoopback(address: string | undefined): boolean {
   return address !== undefined && LOOPBACK_ADDRESS.test(address)
 }
@@ -154,14 +174,17 @@ function isLoopback(address: string | undefined): boolean {
  * (CSRF), and with DNS rebinding it could read the response too. Browsers send Origin or
  * Sec-Fetch-Site; curl sends neither.
  */
-function validateOrigin(headers: IncomingHttpHeaders): Issue | undefined {
+function validateOrigin(
+  headers: IncomingHttpHeaders,
+  remoteNames: ServerOptions['remoteNames'],
+): Issue | undefined {
   const { host, origin } = headers
-  if (host !== undefined && !LOOPBACK_HOST.test(host)) {
+  if (host !== undefined && !isOwnHost(host, remoteNames)) {
     return {
       severity: 'error',
       code: 'CONTROL_INVALID_HOST',
-      message: `Host "${host.slice(0, 60)}" is not a loopback address.`,
-      hint: 'Use http://127.0.0.1 with the control port that `etcdsim serve` printed.',
+      message: `Host "${host.slice(0, 60)}" is not an address of this server.`,
+      hint: 'Use the control URL that `etcdsim serve` printed.',
     }
   }
   const site = headers['sec-fetch-site'] ?? 'none'

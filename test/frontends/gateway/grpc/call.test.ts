@@ -3,32 +3,24 @@ import { connect as dial } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
 import { METHODS, type MethodName } from '../../../../src/etcd/api/methods.ts'
 import { fromWire, type JsonMessage, toWire } from '../../../../src/etcd/api/protobuf.ts'
-import { createDefaultScenario } from '../../../../src/frontends/gateway/default-scenario.ts'
-import { type RunningServer, serveScenario } from '../../../../src/frontends/gateway/serve.ts'
 import { encodeGrpcFrame, GrpcFrameDecoder } from '../../../../src/frontends/wire/grpc/framing.ts'
-import { allocateIpPrefix } from '../ip-prefix.ts'
+import { type ServedCluster, serve } from '../../../../src/node.ts'
 
-let serving: RunningServer | undefined
+let serving: ServedCluster | undefined
 let session: ClientHttp2Session | undefined
 
 afterEach(() => {
   session?.destroy()
-  serving?.close()
+  return serving?.close()
 })
 
-/** Serves three members at manual speed and connects to the first. Returns its IP address. */
-async function open(): Promise<string> {
-  const ipPrefix = allocateIpPrefix()
-  serving = await serveScenario(createDefaultScenario(), {
-    speed: { kind: 'manual' },
-    ipPrefix,
-    control: 0,
-    isRecording: false,
-    onError: (error) => expect.fail(error.message),
-  })
-  session = connect(`http://${ipPrefix}.11:2379`)
+/** Serves three members at manual speed and connects to the first. Returns its port. */
+async function open(): Promise<number> {
+  serving = await serve({ speed: 'manual' })
+  const url = new URL(serving.endpoints[0] ?? '')
+  session = connect(url)
   session.on('error', () => {})
-  return `${ipPrefix}.11`
+  return Number(url.port)
 }
 
 /** The response of one call, as received so far. */
@@ -86,12 +78,12 @@ async function unaryCall(
 const A = { key: 'YQ==' }
 
 test('accepts a whole URL as :authority', async () => {
-  const ip = await open()
+  const port = await open()
 
   await unaryCall(
     'etcdserverpb.KV/Put',
     { ...A, value: 'Yg==' },
-    { ':authority': `http://${ip}:2379` },
+    { ':authority': `http://127.0.0.1:${port}` },
   )
   const { messages, status } = await unaryCall('etcdserverpb.KV/Range', A)
 
@@ -190,8 +182,8 @@ test('sends GOAWAY to a client that pings too often', async () => {
 })
 
 test('closes only the offending connection on a protocol error, without GOAWAY', async () => {
-  const ip = await open()
-  const socket = dial(2379, ip)
+  const port = await open()
+  const socket = dial(port, '127.0.0.1')
   const chunks: Buffer[] = []
   socket.on('data', (chunk) => chunks.push(chunk))
   const ended = new Promise((resolve) => socket.once('end', resolve))
@@ -205,9 +197,9 @@ test('closes only the offending connection on a protocol error, without GOAWAY',
 })
 
 test('distinguishes HTTP/1.1 from HTTP/2 when the first bytes arrive one at a time', async () => {
-  const ip = await open()
+  const port = await open()
   const first = async (text: string): Promise<string> => {
-    const socket = dial(2379, ip).setNoDelay(true)
+    const socket = dial(port, '127.0.0.1').setNoDelay(true)
     const response = new Promise<string>((resolve) => {
       socket.once('data', (chunk) => resolve(chunk.toString('latin1')))
     })

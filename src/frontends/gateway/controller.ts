@@ -1,0 +1,169 @@
+import { throwIssue } from '../../base/errors.ts'
+import type { Micros, SimTime } from '../../base/time.ts'
+import { namesDefinedBy, parseSteps } from '../../harness/scenario/parse-steps.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import {
+  type AdvanceRequest,
+  advanceInSlices,
+  advanceTargetTime,
+  toAdvanceRequest,
+} from './control/advance.ts'
+import { SerialQueue } from './control/serial-queue.ts'
+import type { Session } from './session.ts'
+import type { Speed } from './speed.ts'
+
+/** The operations of a gateway that a controller uses. */
+export interface ControlTarget {
+  readonly session: Session
+  readonly speed: Speed
+  /** Ports (`address:port`) that could not be opened because another process uses them. */
+  readonly portsInUse: ReadonlySet<string>
+  /**
+   * Advances virtual time. Resolves when all due events have run and their responses have been
+   * sent. Called only at manual speed.
+   */
+  advance(toUs: SimTime): Promise<void>
+  /**
+   * Restarts the scenario or restores a fork, and aborts all external requests. Returns false if
+   * the fork does not exist.
+   */
+  reset(forkId?: number): Promise<boolean>
+  /** Runs the actions scheduled by `session.apply`. Resolves when the real ports reflect them. */
+  settle(): Promise<void>
+}
+
+/** A fork of a simulation with 30 machines takes about 0.5 MB. */
+const MAX_FORKS = 1000
+
+/** The request names used so far in applied steps. Saved and restored with each fork. */
+type RequestNames = ReadonlySet<string>
+
+/**
+ * The commands behind both `ServedCluster` and the control API. They run in the order of their
+ * calls, except that a reset aborts the advances before it.
+ */
+export class Controller {
+  readonly gateway: ControlTarget
+  private readonly queue = new SerialQueue()
+  private names: RequestNames = new Set()
+  private readonly forks = new Map<number, RequestNames>()
+  /** An advance is aborted when this changes. */
+  private aborts = 0
+
+  constructor(gateway: ControlTarget) {
+    this.gateway = gateway
+  }
+
+  /** @throws {SimError} CONTROL_SPEED_NOT_MANUAL. */
+  requireManualSpeed(): void {
+    if (this.gateway.speed.kind === 'manual') return
+    throwIssue({
+      code: 'CONTROL_SPEED_NOT_MANUAL',
+      message: 'Time can be advanced only at manual speed.',
+      hint: 'Wait for it to pass, or restart the server with `--speed manual`.',
+    })
+  }
+
+  async advanceBy(duration: Micros): Promise<void> {
+    this.requireManualSpeed()
+    await this.advance(toAdvanceRequest(duration / 1000), () => false)
+  }
+
+  /** @throws {SimError} CONTROL_TIME_IN_PAST, CONTROL_ADVANCE_ABORTED. */
+  advance(request: AdvanceRequest, isCancelled: () => boolean): Promise<void> {
+    const { aborts, gateway } = this
+    const shouldContinue = (): boolean => aborts === this.aborts && !isCancelled()
+    return this.queue.enqueue(async () => {
+      const { run } = gateway.session
+      const isReached =
+        shouldContinue() &&
+        (await advanceInSlices(run.now, advanceTargetTime(request, run), {
+          advanceTo: (to) => gateway.advance(to),
+          shouldContinue,
+        }))
+      if (isReached) return
+      throwIssue({
+        code: 'CONTROL_ADVANCE_ABORTED',
+        message: 'The simulation was reset before the advance completed.',
+        hint: 'Send the request again.',
+      })
+    })
+  }
+
+  abortAdvances(): void {
+    this.aborts += 1
+  }
+
+  /**
+   * Applies all of the steps in a JSON or YAML text, or none.
+   * @param file The name of the text in error messages.
+   */
+  applySteps(text: string, file: string): Promise<readonly Action[]> {
+    return this.queue.enqueue(async () => {
+      const { session } = this.gateway
+      const options = { file, usedNames: this.names, prefix: 'control' }
+      const actions = parseSteps(text, session.scenario, options)
+      const newNames = actions.flatMap(namesDefinedBy)
+      for (const name of newNames) validateRequestName(name)
+      const dryRun = actions.length > 1 ? session.run.fork() : undefined
+      for (const step of actions) dryRun?.schedule(dryRun.now, step)
+      for (const step of actions) session.apply(step)
+      if (newNames.length > 0) this.names = new Set([...this.names, ...newNames])
+      await this.gateway.settle()
+      return actions
+    })
+  }
+
+  /** @throws {SimError} CONTROL_TOO_MANY_FORKS. */
+  fork(): Promise<number> {
+    return this.queue.enqueue(() => {
+      if (this.forks.size >= MAX_FORKS) {
+        throwIssue({
+          code: 'CONTROL_TOO_MANY_FORKS',
+          message: `The limit of ${MAX_FORKS} forks has been reached.`,
+          hint: 'Reuse an existing fork: POST /_sim/reset with {"to": 1} can be repeated any number of times.',
+        })
+      }
+      const forkId = this.gateway.session.fork()
+      this.forks.set(forkId, this.names)
+      return forkId
+    })
+  }
+
+  /**
+   * @param to A fork ID, or undefined to restart the scenario.
+   * @throws {SimError} CONTROL_UNKNOWN_FORK.
+   */
+  async reset(to: unknown): Promise<void> {
+    const forkId = to === undefined ? undefined : this.parseForkId(to)
+    this.abortAdvances()
+    await this.queue.enqueue(async () => {
+      if (!(await this.gateway.reset(forkId))) this.throwUnknownFork(to)
+      this.names = (forkId === undefined ? undefined : this.forks.get(forkId)) ?? new Set()
+    })
+  }
+
+  private parseForkId(to: unknown): number {
+    return typeof to === 'number' && this.forks.has(to) ? to : this.throwUnknownFork(to)
+  }
+
+  private throwUnknownFork(to: unknown): never {
+    const { size } = this.forks
+    const validIds = size > 1 ? `a number from 1 to ${size}` : '1'
+    return throwIssue({
+      code: 'CONTROL_UNKNOWN_FORK',
+      message: `Unknown fork ${JSON.stringify(to).slice(0, 60)}.`,
+      hint: `${size === 0 ? 'Create' : `Use ${validIds}, or create`} a fork with POST /_sim/fork.`,
+    })
+  }
+}
+
+/** Rejects names of the form `outside-N`, which route responses to external clients. */
+function validateRequestName(name: string): void {
+  if (!/^outside-\d+$/.test(name)) return
+  throwIssue({
+    code: 'CONTROL_RESERVED_NAME',
+    message: `The name "${name}" is reserved for external requests.`,
+    hint: 'Give the step another name, such as `as: first-read`, or omit "as".',
+  })
+}

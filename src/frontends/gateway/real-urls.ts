@@ -1,0 +1,48 @@
+import type { Headers } from '../../sim/network/http.ts'
+import type { UpstreamRequest } from '../wire/upstream.ts'
+
+/** The paths whose responses list members, and the one that issues discovery URLs. */
+const LISTS_URLS =
+  /^\/(?:etcdserverpb\.Cluster\/|v3(?:beta)?\/cluster\/|v[12]\/(?:admin\/)?(?:members|machines)\b|new\b)/
+
+/**
+ * Makes the URLs that a response tells the client to connect to reachable: those in member lists
+ * and redirects. Stored values are never changed.
+ * @param translate Replaces the simulated client URLs in a text.
+ */
+export function withRealUrls(
+  submitted: UpstreamRequest,
+  translate: (text: string) => string,
+): UpstreamRequest {
+  const { request, onEvent } = submitted
+  if (!LISTS_URLS.test(request.path)) {
+    return {
+      ...submitted,
+      onEvent(event) {
+        if (event.kind !== 'client.head' || event.status !== 307) return onEvent(event)
+        return onEvent({ ...event, headers: mapHeader(event.headers, 'Location', translate) })
+      },
+    }
+  }
+  return {
+    ...submitted,
+    // The length of the body changes, so the response is held back until it is complete.
+    onEvent(event) {
+      if (event.kind === 'client.head' || event.kind === 'client.chunk') return 'head'
+      if (event.kind !== 'client.responded') return onEvent(event)
+      const { id, status } = event
+      const body = translate(event.body)
+      const redirected = mapHeader(event.headers, 'Location', translate)
+      const headers =
+        request.method === 'HEAD'
+          ? redirected
+          : mapHeader(redirected, 'Content-Length', () => String(body.length))
+      onEvent({ kind: 'client.head', id, status, headers })
+      onEvent({ kind: 'client.chunk', id, body })
+      return onEvent({ ...event, headers, body })
+    },
+  }
+}
+
+const mapHeader = (headers: Headers, name: string, change: (value: string) => string): Headers =>
+  headers.map(([key, value]) => [key, key === name ? change(value) : value])

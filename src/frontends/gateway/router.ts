@@ -1,0 +1,138 @@
+import { isIPv6 } from 'node:net'
+import { capabilitiesOf } from '../../base/version.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { OpenPort } from '../../world/runtime/view.ts'
+import type { RealPort, Route } from './listeners.ts'
+import { SERVICE_PORT } from './loopback-addresses.ts'
+
+/** How simulated hosts appear to real clients. */
+export type Addressing =
+  /**
+   * One real port for each host, which leads to its client port. Simulated addresses are not
+   * reachable, so the URLs that members advertise have to be translated.
+   */
+  | {
+      readonly kind: 'ports'
+      readonly ports: ReadonlyMap<string, RealPort>
+      readonly advertiseHost: string
+    }
+  /** The hosts have loopback addresses (`relocateToLoopback`), with all their ports open. */
+  | { readonly kind: 'loopback' }
+
+export const DISCOVERY_HOST = 'discovery'
+
+/** The default client ports of etcd 2 and later, and of 0.4. */
+const CLIENT_PORTS = [2379, 4001]
+const ORIGIN = /\bhttps?:\/\/([\w.-]+)(?::(\d+))?/g
+/** In an advertised URL, these mean the member's own machine. */
+const LOCAL_HOSTS = ['localhost', '127.0.0.1', '0.0.0.0']
+
+/** Formats a host and port as the authority of a URL. */
+export const joinHostPort = (host: string, port: number): string =>
+  `${isIPv6(host) ? `[${host}]` : host}:${port}`
+
+/** Decides which real port leads to which simulated one, and which URLs clients are told. */
+export class Router {
+  private readonly addressing: Addressing
+  private readonly isTlsForced: boolean
+
+  /** @param isTlsForced Whether client ports use TLS even where the simulated member does not. */
+  constructor(addressing: Addressing, isTlsForced: boolean) {
+    this.addressing = addressing
+    this.isTlsForced = isTlsForced
+  }
+
+  /** Returns the routes to the simulated ports that accept connections. */
+  routes(run: Simulation): readonly Route[] {
+    const { addressing } = this
+    const open = run.openPorts()
+    return open.flatMap(({ host, addresses, port, mode }) => {
+      if (mode === 'refusing' || mode === 'absent') return []
+      const isClientPort = port === findClientPort(run, open, host)
+      const isTls = isClientPort && this.isTls(run, host)
+      if (addressing.kind === 'loopback') {
+        return addresses
+          .filter((address) => address.startsWith('127.'))
+          .map((address) => ({ from: { address, port }, to: { host, address, port }, isTls }))
+      }
+      const from = addressing.ports.get(host)
+      const [address] = addresses
+      if (!isClientPort || from === undefined || address === undefined) return []
+      return [{ from, to: { host, address, port }, isTls }]
+    })
+  }
+
+  /** Returns the real URL of a host's client port, whether or not it is open. */
+  clientUrl(run: Simulation, host: string): string {
+    const { addressing } = this
+    const scheme = this.isTls(run, host) ? 'https' : 'http'
+    if (addressing.kind === 'ports') {
+      const port = addressing.ports.get(host)?.port ?? 0
+      return `${scheme}://${joinHostPort(addressing.advertiseHost, port)}`
+    }
+    const ip = run.machines().find(({ name }) => name === host)?.ip ?? run.scenario.discovery?.ip
+    return `${scheme}://${ip}:${findClientPort(run, run.openPorts(), host)}`
+  }
+
+  /** Returns true if a host's client port accepts connections. */
+  isListening(run: Simulation, host: string): boolean {
+    const port = findClientPort(run, run.openPorts(), host)
+    return this.routes(run).some(({ to }) => to.host === host && to.port === port)
+  }
+
+  /**
+   * Replaces the client URLs in a text with real ones. Peer URLs are left alone.
+   * @param sender The host that wrote the text.
+   */
+  translateUrls(run: Simulation, sender: string, text: string): string {
+    if (this.addressing.kind === 'loopback' && !this.isTlsForced) return text
+    const open = run.openPorts()
+    return text.replace(ORIGIN, (origin, name: string, port: string | undefined) => {
+      const host = LOCAL_HOSTS.includes(name) ? sender : findHost(run, name)
+      if (host === undefined) return origin
+      const isClientUrl =
+        port === undefined ||
+        [findClientPort(run, open, host), ...CLIENT_PORTS].includes(Number(port))
+      return isClientUrl ? this.clientUrl(run, host) : origin
+    })
+  }
+
+  private isTls(run: Simulation, host: string): boolean {
+    if (host === DISCOVERY_HOST) return false
+    return this.isTlsForced || advertisedUrl(run, host)?.startsWith('https:') === true
+  }
+}
+
+/** Returns the hosts that get a real port: the machines, then the discovery service. */
+export function listHosts({ machines, discovery }: Scenario): readonly string[] {
+  return [...machines.map(({ name }) => name), ...(discovery === null ? [] : [DISCOVERY_HOST])]
+}
+
+function findHost(run: Simulation, nameOrIp: string): string | undefined {
+  const { machines, discovery } = run.scenario
+  if (discovery?.ip === nameOrIp || discovery?.names.includes(nameOrIp)) return DISCOVERY_HOST
+  const machine =
+    run.machines().find(({ ip }) => ip === nameOrIp) ??
+    machines.find(({ name, publicIpv4, names = [] }) =>
+      [name, publicIpv4, ...names].includes(nameOrIp),
+    )
+  return machine?.name
+}
+
+/** Returns the client URL that the latest member on a machine advertised. */
+function advertisedUrl(run: Simulation, machine: string): string | undefined {
+  return [...run.servers()].findLast(([name]) => run.machineOf(name) === machine)?.[1].clientUrl
+}
+
+/** Returns the port on which a host serves clients, or will most likely do so once it runs. */
+function findClientPort(run: Simulation, open: readonly OpenPort[], host: string): number {
+  const { discovery, etcdVersion } = run.scenario
+  if (host === DISCOVERY_HOST)
+    return discovery?.service?.kind === 'registry' ? discovery.service.port : SERVICE_PORT
+  const advertised = Number(/:(\d+)$/.exec(advertisedUrl(run, host) ?? '')?.[1])
+  const isOpen = (port: number): boolean =>
+    open.some((candidate) => candidate.host === host && candidate.port === port)
+  const fallback = advertised || capabilitiesOf(etcdVersion).clientPort
+  return [advertised, ...CLIENT_PORTS].find(isOpen) ?? fallback
+}

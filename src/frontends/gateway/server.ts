@@ -1,0 +1,142 @@
+import { isIPv6 } from 'node:net'
+import { throwIssue } from '../../base/errors.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { createControlServer } from './control.ts'
+import { Controller } from './controller.ts'
+import { createDefaultScenario } from './default-scenario.ts'
+import { Gateway, type GatewayOptions } from './gateway.ts'
+import { listen } from './listeners.ts'
+import { relocateToLoopback } from './loopback-addresses.ts'
+import { serializeSession } from './recording.ts'
+import { DISCOVERY_HOST, joinHostPort } from './router.ts'
+import type { ServedCluster, ServeOptions } from './serve.ts'
+import { MAX_SPEED_FACTOR, type Speed } from './speed.ts'
+
+const LOOPBACK = '127.0.0.1'
+const WILDCARDS = ['0.0.0.0', '::']
+/** Time allowed after the last boot for the cluster to bootstrap. */
+const BOOTSTRAP_US = seconds(15)
+
+/** Implements `serve`. */
+export async function startServer(options: ServeOptions): Promise<ServedCluster> {
+  const { ipPrefix, controlHost = LOOPBACK, controlPort = 0, advertiseHost } = options
+  const original = options.scenario ?? createDefaultScenario()
+  const scenario = ipPrefix === undefined ? original : relocateToLoopback(original, ipPrefix)
+  validatePort('control port', controlPort)
+  let firstError: Error | undefined
+  const keepFirstError = (error: Error): void => {
+    firstError ??= error
+  }
+  const gateway = await Gateway.open(scenario, {
+    speed: toSpeed(options.speed ?? 1),
+    from: options.at ?? defaultReadyTime(scenario),
+    isRecording: options.record ?? false,
+    binding: toBinding(options),
+    tls: options.tls,
+    onError: options.onError ?? keepFirstError,
+  })
+  const controller = new Controller(gateway)
+  const remoteNames = [controlHost, advertiseHost ?? LOOPBACK]
+  const server = createControlServer(controller, controlHost === LOOPBACK ? {} : { remoteNames })
+  const port = await listen(server, { address: controlHost, port: controlPort }).catch(
+    async (thrown) => {
+      await gateway.close()
+      throw thrown
+    },
+  )
+  const close = async (): Promise<void> => {
+    controller.abortAdvances()
+    server.close()
+    server.closeAllConnections()
+    await gateway.close()
+    if (firstError !== undefined) throw firstError
+  }
+  const controlName = WILDCARDS.includes(controlHost) ? (advertiseHost ?? LOOPBACK) : controlHost
+  return {
+    ...describeEndpoints(gateway),
+    control: `http://${joinHostPort(controlName, port)}`,
+    get simulation() {
+      return gateway.session.run
+    },
+    async apply(step, stepOptions) {
+      await controller.applySteps(JSON.stringify({ do: step, ...stepOptions }), 'step')
+    },
+    advance: (duration) => controller.advanceBy(duration),
+    fork: () => controller.fork(),
+    reset: (fork) => controller.reset(fork),
+    recording: () => serializeSession(gateway.session),
+    close,
+    [Symbol.asyncDispose]: close,
+  }
+}
+
+function defaultReadyTime({ machines, endsAt }: Scenario): SimTime {
+  const lastBoot = Math.max(0, ...machines.map(({ bootAt }) => bootAt ?? 0))
+  return Math.min(lastBoot + BOOTSTRAP_US, endsAt)
+}
+
+function toSpeed(speed: number | 'manual'): Speed {
+  if (speed === 'manual') return { kind: 'manual' }
+  if (speed > 0 && speed <= MAX_SPEED_FACTOR) return { kind: 'scaled', factor: speed }
+  return throwBadOption(
+    `Invalid speed ${speed}.`,
+    `Use "manual", or a factor up to ${MAX_SPEED_FACTOR}.`,
+  )
+}
+
+function toBinding(options: ServeOptions): GatewayOptions['binding'] {
+  const { ipPrefix, port, listenHost, advertiseHost } = options
+  if (ipPrefix !== undefined) {
+    if ((port ?? listenHost ?? advertiseHost) === undefined) return { kind: 'loopback', ipPrefix }
+    throwBadOption(
+      'An IP prefix cannot be combined with a port, a listen host or an advertised host.',
+      'With an IP prefix, machines keep their own ports. Omit one of the options.',
+    )
+  }
+  validatePort('port', port ?? 0)
+  const address = listenHost ?? LOOPBACK
+  const advertised = advertiseHost ?? (WILDCARDS.includes(address) ? LOOPBACK : address)
+  if (!/^[\w.-]+$/.test(advertised) && !isIPv6(advertised)) {
+    throwBadOption(
+      `Invalid host "${advertised}".`,
+      'Use a name or an address without a scheme or port, such as etcd or 192.0.2.1.',
+    )
+  }
+  return { kind: 'ports', first: { address, port: port ?? 0 }, advertiseHost: advertised }
+}
+
+function validatePort(name: string, port: number): void {
+  if (Number.isInteger(port) && port >= 0 && port <= 65_535) return
+  throwBadOption(`Invalid ${name} ${port}.`, 'Use a number up to 65535, or 0 for any free port.')
+}
+
+function throwBadOption(message: string, hint: string): never {
+  throwIssue({ code: 'GATEWAY_BAD_OPTION', message, hint })
+}
+
+function describeEndpoints({ session, router, tls }: Gateway) {
+  const { run } = session
+  const { discovery, token } = run.scenario
+  const machines = run.machines().map(({ name, ip }) => {
+    return {
+      name,
+      ip,
+      client: router.clientUrl(run, name),
+      isListening: router.isListening(run, name),
+    }
+  })
+  const path =
+    discovery?.service?.kind === 'registry' ? `/v2/keys${discovery.service.directory}` : ''
+  return {
+    endpoints: machines.filter(({ isListening }) => isListening).map(({ client }) => client),
+    machines,
+    discovery:
+      discovery === null || token === null
+        ? null
+        : `${router.clientUrl(run, DISCOVERY_HOST)}${path}/${token}`,
+    certificate: machines.some(({ client }) => client.startsWith('https:'))
+      ? tls.certificate
+      : null,
+  }
+}

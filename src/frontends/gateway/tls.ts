@@ -1,0 +1,75 @@
+import { X509Certificate } from 'node:crypto'
+import type { Server, Socket } from 'node:net'
+import { createSecureContext, createServer } from 'node:tls'
+import { throwIssue } from '../../base/errors.ts'
+import { createSelfSignedCertificate, type KeyPair } from './certificate.ts'
+import type { TlsOptions } from './serve.ts'
+
+/**
+ * HTTP/2 carries only gRPC here, and gRPC clients offer nothing else. Others, such as curl, offer
+ * both protocols and must get HTTP/1.1.
+ */
+const PROTOCOLS = ['http/1.1', 'h2']
+
+/** Terminates TLS in front of the simulation, whose own traffic is never encrypted. */
+export class TlsTerminator {
+  private readonly trustedCa: string | undefined
+  private readonly hosts: readonly string[]
+  private keyPair: KeyPair | undefined
+
+  /**
+   * @param hosts The names for a self-signed certificate, if the options have none.
+   * @throws {SimError} GATEWAY_BAD_TLS.
+   */
+  constructor({ cert, key, trustedCa }: TlsOptions, hosts: readonly string[]) {
+    this.trustedCa = trustedCa
+    this.hosts = hosts
+    if (cert !== undefined && key !== undefined) {
+      checkPem('The certificate and key', () => createSecureContext({ cert, key }))
+      checkPem('The certificate', () => new X509Certificate(cert))
+      this.keyPair = { cert, key }
+    } else if (cert !== undefined || key !== undefined) {
+      throwBadTls('A certificate and its key must be given together.')
+    }
+    if (trustedCa !== undefined) checkPem('The trusted CA', () => new X509Certificate(trustedCa))
+  }
+
+  /** The server certificate in PEM format. */
+  get certificate(): string {
+    return this.getKeyPair().cert
+  }
+
+  /** Returns a connection handler that completes the handshake and passes the result to `inner`. */
+  wrap(inner: Server): (socket: Socket) => void {
+    const { trustedCa: ca } = this
+    const clientAuth = ca === undefined ? {} : { ca, requestCert: true, rejectUnauthorized: true }
+    const options = { ...this.getKeyPair(), ...clientAuth, ALPNProtocols: PROTOCOLS }
+    const server = createServer(options, (socket) => {
+      socket.on('error', () => socket.destroy())
+      inner.emit('connection', socket)
+    })
+    server.on('tlsClientError', (_, socket) => socket.destroy())
+    return (socket) => void server.emit('connection', socket)
+  }
+
+  private getKeyPair(): KeyPair {
+    this.keyPair ??= createSelfSignedCertificate(this.hosts)
+    return this.keyPair
+  }
+}
+
+function checkPem(subject: string, parse: () => unknown): void {
+  try {
+    parse()
+  } catch (thrown) {
+    throwBadTls(`${subject} cannot be used: ${thrown instanceof Error ? thrown.message : thrown}.`)
+  }
+}
+
+function throwBadTls(message: string): never {
+  throwIssue({
+    code: 'GATEWAY_BAD_TLS',
+    message,
+    hint: 'Pass a certificate and its unencrypted key in PEM format, or use `--auto-tls` for a self-signed certificate.',
+  })
+}
