@@ -1,17 +1,28 @@
-import { closeSync, openSync, readFileSync, readSync, type Stats, statSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import {
+  closeSync,
+  openSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  type Stats,
+  statSync,
+} from 'node:fs'
+import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { SimError, throwIssue } from './base/errors.ts'
 import { decodeUtf8Lossless } from './base/text/utf8.ts'
 import { type ParsedScenario, parseScenarioWithWarnings } from './harness/scenario/parse.ts'
 import type { Scenario } from './harness/scenario/scenario.ts'
 
+const MEBIBYTE = 1_048_576
 /** In bytes. Larger files cannot be scenarios or user-data, so they are not read. */
-const MAX_FILE_SIZE = 4_194_304
+const MAX_FILE_SIZE = 4 * MEBIBYTE
 /** In bytes. The limit for steps files and request bodies, which can be large. */
-const MAX_DATA_FILE_SIZE = 134_217_728
+const MAX_DATA_FILE_SIZE = 128 * MEBIBYTE
 
 /**
  * Loads a scenario file. The files it refers to, such as user-data, are resolved relative to it.
+ * They must be in its directory or the working directory, and not hidden, unless the environment
+ * variable ETCDSIM_ALLOW_READ lists a directory that contains them.
  *
  * @param path - Absolute, or relative to the working directory.
  * @param displayName - The file name to show in messages and commands. Default: `path`.
@@ -22,27 +33,29 @@ export function loadScenario(path: string, displayName: string = path): Scenario
   return loadScenarioWithWarnings(path, displayName).scenario
 }
 
+export interface LoadedScenario extends ParsedScenario {
+  /** The real path of each file that the scenario includes, by the name that it uses. */
+  readonly includedFiles: ReadonlyMap<string, string>
+}
+
 /**
- * Like {@link loadScenario}, but also returns warnings.
+ * Like {@link loadScenario}, but also returns warnings and the included files.
  *
  * @throws {SimError} as `loadScenario` does.
  */
-export function loadScenarioWithWarnings(path: string, displayName: string): ParsedScenario {
+export function loadScenarioWithWarnings(path: string, displayName: string): LoadedScenario {
   const text = readScenarioText(path, displayName)
-  const directory = dirname(path)
-  return parseScenarioWithWarnings(text, {
-    file: displayName,
-    read: (file) => tryReadDocument(directory, file),
-    readBytes: (file) => tryReadBytes(directory, file),
-  })
+  const { read, readBytes, paths } = new IncludedFiles(path)
+  const parsed = parseScenarioWithWarnings(text, { file: displayName, read, readBytes })
+  return { ...parsed, includedFiles: paths }
 }
 
 function readScenarioText(path: string, displayName: string): string {
   const stats = statFile(path, displayName)
-  if (stats.size > MAX_FILE_SIZE) throwTooLarge(displayName, `${Math.ceil(stats.size / 1_048_576)}`)
+  if (stats.size > MAX_FILE_SIZE) throwTooLarge(displayName, `${Math.ceil(stats.size / MEBIBYTE)}`)
   try {
     const text = stats.isFile() ? readFileSync(path, 'utf8') : readStream(path)
-    return text ?? throwTooLarge(displayName, `more than ${MAX_FILE_SIZE / 1_048_576}`)
+    return text ?? throwTooLarge(displayName, `more than ${MAX_FILE_SIZE / MEBIBYTE}`)
   } catch (error) {
     if (error instanceof SimError) throw error
     const reason = error instanceof Error ? error.message : String(error)
@@ -126,31 +139,84 @@ export function readDocument(path: string): string {
     : decodeUtf8Lossless(readFileSync(path))
 }
 
-/** Reads `file` relative to the directory of `path`. Returns undefined if it cannot be read. */
-export function readRelativeDocument(path: string, file: string): string | undefined {
-  return tryReadDocument(dirname(path), file)
-}
+/** Reads the files that one scenario names, and remembers them. */
+export class IncludedFiles {
+  /** The real path of each file that was requested, by the name that the scenario uses. */
+  readonly paths = new Map<string, string>()
+  private readonly directory: string
 
-/** Returns one character per byte, or undefined if the file is missing, too large or unreadable. */
-function tryReadBytes(directory: string, file: string): string | undefined {
-  const path = join(directory, file)
-  const stats = tryStat(path)
-  if (stats?.isFile() !== true || stats.size > MAX_DATA_FILE_SIZE) return undefined
-  try {
-    return readFileSync(path, 'latin1')
-  } catch {
-    return undefined
+  constructor(scenarioPath: string) {
+    this.directory = dirname(scenarioPath)
+  }
+
+  /**
+   * Returns a file as `readDocument` does, or undefined if it is missing.
+   * @throws {SimError} SCENARIO_FILE_NOT_ALLOWED, FILE_TOO_LARGE, FILE_UNREADABLE.
+   */
+  readonly read = (file: string): string | undefined => {
+    const path = this.find(file, MAX_FILE_SIZE)
+    return path === undefined ? undefined : readDocument(path)
+  }
+
+  /** Like `read`, but returns one character per byte and accepts larger files. */
+  readonly readBytes = (file: string): string | undefined => {
+    const path = this.find(file, MAX_DATA_FILE_SIZE)
+    try {
+      return path === undefined ? undefined : readFileSync(path, 'latin1')
+    } catch {
+      return undefined
+    }
+  }
+
+  private find(file: string, maxSize: number): string | undefined {
+    const path = resolveIncludedFile(this.directory, file)
+    this.paths.set(file, path)
+    const stats = tryStat(path)
+    if (stats?.isFile() !== true) return undefined
+    if (stats.size <= maxSize) return path
+    return throwIssue({
+      code: 'FILE_TOO_LARGE',
+      message: `The file "${file}" is ${Math.ceil(stats.size / MEBIBYTE)} MiB, but at most ${maxSize / MEBIBYTE} MiB are read.`,
+      hint: 'Use a smaller file. For a recording, record a shorter session.',
+    })
   }
 }
 
-/** Returns undefined if the file is missing, too large or unreadable. */
-function tryReadDocument(directory: string, file: string): string | undefined {
-  const path = join(directory, file)
-  const stats = tryStat(path)
-  if (stats?.isFile() !== true || stats.size > MAX_FILE_SIZE) return undefined
+/**
+ * Returns the real path of a file that a scenario names. A scenario may come from anyone, and the
+ * content of its files ends up in error messages and shared pages. So, with symbolic links
+ * resolved, the file must be in the scenario's directory or the working directory, and not hidden
+ * there, as `.env` and `.git/config` are. The directories in ETCDSIM_ALLOW_READ are exempt.
+ *
+ * @throws {SimError} SCENARIO_FILE_NOT_ALLOWED.
+ */
+function resolveIncludedFile(directory: string, file: string): string {
+  const path = toRealPath(resolve(directory, file))
+  const partsBelow = (root: string): readonly string[] | undefined => {
+    const below = relative(toRealPath(resolve(root)), path)
+    return isAbsolute(below) || below.split(sep)[0] === '..' ? undefined : below.split(sep)
+  }
+  const allowed = (process.env.ETCDSIM_ALLOW_READ ?? '').split(delimiter).filter(Boolean)
+  if (allowed.some((root) => partsBelow(root) !== undefined)) return path
+  const inProject = [directory, '.'].map(partsBelow).filter((parts) => parts !== undefined)
+  if (inProject.some((parts) => !parts.some((part) => part.startsWith('.')))) return path
+  const problem =
+    inProject.length > 0
+      ? 'is hidden'
+      : "is outside the scenario's directory and the working directory"
+  return throwIssue({
+    code: 'SCENARIO_FILE_NOT_ALLOWED',
+    message: `The file "${file}" ${problem}, so it is not read.`,
+    hint: `Copy it next to the scenario. If you trust the scenario, set ETCDSIM_ALLOW_READ=${dirname(path)}.`,
+  })
+}
+
+/** Resolves symbolic links in as much of an absolute path as exists. */
+function toRealPath(path: string): string {
   try {
-    return readDocument(path)
+    return realpathSync(path)
   } catch {
-    return undefined
+    const parent = dirname(path)
+    return parent === path ? path : join(toRealPath(parent), basename(path))
   }
 }

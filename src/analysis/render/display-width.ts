@@ -1,4 +1,5 @@
 import stringWidth from 'string-width'
+import { UNSAFE_CHARACTERS } from '../../base/text/escape.ts'
 
 /** A grapheme cluster: a character with its combining marks, or an emoji sequence. */
 export interface Grapheme {
@@ -37,9 +38,6 @@ const ASCII: ReadonlyMap<string, string> = new Map([
 
 const WHITESPACE = /[\t\n\r]/g
 
-/** C0 and C1 controls, lone surrogates, line separators and bidirectional overrides. */
-const UNSAFE = /[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]/gu
-
 /**
  * A flag or a single character, followed by what attaches to it: a character after a zero-width
  * joiner, marks, format characters, skin tones, and Hangul vowels and finals.
@@ -51,7 +49,7 @@ const CLUSTER = /(?:\p{RI}{2}|.)(?:\u200d.|[\p{M}\p{Cf}\p{Emoji_Modifier}\u1160-
  * control characters become `?`, so that untrusted text cannot control the terminal.
  */
 export function splitGraphemes(text: string, ascii: boolean): readonly Grapheme[] {
-  const safe = text.replace(WHITESPACE, ' ').replace(UNSAFE, '?')
+  const safe = text.replace(WHITESPACE, ' ').replace(UNSAFE_CHARACTERS, '?')
   if (ascii) return Array.from(safe, (char) => ({ text: toAscii(char), width: 1 }))
   return (safe.match(CLUSTER) ?? [])
     .map((cluster) => ({ text: cluster, width: clusterWidth(cluster) }))

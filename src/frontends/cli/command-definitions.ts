@@ -111,7 +111,12 @@ function addJobOptions(command: Command): Command {
     .addOption(
       new Option('--trace-on <RUNS>', 'which runs --trace applies to').choices(['all', 'failed']),
     )
-    .option('--baseline <DIR>', 'compare each run with its trace in this directory')
+    .addOption(
+      new Option('--baseline <DIR>', 'compare each run with its trace in this directory').conflicts(
+        'resume',
+      ),
+    )
+    .addOption(new Option('--worker').hideHelp())
     .addOption(bugOption())
 }
 
@@ -367,9 +372,10 @@ function defineMergeReports({ program, terminal, setExitCode }: CommandContext):
     .description('merge the files written by --resume into one report')
     .showHelpAfterError(formatUsageHint(terminal, 'merge-reports', 'out'))
     .argument('<DIR|FILE...>')
-    .action(async (paths: string[]) => {
+    .option('--allow-incomplete', 'do not fail because runs are missing, as after --max-time')
+    .action(async (paths: string[], options) => {
       const { mergeReportsCommand } = await import('./commands/merge-reports.ts')
-      setExitCode(mergeReportsCommand(paths, terminal))
+      setExitCode(mergeReportsCommand(paths, options, terminal))
     })
 }
 

@@ -1,7 +1,7 @@
 // The `etcdsim` command line.
 //
-// main.ts wraps the process in a `Terminal` (terminal.ts) and calls `runCommandLine`; tests pass a
-// fake `Terminal`. program.ts sets up Commander, and command-definitions.ts declares every command
+// main.ts describes the process as a `ProcessIo` (terminal.ts) and calls `runCommandLine`; tests
+// pass a fake. program.ts sets up Commander, and command-definitions.ts declares every command
 // and option. The implementations are in run/ (`run` and `fuzz`), walk/ and commands/, and are
 // imported on demand so that `--help` does not load the simulator. reporters/ formats the results
 // of `run` and `fuzz`.
@@ -10,16 +10,14 @@
 // prints.
 
 import { handleCommandError } from './error-handler.ts'
-import type { ExitCode, Terminal } from './terminal.ts'
+import { createTerminal, type ExitCode, type ProcessIo } from './terminal.ts'
 
 /**
  * Runs the command given by `args` (argv without the program name) and returns its exit code. Never
  * throws and never exits the process. Commands are imported on demand to keep start-up fast.
  */
-export async function runCommandLine(
-  args: readonly string[],
-  terminal: Terminal,
-): Promise<ExitCode> {
+export async function runCommandLine(args: readonly string[], io: ProcessIo): Promise<ExitCode> {
+  const terminal = createTerminal(io)
   try {
     if (args.length === 0) {
       const { walkCommand } = await import('./walk/command.ts')

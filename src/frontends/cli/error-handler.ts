@@ -8,15 +8,13 @@ const MAX_ISSUES = 50
  * Prints an error that a command threw and returns the exit code: 2 for invalid input, 3 (with a
  * stack trace) for an internal error.
  */
-export function handleCommandError(thrown: unknown, terminal: Terminal): ExitCode {
+export function handleCommandError(thrown: unknown, { err }: Pick<Terminal, 'err'>): ExitCode {
   if (thrown instanceof SimError) {
-    terminal.err(renderIssues(thrown.issues))
+    err(renderIssues(thrown.issues))
     return 2
   }
   const stack = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown)
-  terminal.err(
-    `${stack}\nThis is a bug in etcdsim. Please report it, including the command that you ran.\n`,
-  )
+  err(`${stack}\nThis is a bug in etcdsim. Please report it, including the command that you ran.\n`)
   return 3
 }
 

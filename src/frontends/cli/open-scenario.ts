@@ -27,6 +27,8 @@ export interface LoadedScenarios {
   readonly scenarios: readonly Scenario[]
   readonly invalidFiles: readonly InvalidFile[]
   readonly warnings: readonly Issue[]
+  /** The paths of the valid scenarios and of the files that they include. */
+  readonly paths: readonly string[]
 }
 
 /**
@@ -41,6 +43,7 @@ export async function openScenarios(
   const scenarios: Scenario[] = []
   const invalidFiles: InvalidFile[] = []
   const warnings: Issue[] = []
+  const paths: string[] = []
   const catchIssues = async <T>(
     file: string,
     open: () => T | Promise<T>,
@@ -58,11 +61,12 @@ export async function openScenarios(
     if (opened === undefined) return
     scenarios.push(opened.scenario)
     warnings.push(...opened.warnings)
+    paths.push(found.path, ...opened.includedFiles.values())
   }
   for (const arg of args) {
     for (const found of (await catchIssues(arg, () => resolveScenarioFiles(arg))) ?? [])
       await open(found)
   }
   for (const found of extraFiles) await open(found)
-  return { scenarios, invalidFiles, warnings }
+  return { scenarios, invalidFiles, warnings, paths }
 }

@@ -1,10 +1,9 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Issue } from '../../base/errors.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { suggestNames } from '../../base/text/suggest.ts'
 import { parseFuzzName } from '../../harness/fuzz/names.ts'
-import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { LoadedScenario } from '../../load-scenario.ts'
 import { builtinScenarios, listScenarioFiles, PACKAGE_FOLDER } from '../../package.ts'
 import { pathKind } from './path-kind.ts'
 
@@ -26,15 +25,14 @@ export async function loadResolvedFile({
   const fuzzOptions = parseFuzzName(path)
   if (fuzzOptions !== undefined) {
     const { generateFuzzScenario } = await import('../../harness/fuzz/generate.ts')
-    return { scenario: generateFuzzScenario(fuzzOptions, '1'), warnings: [] }
+    return {
+      scenario: generateFuzzScenario(fuzzOptions, '1'),
+      warnings: [],
+      includedFiles: new Map(),
+    }
   }
   const { loadScenarioWithWarnings } = await import('../../load-scenario.ts')
   return loadScenarioWithWarnings(path, displayName)
-}
-
-export interface LoadedScenario {
-  readonly scenario: Scenario
-  readonly warnings: readonly Issue[]
 }
 
 export const builtinScenarioFiles = (): readonly ResolvedFile[] =>

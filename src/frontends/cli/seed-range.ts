@@ -15,6 +15,11 @@ export function* iterateSeeds({ from, to, step }: SeedRange): Generator<string> 
   for (let index = 0; index < count; index += 1) yield String(from + index * step)
 }
 
+export function includesSeed({ from, to, step }: SeedRange, seed: string): boolean {
+  const number = Number(seed)
+  return String(number) === seed && number >= from && number <= to && (number - from) % step === 0
+}
+
 /** Formats a range in the syntax of `--seeds`. */
 export const formatSeedRange = ({ from, to, step }: SeedRange): string =>
   `${from}..${to}${step === 1 ? '' : `/${step}`}`

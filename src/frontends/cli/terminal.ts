@@ -1,8 +1,10 @@
+import { escapeOutput } from '../../base/text/escape.ts'
+
 /** 0: success. 1: a run failed or was interrupted. 2: invalid input. 3: internal error. */
 export type ExitCode = 0 | 1 | 2 | 3
 
-/** The I/O and environment of a command. Tests substitute a fake. */
-export interface Terminal {
+/** The I/O and environment of the process. Tests substitute a fake. */
+export interface ProcessIo {
   /** The command that started the program, such as `npm start --`. Used in suggested commands. */
   readonly name: string
   /** Writes to stdout, which is for data. */
@@ -34,6 +36,46 @@ export interface Terminal {
   readonly selfCommand?: readonly string[] | undefined
 }
 
+/**
+ * The I/O of a command. Any text may come from an untrusted scenario, so `out` and `err` escape
+ * control characters and CI workflow commands.
+ */
+export interface Terminal extends ProcessIo {
+  /** Like `out`, but keeps colors. For rendered lines, whose text has no control characters. */
+  readonly outStyled: (text: string) => unknown
+  /** Writes to stdout without escaping. The caller must escape what comes from a scenario. */
+  readonly outRaw: (text: string) => unknown
+  /** Replaces the progress line, or clears it for ''. Does nothing unless stderr is a TTY. */
+  readonly status: (text: string) => void
+}
+
+/** Matches the sequences that set a color or font weight. */
+const STYLE_SEQUENCE = new RegExp(`(${'\u001b'}\\[\\d+m)`)
+
+export function createTerminal(io: ProcessIo): Terminal {
+  const escapeStyled = (text: string): string =>
+    text
+      .split(STYLE_SEQUENCE)
+      .map((part, index) => (index % 2 === 0 ? escapeOutput(part) : part))
+      .join('')
+  return {
+    ...io,
+    get columns() {
+      return io.columns
+    },
+    get rows() {
+      return io.rows
+    },
+    out: (text) => io.out(escapeOutput(text)),
+    err: (text) => io.err(escapeOutput(text)),
+    outStyled: (text) => io.out(escapeStyled(text)),
+    outRaw: io.out,
+    status(text) {
+      if (io.isErrTerminal && io.env.TERM !== 'dumb') io.err(`\r\u001b[K${escapeOutput(text)}`)
+    },
+  }
+}
+
 /** A source of key presses. */
 export interface Keyboard {
   /**
@@ -52,7 +94,7 @@ export type ColorMode = 'always' | 'never' | 'auto'
  *
  * Source: no-color.org; FORCE_COLOR as Node reads it.
  */
-export function shouldUseColor(terminal: Terminal, mode: ColorMode): boolean {
+export function shouldUseColor(terminal: ProcessIo, mode: ColorMode): boolean {
   if (mode !== 'auto') return mode === 'always'
   const { NO_COLOR, FORCE_COLOR, TERM } = terminal.env
   if (NO_COLOR !== undefined && NO_COLOR !== '') return false
@@ -71,7 +113,7 @@ export interface StyleOptions {
 
 /** Combines the style options with the terminal's capabilities. */
 export function resolveOutputStyle(
-  terminal: Terminal,
+  terminal: ProcessIo,
   { width, ascii = false, color = 'auto' }: StyleOptions,
 ) {
   return {
@@ -85,7 +127,7 @@ export function resolveOutputStyle(
  * Returns the output width. In order of precedence: `--width`, COLUMNS (even in a pipe), the
  * terminal's width, 80.
  */
-export function resolveOutputWidth(terminal: Terminal, requested: number | undefined): number {
+export function resolveOutputWidth(terminal: ProcessIo, requested: number | undefined): number {
   const { COLUMNS = '' } = terminal.env
   const envColumns = /^[1-9]\d{0,3}$/.test(COLUMNS) ? Number(COLUMNS) : undefined
   return requested ?? Math.max(MIN_OUTPUT_WIDTH, envColumns ?? terminal.columns ?? 80)
@@ -95,7 +137,7 @@ export function resolveOutputWidth(terminal: Terminal, requested: number | undef
 export const MIN_OUTPUT_WIDTH = 20
 
 /** Returns true if `--ascii` is set, or if stdout is a TTY whose locale is not UTF-8. */
-export function shouldUseAscii(terminal: Terminal, forced: boolean): boolean {
+export function shouldUseAscii(terminal: ProcessIo, forced: boolean): boolean {
   const { LC_ALL, LC_CTYPE, LANG } = terminal.env
   const locale = [LC_ALL, LC_CTYPE, LANG].find((value) => value !== undefined && value !== '')
   return forced || (locale !== undefined && !/utf-?8/i.test(locale) && terminal.isTerminal)

@@ -11,7 +11,7 @@ export interface OutputFile {
  * Creates or overwrites a file.
  * @throws {SimError} CLI_CANNOT_WRITE.
  */
-export function writeOutputFile({ path, example }: OutputFile, text: string): void {
+export function writeOutputFile({ path, example }: OutputFile, text: string | Uint8Array): void {
   writeOrThrow({ path, example }, () => writeFileSync(path, text))
 }
 

@@ -233,6 +233,11 @@ const ISSUES = {
     hint: () =>
       'Use a path relative to the scenario file, such as user-data/m1.yaml, or inline user-data with `user-data: |`.',
   }),
+  /** The reader of the scenario's files gives the reason. */
+  SCENARIO_FILE_NOT_ALLOWED: defineIssue<{ message: string; hint: string }>({
+    message: (d) => d.message,
+    hint: (d) => d.hint,
+  }),
   SCENARIO_FILE_TOO_LARGE: defineIssue<{ path: string }>({
     message: (d) => `The file "${d.path}" is larger than 1 MiB.`,
     hint: () => 'Check that it is a user-data file. No provider accepts more than 64 KiB.',

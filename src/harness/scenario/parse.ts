@@ -18,7 +18,7 @@ export interface ParseOptions {
   readonly file: string
   /**
    * Returns the text of a file, given its path relative to the scenario file, or undefined if it
-   * cannot be read.
+   * cannot be read. To refuse a file for another reason, throw a `SimError`.
    */
   readonly read: (path: string) => string | undefined
   /**

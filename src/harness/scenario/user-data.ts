@@ -1,3 +1,4 @@
+import { readIncludedFile } from './included-file.ts'
 import { createIssue, type DocumentPath } from './issues.ts'
 import type { ResolveContext } from './resolve/context.ts'
 
@@ -25,11 +26,7 @@ export function resolveUserData(
 }
 
 function readUserData(context: ResolveContext, path: DocumentPath, file: string): string {
-  const text = context.read(file)
-  if (text === undefined) {
-    context.errors.push(createIssue('SCENARIO_MISSING_FILE', path, { path: file }))
-    return ''
-  }
+  const text = readIncludedFile(context, path, file, context.read) ?? ''
   if (text.length > MAX_USER_DATA_LENGTH) {
     context.errors.push(createIssue('SCENARIO_FILE_TOO_LARGE', path, { path: file }))
     return ''

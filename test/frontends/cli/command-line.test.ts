@@ -347,8 +347,8 @@ test('shows progress only in a terminal, and clears it afterwards', async () => 
   })
 
   expect(piped.err).toBe('')
-  const shown = err.replace(/, [\d.]+ per second, \S+ left {2}/g, '')
-  expect(shown).toBe('\rgood: 1 of 3 seeds\rgood: 2 of 3 seeds\rgood: 3 of 3 seeds\r\u001b[K')
+  const shown = err.replace(/, [\d.]+ per second, \S+ left/g, '').split('\r\x1b[K')
+  expect(shown).toEqual(['', ...[1, 2, 3].map((done) => `good: ${done} of 3 seeds`), ''])
 })
 
 test('prints the walkthrough title before running the scenario', async () => {

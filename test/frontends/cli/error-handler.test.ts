@@ -7,15 +7,9 @@ import { SimError } from '../../../src/index.ts'
 function handle(thrown: unknown) {
   let err = ''
   const code = handleCommandError(thrown, {
-    name: 'etcdsim',
-    out: () => undefined,
     err: (text) => {
       err += text
     },
-    env: {},
-    isTerminal: false,
-    isErrTerminal: false,
-    columns: undefined,
   })
   return { code, err }
 }

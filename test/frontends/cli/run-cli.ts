@@ -2,7 +2,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runCommandLine } from '../../../src/frontends/cli/command-line.ts'
-import type { Terminal } from '../../../src/frontends/cli/terminal.ts'
+import type { ProcessIo } from '../../../src/frontends/cli/terminal.ts'
 
 /** The exit code and output of a command. */
 export interface Outcome {
@@ -14,7 +14,7 @@ export interface Outcome {
 /** Runs the CLI in this process. The terminal defaults to a non-interactive pipe. */
 export async function runCli(
   args: readonly string[],
-  overrides: Partial<Terminal> = {},
+  overrides: Partial<ProcessIo> = {},
 ): Promise<Outcome> {
   let out = ''
   let err = ''

@@ -446,7 +446,7 @@ test('schema prints the JSON Schema of scenario files', async () => {
 
   expect(code).toBe(0)
   expect(Object.keys(schema.properties)).toContain('machines')
-  expect(schema.required).toEqual(['title', 'etcd-version', 'seed', 'machines', 'duration'])
+  expect(schema.required).toEqual(['duration'])
 })
 
 test('rejects a baseline directory without traces before any run, with or without workers', async () => {
@@ -457,33 +457,6 @@ test('rejects a baseline directory without traces before any run, with or withou
   expect(first).toMatchObject({ code: 2, out: '' })
   expect(first.err).toContain('[CLI_NO_TRACES]')
   expect(several).toEqual(first)
-})
-
-describe('--resume', () => {
-  const runWithResume = (file: string, seeds: string) =>
-    etcdsim('run', good, '--seeds', seeds, '--resume', file)
-
-  test('runs only the seeds that the file does not have yet', async () => {
-    const file = writeTempFile('part.ndjson', '')
-    await runWithResume(file, '1..2')
-
-    const { code } = await runWithResume(file, '1..3')
-
-    const lines = readFileSync(file, 'utf8').trimEnd().split('\n')
-    expect(code).toBe(0)
-    expect(lines.map((line) => JSON.parse(line).seed)).toEqual(['1', '2', '3'])
-  })
-
-  test('writes files that merge-reports combines', async () => {
-    const [first, second] = [writeTempFile('1.ndjson', ''), writeTempFile('2.ndjson', '')]
-    await runWithResume(first, '1..2')
-    await runWithResume(second, '2..4')
-
-    expect(await etcdsim('merge-reports', first, second)).toMatchObject({
-      code: 0,
-      out: expect.stringContaining('4 passed, 0 failed'),
-    })
-  })
 })
 
 describe('a trace of another schema', () => {

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest'
 import {
   type ColorMode,
+  type ProcessIo,
   resolveOutputWidth,
   shouldUseAscii,
   shouldUseColor,
-  type Terminal,
 } from '../../../src/frontends/cli/terminal.ts'
 
-function terminal(env: Terminal['env'], isTerminal = true, columns?: number): Terminal {
+function terminal(env: ProcessIo['env'], isTerminal = true, columns?: number): ProcessIo {
   return {
     name: 'etcdsim',
     out: () => undefined,
@@ -20,7 +20,7 @@ function terminal(env: Terminal['env'], isTerminal = true, columns?: number): Te
 }
 
 describe('shouldUseColor', () => {
-  test.each<[Terminal['env'], boolean, ColorMode, boolean]>([
+  test.each<[ProcessIo['env'], boolean, ColorMode, boolean]>([
     [{}, true, 'auto', true],
     [{}, false, 'auto', false],
     [{ TERM: 'dumb' }, true, 'auto', false],

@@ -5,35 +5,102 @@ import { COVERAGE_POINTS } from '../../../harness/explore/coverage.ts'
 import { pathKind } from '../path-kind.ts'
 import { withProgramName } from '../program-name.ts'
 import { hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
-import { parseResumeFile } from '../run/resume-file.ts'
-import { formatSeedList } from '../seed-range.ts'
+import type { Shard } from '../run/plan.ts'
+import {
+  countRuns,
+  type PlannedBatch,
+  type PlanRecord,
+  parseResumeFile,
+  type ResumeContent,
+  type RunRecord,
+} from '../run/resume-file.ts'
+import { formatSeedList, includesSeed } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 /** Maximum number of seeds or seed ranges listed per failure. */
 const MAX_SEEDS = 30
 
+export interface MergeReportsOptions {
+  /** Report missing runs without failing. */
+  readonly allowIncomplete?: boolean
+}
+
 /**
  * Implements `etcdsim merge-reports`: merges files written by `--resume` into one report. The
- * result does not depend on how the job was sharded.
+ * result does not depend on how the job was sharded. It fails if a planned run has no result.
  */
-export function mergeReportsCommand(paths: readonly string[], terminal: Terminal): ExitCode {
-  const files = paths.flatMap(findResultFiles)
-  const runs = new Map<string, RunReport>()
-  for (const file of files) {
-    for (const run of parseResumeFile(readFileSync(file, 'utf8'))) runs.set(run.reproCommand, run)
-  }
-  if (runs.size === 0) throwNoResults(paths)
-  const all = [...runs.values()].sort(byFileAndSeed)
+export function mergeReportsCommand(
+  paths: readonly string[],
+  { allowIncomplete = false }: MergeReportsOptions,
+  terminal: Terminal,
+): ExitCode {
+  const parts = paths.flatMap(readParts)
+  if (parts.length === 0) throwNoResults(paths)
+  const jobs = mergeJobs(parts)
+  const all = [...new Set(jobs.flatMap(({ runs }) => runs))].sort(byFileAndSeed)
+  const invalidFiles = [...new Set(jobs.flatMap(({ plan }) => plan.invalidFiles))]
+  const gaps = jobs.flatMap(formatGap)
   const failed = all.filter((run) => !hasExpectedOutcome(run))
   const expectedFailures = all.filter(({ verdict }) => verdict === 'expected-failure').length
   const lines = [
     ...formatSummaries(all),
     ...formatFailures(failed, terminal.name),
+    ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
     ...formatCoverage(all),
-    `${all.length - failed.length - expectedFailures} passed, ${failed.length} failed, ${expectedFailures} failed as expected`,
+    ...gaps,
+    `${all.length - failed.length - expectedFailures} passed, ${failed.length} failed, ${expectedFailures} failed as expected${gaps.length === 0 ? '' : ', incomplete'}`,
   ]
   terminal.out(`${lines.join('\n')}\n`)
-  return failed.length === 0 ? 0 : 1
+  const isComplete = gaps.length === 0 || (allowIncomplete && all.length > 0)
+  return failed.length === 0 && invalidFiles.length === 0 && isComplete ? 0 : 1
+}
+
+/** A directory may hold other NDJSON files, such as traces. A file that is named must have a plan. */
+function readParts(path: string): readonly ResumeContent[] {
+  const parts = findResultFiles(path)
+    .map((file) => parseResumeFile(readFileSync(file, 'utf8')))
+    .filter(({ plans }) => plans.length > 0)
+  return parts.length > 0 || pathKind(path) === 'directory' ? parts : throwNoResults([path])
+}
+
+interface MergedJob {
+  readonly plan: PlanRecord
+  /** The shards that have started. */
+  readonly shards: readonly Shard[]
+  /** The results of the planned runs. */
+  readonly runs: readonly RunRecord[]
+}
+
+function mergeJobs(parts: readonly ResumeContent[]): readonly MergedJob[] {
+  const runs = [...new Map(parts.flatMap((part) => [...part.runs])).values()]
+  const plans = parts.flatMap((part) => part.plans)
+  return [...new Map(plans.map((plan) => [plan.job, plan])).values()].map((plan) => ({
+    plan,
+    shards: plans.filter(({ job }) => job === plan.job).map(({ shard }) => shard),
+    runs: runs.filter((run) => plan.batches.some((batch) => isInBatch(batch, run))),
+  }))
+}
+
+const isInBatch = ({ input, seeds }: PlannedBatch, run: RunRecord): boolean =>
+  input === run.input &&
+  (typeof seeds === 'string' ? seeds === run.seed : includesSeed(seeds, run.seed))
+
+/** Describes the runs of a job that have no result. Returns no line if it is complete. */
+function formatGap({ plan, shards, runs }: MergedJob): readonly string[] {
+  // A scenario that was named twice has two batches, but one result for each seed.
+  const batches = [...new Map(plan.batches.map((batch) => [JSON.stringify(batch), batch])).values()]
+  const planned = batches.reduce((sum, batch) => sum + countRuns(batch), 0)
+  if (runs.length >= planned) return []
+  const { total } = plan.shard
+  const missing = Array.from({ length: total }, (_, index) => index + 1).filter(
+    (number) => !shards.some((shard) => shard.index === number && shard.total === total),
+  )
+  const name = batches.length === 1 ? batches[0]?.file : `${batches.length} scenarios`
+  const cause =
+    missing.length === 0
+      ? 'Repeat the command with the same --resume file to finish them.'
+      : `Missing shards of ${total}: ${formatSeedList(missing.map(String), MAX_SEEDS)}. All shards must run with the same options, scenario files and etcdsim version.`
+  return [`INCOMPLETE  ${name}: ${runs.length} of ${planned} runs have a result. ${cause}`]
 }
 
 function findResultFiles(path: string): readonly string[] {
@@ -63,7 +130,11 @@ function byFileAndSeed(a: RunReport, b: RunReport): number {
 
 function formatSummaries(all: readonly RunReport[]): readonly string[] {
   const files = new Map<string, RunReport[]>()
-  for (const run of all) files.set(run.file, [...(files.get(run.file) ?? []), run])
+  for (const run of all) {
+    const runs = files.get(run.file) ?? []
+    files.set(run.file, runs)
+    runs.push(run)
+  }
   return [...files].map(([file, runs]) => {
     const okCount = runs.filter(hasExpectedOutcome).length
     return `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected`

@@ -1,10 +1,9 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
-import { dirname, join, relative, resolve } from 'node:path'
+import { dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { PACKAGE_FOLDER } from '../../../package.ts'
-import { openScenario } from '../open-scenario.ts'
 import { pathKind } from '../path-kind.ts'
-import { resolveScenarioFile } from '../scenario-files.ts'
+import { loadResolvedFile, resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
 
@@ -56,33 +55,22 @@ export interface NewCommandOptions {
 }
 
 /**
- * Implements `etcdsim new`: writes a copy of a scenario, or a template, along with its user-data
- * files. Never overwrites a file.
+ * Implements `etcdsim new`: writes a copy of a scenario, or a template, along with the files that it
+ * includes. Never overwrites a file.
  * @throws {SimError} CLI_FILE_EXISTS, CLI_INVALID_SOURCE, CLI_CANNOT_WRITE, and all codes of
- *   `openScenario`.
+ *   `loadScenario`.
  */
 export async function newCommand(
   file: string,
   { from = DEFAULT_SCENARIO, minimal = false, static: isStatic = false }: NewCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { path: source } = resolveScenarioFile(from)
-  if (pathKind(source) !== 'file') throwInvalidSource(from)
-  const folder = dirname(source)
-  const machines = isStatic || minimal ? [] : (await openScenario(from)).machines
-  const referenced = machines.flatMap(({ userDataFile, datasources = [] }) => [
-    userDataFile,
-    ...datasources.map((source) => source.userDataFile),
-  ])
-  const userDataFiles = [...new Set(referenced)].flatMap((path) => (path === null ? [] : [path]))
-  const readSource = () => readFileSync(source, 'utf8').replace(SCHEMA_LINE, '')
-  const yaml = isStatic ? STATIC_TEMPLATE : minimal ? MINIMAL_TEMPLATE : readSource()
+  const template = isStatic ? STATIC_TEMPLATE : MINIMAL_TEMPLATE
+  const { yaml, included } =
+    isStatic || minimal ? { yaml: template, included: [] } : await readSource(from)
   const files = [
     { path: file, text: `${schemaLine(file)}${yaml}` },
-    ...userDataFiles.map((path) => ({
-      path: join(dirname(file), path),
-      text: readFileSync(join(folder, path), 'utf8'),
-    })),
+    ...included.map(({ name, text }) => ({ path: join(dirname(file), name), text })),
   ]
   if (existsSync(file)) throwFileExists(file)
   // Scenarios may share user-data files, so existing ones are kept.
@@ -93,6 +81,26 @@ export async function newCommand(
   }
   terminal.err(`Run it with \`${terminal.name} run ${file}\`.\n`)
   return 0
+}
+
+/** Reads a scenario and the files that it includes. */
+async function readSource(from: string) {
+  const source = resolveScenarioFile(from)
+  if (pathKind(source.path) !== 'file') throwInvalidSource(from)
+  const { includedFiles } = await loadResolvedFile(source)
+  const included = [...includedFiles].map(([name, path]) => {
+    if (isAbsolute(name) || normalize(name).split(sep)[0] === '..') throwOutsideFile(from, name)
+    return { name, text: readFileSync(path) }
+  })
+  return { yaml: readFileSync(source.path, 'utf8').replace(SCHEMA_LINE, ''), included }
+}
+
+function throwOutsideFile(from: string, name: string): never {
+  return throwIssue({
+    code: 'CLI_INVALID_SOURCE',
+    message: `Cannot copy "${from}": it includes "${name}", which is outside its directory.`,
+    hint: 'Copy the scenario by hand, and adjust that path.',
+  })
 }
 
 /**

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { throwIssue } from '../../../base/errors.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
-import { readDocument, readRelativeDocument } from '../../../load-scenario.ts'
+import { IncludedFiles, readDocument } from '../../../load-scenario.ts'
 import { builtinScenarios, PACKAGE_FOLDER } from '../../../package.ts'
 import { listen } from '../../gateway/listeners.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
@@ -21,6 +21,9 @@ export interface PlaygroundOptions {
   /** Write the page to this file instead of serving it. */
   readonly save?: string
 }
+
+/** With any other Host, a web site could read the scenario through DNS rebinding. */
+const LOOPBACK_HOST = /^(127\.0\.0\.1|localhost)(:\d+)?$/i
 
 /** A custom scenario, in the format that `src/frontends/web/state.ts` reads from the page. */
 interface CustomScenario {
@@ -55,10 +58,10 @@ export async function playgroundCommand(
     terminal.out(`${pathToFileURL(resolve(save))}#${params}\n`)
     return 0
   }
-  const server = createServer(({ url }, response) => {
-    const isPage = url === '/'
-    response.writeHead(isPage ? 200 : 404, { 'Content-Type': 'text/html; charset=utf-8' })
-    response.end(isPage ? html : '')
+  const server = createServer(({ url, headers }, response) => {
+    const status = !LOOPBACK_HOST.test(headers.host ?? '') ? 403 : url === '/' ? 200 : 404
+    response.writeHead(status, { 'Content-Type': 'text/html; charset=utf-8' })
+    response.end(status === 200 ? html : '')
   })
   const interrupted = terminal.interrupted?.()
   const address = `http://127.0.0.1:${await listen(server, { address: '127.0.0.1', port })}/`
@@ -90,11 +93,12 @@ function readPage(): string {
 function readCustomScenario(arg: string): CustomScenario {
   const { path, displayName } = resolveScenarioFile(arg)
   const text = readDocument(path)
+  const included = new IncludedFiles(path)
   const files = new Map<string, string>()
   const { name, title } = parseScenario(text, {
     file: displayName,
     read(file) {
-      const content = readRelativeDocument(path, file)
+      const content = included.read(file)
       if (content !== undefined) files.set(file, content)
       return content
     },

@@ -27,7 +27,7 @@ export async function reachCommand(
         ...renderReachMatrix(matrix, resolveOutputStyle(terminal, options)),
         ...(options.at === undefined ? formatEarlierBlock(simulation, matrix) : []),
       ]
-  terminal.out(`${lines.join('\n')}\n`)
+  terminal.outStyled(`${lines.join('\n')}\n`)
   return 0
 }
 

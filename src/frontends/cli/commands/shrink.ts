@@ -38,12 +38,10 @@ export async function shrinkCommand(
     ...(seed === undefined ? {} : { seed }),
     bugs,
     shouldStop: () => Date.now() > deadline,
-    onProgress: (decisions, tries) => {
-      if (terminal.isErrTerminal)
-        terminal.err(`\r\x1b[K${decisions} decisions after ${tries} attempts`)
-    },
+    onProgress: (decisions, tries) =>
+      terminal.status(`${decisions} decisions after ${tries} attempts`),
   })
-  if (terminal.isErrTerminal) terminal.err('\r\x1b[K')
+  terminal.status('')
   const { yaml, files } = serializeScenario(
     labelShrunkScenario(shrunk, `${arg}, seed ${seed ?? scenario.seed}`),
   )

@@ -22,6 +22,6 @@ export async function stateCommand(
           formatSimulationTitle(simulation),
           ...renderState(view, resolveOutputStyle(terminal, options)),
         ]
-  terminal.out(`${lines.join('\n')}\n`)
+  terminal.outStyled(`${lines.join('\n')}\n`)
   return 0
 }

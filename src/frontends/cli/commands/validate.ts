@@ -1,7 +1,7 @@
 import type { Issue } from '../../../base/errors.ts'
 import { formatIssue } from '../../../base/errors.ts'
 import { detectDocumentKind, lintDocument } from '../../../harness/scenario/lint-document.ts'
-import { readDocument, readRelativeDocument } from '../../../load-scenario.ts'
+import { IncludedFiles, readDocument } from '../../../load-scenario.ts'
 import { DATASOURCES } from '../../../machine/cloudinit/datasource.ts'
 import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
@@ -63,7 +63,7 @@ function validateFile(file: string, options: ValidateOptions, terminal: Terminal
   const raw = readDocument(file)
   const datasource = options.provider === undefined ? undefined : DATASOURCES.get(options.provider)
   const issues = lintDocument(file, raw, {
-    read: (path) => readRelativeDocument(file, path),
+    read: new IncludedFiles(file).read,
     ...(datasource === undefined ? {} : { datasource }),
   })
   for (const issue of issues) terminal.out(renderLintIssue(issue))

@@ -30,7 +30,8 @@ export function renderJobSummary({ job, end, count, lines }: JobSummary): string
 function renderRow(failed: FailedLine): string {
   const { name, text, diagnoses, command } = failed
   const reason = [text, ...diagnoses].map(escapeCell).join('<br>')
-  const reproCell = command === undefined ? '' : `\`${command.replaceAll('|', '\\|')}\``
+  const reproCell =
+    command === undefined ? '' : `\`${command.replaceAll('|', '\\|').replace(/[`\n]/g, ' ')}\``
   return `| ${escapeCell(name)} | ${escapeCell(formatFailingSeeds(failed))} | ${reason} | ${reproCell} |`
 }
 

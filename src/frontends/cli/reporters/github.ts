@@ -1,5 +1,6 @@
 import { appendFileSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
+import { escapeOutput } from '../../../base/text/escape.ts'
 import { type FailedLine, FailedLines, formatFailingSeeds } from './failed-lines.ts'
 import { renderJobSummary } from './github-summary.ts'
 import { prettyReporter } from './pretty.ts'
@@ -12,7 +13,7 @@ import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
  * Source: docs.github.com, "Workflow commands for GitHub Actions".
  */
 export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
-  const { out, env } = output
+  const { outRaw, env } = output
   const pretty = prettyReporter(output, job)
   const failed = new FailedLines(job, output.name)
   const count = { passed: 0, failed: 0, 'expected-failure': 0 }
@@ -25,7 +26,7 @@ export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
     },
     end(end) {
       for (const line of failed.interleaved())
-        out(`${formatAnnotation(line, env.GITHUB_WORKSPACE)}\n`)
+        outRaw(`${formatAnnotation(line, env.GITHUB_WORKSPACE)}\n`)
       pretty.end(end)
       const summaryFile = env.GITHUB_STEP_SUMMARY
       if (summaryFile === undefined || summaryFile === '') return
@@ -56,7 +57,7 @@ function toWorkspacePath(file: string, workspace: string | undefined): string {
 }
 
 const escapeData = (text: string): string =>
-  text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
+  escapeOutput(text).replaceAll('%', '%25').replaceAll('\n', '%0A')
 
 const escapeProperty = (text: string): string =>
   escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C')

@@ -1,6 +1,7 @@
 import { appendFileSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
+import { escapeOutput } from '../../../base/text/escape.ts'
 import type { Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
 import { githubReporter } from './github.ts'
@@ -54,11 +55,11 @@ function throwStdoutConflict(names: readonly string[]): never {
 }
 
 function createOutput(file: string | undefined, name: string, terminal: Terminal): ReportOutput {
-  const { name: program, env, err, out } = terminal
+  const { name: program, env, out, outRaw, status } = terminal
   const common = { name: program, env }
   if (file === undefined) {
     const canRedraw = terminal.isErrTerminal && env.TERM !== 'dumb'
-    return { ...common, out, progress: canRedraw ? (text) => void err(text) : undefined }
+    return { ...common, out, outRaw, progress: canRedraw ? status : undefined }
   }
   // Create the file now, so that an unwritable path fails before the runs start.
   const example = `--reporter ${name}=out/report`
@@ -68,7 +69,13 @@ function createOutput(file: string | undefined, name: string, terminal: Terminal
     // The write below reports the error.
   }
   writeOutputFile({ path: file, example }, '')
-  return { ...common, out: (text) => appendFileSync(file, text), progress: undefined }
+  const append = (text: string): void => appendFileSync(file, text)
+  return {
+    ...common,
+    out: (text) => append(escapeOutput(text)),
+    outRaw: append,
+    progress: undefined,
+  }
 }
 
 function createReporter(name: ReporterName, output: ReportOutput, job: JobInfo): Reporter {

@@ -155,8 +155,8 @@ function startProgress({ progress }: ReportOutput, { name, seeds }: RunGroup): P
       if (done % interval !== 0) return
       const rate = (done * 1000) / Math.max(1, Date.now() - startedAt)
       const left = formatDuration(Math.ceil((all - done) / rate) * 1_000_000)
-      progress(`\r${name}: ${done} of ${all} seeds, ${rate.toFixed(1)} per second, ${left} left  `)
+      progress(`${name}: ${done} of ${all} seeds, ${rate.toFixed(1)} per second, ${left} left`)
     },
-    clear: () => progress('\r\x1b[K'),
+    clear: () => progress(''),
   }
 }

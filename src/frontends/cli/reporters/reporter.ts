@@ -56,10 +56,12 @@ export interface Reporter {
 
 export interface ReportOutput {
   readonly out: (text: string) => unknown
+  /** Writes without escaping; see `Terminal`. */
+  readonly outRaw: (text: string) => unknown
   /** The command that started the program. Used in suggested commands. */
   readonly name: string
   readonly env: Readonly<Record<string, string | undefined>>
-  /** Writes to a progress line. Undefined if the output cannot be redrawn. */
+  /** Replaces the progress line. Undefined if the output cannot be redrawn. */
   readonly progress: ((text: string) => void) | undefined
 }
 

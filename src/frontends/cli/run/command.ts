@@ -57,6 +57,8 @@ export interface RunCommandOptions {
   readonly watch?: boolean
   /** Rewrite failed expectations with the actual values. */
   readonly update?: boolean
+  /** Set by the parent of a worker process, which prints warnings and progress itself. */
+  readonly worker?: boolean
 }
 
 /** Implements `etcdsim run`: runs scenarios and reports whether each met its expectations. */
@@ -95,11 +97,10 @@ async function runOnce(
     updateExpectations(loaded.scenarios, { seed: options.seed, bugs }, terminal)
   }
   const { requests, loaded, bugs } = await loadInputs(args, options)
-  const isParent = options.reporter?.some(({ name }) => name === 'ndjson') !== true
+  const isParent = options.worker !== true
   if (loaded.invalidFiles.length > 0) {
     terminal.err(renderIssues(loaded.invalidFiles.flatMap(({ issues }) => issues)))
   }
-  // Workers use the NDJSON reporter, and their parent has already printed these warnings.
   if (isParent) terminal.err(formatWarnings(loaded.warnings))
   const { seed, seeds, shard, bail } = options
   const jobs = chooseJobCount(requests, options, terminal)
@@ -119,6 +120,11 @@ async function runOnce(
   // Create the settings even if workers do the runs, so that invalid directories are rejected up
   // front.
   const settings = await createRunSettings(jobOptions, limits)
+  if (isParent)
+    settings.resumeFile?.addPlan(
+      plan,
+      loaded.invalidFiles.map(({ file }) => file),
+    )
   const logsProgress = isParent && !terminal.isErrTerminal
   const write = logsProgress ? terminal.err : () => undefined
   const progress = new ProgressLogger({
@@ -262,14 +268,12 @@ function runAllInWorkers(
 }
 
 async function openResumeFile(
-  { resume, reporter = [] }: RunCommandOptions,
+  { resume, checkDeterminism = false, worker = false }: RunCommandOptions,
   bugs: readonly string[],
 ): Promise<ResumeFile | null> {
   if (resume === undefined) return null
   const { ResumeFile } = await import('./resume-file.ts')
-  // Workers print NDJSON to stdout, and their parent has already opened the file.
-  const isFirst = !reporter.some(({ name, file }) => name === 'ndjson' && file === undefined)
-  return new ResumeFile(resume, { bugs, isFirst })
+  return new ResumeFile(resume, { bugs, checkDeterminism, isWorker: worker })
 }
 
 async function createTraceWriter({

@@ -55,7 +55,7 @@ export async function* runChunkInProcess(
       needsTraceHash,
     })
     writeTrace(run, report)
-    resumeFile?.add({ ...report, coverage: collectCoverage(run) })
+    resumeFile?.add(planned, { ...report, coverage: collectCoverage(run) })
     yield { group, report }
   }
 }

@@ -22,6 +22,10 @@ export interface RunPlan {
   readonly chunks: readonly RunChunk[]
   /** Total number of runs. */
   readonly count: number
+  /** The shard that this plan is for: 1 of 1 without `--shard`. */
+  readonly shard: Shard
+  /** The runs of all shards. */
+  readonly unsharded: readonly Batch[]
 }
 
 /** A scenario to run. If `seed` is set, it overrides `--seed` and `--seeds`. */
@@ -53,7 +57,8 @@ const MIN_CHUNK_SIZE = 25
 /** Several chunks per worker balance the load. */
 const CHUNKS_PER_WORKER = 4
 
-interface Batch {
+/** The runs of one scenario. */
+export interface Batch {
   readonly scenario: Scenario
   readonly seeds: SeedRange | string
   readonly note: string | null
@@ -61,10 +66,8 @@ interface Batch {
 
 /** Expands scenarios and seeds into report groups and chunks of work. */
 export function planRuns(requests: readonly ScenarioRequest[], options: PlanOptions): RunPlan {
-  const all = selectShard(
-    requests.map((request) => toBatch(request, options)),
-    options.shard,
-  )
+  const unsharded = requests.map((request) => toBatch(request, options))
+  const all = selectShard(unsharded, options.shard)
   const batches =
     options.inRounds === true ? splitIntoRounds(all, MIN_CHUNK_SIZE * options.jobs) : all
   const groups = batches.map(({ scenario, seeds, note }): RunGroup => {
@@ -77,6 +80,8 @@ export function planRuns(requests: readonly ScenarioRequest[], options: PlanOpti
     groups,
     chunks: createChunks(batches, options),
     count: groups.reduce((sum, { count }) => sum + count, 0),
+    shard: options.shard ?? { index: 1, total: 1 },
+    unsharded,
   }
 }
 

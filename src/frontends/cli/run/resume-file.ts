@@ -1,69 +1,187 @@
+import { createHash } from 'node:crypto'
 import { appendFileSync, mkdirSync, readFileSync, truncateSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { throwIssue } from '../../../base/errors.ts'
-import { formatReproCommand } from '../../../harness/run/run.ts'
+import { SimError, throwIssue } from '../../../base/errors.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { packageVersion } from '../../../package.ts'
 import type { RunReport } from '../reporters/run-report.ts'
-import type { PlannedRun } from './plan.ts'
+import { countSeeds, type SeedRange } from '../seed-range.ts'
+import type { Batch, PlannedRun, RunPlan, Shard } from './plan.ts'
+
+/** The line of a finished run. */
+export interface RunRecord extends RunReport {
+  /** A hash of everything but the seed that the result depends on. */
+  readonly input: string
+}
+
+/** The line that a job writes before its first run, so that a merge can tell what is missing. */
+export interface PlanRecord {
+  /** Identifies the job. It is the same for all shards. */
+  readonly job: string
+  readonly shard: Shard
+  /** The runs of the whole job, not only of this shard. */
+  readonly batches: readonly PlannedBatch[]
+  /** The scenario files that could not be loaded. */
+  readonly invalidFiles: readonly string[]
+  /** Earlier jobs in the same file whose input has changed since. */
+  readonly replaces: readonly string[]
+}
+
+export interface PlannedBatch {
+  readonly file: string
+  readonly bugs: readonly string[]
+  /** See `RunRecord`. */
+  readonly input: string
+  readonly seeds: SeedRange | string
+}
+
+export interface ResumeOptions {
+  readonly bugs: readonly string[]
+  readonly checkDeterminism: boolean
+  /** True in a worker process, whose parent has already opened the file. */
+  readonly isWorker: boolean
+}
 
 /**
- * The `--resume` file: one line of JSON per finished run. Recorded runs are skipped when the job is
- * restarted. Several processes may append at once; a killed process leaves at most one partial
- * line.
+ * The `--resume` file: a line of JSON for each job and each finished run. A recorded run is skipped
+ * unless its input has changed. Several processes may append at once; a killed process leaves at
+ * most one partial line.
  */
 export class ResumeFile {
   private readonly path: string
-  private readonly bugs: readonly string[]
-  private readonly reports = new Map<string, RunReport>()
+  private readonly options: ResumeOptions
+  private readonly content: ResumeContent
+  private readonly inputs = new WeakMap<Scenario, string>()
 
-  /**
-   * @param isFirst True in the parent process, which truncates a trailing partial line.
-   * @throws {SimError} CLI_CANNOT_WRITE.
-   */
-  constructor(path: string, { bugs, isFirst }: { bugs: readonly string[]; isFirst: boolean }) {
+  /** @throws {SimError} CLI_CANNOT_WRITE, CLI_NOT_A_RESUME_FILE. */
+  constructor(path: string, options: ResumeOptions) {
     this.path = path
-    this.bugs = bugs
-    try {
-      mkdirSync(dirname(path), { recursive: true })
-      appendFileSync(path, '')
-      const bytes = readFileSync(path)
-      const end = bytes.lastIndexOf(10) + 1
-      if (isFirst && end < bytes.length) truncateSync(path, end)
-      for (const report of parseResumeFile(bytes.toString('utf8', 0, end)))
-        this.reports.set(keyOf(report), report)
-    } catch (thrown) {
-      throwIssue({
-        code: 'CLI_CANNOT_WRITE',
-        message: `Cannot write "${path}": ${thrown instanceof Error ? thrown.message : thrown}.`,
-        hint: 'Use a writable path, such as `--resume out/part-1.ndjson`.',
-      })
-    }
+    this.options = options
+    this.content = parseResumeFile(openForAppend(path, options))
   }
 
-  /** Returns the recorded report of a run, or undefined if it has not run yet. */
+  /** Records the runs that the job consists of. */
+  addPlan(plan: RunPlan, invalidFiles: readonly string[]): void {
+    const batches = plan.unsharded.map((batch) => this.toPlannedBatch(batch))
+    const job = hash([batches, invalidFiles])
+    const isOutdated = (earlier: PlanRecord): boolean =>
+      earlier.invalidFiles.length > 0 ||
+      earlier.batches.some((old) => batches.some((batch) => hasChanged(old, batch)))
+    const replaces = this.content.plans.filter(
+      (earlier) => earlier.job !== job && isOutdated(earlier),
+    )
+    const record: PlanRecord = {
+      job,
+      shard: plan.shard,
+      batches,
+      invalidFiles,
+      replaces: replaces.map((earlier) => earlier.job),
+    }
+    this.append(record)
+  }
+
+  /** Returns the recorded report of a run, or undefined if it has not run with this input. */
   find({ scenario, seed }: PlannedRun): RunReport | undefined {
-    return this.reports.get(formatReproCommand(scenario, seed, this.bugs))
+    return this.content.runs.get(runKey(this.inputOf(scenario), seed))
   }
 
   /** Appends a report synchronously. */
-  add(report: RunReport): void {
-    appendFileSync(this.path, `${JSON.stringify(report)}\n`)
+  add({ scenario }: PlannedRun, report: RunReport): void {
+    this.append({ ...report, input: this.inputOf(scenario) })
+  }
+
+  private append(record: PlanRecord | RunRecord): void {
+    appendFileSync(this.path, `${JSON.stringify(record)}\n`)
+  }
+
+  private toPlannedBatch({ scenario, seeds }: Batch): PlannedBatch {
+    const { bugs } = this.options
+    return { file: scenario.file ?? scenario.name, bugs, input: this.inputOf(scenario), seeds }
+  }
+
+  /** A loaded scenario contains the content of the files that it includes. */
+  private inputOf(scenario: Scenario): string {
+    const { bugs, checkDeterminism } = this.options
+    const input =
+      this.inputs.get(scenario) ?? hash([packageVersion(), scenario, bugs, checkDeterminism])
+    this.inputs.set(scenario, input)
+    return input
   }
 }
 
-/** The reproduce command identifies a run: it contains the file, the seed and the injected bugs. */
-const keyOf = ({ reproCommand }: RunReport): string =>
-  reproCommand.replace(/ --check-determinism$/, '')
+const hash = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 16)
 
-/** Parses the contents of a resume file, skipping lines that are not reports. */
-export function parseResumeFile(text: string): readonly RunReport[] {
-  return text.split('\n').flatMap((line): readonly RunReport[] => {
-    try {
-      const report: Partial<RunReport> | null = JSON.parse(line)
-      return typeof report?.reproCommand === 'string' && typeof report.verdict === 'string'
-        ? [report as RunReport]
-        : []
-    } catch {
-      return []
-    }
+const hasChanged = (old: PlannedBatch, batch: PlannedBatch): boolean =>
+  old.file === batch.file && old.bugs.join() === batch.bugs.join() && old.input !== batch.input
+
+const runKey = (input: string, seed: string): string => `${input} ${seed}`
+
+export const countRuns = ({ seeds }: PlannedBatch): number =>
+  typeof seeds === 'string' ? 1 : countSeeds(seeds)
+
+/** Creates the file if necessary, drops a partial last line, and returns the complete lines. */
+function openForAppend(path: string, { isWorker }: ResumeOptions): string {
+  try {
+    mkdirSync(dirname(path), { recursive: true })
+    appendFileSync(path, '')
+    const bytes = readFileSync(path)
+    const start = bytes.toString('utf8', 0, PLAN_PREFIX.length)
+    if (!PLAN_PREFIX.startsWith(start)) throwNotAResumeFile(path)
+    const end = bytes.lastIndexOf('\n') + 1
+    if (!isWorker && end < bytes.length) truncateSync(path, end)
+    return bytes.toString('utf8', 0, end)
+  } catch (thrown) {
+    if (thrown instanceof SimError) throw thrown
+    return throwIssue({
+      code: 'CLI_CANNOT_WRITE',
+      message: `Cannot write "${path}": ${thrown instanceof Error ? thrown.message : thrown}.`,
+      hint: 'Use a writable path, such as `--resume out/part-1.ndjson`.',
+    })
+  }
+}
+
+/** Every resume file starts with a `PlanRecord`. */
+const PLAN_PREFIX = '{"job":"'
+
+function throwNotAResumeFile(path: string): never {
+  return throwIssue({
+    code: 'CLI_NOT_A_RESUME_FILE',
+    file: path,
+    message: 'This file was not written by `--resume` of this version of etcdsim.',
+    hint: 'Choose another name, or remove the file.',
   })
+}
+
+export interface ResumeContent {
+  /** Excludes the jobs that a later one replaced. */
+  readonly plans: readonly PlanRecord[]
+  /** By `runKey`. */
+  readonly runs: ReadonlyMap<string, RunRecord>
+}
+
+/** Parses the contents of a resume file, skipping partial lines. */
+export function parseResumeFile(text: string): ResumeContent {
+  let plans: readonly PlanRecord[] = []
+  const runs = new Map<string, RunRecord>()
+  for (const line of text.split('\n')) {
+    const record = parseRecord(line)
+    if (record === undefined) continue
+    if ('job' in record)
+      plans = [...plans.filter(({ job }) => !record.replaces.includes(job)), record]
+    else runs.set(runKey(record.input, record.seed), record)
+  }
+  return { plans, runs }
+}
+
+function parseRecord(line: string): PlanRecord | RunRecord | undefined {
+  try {
+    const record: Partial<PlanRecord & RunRecord> = JSON.parse(line)
+    if (typeof record.job === 'string' && Array.isArray(record.batches)) return record as PlanRecord
+    return typeof record.input === 'string' && typeof record.verdict === 'string'
+      ? (record as RunRecord)
+      : undefined
+  } catch {
+    return undefined
+  }
 }

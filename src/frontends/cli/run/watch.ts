@@ -1,14 +1,12 @@
 import { statSync } from 'node:fs'
-import { dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { openScenarios } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 const POLL_INTERVAL_MS = 200
 
 /**
- * Implements `--watch`: calls `runOnce` now and whenever a scenario or its user-data changes, until
+ * Implements `--watch`: calls `runOnce` now and whenever a scenario or an included file changes, until
  * interrupted. Returns the last exit code.
  *
  * Polling works on every file system, and is cheap for so few files.
@@ -33,21 +31,12 @@ export async function watchFiles(
 }
 
 /**
- * Returns the scenario files and their user-data files. For an invalid scenario, only the file
+ * Returns the scenario files and the files that they include. For an invalid scenario, only the file
  * itself is watched.
  */
 async function findWatchedPaths(args: readonly string[]): Promise<readonly string[]> {
-  const { scenarios, invalidFiles } = await openScenarios(args)
-  return [...invalidFiles.map(({ file }) => file), ...scenarios.flatMap(listInputFiles)]
-}
-
-function listInputFiles({ file, machines }: Scenario): readonly string[] {
-  if (file === null) return []
-  const referenced = machines.flatMap(({ userDataFile, datasources = [] }) => [
-    userDataFile,
-    ...datasources.map((source) => source.userDataFile),
-  ])
-  return [file, ...referenced.flatMap((path) => (path === null ? [] : [join(dirname(file), path)]))]
+  const { paths, invalidFiles } = await openScenarios(args)
+  return [...invalidFiles.map(({ file }) => file), ...paths]
 }
 
 const statSignature = (paths: readonly string[]): string =>

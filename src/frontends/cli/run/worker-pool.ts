@@ -37,6 +37,7 @@ export async function runChunkInWorker(
     ...chunk.args,
     ...sharedArgs,
     ...timeLimit,
+    '--worker',
     '--jobs',
     '1',
     '--reporter',

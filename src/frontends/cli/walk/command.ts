@@ -78,7 +78,7 @@ export async function walkCommand(
     return runPager({ scenario, seed, bugs, style, width: options.width }, terminal, keyboard)
   }
   const title = renderWalkthroughTitle(scenario, seed, style)
-  terminal.out(`${title.join('\n')}\n`)
+  terminal.outStyled(`${title.join('\n')}\n`)
   const { printWalkthrough } = await import('./print.ts')
   return printWalkthrough(
     { scenario, seed, bugs, style, printedLines: title.length, saved },

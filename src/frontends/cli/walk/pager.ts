@@ -45,7 +45,7 @@ export async function runPager(
     const members = replay.members()
     const height = terminal.rows ?? 24
     const view = { sections, cursor, width, height, machines, members, showMachines }
-    terminal.out(redrawScreen(renderPagerFrame(view)))
+    terminal.outRaw(redrawScreen(renderPagerFrame(view)))
   }
   const move = (action: Exclude<PagerAction, 'quit'>): void => {
     if (action === 'inspect') showMachines = !showMachines
@@ -72,7 +72,7 @@ export async function runPager(
     })
     draw()
   })
-  if (cursor >= sections.body.length) terminal.out(`${sections.footer.slice(1).join('\n')}\n`)
+  if (cursor >= sections.body.length) terminal.outStyled(`${sections.footer.slice(1).join('\n')}\n`)
   else terminal.out(`Full walkthrough: ${toNoPauseCommand(run.reproCommand, terminal.name)}\n`)
   if (run.verdict.kind === 'passed') return 0
   terminal.err(`${formatRunFailure(run, terminal.name).join('\n')}\n`)

@@ -23,7 +23,7 @@ export function printWalkthrough(options: PrintWalkthroughOptions, terminal: Ter
   const { scenario, seed, bugs, style, printedLines } = options
   const run = options.saved ?? runScenario(scenario, { seed, bugs })
   const next = suggestNextCommands(run, terminal.name)
-  terminal.out(
+  terminal.outStyled(
     `${renderWalkthrough(run, { ...style, next })
       .slice(printedLines)
       .join('\n')}\n`,

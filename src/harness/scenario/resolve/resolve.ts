@@ -13,6 +13,7 @@ import { DEFAULT_ETCD_VERSION, type EtcdVersion, parseEtcdVersion } from '../../
 import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { DEFAULT_NETWORK, type NetworkConfig } from '../../../world/runtime/config.ts'
+import { readIncludedFile } from '../included-file.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import { findStartablePrograms } from '../programs.ts'
 import type { Scenario, ScenarioStep, SourceLocation } from '../scenario.ts'
@@ -306,11 +307,7 @@ function validateSchedule(context: ResolveContext, endsAt: number, schedule: Sch
 function readStepsFile(context: ResolveContext, file: string | undefined): readonly StepShape[] {
   if (file === undefined) return []
   const path: DocumentPath = ['steps-file']
-  const bytes = context.readBytes(file)
-  if (bytes === undefined) {
-    context.errors.push(createIssue('SCENARIO_MISSING_FILE', path, { path: file }))
-    return []
-  }
+  const bytes = readIncludedFile(context, path, file, context.readBytes) ?? ''
   const steps: StepShape[] = []
   const renamed: LegacyUse[] = []
   for (const [index, line] of decodeUtf8(bytes).split('\n').entries()) {

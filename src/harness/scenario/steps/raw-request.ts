@@ -7,6 +7,7 @@ import {
   parseHttpMethod,
 } from '../../../sim/network/http.ts'
 import { type CompanionFiles, canInline } from '../companion-files.ts'
+import { readIncludedFile } from '../included-file.ts'
 import { createIssue } from '../issues.ts'
 import { resolveDuration, validateHostName } from '../resolve/context.ts'
 import { durationSchema, machineNameSchema, stringSchema } from '../schema-primitives.ts'
@@ -120,13 +121,7 @@ function resolveBody({ context, path }: StepContext, input: z.output<typeof rawR
   if (input.body !== undefined) {
     context.errors.push(createIssue('SCENARIO_TWO_BODIES', [...path, 'body-file'], {}, 'key'))
   }
-  const bytes = context.readBytes(file)
-  if (bytes === undefined) {
-    context.errors.push(
-      createIssue('SCENARIO_MISSING_FILE', [...path, 'body-file'], { path: file }),
-    )
-  }
-  return bytes ?? ''
+  return readIncludedFile(context, [...path, 'body-file'], file, context.readBytes) ?? ''
 }
 
 function serializeRawRequest(

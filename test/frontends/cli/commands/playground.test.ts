@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { get, type IncomingMessage } from 'node:http'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from '../run-cli.ts'
@@ -76,4 +77,26 @@ test('--save writes the page with a custom scenario', async () => {
 
   expect([code, out]).toEqual([0, `file://${page}#p=1&s=lonely\n`])
   expect(readFileSync(page, 'utf8')).toContain('"title":"One machine"')
+})
+
+test('refuses a request for another host, as sent after DNS rebinding', async () => {
+  let address = ''
+  const statuses: (number | undefined)[] = []
+  const requestWith = (host: string) =>
+    new Promise<IncomingMessage>((resolve, reject) => {
+      get(address.trim(), { headers: { host }, agent: false }, resolve).on('error', reject)
+    })
+  await runCli(['playground', '--no-open', '--port', '0'], {
+    out: (text) => {
+      address += text
+    },
+    async interrupted() {
+      await expect.poll(() => address).not.toBe('')
+      for (const host of ['other.test', 'localhost.other.test', 'localhost:8080']) {
+        statuses.push((await requestWith(host)).resume().statusCode)
+      }
+    },
+  })
+
+  expect(statuses).toEqual([403, 403, 200])
 })

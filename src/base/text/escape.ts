@@ -1,0 +1,22 @@
+/**
+ * Characters with which text could control a terminal or disguise itself: C0 and C1 controls, lone
+ * surrogates, line separators and bidirectional overrides.
+ */
+export const UNSAFE_CHARACTERS = /[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]/gu
+
+/**
+ * The first character of a workflow command: `::error::` at the start of a line for GitHub Actions,
+ * `##[error]`, `##vso[` and `##teamcity[` anywhere for its older syntax and for other CI systems.
+ */
+const WORKFLOW_COMMAND = /:(?=:)(?<=^[^\S\n]*:)|#(?=#[a-z]*\[)/gim
+
+/**
+ * Makes untrusted text safe to print to a terminal or a CI log. Tabs and newlines are kept.
+ * Everything unsafe becomes a `\uXXXX` escape, so JSON text still parses to the same value.
+ */
+export const escapeOutput = (text: string): string =>
+  text
+    .replace(UNSAFE_CHARACTERS, (char) => (char === '\n' || char === '\t' ? char : toEscape(char)))
+    .replace(WORKFLOW_COMMAND, toEscape)
+
+const toEscape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`

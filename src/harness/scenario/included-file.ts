@@ -1,0 +1,29 @@
+import { SimError } from '../../base/errors.ts'
+import { createIssue, type DocumentPath } from './issues.ts'
+import type { ResolveContext } from './resolve/context.ts'
+
+/**
+ * Reads a file that the scenario names at `path`. Reports an error there and returns undefined if
+ * the file is missing or the reader refuses it.
+ *
+ * @param read `context.read` or `context.readBytes`.
+ */
+export function readIncludedFile(
+  { errors }: ResolveContext,
+  path: DocumentPath,
+  file: string,
+  read: (file: string) => string | undefined,
+): string | undefined {
+  try {
+    const content = read(file)
+    if (content === undefined)
+      errors.push(createIssue('SCENARIO_MISSING_FILE', path, { path: file }))
+    return content
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    for (const { message, hint } of thrown.issues) {
+      errors.push(createIssue('SCENARIO_FILE_NOT_ALLOWED', path, { message, hint }))
+    }
+    return undefined
+  }
+}
