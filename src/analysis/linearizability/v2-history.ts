@@ -95,6 +95,8 @@ const NEVER_SENT: ReadonlySet<ConnectionFailure> = new Set<ConnectionFailure>([
   'refused',
   'no-route',
   'unknown-host',
+  'scheme-mismatch',
+  'certificate-required',
   'dial-timeout',
 ])
 

@@ -59,6 +59,10 @@ export function formatConnectionFailure(failure: ConnectionFailure): string {
       return 'no route to host'
     case 'unknown-host':
       return 'unknown host'
+    case 'scheme-mismatch':
+      return 'http/https mismatch'
+    case 'certificate-required':
+      return 'no client certificate'
     case 'header-timeout':
     case 'total-timeout':
       return 'timed out'
@@ -103,6 +107,8 @@ function formatEvent(event: TraceEvent): string {
       return `packets from ${event.from} reach ${event.to} again (${event.dropped} dropped)`
     case 'dial.blocked':
       return `cannot connect to ${event.to} at ${event.address} (${event.reason})`
+    case 'dial.tls-failed':
+      return `cannot connect to ${event.to} at ${event.scheme}://${event.address} (${formatConnectionFailure(event.failure)})`
     case 'client.requested':
       return `client sends ${event.method} ${event.url}`
     case 'client.head':

@@ -38,6 +38,10 @@ export function toLaneMarker(event: TraceEvent): LaneMarker | undefined {
       return isEtcd(event.program) ? { ...fault(formatExit(event)), attempt: 'end' } : undefined
     case 'discovery.failed':
       return fault(formatDiscoveryFailure(event.reason))
+    case 'dial.tls-failed':
+      return event.failure === 'scheme-mismatch'
+        ? fault(`${event.to} rejects ${event.scheme}`, `no ${event.scheme}`)
+        : fault(`${event.to} wants a certificate`, 'no certificate')
     case 'cluster.created':
       return plain('●', 'bootstraps cluster')
     case 'cluster.bootstrapped':

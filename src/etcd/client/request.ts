@@ -41,6 +41,7 @@ const CURL_EXIT = {
   unknownHost: 6,
   refused: 7,
   timedOut: 28,
+  tls: 35,
   tooManyRedirects: 47,
   reset: 56,
 } as const
@@ -107,6 +108,9 @@ function failureToExitCode(failure: ConnectionFailure): number {
       return CURL_EXIT.refused
     case 'unknown-host':
       return CURL_EXIT.unknownHost
+    case 'scheme-mismatch':
+    case 'certificate-required':
+      return CURL_EXIT.tls
     case 'reset':
       return CURL_EXIT.reset
     case 'dial-timeout':

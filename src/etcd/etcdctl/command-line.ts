@@ -44,11 +44,19 @@ export type CommandLineError =
   /** Only `--write-out=simple` is simulated. */
   | { readonly kind: 'other-format'; readonly name: string }
 
-/**
- * Parses the arguments of `etcdctl` or `etcdutl`.
- *
- * Departure: flags must follow the command name.
- */
+/** Moves the global flags that precede the command name to just after it. */
+export function withCommandFirst(args: readonly string[]): readonly string[] {
+  let at = 0
+  while (args[at]?.startsWith('-') === true) {
+    const flag = args[at] ?? ''
+    at += flag === '-w' || GLOBAL_FLAGS[flag.slice(2)] === 'text' ? 2 : 1
+  }
+  if (at === 0 || at >= args.length) return args
+  const end = at + (ETCDCTL_COMMANDS.has(args[at] ?? '') ? 1 : 2)
+  return [...args.slice(at, end), ...args.slice(0, at), ...args.slice(end)]
+}
+
+/** Parses the arguments of `etcdctl` or `etcdutl`, which must start with the command name. */
 export function parseEtcdctlArgs(
   args: readonly string[],
   tool: keyof typeof TOOLS = 'etcdctl',

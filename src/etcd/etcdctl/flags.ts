@@ -5,9 +5,14 @@ export type FlagTable = Readonly<Record<string, FlagKind>>
 
 /** The global flags that are simulated. */
 export const GLOBAL_FLAGS: FlagTable = {
+  cacert: 'text',
+  cert: 'text',
   'command-timeout': 'text',
   endpoints: 'text',
   hex: 'switch',
+  'insecure-skip-tls-verify': 'switch',
+  'insecure-transport': 'switch',
+  key: 'text',
   password: 'text',
   user: 'text',
   'write-out': 'text',

@@ -1,7 +1,7 @@
 import type { AppendOnlyList } from '../../base/append-only-list.ts'
 import type { Micros } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
-import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
+import { decodeUtf8, type Endpoint, encodeUtf8 } from '../../sim/network/http.ts'
 import type { Invocation } from './args.ts'
 import { parseEtcdctlArgs } from './command-line.ts'
 import {
@@ -16,7 +16,7 @@ import {
 import type { EtcdctlEvent } from './event.ts'
 import { runSubprocess } from './execute.ts'
 import { deriveLeaseId } from './id-variables.ts'
-import type { PendingRpc } from './rpc.ts'
+import { type PendingRpc, parseEndpoint } from './rpc.ts'
 
 export interface EtcdctlOptions {
   /** Identifies the process in trace events. */
@@ -167,10 +167,13 @@ export function exitIfEnded(state: EtcdctlState, task: Task, system: System): vo
   if (task.kind === 'end') exitEtcdctl(state, task, system)
 }
 
-/** Returns the endpoint for the next RPC. */
-export function currentEndpoint({ options, endpointIndex }: EtcdctlState): string {
+/** Returns the endpoint for the next RPC: `chosen`, or else the current one of the command's. */
+export function currentEndpoint(
+  { options, endpointIndex }: EtcdctlState,
+  chosen?: string,
+): Endpoint {
   const line = parseEtcdctlArgs(options.args)
-  const given = 'kind' in line ? undefined : line.flags.get('endpoints')?.split(',')
-  const endpoints = given ?? options.endpoints
-  return endpoints[endpointIndex % endpoints.length] ?? ''
+  const flags = 'kind' in line ? new Map<string, string>() : line.flags
+  const endpoints = flags.get('endpoints')?.split(',') ?? options.endpoints
+  return parseEndpoint(chosen ?? endpoints[endpointIndex % endpoints.length] ?? '', flags)
 }

@@ -126,7 +126,7 @@ function send(state: EtcdctlState, task: Task, system: ToolSystem): void {
       ? keepAliveRequest(task)
       : { method: task.method, message: task.kind === 'rpc' ? task.message : task.message(next) }
   const taskEndpoint = task.kind === 'rpc' ? task.endpoint : undefined
-  state.call = startRpc(request, taskEndpoint ?? currentEndpoint(state), token, system)
+  state.call = startRpc(request, currentEndpoint(state, taskEndpoint), token, system)
 }
 
 type NetworkInput = Extract<ProgramInput, { readonly exchange: number }>

@@ -37,14 +37,10 @@ export function encodeRpcRequest({ method, message }: RpcRequest): string {
   return `${encodeTypedMessage({ name: METHODS[method][0], fields })}\n`
 }
 
-/**
- * Starts an RPC.
- *
- * @param endpoint `host:port` or a URL.
- */
+/** Starts an RPC. */
 export function startRpc(
   rpc: RpcRequest,
-  endpoint: string,
+  endpoint: Endpoint,
   token: string,
   system: System,
 ): PendingRpc {
@@ -65,16 +61,31 @@ export function startRpc(
   const timeouts = { dial: DIAL_TIMEOUT_US, header: NEVER, total: NEVER }
   const begunUs = system.monotonic()
   return {
-    exchange: system.request(parseEndpoint(endpoint), request, timeouts),
+    exchange: system.request(endpoint, request, timeouts),
     method,
     body: '',
     begunUs,
   }
 }
 
-function parseEndpoint(endpoint: string): Endpoint {
-  const [, host = '', port = '2379'] = /^(?:https?:\/\/)?([^:/]+)(?::(\d+))?/.exec(endpoint) ?? []
-  return { host, port: Number(port) }
+/**
+ * Parses `host:port` or a URL. Without a scheme, the TLS flags decide whether TLS is used.
+ *
+ * A command with neither `--endpoints` nor TLS flags gets its endpoints from the scenario, and
+ * connects in whichever way the member requires.
+ *
+ * Source: etcd v3.5.16, etcdctl/ctlv3/command/global.go, newClientCfg.
+ */
+export function parseEndpoint(text: string, flags: ReadonlyMap<string, string>): Endpoint {
+  const [, scheme, host = '', port = '2379'] =
+    /^(?:(https?):\/\/)?([^:/]+)(?::(\d+))?/.exec(text) ?? []
+  const address = { host, port: Number(port) }
+  const hasTlsFlags =
+    ['cacert', 'cert', 'key'].some((flag) => flags.has(flag)) ||
+    flags.get('insecure-transport') === 'false'
+  if (!hasTlsFlags && !flags.has('endpoints')) return address
+  if (scheme === undefined ? !hasTlsFlags : scheme === 'http') return { ...address, tls: 'off' }
+  return { ...address, tls: flags.has('cert') && flags.has('key') ? 'certificate' : 'anonymous' }
 }
 
 /** Parses the response received so far. */
@@ -126,6 +137,8 @@ const NOT_SENT: ReadonlySet<ConnectionFailure> = new Set([
   'no-route',
   'dial-timeout',
   'unknown-host',
+  'scheme-mismatch',
+  'certificate-required',
 ])
 
 /** Maps a connection failure to a gRPC status; undefined if the request was never sent. */

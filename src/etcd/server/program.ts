@@ -49,6 +49,7 @@ import { VERSION_MONITOR_TIMER } from './apply/membership.ts'
 import { handleBootInput, startEtcd } from './boot/boot.ts'
 import { RAFT_START_TIMER } from './boot/create-wal.ts'
 import { DATABASE_LOCK_TIMER } from './boot/data-dir.ts'
+import { logRejectedHandshake } from './boot/listeners.ts'
 import { handleRemovalByPeer, onShutdownTimer, onSignal } from './boot/shutdown.ts'
 import type { Boot } from './boot/state.ts'
 import type { Etcd34Rules } from './bug-hooks.ts'
@@ -111,7 +112,6 @@ type V3TimerHandler = (server: Server, system: System, key: number) => void
  * Creates the program that simulates etcd 3.4.23, as a member or a proxy. It is configured by the
  * flags and `ETCD_*` variables in `StartOptions`.
  *
- * Departure: TLS is not simulated.
  * Source: etcd v3.4.23, etcdmain/etcd.go.
  */
 export function createEtcd34(rules: Etcd34Rules): Program<Etcd34> {
@@ -158,6 +158,7 @@ function handle(etcd: Etcd34, input: ProgramInput, system: System): void {
 
 function handleBooting(etcd: Etcd34, boot: Boot, input: ProgramInput, system: System): void {
   if (input.kind === 'request') boot.held = [...boot.held, input]
+  else if (input.kind === 'handshake-rejected') logRejectedHandshake(boot.config, input, system)
   else if (input.kind === 'aborted') {
     boot.held = boot.held.filter(({ exchange }) => exchange !== input.exchange)
   } else if (input.kind === 'signal') system.exitBySignal(input.signal)
@@ -195,6 +196,9 @@ function handleMember(server: Server, input: ProgramInput, system: System): void
     case 'request-chunk':
     case 'half-closed':
       handleStreamInput(server, input, system)
+      break
+    case 'handshake-rejected':
+      logRejectedHandshake(server.config, input, system)
       break
     case 'synced':
       handleFsyncComplete(server, input.upTo, system)

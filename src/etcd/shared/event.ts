@@ -183,10 +183,11 @@ export interface EtcdConfigured {
   readonly heartbeatUs: number
   readonly electionUs: number
   /**
-   * Settings that affect clients and peers: `v2-off` (v2 API disabled) and `force-new-cluster`
-   * (`--force-new-cluster`).
+   * Settings that affect clients and peers: `v2-off` (v2 API disabled), `force-new-cluster`
+   * (`--force-new-cluster`), `tls` (it has certificates, which are assumed valid) and `http-proxy`
+   * (`HTTP_PROXY` or `HTTPS_PROXY` is set).
    */
-  readonly traits: readonly ('v2-off' | 'force-new-cluster')[]
+  readonly traits: readonly ('v2-off' | 'force-new-cluster' | 'tls' | 'http-proxy')[]
 }
 
 /** Events that only the invariant checkers see. They are never recorded in the trace. */

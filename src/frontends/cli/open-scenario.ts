@@ -1,5 +1,6 @@
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { findAssumptions } from '../../harness/scenario/warnings.ts'
 import { formatWarnings } from './error-handler.ts'
 import type { InvalidFile } from './reporters/reporter.ts'
 import {
@@ -12,13 +13,14 @@ import type { Terminal } from './terminal.ts'
 
 /**
  * Loads one scenario by path or built-in name.
- * @param terminal If given, deprecation warnings are written to its stderr.
+ * @param terminal If given, deprecation warnings and assumptions are written to its stderr.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
  */
 export async function openScenario(arg: string, terminal?: Terminal): Promise<Scenario> {
   const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(arg))
   const deprecations = warnings.filter(({ code }) => code === 'SCENARIO_DEPRECATED_NAMES')
-  if (deprecations.length > 0) terminal?.err(formatWarnings(deprecations))
+  const shown = [...deprecations, ...findAssumptions(arg, scenario)]
+  if (shown.length > 0) terminal?.err(formatWarnings(shown))
   return scenario
 }
 
@@ -60,8 +62,8 @@ export async function openScenarios(
     const opened = await catchIssues(found.displayName, () => loadResolvedFile(found))
     if (opened === undefined) return
     scenarios.push(opened.scenario)
-    warnings.push(...opened.warnings)
     paths.push(found.path, ...opened.includedFiles.values())
+    warnings.push(...opened.warnings, ...findAssumptions(found.displayName, opened.scenario))
   }
   for (const arg of args) {
     for (const found of (await catchIssues(arg, () => resolveScenarioFiles(arg))) ?? [])

@@ -51,6 +51,8 @@ export const CONNECTION_FAILURES: readonly ConnectionFailure[] = [
   'dial-timeout',
   'no-route',
   'unknown-host',
+  'scheme-mismatch',
+  'certificate-required',
   'header-timeout',
   'total-timeout',
   'reset',

@@ -2,6 +2,7 @@ import type { Issue } from '../../base/errors.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { hasV3Api } from '../../base/version.ts'
 import type { Action } from '../../world/runtime/action.ts'
+import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import type { Scenario } from './scenario.ts'
 
 type StartAction = Extract<Action, { readonly kind: 'start' }>
@@ -14,6 +15,34 @@ export const findScenarioWarnings = (file: string, scenario: Scenario): readonly
   ...findUnknownDiscoveryHosts(file, scenario),
   ...findDisabledV2Requests(file, scenario),
 ]
+
+/** Settings that are simulated only under an assumption, which the output must state. */
+const ASSUMPTIONS = [
+  {
+    setting: /(cert.file|auto.tls)\b/i,
+    code: 'SCENARIO_CERTIFICATES_ASSUMED',
+    message:
+      'TLS certificates are not read: they are assumed to exist, and to be valid and trusted.',
+    hint: 'Only http/https mismatches and missing client certificates make a connection fail.',
+  },
+  {
+    setting: /\bhttps?_proxy\b/i,
+    code: 'SCENARIO_PROXY_ASSUMED',
+    message: 'HTTP proxies are not simulated: a peer request that goes through one fails.',
+    hint: 'List the peers in NO_PROXY. Discovery requests ignore HTTP_PROXY.',
+  },
+] as const
+
+/** Returns the assumptions that a run of this scenario makes. They are not mistakes in the file. */
+export function findAssumptions(file: string, { machines, steps }: Scenario): readonly Issue[] {
+  const launches = steps
+    .flatMap(({ actions }) => actions.map(withoutTrigger))
+    .filter(({ kind }) => kind === 'start' || kind === 'boot' || kind === 'reboot')
+  const settings = JSON.stringify([machines, launches])
+  return ASSUMPTIONS.filter(({ setting }) => setting.test(settings)).map(
+    ({ code, message, hint }) => ({ severity: 'warning', code, file, message, hint }),
+  )
+}
 
 /** Matches a discovery URL in user-data, given as an option, a flag or an environment variable. */
 const DISCOVERY_URL = /^[^#\n]*?\bdiscovery(?:: *|=)["']?(https?:\/\/([^\s"'/:<]+)[^\s"'\\]*)/gim

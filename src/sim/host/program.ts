@@ -7,7 +7,7 @@
 // declares the interfaces; `world/runtime` implements them.
 
 import type { EtcdVersion } from '../../base/version.ts'
-import type { NetworkInput } from '../network/environment.ts'
+import type { NetworkInput, RejectedHandshake } from '../network/environment.ts'
 import type { Disk, WriteId } from './disk.ts'
 import type { MemberView } from './member-view.ts'
 import type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
@@ -100,6 +100,7 @@ export interface Program<S, O = StartOptions, H extends System = System> {
 /** An input to a program from the network, a timer, the disk or the operating system. */
 export type ProgramInput =
   | NetworkInput
+  | RejectedHandshake
   | { readonly kind: 'timer'; readonly timer: TimerName; readonly key: number }
   /** An fsync completed: all writes up to and including `upTo` are durable. */
   | { readonly kind: 'synced'; readonly upTo: WriteId }

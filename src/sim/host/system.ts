@@ -8,6 +8,7 @@ import type {
   ResponseHead,
   Timeouts,
 } from '../network/http.ts'
+import type { ListenerTls } from '../network/tls.ts'
 import type { Disk } from './disk.ts'
 import type { DomainEvent } from './event.ts'
 import type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
@@ -64,8 +65,9 @@ export interface System {
    *
    * @param address One of the machine's addresses, or a wildcard (empty, `0.0.0.0` or `::`).
    *   Default: all addresses.
+   * @param tls What the listener accepts. Default: any client.
    */
-  listen(port: number, address?: string): ListenResult
+  listen(port: number, address?: string, tls?: ListenerTls): ListenResult
   /** Returns true if `ip` can be bound: it is a local or wildcard address. */
   hasAddress(ip: string): boolean
   /** Sends the status and headers of a streamed response. Follow with `write` and `end`. */

@@ -4,7 +4,8 @@ import type { BlockReason } from './event.ts'
 import { evaluateFirewall } from './firewall.ts'
 import type { Endpoint } from './http.ts'
 import { isPortBlocked } from './link.ts'
-import { findLink, type Network } from './state.ts'
+import { type Connection, findLink, type Network } from './state.ts'
+import type { HandshakeFailure } from './tls.ts'
 
 /**
  * Emits `dial.blocked` if a firewall or a missing route blocks the dial, once per host and address.
@@ -25,6 +26,22 @@ export function reportBlockedDial(
   network.blocked.add(key)
   const to = network.hosts[owner]?.name ?? ''
   env.emit(from, { kind: 'dial.blocked', to, address, reason })
+}
+
+/** Emits `dial.tls-failed`, once per host, address and way of failing. */
+export function reportFailedHandshake(
+  network: Network,
+  env: NetworkEnv,
+  { clientHost, serverHost, serverAddress, port, tls }: Connection,
+  failure: HandshakeFailure,
+): void {
+  const address = `${serverAddress}:${port}`
+  const key = `${clientHost} ${address} ${tls} ${failure}`
+  if (network.blocked.has(key)) return
+  network.blocked.add(key)
+  const to = network.hosts[serverHost]?.name ?? ''
+  const scheme = tls === 'off' ? 'http' : 'https'
+  env.emit(clientHost, { kind: 'dial.tls-failed', to, address, scheme, failure })
 }
 
 function findBlockReason(

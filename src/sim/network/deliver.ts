@@ -1,4 +1,5 @@
 import { NEVER } from '../../base/time.ts'
+import { reportFailedHandshake } from './blocked-dial.ts'
 import type { NetworkEnv } from './environment.ts'
 import {
   armNextTimeout,
@@ -17,6 +18,7 @@ import {
   type ResponseFault,
   removeConnection,
 } from './state.ts'
+import { checkHandshake } from './tls.ts'
 import { admitPacket, firewallActionFor, NO_PAYLOAD, sendReset, sendToClient } from './transmit.ts'
 
 const MAX_TRACED_BODY_LENGTH = 65_536
@@ -114,23 +116,9 @@ function receiveAsServer(
   packet: Packet,
 ): void {
   switch (packet.kind) {
-    case 'syn': {
-      const host = network.hosts[connection.serverHost]
-      const listener = env.listener(
-        connection.serverHost,
-        connection.port,
-        connection.serverAddress,
-      )
-      const isRejected = firewallActionFor(network, connection) === 'reject'
-      if (host?.mode === 'refusing' || listener === 0 || isRejected) {
-        sendToClient(network, env, connection, 'refuse', NO_PAYLOAD, 0)
-        return
-      }
-      connection.server = listener
-      connection.serverOpen = true
-      sendToClient(network, env, connection, 'accept', NO_PAYLOAD, 0)
+    case 'syn':
+      receiveSyn(network, env, connection)
       return
-    }
     case 'request':
       // The kernel accepted the connection, but the hung process never reads the request.
       if (network.hosts[connection.serverHost]?.mode === 'hanging')
@@ -151,6 +139,30 @@ function receiveAsServer(
     default:
       handleClientClose(network, env, connection, packet.kind === 'reset')
   }
+}
+
+/** Departure: a TLS handshake takes no round trips of its own. */
+function receiveSyn(network: Network, env: NetworkEnv, connection: Connection): void {
+  const { serverHost, port, serverAddress } = connection
+  const listener = env.listener(serverHost, port, serverAddress)
+  const isRejected = firewallActionFor(network, connection) === 'reject'
+  if (network.hosts[serverHost]?.mode === 'refusing' || listener === undefined || isRejected) {
+    sendToClient(network, env, connection, 'refuse', NO_PAYLOAD, 0)
+    return
+  }
+  const failure = checkHandshake(connection.tls, listener.tls)
+  if (failure !== undefined) {
+    connection.handshakeFailure = failure
+    sendToClient(network, env, connection, 'refuse', NO_PAYLOAD, 0)
+    reportFailedHandshake(network, env, connection, failure)
+    if (listener.tls === 'off') return
+    const details = { connection: connection.id, port, client: connection.clientAddress, failure }
+    env.deliver(listener.process, { kind: 'handshake-rejected', ...details })
+    return
+  }
+  connection.server = listener.process
+  connection.serverOpen = true
+  sendToClient(network, env, connection, 'accept', NO_PAYLOAD, 0)
 }
 
 function receiveRequest(
@@ -239,7 +251,8 @@ function receiveAsClient(
       if (exchange !== undefined) transmitRequest(network, env, connection, exchange)
       return
     case 'refuse':
-      if (exchange !== undefined) failExchange(network, env, connection, exchange, 'refused')
+      if (exchange === undefined) return
+      failExchange(network, env, connection, exchange, connection.handshakeFailure ?? 'refused')
       return
     case 'reset':
     case 'fin':

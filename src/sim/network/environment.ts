@@ -3,6 +3,7 @@ import type { Prng } from '../kernel/prng.ts'
 import type { NetworkEvent } from './event.ts'
 import type { Body, ConnectionFailure, ExchangeId, HttpRequest, ResponseHead } from './http.ts'
 import type { DropReason, Packet } from './packet.ts'
+import type { HandshakeFailure, ListenerTls } from './tls.ts'
 
 /**
  * An input from the network to a process. Each outgoing request ends with exactly one of `ended`,
@@ -36,6 +37,21 @@ export type NetworkInput =
     }
   | { readonly kind: 'failed'; readonly exchange: ExchangeId; readonly failure: ConnectionFailure }
 
+/** An input to a TLS listener: it rejected a connection from the IP address `client`. */
+export interface RejectedHandshake {
+  readonly kind: 'handshake-rejected'
+  readonly connection: number
+  readonly port: number
+  readonly client: string
+  readonly failure: HandshakeFailure
+}
+
+/** The process behind a listening socket. Without `tls`, it accepts any client. */
+export interface SocketOwner {
+  readonly process: number
+  readonly tls: ListenerTls | undefined
+}
+
 /** The services that the network needs from the world: time, randomness, scheduling and tracing. */
 export interface NetworkEnv {
   readonly now: SimTime
@@ -46,9 +62,9 @@ export interface NetworkEnv {
    */
   schedulePacket(at: SimTime, rank: number, serial: number, packet: Packet): void
   /** Delivers an input to a process, unless the process has exited. */
-  deliver(process: number, input: NetworkInput): void
-  /** Returns the process listening on the given address and port; 0 if there is none. */
-  listener(host: number, port: number, address: string): number
+  deliver(process: number, input: NetworkInput | RejectedHandshake): void
+  /** Returns the listener on the given address and port, if there is one. */
+  listener(host: number, port: number, address: string): SocketOwner | undefined
   /** Sets the client-side timeout of a connection, replacing any previous one. */
   armTimeout(process: number, connection: number, at: SimTime): void
   disarmTimeout(process: number, connection: number): void

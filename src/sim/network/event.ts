@@ -1,4 +1,5 @@
 import type { ConnectionFailure, ExchangeId, Headers, Method } from './http.ts'
+import type { HandshakeFailure } from './tls.ts'
 
 /** Trace events for HTTP requests and links. */
 export type NetworkEvent =
@@ -8,6 +9,14 @@ export type NetworkEvent =
   | LinkDropping
   | LinkDelivering
   | DialBlocked
+  /** The first TLS failure of a host that dialled `address` (`ip:port`, on `to`) with `scheme`. */
+  | {
+      readonly kind: 'dial.tls-failed'
+      readonly to: string
+      readonly address: string
+      readonly scheme: 'http' | 'https'
+      readonly failure: HandshakeFailure
+    }
 
 /** A client sent a request. Raft messages between peers are not recorded. */
 export interface HttpRequested {

@@ -49,7 +49,8 @@ export function openExchange(
   // The connection of a streaming request is never reused.
   const isSingleUse = hasConnectionClose(request) || request.isOpen === true
   const mayReuse = serverHost >= 0 && !isSingleUse
-  const pool = ((timeouts.client ?? 0) * MAX_HOSTS + serverHost) * 65536 + target.port
+  const clientAndScheme = (timeouts.client ?? 0) + (target.tls === 'off' ? 0 : 2)
+  const pool = (clientAndScheme * MAX_HOSTS + serverHost) * 65536 + target.port
   const pooled = mayReuse ? takeIdle(network, env, client, pool) : undefined
   const connection =
     pooled ?? createConnection(network, client, { serverHost, target, pool, now: env.now })
@@ -316,6 +317,8 @@ function createConnection(
     serverHost,
     serverAddress: destinationAddress(network, serverHost, target.host),
     port,
+    tls: target.tls,
+    handshakeFailure: undefined,
     pool,
     server: 0,
     clientOpen: true,

@@ -1,12 +1,15 @@
 import type { ConnectionFailure, Endpoint } from './http.ts'
 
+/** The error at the TLS end of a connection whose other end uses plain text. */
+export const NOT_A_HANDSHAKE = 'tls: first record does not look like a TLS handshake'
+
 /**
- * Returns Go's error message for a failed dial; undefined if the failure occurred after dialing.
+ * Returns Go's error message for a failed dial or handshake; undefined for a later failure.
  *
  * Source: Go 1.19, net, OpError; measured, fixtures/etcd-0.4 and etcd-v2.
  */
 export function formatGoDialError(
-  { host, port }: Endpoint,
+  { host, port, tls }: Endpoint,
   failure: ConnectionFailure,
 ): string | undefined {
   const dial = `dial tcp ${host === 'localhost' ? '127.0.0.1' : host}:${port}:`
@@ -19,6 +22,10 @@ export function formatGoDialError(
       return `${dial} connect: no route to host`
     case 'unknown-host':
       return `dial tcp: lookup ${host}: no such host`
+    case 'scheme-mismatch':
+      return tls === 'off' ? 'EOF' : NOT_A_HANDSHAKE
+    case 'certificate-required':
+      return 'remote error: tls: certificate required'
     default:
       return undefined
   }

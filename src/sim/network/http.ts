@@ -1,3 +1,5 @@
+import type { ClientTls, HandshakeFailure } from './tls.ts'
+
 /** A byte string with one character per byte (0 to 255). Use `encodeUtf8` to convert text. */
 export type Bytes = string
 
@@ -65,6 +67,8 @@ export interface ResponseHead {
 export interface Endpoint {
   readonly host: string
   readonly port: number
+  /** How to connect. Default: in whichever way the listener requires. */
+  readonly tls?: ClientTls
 }
 
 /** The timeouts of one request in microseconds; `NEVER` disables one. */
@@ -96,6 +100,7 @@ export type ExchangeId = number
  * - `dial-timeout`: the connection was not established in time.
  * - `no-route`: no host has the address (EHOSTUNREACH).
  * - `unknown-host`: the name does not resolve.
+ * - `scheme-mismatch`, `certificate-required`: the TLS handshake failed.
  *
  * The request may have been executed:
  * - `header-timeout`, `total-timeout`: the response did not arrive in time.
@@ -106,6 +111,7 @@ export type ConnectionFailure =
   | 'dial-timeout'
   | 'no-route'
   | 'unknown-host'
+  | HandshakeFailure
   | 'header-timeout'
   | 'total-timeout'
   | 'reset'

@@ -14,7 +14,8 @@ export interface RequestTarget {
 
 /**
  * Parses an absolute HTTP or HTTPS URL. Returns undefined for another scheme, a missing host or a
- * port outside 1 to 65535. The default ports are 80 and 443.
+ * port outside 1 to 65535. The default ports are 80 and 443. An HTTPS client is taken to have a
+ * certificate.
  */
 export function parseRequestTarget(url: string): RequestTarget | undefined {
   const parsed = parseUrl(url)
@@ -26,7 +27,7 @@ export function parseRequestTarget(url: string): RequestTarget | undefined {
   return {
     base: `${scheme}://${authority}`,
     authority,
-    endpoint: { host, port },
+    endpoint: { host, port, tls: scheme === 'https' ? 'certificate' : 'off' },
     path: `${path === '' ? '/' : path}${query === '' ? '' : `?${query}`}`,
   }
 }

@@ -14,6 +14,7 @@ import type { ExchangeId, HttpRequest, Method, ResponseHead, Timeouts } from './
 import { InFlightMap } from './in-flight.ts'
 import { createLink, hasRandomFaults, type Link } from './link.ts'
 import type { Packet } from './packet.ts'
+import type { ClientTls, HandshakeFailure } from './tls.ts'
 
 /**
  * How a host treats traffic, regardless of its processes: `silent` drops all packets, `refusing`
@@ -47,9 +48,12 @@ export interface Connection {
   /** The server address that was dialled. */
   readonly serverAddress: string
   readonly port: number
+  readonly tls: ClientTls | undefined
+  /** Set if the server refused the connection because of its TLS mode. */
+  handshakeFailure: HandshakeFailure | undefined
   /**
-   * The pool key, derived from the HTTP client, server host and port. Idle connections with equal
-   * keys are interchangeable.
+   * The pool key, derived from the HTTP client, scheme, server host and port. Idle connections with
+   * equal keys are interchangeable.
    */
   readonly pool: number
   server: number

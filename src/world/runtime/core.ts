@@ -26,7 +26,7 @@ import type { WorldConfig } from './config.ts'
 import type { WorldEvent } from './event.ts'
 import { type EventTemplates, withTimestamp } from './event-template.ts'
 import { buildMachines, buildNetwork } from './hosts.ts'
-import { cloneMachine, type Machine } from './machines.ts'
+import { cloneMachine, type Listener, type Machine } from './machines.ts'
 import { cloneProcess, type Process } from './processes.ts'
 import type { ProgramEntry, ProgramTable } from './programs.ts'
 import type { TraceRecord, WorldSink } from './trace-record.ts'
@@ -255,11 +255,10 @@ export class Core implements NetworkEnv {
     this.deliverInput(id, input)
   }
 
-  listener(host: number, port: number, address: string): ProcessId {
-    const open = this.machines[host]?.listeners.find((listener) => {
+  listener(host: number, port: number, address: string): Listener | undefined {
+    return this.machines[host]?.listeners.find((listener) => {
       return listener.port === port && (listener.address === '' || listener.address === address)
     })
-    return open?.process ?? 0
   }
 
   armTimeout(process: ProcessId, connection: number, at: SimTime): void {

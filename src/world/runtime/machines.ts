@@ -2,6 +2,7 @@ import type { EtcdVersion } from '../../base/version.ts'
 import { StoredDisk } from '../../machine/init/disk.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import { type MachineClock, TRUE_CLOCK } from '../../sim/kernel/clock.ts'
+import type { SocketOwner } from '../../sim/network/environment.ts'
 import type { Packet } from '../../sim/network/packet.ts'
 import type { Action, MachineChange } from './action.ts'
 import type { MachineConfig } from './config.ts'
@@ -52,11 +53,10 @@ export interface Machine {
 }
 
 /** A listening socket. */
-export interface Listener {
+export interface Listener extends SocketOwner {
   readonly port: number
   /** Bind address. Empty means all addresses of the machine. */
   readonly address: string
-  readonly process: ProcessId
 }
 
 /** The exit status of a process. */

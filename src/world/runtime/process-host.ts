@@ -30,6 +30,7 @@ import {
   sendResponseChunk,
   sendResponseHead,
 } from '../../sim/network/server.ts'
+import type { ListenerTls } from '../../sim/network/tls.ts'
 import { type Core, timerSerial } from './core.ts'
 import { OPERATOR } from './hosts.ts'
 import { CLOUD_INIT_PID, INIT_PID, type Machine } from './machines.ts'
@@ -117,7 +118,7 @@ export class ProcessHost implements InitSystem, ToolSystem {
     abortExchange(this.core.network, this.core, exchange)
   }
 
-  listen(port: number, name = ''): ListenResult {
+  listen(port: number, name = '', tls?: ListenerTls): ListenResult {
     if (this.self.status === 'ended') return 'listening'
     const { number, listeners } = this.host
     const address = isWildcardAddress(name)
@@ -128,7 +129,7 @@ export class ProcessHost implements InitSystem, ToolSystem {
       return other.port === port && isSame
     })
     if (isTaken) return 'address-in-use'
-    this.host.listeners = [...listeners, { port, address, process: this.process }]
+    this.host.listeners = [...listeners, { port, address, process: this.process, tls }]
     return 'listening'
   }
 

@@ -3,6 +3,7 @@ import type { MemberView } from '../../sim/host/member-view.ts'
 import { wallClockAt } from '../../sim/kernel/clock.ts'
 import { describeHost } from '../../sim/network/dns.ts'
 import { findLink, type HostMode } from '../../sim/network/state.ts'
+import type { ListenerTls } from '../../sim/network/tls.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
 import type { ProcessExit } from './machines.ts'
@@ -35,6 +36,8 @@ export interface OpenPort {
   readonly addresses: readonly string[]
   readonly port: number
   readonly mode: HostMode
+  /** The TLS mode of the listener. Undefined if it accepts any client. */
+  readonly tls: ListenerTls | undefined
 }
 
 /** Resource counts of a world. All of them stay bounded however long a run lasts. */
@@ -65,7 +68,7 @@ export function listOpenPorts({ machines, network }: Core): readonly OpenPort[] 
       const open = listeners.filter((listener) => listener.port === port)
       const isOpen = (candidate: string) =>
         open.some(({ address }) => address === '' || address === candidate)
-      return { host: name, addresses: addresses.filter(isOpen), port, mode }
+      return { host: name, addresses: addresses.filter(isOpen), port, mode, tls: open[0]?.tls }
     })
   })
 }

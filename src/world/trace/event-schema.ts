@@ -86,6 +86,7 @@ const TABLE: FieldTable = {
   'link.dropping': { from: 'text', to: 'text', reason: 'text' },
   'link.delivering': { from: 'text', to: 'text', dropped: 'number' },
   'dial.blocked': { to: 'text', address: 'text', reason: 'text' },
+  'dial.tls-failed': { to: 'text', address: 'text', scheme: 'text', failure: 'text' },
   'discovery.registered': { token: 'text', name: 'text', url: 'text' },
   'discovery.state-created': { token: 'text' },
   'discovery.state-found': { token: 'text' },

@@ -1,3 +1,4 @@
+import { expect } from 'vitest'
 import { type Run, runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
@@ -40,3 +41,28 @@ export function runOnBareMachines(
     scenario({ title: 'Bare machines', 'etcd-version': '3.4', seed: '1', machines: all, ...parts }),
   )
 }
+
+/** Returns a step that runs etcdctl on a machine. */
+export const etcdctl = (at: string, run: string, as?: string, from = 'm1'): Step => ({
+  at,
+  do: { etcdctl: { run, from } },
+  ...(as === undefined ? {} : { as }),
+})
+
+/** Returns the exit code and output of each etcdctl command, and requires a run without violations. */
+export function resultsOf(run: Run): Readonly<Record<string, string>> {
+  expect(run.violations).toEqual([])
+  return Object.fromEntries(
+    [...run.trace.from(1)].flatMap(({ event }) =>
+      event.kind === 'etcdctl.exited' ? [[event.id, `${event.code} ${event.output.trim()}`]] : [],
+    ),
+  )
+}
+
+/** Returns the journal of a machine as one text. */
+export const journalOf = (run: Run, name: string): string =>
+  [...run.trace.from(1)]
+    .flatMap(({ machine, event }) =>
+      machine === name && event.kind === 'journal.line' ? [event.text] : [],
+    )
+    .join('\n')

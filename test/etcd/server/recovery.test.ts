@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Run, ScenarioInput } from '../../../src/index.ts'
-import { addressOf, runOnBareMachines, start } from './bare-cluster.ts'
+import type { ScenarioInput } from '../../../src/index.ts'
+import { addressOf, etcdctl, resultsOf, runOnBareMachines, start } from './bare-cluster.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
 
@@ -10,26 +10,10 @@ const peerUrl = (name: string): string => `http://${addressOf(name)}:2380`
 const startAll = (at: string, names = ALL, args: readonly string[] = []): Steps =>
   names.map((name) => ({ at, do: start(name, names, { args }) }))
 
-const etcdctl = (at: string, run: string, as?: string, from = 'm1'): Steps[number] => ({
-  at,
-  do: { etcdctl: { run, from } },
-  ...(as === undefined ? {} : { as }),
-})
-
 function restoreCommand(name: string, flags = ''): string {
   const cluster = ALL.map((member) => `${member}=${peerUrl(member)}`).join(',')
   const member = `--name=${name} --initial-advertise-peer-urls=${peerUrl(name)}`
   return `snapshot restore backup.db ${member} --initial-cluster=${cluster} ${flags}`
-}
-
-/** Returns the exit code and output of each named command, and requires a clean run. */
-function resultsOf(run: Run): Readonly<Record<string, string>> {
-  expect(run.violations).toEqual([])
-  return Object.fromEntries(
-    [...run.trace.from(1)].flatMap(({ event }) =>
-      event.kind === 'etcdctl.exited' ? [[event.id, `${event.code} ${event.output.trim()}`]] : [],
-    ),
-  )
 }
 
 const run = (steps: Steps, machines = ALL) =>

@@ -73,7 +73,7 @@ export function handlePromotion(
     const { exchange } = recipient
     const deadlineUs = system.monotonic() + requestTimeoutUs(server)
     const attempt = { urls: leader.peerUrls, urlIndex: 0, status: 0, body: '' }
-    sendToLeader(server.serving, { exchange, id, deadlineUs, ...attempt }, system)
+    sendToLeader(server, { exchange, id, deadlineUs, ...attempt }, system)
   } else if (reason === undefined) proposeForPeer(server, recipient, id, system)
   else
     sendWithClusterId(server, recipient, logAndBuildError(server, { id, reason }, system), system)
@@ -160,12 +160,13 @@ function logAndBuildError(
 export const PROMOTION_PREFIX = '/members/promote/'
 
 /** Source: etcd v3.4.23, etcdserver/cluster_util.go, promoteMemberHTTP. */
-function sendToLeader({ relays }: ServingState, relay: PromotionRelay, system: System): void {
+function sendToLeader({ serving, config }: ApiMember, relay: PromotionRelay, system: System): void {
   const total = Math.max(1, relay.deadlineUs - system.monotonic())
   const path = `${PROMOTION_PREFIX}${formatDecimalId(relay.id)}`
   const request = { method: 'POST', path, body: '' } as const
   const limits = { dial: NEVER, header: NEVER, total }
-  relays.set(sendPeerRequest(relay.urls[relay.urlIndex] ?? '', request, limits, system), relay)
+  const leader = { url: relay.urls[relay.urlIndex] ?? '', dialer: config.peerDialer }
+  serving.relays.set(sendPeerRequest(leader, request, limits, system), relay)
 }
 
 /** Whether the input belongs to a promotion that was forwarded to the leader. */
@@ -199,7 +200,7 @@ export function handlePromotionRelayInput(
   const next = { ...relay, urlIndex: relay.urlIndex + 1, status: 0, body: '' }
   const isExhausted = next.urlIndex >= relay.urls.length || system.monotonic() >= relay.deadlineUs
   if (isExhausted) relayResponse(server, next, system)
-  else sendToLeader(server.serving, next, system)
+  else sendToLeader(server, next, system)
 }
 
 /** Relays the leader's response. Status 0 means that none of the leader's URLs responded. */

@@ -280,7 +280,7 @@ function bootstrapStep(config: Config, urls: UrlsMap, system: System): BootStep 
   }
   const others = remotePeerUrls(members, config.name)
   const fetch = startMembersFetch(
-    { urls: others, timeoutUs: BOOTSTRAP_TIMEOUT_US, logsErrors: false },
+    { urls: others, timeoutUs: BOOTSTRAP_TIMEOUT_US, logsErrors: false, dialer: config.peerDialer },
     system,
   )
   if (fetch === undefined) return createStartingStep({ kind: 'bootstrap', ...plan }, system)
@@ -291,7 +291,12 @@ function joinStep(config: Config, urls: UrlsMap, system: System): BootStep | und
   const members = createInitialMembers(urls, clusterToken(config))
   const others = remotePeerUrls(members, config.name)
   const fetch = startMembersFetch(
-    { urls: others, timeoutUs: FETCH_CLUSTER_TIMEOUT_US, logsErrors: true },
+    {
+      urls: others,
+      timeoutUs: FETCH_CLUSTER_TIMEOUT_US,
+      logsErrors: true,
+      dialer: config.peerDialer,
+    },
     system,
   )
   if (fetch !== undefined) return { kind: 'fetching-cluster', members, fetch }

@@ -1,8 +1,12 @@
 import type { System } from '../../../sim/host/system.ts'
-import { logLine } from '../logger.ts'
+import type { RejectedHandshake } from '../../../sim/network/environment.ts'
+import { NOT_A_HANDSHAKE } from '../../../sim/network/go-errors.ts'
+import type { ListenerTls } from '../../../sim/network/tls.ts'
+import { logEvent, logLine } from '../logger.ts'
 import type { Config, ListenAddress } from '../options/config.ts'
-import { isCipherSuite, isWithoutTls } from '../options/tls.ts'
+import { isCipherSuite, isWithoutTls, type TlsSettings } from '../options/tls.ts'
 import { formatBoundAddress, joinHostPort } from '../options/urls.ts'
+import { localPort } from '../transport/failure.ts'
 
 /**
  * Binds the peer listeners, then the client listeners.
@@ -20,7 +24,7 @@ export function bindListeners(config: Config, system: System): string | undefine
 function bindPeers(config: Config, system: System): string | undefined {
   const tls = config.tls.peer
   for (const address of config.peerListen) {
-    const error = bind(address, system)
+    const error = bind(address, listenerTlsOf([address], tls), system)
     if (error !== undefined) return error
     if (isEncrypted(address) && isWithoutTls(tls)) {
       const hostPort = joinHostPort(address.host, address.port)
@@ -40,7 +44,11 @@ function bindClients(config: Config, system: System): string | undefined {
     }
     // An address that serves both HTTP and HTTPS is bound only once.
     const hostPort = joinHostPort(address.host, address.port)
-    const error = seen.has(hostPort) ? undefined : bind(address, system)
+    const shared = config.clientListen.filter(
+      ({ host, port }) => host === address.host && port === address.port,
+    )
+    const tls = listenerTlsOf(shared, config.tls.client)
+    const error = seen.has(hostPort) ? undefined : bind(address, tls, system)
     if (error !== undefined) return error
     seen.add(hostPort)
   }
@@ -49,11 +57,37 @@ function bindClients(config: Config, system: System): string | undefined {
 
 const isEncrypted = ({ url }: ListenAddress): boolean => /^(?:http|unix)s:/.test(url)
 
-function bind({ host, port }: ListenAddress, system: System): string | undefined {
+/** @param addresses - The listen URLs that share one socket. */
+function listenerTlsOf(addresses: readonly ListenAddress[], settings: TlsSettings): ListenerTls {
+  if (!addresses.some(isEncrypted)) return 'off'
+  if (!addresses.every(isEncrypted)) return 'optional'
+  return settings.requiresClientCertificate ? 'mutual' : 'on'
+}
+
+/** Source: etcd v3.5.30, embed/config_logging.go, logTLSHandshakeFailure. */
+export function logRejectedHandshake(
+  { peerListen }: Config,
+  { connection, port, client, failure }: RejectedHandshake,
+  system: System,
+): void {
+  const side = peerListen.some((address) => address.port === port) ? 'peer' : 'client'
+  const remote = `${client}:${localPort(connection)}`
+  const error =
+    failure === 'scheme-mismatch' ? NOT_A_HANDSHAKE : "tls: client didn't provide a certificate"
+  const text = `rejected connection from "${remote}" (error "${error}", ServerName "")`
+  logEvent(system, {
+    level: 'warn',
+    msg: `rejected connection on ${side} endpoint`,
+    fields: { 'remote-addr': remote, 'server-name': '', error },
+    capnslog: [['I', 'embed', text]],
+  })
+}
+
+function bind({ host, port }: ListenAddress, tls: ListenerTls, system: System): string | undefined {
   if (port > 65_535) return `listen tcp: address ${port}: invalid port`
   if (!system.hasAddress(host)) {
     return `listen tcp ${joinHostPort(host, port)}: bind: cannot assign requested address`
   }
-  if (system.listen(port, host) === 'listening') return undefined
+  if (system.listen(port, host, tls) === 'listening') return undefined
   return `listen tcp ${formatBoundAddress({ host, port })}: bind: address already in use`
 }

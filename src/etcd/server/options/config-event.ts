@@ -1,5 +1,6 @@
 import type { EtcdConfigured } from '../../shared/event.ts'
 import type { Config, ListenAddress } from './config.ts'
+import { isWithoutTls } from './tls.ts'
 
 /** What the process determined from its flags and data directory at start-up. */
 export interface StartupInfo {
@@ -13,6 +14,7 @@ export function createConfiguredEvent(
   config: Config,
   { branch, storedMemberId }: StartupInfo,
 ): EtcdConfigured {
+  const { httpProxy, httpsProxy } = config.peerDialer
   return {
     kind: 'etcd.configured',
     name: config.name,
@@ -30,6 +32,8 @@ export function createConfiguredEvent(
     traits: [
       ...(config.isV2Enabled ? [] : ['v2-off' as const]),
       ...(config.isNewClusterForced ? ['force-new-cluster' as const] : []),
+      ...(Object.values(config.tls).every(isWithoutTls) ? [] : ['tls' as const]),
+      ...(httpProxy === '' && httpsProxy === '' ? [] : ['http-proxy' as const]),
     ],
   }
 }

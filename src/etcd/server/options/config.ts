@@ -33,7 +33,8 @@ import {
   withDefaults,
 } from './flags.ts'
 import { ETCD_USAGE, type OutputLine, toOutputLines, versionLines } from './output-line.ts'
-import { getTlsSettings, type TlsSettings, type TlsSide } from './tls.ts'
+import { createPeerDialer, type PeerDialer } from './peer-dialer.ts'
+import { getTlsSettings, isWithoutTls, type TlsSettings, type TlsSide } from './tls.ts'
 import { parseUrlAddress } from './urls.ts'
 import { parseV3Config, type V3Config } from './v3-config.ts'
 
@@ -52,6 +53,7 @@ export interface Config {
   /** Empty if the WAL is inside the data directory. */
   readonly walDir: string
   readonly tls: Readonly<Record<TlsSide, TlsSettings>>
+  readonly peerDialer: PeerDialer
   /** Cipher suite names as configured, not yet validated. */
   readonly cipherSuites: readonly string[]
   /** `--auto-compaction-retention`, such as `5` or `1h30m`. Not yet validated. */
@@ -177,7 +179,16 @@ export function parseEtcdConfig(sources: ConfigSources): ConfigResult {
     path === ''
       ? fromCommandLine({ profile, given: flags.settings, env: sources.env })
       : fromFile(path, sources.files(path), profile)
-  return withLines(flags.lines, result)
+  return withLines(flags.lines, withProxyVariables(result, sources.env))
+}
+
+/** Go's HTTP client reads these variables even if there is a configuration file. */
+function withProxyVariables(result: ConfigResult, env: ConfigSources['env']): ConfigResult {
+  if (result.kind === 'exits') return result
+  const { config } = result
+  const peerDialer = createPeerDialer(config.peerDialer.hasCertificate, env)
+  const hasProxy = peerDialer.httpProxy !== '' || peerDialer.httpsProxy !== ''
+  return hasProxy ? { ...result, config: { ...config, peerDialer } } : result
 }
 
 /** Memoized because members restart many times with the same arguments. */
@@ -308,14 +319,16 @@ function buildConfig(
   const heartbeatMs = Number(get('heartbeat-interval'))
   const proxy = get('proxy')
   const dataDir = get('data-dir') || `${name}.etcd`
+  const peerTls = getTlsSettings(settings, 'peer', dataDir)
   return {
     name,
     dataDir,
     walDir: get('wal-dir'),
     tls: {
       client: getTlsSettings(settings, 'client', dataDir),
-      peer: getTlsSettings(settings, 'peer', dataDir),
+      peer: peerTls,
     },
+    peerDialer: createPeerDialer(!isWithoutTls(peerTls), new Map()),
     cipherSuites: settings.get('cipher-suites')?.split(',') ?? [],
     compactionRetention: get('auto-compaction-retention'),
     peerListen: getUrlsSetting(settings, 'listen-peer-urls').map(listenAddress),

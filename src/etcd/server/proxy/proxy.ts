@@ -126,7 +126,12 @@ function startFromPeerUrls(proxy: Proxy34, peerUrls: readonly string[], system: 
 }
 
 function refresh(proxy: Proxy34, system: System): void {
-  const options = { urls: proxy.peerUrls, timeoutUs: FETCH_MEMBERS_TIMEOUT_US, logsErrors: true }
+  const options = {
+    urls: proxy.peerUrls,
+    timeoutUs: FETCH_MEMBERS_TIMEOUT_US,
+    logsErrors: true,
+    dialer: proxy.config.peerDialer,
+  }
   proxy.fetch = startMembersFetch(options, system) ?? null
   if (proxy.fetch === null) {
     const reason = 'could not retrieve cluster information from the given URLs'

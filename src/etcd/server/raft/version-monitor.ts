@@ -66,7 +66,7 @@ function queryNextMember(server: VersionMonitorMember, system: System): void {
     const member = membership.members.get(id)
     if (id === server.id) monitor.results = [...monitor.results, true]
     else if (member !== undefined) {
-      requestVersion(monitor, { member, position: 0 }, system)
+      requestVersion(server, { member, position: 0 }, system)
       return
     }
   }
@@ -74,12 +74,13 @@ function queryNextMember(server: VersionMonitorMember, system: System): void {
 }
 
 function requestVersion(
-  monitor: VersionMonitor,
+  { monitor, config }: RaftMember,
   { member, position }: { readonly member: Member; readonly position: number },
   system: System,
 ): void {
   const request = { method: 'GET', path: '/version', body: EMPTY_PEER_BODY } as const
-  const exchange = sendPeerRequest(member.peerUrls[position] ?? '', request, TIMEOUTS, system)
+  const peer = { url: member.peerUrls[position] ?? '', dialer: config.peerDialer }
+  const exchange = sendPeerRequest(peer, request, TIMEOUTS, system)
   monitor.inFlight = { member, position, exchange }
 }
 
@@ -104,11 +105,16 @@ export function handleVersionMonitorInput(
   if (input.kind === 'failed') {
     const { member, position } = monitor.inFlight
     const url = member.peerUrls[position] ?? ''
-    const reason = formatRequestFailure('GET', `${url}/version`, input.failure)
+    const reason = formatRequestFailure(
+      'GET',
+      `${url}/version`,
+      input.failure,
+      server.config.peerDialer,
+    )
     const message = `failed to reach the peerURL(${url}) of member ${member.id}`
     logLine(system, 'W', 'etcdserver', `${message} (${reason})`)
     if (position + 1 < member.peerUrls.length) {
-      requestVersion(monitor, { member, position: position + 1 }, system)
+      requestVersion(server, { member, position: position + 1 }, system)
       return
     }
     logLine(system, 'W', 'etcdserver', `cannot get the version of member ${member.id} (${reason})`)

@@ -1,6 +1,7 @@
 import { formatGoDialError } from '../../../sim/network/go-errors.ts'
 import type { ConnectionFailure, ExchangeId } from '../../../sim/network/http.ts'
 import { parseRequestTarget } from '../../../sim/network/request-url.ts'
+import { findHttpProxy, type PeerDialer } from '../options/peer-dialer.ts'
 import type { RemoteLink, TransportView } from './state.ts'
 
 /**
@@ -12,9 +13,10 @@ export function formatRequestFailure(
   method: string,
   url: string,
   failure: ConnectionFailure,
+  dialer: PeerDialer,
 ): string {
   const verb = method.charAt(0) + method.slice(1).toLowerCase()
-  return `${verb} "${url}": ${formatConnectionFailure(url, failure)}`
+  return `${verb} "${url}": ${formatConnectionFailure(url, failure, dialer)}`
 }
 
 /**
@@ -22,10 +24,17 @@ export function formatRequestFailure(
  *
  * Source: Go 1.19, net, OpError; measured, fixtures/etcd-v2.
  */
-export function formatConnectionFailure(url: string, failure: ConnectionFailure): string {
+export function formatConnectionFailure(
+  url: string,
+  failure: ConnectionFailure,
+  dialer?: PeerDialer,
+): string {
   const endpoint = parseRequestTarget(url)?.endpoint ?? { host: '', port: 0 }
   if (failure === 'reset') return 'EOF'
-  return formatGoDialError(endpoint, failure) ?? 'context deadline exceeded'
+  const proxy = dialer && findHttpProxy(dialer, endpoint)
+  const error = formatGoDialError(proxy ?? endpoint, failure)
+  if (error === undefined) return 'context deadline exceeded'
+  return proxy === undefined ? error : `proxyconnect tcp: ${error}`
 }
 
 /**
@@ -41,7 +50,7 @@ export function formatPeerFailure(
 ): string {
   const isTimeout = failure === 'header-timeout' || failure === 'total-timeout'
   if (isTimeout) return formatReadTimeout(link, exchange, view)
-  return formatConnectionFailure(link.urls[link.picked] ?? '', failure)
+  return formatConnectionFailure(link.urls[link.picked] ?? '', failure, view.dialer)
 }
 
 /** Formats Go's error for a read that timed out. */
@@ -70,10 +79,10 @@ const PORT_COUNT = 28_232
 
 /**
  * The simulated network has no client ports, so derive one in Linux's ephemeral range from the
- * exchange ID.
+ * ID of the exchange or connection.
  */
-function localPort(exchange: ExchangeId): number {
-  return FIRST_PORT + (exchange % PORT_COUNT)
+export function localPort(id: number): number {
+  return FIRST_PORT + (id % PORT_COUNT)
 }
 
 function hostOf(url = ''): string {

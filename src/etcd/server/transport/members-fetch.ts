@@ -5,6 +5,7 @@ import { type ExchangeId, getHeader, type ResponseHead } from '../../../sim/netw
 import type { HexId } from '../ids.ts'
 import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
+import type { PeerDialer } from '../options/peer-dialer.ts'
 import { formatRequestFailure } from './failure.ts'
 import { sendPeerRequest } from './request.ts'
 
@@ -17,6 +18,7 @@ export interface MembersFetch {
   /** Timeout of each request, from the dial to the end of the response. */
   readonly timeoutUs: Micros
   readonly logsErrors: boolean
+  readonly dialer: PeerDialer
   /** Index of the URL that is being tried. */
   position: number
   exchange: ExchangeId
@@ -37,11 +39,11 @@ const ALL_URLS_FAILED = 'could not retrieve cluster information from the given U
  * Source: etcd v3.4.23, etcdserver/cluster_util.go, getClusterFromRemotePeers.
  */
 export function startMembersFetch(
-  { urls, timeoutUs, logsErrors }: Pick<MembersFetch, 'urls' | 'timeoutUs' | 'logsErrors'>,
+  options: Pick<MembersFetch, 'urls' | 'timeoutUs' | 'logsErrors' | 'dialer'>,
   system: System,
 ): MembersFetch | undefined {
-  if (urls.length === 0) return undefined
-  const fetch = { urls, timeoutUs, logsErrors, position: 0, exchange: 0, head: null, body: '' }
+  if (options.urls.length === 0) return undefined
+  const fetch = { ...options, position: 0, exchange: 0, head: null, body: '' }
   sendRequest(fetch, system)
   return fetch
 }
@@ -51,7 +53,8 @@ function sendRequest(fetch: MembersFetch, system: System): void {
   const request = { method: 'GET', path: '/members', body: '' } as const
   fetch.head = null
   fetch.body = ''
-  fetch.exchange = sendPeerRequest(fetch.urls[fetch.position] ?? '', request, timeouts, system)
+  const peer = { url: fetch.urls[fetch.position] ?? '', dialer: fetch.dialer }
+  fetch.exchange = sendPeerRequest(peer, request, timeouts, system)
 }
 
 /** Returns true if the input belongs to the fetch's current request. */
@@ -77,7 +80,7 @@ export function advanceMembersFetch(
       return handleResponse(fetch, system)
     case 'failed': {
       const url = fetch.urls[fetch.position] ?? ''
-      const reason = formatRequestFailure('GET', `${url}/members`, input.failure)
+      const reason = formatRequestFailure('GET', `${url}/members`, input.failure, fetch.dialer)
       return tryNextUrl(fetch, `could not get cluster response from ${url}: ${reason}`, system)
     }
     default:

@@ -1,8 +1,11 @@
-import { NEVER, seconds } from '../../../base/time.ts'
+import { parseRfc3339 } from '../../../base/date.ts'
+import { formatGoDuration } from '../../../base/go/duration.ts'
+import { type Micros, NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import type { Headers } from '../../../sim/network/http.ts'
-import { logLine } from '../logger.ts'
+import { logEvent, logLine } from '../logger.ts'
+import { routeToPeer } from '../options/peer-dialer.ts'
 import { formatPeerFailure } from './failure.ts'
 import { RAFTHTTP } from './peer-status.ts'
 import {
@@ -57,6 +60,7 @@ export function stopProbing(transport: Transport, link: PeerLink, system: System
     prober.exchange = 0
     prober.isHealthy = false
     prober.lastError = null
+    prober.clockDifferenceUs = 0
   }
 }
 
@@ -85,16 +89,21 @@ function probe(
   const header = kind === 'stream' ? STREAM_READ_TIMEOUT_US : NEVER
   const timeouts = { dial: transport.view.dialTimeoutUs, header, total: NEVER }
   const request = { method: 'GET', path, headers, body: EMPTY_PEER_BODY } as const
-  const exchange = system.request(target.endpoint, request, timeouts)
+  const exchange = system.request(
+    routeToPeer(transport.view.dialer, target.endpoint),
+    request,
+    timeouts,
+  )
   link.probers[kind].exchange = exchange
   transport.calls.set(exchange, { kind: 'probe', link: link.number, prober: kind })
 }
 
-/** Handles a network input for a probe. Only completion or failure matters. */
+/** Handles a network input for a probe. */
 export function handleProbeInput(
   transport: Transport,
   call: Extract<TransportCall, { kind: 'probe' }>,
   input: NetworkInput,
+  system: System,
 ): void {
   const link = findPeerByNumber(transport, call.link)
   if (link === undefined || input.kind === 'head' || input.kind === 'chunk') return
@@ -106,6 +115,24 @@ export function handleProbeInput(
     input.kind === 'failed'
       ? formatPeerFailure(link, input.exchange, input.failure, transport.view)
       : null
+  if (input.kind === 'response' && typeof input.body === 'string') {
+    prober.clockDifferenceUs = measureClockDifference(input.body, system)
+  }
+}
+
+const MAX_CLOCK_DIFFERENCE_US = seconds(1)
+
+/**
+ * The difference is signed, so only the member whose clock is ahead notices it (measured with
+ * 3.4.23 and 3.5.16).
+ *
+ * Departure: upstream subtracts half of the round-trip time.
+ * Source: xiang90/probing, status.go, record.
+ */
+function measureClockDifference(body: string, system: System): Micros {
+  const nowUs = system.wallClock()
+  const differenceUs = nowUs - (parseRfc3339(/"Now":"(.*)"/.exec(body)?.[1] ?? '') ?? nowUs)
+  return differenceUs > MAX_CLOCK_DIFFERENCE_US ? differenceUs : 0
 }
 
 /**
@@ -117,10 +144,21 @@ export function onPeerHealthTimer(transport: Transport, key: number, system: Sys
   const kind = PROBER_KINDS[key % 2]
   const link = findPeerByNumber(transport, Math.floor(key / 2))
   if (link === undefined || kind === undefined) return
-  const { isHealthy, lastError } = link.probers[kind]
+  const { isHealthy, lastError, clockDifferenceUs } = link.probers[kind]
   if (!isHealthy) {
     const reason = lastError ?? '<nil>'
     logLine(system, 'W', RAFTHTTP, `health check for peer ${link.id} could not connect: ${reason}`)
+  }
+  if (clockDifferenceUs > 0) {
+    const drift = formatGoDuration(clockDifferenceUs)
+    const tripper = kind === 'stream' ? 'ROUND_TRIPPER_RAFT_MESSAGE' : 'ROUND_TRIPPER_SNAPSHOT'
+    const text = `the clock difference against peer ${link.id} is too high [${drift} > 1s]`
+    logEvent(system, {
+      level: 'warn',
+      msg: 'prober found high clock drift',
+      fields: { 'round-tripper-name': tripper, 'remote-peer-id': link.id, 'clock-drift': drift },
+      capnslog: [['W', RAFTHTTP, text]],
+    })
   }
   system.setTimer(PEER_HEALTH_TIMER, key, isHealthy ? HEALTHY_INTERVAL_US : UNHEALTHY_INTERVAL_US)
 }

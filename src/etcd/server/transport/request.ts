@@ -13,6 +13,7 @@ import {
 import { parseRequestTarget, type RequestTarget } from '../../../sim/network/request-url.ts'
 import { type HexId, SERVER_VERSION } from '../ids.ts'
 import type { Config } from '../options/config.ts'
+import { type PeerDialer, routeToPeer } from '../options/peer-dialer.ts'
 import type { PartialResponse, RemoteLink, TransportCall, TransportView } from './state.ts'
 
 /** Returns the address of the peer's currently selected URL, or undefined if it has none. */
@@ -50,6 +51,7 @@ export function createTransportView({
     peerUrls,
     identityHeaders: createIdentityHeaders({ localId: id, clusterId, peerUrls }),
     dialTimeoutUs: seconds(1) + config.electionTicks * config.tickUs,
+    dialer: config.peerDialer,
     removed,
   }
 }
@@ -103,13 +105,13 @@ const memberTarget = memoize(parseRequestTarget)
 
 /** Sends a non-Raft request to one of a member's peer URLs. */
 export function sendPeerRequest(
-  url: string,
+  { url, dialer }: { readonly url: string; readonly dialer: PeerDialer },
   { method, path, body }: Pick<HttpRequest, 'method' | 'path' | 'body'>,
   timeouts: Timeouts,
   system: System,
 ): ExchangeId {
   const target = memberTarget(url)
-  const endpoint = target?.endpoint ?? { host: '', port: 0 }
+  const endpoint = routeToPeer(dialer, target?.endpoint ?? { host: '', port: 0 })
   const headers: Headers = [['Host', target?.authority ?? '']]
   return system.request(endpoint, { method, path, headers, body }, timeouts)
 }

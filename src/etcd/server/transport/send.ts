@@ -5,6 +5,7 @@ import type { Headers } from '../../../sim/network/http.ts'
 import type { Message } from '../../raft/message.ts'
 import { recordAppendSuccess } from '../../shared/follower-stats.ts'
 import { logLine } from '../logger.ts'
+import { routeToPeer } from '../options/peer-dialer.ts'
 import { formatPeerFailure } from './failure.ts'
 import { activatePeer, deactivatePeer, RAFTHTTP } from './peer-status.ts'
 import {
@@ -142,7 +143,7 @@ function post(
   const timeouts = { dial: transport.view.dialTimeoutUs, header: NEVER, total: NEVER }
   const body = { kind: 'peer-call', message } as const
   const exchange = system.request(
-    target.endpoint,
+    routeToPeer(transport.view.dialer, target.endpoint),
     { method: 'POST', path, headers, body },
     timeouts,
   )

@@ -5,6 +5,7 @@ import { parseRequestTarget, type RequestTarget } from '../../../sim/network/req
 import type { Message } from '../../raft/message.ts'
 import { createFollowerStats, type FollowerStats } from '../../shared/follower-stats.ts'
 import type { HexId } from '../ids.ts'
+import type { PeerDialer } from '../options/peer-dialer.ts'
 import { PeerLinks } from './peer-links.ts'
 
 /** The member state that the transport reads. */
@@ -15,6 +16,7 @@ export interface TransportView {
   readonly peerUrls: readonly string[]
   /** Source: etcdserver/config.go, peerDialTimeout. */
   readonly dialTimeoutUs: Micros
+  readonly dialer: PeerDialer
   readonly removed: ReadonlySet<HexId>
   /** Headers that identify this member in every request to a peer. */
   readonly identityHeaders: Headers
@@ -148,6 +150,8 @@ export interface Prober {
   isHealthy: boolean
   /** The error of the last probe, or null if it succeeded or none has finished. */
   lastError: string | null
+  /** How far the peer's clock was behind at the last probe; 0 if it was within the tolerance. */
+  clockDifferenceUs: Micros
 }
 
 /** The part of a response that has arrived so far. */
@@ -240,7 +244,7 @@ function createWriter(): StreamWriter {
 }
 
 function createProber(): Prober {
-  return { exchange: 0, isHealthy: false, lastError: null }
+  return { exchange: 0, isHealthy: false, lastError: null, clockDifferenceUs: 0 }
 }
 
 /**

@@ -4,6 +4,7 @@ import type { NetworkInput } from '../../../sim/network/environment.ts'
 import type { Headers } from '../../../sim/network/http.ts'
 import type { Message } from '../../raft/message.ts'
 import { logLine } from '../logger.ts'
+import { routeToPeer } from '../options/peer-dialer.ts'
 import { formatPeerFailure, formatReadTimeout } from './failure.ts'
 import {
   activatePeer,
@@ -96,7 +97,11 @@ export function dialStream(
   const request = { method: 'GET', path, headers, body: EMPTY_PEER_BODY } as const
   const reader = selectStream(link.readers, stream)
   reader.state = 'dialling'
-  reader.exchange = system.request(target.endpoint, request, timeouts)
+  reader.exchange = system.request(
+    routeToPeer(transport.view.dialer, target.endpoint),
+    request,
+    timeouts,
+  )
   const call = { kind: 'stream', link: link.number, stream, response: null } as const
   transport.calls.set(reader.exchange, call)
 }

@@ -211,7 +211,7 @@ function handleResponse(
     case 'post':
       return handlePostInput(transport, call, input, system)
     case 'probe':
-      handleProbeInput(transport, call, input)
+      handleProbeInput(transport, call, input, system)
       return NO_REPORTS
     default:
       return unreachable(call)

@@ -1,7 +1,11 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
-import { type CommandLineError, parseEtcdctlArgs } from '../../../etcd/etcdctl/command-line.ts'
+import {
+  type CommandLineError,
+  parseEtcdctlArgs,
+  withCommandFirst,
+} from '../../../etcd/etcdctl/command-line.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
@@ -86,11 +90,12 @@ function resolveEtcdctl(
   const isLongForm = typeof value === 'object' && 'run' in value
   const { run, from, to, timeout, input = '' }: LongForm = isLongForm ? value : { run: value }
   const at = isLongForm ? [...path, 'run'] : path
-  const args = typeof run === 'string' ? shellSplit(run) : run
-  if (args === undefined) {
+  const words = typeof run === 'string' ? shellSplit(run) : run
+  if (words === undefined) {
     context.errors.push(createIssue('SCENARIO_UNCLOSED_QUOTE', at, { text: String(run) }))
     return []
   }
+  const args = withCommandFirst(words)
   const line = parseEtcdctlArgs(args, tool)
   if ('kind' in line) context.errors.push(toScenarioIssue(line, at))
   // Records the use of `$leader` or `$follower`.

@@ -123,7 +123,7 @@ function requestHash(
   const request = { method: 'GET', path: HASH_KV_PATH, body } as const
   const limits = { dial: NEVER, header: NEVER, total: requestTimeoutUs(server) }
   const exchange = sendPeerRequest(
-    current.member.peerUrls[current.position] ?? '',
+    { url: current.member.peerUrls[current.position] ?? '', dialer: server.config.peerDialer },
     request,
     limits,
     system,
@@ -157,7 +157,12 @@ export function handlePeerHashInput(server: ApiMember, input: ProgramInput, syst
     const url = member.peerUrls[position] ?? ''
     const reason =
       input.kind === 'failed'
-        ? formatRequestFailure('GET', `${url}${HASH_KV_PATH}`, input.failure)
+        ? formatRequestFailure(
+            'GET',
+            `${url}${HASH_KV_PATH}`,
+            input.failure,
+            server.config.peerDialer,
+          )
         : 'unknown error'
     const message = `hash-kv error ${JSON.stringify(reason)} on peer "${url}"`
     logLine(

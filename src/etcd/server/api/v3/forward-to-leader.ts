@@ -106,7 +106,12 @@ function sendToLeader(server: ApiMember, forwarded: ForwardedRequest, system: Sy
   const request = { method: 'POST', path, body } as const
   const limits = { dial: NEVER, header: NEVER, total }
   server.calls.forwarded.set(
-    sendPeerRequest(urls[urlIndex] ?? '', request, limits, system),
+    sendPeerRequest(
+      { url: urls[urlIndex] ?? '', dialer: server.config.peerDialer },
+      request,
+      limits,
+      system,
+    ),
     forwarded,
   )
 }
