@@ -182,7 +182,7 @@ function toDiscoveryInput(
  */
 function discoveryBaseUrl({ ip, service, publicUrl }: DiscoveryConfig): string {
   if (service?.kind === 'registry')
-    return `http://${ip}:${service.port}/v2/keys${service.directory}`
+    return `${service.isHttps ? 'https' : 'http'}://${ip}:${service.port}/v2/keys${service.directory}`
   return publicUrl?.startsWith(`http://${ip}:`) === true ? publicUrl : `http://${ip}`
 }
 

@@ -88,7 +88,13 @@ export type DiscoveryService =
   /**
    * A plain etcd 3.4 cluster. `directory` is the parent key of the tokens, e.g. `/_etcd/registry`.
    */
-  | { readonly kind: 'registry'; readonly port: number; readonly directory: string }
+  | {
+      readonly kind: 'registry'
+      readonly port: number
+      readonly directory: string
+      /** If set, the port also accepts TLS. */
+      readonly isHttps?: true
+    }
 
 /** Configuration of one machine. */
 export interface MachineConfig {

@@ -69,7 +69,7 @@ export function listDiscoveryBackends(worldConfig: WorldConfig): readonly Discov
   ]
   return service.kind === 'public-2014'
     ? hosts.map((host, index) => createBackend04(host, index, hosts[0]?.ip ?? ''))
-    : hosts.map((host) => createBackend34(host, hosts, getTokenLocation(service).port))
+    : hosts.map((host) => createBackend34(host, hosts, service))
 }
 
 function addressOf(worldConfig: WorldConfig, service: DiscoveryService): string {
@@ -101,8 +101,9 @@ function createBackend04(
 function createBackend34(
   { name, ip, number }: BackendHost,
   all: readonly BackendHost[],
-  port: number,
+  service: DiscoveryService,
 ): DiscoveryBackend {
+  const { port } = getTokenLocation(service)
   const peer = (address: string) => `http://${address}:${PORTS_34.peer}`
   const env = new Map([
     ['ETCD_NAME', name],
@@ -114,5 +115,9 @@ function createBackend34(
     ['ETCD_INITIAL_ADVERTISE_PEER_URLS', peer(ip)],
     ['ETCD_INITIAL_CLUSTER', all.map((host) => `${host.name}=${peer(host.ip)}`).join(',')],
   ])
+  if (service.kind === 'registry' && service.isHttps) {
+    env.set('ETCD_LISTEN_CLIENT_URLS', `http://0.0.0.0:${port},https://0.0.0.0:${port}`)
+    env.set('ETCD_AUTO_TLS', 'true')
+  }
   return { number, env, delayUs: 0 }
 }

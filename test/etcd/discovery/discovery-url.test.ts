@@ -61,9 +61,9 @@ test('defaults to ports 80 and 443, and returns no target for a URL that cannot 
     'http:',
   ]
   expect(urls.map((url) => parseRequestTarget(url)?.endpoint)).toEqual([
-    { host: 'a', port: 80 },
-    { host: 'a', port: 443 },
-    { host: 'a', port: 8080 },
+    { host: 'a', port: 80, tls: 'off' },
+    { host: 'a', port: 443, tls: 'certificate' },
+    { host: 'a', port: 8080, tls: 'off' },
     undefined,
     undefined,
     undefined,

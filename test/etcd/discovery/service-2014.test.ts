@@ -147,7 +147,7 @@ describe('token routes', () => {
 
     expect(follower.count).toBe(1)
     expect(leader.requests.length).toBe(2)
-    expect(state.storage).toEqual({ host: '10.10.10.210', port: 4001 })
+    expect(state.storage).toEqual({ host: '10.10.10.210', port: 4001, tls: 'off' })
 
     lab.kill('10.10.10.210')
     const circle = lab.start('10.10.10.210', redirecting, { to: 'http://10.10.10.210:4001' })

@@ -1,6 +1,7 @@
 import { ms, seconds } from '../../../src/base/time.ts'
 import { createMessage, type MessageKind } from '../../../src/etcd/raft/message.ts'
 import { toRaftId } from '../../../src/etcd/server/ids.ts'
+import { createPeerDialer } from '../../../src/etcd/server/options/peer-dialer.ts'
 import { serveRaftRequest } from '../../../src/etcd/server/transport/handlers.ts'
 import { createIdentityHeaders } from '../../../src/etcd/server/transport/request.ts'
 import { sendToPeers } from '../../../src/etcd/server/transport/send.ts'
@@ -74,7 +75,13 @@ const sender: Program<SenderState> = {
       peerUrls: [urlOf(env.get('IP') ?? '')],
     }
     const identityHeaders = createIdentityHeaders(self)
-    const view: TransportView = { ...self, dialTimeoutUs: seconds(2), removed, identityHeaders }
+    const view: TransportView = {
+      ...self,
+      dialTimeoutUs: seconds(2),
+      dialer: createPeerDialer(false, new Map()),
+      removed,
+      identityHeaders,
+    }
     const transport = createTransport(view)
     system.listen(2380)
     const names = (env.get('PEERS') ?? '').split(',')

@@ -74,7 +74,7 @@ function queryNextMember(server: VersionMonitorMember, system: System): void {
 }
 
 function requestVersion(
-  { monitor, config }: RaftMember,
+  { monitor, config }: VersionMonitorMember,
   { member, position }: { readonly member: Member; readonly position: number },
   system: System,
 ): void {

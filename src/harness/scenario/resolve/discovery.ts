@@ -89,6 +89,7 @@ function resolveExtraIps(
 interface DiscoveryUrlParts {
   readonly host: string
   readonly port: number
+  readonly isHttps: boolean
   /** The key of the token's parent directory. Empty at the root. */
   readonly directory: string
   readonly token: string
@@ -96,9 +97,9 @@ interface DiscoveryUrlParts {
 
 function toDiscoveryService(
   kind: NonNullable<DiscoveryShape['service']>,
-  { port, directory }: DiscoveryUrlParts,
+  { port, directory, isHttps }: DiscoveryUrlParts,
 ): DiscoveryService {
-  return kind === 'registry' ? { kind, port, directory } : { kind }
+  return kind === 'registry' ? { kind, port, directory, ...(isHttps ? { isHttps } : {}) } : { kind }
 }
 
 function parseDiscoveryUrl(
@@ -124,6 +125,7 @@ function parseDiscoveryUrl(
   return {
     host,
     port: Number(port ?? (scheme === 'https' ? 443 : 80)),
+    isHttps: scheme === 'https',
     directory: parents.map((part) => `/${part}`).join(''),
     token,
   }

@@ -35,7 +35,7 @@ function validationError(sources: Sources): string | undefined {
 const WITHOUT_TLS = {
   certFile: '',
   keyFile: '',
-  trustedCaFile: '',
+  requiresClientCertificate: false,
 }
 
 test('defaults to a single-member cluster named "default" on localhost', () => {
@@ -48,6 +48,7 @@ test('defaults to a single-member cluster named "default" on localhost', () => {
     downgradeCheckUs: 5_000_000,
     walDir: '',
     tls: { client: WITHOUT_TLS, peer: WITHOUT_TLS },
+    peerDialer: { hasCertificate: false, httpProxy: '', httpsProxy: '', noProxy: [] },
     cipherSuites: [],
     compactionRetention: '0',
     isProfiled: false,
