@@ -72,7 +72,7 @@ test('defaults to ports 80 and 443, and returns no target for a URL that cannot 
   expect(parseRequestTarget('http://a:81/x?y=z')).toEqual({
     base: 'http://a:81',
     authority: 'a:81',
-    endpoint: { host: 'a', port: 81 },
+    endpoint: { host: 'a', port: 81, tls: 'off' },
     path: '/x?y=z',
   })
 })
