@@ -41,6 +41,8 @@ const ERRORS: Readonly<Record<RequestFailure, readonly [code: string, message: s
   'header-timeout': ['UND_ERR_HEADERS_TIMEOUT', 'Headers Timeout Error'],
   'total-timeout': ['UND_ERR_BODY_TIMEOUT', 'Body Timeout Error'],
   'read-timeout': ['UND_ERR_HEADERS_TIMEOUT', 'Headers Timeout Error'],
+  'scheme-mismatch': ['UND_ERR_SOCKET', 'other side closed'],
+  'certificate-required': ['UND_ERR_SOCKET', 'other side closed'],
   reset: ['UND_ERR_SOCKET', 'other side closed'],
 }
 

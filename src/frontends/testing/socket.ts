@@ -18,6 +18,8 @@ const ERRORS: Readonly<Record<RequestFailure, readonly [code: string, call: stri
   'header-timeout': ['ETIMEDOUT', 'read'],
   'total-timeout': ['ETIMEDOUT', 'read'],
   'read-timeout': ['ETIMEDOUT', 'read'],
+  'scheme-mismatch': ['ECONNRESET', 'read'],
+  'certificate-required': ['ECONNRESET', 'read'],
   reset: ['ECONNRESET', 'read'],
 }
 

@@ -83,6 +83,9 @@ function formatFailure({ failure }: Failure): string {
     case 'header-timeout':
     case 'total-timeout':
       return ': the request timed out'
+    case 'scheme-mismatch':
+    case 'certificate-required':
+      return ': the TLS handshake failed'
     case 'reset':
       return ': the connection was reset, which happens when the etcd behind the service is down'
     default:
