@@ -35,6 +35,7 @@ export {
   type V3LinearizabilityOptions,
 } from './analysis/linearizability/v3-checker.ts'
 export type { Divergence } from './analysis/render/divergence.ts'
+export type { TimelineEvent } from './analysis/render/violation-timeline.ts'
 export {
   type Issue,
   type IssueData,
@@ -47,6 +48,7 @@ export type { EtcdVersion } from './base/version.ts'
 export type { TokenEntry, TokenView } from './etcd/discovery/token-view.ts'
 export { checkDeterminism, type DeterminismResult } from './harness/run/determinism-check.ts'
 export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
+export type { RunFailure } from './harness/run/failure.ts'
 export type { VerifiedDiagnosis } from './harness/run/fixes/verified-diagnoses.ts'
 export type { MemberUrls } from './harness/run/member-names.ts'
 export {
@@ -58,6 +60,7 @@ export {
 } from './harness/run/run.ts'
 export { Simulation } from './harness/run/simulation.ts'
 export type { SimulationLimits, SimulationOptions } from './harness/run/simulation-options.ts'
+export type { RunTotals } from './harness/run/totals.ts'
 export { type MermaidWindow, renderMermaid } from './harness/run/view/mermaid.ts'
 export { serializeTrace, type TraceOptions } from './harness/run/view/trace.ts'
 export { renderWalkthrough } from './harness/run/view/walk.ts'

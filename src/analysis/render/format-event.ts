@@ -6,6 +6,7 @@
 // and ansi.ts handle terminal layout and colour. `walk/` draws the walkthrough, `playback/` builds
 // the playground's frames, and `export/` writes the formats of other tools.
 
+import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { DiscoveryFailureReason } from '../../etcd/discovery/event.ts'
@@ -135,8 +136,6 @@ function formatEvent(event: TraceEvent): string {
       return formatAction(event.action)
     case 'fault.healed':
       return formatHealedFault(event.action)
-    case 'invariant.violated':
-      return `${event.invariant} is violated: ${event.message}`
     case 'store.expired':
       return `key ${event.key} expires at index ${event.index}`
     case 'store.changed':
@@ -203,7 +202,7 @@ function formatProtocolEvent(event: ProtocolEvent): string {
     case 'discovery.state-found':
       return 'finds that _state exists, so it must join an existing cluster'
     case 'discovery.peers-listed':
-      return `reads back ${event.peers.length} peers${event.peers.map((peer) => ` ${peer}`).join('')}`
+      return `reads back ${formatCount(event.peers.length, 'peer')}${event.peers.map((peer) => ` ${peer}`).join('')}`
     case 'discovery.failed':
       return `fails discovery: ${formatDiscoveryFailure(event.reason)}`
     case 'discovery.heartbeat-sent':
@@ -224,7 +223,7 @@ function formatClusterEvent(event: ClusterEvent): string {
     case 'cluster.created':
       return `bootstraps cluster ${event.clusterId}`
     case 'cluster.bootstrapped':
-      return `bootstraps cluster ${event.clusterId} with ${event.members.length} members`
+      return `bootstraps cluster ${event.clusterId} with ${formatCount(event.members.length, 'member')}`
     case 'membership.applied':
       return `applies the membership change at index ${event.index}`
     case 'cluster.join-accepted':
@@ -269,7 +268,7 @@ function formatRaftEvent(event: Of<'raft'>): string {
     case 'raft.peer-unreachable':
       return `gets no response from ${event.peer} (${event.missed} missed)`
     case 'raft.appended':
-      return `appends entry ${event.index} of term ${event.term} (${event.command})`
+      return `appends entry ${event.index} of term ${event.term} (${event.command || 'empty'})`
     case 'raft.truncated':
       return `truncates its log from index ${event.from}`
     case 'raft.applied':

@@ -1,28 +1,25 @@
 import { formatTime } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { EventPattern } from '../../world/runtime/pattern.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
 import { formatRecord } from './format-event.ts'
 
 /** A violated invariant or failed expectation. */
 export interface TimelineFailure {
-  /** A full sentence, including machine names, terms and indexes. */
-  readonly message: string
   readonly data?: ViolationData
   readonly at: SimTime
   /** Sequence numbers of the events that demonstrate the failure; may be empty. */
   readonly causes: readonly number[]
 }
 
-/** One event leading up to a violation. */
-export interface TimelineStep {
+/** One event leading up to a failure. */
+export interface TimelineEvent {
+  /** The event's sequence number in the trace. */
   readonly seq: number
+  /** Virtual time, in microseconds. */
   readonly t: SimTime
-  /** A full sentence. */
+  /** A short description. */
   readonly text: string
-  /** A pattern that matches the event. */
-  readonly when: EventPattern
 }
 
 const MAX_SENTENCE_LENGTH = 120
@@ -44,16 +41,22 @@ const WEIGHTS: Readonly<Partial<Record<TraceRecord['event']['kind'], number>>> =
   'store.expired': 10,
   'client.requested': 0,
   'client.responded': 0,
+  'client.failed': 0,
+  'etcdctl.exited': 0,
+  'fault.healed': 25,
 }
+
+/** The kinds that a timeline selects from, apart from the causes of the failure. */
+export const TIMELINE_KINDS: ReadonlySet<string> = new Set(Object.keys(WEIGHTS))
 
 /**
  * Selects the events most relevant to a violation, in trace order: those that demonstrate it, then
  * earlier events that involve the same machines, term, log index or request.
  */
-function buildTimeline(
+export function buildTimeline(
   events: Iterable<TraceRecord>,
   { data = {}, at, causes }: TimelineFailure,
-): readonly TimelineStep[] {
+): readonly TimelineEvent[] {
   const shown = new Set(causes)
   const weighed: { readonly recorded: TraceRecord; readonly weight: number }[] = []
   const kinds = new Set<string>()
@@ -77,13 +80,14 @@ function buildTimeline(
       seq: recorded.seq,
       t: recorded.t,
       text: toSentence(recorded),
-      when: toEventPattern(recorded),
     }))
 }
 
 /** Actions that are routine or that undo a fault. */
 const IGNORED_ACTIONS: ReadonlySet<string> = new Set([
   'request',
+  'raw-request',
+  'send',
   'select',
   'start',
   'boot',
@@ -98,6 +102,7 @@ function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): n
   if (event.kind === 'process.exited' && event.program !== 'etcd') return 0
   if (event.kind === 'action.applied') {
     const { kind } = event.action
+    if (kind === 'etcdctl' && requests.includes(event.action.id)) return 900
     if (IGNORED_ACTIONS.has(kind)) return 0
     const action = JSON.stringify(event.action)
     const isAbout = machines.some((name) => action.includes(JSON.stringify(name)))
@@ -108,7 +113,13 @@ function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): n
     const isOfKey = event.method !== 'GET' && keys.some((key) => event.url.includes(key))
     return requests.includes(event.id) ? 900 : isOfKey ? 30 : 0
   }
-  if (event.kind === 'client.responded') return requests.includes(event.id) ? 900 : 0
+  if (
+    event.kind === 'client.responded' ||
+    event.kind === 'client.failed' ||
+    event.kind === 'etcdctl.exited'
+  ) {
+    return requests.includes(event.id) ? 900 : 0
+  }
   const isOfTerm = 'term' in event && event.term === term
   const isOfIndex = 'index' in event && event.index === index
   if (base === 0 && !isOfIndex) return 0
@@ -122,39 +133,20 @@ function toSentence(recorded: TraceRecord): string {
   const { event, machine } = recorded
   if (event.kind === 'client.requested') {
     const body = event.body === '' ? '' : ` ${event.body}`
-    return `${event.id} sends ${event.method} ${event.url}${body}.`
+    return `${event.id} sends ${event.method} ${event.url}${body}`
   }
   if (event.kind === 'client.responded') {
     return `${event.id} receives ${event.status}: ${event.body.trim().slice(0, 160)}`
   }
   const text = formatRecord(recorded).replace(': ', machine === null ? ': ' : ' ')
-  const short =
-    text.length > MAX_SENTENCE_LENGTH ? `${text.slice(0, MAX_SENTENCE_LENGTH - 3)}..` : text
-  return `${short.slice(0, 1).toUpperCase()}${short.slice(1)}.`.replace(/^M(?=\d)/, 'm')
+  // The text is not capitalized, because it usually starts with a name: "m1", "etcdctl".
+  return text.length > MAX_SENTENCE_LENGTH ? `${text.slice(0, MAX_SENTENCE_LENGTH - 3)}...` : text
 }
 
-/** Fields that identify an event in a pattern. */
-const IDENTIFYING_FIELDS = ['term', 'index', 'candidate', 'id', 'program'] as const
-
-function toEventPattern({ machine, event }: TraceRecord): EventPattern {
-  const fields: Record<string, string | number> = {}
-  for (const name of IDENTIFYING_FIELDS) {
-    const value: unknown = Reflect.get(event, name)
-    if (typeof value === 'string' || typeof value === 'number') fields[name] = value
-  }
-  if (event.kind === 'action.applied') fields['action.kind'] = event.action.kind
-  return { kind: event.kind, ...(machine === null ? {} : { machine }), ...fields }
-}
-
-/**
- * Formats the events leading up to a violation as timestamped sentences. The last line is the
- * violation itself.
- */
-export function formatViolationTimeline(
-  events: Iterable<TraceRecord>,
-  failure: TimelineFailure,
+/** Formats the events leading up to a failure with their times. The last line is the failure. */
+export function formatTimeline(
+  events: readonly TimelineEvent[],
+  { at, message }: { readonly at: SimTime; readonly message: string },
 ): readonly string[] {
-  const steps = buildTimeline(events, failure)
-  const lines = steps.map(({ t, text }) => `${formatTime(t, failure.at)}  ${text}`)
-  return [...lines, `${formatTime(failure.at, failure.at)}  ${failure.message}`]
+  return [...events, { t: at, text: message }].map(({ t, text }) => `${formatTime(t, at)}  ${text}`)
 }

@@ -60,7 +60,7 @@ function inspectServer(server: Server): MemberView {
       v3: { count: countKeys(backend.keys), revision: backend.keys.revision },
       digest: digestState(server),
     }),
-    hasV3Key: (key) => keyAt(backend.keys, key, backend.keys.revision) !== undefined,
+    getV3: (key) => keyAt(backend.keys, key, backend.keys.revision)?.value,
     changes: () =>
       backend.keys.changes
         .slice(indexAfterRevision(backend.keys.changes, backend.keys.compacted))

@@ -1,3 +1,4 @@
+import { formatFailureDetails, formatReason } from '../../harness/run/failure.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { withProgramName } from './program-name.ts'
 
@@ -7,6 +8,10 @@ import { withProgramName } from './program-name.ts'
  */
 export function formatRunFailure(run: Run, program: string): readonly string[] {
   if (run.verdict.kind === 'passed') return []
+  const lines = run.failures.flatMap((failure) => [
+    formatReason(failure),
+    ...formatFailureDetails(failure),
+  ])
   const reproLine = `  Reproduce: ${withProgramName(run.reproCommand, program)}`
-  return [...run.verdict.reasons.map((reason) => `  ${reason}`), reproLine]
+  return [...lines.map((line) => `  ${line}`), reproLine]
 }

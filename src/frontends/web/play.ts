@@ -2,6 +2,7 @@ import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
 import { type Issue, SimError } from '../../base/errors.ts'
 import { hours, seconds } from '../../base/time.ts'
+import { withoutChecks } from '../../harness/run/recording.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { createRunPlayback } from '../../harness/run/view/playback.ts'
 import { lintDocument } from '../../harness/scenario/lint-document.ts'
@@ -90,7 +91,7 @@ export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario
   const read = (path: string): string | undefined => spec.edits[path] ?? library.files[path]
   const parsed = parseScenario(textOf(spec, library), { file: spec.scenarioName, read })
   // Drop the expectations, which only hold for the unmodified scenario.
-  return withFaults({ ...parsed, seed: spec.seed ?? parsed.seed, expect: [] }, spec.faults)
+  return withFaults(withoutChecks({ ...parsed, seed: spec.seed ?? parsed.seed }), spec.faults)
 }
 
 /** Runs a scenario with the user's faults. Invalid input is returned as issues, not thrown. */

@@ -1,10 +1,17 @@
+import type { ExpectationResult } from '../run/expectation-monitor.ts'
+import { describeExpectationFailure, listExpectedViolations } from '../run/failure.ts'
 import { Simulation } from '../run/simulation.ts'
-import type { Assertion, Expectation, Scenario } from '../scenario/scenario.ts'
+import type { Assertion, Scenario } from '../scenario/scenario.ts'
 
-/** Identifies a failed check: an invariant, or a kind of assertion. */
+/** Identifies a failed check: an invariant, or a kind of assertion and how it failed. */
 export type CheckId =
   | { readonly kind: 'invariant'; readonly name: string }
-  | { readonly kind: 'expectation'; readonly assertion: Assertion['kind'] }
+  | {
+      readonly kind: 'expectation'
+      readonly assertion: Assertion['kind']
+      /** The actual values, as JSON. See `ExpectationResult.observed`. */
+      readonly observed: string
+    }
 
 /** A failed check, with its time and message. */
 export interface CheckFailure {
@@ -52,13 +59,7 @@ export function reproduceFailure(scenario: Scenario, check: CheckId): CheckFailu
 
 /** Returns a run's unexpected failures, invariants first, with at most one per check. */
 export function listFailures(run: Simulation): readonly CheckFailure[] {
-  const expected = new Set(
-    run.scenario.expect.flatMap(({ assertions }) =>
-      assertions.flatMap((assertion) =>
-        assertion.kind === 'violated' ? [assertion.invariant] : [],
-      ),
-    ),
-  )
+  const expected = new Set(listExpectedViolations(run.scenario))
   const violated = run
     .violations()
     .filter(({ invariant }) => !expected.has(invariant))
@@ -68,14 +69,14 @@ export function listFailures(run: Simulation): readonly CheckFailure[] {
   const unmet = run
     .expectations()
     .filter(({ holds }) => !holds)
-    .map(({ expectation, actual }): CheckFailure => {
-      const message = `Expected { ${expectation.text} }, but ${actual}.`
-      return { check: checkIdOf(expectation), at: run.now, message }
+    .map((result): CheckFailure => {
+      const { message } = describeExpectationFailure(result, run.now)
+      return { check: checkIdOf(result), at: run.now, message }
     })
   const names = new Set<string>()
   return [...violated, ...unmet].filter(({ check }) => {
-    const isNew = !names.has(formatCheckId(check))
-    names.add(formatCheckId(check))
+    const isNew = !names.has(JSON.stringify(check))
+    names.add(JSON.stringify(check))
     return isNew
   })
 }
@@ -84,10 +85,11 @@ export function listFailures(run: Simulation): readonly CheckFailure[] {
 export const formatCheckId = (check: CheckId): string =>
   check.kind === 'invariant' ? check.name : check.assertion
 
-const checkIdOf = ({ assertions: [assertion] }: Expectation): CheckId => ({
+const checkIdOf = ({ expectation, observed }: ExpectationResult): CheckId => ({
   kind: 'expectation',
-  assertion: assertion?.kind ?? 'event',
+  assertion: expectation.assertions[0]?.kind ?? 'event',
+  observed: JSON.stringify(observed),
 })
 
 const findFailure = (run: Simulation, check: CheckId): CheckFailure | undefined =>
-  listFailures(run).find((violation) => formatCheckId(violation.check) === formatCheckId(check))
+  listFailures(run).find((failure) => JSON.stringify(failure.check) === JSON.stringify(check))

@@ -3,6 +3,7 @@ import type { Action } from '../../world/runtime/action.ts'
 import { addressOf } from '../../world/runtime/config.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { Expectation, Scenario, ScenarioStep, Timing } from '../scenario/scenario.ts'
+import { deadlineOf } from '../scenario/timing.ts'
 
 /** Replaces role aliases with the machines that they resolved to in a trace. */
 export function resolveAliases(scenario: Scenario, trace: Trace): Scenario {
@@ -118,28 +119,19 @@ export function scaleTime(scenario: Scenario, factor: number): Scenario {
   }
 }
 
-/** Returns the latest time at which an expectation is evaluated. */
-export const deadlineOf = ({ timing }: Expectation): number =>
-  timing.kind === 'at' ? timing.at : timing.until
-
 function mapExpectationTime(expectation: Expectation, change: (at: number) => number): Expectation {
   const { text } = expectation
-  const before = deadlineOf(expectation)
+  const before = deadlineOf(expectation.timing)
   const timing = mapTimes(expectation.timing, change)
   const updatedText = text.replace(formatDuration(before), formatDuration(change(before)))
   return { ...expectation, timing, text: updatedText }
 }
 
 function mapTimes(timing: Timing, change: (at: number) => number): Timing {
-  switch (timing.kind) {
-    case 'at':
-      return { ...timing, at: change(timing.at) }
-    case 'by':
-      return { ...timing, until: change(timing.until) }
-    case 'always':
-    case 'never':
-      return { ...timing, from: change(timing.from), until: change(timing.until) }
-  }
+  const start = timing.from === undefined ? {} : { from: change(timing.from) }
+  return timing.kind === 'at'
+    ? { ...timing, ...start, at: change(timing.at) }
+    : { ...timing, ...start, until: change(timing.until) }
 }
 
 const ROUNDING_UNITS_US = [1_000_000, 500_000, 100_000, 50_000, 10_000, 1000]

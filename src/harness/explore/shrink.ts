@@ -7,8 +7,12 @@
 // which faults and events it reaches.
 
 import { throwIssue } from '../../base/errors.ts'
+import { formatDuration } from '../../base/text/duration.ts'
+import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import { withSeed } from '../fuzz/generate.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import { withoutChecks } from '../run/recording.ts'
+import type { Expectation, Scenario } from '../scenario/scenario.ts'
+import { isRequestAction } from '../scenario/steps/registry.ts'
 import { type CheckFailure, formatCheckId, listFailures, runToEnd } from './failure.ts'
 import { scenarioSize } from './scenario-size.ts'
 import { resolveAliases } from './shrink-steps.ts'
@@ -35,7 +39,8 @@ export interface ShrinkResult {
 /**
  * Removes everything that a failing scenario does not need to fail the same check: time after the
  * failure, machines, faults, requests and etcd flags. Then it shortens waits and rounds times. The
- * result may have a different seed.
+ * result may have a different seed. It is always a valid scenario, and an expectation fails in it
+ * with the same actual value.
  *
  * If bugs are injected, the result must also pass without them, so that it demonstrates the bug.
  *
@@ -46,19 +51,21 @@ export interface ShrinkResult {
 export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkResult {
   const { bugs: extraBugs = [], seed = scenario.seed } = options
   const bugs = [...new Set([...scenario.bugs, ...extraBugs])]
-  const { fuzz: _, ...initial } = {
-    ...withSeed(scenario, seed),
-    seed,
-    bugs,
+  const { fuzz: _, ...original } = { ...withSeed(scenario, seed), seed, bugs }
+  const run = runToEnd(original, [])
+  const stepFailures = listFailures(run).length > 0 ? [] : run.stepFailures(run.expectations())
+  const initial: Scenario = {
+    ...withoutChecks(original),
+    expect: [...original.expect, ...expectSuccess(original, stepFailures)],
+    narration: { ...original.narration, description: '', takeaway: '', steps: [] },
     file: null,
     expectedFailure: null,
   }
-  const run = runToEnd(initial, [])
-  const [first] = listFailures(run)
+  const [first] = listFailures(stepFailures.length === 0 ? run : runToEnd(initial, []))
   if (first === undefined) {
     return throwIssue({
       code: 'SHRINK_NO_FAILURE',
-      message: `The scenario passes with seed ${seed}, so there is nothing to shrink.`,
+      message: `No invariant, expectation or request fails with seed ${seed}, so there is nothing to shrink.`,
       hint: 'Pass a failing seed, as reported by `run` or `fuzz`: `--seed 17`.',
     })
   }
@@ -69,14 +76,37 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
   return { scenario: best, failure, size: scenarioSize(best), tries, isMinimal }
 }
 
-/** Gives a shrunk scenario its name, title, source and expected failure. */
+/** Restates failed request steps as expectations, so that the other steps are free to fail. */
+function expectSuccess(
+  { steps, endsAt }: Scenario,
+  failures: readonly { readonly name: string }[],
+): readonly Expectation[] {
+  const requests = steps
+    .flatMap(({ actions }) => actions.map(withoutTrigger))
+    .filter(isRequestAction)
+  return requests
+    .filter(({ id }) => failures.some(({ name }) => name === id))
+    .map(({ kind, id }) => ({
+      timing: { kind: 'at', at: endsAt },
+      assertions: [
+        kind === 'etcdctl'
+          ? { kind: 'command', id, exit: null, output: null }
+          : { kind: 'response', id, status: null, body: null, failure: null },
+      ],
+      text: `at: ${formatDuration(endsAt)}, response: ${id}`,
+      location: null,
+    }))
+}
+
+/** Gives a shrunk scenario its name, title and source. */
 export function labelShrunkScenario({ scenario, failure }: ShrinkResult, from: string): Scenario {
-  const check = formatCheckId(failure.check)
+  const name = formatCheckId(failure.check)
+  const fails =
+    failure.check.kind === 'invariant' ? `violates ${name}` : `fails its ${name} assertion`
   return {
     ...scenario,
     name: 'shrunk',
-    title: `Minimal scenario that fails ${check}`,
+    title: `Minimal scenario that ${fails}`,
     source: from,
-    expectedFailure: check,
   }
 }

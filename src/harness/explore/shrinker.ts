@@ -1,7 +1,13 @@
 import { SimError } from '../../base/errors.ts'
 import { ms, seconds } from '../../base/time.ts'
+import { decodeUtf8 } from '../../sim/network/http.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
+import { withoutTrigger } from '../../world/runtime/triggers.ts'
+import { parseScenario } from '../scenario/parse.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import { serializeScenario } from '../scenario/serialize.ts'
+import { isDisruptive } from '../scenario/steps/registry.ts'
+import { deadlineOf } from '../scenario/timing.ts'
 import { type CheckFailure, listFailures, reproduceFailure, runToEnd } from './failure.ts'
 import {
   hasDefaultNetwork,
@@ -11,7 +17,6 @@ import {
   scenarioSize,
 } from './scenario-size.ts'
 import {
-  deadlineOf,
   roundedTimes,
   scaleTime,
   shiftEarlier,
@@ -51,12 +56,28 @@ const SNAPSHOT_COUNTS = [1, 2, 5, 10, 20]
 const FEW_STEPS = 20
 const MAX_NEIGHBOURS = 4
 
+/** Returns false if the scenario's file would not load, e.g. because it names a removed step. */
+function isValid(scenario: Scenario): boolean {
+  const { yaml, files } = serializeScenario(scenario)
+  const readBytes = (path: string) => files.get(path)
+  const read = (path: string) => (files.has(path) ? decodeUtf8(readBytes(path) ?? '') : undefined)
+  try {
+    parseScenario(yaml, { file: 'shrunk.yaml', read, readBytes })
+    return true
+  } catch (error) {
+    if (error instanceof SimError) return false
+    throw error
+  }
+}
+
 /** Searches greedily for the smallest scenario that fails a given check. */
 export class Shrinker {
   best: Scenario
   failure: CheckFailure
   tries = 0
   private readonly options: ShrinkerOptions
+  /** True if the failure is due to the scenario's faults, which must then remain its cause. */
+  private readonly needsFaults: boolean
   private readonly tried = new Set<string>()
   private seeds: readonly string[] = []
   private isStopped = false
@@ -67,6 +88,7 @@ export class Shrinker {
     this.best = best
     this.failure = failure
     this.options = options
+    this.needsFaults = !this.isFailureMeaningful && !this.failsWithoutFaults(best)
   }
 
   /** Whether removing each part of the best scenario was tried and made the failure disappear. */
@@ -111,10 +133,19 @@ export class Shrinker {
     const trimmed = isInvariant ? { ...truncateAt(scenario, failure.at), expect: [] } : scenario
     const control = { ...trimmed, bugs: [] }
     if (scenario.bugs.length > 0 && listFailures(runToEnd(control, [])).length > 0) return false
+    if (!isValid(trimmed) || (this.needsFaults && this.failsWithoutFaults(trimmed))) return false
     this.best = trimmed
     this.failure = failure
     this.options.onProgress?.(scenarioSize(trimmed), this.tries)
     return true
+  }
+
+  /** Removing a machine, for example, can leave a cluster that never has a quorum. */
+  private failsWithoutFaults(scenario: Scenario): boolean {
+    const steps = scenario.steps.filter(
+      ({ actions }) => !actions.map(withoutTrigger).some(isDisruptive),
+    )
+    return this.reproduce({ ...scenario, steps }) !== undefined
   }
 
   /**
@@ -151,8 +182,8 @@ export class Shrinker {
     )
     // One expectation is enough, but it must be one that fails.
     for (const expectation of same) {
-      if (this.try(truncateAt({ ...this.best, expect: [expectation] }, deadlineOf(expectation))))
-        break
+      const alone = { ...this.best, expect: [expectation] }
+      if (this.try(truncateAt(alone, deadlineOf(expectation.timing))) || this.try(alone)) break
     }
     this.bisectEndTime()
   }
@@ -165,7 +196,7 @@ export class Shrinker {
     const [assertion] = expectation?.assertions ?? []
     if (expectation === undefined || assertion?.kind !== 'linearizable' || !assertion.expected)
       return
-    let [low, high] = [0, deadlineOf(expectation)]
+    let [low, high] = [0, deadlineOf(expectation.timing)]
     while (high - low > ms(10)) {
       const middle = Math.round((low + high) / 2000) * 1000
       if (this.try(truncateAt(this.best, middle))) high = middle
@@ -229,7 +260,6 @@ export class Shrinker {
 
   private isNeeded(step: ScenarioStep): boolean {
     if (isBootstrapStep(step)) return !this.canRemoveBootstrap
-    if (this.isFailureMeaningful) return false
     const assertions = this.best.expect.flatMap((expectation) => expectation.assertions)
     return assertions.some((assertion) => {
       return (

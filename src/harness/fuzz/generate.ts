@@ -155,7 +155,7 @@ function createExpectations(
       kind: 'response',
       id,
       status: 201,
-      bodyContains: null,
+      body: null,
       failure: null,
     }
     return expectAt(end, [assertion], `response: ${id}, status: 201`)

@@ -1,27 +1,30 @@
-import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { ViolationData } from '../../analysis/invariants/invariant.ts'
+import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
+import { formatAction } from '../../analysis/render/format-action.ts'
+import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { EventBatch } from '../../sim/kernel/sink.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
-import type { Assertion, Expectation } from '../scenario/scenario.ts'
+import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
+import { formatFields, serializeAssertions } from '../scenario/serialize-assertions.ts'
+import { isDisruptive } from '../scenario/steps/registry.ts'
+import { deadlineOf, isHistoryAssertion } from '../scenario/timing.ts'
+import { describeEmptyJournal, formatTimeMs, type Observation } from './assertions/actual.ts'
+import { type Aliases, bindAlias } from './assertions/bind-machines.ts'
 import {
-  describeHistoryMatch,
-  describeHistoryMismatch,
-  describeMissingSource,
-  formatTimeMs,
-} from './assertions/actual.ts'
+  assertionHolds,
+  canObserve,
+  type Evaluation,
+  NOT_RETAINED,
+  needsWholeTrace,
+  observeAssertion,
+  waitsForDeadline,
+} from './assertions/evaluate.ts'
 import { collectFailureData } from './assertions/failure-data.ts'
-import {
-  canMatchKind,
-  type HistoryAssertion,
-  holdsWithCount,
-  isHistoryAssertion,
-  matchesAssertion,
-} from './assertions/history.ts'
-import { checkRunLinearizability, formatLinearizability } from './assertions/linearizable.ts'
-import { describeActualState, evaluateStateAssertion } from './assertions/state.ts'
-import { type ExpectationUpdate, suggestUpdate } from './assertions/update.ts'
+import { advanceHistory, canMatchKind, EMPTY_HISTORY, type History } from './assertions/history.ts'
+import { checkRunLinearizability } from './assertions/linearizable.ts'
 import type { RunView } from './run-view.ts'
 
 /** The outcome of one expectation. */
@@ -30,20 +33,35 @@ export interface ExpectationResult {
   readonly holds: boolean
   /** Time at which it was decided, or null if the run ended first. */
   readonly at: SimTime | null
-  /** Short description of the actual state. Empty if the expectation holds. */
+  /** A clause that describes what happened instead. Empty if the expectation holds. */
   readonly actual: string
+  /** The assertions that failed, in scenario syntax with quoted strings. Empty if it holds. */
+  readonly expected: string
+  /** The whole actual values of those assertions, in the same syntax. Empty if it holds. */
+  readonly received: string
+  /**
+   * The actual values that differ, without times and keyed as in `expect`: `{ status: 404 }`. Two
+   * runs fail an expectation in the same way if these are equal. Empty if it holds.
+   */
+  readonly observed: Readonly<Record<string, unknown>>
+  /** What to write instead, if the expectation failed because it could not check anything. */
+  readonly hint?: string
   /** The machines, keys and requests that a failure is about. Absent if it holds. */
   readonly data?: ViolationData
-  /**
-   * Values that would make the expectation hold. Null if it holds, and for `always` and `never`.
-   */
-  readonly suggestedUpdate: ExpectationUpdate | null
+  /** The number of client operations in a history that was found to be linearizable. */
+  readonly operations?: number
 }
 
 interface TrackedExpectation {
   readonly expectation: Expectation
-  /** Number of matching events per assertion; 0 for state assertions. */
-  readonly counts: number[]
+  /** One per assertion. Those of state assertions stay empty. */
+  readonly histories: History[]
+  /** True once all events at the start of the window have been handled. */
+  isOpen: boolean
+  /** True if the members that the assertions inspect have been running during the window. */
+  wasObservable: boolean
+  /** The latest disruptive action before the deadline. */
+  lastFault: { readonly at: SimTime; readonly action: Action } | null
   result: ExpectationResult | null
 }
 
@@ -55,43 +73,61 @@ const STATELESS_KINDS = new Set<string>([
   'link.dropping',
 ])
 
+/** Transient event kinds that can change the result of a `store` assertion. */
+const STORE_KINDS = new Set<string>(['kv.changed', 'raft.restored'])
+
 /**
  * Evaluates a scenario's expectations during a run.
  *
- * As a sink it only counts matching events. `evaluate` is called between two world events, so an
+ * As a sink it only records matching events. `evaluate` is called between two world events, so an
  * assertion never sees a partly updated state.
  */
 export class ExpectationMonitor implements WorldSink {
-  private readonly tracked: readonly TrackedExpectation[]
   /** True if an event since the last evaluation may affect a pending expectation. */
   isDue = false
+  private readonly tracked: readonly TrackedExpectation[]
   private pendingCount: number
-  /** Sources that have written to any journal. */
-  private readonly sources = new Set<string>()
+  /** The sources that have written to each host's journal. */
+  private readonly sources = new Map<string | null, Set<string>>()
+  private readonly aliases: Map<string, readonly string[]>
 
-  constructor(expectations: readonly Expectation[]) {
-    this.tracked = expectations.map((expectation) => ({
-      expectation,
-      counts: expectation.assertions.map(() => 0),
-      result: null,
-    }))
-    this.pendingCount = expectations.length
+  constructor(expectations: readonly Expectation[], from?: ExpectationMonitor) {
+    this.aliases = new Map(from?.aliases)
+    this.tracked =
+      from?.tracked.map((tracked) => ({ ...tracked, histories: [...tracked.histories] })) ??
+      expectations.map((expectation) => ({
+        expectation,
+        histories: expectation.assertions.map(() => EMPTY_HISTORY),
+        isOpen: expectation.timing.kind === 'at',
+        wasObservable: false,
+        lastFault: null,
+        result: null,
+      }))
+    this.pendingCount = from?.pendingCount ?? expectations.length
+    this.isDue = from?.isDue ?? false
+    for (const [host, names] of from?.sources ?? []) this.sources.set(host, new Set(names))
   }
 
-  /** Counts a recorded event towards the assertions that it matches. */
+  /** Adds a recorded event to the histories of the assertions that it matches. */
   emit(event: TraceRecord<DomainEvent>): void {
+    if (this.tracked.length === 0) return
     // Sinks are typed with the base event type, but the world only emits TraceEvents.
     const recorded = event as TraceRecord
-    if (recorded.event.kind === 'journal.line') this.sources.add(recorded.event.source)
+    if (recorded.event.kind === 'journal.line') {
+      const names = this.sources.get(recorded.machine) ?? new Set()
+      this.sources.set(recorded.machine, names.add(recorded.event.source))
+    }
+    if (recorded.event.kind === 'action.applied') this.recordAction(recorded.event.action, event.t)
     if (this.pendingCount === 0) return
     for (const tracked of this.tracked) {
-      if (tracked.result === null && countMatches(tracked, recorded)) this.isDue = true
+      if (tracked.result !== null) continue
+      if (advanceHistories(tracked, recorded, this.aliases)) this.isDue = true
     }
     if (!STATELESS_KINDS.has(recorded.event.kind)) this.isDue = true
   }
 
   /**
-   * Counts events repeated during a fast-forward. They do not change state, so only history
+   * Receives events repeated during a fast-forward. They do not change state, so only history
    * assertions need them.
    */
   repeat(events: EventBatch<TraceRecord<DomainEvent>>): void {
@@ -108,8 +144,9 @@ export class ExpectationMonitor implements WorldSink {
     )
   }
 
-  /** Assertions ignore transient events. */
-  emitTransient(_event: TraceRecord<DomainEvent>): void {}
+  emitTransient({ event }: TraceRecord<DomainEvent>): void {
+    if (this.pendingCount > 0 && STORE_KINDS.has(event.kind)) this.isDue = true
+  }
 
   /** Assertions ignore packets. */
   packet(): void {}
@@ -120,9 +157,9 @@ export class ExpectationMonitor implements WorldSink {
    */
   nextCheckAt(now: SimTime): SimTime | undefined {
     let next: SimTime | undefined
-    for (const { expectation, result } of this.tracked) {
-      const time = startsAt(expectation) > now ? startsAt(expectation) : decidedAt(expectation)
+    for (const { expectation, isOpen, result } of this.tracked) {
       if (result !== null) continue
+      const time = isOpen ? deadlineOf(expectation.timing) : (expectation.timing.from ?? 0)
       if (next === undefined || time < next) next = Math.max(time, now)
     }
     return next
@@ -142,9 +179,19 @@ export class ExpectationMonitor implements WorldSink {
    */
   evaluate(now: SimTime, view: RunView, isTimeComplete: boolean): void {
     this.isDue = false
+    const hasPassed = (time: SimTime): boolean => now > time || (isTimeComplete && now === time)
     for (const tracked of this.tracked) {
       if (tracked.result !== null) continue
-      tracked.result = evaluateExpectation(tracked, { now, view, isTimeComplete })
+      const { timing } = tracked.expectation
+      tracked.isOpen ||= hasPassed(timing.from ?? 0)
+      const isDeadline = hasPassed(deadlineOf(timing))
+      if (!tracked.isOpen || (timing.kind === 'at' && !isDeadline)) continue
+      tracked.result = this.decide(
+        tracked,
+        createEvaluation(view, timing, this.aliases),
+        now,
+        isDeadline,
+      )
       if (tracked.result !== null) this.pendingCount -= 1
     }
   }
@@ -153,206 +200,224 @@ export class ExpectationMonitor implements WorldSink {
   results(view: RunView): readonly ExpectationResult[] {
     return this.tracked.map((tracked) => {
       const { expectation, result } = tracked
-      const open = { expectation, holds: false, at: null, suggestedUpdate: null }
-      if (result === null)
-        return { ...open, actual: `the run ended first; ${describeFailure(tracked, view)}` }
-      return this.failIfVacuous(result)
+      if (result !== null) return failIfPremature(tracked) ?? this.failIfJournalIsEmpty(result)
+      const failure = describeFailure(
+        tracked,
+        createEvaluation(view, expectation.timing, this.aliases),
+        null,
+      )
+      return { ...failure, actual: `the run ended first; ${failure.actual}` }
     })
   }
 
-  /** Fails a `never` expectation that holds vacuously because its journal source wrote nothing. */
-  private failIfVacuous(result: ExpectationResult): ExpectationResult {
-    const { timing, assertions } = result.expectation
-    if (timing.kind !== 'never' || !result.holds) return result
-    const missing = describeMissingSource(assertions, this.sources)
-    return missing === undefined ? result : { ...result, holds: false, actual: missing }
-  }
-
   fork(): ExpectationMonitor {
-    const copy = new ExpectationMonitor(this.tracked.map(({ expectation }) => expectation))
-    copy.isDue = this.isDue
-    copy.pendingCount = this.pendingCount
-    for (const source of this.sources) copy.sources.add(source)
-    for (const [position, tracked] of this.tracked.entries()) {
-      const target = copy.tracked[position]
-      if (target === undefined) continue
-      target.result = tracked.result
-      target.counts.splice(0, target.counts.length, ...tracked.counts)
+    return new ExpectationMonitor([], this)
+  }
+
+  /** Returns the result of an expectation whose window is open, or null while it is pending. */
+  private decide(
+    tracked: TrackedExpectation,
+    evaluation: Evaluation,
+    now: SimTime,
+    isDeadline: boolean,
+  ): ExpectationResult | null {
+    const { expectation } = tracked
+    const { timing, assertions } = expectation
+    const { view } = evaluation
+    if (isDeadline && !view.isTraceComplete && assertions.some(needsWholeTrace)) {
+      return createFailure(expectation, now, assertions, [{ actual: NOT_RETAINED }])
     }
-    return copy
+    const holdsAll = assertions.every((assertion, position) =>
+      !isDeadline && waitsForDeadline(assertion, timing)
+        ? timing.kind === 'always'
+        : assertionHolds(assertion, historyAt(tracked, position), evaluation),
+    )
+    switch (timing.kind) {
+      case 'at':
+      case 'by':
+        if (!holdsAll) return isDeadline ? describeFailure(tracked, evaluation, now) : null
+        return createPass(expectation, evaluation, now)
+      case 'always':
+        if (!holdsAll) return describeFailure(tracked, evaluation, now)
+        return isDeadline ? createPass(expectation, evaluation, now) : null
+      case 'never':
+        if (holdsAll) return describeFailure(tracked, evaluation, now)
+        tracked.wasObservable ||= assertions.every((assertion) => canObserve(assertion, evaluation))
+        if (!isDeadline) return null
+        return failIfVacuous(tracked, now) ?? createPass(expectation, evaluation, now)
+    }
+  }
+
+  private recordAction(action: Action, at: SimTime): void {
+    if (action.kind === 'select') this.aliases.set(action.name, action.machines ?? [])
+    if (!isDisruptive(action)) return
+    for (const tracked of this.tracked) {
+      if (at < deadlineOf(tracked.expectation.timing)) tracked.lastFault = { at, action }
+    }
+  }
+
+  /** Explains a journal assertion that had no lines to search, and fails it even under `never`. */
+  private failIfJournalIsEmpty(result: ExpectationResult): ExpectationResult {
+    const { expectation, holds, at } = result
+    if (holds && expectation.timing.kind !== 'never') return result
+    for (const assertion of expectation.assertions) {
+      if (assertion.kind !== 'journal') continue
+      const actual = describeEmptyJournal(assertion, this.sources, this.aliases)
+      if (actual !== undefined) return createFailure(expectation, at, [assertion], [{ actual }])
+    }
+    return result
   }
 }
 
-/** Increments the count of each assertion that the event matches. Returns true if any matched. */
-function countMatches(tracked: TrackedExpectation, recorded: TraceRecord): boolean {
-  let counted = false
-  for (const [position, assertion] of tracked.expectation.assertions.entries()) {
-    if (!isHistoryAssertion(assertion) || !matchesAssertion(assertion, recorded)) continue
-    if (!isWithin(tracked.expectation, recorded.t)) continue
-    tracked.counts[position] = (tracked.counts[position] ?? 0) + 1
-    counted = true
-  }
-  return counted
-}
+const historyAt = ({ histories }: TrackedExpectation, position: number): History =>
+  histories[position] ?? EMPTY_HISTORY
 
-/** Events outside the interval of `always` and `never` do not count. */
-function isWithin({ timing }: Expectation, time: SimTime): boolean {
-  if (timing.kind === 'by' || timing.kind === 'at') return true
-  return time >= timing.from && time <= timing.until
-}
-
-function startsAt({ timing }: Expectation): SimTime {
-  return timing.kind === 'always' || timing.kind === 'never' ? timing.from : 0
-}
-
-function decidedAt({ timing }: Expectation): SimTime {
-  return timing.kind === 'at' ? timing.at : timing.until
-}
-
-/** Reported as the actual value when `retainEvents` has discarded the start of the trace. */
-const NOT_RETAINED = 'it cannot be checked, because the start of the trace was not retained'
-
-interface EvaluationContext {
-  readonly now: SimTime
-  readonly view: RunView
-  readonly isTimeComplete: boolean
-}
-
-/** Returns the result of an expectation, or null while it is pending. */
-function evaluateExpectation(
+/** Returns true if the event changed the history of any assertion. */
+function advanceHistories(
   tracked: TrackedExpectation,
-  time: EvaluationContext,
-): ExpectationResult | null {
-  const { expectation } = tracked
-  const { now, view, isTimeComplete } = time
-  const isDeadline =
-    now > decidedAt(expectation) || (isTimeComplete && now === decidedAt(expectation))
-  const decide = (holds: boolean, describe: () => string): ExpectationResult => ({
-    expectation,
-    holds,
-    at: now,
-    actual: holds ? '' : describe(),
-    ...(holds ? {} : { data: collectFailureData(expectation.assertions, view) }),
-    suggestedUpdate:
-      holds || 'from' in expectation.timing ? null : suggestUpdate(expectation.assertions, view),
-  })
-  const needsAll = expectation.assertions.some(isExpensive)
-  if (isDeadline && needsAll && !view.isTraceComplete) return decide(false, () => NOT_RETAINED)
-  const from = 'from' in expectation.timing ? expectation.timing.from : now
-  const since = now > from ? `since ${formatTimeMs(now)}` : `at ${formatTimeMs(now)}`
-  switch (expectation.timing.kind) {
-    case 'at':
-      if (!isDeadline) return null
-      return decide(holdsAll(tracked, view, true), () => describeFailure(tracked, view))
-    case 'by':
-      if (holdsAll(tracked, view, isDeadline)) return decide(true, () => '')
-      return isDeadline ? decide(false, () => describeFailure(tracked, view)) : null
-    case 'always':
-      if (now < expectation.timing.from) return null
-      if (!holdsAll(tracked, view, isDeadline, true))
-        return decide(false, () => describeFailure(tracked, view, since))
-      return isDeadline ? decide(true, () => '') : null
-    case 'never':
-      if (now < expectation.timing.from) return null
-      if (holdsAll(tracked, view, isDeadline))
-        return decide(false, () => describeNeverFailure(tracked, view, since, now))
-      return isDeadline ? decide(true, () => '') : null
-  }
-}
-
-/**
- * Returns true if all assertions hold. Expensive assertions are evaluated only at the deadline;
- * until then they count as `assumed`.
- */
-function holdsAll(
-  tracked: TrackedExpectation,
-  view: RunView,
-  isDeadline: boolean,
-  assumed = false,
+  recorded: TraceRecord,
+  aliases: Aliases,
 ): boolean {
-  return tracked.expectation.assertions.every((assertion, position) => {
-    if (isExpensive(assertion) && !isDeadline) return assumed
-    return holds(assertion, tracked.counts[position] ?? 0, view)
-  })
-}
-
-function holds(assertion: Assertion, counted: number, view: RunView): boolean {
-  if (isHistoryAssertion(assertion)) return holdsWithCount(assertion, counted)
-  switch (assertion.kind) {
-    case 'violated':
-      return view.violations().some(({ invariant }) => invariant === assertion.invariant)
-    case 'holds':
-      return !view.violations().some(({ invariant }) => invariant === assertion.invariant)
-    case 'diagnosed': {
-      const isFound = ({ name, machines }: Diagnosis): boolean =>
-        name === assertion.name && (assertion.on === null || machines.includes(assertion.on))
-      return (view.diagnoses() ?? []).some(isFound)
-    }
-    case 'linearizable':
-      return (checkRunLinearizability(view).kind === 'linearizable') === assertion.expected
-    default:
-      return evaluateStateAssertion(assertion, view)
+  const { assertions, timing } = tracked.expectation
+  let hasChanged = false
+  for (const [position, assertion] of assertions.entries()) {
+    if (!isHistoryAssertion(assertion)) continue
+    const before = historyAt(tracked, position)
+    const after = advanceHistory(
+      before,
+      bindAlias(assertion, aliases, recorded),
+      recorded,
+      timing.from ?? 0,
+    )
+    tracked.histories[position] = after
+    hasChanged ||= after !== before
   }
+  return hasChanged
 }
 
-/** Returns true if evaluating the assertion scans the whole trace. */
-const isExpensive = ({ kind }: Assertion): boolean =>
-  kind === 'diagnosed' || kind === 'linearizable'
+function createEvaluation(view: RunView, timing: Timing, aliases: Aliases): Evaluation {
+  let result: LinearizabilityResult | undefined
+  const linearizability = (): LinearizabilityResult => {
+    result ??= checkRunLinearizability(view)
+    return result
+  }
+  return { view, timing, aliases, linearizability }
+}
 
-/** Describes how a `never` expectation failed. */
-function describeNeverFailure(
-  { expectation }: TrackedExpectation,
-  view: RunView,
-  since: string,
-  now: SimTime,
-): string {
-  const [assertion] = expectation.assertions
-  if (assertion === undefined) return 'it happened'
-  if (!isHistoryAssertion(assertion)) return describeCurrent(assertion, view, since)
-  return assertion.kind === 'journal' || assertion.kind === 'event'
-    ? `${describeHistoryMatch(assertion, view)} at ${formatTimeMs(now)}`
-    : describeHistoryMatch(assertion, view)
+function createPass(
+  expectation: Expectation,
+  evaluation: Evaluation,
+  at: SimTime,
+): ExpectationResult {
+  const pass = { expectation, holds: true, at, actual: '', expected: '', received: '' }
+  const checksHistory = expectation.assertions.some(({ kind }) => kind === 'linearizable')
+  const history = checksHistory ? evaluation.linearizability() : undefined
+  const operations = history?.kind === 'linearizable' ? { operations: history.operations } : {}
+  return { ...pass, observed: {}, ...operations }
 }
 
 /**
- * Describes the actual state for the first failing assertion, with its start time where relevant.
+ * Fails a `by` without `from` that held before a fault in its window. It looks like a check of the
+ * recovery, but would pass whatever the fault did.
  */
-function describeFailure(tracked: TrackedExpectation, view: RunView, since?: string): string {
-  const { assertions } = tracked.expectation
-  const position = assertions.findIndex(
-    (assertion, index) => !holds(assertion, tracked.counts[index] ?? 0, view),
-  )
-  const assertion = assertions[position]
-  if (assertion === undefined) return 'it held only at other times'
-  const counted = tracked.counts[position] ?? 0
-  return isHistoryAssertion(assertion)
-    ? describeHistoryMismatch(assertion, counted, view)
-    : describeCurrent(assertion, view, since)
+function failIfPremature({
+  expectation,
+  result,
+  lastFault,
+}: TrackedExpectation): ExpectationResult | undefined {
+  const { timing, assertions } = expectation
+  if (timing.kind !== 'by' || timing.from !== undefined || lastFault === null) return undefined
+  const heldAt = result?.holds === true ? result.at : null
+  if (heldAt === null || heldAt >= lastFault.at) return undefined
+  // A response belongs to its step, and a violation is permanent.
+  if (assertions.some((assertion) => 'id' in assertion || assertion.kind === 'violated')) {
+    return undefined
+  }
+  const at = formatDuration(lastFault.at)
+  const actual = `it already held at ${formatTimeMs(heldAt)}, before the fault at ${at} (${formatAction(lastFault.action)})`
+  return {
+    ...createFailure(expectation, lastFault.at, assertions, [{ actual }]),
+    observed: { premature: true },
+    hint: `Add \`from: ${at}\` to check what happens after the fault, or \`from: 0s\` if any time will do.`,
+  }
 }
 
-function describeCurrent(
-  assertion: Exclude<Assertion, HistoryAssertion>,
-  view: RunView,
-  since?: string,
-): string {
-  switch (assertion.kind) {
-    case 'violated': {
-      const violation = view.violations().find(({ invariant }) => invariant === assertion.invariant)
-      return violation?.message ?? `${assertion.invariant} was not violated`
-    }
-    case 'holds':
-      return (
-        view.violations().find(({ invariant }) => invariant === assertion.invariant)?.message ?? ''
-      )
-    case 'diagnosed': {
-      const diagnoses = view.diagnoses()
-      if (diagnoses === null) return NOT_RETAINED
-      const names = diagnoses.map(({ name, machines }) => `${name} on ${machines.join(', ')}`)
-      return names.length === 0 ? 'there was no diagnosis' : names.join(', ')
-    }
-    case 'linearizable':
-      return formatLinearizability(checkRunLinearizability(view))
-    default:
-      return describeActualState(assertion, view, since)
+/** Fails a `never` that held only because there was nothing to look at in its window. */
+function failIfVacuous(tracked: TrackedExpectation, now: SimTime): ExpectationResult | undefined {
+  const { expectation, histories, wasObservable } = tracked
+  const fail = (actual: string, hint: string): ExpectationResult => ({
+    ...createFailure(expectation, now, expectation.assertions, [{ actual }]),
+    hint,
+  })
+  if (!wasObservable) {
+    return fail(
+      'the member was not running at any time in the window',
+      'Check a machine that runs etcd, or change the window.',
+    )
+  }
+  for (const { request } of histories) {
+    if (request === null || request.endedAt === null) continue
+    if (request.endedAt >= (expectation.timing.from ?? 0)) continue
+    return fail(
+      `"${request.action.id}" had ended at ${formatTimeMs(request.endedAt)}, before the window`,
+      'Remove "from", or make it earlier.',
+    )
+  }
+  return undefined
+}
+
+/** Describes the assertions that fail now: under `never` all, otherwise those that do not hold. */
+function describeFailure(
+  tracked: TrackedExpectation,
+  evaluation: Evaluation,
+  at: SimTime | null,
+): ExpectationResult {
+  const { expectation } = tracked
+  const { timing, assertions } = expectation
+  const isInterval = timing.kind === 'always' || timing.kind === 'never'
+  const since =
+    isInterval && at !== null
+      ? `${at > timing.from ? 'since' : 'at'} ${formatTimeMs(at)}`
+      : undefined
+  const failed = assertions
+    .map((assertion, position) => ({ assertion, history: historyAt(tracked, position) }))
+    .filter(
+      ({ assertion, history }) =>
+        timing.kind === 'never' || !assertionHolds(assertion, history, evaluation),
+    )
+  const observations = failed.map(({ assertion, history }) =>
+    observeAssertion(assertion, history, evaluation, since),
+  )
+  const failedAssertions = failed.map(({ assertion }) => assertion)
+  return {
+    ...createFailure(expectation, at, failedAssertions, observations),
+    data: collectFailureData(assertions, evaluation),
+  }
+}
+
+function createFailure(
+  expectation: Expectation,
+  at: SimTime | null,
+  assertions: readonly Assertion[],
+  observations: readonly Observation[],
+): ExpectationResult {
+  const { timing } = expectation
+  const fields = serializeAssertions(assertions, timing)
+  const observed: Record<string, unknown> = {}
+  for (const [key, value] of observations.flatMap(({ values = {} }) => Object.entries(values))) {
+    observed[key] = key === 'store' ? Object.assign({}, observed.store, value) : value
+  }
+  const received = observations.map(
+    ({ actual, values, received }) =>
+      received ?? (values === undefined ? actual : formatFields(values, 'all')),
+  )
+  return {
+    expectation,
+    holds: false,
+    at,
+    actual: observations[0]?.actual ?? 'it had held so far',
+    expected: formatFields(timing.kind === 'never' ? { never: fields } : fields, 'all'),
+    received: [...new Set(received)].join(', '),
+    observed,
   }
 }

@@ -55,7 +55,7 @@ export class Recording {
     if (this.unserializableReason !== undefined) throwNotSerializable(this.unserializableReason)
     const { options, seed } = run
     // The generated faults are already listed as explicit steps.
-    const { fuzz: _, ...scenario } = run.scenario
+    const { fuzz: _, ...scenario } = withoutChecks(run.scenario)
     // A scenario's duration must be positive.
     const endsAt = Math.max(run.now, 1)
     const external = this.steps.map(({ at, action }) => ({ at, actions: [action] }))
@@ -71,12 +71,18 @@ export class Recording {
         .filter(({ at }) => at <= endsAt)
         .sort((a, b) => a.at - b.at),
       machines: scenario.machines.map((machine) => truncateMachine(machine, endsAt)),
-      expect: [],
       narration: { ...scenario.narration, description: '', takeaway: '', steps: [] },
       endsAt,
     }
   }
 }
+
+/** Removes the expectations and allows every step to fail, for a run that departs from its script. */
+export const withoutChecks = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  steps: scenario.steps.map(({ check: _, ...step }) => step),
+  expect: [],
+})
 
 function throwNotSerializable(reason: string): never {
   return throwIssue({

@@ -2,8 +2,9 @@
 //
 // `runScenario` returns a `Run`: the trace, invariant violations, expectation results, diagnoses
 // and a `Verdict`. It is built on `Simulation` (simulation.ts), the interactive API, which connects
-// a `World` to the trace, the invariant checker and the `ExpectationMonitor`. time-control.ts
-// advances virtual time, and recording.ts turns external actions back into a scenario.
+// a `World` to the trace, the invariant checker, the `ExpectationMonitor` and the `StepMonitor`.
+// time-control.ts advances virtual time, and recording.ts turns external actions back into a
+// scenario. failure.ts describes why a run failed, and totals.ts how much it checked.
 //
 // assertions/ evaluates single assertions, fixes/ verifies suggested fixes on forks of a run, and
 // view/ renders and exports runs. saved-run.ts rebuilds a `Run` from a trace file.
@@ -24,9 +25,19 @@ import type { Trace } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames } from './compile.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
+import {
+  addLeadingEvents,
+  describeExpectationFailure,
+  describeViolation,
+  type FailureFacts,
+  formatReason,
+  listExpectedViolations,
+  type RunFailure,
+} from './failure.ts'
 import { diagnoseAndVerify, type VerifiedDiagnosis } from './fixes/verified-diagnoses.ts'
 import { Simulation } from './simulation.ts'
 import type { SimulationLimits, SimulationOptions } from './simulation-options.ts'
+import { countChecks, listWarnings, type RunTotals } from './totals.ts'
 
 /** Options for `runScenario`. */
 export interface RunOptions extends SimulationOptions, SimulationLimits {
@@ -65,6 +76,11 @@ export interface Run {
   /** The discovery registry of the scenario's token at the end of the run. Null without a token. */
   readonly registry: TokenView | null
   readonly verdict: Verdict
+  /** One for each reason of a failed verdict, in the same order. Empty if the run passed. */
+  readonly failures: readonly RunFailure[]
+  readonly totals: RunTotals
+  /** Full sentences about checks that passed without examining anything. */
+  readonly warnings: readonly string[]
   /**
    * The CLI command that reproduces this run, or a TypeScript call if the CLI cannot express it.
    */
@@ -84,7 +100,7 @@ export interface RunCheck {
 }
 
 /** The parts of a run that determine its verdict. */
-type VerdictInput = Omit<Run, 'verdict' | 'diagnoses' | 'verifyFixes'>
+type VerdictInput = Pick<Run, 'end' | 'checks' | 'violations' | 'expectations' | 'narration'>
 
 /** Whether a run met its scenario's expectations and invariants. Each reason is a full sentence. */
 export type Verdict =
@@ -134,6 +150,7 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
     registry: simulation.registry() ?? null,
     reproCommand: formatReproCall(simulation) ?? formatReproCommand(scenario, seed, bugs),
   }
+  const failures = addLeadingEvents(listFailures(parts, simulation), simulation)
   return {
     ...parts,
     get diagnoses() {
@@ -144,7 +161,10 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
       verified ??= snapshot.isTraceComplete ? diagnoseAndVerify(snapshot) : []
       return verified
     },
-    verdict: computeVerdict(parts, simulation),
+    verdict: toVerdict(failures),
+    failures,
+    totals: countChecks(parts),
+    warnings: listWarnings(parts),
   }
 }
 
@@ -158,13 +178,7 @@ function matchNarration({
 }
 
 function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
-  const expected = new Set(
-    simulation.scenario.expect.flatMap(({ assertions }) =>
-      assertions.flatMap((assertion) =>
-        assertion.kind === 'violated' ? [assertion.invariant] : [],
-      ),
-    ),
-  )
+  const expected = new Set(listExpectedViolations(simulation.scenario))
   return simulation.checks.results.map(({ name, checked, unit, violations }) => ({
     name,
     checked,
@@ -174,56 +188,45 @@ function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
   }))
 }
 
-function computeVerdict(
-  run: VerdictInput,
-  { unresolvedRoles, armedTriggers }: Simulation,
-): Verdict {
-  // Fuzz runs target the current leader, and it is normal for there to be none.
-  const missed = (run.scenario.fuzz === undefined ? unresolvedRoles : []).map(
-    ({ at, role }) => `A step at ${formatDuration(at)} was skipped because there was no ${role}.`,
-  )
-  for (const { trigger, since } of armedTriggers) {
-    if (trigger.withinUs !== undefined) continue
-    const events = trigger.when.map(formatPattern).join(', then ')
-    missed.push(`A step at ${formatDuration(since)} never ran: it is still waiting for ${events}.`)
-  }
-  const reasons = [...endReasons(run), ...missed, ...expectationReasons(run), ...checkReasons(run)]
-  if (run.narration === null) {
-    reasons.push(
-      'The narration needs the start of the trace, which was not retained. Run without `retainEvents`.',
-    )
-  }
-  for (const { step, text, when } of run.narration?.unbound ?? []) {
-    reasons.push(
-      `Narration step ${step} ("${text}") never happened: no ${when.kind} event matches it.`,
-    )
-  }
-  return reasons.length === 0 ? { kind: 'passed' } : { kind: 'failed', reasons }
-}
+export const toVerdict = (failures: readonly RunFailure[]): Verdict =>
+  failures.length === 0
+    ? { kind: 'passed' }
+    : { kind: 'failed', reasons: failures.map(formatReason) }
 
-function endReasons({ end }: VerdictInput): string[] {
-  if (end.kind !== 'max-events') return []
-  return [`The run reached its limit of ${end.events} events before the scenario ended.`]
-}
-
-function expectationReasons({ expectations }: VerdictInput): readonly string[] {
-  return expectations
-    .filter(({ holds }) => !holds)
-    .map(({ expectation: { text, location }, actual }) => {
-      const where =
-        location === null ? '' : `${location.file}:${location.line}:${location.column}: `
-      return `${where}Expected { ${text} }, but ${actual}${actual.endsWith('...') ? '' : '.'}`
-    })
-}
-
-function checkReasons({ checks, violations }: VerdictInput): readonly string[] {
-  return checks
-    .filter(({ holds, violationExpected }) => !holds && !violationExpected)
-    .map(({ name }) => {
-      const first = violations.find(({ invariant }) => invariant === name)
-      const causes = (first?.causes ?? []).join(', ')
-      return `Invariant ${name} was violated: ${first?.message ?? ''} (events ${causes})`
-    })
+function listFailures(run: VerdictInput, simulation: Simulation): readonly FailureFacts[] {
+  const { end, checks, violations, expectations, narration } = run
+  const failure = (kind: FailureFacts['kind'], name: string, message: string): FailureFacts => {
+    return { kind, name, message, at: end.at, location: null }
+  }
+  const eventLimit = `The run reached its limit of ${end.events} events before the scenario ended.`
+  const notRetained =
+    'The narration needs the start of the trace, which was not retained. Run without `retainEvents`.'
+  return [
+    ...(end.kind === 'max-events' ? [failure('limit', 'maxEvents', eventLimit)] : []),
+    ...simulation.stepFailures(expectations),
+    ...simulation.armedTriggers
+      .filter(({ trigger }) => trigger.withinUs === undefined)
+      .map(({ trigger, since }) => {
+        const events = trigger.when.map(formatPattern).join(', then ')
+        const message = `A step at ${formatDuration(since)} never ran: it is still waiting for ${events}.`
+        return failure('step', 'when', message)
+      }),
+    ...expectations
+      .filter(({ holds }) => !holds)
+      .map((result) => describeExpectationFailure(result, end.at)),
+    ...checks
+      .filter(({ holds, violationExpected }) => !holds && !violationExpected)
+      .flatMap(({ name }) => violations.find(({ invariant }) => invariant === name) ?? [])
+      .map(describeViolation),
+    ...(narration === null ? [failure('limit', 'retainEvents', notRetained)] : []),
+    ...(narration?.unbound ?? []).map(({ step, text, when }) =>
+      failure(
+        'narration',
+        `step ${step}`,
+        `Narration step ${step} ("${text}") never happened: no ${when.kind} event matches it.`,
+      ),
+    ),
+  ]
 }
 
 /**

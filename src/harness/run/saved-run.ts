@@ -1,3 +1,4 @@
+import * as z from 'zod'
 import { diagnose } from '../../analysis/diagnosis/diagnosis.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import { INVARIANT_NAMES, startChecks } from '../../analysis/invariants/registry.ts'
@@ -9,7 +10,9 @@ import { TraceStore } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { createDiagnosisContext } from './diagnosis-context.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import { formatReproCommand, type Run, type Verdict } from './run.ts'
+import type { RunFailure } from './failure.ts'
+import { formatReproCommand, type Run, toVerdict } from './run.ts'
+import { countChecks } from './totals.ts'
 
 /** The scenario as `serializeTrace` stores it in the trace header. */
 interface SavedScenario {
@@ -19,6 +22,8 @@ interface SavedScenario {
   readonly title: string
   readonly source: string | null
   readonly worldConfig: WorldConfig
+  /** The bugs that were injected in addition to the scenario's. */
+  readonly extraBugs?: readonly string[]
   /** Absent in traces written before etcdsim 0.2. */
   readonly description?: string
   readonly takeaway?: string
@@ -27,7 +32,7 @@ interface SavedScenario {
 
 /**
  * Rebuilds a run from a trace file without simulating it. The run has no `registry`, and its
- * expectations have only their text and outcome.
+ * expectations have only their text and outcome; `failures` has the details.
  * @param text The file's contents.
  * @param file The file name, for error messages.
  * @throws {SimError} The `TRACE_*` codes of `readTrace`.
@@ -35,7 +40,11 @@ interface SavedScenario {
 export function parseSavedRun(text: string, file: string): Run {
   const saved = readTrace(text, file)
   const { header, footer } = saved
-  const scenario = restoreScenario(saved)
+  // `serializeTrace` wrote this as plain data.
+  const savedScenario = header.scenario as unknown as SavedScenario
+  const { extraBugs: bugs = [] } = savedScenario
+  const scenario = restoreScenario(savedScenario, saved)
+  const failures = restoreFailures(saved)
   const trace = new TraceStore()
   const checker = new Checker(startChecks())
   for (const recorded of saved.events) {
@@ -57,7 +66,7 @@ export function parseSavedRun(text: string, file: string): Run {
   return {
     scenario,
     seed: header.seed,
-    bugs: [],
+    bugs,
     // `serializeTrace` wrote a valid stop reason.
     end: { kind: kind as Run['end']['kind'], at, events: footer.events },
     fingerprint: footer.fingerprint,
@@ -73,8 +82,11 @@ export function parseSavedRun(text: string, file: string): Run {
     verifyFixes: () => diagnoses.map((diagnosis) => ({ ...diagnosis, verification: null })),
     narration: bindNarration(scenario.narration, trace),
     registry: null,
-    verdict: computeVerdict(saved),
-    reproCommand: formatReproCommand(scenario, header.seed, []),
+    verdict: toVerdict(failures),
+    failures,
+    totals: countChecks({ expectations: [], checks }),
+    warnings: [],
+    reproCommand: formatReproCommand(scenario, header.seed, bugs),
   }
 }
 
@@ -92,14 +104,11 @@ function toExpectationResults({
     text: name,
     location: null,
   } as const
-  return [
-    { expectation, holds, at: null, actual: holds ? '' : 'it did not hold', suggestedUpdate: null },
-  ]
+  const details = { actual: holds ? '' : 'it did not hold', expected: '', received: '' }
+  return [{ expectation, holds, at: null, ...details, observed: {} }]
 }
 
-function restoreScenario({ header, footer }: TraceFile): Scenario {
-  // `serializeTrace` wrote this as plain data.
-  const saved = header.scenario as unknown as SavedScenario
+function restoreScenario(saved: SavedScenario, { header, footer }: TraceFile): Scenario {
   const { name, title, source, worldConfig, description = '', takeaway = '', narration } = saved
   const { etcdVersion, startUs, network, discovery, machines, bugs } = worldConfig
   return {
@@ -128,11 +137,31 @@ function restoreScenario({ header, footer }: TraceFile): Scenario {
 const violationExpected = ({ footer }: TraceFile, invariant: string): boolean =>
   footer.verdicts.some(({ name }) => name.includes(`violated: ${invariant}`))
 
-function computeVerdict(saved: TraceFile): Verdict {
-  const reasons = saved.footer.verdicts.flatMap(({ name, holds }) => {
-    if (holds) return []
-    if (!INVARIANT_NAMES.includes(name)) return [`Expected { ${name} }, which did not hold.`]
-    return violationExpected(saved, name) ? [] : [`Invariant ${name} was violated.`]
+/** Returns the failures in the footer or, in an older trace, derives them from its verdicts. */
+function restoreFailures(saved: TraceFile): readonly RunFailure[] {
+  const { failures = [], verdicts, end } = saved.footer
+  const stored = failures.flatMap((value) => failureSchema.safeParse(value).data ?? [])
+  if (stored.length > 0) return stored
+  return verdicts.flatMap(({ name, holds }): RunFailure[] => {
+    const isInvariant = INVARIANT_NAMES.includes(name)
+    if (holds || (isInvariant && violationExpected(saved, name))) return []
+    const common = { name, at: end.at, location: null, events: [] }
+    return isInvariant
+      ? [{ kind: 'invariant', message: `Invariant ${name} was violated.`, ...common }]
+      : [{ kind: 'expectation', message: `Expected { ${name} }, which did not hold.`, ...common }]
   })
-  return reasons.length === 0 ? { kind: 'passed' } : { kind: 'failed', reasons }
 }
+
+const failureSchema: z.ZodType<RunFailure> = z.object({
+  kind: z.enum(['expectation', 'step', 'invariant', 'narration', 'limit']),
+  name: z.string(),
+  message: z.string(),
+  expected: z.string().exactOptional(),
+  received: z.string().exactOptional(),
+  hint: z.string().exactOptional(),
+  at: z.int(),
+  location: z
+    .object({ file: z.string(), line: z.int(), column: z.int(), excerpt: z.string() })
+    .nullable(),
+  events: z.array(z.object({ seq: z.int(), t: z.int(), text: z.string() })),
+})

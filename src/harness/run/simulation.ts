@@ -25,6 +25,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { compile, createWorldExtensions } from './compile.ts'
 import { createDiagnosisContext } from './diagnosis-context.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
+import type { FailureFacts } from './failure.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
 import { Recording } from './recording.ts'
 import { readDiscoveryToken } from './registry-view.ts'
@@ -34,6 +35,7 @@ import {
   type SimulationOptions,
   validateRetainEvents,
 } from './simulation-options.ts'
+import { StepMonitor } from './step-monitor.ts'
 import { TimeControl } from './time-control.ts'
 
 const MAX_EVENTS = 1_000_000_000
@@ -76,13 +78,18 @@ export class Simulation implements RunView {
   private readonly world: World
   private readonly listeners = new RunEvents()
   private readonly timeControl: TimeControl
+  private readonly stepMonitor: StepMonitor
 
   private constructor(parts: Parts, from?: Simulation) {
     const { scenario, options, trace, packets, checker, monitor, names, recording } = parts
     this.parts = parts
     this.scenario = scenario
     this.options = options
-    const sink = new FanOut([trace, checker, names, monitor, this.listeners], packets)
+    this.stepMonitor = new StepMonitor(scenario, this, from?.stepMonitor)
+    const sink = new FanOut(
+      [trace, checker, names, monitor, this.stepMonitor, this.listeners],
+      packets,
+    )
     const world =
       from?.world.fork(sink, options.seed) ??
       World.create(compile(scenario, options), sink, createWorldExtensions(options))
@@ -276,6 +283,15 @@ export class Simulation implements RunView {
   }
 
   /**
+   * Returns the steps that failed or are pending, except those that these results cover.
+   *
+   * @internal
+   */
+  stepFailures(expectations: readonly ExpectationResult[]): readonly FailureFacts[] {
+    return this.stepMonitor.failures(expectations, this.now)
+  }
+
+  /**
    * Applies an action at the start of the next microsecond and advances the clock to it. Scenario
    * steps run at the same point, so `toScenario` reproduces the same history. Consecutive calls
    * share one timestamp.
@@ -314,7 +330,8 @@ export class Simulation implements RunView {
    * written by `serializeScenario`, yields the same events. The fingerprint is also equal if all
    * events of the current microsecond were handled (`runUntil(now)`).
    *
-   * Expectations and narration are omitted because they describe the run without external actions.
+   * Expectations and narration are omitted, and all steps are allowed to fail, because the original
+   * checks describe the run without external actions.
    * Pass custom bugs, programs and invariants to the new run again.
    * @throws {SimError} RUN_NOT_SERIALIZABLE after `stubRandom`, after `fork` with a different seed,
    *   or if `keepSteps` is false.

@@ -21,13 +21,80 @@ export const EXPECTATION_ISSUES = {
     hint: () =>
       'Keep one of "by", "at", "always" and "never", or split it into several expectations.',
   }),
-  SCENARIO_UNUSED_BOUND: defineIssue<{ key: string }>({
-    message: (d) => `"${d.key}" only applies to "always" and "never".`,
-    hint: (d) => `Remove "${d.key}", or write \`always: { leader: m1 }\`.`,
+  SCENARIO_UNUSED_BOUND: defineIssue<Record<string, never>>({
+    message: () => '"until" only applies to "always" and "never".',
+    hint: () => 'Remove "until", or write `always: { leader: m1 }`.',
+  }),
+  SCENARIO_BAD_BOUND: defineIssue<UnknownName>({
+    message: (d) => `"${d.name}" is neither a time nor the name of a step.`,
+    hint: (d) =>
+      withSuggestion(d, `Use a time such as 15s, or name a step with \`as: ${d.name}\`.`),
+  }),
+  SCENARIO_TRIGGERED_BOUND: defineIssue<{ name: string }>({
+    message: (d) => `"${d.name}" waits for an event, so its time is not known in advance.`,
+    hint: () => 'Use a time, or the name of a step without "when".',
+  }),
+  SCENARIO_ROLE_NOT_ALLOWED: defineIssue<{ role: string; key: string }>({
+    message: (d) =>
+      `The role "${d.role}" cannot be used with "${d.key}", which needs a fixed machine.`,
+    hint: (d) =>
+      `Name the machine in a step, such as \`select: { role: ${d.role}, as: old }\`, and use that name.`,
+  }),
+  SCENARIO_UNUSED_START: defineIssue<Record<string, never>>({
+    message: () =>
+      '"from" has no effect here: "diagnosis" and "linearizable" cover the whole run, and "at" examines the state at one time.',
+    hint: () => 'Remove "from". To check the state throughout a window, use "always".',
+  }),
+  SCENARIO_HOLDS_INITIALLY: defineIssue<{ at: string }>({
+    message: () => 'This expectation cannot fail, because it already holds when the run starts.',
+    hint: (d) => `Write \`at: ${d.at}\`, or add "from" with a time or the name of a step.`,
+  }),
+  SCENARIO_STEP_AFTER_WINDOW: defineIssue<{ name: string; at: string; end: string }>({
+    message: (d) => `"${d.name}" is sent at ${d.at}, so it cannot have a response by ${d.end}.`,
+    hint: (d) => `Check it at a time after ${d.at}.`,
+  }),
+  SCENARIO_NEVER_EXACT: defineIssue<{ key: string; text: string }>({
+    message: (d) =>
+      `A plain "${d.key}" is matched exactly, so under "never" any other text would pass.`,
+    hint: (d) =>
+      `Write \`${d.key}: { contains: ${JSON.stringify(d.text)} }\`, or use "equals" for the whole text.`,
+  }),
+  SCENARIO_DOUBLE_NEGATIVE: defineIssue<{ instead: string }>({
+    message: () => '"never" cannot be used with an assertion that something does not go wrong.',
+    hint: (d) => `Write \`${d.instead}\`.`,
+  }),
+  SCENARIO_NEVER_SEVERAL: defineIssue<Record<string, never>>({
+    message: () => 'This "never" would fail only if all of its events happened.',
+    hint: () => 'Write one expectation for each event.',
+  }),
+  SCENARIO_EMPTY_ASSERTION: defineIssue<{ key: string; instead: string }>({
+    message: (d) => `This "${d.key}" accepts anything, so it cannot fail.`,
+    hint: (d) => `Write, for example, \`${d.instead}\`.`,
+  }),
+  SCENARIO_BAD_MATCHER: defineIssue<{ key: string }>({
+    message: (d) => `"${d.key}" needs exactly one of "equals", "contains" and "matches".`,
+    hint: (d) => `Write \`${d.key}: { contains: text }\`, with one expectation for each condition.`,
+  }),
+  SCENARIO_WRONG_SUBJECT: defineIssue<{
+    key: string
+    name: string
+    subject: string
+    known: readonly string[]
+  }>({
+    message: (d) => `"${d.key}" does not apply to "${d.name}", which is ${d.subject}.`,
+    hint: (d) => `Use ${formatList(d.known)}.`,
+  }),
+  SCENARIO_CONFLICTING_KEYS: defineIssue<{ key: string; other: string }>({
+    message: (d) => `"${d.key}" cannot be combined with "${d.other}".`,
+    hint: (d) => `Remove "${d.key}", or move it to an expectation of its own.`,
+  }),
+  SCENARIO_FIELD_NEVER_MATCHES: defineIssue<{ kind: string; key: string; type: string }>({
+    message: (d) => `This value can never match: "${d.key}" of ${d.kind} events is ${d.type}.`,
+    hint: (d) => `Run \`etcdsim trace FILE --only ${d.kind}\` to see the values.`,
   }),
   SCENARIO_EMPTY_INTERVAL: defineIssue<{ from: string; until: string }>({
     message: (d) => `The interval from ${d.from} until ${d.until} is empty.`,
-    hint: () => 'Make "from" earlier than "until".',
+    hint: () => 'Make "from" earlier than the end.',
   }),
   SCENARIO_NO_ASSERTION: defineIssue<{ known: readonly string[] }>({
     message: () => 'This expectation has no assertion.',
@@ -50,10 +117,10 @@ export const EXPECTATION_ISSUES = {
     message: (d) => `No step or unit starts a program named "${d.name}".`,
     hint: (d) => withSuggestion(d, `Use one of ${formatList(d.known)}.`),
   }),
-  SCENARIO_ALWAYS_WITH_EVENT: defineIssue<{ key: string; from: string }>({
+  SCENARIO_ALWAYS_WITH_EVENT: defineIssue<{ key: string; at: string }>({
     message: (d) => `"${d.key}" asserts a single event, so it cannot be used with "always".`,
     hint: (d) =>
-      `Replace "always" with the time by which it must have happened, such as \`at: ${d.from}\`.`,
+      `Replace "always" with the time by which it must have happened, such as \`at: ${d.at}\`.`,
   }),
   SCENARIO_PLAIN_PATTERN: defineIssue<{ text: string }>({
     message: (d) => `"${d.text}" is matched literally, not as a regular expression.`,
@@ -74,7 +141,10 @@ export const EXPECTATION_ISSUES = {
   }),
   SCENARIO_UNKNOWN_EVENT: defineIssue<UnknownName>({
     message: (d) => `Unknown event kind "${d.name}".`,
-    hint: (d) => withSuggestion(d, `Use a kind such as ${d.known.slice(0, 6).join(', ')}.`),
+    hint: (d) =>
+      d.name === 'invariant.violated'
+        ? 'Violations are not events. Write `violated: NAME` instead of "event".'
+        : withSuggestion(d, `Use a kind such as ${d.known.slice(0, 6).join(', ')}.`),
   }),
   SCENARIO_UNKNOWN_FIELD: defineIssue<UnknownName & { kind: string }>({
     message: (d) => `${d.kind} events have no field "${d.name}".`,

@@ -290,11 +290,6 @@ const ISSUES = {
     message: (d) => `"${d.name}" appears in more than one group of the partition.`,
     hint: () => 'Put each host in at most one group.',
   }),
-  SCENARIO_UNUSED_NAME: defineIssue<{ id: string }>({
-    message: (d) => `"as: ${d.id}" names a response or a fault, but this step has neither.`,
-    hint: () =>
-      'Remove "as", or use it with put, get, delete, watch, curl, raw-request or member, or with a fault such as partition.',
-  }),
   SCENARIO_UNUSED_DURATION: defineIssue<{ faults: readonly string[] }>({
     message: () => '"duration" only applies to faults, and this step is instantaneous.',
     hint: (d) => `Remove "duration", or use it with one of ${formatList(d.faults)}.`,

@@ -33,7 +33,6 @@ const EVENT_KINDS: Renames = {
   'cluster.lineage-learnt': 'cluster.id-learned',
   'intervention.applied': 'action.applied',
   'fault.ended': 'fault.healed',
-  'check.violated': 'invariant.violated',
   'etcdctl.printed': 'etcdctl.output',
   'etcdctl.ended': 'etcdctl.exited',
   'etcdctl.began': 'etcdctl.started',

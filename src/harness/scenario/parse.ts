@@ -1,5 +1,10 @@
 import { type Issue, SimError } from '../../base/errors.ts'
-import { createSourceText, issueAt, type SourceText } from '../../base/text/source.ts'
+import {
+  createSourceText,
+  formatCodeFrame,
+  issueAt,
+  type SourceText,
+} from '../../base/text/source.ts'
 import { parseYaml, spanAt, toPlainValue, type YamlNode } from '../../base/text/yaml.ts'
 import type { DocumentPath, ScenarioIssue } from './issues.ts'
 import { getRegistryNames } from './registry-names.ts'
@@ -54,10 +59,10 @@ export function parseScenarioWithWarnings(text: string, options: ParseOptions): 
   const { document: original, issues } = parseYaml(source)
   if (issues.length > 0) throw new SimError(issues)
   const { upgraded, renamed, conflicts } = upgradeScenario(original)
-  const locate = (path: DocumentPath): SourceLocation => ({
-    file: options.file,
-    ...findLineAndColumn(upgraded, path),
-  })
+  const locate = (path: DocumentPath): SourceLocation => {
+    const { line, column } = spanAt(upgraded, path)
+    return { file: options.file, line, column, excerpt: formatCodeFrame(source, { line, column }) }
+  }
   const result = validateScenario(toPlainValue(upgraded), {
     ...options,
     locate,
@@ -78,14 +83,6 @@ export function parseScenarioWithWarnings(text: string, options: ParseOptions): 
 
 /** Some editors write a BOM. It is invisible, so it must not count as a column. */
 export const stripByteOrderMark = (text: string): string => text.replace(/^\ufeff/, '')
-
-function findLineAndColumn(
-  document: YamlNode,
-  path: DocumentPath,
-): { line: number; column: number } {
-  const { line, column } = spanAt(document, path)
-  return { line, column }
-}
 
 /** Adds a line and column to each issue, and sorts the issues in file order. */
 export function locateIssues(

@@ -65,6 +65,12 @@ export interface Scenario {
 export interface ScenarioStep {
   readonly at: SimTime
   readonly actions: readonly Action[]
+  /**
+   * Set if the run fails when this step does: when its request fails or is still pending at the
+   * end, or when it has no effect. Absent with `allow-failure`, in steps that cannot fail, and in
+   * generated or recorded steps.
+   */
+  readonly check?: { readonly location: SourceLocation | null }
 }
 
 /** A location in a scenario file. Lines and columns start at 1. */
@@ -72,16 +78,24 @@ export interface SourceLocation {
   readonly file: string
   readonly line: number
   readonly column: number
+  /** A printable code frame: the line, the line before it and a caret. */
+  readonly excerpt: string
 }
 
-/** When the assertions of an expectation must hold. Bounds are inclusive. */
+/**
+ * When the assertions of an expectation must hold. Bounds are inclusive. Events before `from` do
+ * not count, and the state is first examined once all events at `from` have been processed.
+ */
 export type Timing =
-  /** At some time up to `until`. */
-  | { readonly kind: 'by'; readonly until: SimTime }
+  /** At some time up to `until`. Without `from`, holding before a fault in the window is a failure. */
+  | { readonly kind: 'by'; readonly from?: SimTime; readonly until: SimTime }
   /** After all events at that time have been processed. */
-  | { readonly kind: 'at'; readonly at: SimTime }
+  | { readonly kind: 'at'; readonly from?: SimTime; readonly at: SimTime }
   | { readonly kind: 'always'; readonly from: SimTime; readonly until: SimTime }
   | { readonly kind: 'never'; readonly from: SimTime; readonly until: SimTime }
+
+/** A whole text, a substring, or an unanchored regular expression without flags. */
+export type TextMatcher = string | { readonly contains: string } | { readonly matches: string }
 
 /** One item of `expect`. All its assertions must hold at the same time. */
 export interface Expectation {
@@ -112,12 +126,12 @@ export type Assertion =
   | { readonly kind: 'registry'; readonly machines: readonly string[] }
   /** Whether the discovery token's `_state` key exists. */
   | { readonly kind: 'state'; readonly exists: boolean }
-  /** A journal line contains the string or matches the regular expression. */
+  /** A journal line matches. */
   | {
       readonly kind: 'journal'
       readonly on: string | null
       readonly source: string | null
-      readonly matcher: { readonly contains: string } | { readonly matches: string }
+      readonly matcher: TextMatcher
     }
   /** A process of the program exited with this code. */
   | {
@@ -129,13 +143,14 @@ export type Assertion =
   | ResponseAssertion
   | CommandAssertion
   /**
-   * The key has this value in one machine's local store. Null asserts that the key does not exist.
+   * The key has this value in the local v3 or v2 store of a running member. Null asserts that the
+   * key exists in neither.
    */
   | {
       readonly kind: 'store'
       readonly on: string
       readonly key: string
-      readonly value: string | null
+      readonly value: TextMatcher | null
     }
   /** The invariant was violated. An expected violation does not fail the run. */
   | { readonly kind: 'violated'; readonly invariant: string }
@@ -147,23 +162,30 @@ export type Assertion =
   /** A matching event occurred exactly `count` times, or at least once if `count` is null. */
   | { readonly kind: 'event'; readonly pattern: EventPattern; readonly count: number | null }
 
-/** An assertion on the result of an etcdctl step. Null fields are not checked. */
+/**
+ * An assertion on the result of an etcdctl step. Null fields are not checked; if all are null, the
+ * command must succeed.
+ */
 export interface CommandAssertion {
   readonly kind: 'command'
   /** The step's `as`. */
   readonly id: string
   readonly exit: number | null
-  /** A substring of the output. The empty string asserts that there was no output. */
-  readonly output: string | null
+  /** Standard output and standard error, ignoring one final newline. */
+  readonly output: TextMatcher | null
 }
 
-/** An assertion on the response to a client request. Null fields are not checked. */
+/**
+ * An assertion on the response to an HTTP request. Null fields are not checked; if all are null,
+ * the status must be 2xx.
+ */
 export interface ResponseAssertion {
   readonly kind: 'response'
   /** The step's `as`. */
   readonly id: string
   readonly status: number | null
-  readonly bodyContains: string | null
+  /** The response body, ignoring one final newline. */
+  readonly body: TextMatcher | null
   readonly failure: string | null
 }
 

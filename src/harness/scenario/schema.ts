@@ -188,6 +188,17 @@ const pattern = z
     'Event fields to match. Each is an exact value, { contains: substring }, or { matches: regular expression }. Numbers are matched in decimal.',
   )
 
+const textMatcher = z.union([
+  stringSchema,
+  z.strictObject({
+    equals: stringSchema.optional().describe('The whole text.'),
+    contains: stringSchema.optional().describe('A substring.'),
+    matches: stringSchema
+      .optional()
+      .describe('A regular expression, unanchored and without flags.'),
+  }),
+])
+
 const { invariants, diagnoses, bugs } = getRegistryNames()
 
 const assertionFields = {
@@ -219,10 +230,9 @@ const assertionFields = {
   source: stringSchema
     .optional()
     .describe('The journal source: etcd, or etcd-wrapper if a Flatcar unit runs it.'),
-  journal: z
-    .union([stringSchema, z.strictObject({ matches: stringSchema })])
+  journal: textMatcher
     .optional()
-    .describe('A substring of a journal line, or { matches: regular expression }.'),
+    .describe('Searches the journal for a line. A plain string is a substring, as in grep.'),
   'exit-code': z
     .int()
     .min(0)
@@ -232,21 +242,29 @@ const assertionFields = {
   program: programSchema
     .optional()
     .describe('The program that exit-code refers to. Default: etcd.'),
-  response: stringSchema.optional().describe('The name of a step, as set by its `as`.'),
-  status: z.int().min(100).max(599).optional(),
-  body: stringSchema.optional().describe('A substring of the response body.'),
-  output: stringSchema
+  response: stringSchema
     .optional()
     .describe(
-      'A substring of the etcdctl output, including errors. An empty string asserts that there is no output.',
+      'The name of a request step, as set by its `as`. On its own, asserts that the step succeeded.',
+    ),
+  status: z.int().min(100).max(599).optional(),
+  body: textMatcher
+    .optional()
+    .describe(
+      'The HTTP response body. A plain string must match exactly, but for a final newline.',
+    ),
+  output: textMatcher
+    .optional()
+    .describe(
+      'The etcdctl output, including errors. A plain string must match exactly, but for a final newline.',
     ),
   failure: enumHintSchema(CONNECTION_FAILURES)
     .optional()
     .describe('The reason the request got no response, such as total-timeout.'),
   store: z
-    .record(z.string(), stringSchema.nullable())
+    .record(z.string(), textMatcher.nullable())
     .optional()
-    .describe('Expected values by key. null asserts that the key does not exist.'),
+    .describe('Expected values by v3 or v2 key. null asserts that the key does not exist.'),
   violated: enumHintSchema(invariants)
     .optional()
     .describe('An invariant that is expected to be violated.'),
@@ -269,12 +287,16 @@ const expectation = z.strictObject({
   at: durationSchema.optional().describe('The assertions must hold at exactly this time.'),
   always: z.union([enumHintSchema(invariants), z.strictObject(assertionFields)]).optional(),
   never: z.union([enumHintSchema(invariants), z.strictObject(assertionFields)]).optional(),
-  from: durationSchema
+  from: stringSchema
     .optional()
-    .describe('Start of the interval for always and never. Default: 0s.'),
-  until: durationSchema
+    .describe(
+      'Start of the window: a time, or the name of a step. Earlier events and states do not count. Default: 0s.',
+    ),
+  until: stringSchema
     .optional()
-    .describe('End of the interval for always and never. Default: the end of the scenario.'),
+    .describe(
+      'End of the window for always and never: a time, or the name of a step. Default: the end of the scenario.',
+    ),
   ...assertionFields,
 })
 
@@ -300,7 +322,13 @@ export const stepSchema = z.strictObject({
     .describe('How long a fault lasts. Default: until it is healed.'),
   as: stringSchema
     .optional()
-    .describe('A name for the response (used in expectations) or the fault (used in heal).'),
+    .describe('A name for the step, used by `response`, `from` and `until`, and by heal.'),
+  'allow-failure': z
+    .boolean()
+    .optional()
+    .describe(
+      'If true, the run does not fail when the step fails, has no effect or is still pending at the end.',
+    ),
 })
 
 const clause = z.strictObject({
@@ -386,6 +414,7 @@ export type AssertionsShape = Omit<
 export type MachineShape = z.output<typeof machine>
 export type MachineInput = z.input<typeof machine>
 export type ClusterShape = z.output<typeof cluster>
+export type TextMatcherShape = z.output<typeof textMatcher>
 export type StepShape = z.output<typeof stepSchema>
 export type ClauseShape = z.output<typeof clause>
 export type PatternShape = z.output<typeof pattern>

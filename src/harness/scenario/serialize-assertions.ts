@@ -1,5 +1,5 @@
 import { formatDuration } from '../../base/text/duration.ts'
-import type { Assertion, Expectation, Timing } from './scenario.ts'
+import type { Assertion, Expectation, TextMatcher, Timing } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 
 type ExpectationInput = NonNullable<ScenarioInput['expect']>[number]
@@ -7,17 +7,30 @@ type AssertionsInput = Exclude<NonNullable<ExpectationInput['always']>, string |
 
 /** Converts an expectation back to an item of `expect`. The inverse of `resolveExpectations`. */
 export function serializeExpectation({ timing, assertions }: Expectation): ExpectationInput {
+  return withTiming(timing, serializeAssertions(assertions, timing))
+}
+
+/** Returns the keys that express the assertions under the given time operator. */
+export function serializeAssertions(
+  assertions: readonly Assertion[],
+  timing: Timing,
+): AssertionsInput {
   const fields: AssertionsInput = {}
   for (const assertion of assertions) Object.assign(fields, serializeAssertion(assertion, fields))
-  return withTiming(timing, fields)
+  for (const key of timing.kind === 'never' ? (['output', 'body'] as const) : []) {
+    const matcher = fields[key]
+    if (typeof matcher === 'string') fields[key] = { equals: matcher }
+  }
+  return fields
 }
 
 function withTiming(timing: Timing, fields: AssertionsInput): ExpectationInput {
+  const start = timing.from === undefined ? {} : { from: formatDuration(timing.from) }
   switch (timing.kind) {
     case 'by':
-      return { by: formatDuration(timing.until), ...fields }
+      return { by: formatDuration(timing.until), ...start, ...fields }
     case 'at':
-      return { at: formatDuration(timing.at), ...fields }
+      return { at: formatDuration(timing.at), ...start, ...fields }
     case 'always':
     case 'never': {
       const [from, until] = [formatDuration(timing.from), formatDuration(timing.until)]
@@ -43,18 +56,20 @@ function serializeAssertion(assertion: Assertion, fields: AssertionsInput): Asse
       return { 'discovery-state': assertion.exists ? 'started' : 'none' }
     case 'journal': {
       const source = assertion.source === null ? {} : { source: assertion.source }
-      const { matcher } = assertion
-      const journal = 'contains' in matcher ? matcher.contains : { ...matcher }
-      return { journal, ...source, ...onField(assertion) }
+      return {
+        journal: serializeJournalMatcher(assertion.matcher),
+        ...source,
+        ...onField(assertion),
+      }
     }
     case 'exit':
       return { 'exit-code': assertion.code, program: assertion.program, ...onField(assertion) }
     case 'response': {
-      const { id, status, bodyContains, failure } = assertion
+      const { id, status, body, failure } = assertion
       return {
         response: id,
         ...(status === null ? {} : { status }),
-        ...(bodyContains === null ? {} : { body: bodyContains }),
+        ...(body === null ? {} : { body }),
         ...(failure === null ? {} : { failure }),
       }
     }
@@ -85,3 +100,29 @@ function serializeAssertion(assertion: Assertion, fields: AssertionsInput): Asse
 
 const onField = (assertion: { readonly on: string | null }) =>
   assertion.on === null ? {} : { on: assertion.on }
+
+function serializeJournalMatcher(matcher: TextMatcher): AssertionsInput['journal'] {
+  if (typeof matcher === 'string') return { equals: matcher }
+  return 'contains' in matcher ? matcher.contains : matcher
+}
+
+/** Matches the strings that need no quotes in a flow mapping. */
+const PLAIN_STRING = /^[\w/](?:[\w/.*|=$-]|:(?! )| (?=\S))*(?<!:)$/
+
+/**
+ * Formats the keys of an expectation as one line of YAML, without the outer braces.
+ *
+ * @param quotes - Whether to quote all strings, or only those that need it.
+ */
+export function formatFields(fields: object, quotes: 'all' | 'needed' = 'needed'): string {
+  const format = (value: unknown): string => {
+    if (Array.isArray(value)) return `[${value.map(format).join(', ')}]`
+    if (typeof value === 'object' && value !== null) return `{ ${formatFields(value, quotes)} }`
+    const isPlain = quotes === 'needed' && typeof value === 'string' && PLAIN_STRING.test(value)
+    return isPlain ? value : JSON.stringify(value)
+  }
+  return Object.entries(fields)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => `${key}: ${format(value)}`)
+    .join(', ')
+}

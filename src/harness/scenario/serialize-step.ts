@@ -5,7 +5,7 @@ import { serializeTrigger } from './resolve/triggers.ts'
 import type { ScenarioStep } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import type { SerializeContext } from './steps/define-step.ts'
-import { isFault, isRequestAction, serializeAction } from './steps/registry.ts'
+import { canFail, isFault, isRequestAction, serializeAction } from './steps/registry.ts'
 
 /** One item of `steps`, as written in a scenario file. */
 export type StepInput = NonNullable<ScenarioInput['steps']>[number]
@@ -13,7 +13,7 @@ export type StepInput = NonNullable<ScenarioInput['steps']>[number]
 /** Converts a step back to one or more items of `steps`. The inverse of `resolveSteps`. */
 export function serializeStep(
   context: SerializeContext,
-  { at, actions }: ScenarioStep,
+  { at, actions, check }: ScenarioStep,
 ): readonly StepInput[] {
   const time = formatDuration(at)
   const items = actions.map((outer) => {
@@ -23,6 +23,7 @@ export function serializeStep(
       ...(outer.kind === 'trigger' ? serializeTrigger(outer) : {}),
       do: isPlainHeal ? 'heal' : serializeAction(action, context),
       ...serializeNameAndDuration(action),
+      ...(check === undefined && canFail(action) ? { 'allow-failure': true } : {}),
     } as const
   })
   return (mergeByMachine(actions, items) ?? items).map((item) => ({ at: time, ...item }))

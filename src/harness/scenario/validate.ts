@@ -49,7 +49,7 @@ const MACHINE_CODES: ReadonlySet<string> = new Set([
 const DEPENDENT_CODES: ReadonlyMap<string, ReadonlySet<string>> = new Map([
   ['cluster', MACHINE_CODES],
   ['machines', MACHINE_CODES],
-  ['steps', new Set(['SCENARIO_UNKNOWN_RESPONSE', 'SCENARIO_UNKNOWN_FAULT'])],
+  ['steps', new Set(['SCENARIO_UNKNOWN_RESPONSE', 'SCENARIO_BAD_BOUND', 'SCENARIO_UNKNOWN_FAULT'])],
   ['discovery', new Set(['SCENARIO_NO_DISCOVERY', 'SCENARIO_UNKNOWN_MACHINE'])],
 ])
 

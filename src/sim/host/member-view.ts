@@ -73,8 +73,11 @@ export interface MemberView {
   readonly childrenOf: (key: string) => readonly string[]
   /** Counts and hashes all keys. Expensive. */
   readonly keys: () => KeyStats
-  /** Returns true if a v3 key currently exists. Absent if the member has no v3 API. */
-  readonly hasV3Key?: (key: string) => boolean
+  /**
+   * Returns the current value of a v3 key; undefined if it is missing. Keys and values have one
+   * character per byte. Absent if the member has no v3 API.
+   */
+  readonly getV3?: (key: string) => string | undefined
   /**
    * Returns all v3 changes since the last compaction, oldest first. Absent if the member has no v3
    * API.

@@ -3,18 +3,8 @@ import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Sink } from '../../sim/kernel/sink.ts'
 import type { WorldEvent } from './event.ts'
 
-/** An invariant was violated. */
-export interface InvariantViolated {
-  readonly kind: 'invariant.violated'
-  readonly invariant: string
-  /** A full sentence that describes the violation, with member names, terms and indexes. */
-  readonly message: string
-  /** The `seq` numbers of the events that demonstrate the violation, in order. */
-  readonly causes: readonly number[]
-}
-
 /** Any event that can appear in a trace, discriminated by `kind`. */
-export type TraceEvent = WorldEvent | InvariantViolated
+export type TraceEvent = WorldEvent
 
 /** One entry of a trace: an event with its sequence number, time, machine and cause. */
 export interface TraceRecord<E extends DomainEvent = TraceEvent> {

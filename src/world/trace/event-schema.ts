@@ -166,7 +166,6 @@ const TABLE: FieldTable = {
   'snapshot.restored': { file: 'text', dataDir: 'text', clusterId: 'text', revision: 'number' },
   'action.applied': { action: 'object' },
   'fault.healed': { action: 'object' },
-  'invariant.violated': { invariant: 'text', message: 'text', causes: 'numbers' },
 }
 
 const FIELDS: ReadonlyMap<string, ReadonlyMap<string, FieldType>> = new Map(

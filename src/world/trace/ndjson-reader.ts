@@ -96,7 +96,7 @@ function readHeader(state: ReaderState, fields: Fields): TraceHeader | undefined
 }
 
 function readFooter(state: ReaderState, fields: Fields, line: number): TraceFooter | undefined {
-  const { events, fingerprint, eventsHash, verdicts, end } = Object.fromEntries(fields)
+  const { events, fingerprint, eventsHash, verdicts, failures, end } = Object.fromEntries(fields)
   if (typeof fingerprint !== 'string' || !isVerdicts(verdicts) || !isEnd(end)) {
     report(state, line, {
       code: 'TRACE_BAD_END',
@@ -113,7 +113,8 @@ function readFooter(state: ReaderState, fields: Fields, line: number): TraceFoot
     })
   }
   const hash = typeof eventsHash === 'string' ? { eventsHash } : {}
-  return { kind: 'end', events: state.events.length, fingerprint, ...hash, verdicts, end }
+  const optional = { ...hash, ...(Array.isArray(failures) ? { failures } : {}) }
+  return { kind: 'end', events: state.events.length, fingerprint, ...optional, verdicts, end }
 }
 
 function readEvent(state: ReaderState, fields: Fields, line: number): void {

@@ -39,6 +39,8 @@ export interface TraceFooter {
     /** How many things an invariant checked. Optional when reading. */
     readonly checked?: number
   }[]
+  /** Why the run failed, as in `Run.failures`. Absent if it passed, and in older traces. */
+  readonly failures?: readonly JsonValue[]
   /** Why the run stopped, and when (in microseconds). */
   readonly end: { readonly kind: string; readonly at: number }
 }
@@ -66,13 +68,14 @@ export function* serializeTraceLines(
     hash.add(line)
     yield line
   }
-  const { fingerprint, verdicts, end } = footer
+  const { fingerprint, verdicts, failures, end } = footer
   yield JSON.stringify({
     kind: 'end',
     events: count,
     fingerprint,
     eventsHash: hash.text,
     verdicts,
+    failures,
     end,
   })
 }

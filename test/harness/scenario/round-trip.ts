@@ -16,6 +16,10 @@ export function withoutSourceInfo(scenario: Scenario) {
       ...withoutFile(machine),
       ...(machine.datasources && { datasources: machine.datasources.map(withoutFile) }),
     })),
+    steps: scenario.steps.map(({ check, ...step }) => ({
+      ...step,
+      isChecked: check !== undefined,
+    })),
     expect: scenario.expect.map(({ timing, assertions }) => ({
       moment: timing,
       claims: assertions,

@@ -161,8 +161,6 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
     case 'fault.healed':
       if (!isShownAsNote(event.action)) return undefined
       return { kind: 'note', t, text: `! ${formatHealedFault(event.action)}`, style: 'plain' }
-    case 'invariant.violated':
-      return { kind: 'note', t, text: `✗ ${event.invariant}: ${event.message}`, style: 'fault' }
     default:
       return toMarkerRow(state, recorded)
   }

@@ -1,3 +1,8 @@
+import {
+  formatFailureDetails,
+  formatReason,
+  type RunFailure,
+} from '../../../harness/run/failure.ts'
 import { withProgramName } from '../program-name.ts'
 import { formatSeedList } from '../seed-range.ts'
 import type { JobInfo } from './reporter.ts'
@@ -20,8 +25,6 @@ export interface FailedLine {
   readonly command: string | undefined
   readonly diagnoses: readonly string[]
 }
-
-const LOCATION_PREFIX = /^(.+?):(\d+):(\d+): /s
 
 /**
  * Groups failures by scenario and source line, because many seeds usually fail for the same reason.
@@ -56,15 +59,18 @@ export class FailedLines {
     this.runs.set(file, (this.runs.get(file) ?? 0) + 1)
     if (hasExpectedOutcome(report)) return
     const lines = this.getOrCreateLines(file)
-    for (const reason of report.reasons) {
-      const [prefix = '', reasonFile = file, line, column] = LOCATION_PREFIX.exec(reason) ?? []
+    for (const [position, reason] of report.reasons.entries()) {
+      const cause = report.failures[position]
+      const location = cause?.location
+      const reasonFile = location?.file ?? file
+      const [line, column] = [location?.line.toString(), location?.column.toString()]
       const key = line === undefined ? reason.replace(/\d+/g, '') : `${reasonFile}:${line}`
       const existing = lines.get(key)
       if (existing !== undefined) {
         if (existing.seeds.at(-1) !== seed) existing.seeds.push(seed)
         continue
       }
-      const text = reason.slice(prefix.length)
+      const text = cause === undefined ? reason : formatWithoutLocation(cause)
       const reproCommand = withProgramName(command, this.program)
       const failure = {
         name,
@@ -99,6 +105,11 @@ export class FailedLines {
     this.scenarios.set(file, lines)
     return lines
   }
+}
+
+function formatWithoutLocation(failure: RunFailure): string {
+  const unlocated = { ...failure, location: null }
+  return [formatReason(unlocated), ...formatFailureDetails(unlocated)].join('\n')
 }
 
 /** Formats the seeds of a failure. Returns '' if the file itself is invalid. */

@@ -1,11 +1,15 @@
+import type { RunTotals } from '../../../harness/run/totals.ts'
 import { type FailedLine, formatFailingSeeds } from './failed-lines.ts'
 import { formatTotals } from './pretty.ts'
 import { formatEarlyStop, formatVersions, type JobInfo, type JobResult } from './reporter.ts'
+import { formatChecked } from './run-report.ts'
 
 export interface JobSummary {
   readonly job: JobInfo
   readonly end: JobResult
   readonly count: Readonly<Record<'passed' | 'failed' | 'expected-failure', number>>
+  /** Null if nothing ran. */
+  readonly checked: RunTotals | null
   readonly lines: readonly FailedLine[]
 }
 
@@ -16,9 +20,9 @@ const MAX_ROWS = 100
  * Renders a GitHub Actions job summary in Markdown: the totals, then a table of failures with their
  * diagnoses.
  */
-export function renderJobSummary({ job, end, count, lines }: JobSummary): string {
+export function renderJobSummary({ job, end, count, checked, lines }: JobSummary): string {
   const stop = formatEarlyStop(job, end)
-  const totals = `${formatTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})`
+  const totals = `${formatTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})${checked === null ? '' : `\n\n${formatChecked(checked)}`}`
   if (lines.length === 0) return `${totals}\n\n`
   const rows = lines.slice(0, MAX_ROWS).map(renderRow)
   const omitted = lines.length - rows.length

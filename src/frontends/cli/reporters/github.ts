@@ -5,6 +5,7 @@ import { type FailedLine, FailedLines, formatFailingSeeds } from './failed-lines
 import { renderJobSummary } from './github-summary.ts'
 import { prettyReporter } from './pretty.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
+import { CheckTally } from './run-report.ts'
 
 /**
  * Extends the pretty reporter with a GitHub Actions error annotation for each failing source line,
@@ -16,6 +17,7 @@ export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
   const { outRaw, env } = output
   const pretty = prettyReporter(output, job)
   const failed = new FailedLines(job, output.name)
+  const checks = new CheckTally()
   const count = { passed: 0, failed: 0, 'expected-failure': 0 }
   return {
     ...pretty,
@@ -23,16 +25,18 @@ export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
       pretty.add(report)
       count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
       failed.add(report)
+      checks.add(report)
     },
     end(end) {
       for (const line of failed.interleaved())
         outRaw(`${formatAnnotation(line, env.GITHUB_WORKSPACE)}\n`)
+      for (const warning of checks.warnings) outRaw(`::warning::${escapeData(warning)}\n`)
       pretty.end(end)
       const summaryFile = env.GITHUB_STEP_SUMMARY
       if (summaryFile === undefined || summaryFile === '') return
       appendFileSync(
         summaryFile,
-        renderJobSummary({ job, end, count, lines: failed.interleaved() }),
+        renderJobSummary({ job, end, count, checked: checks.totals, lines: failed.interleaved() }),
       )
     },
   }

@@ -2,7 +2,7 @@ import { formatIssue } from '../../../base/errors.ts'
 import { withProgramName } from '../program-name.ts'
 import type { InvalidFile, JobInfo, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { formatEarlyStop } from './reporter.ts'
-import { formatRunStats, type RunReport } from './run-report.ts'
+import { formatReasons, formatRunStats, type RunReport } from './run-report.ts'
 
 interface Suite {
   readonly group: RunGroup
@@ -85,15 +85,19 @@ function propertyLines(
 }
 
 function caseLines(report: RunReport, program: string): readonly string[] {
-  const { name, seed, file, stats } = report
+  const { name, seed, file, stats, totals, warnings } = report
   const time = stats === null ? '' : ` time="${stats.seconds.toFixed(3)}"`
   const head = `    <testcase classname=${quoteAttribute(name)} name=${quoteAttribute(`seed ${seed}`)}`
   const properties =
-    stats === null
+    stats === null || totals === null
       ? []
       : propertyLines('      ', [
           ['fingerprint', stats.fingerprint],
           ['trace-hash', stats.traceHash ?? ''],
+          ['assertions', `${totals.assertions}`],
+          ['operations', `${totals.operations}`],
+          ['idle-invariants', totals.idleInvariants.join(' ')],
+          ...warnings.map((warning) => ['warning', warning] as const),
         ])
   return [
     `${head} file=${quoteAttribute(file)}${time}>`,
@@ -108,7 +112,9 @@ function outcomeLines(report: RunReport, program: string): readonly string[] {
   if (verdict === 'passed') return []
   const tag = { failed: 'failure', crashed: 'error', 'expected-failure': 'skipped' }[verdict]
   const reproLine = `Reproduce: ${withProgramName(reproCommand, program)}`
-  const text = escapeXml([formatRunStats(report), ...reasons, ...details, reproLine].join('\n'))
+  const text = escapeXml(
+    [formatRunStats(report), ...formatReasons(report), ...details, reproLine].join('\n'),
+  )
   const type = verdict === 'expected-failure' ? '' : ` type="${verdict}"`
   return [`      <${tag} message=${quoteAttribute(reasons[0] ?? '')}${type}>${text}</${tag}>`]
 }

@@ -3,7 +3,14 @@ import { withProgramName } from '../program-name.ts'
 import { countSeeds, formatSeedList, formatSeedRange } from '../seed-range.ts'
 import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
-import { formatRunStats, hasExpectedOutcome, type RunReport } from './run-report.ts'
+import {
+  CheckTally,
+  formatChecked,
+  formatReasons,
+  formatRunStats,
+  hasExpectedOutcome,
+  type RunReport,
+} from './run-report.ts'
 
 /** Maximum number of failing seeds per group that are reported in full. */
 const MAX_DETAILED_FAILURES = 10
@@ -17,6 +24,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
   const { out } = output
   const count = { passed: 0, failed: 0, 'expected-failure': 0 }
   const baseline = new BaselineTally()
+  const checks = new CheckTally()
   let failed: string[] = []
   let group: RunGroup | undefined
   let done = 0
@@ -33,6 +41,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
     },
     add(report) {
       done += 1
+      checks.add(report)
       count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
       if (!hasExpectedOutcome(report)) failed.push(report.seed)
       const isShown =
@@ -56,6 +65,8 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       out(`${label}  ${name.padEnd(22)} ${range}  ${done - failed.length} of ${done} as expected\n`)
     },
     end(end) {
+      for (const warning of checks.warnings) out(`warning: ${warning}\n`)
+      if (checks.totals !== null) out(`${formatChecked(checks.totals)}\n`)
       if (hasOutput) out(`${[baseline.summary, formatTotals(count, job)].join('')}\n`)
       printEarlyStop(out, job, end)
     },
@@ -118,7 +129,7 @@ class BaselineTally {
  * it.
  */
 function formatReport(report: RunReport, program: string, note: string | null): readonly string[] {
-  const { verdict, name, reasons, details, reproCommand } = report
+  const { verdict, name, details, reproCommand } = report
   const label = {
     passed: 'ok    ',
     'expected-failure': 'xfail ',
@@ -129,7 +140,7 @@ function formatReport(report: RunReport, program: string, note: string | null): 
   const head = `${label}  ${name.padEnd(22)} ${formatRunStats(report)}${suffix}`
   if (verdict === 'passed') return [head]
   const reproLine = `  Reproduce: ${withProgramName(reproCommand, program)}`
-  const all = [...reasons, ...details].flatMap((text) => text.split('\n'))
+  const all = [...formatReasons(report), ...details].flatMap((text) => text.split('\n'))
   return [head, ...all.map((text) => `  ${text}`), reproLine]
 }
 

@@ -1,9 +1,13 @@
+import { INVARIANT_NAMES } from '../../../analysis/invariants/registry.ts'
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
 import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { formatCount } from '../../../base/text/format-count.ts'
 import { findKnownUpstreamBug } from '../../../harness/explore/known-upstream-bugs.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
+import { formatFailureDetails, type RunFailure } from '../../../harness/run/failure.ts'
 import type { Run } from '../../../harness/run/run.ts'
+import type { RunTotals } from '../../../harness/run/totals.ts'
 import { explainFirstFailure } from '../../../harness/run/view/violation-timeline.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 
@@ -20,8 +24,16 @@ export interface RunReport {
   readonly verdict: 'passed' | 'failed' | 'expected-failure' | 'crashed'
   /** Null if the worker crashed. */
   readonly stats: RunStats | null
-  /** Failure reasons, as full sentences. Empty if the run passed. */
+  /**
+   * Failure reasons, as full sentences: one for each of `failures`, in order, then any remarks on
+   * the run as a whole. Empty if the run passed.
+   */
   readonly reasons: readonly string[]
+  readonly failures: readonly RunFailure[]
+  /** Null if the worker crashed. */
+  readonly totals: RunTotals | null
+  /** See `Run.warnings`. */
+  readonly warnings: readonly string[]
   /**
    * Additional lines about a failure: diverging events, the timeline of a violation, and diagnoses.
    */
@@ -71,17 +83,13 @@ export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
   const { determinism, comparison, seconds, needsTraceHash } = inputs
   const details = determinism === null ? [] : formatNondeterminism(determinism)
   const failures = verdict.kind === 'passed' ? [] : verdict.reasons
-  const expectedReason =
-    scenario.expectedFailure ?? (failures.length > 0 ? findKnownUpstreamBug(run) : null)
-  const isExpected = expectedReason !== null && failures.length > 0
-  const runReasons =
-    expectedReason === null ? failures : formatExpectedFailure(expectedReason, failures)
+  const { isExpected, remarks } = compareWithExpectedFailure(run)
+  const runReasons = [...failures, ...remarks]
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const failureVerdict = isExpected && details.length === 0 ? 'expected-failure' : 'failed'
   const diagnoses = reasons.length === 0 ? [] : run.verifyFixes().map(formatDiagnosis)
   const timeline = reasons.length === 0 ? [] : explainFirstFailure(run)
-  const timelineLines =
-    timeline.length === 0 ? [] : ['Events leading to the violation:', ...timeline]
+  const timelineLines = timeline.length === 0 ? [] : ['Events leading to the failure:', ...timeline]
   return {
     name: scenario.name,
     file: scenario.file ?? scenario.name,
@@ -95,6 +103,9 @@ export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
       seconds,
     },
     reasons,
+    failures: run.failures,
+    totals: run.totals,
+    warnings: reasons.length === 0 ? run.warnings : [],
     details: [...details, ...timelineLines, ...diagnoses.flat()],
     diagnoses: diagnoses.map((lines) => lines.join(' ')),
     comparison,
@@ -105,14 +116,79 @@ export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
 const NONDETERMINISM_MESSAGE =
   'The run is not deterministic: a second run with the same seed gave a different result.'
 
-function formatExpectedFailure(
-  expectedReason: string,
-  failures: readonly string[],
-): readonly string[] {
-  if (failures.length > 0) return [`Expected failure: ${expectedReason}.`, ...failures]
-  return [
-    `The scenario passed, but is marked as an expected failure (${expectedReason}). Remove the "expected-failure" key.`,
-  ]
+/** Decides whether a failure was foreseen, by the scenario or as a known upstream bug. */
+function compareWithExpectedFailure(run: Run): {
+  readonly isExpected: boolean
+  readonly remarks: readonly string[]
+} {
+  const { failures, scenario } = run
+  const reason = scenario.expectedFailure
+  if (reason === null) {
+    const bug = failures.length === 0 ? null : findKnownUpstreamBug(run)
+    if (bug === null) return { isExpected: false, remarks: [] }
+    return { isExpected: true, remarks: [`This is a known upstream bug: ${bug}.`] }
+  }
+  if (failures.length === 0) {
+    const remark = `The scenario passed, but is marked as an expected failure (${reason}). Remove the "expected-failure" key.`
+    return { isExpected: false, remarks: [remark] }
+  }
+  const isExpected =
+    !INVARIANT_NAMES.includes(reason) || failures.some(({ name }) => name === reason)
+  const remark = isExpected
+    ? `The scenario is meant to fail: it has \`expected-failure: ${reason}\`.`
+    : `The scenario is meant to fail by violating ${reason}, but failed for another reason.`
+  return { isExpected, remarks: [remark] }
+}
+
+/** Formats each reason, followed by its expected and received values and its code frame. */
+export const formatReasons = ({
+  reasons,
+  failures,
+}: Pick<RunReport, 'reasons' | 'failures'>): readonly string[] =>
+  reasons.flatMap((reason, position) => {
+    const failure = failures[position]
+    return failure === undefined ? [reason] : [reason, ...formatFailureDetails(failure)]
+  })
+
+/** Sums up what runs have checked. */
+export class CheckTally {
+  private assertions = 0
+  private operations = 0
+  /** The invariants that had nothing to check in any run. Null before the first run. */
+  private idle: readonly string[] | null = null
+  private invariantCount = 0
+  /** The distinct warnings, each prefixed with its scenario. */
+  readonly warnings = new Set<string>()
+
+  add({ name, totals, warnings }: RunReport): void {
+    for (const warning of warnings) this.warnings.add(`${name}: ${warning}`)
+    if (totals === null) return
+    const { assertions, operations, invariants, idleInvariants } = totals
+    this.assertions += assertions
+    this.operations += operations
+    this.invariantCount = invariants + idleInvariants.length
+    this.idle = idleInvariants.filter((idle) => this.idle?.includes(idle) ?? true)
+  }
+
+  /** Null before the first run. */
+  get totals(): RunTotals | null {
+    const { assertions, operations, idle: idleInvariants, invariantCount } = this
+    if (idleInvariants === null) return null
+    return {
+      assertions,
+      operations,
+      invariants: invariantCount - idleInvariants.length,
+      idleInvariants,
+    }
+  }
+}
+
+/** Formats what was checked, as one or two sentences. */
+export function formatChecked(totals: RunTotals): string {
+  const { assertions, operations, invariants, idleInvariants } = totals
+  const checked = `Checked ${formatCount(assertions, 'assertion')}, ${formatCount(invariants, 'invariant')} and the linearizability of ${formatCount(operations, 'operation')}.`
+  if (idleInvariants.length === 0) return checked
+  return `${checked} Nothing to check for ${idleInvariants.join(', ')}.`
 }
 
 function formatNondeterminism(determinism: DeterminismResult): readonly string[] {

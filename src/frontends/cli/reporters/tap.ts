@@ -1,8 +1,9 @@
 import { formatIssue } from '../../../base/errors.ts'
+import type { RunFailure } from '../../../harness/run/failure.ts'
 import { withProgramName } from '../program-name.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
-import { hasExpectedOutcome, type RunReport } from './run-report.ts'
+import { CheckTally, formatChecked, hasExpectedOutcome, type RunReport } from './run-report.ts'
 
 /**
  * Writes TAP (Test Anything Protocol) version 14: one test point per run and per invalid file.
@@ -11,6 +12,7 @@ import { hasExpectedOutcome, type RunReport } from './run-report.ts'
  */
 export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
   let number = 0
+  const checks = new CheckTally()
   out(`TAP version 14\n# ${formatVersions(job)}\n1..${job.count + job.invalidFiles.length}\n`)
   for (const { file, issues } of job.invalidFiles) {
     number += 1
@@ -20,11 +22,14 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
   return {
     begin: () => undefined,
     add(report) {
+      checks.add(report)
       number += 1
       out(`${formatTestPoint(report, number, name).join('\n')}\n`)
     },
     close: () => undefined,
     end(end) {
+      for (const warning of checks.warnings) out(`# warning: ${escapeDescription(warning)}\n`)
+      if (checks.totals !== null) out(`# ${formatChecked(checks.totals)}\n`)
       const stop = formatEarlyStop(job, end)
       if (stop !== '') out(`Bail out! ${stop}\n`)
     },
@@ -32,7 +37,7 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
 }
 
 function formatTestPoint(report: RunReport, number: number, program: string): readonly string[] {
-  const { verdict, name, seed, reasons, details, reproCommand, stats } = report
+  const { verdict, name, seed, reasons, failures, details, reproCommand, stats } = report
   const point = `${number} - ${escapeDescription(`${name} seed ${seed}`)}`
   if (hasExpectedOutcome(report))
     return [
@@ -41,6 +46,7 @@ function formatTestPoint(report: RunReport, number: number, program: string): re
   const fields = [
     `severity: ${verdict === 'crashed' ? 'crash' : 'fail'}`,
     ...reasons.slice(0, 1).map((text) => `message: ${quoteYaml(text)}`),
+    ...failures.slice(0, 1).flatMap(formatFailureFields),
     'reasons:',
     ...reasons.map((text) => `  - ${quoteYaml(text)}`),
     ...(details.length === 0
@@ -51,6 +57,19 @@ function formatTestPoint(report: RunReport, number: number, program: string): re
   ]
   return [`not ok ${point}`, '  ---', ...fields.map((field) => `  ${field}`), '  ...']
 }
+
+/** Formats the diagnostic fields that TAP consumers show for a failed assertion. */
+const formatFailureFields = ({ expected, received = '', location }: RunFailure): string[] => [
+  ...(expected === undefined
+    ? []
+    : [`expected: ${quoteYaml(expected)}`, `actual: ${quoteYaml(received)}`]),
+  ...(location === null
+    ? []
+    : [
+        `at: { file: ${quoteYaml(location.file)}, line: ${location.line}, column: ${location.column} }`,
+        `source: ${quoteYaml(location.excerpt)}`,
+      ]),
+]
 
 /** Escapes `\` and `#` and collapses whitespace, for use in a test point's description. */
 const escapeDescription = (text: string): string =>

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { isNode, type Node, parseDocument } from 'yaml'
 import { throwIssue } from '../../../base/errors.ts'
+import { isSuccessStatus } from '../../../harness/run/assertions/request-outcome.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { legacyAssertionKey } from '../../../harness/scenario/upgrade-legacy.ts'
@@ -9,8 +10,9 @@ import type { Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
 
 /**
- * Implements `--update`: replaces the status, body, members, registry and store values of failed
- * expectations with the actual ones. The rest of each file is preserved, including comments.
+ * Implements `--update`: replaces the values of failed expectations with the actual ones, and lists
+ * each change. The rest of each file is preserved, including comments. An expectation is left
+ * failing if the update would weaken it.
  * @throws {SimError} CLI_UPDATE_IN_CI if the CI environment variable is set, because the changes
  *   would go unreviewed.
  */
@@ -26,10 +28,11 @@ export function updateExpectations(
     if (file === null || pathKind(file) !== 'file') continue
     const seed = options.seed ?? scenario.seed
     const text = readFileSync(file, 'utf8')
-    const { updated, count } = applyActualValues(
+    const { updated, count, notes } = applyActualValues(
       text,
       runScenario(scenario, { seed, bugs: options.bugs }),
     )
+    for (const note of notes) err(`${file}:${note}\n`)
     if (count === 0) continue
     writeOutputFile({ path: file, example: '--update' }, updated)
     err(`${file}: ${count} ${count === 1 ? 'value' : 'values'} updated\n`)
@@ -50,28 +53,78 @@ interface TextEdit {
   readonly value: string
 }
 
+/** An asserted value that differs from the actual one. */
+interface Difference {
+  readonly path: readonly string[]
+  readonly value: unknown
+  /** Undefined if the expectation does not have this key. */
+  readonly node: Node | undefined
+}
+
+/** Roles are left out, because they depend on the seed. */
+const UPDATABLE_KEYS = ['status', 'body', 'exit-code', 'output', 'store', 'members', 'registry']
+
 /**
- * Returns the scenario source with the actual values in place of failed expectations, and the
- * number of changes.
+ * Returns the scenario source with the actual values in place of failed expectations, the number of
+ * changes, and a note for each change or refusal that starts with its line number.
  */
 function applyActualValues(
   text: string,
   { expectations }: Run,
-): { readonly updated: string; readonly count: number } {
+): { readonly updated: string; readonly count: number; readonly notes: readonly string[] } {
   const document = parseDocument(text)
-  const changes = expectations.flatMap(({ suggestedUpdate }, index) =>
-    flattenFields(suggestedUpdate ?? {}).flatMap(({ path, value }): readonly TextEdit[] => {
+  const notes: string[] = []
+  const changes = expectations.flatMap(({ expectation, observed }, index) => {
+    const { kind } = expectation.timing
+    if (kind === 'always' || kind === 'never') return []
+    const line = expectation.location?.line
+    const differences = flattenFields(observed).map(({ path, value }): Difference => {
       const [key = ''] = path
       const node =
         document.getIn(['expect', index, ...path], true) ??
         document.getIn(['expect', index, legacyAssertionKey(key)], true)
-      return isNode(node) ? createEdit(text, node, value) : []
-    }),
-  )
+      return { path, value, node: isNode(node) ? node : undefined }
+    })
+    const refusal = differences.map(explainWeakening).find((reason) => reason !== undefined)
+    if (refusal !== undefined) {
+      notes.push(`${line}: not updated, because ${refusal}. If that is intended, edit it by hand.`)
+      return []
+    }
+    return differences.flatMap(({ path, value, node }) => {
+      const edits = node === undefined ? [] : createEdit(text, node, value)
+      for (const { from, to, value: after } of edits) {
+        const before = text.slice(from, to).replace(/\s+/g, ' ')
+        notes.push(`${line}: ${path.join(' ')}: ${before} -> ${after}`)
+      }
+      return edits
+    })
+  })
   const updated = changes
     .sort((a, b) => b.from - a.from)
     .reduce((rest, { from, to, value }) => rest.slice(0, from) + value + rest.slice(to), text)
-  return { updated, count: changes.length }
+  return { updated, count: changes.length, notes }
+}
+
+/**
+ * Explains why a new value would weaken an assertion. A failure or an empty result is what a broken
+ * cluster produces too, so accepting it would hide the regression that the scenario is there to find.
+ */
+function explainWeakening({ path, value, node }: Difference): string | undefined {
+  const key = path.at(-1)
+  if (path[0] === 'store') {
+    return typeof value === 'string' ? undefined : `${key} no longer has a value`
+  }
+  if (key === 'status' || key === 'exit-code') {
+    if (typeof value !== 'number') return 'the step has not finished'
+    const isSuccess = (code: number) => (key === 'status' ? isSuccessStatus(code) : code === 0)
+    const current: unknown = node?.toJSON()
+    const expectedSuccess = typeof current !== 'number' || isSuccess(current)
+    return expectedSuccess && !isSuccess(value)
+      ? `the step now fails (${key}: ${value})`
+      : undefined
+  }
+  const isEmpty = value === '' || (Array.isArray(value) && value.length === 0)
+  return isEmpty ? `"${key}" is now empty` : undefined
 }
 
 /**
@@ -81,7 +134,8 @@ function applyActualValues(
 function flattenFields(
   fields: Readonly<Record<string, unknown>>,
 ): readonly { readonly path: readonly string[]; readonly value: unknown }[] {
-  return Object.entries(fields).flatMap(([key, value]) =>
+  const updatable = Object.entries(fields).filter(([key]) => UPDATABLE_KEYS.includes(key))
+  return updatable.flatMap(([key, value]) =>
     key === 'store'
       ? Object.entries(value as object).map(([name, inner]) => ({
           path: [key, name],

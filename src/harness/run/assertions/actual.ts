@@ -1,57 +1,69 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { formatPattern } from '../../../world/runtime/pattern.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
-import type { Assertion } from '../../scenario/scenario.ts'
+import type { CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
+import { formatFields } from '../../scenario/serialize-assertions.ts'
+import type { HistoryAssertion } from '../../scenario/timing.ts'
 import type { RunView } from '../run-view.ts'
-import type { HistoryAssertion } from './history.ts'
+import type { Aliases } from './bind-machines.ts'
+import type { History } from './history.ts'
+import { hasFailed, type RequestOutcome, readOutput } from './request-outcome.ts'
+import { matchesOutput, trimFinalNewline } from './text.ts'
 
 type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readonly kind: K }>
 
-/** Describes what happened instead of what a history assertion expects. */
-export function describeHistoryMismatch(
+/** What a run showed about an assertion that failed. */
+export interface Observation {
+  /** A clause that completes "Expected ..., but". */
+  readonly actual: string
+  /** The whole value, quoted. Default: `values`, or `actual` if there are none. */
+  readonly received?: string
+  /** See `ExpectationResult.observed`. */
+  readonly values?: Readonly<Record<string, unknown>>
+}
+
+/** Describes the events in the window of a history assertion, whether or not they match it. */
+export function observeHistory(
   assertion: HistoryAssertion,
-  count: number,
+  history: History,
   view: RunView,
-): string {
+  aliases: Aliases,
+): Observation {
+  const { count, lastMatch } = history
+  const at = lastMatch === null ? '' : ` at ${formatTimeMs(lastMatch.t)}`
   switch (assertion.kind) {
-    case 'journal':
-      return describeMissingSource([assertion], sourcesIn(view)) ?? 'no journal line matched'
+    case 'journal': {
+      if (lastMatch?.event.kind !== 'journal.line') return { actual: 'no journal line matched' }
+      const fields = { journal: lastMatch.event.text, on: lastMatch.machine }
+      return { actual: `a journal line matched${at}`, received: formatFields(fields, 'all') }
+    }
     case 'exit':
-      return describeExits(assertion, view)
+      return { actual: describeExits(assertion, view, aliases) }
     case 'response':
     case 'command':
-      return describeResponse(assertion.id, view)
-    case 'event':
-      return count === 0
-        ? `there was no ${formatPattern(assertion.pattern)}`
-        : `the count of ${assertion.pattern.kind} was ${count}`
+      return observeRequest(assertion, history, view)
+    case 'event': {
+      const pattern = formatPattern(assertion.pattern)
+      const received = `count: ${count}`
+      const values = { tooFew: count < (assertion.count ?? 1) }
+      if (count === 0) return { actual: `there was no ${pattern}`, received, values }
+      if (assertion.count === null) return { actual: `there was ${pattern}${at}`, received, values }
+      return { actual: `the count of ${assertion.pattern.kind} was ${count}`, received, values }
+    }
   }
 }
 
-/** Describes the event that made a `never` expectation fail. */
-export function describeHistoryMatch(assertion: HistoryAssertion, view: RunView): string {
-  switch (assertion.kind) {
-    case 'journal':
-      return 'a journal line matched'
-    case 'exit':
-      return describeExits(assertion, view)
-    case 'response':
-    case 'command':
-      return describeResponse(assertion.id, view)
-    case 'event':
-      return `there was ${formatPattern(assertion.pattern)}`
-  }
-}
+const isOn = (on: string | null, host: string | null, aliases: Aliases): boolean =>
+  on === null || (aliases.get(on) ?? [on]).some((name) => name === host)
 
 const MAX_LISTED_TIMES = 5
 
-function describeExits({ program, on }: Of<'exit'>, view: RunView): string {
+function describeExits({ program, on }: Of<'exit'>, view: RunView, aliases: Aliases): string {
   const times = new Map<string, number[]>()
   for (const { t, machine, event } of view.eventsOfKind(new Set(['process.exited']))) {
     if (event.kind !== 'process.exited' || event.program !== program) continue
-    if (on !== null && on !== machine) continue
+    if (!isOn(on, machine, aliases)) continue
     const how =
       event.code === null ? `was killed by ${event.signal}` : `exited with code ${event.code}`
     const key = `${program} on ${machine} ${how}`
@@ -71,55 +83,67 @@ function listTimes(times: readonly number[]): string {
 /** Formats a time, truncated to milliseconds. */
 export const formatTimeMs = (time: SimTime): string => formatDuration(time - (time % 1000))
 
-const OUTCOMES = new Set([
-  'client.responded',
-  'client.failed',
-  'etcdctl.output',
-  'etcdctl.exited',
-  'action.applied',
-])
-
-/** Describes the outcome of the request or command with this ID. */
-function describeResponse(id: string, view: RunView): string {
-  let request: TraceRecord | undefined
-  let last: TraceRecord | undefined
-  for (const recorded of view.eventsOfKind(OUTCOMES)) {
-    const { event } = recorded
-    if (event.kind === 'action.applied') {
-      if ('id' in event.action && event.action.id === id) request = recorded
-    } else if ('id' in event && event.id === id) {
-      last = recorded
-    }
+function observeRequest(
+  assertion: CommandAssertion | ResponseAssertion,
+  { request, offset }: History,
+  view: RunView,
+): Observation {
+  if (request === null) return { actual: `"${assertion.id}" was not sent`, values: { sent: false } }
+  const actual = describeRequest(request, view)
+  const received = formatRequestResult(request, offset)
+  const { status, exitCode, failure } = request
+  if (failure !== null) return { actual, received, values: { failure } }
+  const text = readOutput(request, offset)
+  const [codeKey, code, expectedCode, textKey, matcher] =
+    assertion.kind === 'command'
+      ? ['exit-code', exitCode, assertion.exit, 'output', assertion.output]
+      : ['status', status, assertion.status, 'body', assertion.body]
+  if (code === null && text === '') return { actual, received, values: { pending: true } }
+  const isCodeWrong = expectedCode === null ? hasFailed(request) : code !== expectedCode
+  const isTextWrong = matcher !== null && !matchesOutput(matcher, text)
+  const values = {
+    ...(isCodeWrong ? { [codeKey]: code } : {}),
+    ...(isTextWrong ? { [textKey]: trimFinalNewline(text) } : {}),
   }
-  if (request === undefined) return `"${id}" had not been sent yet`
-  const { event } = request
-  const via = event.kind === 'action.applied' && 'from' in event.action ? event.action.from : ''
-  const isOff = view.machines().some(({ name, power }) => name === via && power === 'off')
-  const off = isOff ? `; ${via}, which sends it, is powered off` : ''
-  if (last !== undefined) {
-    const isOver = last.event.kind === 'client.responded' || last.event.kind === 'etcdctl.exited'
-    const detail = isOver ? '' : off
-    return `"${id}" ${formatOutcome(last, request)}${detail}${explainConnectionRefused(last, view)}`
-  }
-  return `"${id}", sent at ${formatTimeMs(request.t)}, had no response yet${off}`
+  return { actual, received, values }
 }
 
-const MAX_BODY_LENGTH = 42
-
-function formatOutcome({ t, event }: TraceRecord, request: TraceRecord | undefined): string {
-  const at = formatTimeMs(t)
-  if (event.kind === 'client.responded') {
-    return `returned ${event.status} at ${at}${formatExcerpt(event.body)}`
+/** Formats the whole result of a request with the keys that would assert it. */
+export function formatRequestResult(request: RequestOutcome, offset = 0): string {
+  const { action, status, exitCode, failure } = request
+  const text = trimFinalNewline(readOutput(request, offset))
+  if (failure !== null) return formatFields({ failure }, 'all')
+  if (action.kind !== 'etcdctl') {
+    return status === null ? 'no response' : formatFields({ status, body: text }, 'all')
   }
-  if (event.kind === 'etcdctl.output') return `printed at ${at}${formatExcerpt(event.text)}`
-  if (event.kind === 'etcdctl.exited') {
+  if (exitCode !== null) return formatFields({ 'exit-code': exitCode, output: text }, 'all')
+  return `no exit code, ${formatFields({ output: text }, 'all')}`
+}
+
+/** Describes the outcome of a request in a clause, with the likely reason if it got no response. */
+export function describeRequest(request: RequestOutcome, view: RunView): string {
+  const { action, sentAt, endedAt, status, exitCode, failure } = request
+  const { id, from } = action
+  const text = readOutput(request)
+  const isOff = view.machines().some(({ name, power }) => name === from && power === 'off')
+  const off = isOff ? `; ${from}, which sends it, is powered off` : ''
+  if (endedAt === null) {
+    const progress = text === '' ? 'had no response yet' : `had not finished${formatExcerpt(text)}`
+    return `"${id}", sent at ${formatTimeMs(sentAt)}, ${progress}${off}`
+  }
+  const at = formatTimeMs(endedAt)
+  if (exitCode !== null) {
     // etcdctl prints its error last.
-    const [last = ''] = event.output.trimEnd().split('\n').slice(-1)
-    return `exited with code ${event.code} at ${at}${formatExcerpt(last)}`
+    const shown = exitCode === 0 ? text : (text.trimEnd().split('\n').at(-1) ?? '')
+    return `"${id}" exited with code ${exitCode} at ${at}${formatExcerpt(shown)}`
   }
-  const failure = event.kind === 'client.failed' ? event.failure : ''
-  return `got no response: ${failure} at ${at}${describeTimeout(request, t)}`
+  if (failure === null) return `"${id}" returned ${status} at ${at}${formatExcerpt(text)}`
+  const failures = failure === 'refused' ? describeEtcdFailures(view) : ''
+  const reason = `${describeTimeout(request, endedAt)}${off}${failures === '' ? '' : `; ${failures}`}`
+  return `"${id}" got no response: ${failure} at ${at}${reason}`
 }
+
+const MAX_BODY_LENGTH = 60
 
 /** Formats the start of `text` on one line, after a colon. Empty for blank text. */
 function formatExcerpt(text: string): string {
@@ -132,20 +156,13 @@ function formatExcerpt(text: string): string {
 const DEFAULT_TIMEOUT_US = 5_000_000
 
 /** Describes the timeout that failed the request at `at`. Empty if it failed earlier. */
-function describeTimeout(request: TraceRecord | undefined, at: SimTime): string {
-  if (request?.event.kind !== 'action.applied' || !('timeoutUs' in request.event.action)) return ''
-  const { timeoutUs } = request.event.action
-  if (at - request.t < timeoutUs) return ''
+function describeTimeout({ action, sentAt }: RequestOutcome, at: SimTime): string {
+  if (!('timeoutUs' in action)) return ''
+  const { timeoutUs } = action
+  if (at - sentAt < timeoutUs) return ''
   return timeoutUs === DEFAULT_TIMEOUT_US
     ? ', after the default `timeout` of 5s'
     : `, after ${formatDuration(timeoutUs)}`
-}
-
-/** Explains a refused connection by the etcd processes that exited. */
-function explainConnectionRefused({ event }: TraceRecord, view: RunView): string {
-  if (event.kind !== 'client.failed' || event.failure !== 'refused') return ''
-  const failures = describeEtcdFailures(view)
-  return failures === '' ? '' : `; ${failures}`
 }
 
 const PROCESS_KINDS = new Set(['process.started', 'process.exited', 'journal.line'])
@@ -180,30 +197,20 @@ export function describeEtcdFailures(view: RunView): string {
   return [...ends.values()].slice(0, 3).join(', ')
 }
 
-function sourcesIn(view: RunView): ReadonlySet<string> {
-  const sources = new Set<string>()
-  for (const { event } of view.eventsOfKind(new Set(['journal.line']))) {
-    if (event.kind === 'journal.line') sources.add(event.source)
-  }
-  return sources
-}
-
 /**
- * Describes a journal source that an assertion names but that has written nothing. Undefined if
- * there is none.
+ * Explains why a journal assertion had no lines to search. Undefined if it had some.
+ * @param sources The sources that have written to each host's journal.
  */
-export function describeMissingSource(
-  assertions: readonly Assertion[],
-  sources: ReadonlySet<string>,
+export function describeEmptyJournal(
+  { on, source }: Of<'journal'>,
+  sources: ReadonlyMap<string | null, ReadonlySet<string>>,
+  aliases: Aliases,
 ): string | undefined {
-  for (const assertion of assertions) {
-    if (assertion.kind !== 'journal' || assertion.source === null || sources.has(assertion.source))
-      continue
-    const available =
-      sources.size === 0
-        ? 'all journals are empty'
-        : `the sources are ${[...sources].sort().join(', ')}`
-    return `no journal line has the source "${assertion.source}"; ${available}`
+  const hosts = [...sources].filter(([host]) => isOn(on, host, aliases))
+  const available = [...new Set(hosts.flatMap(([, names]) => [...names]))].sort()
+  if (available.length === 0) {
+    return on === null ? 'all journals are empty' : `the journal of ${on} is empty`
   }
-  return undefined
+  if (source === null || available.includes(source)) return undefined
+  return `no journal line has the source "${source}"; the sources are ${available.join(', ')}`
 }

@@ -1,105 +1,101 @@
+import type { SimTime } from '../../../base/time.ts'
 import { matchesPattern } from '../../../world/runtime/pattern.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Assertion, CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
+import type { HistoryAssertion } from '../../scenario/timing.ts'
+import {
+  advanceOutcome,
+  getLifetime,
+  hasSucceeded,
+  REQUEST_EVENT_KINDS,
+  type RequestOutcome,
+  readOutput,
+  requestIdOf,
+} from './request-outcome.ts'
+import { matchesOutput, matchesText } from './text.ts'
 
-/** An assertion about past events, evaluated by counting the events that match it. */
-export type HistoryAssertion = Extract<
-  Assertion,
-  { kind: 'journal' | 'exit' | 'response' | 'command' | 'event' }
->
-
-export function isHistoryAssertion(assertion: Assertion): assertion is HistoryAssertion {
-  return ['journal', 'exit', 'response', 'command', 'event'].includes(assertion.kind)
+/** What the events so far mean for one history assertion. */
+export interface History {
+  /** The number of matching events in the window. For a request, 1 if it currently matches. */
+  readonly count: number
+  /** The latest matching event. Null for a request. */
+  readonly lastMatch: TraceRecord | null
+  /** Null unless the assertion is about a request that has been sent. */
+  readonly request: RequestOutcome | null
+  /** The length of the request's text when the window began. */
+  readonly offset: number
 }
 
-/** Returns true if events of this kind can match the assertion. */
+export const EMPTY_HISTORY: History = { count: 0, lastMatch: null, request: null, offset: 0 }
+
+/** Returns true if events of this kind can change the history of the assertion. */
 export function canMatchKind(assertion: Assertion, kind: string): boolean {
   if (assertion.kind === 'journal') return kind === 'journal.line'
   if (assertion.kind === 'exit') return kind === 'process.exited'
-  if (assertion.kind === 'response') {
-    return kind === 'client.responded' || kind === 'client.failed' || kind === 'etcdctl.exited'
-  }
-  if (assertion.kind === 'command') {
-    return kind === 'etcdctl.exited' || (kind === 'etcdctl.output' && assertion.exit === null)
-  }
+  if ('id' in assertion) return REQUEST_EVENT_KINDS.has(kind)
   return assertion.kind === 'event' && kind === assertion.pattern.kind
 }
 
-export function matchesAssertion(assertion: HistoryAssertion, recorded: TraceRecord): boolean {
-  switch (assertion.kind) {
-    case 'journal':
-      return isLine(assertion, recorded)
-    case 'exit':
-      return isExit(assertion, recorded)
-    case 'response':
-      return isResponse(assertion, recorded)
-    case 'command':
-      return isCommand(assertion, recorded)
-    case 'event':
-      return matchesPattern(assertion.pattern, recorded)
+/**
+ * Returns the history after one more event, or the same object if the event is irrelevant.
+ * @param from The start of the window.
+ */
+export function advanceHistory(
+  history: History,
+  assertion: HistoryAssertion,
+  recorded: TraceRecord,
+  from: SimTime,
+): History {
+  if (!('id' in assertion)) {
+    const isMatch = recorded.t >= from && matchesEvent(assertion, recorded)
+    return isMatch ? { ...history, count: history.count + 1, lastMatch: recorded } : history
   }
+  if (requestIdOf(recorded) !== assertion.id) return history
+  const request = advanceOutcome(history.request, recorded)
+  if (request === null) return history
+  const offset = recorded.t < from ? request.text.length : history.offset
+  const isMatch = (request.endedAt ?? from) >= from && matchesRequest(assertion, request, offset)
+  return { count: isMatch ? 1 : 0, lastMatch: null, request, offset }
 }
 
-/** Returns true if the assertion holds with `count` matching events. */
-export function holdsWithCount(assertion: HistoryAssertion, count: number): boolean {
-  return assertion.kind === 'event' && assertion.count !== null
-    ? count === assertion.count
-    : count > 0
-}
-
-const isOn = (on: string | null, recorded: TraceRecord): boolean =>
-  on === null || recorded.machine === on
-
-function isLine(
-  assertion: Extract<HistoryAssertion, { kind: 'journal' }>,
+function matchesEvent(
+  assertion: Exclude<HistoryAssertion, { readonly id: string }>,
   recorded: TraceRecord,
 ): boolean {
-  const { event } = recorded
-  if (event.kind !== 'journal.line' || !isOn(assertion.on, recorded)) return false
+  if (assertion.kind === 'event') return matchesPattern(assertion.pattern, recorded)
+  const { event, machine } = recorded
+  if (assertion.on !== null && assertion.on !== machine) return false
+  if (assertion.kind === 'exit') {
+    const { program, code } = assertion
+    return event.kind === 'process.exited' && event.program === program && event.code === code
+  }
+  if (event.kind !== 'journal.line') return false
   if (assertion.source !== null && event.source !== assertion.source) return false
-  const { matcher } = assertion
-  if ('contains' in matcher) return event.text.includes(matcher.contains)
-  return new RegExp(matcher.matches).test(event.text)
+  return matchesText(assertion.matcher, event.text)
 }
 
-function isExit(
-  assertion: Extract<HistoryAssertion, { kind: 'exit' }>,
-  recorded: TraceRecord,
+function matchesRequest(
+  assertion: CommandAssertion | ResponseAssertion,
+  request: RequestOutcome,
+  offset: number,
 ): boolean {
-  const { event } = recorded
-  if (event.kind !== 'process.exited' || !isOn(assertion.on, recorded)) return false
-  return event.program === assertion.program && event.code === assertion.code
-}
-
-function isCommand({ id, exit, output }: CommandAssertion, { event }: TraceRecord): boolean {
-  if (event.kind === 'etcdctl.output') {
-    return event.id === id && exit === null && !!output && event.text.includes(output)
-  }
-  if (event.kind !== 'etcdctl.exited' || event.id !== id) return false
-  if (exit !== null && event.code !== exit) return false
-  return output === '' ? event.output === '' : event.output.includes(output ?? '')
-}
-
-function isResponse(assertion: ResponseAssertion, recorded: TraceRecord): boolean {
-  const { event } = recorded
-  if (event.kind === 'etcdctl.exited') {
-    const { status, bodyContains, failure } = assertion
-    return event.id === assertion.id && (status ?? bodyContains ?? failure) === null
-  }
-  if (event.kind === 'client.failed') {
+  const text = readOutput(request, offset)
+  if (assertion.kind === 'command') {
+    const { exit, output } = assertion
+    if (exit === null && output === null) return hasSucceeded(request)
+    if (request.endedAt === null && getLifetime(request.action) === 'finite' && text === '') {
+      return false
+    }
     return (
-      event.id === assertion.id && assertion.failure !== null && event.failure === assertion.failure
+      (exit === null || exit === request.exitCode) &&
+      (output === null || matchesOutput(output, text))
     )
   }
-  if (
-    event.kind !== 'client.responded' ||
-    event.id !== assertion.id ||
-    assertion.failure !== null
-  ) {
-    return false
-  }
-  const hasStatus = assertion.status === null || event.status === assertion.status
+  const { status, body, failure } = assertion
+  if (failure !== null) return failure === request.failure
+  if (status === null && body === null) return hasSucceeded(request)
+  if (request.status === null) return false
   return (
-    hasStatus && (assertion.bodyContains === null || event.body.includes(assertion.bodyContains))
+    (status === null || status === request.status) && (body === null || matchesOutput(body, text))
   )
 }

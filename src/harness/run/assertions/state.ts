@@ -2,14 +2,16 @@
 //
 // This file handles assertions about the current state: roles, membership, the discovery registry
 // and keys. history.ts matches assertions about past events, and linearizable.ts checks client
-// histories. For a failed assertion, actual.ts describes what happened, failure-data.ts names the
-// machines, keys and requests involved, and update.ts computes the values that would make it pass.
+// histories. For a failed assertion, actual.ts describes what happened and failure-data.ts names the
+// machines, keys and requests involved.
 
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import { findLeaderMachine, type RunningMember } from '../../../world/runtime/view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import type { RunView } from '../run-view.ts'
-import { describeEtcdFailures } from './actual.ts'
+import { describeEtcdFailures, type Observation } from './actual.ts'
+import { matchesText } from './text.ts'
 
 /** An assertion about the current state of the world. */
 export type StateAssertion = Extract<
@@ -26,27 +28,27 @@ export function evaluateStateAssertion(assertion: StateAssertion, view: RunView)
     case 'leaders':
       return isSameSet(assertion.machines, leadersOf(view))
     case 'followers':
-      return assertion.machines.every((name) => isFollower(view, name))
-    case 'members':
-      return isSameSet(assertion.machines, membersOf(view, assertion.on) ?? [])
+      return assertion.machines.every((name) => followersOf(view).includes(name))
+    case 'members': {
+      const members = membersOf(view, assertion.on)
+      return members !== undefined && isSameSet(assertion.machines, members)
+    }
     case 'registry':
       return isSameSet(assertion.machines, registeredMachines(view))
     case 'state':
       return (view.registry()?.hasState ?? false) === assertion.exists
-    case 'store':
-      return (valueOn(view, assertion.on, assertion.key) ?? null) === assertion.value
+    case 'store': {
+      const value = valueOn(view, assertion.on, assertion.key)
+      if (assertion.value === null) return value === null
+      return typeof value === 'string' && matchesText(assertion.value, value)
+    }
   }
 }
 
-/** Returns the current value of the machine list or key that an assertion checks. */
-export function readAssertedValue(
-  assertion: Extract<Assertion, { kind: 'members' | 'registry' | 'store' }>,
-  view: RunView,
-): readonly string[] | string | null {
-  if (assertion.kind === 'store') return valueOn(view, assertion.on, assertion.key) ?? null
-  const names =
-    assertion.kind === 'registry' ? registeredMachines(view) : (membersOf(view, assertion.on) ?? [])
-  return [...names].sort()
+/** Returns false if the member that the assertion inspects is not running. */
+export function isObservable(assertion: Assertion, view: RunView): boolean {
+  if (assertion.kind === 'members') return membersOf(view, assertion.on) !== undefined
+  return assertion.kind !== 'store' || valueOn(view, assertion.on, assertion.key) !== undefined
 }
 
 /**
@@ -54,15 +56,38 @@ export function readAssertedValue(
  * @param since Formatted time since which the state has held; undefined for an assertion about a
  *   single time.
  */
-export function describeActualState(
+export function observeState(
   assertion: StateAssertion,
   view: RunView,
   since?: string,
-): string {
-  const actual = describeState(assertion, view, since)
+): Observation {
+  const state = describeState(assertion, view, since)
   const includesTime =
     since === undefined || ['leader', 'leaders', 'followers'].includes(assertion.kind)
-  return includesTime ? actual : `${actual} ${since}`
+  const actual = includesTime ? state : `${state} ${since}`
+  return isObservable(assertion, view)
+    ? { actual, values: readValues(assertion, view) }
+    : { actual }
+}
+
+/** Returns the keys of an expectation that would describe the current state. */
+function readValues(assertion: StateAssertion, view: RunView): Record<string, unknown> {
+  switch (assertion.kind) {
+    case 'leader':
+      return { leader: leaderOf(view) ?? 'none' }
+    case 'leaders':
+      return { leaders: leadersOf(view) }
+    case 'followers':
+      return { followers: followersOf(view) }
+    case 'members':
+      return { members: membersOf(view, assertion.on)?.toSorted() }
+    case 'registry':
+      return { registry: registeredMachines(view).toSorted() }
+    case 'state':
+      return { 'discovery-state': view.registry()?.hasState === true ? 'started' : 'none' }
+    case 'store':
+      return { store: { [assertion.key]: valueOn(view, assertion.on, assertion.key) } }
+  }
 }
 
 function describeState(
@@ -87,14 +112,15 @@ function describeState(
       return view.registry()?.hasState === true ? '_state exists' : '_state does not exist'
     case 'store': {
       const value = valueOn(view, assertion.on, assertion.key)
-      return value === undefined
-        ? `${assertion.on} has no ${assertion.key}`
-        : `${assertion.key} is "${value}"`
+      if (value === undefined) return `no etcd member is running on ${assertion.on}`
+      if (value === null) return `${assertion.on} has no ${assertion.key}`
+      const shown = typeof value === 'string' ? JSON.stringify(value) : 'a directory'
+      return `${assertion.key} is ${shown} on ${assertion.on}`
     }
   }
 }
 
-const leaderOf = (view: RunView): string | null => findLeaderMachine(view.members())
+export const leaderOf = (view: RunView): string | null => findLeaderMachine(view.members())
 
 const isLeader = (member: RunningMember): boolean => member.view.role === 'leader'
 
@@ -104,11 +130,12 @@ const leadersOf = (view: RunView): readonly string[] =>
     .filter(isLeader)
     .map(({ machine }) => machine)
 
-function isFollower(view: RunView, machine: string): boolean {
-  return view
+/** Returns the machines that run a follower with a known leader. */
+export function followersOf(view: RunView): readonly string[] {
+  const followers = view
     .members()
-    .filter((running) => running.machine === machine)
-    .some(({ view: member }) => member.role === 'follower' && member.leader !== '')
+    .filter(({ view: member }) => member.role === 'follower' && member.leader !== '')
+  return [...new Set(followers.map(({ machine }) => machine))]
 }
 
 /** Roles in order of preference when a machine runs several etcd processes. */
@@ -139,8 +166,33 @@ function membersOf(view: RunView, on: string | null): readonly string[] | undefi
 const registeredMachines = (view: RunView): readonly string[] =>
   (view.registry()?.entries ?? []).map(({ name }) => view.machineOf(name))
 
-function valueOn(view: RunView, machine: string, key: string): string | undefined {
-  return memberOn(view, machine)?.getV2(key)
+/** The roles in which an etcd process has no store. */
+const STORELESS_ROLES: readonly MemberRole[] = [
+  'discovering',
+  'joining',
+  'initialized',
+  'proxy',
+  'standby',
+  'stopped',
+]
+
+/**
+ * Returns the value of a v3 key, or else of a v2 key. Null if there is neither, and undefined if
+ * the machine runs no member.
+ */
+function valueOn(
+  view: RunView,
+  machine: string,
+  key: string,
+): string | { readonly children: readonly string[] } | null | undefined {
+  const member = memberOn(view, machine)
+  if (member === undefined || STORELESS_ROLES.includes(member.role)) return undefined
+  const bytes = encodeUtf8(key)
+  const isPath = key.startsWith('/')
+  const value = member.getV3?.(bytes) ?? (isPath ? member.getV2(bytes) : undefined)
+  if (value !== undefined) return decodeUtf8(value)
+  const children = isPath ? member.childrenOf(bytes) : []
+  return children.length === 0 ? null : { children }
 }
 
 function describeLeaders(view: RunView, since: string): string {

@@ -22,7 +22,7 @@ function isHeldBy({ view }: RunningMember, key: string): boolean {
   const path = key.slice('v2 '.length)
   if (key.startsWith('v2')) return view.getV2(path) !== undefined
   // v3 keys are recorded with a leading slash even if they have none.
-  return view.hasV3Key?.(path) === true || view.hasV3Key?.(path.slice(1)) === true
+  return (view.getV3?.(path) ?? view.getV3?.(path.slice(1))) !== undefined
 }
 
 /**

@@ -36,6 +36,7 @@ export function serializeTrace(run: Run, options: TraceOptions): Generator<strin
       // The world config and narration are plain JSON data, but their interfaces are not assignable
       // to JsonValue.
       worldConfig: compile(scenario, { seed, bugs }) as unknown as JsonValue,
+      ...(bugs.length === 0 ? {} : { extraBugs: bugs }),
       description: scenario.narration.description,
       takeaway: scenario.narration.takeaway,
       narration: scenario.narration.steps as unknown as JsonValue,
@@ -45,6 +46,12 @@ export function serializeTrace(run: Run, options: TraceOptions): Generator<strin
     ...run.checks.map(({ name, holds, checked }) => ({ name, holds, checked })),
     ...run.expectations.map(({ expectation, holds }) => ({ name: expectation.text, holds })),
   ]
-  const footer = { fingerprint, verdicts, end: { kind: end.kind, at: end.at } }
+  const failures = run.failures as unknown as readonly JsonValue[]
+  const footer = {
+    fingerprint,
+    verdicts,
+    ...(failures.length === 0 ? {} : { failures }),
+    end: { kind: end.kind, at: end.at },
+  }
   return serializeTraceLines(header, run.trace, footer)
 }

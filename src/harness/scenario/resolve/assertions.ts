@@ -1,11 +1,19 @@
+import { hasV3Api } from '../../../base/version.ts'
 import type { EventPattern, PatternValue } from '../../../world/runtime/pattern.ts'
-import { EVENT_KINDS, eventFieldsOf } from '../../../world/trace/event-schema.ts'
+import { EVENT_KINDS, eventFieldsOf, type FieldType } from '../../../world/trace/event-schema.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { StartablePrograms } from '../programs.ts'
-import type { Assertion } from '../scenario.ts'
-import type { AssertionsShape, PatternShape } from '../schema.ts'
+import type { Assertion, TextMatcher } from '../scenario.ts'
+import type { AssertionsShape, PatternShape, TextMatcherShape } from '../schema.ts'
 import { CONNECTION_FAILURES } from '../schema-primitives.ts'
-import { type ResolveContext, validateHostName, validateMachineName } from './context.ts'
+import {
+  isMachineGroup,
+  isMachineRole,
+  type ResolveContext,
+  validateHostName,
+  validateMachineName,
+} from './context.ts'
+import type { ResolvedStep } from './steps.ts'
 
 const ASSERTION_KEYS = [
   'leader',
@@ -42,8 +50,7 @@ const QUALIFIER_KEYS: readonly (readonly [
 
 /** The names, other than machines, that assertions may refer to. */
 export interface AssertionScope {
-  /** Names of the steps that produce a response. */
-  readonly responses: readonly string[]
+  readonly steps: readonly ResolvedStep[]
   readonly programs: StartablePrograms
 }
 
@@ -52,16 +59,17 @@ export function resolveAssertions(
   context: ResolveContext,
   path: DocumentPath,
   shape: AssertionsShape,
-  { responses, programs }: AssertionScope,
+  { steps, programs }: AssertionScope,
 ): readonly Assertion[] {
   validateKeys(context, path, shape)
+  validateRoles(context, path, shape)
   const input: AssertionSource = { context, path, shape }
   return [
     ...resolveClusterAssertions(input),
     ...resolveRegistryAssertions(input),
     ...resolveProcessAssertions(input, programs),
     ...resolveStoreAssertions(input),
-    ...resolveResponseAssertions(input, responses),
+    ...resolveResponseAssertions(input, steps),
     ...resolveAnalysisAssertions(input),
     ...resolveEventAssertions(input),
   ]
@@ -82,7 +90,34 @@ function validateKeys(context: ResolveContext, path: DocumentPath, shape: Assert
     const data = { key, owner: owners.map((owner) => `"${owner}"`).join(' or ') }
     context.errors.push(createIssue('SCENARIO_UNUSED_KEY', [...path, key], data, 'key'))
   }
-  if (shape.on !== undefined) validateHostName(context, [...path, 'on'], shape.on)
+  if (shape.on === undefined) return
+  // The members of the discovery service cannot be inspected.
+  const needsMachine = shape.store !== undefined || shape.members !== undefined
+  const validateName = needsMachine ? validateMachineName : validateHostName
+  validateName(context, [...path, 'on'], shape.on)
+}
+
+/**
+ * A role stands for whichever machines have it when the state is examined. That says nothing in an
+ * assertion about roles, and does not identify the machine of a past event.
+ */
+function validateRoles(context: ResolveContext, path: DocumentPath, shape: AssertionsShape): void {
+  const { on, leader, leaders = [], followers = [], event } = shape
+  const check = (at: DocumentPath, key: string, role: unknown): void => {
+    if (typeof role !== 'string' || !isMachineRole(role)) return
+    context.errors.push(createIssue('SCENARIO_ROLE_NOT_ALLOWED', [...path, ...at], { role, key }))
+  }
+  check(['leader'], 'leader', leader)
+  check(['event', 'machine'], 'event', event?.machine)
+  for (const [index, name] of leaders.entries()) check(['leaders', index], 'leaders', name)
+  for (const [index, name] of followers.entries()) check(['followers', index], 'followers', name)
+  for (const key of ['journal', 'exit-code'] as const) {
+    if (shape[key] !== undefined) check(['on'], key, on)
+  }
+  if (leader !== undefined && !isMachineRole(leader) && isMachineGroup(context, leader)) {
+    const data = { name: leader }
+    context.errors.push(createIssue('SCENARIO_SEVERAL_MACHINES', [...path, 'leader'], data))
+  }
 }
 
 /** Validates and returns the machine names under `key`. */
@@ -106,6 +141,7 @@ function resolveClusterAssertions(input: AssertionSource): readonly Assertion[] 
     if (!isKeyword) validateMachineName(context, [...path, 'leader'], shape.leader)
     assertions.push({ kind: 'leader', machine: isNone ? null : shape.leader })
   }
+  if (shape.followers?.length === 0) reportEmpty(input, 'followers', 'followers: [m2, m3]')
   for (const kind of ['leaders', 'followers'] as const) {
     if (shape[kind] !== undefined)
       assertions.push({ kind, machines: resolveMachineList(input, kind) })
@@ -156,28 +192,50 @@ function resolveProcessAssertions(
   return assertions
 }
 
-/**
- * Resolves a substring or a regular expression. Warns if a substring looks like a regular
- * expression.
- */
+function reportEmpty({ context, path }: AssertionSource, key: string, instead: string): void {
+  context.errors.push(createIssue('SCENARIO_EMPTY_ASSERTION', [...path, key], { key, instead }))
+}
+
+/** A plain string is a substring here. Warns if it looks like a regular expression. */
 function resolveJournalMatcher(
   { context, path }: AssertionSource,
-  value: NonNullable<AssertionsShape['journal']>,
-): Extract<Assertion, { kind: 'journal' }>['matcher'] {
+  value: TextMatcherShape,
+): TextMatcher {
   const at = [...path, 'journal']
-  if (typeof value === 'string') {
-    if (value.includes('.*')) {
-      context.warnings.push({
-        ...createIssue('SCENARIO_PLAIN_PATTERN', at, { text: value }),
-        severity: 'warning',
-      })
-    }
-    return { contains: value }
+  if (typeof value !== 'string') return resolveTextMatcher(context, at, value)
+  if (value.includes('.*')) {
+    context.warnings.push({
+      ...createIssue('SCENARIO_PLAIN_PATTERN', at, { text: value }),
+      severity: 'warning',
+    })
   }
-  if (!isValidRegExp(value.matches)) {
-    context.errors.push(createIssue('SCENARIO_BAD_PATTERN', at, { key: 'journal' }))
+  return resolveTextMatcher(context, at, { contains: value })
+}
+
+/** A regular expression that matches all of these texts is taken to match any text. */
+const UNRELATED_TEXTS = ['', '\0', 'Z9 /\u00e9']
+
+function resolveTextMatcher(
+  context: ResolveContext,
+  path: DocumentPath,
+  value: TextMatcherShape,
+): TextMatcher {
+  if (typeof value === 'string') return value
+  const key = String(path.at(-1))
+  const { equals, contains, matches } = value
+  if ([equals, contains, matches].filter((text) => text !== undefined).length !== 1) {
+    context.errors.push(createIssue('SCENARIO_BAD_MATCHER', path, { key }))
+  } else if (matches !== undefined && !isValidRegExp(matches)) {
+    context.errors.push(createIssue('SCENARIO_BAD_PATTERN', path, { key }))
+  } else if (
+    contains === '' ||
+    (matches !== undefined && UNRELATED_TEXTS.every((text) => new RegExp(matches).test(text)))
+  ) {
+    const data = { key, instead: `${key}: { contains: text }` }
+    context.errors.push(createIssue('SCENARIO_EMPTY_ASSERTION', path, data))
   }
-  return value
+  if (matches !== undefined) return { matches }
+  return contains === undefined ? (equals ?? '') : { contains }
 }
 
 function resolveStoreAssertions(input: AssertionSource): readonly Assertion[] {
@@ -187,44 +245,68 @@ function resolveStoreAssertions(input: AssertionSource): readonly Assertion[] {
   if (on === undefined) {
     context.errors.push(createIssue('SCENARIO_MISSING_KEY', path, { key: 'on', example: 'm1' }))
   }
-  return Object.entries(shape.store).map(([key, value]) => {
-    if (!key.startsWith('/')) {
-      context.errors.push(createIssue('SCENARIO_BAD_KEY', [...path, 'store', key], { key }, 'key'))
+  const entries = Object.entries(shape.store)
+  if (entries.length === 0) reportEmpty(input, 'store', 'store: { /colour: green }')
+  return entries.map(([key, expected]) => {
+    const at = [...path, 'store', key]
+    // Only v3 keys can lack the leading slash.
+    if (key === '' || (!hasV3Api(context.etcdVersion) && !key.startsWith('/'))) {
+      context.errors.push(createIssue('SCENARIO_BAD_KEY', at, { key }, 'key'))
     }
+    const value = expected === null ? null : resolveTextMatcher(context, at, expected)
     return { kind: 'store', on: on ?? '', key, value }
   })
 }
 
+const COMMAND_KEYS = ['exit-code', 'output'] as const
+const HTTP_KEYS = ['status', 'body', 'failure'] as const
+
 function resolveResponseAssertions(
   input: AssertionSource,
-  responses: readonly string[],
+  steps: readonly ResolvedStep[],
 ): readonly Assertion[] {
   const { context, path, shape } = input
-  if (shape.response === undefined) return []
-  if (!responses.includes(shape.response)) {
-    const data = { name: shape.response, known: responses }
+  const { response: id, status = null, failure = null } = shape
+  if (id === undefined) return []
+  const step = steps.find(({ response }) => response === id)?.step
+  const isCommand = step?.actions.some(({ kind }) => kind === 'etcdctl') === true
+  if (step === undefined) {
+    const data = { name: id, known: steps.flatMap(({ response }) => response ?? []) }
     context.errors.push(createIssue('SCENARIO_UNKNOWN_RESPONSE', [...path, 'response'], data))
-  }
-  if (
-    shape.failure !== undefined &&
-    !CONNECTION_FAILURES.some((known) => known === shape.failure)
-  ) {
-    const data = { name: shape.failure, known: CONNECTION_FAILURES }
+  } else validateResponseKeys(input, id, isCommand)
+  if (failure !== null && !CONNECTION_FAILURES.some((known) => known === failure)) {
+    const data = { name: failure, known: CONNECTION_FAILURES }
     context.errors.push(createIssue('SCENARIO_UNKNOWN_FAILURE', [...path, 'failure'], data))
   }
-  const { response: id, 'exit-code': exit, output } = shape
-  if (exit !== undefined || output !== undefined) {
-    return [{ kind: 'command', id, exit: exit ?? null, output: output ?? null }]
+  const resolveText = (key: 'output' | 'body'): TextMatcher | null => {
+    const value = shape[key]
+    return value === undefined ? null : resolveTextMatcher(context, [...path, key], value)
   }
-  return [
-    {
-      kind: 'response',
-      id,
-      status: shape.status ?? null,
-      bodyContains: shape.body ?? null,
-      failure: shape.failure ?? null,
-    },
-  ]
+  return isCommand
+    ? [{ kind: 'command', id, exit: shape['exit-code'] ?? null, output: resolveText('output') }]
+    : [{ kind: 'response', id, status, body: resolveText('body'), failure }]
+}
+
+/** Reports the keys that the named step's result does not have, or that would be ignored. */
+function validateResponseKeys(input: AssertionSource, name: string, isCommand: boolean): void {
+  const { context, path, shape } = input
+  const subject = isCommand ? 'an etcdctl command' : 'an HTTP request'
+  const known = isCommand ? COMMAND_KEYS : HTTP_KEYS
+  for (const key of isCommand ? HTTP_KEYS : COMMAND_KEYS) {
+    if (shape[key] === undefined) continue
+    const data = { key, name, subject, known }
+    context.errors.push(createIssue('SCENARIO_WRONG_SUBJECT', [...path, key], data, 'key'))
+  }
+  const reportConflict = (key: keyof AssertionsShape, other: keyof AssertionsShape): void => {
+    if (shape[key] === undefined || shape[other] === undefined) return
+    const data = { key, other }
+    context.errors.push(createIssue('SCENARIO_CONFLICTING_KEYS', [...path, key], data, 'key'))
+  }
+  reportConflict('status', 'failure')
+  reportConflict('body', 'failure')
+  reportConflict('program', 'response')
+  const usesOn = shape.journal ?? shape.store ?? shape.members ?? shape.diagnosis
+  if (usesOn === undefined && shape['exit-code'] !== undefined) reportConflict('on', 'response')
 }
 
 function resolveAnalysisAssertions(input: AssertionSource): readonly Assertion[] {
@@ -257,7 +339,48 @@ function resolveEventAssertions(input: AssertionSource): readonly Assertion[] {
   const { context, path, shape } = input
   if (shape.event === undefined) return []
   const pattern = resolveEventPattern(context, [...path, 'event'], shape.event)
+  validateEventValues(context, [...path, 'event'], pattern)
   return [{ kind: 'event', pattern, count: shape.count ?? null }]
+}
+
+/** Events of the world itself. Their machine, if any, is in the `action` field. */
+const MACHINELESS_KINDS: ReadonlySet<string> = new Set(['action.applied', 'fault.healed'])
+
+/** Reports values of the wrong type, with which a pattern would match no event. */
+function validateEventValues(
+  context: ResolveContext,
+  path: DocumentPath,
+  { kind, ...fields }: EventPattern,
+): void {
+  const report = (key: string, type: string): void =>
+    void context.errors.push(
+      createIssue('SCENARIO_FIELD_NEVER_MATCHES', [...path, key], { kind, key, type }),
+    )
+  if (MACHINELESS_KINDS.has(kind) && (fields.machine ?? null) !== null) {
+    report('machine', 'always null (use "action.machine")')
+  }
+  for (const [key, value] of Object.entries(fields)) {
+    const type = key === 'machine' ? 'text?' : eventFieldsOf(kind)?.get(key)
+    const needed = type === undefined ? undefined : findTypeMismatch(type, value)
+    if (needed !== undefined) report(key, needed)
+  }
+}
+
+/** Describes the type of a field if `value` cannot match it. */
+function findTypeMismatch(type: FieldType, value: PatternValue): string | undefined {
+  const operator = typeof value === 'object' && value !== null ? Object.keys(value)[0] : undefined
+  if (value === null && type.endsWith('?')) return undefined
+  if (type.startsWith('number') && type !== 'numbers') {
+    return typeof value === 'number' || operator === 'matches' ? undefined : 'a number'
+  }
+  if (type === 'text' || type === 'text?') {
+    const isText = typeof value === 'string' || operator === 'matches' || operator === 'contains'
+    return isText ? undefined : 'a string'
+  }
+  if (type === 'texts' || type === 'numbers') {
+    return Array.isArray(value) || operator === 'contains' ? undefined : 'a list'
+  }
+  return 'a nested value (select one of its fields with a dotted name)'
 }
 
 /** Resolves an event pattern. Reports unknown kinds, fields and machines, and invalid values. */

@@ -1,34 +1,37 @@
-import { formatDuration } from '../../../base/text/duration.ts'
+import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { EVENT_MACHINE } from '../../../world/runtime/triggers.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
-import type { StartablePrograms } from '../programs.ts'
 import type { Assertion, Expectation, Timing } from '../scenario.ts'
 import type { AssertionsShape, ExpectationShape } from '../schema.ts'
-import { resolveAssertions } from './assertions.ts'
+import { formatFields } from '../serialize-assertions.ts'
+import { type AssertionScope, resolveAssertions } from './assertions.ts'
 import { type ResolveContext, resolveDuration } from './context.ts'
+import { validateSoundness } from './soundness.ts'
 
-/** The end time and the names, other than machines, that expectations may refer to. */
-export interface ExpectationScope {
+export interface ExpectationScope extends AssertionScope {
   readonly endsAt: SimTime
-  /** Names of the steps that produce a response. */
-  readonly responses: readonly string[]
-  readonly programs: StartablePrograms
 }
 
 const TIMING_KEYS = ['by', 'at', 'always', 'never'] as const
-const BOUND_KEYS = ['from', 'until'] as const
 
 export function resolveExpectations(
   context: ResolveContext,
   shapes: readonly ExpectationShape[],
   scope: ExpectationScope,
 ): readonly Expectation[] {
+  context.roles?.aliases.delete(EVENT_MACHINE)
   return shapes.flatMap((shape, index) => {
     const path: DocumentPath = ['expect', index]
+    const errorCount = context.errors.length
     const timing = resolveTiming(context, path, shape, scope)
     if (timing === undefined) return []
     const assertions = resolveNestedAssertions(context, path, shape, scope)
-    return [{ timing, assertions, text: formatExpectation(shape), location: context.locate(path) }]
+    // After an error, the timing and the assertions contain placeholders.
+    if (context.errors.length === errorCount) {
+      validateSoundness(context, path, { shape, timing, assertions, steps: scope.steps })
+    }
+    return [{ timing, assertions, text: formatFields(shape), location: context.locate(path) }]
   })
 }
 
@@ -45,35 +48,42 @@ function resolveTiming(
     return undefined
   }
   if (keys.length > 1) context.errors.push(createIssue('SCENARIO_MULTIPLE_TIMINGS', path, { keys }))
-  if (key === 'always' || key === 'never')
-    return resolveInterval(context, path, shape, { ...scope, key })
-  for (const bound of BOUND_KEYS) {
-    if (shape[bound] === undefined) continue
-    const data = { key: bound }
-    context.errors.push(createIssue('SCENARIO_UNUSED_BOUND', [...path, bound], data, 'key'))
+  const isInterval = key === 'always' || key === 'never'
+  if (!isInterval && shape.until !== undefined) {
+    context.errors.push(createIssue('SCENARIO_UNUSED_BOUND', [...path, 'until'], {}, 'key'))
   }
-  const time = resolveTime(context, [...path, key], shape[key] ?? '', scope.endsAt)
-  return key === 'by' ? { kind: 'by', until: time } : { kind: 'at', at: time }
-}
-
-function resolveInterval(
-  context: ResolveContext,
-  path: DocumentPath,
-  shape: ExpectationShape,
-  options: { readonly key: 'always' | 'never'; readonly endsAt: SimTime },
-): Timing {
-  const { key, endsAt } = options
-  const from =
-    shape.from === undefined ? 0 : resolveTime(context, [...path, 'from'], shape.from, endsAt)
-  const until =
-    shape.until === undefined
-      ? endsAt
-      : resolveTime(context, [...path, 'until'], shape.until, endsAt)
-  if (from > until) {
+  const from = resolveBound(context, [...path, 'from'], shape.from, scope)
+  const until = isInterval
+    ? (resolveBound(context, [...path, 'until'], shape.until, scope) ?? scope.endsAt)
+    : resolveTime(context, [...path, key], shape[key] ?? '', scope.endsAt)
+  if (from !== undefined && from > until) {
     const data = { from: formatDuration(from), until: formatDuration(until) }
     context.errors.push(createIssue('SCENARIO_EMPTY_INTERVAL', path, data))
   }
-  return { kind: key, from, until }
+  if (isInterval) return { kind: key, from: from ?? 0, until }
+  const start = from === undefined ? {} : { from }
+  return key === 'by' ? { kind: 'by', ...start, until } : { kind: 'at', ...start, at: until }
+}
+
+/** Resolves a time or the name of a step. If several steps share the name, the latest applies. */
+function resolveBound(
+  context: ResolveContext,
+  path: DocumentPath,
+  text: string | undefined,
+  { steps, endsAt }: ExpectationScope,
+): SimTime | undefined {
+  if (text === undefined) return undefined
+  const named = steps.filter(({ name }) => name === text)
+  if (named.some(({ isTriggered }) => isTriggered)) {
+    context.errors.push(createIssue('SCENARIO_TRIGGERED_BOUND', path, { name: text }))
+  }
+  if (named.length > 0) return Math.max(...named.map(({ step }) => step.at))
+  if (parseDuration(text) !== undefined || /^[-\d]/.test(text)) {
+    return resolveTime(context, path, text, endsAt)
+  }
+  const known = [...new Set(steps.flatMap(({ name }) => name ?? []))]
+  context.errors.push(createIssue('SCENARIO_BAD_BOUND', path, { name: text, known }))
+  return undefined
 }
 
 /** Parses a time. Reports an error if it is after the end of the scenario. */
@@ -106,8 +116,6 @@ function resolveNestedAssertions(
     const data = { key, parentKey }
     context.errors.push(createIssue('SCENARIO_MISPLACED_ASSERTION', [...path, key], data, 'key'))
   }
-  if (parentKey === 'always' && typeof inner !== 'string')
-    validateAlways(context, [...path, parentKey], inner, shape)
   if (typeof inner !== 'string')
     return resolveAssertions(context, [...path, parentKey], inner, scope)
   const known = context.known.invariants
@@ -118,36 +126,7 @@ function resolveNestedAssertions(
   return [{ kind: 'holds', invariant: inner }]
 }
 
-/** Assertions about a single event. They only make sense under `always` together with `count`. */
-const SINGLE_EVENT_KEYS = ['response', 'journal', 'exit-code', 'event'] as const
-
-/** Reports assertions that cannot hold throughout an interval. */
-function validateAlways(
-  context: ResolveContext,
-  path: DocumentPath,
-  inner: AssertionsShape,
-  { from, until }: ExpectationShape,
-): void {
-  const eventKey = SINGLE_EVENT_KEYS.find((key) => inner[key] !== undefined)
-  if (eventKey === undefined || inner.count !== undefined) return
-  const data = { key: eventKey, from: until ?? from ?? '20s' }
-  context.errors.push(createIssue('SCENARIO_ALWAYS_WITH_EVENT', [...path, eventKey], data, 'key'))
-}
-
 function omitTimingKeys(shape: ExpectationShape): AssertionsShape {
   const { by: _by, at: _at, always: _a, never: _n, from: _f, until: _u, ...assertions } = shape
   return assertions
-}
-
-/** Formats an expectation as one line of YAML, without the outer braces. */
-function formatExpectation(shape: ExpectationShape): string {
-  return formatFlowStyle(shape).slice(2, -2)
-}
-
-function formatFlowStyle(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(formatFlowStyle).join(', ')}]`
-  if (typeof value !== 'object' || value === null) return String(value)
-  return `{ ${Object.entries(value)
-    .map(([key, inner]) => `${key}: ${formatFlowStyle(inner)}`)
-    .join(', ')} }`
 }

@@ -90,14 +90,11 @@ export function resolveScenario(
   const roles = createRoleScope()
   const stepShapes = [...(shape.steps ?? []), ...readStepsFile(context, shape['steps-file'])]
   const steps = resolveSteps({ ...context, roles }, stepShapes)
-  const triggered = steps.map(({ step: { at, actions } }, index) => {
-    return {
-      at,
-      actions: resolveTrigger(context, ['steps', index], stepShapes[index] ?? {}, actions),
-    }
-  })
+  const triggered = steps.map(({ step }, index) => ({
+    ...step,
+    actions: resolveTrigger(context, ['steps', index], stepShapes[index] ?? {}, step.actions),
+  }))
   validateSchedule(context, endsAt, { steps: steps.map(({ step }) => step), shape })
-  const responses = steps.flatMap(({ response }) => (response === null ? [] : [response]))
   const actions = steps.flatMap(({ step }) => step.actions)
   warnIfNeverBooted(context, shape, actions)
   const programs = findStartablePrograms([...machines.values()], actions)
@@ -119,7 +116,11 @@ export function resolveScenario(
     machines: [...machines.values()],
     steps: sortByTime(triggered),
     bugs: resolveBugs(context, shape.bugs ?? []),
-    expect: resolveExpectations(context, shape.expect ?? [], { endsAt, responses, programs }),
+    expect: resolveExpectations({ ...context, roles }, shape.expect ?? [], {
+      endsAt,
+      steps,
+      programs,
+    }),
     narration: resolveNarration(context, shape, title),
     endsAt,
   }

@@ -9,6 +9,7 @@ import type { ScenarioStep } from '../scenario.ts'
 import type { StepShape } from '../schema.ts'
 import type { StepContext } from '../steps/define-step.ts'
 import {
+  canFail,
   isFault,
   isRequestAction,
   STEP_FIELDS,
@@ -28,6 +29,10 @@ export interface ResolvedStep {
   readonly step: ScenarioStep
   /** The name of the step's response. Null if the step sends no request. */
   readonly response: string | null
+  /** The step's `as`, if it has one. */
+  readonly name: string | undefined
+  /** True if the step waits for an event, so that `at` is only its earliest time. */
+  readonly isTriggered: boolean
 }
 
 /** Resolves all steps, in file order. */
@@ -46,7 +51,18 @@ export function resolveSteps(
       context.errors.push(createIssue('SCENARIO_DUPLICATE_RESPONSE', [...path, 'as'], { id: name }))
     }
     if (sendsRequest) names.add(name)
-    return { step: { at, actions }, response: sendsRequest ? name : null }
+    const isChecked = shape['allow-failure'] !== true && actions.some(canFail)
+    const step = {
+      at,
+      actions,
+      ...(isChecked ? { check: { location: context.locate(path) } } : {}),
+    }
+    return {
+      step,
+      response: sendsRequest ? name : null,
+      name: shape.as,
+      isTriggered: shape.when !== undefined,
+    }
   })
   const actionsByStep = resolved.map(({ step }) => step.actions)
   const known = collectFaultNames(actionsByStep.flat())
@@ -55,19 +71,21 @@ export function resolveSteps(
   }
   for (const [index, actions] of actionsByStep.entries()) {
     validateIdVariables(context, ['steps', index], actions, names)
+    validateRequestReferences(context, ['steps', index], actions, names)
   }
   const steps = resolved.map(({ step }) => step)
   validateDiskRestores(context, steps)
   const addressChanges = findAddressChanges(steps)
   if (addressChanges.length === 0) return resolved
   // Resolve requests again, so that each goes to the address its target has at that time.
-  return resolved.map(({ step, response }, index) => {
+  return resolved.map((original, index) => {
+    const { step, response } = original
     const shape = shapes[index]
-    if (response === null || shape === undefined) return { step, response }
+    if (response === null || shape === undefined) return original
     const machines = applyAddressChanges(context.machines, addressChanges, step.at)
     const contextAtStep: ResolveContext = { ...context, machines, errors: [] }
     const actions = resolveStepActions(contextAtStep, ['steps', index], shape, response)
-    return { step: { ...step, actions }, response }
+    return { ...original, step: { ...step, actions } }
   })
 }
 
@@ -86,6 +104,22 @@ function validateDiskRestores(context: ResolveContext, steps: readonly ScenarioS
       const path: DocumentPath = ['steps', index, 'do', 'restore-disk']
       context.errors.push(createIssue('SCENARIO_NO_BACKUP', path, { machine: action.of }))
     }
+  }
+}
+
+/** Reports each `send` or `disconnect` that names no request. */
+function validateRequestReferences(
+  context: ResolveContext,
+  path: DocumentPath,
+  actions: readonly Action[],
+  known: ReadonlySet<string>,
+): void {
+  for (const action of actions) {
+    if ((action.kind !== 'send' && action.kind !== 'disconnect') || known.has(action.id)) continue
+    const data = { name: action.id, known: [...known] }
+    context.errors.push(
+      createIssue('SCENARIO_UNKNOWN_RESPONSE', [...path, 'do', action.kind], data),
+    )
   }
 }
 
@@ -218,7 +252,7 @@ function withRoleSelection(
   ]
 }
 
-/** Adds `as` and `duration` to the faults. Reports these keys where they have no effect. */
+/** Adds `as` and `duration` to the faults. Reports a `duration` that has no effect. */
 function withNameAndDuration(
   context: ResolveContext,
   path: DocumentPath,
@@ -228,10 +262,6 @@ function withNameAndDuration(
   const hasFault = actions.some(isFault)
   // An empty list means that the step is invalid, which is reported separately.
   const isInstantaneous = actions.length > 0 && !hasFault
-  const isNamed = actions.some((action) => isRequestAction(action) || action.kind === 'select')
-  if (id !== undefined && isInstantaneous && !isNamed) {
-    context.errors.push(createIssue('SCENARIO_UNUSED_NAME', [...path, 'as'], { id }))
-  }
   if (duration === undefined && (id === undefined || !hasFault)) return actions
   if (duration !== undefined && isInstantaneous) {
     const faults = Object.entries(STEP_TYPES).flatMap(([type, entry]) =>

@@ -78,7 +78,7 @@ function getStepType(action: Action): keyof Serializers {
 export const isFault = (action: Action): action is Fault =>
   action.kind !== 'trigger' && SERIALIZERS[getStepType(action)].isFault
 
-type RequestAction = ActionOfKind<'request' | 'member' | 'etcdctl' | 'raw-request'>
+export type RequestAction = ActionOfKind<'request' | 'member' | 'etcdctl' | 'raw-request'>
 
 const REQUEST_KINDS: ReadonlySet<Action['kind']> = new Set<RequestAction['kind']>([
   'request',
@@ -90,3 +90,39 @@ const REQUEST_KINDS: ReadonlySet<Action['kind']> = new Set<RequestAction['kind']
 /** Returns true if the action sends a request, and therefore has a named response. */
 export const isRequestAction = (action: Action): action is RequestAction =>
   REQUEST_KINDS.has(action.kind)
+
+/** Actions other than requests that can find nothing to act on. */
+const CONDITIONAL_KINDS: ReadonlySet<Action['kind']> = new Set<Action['kind']>([
+  'boot',
+  'crash',
+  'stop',
+  'pause',
+  'resume',
+  'start',
+  'kill',
+  'heal',
+  'select',
+])
+
+/** Returns true if the action can fail or have no effect, so that `allow-failure` applies to it. */
+export const canFail = (action: Action): boolean =>
+  isRequestAction(action) || CONDITIONAL_KINDS.has(action.kind)
+
+/** Returns true if the action harms the cluster: a fault, or a one-off such as `kill` or `wipe`. */
+export function isDisruptive(action: Action): boolean {
+  switch (action.kind) {
+    case 'host':
+    case 'discovery':
+      return action.state !== 'up'
+    case 'firewall':
+      return action.action !== 'accept'
+    case 'kill':
+    case 'reboot':
+    case 'wipe':
+    case 'corrupt-disk':
+    case 'restore-disk':
+      return true
+    default:
+      return isFault(action)
+  }
+}

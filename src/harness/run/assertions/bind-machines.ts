@@ -1,0 +1,55 @@
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { Assertion } from '../../scenario/scenario.ts'
+import type { HistoryAssertion } from '../../scenario/timing.ts'
+import type { RunView } from '../run-view.ts'
+import { followersOf, leaderOf } from './state.ts'
+
+/** The machines that each `select` action so far has named. */
+export type Aliases = ReadonlyMap<string, readonly string[]>
+
+/** Returns the machines that a name stands for now. A name that selects none is left as it is. */
+function machinesOf(name: string, aliases: Aliases, view: RunView): readonly string[] {
+  const machines = aliases.get(name) ?? machinesWithRole(name, view)
+  return machines.length === 0 ? [name] : machines
+}
+
+function machinesWithRole(name: string, view: RunView): readonly string[] {
+  if (name === 'leader') return [leaderOf(view) ?? name]
+  if (name === 'follower') return followersOf(view).slice(0, 1)
+  return name === 'followers' ? followersOf(view) : []
+}
+
+/**
+ * Replaces the roles and aliases in an assertion about the current state. Returns one assertion for
+ * each machine that `on` stands for.
+ */
+export function bindMachines(
+  assertion: Exclude<Assertion, HistoryAssertion>,
+  aliases: Aliases,
+  view: RunView,
+): readonly Exclude<Assertion, HistoryAssertion>[] {
+  const expand = (name: string) => machinesOf(name, aliases, view)
+  if (assertion.kind === 'leader' && assertion.machine !== null) {
+    return expand(assertion.machine).map((machine) => ({ ...assertion, machine }))
+  }
+  const listed =
+    'machines' in assertion
+      ? { ...assertion, machines: assertion.machines.flatMap(expand) }
+      : assertion
+  if (!('on' in listed) || listed.on === null) return [listed]
+  return expand(listed.on).map((on) => ({ ...listed, on }))
+}
+
+/** Replaces an alias in an assertion about events, if it stands for the machine of this event. */
+export function bindAlias(
+  assertion: HistoryAssertion,
+  aliases: Aliases,
+  { machine }: TraceRecord,
+): HistoryAssertion {
+  if (aliases.size === 0 || machine === null || 'id' in assertion) return assertion
+  const name = assertion.kind === 'event' ? assertion.pattern.machine : assertion.on
+  if (typeof name !== 'string' || aliases.get(name)?.includes(machine) !== true) return assertion
+  return assertion.kind === 'event'
+    ? { ...assertion, pattern: { ...assertion.pattern, machine } }
+    : { ...assertion, on: machine }
+}

@@ -1,0 +1,143 @@
+import type { Violation } from '../../../analysis/invariants/invariant.ts'
+import type { LinearizabilityResult } from '../../../analysis/linearizability/v2-checker.ts'
+import type { Assertion, Timing } from '../../scenario/scenario.ts'
+import { type HistoryAssertion, isHistoryAssertion } from '../../scenario/timing.ts'
+import type { RunView } from '../run-view.ts'
+import { type Observation, observeHistory } from './actual.ts'
+import { type Aliases, bindMachines } from './bind-machines.ts'
+import type { History } from './history.ts'
+import { formatLinearizability } from './linearizable.ts'
+import { evaluateStateAssertion, isObservable, observeState } from './state.ts'
+import { matchesOutput } from './text.ts'
+
+/** The inputs to one evaluation of an expectation's assertions. */
+export interface Evaluation {
+  readonly view: RunView
+  readonly timing: Timing
+  readonly aliases: Aliases
+  /** Checks the client history, at most once per evaluation. */
+  readonly linearizability: () => LinearizabilityResult
+}
+
+export function assertionHolds(
+  assertion: Assertion,
+  { count }: History,
+  evaluation: Evaluation,
+): boolean {
+  const { timing } = evaluation
+  if (assertion.kind === 'event' && assertion.count !== null) {
+    // One world event can add several matches, so `never` must not wait for the exact count.
+    return timing.kind === 'never' ? count >= assertion.count : count === assertion.count
+  }
+  if (isHistoryAssertion(assertion)) return count > 0
+  return holdsNow(selectDeciding(assertion, evaluation), evaluation)
+}
+
+type CurrentAssertion = Exclude<Assertion, HistoryAssertion>
+
+/**
+ * Binds an assertion to the machine that decides it. With `on: followers` it must hold on all of
+ * them, and under `never` on none.
+ */
+function selectDeciding(assertion: CurrentAssertion, evaluation: Evaluation): CurrentAssertion {
+  const { view, aliases, timing } = evaluation
+  const [first = assertion, ...others] = bindMachines(assertion, aliases, view)
+  return others.find((bound) => holdsNow(bound, evaluation) === (timing.kind === 'never')) ?? first
+}
+
+/** Returns false if the assertion is about a member that is not running. */
+export const canObserve = (assertion: Assertion, { aliases, view }: Evaluation): boolean =>
+  isHistoryAssertion(assertion) ||
+  bindMachines(assertion, aliases, view).some((bound) => isObservable(bound, view))
+
+function holdsNow(assertion: CurrentAssertion, evaluation: Evaluation): boolean {
+  const { view } = evaluation
+  switch (assertion.kind) {
+    case 'violated':
+      return findViolation(assertion.invariant, evaluation) !== undefined
+    case 'holds':
+      return findViolation(assertion.invariant, evaluation) === undefined
+    case 'diagnosed':
+      return (view.diagnoses() ?? []).some(
+        ({ name, machines }) =>
+          name === assertion.name && (assertion.on === null || machines.includes(assertion.on)),
+      )
+    case 'linearizable':
+      // An unknown result proves neither.
+      return (
+        evaluation.linearizability().kind === (assertion.expected ? 'linearizable' : 'violated')
+      )
+    default:
+      return evaluateStateAssertion(assertion, view)
+  }
+}
+
+const findViolation = (name: string, { view, timing }: Evaluation): Violation | undefined =>
+  view.violations().find(({ invariant, at }) => invariant === name && at >= (timing.from ?? 0))
+
+/** Returns true if evaluating the assertion scans the whole trace. */
+export const needsWholeTrace = ({ kind }: Assertion): boolean =>
+  kind === 'diagnosed' || kind === 'linearizable'
+
+/**
+ * Returns true if the assertion is evaluated only at the deadline: because that is expensive, or
+ * because under `by` it would hold on the way to a different final value.
+ */
+export function waitsForDeadline(assertion: Assertion, timing: Timing): boolean {
+  if (needsWholeTrace(assertion)) return true
+  if (timing.kind !== 'by') return false
+  switch (assertion.kind) {
+    case 'holds':
+      return true
+    case 'event':
+      return assertion.count !== null
+    case 'command':
+      return assertion.output !== null && matchesOutput(assertion.output, '')
+    case 'response':
+      return assertion.body !== null && matchesOutput(assertion.body, '')
+    default:
+      return false
+  }
+}
+
+/** Reported as the actual value when `retainEvents` has discarded the start of the trace. */
+export const NOT_RETAINED = 'it cannot be checked, because the start of the trace was not retained'
+
+/**
+ * Describes what the run shows about an assertion now.
+ * @param since Formatted time since which the state has held, for `always` and `never`.
+ */
+export function observeAssertion(
+  unbound: Assertion,
+  history: History,
+  evaluation: Evaluation,
+  since?: string,
+): Observation {
+  const { view } = evaluation
+  if (isHistoryAssertion(unbound)) {
+    return observeHistory(unbound, history, view, evaluation.aliases)
+  }
+  const assertion = selectDeciding(unbound, evaluation)
+  switch (assertion.kind) {
+    case 'violated':
+    case 'holds': {
+      const message = findViolation(assertion.invariant, evaluation)?.message.replace(/\.$/, '')
+      return { actual: message ?? `${assertion.invariant} was not violated` }
+    }
+    case 'diagnosed': {
+      const diagnoses = view.diagnoses()
+      if (diagnoses === null) return { actual: NOT_RETAINED }
+      if (diagnoses.length === 0) return { actual: 'there was no diagnosis' }
+      const found = diagnoses.map(({ name, machines }) => `${name} on ${machines.join(', ')}`)
+      const values = { diagnosis: [...new Set(diagnoses.map(({ name }) => name))] }
+      return { actual: `etcdsim diagnosed ${found.join('; ')}`, values }
+    }
+    case 'linearizable': {
+      const result = evaluation.linearizability()
+      const linearizable = result.kind === 'unknown' ? 'unknown' : result.kind === 'linearizable'
+      return { actual: formatLinearizability(result), values: { linearizable } }
+    }
+    default:
+      return observeState(assertion, view, since)
+  }
+}

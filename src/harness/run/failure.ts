@@ -1,0 +1,105 @@
+import type { Violation, ViolationData } from '../../analysis/invariants/invariant.ts'
+import {
+  buildTimeline,
+  TIMELINE_KINDS,
+  type TimelineEvent,
+} from '../../analysis/render/violation-timeline.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { Trace } from '../../world/trace/trace-store.ts'
+import type { Scenario, SourceLocation } from '../scenario/scenario.ts'
+import type { ExpectationResult } from './expectation-monitor.ts'
+import type { RunView } from './run-view.ts'
+
+/** One reason why a run failed. Plain JSON data. */
+export interface RunFailure {
+  /** `limit`: the run could not be checked to its end, because of `maxEvents` or `retainEvents`. */
+  readonly kind: 'expectation' | 'step' | 'invariant' | 'narration' | 'limit'
+  /** The text of the expectation, or the name of the step, the invariant or the limit. */
+  readonly name: string
+  /** A full sentence, without the location. */
+  readonly message: string
+  /** What should have happened. Only failures of expectations and steps have it. */
+  readonly expected?: string
+  /** What happened instead, with the whole output or value. Present together with `expected`. */
+  readonly received?: string
+  /** How to change the scenario, in an imperative sentence. */
+  readonly hint?: string
+  /** Virtual time of the failure, in microseconds. */
+  readonly at: SimTime
+  /** Null if the failure has no line in a scenario file. */
+  readonly location: SourceLocation | null
+  /** Up to eight events that led to the failure, oldest first. Only the first ten failures have any. */
+  readonly events: readonly TimelineEvent[]
+}
+
+/** A failure before its leading events have been selected. */
+export interface FailureFacts extends Omit<RunFailure, 'events'> {
+  readonly data?: ViolationData | undefined
+  /** Sequence numbers of the events that demonstrate the failure. */
+  readonly causes?: readonly number[]
+}
+
+const MAX_TIMELINES = 10
+
+export function addLeadingEvents(
+  failures: readonly FailureFacts[],
+  view: Pick<RunView, 'eventsOfKind'> & { readonly trace: Trace },
+): readonly RunFailure[] {
+  return failures.map(({ data = {}, causes = [], ...failure }, position) => {
+    if (position >= MAX_TIMELINES) return { ...failure, events: [] }
+    const events =
+      causes.length === 0 ? view.eventsOfKind(TIMELINE_KINDS) : view.trace.from(view.trace.first)
+    return { ...failure, events: buildTimeline(events, { data, causes, at: failure.at }) }
+  })
+}
+
+/** @param endedAt The end of the run, for an expectation that was still pending. */
+export function describeExpectationFailure(
+  { expectation, actual, expected, received, hint, at, data }: ExpectationResult,
+  endedAt: SimTime,
+): FailureFacts {
+  const { text, location } = expectation
+  return {
+    kind: 'expectation',
+    name: text,
+    message: `Expected { ${text} }, but ${actual}${actual.endsWith('.') ? '' : '.'}`,
+    expected,
+    received,
+    ...(hint === undefined ? {} : { hint }),
+    at: at ?? endedAt,
+    location,
+    data,
+  }
+}
+
+export function describeViolation(violation: Violation): FailureFacts {
+  const { invariant, message, at, causes, data } = violation
+  return {
+    kind: 'invariant',
+    name: invariant,
+    message: `Invariant ${invariant} was violated: ${message} (events ${causes.join(', ')})`,
+    at,
+    location: null,
+    data,
+    causes,
+  }
+}
+
+/** Returns the invariants whose violation the scenario asks for. */
+export const listExpectedViolations = ({ expect }: Scenario): readonly string[] =>
+  expect
+    .filter(({ timing }) => timing.kind !== 'never')
+    .flatMap(({ assertions }) => assertions)
+    .flatMap((assertion) => (assertion.kind === 'violated' ? [assertion.invariant] : []))
+
+/** Formats a failure on one line: `file:line:column: message hint`. */
+export function formatReason({ location, message, hint }: RunFailure): string {
+  const where = location === null ? '' : `${location.file}:${location.line}:${location.column}: `
+  return `${where}${message}${hint === undefined ? '' : ` ${hint}`}`
+}
+
+/** Formats the lines that follow the reason: the expected and received values, and a code frame. */
+export function formatFailureDetails({ expected, received, location }: RunFailure): string[] {
+  const values = expected === undefined ? [] : [`Expected: ${expected}`, `Received: ${received}`]
+  return [...values, ...(location?.excerpt.split('\n') ?? [])].map((line) => `  ${line}`)
+}

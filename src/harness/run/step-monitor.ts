@@ -1,0 +1,233 @@
+import { formatAction } from '../../analysis/render/format-action.ts'
+import { formatDuration } from '../../base/text/duration.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import { LINK_FAULT_KINDS } from '../../sim/network/link-faults.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import { isPermanentFault } from '../../world/runtime/actions/active-faults.ts'
+import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
+import { withoutTrigger } from '../../world/runtime/triggers.ts'
+import type { MachineView } from '../../world/runtime/view.ts'
+import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import { canFail, isFault, isRequestAction } from '../scenario/steps/registry.ts'
+import { describeRequest, formatRequestResult } from './assertions/actual.ts'
+import {
+  advanceOutcome,
+  getLifetime,
+  hasFailed,
+  hasSucceeded,
+  isSuccessStatus,
+  type RequestOutcome,
+  requestIdOf,
+} from './assertions/request-outcome.ts'
+import type { ExpectationResult } from './expectation-monitor.ts'
+import type { FailureFacts } from './failure.ts'
+import type { RunView } from './run-view.ts'
+
+/** The faults that a `heal` without a name ends. */
+const NETWORK_FAULT_KINDS: ReadonlySet<string> = new Set(['partition', ...LINK_FAULT_KINDS])
+
+interface CheckedRequest {
+  readonly step: ScenarioStep
+  readonly outcome: RequestOutcome | null
+}
+
+/**
+ * Finds the steps that did not do their job: requests that failed or never finished, and actions
+ * that had nothing to act on. Only steps with a `check` are examined.
+ */
+export class StepMonitor implements WorldSink {
+  private readonly scenario: Scenario
+  private readonly view: RunView
+  private readonly requests: Map<string, CheckedRequest>
+  private readonly ineffective: FailureFacts[]
+  /** The arguments of `heal` that have had something to heal; undefined for none. */
+  private readonly healable: Set<string | undefined>
+
+  constructor(scenario: Scenario, view: RunView, from?: StepMonitor) {
+    this.scenario = scenario
+    this.view = view
+    this.requests = new Map(from?.requests ?? listCheckedRequests(scenario))
+    this.ineffective = [...(from?.ineffective ?? [])]
+    this.healable = new Set(from?.healable)
+  }
+
+  emit(event: TraceRecord<DomainEvent>): void {
+    // Sinks are typed with the base event type, but the world only emits TraceEvents.
+    const recorded = event as TraceRecord
+    if (recorded.event.kind === 'action.applied') this.checkEffect(recorded.event.action, event.t)
+    const id = this.requests.size === 0 ? undefined : requestIdOf(recorded)
+    const request = id === undefined ? undefined : this.requests.get(id)
+    if (id === undefined || request === undefined) return
+    this.requests.set(id, { ...request, outcome: advanceOutcome(request.outcome, recorded) })
+  }
+
+  /** No request starts or ends during a fast-forward. */
+  repeat(): void {}
+
+  emitTransient(): void {}
+
+  packet(): void {}
+
+  /** Returns the failed steps that no expectation covers, as if the run ended at `now`. */
+  failures(expectations: readonly ExpectationResult[], now: SimTime): readonly FailureFacts[] {
+    const requests = [...this.requests.values()].flatMap(({ step, outcome }) => {
+      if (outcome === null || !isProblem(outcome)) return []
+      if (expectations.some((result) => covers(result, outcome))) return []
+      return [describeRequestFailure(step, outcome, this.view, now)]
+    })
+    return [...this.ineffective, ...requests].sort((a, b) => a.at - b.at)
+  }
+
+  /** An action is recorded before it takes effect, so the view shows the state that it meets. */
+  private checkEffect(action: Action, at: SimTime): void {
+    if (isFault(action) && action.id !== undefined) this.healable.add(action.id)
+    if (NETWORK_FAULT_KINDS.has(action.kind)) this.healable.add(undefined)
+    if (!canFail(action) || isRequestAction(action)) return
+    const reason = this.explainNoEffect(action)
+    const check = reason === undefined ? undefined : this.findStep(action, at)?.check
+    if (reason === undefined || check === undefined) return
+    const time = formatDuration(at)
+    const message =
+      action.kind === 'select'
+        ? `A step at ${time} was skipped because ${reason}.`
+        : `The step at ${time} (${formatAction(action)}) had no effect, because ${reason}.`
+    this.ineffective.push({
+      kind: 'step',
+      name: action.kind,
+      message,
+      expected: 'the step to take effect',
+      received: reason,
+      hint: 'Change the step, or add `allow-failure: true` to it.',
+      at,
+      location: check.location,
+    })
+  }
+
+  private explainNoEffect(action: Action): string | undefined {
+    if (action.kind === 'select') {
+      return action.machines?.length === 0
+        ? `there was no ${action.role.replace(/s$/, '')}`
+        : undefined
+    }
+    if (action.kind === 'heal') {
+      if (this.healable.has(action.id)) return undefined
+      return action.id === undefined
+        ? 'no network fault had been injected, and other faults are only healed by name'
+        : `"${action.id}" had not been injected`
+    }
+    const name = 'machine' in action ? action.machine : undefined
+    const machine = this.view.machines().find((candidate) => candidate.name === name)
+    const isBare = this.scenario.machines.some((config) => config.name === name && config.bare)
+    return machine === undefined ? undefined : explainNoEffectOn(machine, action, isBare)
+  }
+
+  /** The step may name its machine by a role or an alias, which the applied action has replaced. */
+  private findStep(action: Action, at: SimTime): ScenarioStep | undefined {
+    const { steps, machines } = this.scenario
+    const machineOf = (other: Action) => ('machine' in other ? other.machine : undefined)
+    const isSource = (planned: Action): boolean =>
+      planned.kind === action.kind &&
+      (machineOf(planned) === machineOf(action) ||
+        !machines.some(({ name }) => name === machineOf(planned)))
+    return steps.findLast((step) =>
+      step.actions.some((planned) =>
+        planned.kind === 'trigger'
+          ? step.at < at && isSource(planned.action)
+          : step.at === at && isSource(planned),
+      ),
+    )
+  }
+}
+
+const listCheckedRequests = ({ steps }: Scenario): readonly [string, CheckedRequest][] =>
+  steps
+    .filter(({ check }) => check !== undefined)
+    .flatMap((step) =>
+      step.actions
+        .map(withoutTrigger)
+        .filter(isRequestAction)
+        .map(({ id }): [string, CheckedRequest] => [id, { step, outcome: null }]),
+    )
+
+function explainNoEffectOn(
+  { name, power, paused, programs }: MachineView,
+  action: Action,
+  isBare: boolean,
+): string | undefined {
+  switch (action.kind) {
+    case 'boot':
+      return power === 'off' ? undefined : `${name} was already powered on`
+    case 'crash':
+    case 'stop': {
+      // On a machine that is off, these can still wipe the disk or prolong another outage.
+      const isWipe = action.kind === 'crash' && action.disk === 'wiped'
+      const isRedundant = power === 'off' && isPermanentFault(action) && !isWipe
+      return isRedundant ? `${name} was already powered off` : undefined
+    }
+    case 'pause':
+      return power === 'off' ? `${name} was powered off` : undefined
+    case 'resume':
+      return paused ? undefined : `${name} was not paused`
+    case 'start':
+      return power === 'on' || isBare ? undefined : `${name} had not finished booting`
+    case 'kill':
+      if (programs.includes(action.program)) return undefined
+      return `${action.program} was not running on ${name}`
+    default:
+      return undefined
+  }
+}
+
+function isProblem(outcome: RequestOutcome): boolean {
+  if (outcome.isDisconnected || hasSucceeded(outcome)) return false
+  return hasFailed(outcome) || getLifetime(outcome.action) !== 'listening'
+}
+
+/**
+ * Returns true if an expectation accounts for a request's failure, or already reports it. One that
+ * was satisfied before the request failed does neither.
+ */
+function covers({ expectation, holds, at }: ExpectationResult, outcome: RequestOutcome): boolean {
+  const { action, endedAt } = outcome
+  const assertion = expectation.assertions.find((one) => 'id' in one && one.id === action.id)
+  if (assertion === undefined) return false
+  if (!holds) return true
+  // A pending `lock` or `elect` is waiting for its turn, which a scenario may be about.
+  if (!hasFailed(outcome)) return getLifetime(action) === 'holding'
+  if (at !== null && endedAt !== null && at < endedAt) return false
+  return expectation.timing.kind !== 'never' || describesSuccess(assertion)
+}
+
+/** Returns true if the assertion asks for nothing but a successful result. */
+function describesSuccess(assertion: Assertion): boolean {
+  if (assertion.kind === 'command') return (assertion.exit ?? 0) === 0 && assertion.output === null
+  if (assertion.kind !== 'response') return false
+  const { status, body, failure } = assertion
+  return body === null && failure === null && (status === null || isSuccessStatus(status))
+}
+
+function describeRequestFailure(
+  step: ScenarioStep,
+  outcome: RequestOutcome,
+  view: RunView,
+  now: SimTime,
+): FailureFacts {
+  const { action, endedAt } = outcome
+  const isPending = !hasFailed(outcome)
+  const summary = isPending ? 'A step was still pending when the run ended' : 'A step failed'
+  const remedy = isPending
+    ? 'Give it more time'
+    : `If that is intended, assert its result with \`response: ${action.id}\``
+  return {
+    kind: 'step',
+    name: action.id,
+    message: `${summary}: ${describeRequest(outcome, view)}`.replace(/\.?$/, '.'),
+    expected: action.kind === 'etcdctl' ? 'exit-code: 0' : 'a 2xx status',
+    received: formatRequestResult(outcome),
+    hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
+    at: endedAt ?? now,
+    location: step.check?.location ?? null,
+    data: { requests: [action.id], machines: [action.from] },
+  }
+}

@@ -1,0 +1,138 @@
+// Rejects combinations of a time operator and assertions whose outcome does not depend on the run,
+// or whose meaning is not what they appear to say. What can only be known during a run is checked
+// by the `ExpectationMonitor`.
+
+import { formatDuration } from '../../../base/text/duration.ts'
+import { createIssue, type DocumentPath } from '../issues.ts'
+import type { Assertion, Timing } from '../scenario.ts'
+import type { AssertionsShape, ExpectationShape } from '../schema.ts'
+import { deadlineOf, isHistoryAssertion } from '../timing.ts'
+import type { ResolveContext } from './context.ts'
+import type { ResolvedStep } from './steps.ts'
+
+interface ResolvedExpectation {
+  readonly shape: ExpectationShape
+  readonly timing: Timing
+  readonly assertions: readonly Assertion[]
+  readonly steps: readonly ResolvedStep[]
+}
+
+/** @param path - Location of the expectation. */
+export function validateSoundness(
+  context: ResolveContext,
+  path: DocumentPath,
+  expectation: ResolvedExpectation,
+): void {
+  const { shape, timing, assertions } = expectation
+  const nested = shape.always ?? shape.never
+  const fields: AssertionsShape = typeof nested === 'string' ? {} : (nested ?? shape)
+  const fieldsPath = nested === undefined ? path : [...path, timing.kind]
+  validateWindow(context, path, expectation)
+  if (timing.kind === 'always') validateAlways(context, fieldsPath, fields, timing)
+  if (timing.kind === 'never') validateNever(context, fieldsPath, fields, assertions)
+  const startsAtZero = timing.kind === 'by' && (timing.from ?? 0) === 0
+  if (startsAtZero && assertions.every(holdsInitially)) {
+    const data = { at: formatDuration(timing.until) }
+    context.errors.push(createIssue('SCENARIO_HOLDS_INITIALLY', path, data))
+  }
+}
+
+/** Returns true if the assertion holds in a world in which nothing has happened yet. */
+function holdsInitially(assertion: Assertion): boolean {
+  switch (assertion.kind) {
+    case 'leader':
+      return assertion.machine === null
+    case 'leaders':
+    case 'members':
+    case 'registry':
+      return assertion.machines.length === 0
+    case 'state':
+      return !assertion.exists
+    case 'store':
+      return assertion.value === null
+    default:
+      return false
+  }
+}
+
+function validateWindow(
+  context: ResolveContext,
+  path: DocumentPath,
+  { timing, assertions, steps }: ResolvedExpectation,
+): void {
+  const deadline = deadlineOf(timing)
+  for (const assertion of assertions) {
+    if (!('id' in assertion)) continue
+    const sentAt = steps.find(({ response }) => response === assertion.id)?.step.at ?? 0
+    if (sentAt < deadline) continue
+    const data = { name: assertion.id, at: formatDuration(sentAt), end: formatDuration(deadline) }
+    context.errors.push(createIssue('SCENARIO_STEP_AFTER_WINDOW', path, data))
+  }
+  if ((timing.from ?? 0) === 0) return
+  const ignoresStart = (assertion: Assertion): boolean =>
+    assertion.kind === 'diagnosed' || assertion.kind === 'linearizable'
+  const countsEvents = (assertion: Assertion): boolean =>
+    isHistoryAssertion(assertion) || 'invariant' in assertion
+  if (assertions.some(ignoresStart) || (timing.kind === 'at' && !assertions.some(countsEvents))) {
+    context.errors.push(createIssue('SCENARIO_UNUSED_START', [...path, 'from'], {}, 'key'))
+  }
+}
+
+/** Assertions that become true at some point, and so cannot hold throughout a window. */
+const ONE_OFF_KEYS = ['response', 'journal', 'exit-code', 'event', 'violated', 'diagnosis'] as const
+
+function validateAlways(
+  context: ResolveContext,
+  path: DocumentPath,
+  fields: AssertionsShape,
+  timing: Timing,
+): void {
+  const key = ONE_OFF_KEYS.find(
+    (name) => fields[name] !== undefined && (name !== 'event' || fields.count !== 0),
+  )
+  const at = formatDuration(deadlineOf(timing))
+  if (key !== undefined) {
+    const data = { key, at }
+    context.errors.push(createIssue('SCENARIO_ALWAYS_WITH_EVENT', [...path, key], data, 'key'))
+  } else if (fields.linearizable === false) {
+    const data = { key: 'linearizable: false', at }
+    context.errors.push(createIssue('SCENARIO_ALWAYS_WITH_EVENT', [...path, 'linearizable'], data))
+  }
+}
+
+function validateNever(
+  context: ResolveContext,
+  path: DocumentPath,
+  fields: AssertionsShape,
+  assertions: readonly Assertion[],
+): void {
+  for (const key of ['output', 'body'] as const) {
+    const text = fields[key]
+    if (typeof text !== 'string') continue
+    context.errors.push(createIssue('SCENARIO_NEVER_EXACT', [...path, key], { key, text }))
+  }
+  for (const assertion of assertions) {
+    const instead = suggestInsteadOfNever(assertion)
+    if (instead === undefined) continue
+    context.errors.push(createIssue('SCENARIO_DOUBLE_NEGATIVE', path, { instead }))
+  }
+  const isOneOff = (assertion: Assertion): boolean =>
+    isHistoryAssertion(assertion) || assertion.kind === 'violated' || assertion.kind === 'diagnosed'
+  if (assertions.filter(isOneOff).length > 1) {
+    context.errors.push(createIssue('SCENARIO_NEVER_SEVERAL', path, {}))
+  }
+}
+
+/** Returns what to write instead, for an assertion that makes no sense under `never`. */
+function suggestInsteadOfNever(assertion: Assertion): string | undefined {
+  switch (assertion.kind) {
+    case 'holds':
+      return `always: ${assertion.invariant}`
+    case 'linearizable':
+      return `at: TIME, linearizable: ${!assertion.expected}`
+    case 'event':
+      return assertion.count === 0 ? 'never: { event: ... }' : undefined
+    default:
+      return undefined
+  }
+}
