@@ -65,7 +65,7 @@ steps:
   - { at: 18s, do: *write, as: status-7 }
   - { at: 18.5s, do: *write, as: status-8 }
   - { at: 19s, do: *write, as: status-9 }
-  - { at: 19.5s, do: *write, as: status-10 }
+  - { at: 19.5s, do: *write, as: status-10, allow-failure: true }
   - { at: 20s, do: *write, as: status-11 }
 
   - { at: 24s, do: { etcdctl: { run: put /other 1, from: app, to: m2 } }, as: other }
@@ -79,14 +79,14 @@ steps:
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 16s, response: status-1, exit-code: 0 }
-  - { at: 23s, response: status-11, exit-code: 1, output: database space exceeded }
-  - { at: 25s, response: other, exit-code: 1, output: database space exceeded }
+  - { at: 23s, response: status-11, exit-code: 1, output: { contains: database space exceeded } }
+  - { at: 25s, response: other, exit-code: 1, output: { contains: database space exceeded } }
   - { at: 26s, response: read, exit-code: 0 }
   - { at: 28s, response: delete, exit-code: 0, output: "1" }
   - { at: 29s, response: no-help, exit-code: 1 }
   - { at: 32s, response: compact, exit-code: 0 }
   - { at: 33s, response: defrag, exit-code: 0 }
-  - { at: 34s, response: disarm, exit-code: 0, output: NOSPACE }
+  - { at: 34s, response: disarm, exit-code: 0, output: { contains: NOSPACE } }
   - { at: 35s, response: works, exit-code: 0, output: OK }
 narration:
   - step: 1

@@ -47,16 +47,16 @@ expect:
   - { at: 19s, response: before, status: 201 }
   - { by: 22s, on: m1, journal: stepped down to follower since quorum is not active }
   - { by: 29s, event: { kind: raft.became-leader, machine: { matches: "m2|m3" } } }
-  - { at: 34s, response: majority, status: 200, body: blue }
-  - { at: 28s, response: in-the-gap, status: 500, body: "etcdserver: request timed out" }
-  - { at: 35s, response: old-side, status: 200, body: green }
-  - { at: 35s, response: new-side, status: 200, body: blue }
-  - { at: 36s, response: who-leads, status: 503, body: During election }
-  - { at: 38s, response: minority, status: 500, body: '"errorCode":300' }
+  - { at: 34s, response: majority, status: 200, body: { contains: blue } }
+  - { at: 28s, response: in-the-gap, status: 500, body: { contains: "etcdserver: request timed out" } }
+  - { at: 35s, response: old-side, status: 200, body: { contains: green } }
+  - { at: 35s, response: new-side, status: 200, body: { contains: blue } }
+  - { at: 36s, response: who-leads, status: 503, body: { contains: During election } }
+  - { at: 38s, response: minority, status: 500, body: { contains: '"errorCode":300' } }
   - { at: 40s, store: { /colour: green }, on: m1 }
   - { by: 40s, event: { kind: raft.became-candidate, machine: m1, term: 9 } }
   - { always: { event: { kind: raft.became-leader, machine: m1 }, count: 0 }, from: 20s }
-  - { at: 56s, response: healed, status: 200, body: blue }
+  - { at: 56s, response: healed, status: 200, body: { contains: blue } }
   - { at: 56s, store: { /colour: blue, /shape: null }, on: m1 }
   - { at: 56s, store: { /colour: blue, /shape: null }, on: m2 }
   - { at: 56s, store: { /colour: blue, /shape: null }, on: m3 }

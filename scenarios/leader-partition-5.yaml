@@ -58,14 +58,14 @@ expect:
   - { at: 19s, response: before, status: 201 }
   - { by: 29s, event: { kind: raft.became-leader, machine: { matches: "m3|m4|m5" } } }
   - { by: 23s, on: m1, journal: stepped down to follower since quorum is not active }
-  - { at: 34s, response: majority, status: 200, body: blue }
-  - { at: 35s, response: old-side, status: 200, body: green }
-  - { at: 35s, response: new-side, status: 200, body: blue }
-  - { at: 38s, response: minority, status: 500, body: "etcdserver: request timed out" }
-  - { at: 42s, response: old-side-quorum, status: 500, body: '"errorCode":300' }
+  - { at: 34s, response: majority, status: 200, body: { contains: blue } }
+  - { at: 35s, response: old-side, status: 200, body: { contains: green } }
+  - { at: 35s, response: new-side, status: 200, body: { contains: blue } }
+  - { at: 38s, response: minority, status: 500, body: { contains: "etcdserver: request timed out" } }
+  - { at: 42s, response: old-side-quorum, status: 500, body: { contains: '"errorCode":300' } }
   - { always: { event: { kind: raft.became-leader, machine: { matches: "m1|m2" } }, count: 0 }, from: 20s }
   - { always: { store: { /colour: green }, on: m2 }, from: 16s, until: 42s }
-  - { at: 61s, response: healed, status: 200, body: blue }
+  - { at: 61s, response: healed, status: 200, body: { contains: blue } }
   - { at: 61s, store: { /colour: blue }, on: m1 }
   - { always: election-safety }
   - { always: committed-entries-durable }

@@ -22,13 +22,13 @@ expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { at: 19s, response: before, status: 201 }
   - { by: 24s, event: { kind: raft.became-leader, machine: { matches: "m2|m3" } } }
-  - { at: 30s, response: majority, status: 200, body: blue }
-  - { at: 31s, response: old-side, status: 200, body: green }
-  - { at: 31s, response: new-side, status: 200, body: blue }
+  - { at: 30s, response: majority, status: 200, body: { contains: blue } }
+  - { at: 31s, response: old-side, status: 200, body: { contains: green } }
+  - { at: 31s, response: new-side, status: 200, body: { contains: blue } }
   - { at: 39s, store: { /colour: green }, on: m1 }
   - { by: 45s, response: minority, status: 500, body: command failed to be committed due to node failure }
   - { by: 45s, followers: [m1] }
-  - { at: 55s, response: healed, status: 200, body: blue }
+  - { at: 55s, response: healed, status: 200, body: { contains: blue } }
   - { at: 55s, store: { /colour: blue }, on: m1 }
   - { at: 55s, store: { /colour: blue }, on: m2 }
   - { at: 55s, store: { /colour: blue }, on: m3 }

@@ -43,10 +43,10 @@ steps:
   - { at: 30s, do: { etcdctl: { run: member list, from: m1 } }, as: list }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
-  - { at: 16s, response: add, exit-code: 0, output: added to cluster }
-  - { at: 21s, response: too-early, exit-code: 1, output: can only promote a learner member which is in sync with leader }
-  - { at: 29s, response: promote, exit-code: 0, output: promoted in cluster }
-  - { at: 31s, response: list, output: "started, m4, http://10.10.10.4:2380, http://10.10.10.4:2379, false" }
+  - { at: 16s, response: add, exit-code: 0, output: { contains: added to cluster } }
+  - { at: 21s, response: too-early, exit-code: 1, output: { contains: can only promote a learner member which is in sync with leader } }
+  - { at: 29s, response: promote, exit-code: 0, output: { contains: promoted in cluster } }
+  - { at: 31s, response: list, output: { contains: "started, m4, http://10.10.10.4:2380, http://10.10.10.4:2379, false" } }
 narration:
   - step: 1
     text: A fourth machine, m4, is to join a cluster of three. As a voting member it would raise the majority (the quorum) to three before it has any data.

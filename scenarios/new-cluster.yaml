@@ -35,7 +35,7 @@ expect:
   - { by: 12s, journal: joined the cluster via peer, on: m3, source: etcd }
   - { never: { event: { kind: raft.became-candidate } } }
   - { at: 18s, response: write, status: 201 }
-  - { at: 18s, response: read, status: 200, body: hello }
+  - { at: 18s, response: read, status: 200, body: { contains: hello } }
   - { always: election-safety }
   - { always: one-cluster-per-token }
 narration:

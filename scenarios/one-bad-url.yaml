@@ -45,6 +45,7 @@ steps:
   - { at: 18s, do: *start-m3 }
 expect:
   - { at: 11s, leader: any }
+  - { at: 17s, response: move, failure: reset }
   - { by: 17s, on: m1, journal: "newURLs [10.10.10.4:2380] should never fail" }
   - { by: 17s, event: { kind: process.exited, machine: m1, program: etcd } }
   - { by: 17s, event: { kind: process.exited, machine: m2, program: etcd } }

@@ -17,9 +17,9 @@ steps:
   - { at: 21s, do: { get: { key: /colour, from: m3 } }, as: late }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
-  - { by: 21s, response: write, status: 200, body: green }
-  - { by: 21s, response: early, status: 200, body: red }
-  - { at: 22s, response: late, status: 200, body: green }
+  - { by: 21s, response: write, status: 200, body: { contains: green } }
+  - { by: 21s, response: early, status: 200, body: { contains: red } }
+  - { at: 22s, response: late, status: 200, body: { contains: green } }
   - { at: 22s, store: { /colour: green }, on: m1 }
   - { at: 22s, store: { /colour: green }, on: m2 }
   - { at: 22s, store: { /colour: green }, on: m3 }

@@ -49,12 +49,14 @@ steps:
   - { at: 48s, do: { etcdctl: { run: get /report, from: B, to: m2 } }, as: kept }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
-  - { at: 16s, response: a1, output: pen/ }
-  - { by: 27s, response: b1, output: pen/ }
+  - { at: 16s, response: a1, output: { contains: pen/ } }
+  - { by: 27s, response: b1, output: { contains: pen/ } }
+  - { at: 31s, response: a1, exit-code: 1, output: { contains: session expired } }
   - { at: 31s, response: a-writes, exit-code: 0, output: OK }
   - { at: 32s, response: lost, output: "/report\nby A\n" }
-  - { by: 44s, response: b2, output: pen/ }
-  - { at: 45s, response: b-writes-again, output: SUCCESS }
+  - { by: 44s, response: b2, output: { contains: pen/ } }
+  - { at: 45s, response: b-writes-again, output: { contains: SUCCESS } }
+  - { at: 47s, response: a2, exit-code: 1, output: { contains: session expired } }
   - { at: 47s, response: a-is-late, output: FAILURE }
   - { at: 49s, response: kept, output: "/report\nby B again\n" }
 narration:

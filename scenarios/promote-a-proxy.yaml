@@ -36,10 +36,10 @@ steps:
 expect:
   - { at: 14s, journal: falling back to proxy, on: m4 }
   - { at: 14s, response: through-proxy, status: 201 }
-  - { at: 16s, response: add, status: 201, body: '"name":"","peerURLs":["http://10.10.10.4:2380"]' }
+  - { at: 16s, response: add, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.4:2380"]' } }
   - { by: 22s, members: [m1, m2, m3, m4], on: m4 }
   - { at: 23s, store: { /message: hello }, on: m4 }
-  - { at: 30s, response: as-member, status: 200, body: hello }
+  - { at: 30s, response: as-member, status: 200, body: { contains: hello } }
   - { at: 30s, registry: [m1, m2, m3] }
   - { never: { diagnosis: full-cluster } }
 narration:

@@ -71,8 +71,8 @@ steps:
         args: *m2
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
-  - { at: 21s, response: stale, status: 200, body: green }
-  - { at: 28s, response: refused, status: 500, body: "etcdserver: request timed out" }
+  - { at: 21s, response: stale, status: 200, body: { contains: green } }
+  - { at: 28s, response: refused, status: 500, body: { contains: "etcdserver: request timed out" } }
   - { by: 34s, on: m3, journal: "restarting member 44a8986e023c60e5 in cluster" }
   - { by: 40s, on: m3, journal: "publish error: etcdserver: request timed out" }
   - { at: 48s, response: unserved, failure: total-timeout }
@@ -80,15 +80,15 @@ expect:
   - { by: 54s, on: m3, journal: "forcing restart of member 44a8986e023c60e5 in cluster" }
   - { by: 54s, on: m3, journal: "removed member d0415db92f05f75a from cluster" }
   - { by: 54.5s, leader: m3, members: [m3] }
-  - { at: 55.5s, response: rescued, status: 200, body: green }
-  - { at: 55.5s, response: alone, status: 200, body: '{"members":[{"id":"44a8986e023c60e5","name":"m3"' }
+  - { at: 55.5s, response: rescued, status: 200, body: { contains: green } }
+  - { at: 55.5s, response: alone, status: 200, body: { contains: '{"members":[{"id":"44a8986e023c60e5","name":"m3"' } }
   - { at: 64s, leader: m3, members: [m3] }
-  - { at: 65.1s, response: add-m1, status: 201, body: '"name":"","peerURLs":["http://10.10.10.1:2380"]' }
+  - { at: 65.1s, response: add-m1, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.1:2380"]' } }
   - { by: 68s, on: m3, journal: stepped down to follower since quorum is not active }
-  - { at: 74s, response: one-of-two, status: 500, body: '"errorCode":300' }
+  - { at: 74s, response: one-of-two, status: 500, body: { contains: '"errorCode":300' } }
   - { by: 80s, leader: m3, followers: [m1] }
   - { at: 84s, store: { /colour: red }, on: m1 }
-  - { at: 86s, response: two-of-two, status: 200, body: '"prevNode":{"key":"/colour","value":"red"' }
+  - { at: 86s, response: two-of-two, status: 200, body: { contains: '"prevNode":{"key":"/colour","value":"red"' } }
   - { at: 86.5s, response: add-m2, status: 201 }
   - { by: 90s, leader: m3, followers: [m1, m2] }
   - { at: 99s, members: [m1, m2, m3], on: m2 }

@@ -19,16 +19,16 @@ steps:
   - { at: 50s, do: { get: { key: /lease, from: m1 } }, as: gone }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
-  - { at: 23s, response: in-time, status: 200, body: '"ttl":3' }
-  - { at: 36s, response: overdue, status: 200, body: '"ttl":-9' }
+  - { at: 23s, response: in-time, status: 200, body: { contains: '"ttl":3' } }
+  - { at: 36s, response: overdue, status: 200, body: { contains: '"ttl":-9' } }
   - { at: 39s, response: hangs, failure: total-timeout }
   - { always: { leaders: [m1] }, from: 5s }
   - { always: { event: { kind: store.expired, machine: m1 }, count: 0 }, until: 40s }
-  - { by: 48s, followers: [m2] }
+  - { by: 48s, from: 40s, followers: [m2] }
   - { by: 48s, event: { kind: store.expired, machine: m1, key: /lease } }
   - { at: 49s, store: { /lease: null, /other: "1" }, on: m1 }
   - { at: 49s, store: { /lease: null, /other: "1" }, on: m2 }
-  - { at: 51s, response: gone, status: 404, body: '"errorCode":100' }
+  - { at: 51s, response: gone, status: 404, body: { contains: '"errorCode":100' } }
   - { at: 52s, members: [m1, m2, m3], on: m1 }
 narration:
   - step: 1

@@ -19,7 +19,7 @@ expect:
   - { at: 21s, response: meanwhile, status: 201 }
   - { at: 24s, followers: [m2, m3], members: [m1, m2, m3], on: m3 }
   - { at: 24s, store: { /kept: "1", /meanwhile: "2" }, on: m3 }
-  - { at: 26s, response: after, status: 200, body: '"value":"2"' }
+  - { at: 26s, response: after, status: 200, body: { contains: '"value":"2"' } }
   - { by: 24s, journal: Peer URLs in log, on: m3, source: etcd }
   - { always: { leaders: [m1] }, from: 5s }
   - { never: { event: { kind: raft.became-candidate } } }

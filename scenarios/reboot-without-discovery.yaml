@@ -19,10 +19,10 @@ steps:
 expect:
   - { at: 11s, response: before, status: 201 }
   - { at: 31s, journal: "discovery token ignored since a cluster has already been initialized", on: m1 }
-  - { by: 31s, members: [m1, m2, m3], on: m1 }
+  - { by: 31s, from: 25s, members: [m1, m2, m3], on: m1 }
   - { always: { event: { kind: http.requested, to: discovery }, count: 0 }, from: 16s }
   - { at: 41s, journal: "cluster status check: error connecting to https://discovery.etcd.io, retrying in 4s", on: m4 }
-  - { at: 35s, response: after, status: 200, body: hello }
+  - { at: 35s, response: after, status: 200, body: { contains: hello } }
 narration:
   - step: 1
     text: m1, m2 and m3 have bootstrapped through a discovery URL and store the key /message.

@@ -18,7 +18,7 @@ steps:
   - { at: 28s, do: { put: { key: /a, value: "1", from: m1 } }, as: others }
   - { at: 30s, do: { curl: { url: "http://10.10.10.1:2379/v2/members", from: m1 } }, as: list }
 expect:
-  - { by: 14s, members: [m1, m2, m3], on: m1 }
+  - { by: 12s, members: [m1, m2, m3], on: m1 }
   - { at: 19s, journal: falling back to proxy, on: m4 }
   - { at: 21s, response: deregister, status: 200 }
   # One token bootstraps two clusters, which is the failure that this scenario demonstrates.
@@ -26,7 +26,7 @@ expect:
   - { by: 25s, violated: one-bootstrap-per-token }
   - { by: 25s, violated: one-cluster-per-token }
   - { at: 29s, response: others, status: 201 }
-  - { at: 31s, response: list, status: 200, body: "http://10.10.10.3:2380" }
+  - { at: 31s, response: list, status: 200, body: { contains: "http://10.10.10.3:2380" } }
   - { at: 34s, members: [m1, m2, m3], on: m1 }
   - { never: { event: { kind: server.listening, machine: m5 } } }
   - { at: 34s, response: unserved, failure: total-timeout }

@@ -45,7 +45,7 @@ expect:
   - { at: 24s, members: [m1, m2], on: m1 }
   - { by: 26s, response: add, status: 201 }
   - { at: 29s, event: { kind: process.exited, machine: m3, program: etcd }, count: 3 }
-  - { at: 41s, response: served, status: 200, body: green }
+  - { at: 41s, response: served, status: 200, body: { contains: green } }
   - { at: 44s, members: [m1, m2, m3], on: m1 }
 narration:
   - step: 1

@@ -55,7 +55,7 @@ steps:
   - { at: 42s, do: { curl: { url: "http://10.10.10.4:2379/v2/members", from: m4 } }, as: list }
 expect:
   - { at: 8.9s, leader: m1, followers: [m2, m3] }
-  - { at: 9.1s, response: too-early, status: 500, body: Internal Server Error }
+  - { at: 9.1s, response: too-early, status: 500, body: { contains: Internal Server Error } }
   - { by: 9.1s, on: m1, journal: "not healthy for reconfigure, rejecting member add" }
   - { at: 11s, response: before, status: 201 }
   - { at: 21s, response: add-first, status: 500 }
@@ -64,15 +64,15 @@ expect:
   - { at: 21.9s, members: [m1, m2, m3], on: m1 }
   - { at: 23s, response: remove-the-dead-one, status: 204 }
   - { at: 23s, members: [m1, m2], on: m2 }
-  - { at: 24s, response: remove-it-again, status: 410, body: "Member permanently removed: 44a8986e023c60e5" }
+  - { at: 24s, response: remove-it-again, status: 410, body: { contains: "Member permanently removed: 44a8986e023c60e5" } }
   - { by: 25s, on: m4, exit-code: 1 }
   - { by: 25s, on: m4, journal: member count is unequal }
-  - { at: 31s, response: add, status: 201, body: '"name":"","peerURLs":["http://10.10.10.4:2380"]' }
+  - { at: 31s, response: add, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.4:2380"]' } }
   - { at: 32s, response: add-another, status: 500 }
   - { by: 32s, on: m1, journal: "not enough started members, rejecting member add" }
   - { by: 33s, followers: [m2, m4] }
-  - { at: 41s, response: after, status: 200, body: '"value":"green"' }
-  - { at: 43s, response: list, status: 200, body: '"name":"m4"' }
+  - { at: 41s, response: after, status: 200, body: { contains: '"value":"green"' } }
+  - { at: 43s, response: list, status: 200, body: { contains: '"name":"m4"' } }
   - { at: 49s, members: [m1, m2, m4], on: m4 }
   - { at: 49s, store: { /colour: blue }, on: m1 }
   - { always: { leaders: [m1] }, from: 8s }

@@ -23,9 +23,9 @@ steps:
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { by: 22s, response: first, status: 201 }
-  - { by: 24s, followers: [m3] }
+  - { at: 24s, followers: [m3] }
   - { by: 27s, response: second, status: 200 }
-  - { by: 29s, followers: [m2, m3] }
+  - { at: 29s, followers: [m2, m3] }
   - { by: 32s, response: third, status: 200 }
   - { by: 45s, response: hasty, failure: refused }
   - { by: 52s, response: after, status: 200 }

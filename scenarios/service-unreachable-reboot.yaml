@@ -19,9 +19,9 @@ steps:
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { by: 28.8s, journal: "Discovery encountered an error: 501: All the given peers are not reachable", on: m3, source: etcd }
-  - { by: 29s, followers: [m2, m3] }
+  - { at: 29s, followers: [m2, m3] }
   - { at: 29s, members: [m1, m2, m3], on: m3 }
-  - { at: 31s, response: after, status: 200, body: '"value":"1"' }
+  - { at: 31s, response: after, status: 200, body: { contains: '"value":"1"' } }
   - { always: { leaders: [m1] }, from: 5s }
   - { always: { event: { kind: process.exited, machine: m3, code: 1 }, count: 0 } }
   - { by: 38s, exit-code: 1, on: m4 }

@@ -34,8 +34,8 @@ expect:
   - { by: 110s, violated: one-bootstrap-per-token }
   - { at: 125s, response: old, status: 201 }
   - { at: 125s, response: new, status: 201 }
-  - { at: 145s, response: read-old, status: 200, body: old }
-  - { at: 145s, response: read-new, status: 200, body: new }
+  - { at: 145s, response: read-old, status: 200, body: { contains: old } }
+  - { at: 145s, response: read-new, status: 200, body: { contains: new } }
   - { at: 149s, leaders: [m1, m4] }
 narration:
   - step: 1

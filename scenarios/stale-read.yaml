@@ -38,7 +38,7 @@ steps:
 expect:
   - { at: 11s, leader: m1, followers: [m2, m3] }
   - { at: 18s, response: twelve, exit-code: 0 }
-  - { at: 24s, response: careful, exit-code: 1, output: context deadline exceeded }
+  - { at: 24s, response: careful, exit-code: 1, output: { contains: context deadline exceeded } }
   - { at: 26s, response: fast, exit-code: 0, output: "/price\n10\n" }
 narration:
   - step: 1

@@ -38,9 +38,9 @@ steps:
     as: pay-again
 expect:
   - { at: 11s, leader: m1, followers: [m2, m3] }
-  - { at: 23s, response: pay, exit-code: 1, output: "etcdserver: request timed out" }
+  - { at: 23s, response: pay, exit-code: 1, output: { contains: "etcdserver: request timed out" } }
   - { at: 25s, response: look, exit-code: 0, output: "/invoice/17\npaid\n" }
-  - { at: 27s, response: pay-again, output: FAILURE }
+  - { at: 27s, response: pay-again, output: { contains: FAILURE } }
 narration:
   - step: 1
     text: A client records an invoice as paid. It sends the write to m2, which forwards it to the leader, m1.

@@ -42,19 +42,19 @@ steps:
   - { at: 50.5s, do: { get: { key: /longer, from: m3 } }, as: alive }
 expect:
   - { at: 13s, leader: m1, followers: [m2, m3] }
-  - { at: 15.1s, response: lease, status: 201, body: '"ttl":10' }
+  - { at: 15.1s, response: lease, status: 201, body: { contains: '"ttl":10' } }
   - { by: 17.7s, event: { kind: store.expired, machine: m3, key: /short } }
   - { at: 17s, store: { /short: a }, on: m3 }
-  - { at: 23s, response: in-time, status: 200, body: '"ttl":4' }
+  - { at: 23s, response: in-time, status: 200, body: { contains: '"ttl":4' } }
   - { always: { store: { /lease: mine }, on: m3 }, from: 16s, until: 40s }
   - { always: { event: { kind: store.expired, key: /lease }, count: 0 }, until: 40s }
-  - { at: 36s, response: overdue, status: 200, body: '"ttl":-10' }
-  - { at: 38s, response: refresh, status: 500, body: '"errorCode":300' }
+  - { at: 36s, response: overdue, status: 200, body: { contains: '"ttl":-10' } }
+  - { at: 38s, response: refresh, status: 500, body: { contains: '"errorCode":300' } }
   - { by: 46s, leader: m3, followers: [m1] }
   - { by: 46s, event: { kind: store.expired, machine: m1, key: /lease } }
   - { by: 46s, event: { kind: store.expired, machine: m3, key: /lease } }
-  - { at: 51s, response: gone, status: 404, body: '"errorCode":100' }
-  - { at: 51s, response: alive, status: 200, body: '"ttl":26' }
+  - { at: 51s, response: gone, status: 404, body: { contains: '"errorCode":100' } }
+  - { at: 51s, response: alive, status: 200, body: { contains: '"ttl":26' } }
   - { always: state-machine-safety }
 narration:
   - step: 1

@@ -53,9 +53,9 @@ expect:
   - { at: 17s, response: write-1, exit-code: 0, output: OK }
   - { at: 17s, response: write-2, exit-code: 0, output: OK }
   - { at: 19s, response: lost, output: "/visitors\n8\n" }
-  - { at: 23s, response: first, output: SUCCESS }
+  - { at: 23s, response: first, output: { contains: SUCCESS } }
   - { at: 23s, response: second, exit-code: 0, output: "FAILURE\n\n/visitors\n9\n" }
-  - { at: 24s, response: again, output: SUCCESS }
+  - { at: 24s, response: again, output: { contains: SUCCESS } }
 narration:
   - step: 1
     text: /visitors is 7. Two web servers read it at the same time.

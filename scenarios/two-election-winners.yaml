@@ -39,11 +39,11 @@ steps:
   - { at: 32s, do: { etcdctl: { run: lock boss --ttl=5, from: A, to: m2 } }, as: a-waits }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
-  - { at: 16s, response: a-leads, output: boss/ }
-  - { never: { response: b-leads, output: boss/ }, until: 20s }
-  - { by: 26s, response: b-leads, output: boss/ }
+  - { at: 16s, response: a-leads, output: { contains: boss/ } }
+  - { never: { response: b-leads, output: { contains: boss/ } }, until: 20s }
+  - { by: 26s, response: b-leads, output: { contains: boss/ } }
   - { by: 27s, response: a-leads, exit-code: 1 }
-  - { never: { response: a-waits, output: boss/ } }
+  - { never: { response: a-waits, output: { contains: boss/ } } }
 narration:
   - step: 1
     text: Clients A and B compete for the lock. A wins, and holds it as long as it renews its five-second lease. B waits.

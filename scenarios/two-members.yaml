@@ -19,10 +19,10 @@ steps:
 expect:
   - { at: 6s, response: alone, status: 201 }
   - { at: 19s, leader: m1, followers: [m2] }
-  - { at: 28s, response: read, status: 200, body: green }
+  - { at: 28s, response: read, status: 200, body: { contains: green } }
   - { at: 34s, store: { /colour: green }, on: m1 }
   - { by: 45s, response: stuck, status: 200 }
-  - { at: 51s, response: healed, status: 200, body: blue }
+  - { at: 51s, response: healed, status: 200, body: { contains: blue } }
 narration:
   - step: 1
     text: m1 bootstraps a cluster and is its only member. It commits writes by itself.

@@ -41,7 +41,7 @@ steps:
   - { at: 40s, do: heal }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
-  - { by: 21s, event: { kind: raft.voted, machine: m3, term: 1 } }
+  - { by: 20.36s, event: { kind: raft.voted, machine: m3, term: 1 } }
   - { by: 21s, event: { kind: raft.became-leader, machine: m2, term: 1 } }
   - { by: 30s, event: { kind: raft.became-leader, machine: { matches: "m1|m3" }, term: 1 } }
   - { by: 30s, violated: election-safety }

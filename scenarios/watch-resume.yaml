@@ -46,7 +46,7 @@ expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 17s, response: first-day, output: "PUT\n/stock\n100\n" }
   - { at: 24s, response: forget, exit-code: 0, output: compacted revision 5 }
-  - { by: 28s, response: go-on, exit-code: 5, output: required revision has been compacted }
+  - { by: 28s, response: go-on, exit-code: 5, output: { contains: required revision has been compacted } }
   - { at: 30s, response: read-all, output: "/stock\n40\n" }
   - { by: 32s, response: resumed, output: "PUT\n/stock\n20\n" }
 narration:

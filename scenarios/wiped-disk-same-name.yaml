@@ -19,7 +19,7 @@ expect:
   - { at: 24s, members: [m1, m2, m3], on: m1 }
   - { by: 28s, journal: joined the cluster via peer, on: m3, source: etcd }
   - { at: 29s, members: [m1, m2, m3], store: { /kept: "1" }, on: m3 }
-  - { at: 31s, response: after, status: 200, body: '"value":"1"' }
+  - { at: 31s, response: after, status: 200, body: { contains: '"value":"1"' } }
   - { always: { leaders: [m1] }, from: 5s }
   - { always: { event: { kind: member.added, machine: m1 }, count: 0 }, from: 20s }
   - { always: { event: { kind: discovery.failed }, count: 0 } }

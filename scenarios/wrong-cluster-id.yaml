@@ -54,22 +54,22 @@ steps:
   - { at: 50s, do: { get: { key: /colour, from: m4 } }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
-  - { at: 13s, response: add, status: 201, body: '"id":"278a0e1b1776ea8d","name":""' }
+  - { at: 13s, response: add, status: 201, body: { contains: '"id":"278a0e1b1776ea8d","name":""' } }
   - { by: 15s, on: m4, journal: "starting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
   - { by: 15s, on: m1, journal: "request sent was ignored (cluster ID mismatch: peer[278a0e1b1776ea8d]=e1ad2debecb1a405, local=d723b1469a0b120)" }
   - { by: 15s, on: m1, journal: "request cluster ID mismatch (got e1ad2debecb1a405 want d723b1469a0b120)" }
   - { by: 15s, on: m4, journal: "request sent was ignored (cluster ID mismatch: peer[311939a275fe5430]=d723b1469a0b120, local=e1ad2debecb1a405)" }
   - { by: 15s, on: m4, journal: "request cluster ID mismatch (got d723b1469a0b120 want e1ad2debecb1a405)" }
-  - { at: 21s, response: others, status: 200, body: blue }
+  - { at: 21s, response: others, status: 200, body: { contains: blue } }
   - { at: 26s, response: unserved, failure: total-timeout }
-  - { at: 29s, response: list, status: 200, body: '{"id":"278a0e1b1776ea8d","name":"","peerURLs":["http://10.10.10.4:2380"]' }
+  - { at: 29s, response: list, status: 200, body: { contains: '{"id":"278a0e1b1776ea8d","name":"","peerURLs":["http://10.10.10.4:2380"]' } }
   - { by: 32s, on: m4, journal: "restarting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
   - { at: 42s, response: still-unserved, failure: total-timeout }
   - { always: { event: { kind: server.listening, machine: m4 }, count: 0 }, until: 44s }
   - { always: { leaders: [m1] }, from: 8s }
   - { by: 45s, on: m4, journal: "starting member 278a0e1b1776ea8d in cluster d723b1469a0b120" }
   - { by: 46s, followers: [m2, m3, m4] }
-  - { at: 51s, response: served, status: 200, body: blue }
+  - { at: 51s, response: served, status: 200, body: { contains: blue } }
   - { at: 54s, members: [m1, m2, m3, m4], on: m4 }
 narration:
   - step: 1

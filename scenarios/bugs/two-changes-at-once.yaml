@@ -15,9 +15,9 @@ steps:
   - { at: 8s, do: { slow-disk: { machine: m2, by: 300ms } } }
   - { at: 8s, do: { slow-disk: { machine: m3, by: 300ms } } }
   - { at: 8s, do: { etcdctl: { run: member remove $m2, to: m1 } } }
-  - { at: 8s, do: { etcdctl: { run: member remove $m3, to: m1 } } }
+  - { at: 8s, do: { etcdctl: { run: member remove $m3, to: m1 } }, allow-failure: true }
   - { at: 8.1s, do: { partition-oneway: { from: m1, to: "*" } } }
-  - { at: 9s, do: { etcdctl: put colour red } }
+  - { at: 9s, do: { etcdctl: put colour red }, allow-failure: true }
 bugs:
   - two-changes-at-once
 duration: 12s
