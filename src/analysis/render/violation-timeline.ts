@@ -1,6 +1,7 @@
 import { formatTime } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { eventFieldsOf } from '../../world/trace/event-schema.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
 import { formatRecord } from './format-event.ts'
 
@@ -29,7 +30,6 @@ const MAX_STEPS = 8
 /** The event kinds that may appear in a timeline, with their base relevance. */
 const WEIGHTS: Readonly<Partial<Record<TraceRecord['event']['kind'], number>>> = {
   'action.applied': 30,
-  'machine.crashed': 30,
   'process.exited': 25,
   'raft.truncated': 30,
   'raft.became-leader': 25,
@@ -131,6 +131,8 @@ function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): n
 
 function toSentence(recorded: TraceRecord): string {
   const { event, machine } = recorded
+  // A custom program can emit its own kinds of events.
+  if (eventFieldsOf(event.kind) === undefined) return `${machine} emits ${event.kind}`
   if (event.kind === 'client.requested') {
     const body = event.body === '' ? '' : ` ${event.body}`
     return `${event.id} sends ${event.method} ${event.url}${body}`

@@ -138,7 +138,6 @@ const EVENT_PATTERN: LegacyNames = {
     lineage: 'clusterId',
     why: 'reason',
     does: 'action',
-    claim: 'message',
     begins: 'bootstrapMode',
     onDisk: 'storedMemberId',
     'does.via': 'action.from',

@@ -13,7 +13,7 @@ test.each([
     network: { 'fsync-latency': '500ms' },
     steps: [
       { at: '0s', do: start('m1', SINGLE_MEMBER) },
-      { at: '10s', do: { put }, as: 'write' },
+      { at: '10s', do: { put }, as: 'write', 'allow-failure': written === undefined },
       { at, do: { crash: { machine: 'm1', disk: 'unsynced-lost' } } },
       { at: '12s', do: start('m1', SINGLE_MEMBER) },
       { at: '25s', do: { get }, as: 'read' },
@@ -112,7 +112,11 @@ test('a member keeps running on a full disk until it has to save a snapshot', ()
       { at: '0s', do: start('m1', SINGLE_MEMBER, { args: ['--snapshot-count=10'] }) },
       { at: '5s', do: { 'full-disk': 'm1' }, as: 'full' },
       { at: '6s', do: { put }, as: 'write' },
-      ...Array.from({ length: 9 }, (_, count) => ({ at: `${7 + count}s`, do: { put } })),
+      ...Array.from({ length: 9 }, (_, count) => ({
+        at: `${7 + count}s`,
+        do: { put },
+        'allow-failure': true,
+      })),
       { at: '20s', do: { heal: 'full' } },
       { at: '21s', do: start('m1', SINGLE_MEMBER) },
       { at: '25s', do: { get }, as: 'read' },
@@ -140,8 +144,12 @@ test.each([
   const isNew = fault === 'full-disk'
   const run = runOnBareMachines(SINGLE_MEMBER, {
     steps: [
-      ...(isNew ? [] : [{ at: '0s', do: start('m1', SINGLE_MEMBER) }]),
-      { at: '5s', do: { kill: 'm1' } },
+      ...(isNew
+        ? []
+        : [
+            { at: '0s', do: start('m1', SINGLE_MEMBER) },
+            { at: '5s', do: { kill: 'm1' } },
+          ]),
       { at: '6s', do: { [fault]: 'm1' } },
       { at: '7s', do: start('m1', SINGLE_MEMBER) },
     ],

@@ -120,7 +120,7 @@ describe('run', () => {
     expect(await etcdsim('run', path, path)).toEqual({
       code: 0,
       out: expect.stringMatching(
-        /^etcdsim .*\n(ok {6}good .* seed 1 {2}5s .*\n){2}2 passed, 0 failed\n$/,
+        /^etcdsim .*\n(ok {6}good .* seed 1 {2}5s .*\n){2}warning: good: The scenario has no assertions.*\nChecked 0 assertions.*\n2 passed, 0 failed\n$/,
       ),
       err: '',
     })
@@ -136,7 +136,13 @@ describe('run', () => {
     expect(code).toBe(1)
     expect(out.split('\n').slice(2)).toEqual([
       `  ${path}:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.`,
+      '    Expected: leader: "m1"',
+      '    Received: leader: "none"',
+      expect.stringMatching(/^ +5 \| /),
+      '       6 | expect: [{ by: 3s, leader: m1 }]',
+      '         |          ^',
       `  Reproduce: etcdsim run ${path} --seed 7`,
+      expect.stringMatching(/^Checked 1 assertion, /),
       '0 passed, 1 failed',
       '',
     ])
@@ -153,7 +159,7 @@ describe('run', () => {
     expect({ code, out }).toEqual({
       code: 0,
       out: expect.stringMatching(
-        /^etcdsim .*\nok {6}good {19}seeds 1\.\.20 {2}20 of 20 as expected\n20 passed, 0 failed\n$/,
+        /^etcdsim .*\nok {6}good {19}seeds 1\.\.20 {2}20 of 20 as expected\nwarning: .*\nChecked .*\n20 passed, 0 failed\n$/,
       ),
     })
   })
@@ -164,7 +170,12 @@ describe('run', () => {
     writeFileSync(join(inner, 'a.yaml'), VALID_SCENARIO)
     const { out } = await etcdsim('run', inner)
 
-    expect(out.match(/^\w+ +\w+/gm)?.slice(1)).toEqual(['ok      a', 'ok      b', '2 passed'])
+    expect(out.match(/^\w+ +\w+/gm)?.slice(1)).toEqual([
+      'ok      a',
+      'ok      b',
+      'Checked 0',
+      '2 passed',
+    ])
   })
 
   test('--bug injects a bug that violates an invariant', async () => {
@@ -308,9 +319,10 @@ describe('a failing run', () => {
 
     expect(code).toBe(1)
     expect(out.match(/^ {2}Reproduce: .* --seed \d+$/gm)?.length).toBe(10)
-    expect(out.split('\n').slice(-4)).toEqual([
+    expect(out.split('\n').slice(-5)).toEqual([
       'failed with 13 of 13 seeds: 1-13',
       'FAILED  many                   seeds 1..13  0 of 13 as expected',
+      expect.stringMatching(/^Checked 13 assertions, /),
       '0 passed, 13 failed',
       '',
     ])

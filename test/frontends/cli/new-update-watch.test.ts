@@ -66,7 +66,6 @@ expect:
     on: m1
     store:
       /a: old # It was.
-      /b: gone
   - at: 9s
     members:
       - m1
@@ -77,16 +76,38 @@ duration: 10s
     const file = writeTempFile('update.yaml', yaml)
     const { code, err } = await etcdsim('run', file, '--update')
 
-    expect({ code, err: err.replace(/^.*\//, '') }).toEqual({
+    expect({ code, err: err.replace(/^\S*\//gm, '') }).toEqual({
       code: 0,
-      err: 'update.yaml: 3 values updated\n',
+      err: `update.yaml:15: status: 200 -> 201
+update.yaml:16: store /a: old -> new
+update.yaml: 2 values updated
+`,
     })
     expect(readFileSync(file, 'utf8')).toBe(
-      yaml
-        .replace('status: 200', 'status: 201')
-        .replace('/a: old', '/a: new')
-        .replace('/b: gone', '/b: null'),
+      yaml.replace('status: 200', 'status: 201').replace('/a: old', '/a: new'),
     )
+  })
+
+  test.each([
+    ['store: { /b: gone }, on: m1', '/b no longer has a value'],
+    ['response: bad, exit-code: 0', 'the step now fails (exit-code: 1)'],
+    ['response: bad, output: OK', 'the step now fails (exit-code: 1)'],
+    ['response: read, output: value', '"output" is now empty'],
+    ['response: missing, status: 200', 'the step now fails (status: 404)'],
+  ])('does not weaken { %s }', async (assertion, reason) => {
+    const text = `cluster: { size: 1, version: "3.4", flags: [--enable-v2] }
+steps:
+  - { at: 5s, do: { etcdctl: put /a 1 --lease=1234 }, as: bad }
+  - { at: 5s, do: { etcdctl: get /b }, as: read }
+  - { at: 5s, do: { get: { key: /b, from: m1 } }, as: missing }
+expect: [{ at: 6s, ${assertion} }]
+duration: 6s
+`
+    const file = writeTempFile('weaken.yaml', text)
+    const { code, err } = await etcdsim('run', file, '--update')
+
+    expect({ code, text: readFileSync(file, 'utf8') }).toEqual({ code: 1, text })
+    expect(err).toContain(`weaken.yaml:6: not updated, because ${reason}.`)
   })
 
   test('is rejected in CI', async () => {

@@ -87,7 +87,7 @@ steps:
   - { at: 10s, do: { curl: { url: "http://203.0.113.1:4001/version", from: m3 } }, as: public }
   - { at: 10s, do: { curl: { url: "http://203.0.113.2:4001/version", from: m3 } }, as: refused }
   - { at: 15s, do: { firewall: { from: m3, to: m1, port: 4001 } } }
-  - { at: 16s, do: heal }
+  - { at: 16s, do: heal, allow-failure: true }
   - { at: 17s, do: { curl: { url: "http://203.0.113.1:4001/version", from: m3, timeout: 3s } }, as: dropped }
   - { at: 21s, do: { firewall: { action: accept } } }
   - { at: 22s, do: { curl: { url: "http://203.0.113.2:4001/version", from: m3 } }, as: opened }

@@ -22,11 +22,17 @@ describe('reporters', () => {
         ---
         severity: fail
         message: "bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running."
+        expected: "leader: \\"m1\\""
+        actual: "leader: \\"none\\""
+        at: { file: "bad.yaml", line: 6, column: 10 }
+        source: "   5 | duration: 5s\\n   6 | expect: [{ by: 3s, leader: m1 }]\\n     |          ^"
         reasons:
           - "bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running."
         fingerprint: "3c25fa600a3fa57f"
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...
+      # warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
+      # Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
       "
     `)
   })
@@ -47,6 +53,10 @@ describe('reporters', () => {
             <properties>
               <property name="fingerprint" value="3c25fa600a3fa57f"/>
               <property name="trace-hash" value="606bafc06373005a"/>
+              <property name="assertions" value="0"/>
+              <property name="operations" value="0"/>
+              <property name="idle-invariants" value="election-safety log-matching committed-entries-durable one-bootstrap-per-token one-cluster-per-token discovery-size-respected membership-agrees state-machine-safety indexes-increase ttl-never-early v2-watch-reliable revisions-increase lease-never-early lease-revoke-atomic watch-reliable"/>
+              <property name="warning" value="The scenario has no assertions. Add \`expect\` to say what should happen."/>
             </properties>
           </testcase>
         </testsuite>
@@ -59,9 +69,17 @@ describe('reporters', () => {
             <properties>
               <property name="fingerprint" value="3c25fa600a3fa57f"/>
               <property name="trace-hash" value="606bafc06373005a"/>
+              <property name="assertions" value="1"/>
+              <property name="operations" value="0"/>
+              <property name="idle-invariants" value="election-safety log-matching committed-entries-durable one-bootstrap-per-token one-cluster-per-token discovery-size-respected membership-agrees state-machine-safety indexes-increase ttl-never-early v2-watch-reliable revisions-increase lease-never-early lease-revoke-atomic watch-reliable"/>
             </properties>
             <failure message="bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running." type="failed">seed 1  5s  2 events  3c25fa600a3fa57f
       bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
+        Expected: leader: &quot;m1&quot;
+        Received: leader: &quot;none&quot;
+           5 | duration: 5s
+           6 | expect: [{ by: 3s, leader: m1 }]
+             |          ^
       Reproduce: etcdsim run bad.yaml --seed 1</failure>
           </testcase>
         </testsuite>
@@ -77,8 +95,14 @@ describe('reporters', () => {
       "etcdsim X, Node Y
       FAILED  bad                    seed 1  5s  2 events  3c25fa600a3fa57f
         bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
+          Expected: leader: "m1"
+          Received: leader: "none"
+             5 | duration: 5s
+             6 | expect: [{ by: 3s, leader: m1 }]
+               |          ^
         Reproduce: etcdsim run bad.yaml --seed 1
-      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::Expected { by: 3s, leader: m1 }, but no etcd is running.%0AReproduce: etcdsim run bad.yaml --seed 1
+      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::Expected { by: 3s, leader: m1 }, but no etcd is running.%0A  Expected: leader: "m1"%0A  Received: leader: "none"%0AReproduce: etcdsim run bad.yaml --seed 1
+      Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
       0 passed, 1 failed
       "
     `)
@@ -129,6 +153,9 @@ describe('reports', () => {
       ok      good                   seed 1  5s  2 events  3c25fa600a3fa57f
       ::error file=invalid.yaml,line=5,col=11,title=invalid.yaml::Invalid duration "soon". Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
       ::error file=invalid.yaml,line=6,col=8,title=invalid.yaml::Expected a list, but found the number 3. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]
+      ::warning::good: The scenario has no assertions. Add \`expect\` to say what should happen.
+      warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
+      Checked 0 assertions, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
       1 passed, 0 failed, 1 invalid file
       "
     `)
@@ -150,6 +177,10 @@ describe('reports', () => {
             <properties>
               <property name="fingerprint" value="3c25fa600a3fa57f"/>
               <property name="trace-hash" value="606bafc06373005a"/>
+              <property name="assertions" value="0"/>
+              <property name="operations" value="0"/>
+              <property name="idle-invariants" value="election-safety log-matching committed-entries-durable one-bootstrap-per-token one-cluster-per-token discovery-size-respected membership-agrees state-machine-safety indexes-increase ttl-never-early v2-watch-reliable revisions-increase lease-never-early lease-revoke-atomic watch-reliable"/>
+              <property name="warning" value="The scenario has no assertions. Add \`expect\` to say what should happen."/>
             </properties>
           </testcase>
         </testsuite>
@@ -195,11 +226,13 @@ describe('reports', () => {
     expect(normalizeOutput(readFileSync(page, 'utf8'))).toMatchInlineSnapshot(`
       "0 passed, 8 failed (etcdsim X, Node Y)
 
+      Checked 12 assertions, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
+
       | scenario | seeds | reason | reproduce |
       | --- | --- | --- | --- |
-      | two | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd is running. | \`etcdsim run two.yaml --seed 1\` |
-      | bad | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd is running. | \`etcdsim run bad.yaml --seed 1\` |
-      | two | with 4 of 4 seeds: 1-4 | Expected { by: 4s, leader: m1 }, but no etcd is running. | \`etcdsim run two.yaml --seed 1\` |
+      | two | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd is running. Expected: leader: "m1" Received: leader: "none" | \`etcdsim run two.yaml --seed 1\` |
+      | bad | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd is running. Expected: leader: "m1" Received: leader: "none" | \`etcdsim run bad.yaml --seed 1\` |
+      | two | with 4 of 4 seeds: 1-4 | Expected { by: 4s, leader: m1 }, but no etcd is running. Expected: leader: "m1" Received: leader: "none" | \`etcdsim run two.yaml --seed 1\` |
 
       "
     `)
@@ -292,7 +325,7 @@ test('an expected failure succeeds when it fails and fails when it passes', asyn
   const second = await etcdsim('run', fixed)
 
   expect([first.code, second.code]).toEqual([0, 1])
-  expect(first.out).toContain('<skipped message="Expected failure: issue 123.">')
+  expect(first.out).toMatch(/<skipped [^>]+>[^<]+it has `expected-failure: issue 123`/)
   expect(second.out).toContain(
     'The scenario passed, but is marked as an expected failure (issue 123).',
   )
@@ -314,8 +347,16 @@ describe('traces', () => {
       new      odd  seed 1   no baseline trace
       FAILED  bad                    seed 1  5s  2 events  3c25fa600a3fa57f
         bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
+          Expected: leader: "m1"
+          Received: leader: "none"
+             5 | duration: 5s
+             6 | expect: [{ by: 3s, leader: m1 }]
+               |          ^
         Reproduce: etcdsim run bad.yaml --seed 1
       changed  bad  seed 1   at 0s: m1 machine.powered-on with boot 1, but X had 2
+      warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
+      warning: odd: The scenario has no assertions. Add \`expect\` to say what should happen.
+      Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
       2 runs compared with etcdsim X: 1 unchanged, 1 changed. 2 passed, 1 failed
       "
     `)

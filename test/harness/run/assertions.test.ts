@@ -147,7 +147,7 @@ describe('a step that targets the leader', () => {
       reasonsOf([], { steps: [{ at: '5s', do: { crash: 'leader' } }] }),
     ).toMatchInlineSnapshot(`
       [
-        "A step at 5s was skipped because there was no leader.",
+        "A step at 5s was skipped because there was no leader. Change the step, or add \`allow-failure: true\` to it.",
       ]
     `)
   })

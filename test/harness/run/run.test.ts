@@ -126,8 +126,11 @@ describe('an expectation', () => {
     ]
 
     expect([
-      evaluate({ by: '6s', response: 'write', status: 201, body: '"value":"b"' }, steps),
-      evaluate({ at: '5s', response: 'write', status: 201 }, steps),
+      evaluate(
+        { by: '6s', response: 'write', status: 201, body: { contains: '"value":"b"' } },
+        steps,
+      ),
+      evaluate({ at: '5.001s', response: 'write', status: 201 }, steps),
       evaluate({ by: '6s', response: 'write', failure: 'refused' }, steps),
       evaluate({ by: '9s', store: { '/a': 'b', '/c': null }, on: 'm1' }, steps),
       evaluate({ at: '4s', store: { '/a': 'b' }, on: 'm1' }, steps),

@@ -63,7 +63,7 @@ describe('schema errors', () => {
       a.yaml:1:1: Unknown key "titel". Did you mean "title"? Use one of title, description, source, etcd-version, seed, fixed-seed, expected-failure, start, network, discovery, cluster, machines, steps, steps-file, bugs, expect, narration, takeaway, duration. [SCENARIO_UNKNOWN_KEY]
       a.yaml:3:7: Expected a string or a number, but found a list. Write \`seed: "1"\`. [SCENARIO_WRONG_TYPE]
       a.yaml:5:13: Expected a string, but found the number 1. Write \`name: m1\`. [SCENARIO_WRONG_TYPE]
-      a.yaml:5:42: Unknown key "boot". Use one of name, private-ipv4, public-ipv4, names, region, provider, machine-id, boot-at, user-data, datasources, bare, etcd. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:5:42: Unknown key "boot". Use one of name, private-ipv4, public-ipv4, names, etcd-version, region, provider, machine-id, boot-at, user-data, datasources, bare, etcd. [SCENARIO_UNKNOWN_KEY]
       a.yaml:7:19: Invalid value "heel". Did you mean "heal"? Use one of heal. [SCENARIO_WRONG_CHOICE]
       a.yaml:8:21: Unknown key "sotp". Did you mean "stop"? Use one of boot, stop, reboot, wipe, backup-disk, restore-disk, pause, resume, respawn, crash, slow-disk, full-disk, corrupt-disk, kill, start, clock-skew, select, bug, partition, isolate, partition-oneway, block, firewall, heal, delay, packet-loss, duplicate, reorder, host, discovery, drop-response, delay-response, put, get, delete, watch, curl, etcdutl, etcdctl, raw-request, send, disconnect, member. [SCENARIO_UNKNOWN_KEY]
       a.yaml:9:5: Missing key "at". Add it, for example \`at: 30s\`. [SCENARIO_MISSING_KEY]
@@ -134,7 +134,6 @@ describe('semantic errors', () => {
     ['key without a slash', withStep('{ at: 1s, do: { get: { key: a, from: m1 } } }')],
     ['bad url', withStep('{ at: 1s, do: { curl: { url: "10.10.10.1:4001/version" } } }')],
     ['unknown bug', withStep('{ at: 1s, do: { bug: assume-dead-mean-new } }')],
-    ['name on a step without a response or fault', withStep('{ at: 1s, do: heal, as: healed }')],
     ['duration on an instantaneous step', withStep('{ at: 1s, do: { boot: m1 }, duration: 5s }')],
     ['bad fault duration', withStep('{ at: 1s, do: { pause: m1 }, duration: 5 }')],
     ['unknown fault', withStep('{ at: 1s, do: { heal: cut } }')],
@@ -150,7 +149,7 @@ describe('semantic errors', () => {
     ['two timing keys', withExpectation('{ by: 1s, at: 2s, leader: m1 }')],
     ['no assertion', withExpectation('{ by: 1s }')],
     ['expectation after the end', withExpectation('{ by: 61s, leader: m1 }')],
-    ['bound without always or never', withExpectation('{ by: 1s, from: 0s, leader: m1 }')],
+    ['bound without always or never', withExpectation('{ by: 1s, until: 2s, leader: m1 }')],
     ['empty interval', withExpectation('{ always: { leader: m1 }, from: 9s, until: 5s }')],
     ['assertion next to always', withExpectation('{ always: { leader: m1 }, followers: [m2] }')],
     ['unknown response', withExpectation('{ by: 1s, response: write }')],

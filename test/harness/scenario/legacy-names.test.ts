@@ -88,7 +88,7 @@ steps: [{ at: 1s, do: { etcdctl: { run: get /a, via: m1, timeout: 1s } }, as: ge
 expect: [{ at: 9s, response: get, exit: ${exitCode} }]
 ends: 10s
 `
-    const file = writeTempFile('update.yaml', text(0))
+    const file = writeTempFile('update.yaml', text(2))
 
     await runCli(['run', file, '--update'])
 

@@ -85,7 +85,6 @@ test('reports all errors at once, with their locations', () => {
     '- heel',
     '- { kill: m1, heal: true }',
     '- { at: 40s, do: { kill: m1 } }',
-    '- { do: heal, as: healing }',
     '- { do: { put: { key: a, to: m1 } }, ass: x }',
     '- {}',
     '- 4',

@@ -110,7 +110,7 @@ describe('a valid scenario file', () => {
       ),
     )
 
-    expect(steps).toEqual([
+    expect(steps.map(({ check: _, ...step }) => step)).toEqual([
       {
         at: 5_000_000,
         actions: [
@@ -260,6 +260,6 @@ describe('each step type resolves to its action', () => {
   ])('%s', (step, action) => {
     const { steps } = parse(withStep(`{ at: 1s, do: ${step} }`))
 
-    expect(steps).toEqual([{ at: 1_000_000, actions: [action] }])
+    expect(steps.map(({ at, actions }) => [at, actions])).toEqual([[1_000_000, [action]]])
   })
 })

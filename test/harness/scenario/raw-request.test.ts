@@ -3,7 +3,7 @@ import { parseScenario, type Scenario } from '../../../src/index.ts'
 
 const FILES = new Map([
   ['body.bin', 'value=\x00\xff'],
-  ['steps.ndjson', '{"at":"3s","do":{"stop":"m1"}}\n\n{"at":"1s","do":{"disconnect":"ask"}}\n'],
+  ['steps.ndjson', '{"at":"3s","do":{"stop":"m1"}}\n\n{"at":"1s","do":{"wipe":"m1"}}\n'],
   ['broken.ndjson', '{"at":"3s","do":{"stop":"m1"}}\n{"at":"3s","do":{"stpo":"m1"}}\n'],
   ['truncated.ndjson', '{"at":"3s","do'],
 ])
@@ -68,7 +68,7 @@ test('merges the steps of a steps file by time', () => {
   const { steps } = read('steps: [{ at: 2s, do: { boot: m1 } }]\nsteps-file: steps.ndjson')
 
   expect(steps.map(({ at, actions }) => [at, actions[0]?.kind])).toEqual([
-    [1_000_000, 'disconnect'],
+    [1_000_000, 'wipe'],
     [2_000_000, 'boot'],
     [3_000_000, 'stop'],
   ])
@@ -81,7 +81,7 @@ test.each([
   'steps: [{ at: 1s, do: { raw-request: { to: "a:1", path: /, body: a, body-file: body.bin } } }]',
   'steps: [{ at: 1s, do: { raw-request: { to: "a:1", path: /, body-file: none.bin } } }]',
   'steps: [{ at: 1s, do: { raw-request: { to: "a:1", path: /, headers: [[Host]] } } }]',
-  'steps: [{ at: 1s, do: { disconnect: ask }, as: ask }]',
+  'steps: [{ at: 1s, do: { disconnect: ask } }]',
   'steps-file: none.ndjson',
   'steps-file: broken.ndjson',
   'steps-file: truncated.ndjson',

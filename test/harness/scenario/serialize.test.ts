@@ -14,7 +14,7 @@ describe('serializeScenario', () => {
     const scenario = loadScenario('scenarios/new-cluster.yaml')
     const steps = Array.from({ length: 20_000 }, (_, index) => ({
       at: index,
-      actions: [{ kind: 'disconnect', id: `\u2028\ud800 request ${index}` } as const],
+      actions: [{ kind: 'full-disk', machine: 'm1', id: `\u2028\ud800 fault ${index}` } as const],
     }))
     const long = { ...scenario, steps, expect: [] }
 

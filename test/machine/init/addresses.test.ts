@@ -81,7 +81,7 @@ describe('a machine that reboots', () => {
 
     const expectations = [
       { at: '45s', members: ['m1', 'm2', 'm3'], on: 'm2' },
-      { at: '45s', response: 'list', body: value },
+      { at: '45s', response: 'list', body: { contains: value } },
     ]
     expect(verdictOf(three, expectations, steps)).toBe('passed')
   })
