@@ -53,6 +53,7 @@ export function writeTempFile(name: string, content: string | Uint8Array): strin
  */
 export const normalizeOutput = (text: string): string =>
   text
+    .replace(/(Nothing to check for |"idle-invariants" value=")[a-z0-9, -]+/g, '$1INVARIANTS')
     .replaceAll(`${folder}/`, '')
     .replace(/etcdsim [\d.]+, Node [\d.]+/g, 'etcdsim X, Node Y')
     .replace(/(<property name="(?:etcdsim|node)" value=")[\d.]+/g, '$1X')

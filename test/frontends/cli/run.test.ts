@@ -32,7 +32,7 @@ describe('reporters', () => {
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...
       # warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
-      # Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
+      # Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
       "
     `)
   })
@@ -55,7 +55,7 @@ describe('reporters', () => {
               <property name="trace-hash" value="606bafc06373005a"/>
               <property name="assertions" value="0"/>
               <property name="operations" value="0"/>
-              <property name="idle-invariants" value="election-safety log-matching committed-entries-durable one-bootstrap-per-token one-cluster-per-token discovery-size-respected membership-agrees state-machine-safety indexes-increase ttl-never-early v2-watch-reliable revisions-increase lease-never-early lease-revoke-atomic watch-reliable"/>
+              <property name="idle-invariants" value="INVARIANTS"/>
               <property name="warning" value="The scenario has no assertions. Add \`expect\` to say what should happen."/>
             </properties>
           </testcase>
@@ -71,7 +71,7 @@ describe('reporters', () => {
               <property name="trace-hash" value="606bafc06373005a"/>
               <property name="assertions" value="1"/>
               <property name="operations" value="0"/>
-              <property name="idle-invariants" value="election-safety log-matching committed-entries-durable one-bootstrap-per-token one-cluster-per-token discovery-size-respected membership-agrees state-machine-safety indexes-increase ttl-never-early v2-watch-reliable revisions-increase lease-never-early lease-revoke-atomic watch-reliable"/>
+              <property name="idle-invariants" value="INVARIANTS"/>
             </properties>
             <failure message="bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running." type="failed">seed 1  5s  2 events  3c25fa600a3fa57f
       bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
@@ -102,7 +102,7 @@ describe('reporters', () => {
                |          ^
         Reproduce: etcdsim run bad.yaml --seed 1
       ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::Expected { by: 3s, leader: m1 }, but no etcd is running.%0A  Expected: leader: "m1"%0A  Received: leader: "none"%0AReproduce: etcdsim run bad.yaml --seed 1
-      Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
+      Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
       0 passed, 1 failed
       "
     `)
@@ -155,7 +155,7 @@ describe('reports', () => {
       ::error file=invalid.yaml,line=6,col=8,title=invalid.yaml::Expected a list, but found the number 3. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]
       ::warning::good: The scenario has no assertions. Add \`expect\` to say what should happen.
       warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
-      Checked 0 assertions, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
+      Checked 0 assertions, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
       1 passed, 0 failed, 1 invalid file
       "
     `)
@@ -179,7 +179,7 @@ describe('reports', () => {
               <property name="trace-hash" value="606bafc06373005a"/>
               <property name="assertions" value="0"/>
               <property name="operations" value="0"/>
-              <property name="idle-invariants" value="election-safety log-matching committed-entries-durable one-bootstrap-per-token one-cluster-per-token discovery-size-respected membership-agrees state-machine-safety indexes-increase ttl-never-early v2-watch-reliable revisions-increase lease-never-early lease-revoke-atomic watch-reliable"/>
+              <property name="idle-invariants" value="INVARIANTS"/>
               <property name="warning" value="The scenario has no assertions. Add \`expect\` to say what should happen."/>
             </properties>
           </testcase>
@@ -226,7 +226,7 @@ describe('reports', () => {
     expect(normalizeOutput(readFileSync(page, 'utf8'))).toMatchInlineSnapshot(`
       "0 passed, 8 failed (etcdsim X, Node Y)
 
-      Checked 12 assertions, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
+      Checked 12 assertions, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
 
       | scenario | seeds | reason | reproduce |
       | --- | --- | --- | --- |
@@ -356,7 +356,7 @@ describe('traces', () => {
       changed  bad  seed 1   at 0s: m1 machine.powered-on with boot 1, but X had 2
       warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
       warning: odd: The scenario has no assertions. Add \`expect\` to say what should happen.
-      Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, revisions-increase, lease-never-early, lease-revoke-atomic, watch-reliable.
+      Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
       2 runs compared with etcdsim X: 1 unchanged, 1 changed. 2 passed, 1 failed
       "
     `)

@@ -131,7 +131,7 @@ describe('a step that targets the leader', () => {
 
     expect(run.verdict).toEqual({ kind: 'passed' })
     expect(done.slice(0, 2)).toEqual([
-      { kind: 'select', role: 'leader', name: 'old', machine: 'm1' },
+      { kind: 'select', role: 'leader', name: 'old', machines: ['m1'] },
       { kind: 'crash', machine: 'm1', disk: 'kept', id: 'old' },
     ])
     expect(run.trace.at(run.trace.length)).toBeDefined()

@@ -79,7 +79,7 @@ describe('schema errors', () => {
 
 describe('semantic errors', () => {
   test.each([
-    ['unsupported etcd version', withLines().replace('"0.4"', '"3.5"')],
+    ['unsupported etcd version', withLines().replace('"0.4"', '"3.3"')],
     ['empty seed', withLines().replace('seed: "1"', 'seed: ""')],
     ['bad start', withLines('start: yesterday')],
     ['start before 1970', withLines('start: 1969-12-31T00:00:00Z')],

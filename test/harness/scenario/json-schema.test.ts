@@ -29,7 +29,7 @@ duration: 9s
 
 test('the JSON Schema rejects invalid names, durations and addresses', () => {
   const invalid = findInvalidPaths(`title: a
-etcd-version: "3.5"
+etcd-version: "3.3"
 seed: 1
 duration: soon
 bugs: [none]
