@@ -30,6 +30,20 @@ test.each([
   },
 )
 
+test.each([
+  ['files that the program generates', 'manage_etc_hosts: localhost'],
+  ['the rejection of a value', 'manage_etc_hosts: everything'],
+])('does not compare %s, which the recordings lack', (_, line) => {
+  const vector = JSON.parse(readFileSync(new URL('seed-etcd-discovery.json', FOLDER), 'utf8'))
+  const { substituted } = vector.generated
+  const changed = withGenerated(
+    { ...vector, input: `${vector.input}\n${line}\n` },
+    substituted === undefined ? {} : { substituted: `${substituted}\n${line}\n` },
+  )
+
+  expect(cloudConfig.play(JSON.stringify(changed), 'changed')).toBeUndefined()
+})
+
 type RecordedVector = Readonly<Record<string, unknown>> & { readonly generated: object }
 type Change = (vector: RecordedVector) => object
 

@@ -8,6 +8,7 @@ import { etcd04 } from './etcd-04/kind.ts'
 import { listingDraws } from './etcd-04/listing-order.ts'
 import type { EnvironmentEntry, Recording } from './etcd-04/recording.ts'
 import { replayRecording } from './etcd-04/replay.ts'
+import { joinStepDownLines } from './etcd-04/step-down.ts'
 
 /**
  * Returns the recorded sequential start of three machines, without its other operations or faults.
@@ -226,5 +227,21 @@ describe('unsorted listings (R2)', () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i']
 
     expect(listingDraws(directory(names), [...names].reverse())).toEqual([8, 7, 6, 5, 4, 3, 2, 1])
+  })
+})
+
+describe('a deposed leader (R18)', () => {
+  const changed = (from: string, to: string) => ({
+    boot: 1,
+    text: `m1: leader changed from '${from}' to '${to}'.`,
+  })
+
+  test('may learn the new leader at once or after a rejected append', () => {
+    expect(joinStepDownLines([changed('m1', ''), changed('', 'm2')])).toEqual([changed('m1', 'm2')])
+  })
+
+  test('is not confused with a follower that loses its leader', () => {
+    const lines = [changed('m3', ''), changed('', 'm2')]
+    expect(joinStepDownLines(lines)).toEqual(lines)
   })
 })

@@ -30,3 +30,12 @@ test.each([
     expect(difference?.startsWith(`${field}: `)).toBe(true)
   },
 )
+
+test('creates the directory of a token that has no size', () => {
+  const vector = JSON.parse(readVector('discovery-server-unknown-token')) as Vector
+  const note = 'token directory without _config/size'
+  const stderr = vector.stderr.replace(/(Key not found \([^)]*)\)/g, '$1/_config)')
+  expect(stderr).not.toBe(vector.stderr)
+
+  expect(etcdFlags.play(JSON.stringify({ ...vector, note, stderr }), 'no-size')).toBeUndefined()
+})

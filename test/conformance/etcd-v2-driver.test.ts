@@ -7,6 +7,7 @@ import { endpointRules, matchesRequest } from './etcd-v2/endpoint-rules.ts'
 import { NO_GUESS, nextGuesses } from './etcd-v2/guess.ts'
 import { OutputCollector } from './etcd-v2/output-collector.ts'
 import { inferPollReads } from './etcd-v2/poll-reads.ts'
+import { followsProbeRace } from './etcd-v2/probe-race.ts'
 import { shuffleDraws } from './etcd-v2/recorded-draws.ts'
 import type { Recording } from './etcd-v2/recording.ts'
 import type { ReplayResult } from './etcd-v2/replay.ts'
@@ -236,4 +237,20 @@ test('normalizes durations, merge suffixes and member order in log lines', () =>
   expect(normalizeLine('Members:[&{ID:b A:{P:[1 3]}} &{ID:a A:{P:[2]}}] RemovedMemberIDs:[]')).toBe(
     normalizeLine('Members:[&{ID:a A:{P:[2]}} &{ID:b A:{P:[1 3]}}] RemovedMemberIDs:[]'),
   )
+})
+
+test.each([
+  [8100, true],
+  [6000, false],
+])('a health check after a peer restarted at %i ms may follow a race: %s', (t_ms, isRace) => {
+  const logs = {
+    m1: [{ t_ms: 0, msg: 'starting peer b2...' }],
+    m2: [
+      { t_ms, msg: 'restarting member b2 in cluster c at commit index 9' },
+      { t_ms, msg: 'listening for peers on 10.0.0.2:2380' },
+    ],
+  }
+  const line = { atMs: 10_000, text: 'W rafthttp: health check for peer b2 could not connect: EOF' }
+
+  expect(followsProbeRace({ logs, exitCodes: {} }, 'm1', line)).toBe(isRace)
 })

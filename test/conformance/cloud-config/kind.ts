@@ -8,13 +8,16 @@
 import { isDeepStrictEqual } from 'node:util'
 import { planApply } from '../../../src/machine/cloudinit/apply-plan.ts'
 import { provision } from '../../../src/machine/cloudinit/apply-user-data.ts'
-import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
+import { type CloudConfig, parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
 import {
+  type Addresses,
   resolveAddresses,
   substituteAddresses,
 } from '../../../src/machine/cloudinit/substitution.ts'
+import { planUnits } from '../../../src/machine/cloudinit/unit-plan.ts'
 import { classifyUserData, decompressUserData } from '../../../src/machine/cloudinit/user-data.ts'
 import { runCloudinitValidator } from '../../../src/machine/cloudinit/validate.ts'
+import type { ApplyOutput } from '../../../src/machine/cloudinit/write-files.ts'
 import type { ConformanceKind } from '../kind.ts'
 import { decodeUserData, type Generated, toAddressSources, type Vector } from './vector.ts'
 
@@ -82,18 +85,20 @@ function compareGenerated(vector: Vector): string | undefined {
     const message = result.kind === 'failed' ? result.message : undefined
     return textDifference ?? differ('parse error', message, generated.parseError)
   }
-  const plan = planApply(result.config, addresses, new Map())
-  return textDifference ?? comparePlan(plan, result.config, generated) ?? compareApplyError(vector)
+  return (
+    textDifference ?? comparePlan(result.config, addresses, generated) ?? compareApplyError(vector)
+  )
 }
 
 /** Compares the error of a run that aborts on a unit command that systemd does not support. */
 function compareApplyError(vector: Vector): string | undefined {
   const { failure, unsupportedCommand } = fullRun(vector)
-  const simulated = unsupportedCommand === undefined ? undefined : failure
+  // The full run ends before its units, which the recording harness processed regardless.
+  if (failure !== undefined && unsupportedCommand === undefined) return undefined
   const { applyError } = vector.generated ?? {}
   const recorded =
     applyError === undefined ? undefined : `Failed to apply cloud-config: ${applyError}`
-  return differ('apply error', simulated, recorded)
+  return differ('apply error', failure, recorded)
 }
 
 /**
@@ -107,59 +112,66 @@ const PARSED_AS = {
   unknown: 'error',
 } as const
 
-type Plan = ReturnType<typeof planApply>
-interface HostConfig {
-  readonly hostname: string
-  readonly users: readonly { readonly name: string }[]
-}
-
-function comparePlan(plan: Plan, config: HostConfig, generated: Generated): string | undefined {
+/**
+ * The recording harness read `write_files` and processed the units. It did not generate the files
+ * of `coreos.update`, `coreos.oem`, `coreos.flannel` and `manage_etc_hosts`, or reject their values.
+ */
+function comparePlan(
+  config: CloudConfig,
+  addresses: Addresses,
+  generated: Generated,
+): string | undefined {
+  const { hostname, users, writeFiles } = config
+  const written = planApply({ ...emptyConfig(), writeFiles }, addresses, new Map())
   const invalidFile = generated.writeFiles?.find((file) => file.permissionsError !== undefined)
-  const users = config.users.map((user) => user.name)
   const first =
-    differ('hostname', config.hostname, generated.hostname ?? '') ??
-    differ('users', users, generated.users ?? []) ??
-    differ('permissions', plan.failure, invalidFile?.permissionsError)
+    differ('hostname', hostname, generated.hostname ?? '') ??
+    differ(
+      'users',
+      users.map((user) => user.name),
+      generated.users ?? [],
+    ) ??
+    differ('permissions', written.failure, invalidFile?.permissionsError)
   if (first !== undefined || invalidFile !== undefined) return first
+  const output: ApplyOutput = { log: [], files: [], existingFiles: new Map() }
+  const { actions } = planUnits(config, output)
+  const files = written.files.map(({ path, content, mode }) => ({
+    path,
+    content,
+    mode: `0${mode.toString(8)}`,
+  }))
   return (
-    differ('actions', plan.actions, generated.actions) ??
-    differ('unit files', unitFiles(plan), generated.unitFiles) ??
-    differ('written files', otherFiles(plan), recordedFiles(generated)) ??
-    differ('log', simulatedLog(plan), recordedLog(generated))
+    differ('actions', actions, generated.actions) ??
+    differ('unit files', unitFiles(output), generated.unitFiles) ??
+    differ('written files', files, recordedFiles(generated)) ??
+    differ('log', simulatedLog(output), recordedLog(generated))
   )
 }
 
-/**
- * Log lines of the steps before unit processing and of file operations. The recording harness did
- * not run those steps.
- */
-const UNRECORDED_LINES =
-  /^(Set hostname|Setting|Creating user|User |Authoriz|Writing file|Wrote file|Updated)| refusing to unmask$/
+function emptyConfig(): CloudConfig {
+  const result = parseCloudConfig('#cloud-config\n')
+  if (result.kind === 'failed') throw new Error(result.message)
+  return result.config
+}
+
+/** Log lines of file operations, which a stand-in performed in the recording. */
+const UNRECORDED_LINES = /^(Writing file|Wrote file)| refusing to unmask$/
 /**
  * Log lines outside the apply plan: from the parser before it and from the unit commands after it.
  */
 const NON_PLAN_LINES = /^(Parsing|Calling|Result)/
 
-const simulatedLog = (plan: Plan): string[] =>
-  plan.log.filter((line) => !UNRECORDED_LINES.test(line))
+const simulatedLog = ({ log }: ApplyOutput): string[] =>
+  log.filter((line) => !UNRECORDED_LINES.test(line))
 const recordedLog = (generated: Generated): string[] =>
   linesOf(generated.log).filter((line) => !NON_PLAN_LINES.test(line))
-
-const isUnitFile = (path: string): boolean => path.includes('/systemd/')
 
 /**
  * Returns the unit files, except masked units, which have no content and are recorded only as
  * actions.
  */
-const unitFiles = (plan: Plan) =>
-  plan.files
-    .filter((file) => isUnitFile(file.path) && file.content !== '')
-    .map(({ path, content }) => ({ path, content }))
-
-const otherFiles = (plan: Plan) =>
-  plan.files
-    .filter((file) => !isUnitFile(file.path))
-    .map(({ path, content, mode }) => ({ path, content, mode: `0${mode.toString(8)}` }))
+const unitFiles = ({ files }: ApplyOutput) =>
+  files.filter(({ content }) => content !== '').map(({ path, content }) => ({ path, content }))
 
 function recordedFiles({ writeFiles, etcEnvironment }: Generated) {
   const files = (writeFiles ?? []).map(({ path, content, mode }) => ({ path, content, mode }))

@@ -15,6 +15,7 @@ import {
   SWAP_WINDOW_MS,
   timedOutPeer,
 } from './rules.ts'
+import { joinStepDownLines } from './step-down.ts'
 
 /** A journal line of the recorded or the simulated run. */
 interface Line {
@@ -31,12 +32,15 @@ export function compareJournal(
   excused: ExcusedBoots,
 ): string | undefined {
   const isCompared = createLineFilter(recording, machine, excused)
-  const recorded = byPrintedTime(recording.logs[machine] ?? []).filter(
-    (line) => line.ms < endMs && isCompared(line),
-  )
-  const remaining = (run.lines.get(machine) ?? [])
-    .map(({ boot, at, text }) => ({ boot, ms: at / 1000, text }))
-    .filter((line) => line.ms < endMs && isCompared(line))
+  const select = (lines: readonly Line[]) =>
+    joinStepDownLines(lines.filter((line) => line.ms < endMs && isCompared(line)))
+  const recorded = select(byPrintedTime(recording.logs[machine] ?? []))
+  const simulated = (run.lines.get(machine) ?? []).map(({ boot, at, text }) => ({
+    boot,
+    ms: at / 1000,
+    text,
+  }))
+  const remaining = [...select(simulated)]
   const starts = bootStarts(recorded, remaining)
   for (const real of recorded) {
     const found = findLine(remaining, real)

@@ -7,7 +7,7 @@
 // rules.ts.
 //
 // In this folder, `real` is the recorded run, `sim` is the simulated one, and a boot is one start
-// of etcd on a machine, numbered from 1. R1 to R17 are the rules in docs/internals/conformance.md.
+// of etcd on a machine, numbered from 1. R1 to R18 are the rules in docs/internals/conformance.md.
 
 import type { ConformanceKind } from '../kind.ts'
 import { firstDifference } from './first-difference.ts'

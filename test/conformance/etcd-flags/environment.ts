@@ -69,7 +69,7 @@ function registrySteps(vector: Vector): readonly ScheduledStep[] {
   const puts = [
     ...tokens.flatMap(([name, token]) => tokenPuts(name, token)),
     ...(own === undefined ? [] : [own]),
-    ...sizeFromNote(vector),
+    ...tokenFromNote(vector),
   ]
   return [
     { at: seconds(0), action: start({ program: REGISTRY_PROGRAM, args: REGISTRY_ARGS, env: {} }) },
@@ -80,7 +80,8 @@ function registrySteps(vector: Vector): readonly ScheduledStep[] {
   ]
 }
 
-type Put = readonly [path: string, value: string]
+/** A null value creates a directory. */
+type Put = readonly [path: string, value: string | null]
 
 function tokenPuts(name: string, { size, registered }: Token): readonly Put[] {
   const members = Object.entries(registered)
@@ -96,22 +97,22 @@ function ownRegistration({ note = '' }: Vector): Put | undefined {
   return ['ok/aec0ac1c0572d036', 'a=http://127.0.0.1:12380']
 }
 
-/**
- * Returns the size key for a token that is not in `TOKENS`, using the size in the recording's note.
- */
-function sizeFromNote({ note = '', input }: Vector): readonly Put[] {
-  const [, token = ''] = /\/v2\/keys\/d\/([^/\s]+)$/.exec(findDiscoveryFlag(input.argv)) ?? []
-  const [, size] = /\bsize (\d+)/.exec(note) ?? []
-  return size === undefined || token === '' || token in TOKENS
-    ? []
-    : [[`${token}/_config/size`, size]]
+/** Prepares a token that is not in `TOKENS` as the recording's note describes it. */
+function tokenFromNote({ note = '', input }: Vector): readonly Put[] {
+  const [, token = ''] = /\/v2\/keys\/d\/([^/\s]+)\/?$/.exec(findDiscoveryUrl(input)) ?? []
+  if (token === '' || token in TOKENS) return []
+  const [, size] = /\bsize (-?\d+)/.exec(note) ?? []
+  if (size !== undefined) return [[`${token}/_config/size`, size]]
+  if (/directory does not exist|no (such|token) director|unknown|placeholder/.test(note)) return []
+  const hasConfig = /_config\/? (directory|exists|is empty|without)|empty _config/.test(note)
+  return [[hasConfig ? `${token}/_config` : token, null]]
 }
 
-function findDiscoveryFlag(argv: readonly string[]): string {
-  return argv.find((arg) => /^--?discovery=/.test(arg)) ?? ''
+function findDiscoveryUrl({ argv, env }: Vector['input']): string {
+  return argv.find((arg) => /^--?discovery=/.test(arg)) ?? env.ETCD_DISCOVERY ?? ''
 }
 
-function put(id: string, path: string, value: string): Action {
+function put(id: string, path: string, value: string | null): Action {
   return {
     kind: 'request',
     id,
@@ -119,7 +120,7 @@ function put(id: string, path: string, value: string): Action {
     method: 'PUT',
     url: `${REGISTRY_URL}/v2/keys/d/${path}`,
     headers: [['Content-Type', 'application/x-www-form-urlencoded']],
-    body: `value=${encodeURIComponent(value)}`,
+    body: value === null ? 'dir=true' : `value=${encodeURIComponent(value)}`,
     redirects: 0,
     timeoutUs: seconds(2),
   }

@@ -1,6 +1,7 @@
 import { isExplainedByMessageOrder } from './campaigns.ts'
 import { isExplainedByRemovalRace } from './member-removal.ts'
 import type { SimLine } from './output-collector.ts'
+import { followsProbeRace } from './probe-race.ts'
 import { loadToleranceMs } from './recorded-facts.ts'
 import type { LogRecord, Recording } from './recording.ts'
 import type { ReplayResult } from './replay.ts'
@@ -41,8 +42,9 @@ export function* compareLines(
   const records = recording.logs[machine] ?? []
   // Output of the zap logger is not simulated.
   if (records.some(({ zap }) => zap !== undefined)) return
-  const real = records.flatMap(recordedLine).filter(({ atMs }) => atMs <= endMs)
-  const sim = (run.lines.get(machine) ?? []).flatMap(simulatedLine)
+  const isDecided = (line: Line) => !followsProbeRace(recording, machine, line)
+  const real = records.flatMap(recordedLine).filter((line) => line.atMs <= endMs && isDecided(line))
+  const sim = (run.lines.get(machine) ?? []).flatMap(simulatedLine).filter(isDecided)
   const options = { endMs, machine }
   yield* compareSequence(inPart(real, 'sequence'), inPart(sim, 'sequence'), options)
   yield* compareCounts(inPart(real, 'counted'), inPart(sim, 'counted'), options)

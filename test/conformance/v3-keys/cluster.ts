@@ -34,8 +34,8 @@ const createMember = (name: string, position: number): Member => {
   return { name, ip, peer: `http://${ip}:2380`, client: `http://${ip}:2379` }
 }
 
-/** Long enough for the members to elect a leader and be connected for five seconds. */
-const BOOT_US = seconds(12)
+/** Time for the new leader to set the cluster version. */
+const SETTLE_US = seconds(0.2)
 const DEFAULT_TIMEOUT_US = seconds(40)
 /** The client's delay between requests, during which pending disk writes complete. */
 const PAUSE_US = seconds(0.008)
@@ -69,7 +69,18 @@ export class Cluster {
     this.listen()
     const initialMembers = this.members.slice(0, count)
     for (const member of initialMembers) this.start(member, initialMembers, 'new')
-    this.wait(BOOT_US)
+    this.awaitServing(count)
+  }
+
+  /**
+   * A recording begins as soon as the cluster serves, which can be before its members have been
+   * connected for the five seconds that a membership change requires.
+   */
+  private awaitServing(count: number): void {
+    const serving = new Set<string | null>()
+    this.run.on('server.listening', ({ machine }) => void serving.add(machine))
+    this.until(() => serving.size === count)
+    this.wait(SETTLE_US)
   }
 
   private listen(): void {
