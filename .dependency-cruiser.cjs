@@ -21,7 +21,7 @@ const GROUPS = {
   ],
   machine: ['systemd', 'cloudinit', 'ignition', 'lint', 'init'],
   world: ['runtime', 'bugs', 'trace'],
-  analysis: ['invariants', 'linearizability', 'diagnosis', 'render'],
+  analysis: ['models', 'invariants', 'linearizability', 'diagnosis', 'render'],
   harness: ['scenario', 'fuzz', 'run', 'explore'],
   frontends: ['wire', 'testing', 'gateway', 'web', 'cli'],
 }
@@ -81,6 +81,17 @@ module.exports = {
         pathNot: '^src/machine/lint/messages\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
+    ),
+    // A checker that ran the code it checks could not find an error that all members share.
+    forbid(
+      'models-are-independent',
+      { path: '^src/analysis/models/' },
+      { path: '^src/', pathNot: '^src/(base|etcd/api|analysis/models)/' },
+    ),
+    forbid(
+      'checkers-run-no-etcd-code',
+      { path: '^src/analysis/(invariants|linearizability)/' },
+      { path: '^src/etcd/', pathNot: '^src/etcd/api/', dependencyTypesNot: ['type-only'] },
     ),
     forbid(
       'engine-runs-in-a-browser',

@@ -14,6 +14,7 @@ export type { Diagnosis } from './analysis/diagnosis/diagnosis.ts'
 export type {
   CheckerEvent,
   Invariant,
+  InvariantInfo,
   Violation,
   ViolationData,
 } from './analysis/invariants/invariant.ts'
@@ -30,10 +31,6 @@ export {
   clientHistory,
   type KnownChange,
 } from './analysis/linearizability/v2-history.ts'
-export {
-  checkV3Linearizability,
-  type V3LinearizabilityOptions,
-} from './analysis/linearizability/v3-checker.ts'
 export type { Divergence } from './analysis/render/divergence.ts'
 export type { TimelineEvent } from './analysis/render/violation-timeline.ts'
 export {

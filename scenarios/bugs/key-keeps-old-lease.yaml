@@ -2,7 +2,7 @@ title: A key attached to a new lease is still deleted with its old lease
 source: injected bug key-keeps-old-lease
 etcd-version: "3.4"
 seed: "1"
-expected-failure: lease-revoke-atomic
+expected-failure: lease-matches-model
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

@@ -1,7 +1,14 @@
+import { assertDefined } from '../../base/assert.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { EventBatch } from '../../sim/kernel/sink.ts'
 import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
-import type { CheckerEvent, RunningCheck, Violation } from './invariant.ts'
+import type {
+  CheckerEvent,
+  InvariantGroup,
+  InvariantInfo,
+  RunningCheck,
+  Violation,
+} from './invariant.ts'
 import { startChecks } from './registry.ts'
 
 /** Violations beyond this number are counted but not retained. */
@@ -13,15 +20,12 @@ const MAX_VIOLATIONS = 1000
  */
 const BATCH_SIZE = 128
 
-const NO_SUBSCRIBERS: readonly number[] = []
+const NO_SUBSCRIBERS: readonly RunningCheck[] = []
 
 /** The result of one invariant. */
-export interface CheckResult {
-  readonly name: string
-  readonly description: string
+export interface CheckResult extends InvariantInfo {
   /** See `Invariant.countChecked`. */
   readonly checked: number
-  readonly unit: string
   readonly violations: readonly Violation[]
 }
 
@@ -33,8 +37,8 @@ export interface CheckResult {
  */
 export class Checker implements WorldSink {
   private readonly checks: readonly RunningCheck[]
-  /** Indexes into `checks`, by subscribed event kind. */
-  private readonly subscribers: ReadonlyMap<string, readonly number[]>
+  /** By subscribed event kind. */
+  private readonly subscribers: ReadonlyMap<string, readonly RunningCheck[]>
   private readonly retained: Violation[] = []
   /** The current batch of unchecked events. It is flushed before any result is read. */
   private batch: TraceRecord<DomainEvent>[] = []
@@ -79,19 +83,28 @@ export class Checker implements WorldSink {
   /** One result per invariant, in the order of `checks`. */
   get results(): readonly CheckResult[] {
     this.flush()
-    return this.checks.map(({ name, description, checked, unit }) => ({
-      name,
-      description,
-      checked,
-      unit,
-      violations: this.retained.filter((violation) => violation.invariant === name),
-    }))
+    return this.checks.flatMap(({ group, state }) =>
+      group.invariants.map((info) => ({
+        ...info,
+        checked: group.countChecked(state, info.name),
+        violations: this.retained.filter(({ invariant }) => invariant === info.name),
+      })),
+    )
+  }
+
+  /** Returns the current state of one of the groups that are being checked. */
+  stateOf<S>(group: InvariantGroup<S>): S {
+    this.flush()
+    const check = this.checks.find((running) => running.group === group)
+    return assertDefined(check, 'the group is being checked').state as S
   }
 
   /** Returns an independent copy, for a forked simulation. */
   fork(): Checker {
     this.flush()
-    const copy = new Checker(this.checks.map((check) => check.fork()))
+    const copy = new Checker(
+      this.checks.map(({ group, state }) => ({ group, state: group.clone(state) })),
+    )
     copy.retained.push(...this.retained)
     copy.dropped = this.dropped
     return copy
@@ -115,9 +128,9 @@ export class Checker implements WorldSink {
   }
 
   private dispatch(event: TraceRecord<DomainEvent>, isTransient: boolean): void {
-    for (const position of this.subscribers.get(event.event.kind) ?? NO_SUBSCRIBERS) {
+    for (const check of this.subscribers.get(event.event.kind) ?? NO_SUBSCRIBERS) {
       // Sinks are typed with the base event type, but the world only emits checker events.
-      const violation = this.checks[position]?.onEvent(event as CheckerEvent, isTransient)
+      const violation = check.group.onEvent(check.state, event as CheckerEvent, isTransient)
       if (violation !== undefined) this.recordViolation(violation)
     }
   }
@@ -128,13 +141,13 @@ export class Checker implements WorldSink {
   }
 }
 
-function indexByKind(checks: readonly RunningCheck[]): ReadonlyMap<string, readonly number[]> {
-  const subscribers = new Map<string, number[]>()
-  for (const [position, check] of checks.entries()) {
-    for (const kind of check.kinds) {
-      const positions = subscribers.get(kind) ?? []
-      positions.push(position)
-      subscribers.set(kind, positions)
+function indexByKind(
+  checks: readonly RunningCheck[],
+): ReadonlyMap<string, readonly RunningCheck[]> {
+  const subscribers = new Map<string, readonly RunningCheck[]>()
+  for (const check of checks) {
+    for (const kind of check.group.kinds) {
+      subscribers.set(kind, [...(subscribers.get(kind) ?? []), check])
     }
   }
   return subscribers

@@ -41,7 +41,7 @@ interface State {
 export const electionSafety: Invariant<State> = {
   name: 'election-safety',
   description: 'At most one leader is elected in a given term.',
-  kinds: [...EPOCH_KINDS, 'cluster.created', 'cluster.id-learned'],
+  kinds: [...EPOCH_KINDS, 'cluster.created', 'cluster.id-learned', 'machine.wiped'],
   unit: 'elections',
   countChecked: ({ checked }) => checked,
   create: () => ({ checked: 0, leaders: new Map(), pending: new Map(), epochs: createEpochs() }),
@@ -77,6 +77,12 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
         event.clusterId,
         recorded,
       )
+    case 'machine.wiped':
+      // The cluster that such a member joins next is not the one in which it won.
+      for (const member of state.pending.keys()) {
+        if (machineOfKey(member) === recorded.machine) state.pending.delete(member)
+      }
+      return undefined
     default:
       return undefined
   }

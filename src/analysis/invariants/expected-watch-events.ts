@@ -1,5 +1,11 @@
 import type { V2WatchStartedEvent } from '../../etcd/shared/event.ts'
-import { isDescendant, isHiddenBelow } from '../../etcd/v2store/path.ts'
+
+const isDescendant = (key: string, directory: string): boolean =>
+  key !== directory && key.startsWith(directory === '/' ? directory : `${directory}/`)
+
+/** A watch on a directory does not see names below it that begin with an underscore. */
+const isHiddenBelow = (key: string, directory: string): boolean =>
+  key.includes('/_', directory === '/' ? 0 : directory.length)
 
 /** A change to the v2 store. */
 export interface StoreChange {

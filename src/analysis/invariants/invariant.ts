@@ -1,15 +1,16 @@
 import type { SimTime } from '../../base/time.ts'
+import type { ApiEvent } from '../../etcd/server/api-event.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
-import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 
 /**
  * An event that invariants receive: a recorded trace event, or a transient one that only checkers
  * see.
  */
-export type CheckerEvent = TraceRecord | TraceRecord<EtcdTransientEvent>
+export type CheckerEvent = TraceRecord | TraceRecord<EtcdTransientEvent | ApiEvent>
 /** The event kinds that an invariant can subscribe to. */
-export type CheckerEventKind = TraceEvent['kind'] | EtcdTransientEvent['kind']
+export type CheckerEventKind = CheckerEvent['event']['kind']
 
 /** What a violation is about. Reports use it to select the events that led there. */
 export interface ViolationData {
@@ -100,59 +101,49 @@ export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
   onEvent(state: S, record: H, isTransient: boolean): Violation | undefined
 }
 
-/** An invariant together with its state in one run. */
-export interface RunningCheck {
+/** The name of an invariant, its property as a full sentence, and what it counts. */
+export interface InvariantInfo {
   readonly name: string
   readonly description: string
-  readonly kinds: readonly string[]
   readonly unit: string
-  /** See `Invariant.countChecked`. */
-  readonly checked: number
-  /** See `Invariant.onEvent`. */
-  onEvent(record: CheckerEvent, isTransient: boolean): Violation | undefined
-  /** Returns an independent copy of the check in its current state. */
-  fork(): RunningCheck
 }
 
-export function startCheck<S>(invariant: Invariant<S, TraceRecord<DomainEvent>>): RunningCheck {
-  return new InvariantCheck(invariant, invariant.create())
+/** Invariants that share one state, because it is expensive to maintain. */
+export interface InvariantGroup<S>
+  extends Pick<Invariant<S>, 'kinds' | 'create' | 'clone' | 'onEvent'> {
+  readonly invariants: readonly InvariantInfo[]
+  countChecked(state: S, name: string): number
 }
 
-class InvariantCheck<S> implements RunningCheck {
-  readonly name: string
-  readonly description: string
-  readonly kinds: readonly string[]
-  private readonly invariant: Invariant<S, TraceRecord<DomainEvent>>
-  private readonly state: S
-  private eventCount = 0
-
-  constructor(invariant: Invariant<S, TraceRecord<DomainEvent>>, state: S) {
-    this.name = invariant.name
-    this.description = invariant.description
-    this.kinds = invariant.kinds
-    this.invariant = invariant
-    this.state = state
-  }
-
-  get unit(): string {
-    return this.invariant.unit ?? 'events'
-  }
-
-  get checked(): number {
-    return this.invariant.countChecked?.(this.state) ?? this.eventCount
-  }
-
-  onEvent(record: CheckerEvent, isTransient: boolean): Violation | undefined {
-    this.eventCount += 1
-    return this.invariant.onEvent(this.state, record, isTransient)
-  }
-
-  fork(): RunningCheck {
-    const copy = new InvariantCheck(this.invariant, this.invariant.clone(this.state))
-    copy.eventCount = this.eventCount
-    return copy
+/** Makes a group of one invariant. */
+export function toGroup<S>(
+  invariant: Invariant<S, TraceRecord<DomainEvent>>,
+): InvariantGroup<{ readonly inner: S; events: number }> {
+  const { name, description, unit = 'events', kinds } = invariant
+  return {
+    invariants: [{ name, description, unit }],
+    // A custom invariant can also subscribe to the events of a custom program.
+    kinds: kinds as readonly CheckerEventKind[],
+    create: () => ({ inner: invariant.create(), events: 0 }),
+    clone: ({ inner, events }) => ({ inner: invariant.clone(inner), events }),
+    countChecked: ({ inner, events }) => invariant.countChecked?.(inner) ?? events,
+    onEvent(state, record, isTransient) {
+      state.events += 1
+      return invariant.onEvent(state.inner, record, isTransient)
+    },
   }
 }
+
+/** A group of invariants together with its state in one run. */
+export interface RunningCheck<S = unknown> {
+  readonly group: InvariantGroup<S>
+  readonly state: S
+}
+
+export const startGroup = <S>(group: InvariantGroup<S>): RunningCheck<S> => ({
+  group,
+  state: group.create(),
+})
 
 /** Creates a violation with the time and sequence number of an event. */
 export function createViolation(

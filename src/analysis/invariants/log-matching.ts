@@ -1,4 +1,5 @@
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { isEtcd } from '../../world/trace/is-etcd.ts'
 import {
   type BootstrapEpochs,
   cloneEpochs,
@@ -65,6 +66,7 @@ export const logMatching: Invariant<State> = {
     'cluster.created',
     'cluster.id-learned',
     'machine.wiped',
+    'process.started',
   ],
   unit: 'entry comparisons',
   countChecked: ({ checked }) => checked,
@@ -132,15 +134,23 @@ function onTraceEvent(
       log.clusterId = clusterOfLog(state.epochs, member, event.clusterId)
       return compareAll(state, log, log.window.last, recorded)
     }
+    // A restarted member has only the entries that reached its disk, and reports none of them. An
+    // unsynced truncation is undone, so the copy here could be a log that the member never had.
+    case 'process.started':
+      if (!isEtcd(event.program)) return undefined
+      forgetLogs(state, recorded.machine)
+      return undefined
     case 'machine.wiped':
-      for (const member of [...state.logs.keys()]) {
-        if (machineOfKey(member) === recorded.machine) state.logs.delete(member)
-      }
+      forgetLogs(state, recorded.machine)
       return undefined
     default:
       trackEpochs(state.epochs, recorded)
       return undefined
   }
+}
+
+function forgetLogs({ logs }: State, machine: string | null): void {
+  for (const member of logs.keys()) if (machineOfKey(member) === machine) logs.delete(member)
 }
 
 function logOf(state: State, member: string): MemberLog {

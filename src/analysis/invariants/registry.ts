@@ -3,11 +3,11 @@
 // An `Invariant` (invariant.ts) is a state machine over events that returns a `Violation` when its
 // property fails. The `Checker` (checker.ts) dispatches events to all of them. Each built-in
 // invariant has a file of the same name and is listed here. They cover the Raft safety properties
-// (figure 3 of the Raft paper), discovery, and etcd's guarantees for revisions, TTLs, leases and
-// watches.
+// (figure 3 of the Raft paper), discovery, and the TTLs and watches of the v2 API. The invariants of
+// the v3 API share a model, and are in v3/. docs/internals/guarantees.md lists what each one checks.
 //
-// agreement.ts and per-member.ts build invariants of two common shapes. The remaining files track
-// shared state, such as running members and Raft logs, in bounded memory.
+// agreement.ts builds invariants of a common shape. The remaining files track shared state, such as
+// running members and Raft logs, in bounded memory.
 
 import { throwIssue } from '../../base/errors.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
@@ -16,24 +16,24 @@ import { committedEntriesDurable } from './committed-entries-durable.ts'
 import { discoverySizeRespected } from './discovery-size-respected.ts'
 import { electionSafety } from './election-safety.ts'
 import { indexesIncrease } from './indexes-increase.ts'
-import { type Invariant, type RunningCheck, startCheck } from './invariant.ts'
-import { leaseNeverEarly } from './lease-never-early.ts'
-import { leaseRevokeAtomic } from './lease-revoke-atomic.ts'
+import {
+  type Invariant,
+  type InvariantGroup,
+  type InvariantInfo,
+  type RunningCheck,
+  startGroup,
+  toGroup,
+} from './invariant.ts'
 import { logMatching } from './log-matching.ts'
 import { membershipAgrees } from './membership-agrees.ts'
 import { oneBootstrapPerToken } from './one-bootstrap-per-token.ts'
 import { oneClusterPerToken } from './one-cluster-per-token.ts'
-import { revisionsIncrease } from './revisions-increase.ts'
 import { stateMachineSafety } from './state-machine-safety.ts'
 import { ttlNeverEarly } from './ttl-never-early.ts'
 import { v2WatchReliable } from './v2-watch-reliable.ts'
-import { watchReliable } from './watch-reliable.ts'
+import { v3Api } from './v3/v3-api.ts'
 
-/**
- * The built-in invariants, in report order. Every run is checked against all of them, and a
- * scenario's expectations can refer to them by name: `always: election-safety`.
- */
-export const INVARIANTS: readonly Invariant<unknown, TraceRecord<DomainEvent>>[] = [
+const SINGLE_INVARIANTS: readonly Invariant<unknown, TraceRecord<DomainEvent>>[] = [
   electionSafety,
   logMatching,
   committedEntriesDurable,
@@ -45,11 +45,15 @@ export const INVARIANTS: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
   indexesIncrease,
   ttlNeverEarly,
   v2WatchReliable,
-  revisionsIncrease,
-  leaseNeverEarly,
-  leaseRevokeAtomic,
-  watchReliable,
 ]
+
+const GROUPS: readonly InvariantGroup<unknown>[] = [...SINGLE_INVARIANTS.map(toGroup), v3Api]
+
+/**
+ * The built-in invariants, in report order. Every run is checked against all of them, and a
+ * scenario's expectations can refer to them by name: `always: election-safety`.
+ */
+export const INVARIANTS: readonly InvariantInfo[] = GROUPS.flatMap(({ invariants }) => invariants)
 
 export const INVARIANT_NAMES: readonly string[] = INVARIANTS.map(({ name }) => name)
 
@@ -60,17 +64,16 @@ export const INVARIANT_NAMES: readonly string[] = INVARIANTS.map(({ name }) => n
 export function startChecks(
   custom: readonly Invariant<unknown, TraceRecord<DomainEvent>>[] = [],
 ): readonly RunningCheck[] {
-  const all = [...INVARIANTS]
-  for (const invariant of custom) {
-    const { name } = invariant
-    if (all.some((known) => known.name === name)) {
+  const names = [...INVARIANT_NAMES]
+  for (const { name } of custom) {
+    if (names.includes(name)) {
       throwIssue({
         code: 'INVARIANT_NAME_TAKEN',
         message: `Duplicate invariant name "${name}".`,
         hint: `Rename the custom invariant, for example to "my-${name}".`,
       })
     }
-    all.push(invariant)
+    names.push(name)
   }
-  return all.map(startCheck)
+  return [...GROUPS, ...custom.map(toGroup)].map(startGroup)
 }

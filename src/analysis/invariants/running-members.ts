@@ -20,6 +20,7 @@ export const createRunningMembers = (): RunningMembers => ({ byMachine: new Map(
 /** The event kinds that `trackProcesses` needs. */
 export const PROCESS_LIFECYCLE_KINDS: readonly TraceEvent['kind'][] = [
   'process.started',
+  'etcd.configured',
   'process.exited',
   'machine.powered-off',
   'machine.crashed',
@@ -92,6 +93,8 @@ export function trackProcesses(
     case 'process.started':
       if (isEtcd(event.program)) addProcess(members, machine, event.process)
       return undefined
+    case 'etcd.configured':
+      return trackNamesake(members, machine, event.name)
     case 'process.exited':
       return isEtcd(event.program) ? removeProcess(members, machine, event.process) : undefined
     case 'machine.powered-off':
@@ -118,6 +121,24 @@ export function isMemberStopped({ machine, member }: StoppedMembers, key: string
 export function cloneRunningMembers({ byMachine, unnamed }: RunningMembers): RunningMembers {
   const copies = [...byMachine].map(([machine, names]) => [machine, new Map(names)] as const)
   return { byMachine: new Map(copies), unnamed }
+}
+
+/**
+ * A second process with the name of a running one replays the same log before it exits on the busy
+ * port. Their events cannot be told apart, so the member counts as stopped when either starts or
+ * exits.
+ */
+function trackNamesake(
+  members: RunningMembers,
+  machine: string,
+  name: string,
+): StoppedMembers | undefined {
+  const running = members.byMachine.get(machine) ?? new Map<ProcessId, string>()
+  const [process] = [...running].findLast(([, known]) => known === UNNAMED) ?? []
+  if (process === undefined || ![...running.values()].includes(name)) return undefined
+  running.set(process, name)
+  members.unnamed -= 1
+  return { machine, member: memberKey(machine, name) }
 }
 
 function addProcess(members: RunningMembers, machine: string, process: ProcessId): void {

@@ -1,5 +1,4 @@
 import type { V2WatchStartedEvent } from '../../etcd/shared/event.ts'
-import { HISTORY_CAPACITY } from '../../etcd/v2store/history.ts'
 import {
   applyChangeToWatch,
   cloneWatch,
@@ -44,6 +43,9 @@ interface State {
 }
 
 const NAME = 'v2-watch-reliable'
+
+/** The number of past events that the v2 API promises to keep. */
+const HISTORY_CAPACITY = 1000
 
 /**
  * A v2 watch receives every matching change from its `waitIndex` onwards, exactly once and in

@@ -1,4 +1,4 @@
-/** A value observed under a key. `at` is the v2 index or v3 revision that wrote it. */
+/** A value observed under a key. `at` is the store index that wrote it. */
 export interface Observation {
   readonly at: number
   readonly key: string
@@ -7,13 +7,13 @@ export interface Observation {
 }
 
 /**
- * The values that responses show for each index or revision. They identify which request with an
+ * The values that responses show for each index. They identify which request with an
  * unknown outcome made a change, which prunes the search.
  */
 export class ObservedValues {
-  /** Values written, by index or revision and then by key. */
+  /** Values written, by index and then by key. */
   private readonly seen = new Map<number, Map<string, string | null>>()
-  /** Index or revision by key and value, for values that only one request writes. */
+  /** Index by key and value, for values that only one request writes. */
   private readonly uniqueWrites = new Map<string, number>()
 
   /**
@@ -51,7 +51,7 @@ export class ObservedValues {
   }
 
   /**
-   * Returns true if the only write of this value is known to have a different index or revision.
+   * Returns true if the only write of this value is known to have a different index.
    */
   isWrittenElsewhere({ at, key, value }: Observation): boolean {
     const writtenAt = this.uniqueWrites.get(`${key}\0${value}`)

@@ -1,27 +1,34 @@
 // Linearizability checkers for client histories, comparable to Porcupine in etcd's robustness
 // tests.
 //
-// v2-history.ts and v3-history.ts extract histories from a trace. This file and v3-checker.ts
-// replay them on a single model store. Responses carry an index or revision that fixes their order,
-// so the search only has to place requests with an unknown outcome; observed-values.ts prunes it.
+// v2-history.ts extracts a history from a trace, and this file replays it on the model in
+// `analysis/models/v2.ts`. Responses carry an index that fixes their order, so the search only has
+// to place requests with an unknown outcome; observed-values.ts prunes it. v3-checker.ts needs no
+// search at all.
 //
 // register-checker.ts is a general checker for read/write/CAS registers, used for the Jepsen
 // histories that jepsen.ts parses.
 
-import { cloneStore, createStore, digestStore, type Store } from '../../etcd/v2store/store.ts'
+import { ms } from '../../base/time.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
+import {
+  cloneV2Model,
+  createV2Model,
+  executeV2,
+  expireKey,
+  type V2Model,
+  type V2Response,
+} from '../models/v2.ts'
 import { ObservedValues } from './observed-values.ts'
 import type { ClientHistory, ClientOperation, KnownChange } from './v2-history.ts'
 import {
-  applyV2ModelRequest,
-  expireKey,
   extractObservations,
   findWrittenValue,
-  normalizeV2Response,
-  normalizeV2Result,
+  formatV2Response,
   parseV2Operation,
+  parseV2Response,
   type V2ModelRequest,
-  valuesWrittenBy,
+  valuesWrittenTo,
 } from './v2-model.ts'
 
 /** The result of checking a client history for linearizability. */
@@ -41,13 +48,15 @@ export type LinearizabilityResult =
 /** Limits for one linearizability check. */
 export interface LinearizabilityLimits {
   /**
-   * Maximum number of requests to apply across all search branches. Default: 1,000,000 for v2 and
-   * 100,000 for v3.
+   * Maximum number of requests to apply across all search branches. Default: 1,000,000.
    */
   readonly maxSteps?: number
 }
 
 const MAX_STEPS = 1_000_000
+
+/** A leader expires keys every 500 ms. */
+const EXPIRY_DEADLINE_US = ms(1500)
 
 /**
  * Checks that a v2 API history is linearizable: a single store could have returned every response,
@@ -55,8 +64,8 @@ const MAX_STEPS = 1_000_000
  *
  * Responses carry the store index, which fixes their order. The search decides which requests with
  * an unknown outcome took effect in between. Non-quorum reads are served locally and may be stale,
- * so they only have to match some past state. Supports etcd 3.4 only, since quorum reads in 0.4 do
- * not report their index.
+ * so they only have to match some past state. Keys must also expire on time; see
+ * `ClientHistory.disturbances`.
  *
  * Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects"; etcd
  * v3.4.23, etcdserver/api/v2http/client.go, writeKeyEvent.
@@ -86,7 +95,7 @@ interface CompletedRequest {
   readonly index: number
   /** True if this request produced `index`. */
   readonly isChange: boolean
-  readonly response: string
+  readonly response: V2Response
 }
 
 /** A write that may or may not have taken effect. */
@@ -103,37 +112,68 @@ interface SearchInput {
   readonly endedBy: readonly number[]
   readonly changes: ClientHistory['changes']
   readonly observed: ObservedValues
+  readonly isV04: boolean
+  readonly disturbances: ClientHistory['disturbances']
 }
 
-function prepareSearch({ operations, changes }: ClientHistory): SearchInput {
-  const completed: CompletedRequest[] = []
+function prepareSearch(history: ClientHistory): SearchInput {
+  const { operations, changes, isV04 = false, disturbances } = history
+  let completed: CompletedRequest[] = []
   const indeterminate: IndeterminateWrite[] = []
   for (const operation of operations) {
-    const parsed = parseV2Operation(operation)
+    const parsed = parseV2Operation(operation, isV04)
     if (parsed === undefined) continue
     const { outcome } = operation
-    const isRead = parsed.request.method === 'QGET'
+    const isRead = parsed.request.method === 'GET'
     if (outcome.kind === 'unknown') {
       if (!isRead) indeterminate.push({ operation, parsed })
       continue
     }
     const { index, status, body } = outcome
     const isChange = !isRead && status < 300
-    completed.push({ operation, parsed, index, isChange, response: normalizeV2Response(body) })
+    completed.push({ operation, parsed, index, isChange, response: parseV2Response(body) })
   }
+  if (isV04) completed = placeQuorumReads(completed)
   completed.sort(byEffect)
   const endedBy = [Infinity]
   for (const { operation } of [...completed].reverse()) {
     endedBy.push(Math.min(operation.endedAt, endedBy[endedBy.length - 1] ?? Infinity))
   }
-  const shown = completed.flatMap(({ operation: { outcome } }) =>
-    outcome.kind === 'responded' ? extractObservations(outcome.body) : [],
-  )
+  const shown = completed.flatMap(({ response }) => extractObservations(response))
   const written = [...completed, ...indeterminate].flatMap(
     ({ parsed }) => findWrittenValue(parsed) ?? [],
   )
   const observed = new ObservedValues(shown, written)
-  return { completed, indeterminate, endedBy: endedBy.reverse(), changes, observed }
+  return {
+    completed,
+    indeterminate,
+    endedBy: endedBy.reverse(),
+    changes,
+    observed,
+    isV04,
+    disturbances,
+  }
+}
+
+/**
+ * A quorum read of etcd 0.4 reports the modified index of its node, not that of the store. A key
+ * keeps its value from that index until the read, so the read can be placed at that index or at the
+ * highest one known before it was sent. This does not work for directories, which are dropped.
+ */
+function placeQuorumReads(requests: readonly CompletedRequest[]): CompletedRequest[] {
+  const byEnd = requests.toSorted((a, b) => b.operation.endedAt - a.operation.endedAt)
+  const placed = new Map<CompletedRequest, CompletedRequest>()
+  let known = 0
+  for (const request of requests.toSorted((a, b) => a.operation.calledAt - b.operation.calledAt)) {
+    const { operation, parsed, response, index } = request
+    while ((byEnd.at(-1)?.operation.endedAt ?? Infinity) < operation.calledAt) {
+      const ended = byEnd.pop()
+      known = Math.max(known, (ended && placed.get(ended)?.index) ?? 0)
+    }
+    if (parsed.isLocal || request.isChange || 'errorCode' in response) placed.set(request, request)
+    else if (!response.node?.dir) placed.set(request, { ...request, index: Math.max(index, known) })
+  }
+  return [...placed.values()]
 }
 
 /** Orders by index. At one index the write comes first, then the other requests in call order. */
@@ -161,7 +201,7 @@ function findRealTimeViolation({
 
 /** One candidate linearization of a prefix of the history. */
 interface Branch {
-  readonly store: Store
+  readonly store: V2Model
   /** Position of the next completed request. */
   next: number
   /** Positions of the indeterminate writes that took effect. */
@@ -182,7 +222,7 @@ function search(plan: SearchInput, maxSteps: number): LinearizabilityResult {
 }
 
 class Search {
-  readonly branches: Branch[] = [{ store: createStore('3.4'), next: 0, used: [] }]
+  readonly branches: Branch[]
   steps = 0
   /** The failure of the branch that got furthest. */
   furthest = { position: -1, message: '', operation: '', data: {} as ViolationData }
@@ -191,6 +231,7 @@ class Search {
 
   constructor(plan: SearchInput) {
     this.plan = plan
+    this.branches = [{ store: createV2Model(plan.isV04 ? 1 : 20), next: 0, used: [] }]
   }
 
   /** Advances a branch until it fails or forks. Returns true if it linearizes the whole history. */
@@ -213,13 +254,27 @@ class Search {
   private matchesModel(branch: Branch, completed: CompletedRequest): boolean {
     this.steps += 1
     const { store } = branch
-    const expected = normalizeV2Result(
-      applyV2ModelRequest(store, completed.parsed),
-      completed.parsed.isSilent,
-    )
-    if (expected === completed.response && store.index === completed.index) return true
-    const message = `${formatOperation(completed.operation)} returned ${completed.response} at index ${completed.index}, but the model returns ${expected}.`
-    return this.fail(branch, completed, message, { index: completed.index })
+    const { operation, parsed, index } = completed
+    const overdue = this.findOverdueKey(store, completed)
+    if (overdue !== undefined) {
+      const message = `${overdue} had not expired when ${formatOperation(operation)} took effect, long after its TTL.`
+      return this.fail(branch, completed, message, { keys: [overdue] })
+    }
+    const expected = formatV2Response(executeV2(store, parsed.request), parsed.isSilent)
+    const actual = formatV2Response(completed.response)
+    if (expected === actual && store.index === index) return true
+    const message = `${formatOperation(operation)} returned ${actual} at index ${index}, but the model returns ${expected}.`
+    return this.fail(branch, completed, message, { index })
+  }
+
+  /** Returns the key of a request if an undisturbed leader should have expired it before. */
+  private findOverdueKey(store: V2Model, completed: CompletedRequest): string | undefined {
+    const { operation, parsed } = completed
+    const since = operation.calledAt - EXPIRY_DEADLINE_US
+    const dueAt = store.nodes.get(parsed.request.key)?.ttl?.latestAt ?? Infinity
+    if (parsed.isLocal || dueAt >= since) return undefined
+    const isCalm = this.plan.disturbances?.every((at) => at < since || at > operation.endedAt)
+    return isCalm ? parsed.request.key : undefined
   }
 
   /**
@@ -235,7 +290,12 @@ class Search {
       store.index += 1
       return true
     }
-    if (change.action === 'expire' && expireKey(store, change)) return true
+    const ttl = change.action === 'expire' ? expireKey(store, change.key) : undefined
+    if (ttl !== undefined) {
+      const earlyUs = this.plan.disturbances ? ttl.earliestAt - (change.at ?? Infinity) : 0
+      const message = `${change.key} expired at least ${earlyUs} us before its TTL had elapsed.`
+      return earlyUs <= 0 || this.fail(branch, completed, message, { keys: [change.key] })
+    }
     if (this.checkVisited(branch)) return false
     const before = this.branches.length
     if (change.action !== 'expire') this.forkOnIndeterminate(branch, change)
@@ -248,7 +308,7 @@ class Search {
   /** Marks the state as visited. Returns true if another branch has already reached it. */
   private checkVisited({ store, next, used }: Branch): boolean {
     const taken = [...used].sort((a, b) => a - b).join()
-    const state = `${next} ${store.index} ${digestStore(store)} ${taken}`
+    const state = `${next} ${store.index} ${JSON.stringify([...store.nodes])} ${taken}`
     if (this.seen.has(state)) return true
     this.seen.add(state)
     return false
@@ -262,16 +322,16 @@ class Search {
     const { store, next, used } = branch
     if (this.checkVisited(branch)) return false
     this.steps += 1
-    const unseen = cloneStore(store)
+    const unseen = cloneV2Model(store)
     unseen.index += 1
     // Branches are a stack. Before the first response an internal change is most likely, so it is
     // pushed last.
     if (next > 0) this.branches.push({ store: unseen, next, used })
-    for (const { path } of store.expiries.entries) {
-      const copy = cloneStore(store)
-      if (expireKey(copy, { action: 'expire', key: path.slice(2) })) {
-        this.branches.push({ store: copy, next, used })
-      }
+    for (const [key, { ttl }] of store.nodes) {
+      if (ttl === undefined) continue
+      const copy = cloneV2Model(store)
+      expireKey(copy, key)
+      this.branches.push({ store: copy, next, used })
     }
     this.forkOnIndeterminate(branch, null)
     if (next === 0) this.branches.push({ store: unseen, next, used })
@@ -286,6 +346,7 @@ class Search {
     for (const [position, { operation, parsed }] of indeterminate.entries()) {
       if (operation.calledAt > by || used.includes(position)) continue
       const value = findWrittenValue(parsed)
+      if (change !== null && !change.key.startsWith(parsed.request.key)) continue
       if (value !== undefined && observed.isWrittenElsewhere({ ...value, at })) continue
       // Among identical requests, the earliest can stand in for any other.
       const { method, url, body } = operation
@@ -293,14 +354,12 @@ class Search {
       if (tried.has(same)) continue
       tried.add(same)
       this.steps += 1
-      const copy = cloneStore(store)
-      const result = applyV2ModelRequest(copy, parsed)
-      if (result.kind === 'error') continue
-      const { action, node } = result.event
-      if (change !== null && (action !== change.action || node.key.slice(2) !== change.key)) {
-        continue
-      }
-      if (!observed.isConsistent(at, valuesWrittenBy(result.event))) continue
+      const copy = cloneV2Model(store)
+      const result = executeV2(copy, parsed.request)
+      if ('errorCode' in result || result.node === undefined) continue
+      const { action, node } = result
+      if (change !== null && (action !== change.action || node.key !== change.key)) continue
+      if (!observed.isConsistent(at, valuesWrittenTo(node))) continue
       this.branches.push({ store: copy, next, used: [...used, position] })
     }
   }

@@ -43,7 +43,28 @@ export interface ClientHistory {
    * clients cannot see. If null, the checker must guess every unknown outcome.
    */
   readonly changes: ReadonlyMap<number, KnownChange> | null
+  /** True for etcd 0.4, whose API differs in a few details. Default: false. */
+  readonly isV04?: boolean
+  /**
+   * The times of leader elections and faults, in microseconds. If given, a key must not expire
+   * before its TTL, and must be gone 1.5 s after it unless one of these intervened. Absent if the
+   * members' clocks cannot be trusted.
+   */
+  readonly disturbances?: readonly SimTime[]
 }
+
+/** The event kinds that `clientHistory` reads. */
+export const V2_HISTORY_KINDS: ReadonlySet<string> = new Set([
+  'client.requested',
+  'client.responded',
+  'client.failed',
+  'store.changed',
+  'store.expired',
+  'cluster.created',
+  'raft.became-leader',
+  'action.applied',
+  'fault.healed',
+])
 
 /**
  * Extracts the v2 client history of a run for `checkV2Linearizability`. Omits watches, requests
@@ -53,6 +74,9 @@ export interface ClientHistory {
 export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
   const operations = new Map<string, ClientOperation>()
   const changes = new Map<number, KnownChange>()
+  const disturbances: SimTime[] = []
+  let isV04 = false
+  let hasClockSkew = false
   for (const { t, machine, event } of trace) {
     // The discovery service has its own store.
     if (machine !== null && DISCOVERY_HOST.test(machine)) continue
@@ -74,6 +98,17 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
           NEVER_SENT.has(event.failure) ? null : { kind: 'unknown' },
         )
         break
+      case 'cluster.created':
+        isV04 = true
+        break
+      case 'raft.became-leader':
+        disturbances.push(t)
+        break
+      case 'action.applied':
+      case 'fault.healed':
+        hasClockSkew ||= event.action.kind === 'clock-skew'
+        if (!CLIENT_ACTIONS.has(event.action.kind)) disturbances.push(t)
+        break
       case 'store.changed':
       case 'store.expired': {
         if (INTERNAL_KEYS.test(event.key)) break
@@ -82,8 +117,11 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
       }
     }
   }
-  return { operations: [...operations.values()], changes }
+  const history = { operations: [...operations.values()], changes, isV04 }
+  return hasClockSkew ? history : { ...history, disturbances }
 }
+
+const CLIENT_ACTIONS: ReadonlySet<string> = new Set(['request', 'raw-request', 'etcdctl'])
 
 /** Host names of the discovery service. */
 const DISCOVERY_HOST = /^discovery(-\d+)?$/

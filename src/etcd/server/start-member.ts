@@ -14,6 +14,7 @@ import { logLine } from './logger.ts'
 import type { Config } from './options/config.ts'
 import { printOutputLines } from './options/output-line.ts'
 import { formatBoundAddress } from './options/urls.ts'
+import { emitStateLoaded } from './raft/apply-entry.ts'
 import { flushRaftEvents } from './raft/events.ts'
 import { advanceTicks, driveRaft, startTicker } from './raft/raft-node.ts'
 import {
@@ -48,6 +49,7 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   const server =
     plan.kind === 'restart' ? restartMember(boot, system) : startNewMember(boot, plan, system)
   const { membership, transport, id: ownId } = server
+  emitStateLoaded(server, true, system)
   if (plan.kind !== 'join') {
     const { clusterId } = membership
     const details = { name: config.name, clusterId, token: configuredDiscoveryToken(config) }

@@ -192,7 +192,6 @@ export interface EtcdConfigured {
 
 /** Events that only the invariant checkers see. They are never recorded in the trace. */
 export type EtcdTransientEvent =
-  | V3TransientEvent
   /** A snapshot from the leader replaced this member's log up to `index`. */
   | { readonly kind: 'raft.restored'; readonly name: string; readonly index: number }
   /**
@@ -232,91 +231,6 @@ export type EtcdTransientEvent =
     }
   /** The client disconnected, or the server dropped the watch. */
   | { readonly kind: 'v2watch.ended'; readonly name: string; readonly watch: number }
-
-/** v3 API: a member's key-value store changed, or a lease was revoked. */
-export interface KvChangedEvent {
-  readonly kind: 'kv.changed'
-  readonly name: string
-  readonly revision: number
-  /**
-   * All changes of this revision, in order. Empty when a lease with no attached keys is revoked.
-   */
-  readonly changes: readonly KeyChange[]
-  /** ID of the lease that this change revoked, or null. */
-  readonly revokedLease: string | null
-}
-
-/** A put or delete of one v3 key. `key` is a byte string. */
-export interface KeyChange {
-  readonly key: string
-  readonly modRevision: number
-  readonly isDelete: boolean
-  /** Lease ID, or `0` if the key has no lease. */
-  readonly lease: string
-}
-
-/**
- * v3 API: the primary lessor refreshed a lease's TTL. `lease` is null when all leases were
- * refreshed.
- */
-export interface LeaseRenewed {
-  readonly kind: 'lease.renewed'
-  readonly name: string
-  readonly lease: string | null
-  /** TTL in whole seconds, or 0 when all leases were refreshed. */
-  readonly ttlSeconds: number
-  /** The machine's monotonic clock, in microseconds. */
-  readonly clockUs: number
-}
-
-/** v3 API: a watcher was created. */
-export interface WatcherStartedEvent {
-  readonly kind: 'watcher.started'
-  readonly name: string
-  /**
-   * Watcher ID, unique within the process. The event is repeated when the member restores a
-   * snapshot.
-   */
-  readonly watcher: number
-  readonly key: string
-  readonly rangeEnd: string
-  /** First revision to deliver. */
-  readonly next: number
-  /** Current revision of the store. */
-  readonly revision: number
-  readonly isWithoutPuts: boolean
-  readonly isWithoutDeletes: boolean
-}
-
-/** Transient events of the v3 API. */
-export type V3TransientEvent =
-  | KvChangedEvent
-  | LeaseRenewed
-  | WatcherStartedEvent
-  /** A lease expired, and the primary lessor proposes to revoke it. */
-  | {
-      readonly kind: 'lease.expired'
-      readonly name: string
-      readonly lease: string
-      readonly clockUs: number
-    }
-  /** Events were sent to a watcher. */
-  | {
-      readonly kind: 'watcher.notified'
-      readonly name: string
-      readonly watcher: number
-      readonly changes: readonly KeyChange[]
-    }
-  /**
-   * A watcher has received all events up to `revision`. `watcher` is null for all synced watchers.
-   */
-  | {
-      readonly kind: 'watcher.synced'
-      readonly name: string
-      readonly watcher: number | null
-      readonly revision: number
-    }
-  | { readonly kind: 'watcher.ended'; readonly name: string; readonly watcher: number }
 
 /** v2 API: a client started a watch. */
 export interface V2WatchStartedEvent {

@@ -3,7 +3,6 @@ import {
   type LinearizabilityResult,
 } from '../../analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
-import { checkV3Linearizability } from '../../analysis/linearizability/v3-checker.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { minutes, type SimTime, seconds } from '../../base/time.ts'
@@ -279,8 +278,7 @@ export class World {
    *   serializable.
    */
   linearizability(options: { readonly staleReads?: boolean } = {}): LinearizabilityResult {
-    const members = this.simulation.members()
-    const v3 = checkV3Linearizability(this.simulation.trace, { members })
+    const v3 = this.simulation.v3Linearizability()
     if (v3.kind !== 'linearizable') return v3
     const v2 = this.v2Linearizability(options)
     return v2.kind === 'linearizable' ? { ...v2, operations: v2.operations + v3.operations } : v2

@@ -1,5 +1,6 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
+import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
@@ -19,6 +20,8 @@ export interface RunView {
   machineOf(member: string): string
   /** Returns the invariant violations so far, oldest first. */
   violations(): readonly Violation[]
+  /** Returns whether the v3 KV history so far is linearizable. */
+  v3Linearizability(): LinearizabilityResult
   /** Returns the retained events of the given kinds, in order. */
   eventsOfKind(kinds: ReadonlySet<string>): Iterable<TraceRecord>
   /** False if the start of the trace was discarded, which rules out diagnoses. */

@@ -2,6 +2,8 @@ import { type Diagnosis, diagnose } from '../../analysis/diagnosis/diagnosis.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { startChecks } from '../../analysis/invariants/registry.ts'
+import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
+import { checkV3Linearizability } from '../../analysis/linearizability/v3-checker.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
@@ -265,6 +267,18 @@ export class Simulation implements RunView {
   /** Returns the invariant violations so far, oldest first, each with the events that caused it. */
   violations(): readonly Violation[] {
     return this.parts.checker.violations
+  }
+
+  /**
+   * Returns whether the v3 KV history so far is linearizable: a single store could have returned
+   * every response, with each request taking effect between its call and its response. Serializable
+   * reads only have to match some past state.
+   *
+   * This is the verdict of the invariants `kv-matches-model` and `revisions-increase`, which judge
+   * each cluster on its own, extended to clients that were served by several clusters.
+   */
+  v3Linearizability(): LinearizabilityResult {
+    return checkV3Linearizability(this.parts.checker)
   }
 
   /**

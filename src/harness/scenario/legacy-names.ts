@@ -47,7 +47,8 @@ const INVARIANTS: Renames = {
   'applied-state-agrees': 'state-machine-safety',
   'watchers-hear-all': 'watch-reliable',
   'watch-events-complete': 'v2-watch-reliable',
-  'lease-keys-together': 'lease-revoke-atomic',
+  'lease-keys-together': 'lease-matches-model',
+  'lease-revoke-atomic': 'lease-matches-model',
   'one-founder-per-token': 'one-bootstrap-per-token',
   'exactly-size-members': 'discovery-size-respected',
 }

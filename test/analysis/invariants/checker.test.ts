@@ -13,28 +13,9 @@ test('dispatches events to every subscribed invariant and counts what each check
     checker.emit(recorded)
   }
 
-  expect(INVARIANT_NAMES).toEqual([
-    'election-safety',
-    'log-matching',
-    'committed-entries-durable',
-    'one-bootstrap-per-token',
-    'one-cluster-per-token',
-    'discovery-size-respected',
-    'membership-agrees',
-    'state-machine-safety',
-    'indexes-increase',
-    'ttl-never-early',
-    'v2-watch-reliable',
-    'revisions-increase',
-    'lease-never-early',
-    'lease-revoke-atomic',
-    'watch-reliable',
-  ])
-  expect(checker.results.map(({ checked }) => checked)).toEqual([
-    2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
-  ])
-  expect(checker.results.map(({ violations }) => violations.length)).toEqual([
-    1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+  expect(checker.results.map(({ name }) => name)).toEqual(INVARIANT_NAMES)
+  expect(checker.results.filter(({ checked }) => checked > 0)).toMatchObject([
+    { name: 'election-safety', checked: 2, unit: 'elections', violations: [{ seq: 2 }] },
   ])
 })
 

@@ -43,6 +43,8 @@ function runWorkload(cluster: SmallCluster): readonly string[] {
   etcdctl('p3', 'put ab 5 --lease=$lease')
   etcdctl('p4', 'put ac 5 --lease=$lease')
   cluster.wait(seconds(9))
+  etcdctl('p5', 'put b 6')
+  etcdctl('p6', 'put b 7')
   return cluster.violations.map(({ invariant, message }) => `${invariant}: ${message}`)
 }
 
@@ -50,13 +52,13 @@ test('correct members violate no v3 invariant', () => {
   expect(runWorkload(corruptedCluster(['m1', 'm2', 'm3'], () => {}))).toEqual([])
 })
 
-test('revisions-increase fails when a member resets its revision', () => {
+test('kv-matches-model fails when a member resets its revision', () => {
   const cluster = corruptedCluster(['m1'], ({ backend }) => {
     if (backend.keys.revision === 4) backend.keys.revision = 2
   })
 
   expect(runWorkload(cluster)).toContain(
-    'revisions-increase: On m1, the revision did not increase: 3 followed 4.',
+    'kv-matches-model: On m1, a Txn returned header.revision 3 instead of 5.',
   )
 })
 
@@ -75,17 +77,17 @@ test('lease-never-early fails when the leader expires leases too soon', () => {
   })
 
   expect(runWorkload(cluster).join()).toMatch(
-    /lease-never-early: On m1, a lease with a TTL of 5 s expired \d+ us early/,
+    /lease-never-early: On m1, lease \d+ expired \d+ us early/,
   )
 })
 
-test('lease-revoke-atomic fails when a lease loses an attached key', () => {
+test('watch-reliable fails when a lease loses an attached key', () => {
   const cluster = corruptedCluster(['m1'], ({ backend }) => {
     for (const lease of backend.leases.byId.values()) lease.keys.delete('ac')
   })
 
   expect(runWorkload(cluster)).toEqual([
-    'lease-revoke-atomic: On m1, key ac still exists after its lease was revoked.',
+    expect.stringMatching(/^watch-reliable: .* missed the deletion of ac at revision \d\.$/),
   ])
 })
 
@@ -93,6 +95,8 @@ test('watch-reliable fails when a member drops its watchers', () => {
   const cluster = corruptedCluster(['m1'], ({ calls }) => calls.keyWatchers.clear())
 
   expect(runWorkload(cluster)).toEqual([
-    expect.stringMatching(/^watch-reliable: On m1, the watcher on a missed revision \d\.$/),
+    expect.stringMatching(
+      /^watch-reliable: On m1, the watcher on a missed the put of a at revision \d\.$/,
+    ),
   ])
 })

@@ -2,7 +2,8 @@ import { Checker } from '../../../src/analysis/invariants/checker.ts'
 import {
   type CheckerEvent,
   type Invariant,
-  startCheck,
+  startGroup,
+  toGroup,
   type Violation,
 } from '../../../src/analysis/invariants/invariant.ts'
 
@@ -11,7 +12,7 @@ export function violationsOf<S>(
   invariant: Invariant<S>,
   events: Iterable<CheckerEvent>,
 ): readonly Violation[] {
-  let checker = new Checker([startCheck(invariant)])
+  let checker = new Checker([startGroup(toGroup(invariant))])
   for (const recorded of events) {
     const abandoned = checker
     checker = checker.fork()

@@ -1,5 +1,6 @@
 import type { Micros } from '../../../base/time.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
+import type { RpcErrorName } from '../../api/errors.ts'
 import type { RpcResult } from '../../api/typed-message.ts'
 import type { Raft } from '../../raft/raft.ts'
 import type { StoreResult } from '../../v2store/event.ts'
@@ -55,8 +56,11 @@ export type ApplyResult =
    * applied.
    */
   | { readonly kind: 'stored'; readonly result: StoreResult; readonly index: number }
-  /** A v3 request was applied, or rejected identically on all members. */
-  | { readonly kind: 'v3'; readonly result: RpcResult }
+  /**
+   * A v3 request was applied, or rejected identically on all members. `refusal` is set if an alarm
+   * or a missing permission prevented its execution.
+   */
+  | { readonly kind: 'v3'; readonly result: RpcResult; readonly refusal: RpcErrorName | undefined }
   /** The entry was applied and has no result to return. */
   | { readonly kind: 'done' }
   /** A membership change was rejected at apply time. */

@@ -3,9 +3,12 @@ import type { System } from '../../../sim/host/system.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { digestStore } from '../../v2store/store.ts'
+import { emitApiEvent } from '../api-event.ts'
 import { applyCommand } from '../apply/apply.ts'
 import { decodeEntry } from '../apply/entry.ts'
+import type { ApplyResult } from '../apply/state-machine.ts'
 import { digestBackend } from '../apply/v3/backend.ts'
+import { profileOf } from '../profile.ts'
 import { completeRequest } from './pending-requests.ts'
 import { logSlowApply } from './slow-disk.ts'
 import type { RaftMember } from './state.ts'
@@ -23,7 +26,11 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   const { rules, backend } = server
   const { replayEndIndex } = backend
   const applied = applyCommand(server, command, system)
-  completeRequest(server.requests, id, applied, system)
+  const exchange = completeRequest(server.requests, id, applied, system)?.exchange ?? 0
+  if (command.api !== 'v2') {
+    const refusal = refusalOf(applied)
+    emitApiEvent(server, { kind: 'api.applied', index, term, command, exchange, refusal }, system)
+  }
   if (command.api === 'v3' && rules.member.appliesAgain(index, replayEndIndex)) {
     applyCommand(server, command, system)
   }
@@ -32,6 +39,33 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   const emit = isSync ? emitTransientEvent : emitEvent
   const store = digestState(server)
   emit(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })
+}
+
+function refusalOf(applied: ApplyResult) {
+  if (applied.kind === 'rejected') return applied.reason
+  return applied.kind === 'v3' ? applied.refusal : undefined
+}
+
+/** Tells the invariants that the member has started, or has loaded a snapshot from the leader. */
+export function emitStateLoaded(server: RaftMember, isStart: boolean, system: System): void {
+  const { electionTicks, tickUs } = server.config
+  const { clusterId } = server.membership
+  const settings = {
+    isStart,
+    clusterId,
+    profile: profileOf(system),
+    electionTicks,
+    tickUs,
+    limits: {},
+  }
+  const state = { index: server.applied.index, digest: digestState(server) }
+  emitApiEvent(server, { kind: 'api.state-loaded', ...settings, ...state }, system)
+}
+
+/** Tells the invariants that the member has taken a snapshot of its current state. */
+export function emitStateSaved(server: RaftMember, isForPeer: boolean, system: System): void {
+  const state = { index: server.applied.index, digest: digestState(server) }
+  emitApiEvent(server, { kind: 'api.state-saved', isForPeer, ...state }, system)
 }
 
 /**

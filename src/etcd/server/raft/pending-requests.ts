@@ -95,23 +95,24 @@ export function clonePendingRequests(requests: PendingRequests): PendingRequests
 }
 
 /**
- * Completes the local request for an applied entry, if there is one. Its response is sent after the
- * Raft loop has finished.
+ * Completes and returns the local request for an applied entry, if there is one. Its response is
+ * sent after the Raft loop has finished.
  */
 export function completeRequest(
   requests: PendingRequests,
   id: string,
   outcome: ApplyResult,
   system: System,
-): void {
+): PendingRequest | undefined {
   const number = parseRequestNumber(requests, id)
   const waiting = requests.waiting.get(number)
-  if (waiting === undefined) return
+  if (waiting === undefined) return undefined
   requests.waiting.delete(number)
   const index = requests.deadlines.findIndex((deadline) => deadline.id === id)
   if (index >= 0) requests.deadlines.splice(index, 1)
   if (index === 0) armRequestTimeout(requests, system)
   requests.completed.push({ waiting, outcome })
+  return waiting
 }
 
 /** Timer for the earliest request deadline. */

@@ -33,7 +33,7 @@ import { toConfChange } from '../apply/conf-change.ts'
 import { logRaftLine } from '../logger.ts'
 import { sendToPeers } from '../transport/send.ts'
 import type { TransportReport } from '../transport/state.ts'
-import { applyEntry } from './apply-entry.ts'
+import { applyEntry, emitStateLoaded, emitStateSaved } from './apply-entry.ts'
 import {
   emitAppendedEntries,
   flushRaftEvents,
@@ -277,6 +277,7 @@ function handleReady(server: RaftMember, rd: Ready, system: System): void {
     const { index } = rd.snapshot
     server.driver.snapshotIndex = index
     emitTransientEvent(system, { kind: 'raft.restored', name: server.config.name, index })
+    emitStateLoaded(server, false, system)
   }
   const { member } = server.rules
   const mustSyncFirst = !member.appliesBeforeSync && commitsUnstableEntries(rd)
@@ -340,7 +341,9 @@ export function handleFsyncComplete(server: RaftMember, upTo: WriteId, system: S
 function finishReady(server: RaftMember, messages: readonly Message[], system: System): void {
   sendRaftMessages(server, messages, system)
   advance(server.raft)
+  const { snapshotIndex: before } = server.driver
   snapshotIfDue(server, system)
+  if (server.driver.snapshotIndex !== before) emitStateSaved(server, false, system)
 }
 
 function sendRaftMessages(server: RaftMember, messages: readonly Message[], system: System): void {

@@ -12,7 +12,7 @@ import {
   scheduleCheckpoint,
   takeDueCheckpoint,
 } from '../../../lease/lessor.ts'
-import { emitTransientEvent } from '../../../shared/emit.ts'
+import { emitApiEvent } from '../../api-event.ts'
 import { logLine } from '../../logger.ts'
 import { proposeV3Request } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
@@ -43,10 +43,7 @@ export function renewLeaseLocally(
   renewLease(lease, system.monotonic())
   // The renewal makes the checkpointed TTL obsolete, so clear it.
   if (lease.checkpoint.seconds > 0) proposeCheckpoints(server, [{ id, remainingTtl: 0 }], system)
-  const { ttlSeconds } = lease
-  const { name } = server.config
-  const clockUs = system.monotonic()
-  emitTransientEvent(system, { kind: 'lease.renewed', name, lease: id, ttlSeconds, clockUs })
+  emitApiEvent(server, { kind: 'lease.renewed', lease: id }, system)
   return lease.ttlSeconds
 }
 
@@ -80,17 +77,9 @@ export function syncLessorWithLeadership(server: ApiMember, system: System): voi
       const clockUs = system.monotonic()
       const { refreshesLeasesOnPromote: isRenewed } = server.rules.member
       promoteLessor(leases, clockUs, { extraUs, isRenewed })
-      const { name, v3 } = config
-      if (v3.checkpoints !== 'none') {
+      if (config.v3.checkpoints !== 'none') {
         for (const lease of leases.byId.values()) scheduleCheckpoint(lease, clockUs)
       }
-      emitTransientEvent(system, {
-        kind: 'lease.renewed',
-        name,
-        lease: null,
-        ttlSeconds: 0,
-        clockUs,
-      })
     } else demoteLessor(leases)
   }
   // Only a new lease can move the next expiry earlier. Renewals move it later, which the next scan
@@ -133,10 +122,10 @@ export function onLeaseExpiryTimer(server: ApiMember, system: System): void {
     const proposedUs = calls.revoking.get(id)
     return expiryUs <= now && (proposedUs === undefined || proposedUs + REVOKE_RETRY_US <= now)
   })
-  for (const { id } of due.slice(0, MAX_REVOKES_PER_SCAN)) {
+  const expired = due.slice(0, MAX_REVOKES_PER_SCAN).map(({ id }) => id)
+  emitApiEvent(server, { kind: 'lease.expired', leases: expired }, system)
+  for (const id of expired) {
     calls.revoking.set(id, now)
-    const { name } = server.config
-    emitTransientEvent(system, { kind: 'lease.expired', name, lease: id, clockUs: now })
     const operation = { kind: 'lease-revoke', request: { id } } as const
     const context = { kind: 'v3', task: { kind: 'revoke-expired-lease', id } } as const
     const pending = { exchange: 0, context, startedUs: now }

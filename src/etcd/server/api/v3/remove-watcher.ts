@@ -1,15 +1,12 @@
 // Separate from watchable-store.ts because reply.ts needs it, and watchable-store.ts imports
 // reply.ts.
 
-import type { System } from '../../../../sim/host/system.ts'
-import { emitTransientEvent } from '../../../shared/emit.ts'
 import type { ApiMember } from '../state.ts'
 
-export function removeWatcher(server: ApiMember, number: number, system: System): void {
-  const { calls, backend, config } = server
+export function removeWatcher(server: ApiMember, number: number): void {
+  const { calls, backend } = server
   const watcher = calls.watchers.get(number)
   if (watcher === undefined) return
-  emitTransientEvent(system, { kind: 'watcher.ended', name: config.name, watcher: number })
   calls.watchers.delete(number)
   calls.rangeWatchers.delete(number)
   calls.unsynced.delete(number)

@@ -11,6 +11,7 @@ import { METHODS } from '../../../api/methods.ts'
 import { encodeTypedMessage, type TypedMessage } from '../../../api/typed-message.ts'
 import { dateHeader } from '../../../shared/date-header.ts'
 import { quoteJson } from '../../../v2store/go-json-quote.ts'
+import { emitApiEvent } from '../../api-event.ts'
 import { formatDecimalId } from '../../ids.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import { CORS_HEADERS, jsonResponse, sendResponse, startChunkedResponse } from '../responses.ts'
@@ -53,6 +54,7 @@ export function sendRpcResponse(
 ): void {
   const { exchange, protocol } = call
   if (exchange === 0) return
+  emitApiEvent(server, { kind: 'api.sent', exchange, response: message }, system)
   const text = encodeTypedMessage(fillHeader(server, message))
   if (isStream(call)) {
     writeToStream(server, call, `{"result":${text}}\n`, system)
@@ -110,6 +112,7 @@ export function failCall(
 ): void {
   const { exchange, protocol } = call
   if (exchange === 0) return
+  emitApiEvent(server, { kind: 'api.failed', exchange, error }, system)
   const failure = typeof error === 'string' ? toClientStatus(call, error) : error
   server.calls.withDeadline.delete(exchange)
   if (protocol === 'rpc' || isStream(call)) failStream(server, call, failure, system)
@@ -197,8 +200,9 @@ export function closeRpcStream(server: ApiMember, call: V3Call, system: System):
 /** Releases the state of a finished call, including its watchers. */
 export function releaseCall(server: ApiMember, exchange: number, system: System): void {
   const { calls } = server
+  emitApiEvent(server, { kind: 'api.closed', exchange }, system)
   for (const number of calls.streams.get(exchange)?.watchers.values() ?? []) {
-    removeWatcher(server, number, system)
+    removeWatcher(server, number)
   }
   calls.headersSent.delete(exchange)
   calls.streams.delete(exchange)

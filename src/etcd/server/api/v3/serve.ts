@@ -19,6 +19,7 @@ import { parseGrpcTimeout } from '../../../api/grpc-timeout.ts'
 import { METHOD_BY_GATEWAY_PATH, METHODS, type MethodName } from '../../../api/methods.ts'
 import { NULL_ELEMENT_ERROR, parseJsonMessage, parseJsonMessages } from '../../../api/read-json.ts'
 import type { MessageName } from '../../../api/schema.ts'
+import { emitApiEvent } from '../../api-event.ts'
 import { PLAIN_SNAPSHOT_HEADER } from '../../apply/v3/snapshot-db.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import { cancelClientReads } from '../../raft/read-index.ts'
@@ -170,7 +171,9 @@ function parseUnary(name: MessageName, body: string): ReturnType<typeof parseJso
 
 /** The casts are safe: the message was decoded with the request type of `call.method`. */
 function dispatch(server: ApiMember, call: V3Call, message: object, system: System): void {
-  const handler = HANDLERS[call.method] as RpcHandler<never>
+  const { exchange, method, token } = call
+  emitApiEvent(server, { kind: 'api.received', exchange, method, token, request: message }, system)
+  const handler = HANDLERS[method] as RpcHandler<never>
   handler(server, call, message as never, system)
 }
 

@@ -44,7 +44,7 @@ export const WATCH_HANDLERS: RpcHandlers<'etcdserverpb.Watch/'> = {
       const { watchId } = cancelRequest
       const number = stream.watchers.get(watchId)
       if (number === undefined) return
-      removeWatcher(server, number, system)
+      removeWatcher(server, number)
       const watchers = new Map(stream.watchers)
       watchers.delete(watchId)
       updateStream(server, call.exchange, { watchers })

@@ -6,7 +6,6 @@ import { sizeOfMessage } from '../../../api/size.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import type { Change } from '../../../mvcc/event.ts'
 import { findPrevKv, matchesWatchFilter, readChangeBatch } from '../../../mvcc/watch.ts'
-import { emitTransientEvent } from '../../../shared/emit.ts'
 import type { ApiMember } from '../state.ts'
 import { removeWatcher } from './remove-watcher.ts'
 import { sendRpcResponse } from './reply.ts'
@@ -41,7 +40,6 @@ export function addWatcher(server: ApiMember, watcher: Watcher, system: System):
   const next = server.rules.member.watchStartRevision(watcher.next, revision)
   calls.watchers.set(number, { ...watcher, next })
   const { key, rangeEnd } = watcher
-  emitWatcherStarted(server, number, watcher, system)
   if (rangeEnd !== '') calls.rangeWatchers.add(number)
   else calls.keyWatchers.set(key, [...(calls.keyWatchers.get(key) ?? []), number])
   if (next <= revision) {
@@ -49,18 +47,6 @@ export function addWatcher(server: ApiMember, watcher: Watcher, system: System):
     scheduleSync(server, system)
   }
   return number
-}
-
-function emitWatcherStarted(
-  { backend, config }: ApiMember,
-  watcher: number,
-  { key, rangeEnd, next, isWithoutPuts, isWithoutDeletes }: Watcher,
-  system: System,
-): void {
-  const { name } = config
-  const { revision } = backend.keys
-  const options = { key, rangeEnd, next, isWithoutPuts, isWithoutDeletes }
-  emitTransientEvent(system, { kind: 'watcher.started', name, watcher, revision, ...options })
 }
 
 /** Schedules the next sync of unsynced watchers, aligned to the process start. */
@@ -106,8 +92,6 @@ function notifyRevision(
   }
   for (const [number, matching] of changesByWatcher)
     sendEvents(server, number, matching, revision, system)
-  const { name } = server.config
-  emitTransientEvent(system, { kind: 'watcher.synced', name, watcher: null, revision })
 }
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/watch.go, sendLoop. */
@@ -123,12 +107,6 @@ function sendEvents(
   const call = calls.streams.get(watcher?.exchange ?? 0)?.call
   if (watcher === undefined || call === undefined) return
   calls.recentlyNotified.add(number)
-  emitTransientEvent(system, {
-    kind: 'watcher.notified',
-    name: config.name,
-    watcher: number,
-    changes,
-  })
   const events = changes.map((change) => ({
     type: change.isDelete ? 1 : 0,
     kv: change,
@@ -190,11 +168,7 @@ export function onSyncWatchersTimer(server: ApiMember, system: System): void {
     calls.watchers.set(number, { ...watcher, next })
     const matching = changes.filter((change) => matchesWatchFilter(watcher, change))
     if (matching.length > 0) sendEvents(server, number, matching, keys.revision, system)
-    if (next <= keys.revision) continue
-    calls.unsynced.delete(number)
-    const { name } = server.config
-    const { revision } = keys
-    emitTransientEvent(system, { kind: 'watcher.synced', name, watcher: number, revision })
+    if (next > keys.revision) calls.unsynced.delete(number)
   }
   if (calls.unsynced.size > 0) scheduleSync(server, system)
 }
@@ -210,7 +184,7 @@ function cancelCompacted(
   system: System,
 ): void {
   const call = server.calls.streams.get(exchange)?.call
-  removeWatcher(server, number, system)
+  removeWatcher(server, number)
   if (call === undefined) return
   const { compacted: compactRevision } = server.backend.keys
   const message = { header: {}, watchId: id, canceled: true, compactRevision }
@@ -225,7 +199,6 @@ export function restartWatchers(server: ApiMember, system: System): void {
       ? watcher.next
       : Math.max(watcher.next, calls.notifiedRevision + 1)
     calls.watchers.set(number, { ...watcher, next })
-    emitWatcherStarted(server, number, { ...watcher, next }, system)
     if (next <= backend.keys.revision) calls.unsynced.add(number)
   }
   calls.notifiedRevision = backend.keys.revision

@@ -12,7 +12,6 @@ import type { System } from '../../../../sim/host/system.ts'
 import type { RpcErrorName } from '../../../api/errors.ts'
 import type { RpcResult } from '../../../api/typed-message.ts'
 import type { AuthInfo } from '../../../auth/permission.ts'
-import { emitTransientEvent } from '../../../shared/emit.ts'
 import type { ApplyResult, Replica } from '../state-machine.ts'
 import { applyAlarm } from './alarms.ts'
 import type { Applier } from './applier.ts'
@@ -59,10 +58,8 @@ export function applyOperation(
     checkGuards(guards, operation) ??
     (isChecked ? checkOperationPermission(backend, authInfo, operation) : undefined)
   const fitsQuota = !isChecked || isWithinQuota(backend, config, operation)
-  const before = backend.keys.revision
   const changesBefore = backend.keys.revision + backend.users.revision
   const result = error === undefined ? runApplier(replica, logged, system) : { error }
-  if (!('error' in result)) emitKvChanged(replica, operation, before, system)
   // As upstream, a request that exceeds the quota is applied but still returns the error.
   const finalResult: RpcResult = fitsQuota || 'error' in result ? result : { error: 'no-space' }
   // After a restart, etcd does not replay entries up to the last change of keys or users, so the
@@ -72,29 +69,7 @@ export function applyOperation(
   if ('error' in finalResult && !isReplay && replica.leaving?.kind !== 'broken') {
     logFailedApply(logged, finalResult.error, system)
   }
-  return { kind: 'v3', result: finalResult }
-}
-
-/** Emits the operation's key changes for the invariant checkers. */
-function emitKvChanged(
-  { backend, config }: Replica,
-  operation: V3Operation,
-  before: number,
-  system: System,
-): void {
-  const { revision, changes } = backend.keys
-  const ends = operation.kind === 'lease-revoke' ? operation.request.id : null
-  if (revision === before && ends === null) return
-  let from = changes.length
-  while (revision > before && changes[from - 1]?.modRevision === revision) from -= 1
-  const { name } = config
-  emitTransientEvent(system, {
-    kind: 'kv.changed',
-    name,
-    revision,
-    changes: changes.slice(from),
-    revokedLease: ends,
-  })
+  return { kind: 'v3', result: finalResult, refusal: error }
 }
 
 /** Generic so that the compiler can match each operation to its applier. */

@@ -1,7 +1,6 @@
 import { typedMessage } from '../../../api/typed-message.ts'
 import { grantLease, revokeLease, scheduleCheckpoint } from '../../../lease/lessor.ts'
 import { beginWriteTxn, deleteKeys } from '../../../mvcc/write.ts'
-import { emitTransientEvent } from '../../../shared/emit.ts'
 import type { Config } from '../../options/config.ts'
 import type { Applier } from './applier.ts'
 import { commitWrite } from './kv.ts'
@@ -26,11 +25,7 @@ export const leaseGrantApplier: Applier<'lease-grant'> = (
   const times = { minTtlSeconds: minTtlSeconds(config), nowUs: system.monotonic() }
   const lease = grantLease(leases, { id, ttlSeconds: ttl }, times)
   if ('error' in lease) return lease
-  const { ttlSeconds } = lease
-  const { name, v3 } = config
-  if (leases.isPrimary && v3.checkpoints !== 'none') scheduleCheckpoint(lease, times.nowUs)
-  const clockUs = times.nowUs
-  emitTransientEvent(system, { kind: 'lease.renewed', name, lease: id, ttlSeconds, clockUs })
+  if (leases.isPrimary && config.v3.checkpoints !== 'none') scheduleCheckpoint(lease, times.nowUs)
   const header = { revision: keys.revision }
   return typedMessage('LeaseGrantResponse', { header, id, ttl: lease.ttlSeconds })
 }

@@ -1,0 +1,182 @@
+import type { RpcErrorName } from '../../../etcd/api/errors.ts'
+import type { Message } from '../../../etcd/api/schema.ts'
+import { attachedKeys, type V3Request } from '../../models/v3.ts'
+import { type Access, acceptsPassword, isAdmin, mayAccess } from '../../models/v3-auth.ts'
+import { containsKey, type KeyRange } from '../../models/v3-kv.ts'
+import { allOperations, readOf } from './kv.ts'
+import {
+  type Call,
+  type Context,
+  MAX_REMEMBERED,
+  type Outcome,
+  requestOf,
+  responseOf,
+} from './state.ts'
+
+/** `either` where releases differ, or the documentation is silent. */
+type Decision = 'allow' | 'deny' | 'either'
+
+const read = (range: KeyRange): Access => ({ isWrite: false, range })
+const write = (range: KeyRange): Access => ({ isWrite: true, range })
+
+function leaseAccesses({ history }: Context, id: string): readonly Access[] {
+  return attachedKeys(history.model, id).map(({ key }) => write({ key, rangeEnd: '' }))
+}
+
+function putAccesses(context: Context, put: Message<'PutRequest'>): readonly Access[] {
+  const range = { key: put.key, rangeEnd: '' }
+  return [write(range), ...(put.prevKv ? [read(range)] : []), ...leaseAccesses(context, put.lease)]
+}
+
+const deleteAccesses = (range: Message<'DeleteRangeRequest'>): readonly Access[] =>
+  range.prevKv ? [write(range), read(range)] : [write(range)]
+
+/** @param ofPut Returns the accesses of a put. */
+function txnAccesses(
+  { compare }: Message<'TxnRequest'>,
+  operations: readonly Message<'RequestOp'>[],
+  ofPut: (put: Message<'PutRequest'>) => readonly Access[],
+): readonly Access[] {
+  const nested = operations.flatMap(({ requestRange, requestPut, requestDeleteRange }) => [
+    ...(requestRange ? [read(requestRange)] : []),
+    ...(requestPut ? ofPut(requestPut) : []),
+    ...(requestDeleteRange ? deleteAccesses(requestDeleteRange) : []),
+  ])
+  return [...compare.map(read), ...nested]
+}
+
+/** @param required Accesses that every release checks. `all` includes those that only some do. */
+function decideAccesses(
+  { history }: Context,
+  user: string,
+  required: readonly Access[],
+  all = required,
+): Decision {
+  const isDenied = (access: Access) => !mayAccess(history.model.auth, user, access)
+  if (all.some(({ range }) => !containsKey(range, range.key))) return 'either'
+  if (required.some(isDenied)) return 'deny'
+  return user === '' || all.some(isDenied) ? 'either' : 'allow'
+}
+
+function decideTxn(context: Context, user: string, txn: Message<'TxnRequest'>): Decision {
+  const all = allOperations(txn)
+  const compared = all.flatMap(({ requestTxn }) => requestTxn?.compare.map(read) ?? [])
+  // etcd 3.4 does not check nested transactions.
+  const { hasStrictAuth } = context.shadow.settings.profile
+  const checked = hasStrictAuth ? all : [...txn.success, ...txn.failure]
+  return decideAccesses(
+    context,
+    user,
+    txnAccesses(txn, checked, ({ key }) => [write({ key, rangeEnd: '' })]),
+    [...txnAccesses(txn, all, (put) => putAccesses(context, put)), ...compared],
+  )
+}
+
+function decide(context: Context, user: string, operation: V3Request): Decision {
+  const { auth, alarms } = context.history.model
+  if (!auth.isEnabled || isAdmin(auth, user)) return 'allow'
+  // While an alarm is active, etcd applies entries without checking permissions.
+  if (alarms.length > 0 || !(user === '' || auth.users.has(user))) {
+    return alarms.length === 0 && operation.kind === 'range' ? 'deny' : 'either'
+  }
+  switch (operation.kind) {
+    case 'range':
+      return decideAccesses(context, user, [read(operation.request)])
+    case 'put':
+      return decideAccesses(context, user, putAccesses(context, operation.request))
+    case 'delete-range':
+      return decideAccesses(context, user, deleteAccesses(operation.request))
+    case 'txn':
+      return decideTxn(context, user, operation.request)
+    case 'lease-revoke':
+      return decideAccesses(context, user, leaseAccesses(context, operation.request.id))
+    case 'user-get':
+      return operation.request.name === user ? 'either' : 'deny'
+    case 'role-get':
+      return auth.users.get(user)?.roles.includes(operation.request.role) ? 'allow' : 'deny'
+    default:
+      return /^(auth|user|role)-/.test(operation.kind) ? 'deny' : 'either'
+  }
+}
+
+/** Decides whether the caller may read a range now. */
+export function decideRead(context: Context, { user }: Call, range: KeyRange): Decision {
+  const { auth } = context.history.model
+  if (user === undefined) return 'either'
+  if (!auth.isEnabled || isAdmin(auth, user)) return 'allow'
+  return decideAccesses(context, user, [read(range)])
+}
+
+/** Checks a member's decision to execute or refuse a request. */
+export function checkPermission(
+  context: Context,
+  user: string,
+  operation: V3Request,
+  refusal: unknown,
+): void {
+  const isDenied = refusal === 'permission-denied' || refusal === 'user-name-empty'
+  const { isEnabled } = context.history.model.auth
+  if (!isDenied && (refusal !== undefined || !isEnabled)) return
+  context.state.checked['auth-enforced'] += 1
+  const decision = decide(context, user, operation)
+  // A request that was proposed before authentication was enabled names no user.
+  if (decision !== (isDenied ? 'allow' : 'deny')) return
+  const verb = isDenied ? 'denied a permitted' : 'allowed a forbidden'
+  context.report('auth-enforced', `user "${user}" was ${verb} ${operation.kind}`)
+}
+
+/** Identifies the caller of a request that has just arrived. */
+export function identifyCaller(
+  { state, history }: Context,
+  token: string,
+): Pick<Call, 'user' | 'isTokenRevoked'> {
+  const issued = token === '' ? undefined : state.tokens.get(token)
+  if (issued === undefined) return { user: token === '' ? '' : undefined, isTokenRevoked: false }
+  const { tokensRevokedAt, model } = history
+  const isRevoked = [issued.user, ''].some(
+    (name) => (tokensRevokedAt.get(name) ?? 0) > issued.index,
+  )
+  return { user: issued.user, isTokenRevoked: isRevoked && model.auth.isEnabled }
+}
+
+/** Call after an entry has changed users or roles. */
+export function trackAuthChange(context: Context, operation: V3Request, index: number): void {
+  const { tokensRevokedAt } = context.history
+  if (operation.kind === 'auth-disable') tokensRevokedAt.set('', index)
+  if (operation.kind === 'user-delete' || operation.kind === 'user-change-password') {
+    tokensRevokedAt.set(operation.request.name, index)
+  }
+  trackLogins(context)
+}
+
+/** Shows the current users to the Authenticate calls in progress. */
+export function trackLogins({ shadow, history }: Context): void {
+  for (const call of shadow.calls.values()) {
+    if (call.auths.length > 0) call.auths = [...call.auths, history.model.auth]
+  }
+}
+
+const LOGIN_ERRORS: readonly RpcErrorName[] = ['auth-failed', 'auth-not-enabled']
+
+export function checkAuthOutcome(context: Context, call: Call, outcome: Outcome): void {
+  const error = 'error' in outcome ? outcome.error : undefined
+  const operation = readOf(call)
+  if (operation && call.user !== undefined) checkPermission(context, call.user, operation, error)
+  if (call.isTokenRevoked && error === undefined && call.method.startsWith('etcdserverpb.KV/')) {
+    context.report('auth-enforced', `a revoked token of user "${call.user}" was accepted`)
+  }
+  const login = requestOf(call, 'etcdserverpb.Auth/Authenticate')
+  if (login === undefined) return
+  const { tokens, checked } = context.state
+  checked['auth-enforced'] += 1
+  const verdicts = call.auths.map((auth) => acceptsPassword(auth, login))
+  if ('error' in outcome) {
+    if (!LOGIN_ERRORS.some((name) => name === error) || verdicts.includes(false)) return
+    context.report('auth-enforced', `the correct password of user "${login.name}" was refused`)
+  } else if (!verdicts.includes(true)) {
+    context.report('auth-enforced', `a wrong password of user "${login.name}" was accepted`)
+  } else if (call.entry !== undefined && tokens.size < MAX_REMEMBERED) {
+    const { token = '' } = responseOf('etcdserverpb.Auth/Authenticate', outcome)
+    tokens.set(token, { user: login.name, index: call.entry.index })
+  }
+}

@@ -1,0 +1,81 @@
+import { typedMessage } from '../../../etcd/api/typed-message.ts'
+import type { MemberChange } from '../../../etcd/server/apply/membership.ts'
+import { changeMembers } from '../../models/v3.ts'
+import {
+  type Call,
+  type CallEntry,
+  type Context,
+  nameOf,
+  type Outcome,
+  requestOf,
+  responseOf,
+} from './state.ts'
+
+const NAME = 'membership-matches-model'
+
+/** Applies a membership change to the model, which must accept it exactly if the member did. */
+export function applyMemberChange(
+  context: Context,
+  { kind, member }: MemberChange,
+  refusal: string | undefined,
+): CallEntry['expected'] {
+  const { model } = context.history
+  context.state.checked[NAME] += 1
+  const { peerUrls, isLearner } = member
+  // The limit is configurable, but at least 1.
+  const hasLearner = [...model.members.values()].some((listed) => listed?.isLearner)
+  if (refusal === 'too-many-learners' && isLearner && hasLearner) return undefined
+  const id = BigInt(`0x${member.id || 0}`).toString()
+  const isValid = changeMembers(model, { kind, id, peerUrls, isLearner })
+  if (isValid !== (refusal === undefined)) {
+    const verb = isValid ? 'a valid request was refused' : 'an invalid request was accepted'
+    context.report(NAME, `${verb}: ${kind} member ${member.id}`)
+  }
+  return isValid ? typedMessage('MembersResponse', {}) : undefined
+}
+
+/** The gRPC codes NotFound and FailedPrecondition. */
+const REFUSAL_CODES: readonly number[] = [5, 9]
+
+export function checkMembersOutcome(context: Context, call: Call, outcome: Outcome): void {
+  if (!call.method.startsWith('etcdserverpb.Cluster/')) return
+  context.state.checked[NAME] += 1
+  const problem = findProblem(context, call, outcome)
+  if (problem !== undefined) context.report(NAME, `a ${nameOf(call)} ${problem}`)
+}
+
+function findProblem({ history }: Context, call: Call, outcome: Outcome): string | undefined {
+  const isApplied = call.entry?.expected !== undefined
+  if ('error' in outcome) {
+    const isRefused =
+      typeof outcome.error !== 'string' && REFUSAL_CODES.includes(outcome.error.code)
+    return isRefused && isApplied ? 'was refused, but took effect' : undefined
+  }
+  // A follower relays the leader's answer to a promotion, possibly before applying it.
+  if (call.method === 'etcdserverpb.Cluster/MemberPromote' && call.entry === undefined) {
+    return undefined
+  }
+  if (call.method !== 'etcdserverpb.Cluster/MemberList' && !isApplied) {
+    return 'succeeded without taking effect'
+  }
+  const { members = [], member } = responseOf('etcdserverpb.Cluster/MemberAdd', outcome)
+  const added = requestOf(call, 'etcdserverpb.Cluster/MemberAdd')
+  if (added !== undefined && added.isLearner !== member?.isLearner) return 'ignored isLearner'
+  const actual = members.map(({ id = '0', ...rest }) => formatMember(id, rest)).sort()
+  const expected = [...history.model.members]
+    .flatMap(([id, listed]) => (listed === null ? [] : formatMember(id, listed)))
+    .sort()
+  return actual.join() === expected.join()
+    ? undefined
+    : `listed [${actual}] instead of [${expected}]`
+}
+
+function formatMember(
+  id: string,
+  member: {
+    readonly peerUrls?: readonly string[] | undefined
+    readonly isLearner?: boolean | undefined
+  },
+): string {
+  return [id, ...(member.peerUrls ?? []), ...(member.isLearner ? ['(learner)'] : [])].join(' ')
+}

@@ -1,0 +1,443 @@
+// Checks every response of the v3 API against the model in `analysis/models`.
+//
+// A general linearizability checker has to search for the order in which requests took effect.
+// Here the members state that order (`etcd/server/api-event.ts`), and the checks verify it:
+//
+// - A `Shadow` (state.ts) executes, on its own model, each request that a member applies.
+// - A write must be answered with the model's result for an entry that holds the client's request
+//   and was applied during the call. A read must match the model when it is answered (kv.ts).
+// - A linearizable call must not return an older revision than any client knew when it arrived.
+// - The Raft invariants show that all members apply the same entries.
+//
+// Together these imply linearizability, in linear time and however many outcomes clients never
+// learn. watch.ts, lease.ts, lock.ts, auth.ts and membership.ts check the other services.
+
+import { ms, seconds } from '../../../base/time.ts'
+import { METHODS } from '../../../etcd/api/methods.ts'
+import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
+import type { ApiEvent } from '../../../etcd/server/api-event.ts'
+import { createV3Model, execute, type V3Request } from '../../models/v3.ts'
+import { getKey } from '../../models/v3-kv.ts'
+import {
+  type CheckerEvent,
+  createViolation,
+  type InvariantGroup,
+  type Violation,
+  type ViolationData,
+} from '../invariant.ts'
+import { memberKey } from '../running-members.ts'
+import {
+  checkAuthOutcome,
+  checkPermission,
+  identifyCaller,
+  trackAuthChange,
+  trackLogins,
+} from './auth.ts'
+import {
+  checkAgainstModel,
+  checkAlarms,
+  checkHeader,
+  checkPutOnce,
+  isLinearizable,
+  recordPut,
+} from './kv.ts'
+import {
+  checkExpirations,
+  checkLeaseResponse,
+  checkRenewal,
+  checkRevocations,
+  resetTimer,
+  startTimers,
+  sweepLeases,
+  trackLeadership,
+} from './lease.ts'
+import { checkHandOver, checkLockOutcome, keyOfCall, sweepWaiters } from './lock.ts'
+import { applyMemberChange, checkMembersOutcome } from './membership.ts'
+import {
+  type ApiEventOf,
+  type Call,
+  type CallEntry,
+  type Context,
+  cloneHistory,
+  cloneV3State,
+  type History,
+  nameOf,
+  type Outcome,
+  responseOf,
+  revisionOf,
+  type SeenRevision,
+  type Shadow,
+  type V3InvariantName,
+  type V3State,
+} from './state.ts'
+import { checkWatchResponse, prepareWatchersForSnapshot, sweepWatchers } from './watch.ts'
+
+/** The description and the counted unit of each invariant. */
+const INVARIANTS: Readonly<Record<V3InvariantName, readonly [string, string]>> = {
+  'kv-matches-model': ['Every v3 KV response is that of a single sequential store.', 'responses'],
+  'revisions-increase': [
+    'A linearizable call never returns an older revision than a client knew before it.',
+    'responses',
+  ],
+  'watch-reliable': [
+    'A v3 watcher promptly receives every matching change exactly once and in revision order.',
+    'responses',
+  ],
+  'lease-matches-model': [
+    'Leases are granted, renewed, listed and revoked as by a single sequential store.',
+    'responses',
+  ],
+  'lease-never-early': [
+    'A lease never expires before its TTL has elapsed since its last renewal.',
+    'expirations',
+  ],
+  'lease-expires': ['A lease that is not renewed is revoked soon after its TTL.', 'expirations'],
+  'lock-exclusive': ['Only the oldest candidate holds a lock or leads an election.', 'responses'],
+  'lock-handed-over': ['The next candidate gets a free lock or leadership promptly.', 'hand-overs'],
+  'auth-enforced': ['Users can do exactly what their roles permit.', 'decisions'],
+  'membership-matches-model': [
+    'Member lists reflect exactly the valid membership changes.',
+    'changes and responses',
+  ],
+}
+
+/** The invariants whose violation means that the KV history is not linearizable. */
+const LINEARIZABILITY: readonly V3InvariantName[] = ['kv-matches-model', 'revisions-increase']
+
+/** Deadlines are checked at most this often. */
+const SWEEP_INTERVAL_US = ms(50)
+/** Number of snapshots retained per member and purpose. A power failure can bring back an older one. */
+const MAX_SNAPSHOTS = 6
+
+export const v3Api: InvariantGroup<V3State> = {
+  invariants: Object.entries(INVARIANTS).map(([name, [description, unit]]) => ({
+    name,
+    description,
+    unit,
+  })),
+  kinds: [
+    'api.state-loaded',
+    'api.state-saved',
+    'api.applied',
+    'api.received',
+    'api.sent',
+    'api.failed',
+    'api.closed',
+    'lease.renewed',
+    'lease.expired',
+    'cluster.bootstrapped',
+    'machine.resumed',
+  ],
+  create: () => ({
+    shadows: new Map(),
+    snapshots: new Map(),
+    hasUnknownMembers: false,
+    floors: new Map(),
+    globalFloor: undefined,
+    reborn: new Set(),
+    founders: new Set(),
+    lastPutIndexes: new Map(),
+    puts: new Map(),
+    renewals: new Map(),
+    tokens: new Map(),
+    checked: Object.fromEntries(
+      Object.keys(INVARIANTS).map((name) => [name, 0]),
+    ) as V3State['checked'],
+    reported: new Set(),
+    anomaly: undefined,
+  }),
+  clone: cloneV3State,
+  countChecked: ({ checked }, name) => checked[name as V3InvariantName],
+  onEvent,
+}
+
+function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
+  const { event, machine, t: now } = record
+  if (machine === null) return undefined
+  if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, event)
+  else if (event.kind === 'machine.resumed') {
+    for (const shadow of state.shadows.values()) {
+      if (shadow.machine === machine) shadow.resumedAt = now
+    }
+  }
+  // All other subscribed kinds are API events.
+  else return onApiEvent(state, record, machine, event as ApiEvent)
+  return undefined
+}
+
+function trackBootstrap(
+  { founders, reborn, floors }: V3State,
+  { clusterId, id, members }: { clusterId: string; id: string; members: readonly string[] },
+): void {
+  const isRepeated =
+    members.length === 1 ? floors.has(clusterId) : founders.has(`${clusterId} ${id}`)
+  if (isRepeated) reborn.add(clusterId)
+  founders.add(`${clusterId} ${id}`)
+}
+
+function onApiEvent(
+  state: V3State,
+  record: CheckerEvent,
+  machine: string,
+  event: ApiEvent,
+): Violation | undefined {
+  const { source } = event
+  const { t: now, seq } = record
+  const key = memberKey(machine, source.member)
+  if (event.kind === 'api.state-loaded' && event.isStart) {
+    state.shadows.set(key, createShadow(machine, event, loadHistory(state, key, event)))
+    return undefined
+  }
+  const shadow = state.shadows.get(key)
+  if (shadow === undefined) return undefined
+  const call = 'exchange' in event ? shadow.calls.get(event.exchange) : undefined
+  let violation: Violation | undefined
+  const report = (invariant: V3InvariantName, problem: string, data?: ViolationData): void => {
+    if (violation !== undefined || state.reported.has(`${invariant} ${machine}`)) return
+    state.reported.add(`${invariant} ${machine}`)
+    violation = createViolation(record, {
+      invariant,
+      message: `On ${machine}, ${problem}.`,
+      data: { machines: [machine], ...data },
+      causes: [call?.seq ?? 0, seq],
+    })
+    if (LINEARIZABILITY.includes(invariant)) state.anomaly ??= violation
+  }
+  // Without a model, only the order of revisions can be checked.
+  const history = shadow.history ?? NO_HISTORY
+  const context: Context = { state, shadow, history, source, now, report }
+  if (event.kind === 'api.received') receive(context, call, event, seq)
+  else if (event.kind === 'api.state-loaded') restore(context, loadHistory(state, key, event))
+  else if (event.kind === 'api.state-saved') {
+    saveHistory(state, event.isForPeer ? `${key} sent` : key, event, shadow.history)
+  }
+  if (shadow.history !== undefined && event.kind !== 'api.state-loaded') check(context, call, event)
+  if (call !== undefined && event.kind === 'api.sent') {
+    checkOrder(context, call, event.response, record)
+  }
+  if (call !== undefined && 'exchange' in event && endsCall(call, event)) {
+    shadow.calls.delete(event.exchange)
+    shadow.streams.delete(event.exchange)
+  }
+  return violation
+}
+
+const endsCall = ({ method }: Call, { kind }: ApiEvent): boolean =>
+  kind === 'api.sent'
+    ? METHODS[method][2] === 'call'
+    : kind === 'api.failed' || kind === 'api.closed'
+
+function check(context: Context, call: Call | undefined, event: ApiEvent): void {
+  const { shadow, now } = context
+  trackLeadership(context)
+  // At the first event of an instant, the member has finished all that it began earlier.
+  if (now > shadow.activeAt && now >= shadow.sweptAt + SWEEP_INTERVAL_US) {
+    shadow.sweptAt = now
+    sweepWatchers(context)
+    sweepWaiters(context)
+    if (event.kind !== 'lease.expired') sweepLeases(context)
+  }
+  shadow.activeAt = now
+  if (event.kind === 'api.applied') apply(context, call, event)
+  else if (event.kind === 'lease.renewed') checkRenewal(context, event.lease)
+  else if (event.kind === 'lease.expired') checkExpirations(context, event.leases)
+  else if (call !== undefined && event.kind === 'api.failed') checkOutcome(context, call, event)
+  else if (call !== undefined && event.kind === 'api.sent') checkResponse(context, call, event)
+}
+
+const createHistory = (): History => ({
+  model: createV3Model(),
+  compactions: [],
+  tokensRevokedAt: new Map(),
+  alarmTypes: new Set(),
+})
+
+const NO_HISTORY = createHistory()
+
+function createShadow(
+  machine: string,
+  settings: Shadow['settings'],
+  history: History | undefined,
+): Shadow {
+  const open = { calls: new Map(), streams: new Map(), timers: new Map(), isWaiterDue: false }
+  const times = { timerTerm: 0, fullScanUs: 0, activeAt: 0, sweptAt: 0, resumedAt: 0 }
+  return { machine, settings, history, ...open, ...times }
+}
+
+type SnapshotId = Pick<ApiEventOf<'api.state-saved'>, 'index' | 'digest'>
+
+function saveHistory(
+  { snapshots }: V3State,
+  member: string,
+  { index, digest }: SnapshotId,
+  history: History | undefined,
+): void {
+  if (history === undefined) return
+  const saved = { id: `${index} ${digest}`, history: cloneHistory(history) }
+  snapshots.set(member, [...(snapshots.get(member) ?? []).slice(1 - MAX_SNAPSHOTS), saved])
+}
+
+/** Returns the model as it was when some member saved the snapshot that this one has loaded. */
+function loadHistory(
+  state: V3State,
+  member: string,
+  loaded: ApiEventOf<'api.state-loaded'>,
+): History | undefined {
+  if (loaded.index === 0) return createHistory()
+  const own = state.snapshots.get(member) ?? []
+  const saved = [...own, ...[...state.snapshots.values()].flat()].find(
+    ({ id }) => id === `${loaded.index} ${loaded.digest}`,
+  )
+  if (saved === undefined) {
+    state.hasUnknownMembers = true
+    state.reborn.add(loaded.clusterId)
+    return undefined
+  }
+  if (!own.includes(saved)) saveHistory(state, member, loaded, saved.history)
+  return cloneHistory(saved.history)
+}
+
+function restore(context: Context, history: History | undefined): void {
+  const { shadow } = context
+  if (history !== undefined) prepareWatchersForSnapshot(context, history.model.kv.compacted)
+  // Calls that began without a model cannot be judged by one.
+  if (shadow.history === undefined) shadow.calls.clear()
+  shadow.history = history
+  shadow.activeAt = context.now
+  if (history !== undefined) trackLogins({ ...context, history })
+}
+
+function receive(
+  context: Context,
+  open: Call | undefined,
+  { exchange, method, token, request }: ApiEventOf<'api.received'>,
+  seq: number,
+): void {
+  const { state, shadow, history, now } = context
+  if (open !== undefined) {
+    open.request = request
+    return
+  }
+  const { user, isTokenRevoked } = identifyCaller(context, token)
+  const call: Call = {
+    method,
+    request,
+    at: now,
+    seq,
+    user,
+    isTokenRevoked,
+    floor: state.floors.get(shadow.settings.clusterId),
+    globalFloor: state.globalFloor,
+    entry: undefined,
+    auths: method === 'etcdserverpb.Auth/Authenticate' ? [history.model.auth] : [],
+    observed: 0,
+    due: undefined,
+  }
+  shadow.calls.set(exchange, call)
+  recordPut(context, call)
+}
+
+function apply(context: Context, call: Call | undefined, event: ApiEventOf<'api.applied'>): void {
+  const { command, index, term, refusal } = event
+  const { kv } = context.history.model
+  startTimers(context, term)
+  const operation = command.api === 'v3' ? command.logged.operation : undefined
+  const key = call && keyOfCall(call, operation)
+  const before = key === undefined ? undefined : getKey(kv, key)
+  let expected: CallEntry['expected']
+  if (command.api === 'members') {
+    expected = applyMemberChange(context, command.memberChange, refusal)
+  } else if (command.api === 'v3') {
+    const { user } = command.logged.authInfo
+    if (call?.user !== undefined && user !== '' && user !== call.user) {
+      context.report('auth-enforced', `a call of "${call.user}" was committed as "${user}"`)
+    }
+    checkPermission(context, user, command.logged.operation, refusal)
+    checkAlarms(context, command.logged.operation, refusal)
+    if (refusal === undefined) expected = applyRequest(context, command.logged.operation, index)
+    else expected = { error: 'permission-denied' }
+  }
+  if (call === undefined) return
+  const after = key === undefined ? undefined : getKey(kv, key)
+  call.entry = { operation, expected, index, before, after }
+  checkRevocations(context, call)
+}
+
+function applyRequest(context: Context, operation: V3Request, index: number) {
+  const { history, shadow } = context
+  const { model } = history
+  const { auth } = model
+  const { electionTicks, tickUs } = shadow.settings
+  // One and a half election timeouts, rounded up.
+  const minTtlSeconds = Math.ceil((Math.floor(1.5 * electionTicks) * tickUs) / seconds(1))
+  const result = execute(model, operation, minTtlSeconds)
+  if (result !== undefined && 'error' in result) return result
+  if (operation.kind === 'put') checkPutOnce(context, operation.request, index)
+  else if (operation.kind === 'compaction') {
+    history.compactions = [...history.compactions, model.kv.compacted]
+  } else if (operation.kind === 'lease-grant' || operation.kind === 'lease-revoke') {
+    resetTimer(context, operation.request.id)
+  } else if (model.auth !== auth) trackAuthChange(context, operation, index)
+  return result
+}
+
+function checkOutcome(context: Context, call: Call, outcome: Outcome): void {
+  checkAgainstModel(context, call, outcome)
+  checkAuthOutcome(context, call, outcome)
+  checkLockOutcome(context, call, outcome)
+  checkMembersOutcome(context, call, outcome)
+}
+
+function checkResponse(context: Context, call: Call, event: ApiEventOf<'api.sent'>): void {
+  const { response, exchange } = event
+  checkOutcome(context, call, response)
+  checkHeader(context, call, response)
+  checkLeaseResponse(context, call, response)
+  if (call.method === 'etcdserverpb.Watch/Watch') {
+    checkWatchResponse(context, call, exchange, responseOf(call.method, response))
+  } else if (call.method === 'etcdserverpb.KV/Range' && isLinearizable(call)) {
+    checkHandOver(context, call)
+  }
+}
+
+/** The hosts of the discovery service, whose store is not the clients' cluster. */
+const DISCOVERY_HOST = /^discovery(-\d+)?$/
+
+/**
+ * Checks the real-time order of revisions. Between two clusters, or across a new bootstrap, a
+ * decrease is no fault of etcd, but it still makes the clients' history non-linearizable.
+ */
+function checkOrder(
+  context: Context,
+  call: Call,
+  response: TypedMessage,
+  record: CheckerEvent,
+): void {
+  const { state, shadow } = context
+  const { machine, settings } = shadow
+  const revision = revisionOf(response)
+  if (revision === 0) return
+  const seen = { revision, machine, seq: record.seq }
+  const isNewer = (known: SeenRevision | undefined) => revision > (known?.revision ?? 0)
+  const isShared = !DISCOVERY_HOST.test(machine)
+  if (isNewer(state.floors.get(settings.clusterId))) state.floors.set(settings.clusterId, seen)
+  if (isShared && isNewer(state.globalFloor)) state.globalFloor = seen
+  if (!isLinearizable(call)) return
+  state.checked['revisions-increase'] += 1
+  // A put creates a revision, which no client can have known.
+  const oldest = revision - Number(call.method === 'etcdserverpb.KV/Put')
+  const describe = (known: SeenRevision) =>
+    `a ${nameOf(call)} returned revision ${revision}, although ${known.machine} had returned revision ${known.revision} before it arrived`
+  const { floor, globalFloor } = call
+  if (floor !== undefined && floor.revision > oldest && !state.reborn.has(settings.clusterId)) {
+    const machines = [...new Set([machine, floor.machine])]
+    context.report('revisions-increase', describe(floor), { machines, revision })
+  } else if (isShared && globalFloor !== undefined && globalFloor.revision > oldest) {
+    state.anomaly ??= createViolation(record, {
+      invariant: 'revisions-increase',
+      message: `On ${machine}, ${describe(globalFloor)}.`,
+      data: { machines: [machine, globalFloor.machine], revision },
+      causes: [globalFloor.seq, call.seq, record.seq],
+    })
+  }
+}

@@ -1,0 +1,223 @@
+// The guarantees of https://etcd.io/docs/v3.6/learning/api_guarantees/#watch-apis. A watcher must
+// receive exactly the model's events for its range, from its start revision and in whole revisions.
+// That makes it ordered, unique, reliable, atomic and resumable.
+
+import { ms } from '../../../base/time.ts'
+import type { Message, MessageInit } from '../../../etcd/api/schema.ts'
+import { discardHistory, getEvents, getKey, type KeyEvent } from '../../models/v3-kv.ts'
+import { decideRead } from './auth.ts'
+import { findDifference } from './compare.ts'
+import { type Call, type Context, requestOf, type Shadow, type Watcher } from './state.ts'
+
+type Response = MessageInit<'WatchResponse'>
+
+const [NOPUT, NODELETE] = [0, 1]
+const ALL_WATCHERS = '-1'
+
+/** A watcher that is behind is served every 100 ms, 512 at a time, with at least one revision. */
+const SYNC_INTERVAL_US = ms(100)
+const WATCHERS_PER_SYNC = 512
+const DELIVERY_SLACK_US = ms(300)
+
+const watchersOf = ({ streams }: Shadow): readonly Watcher[] =>
+  [...streams.values()].flatMap((watchers) => [...watchers.values()])
+
+export function checkWatchResponse(
+  context: Context,
+  call: Call,
+  exchange: number,
+  response: Response,
+): void {
+  const { streams } = context.shadow
+  const watchers = streams.get(exchange) ?? new Map<string, Watcher>()
+  streams.set(exchange, watchers)
+  context.state.checked['watch-reliable'] += 1
+  const { watchId = '0', events = [] } = response
+  const { createRequest, cancelRequest } = requestOf(call, 'etcdserverpb.Watch/Watch') ?? {}
+  const watcher = watchers.get(watchId)
+  let problem: string | undefined
+  if (response.created) {
+    problem = createRequest && checkCreated(context, call, watchers, createRequest, response)
+  } else if (watchId === ALL_WATCHERS) {
+    // etcd 3.4 answers a progress request even if watchers are behind (etcd issue 15237).
+    if (!context.shadow.settings.profile.ignoresProgressUnlessSynced) return
+    for (const each of watchers.values()) problem ??= checkProgress(context, each, response)
+  } else if (response.canceled) {
+    watchers.delete(watchId)
+    if (response.compactRevision) problem = watcher && checkCompacted(context, watcher, response)
+    else if (cancelRequest?.watchId !== watchId) problem = 'was cancelled without a reason'
+  } else if (watcher === undefined) problem = 'got a response, but does not exist'
+  else if (events.length === 0) problem = checkProgress(context, watcher, response)
+  else problem = checkEvents(context, watcher, response)
+  if (problem !== undefined) report(context, watcher?.request ?? createRequest, problem)
+}
+
+function report(context: Context, request: Watcher['request'] | undefined, problem: string): void {
+  const subject = request === undefined ? 'a watcher' : `the watcher on ${request.key}`
+  context.report('watch-reliable', `${subject} ${problem}`, request && { keys: [request.key] })
+}
+
+function checkCreated(
+  context: Context,
+  call: Call,
+  watchers: Map<string, Watcher>,
+  original: Message<'WatchCreateRequest'>,
+  { watchId = '0', canceled, header }: Response,
+): string | undefined {
+  const { kv } = context.history.model
+  const request = { ...original, key: original.key || '\0' }
+  const { key, rangeEnd, startRevision } = request
+  const isEmpty = rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key
+  const permission = decideRead(context, call, request)
+  if (canceled) {
+    // A chosen ID may be in use by a watcher that was cancelled for compaction.
+    const isDoubtful = isEmpty || startRevision < 0 || request.watchId !== '0'
+    return isDoubtful || permission !== 'allow' || call.user !== '' ? undefined : 'was refused'
+  }
+  if (permission === 'deny') {
+    context.report('auth-enforced', `"${call.user}" was allowed to watch ${key}`, { keys: [key] })
+  }
+  if (isEmpty) return 'was created with an empty range'
+  if (watchers.has(watchId) || (request.watchId !== '0' && request.watchId !== watchId)) {
+    return `was created with the wrong ID ${watchId}`
+  }
+  const next = startRevision === 0 ? kv.revision + 1 : startRevision
+  const isCompacted = next < kv.compacted
+  const progress = { next, cursor: next, fragments: [], behindSince: undefined }
+  watchers.set(watchId, { request, isCompacted, ...progress })
+  return header?.revision === kv.revision
+    ? undefined
+    : `was created at revision ${header?.revision} instead of ${kv.revision}`
+}
+
+const passesFilters = ({ request }: Watcher, { kv }: KeyEvent): boolean =>
+  !request.filters.includes(kv === undefined ? NODELETE : NOPUT)
+
+/**
+ * Compaction at a revision keeps only the last event of each key in that revision, and in etcd 3.4
+ * not even a deletion (etcd issue 18089). A watcher that was behind then misses the others.
+ */
+function mayBeLost({ history, shadow }: Context, event: KeyEvent): boolean {
+  const { key, revision, kv } = event
+  if (!history.compactions.includes(revision)) return false
+  if (kv === undefined && !shadow.settings.profile.keepsTombstoneAtCompaction) return true
+  return getEvents(history.model.kv, { key, rangeEnd: '' }, revision, revision).at(-1) !== event
+}
+
+/** Returns the events up to a revision that the watcher has yet to receive. */
+function outstanding({ history }: Context, watcher: Watcher, upTo: number): readonly KeyEvent[] {
+  return getEvents(history.model.kv, watcher.request, watcher.cursor, upTo).filter((event) =>
+    passesFilters(watcher, event),
+  )
+}
+
+const findMissed = (context: Context, watcher: Watcher, upTo: number): KeyEvent | undefined =>
+  outstanding(context, watcher, upTo).find((event) => !mayBeLost(context, event))
+
+const formatMissed = ({ key, kv, revision }: KeyEvent): string =>
+  `missed the ${kv === undefined ? 'deletion' : 'put'} of ${key} at revision ${revision}`
+
+const COMPACTED = 'needs compacted revisions, but was not cancelled'
+
+/** Bookmarkable: a progress notification promises that all events up to it were delivered. */
+function checkProgress(context: Context, watcher: Watcher, response: Response): string | undefined {
+  if (watcher.isCompacted) return COMPACTED
+  const revision = response.header?.revision ?? 0
+  const missed = findMissed(context, watcher, revision)
+  return missed && `was notified of progress to revision ${revision}, but ${formatMissed(missed)}`
+}
+
+function checkCompacted(
+  { history }: Context,
+  { next }: Watcher,
+  { compactRevision }: Response,
+): string | undefined {
+  const { compacted } = history.model.kv
+  if (next >= compacted) return `was cancelled, although revision ${next} is not compacted`
+  return compactRevision === compacted
+    ? undefined
+    : `was told the compact revision ${compactRevision} instead of ${compacted}`
+}
+
+function checkEvents(context: Context, watcher: Watcher, response: Response): string | undefined {
+  if (watcher.isCompacted) return COMPACTED
+  const events = [...watcher.fragments, ...(response.events ?? [])]
+  watcher.fragments = response.fragment ? events : []
+  if (response.fragment) return undefined
+  const last = events.at(-1)?.kv?.modRevision ?? 0
+  let position = 0
+  for (const expected of outstanding(context, watcher, last)) {
+    const { kv, type = 0 } = events[position] ?? {}
+    const isSame = kv?.key === expected.key && kv.modRevision === expected.revision
+    if (isSame && type === Number(expected.kv === undefined)) {
+      const difference = compareEvent(context, watcher, events[position], expected)
+      if (difference !== undefined) return `got ${difference} at revision ${expected.revision}`
+      position += 1
+    } else if (!mayBeLost(context, expected)) return formatMissed(expected)
+  }
+  const extra = events[position]?.kv
+  if (extra !== undefined) {
+    return `got a repeated or unexpected event for ${extra.key} at revision ${extra.modRevision}`
+  }
+  Object.assign(watcher, { next: last + 1, cursor: last + 1, behindSince: undefined })
+  const revision = response.header?.revision ?? 0
+  return revision < last ? `got revision ${last} under the header revision ${revision}` : undefined
+}
+
+function compareEvent(
+  { history }: Context,
+  { request }: Watcher,
+  actual: MessageInit<'Event'> | undefined,
+  { key, revision, kv }: KeyEvent,
+): string | undefined {
+  const store = history.model.kv
+  const isAvailable = revision - 1 >= store.compacted || actual?.prevKv !== undefined
+  const hasPrevious = request.prevKv && kv?.version !== 1 && isAvailable
+  return findDifference('Event', actual, {
+    type: Number(kv === undefined),
+    kv: kv ?? { key, modRevision: revision },
+    prevKv: hasPrevious ? getKey(store, key, revision - 1) : undefined,
+  })
+}
+
+/** Moves the cursor to the first event that the watcher must still receive, and returns that. */
+function advance(context: Context, watcher: Watcher): KeyEvent | undefined {
+  const { revision } = context.history.model.kv
+  const missed = findMissed(context, watcher, revision)
+  watcher.cursor = missed?.revision ?? Math.max(watcher.cursor, revision + 1)
+  return missed
+}
+
+/** Call before the model is replaced by one that is compacted to the given revision. */
+export function prepareWatchersForSnapshot(context: Context, compacted: number): void {
+  for (const watcher of watchersOf(context.shadow)) {
+    advance(context, watcher)
+    watcher.isCompacted ||= watcher.cursor < compacted
+  }
+}
+
+/** Checks the delivery deadlines, and frees the history that no watcher needs any more. */
+export function sweepWatchers(context: Context): void {
+  const { history, shadow, now } = context
+  const { kv } = history.model
+  const watchers = watchersOf(shadow)
+  // Beyond this limit, watchers that never catch up can starve the others.
+  const isTimed = watchers.length <= (shadow.settings.limits.watchersPerSync ?? WATCHERS_PER_SYNC)
+  let needed = kv.compacted
+  for (const watcher of watchers) {
+    const missed = watcher.isCompacted ? undefined : advance(context, watcher)
+    if (!watcher.isCompacted) needed = Math.min(needed, watcher.cursor)
+    if (!isTimed || (missed === undefined && !watcher.isCompacted)) {
+      watcher.behindSince = undefined
+      continue
+    }
+    watcher.behindSince = Math.max(watcher.behindSince ?? now, shadow.resumedAt)
+    // Each round may be spent on a single revision that the filters reject.
+    const hasFilter = watcher.request.filters.length > 0 && missed !== undefined
+    const rounds = 1 + (hasFilter ? missed.revision - watcher.next : 0)
+    if (now - watcher.behindSince <= DELIVERY_SLACK_US + rounds * SYNC_INTERVAL_US) continue
+    report(context, watcher.request, missed === undefined ? COMPACTED : formatMissed(missed))
+  }
+  discardHistory(kv, needed)
+  history.compactions = history.compactions.filter((revision) => revision >= needed)
+}

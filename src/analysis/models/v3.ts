@@ -1,0 +1,219 @@
+// Sequential reference models of etcd's APIs: what a single server without faults would answer.
+// They correspond to `tests/robustness/model` upstream.
+//
+// The models are written from the API documentation and may import nothing of the simulated stores
+// or servers, so that an error which all members share is still found. Where etcd is known to
+// differ from its documentation, a comment that begins with "Undocumented" says how.
+//
+// This file has the v3 state machine with its leases, alarms and members; v3-kv.ts has its key
+// space and v3-auth.ts its users. v2.ts is the key tree of the v2 API.
+
+import type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
+import { type RpcResult, typedMessage } from '../../etcd/api/typed-message.ts'
+import { type AuthChange, type AuthModel, changeAuth, NO_AUTH } from './v3-auth.ts'
+import {
+  cloneKvModel,
+  compact,
+  createKvModel,
+  deleteKeys,
+  deleteRange,
+  getKey,
+  type KeyValue,
+  type KvModel,
+  put,
+  type Rejection,
+  range,
+  txn,
+} from './v3-kv.ts'
+
+interface Lease {
+  readonly ttlSeconds: number
+  /** The remaining TTL at the last checkpoint; 0 if there is none. */
+  readonly checkpointSeconds: number
+  /** Every key that was ever put with this lease. It only grows, so copies of a model share it. */
+  readonly usedBy: Set<string>
+}
+
+export interface ClusterMember {
+  readonly peerUrls: readonly string[]
+  readonly isLearner: boolean
+}
+
+/** Everything that the members of a cluster replicate for the v3 API. */
+export interface V3Model {
+  readonly kv: KvModel
+  readonly leases: Map<string, Lease>
+  auth: AuthModel
+  alarms: readonly Message<'AlarmMember'>[]
+  /** By decimal ID. Null for a member that was removed, whose ID cannot be used again. */
+  readonly members: Map<string, ClusterMember | null>
+}
+
+export function createV3Model(): V3Model {
+  return { kv: createKvModel(), leases: new Map(), auth: NO_AUTH, alarms: [], members: new Map() }
+}
+
+export function cloneV3Model(model: V3Model): V3Model {
+  const { kv, leases, members } = model
+  return { ...model, kv: cloneKvModel(kv), leases: new Map(leases), members: new Map(members) }
+}
+
+/** A request of the KV, Lease, Auth or Maintenance service. */
+export type V3Request =
+  | AuthChange
+  | { readonly kind: 'range'; readonly request: Message<'RangeRequest'> }
+  | { readonly kind: 'put'; readonly request: Message<'PutRequest'> }
+  | { readonly kind: 'delete-range'; readonly request: Message<'DeleteRangeRequest'> }
+  | { readonly kind: 'txn'; readonly request: Message<'TxnRequest'> }
+  | { readonly kind: 'compaction'; readonly request: Message<'CompactionRequest'> }
+  | { readonly kind: 'lease-grant'; readonly request: Message<'LeaseGrantRequest'> }
+  | { readonly kind: 'lease-revoke'; readonly request: Message<'LeaseRequest'> }
+  | { readonly kind: 'lease-checkpoint'; readonly request: Message<'LeaseCheckpointRequest'> }
+  | { readonly kind: 'alarm'; readonly request: Message<'AlarmRequest'> }
+  | { readonly kind: 'user-get'; readonly request: Message<'AuthNameRequest'> }
+  | { readonly kind: 'role-get'; readonly request: Message<'AuthRoleRequest'> }
+  | { readonly kind: 'authenticate' | 'user-list' | 'role-list' }
+
+const MAX_TTL_SECONDS = 9_000_000_000
+
+const toResult = <N extends MessageName>(name: N, response: MessageInit<N> | Rejection) =>
+  'error' in response ? (response as Rejection) : typedMessage(name, response)
+
+/**
+ * Executes a request of a caller who is permitted to make it.
+ * @param minTtlSeconds Shorter leases are granted with this TTL.
+ * @returns Undefined if the model does not determine the response.
+ */
+export function execute(
+  model: V3Model,
+  operation: V3Request,
+  minTtlSeconds = 0,
+): RpcResult | undefined {
+  const { kv, leases } = model
+  const { length: eventsBefore } = kv.events
+  const result = dispatch(model, operation, minTtlSeconds)
+  for (const { key, kv: value } of kv.events.slice(eventsBefore)) {
+    if (value !== undefined) leases.get(value.lease)?.usedBy.add(key)
+  }
+  return result
+}
+
+function dispatch(model: V3Model, operation: V3Request, minTtl: number): RpcResult | undefined {
+  const { kv, leases, auth } = model
+  const header = { revision: kv.revision }
+  switch (operation.kind) {
+    case 'range':
+      return toResult('RangeResponse', range(kv, operation.request))
+    case 'put':
+      return toResult('PutResponse', put(kv, operation.request, leases))
+    case 'delete-range':
+      return toResult('DeleteRangeResponse', deleteRange(kv, operation.request))
+    case 'txn':
+      return toResult('TxnResponse', txn(kv, operation.request, leases))
+    case 'compaction':
+      return toResult('HeaderResponse', compact(kv, operation.request.revision))
+    case 'lease-grant':
+      return grantLease(model, operation.request, minTtl)
+    case 'lease-revoke':
+      return revokeLease(model, operation.request.id)
+    case 'lease-checkpoint':
+      for (const { id, remainingTtl } of operation.request.checkpoints) {
+        const lease = leases.get(id)
+        if (lease !== undefined) leases.set(id, { ...lease, checkpointSeconds: remainingTtl })
+      }
+      return undefined
+    case 'alarm':
+      return typedMessage('AlarmResponse', { alarms: applyAlarm(model, operation.request) })
+    case 'authenticate':
+      return undefined
+    case 'user-get': {
+      const roles = auth.users.get(operation.request.name)?.roles
+      if (roles === undefined) return { error: 'user-not-found' }
+      return typedMessage('AuthRolesResponse', { header, roles })
+    }
+    case 'role-get': {
+      const perm = auth.roles.get(operation.request.role)
+      if (perm === undefined) return { error: 'role-not-found' }
+      return typedMessage('AuthRoleGetResponse', { header, perm })
+    }
+    case 'user-list':
+      return typedMessage('AuthUsersResponse', { header, users: [...auth.users.keys()].sort() })
+    case 'role-list':
+      return typedMessage('AuthRolesResponse', { header, roles: [...auth.roles.keys()].sort() })
+    default: {
+      const changed = changeAuth(auth, operation)
+      if (typeof changed === 'string') return { error: changed }
+      model.auth = changed
+      return typedMessage('HeaderResponse', { header })
+    }
+  }
+}
+
+function grantLease(
+  { kv, leases }: V3Model,
+  { id, ttl: requested }: Message<'LeaseGrantRequest'>,
+  minTtlSeconds: number,
+): RpcResult {
+  if (requested > MAX_TTL_SECONDS) return { error: 'ttl-too-large' }
+  if (leases.has(id)) return { error: 'lease-exists' }
+  const ttl = Math.max(requested, minTtlSeconds)
+  leases.set(id, { ttlSeconds: ttl, checkpointSeconds: 0, usedBy: new Set() })
+  return typedMessage('LeaseGrantResponse', { header: { revision: kv.revision }, id, ttl })
+}
+
+function revokeLease(model: V3Model, id: string): RpcResult {
+  const { kv, leases } = model
+  if (!leases.has(id)) return { error: 'lease-not-found' }
+  deleteKeys(kv, attachedKeys(model, id))
+  leases.delete(id)
+  return typedMessage('HeaderResponse', { header: { revision: kv.revision } })
+}
+
+/** Returns the keys whose current lease is `id`, in byte order. */
+export function attachedKeys({ kv, leases }: V3Model, id: string): readonly KeyValue[] {
+  return [...(leases.get(id)?.usedBy ?? [])]
+    .sort()
+    .flatMap((key) => getKey(kv, key) ?? [])
+    .filter(({ lease }) => lease === id)
+}
+
+const [GET, ACTIVATE] = [0, 1]
+
+/** Returns the alarms that the request lists, raises or clears. */
+function applyAlarm(
+  model: V3Model,
+  { action, memberId, alarm }: Message<'AlarmRequest'>,
+): V3Model['alarms'] {
+  const { alarms } = model
+  if (action === GET) return alarms.filter((active) => alarm === 0 || active.alarm === alarm)
+  const same = alarms.filter((active) => active.memberId === memberId && active.alarm === alarm)
+  if (action !== ACTIVATE) model.alarms = alarms.filter((active) => !same.includes(active))
+  else if (same.length === 0) model.alarms = [...alarms, { memberId, alarm }]
+  return action === ACTIVATE ? [{ memberId, alarm }] : same
+}
+
+/** A request of the Cluster service. `id` is decimal. */
+export interface MemberRequest extends ClusterMember {
+  readonly kind: 'add' | 'promote' | 'remove' | 'update'
+  readonly id: string
+}
+
+/** Returns false, and changes nothing, if the request is invalid. */
+export function changeMembers({ members }: V3Model, request: MemberRequest): boolean {
+  const { kind, id, peerUrls, isLearner } = request
+  const member = members.get(id)
+  const isUrlTaken = [...members].some(
+    ([other, listed]) => other !== id && listed?.peerUrls.some((url) => peerUrls.includes(url)),
+  )
+  if (kind === 'add') {
+    if (member !== undefined || isUrlTaken) return false
+    members.set(id, { peerUrls, isLearner })
+    return true
+  }
+  if (member === undefined || member === null) return false
+  if (kind === 'remove') members.set(id, null)
+  else if (kind === 'update' && !isUrlTaken) members.set(id, { ...member, peerUrls })
+  else if (kind === 'promote' && member.isLearner) members.set(id, { ...member, isLearner: false })
+  else return false
+  return true
+}

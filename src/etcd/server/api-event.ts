@@ -1,0 +1,98 @@
+// Transient events with which a member lets the invariants check its v3 API: the messages that it
+// exchanges with clients, and the order in which it applies requests. They say what happened, never
+// what should happen. Checkers read them later, so they must not refer to mutable state.
+
+import type { Micros } from '../../base/time.ts'
+import type { System } from '../../sim/host/system.ts'
+import type { ExchangeId } from '../../sim/network/http.ts'
+import type { RpcErrorName, RpcStatus } from '../api/errors.ts'
+import type { MethodName } from '../api/methods.ts'
+import type { TypedMessage } from '../api/typed-message.ts'
+import type { Raft } from '../raft/raft.ts'
+import type { EntryCommand } from './apply/entry.ts'
+import type { MemberChangeError } from './apply/membership.ts'
+import type { HexId } from './ids.ts'
+import type { ServerProfile } from './profile.ts'
+
+type ApiEventDetails =
+  /** The member started, or replaced its state with a snapshot from the leader. */
+  | {
+      readonly kind: 'api.state-loaded'
+      readonly isStart: boolean
+      readonly clusterId: HexId
+      /** The applied index; 0 for an empty state. */
+      readonly index: number
+      /** 32-bit hash of the state, which together with `index` identifies a snapshot. */
+      readonly digest: number
+      readonly profile: ServerProfile &
+        Partial<
+          Record<
+            | 'checksLockKey'
+            | 'hasStrictAuth'
+            | 'keepsTombstoneAtCompaction'
+            | 'ignoresProgressUnlessSynced',
+            boolean
+          >
+        >
+      readonly electionTicks: number
+      readonly tickUs: Micros
+      /** Set if lower than etcd's. */
+      readonly limits: { readonly watchersPerSync?: number; readonly revokesPerScan?: number }
+    }
+  /** The member took a snapshot, for its disk or for a peer. */
+  | {
+      readonly kind: 'api.state-saved'
+      readonly isForPeer: boolean
+      readonly index: number
+      readonly digest: number
+    }
+  /** The member applied an entry other than a v2 request. */
+  | {
+      readonly kind: 'api.applied'
+      readonly index: number
+      readonly term: number
+      readonly command: EntryCommand
+      /** The call that this member will answer with the entry's result, or 0. */
+      readonly exchange: ExchangeId
+      /** Why the member did not execute the request, if it did not. */
+      readonly refusal: RpcErrorName | MemberChangeError | undefined
+    }
+  /** A request arrived. A stream can carry several. */
+  | {
+      readonly kind: 'api.received'
+      readonly exchange: ExchangeId
+      readonly method: MethodName
+      readonly token: string
+      readonly request: object
+    }
+  | { readonly kind: 'api.sent'; readonly exchange: ExchangeId; readonly response: TypedMessage }
+  | {
+      readonly kind: 'api.failed'
+      readonly exchange: ExchangeId
+      readonly error: RpcErrorName | RpcStatus
+    }
+  /** A stream ended, or the client of a call disconnected. */
+  | { readonly kind: 'api.closed'; readonly exchange: ExchangeId }
+  | { readonly kind: 'lease.renewed'; readonly lease: string }
+  /** The member proposes to revoke these leases. */
+  | { readonly kind: 'lease.expired'; readonly leases: readonly string[] }
+
+interface Source {
+  readonly member: HexId
+  /** The member's term if it is the leader, otherwise 0. */
+  readonly leaderTerm: number
+  /** The machine's monotonic clock. */
+  readonly clockUs: Micros
+}
+
+export type ApiEvent = ApiEventDetails & { readonly source: Source }
+
+export function emitApiEvent(
+  { id, raft }: { readonly id: HexId; readonly raft: Raft },
+  details: ApiEventDetails,
+  system: System,
+): void {
+  const leaderTerm = raft.role === 'leader' ? raft.term : 0
+  const source = { member: id, leaderTerm, clockUs: system.monotonic() }
+  system.emitTransient(Object.assign(details, { source }))
+}
