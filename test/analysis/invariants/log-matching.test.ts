@@ -68,6 +68,21 @@ test('allows conflicting entries that are truncated and replaced', () => {
   expect(violationsOf(logMatching, run)).toEqual([])
 })
 
+test('does not compare a restarted member by a truncation that never reached its disk', () => {
+  const run = runOf(
+    [1, 'm1', appended('a', [1, 1, 100])],
+    [2, 'm2', appended('b', [1, 1, 100])],
+    [3, 'm1', truncated('a', 1)],
+    [3, 'm1', appended('a', [1, 2, 200])],
+    [4, 'm1', { kind: 'machine.crashed', disk: 'unsynced-lost' }],
+    [5, 'm1', { kind: 'process.started', process: 2, program: 'etcd' }],
+    [6, 'm1', appended('a', [2, 3, 300])],
+    [7, 'm2', appended('b', [2, 3, 300])],
+  )
+
+  expect(violationsOf(logMatching, run)).toEqual([])
+})
+
 test('accepts logs replicated from one leader, however far the followers lag', () => {
   const lag = fc.array(fc.tuple(fc.constantFrom('m2', 'm3'), fc.nat({ max: 40 })), {
     maxLength: 40,

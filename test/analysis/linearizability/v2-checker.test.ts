@@ -53,6 +53,11 @@ const got = (value: string, modifiedIndex: number, index = modifiedIndex) =>
 const missing = (index: number) =>
   [index, `{"errorCode":100,"message":"Key not found","cause":"/a","index":${index}}`] as const
 
+const SET_WITH_TTL = [
+  1,
+  set('x', 1)[1].replace('"value"', '"expiration":"2024-01-01T00:00:01Z","value"'),
+] as const
+
 const READ = 'GET /a?quorum=true'
 
 test.each<readonly [string, readonly Line[]]>([
@@ -90,7 +95,7 @@ test.each<readonly [string, readonly Line[]]>([
   [
     'a key expired',
     [
-      [0, 10, 'PUT /a value=x&ttl=1', set('x', 1)],
+      [0, 10, 'PUT /a value=x&ttl=1', SET_WITH_TTL],
       [5000, 5010, READ, missing(2)],
     ],
   ],
@@ -170,6 +175,45 @@ test('uses recorded store changes to decide which writes took effect', () => {
   expect(checkV2Linearizability(historyOf(lines, other))).toMatchObject({
     message: 'No request accounts for the change at index 1 (set /b).',
   })
+})
+
+describe('a TTL', () => {
+  const write: Line = [0, 10, 'PUT /a value=x&ttl=1', SET_WITH_TTL]
+  const created = [1, { action: 'set', key: '/a' }] as const
+
+  test('must not end early', () => {
+    const expired = [2, { action: 'expire', key: '/a', at: ms(900) }] as const
+    const history = historyOf([write, [ms(950), ms(951), READ, missing(2)]], [created, expired])
+
+    expect(checkV2Linearizability(history).kind).toBe('linearizable')
+    expect(checkV2Linearizability({ ...history, disturbances: [] })).toMatchObject({
+      message: '/a expired at least 100000 us before its TTL had elapsed.',
+    })
+  })
+
+  test('must end on time, unless there was an election or a fault', () => {
+    const stillThere = [1, SET_WITH_TTL[1].replace('set', 'get')] as const
+    const history = historyOf([write, [ms(3000), ms(3001), READ, stillThere]], [created])
+    const check = (at: number) => checkV2Linearizability({ ...history, disturbances: [at] })
+
+    expect(check(ms(2900)).kind).toBe('linearizable')
+    expect(check(ms(100))).toMatchObject({ message: expect.stringMatching(/^\/a had not expired/) })
+  })
+})
+
+test('places a quorum read of etcd 0.4, which reports the index of its key', () => {
+  const other = [2, set('y', 2)[1].replace('/a', '/b')] as const
+  const check = (second: Line) => {
+    const lines: Line[] = [
+      [0, 10, 'PUT /a value=x', set('x', 1)],
+      second,
+      [40, 50, READ, got('x', 1)],
+    ]
+    return checkV2Linearizability({ ...historyOf(lines), isV04: true }).kind
+  }
+
+  expect(check([20, 30, 'PUT /b value=y', other])).toBe('linearizable')
+  expect(check([20, 30, 'PUT /a value=y', set('y', 2, ['x', 1])])).toBe('violated')
 })
 
 test('returns unknown when the search exceeds maxSteps', () => {

@@ -342,7 +342,7 @@ test('reports no diagnosis for working cloud-configs, and --explain says so', ()
   expect(renderWalkthrough(run, { explain: true }).slice(1, 4)).toEqual([
     '',
     ' result       No problems found. Omit --explain to see the full diagram.',
-    ' checks       ✓ all 15 checks hold',
+    ' checks       ✓ all 21 checks hold',
   ])
 })
 

@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest'
+import { parseScenario, Simulation, seconds } from '../../../src/index.ts'
+import type { EventKind } from '../../../src/world/trace/emitter.ts'
+
+const start = (text: string, seed = '1') =>
+  Simulation.start(parseScenario(text, { file: 'a.yaml' }), { seed })
+
+/** Runs until an event of a kind, and returns its machine. */
+function next(run: Simulation, kind: EventKind): string {
+  let found: string | null = null
+  run.once(kind, ({ machine }) => {
+    found = machine
+  })
+  run.runUntil(() => found !== null)
+  return found ?? expect.unreachable()
+}
+
+test.each(['1', '2'])('a power failure may undo the truncation of a log (seed %s)', (seed) => {
+  const run = start('cluster: { size: 3, version: "3.4" }\nduration: 60s', seed)
+  const old = next(run, 'raft.became-leader')
+  const rest = ['m1', 'm2', 'm3'].filter((name) => name !== old)
+  run.runUntil(seconds(10))
+  run.apply({ kind: 'partition', id: 'p', groups: [[old], rest] })
+  const put = { id: 'w', from: old, args: ['put', 'k', 'v'], input: '', limitUs: null }
+  run.apply({ kind: 'etcdctl', ...put, endpoints: ['http://127.0.0.1:2379'] })
+  const successor = next(run, 'raft.became-leader')
+  run.apply({ kind: 'cut', from: successor, to: rest.find((name) => name !== successor) ?? '' })
+  run.apply({ kind: 'heal', id: 'p' })
+  expect(next(run, 'raft.truncated')).toBe(old)
+  run.apply({ kind: 'crash', machine: old, disk: 'unsynced-lost', durationUs: seconds(1) })
+  run.apply({ kind: 'crash', machine: successor, disk: 'kept' })
+  run.runUntil(run.now + seconds(20))
+
+  expect(run.violations()).toEqual([])
+  expect(new Set(run.members().map(({ view }) => view.appliedIndex)).size).toBe(1)
+})
+
+test('a second process of a member may replay its log before it exits on the busy port', () => {
+  const run = start(`
+etcd-version: "0.4"
+machines: [{ name: m1, private-ipv4: 10.10.10.1 }]
+steps:
+  - { at: 1s, do: { start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } } }
+  - { at: 3s, do: { put: { key: /k, value: "1", from: m1 } } }
+  - { at: 5s, do: { start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } } }
+  - { at: 7s, do: { put: { key: /k, value: "2", from: m1 } } }
+duration: 9s`)
+  run.runUntil(seconds(9))
+
+  const changes = [...run.eventsOfKind(new Set(['store.changed']))]
+  expect(changes.filter(({ event }) => 'key' in event && event.key === '/k')).toHaveLength(3)
+  expect(run.violations()).toEqual([])
+})
