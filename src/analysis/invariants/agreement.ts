@@ -135,7 +135,9 @@ export function createAgreementInvariant({
     if (state.reported.has(`${clusterId} ${machine}`)) return undefined
     state.reported.add(`${clusterId} ${machine}`)
     const slot = index & (WINDOW - 1)
-    const message = formatMessage(`${observed.machines[slot]} and ${machine}`, index)
+    const first = observed.machines[slot]
+    const pair = first === machine ? `Two runs of etcd on ${machine}` : `${first} and ${machine}`
+    const message = formatMessage(pair, index)
     const causes = normalizeCauses(observed.seqs[slot] ?? 0, seq)
     return {
       invariant: name,

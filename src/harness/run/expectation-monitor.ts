@@ -74,7 +74,7 @@ const STATELESS_KINDS = new Set<string>([
 ])
 
 /** Transient event kinds that can change the result of a `store` assertion. */
-const STORE_KINDS = new Set<string>(['kv.changed', 'raft.restored'])
+const STORE_KINDS = new Set<string>(['api.applied', 'raft.restored'])
 
 /**
  * Evaluates a scenario's expectations during a run.

@@ -3,7 +3,7 @@ import { parseScenario, Simulation, seconds } from '../../../src/index.ts'
 import type { EventKind } from '../../../src/world/trace/emitter.ts'
 
 const start = (text: string, seed = '1') =>
-  Simulation.start(parseScenario(text, { file: 'a.yaml' }), { seed })
+  Simulation.start(parseScenario(text, { file: 'a.yaml', read: () => undefined }), { seed })
 
 /** Runs until an event of a kind, and returns its machine. */
 function next(run: Simulation, kind: EventKind): string {
@@ -24,7 +24,11 @@ test.each(['1', '2'])('a power failure may undo the truncation of a log (seed %s
   const put = { id: 'w', from: old, args: ['put', 'k', 'v'], input: '', limitUs: null }
   run.apply({ kind: 'etcdctl', ...put, endpoints: ['http://127.0.0.1:2379'] })
   const successor = next(run, 'raft.became-leader')
-  run.apply({ kind: 'cut', from: successor, to: rest.find((name) => name !== successor) ?? '' })
+  run.apply({
+    kind: 'partition-oneway',
+    from: successor,
+    to: rest.find((name) => name !== successor) ?? '',
+  })
   run.apply({ kind: 'heal', id: 'p' })
   expect(next(run, 'raft.truncated')).toBe(old)
   run.apply({ kind: 'crash', machine: old, disk: 'unsynced-lost', durationUs: seconds(1) })
@@ -40,8 +44,8 @@ test('a second process of a member may replay its log before it exits on the bus
 etcd-version: "0.4"
 machines: [{ name: m1, private-ipv4: 10.10.10.1 }]
 steps:
-  - { at: 1s, do: { start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } } }
-  - { at: 3s, do: { put: { key: /k, value: "1", from: m1 } } }
+  - { at: 3s, do: { start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } } }
+  - { at: 4500ms, do: { put: { key: /k, value: "1", from: m1 } } }
   - { at: 5s, do: { start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } } }
   - { at: 7s, do: { put: { key: /k, value: "2", from: m1 } } }
 duration: 9s`)
