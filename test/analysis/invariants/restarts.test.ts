@@ -21,8 +21,8 @@ test.each(['1', '2'])('a power failure may undo the truncation of a log (seed %s
   const rest = ['m1', 'm2', 'm3'].filter((name) => name !== old)
   run.runUntil(seconds(10))
   run.apply({ kind: 'partition', id: 'p', groups: [[old], rest] })
-  const put = { id: 'w', from: old, args: ['put', 'k', 'v'], input: '', limitUs: null }
-  run.apply({ kind: 'etcdctl', ...put, endpoints: ['http://127.0.0.1:2379'] })
+  const put = { id: 'w', from: 'operator', args: ['put', 'k', 'v'], input: '', limitUs: null }
+  run.apply({ kind: 'etcdctl', ...put, endpoints: [`http://10.10.10.${old.slice(1)}:2379`] })
   const successor = next(run, 'raft.became-leader')
   run.apply({
     kind: 'partition-oneway',
@@ -44,8 +44,9 @@ test('a second process of a member may replay its log before it exits on the bus
 etcd-version: "0.4"
 machines: [{ name: m1, private-ipv4: 10.10.10.1 }]
 steps:
+  - { at: 0s, do: { boot: m1 } }
   - { at: 3s, do: { start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } } }
-  - { at: 4500ms, do: { put: { key: /k, value: "1", from: m1 } } }
+  - { at: 4s, do: { put: { key: /k, value: "1", from: m1 } } }
   - { at: 5s, do: { start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } } }
   - { at: 7s, do: { put: { key: /k, value: "2", from: m1 } } }
 duration: 9s`)
