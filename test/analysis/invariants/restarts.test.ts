@@ -53,6 +53,6 @@ duration: 9s`)
   run.runUntil(seconds(9))
 
   const changes = [...run.eventsOfKind(new Set(['store.changed']))]
-  expect(changes.filter(({ event }) => 'key' in event && event.key === '/k')).toHaveLength(3)
+  expect(changes.filter(({ event }) => 'index' in event && event.index === 1)).toHaveLength(2)
   expect(run.violations()).toEqual([])
 })
