@@ -21,6 +21,13 @@ type ServerErrorName =
   | 'election-no-leader'
   | 'election-not-leader'
   | 'leader-missing'
+  | 'session-expired'
+  | 'permission-not-given'
+  | 'invalid-sort-option'
+  | 'bad-downgrade-format'
+  | 'bad-downgrade-target'
+  | 'downgrade-in-progress'
+  | 'no-downgrade'
 
 /** The names of all v3 API errors. */
 export type RpcErrorName = KvError | LeaseError | AuthError | ServerErrorName
@@ -73,6 +80,13 @@ const ERRORS: Readonly<Record<RpcErrorName, readonly [number, string, string?]>>
   'election-no-leader': [2, 'election: no leader'],
   'election-not-leader': [2, 'election: not leader'],
   'leader-missing': [2, '"leader" field must be provided'],
+  'permission-not-given': [3, 'etcdserver: permission not given', 'auth: permission not given'],
+  'session-expired': [2, 'mutex: session is expired'],
+  'invalid-sort-option': [3, 'etcdserver: invalid sort option'],
+  'bad-downgrade-format': [3, 'etcdserver: wrong downgrade target version format'],
+  'bad-downgrade-target': [3, 'etcdserver: invalid downgrade target version'],
+  'downgrade-in-progress': [9, 'etcdserver: cluster has a downgrade job in progress'],
+  'no-downgrade': [9, 'etcdserver: no inflight downgrade job'],
   'root-user-missing': [
     9,
     'etcdserver: root user does not exist',

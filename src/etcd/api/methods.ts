@@ -13,7 +13,7 @@ type Method = readonly [
 
 /**
  * All v3 API methods, by full gRPC name.
- * Source: etcd v3.4.23, etcdserverpb/rpc.proto, v3lockpb/lock.proto, v3electionpb/election.proto.
+ * Source: etcd v3.6.14, etcdserverpb/rpc.proto, v3lockpb/lock.proto, v3electionpb/election.proto.
  */
 export const METHODS = {
   'etcdserverpb.KV/Range': ['RangeRequest', 'RangeResponse', 'call', '/kv/range'],
@@ -79,7 +79,7 @@ export const METHODS = {
     '/cluster/member/update',
   ],
   'etcdserverpb.Cluster/MemberList': [
-    'EmptyRequest',
+    'MemberListRequest',
     'MembersResponse',
     'call',
     '/cluster/member/list',
@@ -103,9 +103,13 @@ export const METHODS = {
     'call',
     '/maintenance/defragment',
   ],
-  // HashKV declares the same gateway path, but Hash wins.
   'etcdserverpb.Maintenance/Hash': ['EmptyRequest', 'HashResponse', 'call', '/maintenance/hash'],
-  'etcdserverpb.Maintenance/HashKV': ['HashKVRequest', 'HashKVResponse', 'call'],
+  'etcdserverpb.Maintenance/HashKV': [
+    'HashKVRequest',
+    'HashKVResponse',
+    'call',
+    '/maintenance/hashkv',
+  ],
   'etcdserverpb.Maintenance/Snapshot': [
     'EmptyRequest',
     'SnapshotResponse',
@@ -118,6 +122,13 @@ export const METHODS = {
     'call',
     '/maintenance/transfer-leadership',
   ],
+  'etcdserverpb.Maintenance/Downgrade': [
+    'DowngradeRequest',
+    'DowngradeResponse',
+    'call',
+    '/maintenance/downgrade',
+  ],
+  'etcdserverpb.Auth/AuthStatus': ['EmptyRequest', 'AuthStatusResponse', 'call', '/auth/status'],
   'etcdserverpb.Auth/AuthEnable': ['EmptyRequest', 'HeaderResponse', 'call', '/auth/enable'],
   'etcdserverpb.Auth/AuthDisable': ['EmptyRequest', 'HeaderResponse', 'call', '/auth/disable'],
   'etcdserverpb.Auth/Authenticate': [

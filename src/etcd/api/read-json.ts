@@ -68,7 +68,7 @@ const TOKENS = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g
  * Parses JSON, turning numbers into marked strings. This keeps 64-bit precision and distinguishes
  * `1e2` from `100`.
  */
-function parseMarked(text: string): unknown {
+export function parseMarked(text: string): unknown {
   const value: unknown = JSON.parse(text)
   // Fast path: most requests have no unquoted numbers.
   if (!/[:,[\s]-?\d/.test(text) && typeof value !== 'number') return value
@@ -79,7 +79,8 @@ function parseMarked(text: string): unknown {
   )
 }
 
-const literalOf = (value: unknown): string | undefined =>
+/** Returns the source text of a number that `parseMarked` has marked. */
+export const literalOf = (value: unknown): string | undefined =>
   typeof value === 'string' && value.startsWith(NUMBER_PREFIX)
     ? value.slice(NUMBER_PREFIX.length)
     : undefined

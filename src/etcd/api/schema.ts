@@ -6,7 +6,7 @@
 // simulation, messages travel as JSON (read-json.ts and write-json.ts); protobuf.ts converts them
 // to binary for real clients, and size.ts computes their encoded size.
 //
-// Upstream: etcd v3.4.23, etcdserverpb, mvccpb, authpb and rpctypes.
+// Upstream: etcd v3.6.14, etcdserverpb, mvccpb, authpb and rpctypes.
 
 /**
  * A field: its number, its type and, if it is not the snake_case property name, its JSON name.
@@ -48,6 +48,10 @@ export const ENUMS = {
   AlarmAction: {
     type: 'etcdserverpb.AlarmRequest_AlarmAction',
     names: ['GET', 'ACTIVATE', 'DEACTIVATE'],
+  },
+  DowngradeAction: {
+    type: 'etcdserverpb.DowngradeRequest_DowngradeAction',
+    names: ['VALIDATE', 'ENABLE', 'CANCEL'],
   },
 } as const
 
@@ -140,9 +144,19 @@ export const MESSAGES = {
   /** Stands in for every request that has no fields. */
   EmptyRequest: {},
   HashKVRequest: { revision: [1, 'int64'] },
-  HashKVResponse: { ...HEADER, hash: [2, 'uint32'], compactRevision: [3, 'int64'] },
+  HashKVResponse: {
+    ...HEADER,
+    hash: [2, 'uint32'],
+    compactRevision: [3, 'int64'],
+    hashRevision: [4, 'int64'],
+  },
   HashResponse: { ...HEADER, hash: [2, 'uint32'] },
-  SnapshotResponse: { ...HEADER, remainingBytes: [2, 'uint64'], blob: [3, 'bytes'] },
+  SnapshotResponse: {
+    ...HEADER,
+    remainingBytes: [2, 'uint64'],
+    blob: [3, 'bytes'],
+    version: [4, 'string'],
+  },
   WatchRequest: {
     createRequest: [1, 'WatchCreateRequest'],
     cancelRequest: [2, 'WatchCancelRequest'],
@@ -205,6 +219,7 @@ export const MESSAGES = {
   /** Stands in for every request that has only a member ID. */
   MemberRequest: { id: [1, 'uid', 'ID'] },
   MemberUpdateRequest: { id: [1, 'uid', 'ID'], peerUrls: [2, 'string[]', 'peerURLs'] },
+  MemberListRequest: { linearizable: [1, 'bool'] },
   MembersResponse: { ...HEADER, members: [2, 'Member[]'] },
   MoveLeaderRequest: { targetId: [1, 'uid', 'targetID'] },
   AlarmRequest: {
@@ -225,6 +240,17 @@ export const MESSAGES = {
     errors: [8, 'string[]'],
     dbSizeInUse: [9, 'int64', 'dbSizeInUse'],
     isLearner: [10, 'bool', 'isLearner'],
+    storageVersion: [11, 'string', 'storageVersion'],
+    dbSizeQuota: [12, 'int64', 'dbSizeQuota'],
+    downgradeInfo: [13, 'DowngradeInfo', 'downgradeInfo'],
+  },
+  DowngradeInfo: { enabled: [1, 'bool'], targetVersion: [2, 'string', 'targetVersion'] },
+  DowngradeRequest: { action: [1, 'DowngradeAction'], version: [2, 'string'] },
+  DowngradeResponse: { ...HEADER, version: [2, 'string'] },
+  AuthStatusResponse: {
+    ...HEADER,
+    enabled: [2, 'bool'],
+    authRevision: [3, 'uint64', 'authRevision'],
   },
   AuthenticateRequest: { name: [1, 'string'], password: [2, 'string'] },
   AuthenticateResponse: { ...HEADER, token: [2, 'string'] },

@@ -212,8 +212,15 @@ function backOff(
   client.retries += 1
   const delaySeconds = backoffSeconds(client.retries)
   const next = `retrying in ${formatBackoff(delaySeconds)}`
-  log('E', LOG_PACKAGE, `error #0: ${detail}`)
-  log('I', LOG_PACKAGE, `${operation}: error connecting to ${client.endpoint}, ${next}`)
+  log({
+    level: 'info',
+    msg: 'retry connecting to discovery service',
+    fields: { url: client.endpoint, reason: operation, backoff: formatBackoff(delaySeconds) },
+    capnslog: [
+      ['E', LOG_PACKAGE, `error #0: ${detail}`],
+      ['I', LOG_PACKAGE, `${operation}: error connecting to ${client.endpoint}, ${next}`],
+    ],
+  })
   client.step = { kind: 'backoff', isRecheck }
   client.exchange = 0
   system.setTimer(BACKOFF_TIMER, 0, seconds(delaySeconds))

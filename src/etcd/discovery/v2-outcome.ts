@@ -1,5 +1,6 @@
 import type { System } from '../../sim/host/system.ts'
 import type { DiscoveryRules } from './bug-hooks.ts'
+import type { LogEvent } from './log-event.ts'
 
 export type V2DiscoveryOutcome =
   /** `text` is the initial cluster string: the `name=url` pairs of exactly `size` registrations. */
@@ -22,9 +23,6 @@ export type V2DiscoveryFailure =
   | 'timeout'
   | 'other'
 
-/** Writes a log line. `source` is the Go package name. */
-export type V2DiscoveryLogger = (level: 'I' | 'N' | 'E', source: string, text: string) => void
-
 /**
  * Counts the distinct names in a list of `name=url` pairs. Returns undefined if the list is
  * invalid.
@@ -34,7 +32,7 @@ export type CountNames = (text: string) => number | undefined
 /** Dependencies of the v2 discovery client. */
 export interface V2DiscoveryContext {
   readonly system: System
-  readonly log: V2DiscoveryLogger
+  readonly log: (event: LogEvent) => void
   readonly countNames: CountNames
   /** Default: the behaviour of real etcd. */
   readonly rules?: DiscoveryRules

@@ -3,6 +3,7 @@ import type { System } from '../../sim/host/system.ts'
 import { REAL_DISCOVERY_RULES } from './bug-hooks.ts'
 import { discoveryToken } from './discovery-url.ts'
 import type { DiscoveryEvent } from './event.ts'
+import type { LogEvent } from './log-event.ts'
 import type { Registration } from './v2-decision.ts'
 import {
   listRegistrations,
@@ -63,7 +64,7 @@ export function handleRegistryNode(
     case 'waiting':
       // As in etcd, every watch event counts as a new registration, even a deletion.
       client.found.push(toRegistration(node))
-      context.log('N', LOG_PACKAGE, `found peer ${toRegistration(node).id} in the cluster`)
+      context.log(foundEvent(client, 'peer', toRegistration(node)))
       return waitForPeers(client, { size: step.size, index: node.modifiedIndex }, context)
     case 'backoff':
       return undefined
@@ -110,13 +111,22 @@ function handleList(
   }
   client.found = [...members]
   for (const registration of client.found) {
-    context.log('N', LOG_PACKAGE, formatFoundLine(client, registration))
+    context.log(foundEvent(client, registration.id === memberId ? 'self' : 'peer', registration))
   }
   return waitForPeers(client, { size, index }, context)
 }
 
-function formatFoundLine({ memberId }: V2DiscoveryClient, { id }: Registration): string {
-  return `found ${id === memberId ? 'self' : 'peer'} ${id} in the cluster`
+function foundEvent(
+  { endpoint }: V2DiscoveryClient,
+  who: 'self' | 'peer',
+  { id }: Registration,
+): LogEvent {
+  return {
+    level: 'info',
+    msg: `found ${who} from discovery server`,
+    fields: { 'discovery-url': endpoint, [who]: id },
+    capnslog: [['N', LOG_PACKAGE, `found ${who} ${id} in the cluster`]],
+  }
 }
 
 /** Watches until `size` members have registered. Source: v2discovery/discovery.go, waitNodes. */
@@ -125,15 +135,26 @@ function waitForPeers(
   { size, index }: { readonly size: number; readonly index: number },
   context: V2DiscoveryContext,
 ): V2DiscoveryOutcome | undefined {
-  const { found, purpose } = client
+  const { found, purpose, endpoint } = client
+  const fields = { 'discovery-url': endpoint, 'found-peers': found.length }
   if (found.length < size) {
     const missing = size - found.length
-    context.log('N', LOG_PACKAGE, `found ${found.length} peer(s), waiting for ${missing} more`)
+    context.log({
+      level: 'info',
+      msg: 'found peers from discovery server; waiting for more',
+      fields: { ...fields, 'needed-peers': missing },
+      capnslog: [['N', LOG_PACKAGE, `found ${found.length} peer(s), waiting for ${missing} more`]],
+    })
     client.step = { kind: 'waiting', size, index: index + 1 }
     watchRegistry(client, context.system)
     return undefined
   }
-  context.log('N', LOG_PACKAGE, `found ${size} needed peer(s)`)
+  context.log({
+    level: 'info',
+    msg: 'found all needed peers from discovery server',
+    fields,
+    capnslog: [['N', LOG_PACKAGE, `found ${size} needed peer(s)`]],
+  })
   // With size 0, a joining member accesses the first member of an empty cluster. A proxy does not.
   if (size === 0 && purpose === 'join') return nilPointerPanic()
   return finish(found, size, context)

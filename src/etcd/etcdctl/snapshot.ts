@@ -114,6 +114,7 @@ function restore(invocation: Invocation, system: ToolSystem): Task {
     initialClusterToken: flags.get('initial-cluster-token') ?? 'etcd-cluster',
     advertisePeerUrls: flags.get('initial-advertise-peer-urls') ?? DEFAULT_PEER_URL,
     revisionBump,
+    etcdVersion: system.etcdVersion,
   }
   const result = restoreDataDir(source.snapshot, options, disk)
   if (result.kind === 'error') return exitWithError(result.message)

@@ -3,21 +3,31 @@ import { removeFromKeyIndex } from './key-index.ts'
 import type { Mvcc } from './mvcc.ts'
 import type { Rejected } from './response.ts'
 
+interface CompactionOptions {
+  /** If false (an injected bug), each key's latest change is dropped too, and with it the key. */
+  readonly keepsLatest?: boolean
+  /** Whether a deletion at exactly `revision` stays, so that a watch from there sees it. */
+  readonly keepsTombstone?: boolean
+}
+
 /**
  * Compacts the history up to and including `revision`: drops superseded changes and tombstones.
  *
- * @param keepsLatest If false (an injected bug), also drops each key's latest change, and with it
- *   the key.
- *
  * Source: etcd v3.4.23, mvcc/kvstore.go, Compact; mvcc/key_index.go, compact.
  */
-export function compactTo(store: Mvcc, revision: number, keepsLatest = true): Rejected | undefined {
+export function compactTo(
+  store: Mvcc,
+  revision: number,
+  { keepsLatest = true, keepsTombstone = false }: CompactionOptions = {},
+): Rejected | undefined {
   if (revision <= store.compacted) return { error: 'compacted' }
   if (revision > store.revision) return { error: 'future-revision' }
   store.compacted = revision
   const { changes } = store
   const end = indexAfterRevision(changes, revision)
-  const kept = keepsLatest ? findLiveChanges(changes, end) : new Set<Change>()
+  const kept = keepsLatest
+    ? findLiveChanges(changes, end, keepsTombstone ? revision : 0)
+    : new Set<Change>()
   if (kept.size === end) return undefined
   const compactedKeys = new Set<string>()
   const remaining: Change[] = []
@@ -49,18 +59,23 @@ export function indexAfterRevision(changes: readonly Change[], revision: number)
 }
 
 /**
- * Returns the latest change of each key within the first `end` changes, excluding tombstones.
+ * Returns the latest change of each key within the first `end` changes, excluding tombstones other
+ * than those of `tombstoneRevision`.
  *
  * Source: etcd v3.4.23, mvcc/key_index.go, keep.
  */
-export function findLiveChanges(changes: readonly Change[], end: number): ReadonlySet<Change> {
+export function findLiveChanges(
+  changes: readonly Change[],
+  end: number,
+  tombstoneRevision = 0,
+): ReadonlySet<Change> {
   const seen = new Set<string>()
   const kept = new Set<Change>()
   for (let index = end - 1; index >= 0; index -= 1) {
     const change = changes[index]
     if (change === undefined || seen.has(change.key)) continue
     seen.add(change.key)
-    if (!change.isDelete) kept.add(change)
+    if (!change.isDelete || change.modRevision === tombstoneRevision) kept.add(change)
   }
   return kept
 }

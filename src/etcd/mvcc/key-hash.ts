@@ -32,12 +32,18 @@ export interface KeyHash {
  * Hashes the changes up to a revision. The result equals real etcd's.
  *
  * @param revision 0 for the current revision.
+ * @param allowsCompacted Whether `revision` may be the compacted revision itself.
  *
  * Source: etcd v3.4.23, mvcc/kvstore.go, HashByRev.
  */
-export function hashKeys(store: Mvcc, revision: number): KeyHash | Rejected {
+export function hashKeys(
+  store: Mvcc,
+  revision: number,
+  allowsCompacted = false,
+): KeyHash | Rejected {
   const { compacted, changes } = store
-  if (revision > 0 && revision <= compacted) return { error: 'compacted' }
+  if (revision > 0 && revision < compacted + (allowsCompacted ? 0 : 1))
+    return { error: 'compacted' }
   if (revision > 0 && revision > store.revision) return { error: 'future-revision' }
   const end = indexAfterRevision(changes, revision === 0 ? store.revision : revision)
   const kept = findLiveChanges(changes, end)
@@ -45,7 +51,9 @@ export function hashKeys(store: Mvcc, revision: number): KeyHash | Rejected {
   for (const change of changes.slice(0, end)) {
     // Skips changes at or below the compacted revision that a compaction at `revision` would drop.
     const isDropped = change.modRevision <= compacted && kept.size > 0 && !kept.has(change)
-    if (!isDropped) crc = updateCrc(updateCrc(crc, encodeRevision(change)), encodeKeyValue(change))
+    const isKeptTombstone = change.isDelete && change.modRevision === compacted
+    if (!isDropped && !isKeptTombstone)
+      crc = updateCrc(updateCrc(crc, encodeRevision(change)), encodeKeyValue(change))
   }
   return { hash: (crc ^ 0xffffffff) >>> 0, compactRevision: compacted }
 }

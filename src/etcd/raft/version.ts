@@ -88,3 +88,15 @@ export const RAFT_3_4: RaftVersion = {
   keepsTransferToDemoted: true,
   repeatsUnstableEntries: true,
 }
+
+/** Source: etcd v3.5.30, raft/. No schedules were recorded. */
+export const RAFT_3_5: RaftVersion = {
+  ...RAFT_3_4,
+  rejectionHint: 'by-term',
+  forwardingRewritesSender: false,
+  campaignChecks: 'strict',
+  keepsTransferToDemoted: false,
+}
+
+/** Source: etcd-io/raft v3.6.0. No schedules were recorded. */
+export const RAFT_3_6: RaftVersion = { ...RAFT_LATEST, readContext: 'token' }

@@ -8,9 +8,6 @@ import { compareBytes } from '../v2store/path.ts'
  */
 export type HexId = string
 
-/** The etcd version that the server reports. */
-export const SERVER_VERSION = '3.4.23'
-
 /** Returns the first 8 bytes (big-endian) of the SHA-1 of a byte string. */
 const hashToId = memoize((text: string): HexId => {
   const input = Uint8Array.from(text, (char) => char.charCodeAt(0))

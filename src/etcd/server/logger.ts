@@ -4,32 +4,10 @@
 import { formatStampMicros } from '../../base/date.ts'
 import type { Micros } from '../../base/time.ts'
 import type { System, TimestampFormatter } from '../../sim/host/system.ts'
+import type { CapnslogLine, LogEvent, LogLevel, ZapLevel } from '../discovery/log-event.ts'
 import { profileOf } from './profile.ts'
 
-/** capnslog levels: debug, info, notice, warning, error, critical. */
-export type LogLevel = 'D' | 'I' | 'N' | 'W' | 'E' | 'C'
-
-type ZapLevel = 'debug' | 'info' | 'warn' | 'error' | 'panic' | 'fatal'
-
-/** A line as etcd 3.4 words it. */
-export type CapnslogLine = readonly [level: LogLevel, source: string, text: string]
-
-/** The fields of a structured record, in output order. Undefined values are left out. */
-export type LogFields = Readonly<
-  Record<string, string | number | boolean | readonly string[] | undefined>
->
-
-/** Something that the server logs. Plain data. */
-export interface LogEvent {
-  readonly level: ZapLevel
-  /** The name of a sub-logger, such as `raft`. */
-  readonly logger?: string
-  /** The constant message of the structured record. If it is absent, only 3.4 logs the event. */
-  readonly msg?: string
-  readonly fields?: LogFields
-  /** The lines that 3.4 logs instead. Default: none. */
-  readonly capnslog?: readonly CapnslogLine[]
-}
+export type { CapnslogLine, LogEvent, LogLevel }
 
 /** Writes an event to the journal, timestamped with the machine's wall clock. */
 export function logEvent(system: System, event: LogEvent): void {

@@ -1,17 +1,84 @@
 // The differences between the releases of the 3.x server, as data. A process keeps the profile
 // that it started with, so the members of one cluster, and successive processes on one data
 // directory, can have different ones. Flags are in `options/flag-table.ts`.
+//
+// Source: the recordings in test/fixtures/etcd-3.5 and etcd-3.6, and etcd's source at those tags.
 
 import { assertDefined } from '../../base/assert.ts'
 import { capabilitiesOf, type EtcdCapabilities, type EtcdVersion } from '../../base/version.ts'
 import type { System } from '../../sim/host/system.ts'
+import { RAFT_3_4, RAFT_3_5, RAFT_3_6, type RaftVersion } from '../raft/version.ts'
 
 /** How one release of the server behaves. */
-export interface ServerProfile extends EtcdCapabilities {
+export interface ServerProfile extends EtcdCapabilities, Startup, Replication, ClientApi {
   readonly version: EtcdVersion
+}
+
+interface Startup {
   readonly goVersion: string
   /** Whether the error about a positional argument puts it in double quotes. */
   readonly doubleQuotesArguments: boolean
+  /**
+   * Whether start-up has the structure and log lines of `etcdserver/bootstrap.go`. It also takes
+   * the cluster version from the backend, before the log is replayed.
+   */
+  readonly hasBootstrapPhase: boolean
+  /** The oldest storage version that it can open, or null if storage has no version. */
+  readonly minStorageVersion: string | null
+}
+
+interface Replication {
+  readonly raft: RaftVersion
+  /** Applied entries between compactions of the in-memory log, besides those at snapshots. */
+  readonly logCompactionEntries: number
+  /** Whether it can apply a `ClusterRequest`. Otherwise it panics. */
+  readonly appliesClusterRequests: boolean
+  /** Whether it publishes attributes and versions as a `ClusterRequest` instead of a v2 request. */
+  readonly proposesClusterRequests: boolean
+  /** Whether the leader lowers the cluster version once a downgrade is enabled. */
+  readonly canDowngrade: boolean
+  /** The voters that must be connected to add a member: all, or a quorum of the larger cluster. */
+  readonly memberAddNeeds: 'all' | 'quorum'
+  /** Whether promoting an unknown member fails before it is proposed. */
+  readonly checksPromotedMember: boolean
+}
+
+interface ClientApi {
+  /** The release of grpc-gateway, which decides how JSON is parsed and errors are formatted. */
+  readonly gateway: '1.9' | '1.16' | '2'
+  /** The gRPC methods and gateway paths that only later versions have. */
+  readonly missingCalls: readonly string[]
+  /** Whether `/health` gives a reason and takes no log entry, and `/livez` and `/readyz` exist. */
+  readonly hasHealthProbes: boolean
+  readonly hasLinearizableMemberList: boolean
+  /** Whether alarm responses have a header, and activating the alarm NONE does nothing. */
+  readonly hasAlarmHeader: boolean
+  /** Whether permissions and the quota are still checked after an alarm has been raised. */
+  readonly keepsChecksUnderAlarm: boolean
+  /** The gRPC codes of "context deadline exceeded" and "rpc not supported for learner". */
+  readonly deadlineCode: number
+  readonly learnerCode: number
+  /**
+   * Whether every call needs a user once authentication is enabled, Compact needs root, nested
+   * transactions are checked and a permission with an empty range is refused.
+   */
+  readonly hasStrictAuth: boolean
+  readonly statusNeedsRoot: boolean
+  /** Whether maintenance calls report authentication errors with their gRPC codes. */
+  readonly translatesMaintenanceErrors: boolean
+  /** Whether puts in nested transactions count towards the quota. */
+  readonly countsNestedPuts: boolean
+  readonly validatesSortOptions: boolean
+  /** Whether compaction keeps a deletion made at exactly the compacted revision. */
+  readonly keepsTombstoneAtCompaction: boolean
+  /** Whether HashKV answers for the revisions of recent compactions. */
+  readonly cachesCompactionHashes: boolean
+  readonly reportsHashRevision: boolean
+  /** Whether a progress request is answered only if the stream has watchers and all are synced. */
+  readonly ignoresProgressUnlessSynced: boolean
+  readonly rejectsNegativeWatchRevision: boolean
+  /** Whether a waiter whose own key was deleted gets an error instead of the lock. */
+  readonly checksLockKey: boolean
 }
 
 const V3_4: ServerProfile = {
@@ -19,6 +86,38 @@ const V3_4: ServerProfile = {
   version: '3.4',
   goVersion: 'go1.19.8',
   doubleQuotesArguments: false,
+  hasBootstrapPhase: false,
+  minStorageVersion: null,
+  raft: RAFT_3_4,
+  logCompactionEntries: Number.POSITIVE_INFINITY,
+  appliesClusterRequests: false,
+  proposesClusterRequests: false,
+  canDowngrade: false,
+  memberAddNeeds: 'all',
+  checksPromotedMember: false,
+  gateway: '1.9',
+  missingCalls: [
+    'etcdserverpb.Auth/AuthStatus',
+    'etcdserverpb.Maintenance/Downgrade',
+    '/maintenance/hashkv',
+  ],
+  hasHealthProbes: false,
+  hasLinearizableMemberList: false,
+  hasAlarmHeader: false,
+  keepsChecksUnderAlarm: false,
+  deadlineCode: 2,
+  learnerCode: 14,
+  hasStrictAuth: false,
+  statusNeedsRoot: false,
+  translatesMaintenanceErrors: false,
+  countsNestedPuts: false,
+  validatesSortOptions: false,
+  keepsTombstoneAtCompaction: false,
+  cachesCompactionHashes: false,
+  reportsHashRevision: false,
+  ignoresProgressUnlessSynced: false,
+  rejectsNegativeWatchRevision: false,
+  checksLockKey: false,
 }
 
 const V3_5: ServerProfile = {
@@ -26,6 +125,23 @@ const V3_5: ServerProfile = {
   ...capabilitiesOf('3.5'),
   version: '3.5',
   goVersion: 'go1.26.3',
+  raft: RAFT_3_5,
+  appliesClusterRequests: true,
+  memberAddNeeds: 'quorum',
+  checksPromotedMember: true,
+  gateway: '1.16',
+  missingCalls: [],
+  hasHealthProbes: true,
+  hasLinearizableMemberList: true,
+  hasAlarmHeader: true,
+  deadlineCode: 4,
+  hasStrictAuth: true,
+  statusNeedsRoot: true,
+  keepsTombstoneAtCompaction: true,
+  cachesCompactionHashes: true,
+  ignoresProgressUnlessSynced: true,
+  rejectsNegativeWatchRevision: true,
+  checksLockKey: true,
 }
 
 const V3_6: ServerProfile = {
@@ -33,9 +149,28 @@ const V3_6: ServerProfile = {
   ...capabilitiesOf('3.6'),
   version: '3.6',
   doubleQuotesArguments: true,
+  hasBootstrapPhase: true,
+  minStorageVersion: '3.5.0',
+  raft: RAFT_3_6,
+  logCompactionEntries: 100,
+  proposesClusterRequests: true,
+  canDowngrade: true,
+  gateway: '2',
+  keepsChecksUnderAlarm: true,
+  learnerCode: 9,
+  statusNeedsRoot: false,
+  translatesMaintenanceErrors: true,
+  countsNestedPuts: true,
+  validatesSortOptions: true,
+  reportsHashRevision: true,
 }
 
-const V3_7: ServerProfile = { ...V3_6, ...capabilitiesOf('3.7'), version: '3.7' }
+const V3_7: ServerProfile = {
+  ...V3_6,
+  ...capabilitiesOf('3.7'),
+  version: '3.7',
+  minStorageVersion: '3.6.0',
+}
 
 const PROFILES = new Map([V3_4, V3_5, V3_6, V3_7].map((profile) => [profile.version, profile]))
 

@@ -6,10 +6,12 @@ import { recoverStore } from '../v2store/snapshot.ts'
 import { cloneStore, createStore } from '../v2store/store.ts'
 import { cloneV3ApiState, createV3ApiState } from './api/v3/state.ts'
 import { decodeSnapshotState } from './apply/apply.ts'
+import { openVersionRecord } from './apply/cluster-version.ts'
 import { cloneMembership, createMembership, recoverMembership } from './apply/membership.ts'
 import { cloneBackend, createBackend, recoverBackend } from './apply/v3/backend.ts'
 import type { Boot, BootStep } from './boot/state.ts'
 import { toRaftId } from './ids.ts'
+import { profileOf } from './profile.ts'
 import { cloneProxy } from './proxy/proxy.ts'
 import { createLeadership } from './raft/events.ts'
 import { cloneServerMetrics, createServerMetrics } from './raft/metrics.ts'
@@ -18,7 +20,7 @@ import { INITIAL_TICKER } from './raft/raft-node.ts'
 import { createPendingReads } from './raft/read-index.ts'
 import { createRaftConfig, ServerRaftContext } from './raft/settings.ts'
 import type { RaftDriver } from './raft/state.ts'
-import type { LoadedMember } from './raft/storage.ts'
+import { type LoadedMember, readConsistentIndex } from './raft/storage.ts'
 import type { Etcd34, ProcessPhase, Server } from './state.ts'
 import { createTransportView } from './transport/request.ts'
 import { cloneTransport, createTransport } from './transport/state.ts'
@@ -32,6 +34,9 @@ export function createServer(
   const saved = snapshot === null ? null : decodeSnapshotState(snapshot.data)
   const membership = createMembership(clusterId, id)
   if (saved !== null) recoverMembership(membership, saved.nodes)
+  const versions = openVersionRecord(config, readConsistentIndex(config, system), system)
+  if (profileOf(system).hasBootstrapPhase)
+    membership.version = versions.cluster ?? membership.version
   const backend = createBackend(storage.hardState.commit)
   if (saved?.v3 !== undefined) recoverBackend(backend, saved.v3)
   const { term = 0 } = snapshot ?? {}
@@ -51,6 +56,8 @@ export function createServer(
     transport: createTransport(createTransportView({ id, config, membership })),
     watches: new Map(),
     applied: { index, term },
+    versions,
+    needsSnapshot: false,
     leaving: null,
     driver: createDriver(storage, raftContext, index),
     requests: createPendingRequests(`${id}-${system.wallClock()}-`),

@@ -7,13 +7,16 @@ import { emitEvent, emitTransientEvent } from '../shared/emit.ts'
 import { publishAttributes, respondToCompleted, routeRequest } from './api/router.ts'
 import { startCompactor } from './api/v3/compactor.ts'
 import { startCorruptionMonitor, startInitialCorruptionCheck } from './api/v3/corruption.ts'
+import { exitIfDowngraded, recordClusterVersion, shortVersion } from './apply/cluster-version.ts'
 import { encodeConfChangeContext, panicOnInvalidUrls } from './apply/conf-change.ts'
+import { warnIfDiscoveryIgnored } from './boot/boot.ts'
 import type { Boot, RaftPlan } from './boot/state.ts'
-import { compareIds, SERVER_VERSION, toRaftId } from './ids.ts'
-import { logLine } from './logger.ts'
+import { compareIds, toRaftId } from './ids.ts'
+import { logEvent, logLine } from './logger.ts'
 import type { Config } from './options/config.ts'
 import { printOutputLines } from './options/output-line.ts'
 import { formatBoundAddress } from './options/urls.ts'
+import { profileOf } from './profile.ts'
 import { emitStateLoaded } from './raft/apply-entry.ts'
 import { flushRaftEvents } from './raft/events.ts'
 import { advanceTicks, driveRaft, startTicker } from './raft/raft-node.ts'
@@ -56,6 +59,9 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
     emitEvent(system, { kind: 'cluster.id-learned', ...details })
   }
   flushRaftEvents(server, system)
+  if (exitIfDowngraded(server, system)) return server
+  // A restored data directory has a cluster version only in its snapshot.
+  if (server.versions.cluster === null) recordClusterVersion(server, system)
   const members = plan.kind === 'restart' ? [...membership.members.values()] : plan.members
   for (const { id, peerUrls: urls } of members) {
     if (id === ownId || panicOnInvalidUrls(server, urls, system)) continue
@@ -69,8 +75,7 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   const checksCorruption = plan.kind === 'restart' && config.v3.isInitialCorruptCheckEnabled
   if (checksCorruption && knownMembers.length === 0)
     startInitialCorruptionCheck(server, knownMembers, system)
-  const cluster = 'cluster version: to_be_decided'
-  logLine(system, 'I', 'etcdserver', `starting server... [version: ${SERVER_VERSION}, ${cluster}]`)
+  logServerStart(server, system)
   for (const address of config.peerListen) {
     logLine(system, 'I', 'embed', `listening for peers on ${formatBoundAddress(address)}`)
   }
@@ -85,6 +90,23 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   return server
 }
 
+function logServerStart({ id, membership }: Server, system: System): void {
+  const { release } = profileOf(system)
+  const { version, clusterId } = membership
+  const text = `starting server... [version: ${release}, cluster version: to_be_decided]`
+  logEvent(system, {
+    level: 'info',
+    msg: 'starting etcd server',
+    fields: {
+      'local-member-id': id,
+      'local-server-version': release,
+      'cluster-id': version === null ? undefined : clusterId,
+      'cluster-version': version === null ? 'to_be_decided' : shortVersion(version),
+    },
+    capnslog: [['I', 'etcdserver', text]],
+  })
+}
+
 function startNewMember(
   boot: Boot,
   { kind, id, clusterId, members }: Exclude<RaftPlan, { kind: 'restart' }>,
@@ -92,7 +114,12 @@ function startNewMember(
 ): Server {
   const { config } = boot
   createWal(config, { id, clusterId }, system)
-  logLine(system, 'I', 'etcdserver', `starting member ${id} in cluster ${clusterId}`)
+  logEvent(system, {
+    level: 'info',
+    msg: 'starting local member',
+    fields: { 'local-member-id': id, 'cluster-id': clusterId },
+    capnslog: [['I', 'etcdserver', `starting member ${id} in cluster ${clusterId}`]],
+  })
   const empty = { id, clusterId, storage: new MemoryStorage(), snapshot: null }
   const server = createServer(boot, empty, system)
   server.membership.initialMembers = members
@@ -118,7 +145,20 @@ function restartMember(boot: Boot, system: System): Server {
   const loaded = config.isNewClusterForced ? forceNewCluster(config, stored, system) : stored
   const verb = config.isNewClusterForced ? 'forcing restart of' : 'restarting'
   const position = `in cluster ${loaded.clusterId} at commit index ${loaded.storage.hardState.commit}`
-  logLine(system, 'I', 'etcdserver', `${verb} member ${loaded.id} ${position}`)
+  const { hasBootstrapPhase } = profileOf(system)
+  logEvent(system, {
+    level: 'info',
+    msg: config.isNewClusterForced ? 'forcing restart member' : 'restarting local member',
+    fields: {
+      'cluster-id': loaded.clusterId,
+      'local-member-id': loaded.id,
+      'wal-commit-index':
+        config.isNewClusterForced && hasBootstrapPhase ? storage.hardState.commit : undefined,
+      'commit-index': loaded.storage.hardState.commit,
+    },
+    capnslog: [['I', 'etcdserver', `${verb} member ${loaded.id} ${position}`]],
+  })
+  if (hasBootstrapPhase) warnIfDiscoveryIgnored(config, system)
   const server = createServer(boot, loaded, system)
   const isRestored = takeRestoredMark(config, system)
   if (isRestored) {

@@ -12,6 +12,14 @@
  */
 export type EtcdEvent =
   | EtcdConfigured
+  | EtcdVersionRefused
+  /** An upgrade or downgrade changed the cluster version, such as from `3.5.0` to `3.6.0`. */
+  | {
+      readonly kind: 'cluster.version-changed'
+      readonly name: string
+      readonly from: string
+      readonly to: string
+    }
   | {
       readonly kind: 'server.listening'
       readonly name: string
@@ -275,4 +283,19 @@ export interface RaftApplied {
   readonly digest: number
   /** 32-bit hash of the store after applying the entry. */
   readonly store: number
+}
+
+/** The process is about to exit because its version does not fit its data or its cluster. */
+export interface EtcdVersionRefused {
+  readonly kind: 'etcd.version-refused'
+  /**
+   * - `cluster-newer`: the cluster version is above the process's.
+   * - `data-too-old`: the data is more than one minor version behind.
+   * - `unknown-request`: a newer member proposed a request that this version does not know.
+   * - `v2-data`: the data has v2 keys, which this version no longer supports.
+   */
+  readonly reason: 'cluster-newer' | 'data-too-old' | 'unknown-request' | 'v2-data'
+  /** Minor versions, such as `3.5`. `clusterVersion` is empty if it is not known. */
+  readonly etcdVersion: string
+  readonly clusterVersion: string
 }

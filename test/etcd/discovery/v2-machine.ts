@@ -47,7 +47,9 @@ export function countNames(text: string): number | undefined {
 
 const createContext = (system: System): V2DiscoveryContext => ({
   system,
-  log: (level, source, text) => system.log(`${level} | ${source}: ${text}`),
+  log: ({ capnslog = [] }) => {
+    for (const [level, source, text] of capnslog) system.log(`${level} | ${source}: ${text}`)
+  },
   countNames,
 })
 

@@ -74,7 +74,7 @@ const sender: Program<SenderState> = {
       clusterId: env.get('CLUSTER') ?? '',
       peerUrls: [urlOf(env.get('IP') ?? '')],
     }
-    const identityHeaders = createIdentityHeaders(self)
+    const identityHeaders = createIdentityHeaders(self, '3.4.23')
     const view: TransportView = {
       ...self,
       dialTimeoutUs: seconds(2),

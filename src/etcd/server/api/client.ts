@@ -7,8 +7,9 @@ import { formatFollowerStats } from '../../shared/follower-stats.ts'
 import { quoteJson } from '../../v2store/go-json-quote.ts'
 import { compareBytes } from '../../v2store/path.ts'
 import { renderStoreStatistics } from '../../v2store/render.ts'
+import { profileOf } from '../profile.ts'
 import { sendWithClusterId, versionResponse } from './cluster.ts'
-import { handleHealth } from './health.ts'
+import { findProbeChecks, handleHealth, handleProbe } from './health.ts'
 import { metricsResponse } from './metrics.ts'
 import { parseRequestTarget } from './request-target.ts'
 import {
@@ -64,13 +65,20 @@ function route(server: ApiMember, routed: RoutedRequest, system: System): void {
     handleGateway(server, routed, system)
   } else if (isGateway && path === '/v3') {
     sendResponse(system, recipient, redirectResponse('/v3/', request.method))
-  } else if (path === '/health') {
-    if (request.method === 'GET') handleHealth(server, routed, system)
-    else sendResponse(system, recipient, methodNotAllowed('GET'))
   } else if (isV2Enabled && isWithin(path, '/v2/keys')) handleV2Keys(server, routed, system)
   else if (isV2Enabled && isWithin(path, '/v2/members')) handleV2Members(server, routed, system)
   else if (isV2Enabled && isV2AuthPath(path)) handleAuth(server, routed, system)
-  else sendResponse(system, recipient, localResponse(server, routed, system))
+  else routeStatus(server, routed, system)
+}
+
+function routeStatus(server: ApiMember, routed: RoutedRequest, system: System): void {
+  const { recipient, request, path } = routed
+  const checks = findProbeChecks(server, path)
+  if (checks === undefined && path !== '/health')
+    sendResponse(system, recipient, localResponse(server, routed, system))
+  else if (request.method !== 'GET') sendResponse(system, recipient, methodNotAllowed('GET'))
+  else if (checks === undefined) handleHealth(server, routed, system)
+  else handleProbe(server, routed, checks, system)
 }
 
 const isWithin = (path: string, prefix: string): boolean =>
@@ -89,6 +97,8 @@ function localResponse(
     case '/metrics':
       return metricsResponse(server)
     case '/config/local/log':
+      // It sets the level of capnslog, and was removed with it.
+      if (profileOf(system).hasJsonLogs) return NOT_FOUND
       return logLevelResponse(method, typeof body === 'string' ? body : '')
     default:
       return server.config.isV2Enabled ? v2InfoResponse(server, method, path, system) : NOT_FOUND

@@ -1,9 +1,12 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { Headers } from '../../../sim/network/http.ts'
 import { quoteJson } from '../../v2store/go-json-quote.ts'
+import { storageVersionOf } from '../apply/cluster-version.ts'
 import type { Membership } from '../apply/membership.ts'
-import { formatDecimalId, SERVER_VERSION } from '../ids.ts'
+import type { Replica } from '../apply/state-machine.ts'
+import { formatDecimalId } from '../ids.ts'
 import { type Member, sortedMembers } from '../member.ts'
+import { profileOf } from '../profile.ts'
 import {
   type ApiResponse,
   jsonResponse,
@@ -35,10 +38,13 @@ export function sendWithClusterId(
  * Handles `/version` on both the client port and the peer port.
  * Source: etcd v3.4.23, etcdserver/api/etcdhttp/base.go, serveVersion.
  */
-export function versionResponse({ membership }: HasMembership, method: string): ApiResponse {
+export function versionResponse(server: Replica, method: string): ApiResponse {
   if (method !== 'GET') return methodNotAllowed('GET')
-  const cluster = membership.version ?? 'not_decided'
-  return jsonResponse(`{"etcdserver":"${SERVER_VERSION}","etcdcluster":"${cluster}"}`)
+  const etcdserver = profileOf(server.config).release
+  const etcdcluster = server.membership.version ?? 'not_decided'
+  return jsonResponse(
+    JSON.stringify({ etcdserver, etcdcluster, storage: storageVersionOf(server) }),
+  )
 }
 
 /**

@@ -1,63 +1,144 @@
+// `/health`, and the `/livez` and `/readyz` probes that etcd 3.5 added.
+//
+// Source: etcd v3.4.23, etcdserver/api/etcdhttp/metrics.go; v3.5.30, etcdhttp/health.go.
+
 import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
+import type { ExchangeId } from '../../../sim/network/http.ts'
 import { ENUMS } from '../../api/schema.ts'
 import { parseForm } from '../../shared/form.ts'
 import { createV2LogRequest } from '../apply/v2.ts'
 import { formatAlarm } from '../apply/v3/alarms.ts'
-import { logLine } from '../logger.ts'
-import { proposeV2Request } from '../raft/propose.ts'
-import { sendResponse, textError, textResponse } from './responses.ts'
+import { ALARM_TYPE } from '../apply/v3/backend.ts'
+import { logEvent } from '../logger.ts'
+import { profileOf } from '../profile.ts'
+import type { RequestContext, RequestOutcome } from '../raft/pending-requests.ts'
+import { awaitLinearizableRead, proposeV2Request } from '../raft/propose.ts'
+import { type ApiResponse, sendResponse, textError, textResponse } from './responses.ts'
 import type { ApiMember, CompletionHandlers, RoutedRequest } from './state.ts'
 
-const HEALTH_READ_TIMEOUT_US = seconds(1)
+const PACKAGE = 'etcdserver/api/etcdhttp'
+const QUORUM_GET_TIMEOUT_US = seconds(1)
+
+/** With the v2 API enabled, etcd 3.5 keeps the check of 3.4, which goes through the log. */
+const usesQuorumGet = ({ config }: ApiMember): boolean =>
+  config.isV2Enabled || !profileOf(config).hasHealthProbes
 
 /**
  * Handles `/health`. Fails immediately if an alarm is active or there is no leader; otherwise
- * succeeds once a quorum read completes. `exclude=NOSPACE` ignores alarms of that type.
- * Source: etcd v3.4.23, etcdserver/api/etcdhttp/metrics.go, checkHealth.
+ * succeeds once a quorum read completes. `exclude=NOSPACE` ignores alarms of that type, and
+ * `serializable=true` checks only the local member.
  */
 export function handleHealth(server: ApiMember, routed: RoutedRequest, system: System): void {
   const { exchange } = routed.recipient
-  const excluded = parseForm(routed.query).get('exclude') ?? []
-  const alarm = server.backend.alarms.find(
-    ({ alarm: type }) => !excluded.includes(ENUMS.AlarmType.names[type] ?? ''),
-  )
+  const form = parseForm(routed.query)
+  const excluded = form.get('exclude') ?? []
+  const alarmName = (type: number) => ENUMS.AlarmType.names[type] ?? 'UNKNOWN'
+  const alarm = server.backend.alarms.find(({ alarm: type }) => !excluded.includes(alarmName(type)))
+  const isLocal = profileOf(system).hasHealthProbes && form.get('serializable')?.[0] === 'true'
+  const pending = { exchange, context: { kind: 'health' }, startedUs: system.monotonic() } as const
   if (alarm !== undefined) {
-    logLine(system, 'W', 'etcdserver/api/etcdhttp', `/health error due to ${formatAlarm(alarm)}`)
-    sendUnhealthy(exchange, system)
-  } else if (server.raft.leader === 0) failHealthCheck(exchange, 'no leader', system)
-  else {
-    const context = { kind: 'health' } as const
-    const pending = {
-      exchange,
-      context,
-      startedUs: system.monotonic(),
-      timeoutUs: HEALTH_READ_TIMEOUT_US,
-    }
-    proposeV2Request(server, createV2LogRequest({ method: 'QGET', path: '' }), pending, system)
-  }
+    logEvent(system, {
+      level: 'warn',
+      msg: 'serving /health false due to an alarm',
+      fields: { alarm: formatAlarm(alarm) },
+      capnslog: [['W', PACKAGE, `/health error due to ${formatAlarm(alarm)}`]],
+    })
+    sendHealth(exchange, `ALARM ${alarmName(alarm.alarm)}`, system)
+  } else if (server.raft.leader === 0 && !isLocal) {
+    const capnslog = [['W', PACKAGE, '/health error; no leader (status code 503)']] as const
+    logEvent(system, { level: 'warn', msg: 'serving /health false; no leader', capnslog })
+    sendHealth(exchange, 'RAFT NO LEADER', system)
+  } else if (usesQuorumGet(server)) {
+    const request = createV2LogRequest({ method: 'QGET', path: '' })
+    proposeV2Request(server, request, { ...pending, timeoutUs: QUORUM_GET_TIMEOUT_US }, system)
+  } else if (isLocal) sendHealth(exchange, '', system)
+  else awaitLinearizableRead(server, pending, system)
 }
 
-/** Responds when the health check's quorum read completes or times out. */
-export const HEALTH_COMPLETIONS: CompletionHandlers<'health'> = {
-  health: (_, { exchange }, outcome, system) => {
-    if (outcome.kind === 'timed-out')
-      failHealthCheck(exchange, `QGET failed ${outcome.cause}`, system)
-    else
-      sendResponse(
-        system,
-        { exchange, port: 'client', isHead: false },
-        textResponse('{"health":"true"}'),
-      )
-  },
+/** @param reason - Empty if the member is healthy. */
+function sendHealth(exchange: ExchangeId, reason: string, system: System): void {
+  const health = String(reason === '')
+  const body = JSON.stringify(profileOf(system).hasHealthProbes ? { health, reason } : { health })
+  respond(exchange, reason === '' ? textResponse(body) : textError(503, body), system)
 }
 
-function failHealthCheck(exchange: number, reason: string, system: System): void {
-  logLine(system, 'W', 'etcdserver/api/etcdhttp', `/health error; ${reason} (status code 503)`)
-  sendUnhealthy(exchange, system)
-}
-
-function sendUnhealthy(exchange: number, system: System): void {
-  const response = textError(503, '{"health":"false"}')
+function respond(exchange: ExchangeId, response: ApiResponse, system: System): void {
   sendResponse(system, { exchange, port: 'client', isHead: false }, response)
+}
+
+function readError(outcome: RequestOutcome): string | undefined {
+  if (outcome.kind === 'leader-changed') return 'etcdserver: leader changed'
+  return outcome.kind === 'timed-out' ? outcome.cause : undefined
+}
+
+const PROBES: ReadonlyMap<string, readonly string[]> = new Map([
+  ['livez', ['serializable_read']],
+  ['readyz', ['data_corruption', 'linearizable_read', 'non_learner', 'serializable_read']],
+])
+
+/** Returns the checks that a path such as `/readyz/non_learner` runs, or undefined if it is no probe. */
+export function findProbeChecks(server: ApiMember, path: string): readonly string[] | undefined {
+  if (usesQuorumGet(server)) return undefined
+  const [, probe = '', name] = /^\/(\w+)(?:\/(\w+))?$/.exec(path) ?? []
+  const checks = PROBES.get(probe)
+  if (name === undefined) return checks
+  return checks?.includes(name) ? [name] : undefined
+}
+
+/** Runs the checks of a probe, except those named by `exclude`. */
+export function handleProbe(
+  server: ApiMember,
+  { recipient: { exchange }, query }: RoutedRequest,
+  all: readonly string[],
+  system: System,
+): void {
+  const form = parseForm(query)
+  const checks = all.filter((name) => form.get('exclude')?.includes(name) !== true)
+  const context = { kind: 'probe', checks, isVerbose: form.has('verbose') } as const
+  if (checks.includes('linearizable_read')) {
+    awaitLinearizableRead(server, { exchange, context, startedUs: system.monotonic() }, system)
+  } else respond(exchange, probeResponse(server, context, undefined), system)
+}
+
+/** Departure: etcd lists the checks in random order. */
+function probeResponse(
+  { backend, membership, id }: ApiMember,
+  { checks, isVerbose }: RequestContext<'probe'>,
+  linearizableError: string | undefined,
+): ApiResponse {
+  const isCorrupt = backend.alarms.some(({ alarm }) => alarm === ALARM_TYPE.CORRUPT)
+  const errors = new Map([
+    ['data_corruption', isCorrupt ? 'alarm activated: CORRUPT' : undefined],
+    ['linearizable_read', linearizableError],
+    [
+      'non_learner',
+      membership.members.get(id)?.isLearner ? 'not supported for learner' : undefined,
+    ],
+  ])
+  const lines = checks.map((name) => {
+    const error = errors.get(name)
+    return error === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${error}\n`
+  })
+  if (checks.some((name) => errors.get(name) !== undefined)) return textError(503, lines.join(''))
+  return textResponse(`${isVerbose ? lines.join('') : ''}ok\n`)
+}
+
+/** Responds when the quorum read of a health check completes or times out. */
+export const HEALTH_COMPLETIONS: CompletionHandlers<'health' | 'probe'> = {
+  health: (server, { exchange }, outcome, system) => {
+    const error = readError(outcome)
+    const [read, prefix] = usesQuorumGet(server) ? ['QGET', 'QGET'] : ['Range', 'RANGE']
+    if (error !== undefined) {
+      logEvent(system, {
+        level: 'warn',
+        msg: `serving /health false; ${read} fails`,
+        fields: { error },
+        capnslog: [['W', PACKAGE, `/health error; QGET failed ${error} (status code 503)`]],
+      })
+    }
+    sendHealth(exchange, error === undefined ? '' : `${prefix} ERROR:${error}`, system)
+  },
+  probe: (server, { exchange, context }, outcome, system) =>
+    respond(exchange, probeResponse(server, context, readError(outcome)), system),
 }

@@ -1,5 +1,8 @@
+import { V3_VERSIONS } from '../../../base/version.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
+import { isOlder } from '../apply/cluster-version.ts'
+import { CLUSTER_VERSION_HEADER } from '../transport/members-fetch.ts'
 import { clusterIdHeader, renderPeerMembersJson, versionResponse } from './cluster.ts'
 import { handlePromotion, PROMOTION_PREFIX } from './promotion.ts'
 import { parseRequestTarget } from './request-target.ts'
@@ -53,5 +56,11 @@ function localResponse(server: ApiMember, method: string, path: string): ApiResp
   if (path === '/version') return versionResponse(server, method)
   if (path !== '/members') return NOT_FOUND
   if (method !== 'GET') return methodNotAllowed('GET')
-  return withHeaders(jsonResponse(`${renderPeerMembersJson(server)}\n`), [clusterIdHeader(server)])
+  const { version } = server.membership
+  const excludesOldest = version !== null && isOlder(V3_VERSIONS[0] ?? '', version)
+  const headers = [
+    clusterIdHeader(server),
+    ...(excludesOldest ? [[CLUSTER_VERSION_HEADER, version] as const] : []),
+  ]
+  return withHeaders(jsonResponse(`${renderPeerMembersJson(server)}\n`), headers)
 }

@@ -6,6 +6,7 @@ import { MEMBER_CHANGE_ERRORS, toMemberId } from '../apply/membership.ts'
 import { formatDecimalId, type HexId, parseDecimalId, toRaftId } from '../ids.ts'
 import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
+import { profileOf } from '../profile.ts'
 import type { PendingRequest, RequestOutcome } from '../raft/pending-requests.ts'
 import { proposeMemberChange, requestTimeoutUs } from '../raft/propose.ts'
 import { sendPeerRequest } from '../transport/request.ts'
@@ -98,7 +99,9 @@ export function validatePromotion(
   if (raft.role !== 'leader') return NOT_LEADER
   const progress = findMember(raft.members, toRaftId(id))
   const leaderMatch = findMember(raft.members, raft.id)?.match ?? 0
-  // An unknown member ID is rejected later, when the entry is applied.
+  // Without this check, an unknown member ID is rejected when the entry is applied.
+  if (profileOf(system).checksPromotedMember && !server.membership.members.has(id))
+    return MEMBER_CHANGE_ERRORS['id-not-found']
   if (progress !== undefined && progress.match < leaderMatch * READY_FRACTION) return NOT_READY
   return validatePromotionQuorum(server, id, system)
 }

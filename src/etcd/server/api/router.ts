@@ -11,19 +11,20 @@
 //
 // Upstream: etcd v3.4.23, embed/serve.go and etcdserver/api.
 
+import { formatGoDuration } from '../../../base/go/duration.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { encodeMemberAttributes, memberAttributesPath } from '../apply/membership.ts'
-import { createV2LogRequest } from '../apply/v2.ts'
-import { logLine } from '../logger.ts'
+import { logEvent, logLine } from '../logger.ts'
 import { formatBoundAddress } from '../options/urls.ts'
+import { profileOf } from '../profile.ts'
 import type {
   RequestContext,
   RequestContextKind,
   RequestOutcome,
 } from '../raft/pending-requests.ts'
-import { proposeV2Request, startPendingReads } from '../raft/propose.ts'
+import { proposeClusterRequest, requestTimeoutUs, startPendingReads } from '../raft/propose.ts'
 import { handleTransportReports } from '../raft/raft-node.ts'
 import { serveRaftRequest } from '../transport/handlers.ts'
 import { handleClientRequest } from './client.ts'
@@ -76,7 +77,15 @@ const COMPLETION_HANDLERS: CompletionHandlers<RequestContextKind> = {
     runContinuation(server, context.task, outcome, system),
   publish: (server, _, outcome, system) => {
     if (outcome.kind === 'timed-out') {
-      logLine(system, 'E', 'etcdserver', 'publish error: etcdserver: request timed out')
+      const error = profileOf(system).proposesClusterRequests
+        ? outcome.cause
+        : 'etcdserver: request timed out'
+      logEvent(system, {
+        level: 'warn',
+        msg: 'failed to publish local member to cluster through raft',
+        fields: { ...publishFields(server), error },
+        capnslog: [['E', 'etcdserver', `publish error: ${error}`]],
+      })
       publishAttributes(server, system)
     } else openClientPort(server, system)
   },
@@ -129,14 +138,29 @@ export function publishAttributes(server: ApiMember, system: System): void {
     name: config.name,
     clientUrls: config.advertiseClientUrls,
   })
-  const request = createV2LogRequest({ method: 'PUT', path: memberAttributesPath(id), value })
+  const request = { kind: 'member-attributes', member: id, value } as const
   const startedUs = system.monotonic()
-  proposeV2Request(
+  proposeClusterRequest(
     server,
     request,
     { exchange: 0, context: { kind: 'publish' }, startedUs },
     system,
   )
+}
+
+const formatAttributes = ({ config }: ApiMember): string =>
+  `{Name:${config.name} ClientURLs:[${config.advertiseClientUrls.join(' ')}]}`
+
+function publishFields(server: ApiMember) {
+  const { id, config } = server
+  return {
+    'local-member-id': id,
+    'local-member-attributes': formatAttributes(server),
+    'request-path': profileOf(config).proposesClusterRequests
+      ? undefined
+      : memberAttributesPath(id),
+    'publish-timeout': formatGoDuration(requestTimeoutUs(server)),
+  }
 }
 
 /**
@@ -168,26 +192,41 @@ export function abortPublish({ serving, raft }: ApiMember, system: System): void
  */
 function openClientPort(server: ApiMember, system: System): void {
   const { config, membership, serving } = server
-  const urls = config.advertiseClientUrls.join(' ')
-  const attributes = `{Name:${config.name} ClientURLs:[${urls}]}`
-  logLine(system, 'I', 'etcdserver', `published ${attributes} to cluster ${membership.clusterId}`)
+  const { clusterId } = membership
+  logEvent(system, {
+    level: 'info',
+    msg: 'published local member to cluster through raft',
+    fields: { ...publishFields(server), 'cluster-id': clusterId },
+    capnslog: [
+      ['I', 'etcdserver', `published ${formatAttributes(server)} to cluster ${clusterId}`],
+    ],
+  })
   if (serving.isReady) return
   serving.isReady = true
   system.notifyReady()
   readAuthFlag(server, system)
-  logLine(system, 'I', 'embed', 'ready to serve client requests')
+  const msg = 'ready to serve client requests'
+  logEvent(system, { level: 'info', msg, capnslog: [['I', 'embed', msg]] })
   for (const address of config.clientListen) {
     const listenAddress = formatBoundAddress(address)
     const warning = 'this is strongly discouraged!'
+    const fields = { traffic: 'grpc+http', address: listenAddress }
     if (/^(?:http|unix)s:/.test(address.url)) {
-      logLine(system, 'I', 'embed', `serving client requests on ${listenAddress}`)
+      logEvent(system, {
+        level: 'info',
+        msg: 'serving client traffic securely',
+        fields,
+        capnslog: [['I', 'embed', `serving client requests on ${listenAddress}`]],
+      })
     } else
-      logLine(
-        system,
-        'N',
-        'embed',
-        `serving insecure client requests on ${listenAddress}, ${warning}`,
-      )
+      logEvent(system, {
+        level: 'info',
+        msg: `serving client traffic insecurely; ${warning}`,
+        fields,
+        capnslog: [
+          ['N', 'embed', `serving insecure client requests on ${listenAddress}, ${warning}`],
+        ],
+      })
   }
   const clientUrl = config.advertiseClientUrls[0] ?? ''
   const peerUrl = config.advertisePeerUrls[0] ?? ''

@@ -1,8 +1,9 @@
 import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { type HexId, toRaftId } from '../ids.ts'
-import { logLine } from '../logger.ts'
+import { logEvent, logLine } from '../logger.ts'
 import { formatMember, isMemberStarted, type Member } from '../member.ts'
+import { profileOf } from '../profile.ts'
 import type { RaftMember } from '../raft/state.ts'
 import { activeSince } from '../transport/transport.ts'
 
@@ -36,11 +37,43 @@ export function validateMemberAdd(
   const isReady = (started === 1 && count === 2) || started >= quorumOf(count)
   if (!member.isLearner && !isReady) {
     logQuorumShortfall(system, 'add', { started, count })
-    warn(system, `not enough started members, rejecting member add ${formatMember(member)}`)
+    logEvent(system, {
+      level: 'warn',
+      msg: 'rejecting member add request; not enough healthy members',
+      fields: {
+        'local-member-id': server.id,
+        'requested-member-add': formatMember(member),
+        error: NOT_ENOUGH_STARTED,
+      },
+      capnslog: [
+        [
+          'W',
+          'etcdserver',
+          `not enough started members, rejecting member add ${formatMember(member)}`,
+        ],
+      ],
+    })
     return NOT_ENOUGH_STARTED
   }
-  if (voters.every(({ id }) => isHealthy(server, id, system))) return undefined
-  warn(system, `not healthy for reconfigure, rejecting member add ${formatMember(member)}`)
+  const healthy = voters.filter(({ id }) => isHealthy(server, id, system)).length
+  const needed = profileOf(system).memberAddNeeds === 'all' ? voters.length : quorumOf(count)
+  if (healthy >= Math.min(needed, voters.length)) return undefined
+  logEvent(system, {
+    level: 'warn',
+    msg: 'rejecting member add request; local member has not been connected to majority peers, reconfigure breaks active quorum',
+    fields: {
+      'local-member-id': server.id,
+      'requested-member-add': formatMember(member),
+      error: UNHEALTHY,
+    },
+    capnslog: [
+      [
+        'W',
+        'etcdserver',
+        `not healthy for reconfigure, rejecting member add ${formatMember(member)}`,
+      ],
+    ],
+  })
   return UNHEALTHY
 }
 
@@ -68,7 +101,19 @@ export function validateMemberRemove(
   if (id !== server.id && activeSince(transport, toRaftId(id)) === null) return undefined
   const healthy = voters.filter((voter) => isHealthy(server, voter.id, system)).length
   if (healthy - 1 >= quorumOf(voters.length - 1)) return undefined
-  warn(system, `reconfigure breaks active quorum, rejecting remove member ${id}`)
+  logEvent(system, {
+    level: 'warn',
+    msg: 'rejecting member remove request; local member has not been connected to all peers, reconfigure breaks active quorum',
+    fields: {
+      'local-member-id': server.id,
+      'requested-member-remove': id,
+      'active-peers': healthy,
+      error: UNHEALTHY,
+    },
+    capnslog: [
+      ['W', 'etcdserver', `reconfigure breaks active quorum, rejecting remove member ${id}`],
+    ],
+  })
   return UNHEALTHY
 }
 

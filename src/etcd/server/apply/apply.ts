@@ -12,7 +12,11 @@ import type { Snapshot } from '../../raft/message.ts'
 import { recoverStore, type SavedStore, saveStore } from '../../v2store/snapshot.ts'
 import type { Store } from '../../v2store/store.ts'
 import { toRaftId } from '../ids.ts'
+import { logEvent } from '../logger.ts'
+import { profileOf } from '../profile.ts'
 import { addPeer, removePeer } from '../transport/transport.ts'
+import { applyClusterRequest, panicOnUnknownRequest } from './cluster-request.ts'
+import { exitIfDowngraded, recordClusterVersion } from './cluster-version.ts'
 import { applyMemberChange } from './conf-change.ts'
 import type { EntryCommand } from './entry.ts'
 import { forceVersionCheck, recordMemberIds, recoverMembership } from './membership.ts'
@@ -29,7 +33,17 @@ export function applyCommand(replica: Replica, command: EntryCommand, system: Sy
   switch (command.api) {
     case 'v2':
       return applyV2Request(replica, command.request, system)
+    case 'cluster':
+      return profileOf(system).appliesClusterRequests
+        ? applyClusterRequest(replica, command.request, system)
+        : panicOnUnknownRequest(replica, system)
     case 'v3':
+      if (
+        command.logged.operation.kind === 'auth-status' &&
+        !profileOf(system).appliesClusterRequests
+      ) {
+        return panicOnUnknownRequest(replica, system)
+      }
       return applyOperation(replica, command.logged, system)
     case 'members':
       return applyMemberChange(replica, command, system)
@@ -56,7 +70,19 @@ export function applySnapshot(
   recoverMembership(replica.membership, saved.nodes)
   recoverBackend(replica.backend, saved.v3)
   replica.applied = { index, term }
+  if (exitIfDowngraded(replica, system)) return
+  recordClusterVersion(replica, system)
   syncPeers(replica, system)
+  logEvent(system, {
+    level: 'info',
+    msg: 'applied snapshot',
+    fields: {
+      'current-snapshot-index': index,
+      'current-applied-index': index,
+      'incoming-leader-snapshot-index': index,
+      'incoming-leader-snapshot-term': term,
+    },
+  })
 }
 
 /**

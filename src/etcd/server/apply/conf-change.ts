@@ -6,7 +6,7 @@ import type { ConfChange, ConfOperation } from '../../raft/conf-change.ts'
 import { applyConfChange } from '../../raft/node.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { compareIds, toRaftId } from '../ids.ts'
-import { logLine } from '../logger.ts'
+import { logEvent } from '../logger.ts'
 import { parseEtcdUrls } from '../options/urls.ts'
 import { addPeer, removePeer, updatePeer } from '../transport/transport.ts'
 import { crashDuringApply } from './fatal.ts'
@@ -80,7 +80,7 @@ export function applyMemberChange(
   { change, memberChange }: { readonly change: ConfChange; readonly memberChange: MemberChange },
   system: System,
 ): ApplyResult {
-  const reason = validateMemberChange(replica.membership, memberChange)
+  const reason = validateMemberChange(replica.membership, memberChange, replica.config.maxLearners)
   if (reason !== undefined) {
     applyConfChange(replica.raft, toNoop(change))
     return { kind: 'rejected', reason }
@@ -104,18 +104,34 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
   const peer = { id, raftId, urls: peerUrls }
   const suffix = `to cluster ${membership.clusterId}`
   const { name } = config
+  const ids = { 'cluster-id': membership.clusterId, 'local-member-id': replica.id }
   membership.idsByRaftId.set(raftId, id)
   switch (kind) {
     case 'add':
       addMember(membership, store, member)
-      logLine(system, 'I', PACKAGE, `added member ${id} [${peerUrls.join(' ')}] ${suffix}`)
+      logEvent(system, {
+        level: 'info',
+        msg: 'added member',
+        fields: {
+          ...ids,
+          'added-peer-id': id,
+          'added-peer-peer-urls': peerUrls,
+          'added-peer-is-learner': member.isLearner,
+        },
+        capnslog: [['I', PACKAGE, `added member ${id} [${peerUrls.join(' ')}] ${suffix}`]],
+      })
       emitEvent(system, { kind: 'member.added', name, member: id, peerUrl: peerUrls[0] ?? '' })
       if (id !== replica.id) addPeer(replica.transport, peer, system)
       return
     case 'promote': {
       const existing = membership.members.get(id) ?? member
       updateRaftAttributes(membership, store, { ...existing, isLearner: false })
-      logLine(system, 'N', PACKAGE, `promote member ${id} in cluster ${membership.clusterId}`)
+      logEvent(system, {
+        level: 'info',
+        msg: 'promote member',
+        fields: { ...ids, 'promoted-member-id': id },
+        capnslog: [['N', PACKAGE, `promote member ${id} in cluster ${membership.clusterId}`]],
+      })
       return
     }
     case 'update': {
@@ -123,19 +139,32 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
       updateRaftAttributes(membership, store, { ...existing, peerUrls })
       const urls = peerUrls.join(' ')
       emitEvent(system, { kind: 'member.updated', name, member: id, peerUrl: peerUrls[0] ?? '' })
-      logLine(
-        system,
-        'N',
-        PACKAGE,
-        `updated member ${id} [${urls}] in cluster ${membership.clusterId}`,
-      )
+      logEvent(system, {
+        level: 'info',
+        msg: 'updated member',
+        fields: { ...ids, 'updated-remote-peer-id': id, 'updated-remote-peer-urls': peerUrls },
+        capnslog: [
+          ['N', PACKAGE, `updated member ${id} [${urls}] in cluster ${membership.clusterId}`],
+        ],
+      })
       if (id === replica.id || panicOnInvalidUrls(replica, peerUrls, system)) return
       updatePeer(replica.transport, peer, system)
       return
     }
     case 'remove': {
+      const removed = membership.members.get(id) ?? member
       removeMember(membership, store, id)
-      logLine(system, 'I', PACKAGE, `removed member ${id} from cluster ${membership.clusterId}`)
+      logEvent(system, {
+        level: 'info',
+        msg: 'removed member',
+        fields: {
+          ...ids,
+          'removed-remote-peer-id': id,
+          'removed-remote-peer-urls': removed.peerUrls,
+          'removed-remote-peer-is-learner': removed.isLearner,
+        },
+        capnslog: [['I', PACKAGE, `removed member ${id} from cluster ${membership.clusterId}`]],
+      })
       emitEvent(system, { kind: 'member.removed', name, member: id })
       if (id === replica.id) scheduleShutdown(replica, system)
       else removePeer(replica.transport, raftId, system)

@@ -2,6 +2,7 @@ import { hashText } from '../../../base/hash.ts'
 import { memoize } from '../../../base/memoize.ts'
 import type { ConfChange } from '../../raft/conf-change.ts'
 import type { Entry } from '../../raft/log/entry.ts'
+import { type ClusterRequest, decodeClusterProposal } from './cluster-request.ts'
 import { decodeConfChangeContext } from './conf-change.ts'
 import type { MemberChange } from './membership.ts'
 import { decodeV2Proposal, type V2LogRequest } from './v2.ts'
@@ -16,6 +17,7 @@ export type EntryCommand =
   /** The empty entry that a new leader appends. */
   | { readonly api: 'none' }
   | { readonly api: 'members'; readonly change: ConfChange; readonly memberChange: MemberChange }
+  | { readonly api: 'cluster'; readonly request: ClusterRequest }
   | { readonly api: 'v2'; readonly request: V2LogRequest }
   | { readonly api: 'v3'; readonly logged: InternalRaftRequest }
 
@@ -51,6 +53,11 @@ function decodeEntryUncached({ term, data, change }: Entry): DecodedEntry {
     const logged = decodeOperation(data)
     const { kind: name } = logged.operation
     return { command: { api: 'v3', logged }, id: logged.id, isSync: false, name, digest }
+  }
+  const proposal = decodeClusterProposal(data)
+  if (proposal !== undefined) {
+    const { id, cluster: request } = proposal
+    return { command: { api: 'cluster', request }, id, isSync: false, name: request.kind, digest }
   }
   const { id, request } = decodeV2Proposal(data)
   const { method: name } = request

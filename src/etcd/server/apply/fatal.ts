@@ -1,5 +1,5 @@
 import type { System } from '../../../sim/host/system.ts'
-import { logLine } from '../logger.ts'
+import { createLogLine, logEvent } from '../logger.ts'
 import type { Replica } from './state-machine.ts'
 
 /** A crash while applying an entry. */
@@ -21,7 +21,8 @@ export function crashDuringApply(
   crash: ApplyCrash,
   system: System,
 ): void {
-  if (crash.kind !== 'nil-dereference') logLine(system, 'C', crash.source, crash.text)
+  if (crash.kind !== 'nil-dereference')
+    logEvent(system, { ...createLogLine('C', crash.source, crash.text), level: crash.kind })
   const isFatal = crash.kind === 'fatal'
   const text = crash.kind === 'nil-dereference' ? NIL_DEREFERENCE : crash.text
   if (!isFatal) system.log(`panic: ${text}`)

@@ -4,7 +4,6 @@ import { removeKey } from '../../v2store/remove.ts'
 import type { Store } from '../../v2store/store.ts'
 import { createKey, setKey, updateKey } from '../../v2store/write.ts'
 import { type HexId, toRaftId } from '../ids.ts'
-import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
 
 /** The cluster membership as applied by this member. It is mirrored in the v2 store under `/0`. */
@@ -19,6 +18,8 @@ export interface Membership {
   readonly idsByRaftId: Map<number, HexId>
   /** The cluster version, such as "3.4.0"; null until it is decided. */
   version: string | null
+  /** The cluster version that a downgrade in progress leads to. */
+  downgradeTarget: string | null
 }
 
 /** Creates an empty membership that knows only the local member's ID. */
@@ -31,6 +32,7 @@ export function createMembership(clusterId: HexId, ownId: HexId): Membership {
     removed: new Set(),
     idsByRaftId,
     version: null,
+    downgradeTarget: null,
   }
 }
 
@@ -68,9 +70,6 @@ export const MEMBER_CHANGE_ERRORS = {
 
 export type MemberChangeError = keyof typeof MEMBER_CHANGE_ERRORS
 
-/** Source: etcd v3.4.23, membership/cluster.go, maxLearners. */
-const MAX_LEARNERS = 1
-
 /**
  * Validates a membership change at apply time, so that all members reach the same result.
  * Source: etcd v3.4.23, etcdserver/api/membership/cluster.go, ValidateConfigurationChange.
@@ -78,6 +77,7 @@ const MAX_LEARNERS = 1
 export function validateMemberChange(
   { members, removed }: Membership,
   { kind, member }: MemberChange,
+  maxLearners: number,
 ): MemberChangeError | undefined {
   if (removed.has(member.id)) return 'id-removed'
   const existing = members.get(member.id)
@@ -85,7 +85,7 @@ export function validateMemberChange(
     case 'add':
       if (existing !== undefined) return 'id-exists'
       if (hasPeerUrlConflict(members.values(), member)) return 'peer-url-exists'
-      return member.isLearner && countLearners(members.values()) >= MAX_LEARNERS
+      return member.isLearner && countLearners(members.values()) >= maxLearners
         ? 'too-many-learners'
         : undefined
     case 'promote':
@@ -119,6 +119,9 @@ export const memberAttributesPath = (id: HexId): string => `${memberPath(id)}/at
 
 /** The v2 store key that holds the cluster version. */
 export const CLUSTER_VERSION_PATH = '/0/version'
+
+/** Departure: etcd keeps this in the backend database. */
+const DOWNGRADE_PATH = '/0/downgrade'
 
 /** Write options for a membership key, which never has a TTL. */
 function permanent(value: string) {
@@ -187,33 +190,19 @@ export function updateAttributes(
   setKey(store, memberAttributesPath(id), permanent(value))
 }
 
-/**
- * Stores and logs a new cluster version. Source: etcd v3.4.23, membership/cluster.go, SetVersion.
- */
-export function setClusterVersion(
-  membership: Membership,
-  store: Store,
-  version: string,
-  system: System,
-): void {
-  const { version: before } = membership
+export function storeClusterVersion(membership: Membership, store: Store, version: string): void {
   membership.version = version
   setKey(store, CLUSTER_VERSION_PATH, permanent(version))
-  const text =
-    before === null
-      ? `set the initial cluster version to ${shortVersion(version)}`
-      : `updated the cluster version from ${shortVersion(before)} to ${shortVersion(version)}`
-  logLine(system, 'N', 'etcdserver/membership', text)
-  logLine(
-    system,
-    'I',
-    'etcdserver/api',
-    `enabled capabilities for version ${shortVersion(version)}`,
-  )
 }
 
-/** Returns the major and minor version: "3.4" for "3.4.0". */
-export const shortVersion = (version: string): string => version.split('.').slice(0, 2).join('.')
+export function storeDowngradeTarget(
+  membership: Membership,
+  store: Store,
+  target: string | null,
+): void {
+  membership.downgradeTarget = target
+  setKey(store, DOWNGRADE_PATH, permanent(target ?? ''))
+}
 
 /** Timer for the leader's next check of the members' versions. */
 export const VERSION_MONITOR_TIMER = 'version-monitor'
@@ -247,6 +236,7 @@ export function recoverMembership(membership: Membership, entries: readonly Save
   membership.members = new Map()
   membership.removed.clear()
   membership.version = values.get(CLUSTER_VERSION_PATH) ?? null
+  membership.downgradeTarget = values.get(DOWNGRADE_PATH) || null
   for (const [path, value] of values) {
     const [, removed] = /^\/0\/removed_members\/([0-9a-f]+)$/.exec(path) ?? []
     if (removed !== undefined) membership.removed.add(removed)

@@ -9,6 +9,7 @@ import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Config } from '../options/config.ts'
 import type { Transport } from '../transport/state.ts'
+import type { VersionRecord } from './cluster-version.ts'
 import type { MemberChangeError, Membership } from './membership.ts'
 import type { Backend } from './v3/backend.ts'
 
@@ -30,6 +31,9 @@ export interface Replica {
   readonly watches: Map<number, ExchangeId>
   /** Index and term of the last applied entry. */
   applied: { readonly index: number; readonly term: number }
+  versions: VersionRecord
+  /** Set when a snapshot is due whatever `--snapshot-count` says. */
+  needsSnapshot: boolean
   /** Set once the process is shutting down. */
   leaving: ShutdownState | null
 }

@@ -7,12 +7,8 @@ import { compareAndDelete, expireKeys, removeKey } from '../../v2store/remove.ts
 import { renderStoreEvent } from '../../v2store/render.ts'
 import type { Store } from '../../v2store/store.ts'
 import { compareAndSwap, createKey, setKey, updateKey } from '../../v2store/write.ts'
-import {
-  CLUSTER_VERSION_PATH,
-  memberAttributesPath,
-  setClusterVersion,
-  updateAttributes,
-} from './membership.ts'
+import { setClusterVersion } from './cluster-version.ts'
+import { CLUSTER_VERSION_PATH, memberAttributesPath, updateAttributes } from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
 
 /** Prefix of client keys in the v2 store. It is stripped from all responses. */
@@ -161,18 +157,15 @@ function applySync(
  * Applies a write of member attributes or the cluster version. Returns false for any other path,
  * which is then treated as an ordinary key.
  */
-function applyToCluster(
-  { membership, store }: Replica,
-  { path, value }: V2LogRequest,
-  system: System,
-): boolean {
+function applyToCluster(replica: Replica, { path, value }: V2LogRequest, system: System): boolean {
+  const { membership, store } = replica
   const [, id] = /^\/0\/members\/([0-9a-f]+)\/attributes$/.exec(path) ?? []
   if (id !== undefined && path === memberAttributesPath(id)) {
     updateAttributes(membership, store, { id, value })
     return true
   }
   if (path !== CLUSTER_VERSION_PATH) return false
-  setClusterVersion(membership, store, value, system)
+  setClusterVersion(replica, value, system)
   return true
 }
 

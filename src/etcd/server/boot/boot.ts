@@ -10,6 +10,7 @@
 // Functions here return undefined after they have made the process exit. `shutdown.ts` handles
 // signals and removal from the cluster.
 
+import { formatGoDuration } from '../../../base/go/duration.ts'
 import { formatUrlFailure, parseUrl } from '../../../base/go/url.ts'
 import { type Micros, seconds } from '../../../base/time.ts'
 import type { ProgramInput, StartOptions } from '../../../sim/host/program.ts'
@@ -22,12 +23,13 @@ import {
 import type { V2DiscoveryOutcome } from '../../discovery/v2-outcome.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import type { Etcd34Rules } from '../bug-hooks.ts'
-import { logLine } from '../logger.ts'
+import { type CapnslogLine, type LogEvent, logEvent, logLine } from '../logger.ts'
 import { type Config, parseEtcdConfig } from '../options/config.ts'
 import { createConfiguredEvent } from '../options/config-event.ts'
 import { resolveDiscoveryProxy } from '../options/discovery-proxy.ts'
 import { printOutputLines } from '../options/output-line.ts'
 import { countMemberNames, parseUrlsMap } from '../options/urls-map.ts'
+import { profileOf } from '../profile.ts'
 import { logProxyBanner, startProxy } from '../proxy/proxy.ts'
 import { inspectDataDir, isWalCorrupt } from '../raft/storage.ts'
 import {
@@ -64,8 +66,10 @@ import {
   exitWithDiscoveryError,
   handleDiscoveryFailure,
 } from './discovery-failure.ts'
+import { exitWithError, failStart, logServerClosed } from './exit.ts'
 import { bindListeners } from './listeners.ts'
 import type { Boot, BootStep, MemberBootstrapMode, NonMemberPhase, RaftPlan } from './state.ts'
+import { exitIfDataIsUnsupported, validateClusterVersion } from './version-check.ts'
 
 /**
  * Timeouts for fetching the member list from peers.
@@ -106,7 +110,15 @@ function readAndBoot(
   }
   const { config } = parsed
   if (options.files?.has(config.dataDir) === true) {
-    return fail(system, `error listing data dir: ${config.dataDir}`)
+    const { dataDir: dir } = config
+    return rejectDataDir(
+      {
+        msg: 'failed to list data directory',
+        fields: { dir, error: `readdirent ${dir}: not a directory` },
+        capnslog: [['C', 'etcdmain', `error listing data dir: ${dir}`]],
+      },
+      system,
+    )
   }
   const files = options.files ?? new Map()
   const paths = [...files.keys(), ...system.disk.files()]
@@ -114,7 +126,13 @@ function readAndBoot(
   const dataDir = inspectDataDir(config, paths, system)
   const mode = chooseBootstrapMode(config, dataDir)
   if (mode.kind === 'invalid-data-dir') {
-    return fail(system, 'invalid datadir. Both member and proxy directories exist.')
+    return rejectDataDir(
+      {
+        msg: 'invalid datadir; both member and proxy directories exist',
+        capnslog: [['C', 'etcdmain', 'invalid datadir. Both member and proxy directories exist.']],
+      },
+      system,
+    )
   }
   emitEvent(
     system,
@@ -123,14 +141,26 @@ function readAndBoot(
   if (dataDir.hasMember || dataDir.hasProxy) {
     const [dirType, role] = dataDir.hasMember ? ['member', 'etcd member'] : ['proxy', 'proxy']
     const text = `the server is already initialized as ${dirType} before, starting as ${role}...`
-    logLine(system, 'N', 'etcdmain', text)
+    const words = profileOf(system).hasBootstrapPhase ? 'already been' : 'been already'
+    logEvent(system, {
+      level: 'info',
+      msg: `server has ${words} initialized`,
+      fields: { 'data-dir': config.dataDir, 'dir-type': dirType },
+      capnslog: [['N', 'etcdmain', text]],
+    })
+  }
+  if (mode.kind === 'proxy' && !profileOf(system).hasProxy) {
+    return rejectDataDir(
+      { msg: 'v2 http proxy has already been deprecated in 3.6', fields: { 'dir-type': 'proxy' } },
+      system,
+    )
   }
   if (mode.kind !== 'proxy') {
     const { hasMember } = dataDir
     return bootMember({ config, rules, hasMember, branch: mode.kind, files }, system)
   }
   const error = dataDir.hasProxy ? undefined : validateProxyConfig(config, system)
-  if (error !== undefined) return fail(system, error)
+  if (error !== undefined) return exitWithError(error, system)
   return { kind: 'proxy', proxy: startProxy(config, [], system) }
 }
 
@@ -171,10 +201,10 @@ function bootMember(member: MemberBoot, system: System): NonMemberPhase | undefi
     bindListeners(config, system) ??
     (branch === 'restart' ? undefined : validateInitialCluster(config, system)) ??
     validateCompactionRetention(config)
-  if (error !== undefined) return fail(system, error)
+  if (error !== undefined) return failStart(config, 'listeners', error, system)
   logSettings(config, branch === 'restart', system)
   const tlsError = validatePeerTls(config)
-  if (tlsError !== undefined) return fail(system, tlsError)
+  if (tlsError !== undefined) return failStart(config, 'server', tlsError, system)
   printOutputLines(config.notices, system)
   ensureDataDir(config, files, system)
   const startedUs = system.monotonic()
@@ -204,7 +234,8 @@ function openDirectory(
  * Source: etcd v3.4.23, embed/etcd.go, print.
  */
 function logSettings(config: Config, isRestart: boolean, system: System): void {
-  const log = (text: string) => logLine(system, 'I', 'embed', text)
+  const capnslog: CapnslogLine[] = []
+  const log = (text: string) => capnslog.push(['I', 'embed', text])
   const { electionTicks, tickUs } = config
   const heartbeat = tickUs / 1000
   log(`name = ${config.name}`)
@@ -220,9 +251,44 @@ function logSettings(config: Config, isRestart: boolean, system: System): void {
     if (config.discoveryProxy !== '') log(`discovery proxy = ${config.discoveryProxy}`)
   }
   log(`advertise client URLs = ${config.advertiseClientUrls.join(',')}`)
-  if (!isRestart) return
-  log(`initial advertise peer URLs = ${config.advertisePeerUrls.join(',')}`)
-  log('initial cluster = ')
+  if (isRestart) {
+    log(`initial advertise peer URLs = ${config.advertisePeerUrls.join(',')}`)
+    log('initial cluster = ')
+  }
+  const fields = {
+    'etcd-version': profileOf(system).release,
+    'member-initialized': isRestart,
+    name: config.name,
+    'data-dir': config.dataDir,
+    'force-new-cluster': config.isNewClusterForced,
+    'heartbeat-interval': formatGoDuration(tickUs),
+    'election-timeout': formatGoDuration(electionTicks * tickUs),
+    'snapshot-count': config.snapshotCount,
+    'snapshot-catchup-entries': config.catchUpEntries,
+    'initial-advertise-peer-urls': config.advertisePeerUrls,
+    'listen-peer-urls': config.peerListen.map(({ url }) => url),
+    'advertise-client-urls': config.advertiseClientUrls,
+    'listen-client-urls': config.clientListen.map(({ url }) => url),
+    'initial-cluster': isRestart ? '' : formatUrlsMap(initialUrlsMap(config)),
+    'initial-cluster-state': config.initialClusterState,
+    'initial-cluster-token': isRestart ? '' : clusterToken(config),
+    'pre-vote': config.isPreVote,
+    'discovery-url': config.discovery,
+  }
+  logEvent(system, { level: 'info', msg: 'starting an etcd server', fields, capnslog })
+}
+
+/** Warns that a member with a WAL does not use discovery. */
+export function warnIfDiscoveryIgnored(config: Config, system: System): void {
+  if (config.discovery === '') return
+  const walDir = `${config.dataDir}/member/wal`
+  const message = 'discovery token ignored since a cluster has already been initialized.'
+  logEvent(system, {
+    level: 'warn',
+    msg: 'discovery token is ignored since cluster already initialized; valid logs are found',
+    fields: { 'wal-dir': walDir },
+    capnslog: [['W', 'etcdserver', `${message} Valid log found at ${JSON.stringify(walDir)}`]],
+  })
 }
 
 function firstStep(
@@ -235,18 +301,16 @@ function firstStep(
         'failed to allocate space when creating new wal file (no space left on device)'
       logLine(system, 'E', 'wal', message)
     }
-    if (isWalCorrupt(config, system)) return fail(system, 'walpb: crc mismatch')
-    if (config.discovery !== '') {
-      const walDir = JSON.stringify(`${config.dataDir}/member/wal`)
-      const message = 'discovery token ignored since a cluster has already been initialized.'
-      logLine(system, 'W', 'etcdserver', `${message} Valid log found at ${walDir}`)
-    }
+    if (isWalCorrupt(config, system))
+      return failStart(config, 'server', 'walpb: crc mismatch', system)
+    if (exitIfDataIsUnsupported(config, system)) return undefined
+    if (!profileOf(system).hasBootstrapPhase) warnIfDiscoveryIgnored(config, system)
     return createStartingStep({ kind: 'restart' }, system)
   }
   const urls = initialUrlsMap(config)
   const error =
     branch === 'join' ? validateJoinExisting(config, urls) : validateBootstrap(config, urls)
-  if (error !== undefined) return fail(system, error)
+  if (error !== undefined) return failStart(config, 'server', error, system)
   return branch === 'join' ? joinStep(config, urls, system) : bootstrapStep(config, urls, system)
 }
 
@@ -264,6 +328,8 @@ function bootstrapStep(config: Config, urls: UrlsMap, system: System): BootStep 
   const members = createInitialMembers(urls, clusterToken(config))
   const plan = createBootstrapPlan(config.name, members)
   if (config.discovery !== '') {
+    if (profileOf(system).hasV3Discovery)
+      logEvent(system, { level: 'warn', msg: 'V2 discovery is deprecated!' })
     const parsed = parseUrl(config.discovery)
     if (parsed.kind === 'failed') {
       exitWithDiscoveryError(config, formatUrlFailure(parsed.failure, 'quoted'), system)
@@ -301,7 +367,7 @@ function joinStep(config: Config, urls: UrlsMap, system: System): BootStep | und
   )
   if (fetch !== undefined) return { kind: 'fetching-cluster', members, fetch }
   const reason = 'could not retrieve cluster information from the given URLs'
-  return fail(system, `cannot fetch cluster info from peer urls: ${reason}`)
+  return failStart(config, 'server', `cannot fetch cluster info from peer urls: ${reason}`, system)
 }
 
 /** The outcome of booting: a running proxy, or the plan for starting a member. */
@@ -337,7 +403,7 @@ export function handleBootInput(
       if (!isV2DiscoveryInput(step.client, input)) return undefined
       const outcome = advanceV2Discovery(step.client, input, {
         system,
-        log: (...line) => logLine(system, ...line),
+        log: (event) => logEvent(system, event),
         countNames: countMemberNames,
         rules: boot.rules.discovery,
       })
@@ -369,7 +435,12 @@ function handleBootstrapCheck(
     listed.clientUrls.length > 0 &&
     !boot.rules.member.allowsRebootstrap
   ) {
-    return fail(system, `member ${plan.id} has already been bootstrapped`)
+    return failStart(
+      boot.config,
+      'server',
+      `member ${plan.id} has already been bootstrapped`,
+      system,
+    )
   }
   return prepareRaftStart(boot, { kind: 'bootstrap', ...plan }, system)
 }
@@ -377,15 +448,22 @@ function handleBootstrapCheck(
 function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: System): undefined {
   const { config } = boot
   if (fetched.kind === 'failed') {
-    return fail(system, `cannot fetch cluster info from peer urls: ${fetched.reason}`)
+    return failStart(
+      config,
+      'server',
+      `cannot fetch cluster info from peer urls: ${fetched.reason}`,
+      system,
+    )
   }
   const match = matchExistingCluster(
     config.name,
     createInitialMembers(initialUrlsMap(config), clusterToken(config)),
     fetched,
   )
-  if (match.kind === 'mismatch') return fail(system, match.reason)
-  const { clusterId, members } = fetched
+  if (match.kind === 'mismatch') return failStart(config, 'server', match.reason, system)
+  const { clusterId, members, clusterVersion } = fetched
+  const error = validateClusterVersion(clusterVersion, system)
+  if (error !== undefined) return failStart(config, 'server', error, system)
   return prepareRaftStart(boot, { kind: 'join', id: match.id, clusterId, members }, system)
 }
 
@@ -400,7 +478,12 @@ function handleDiscoveryOutcome(
       const parsed = parseUrlsMap(outcome.text)
       const urls: UrlsMap = parsed.kind === 'map' ? parsed.urls : new Map()
       if (hasDuplicateUrl(urls)) {
-        return fail(system, `discovery cluster ${formatUrlsMap(urls)} has duplicate url`)
+        return failStart(
+          config,
+          'server',
+          `discovery cluster ${formatUrlsMap(urls)} has duplicate url`,
+          system,
+        )
       }
       const plan = createBootstrapPlan(config.name, createInitialMembers(urls, config.discovery))
       return prepareRaftStart(boot, { kind: 'bootstrap', ...plan }, system)
@@ -410,7 +493,16 @@ function handleDiscoveryOutcome(
       // The proxy fallback applies only if there is no member directory.
       // Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2.
       if (config.discoveryFallback === 'proxy' && !boot.hasMember) {
-        logLine(system, 'N', 'etcdmain', 'discovery cluster full, falling back to proxy')
+        logServerClosed(config, system)
+        logEvent(system, {
+          level: 'warn',
+          msg: 'discovery cluster is full, falling back to proxy',
+          fields: {
+            'fallback-proxy': 'proxy',
+            error: 'failed to join discovery cluster (discovery: cluster is full)',
+          },
+          capnslog: [['N', 'etcdmain', 'discovery cluster full, falling back to proxy']],
+        })
         return { kind: 'proxy', proxy: startProxy(config, boot.held, system) }
       }
       exitWithDiscoveryError(config, 'discovery: cluster is full', system)
@@ -430,8 +522,9 @@ function prepareRaftStart(boot: Boot, plan: RaftPlan, system: System): undefined
   return undefined
 }
 
-function fail(system: System, text: string): undefined {
-  logLine(system, 'C', 'etcdmain', text)
+/** Exits because of the data directory, before anything else has been set up. */
+function rejectDataDir(event: Omit<LogEvent, 'level'>, system: System): undefined {
+  logEvent(system, { level: 'fatal', ...event })
   system.exit(1)
   return undefined
 }

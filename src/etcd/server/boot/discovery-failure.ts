@@ -3,8 +3,9 @@ import { discoveryToken } from '../../discovery/discovery-url.ts'
 import type { DiscoveryFailureReason } from '../../discovery/event.ts'
 import type { V2DiscoveryFailure, V2DiscoveryOutcome } from '../../discovery/v2-outcome.ts'
 import { emitEvent } from '../../shared/emit.ts'
-import { type LogLevel, logLine } from '../logger.ts'
+import { type LogEvent, logEvent } from '../logger.ts'
 import type { Config } from '../options/config.ts'
+import { logStartFailure } from './exit.ts'
 
 /**
  * Logs why joining through discovery failed, with upstream's advice, and exits.
@@ -18,40 +19,64 @@ export function handleDiscoveryFailure(
 ): void {
   const { name, discovery, dataDir } = config
   emitDiscoveryFailed(config, FAILURE_REASONS[error], system)
-  const log = (level: LogLevel, text: string) => logLine(system, level, 'etcdmain', text)
-  switch (error) {
-    case 'duplicate-id': {
-      const quoted = JSON.stringify(name)
-      log(
-        'E',
-        `member ${quoted} has previously registered with discovery service token (${discovery}).`,
-      )
-      log(
-        'E',
-        `But etcd could not find valid cluster configuration in the given data dir (${dataDir}).`,
-      )
-      log('I', 'Please check the given data dir path if the previous bootstrap succeeded')
-      log('I', 'or use a new discovery token if the previous bootstrap failed.')
-      system.exit(1)
-      return
-    }
-    case 'duplicate-name':
-      log(
-        'E',
-        `member with duplicated name has registered with discovery service token(${discovery}).`,
-      )
-      log('E', 'please check (cURL) the discovery token for more information.')
-      log(
-        'E',
-        'please do not reuse the discovery token and generate a new one to bootstrap the cluster.',
-      )
-      system.exit(1)
-      return
-    case 'bad-size':
-    case 'timeout':
-    case 'other':
-      exitWithDiscoveryError(config, reason, system)
+  if (error !== 'duplicate-id' && error !== 'duplicate-name') {
+    exitWithDiscoveryError(config, reason, system)
+    return
   }
+  logStartFailure(config, 'server', formatJoinError(reason), system)
+  if (error === 'duplicate-id') {
+    logEvent(system, {
+      level: 'warn',
+      msg: 'member has been registered with discovery service',
+      fields: { name, 'discovery-token': discovery, error: reason },
+      capnslog: [
+        [
+          'E',
+          'etcdmain',
+          `member ${JSON.stringify(name)} has previously registered with discovery service token (${discovery}).`,
+        ],
+        [
+          'E',
+          'etcdmain',
+          `But etcd could not find valid cluster configuration in the given data dir (${dataDir}).`,
+        ],
+        [
+          'I',
+          'etcdmain',
+          'Please check the given data dir path if the previous bootstrap succeeded',
+        ],
+        ['I', 'etcdmain', 'or use a new discovery token if the previous bootstrap failed.'],
+      ],
+    })
+  } else {
+    logEvent(system, {
+      level: 'warn',
+      msg: 'member with duplicated name has already been registered',
+      fields: { 'discovery-token': discovery, error: reason },
+      capnslog: [
+        [
+          'E',
+          'etcdmain',
+          `member with duplicated name has registered with discovery service token(${discovery}).`,
+        ],
+        ['E', 'etcdmain', 'please check (cURL) the discovery token for more information.'],
+        [
+          'E',
+          'etcdmain',
+          'please do not reuse the discovery token and generate a new one to bootstrap the cluster.',
+        ],
+      ],
+    })
+    logEvent(system, DO_NOT_REUSE)
+  }
+  system.exit(1)
+}
+
+const formatJoinError = (reason: string): string => `failed to join discovery cluster (${reason})`
+
+const DO_NOT_REUSE: LogEvent = {
+  level: 'warn',
+  msg: 'do not reuse discovery token; generate a new one to bootstrap a cluster',
 }
 
 export function emitDiscoveryFailed(
@@ -72,9 +97,22 @@ const FAILURE_REASONS: Readonly<Record<V2DiscoveryFailure, DiscoveryFailureReaso
 
 /** Logs upstream's generic discovery error with the given reason, and exits. */
 export function exitWithDiscoveryError(config: Config, reason: string, system: System): void {
-  const log = (level: LogLevel, text: string) => logLine(system, level, 'etcdmain', text)
-  log('E', `failed to join discovery cluster (${reason})`)
-  log('I', `discovery token ${config.discovery} was used, but failed to bootstrap the cluster.`)
-  log('I', 'please generate a new discovery token and try to bootstrap again.')
+  const error = formatJoinError(reason)
+  logStartFailure(config, 'server', error, system)
+  logEvent(system, {
+    level: 'warn',
+    msg: 'failed to bootstrap; discovery token was already used',
+    fields: { 'discovery-token': config.discovery, error },
+    capnslog: [
+      ['E', 'etcdmain', error],
+      [
+        'I',
+        'etcdmain',
+        `discovery token ${config.discovery} was used, but failed to bootstrap the cluster.`,
+      ],
+      ['I', 'etcdmain', 'please generate a new discovery token and try to bootstrap again.'],
+    ],
+  })
+  logEvent(system, DO_NOT_REUSE)
   system.exit(1)
 }

@@ -1,14 +1,16 @@
+import type { EtcdVersion } from '../../../base/version.ts'
 import type { Disk } from '../../../sim/host/disk.ts'
 import { compactTo } from '../../mvcc/compaction.ts'
 import { NO_MEMBERS } from '../../raft/tracker.ts'
 import { createStore } from '../../v2store/store.ts'
 import { encodeSnapshotState } from '../apply/apply.ts'
-import { addMember, createMembership } from '../apply/membership.ts'
+import { addMember, createMembership, storeClusterVersion } from '../apply/membership.ts'
 import { createBackend, recoverBackend } from '../apply/v3/backend.ts'
 import type { DatabaseSnapshot } from '../apply/v3/snapshot-db.ts'
 import { type HexId, toRaftId } from '../ids.ts'
 import { parseEtcdUrls } from '../options/urls.ts'
 import { parseUrlsMap } from '../options/urls-map.ts'
+import { profileOf } from '../profile.ts'
 import { writeRestoredMember } from '../raft/storage.ts'
 import { createBootstrapPlan, createInitialMembers, validateBootstrap } from './bootstrap-mode.ts'
 
@@ -21,6 +23,8 @@ export interface RestoreOptions {
   readonly advertisePeerUrls: string
   /** If positive, it is added to the revision, and the store is marked as compacted there. */
   readonly revisionBump: number
+  /** The version of the tool. */
+  readonly etcdVersion: EtcdVersion
 }
 
 export type RestoreResult =
@@ -52,6 +56,9 @@ export function restoreDataDir(
   const store = createStore('3.4')
   const membership = createMembership(clusterId, id)
   for (const member of members) addMember(membership, store, member)
+  if (profileOf(options).hasBootstrapPhase && saved.clusterVersion !== null) {
+    storeClusterVersion(membership, store, saved.clusterVersion)
+  }
   const backend = createBackend(0)
   recoverBackend(backend, saved.v3)
   const { keys } = backend

@@ -5,11 +5,13 @@ import { abortPublish, respondToCompleted } from '../api/router.ts'
 import type { ApiMember } from '../api/state.ts'
 import { SHUTDOWN_TIMER } from '../apply/conf-change.ts'
 import { type HexId, toRaftId } from '../ids.ts'
-import { logInterrupt, logLine } from '../logger.ts'
+import { logEvent, logInterrupt, logLine } from '../logger.ts'
+import { logTransferFinished } from '../raft/events.ts'
 import { requestTimeoutUs } from '../raft/propose.ts'
 import { runRaftAction } from '../raft/raft-node.ts'
 import { flushWal } from '../raft/storage.ts'
 import { activeSince, stopTransport } from '../transport/transport.ts'
+import { logServerClosed } from './exit.ts'
 
 const TRANSFER_POLL_US = ms(100)
 
@@ -29,8 +31,15 @@ export function handleRemovalByPeer(server: ApiMember, system: System): void {
 }
 
 function reportRemoval(server: ApiMember, system: System): void {
-  logLine(system, 'E', 'etcdserver', 'the member has been permanently removed from the cluster')
-  logLine(system, 'I', 'etcdserver', 'the data-dir used by this member must be removed.')
+  const error = 'the member has been permanently removed from the cluster'
+  const msg = 'data-dir used by this member must be removed'
+  logEvent(system, {
+    level: 'warn',
+    msg: 'server error',
+    fields: { error },
+    capnslog: [['E', 'etcdserver', error]],
+  })
+  logEvent(system, { level: 'warn', msg, capnslog: [['I', 'etcdserver', `the ${msg}.`]] })
   abortPublish(server, system)
 }
 
@@ -139,9 +148,7 @@ export function onShutdownTimer(server: ApiMember, system: System): void {
   const { to, sinceUs, signal } = leaving
   const elapsedUs = system.monotonic() - sinceUs
   if (server.raft.leader === toRaftId(to)) {
-    const took = `${elapsedUs / 1000}ms`
-    const message = `finished leadership transfer from ${server.id} to ${to} (took ${took})`
-    logLine(system, 'I', 'etcdserver', `${server.id} ${message}`)
+    logTransferFinished(server.id, to, elapsedUs, system)
     stopAndExit(server, signal, system)
   } else if (elapsedUs >= requestTimeoutUs(server)) {
     const reason = 'etcdserver: request timed out, leader transfer took too long'
@@ -152,5 +159,6 @@ export function onShutdownTimer(server: ApiMember, system: System): void {
 
 function stopAndExit(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system: System): void {
   stopServer(server, system)
+  logServerClosed(server.config, system)
   system.exitBySignal(signal)
 }

@@ -106,8 +106,7 @@ export const SERVER_CONFIG_FIELDS: ReadonlyMap<string, GoType> = new Map([
   ...fieldsOf('uint64', ['experimental-snapshot-catchup-entries', 'snapshot-catchup-entries']),
   ...fieldsOf('time.Duration', [
     'corrupt-check-time',
-    'downgrade-check-time',
-    'experimental-downgrade-check-time',
+
     'watch-progress-notify-interval',
   ]),
   ...fieldsOf('embed.securityConfig', ['client-transport-security', 'peer-transport-security']),

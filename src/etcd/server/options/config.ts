@@ -6,7 +6,6 @@
 // `Config`. Parsing has no side effects: the lines that etcd would print, including its exact error
 // messages, are returned as `OutputLine`s.
 
-import { parseGoDuration } from '../../../base/go/duration.ts'
 import { goQuote } from '../../../base/go/quote.ts'
 import { memoize } from '../../../base/memoize.ts'
 import { type Micros, ms } from '../../../base/time.ts'
@@ -48,6 +47,7 @@ export interface ListenAddress {
 
 /** The validated configuration of a process. */
 export interface Config {
+  readonly etcdVersion: EtcdVersion
   readonly name: string
   readonly dataDir: string
   /** Empty if the WAL is inside the data directory. */
@@ -87,8 +87,6 @@ export interface Config {
   readonly maxLearners: number
   /** Whether to refuse a snapshot that has v2 keys. */
   readonly refusesV2Data: boolean
-  /** Interval at which the leader checks whether a downgrade is complete. */
-  readonly downgradeCheckUs: Micros
   readonly isPreVote: boolean
   readonly isStrictReconfig: boolean
   readonly isV2Enabled: boolean
@@ -277,7 +275,10 @@ function validateAndBuild(
       lines: [...warned, ...toOutputLines('stderr', NIL_POINTER_PANIC)],
     }
   }
-  const config = buildConfig(settings, initialCluster, logging.lines)
+  const config = {
+    ...buildConfig(settings, initialCluster, logging.lines),
+    etcdVersion: profile.version,
+  }
   const lines = [...warned, ...startLines(config, get('data-dir') === '', profile)]
   return { kind: 'config', config, lines }
 }
@@ -311,7 +312,7 @@ function buildConfig(
   settings: Settings,
   initialCluster: string,
   logLines: readonly OutputLine[],
-): Config {
+): Omit<Config, 'etcdVersion'> {
   const get = (flag: string): string => getSetting(settings, flag)
   const isOn = (flag: string): boolean => get(flag) === 'true'
   const name = get('name')
@@ -349,7 +350,6 @@ function buildConfig(
     catchUpEntries: Number(get('experimental-snapshot-catchup-entries')),
     maxLearners: Number(get('max-learners')),
     refusesV2Data: get('v2-deprecation') === 'write-only',
-    downgradeCheckUs: parseGoDuration(get('experimental-downgrade-check-time')) ?? 0,
     isPreVote: isOn('pre-vote'),
     isStrictReconfig: isOn('strict-reconfig-check'),
     isV2Enabled: isOn('enable-v2'),

@@ -18,7 +18,7 @@ import type { V2DiscoveryOutcome } from '../../discovery/v2-outcome.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { compareBytes } from '../../v2store/path.ts'
 import { CORS_HEADERS } from '../api/responses.ts'
-import { logInterrupt, logLine } from '../logger.ts'
+import { logEvent, logInterrupt, logLine } from '../logger.ts'
 import { sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { resolveDiscoveryProxy } from '../options/discovery-proxy.ts'
@@ -194,7 +194,13 @@ function listen(proxy: Proxy34, system: System): void {
     // After a discovery fallback, this process is already listening on the port.
     system.listen(port, host)
     const quoted = JSON.stringify(url)
-    logLine(system, 'I', 'etcdmain', `v2 proxy started listening on client requests on ${quoted}`)
+    const msg = 'v2 proxy started listening on client requests'
+    logEvent(system, {
+      level: 'info',
+      msg,
+      fields: { host: url },
+      capnslog: [['I', 'etcdmain', `${msg} on ${quoted}`]],
+    })
   }
   const { held } = proxy
   proxy.held = []
@@ -215,7 +221,7 @@ export function handleProxyInput(proxy: Proxy34, input: ProgramInput, system: Sy
   } else if (proxy.discovery !== null && isV2DiscoveryInput(proxy.discovery, input)) {
     const outcome = advanceV2Discovery(proxy.discovery, input, {
       system,
-      log: (...line) => logLine(system, ...line),
+      log: (event) => logEvent(system, event),
       countNames: countMemberNames,
     })
     if (outcome !== undefined) handleDiscoveryOutcome(proxy, outcome, system)

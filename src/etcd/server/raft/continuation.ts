@@ -68,6 +68,12 @@ interface Continuations {
   readonly authenticate: { readonly call: V3Call; readonly request: Message<'AuthenticateRequest'> }
   /** `added` is the new member, which the response includes. */
   readonly 'change-members': { readonly call: V3Call; readonly added: Member | undefined }
+  readonly 'list-members': { readonly call: V3Call }
+  readonly 'check-downgrade': {
+    readonly call: V3Call
+    readonly request: Message<'DowngradeRequest'>
+  }
+  readonly 'finish-downgrade': { readonly call: V3Call }
   /** Crashes the member that received the request. */
   readonly panic: unknown
   /** Revocation of an expired lease. */

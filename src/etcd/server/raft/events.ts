@@ -1,4 +1,5 @@
 import { formatGoDuration } from '../../../base/go/duration.ts'
+import type { Micros } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Entry } from '../../raft/log/entry.ts'
 import type { Ready } from '../../raft/ready.ts'
@@ -6,7 +7,8 @@ import type { RaftEvent } from '../../raft/trace-events.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { decodeEntry } from '../apply/entry.ts'
 import { toMemberId } from '../apply/membership.ts'
-import { logLine, logRaftLine } from '../logger.ts'
+import type { HexId } from '../ids.ts'
+import { logEvent, logRaftLine } from '../logger.ts'
 import { formatRaftEvent } from './log-line.ts'
 import { failReadsOnLeaderChange } from './read-index.ts'
 import type { Leadership, RaftMember } from './state.ts'
@@ -166,8 +168,36 @@ export function recordHeartbeatSent(server: RaftMember, to: number, system: Syst
   if (exceededUs <= 0) return
   const limit = `the ${formatGoDuration(config.tickUs)} timeout for ${formatGoDuration(exceededUs)}`
   const message = `failed to send out heartbeat on time (exceeded ${limit}, to ${toMemberId(membership, to)})`
-  logLine(system, 'W', 'etcdserver', message)
-  logLine(system, 'W', 'etcdserver', 'server is likely overloaded')
+  logEvent(system, {
+    level: 'warn',
+    msg: 'leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk',
+    fields: {
+      to: toMemberId(membership, to),
+      'heartbeat-interval': formatGoDuration(config.tickUs),
+      'expected-duration': formatGoDuration(2 * config.tickUs),
+      'exceeded-duration': formatGoDuration(exceededUs),
+    },
+    capnslog: [
+      ['W', 'etcdserver', message],
+      ['W', 'etcdserver', 'server is likely overloaded'],
+    ],
+  })
+}
+
+export function logTransferFinished(from: HexId, to: HexId, tookUs: Micros, system: System): void {
+  const took = `${tookUs / 1000}ms`
+  const text = `${from} finished leadership transfer from ${from} to ${to} (took ${took})`
+  logEvent(system, {
+    level: 'info',
+    msg: 'leadership transfer finished',
+    fields: {
+      'local-member-id': from,
+      'old-leader-member-id': from,
+      'new-leader-member-id': to,
+      took,
+    },
+    capnslog: [['I', 'etcdserver', text]],
+  })
 }
 
 /** Updates the v2 statistics for a sent MsgApp. */

@@ -16,6 +16,8 @@ interface RequestContexts {
   readonly 'member-remove': { readonly member: Member }
   readonly promotion: { readonly id: HexId }
   readonly health: unknown
+  /** `/livez` or `/readyz`. */
+  readonly probe: { readonly checks: readonly string[]; readonly isVerbose: boolean }
   readonly publish: unknown
   readonly 'cluster-version': unknown
   /** A v3 API call whose response reports only success or failure. */

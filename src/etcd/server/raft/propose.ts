@@ -1,9 +1,15 @@
 import { NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
-import type { MemberChange } from '../apply/membership.ts'
-import { encodeV2Proposal, type V2LogRequest } from '../apply/v2.ts'
+import { type ClusterRequest, encodeClusterProposal } from '../apply/cluster-request.ts'
+import {
+  CLUSTER_VERSION_PATH,
+  type MemberChange,
+  memberAttributesPath,
+} from '../apply/membership.ts'
+import { createV2LogRequest, encodeV2Proposal, type V2LogRequest } from '../apply/v2.ts'
 import { encodeOperation, type InternalRaftRequest } from '../apply/v3/internal-raft-request.ts'
 import { toRaftId } from '../ids.ts'
+import { profileOf } from '../profile.ts'
 import { activeSince } from '../transport/transport.ts'
 import {
   armRequestTimeout,
@@ -48,6 +54,29 @@ export function proposeV3Request(
     { kind: 'request', id, data: encodeOperation({ id, authInfo, operation }) },
     system,
   )
+}
+
+/** Proposes a change of the cluster's metadata, in the form that this version writes. */
+export function proposeClusterRequest(
+  server: RaftMember,
+  request: ClusterRequest,
+  pending: PendingRequest,
+  system: System,
+): void {
+  if (request.kind === 'downgrade' || profileOf(system).proposesClusterRequests) {
+    const id = registerRequest(server, pending, system)
+    submitProposal(
+      server,
+      { kind: 'request', id, data: encodeClusterProposal({ cluster: request, id }) },
+      system,
+    )
+    return
+  }
+  const key =
+    request.kind === 'member-attributes'
+      ? { path: memberAttributesPath(request.member), value: request.value }
+      : { path: CLUSTER_VERSION_PATH, value: request.version }
+  proposeV2Request(server, createV2LogRequest({ method: 'PUT', ...key }), pending, system)
 }
 
 /** Queues a linearizable read until this member has applied everything that is committed now. */
@@ -139,7 +168,7 @@ const TIMED_OUT = 'etcdserver: request timed out'
  *
  * Source: etcd v3.4.23, etcdserver/server.go, configure, and v3_server.go.
  */
-const DEADLINE_EXCEEDED = 'context deadline exceeded'
+export const DEADLINE_EXCEEDED = 'context deadline exceeded'
 
 /**
  * Returns the timeout error, with the probable cause if this member can determine one.

@@ -31,6 +31,7 @@ import { emitTransientEvent } from '../../shared/emit.ts'
 import { applySnapshot, recordSnapshotMemberIds } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
 import { logRaftLine } from '../logger.ts'
+import { profileOf } from '../profile.ts'
 import { sendToPeers } from '../transport/send.ts'
 import type { TransportReport } from '../transport/state.ts'
 import { applyEntry, emitStateLoaded, emitStateSaved } from './apply-entry.ts'
@@ -46,7 +47,7 @@ import { formatRaftPanic } from './log-line.ts'
 import { completeAppliedReads, handleReadStates } from './read-index.ts'
 import { recordWalSync } from './slow-disk.ts'
 import type { Proposal, RaftMember } from './state.ts'
-import { persistReady, snapshotIfDue } from './storage.ts'
+import { persistReady, snapshotIfDue, withSnapshotData } from './storage.ts'
 
 /** Timer for the next tick on which Raft will act. */
 export const TICK_TIMER = 'raft-tick'
@@ -238,7 +239,9 @@ function runReadyLoop(server: RaftMember, system: System): void {
       // Fast path for the common case: sending messages cannot produce another `Ready`.
       sendRaftMessages(server, rd.messages, system)
       advance(server.raft)
-      break
+      // A library that steps its own vote only now may have won a pre-vote.
+      if (profileOf(system).raft.countsSelfImmediately) break
+      continue
     }
     handleReady(server, rd, system)
   } while (!server.driver.isStopped)
@@ -274,6 +277,10 @@ function handleReady(server: RaftMember, rd: Ready, system: System): void {
   handleSoftState(server, rd, system)
   if (rd.snapshot !== undefined && rd.snapshot.index > server.applied.index) {
     applySnapshot(server, rd.snapshot, system)
+    if (server.leaving?.kind === 'broken') {
+      server.driver.isStopped = true
+      return
+    }
     const { index } = rd.snapshot
     server.driver.snapshotIndex = index
     emitTransientEvent(system, { kind: 'raft.restored', name: server.config.name, index })
@@ -347,11 +354,14 @@ function finishReady(server: RaftMember, messages: readonly Message[], system: S
 }
 
 function sendRaftMessages(server: RaftMember, messages: readonly Message[], system: System): void {
+  let outgoing = messages
   for (const { kind, to } of messages) {
     if (kind === 'app') recordAppendSent(server, system)
+    else if (kind === 'snap')
+      outgoing = outgoing.map((message) => withSnapshotData(server, message))
     else if (kind === 'heartbeat') recordHeartbeatSent(server, to, system)
   }
-  const reports = sendToPeers(server.transport, messages, system)
+  const reports = sendToPeers(server.transport, outgoing, system)
   for (const report of reports) {
     if (report.kind === 'unreachable') reportUnreachable(server.raft, report.peer)
     if (report.kind === 'snapshot-sent') reportSnapshot(server.raft, report.peer, report.result)

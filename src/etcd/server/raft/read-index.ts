@@ -4,7 +4,7 @@ import type { System } from '../../../sim/host/system.ts'
 import { readIndex } from '../../raft/node.ts'
 import type { Raft } from '../../raft/raft.ts'
 import type { ReadState } from '../../raft/ready.ts'
-import { logLine } from '../logger.ts'
+import { logEvent } from '../logger.ts'
 import {
   nextRequestId,
   type PendingRequest,
@@ -120,14 +120,25 @@ export function retryReadIndex(
   const remainingUs = round.dueUs - system.monotonic()
   if (remainingUs <= 0) {
     const warning = 'timed out waiting for read index response (local node might have slow network)'
-    logLine(system, 'W', 'etcdserver', `${warning} timeout: 7s`)
+    logEvent(system, {
+      level: 'warn',
+      msg: warning,
+      fields: { timeout: '7s' },
+      capnslog: [['W', 'etcdserver', `${warning} timeout: 7s`]],
+    })
     const outcome = { kind: 'timed-out', cause: 'etcdserver: request timed out' } as const
     endRound(reads, requests.completed, outcome, system)
     return
   }
-  const sent = `sent-request-id: ${hashText(round.token) >>> 0}, retry-timeout: 500ms`
+  const requestId = hashText(round.token) >>> 0
+  const sent = `sent-request-id: ${requestId}, retry-timeout: 500ms`
   const message = 'waiting for ReadIndex response took too long, retrying'
-  logLine(system, 'W', 'etcdserver', `${message} (${sent})`)
+  logEvent(system, {
+    level: 'warn',
+    msg: message,
+    fields: { 'sent-request-id': requestId, 'retry-timeout': '500ms' },
+    capnslog: [['W', 'etcdserver', `${message} (${sent})`]],
+  })
   system.setTimer(READ_INDEX_TIMER, 0, Math.min(RETRY_US, remainingUs))
   runAction(() => readIndex(server.raft, round.token))
 }

@@ -1,9 +1,9 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { RaftConfig, RaftContext } from '../../raft/config.ts'
 import type { RaftEvent } from '../../raft/trace-events.ts'
-import { RAFT_3_4 } from '../../raft/version.ts'
 import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { Config } from '../options/config.ts'
+import { profileOf } from '../profile.ts'
 
 /**
  * Maximum size of the entries in one MsgApp.
@@ -19,7 +19,7 @@ const MAX_MESSAGE_BYTES = 1024 * 1024
 const MAX_IN_FLIGHT = 512
 
 /**
- * Returns the Raft configuration that etcd 3.4 uses.
+ * Returns the Raft configuration that etcd uses.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, startNode.
  */
@@ -41,7 +41,7 @@ export function createRaftConfig(config: Config, rules: Etcd34Rules, raftId: num
     disableConfChangeValidation: false,
     stepDownOnRemoval: false,
     asyncStorageWrites: false,
-    version: RAFT_3_4,
+    version: profileOf(config).raft,
     hooks: rules.raft,
   }
 }

@@ -7,7 +7,7 @@ import { sizeOfMessage } from '../../api/size.ts'
 import type { ApplyResult } from '../apply/state-machine.ts'
 import type { InternalRaftRequest } from '../apply/v3/internal-raft-request.ts'
 import { formatRaftRequest } from '../apply/v3/request-stringer.ts'
-import { logLine } from '../logger.ts'
+import { logEvent } from '../logger.ts'
 import { recordFsync } from './metrics.ts'
 import type { RaftMember } from './state.ts'
 
@@ -23,7 +23,13 @@ export function recordWalSync({ metrics }: RaftMember, durationUs: Micros, syste
   recordFsync(metrics, durationUs)
   if (durationUs <= SLOW_FSYNC_US) return
   const message = `sync duration of ${formatGoDuration(durationUs)}`
-  logLine(system, 'W', 'wal', `${message}, expected less than ${formatGoDuration(SLOW_FSYNC_US)}`)
+  const expected = formatGoDuration(SLOW_FSYNC_US)
+  logEvent(system, {
+    level: 'warn',
+    msg: 'slow fdatasync',
+    fields: { took: formatGoDuration(durationUs), 'expected-duration': expected },
+    capnslog: [['W', 'wal', `${message}, expected less than ${expected}`]],
+  })
 }
 
 /** Source: etcd v3.4.23, mvcc/backend/backend.go, defaultBatchInterval; etcdserver/server.go, warnApplyDuration. */
@@ -60,11 +66,36 @@ export function logSlowApply(
     'error' in result
       ? `error:${internalErrorMessage(result.error)}`
       : `size:${sizeOfMessage(result.name, result.fields)}`
-  const message = `request ${goQuote(formatRaftRequest(logged))} with result ${goQuote(outcome)}`
-  logLine(
+  logSlowRequest(
+    { prefix: '', request: formatRaftRequest(logged), response: outcome, tookUs: durationUs },
     system,
-    'W',
-    'etcdserver',
-    `${message} took too long (${formatGoDuration(durationUs)}) to execute`,
   )
+}
+
+interface SlowRequest {
+  /** Empty, or the kind of read with a trailing space. */
+  readonly prefix: string
+  readonly request: string
+  readonly response: string
+  readonly tookUs: Micros
+}
+
+export function logSlowRequest(
+  { prefix, request, response, tookUs }: SlowRequest,
+  system: System,
+): void {
+  const took = formatGoDuration(tookUs)
+  const message = `${prefix}request ${goQuote(request)} with result ${goQuote(response)}`
+  logEvent(system, {
+    level: 'warn',
+    msg: 'apply request took too long',
+    fields: {
+      took,
+      'expected-duration': formatGoDuration(SLOW_APPLY_US),
+      prefix,
+      request,
+      response,
+    },
+    capnslog: [['W', 'etcdserver', `${message} took too long (${took}) to execute`]],
+  })
 }

@@ -4,19 +4,21 @@ import type { System } from '../../../sim/host/system.ts'
 import { createLessor } from '../../lease/lessor.ts'
 import { EMPTY_ENTRY, type Entry, NO_ENTRIES } from '../../raft/log/entry.ts'
 import { MemoryStorage } from '../../raft/log/memory-storage.ts'
-import type { Snapshot } from '../../raft/message.ts'
+import type { Message, Snapshot } from '../../raft/message.ts'
 import type { Ready } from '../../raft/ready.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { decodeSnapshotState, encodeSnapshotState } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
 import { decodeEntry } from '../apply/entry.ts'
 import { createMembership, recoverMembership } from '../apply/membership.ts'
+import { KEYS_NAMESPACE } from '../apply/v2.ts'
 import { type DatabaseSnapshot, saveDatabase } from '../apply/v3/snapshot-db.ts'
 import type { HexId } from '../ids.ts'
-import { logLine } from '../logger.ts'
+import { logEvent, logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { DEFAULT_SNAPSHOT_COUNT } from '../options/config-check.ts'
+import { profileOf } from '../profile.ts'
 import type { RaftMember, WalRecord } from './state.ts'
 
 /** The first WAL record, which identifies the member and its cluster. */
@@ -161,6 +163,17 @@ export function readDatabaseContent(
   return (stored as DatabaseFile).content ?? 'in-use'
 }
 
+/** Returns the index of the last v3 request that the backend database has applied. */
+export const readConsistentIndex = (config: Config, system: System): number =>
+  readDatabase(config, system.disk).consistentIndex
+
+/** Returns true if the snapshot file has keys that were written through the v2 API. */
+export function hasV2Keys(config: Config, system: System): boolean {
+  const stored = system.disk.value(snapshotFile(config)) as SnapshotFile | undefined
+  const nodes = stored === undefined ? [] : decodeSnapshotState(stored.snapshot.data).nodes
+  return nodes.some(({ path }) => path.startsWith(`${KEYS_NAMESPACE}/`))
+}
+
 /** Returns true at the first start on a restored data directory, and false from then on. */
 export function takeRestoredMark(config: Config, system: System): boolean {
   const stored = readDatabase(config, system.disk)
@@ -279,13 +292,6 @@ function persistSnapshot(server: RaftMember, snapshot: Snapshot, system: System)
   driver.walBuffer = []
 }
 
-/**
- * Number of entries retained before a snapshot, so that slow followers can catch up.
- *
- * Source: etcd v3.4.23, SnapshotCatchUpEntries.
- */
-const SNAPSHOT_CATCH_UP_ENTRIES = 5000
-
 /** Returns the number of applied entries that triggers a snapshot. */
 export function snapshotCountOf({ snapshotCount }: Config): number {
   return snapshotCount || DEFAULT_SNAPSHOT_COUNT
@@ -301,7 +307,11 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
   const { applied, config, driver, raft } = server
   const { snapshotIndex, storage } = driver
   const count = applied.index - snapshotIndex
-  if (count <= snapshotCountOf(config)) return
+  if (count <= snapshotCountOf(config) && !server.needsSnapshot) {
+    compactLogIfDue(server, system)
+    return
+  }
+  server.needsSnapshot = false
   const text = `start to snapshot (applied: ${applied.index}, lastsnap: ${snapshotIndex})`
   logLine(system, 'I', 'etcdserver', text)
   if (system.disk.isFull) {
@@ -312,23 +322,56 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
     system.exit(1)
     return
   }
-  const { store, backend, rules } = server
-  const includesLeases = rules.member.savesLeases
-  const data = encodeSnapshotState(
-    store,
-    includesLeases ? backend : { ...backend, leases: createLessor() },
-  )
+  const data = encodeState(server)
   const snapshot = storage.createSnapshot(applied.index, raft.members.configuration, data)
   if (typeof snapshot === 'string') return
   driver.snapshotIndex = applied.index
-  logLine(system, 'I', 'etcdserver', `saved snapshot at index ${applied.index}`)
-  const compactTo = applied.index - SNAPSHOT_CATCH_UP_ENTRIES
+  logEvent(system, {
+    level: 'info',
+    msg: profileOf(system).hasBootstrapPhase ? 'saved snapshot to disk' : 'saved snapshot',
+    fields: { 'snapshot-index': applied.index },
+    capnslog: [['I', 'etcdserver', `saved snapshot at index ${applied.index}`]],
+  })
+  const compactTo = applied.index - config.catchUpEntries
   if (compactTo > storage.firstIndex) {
     storage.compact(compactTo)
     logLine(system, 'I', 'etcdserver', `compacted raft log at ${compactTo}`)
   }
   persistSnapshot(server, snapshot, system)
   emitEvent(system, { kind: 'raft.snapshot-taken', name: config.name, index: applied.index })
+}
+
+function encodeState({ store, backend, rules }: RaftMember): string {
+  const includesLeases = rules.member.savesLeases
+  return encodeSnapshotState(
+    store,
+    includesLeases ? backend : { ...backend, leases: createLessor() },
+  )
+}
+
+/**
+ * Compacts the in-memory log between snapshots. The snapshot that replaces the entries has no data
+ * until it is sent: see `withSnapshotData`.
+ *
+ * Source: etcd v3.6.14, etcdserver/server.go, snapshotIfNeededAndCompactRaftLog.
+ */
+function compactLogIfDue({ applied, config, driver, raft }: RaftMember, system: System): void {
+  const { storage } = driver
+  const compactTo = applied.index - config.catchUpEntries
+  if (compactTo - storage.firstIndex < profileOf(system).logCompactionEntries) return
+  const snapshot = storage.createSnapshot(applied.index, raft.members.configuration, '')
+  if (typeof snapshot !== 'string') storage.compact(compactTo)
+}
+
+/**
+ * Replaces a snapshot that has no data with one of the current state.
+ *
+ * Source: etcd v3.6.14, etcdserver/snapshot_merge.go, createMergedSnapshotMessage.
+ */
+export function withSnapshotData(server: RaftMember, message: Message): Message {
+  if (message.snapshot?.data !== '') return message
+  const confState = server.raft.members.configuration
+  return { ...message, snapshot: { ...server.applied, confState, data: encodeState(server) } }
 }
 
 /**

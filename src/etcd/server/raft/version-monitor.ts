@@ -2,14 +2,21 @@ import { type Micros, NEVER, seconds } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
-import { CLUSTER_VERSION_PATH, shortVersion, VERSION_MONITOR_TIMER } from '../apply/membership.ts'
-import { createV2LogRequest } from '../apply/v2.ts'
+import type { ClusterRequest } from '../apply/cluster-request.ts'
+import {
+  isOlder,
+  MIN_CLUSTER_VERSION,
+  shortVersion,
+  toClusterVersion,
+} from '../apply/cluster-version.ts'
+import { VERSION_MONITOR_TIMER } from '../apply/membership.ts'
 import type { HexId } from '../ids.ts'
-import { logLine } from '../logger.ts'
+import { logEvent, logLine } from '../logger.ts'
 import { type Member, sortedMembers } from '../member.ts'
+import { profileOf } from '../profile.ts'
 import { formatRequestFailure } from '../transport/failure.ts'
 import { EMPTY_PEER_BODY, sendPeerRequest } from '../transport/request.ts'
-import { proposeV2Request } from './propose.ts'
+import { proposeClusterRequest } from './propose.ts'
 import type { RaftMember } from './state.ts'
 
 /** The member state needed to monitor the cluster version. */
@@ -24,9 +31,11 @@ export interface VersionMonitor {
     readonly member: Member
     readonly position: number
     readonly exchange: ExchangeId
+    /** The part of the response that has arrived. */
+    readonly body: string
   } | null
-  /** For each member queried in this round, whether its version was obtained. */
-  results: readonly boolean[]
+  /** The release of each member queried in this round, or null if it did not answer. */
+  results: readonly (string | null)[]
   /** Members that have not been queried in this round. */
   remaining: readonly HexId[]
   /** Start of the round, on the monotonic clock. */
@@ -35,9 +44,6 @@ export interface VersionMonitor {
 
 /** Source: etcd v3.4.23, etcdserver/server.go, monitorVersionInterval. */
 const INTERVAL_US = seconds(4)
-const MIN_CLUSTER_VERSION = '3.0.0'
-/** All simulated members run the same version, so it is also the cluster's minimum. */
-const LOCAL_VERSION = '3.4.0'
 
 /**
  * These requests use their own HTTP client, not the Raft transport's.
@@ -64,7 +70,7 @@ function queryNextMember(server: VersionMonitorMember, system: System): void {
   for (const id of monitor.remaining) {
     monitor.remaining = monitor.remaining.slice(1)
     const member = membership.members.get(id)
-    if (id === server.id) monitor.results = [...monitor.results, true]
+    if (id === server.id) monitor.results = [...monitor.results, profileOf(system).release]
     else if (member !== undefined) {
       requestVersion(server, { member, position: 0 }, system)
       return
@@ -81,7 +87,7 @@ function requestVersion(
   const request = { method: 'GET', path: '/version', body: EMPTY_PEER_BODY } as const
   const peer = { url: member.peerUrls[position] ?? '', dialer: config.peerDialer }
   const exchange = sendPeerRequest(peer, request, TIMEOUTS, system)
-  monitor.inFlight = { member, position, exchange }
+  monitor.inFlight = { member, position, exchange, body: '' }
 }
 
 /** Returns true if the input belongs to the monitor's current request. */
@@ -102,8 +108,11 @@ export function handleVersionMonitorInput(
 ): void {
   const { monitor } = server
   if (monitor.inFlight === null) return
+  if ('body' in input && typeof input.body === 'string') {
+    monitor.inFlight = { ...monitor.inFlight, body: monitor.inFlight.body + input.body }
+  }
+  const { member, position, body } = monitor.inFlight
   if (input.kind === 'failed') {
-    const { member, position } = monitor.inFlight
     const url = member.peerUrls[position] ?? ''
     const reason = formatRequestFailure(
       'GET',
@@ -112,35 +121,79 @@ export function handleVersionMonitorInput(
       server.config.peerDialer,
     )
     const message = `failed to reach the peerURL(${url}) of member ${member.id}`
-    logLine(system, 'W', 'etcdserver', `${message} (${reason})`)
+    logEvent(system, {
+      level: 'warn',
+      msg: 'failed to reach the peer URL',
+      fields: { address: `${url}/version`, 'remote-member-id': member.id, error: reason },
+      capnslog: [['W', 'etcdserver', `${message} (${reason})`]],
+    })
     if (position + 1 < member.peerUrls.length) {
       requestVersion(server, { member, position: position + 1 }, system)
       return
     }
-    logLine(system, 'W', 'etcdserver', `cannot get the version of member ${member.id} (${reason})`)
+    logEvent(system, {
+      level: 'warn',
+      msg: 'failed to get version',
+      fields: { 'remote-member-id': member.id, error: reason },
+      capnslog: [['W', 'etcdserver', `cannot get the version of member ${member.id} (${reason})`]],
+    })
   } else if (input.kind !== 'ended' && input.kind !== 'response') return
   monitor.inFlight = null
-  monitor.results = [...monitor.results, input.kind !== 'failed']
+  const release = /"etcdserver":"([\d.]+)"/.exec(body)?.[1] ?? null
+  if (release !== null) warnIfNewer(member.id, release, system)
+  monitor.results = [...monitor.results, release]
   queryNextMember(server, system)
 }
 
+function warnIfNewer(id: HexId, remote: string, system: System): void {
+  const { release } = profileOf(system)
+  if (!isOlder(release, remote)) return
+  logEvent(system, {
+    level: 'warn',
+    msg: 'leader found higher-versioned member',
+    fields: {
+      'local-member-version': release,
+      'remote-member-id': id,
+      'remote-member-version': remote,
+    },
+    capnslog: [
+      ['W', 'etcdserver', `the local etcd version ${release} is not up-to-date`],
+      ['W', 'etcdserver', `member ${id} has a higher version ${remote}`],
+    ],
+  })
+}
+
 /**
- * Raises the cluster version to the lowest member version, provided that all are known.
+ * Raises the cluster version to the lowest member version, provided that all are known. During a
+ * downgrade, lowers it instead, and ends the downgrade once all members run the target.
  *
+ * Departure: upstream checks for the end of a downgrade in a separate loop.
  * Source: etcd v3.4.23, etcdserver/server.go, monitorVersions; cluster_util.go,
  * decideClusterVersion.
  */
 function decideVersion(server: VersionMonitorMember, system: System): void {
   const { monitor, membership } = server
-  const isKnown = monitor.results.length > 0 && monitor.results.every((isFound) => isFound)
   // Departure: upstream starts the interval when the round ends, so rounds drift by a few
   // milliseconds. Aligning them to whole seconds keeps an idle cluster periodic.
   const driftUs = (system.monotonic() - monitor.startedUs) % seconds(1)
   system.setTimer(VERSION_MONITOR_TIMER, 0, INTERVAL_US - driftUs)
   if (!server.leadership.isLeader) return
-  const lowest = isKnown ? LOCAL_VERSION : null
-  if (membership.version === null) setVersion(server, lowest ?? MIN_CLUSTER_VERSION, system)
-  else if (lowest !== null && membership.version < lowest) setVersion(server, lowest, system)
+  const known = monitor.results.filter((release) => release !== null).map(toClusterVersion)
+  const [lowest] = known.length === monitor.results.length ? known.sort() : []
+  const { version, downgradeTarget: target } = membership
+  if (version === null) setVersion(server, lowest ?? MIN_CLUSTER_VERSION, system)
+  else if (lowest === undefined) return
+  else if (target === null) {
+    if (isOlder(version, lowest)) setVersion(server, lowest, system)
+  } else if (known.every((member) => member === target)) {
+    logEvent(system, {
+      level: 'info',
+      msg: 'the cluster has been downgraded',
+      fields: { 'cluster-version': target },
+    })
+    propose(server, { kind: 'downgrade', target: null }, system)
+  } else if (version !== target && profileOf(system).canDowngrade)
+    setVersion(server, target, system)
 }
 
 function setVersion(server: VersionMonitorMember, version: string, system: System): void {
@@ -150,11 +203,15 @@ function setVersion(server: VersionMonitorMember, version: string, system: Syste
       ? `setting up the initial cluster version to ${shortVersion(version)}`
       : `updating the cluster version from ${shortVersion(before)} to ${shortVersion(version)}`
   logLine(system, 'I', 'etcdserver', text)
-  const request = createV2LogRequest({ method: 'PUT', path: CLUSTER_VERSION_PATH, value: version })
-  const pending = {
-    exchange: 0,
-    context: { kind: 'cluster-version' },
-    startedUs: system.monotonic(),
-  } as const
-  proposeV2Request(server, request, pending, system)
+  propose(server, { kind: 'cluster-version', version }, system)
+}
+
+function propose(server: VersionMonitorMember, request: ClusterRequest, system: System): void {
+  const context = { kind: 'cluster-version' } as const
+  proposeClusterRequest(
+    server,
+    request,
+    { exchange: 0, context, startedUs: system.monotonic() },
+    system,
+  )
 }

@@ -6,8 +6,9 @@ import {
   type Headers,
   type HttpRequest,
 } from '../../../sim/network/http.ts'
-import { type HexId, parseHexId, SERVER_VERSION } from '../ids.ts'
-import { logLine } from '../logger.ts'
+import { type HexId, parseHexId } from '../ids.ts'
+import { logEvent, logLine } from '../logger.ts'
+import { profileOf } from '../profile.ts'
 import { RAFTHTTP } from './peer-status.ts'
 import {
   NO_REPORTS,
@@ -92,7 +93,24 @@ function validateRequest(
   }
   const got = getHeader(request.headers, 'X-Etcd-Cluster-Id') ?? ''
   if (got === view.clusterId) return undefined
-  logLine(system, 'E', RAFTHTTP, `request cluster ID mismatch (got ${got} want ${view.clusterId})`)
+  logEvent(system, {
+    level: 'warn',
+    msg: 'request cluster ID mismatch',
+    fields: {
+      'local-member-id': view.localId,
+      'local-member-cluster-id': view.clusterId,
+      'local-member-server-version': profileOf(system).release,
+      'local-member-server-minimum-cluster-version': '3.0.0',
+      'remote-peer-server-name': getHeader(request.headers, 'X-Server-From'),
+      'remote-peer-server-version': getHeader(request.headers, 'X-Server-Version'),
+      'remote-peer-server-minimum-cluster-version': getHeader(
+        request.headers,
+        'X-Min-Cluster-Version',
+      ),
+      'remote-peer-cluster-id': got,
+    },
+    capnslog: [['E', RAFTHTTP, `request cluster ID mismatch (got ${got} want ${view.clusterId})`]],
+  })
   return {
     status: 412,
     text: 'cluster ID mismatch',
@@ -172,7 +190,10 @@ function serveStream(
   }
   const [, kind, name = ''] = /^\/raft\/stream\/([^/]*)\/([^/]*)$/.exec(path) ?? []
   const lookup = findPeer(transport, incoming, { kind, name }, system)
-  const headers: Headers = [...clusterIdHeader(view), ['X-Server-Version', SERVER_VERSION]]
+  const headers: Headers = [
+    ...clusterIdHeader(view),
+    ['X-Server-Version', profileOf(system).release],
+  ]
   if (lookup.kind === 'rejected') {
     const { status, text } = lookup
     sendError(exchange, { status, text, headers: [...headers, ...TEXT_HEADERS] }, system)
@@ -201,14 +222,29 @@ function findPeer(
   if (kind !== 'msgapp' && kind !== 'message') return rejected(404, 'invalid path')
   const id = parseHexId(name)
   if (id === undefined) return rejected(404, 'invalid from')
+  const fields = {
+    'local-member-id': view.localId,
+    'remote-peer-id-stream-handler': view.localId,
+    'remote-peer-id-from': id,
+  }
   if (view.removed.has(id)) {
-    logLine(system, 'W', RAFTHTTP, `rejected the stream from peer ${id} since it was removed`)
+    logEvent(system, {
+      level: 'warn',
+      msg: 'rejected stream from remote peer because it was removed',
+      fields,
+      capnslog: [['W', RAFTHTTP, `rejected the stream from peer ${id} since it was removed`]],
+    })
     return rejected(410, 'removed member')
   }
   const link = transport.peers.values().find((peer) => peer.id === id)
   if (link === undefined) {
     addRemoteFromRequest(transport, id, request, system)
-    logLine(system, 'E', RAFTHTTP, `failed to find member ${id} in cluster ${view.clusterId}`)
+    logEvent(system, {
+      level: 'warn',
+      msg: 'failed to find remote peer in cluster',
+      fields: { ...fields, 'cluster-id': view.clusterId },
+      capnslog: [['E', RAFTHTTP, `failed to find member ${id} in cluster ${view.clusterId}`]],
+    })
     return rejected(404, 'error sender not found')
   }
   const wanted = getHeader(request.headers, 'X-Raft-To') ?? ''

@@ -27,9 +27,20 @@ export interface MembersFetch {
 }
 
 export type MembersFetchResult =
-  | { readonly kind: 'found'; readonly clusterId: HexId; readonly members: readonly Member[] }
+  | {
+      readonly kind: 'found'
+      readonly clusterId: HexId
+      readonly members: readonly Member[]
+      readonly clusterVersion: string | null
+    }
   /** `reason` is etcd's error message. */
   | { readonly kind: 'failed'; readonly reason: string }
+
+/**
+ * Departure: upstream asks every member for `/version` before it joins. Here a member of a cluster
+ * that some binary is too old for says so in this header of its `/members` response.
+ */
+export const CLUSTER_VERSION_HEADER = 'X-Etcd-Cluster-Version'
 
 const ALL_URLS_FAILED = 'could not retrieve cluster information from the given URLs'
 
@@ -111,7 +122,8 @@ function handleResponse(fetch: MembersFetch, system: System): MembersFetchResult
   if (!/^[0-9a-f]{1,16}$/.test(clusterId)) {
     return tryNextUrl(fetch, `could not parse the cluster ID from cluster res`, system)
   }
-  if (members.length > 0) return { kind: 'found', clusterId, members }
+  const clusterVersion = getHeader(fetch.head?.headers ?? [], CLUSTER_VERSION_HEADER) ?? null
+  if (members.length > 0) return { kind: 'found', clusterId, members, clusterVersion }
   return { kind: 'failed', reason: 'failed to get raft cluster member(s) from the given URLs' }
 }
 

@@ -1,5 +1,5 @@
 import type { System } from '../../../sim/host/system.ts'
-import { logLine } from '../logger.ts'
+import { logEvent } from '../logger.ts'
 import type { RemoteLink, StreamKind, Transport } from './state.ts'
 
 /** The package name in the transport's log lines. */
@@ -20,7 +20,12 @@ export function activatePeer(transport: Transport, link: RemoteLink, system: Sys
   if (link.activeSince !== null) return
   transport.activatedUs = Math.max(system.monotonic(), transport.activatedUs + 1)
   link.activeSince = transport.activatedUs
-  logLine(system, 'I', RAFTHTTP, `peer ${link.id} became active`)
+  logEvent(system, {
+    level: 'info',
+    msg: 'peer became active',
+    fields: { 'peer-id': link.id },
+    capnslog: [['I', RAFTHTTP, `peer ${link.id} became active`]],
+  })
 }
 
 /** A failed operation on a peer, such as `{ action: 'read', source: 'stream Message' }`. */
@@ -41,8 +46,17 @@ export function deactivatePeer(
   system: System,
 ): void {
   if (link.activeSince === null) return
-  logLine(system, 'E', RAFTHTTP, `failed to ${action} ${link.id} on ${source} (${reason})`)
-  logLine(system, 'I', RAFTHTTP, `peer ${link.id} became inactive (message send to peer failed)`)
+  const error = `failed to ${action} ${link.id} on ${source} (${reason})`
+  const change = 'became inactive (message send to peer failed)'
+  logEvent(system, {
+    level: 'warn',
+    msg: `peer ${change}`,
+    fields: { 'peer-id': link.id, error },
+    capnslog: [
+      ['E', RAFTHTTP, error],
+      ['I', RAFTHTTP, `peer ${link.id} ${change}`],
+    ],
+  })
   link.activeSince = null
 }
 
@@ -54,10 +68,9 @@ export function logStreamStatus(
   end: { readonly id: string; readonly stream: StreamKind; readonly role: 'reader' | 'writer' },
 ): void {
   const name = `${streamName(end.stream)} ${end.role}`
-  logLine(
-    system,
-    level,
-    RAFTHTTP,
-    `${change} TCP streaming connection with peer ${end.id} (${name})`,
-  )
+  const connection = `${change} TCP streaming connection with`
+  const capnslog = [[level, RAFTHTTP, `${connection} peer ${end.id} (${name})`]] as const
+  const fields = { [`stream-${end.role}-type`]: streamName(end.stream), 'remote-peer-id': end.id }
+  const msg = `${connection.replace(/ (?:an?|the) /, ' ')} remote peer`
+  logEvent(system, { level: level === 'W' ? 'warn' : 'info', msg, fields, capnslog })
 }

@@ -145,18 +145,20 @@ export function onPeerHealthTimer(transport: Transport, key: number, system: Sys
   const link = findPeerByNumber(transport, Math.floor(key / 2))
   if (link === undefined || kind === undefined) return
   const { isHealthy, lastError, clockDifferenceUs } = link.probers[kind]
+  const tripper = kind === 'stream' ? 'ROUND_TRIPPER_RAFT_MESSAGE' : 'ROUND_TRIPPER_SNAPSHOT'
+  const fields = { 'round-tripper-name': tripper, 'remote-peer-id': link.id }
   if (!isHealthy) {
     const reason = lastError ?? '<nil>'
-    logLine(system, 'W', RAFTHTTP, `health check for peer ${link.id} could not connect: ${reason}`)
+    logEvent(system, {
+level: 'warn', msg: 'prober detected unhealthy status', fields: { ...fields, rtt: '0s', error: reason }, capnslog: [['W', RAFTHTTP, `health check for peer ${link.id} could not connect: ${reason}`]] })
   }
   if (clockDifferenceUs > 0) {
     const drift = formatGoDuration(clockDifferenceUs)
-    const tripper = kind === 'stream' ? 'ROUND_TRIPPER_RAFT_MESSAGE' : 'ROUND_TRIPPER_SNAPSHOT'
     const text = `the clock difference against peer ${link.id} is too high [${drift} > 1s]`
     logEvent(system, {
       level: 'warn',
       msg: 'prober found high clock drift',
-      fields: { 'round-tripper-name': tripper, 'remote-peer-id': link.id, 'clock-drift': drift },
+      fields: { ...fields, 'clock-drift': drift },
       capnslog: [['W', RAFTHTTP, text]],
     })
   }

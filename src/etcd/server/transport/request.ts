@@ -11,9 +11,10 @@ import {
   type Timeouts,
 } from '../../../sim/network/http.ts'
 import { parseRequestTarget, type RequestTarget } from '../../../sim/network/request-url.ts'
-import { type HexId, SERVER_VERSION } from '../ids.ts'
+import type { HexId } from '../ids.ts'
 import type { Config } from '../options/config.ts'
 import { type PeerDialer, routeToPeer } from '../options/peer-dialer.ts'
+import { profileOf } from '../profile.ts'
 import type { PartialResponse, RemoteLink, TransportCall, TransportView } from './state.ts'
 
 /** Returns the address of the peer's currently selected URL, or undefined if it has none. */
@@ -49,7 +50,10 @@ export function createTransportView({
     localId: id,
     clusterId,
     peerUrls,
-    identityHeaders: createIdentityHeaders({ localId: id, clusterId, peerUrls }),
+    identityHeaders: createIdentityHeaders(
+      { localId: id, clusterId, peerUrls },
+      profileOf(config).release,
+    ),
     dialTimeoutUs: seconds(1) + config.electionTicks * config.tickUs,
     dialer: config.peerDialer,
     removed,
@@ -70,17 +74,16 @@ export function peerRequestHeaders(authority: string, { identityHeaders }: Trans
  *
  * Source: api/rafthttp/util.go, createPostRequest.
  */
-export function createIdentityHeaders({
-  localId,
-  clusterId,
-  peerUrls,
-}: Pick<TransportView, 'localId' | 'clusterId' | 'peerUrls'>): Headers {
+export function createIdentityHeaders(
+  { localId, clusterId, peerUrls }: Pick<TransportView, 'localId' | 'clusterId' | 'peerUrls'>,
+  release: string,
+): Headers {
   return [
     ['X-Etcd-Cluster-Id', clusterId],
     ['X-Min-Cluster-Version', '3.0.0'],
     ['X-PeerURLs', peerUrls.join(',')],
     ['X-Server-From', localId],
-    ['X-Server-Version', SERVER_VERSION],
+    ['X-Server-Version', release],
   ]
 }
 

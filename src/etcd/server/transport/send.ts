@@ -4,7 +4,7 @@ import type { NetworkInput } from '../../../sim/network/environment.ts'
 import type { Headers } from '../../../sim/network/http.ts'
 import type { Message } from '../../raft/message.ts'
 import { recordAppendSuccess } from '../../shared/follower-stats.ts'
-import { logLine } from '../logger.ts'
+import { logLine, logEvent } from '../logger.ts'
 import { routeToPeer } from '../options/peer-dialer.ts'
 import { formatPeerFailure } from './failure.ts'
 import { activatePeer, deactivatePeer, RAFTHTTP } from './peer-status.ts'
@@ -236,7 +236,18 @@ function finishSnapshotSend(
   const summary = `database snapshot [index: ${message.snapshot?.index ?? 0}, to: ${link.id}]`
   if (error === null) {
     activatePeer(transport, link, system)
-    logLine(system, 'I', RAFTHTTP, `${summary} sent out successfully`)
+    const { index, data = '' } = message.snapshot ?? {}
+    logEvent(system, {
+      level: 'info',
+      msg: 'sent database snapshot',
+      fields: {
+        'snapshot-index': index,
+        'remote-peer-id': link.id,
+        bytes: data.length,
+        size: `${Math.ceil(data.length / 1000)} kB`,
+      },
+      capnslog: [['I', RAFTHTTP, `${summary} sent out successfully`]],
+    })
     return [{ kind: 'snapshot-sent', peer: link.raftId, result: 'finished' }]
   }
   logLine(system, 'W', RAFTHTTP, `${summary} failed to be sent out (${error})`)

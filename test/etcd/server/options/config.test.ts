@@ -45,7 +45,7 @@ test('defaults to a single-member cluster named "default" on localhost', () => {
     catchUpEntries: 5000,
     maxLearners: 1,
     refusesV2Data: false,
-    downgradeCheckUs: 5_000_000,
+    etcdVersion: '3.4',
     walDir: '',
     tls: { client: WITHOUT_TLS, peer: WITHOUT_TLS },
     peerDialer: { hasCertificate: false, httpProxy: '', httpsProxy: '', noProxy: [] },

@@ -62,6 +62,7 @@ export const AUTH_HANDLERS: RpcHandlers<'etcdserverpb.Auth/'> = {
     startLinearizableRead(server, call, { kind: 'authenticate', call, request }, system),
   'etcdserverpb.Auth/AuthEnable': viaRaft('auth-enable'),
   'etcdserverpb.Auth/AuthDisable': viaRaft('auth-disable'),
+  'etcdserverpb.Auth/AuthStatus': viaRaft('auth-status'),
   'etcdserverpb.Auth/UserAdd': viaRaft('user-add'),
   'etcdserverpb.Auth/UserGet': viaRaft('user-get'),
   'etcdserverpb.Auth/UserList': viaRaft('user-list'),

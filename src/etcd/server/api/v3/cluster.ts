@@ -6,6 +6,7 @@ import { checkAdminPermission } from '../../../auth/permission.ts'
 import { computeAddedMemberId, parseDecimalId } from '../../ids.ts'
 import type { Member } from '../../member.ts'
 import { parseEtcdUrls } from '../../options/urls.ts'
+import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import { proposeMemberChange } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
@@ -13,7 +14,7 @@ import { validateMemberAdd, validateMemberRemove } from '../strict-reconfig-chec
 import { forwardToLeader } from './forward-to-leader.ts'
 import type { RpcHandlers } from './handler.ts'
 import { toMemberMessages, toMembershipRpcStatus } from './promotion.ts'
-import { resolveAuthInfo } from './propose.ts'
+import { resolveAuthInfo, startLinearizableRead } from './propose.ts'
 import { failCall, sendRpcResponse } from './reply.ts'
 
 /**
@@ -46,11 +47,17 @@ const unstartedMember = (id: string, peerUrls: readonly string[], isLearner = fa
   return { id, peerUrls, name: '', clientUrls: [], isLearner }
 }
 
+export function sendMemberList(server: ApiMember, call: V3Call, system: System): void {
+  const message = { header: {}, members: toMemberMessages(server) }
+  sendRpcResponse(server, call, typedMessage('MembersResponse', message), system)
+}
+
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/member.go. */
 export const CLUSTER_HANDLERS: RpcHandlers<'etcdserverpb.Cluster/'> = {
-  'etcdserverpb.Cluster/MemberList': (server, call, _, system) => {
-    const message = { header: {}, members: toMemberMessages(server) }
-    sendRpcResponse(server, call, typedMessage('MembersResponse', message), system)
+  'etcdserverpb.Cluster/MemberList': (server, call, { linearizable }, system) => {
+    if (linearizable && profileOf(system).hasLinearizableMemberList) {
+      startLinearizableRead(server, call, { kind: 'list-members', call }, system)
+    } else sendMemberList(server, call, system)
   },
   'etcdserverpb.Cluster/MemberAdd': (server, call, { peerUrls, isLearner }, system) => {
     const parsed = parseEtcdUrls(peerUrls.map(decodeUtf8))

@@ -6,8 +6,10 @@ import type { Continuation, ContinuationKind, V3Call } from '../../raft/continua
 import type { RequestOutcome } from '../../raft/pending-requests.ts'
 import type { ApiMember } from '../state.ts'
 import { authenticate } from './auth.ts'
+import { sendMemberList } from './cluster.ts'
 import { finishAutoCompaction } from './compactor.ts'
 import { finishPeriodicCheck } from './corruption.ts'
+import { checkDowngrade, sendDowngradeResponse } from './downgrade.ts'
 import { observeElection, proposeLeaderUpdate } from './election.ts'
 import { sendKeepAliveResponse } from './forward-to-leader.ts'
 import { rangeLocally, readTxnLocally, sendRpcResult } from './kv.ts'
@@ -62,7 +64,18 @@ function serveRead(
   sendRpcResult(server, call, result, system)
 }
 
-/** Wraps a continuation so that it runs only if the ReadIndex succeeded. */
+/** Wraps a continuation so that a timeout or leader change fails its call instead. */
+const unlessFailed =
+  <T extends { readonly call: V3Call }>(
+    handler: (server: ApiMember, task: T, system: System) => void,
+  ) =>
+  (server: ApiMember, task: T, outcome: RequestOutcome, system: System): void => {
+    const failure = toRpcStatus(outcome)
+    if (failure === undefined) handler(server, task, system)
+    else failCall(server, task.call, failure, system)
+  }
+
+/** Like `unlessFailed`, for a lock or election. */
 const afterReadIndex =
   <K extends ContinuationKind>(
     handler: ContinuationHandler<K>,
@@ -89,11 +102,14 @@ const CONTINUATIONS: { readonly [K in ContinuationKind]: ContinuationHandler<K> 
   },
   range: serveRead,
   'read-transaction': serveRead,
-  authenticate: (server, { call, request }, outcome, system) => {
-    const failure = toRpcStatus(outcome)
-    if (failure === undefined) authenticate(server, call, request, system)
-    else failCall(server, call, failure, system)
-  },
+  authenticate: unlessFailed((server, { call, request }, system) =>
+    authenticate(server, call, request, system),
+  ),
+  'list-members': unlessFailed((server, { call }, system) => sendMemberList(server, call, system)),
+  'check-downgrade': unlessFailed(checkDowngrade),
+  'finish-downgrade': unlessFailed((server, { call }, system) =>
+    sendDowngradeResponse(server, call, system),
+  ),
   'change-members': (server, { call, added }, outcome, system) => {
     const failure =
       outcome.kind === 'rejected'

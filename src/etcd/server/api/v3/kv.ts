@@ -1,5 +1,6 @@
 import type { System } from '../../../../sim/host/system.ts'
-import type { Message } from '../../../api/schema.ts'
+import type { RpcErrorName } from '../../../api/errors.ts'
+import { ENUMS, type Message } from '../../../api/schema.ts'
 import { type RpcResult, typedMessage } from '../../../api/typed-message.ts'
 import { checkKeyPermission } from '../../../auth/permission.ts'
 import { readRange } from '../../../mvcc/range.ts'
@@ -13,6 +14,7 @@ import {
 } from '../../../mvcc/validate.ts'
 import { beginWriteTxn } from '../../../mvcc/write.ts'
 import { checkTxnPermission } from '../../apply/v3/permission.ts'
+import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
 import type { RpcHandlers } from './handler.ts'
@@ -53,7 +55,7 @@ export function readTxnLocally(
   const { backend } = server
   const authInfo = resolveAuthInfo(server, call, system)
   if ('error' in authInfo) return authInfo
-  const error = checkTxnPermission(backend.users, authInfo, request)
+  const error = checkTxnPermission(backend, authInfo, request, profileOf(system))
   if (error !== undefined) return { error }
   const result = applyTransaction(beginWriteTxn(backend.keys), request, () => false)
   if ('kind' in result) return { error: result.reason }
@@ -78,6 +80,26 @@ const isReadOnly = ({ success, failure }: TxnRequest): boolean =>
 const isSerializable = ({ success, failure }: TxnRequest): boolean =>
   [...success, ...failure].every(({ requestRange }) => requestRange?.serializable === true)
 
+function* rangesOf({ success, failure }: Message<'TxnRequest'>): Iterable<Message<'RangeRequest'>> {
+  for (const { requestRange, requestTxn } of [...success, ...failure]) {
+    if (requestRange !== undefined) yield requestRange
+    else if (requestTxn !== undefined) yield* rangesOf(requestTxn)
+  }
+}
+
+/** Source: etcd v3.6.14, etcdserver/api/v3rpc/key.go, checkRangeRequest. */
+function validateSorting(
+  ranges: Iterable<Message<'RangeRequest'>>,
+  system: System,
+): RpcErrorName | undefined {
+  if (!profileOf(system).validatesSortOptions) return undefined
+  for (const { sortOrder, sortTarget } of ranges) {
+    if (!(sortOrder in ENUMS.SortOrder.names && sortTarget in ENUMS.SortTarget.names))
+      return 'invalid-sort-option'
+  }
+  return undefined
+}
+
 function handleTxn(
   server: ApiMember,
   call: V3Call,
@@ -86,7 +108,9 @@ function handleTxn(
 ): void {
   const operation = { kind: 'txn', request } as const
   if (rejectOverQuota(server, call, operation, system)) return
-  const error = validateTxnRequest(request, server.config.v3.maxTxnOps)
+  const error =
+    validateTxnRequest(request, server.config.v3.maxTxnOps) ??
+    validateSorting(rangesOf(request), system)
   if (error !== undefined) failCall(server, call, error, system)
   else if (!isReadOnly(request)) {
     const logged = server.rules.member.txnToPropose(request, server.backend.keys)
@@ -107,7 +131,7 @@ function handleTxn(
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/key.go. */
 export const KV_HANDLERS: RpcHandlers<'etcdserverpb.KV/'> = {
   'etcdserverpb.KV/Range': (server, call, request, system) => {
-    const error = validateRangeRequest(request)
+    const error = validateRangeRequest(request) ?? validateSorting([request], system)
     if (error !== undefined) failCall(server, call, error, system)
     else if (request.serializable) {
       sendRpcResult(server, call, rangeLocally(server, call, request, system), system)

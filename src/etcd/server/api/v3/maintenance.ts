@@ -2,20 +2,25 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import type { System } from '../../../../sim/host/system.ts'
 import { encodeUtf8 } from '../../../../sim/network/http.ts'
 import { internalErrorMessage } from '../../../api/errors.ts'
+import type { MessageInit } from '../../../api/schema.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { checkAdminPermission } from '../../../auth/permission.ts'
 import { hashKeys } from '../../../mvcc/key-hash.ts'
 import { isRejected } from '../../../mvcc/response.ts'
 import { transferLeader } from '../../../raft/node.ts'
+import { storageVersionOf } from '../../apply/cluster-version.ts'
 import { toMemberId } from '../../apply/membership.ts'
 import { formatAlarm } from '../../apply/v3/alarms.ts'
 import { digestBackend } from '../../apply/v3/backend.ts'
 import { buildSnapshotDb, saveDatabase } from '../../apply/v3/snapshot-db.ts'
-import { formatDecimalId, parseDecimalId, SERVER_VERSION, toRaftId } from '../../ids.ts'
+import { formatDecimalId, parseDecimalId, toRaftId } from '../../ids.ts'
 import { logLine } from '../../logger.ts'
+import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
+import { logTransferFinished } from '../../raft/events.ts'
 import { runRaftAction } from '../../raft/raft-node.ts'
 import type { ApiMember } from '../state.ts'
+import { startDowngradeCall } from './downgrade.ts'
 import type { RpcHandlers } from './handler.ts'
 import { proposeForCall, resolveAuthInfo } from './propose.ts'
 import { closeRpcStream, failCall, sendRpcResponse } from './reply.ts'
@@ -26,17 +31,23 @@ export const LEADER_TRANSFER_TIMER = 'move-leader'
 const RPC = 'etcdserver/api/v3rpc'
 
 /**
- * Fails the call and returns true unless the caller has the root role. The error is the server's
- * internal message, not its gRPC translation.
+ * Fails the call and returns true unless the caller has the root role. Older versions send the
+ * server's internal message, not its gRPC translation.
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go, isAuthenticated.
  */
 function rejectNonAdmin(server: ApiMember, call: V3Call, system: System): boolean {
   const authInfo = resolveAuthInfo(server, call, system)
   const error =
     'error' in authInfo ? authInfo.error : checkAdminPermission(server.backend.users, authInfo)
-  if (error !== undefined)
-    failCall(server, call, { code: 2, text: internalErrorMessage(error) }, system)
-  return error !== undefined
+  if (error === undefined) return false
+  const isTranslated = profileOf(system).translatesMaintenanceErrors
+  failCall(
+    server,
+    call,
+    isTranslated ? error : { code: 2, text: internalErrorMessage(error) },
+    system,
+  )
+  return true
 }
 
 const MAX_ALARM_ACTION = 2
@@ -67,12 +78,21 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
   },
   'etcdserverpb.Maintenance/HashKV': (server, call, { revision }, system) => {
     if (rejectNonAdmin(server, call, system)) return
-    const { keys } = server.backend
-    const result = hashKeys(keys, revision)
+    const { keys, compactionHashes } = server.backend
+    const { cachesCompactionHashes, reportsHashRevision } = profileOf(system)
+    const cached = compactionHashes.find((hash) => hash.revision === revision)
+    const result = cached ?? hashKeys(keys, revision, cachesCompactionHashes)
     if (isRejected(result)) failCall(server, call, result.error, system)
     else {
       const header = { revision: keys.revision }
-      sendRpcResponse(server, call, typedMessage('HashKVResponse', { header, ...result }), system)
+      const { hash, compactRevision } = result
+      const hashRevision = reportsHashRevision ? revision || keys.revision : 0
+      sendRpcResponse(
+        server,
+        call,
+        typedMessage('HashKVResponse', { header, hash, compactRevision, hashRevision }),
+        system,
+      )
     }
   },
   'etcdserverpb.Maintenance/Snapshot': (server, call, _, system) => {
@@ -84,17 +104,21 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
       closeRpcStream(server, call, system)
     }
   },
+  'etcdserverpb.Maintenance/Downgrade': (server, call, request, system) => {
+    if (!rejectNonAdmin(server, call, system)) startDowngradeCall(server, call, request, system)
+  },
   'etcdserverpb.Maintenance/MoveLeader': (server, call, { targetId }, system) =>
     moveLeader(server, call, parseDecimalId(targetId) ?? '', system),
 }
 
-function buildStatus({ backend, raft, applied, membership, id }: ApiMember) {
+function buildStatus(server: ApiMember) {
+  const { backend, raft, applied, membership, id, config } = server
   const { keys, size, alarms } = backend
   const leader = toMemberId(membership, raft.leader)
   const errors = raft.leader === 0 ? ['etcdserver: no leader'] : []
   return {
     header: { revision: keys.revision },
-    version: SERVER_VERSION,
+    version: profileOf(config).release,
     dbSize: size.file,
     leader: leader === '' ? '0' : formatDecimalId(leader),
     raftIndex: raft.log.committed,
@@ -103,6 +127,20 @@ function buildStatus({ backend, raft, applied, membership, id }: ApiMember) {
     errors: [...errors, ...alarms.map(formatAlarm)],
     dbSizeInUse: size.used,
     isLearner: membership.members.get(id)?.isLearner ?? false,
+    ...storageStatus(server),
+  }
+}
+
+/** Returns the status fields that came with storage versions. */
+function storageStatus(server: ApiMember): MessageInit<'StatusResponse'> {
+  const storageVersion = storageVersionOf(server)
+  if (storageVersion === undefined) return {}
+  const { downgradeTarget } = server.membership
+  const { quotaBytes } = server.config.v3
+  return {
+    storageVersion,
+    dbSizeQuota: Number.isFinite(quotaBytes) ? quotaBytes : -1,
+    downgradeInfo: { enabled: downgradeTarget !== null, targetVersion: downgradeTarget ?? '' },
   }
 }
 
@@ -114,6 +152,7 @@ function sendSnapshot(server: ApiMember, call: V3Call, system: System): void {
   const data = buildSnapshotDb(server)
   const size = `${Math.round(data.length / 1000)} kB [${data.length} bytes]`
   logLine(system, 'I', RPC, `sending database snapshot to client ${size}`)
+  const version = storageVersionOf(server)
   const hash = sha256.create()
   for (let from = 0; from < data.length; from += CHUNK_BYTES) {
     const chunk = data.slice(from, from + CHUNK_BYTES)
@@ -122,13 +161,13 @@ function sendSnapshot(server: ApiMember, call: V3Call, system: System): void {
     sendRpcResponse(
       server,
       call,
-      typedMessage('SnapshotResponse', { remainingBytes, blob: chunk }),
+      typedMessage('SnapshotResponse', { remainingBytes, blob: chunk, version }),
       system,
     )
   }
   logLine(system, 'I', RPC, 'sending database sha256 checksum to client [32 bytes]')
   const digest = String.fromCharCode(...hash.digest())
-  sendRpcResponse(server, call, typedMessage('SnapshotResponse', { blob: digest }), system)
+  sendRpcResponse(server, call, typedMessage('SnapshotResponse', { blob: digest, version }), system)
   logLine(system, 'I', RPC, `successfully sent database snapshot to client ${size}`)
   closeRpcStream(server, call, system)
 }
@@ -160,9 +199,7 @@ export function onLeaderTransferTimer(server: ApiMember, system: System): void {
   calls.transfers = transfers.filter(({ to }) => to !== raft.leader)
   for (const { call, to, sinceUs } of transfers) {
     if (to !== raft.leader) continue
-    const tookMs = (system.monotonic() - sinceUs) / 1000
-    const message = `finished leadership transfer from ${id} to ${toMemberId(membership, to)}`
-    logLine(system, 'I', 'etcdserver', `${id} ${message} (took ${tookMs}ms)`)
+    logTransferFinished(id, toMemberId(membership, to), system.monotonic() - sinceUs, system)
     sendRpcResponse(server, call, typedMessage('HeaderResponse', {}), system)
   }
   if (calls.transfers.length > 0) system.setTimer(LEADER_TRANSFER_TIMER, 0, config.tickUs)

@@ -13,6 +13,7 @@ import {
   SORT_ORDER,
   SORT_TARGET,
 } from '../../../mvcc/request.ts'
+import { profileOf } from '../../profile.ts'
 import type { Continuation, LockCandidate, V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
 import { randomLeaseId } from './lease-id.ts'
@@ -221,7 +222,11 @@ export function checkCandidateTurn(
   const older = oldestFirst(server, prefix).filter((a) => a.createRevision < revision)
   const before = older.at(-1)
   if (before === undefined) {
-    grant(server, candidate, server.backend.keys.revision, system)
+    const { keys } = server.backend
+    const isKeyLost = isLock(candidate) && keyAt(keys, candidate.key, keys.revision) === undefined
+    if (isKeyLost && profileOf(system).checksLockKey)
+      failCall(server, call, 'session-expired', system)
+    else grant(server, candidate, keys.revision, system)
     return
   }
   server.backend.isWatched = true

@@ -5,9 +5,10 @@ import { ANONYMOUS, type AuthInfo } from '../../../auth/permission.ts'
 import { TOKEN_TTL_US } from '../../apply/v3/auth.ts'
 import { ALARM_TYPE } from '../../apply/v3/backend.ts'
 import { RAFT_REQUEST_FIELDS, type V3Operation } from '../../apply/v3/internal-raft-request.ts'
-import { isWithinQuota } from '../../apply/v3/quota.ts'
+import { isWithinQuota, quotaCost } from '../../apply/v3/quota.ts'
 import { formatDecimalId } from '../../ids.ts'
 import { logLine } from '../../logger.ts'
+import { profileOf } from '../../profile.ts'
 import type { Continuation, V3Call } from '../../raft/continuation.ts'
 import { awaitLinearizableRead, proposeV3Request } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
@@ -24,6 +25,7 @@ export function resolveAuthInfo(
 ): AuthInfo | { readonly error: RpcErrorName } {
   if (token === '') return ANONYMOUS
   const { tokens, users } = backend
+  if (!users.isEnabled && profileOf(system).hasStrictAuth) return ANONYMOUS
   const now = system.monotonic()
   const entry = tokens.get(token)
   if (entry === undefined || entry.expiresUs < now) {
@@ -98,7 +100,8 @@ export function rejectOverQuota(
   operation: V3Operation,
   system: System,
 ): boolean {
-  if (isWithinQuota(server.backend, server.config, operation)) return false
+  if (isWithinQuota(server.backend, server.config, quotaCost(operation, profileOf(system))))
+    return false
   const memberId = formatDecimalId(server.id)
   const request = { action: 1, memberId, alarm: ALARM_TYPE.NOSPACE }
   const task = { kind: 'reject-write', call } as const

@@ -1,21 +1,18 @@
 import { memoize } from '../../../../base/memoize.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { Headers } from '../../../../sim/network/http.ts'
-import {
-  grpcCodeToHttpStatus,
-  type RpcErrorName,
-  type RpcStatus,
-  toRpcStatus,
-} from '../../../api/errors.ts'
+import { type RpcErrorName, type RpcStatus, toRpcStatus } from '../../../api/errors.ts'
 import { METHODS } from '../../../api/methods.ts'
 import { encodeTypedMessage, type TypedMessage } from '../../../api/typed-message.ts'
 import { dateHeader } from '../../../shared/date-header.ts'
-import { quoteJson } from '../../../v2store/go-json-quote.ts'
 import { emitApiEvent } from '../../api-event.ts'
 import { formatDecimalId } from '../../ids.ts'
+import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
+import { DEADLINE_EXCEEDED } from '../../raft/propose.ts'
 import { CORS_HEADERS, jsonResponse, sendResponse, startChunkedResponse } from '../responses.ts'
 import type { ApiMember } from '../state.ts'
+import { formatRpcError, gatewayOf } from './gateway.ts'
 import { removeWatcher } from './remove-watcher.ts'
 
 /** Converts a hex ID to decimal. Memoized because every response header repeats the same IDs. */
@@ -97,8 +94,19 @@ const INTERCEPTOR_ERRORS: ReadonlySet<RpcErrorName> = new Set([
  * so their errors get the code Unknown.
  * Source: etcd v3.4.23, etcdserver/api/v3lock and v3election.
  */
-function toClientStatus({ method }: V3Call, error: RpcErrorName): RpcStatus {
+function toClientStatus(
+  { method }: V3Call,
+  error: RpcErrorName | RpcStatus,
+  system: System,
+): RpcStatus {
+  const { deadlineCode, learnerCode } = profileOf(system)
+  if (typeof error !== 'string') {
+    return error.text === DEADLINE_EXCEEDED && error.code === 2
+      ? { ...error, code: deadlineCode }
+      : error
+  }
   const failure = toRpcStatus(error)
+  if (error === 'learner') return { ...failure, code: learnerCode }
   const isClient = /^v3(?:lock|election)pb/.test(method) && !INTERCEPTOR_ERRORS.has(error)
   return isClient ? { ...failure, code: 2 } : failure
 }
@@ -113,16 +121,19 @@ export function failCall(
   const { exchange, protocol } = call
   if (exchange === 0) return
   emitApiEvent(server, { kind: 'api.failed', exchange, error }, system)
-  const failure = typeof error === 'string' ? toClientStatus(call, error) : error
+  const failure = toClientStatus(call, error, system)
   server.calls.withDeadline.delete(exchange)
   if (protocol === 'rpc' || isStream(call)) failStream(server, call, failure, system)
   else {
-    const headers = [...CORS_HEADERS, JSON_TYPE, TRAILER, dateHeader(system), CHUNKED]
-    system.sendResponse(
-      exchange,
-      { status: grpcCodeToHttpStatus(failure.code), headers },
-      formatGatewayError(failure),
-    )
+    const { hasTrailer, httpStatus, errorBody } = gatewayOf(system)
+    const headers = [
+      ...CORS_HEADERS,
+      JSON_TYPE,
+      ...(hasTrailer ? [TRAILER] : []),
+      dateHeader(system),
+      CHUNKED,
+    ]
+    system.sendResponse(exchange, { status: httpStatus(failure.code), headers }, errorBody(failure))
   }
 }
 
@@ -132,46 +143,17 @@ export function failCall(
  */
 export function sendGatewayError(call: V3Call, failure: RpcStatus, system: System): void {
   const recipient = { exchange: call.exchange, port: 'client', isHead: false } as const
-  sendResponse(
-    system,
-    recipient,
-    jsonResponse(formatGatewayError(failure), grpcCodeToHttpStatus(failure.code)),
-  )
-}
-
-function formatGatewayError({ code, text }: RpcStatus): string {
-  const quoted = quoteJson(text)
-  return `{"error":${quoted},"message":${quoted},"code":${code}}`
-}
-
-/** Source: Go 1.19, net/http/status.go. */
-const STATUS_TEXTS: Readonly<Record<number, string>> = {
-  400: 'Bad Request',
-  401: 'Unauthorized',
-  403: 'Forbidden',
-  404: 'Not Found',
-  408: 'Request Timeout',
-  409: 'Conflict',
-  412: 'Precondition Failed',
-  429: 'Too Many Requests',
-  500: 'Internal Server Error',
-  501: 'Not Implemented',
-  503: 'Service Unavailable',
-  504: 'Gateway Timeout',
+  const { httpStatus, errorBody } = gatewayOf(system)
+  sendResponse(system, recipient, jsonResponse(errorBody(failure), httpStatus(failure.code)))
 }
 
 /** Source: grpc-gateway v1.9.5, runtime/handler.go, handleForwardResponseStreamError. */
-function failStream(
-  server: ApiMember,
-  call: V3Call,
-  { code, text }: RpcStatus,
-  system: System,
-): void {
+function failStream(server: ApiMember, call: V3Call, failure: RpcStatus, system: System): void {
   const { exchange, protocol } = call
-  const status = grpcCodeToHttpStatus(code)
-  const codes = `"grpc_code":${code},"http_code":${status}`
-  const messages = `"message":${quoteJson(text)},"http_status":"${STATUS_TEXTS[status] ?? ''}"`
-  const line = `{"error":{${codes},${messages}}}`
+  const gateway = gatewayOf(system)
+  const status = gateway.httpStatus(failure.code)
+  const line =
+    protocol === 'rpc' ? formatRpcError(failure) : gateway.streamErrorBody(failure, status)
   if (server.calls.headersSent.has(exchange)) {
     system.write(exchange, line)
     system.end(exchange)

@@ -21,15 +21,18 @@ import { NULL_ELEMENT_ERROR, parseJsonMessage, parseJsonMessages } from '../../.
 import type { MessageName } from '../../../api/schema.ts'
 import { emitApiEvent } from '../../api-event.ts'
 import { PLAIN_SNAPSHOT_HEADER } from '../../apply/v3/snapshot-db.ts'
+import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import { cancelClientReads } from '../../raft/read-index.ts'
-import { type ResponseRecipient, sendResponse, textError } from '../responses.ts'
+import { type ResponseRecipient, sendResponse } from '../responses.ts'
 import type { ApiMember, RoutedRequest } from '../state.ts'
+import { checkAccess } from './access.ts'
 import { AUTH_HANDLERS } from './auth.ts'
 import { CLUSTER_HANDLERS } from './cluster.ts'
 import { setCallDeadline } from './deadline.ts'
 import { ELECTION_HANDLERS, notifyLocksAndElections } from './election.ts'
 import { renewNextLease } from './forward-to-leader.ts'
+import { gatewayOf } from './gateway.ts'
 import type { RpcHandler, RpcHandlers } from './handler.ts'
 import { KV_HANDLERS } from './kv.ts'
 import { syncLessorWithLeadership } from './lease-expiry.ts'
@@ -64,10 +67,12 @@ interface Metadata {
  */
 export function handleGateway(server: ApiMember, routed: RoutedRequest, system: System): void {
   const { recipient, request, path } = routed
-  const method = METHOD_BY_GATEWAY_PATH.get(path.replace(/^\/v3(?:beta)?/, ''))
-  if (method === undefined) sendResponse(system, recipient, textError(404, 'Not Found'))
-  else if (request.method !== 'POST') {
-    sendResponse(system, recipient, textError(405, 'Method Not Allowed'))
+  const route = path.replace(/^\/v3(?:beta)?/, '')
+  const method = METHOD_BY_GATEWAY_PATH.get(route)
+  if (method === undefined || !hasCall(method, system) || !hasCall(route, system)) {
+    sendResponse(system, recipient, gatewayOf(system).notFound)
+  } else if (request.method !== 'POST') {
+    sendResponse(system, recipient, gatewayOf(system).wrongMethod)
   } else {
     const metadata = parseMetadata(request.headers, 'Grpc-Metadata-')
     const { exchange } = recipient
@@ -82,6 +87,9 @@ export function handleGateway(server: ApiMember, routed: RoutedRequest, system: 
     startCall(server, call, request, metadata, system)
   }
 }
+
+const hasCall = (name: string, system: System): boolean =>
+  !profileOf(system).missingCalls.includes(name)
 
 function parseMetadata(headers: Headers, prefix: string): Metadata {
   const token = getHeader(headers, `${prefix}Token`) ?? getHeader(headers, 'Authorization')
@@ -105,7 +113,7 @@ export function handleGrpcRequest(
 ): void {
   const name = request.path.slice(1)
   const metadata = parseMetadata(request.headers, '')
-  if (name in METHODS) {
+  if (name in METHODS && hasCall(name, system)) {
     const method = name as MethodName
     const plain: V3Call = { exchange, method, protocol: 'rpc', token: metadata.token }
     const wantsPlainSnapshot = getHeader(request.headers, PLAIN_SNAPSHOT_HEADER) !== undefined
@@ -138,12 +146,9 @@ function startCall(
   { needsLeader }: Metadata,
   system: System,
 ): void {
-  const [requestName, , kind] = METHODS[call.method]
-  const isStream = kind === 'stream'
+  const isStream = METHODS[call.method][2] === 'stream'
   const body = typeof request.body === 'string' ? request.body : ''
-  const { messages, error } = isStream
-    ? parseJsonMessages(requestName, body)
-    : parseUnary(requestName, body)
+  const { messages, error } = parseRequest(call, body, system)
   if (error === NULL_ELEMENT_ERROR && call.protocol === 'gateway') {
     system.drop(call.exchange)
     return
@@ -162,6 +167,22 @@ function startCall(
   if (isStream && request.isOpen !== true) closeSend(server, call.exchange, system)
 }
 
+function parseRequest(
+  { method, protocol }: V3Call,
+  body: string,
+  system: System,
+): ReturnType<typeof parseJsonMessages> {
+  const [name, , kind] = METHODS[method]
+  const parse = kind === 'stream' ? parseJsonMessages : parseUnary
+  if (protocol === 'rpc') return parse(name, body)
+  const gateway = gatewayOf(system)
+  const rewritten = gateway.rewrite(name, body)
+  if (rewritten.body === '' && rewritten.error !== undefined)
+    return { messages: [], error: rewritten.error }
+  const { messages, error } = parse(name, rewritten.body)
+  return { messages, error: error === undefined ? rewritten.error : gateway.rewordError(error) }
+}
+
 function parseUnary(name: MessageName, body: string): ReturnType<typeof parseJsonMessages> {
   const parsed = parseJsonMessage(name, body)
   return parsed.kind === 'message'
@@ -174,7 +195,9 @@ function dispatch(server: ApiMember, call: V3Call, message: object, system: Syst
   const { exchange, method, token } = call
   emitApiEvent(server, { kind: 'api.received', exchange, method, token, request: message }, system)
   const handler = HANDLERS[method] as RpcHandler<never>
-  handler(server, call, message as never, system)
+  const error = checkAccess(server, call, message as never, system)
+  if (error === undefined) handler(server, call, message as never, system)
+  else failCall(server, call, error, system)
 }
 
 /**
@@ -223,7 +246,7 @@ export function handleStreamInput(
     return
   }
   const body = typeof input.body === 'string' ? input.body : ''
-  const { messages, error } = parseJsonMessages(METHODS[call.method][0], body)
+  const { messages, error } = parseRequest(call, body, system)
   for (const message of messages) dispatch(server, call, message, system)
   if (error !== undefined) failCall(server, call, { code: 13, text: error }, system)
 }

@@ -1,13 +1,11 @@
-import { formatGoDuration } from '../../../../base/go/duration.ts'
-import { goQuote } from '../../../../base/go/quote.ts'
 import { ms } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { internalErrorMessage } from '../../../api/errors.ts'
 import { sizeOfMessage } from '../../../api/size.ts'
 import type { RpcResult, TypedMessage } from '../../../api/typed-message.ts'
 import { formatProtoText, formatTxnRequest } from '../../apply/v3/request-stringer.ts'
-import { logLine } from '../../logger.ts'
 import type { Continuation } from '../../raft/continuation.ts'
+import { logSlowRequest } from '../../raft/slow-disk.ts'
 
 /** Source: etcd v3.4.23, etcdserver/server.go, warnApplyDuration. */
 const SLOW_READ_US = ms(100)
@@ -28,12 +26,9 @@ export function warnIfSlowRead(
     task.kind === 'range'
       ? formatProtoText('RangeRequest', task.request)
       : formatTxnRequest(task.request)
-  const message = `read-only range request ${goQuote(request)} with result ${goQuote(formatResult(result))}`
-  logLine(
+  logSlowRequest(
+    { prefix: 'read-only range ', request, response: formatResult(result), tookUs },
     system,
-    'W',
-    'etcdserver',
-    `${message} took too long (${formatGoDuration(tookUs)}) to execute`,
   )
 }
 

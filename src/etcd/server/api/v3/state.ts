@@ -35,6 +35,8 @@ export interface Watcher extends WatchFilter {
   readonly id: string
   /** The first revision that has not been sent to the watcher. */
   readonly next: number
+  /** As requested: 0 means from now on. */
+  readonly startRevision: number
   readonly withPrevKv: boolean
   readonly isFragmented: boolean
   readonly wantsProgress: boolean

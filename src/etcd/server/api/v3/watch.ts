@@ -4,6 +4,7 @@ import type { Message, MessageInit } from '../../../api/schema.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { checkKeyPermission } from '../../../auth/permission.ts'
 import { OPEN_RANGE_END } from '../../../mvcc/key-range.ts'
+import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
 import type { RpcHandlers } from './handler.ts'
@@ -49,9 +50,32 @@ export const WATCH_HANDLERS: RpcHandlers<'etcdserverpb.Watch/'> = {
       watchers.delete(watchId)
       updateStream(server, call.exchange, { watchers })
       sendWatchResponse(server, call, { watchId, canceled: true }, system)
-    } else if (progressRequest !== undefined)
+    } else if (progressRequest !== undefined && mayReportProgress(server, stream, system))
       sendWatchResponse(server, call, { watchId: INVALID_WATCH_ID }, system)
   },
+}
+
+/**
+ * A progress response promises that the stream has had every event up to its revision, which is how
+ * Kubernetes serves consistent reads from its cache. etcd 3.4 sends it even when that is not true.
+ *
+ * Source: etcd v3.5.30, mvcc/watchable_store.go, progressIfSync.
+ */
+function mayReportProgress(
+  { calls, backend }: ApiMember,
+  { watchers }: OpenStream,
+  system: System,
+): boolean {
+  if (!profileOf(system).ignoresProgressUnlessSynced) return true
+  const isSynced = (number: number): boolean => {
+    const watcher = calls.watchers.get(number)
+    return (
+      watcher !== undefined &&
+      !calls.unsynced.has(number) &&
+      watcher.startRevision <= backend.keys.revision
+    )
+  }
+  return watchers.size > 0 && [...watchers.values()].every(isSynced)
 }
 
 function createWatch(
@@ -91,9 +115,11 @@ function createWatch(
 function validateCreate(
   server: ApiMember,
   { call, watchers }: OpenStream,
-  { key, rangeEnd, watchId }: CreateRequest,
+  { key, rangeEnd, watchId, startRevision }: CreateRequest,
   system: System,
 ): string | undefined {
+  if (startRevision < 0 && profileOf(system).rejectsNegativeWatchRevision)
+    return toRpcStatus('compacted').text
   const authInfo = resolveAuthInfo(server, call, system)
   const error =
     'error' in authInfo
@@ -122,6 +148,7 @@ function toWatcher(
     isWithoutPuts: filters.includes(FILTER.NOPUT),
     isWithoutDeletes: filters.includes(FILTER.NODELETE),
     next: startRevision === 0 ? revision + 1 : startRevision,
+    startRevision,
     withPrevKv: prevKv,
     isFragmented: fragment,
     wantsProgress: progressNotify,

@@ -6,6 +6,7 @@ import { sizeOfMessage } from '../../../api/size.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import type { Change } from '../../../mvcc/event.ts'
 import { findPrevKv, matchesWatchFilter, readChangeBatch } from '../../../mvcc/watch.ts'
+import { profileOf } from '../../profile.ts'
 import type { ApiMember } from '../state.ts'
 import { removeWatcher } from './remove-watcher.ts'
 import { sendRpcResponse } from './reply.ts'
@@ -234,6 +235,8 @@ export function onWatchProgressTimer(server: ApiMember, number: number, system: 
       !calls.recentlyNotified.delete(watcherNumber) && !calls.unsynced.has(watcherNumber)
     const header = { revision: backend.keys.revision }
     const message = typedMessage('WatchResponse', { header, watchId: watcher.id })
-    if (isIdle) sendRpcResponse(server, stream.call, message, system)
+    const isEarly =
+      profileOf(system).ignoresProgressUnlessSynced && watcher.startRevision > header.revision
+    if (isIdle && !isEarly) sendRpcResponse(server, stream.call, message, system)
   }
 }

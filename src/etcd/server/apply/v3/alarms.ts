@@ -1,14 +1,18 @@
-import { ENUMS } from '../../../api/schema.ts'
+import type { System } from '../../../../sim/host/system.ts'
+import { ENUMS, type Message } from '../../../api/schema.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { parseDecimalId } from '../../ids.ts'
-import { logLine } from '../../logger.ts'
+import { logEvent, logLine } from '../../logger.ts'
+import { applyingProfile } from '../cluster-version.ts'
 import { crashDuringApply } from '../fatal.ts'
+import type { Replica } from '../state-machine.ts'
 import type { Applier } from './applier.ts'
 import {
   ALARM_TYPE,
   type Alarm,
   type AlarmGuard,
   type Backend,
+  checksAfterRestart,
   DEFAULT_APPLY_CHECKS,
 } from './backend.ts'
 
@@ -37,14 +41,31 @@ const alarmsOf = ({ alarms }: Backend, type: number): readonly Alarm[] =>
  * Source: etcd v3.4.23, etcdserver/apply.go, applierV3backend.Alarm.
  */
 export const applyAlarm: Applier<'alarm'> = (replica, request, system) => {
+  const { backend } = replica
+  const { hasAlarmHeader, keepsChecksUnderAlarm } = applyingProfile(replica)
+  const isIgnored =
+    hasAlarmHeader && request.action === ACTION.ACTIVATE && request.alarm === ALARM_TYPE.NONE
+  const alarms = isIgnored ? [] : changeAlarms(replica, request, system)
+  if (keepsChecksUnderAlarm) backend.checks = checksAfterRestart(backend.alarms)
+  const header = hasAlarmHeader ? { revision: backend.keys.revision } : undefined
+  return typedMessage('AlarmResponse', { header, alarms })
+}
+
+/** Returns the alarms that the response lists. */
+function changeAlarms(
+  replica: Replica,
+  request: Message<'AlarmRequest'>,
+  system: System,
+): readonly Alarm[] {
   const { backend, applied } = replica
   const { action, memberId, alarm } = request
   const isNew = applied.index > backend.replayEndIndex
+  const fields = { alarm: alarmTypeName(alarm), from: parseDecimalId(memberId) ?? '' }
   const before = alarmsOf(backend, alarm).length
   const existing = backend.alarms.find(
     (active) => active.memberId === memberId && active.alarm === alarm,
   )
-  if (action === ACTION.GET) return alarmResponse(alarmsOf(backend, alarm))
+  if (action === ACTION.GET) return alarmsOf(backend, alarm)
   if (action === ACTION.ACTIVATE) {
     const raised = existing ?? { memberId, alarm }
     if (memberId === '0' && alarm === ALARM_TYPE.NONE) {
@@ -53,30 +74,37 @@ export const applyAlarm: Applier<'alarm'> = (replica, request, system) => {
       crashDuringApply(replica, { kind: 'fatal', source: 'mvcc/backend', text }, system)
     }
     if (existing === undefined) backend.alarms = [...backend.alarms, raised]
-    if (before > 0 || alarmsOf(backend, alarm).length !== 1) return alarmResponse([raised])
-    const raisedBy = parseDecimalId(memberId) ?? ''
+    if (before > 0 || alarmsOf(backend, alarm).length !== 1) return [raised]
     if (isNew)
-      logLine(system, 'W', 'etcdserver', `alarm ${alarmTypeName(alarm)} raised by peer ${raisedBy}`)
+      logEvent(system, {
+        level: 'warn',
+        msg: 'alarm raised',
+        fields,
+        capnslog: [['W', 'etcdserver', `alarm ${fields.alarm} raised by peer ${fields.from}`]],
+      })
     const guard = GUARDS.get(alarm)
     if (guard !== undefined) backend.checks = { guards: [guard], isChecked: false }
     else if (isNew) {
       logLine(system, 'E', 'etcdserver', `unimplemented alarm activation (${formatAlarm(raised)})`)
     }
-    return alarmResponse([raised])
+    return [raised]
   }
-  if (existing === undefined) return alarmResponse([])
+  if (existing === undefined) return []
   backend.alarms = backend.alarms.filter((active) => active !== existing)
-  if (alarmsOf(backend, alarm).length > 0) return alarmResponse([existing])
+  if (alarmsOf(backend, alarm).length > 0) return [existing]
   if (alarm === ALARM_TYPE.NONE) {
     const text = `unimplemented alarm deactivation (${formatAlarm(existing)})`
     if (isNew) logLine(system, 'E', 'etcdserver', text)
-    return alarmResponse([existing])
+    return [existing]
   }
   backend.checks = DEFAULT_APPLY_CHECKS
   if (isNew) {
-    logLine(system, 'I', 'etcdserver', `alarm disarmed action:DEACTIVATE ${formatAlarm(existing)}`)
+    logEvent(system, {
+      level: 'warn',
+      msg: 'alarm disarmed',
+      fields,
+      capnslog: [['I', 'etcdserver', `alarm disarmed action:DEACTIVATE ${formatAlarm(existing)}`]],
+    })
   }
-  return alarmResponse([existing])
+  return [existing]
 }
-
-const alarmResponse = (alarms: readonly Alarm[]) => typedMessage('AlarmResponse', { alarms })

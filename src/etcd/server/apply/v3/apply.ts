@@ -12,6 +12,7 @@ import type { System } from '../../../../sim/host/system.ts'
 import type { RpcErrorName } from '../../../api/errors.ts'
 import type { RpcResult } from '../../../api/typed-message.ts'
 import type { AuthInfo } from '../../../auth/permission.ts'
+import { applyingProfile } from '../cluster-version.ts'
 import type { ApplyResult, Replica } from '../state-machine.ts'
 import { applyAlarm } from './alarms.ts'
 import type { Applier } from './applier.ts'
@@ -54,10 +55,12 @@ export function applyOperation(
     backend.checks = checksAfterRestart(backend.alarms)
   }
   const { guards, isChecked } = backend.checks
+  const profile = applyingProfile(replica)
+  const cost = quotaCost(operation, profile)
   const error =
-    checkGuards(guards, operation) ??
-    (isChecked ? checkOperationPermission(backend, authInfo, operation) : undefined)
-  const fitsQuota = !isChecked || isWithinQuota(backend, config, operation)
+    checkGuards(guards, operation, cost) ??
+    (isChecked ? checkOperationPermission(backend, authInfo, operation, profile) : undefined)
+  const fitsQuota = !isChecked || isWithinQuota(backend, config, cost)
   const changesBefore = backend.keys.revision + backend.users.revision
   const result = error === undefined ? runApplier(replica, logged, system) : { error }
   // As upstream, a request that exceeds the quota is applied but still returns the error.
@@ -94,8 +97,9 @@ const BLOCKED_WHEN_CORRUPT: ReadonlySet<V3OperationKind> = new Set([
 function checkGuards(
   guards: readonly AlarmGuard[],
   operation: V3Operation,
+  cost: number,
 ): RpcErrorName | undefined {
   return guards.find((guard) =>
-    guard === 'corrupt' ? BLOCKED_WHEN_CORRUPT.has(operation.kind) : quotaCost(operation) > 0,
+    guard === 'corrupt' ? BLOCKED_WHEN_CORRUPT.has(operation.kind) : cost > 0,
   )
 }

@@ -16,7 +16,9 @@ import {
   revokeRole,
 } from '../../../auth/admin.ts'
 import { type AuthError, digestAuthStore } from '../../../auth/store.ts'
+import { type KeyRange, OPEN_RANGE_END } from '../../../mvcc/key-range.ts'
 import { logLine } from '../../logger.ts'
+import { applyingProfile } from '../cluster-version.ts'
 import { crashDuringApply } from '../fatal.ts'
 import type { Replica } from '../state-machine.ts'
 import type { Applier } from './applier.ts'
@@ -52,6 +54,10 @@ function finishAuthChange(
   return typedMessage('HeaderResponse', { header: headerOf(backend) })
 }
 
+/** Source: etcd v3.5.30, auth/range_perm_cache.go, isValidPermissionRange. */
+const isValidRange = ({ key, rangeEnd }: KeyRange): boolean =>
+  key !== '' && (rangeEnd === '' || rangeEnd === OPEN_RANGE_END || key < rangeEnd)
+
 /** Invalidates a user's tokens after a password change or deletion. */
 function invalidateTokens({ tokens }: Backend, name: string): void {
   for (const [token, { user }] of tokens) if (user === name) tokens.delete(token)
@@ -73,6 +79,10 @@ export const AUTH_APPLIERS: { readonly [K in AuthOperationKind]: Applier<K> } = 
     const { backend } = replica
     backend.tokens.clear()
     return finishAuthChange(replica, disableAuth(backend.users), 'Authentication disabled', system)
+  },
+  'auth-status': ({ backend }) => {
+    const { isEnabled: enabled, revision: authRevision } = backend.users
+    return typedMessage('AuthStatusResponse', { header: headerOf(backend), enabled, authRevision })
   },
   'user-add': (replica, { name, password, options }, system) => {
     const storedPassword = options?.noPassword === true ? null : password
@@ -124,6 +134,10 @@ export const AUTH_APPLIERS: { readonly [K in AuthOperationKind]: Applier<K> } = 
     return finishAuthChange(replica, error, `deleted role ${role}`, system)
   },
   'role-grant-permission': (replica, { name, perm }, system) => {
+    if (applyingProfile(replica).hasStrictAuth) {
+      if (perm === undefined) return { error: 'permission-not-given' }
+      if (!isValidRange(perm)) return { error: 'invalid-auth-management' }
+    }
     if (perm === undefined) {
       // etcd dereferences the nil permission, but only after it has found the role.
       if (!replica.backend.users.roles.has(name)) return { error: 'role-not-found' }

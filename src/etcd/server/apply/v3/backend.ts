@@ -17,6 +17,7 @@ import {
   saveLeases,
 } from '../../../lease/lessor.ts'
 import type { Change } from '../../../mvcc/event.ts'
+import type { KeyHash } from '../../../mvcc/key-hash.ts'
 import {
   cloneMvcc,
   createMvcc,
@@ -67,6 +68,8 @@ export interface Backend {
   /** Size of the database file and of the part in use, in bytes. */
   size: { readonly file: number; readonly used: number }
   readonly tokens: Map<string, AuthToken>
+  /** The hashes that this process took at its most recent compactions, oldest first. */
+  compactionHashes: readonly (KeyHash & { readonly revision: number })[]
   /** Changes that have not yet been sent to local watchers. */
   pendingChanges: Change[]
   /** True while any watcher, lock waiter or observer exists. Changes are buffered only then. */
@@ -91,6 +94,7 @@ export function createBackend(replayEndIndex: number): Backend {
     checks: DEFAULT_APPLY_CHECKS,
     size: EMPTY_SIZE,
     tokens: new Map(),
+    compactionHashes: [],
     pendingChanges: [],
     isWatched: false,
     isReplaced: false,

@@ -16,6 +16,7 @@ export interface V3OperationRequests {
   readonly authenticate: Message<'AuthenticateRequest'> & { readonly prefix: string }
   readonly 'auth-enable': Message<'EmptyRequest'>
   readonly 'auth-disable': Message<'EmptyRequest'>
+  readonly 'auth-status': Message<'EmptyRequest'>
   readonly 'user-add': Message<'AuthUserAddRequest'>
   readonly 'user-get': Message<'AuthNameRequest'>
   readonly 'user-list': Message<'EmptyRequest'>
@@ -51,6 +52,7 @@ export const RAFT_REQUEST_FIELDS: {
   authenticate: ['authenticate', 'AuthenticateRequest'],
   'auth-enable': ['auth_enable', 'EmptyRequest'],
   'auth-disable': ['auth_disable', 'EmptyRequest'],
+  'auth-status': ['auth_status', 'EmptyRequest'],
   'user-add': ['auth_user_add', 'AuthUserAddRequest'],
   'user-get': ['auth_user_get', 'AuthNameRequest'],
   'user-list': ['auth_user_list', 'EmptyRequest'],

@@ -1,6 +1,7 @@
 import { typedMessage } from '../../../api/typed-message.ts'
 import { attachKey } from '../../../lease/lessor.ts'
 import { compactTo } from '../../../mvcc/compaction.ts'
+import { hashKeys } from '../../../mvcc/key-hash.ts'
 import { isRejected } from '../../../mvcc/response.ts'
 import {
   applyDeleteRange,
@@ -9,7 +10,8 @@ import {
   type LeaseCheck,
 } from '../../../mvcc/transaction.ts'
 import { beginWriteTxn, endWriteTxn, type WriteTxn } from '../../../mvcc/write.ts'
-import { logLine } from '../../logger.ts'
+import { logEvent, logLine } from '../../logger.ts'
+import { applyingProfile } from '../cluster-version.ts'
 import { crashDuringApply } from '../fatal.ts'
 import type { Replica } from '../state-machine.ts'
 import type { Applier } from './applier.ts'
@@ -84,6 +86,8 @@ export const txnApplier: Applier<'txn'> = (replica, request, system) => {
 
 /** Upper bound of the compaction time that is reported in the log. */
 const MAX_COMPACTION_US = 900
+/** Source: etcd v3.5.30, mvcc/hash.go, hashStorageMaxSize. */
+const MAX_CACHED_HASHES = 10
 
 /**
  * Compacts the key history in a single step.
@@ -93,15 +97,29 @@ const MAX_COMPACTION_US = 900
 export const compactionApplier: Applier<'compaction'> = (replica, { revision }, system) => {
   const { backend, applied, rules } = replica
   const { keys } = backend
-  const error = compactTo(keys, revision, rules.member.keepsLatest)
+  const { keepsTombstoneAtCompaction: keepsTombstone, cachesCompactionHashes } =
+    applyingProfile(replica)
+  const isNew = applied.index > backend.replayEndIndex
+  const hash = cachesCompactionHashes && isNew ? hashKeys(keys, revision) : undefined
+  const error = compactTo(keys, revision, { keepsLatest: rules.member.keepsLatest, keepsTombstone })
   if (error !== undefined) return error
+  if (hash !== undefined && !isRejected(hash)) {
+    backend.compactionHashes = [...backend.compactionHashes, { ...hash, revision }].slice(
+      -MAX_CACHED_HASHES,
+    )
+  }
   let used = 0
   for (const change of keys.changes) used += storedSize(change)
   backend.size = { ...backend.size, used: Math.min(backend.size.file, 16_384 + used) }
-  if (applied.index > backend.replayEndIndex) {
+  if (isNew) {
     const tookUs = system.randomInt('compaction-time', 100, MAX_COMPACTION_US)
     logLine(system, 'I', 'mvcc', `store.index: compact ${revision}`)
-    logLine(system, 'I', 'mvcc', `finished scheduled compaction at ${revision} (took ${tookUs}µs)`)
+    logEvent(system, {
+      level: 'info',
+      msg: 'finished scheduled compaction',
+      fields: { 'compact-revision': revision, took: `${tookUs}µs` },
+      capnslog: [['I', 'mvcc', `finished scheduled compaction at ${revision} (took ${tookUs}µs)`]],
+    })
   }
   return typedMessage('HeaderResponse', { header: { revision: keys.revision } })
 }

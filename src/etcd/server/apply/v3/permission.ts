@@ -4,9 +4,10 @@ import {
   checkAdminPermission,
   checkKeyPermission,
 } from '../../../auth/permission.ts'
-import type { AuthError, AuthStore } from '../../../auth/store.ts'
+import type { AuthError } from '../../../auth/store.ts'
 import type { KeyRange } from '../../../mvcc/key-range.ts'
 import type { RequestOp, TxnRequest } from '../../../mvcc/request.ts'
+import type { ServerProfile } from '../../profile.ts'
 import type { Backend } from './backend.ts'
 import type { V3Operation, V3OperationKind } from './internal-raft-request.ts'
 
@@ -40,6 +41,7 @@ export function checkOperationPermission(
   backend: AuthState,
   authInfo: AuthInfo,
   operation: V3Operation,
+  profile: ServerProfile,
 ): AuthError | undefined {
   const { users } = backend
   if (!users.isEnabled) return undefined
@@ -61,7 +63,7 @@ export function checkOperationPermission(
       )
     }
     case 'txn':
-      return checkTxnPermission(users, authInfo, operation.request)
+      return checkTxnPermission(backend, authInfo, operation.request, profile)
     case 'lease-revoke':
       return checkLeasePermission(backend, authInfo, operation.request.id)
     case 'user-get': {
@@ -83,38 +85,61 @@ const read = ({ key, rangeEnd }: KeyRange): Access => ({ kind: 'read', key, rang
 const write = ({ key, rangeEnd }: KeyRange): Access => ({ kind: 'write', key, rangeEnd })
 
 /** Using or revoking a lease requires write permission on all keys attached to it. */
-function checkLeasePermission(
+export function checkLeasePermission(
   { users, leases }: AuthState,
   authInfo: AuthInfo,
   id: string,
+  kind: Access['kind'] = 'write',
 ): AuthError | undefined {
   for (const key of leases.byId.get(id)?.keys ?? []) {
-    const error = checkKeyPermission(users, authInfo, write({ key, rangeEnd: '' }))
+    const error = checkKeyPermission(users, authInfo, { kind, key, rangeEnd: '' })
     if (error !== undefined) return error
   }
   return undefined
 }
 
 /**
- * Checks the compares and both branches of a txn. Nested txns are not checked. Source:
- * checkTxnAuth.
+ * Checks the compares and both branches of a txn. Without strict authentication, nested txns and
+ * the lease and previous value of a put are not checked. Source: checkTxnAuth.
  */
 export function checkTxnPermission(
-  users: AuthStore,
+  backend: AuthState,
   authInfo: AuthInfo,
   { compare, success, failure }: TxnRequest,
+  profile: ServerProfile,
 ): AuthError | undefined {
+  const { users } = backend
   for (const range of compare) {
     const error = checkKeyPermission(users, authInfo, read(range))
     if (error !== undefined) return error
   }
   for (const action of [...success, ...failure]) {
-    for (const access of accessesOf(action)) {
-      const error = checkKeyPermission(users, authInfo, access)
-      if (error !== undefined) return error
-    }
+    const error = checkRequestOp(backend, authInfo, action, profile)
+    if (error !== undefined) return error
   }
   return undefined
+}
+
+function checkRequestOp(
+  backend: AuthState,
+  authInfo: AuthInfo,
+  op: RequestOp,
+  profile: ServerProfile,
+): AuthError | undefined {
+  if (profile.hasStrictAuth && op.requestTxn !== undefined) {
+    return checkTxnPermission(backend, authInfo, op.requestTxn, profile)
+  }
+  if (profile.hasStrictAuth && op.requestPut !== undefined) {
+    return checkOperationPermission(
+      backend,
+      authInfo,
+      { kind: 'put', request: op.requestPut },
+      profile,
+    )
+  }
+  return accessesOf(op)
+    .map((access) => checkKeyPermission(backend.users, authInfo, access))
+    .find((error) => error !== undefined)
 }
 
 function accessesOf({ requestRange, requestPut, requestDeleteRange }: RequestOp): Access[] {

@@ -5,7 +5,7 @@ import { internalErrorMessage, type RpcErrorName } from '../../../api/errors.ts'
 import { type FieldDescriptor, fieldsOf, isDefaultValue } from '../../../api/field-descriptors.ts'
 import type { MessageName } from '../../../api/schema.ts'
 import type { AuthInfo } from '../../../auth/permission.ts'
-import { logLine } from '../../logger.ts'
+import { logEvent } from '../../logger.ts'
 import {
   type InternalRaftRequest,
   RAFT_REQUEST_FIELDS,
@@ -26,13 +26,15 @@ export function logFailedApply(
   system: System,
 ): void {
   const took = `${system.randomInt('refusal-time', 8, MAX_FAILED_APPLY_US)}.${system.randomInt('refusal-time', 1, 999)}µs`
-  const message = `failed to apply request ${goQuote(formatRaftRequest(logged))} with response ""`
-  logLine(
-    system,
-    'W',
-    'etcdserver',
-    `${message} took (${took}) to execute, err is ${internalErrorMessage(error)}`,
-  )
+  const request = formatRaftRequest(logged)
+  const reason = internalErrorMessage(error)
+  const message = `failed to apply request ${goQuote(request)} with response ""`
+  logEvent(system, {
+    level: 'warn',
+    msg: 'failed to apply request',
+    fields: { took, request, response: '', error: reason },
+    capnslog: [['W', 'etcdserver', `${message} took (${took}) to execute, err is ${reason}`]],
+  })
 }
 
 /**

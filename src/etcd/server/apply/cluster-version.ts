@@ -1,0 +1,186 @@
+// The cluster version: the lowest minor version among the members, agreed on through Raft. It gates
+// which binaries may open a data directory or join, and the storage version follows it.
+// `raft/version-monitor.ts` decides it, and this file applies it.
+//
+// Upstream: etcdserver/api/membership/cluster.go, SetVersion; etcdserver/version.
+
+import type { EtcdVersion } from '../../../base/version.ts'
+import type { System } from '../../../sim/host/system.ts'
+import { emitEvent } from '../../shared/emit.ts'
+import type { EtcdVersionRefused } from '../../shared/event.ts'
+import { logEvent } from '../logger.ts'
+import type { Config } from '../options/config.ts'
+import { profileOf, type ServerProfile } from '../profile.ts'
+import { storeClusterVersion } from './membership.ts'
+import type { Replica } from './state-machine.ts'
+
+/** Returns the major and minor version: "3.4" for "3.4.23". */
+export const shortVersion = (version: string): string => version.split('.').slice(0, 2).join('.')
+
+/** Returns the cluster version that a release supports: "3.4.0" for "3.4.23". */
+export const toClusterVersion = (release: string): string => `${shortVersion(release)}.0`
+
+/** Returns true if `a` is an earlier minor version than `b`. All simulated ones have one digit. */
+export const isOlder = (a: string, b: string): boolean => shortVersion(a) < shortVersion(b)
+
+/** The cluster version while some member's version is still unknown. */
+export const MIN_CLUSTER_VERSION = '3.0.0'
+
+/** What a data directory records about versions. */
+export interface VersionRecord {
+  /** The last cluster version that was applied. Unlike the membership's, replay does not rewind it. */
+  readonly cluster: string | null
+  /** The applied index at which `cluster` was set. */
+  readonly index: number
+  /** The version of the last process. */
+  readonly etcdVersion: EtcdVersion
+  /** The versions that ran before it, oldest first, each with the last v3 request it applied. */
+  readonly earlier: readonly { readonly etcdVersion: EtcdVersion; readonly lastIndex: number }[]
+}
+
+/** Departure: etcd keeps the cluster and storage versions in the backend database. */
+const versionFile = ({ dataDir }: Config): string => `${dataDir}/member/snap/versions`
+
+export function readVersionRecord(config: Config, system: System): VersionRecord | undefined {
+  return system.disk.value(versionFile(config)) as VersionRecord | undefined
+}
+
+/**
+ * Records that this process now uses the data directory.
+ *
+ * @param lastIndex - Index of the last v3 request that the backend has applied.
+ */
+export function openVersionRecord(
+  config: Config,
+  lastIndex: number,
+  system: System,
+): VersionRecord {
+  const { etcdVersion } = config
+  const stored = readVersionRecord(config, system) ?? {
+    cluster: null,
+    index: 0,
+    etcdVersion,
+    earlier: [],
+  }
+  const previous =
+    stored.etcdVersion === etcdVersion ? [] : [{ etcdVersion: stored.etcdVersion, lastIndex }]
+  const record = { ...stored, etcdVersion, earlier: [...stored.earlier, ...previous] }
+  system.disk.commit(versionFile(config), record)
+  return record
+}
+
+/**
+ * Returns the profile under which the current v3 request is applied. Real etcd never applies a
+ * request twice, but the simulated backend is rebuilt from the log at each start. After an upgrade,
+ * a replayed request must have the result that the earlier version gave it.
+ */
+export function applyingProfile({ versions, applied }: Replica): ServerProfile {
+  return profileOf(versions.earlier.find(({ lastIndex }) => applied.index <= lastIndex) ?? versions)
+}
+
+/** Returns the storage version, or undefined if this version of etcd has none. */
+export function storageVersionOf({ versions }: Pick<Replica, 'versions'>): string | undefined {
+  const { minStorageVersion } = profileOf(versions)
+  if (minStorageVersion === null) return undefined
+  const cluster = versions.cluster ?? MIN_CLUSTER_VERSION
+  return isOlder(cluster, minStorageVersion) ? minStorageVersion : cluster
+}
+
+/** Applies a new cluster version. The process exits if it is older than that version. */
+export function setClusterVersion(replica: Replica, version: string, system: System): void {
+  const { membership, store, applied, config } = replica
+  const { version: before } = membership
+  storeClusterVersion(membership, store, version)
+  logClusterVersion(replica, before, version, system)
+  if (exitIfDowngraded(replica, system) || applied.index <= replica.versions.index) return
+  recordClusterVersion(replica, system)
+  if (before === null || before === MIN_CLUSTER_VERSION || before === version) return
+  // The older binary must not have to replay the entries that the newer one wrote.
+  if (isOlder(version, before)) replica.needsSnapshot = true
+  emitEvent(system, {
+    kind: 'cluster.version-changed',
+    name: config.name,
+    from: before,
+    to: version,
+  })
+}
+
+function logClusterVersion(
+  { id, membership }: Replica,
+  before: string | null,
+  version: string,
+  system: System,
+): void {
+  const ids = { 'cluster-id': membership.clusterId, 'local-member-id': id }
+  const to = shortVersion(version)
+  const from = before === null ? undefined : shortVersion(before)
+  const text =
+    from === undefined
+      ? `set the initial cluster version to ${to}`
+      : `updated the cluster version from ${from} to ${to}`
+  logEvent(system, {
+    level: 'info',
+    msg: from === undefined ? 'set initial cluster version' : 'updated cluster version',
+    fields: from === undefined ? { ...ids, 'cluster-version': to } : { ...ids, from, to },
+    capnslog: [
+      ['N', 'etcdserver/membership', text],
+      ['I', 'etcdserver/api', `enabled capabilities for version ${to}`],
+    ],
+  })
+}
+
+/** Saves the membership's cluster version, and migrates the storage to it. */
+export function recordClusterVersion(replica: Replica, system: System): void {
+  const { membership, config, versions, applied } = replica
+  if (versions.cluster === membership.version) return
+  const before = storageVersionOf(replica)
+  replica.versions = { ...versions, cluster: membership.version, index: applied.index }
+  system.disk.commit(versionFile(config), replica.versions)
+  const storage = storageVersionOf(replica)
+  if (storage === before) return
+  logEvent(system, {
+    level: 'info',
+    msg: 'updated storage version',
+    fields: { 'new-storage-version': storage },
+  })
+  if (membership.downgradeTarget !== storage) return
+  logEvent(system, {
+    level: 'info',
+    msg: 'The server is ready to downgrade',
+    fields: { 'target-version': storage, 'server-version': profileOf(config).release },
+  })
+}
+
+/**
+ * Exits and returns true if this binary is older than the cluster version.
+ *
+ * Source: etcd v3.4.23, membership/cluster.go, mustDetectDowngrade.
+ */
+export function exitIfDowngraded(replica: Replica, system: System): boolean {
+  const { version } = replica.membership
+  const { release } = profileOf(system)
+  if (version === null || !isOlder(release, version)) return false
+  const cluster = shortVersion(version)
+  const detail = `current version: ${release} is lower than determined cluster version: ${cluster}`
+  logEvent(system, {
+    level: 'fatal',
+    msg: 'invalid downgrade; server version is lower than determined cluster version',
+    fields: { 'current-server-version': release, 'determined-cluster-version': cluster },
+    capnslog: [['C', 'etcdserver/membership', `cluster cannot be downgraded (${detail}).`]],
+  })
+  emitVersionRefused('cluster-newer', version, system)
+  replica.leaving = { kind: 'broken' }
+  system.exit(1)
+  return true
+}
+
+/** Records why this process cannot run with its data or cluster. */
+export function emitVersionRefused(
+  reason: EtcdVersionRefused['reason'],
+  clusterVersion: string | null,
+  system: System,
+): void {
+  const { etcdVersion } = system
+  const cluster = shortVersion(clusterVersion ?? '')
+  emitEvent(system, { kind: 'etcd.version-refused', reason, etcdVersion, clusterVersion: cluster })
+}

@@ -1,0 +1,63 @@
+import type { System } from '../../../sim/host/system.ts'
+import {
+  emitVersionRefused,
+  isOlder,
+  MIN_CLUSTER_VERSION,
+  readVersionRecord,
+} from '../apply/cluster-version.ts'
+import { logEvent } from '../logger.ts'
+import type { Config } from '../options/config.ts'
+import { profileOf } from '../profile.ts'
+import { hasV2Keys } from '../raft/storage.ts'
+import { failStart } from './exit.ts'
+
+/**
+ * Exits and returns true if this version cannot open the data directory. Versions without a storage
+ * version notice a newer cluster only once they have loaded the membership.
+ *
+ * Departure: the wording of the two errors about the storage version was not recorded.
+ * Source: etcd v3.6.14, etcdserver/bootstrap.go, bootstrapBackend and recoverSnapshot.
+ */
+export function exitIfDataIsUnsupported(config: Config, system: System): boolean {
+  const { release, minStorageVersion } = profileOf(system)
+  const cluster = readVersionRecord(config, system)?.cluster ?? MIN_CLUSTER_VERSION
+  if (config.refusesV2Data && hasV2Keys(config, system)) {
+    const error =
+      'detected disallowed custom content in v2store for stage --v2-deprecation=write-only'
+    logEvent(system, { level: 'error', msg: 'illegal v2store content', fields: { error } })
+    emitVersionRefused('v2-data', cluster, system)
+    failStart(config, 'server', error, system)
+    return true
+  }
+  if (minStorageVersion === null || cluster === MIN_CLUSTER_VERSION) return false
+  // Data written before storage had a version counts as the first storage version.
+  const storage = isOlder(cluster, FIRST_STORAGE_VERSION) ? FIRST_STORAGE_VERSION : cluster
+  const error = `version "${storage}" is not supported`
+  if (isOlder(release, storage)) {
+    emitVersionRefused('cluster-newer', cluster, system)
+    failStart(config, 'server', error, system)
+    return true
+  }
+  if (!isOlder(storage, minStorageVersion)) return false
+  system.log(`panic: ${error}`)
+  emitVersionRefused('data-too-old', cluster, system)
+  system.exit(2)
+  return true
+}
+
+const FIRST_STORAGE_VERSION = '3.5.0'
+
+/**
+ * Returns an error message if this version is too old to join a cluster.
+ *
+ * Source: etcd v3.4.23, etcdserver/cluster_util.go, isCompatibleWithCluster.
+ */
+export function validateClusterVersion(
+  clusterVersion: string | null,
+  system: System,
+): string | undefined {
+  if (clusterVersion === null || !isOlder(profileOf(system).release, clusterVersion))
+    return undefined
+  emitVersionRefused('cluster-newer', clusterVersion, system)
+  return 'incompatible with current running cluster'
+}
