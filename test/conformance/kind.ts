@@ -8,6 +8,11 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
+export interface Recording {
+  readonly name: string
+  read(): string
+}
+
 /** A driver that replays one kind of recording and compares the output. */
 export interface ConformanceKind {
   /** File extension of the recordings, including the dot. */
@@ -17,6 +22,8 @@ export interface ConformanceKind {
    * there is none.
    */
   play(text: string, name: string): string | undefined | Promise<string | undefined>
+  /** Lists the recordings at a path. Default: the files of `conformanceFiles`. */
+  list?(path: string): readonly Recording[]
   /** Returns all differences in one file, for debugging with `--all`. */
   all?(text: string): Iterable<string>
   /** Returns a message if a required program is missing. The recordings are then skipped. */
@@ -43,23 +50,30 @@ export function conformanceFiles(kind: ConformanceKind, path: string): readonly 
     .map((name) => join(path, name))
 }
 
+export function listRecordings(kind: ConformanceKind, path: string): readonly Recording[] {
+  const toRecording = (file: string) => ({
+    name: basename(file, kind.extension),
+    read: () => readFileSync(file, 'utf8'),
+  })
+  return kind.list?.(path) ?? conformanceFiles(kind, path).map(toRecording)
+}
+
 /**
- * Replays files in order, printing `ok NAME` or `not ok NAME: difference` for each and then a
+ * Replays recordings in order, printing `ok NAME` or `not ok NAME: difference` for each and then a
  * summary.
  */
 export async function runKind(
   kind: ConformanceKind,
-  files: readonly string[],
+  recordings: readonly Recording[],
   print: (line: string) => void,
 ): Promise<{ readonly passed: number; readonly failed: number }> {
   let passed = 0
-  for (const file of files) {
-    const name = basename(file, kind.extension)
-    const difference = await catchAsDifference(() => kind.play(readFileSync(file, 'utf8'), name))
+  for (const { name, read } of recordings) {
+    const difference = await catchAsDifference(() => kind.play(read(), name))
     if (difference === undefined) passed += 1
     print(difference === undefined ? `ok ${name}` : `not ok ${name}: ${difference}`)
   }
-  const failed = files.length - passed
+  const failed = recordings.length - passed
   print(`${passed} passed, ${failed} failed`)
   return { passed, failed }
 }
@@ -69,12 +83,11 @@ export async function runKind(
  */
 export async function printAllDifferences(
   kind: ConformanceKind,
-  files: readonly string[],
+  recordings: readonly Recording[],
   print: (line: string) => void,
 ): Promise<void> {
-  for (const file of files) {
-    const name = basename(file, kind.extension)
-    const text = readFileSync(file, 'utf8')
+  for (const { name, read } of recordings) {
+    const text = read()
     const found = kind.all?.(text) ?? [(await kind.play(text, name)) ?? []].flat()
     for (const difference of found) print(`${name}: ${difference}`)
   }

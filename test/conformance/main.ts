@@ -2,8 +2,9 @@ import { butane } from './butane/kind.ts'
 import { cloudConfig } from './cloud-config/kind.ts'
 import { etcd04 } from './etcd-04/kind.ts'
 import { etcdFlags } from './etcd-flags/kind.ts'
+import { etcdRelease } from './etcd-releases/kind.ts'
 import { etcdV2 } from './etcd-v2/kind.ts'
-import { type ConformanceKind, conformanceFiles, printAllDifferences, runKind } from './kind.ts'
+import { type ConformanceKind, listRecordings, printAllDifferences, runKind } from './kind.ts'
 import { raftConfChange } from './raft/confchange/kind.ts'
 import { raftInteraction } from './raft/interaction/kind.ts'
 import { raftQuorum } from './raft/quorum/kind.ts'
@@ -20,6 +21,8 @@ import { v3Keys } from './v3-keys/kind.ts'
 const KINDS: ReadonlyMap<string, ConformanceKind> = new Map([
   ['etcd-0.4', etcd04],
   ['etcd-v2', etcdV2],
+  ['etcd-3.5', etcdRelease('3.5')],
+  ['etcd-3.6', etcdRelease('3.6')],
   ['cloud-config', cloudConfig],
   ['v2-keys', v2Keys],
   ['v2-keys-http', v2KeysHttp],
@@ -40,7 +43,7 @@ async function main(args: readonly string[]): Promise<number> {
     console.error(`usage: npm run conformance -- ${[...KINDS.keys()].join('|')} DIR [--all]`)
     return 2
   }
-  const files = conformanceFiles(kind, folder)
+  const files = listRecordings(kind, folder)
   if (files.length === 0) {
     console.error(
       `${folder}: no ${kind.extension} files found. Pass a folder that contains recordings.`,

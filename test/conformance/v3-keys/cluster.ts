@@ -1,4 +1,5 @@
 import { seconds } from '../../../src/base/time.ts'
+import type { EtcdVersion } from '../../../src/base/version.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { type Headers, parseHttpMethod } from '../../../src/sim/network/http.ts'
@@ -43,12 +44,19 @@ const PAUSE_US = seconds(0.008)
 /** A simulated cluster with one client. The clock advances only when the test waits. */
 export class Cluster {
   readonly members: readonly Member[]
+  readonly etcdVersion: EtcdVersion
   private readonly run: Simulation
   private readonly responses = new Map<string, ReceivedResponse>()
   private readonly flags: readonly string[]
   private calls = 0
 
-  constructor({ count, joins, flags }: { count: number; joins: number; flags: readonly string[] }) {
+  constructor({
+    count,
+    joins,
+    flags,
+    etcdVersion = '3.4',
+  }: { count: number; joins: number; flags: readonly string[]; etcdVersion?: EtcdVersion }) {
+    this.etcdVersion = etcdVersion
     this.flags = flags
     const names = [
       ...Array.from({ length: count }, (_, position) => `m${position + 1}`),
@@ -60,7 +68,7 @@ export class Cluster {
     })
     const definition = scenario({
       title: 'v3 API conformance',
-      'etcd-version': '3.4',
+      'etcd-version': etcdVersion,
       seed: 'v3-keys',
       machines,
       duration: '1h',

@@ -163,6 +163,15 @@ function normalizeLeaseKey(value: string, { leases }: Placeholders): string {
   return `b64(${text.slice(0, -hex.length)}${toPlaceholder(leases, id, 'L').replace('}}', 'x}}')})`
 }
 
+/** Drops what overlays leave open: the order of fields, and the wording of the JSON parser. */
+export function withoutForm(value: Json): Json {
+  if (typeof value === 'string') return value.startsWith('proto:') ? 'proto:' : value
+  if (Array.isArray(value)) return value.map(withoutForm)
+  if (!isObject(value)) return value
+  const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))
+  return Object.fromEntries(entries.map(([name, inner]) => [name, withoutForm(inner)]))
+}
+
 const UNORDERED: ReadonlySet<string> = new Set(['members', 'keys', 'alarms', 'errors'])
 
 /** Sorts the lists whose order is unspecified. */

@@ -1,4 +1,5 @@
 import { seconds } from '../../../src/base/time.ts'
+import type { EtcdVersion } from '../../../src/base/version.ts'
 import type { Headers } from '../../../src/sim/network/http.ts'
 import { Cluster, type Member, type ReceivedResponse } from './cluster.ts'
 import {
@@ -8,6 +9,7 @@ import {
   type NormalizeOptions,
   normalize,
   type Placeholders,
+  withoutForm,
 } from './normal-form.ts'
 import type { Expected, Json, Request, Sequence, Step } from './sequence.ts'
 
@@ -34,8 +36,11 @@ const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('la
 const textOf = (bytes: string): string => Buffer.from(bytes, 'latin1').toString('utf8')
 
 /** Replays a sequence against a new cluster and yields each difference and invariant violation. */
-export function* playSequence(sequence: Sequence): Iterable<string> {
-  const run = begin(sequence)
+export function* playSequence(
+  sequence: Sequence,
+  etcdVersion: EtcdVersion = '3.4',
+): Iterable<string> {
+  const run = begin(sequence, etcdVersion)
   for (const step of sequence.steps) {
     const difference = playStep(run, step)
     if (difference !== undefined)
@@ -44,9 +49,9 @@ export function* playSequence(sequence: Sequence): Iterable<string> {
   for (const violation of run.cluster.violations) yield `invariant violated: ${violation}`
 }
 
-function begin(sequence: Sequence): Run {
+function begin(sequence: Sequence, etcdVersion: EtcdVersion): Run {
   const { members: count = 1, joins = 0, flags = [] } = sequence
-  const cluster = new Cluster({ count, joins, flags })
+  const cluster = new Cluster({ count, joins, flags, etcdVersion })
   const [first] = cluster.members
   if (first === undefined) throw new Error('the cluster has no members')
   const list = callNow(cluster, first, 'Cluster/MemberList')
@@ -271,7 +276,7 @@ function awaitMessages(run: Run, step: Extract<Step, { kind: 'await' }>): string
   for (const name of ['messages', 'status', 'ended', 'grpc'] as const) {
     const recorded = step.expect[name]
     if (recorded === undefined) continue
-    const difference = differ(name, (simulated[name] ?? null) as Json, recorded as Json)
+    const difference = differ(run, name, (simulated[name] ?? null) as Json, recorded as Json)
     if (difference !== undefined) return difference
   }
   return undefined
@@ -290,14 +295,14 @@ function watchIdOf(message: Json): number {
 function compareCall(run: Run, step: Step, expected: Expected, line: Json): string | undefined {
   if (isFailure(line)) {
     const { grpc_code: code, message } = line.error
-    return differ('grpc', { code, message }, (expected.grpc ?? null) as Json)
+    return differ(run, 'grpc', { code, message }, (expected.grpc ?? null) as Json)
   }
   const json = normalize(
     (line as { readonly result: Json }).result,
     run.names,
     normalizeOptions(step),
   )
-  return differ('json', json, expected.json ?? null)
+  return differ(run, 'json', json, expected.json ?? null)
 }
 
 function compareResponse(
@@ -310,24 +315,26 @@ function compareResponse(
     return response.end === 'failed' ? undefined : 'expected a failure, but received a response'
   if (response.end !== 'whole') return `incomplete response (end: ${response.end})`
   const headers = new Map(response.headers.map(([name, value]) => [name.toLowerCase(), value]))
-  const difference = differ('status', response.status ?? null, expected.status ?? null)
+  const difference = differ(run, 'status', response.status ?? null, expected.status ?? null)
   if (difference !== undefined) return difference
   for (const [name, value] of Object.entries(expected.headers ?? {})) {
-    const different = differ(`header ${name}`, headers.get(name) ?? null, value)
+    const different = differ(run, `header ${name}`, headers.get(name) ?? null, value)
     if (different !== undefined) return different
   }
-  if (expected.text !== undefined) return differ('text', textOf(response.body), expected.text)
+  if (expected.text !== undefined) return differ(run, 'text', textOf(response.body), expected.text)
   if (expected.json === undefined) return undefined
   const json = normalize(JSON.parse(textOf(response.body)), run.names, normalizeOptions(step))
-  return differ('json', json, expected.json, step.ordered)
+  return differ(run, 'json', json, expected.json, step.ordered)
 }
 
 function differ(
+  { cluster }: Run,
   label: string,
   simulated: Json,
   recorded: Json,
   isOrdered = false,
 ): string | undefined {
-  if (isEquivalent(simulated, recorded, isOrdered)) return undefined
+  const prepare = cluster.etcdVersion === '3.4' ? (value: Json) => value : withoutForm
+  if (isEquivalent(prepare(simulated), prepare(recorded), isOrdered)) return undefined
   return `${label}: ${JSON.stringify(simulated)}, recorded ${JSON.stringify(recorded)}`
 }

@@ -4,7 +4,7 @@ import { type Micros, NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import type { Headers } from '../../../sim/network/http.ts'
-import { logEvent, logLine } from '../logger.ts'
+import { logEvent } from '../logger.ts'
 import { routeToPeer } from '../options/peer-dialer.ts'
 import { formatPeerFailure } from './failure.ts'
 import { RAFTHTTP } from './peer-status.ts'
@@ -150,7 +150,11 @@ export function onPeerHealthTimer(transport: Transport, key: number, system: Sys
   if (!isHealthy) {
     const reason = lastError ?? '<nil>'
     logEvent(system, {
-level: 'warn', msg: 'prober detected unhealthy status', fields: { ...fields, rtt: '0s', error: reason }, capnslog: [['W', RAFTHTTP, `health check for peer ${link.id} could not connect: ${reason}`]] })
+      level: 'warn',
+      msg: 'prober detected unhealthy status',
+      fields: { ...fields, rtt: '0s', error: reason },
+      capnslog: [['W', RAFTHTTP, `health check for peer ${link.id} could not connect: ${reason}`]],
+    })
   }
   if (clockDifferenceUs > 0) {
     const drift = formatGoDuration(clockDifferenceUs)
