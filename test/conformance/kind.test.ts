@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type ConformanceKind, conformanceFiles, runKind } from './kind.ts'
+import { type ConformanceKind, conformanceFiles, listRecordings, runKind } from './kind.ts'
 
 /** A stub driver that passes files containing "good". */
 const stubKind: ConformanceKind = {
@@ -37,7 +37,7 @@ test('lists files by extension, sorted by name, skipping hidden and backup files
 test('prints one line per file and a summary', async () => {
   const lines: string[] = []
 
-  const outcome = await runKind(stubKind, conformanceFiles(stubKind, folder), (line) =>
+  const outcome = await runKind(stubKind, listRecordings(stubKind, folder), (line) =>
     lines.push(line),
   )
 

@@ -132,6 +132,8 @@ function formatEvent(event: TraceEvent): string {
       return `restores ${event.file} to ${event.dataDir} at revision ${event.revision}`
     case 'etcd.configured':
       return `etcd ${event.name} loads its configuration (${event.bootstrapMode})`
+    case 'etcd.version-refused':
+      return `etcd ${event.etcdVersion} ${VERSION_REFUSALS[event.reason]}`
     case 'action.applied':
       return formatAction(event.action)
     case 'fault.healed':
@@ -212,6 +214,13 @@ function formatProtocolEvent(event: ProtocolEvent): string {
   }
 }
 
+const VERSION_REFUSALS = {
+  'cluster-newer': 'is older than the cluster version',
+  'data-too-old': 'cannot open data that is two versions behind',
+  'unknown-request': 'cannot apply a request from a newer member',
+  'v2-data': 'cannot open data with v2 keys',
+} as const
+
 type ClusterEvent =
   | Of<'server' | 'cluster' | 'member' | 'membership' | 'standby' | 'proxy'>
   | Of<'raft'>
@@ -224,6 +233,8 @@ function formatClusterEvent(event: ClusterEvent): string {
       return `bootstraps cluster ${event.clusterId}`
     case 'cluster.bootstrapped':
       return `bootstraps cluster ${event.clusterId} with ${formatCount(event.members.length, 'member')}`
+    case 'cluster.version-changed':
+      return `changes the cluster version from ${event.from} to ${event.to}`
     case 'membership.applied':
       return `applies the membership change at index ${event.index}`
     case 'cluster.join-accepted':

@@ -127,7 +127,7 @@ function handleResponse(
         return undefined
       }
       return isDuplicateId
-        ? failedOutcome(response.text, 'duplicate-id')
+        ? failedOutcome('discovery: found duplicate id', 'duplicate-id')
         : failedOutcome(response.text)
     }
     case 'empty':

@@ -1,3 +1,4 @@
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Task } from './command-step.ts'
 import type { FlagTable } from './flags.ts'
 
@@ -7,6 +8,8 @@ export interface Invocation {
   readonly args: readonly string[]
   readonly flags: ReadonlyMap<string, string>
   readonly input: string
+  /** The version of etcdctl, which is that of its host's etcd. */
+  readonly etcdVersion: EtcdVersion
   /** The members to contact, as `host:port`. */
   readonly endpoints: readonly string[]
   /**

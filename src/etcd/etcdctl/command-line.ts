@@ -1,4 +1,5 @@
 import type { Command } from './args.ts'
+import { DOWNGRADE_COMMANDS } from './downgrade.ts'
 import { CLUSTER_COMMANDS } from './endpoint.ts'
 import { GLOBAL_FLAGS, type ParsedFlags, parseEtcdctlFlags } from './flags.ts'
 import { KEY_COMMANDS } from './keys.ts'
@@ -19,6 +20,7 @@ const ETCDCTL_COMMANDS: ReadonlyMap<string, Command> = new Map(
     ...SESSION_COMMANDS,
     ...USER_COMMANDS,
     ...SNAPSHOT_COMMANDS,
+    ...DOWNGRADE_COMMANDS,
   } satisfies Readonly<Record<string, Command>>),
 )
 

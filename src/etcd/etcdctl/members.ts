@@ -1,5 +1,6 @@
 import { parseUrl } from '../../base/go/url.ts'
 import type { Message } from '../api/schema.ts'
+import { profileOf } from '../server/profile.ts'
 import { type Command, formatHexId, type Invocation, isFlagSet, parseGoInt } from './args.ts'
 import { exitOk, exitWithBadArgs, exitWithError, type Task, unaryRpc } from './command-step.ts'
 import { parseMemberReference } from './id-variables.ts'
@@ -70,11 +71,15 @@ function validatePeerUrls(urls: readonly string[]): string | undefined {
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/member_command.go. */
 export const MEMBER_COMMANDS = {
   'member list': {
-    flags: {},
-    run: () =>
+    flags: { consistency: 'text' },
+    run: (invocation) =>
       unaryRpc(
         'etcdserverpb.Cluster/MemberList',
-        {},
+        {
+          linearizable:
+            profileOf(invocation).hasLinearizableMemberList &&
+            invocation.flags.get('consistency') !== 's',
+        },
         { andThen: ({ members }) => exitOk(members.map(formatMember).join('')) },
       ),
   },

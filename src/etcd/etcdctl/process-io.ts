@@ -1,5 +1,6 @@
 import type { AppendOnlyList } from '../../base/append-only-list.ts'
 import type { Micros } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { System } from '../../sim/host/system.ts'
 import { decodeUtf8, type Endpoint, encodeUtf8 } from '../../sim/network/http.ts'
 import type { Invocation } from './args.ts'
@@ -19,6 +20,7 @@ import { deriveLeaseId } from './id-variables.ts'
 import { type PendingRpc, parseEndpoint } from './rpc.ts'
 
 export interface EtcdctlOptions {
+  readonly etcdVersion: EtcdVersion
   /** Identifies the process in trace events. */
   readonly id: string
   /** The command before `$name` variables were expanded. Used only in trace events. */
@@ -84,7 +86,7 @@ const closeSession = (session: Session | null): Task =>
 
 const AUTH_NOT_ENABLED = 'etcdserver: authentication is not enabled'
 
-function initialTask({ id, args, input, endpoints }: EtcdctlOptions): Task {
+function initialTask({ id, args, input, endpoints, etcdVersion }: EtcdctlOptions): Task {
   const line = parseEtcdctlArgs(args.map(encodeUtf8))
   if ('kind' in line) {
     return exitWithError(
@@ -98,6 +100,7 @@ function initialTask({ id, args, input, endpoints }: EtcdctlOptions): Task {
     flags,
     input: encodeUtf8(input),
     endpoints: given,
+    etcdVersion,
     leaseId: String(BigInt(`0x${deriveLeaseId(id)}`)),
     execute: (argv: readonly string[]) => runSubprocess(argv, invocation),
   }

@@ -273,6 +273,18 @@ export const USER_COMMANDS: Readonly<Record<string, Command>> = {
         { andThen: () => exitOk('Authentication Disabled\n') },
       ),
   },
+  'auth status': {
+    flags: {},
+    run: () =>
+      unaryRpc(
+        'etcdserverpb.Auth/AuthStatus',
+        {},
+        {
+          andThen: ({ enabled, authRevision }) =>
+            exitOk(`Authentication Status: ${enabled}\nAuthRevision: ${authRevision}\n`),
+        },
+      ),
+  },
   ...USERS,
   ...ROLES,
 }

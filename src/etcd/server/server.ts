@@ -57,6 +57,7 @@ export function createServer(
     watches: new Map(),
     applied: { index, term },
     versions,
+    migrationDueUs: 0,
     needsSnapshot: false,
     leaving: null,
     driver: createDriver(storage, raftContext, index),

@@ -27,6 +27,7 @@ import {
   logCompactedRevision,
   takeRestoredMark,
 } from './raft/storage.ts'
+import { deferStorageMigration } from './raft/version-monitor.ts'
 import { createServer } from './server.ts'
 import type { Server } from './state.ts'
 import { activeSince, addPeer } from './transport/transport.ts'
@@ -124,7 +125,10 @@ function startNewMember(
   const server = createServer(boot, empty, system)
   server.membership.initialMembers = members
   for (const member of members) server.membership.idsByRaftId.set(toRaftId(member.id), member.id)
-  if (kind === 'join') return server
+  if (kind === 'join') {
+    deferStorageMigration(server, system)
+    return server
+  }
   const peers = members.map((member) => ({
     id: toRaftId(member.id),
     context: encodeConfChangeContext({ id: '', change: { kind: 'add', member } }),

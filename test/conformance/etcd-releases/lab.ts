@@ -149,7 +149,16 @@ export class Lab {
     const id = this.nextId()
     const tool = program === 'etcdutl' ? ({ tool: program } as const) : {}
     const endpoints = [`http://${addressOf(from)}:2379`]
-    this.apply({ kind: 'etcdctl', ...tool, id, from, args, input: '', endpoints, limitUs: null })
+    this.apply({
+      kind: 'etcdctl',
+      ...tool,
+      id,
+      from,
+      args: args.filter((arg) => !arg.startsWith('--endpoints')),
+      input: '',
+      endpoints,
+      limitUs: null,
+    })
     this.until(() => this.finishedTools.has(id), withinUs)
   }
 

@@ -302,7 +302,9 @@ function compareCall(run: Run, step: Step, expected: Expected, line: Json): stri
     run.names,
     normalizeOptions(step),
   )
-  return differ(run, 'json', json, expected.json ?? null)
+  // The recording client had the messages of 3.4, so it did not see this field.
+  const { hash_revision: _, ...known } = json as Readonly<Record<string, Json>>
+  return differ(run, 'json', known, expected.json ?? null)
 }
 
 function compareResponse(

@@ -306,7 +306,7 @@ describe('redirects', () => {
       path: '/there',
       body: wire[2]?.request.body,
     })
-    expect(outcome).toEqual(failed('105: Key already exists (/t/abc) [7]', 'duplicate-id'))
+    expect(outcome).toEqual(failed('discovery: found duplicate id', 'duplicate-id'))
   })
 })
 
@@ -315,7 +315,7 @@ describe('registration is not retried', () => {
     [
       'an existing key',
       errorResponse(412, 105, 'Key already exists'),
-      '105: Key already exists (/t/abc) [7]',
+      'discovery: found duplicate id',
       'duplicate-id',
     ],
     [

@@ -32,6 +32,8 @@ export interface VersionRecord {
   readonly cluster: string | null
   /** The applied index at which `cluster` was set. */
   readonly index: number
+  /** The storage version, or null if it has never been migrated. */
+  readonly storage: string | null
   /** The version of the last process. */
   readonly etcdVersion: EtcdVersion
   /** The versions that ran before it, oldest first, each with the last v3 request it applied. */
@@ -59,6 +61,7 @@ export function openVersionRecord(
   const stored = readVersionRecord(config, system) ?? {
     cluster: null,
     index: 0,
+    storage: null,
     etcdVersion,
     earlier: [],
   }
@@ -81,9 +84,7 @@ export function applyingProfile({ versions, applied }: Replica): ServerProfile {
 /** Returns the storage version, or undefined if this version of etcd has none. */
 export function storageVersionOf({ versions }: Pick<Replica, 'versions'>): string | undefined {
   const { minStorageVersion } = profileOf(versions)
-  if (minStorageVersion === null) return undefined
-  const cluster = versions.cluster ?? MIN_CLUSTER_VERSION
-  return isOlder(cluster, minStorageVersion) ? minStorageVersion : cluster
+  return minStorageVersion === null ? undefined : (versions.storage ?? minStorageVersion)
 }
 
 /** Applies a new cluster version. The process exits if it is older than that version. */
@@ -133,11 +134,24 @@ function logClusterVersion(
 export function recordClusterVersion(replica: Replica, system: System): void {
   const { membership, config, versions, applied } = replica
   if (versions.cluster === membership.version) return
-  const before = storageVersionOf(replica)
   replica.versions = { ...versions, cluster: membership.version, index: applied.index }
   system.disk.commit(versionFile(config), replica.versions)
-  const storage = storageVersionOf(replica)
-  if (storage === before) return
+  migrateStorage(replica, system)
+}
+
+/**
+ * Moves the storage version to the cluster version, if it is not there yet.
+ *
+ * Source: etcd v3.6.14, etcdserver/version/monitor.go, UpdateStorageVersionIfNeeded.
+ */
+export function migrateStorage(replica: Replica, system: System): void {
+  const { membership, config, versions, migrationDueUs } = replica
+  const { minStorageVersion } = profileOf(config)
+  const storage = versions.cluster ?? MIN_CLUSTER_VERSION
+  if (minStorageVersion === null || isOlder(storage, minStorageVersion)) return
+  if (storage === storageVersionOf(replica) || system.monotonic() < migrationDueUs) return
+  replica.versions = { ...versions, storage }
+  system.disk.commit(versionFile(config), replica.versions)
   logEvent(system, {
     level: 'info',
     msg: 'updated storage version',

@@ -32,6 +32,8 @@ export interface Replica {
   /** Index and term of the last applied entry. */
   applied: { readonly index: number; readonly term: number }
   versions: VersionRecord
+  /** The storage is not migrated before this time, on the monotonic clock. */
+  migrationDueUs: Micros
   /** Set when a snapshot is due whatever `--snapshot-count` says. */
   needsSnapshot: boolean
   /** Set once the process is shutting down. */

@@ -6,6 +6,7 @@ import type { ClusterRequest } from '../apply/cluster-request.ts'
 import {
   isOlder,
   MIN_CLUSTER_VERSION,
+  migrateStorage,
   shortVersion,
   toClusterVersion,
 } from '../apply/cluster-version.ts'
@@ -52,8 +53,19 @@ const INTERVAL_US = seconds(4)
  */
 const TIMEOUTS = { dial: seconds(2), header: NEVER, total: NEVER, client: 1 } as const
 
+/**
+ * A member that joins a running cluster keeps its initial storage version for one interval.
+ * Recorded with etcd 3.6.14.
+ */
+export function deferStorageMigration(server: VersionMonitorMember, system: System): void {
+  if (profileOf(system).minStorageVersion === null) return
+  server.migrationDueUs = system.monotonic() + INTERVAL_US
+  system.setTimer(VERSION_MONITOR_TIMER, 0, INTERVAL_US)
+}
+
 /** Starts a round if this member is the leader. */
 export function onVersionTimer(server: VersionMonitorMember, system: System): void {
+  migrateStorage(server, system)
   // The round in progress sets the timer when it finishes.
   if (server.monitor.inFlight !== null) return
   if (!server.leadership.isLeader) {

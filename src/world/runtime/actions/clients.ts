@@ -46,7 +46,16 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
   const input = expandIdVariables(action.input, hostsOf)
   const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
   const unexpanded = { args: action.args, input: action.input }
-  runClient(core, from, etcdctl.name, { id, unexpanded, args, input, endpoints, limitUs })
+  const { etcdVersion } = core.machineByName(from)
+  runClient(core, from, etcdctl.name, {
+    id,
+    etcdVersion,
+    unexpanded,
+    args,
+    input,
+    endpoints,
+    limitUs,
+  })
 }
 
 export function sendRawRequest(core: Core, action: Of<'raw-request'>): void {
