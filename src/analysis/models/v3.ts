@@ -72,7 +72,21 @@ export type V3Request =
   | { readonly kind: 'alarm'; readonly request: Message<'AlarmRequest'> }
   | { readonly kind: 'user-get'; readonly request: Message<'AuthNameRequest'> }
   | { readonly kind: 'role-get'; readonly request: Message<'AuthRoleRequest'> }
-  | { readonly kind: 'authenticate' | 'user-list' | 'role-list' }
+  | { readonly kind: 'authenticate' | 'auth-status' | 'user-list' | 'role-list' }
+
+/** Where versions of etcd differ. Default: as in 3.4. */
+interface ModelRules {
+  readonly hasAlarmHeader?: boolean
+  readonly hasStrictAuth?: boolean
+}
+
+function validateGrant(change: AuthChange) {
+  if (change.kind !== 'role-grant-permission') return undefined
+  if (change.request.perm === undefined) return 'permission-not-given'
+  const { key, rangeEnd } = change.request.perm
+  const isEmpty = key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key)
+  return isEmpty ? 'invalid-auth-management' : undefined
+}
 
 const MAX_TTL_SECONDS = 9_000_000_000
 
@@ -88,17 +102,23 @@ export function execute(
   model: V3Model,
   operation: V3Request,
   minTtlSeconds = 0,
+  rules: ModelRules = {},
 ): RpcResult | undefined {
   const { kv, leases } = model
   const { length: eventsBefore } = kv.events
-  const result = dispatch(model, operation, minTtlSeconds)
+  const result = dispatch(model, operation, minTtlSeconds, rules)
   for (const { key, kv: value } of kv.events.slice(eventsBefore)) {
     if (value !== undefined) leases.get(value.lease)?.usedBy.add(key)
   }
   return result
 }
 
-function dispatch(model: V3Model, operation: V3Request, minTtl: number): RpcResult | undefined {
+function dispatch(
+  model: V3Model,
+  operation: V3Request,
+  minTtl: number,
+  rules: ModelRules,
+): RpcResult | undefined {
   const { kv, leases, auth } = model
   const header = { revision: kv.revision }
   switch (operation.kind) {
@@ -122,8 +142,17 @@ function dispatch(model: V3Model, operation: V3Request, minTtl: number): RpcResu
         if (lease !== undefined) leases.set(id, { ...lease, checkpointSeconds: remainingTtl })
       }
       return undefined
-    case 'alarm':
-      return typedMessage('AlarmResponse', { alarms: applyAlarm(model, operation.request) })
+    case 'alarm': {
+      const { request } = operation
+      if (!rules.hasAlarmHeader)
+        return typedMessage('AlarmResponse', { alarms: applyAlarm(model, request) })
+      const isIgnored = request.action === ACTIVATE && request.alarm === 0
+      return typedMessage('AlarmResponse', {
+        header,
+        alarms: isIgnored ? [] : applyAlarm(model, request),
+      })
+    }
+    case 'auth-status':
     case 'authenticate':
       return undefined
     case 'user-get': {
@@ -141,7 +170,8 @@ function dispatch(model: V3Model, operation: V3Request, minTtl: number): RpcResu
     case 'role-list':
       return typedMessage('AuthRolesResponse', { header, roles: [...auth.roles.keys()].sort() })
     default: {
-      const changed = changeAuth(auth, operation)
+      const changed =
+        (rules.hasStrictAuth && validateGrant(operation)) || changeAuth(auth, operation)
       if (typeof changed === 'string') return { error: changed }
       model.auth = changed
       return typedMessage('HeaderResponse', { header })

@@ -24,7 +24,9 @@ export type ParsedRequest<N extends 'RangeRequest' | 'PutRequest' | 'DeleteRange
 
 const RANGE_FLAGS_CONFLICT =
   '`--prefix` and `--from-key` cannot be set at the same time, choose one'
-const hasConflictingRangeFlags = (invocation: Invocation): boolean =>
+type Arguments = Pick<Invocation, 'args' | 'flags' | 'input'>
+
+const hasConflictingRangeFlags = (invocation: Arguments): boolean =>
   isFlagSet(invocation, 'prefix') && isFlagSet(invocation, 'from-key')
 
 const reject = (text: string, code: number = EXIT.badArguments) => ({
@@ -32,8 +34,7 @@ const reject = (text: string, code: number = EXIT.badArguments) => ({
 })
 
 /** Returns the value of a numeric flag; 0 if it is absent or invalid. */
-const numberFlag = ({ flags }: Invocation, name: string): number =>
-  Number(flags.get(name) ?? 0) || 0
+const numberFlag = ({ flags }: Arguments, name: string): number => Number(flags.get(name) ?? 0) || 0
 
 const ORDERS = ['', 'ASCEND', 'DESCEND']
 const TARGETS: Readonly<Record<string, number>> = {
@@ -46,7 +47,7 @@ const TARGETS: Readonly<Record<string, number>> = {
 }
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/get_command.go, getGetOp. */
-export function parseGetArgs(invocation: Invocation): ParsedRequest<'RangeRequest'> {
+export function parseGetArgs(invocation: Arguments): ParsedRequest<'RangeRequest'> {
   const { args, flags } = invocation
   if (args.length === 0) {
     return reject('get command needs one argument as key and an optional argument as range_end')
@@ -76,7 +77,7 @@ export function parseGetArgs(invocation: Invocation): ParsedRequest<'RangeReques
 }
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/put_command.go, getPutOp. */
-export function parsePutArgs(invocation: Invocation): ParsedRequest<'PutRequest'> {
+export function parsePutArgs(invocation: Arguments): ParsedRequest<'PutRequest'> {
   const { args, flags, input } = invocation
   const ignoreValue = isFlagSet(invocation, 'ignore-value')
   const [key = '', value = ignoreValue ? '' : input] = args
@@ -92,7 +93,7 @@ export function parsePutArgs(invocation: Invocation): ParsedRequest<'PutRequest'
 }
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/del_command.go, getDelOp. */
-export function parseDelArgs(invocation: Invocation): ParsedRequest<'DeleteRangeRequest'> {
+export function parseDelArgs(invocation: Arguments): ParsedRequest<'DeleteRangeRequest'> {
   const { args } = invocation
   if (args.length === 0 || args.length > 2) {
     return reject('del command needs one argument as key and an optional argument as range_end')

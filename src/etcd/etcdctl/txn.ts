@@ -55,9 +55,6 @@ function parseRequestOp(line: string): MessageInit<'RequestOp'> | Task {
     args: parsedFlags.positionals,
     flags: parsedFlags.flags,
     input: '',
-    endpoints: [],
-    execute: () => exitOk(),
-    leaseId: '0',
   }
   if (name === 'get') {
     const parsed = parseGetArgs(invocation)

@@ -24,16 +24,7 @@ type ApiEventDetails =
       readonly index: number
       /** 32-bit hash of the state, which together with `index` identifies a snapshot. */
       readonly digest: number
-      readonly profile: ServerProfile &
-        Partial<
-          Record<
-            | 'checksLockKey'
-            | 'hasStrictAuth'
-            | 'keepsTombstoneAtCompaction'
-            | 'ignoresProgressUnlessSynced',
-            boolean
-          >
-        >
+      readonly profile: ServerProfile
       readonly electionTicks: number
       readonly tickUs: Micros
       /** Set if lower than etcd's. */
@@ -49,6 +40,7 @@ type ApiEventDetails =
   /** The member applied an entry other than a v2 request. */
   | {
       readonly kind: 'api.applied'
+      readonly profile: ServerProfile
       readonly index: number
       readonly term: number
       readonly command: EntryCommand

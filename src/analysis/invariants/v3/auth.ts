@@ -62,7 +62,7 @@ function decideTxn(context: Context, user: string, txn: Message<'TxnRequest'>): 
   const all = allOperations(txn)
   const compared = all.flatMap(({ requestTxn }) => requestTxn?.compare.map(read) ?? [])
   // etcd 3.4 does not check nested transactions.
-  const { hasStrictAuth } = context.shadow.settings.profile
+  const { hasStrictAuth } = context.profile
   const checked = hasStrictAuth ? all : [...txn.success, ...txn.failure]
   return decideAccesses(
     context,

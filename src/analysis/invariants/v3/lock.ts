@@ -104,7 +104,7 @@ function checkGrant(context: Context, call: Call, response: TypedMessage): strin
   }
   if (responseOf(LOCK, response).key !== key) return `did not return ${key}`
   // In etcd 3.4, a waiter whose lease has expired still gets the lock (etcd issue 11456).
-  const { checksLockKey } = context.shadow.settings.profile
+  const { checksLockKey } = context.profile
   const isLost = getKey(context.history.model.kv, key, revisionOf(response)) === undefined
   return checksLockKey && isLost ? `succeeded, although ${key} was deleted` : undefined
 }

@@ -185,6 +185,8 @@ export const cloneV3State = (state: V3State): V3State => ({
 
 /** What the checks of one event work with. */
 export interface Context {
+  /** The member's profile, or that of the version which first applied a replayed entry. */
+  readonly profile: Shadow['settings']['profile']
   readonly state: V3State
   readonly shadow: Shadow
   readonly history: History

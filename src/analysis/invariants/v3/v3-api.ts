@@ -205,7 +205,8 @@ function onApiEvent(
   }
   // Without a model, only the order of revisions can be checked.
   const history = shadow.history ?? NO_HISTORY
-  const context: Context = { state, shadow, history, source, now, report }
+  const { profile } = event.kind === 'api.applied' ? event : shadow.settings
+  const context: Context = { state, shadow, history, profile, source, now, report }
   if (event.kind === 'api.received') receive(context, call, event, seq)
   else if (event.kind === 'api.state-loaded') restore(context, loadHistory(state, key, event))
   else if (event.kind === 'api.state-saved') {
@@ -370,7 +371,7 @@ function applyRequest(context: Context, operation: V3Request, index: number) {
   const { electionTicks, tickUs } = shadow.settings
   // One and a half election timeouts, rounded up.
   const minTtlSeconds = Math.ceil((Math.floor(1.5 * electionTicks) * tickUs) / seconds(1))
-  const result = execute(model, operation, minTtlSeconds)
+  const result = execute(model, operation, minTtlSeconds, context.profile)
   if (result !== undefined && 'error' in result) return result
   if (operation.kind === 'put') checkPutOnce(context, operation.request, index)
   else if (operation.kind === 'compaction') {

@@ -38,7 +38,7 @@ export function checkWatchResponse(
   let problem: string | undefined
   if (response.created) {
     problem = createRequest && checkCreated(context, call, watchers, createRequest, response)
-  } else if (watchId === ALL_WATCHERS) {
+  } else if (watchId === ALL_WATCHERS && events.length === 0 && !response.canceled) {
     // etcd 3.4 answers a progress request even if watchers are behind (etcd issue 15237).
     if (!context.shadow.settings.profile.ignoresProgressUnlessSynced) return
     for (const each of watchers.values()) problem ??= checkProgress(context, each, response)

@@ -5,6 +5,7 @@ import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { digestStore } from '../../v2store/store.ts'
 import { emitApiEvent } from '../api-event.ts'
 import { applyCommand } from '../apply/apply.ts'
+import { applyingProfile } from '../apply/cluster-version.ts'
 import { decodeEntry } from '../apply/entry.ts'
 import type { ApplyResult } from '../apply/state-machine.ts'
 import { digestBackend } from '../apply/v3/backend.ts'
@@ -29,7 +30,19 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   const exchange = completeRequest(server.requests, id, applied, system)?.exchange ?? 0
   if (command.api !== 'v2') {
     const refusal = refusalOf(applied)
-    emitApiEvent(server, { kind: 'api.applied', index, term, command, exchange, refusal }, system)
+    emitApiEvent(
+      server,
+      {
+        kind: 'api.applied',
+        profile: applyingProfile(server),
+        index,
+        term,
+        command,
+        exchange,
+        refusal,
+      },
+      system,
+    )
   }
   if (command.api === 'v3' && rules.member.appliesAgain(index, replayEndIndex)) {
     applyCommand(server, command, system)

@@ -355,11 +355,12 @@ function finishReady(server: RaftMember, messages: readonly Message[], system: S
 
 function sendRaftMessages(server: RaftMember, messages: readonly Message[], system: System): void {
   let outgoing = messages
-  for (const { kind, to } of messages) {
+  for (const { kind, to, snapshot } of messages) {
     if (kind === 'app') recordAppendSent(server, system)
-    else if (kind === 'snap')
+    else if (snapshot?.data === '') {
       outgoing = outgoing.map((message) => withSnapshotData(server, message))
-    else if (kind === 'heartbeat') recordHeartbeatSent(server, to, system)
+      emitStateSaved(server, true, system)
+    } else if (kind === 'heartbeat') recordHeartbeatSent(server, to, system)
   }
   const reports = sendToPeers(server.transport, outgoing, system)
   for (const report of reports) {
