@@ -18,6 +18,7 @@ const GROUPS = {
     'server',
     'client',
     'etcdctl',
+    'workload',
   ],
   machine: ['systemd', 'cloudinit', 'ignition', 'lint', 'init'],
   world: ['runtime', 'bugs', 'trace'],
@@ -77,8 +78,9 @@ module.exports = {
       { path: '^src/(world/trace|analysis/(diagnosis|render))/' },
       {
         path: '^src/(sim/(network|host)|etcd|machine|world/(runtime|bugs))/',
-        // The wording of user-data warnings, which the trace records as a code and data.
-        pathNot: '^src/machine/lint/messages\\.ts$',
+        // The wording of user-data warnings, which the trace records as a code and data, and
+        // event patterns, which are pure functions of a record.
+        pathNot: '^src/(machine/lint/messages|world/runtime/pattern)\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
     ),

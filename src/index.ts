@@ -43,6 +43,8 @@ export {
 export { days, hours, type Micros, minutes, ms, type SimTime, seconds } from './base/time.ts'
 export type { EtcdVersion } from './base/version.ts'
 export type { TokenEntry, TokenView } from './etcd/discovery/token-view.ts'
+export type { InternalLimits } from './etcd/shared/limits.ts'
+export type { WorkloadConfig, WorkloadFeature, WorkloadJoiner } from './etcd/workload/config.ts'
 export { checkDeterminism, type DeterminismResult } from './harness/run/determinism-check.ts'
 export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
 export type { RunFailure } from './harness/run/failure.ts'

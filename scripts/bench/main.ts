@@ -1,6 +1,8 @@
 // Entry point of `npm run bench [NAME] [FLAGS]`. Each case runs in its own process, and costs are
-// CPU time. `users` compares whole operations with real etcd; the others measure one layer each.
+// CPU time. `users` compares whole operations with real etcd, and `detection` measures how soon
+// fuzzing finds each injected bug. The others measure one layer each.
 
+import { detectionBenchmark } from './detection.ts'
 import { kernelBenchmark } from './kernel.ts'
 import { keyMemoryBenchmark } from './key-memory.ts'
 import { pageBenchmark } from './page.ts'
@@ -25,6 +27,7 @@ export interface Benchmark {
 
 const BENCHMARKS: readonly Benchmark[] = [
   usersBenchmark,
+  detectionBenchmark,
   kernelBenchmark,
   worldBenchmark,
   scaleBenchmark,

@@ -111,6 +111,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   discovery: fc.constantFrom('up', 'silent', 'storage-down', 'new-token'),
   'drop-response': fc.record(requestMatcher),
   'delay-response': fc.record({ ...requestMatcher, by: duration }),
+  workload: fc.record({ for: duration, clients: fc.nat({ max: 5 }), pause: duration }),
   bug: fc.constant('assume-dead-means-new'),
   member: fc.oneof(
     fc.record({ ...requestOptions, add: machine, 'peer-urls': fc.array(text, { minLength: 1 }) }),

@@ -100,6 +100,11 @@ const OTHER_ACTIONS: {
   resume: { shows: 'lane', format: formatCommand },
   start: { shows: 'lane', format: ({ program, machine }) => `start ${program} on ${machine}` },
   respawn: { shows: 'lane', format: formatCommand },
+  workload: {
+    shows: 'note',
+    format: ({ clients, lengthUs }) =>
+      `${clients} clients send random requests for ${formatElapsed(lengthUs)}`,
+  },
   trigger: { shows: 'lane', format: formatTrigger },
   kill: {
     shows: 'note',

@@ -134,6 +134,8 @@ function formatEvent(event: TraceEvent): string {
       return `etcd ${event.name} loads its configuration (${event.bootstrapMode})`
     case 'etcd.version-refused':
       return `etcd ${event.etcdVersion} ${VERSION_REFUSALS[event.reason]}`
+    case 'workload.finished':
+      return `every member has passed the final audit, after ${event.requests} requests`
     case 'action.applied':
       return formatAction(event.action)
     case 'fault.healed':
@@ -284,6 +286,10 @@ function formatRaftEvent(event: Of<'raft'>): string {
       return `truncates its log from index ${event.from}`
     case 'raft.applied':
       return `applies entry ${event.index}`
+    case 'raft.snapshot-sent':
+      return `sends the snapshot at index ${event.index} to ${event.to}`
+    case 'raft.snapshot-restored':
+      return `accepts the leader's snapshot at index ${event.index}`
     case 'raft.snapshot-taken':
       return `takes a snapshot at index ${event.index}`
     default:

@@ -4,6 +4,7 @@ import type { TxnRequest } from '../mvcc/request.ts'
 import type { RaftHooks } from '../raft/bug-hooks.ts'
 import type { HardState } from '../raft/ready.ts'
 import type { ExpiryRules } from '../shared/expiry-rules.ts'
+import type { InternalLimits } from '../shared/limits.ts'
 
 /** The safety-critical decisions of the etcd 3.4 server. An injected bug overrides one of them. */
 export interface Etcd34Rules {
@@ -11,6 +12,7 @@ export interface Etcd34Rules {
   readonly expiry: ExpiryRules
   readonly discovery: DiscoveryRules
   readonly member: MemberRules
+  readonly limits: InternalLimits
 }
 
 /** Describes a pending WAL write. */

@@ -146,6 +146,15 @@ export type EtcdEvent =
       readonly from: number
     }
   | RaftApplied
+  /** etcd 3.x: the leader sends a snapshot to the member with the ID `to`. */
+  | {
+      readonly kind: 'raft.snapshot-sent'
+      readonly name: string
+      readonly to: string
+      readonly index: number
+    }
+  /** etcd 3.x: this member has accepted a snapshot from the leader, and is about to persist it. */
+  | { readonly kind: 'raft.snapshot-restored'; readonly name: string; readonly index: number }
   | { readonly kind: 'raft.snapshot-taken'; readonly name: string; readonly index: number }
   | {
       readonly kind: 'store.expired'

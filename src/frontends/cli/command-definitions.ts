@@ -2,6 +2,7 @@
 // implementation on demand, so that `--help` and usage errors do not load the simulator.
 
 import { type Command, Option } from 'commander'
+import { DEFAULT_ETCD_VERSION, ETCD_VERSIONS } from '../../base/version.ts'
 import { EXPORT_FORMATS } from '../../harness/run/view/formats.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import {
@@ -76,8 +77,8 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
     .allowExcessArguments(false)
     .addOption(
       new Option('--etcd-version <VERSION>', 'etcd version to simulate')
-        .choices(['3.4', '0.4'])
-        .default('3.4'),
+        .choices(ETCD_VERSIONS)
+        .default(DEFAULT_ETCD_VERSION),
     )
     .option('--allow-quorum-loss', 'let faults affect a majority of the members')
     .addOption(seedOption('run a single seed (default: 1)'))

@@ -1,6 +1,10 @@
+import { BUG_NAMES } from '../../world/bugs/registry.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import { generateFuzzScenario } from '../fuzz/generate.ts'
+import { formatFuzzName } from '../fuzz/names.ts'
+import type { FuzzOptions } from '../scenario/scenario.ts'
 import { type CheckFailure, listFailures, runToEnd } from './failure.ts'
+import { findKnownUpstreamBug } from './known-upstream-bugs.ts'
 import { type ShrinkResult, shrink } from './shrink.ts'
 import type { ShrinkerOptions } from './shrinker.ts'
 
@@ -13,47 +17,40 @@ export interface BugDetection {
     readonly seed: string
     readonly violation: CheckFailure
   } | null
-  /** The number of fuzz runs executed for this bug. */
+  /** The number of seeds that were tried for this bug. */
   readonly runs: number
 }
 
 export interface DetectionOptions {
   /** Maximum number of fuzz runs per bug. */
   readonly maxRuns: number
+  /** Default: 1. */
+  readonly firstSeed?: number
   /** Called before each run. Returning true stops the search. */
   readonly shouldStop?: () => boolean
 }
 
 /**
- * Fuzzes for each injected bug with seeds 1, 2, 3 and so on, round-robin, until every bug is
- * detected or the search is stopped.
+ * Fuzzes for each injected bug with consecutive seeds, round-robin, until every bug is detected or
+ * the search is stopped. A seed counts only if it fails with the bug and passes without it.
  */
 export function* detectBugs(
   bugs: readonly InjectedBug[],
-  options: DetectionOptions,
+  { maxRuns, firstSeed = 1, shouldStop = () => false }: DetectionOptions,
 ): Generator<BugDetection> {
-  let remaining = bugs
-  for (let seed = 1; remaining.length > 0 && seed <= options.maxRuns; seed += 1) {
-    const missed: InjectedBug[] = []
-    for (const bug of remaining) {
-      if (options.shouldStop?.() === true) {
-        for (const undetected of [...missed, ...remaining.slice(remaining.indexOf(bug))]) {
-          yield {
-            bug: undetected,
-            found: null,
-            runs: missed.includes(undetected) ? seed : seed - 1,
-          }
-        }
-        return
-      }
-      const violation = fuzzWithBug(bug, `${seed}`)
-      if (violation === undefined) missed.push(bug)
-      else
-        yield { bug, found: { target: fuzzTargetFor(bug), seed: `${seed}`, violation }, runs: seed }
+  const runsByBug = new Map(bugs.map((bug) => [bug, 0]))
+  for (let runs = 1; runsByBug.size > 0 && runs <= maxRuns && !shouldStop(); runs += 1) {
+    const seed = `${firstSeed + runs - 1}`
+    for (const bug of [...runsByBug.keys()]) {
+      if (shouldStop()) break
+      runsByBug.set(bug, runs)
+      const violation = fuzzWithBug(bug, seed)
+      if (violation === undefined) continue
+      runsByBug.delete(bug)
+      yield { bug, found: { target: formatFuzzName(fuzzOptionsFor(bug)), seed, violation }, runs }
     }
-    remaining = missed
   }
-  for (const bug of remaining) yield { bug, found: null, runs: options.maxRuns }
+  for (const [bug, runs] of runsByBug) yield { bug, found: null, runs }
 }
 
 /** Shrinks the fuzz run that detected a bug to a minimal scenario. */
@@ -62,22 +59,31 @@ export function shrinkDetectedBug(
   seed: string,
   options: ShrinkerOptions,
 ): ShrinkResult {
-  const scenario = generateFuzzScenario(
-    { etcdVersion: etcdVersionFor(bug), allowQuorumLoss: false },
-    seed,
-  )
-  return shrink(scenario, { ...options, bugs: [bug.name] })
+  return shrink(generateFuzzScenario(fuzzOptionsFor(bug), seed), { ...options, bugs: [bug.name] })
 }
 
-/** Only etcd 0.4 uses the hook that `assume-dead-means-new` replaces. */
-const etcdVersionFor = ({ name }: InjectedBug) => (name === 'assume-dead-means-new' ? '0.4' : '3.4')
-
-const fuzzTargetFor = (bug: InjectedBug): string => `fuzz:${etcdVersionFor(bug)}`
+/**
+ * Only etcd 0.4 uses the hook that `assume-dead-means-new` replaces. etcd 3.4 uses all others,
+ * including those of the v2 API and v2 discovery.
+ */
+const fuzzOptionsFor = ({ name }: InjectedBug): FuzzOptions => ({
+  etcdVersion: name === 'assume-dead-means-new' ? '0.4' : '3.4',
+  allowQuorumLoss: false,
+})
 
 function fuzzWithBug(bug: InjectedBug, seed: string): CheckFailure | undefined {
-  const scenario = generateFuzzScenario(
-    { etcdVersion: etcdVersionFor(bug), allowQuorumLoss: false },
-    seed,
-  )
-  return listFailures(runToEnd(scenario, [bug.name]))[0]
+  const scenario = generateFuzzScenario(fuzzOptionsFor(bug), seed)
+  const run = runToEnd(scenario, [BUG_NAMES.includes(bug.name) ? bug.name : bug])
+  const [failure] = listFailures(run)
+  if (failure === undefined) return undefined
+  // `fuzz` would not report a failure that looks like a known flaw, so neither does this.
+  const outcome = {
+    scenario,
+    trace: run.trace,
+    violations: run.violations(),
+    expectations: run.expectations(),
+  }
+  const isNew =
+    findKnownUpstreamBug(outcome) === null && listFailures(runToEnd(scenario, [])).length === 0
+  return isNew ? failure : undefined
 }

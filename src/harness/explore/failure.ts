@@ -1,3 +1,4 @@
+import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import type { ExpectationResult } from '../run/expectation-monitor.ts'
 import { describeExpectationFailure, listExpectedViolations } from '../run/failure.ts'
 import { Simulation } from '../run/simulation.ts'
@@ -22,12 +23,12 @@ export interface CheckFailure {
 }
 
 /** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */
-const MAX_EVENTS = 400_000
+const MAX_EVENTS = 1_000_000
 
 /** Runs a scenario to its end, without evaluating expectations or diagnoses. */
-export function runToEnd(scenario: Scenario, bugs: readonly string[]): Simulation {
+export function runToEnd(scenario: Scenario, bugs: readonly (string | InjectedBug)[]): Simulation {
   const run = Simulation.start(scenario, { bugs, keepSteps: false })
-  run.runUntil(scenario.endsAt, { maxEvents: MAX_EVENTS })
+  run.runToEnd({ maxEvents: MAX_EVENTS })
   return run
 }
 

@@ -1,20 +1,116 @@
-import { REMOVED_TERM } from '../../etcd/goraft/message.ts'
-import type { Run } from '../run/run.ts'
+// Flaws of real etcd that the simulator reproduces, and that faults alone can trigger. A run that
+// meets one is reported under its name: it is neither a pass nor a new failure.
 
-const TERMS: ReadonlySet<string> = new Set(['raft.term-started'])
+import { hasV3Api } from '../../base/version.ts'
+import { REMOVED_TERM } from '../../etcd/goraft/message.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { Trace } from '../../world/trace/trace-store.ts'
+import { isRecoveryAssertion } from '../fuzz/generate.ts'
+import type { Run } from '../run/run.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+
+/** A flaw of real etcd that leaves a cluster stuck. */
+export interface KnownUpstreamBug {
+  /** Such as `registered-but-never-started`. */
+  readonly name: string
+  /** A clause without a final full stop. */
+  readonly description: string
+}
+
+interface Rule extends KnownUpstreamBug {
+  readonly isForV3: boolean
+  readonly matches: (trace: Trace) => boolean
+}
+
+type RecordOf<K> = TraceRecord<Extract<TraceEvent, { readonly kind: K }>>
+
+/** The cast is safe: `Trace.of` yields only events of the given kinds. */
+const recordsOf = <K extends TraceEvent['kind']>(trace: Trace, kind: K) =>
+  [...trace.of(new Set([kind]))] as RecordOf<K>[]
+
+const hasDiscoveryFailure = (trace: Trace, reason: string): boolean =>
+  recordsOf(trace, 'discovery.failed').some(({ event }) => event.reason === reason)
+
+const RULES: readonly Rule[] = [
+  {
+    // Source: etcd v3.4.23, v2discovery/discovery.go, ErrDuplicateID.
+    name: 'registered-but-never-started',
+    description:
+      'a member that fails between registering for discovery and its first start is rejected as a duplicate from then on',
+    isForV3: true,
+    matches: (trace) => hasDiscoveryFailure(trace, 'previously-registered'),
+  },
+  {
+    // Source: etcd-io/raft, doc.go, "Implementation notes", on removing a member of two.
+    name: 'removed-before-commit-spread',
+    description:
+      'a removed member stops before the others learn that its removal is committed, and they still need its vote',
+    isForV3: true,
+    matches: isRemovalUnknownToSurvivors,
+  },
+  {
+    // Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
+    name: 'told-it-was-removed',
+    description:
+      'an etcd 0.4 member with no peers yet replies to candidates that they have been removed',
+    isForV3: false,
+    matches: (trace) =>
+      recordsOf(trace, 'raft.term-started').some(({ event }) => event.term === REMOVED_TERM),
+  },
+  {
+    // Source: etcd v0.4.9, discovery/discovery.go, Do.
+    name: 'token-state-without-cluster',
+    description:
+      'the etcd 0.4 machine that creates _state fails before it has bootstrapped, and no machine can do so after it',
+    isForV3: false,
+    matches: (trace) =>
+      recordsOf(trace, 'discovery.state-found').length > 0 &&
+      !recordsOf(trace, 'cluster.created').some(({ event }) => event.token !== null),
+  },
+]
+
+function isRemovalUnknownToSurvivors(trace: Trace): boolean {
+  const removals = recordsOf(trace, 'member.removed')
+  const removedIds = new Set(removals.map(({ event }) => event.member))
+  const removedUrls = new Set(
+    recordsOf(trace, 'member.added').flatMap(({ event }) =>
+      removedIds.has(event.member) ? event.peerUrl : [],
+    ),
+  )
+  const removedMachines = new Set(
+    recordsOf(trace, 'etcd.configured').flatMap(({ machine, event }) =>
+      event.peerUrls.some((url) => removedUrls.has(url)) ? [machine] : [],
+    ),
+  )
+  return [...removedIds].some((id) =>
+    removals.every(({ machine, event }) => event.member !== id || removedMachines.has(machine)),
+  )
+}
+
+/** Returns the known flaw that explains why a cluster is stuck, if there is one. */
+export function explainStuckCluster(
+  { etcdVersion }: Scenario,
+  trace: Trace,
+): KnownUpstreamBug | null {
+  const rule = RULES.find(
+    ({ isForV3, matches }) => isForV3 === hasV3Api(etcdVersion) && matches(trace),
+  )
+  return rule === undefined ? null : { name: rule.name, description: rule.description }
+}
 
 /**
- * Describes the known upstream bug that a fuzz run triggered, or returns null. An etcd 0.4 cluster
- * does not recover from this bug.
- *
- * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
+ * Returns the known flaw that made a fuzz run fail, or null. A flaw excuses only a cluster that
+ * does not recover, never a violated invariant, a wrong response or a panic.
  */
-export function findKnownUpstreamBug({ scenario, trace }: Run): string | null {
-  if (scenario.fuzz?.etcdVersion !== '0.4') return null
-  for (const { event } of trace.of(TERMS)) {
-    if (event.kind === 'raft.term-started' && event.term === REMOVED_TERM) {
-      return 'an etcd 0.4 member with no peers yet replies to candidates that they have been removed'
-    }
-  }
-  return null
+export function findKnownUpstreamBug(
+  run: Pick<Run, 'scenario' | 'trace' | 'violations' | 'expectations'>,
+): KnownUpstreamBug | null {
+  const failed = run.expectations
+    .filter(({ holds }) => !holds)
+    .flatMap(({ expectation }) => expectation.assertions)
+  const isOnlyStuck =
+    failed.length > 0 && run.violations.length === 0 && failed.every(isRecoveryAssertion)
+  return run.scenario.fuzz !== undefined && isOnlyStuck
+    ? explainStuckCluster(run.scenario, run.trace)
+    : null
 }

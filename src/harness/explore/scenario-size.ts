@@ -79,14 +79,18 @@ function countParts(
   return [
     [Math.max(0, scenario.machines.length - 1), 'extra machine', 'extra machines'],
     [actionsAfterBootstrap(scenario).length, 'step', 'steps'],
-    [listOptionalFlags(scenario).length, 'setting', 'settings'],
+    [
+      listOptionalFlags(scenario).length + Object.keys(scenario.limits ?? {}).length,
+      'setting',
+      'settings',
+    ],
     [hasDefaultNetwork(scenario) ? 0 : 1, 'custom network', ''],
   ]
 }
 
 /**
  * Returns the size that shrinking minimizes. Each extra machine, each action after bootstrap, each
- * optional etcd flag and a custom network count as one. A single machine that runs etcd has size 0.
+ * optional etcd flag or limit and a custom network count as one. A single machine that runs etcd has size 0.
  */
 export const scenarioSize = (scenario: Scenario): number =>
   countParts(scenario).reduce((sum, [count]) => sum + count, 0)

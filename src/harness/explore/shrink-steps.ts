@@ -2,19 +2,36 @@ import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { addressOf } from '../../world/runtime/config.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
+import { isRecoveryAssertion } from '../fuzz/generate.ts'
 import type { Expectation, Scenario, ScenarioStep, Timing } from '../scenario/scenario.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 
-/** Replaces role aliases with the machines that they resolved to in a trace. */
-export function resolveAliases(scenario: Scenario, trace: Trace): Scenario {
-  if (!scenario.steps.some(({ actions }) => actions.some(({ kind }) => kind === 'select')))
+/** Actions whose effect depends on the course of a run. */
+const REACTIVE: ReadonlySet<Action['kind']> = new Set(['select', 'trigger', 'workload'])
+
+/**
+ * Replaces role aliases, triggers and workloads with the actions that they led to in a run. The
+ * result behaves the same, and each of its faults and requests can be removed on its own.
+ */
+export function withFixedSteps(
+  scenario: Scenario,
+  { trace, now }: { readonly trace: Trace; readonly now: number },
+): Scenario {
+  if (!scenario.steps.some(({ actions }) => actions.some(({ kind }) => REACTIVE.has(kind))))
     return scenario
   const steps: ScenarioStep[] = []
   for (const { t, event } of trace) {
-    if (event.kind !== 'action.applied' || event.action.kind === 'select') continue
+    if (event.kind !== 'action.applied' || REACTIVE.has(event.action.kind)) continue
     steps.push({ at: t, actions: [event.action] })
   }
-  return { ...scenario, steps }
+  const { endsWithWorkload, ...fixed } = {
+    ...scenario,
+    // The trace has the boots of `boot-at` as actions.
+    machines: scenario.machines.map((machine) => ({ ...machine, bootAt: null })),
+    steps,
+    expect: scenario.expect.filter(({ assertions }) => !assertions.some(isRecoveryAssertion)),
+  }
+  return endsWithWorkload === true ? truncateAt(fixed, now) : fixed
 }
 
 /**
@@ -50,11 +67,27 @@ export function withoutMachine(scenario: Scenario, name: string, substitute: str
 
 function redirect(action: Action, rewriteUrl: (url: string) => string): Action {
   if (action.kind === 'request') return { ...action, url: rewriteUrl(action.url) }
+  if (action.kind === 'raw-request') {
+    return {
+      ...action,
+      to: { ...action.to, host: rewriteUrl(`//${action.to.host}:`).slice(2, -1) },
+    }
+  }
+  if (action.kind === 'workload') {
+    const endpoints = [...new Set(action.endpoints.map(rewriteUrl))]
+    return { ...action, endpoints, minMembers: Math.min(action.minMembers, endpoints.length) }
+  }
   return action.kind === 'member' ? { ...action, endpoint: rewriteUrl(action.endpoint) } : action
 }
 
 /** Removes a machine from an action. Returns an empty list if the action needs that machine. */
 function withoutName(action: Action, name: string): readonly Action[] {
+  if (action.kind === 'trigger') {
+    return withoutName(action.action, name).map((inner) => ({ ...action, action: inner }))
+  }
+  if (action.kind === 'workload') {
+    return [{ ...action, joiners: action.joiners.filter(({ machine }) => machine !== name) }]
+  }
   if (action.kind === 'partition') {
     const groups = action.groups
       .map((group) => group.filter((candidate) => candidate !== name))
@@ -143,8 +176,8 @@ export const roundedTimes = (timeUs: number): readonly number[] =>
   )
 
 /**
- * Returns simpler variants of an action, simplest first: no duration, a rounded duration, or no
- * data loss.
+ * Returns simpler variants of an action, simplest first: no duration, a rounded duration, fewer
+ * kinds of request, or no data loss.
  */
 export function simplerVariants(action: Action): readonly Action[] {
   const variants: Action[] = []
@@ -153,6 +186,15 @@ export function simplerVariants(action: Action): readonly Action[] {
     variants.push(endless)
     for (const round of roundedTimes(durationUs))
       if (round > 0) variants.push({ ...action, durationUs: round })
+  }
+  if (action.kind === 'workload' && action.clients > 0) {
+    const features = Object.entries(action.mix)
+    const smaller =
+      features.length > 1 ? features.map((_, index) => features.toSpliced(index, 1)) : []
+    variants.push(
+      { ...action, clients: 0 },
+      ...smaller.map((mix) => ({ ...action, mix: Object.fromEntries(mix) })),
+    )
   }
   if (action.kind === 'crash' && action.disk !== 'kept') variants.push({ ...action, disk: 'kept' })
   return variants

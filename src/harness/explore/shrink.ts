@@ -15,7 +15,7 @@ import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import { isRequestAction } from '../scenario/steps/registry.ts'
 import { type CheckFailure, formatCheckId, listFailures, runToEnd } from './failure.ts'
 import { scenarioSize } from './scenario-size.ts'
-import { resolveAliases } from './shrink-steps.ts'
+import { withFixedSteps } from './shrink-steps.ts'
 import { Shrinker, type ShrinkerOptions } from './shrinker.ts'
 
 export interface ShrinkOptions extends ShrinkerOptions {
@@ -70,7 +70,7 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
     })
   }
   const shrinker = new Shrinker(initial, first, options)
-  shrinker.try(resolveAliases(initial, run.trace))
+  shrinker.try(withFixedSteps(initial, run))
   shrinker.run()
   const { best, failure, tries, isMinimal } = shrinker
   return { scenario: best, failure, size: scenarioSize(best), tries, isMinimal }

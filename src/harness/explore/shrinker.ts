@@ -3,6 +3,7 @@ import { ms, seconds } from '../../base/time.ts'
 import { decodeUtf8 } from '../../sim/network/http.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
+import { isRecoveryAssertion } from '../fuzz/generate.ts'
 import { parseScenario } from '../scenario/parse.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { serializeScenario } from '../scenario/serialize.ts'
@@ -260,6 +261,11 @@ export class Shrinker {
 
   private isNeeded(step: ScenarioStep): boolean {
     if (isBootstrapStep(step)) return !this.canRemoveBootstrap
+    const kinds = step.actions.map((action) => withoutTrigger(action).kind)
+    // Without its audit, or with a member that stays down, a cluster trivially does not recover.
+    if (kinds.includes('workload') || (kinds.includes('respawn') && !this.isFailureMeaningful)) {
+      return this.best.expect.some(({ assertions }) => assertions.some(isRecoveryAssertion))
+    }
     const assertions = this.best.expect.flatMap((expectation) => expectation.assertions)
     return assertions.some((assertion) => {
       return (
@@ -290,6 +296,10 @@ export class Shrinker {
       this.try(scaleTime(plain, SLOWDOWN_FACTOR), MANY_SEEDS)
     )
       return
+    for (const name of Object.keys(this.best.limits ?? {})) {
+      const limits = Object.entries(this.best.limits ?? {}).filter(([key]) => key !== name)
+      this.try({ ...this.best, limits: Object.fromEntries(limits) })
+    }
     if (!hasDefaultNetwork(this.best)) this.try({ ...this.best, network: DEFAULT_NETWORK })
     for (const setting of all) {
       if (this.try(replaceFlag(this.best, setting, null))) continue

@@ -1,134 +1,74 @@
 // Generates a random scenario from a seed, in the style of TigerBeetle's VOPR and etcd's robustness
-// tests. A fuzz run bootstraps a cluster (topology.ts), runs client workloads (workload.ts,
-// v3-workload.ts, membership-workload.ts) while injecting faults (schedule.ts, generators.ts), then
-// heals all faults and checks that the cluster recovers.
+// tests. Most runs start a cluster (cluster.ts) and let clients use it (workload.ts) while faults
+// are injected (schedule.ts, faults.ts, sequences.ts). Others only bootstrap one (bootstrap.ts).
+// Once all faults have ended, the cluster must pass an audit, and the run ends as soon as it has.
 //
-// The result is an ordinary `Scenario`, so it can be replayed, saved and shrunk. Every random
-// choice comes from a named PRNG stream (prng-streams.ts). Renaming a stream changes the run that a
-// seed produces.
+// The result is an ordinary `Scenario`, so it can be replayed, saved and shrunk.
 
+import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import type { EtcdVersion } from '../../base/version.ts'
+import { capabilitiesOf, hasV3Api } from '../../base/version.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import type { Assertion, Expectation, FuzzOptions, Scenario } from '../scenario/scenario.ts'
-import { generateMembershipChanges } from './membership-workload.ts'
+import { generateBootstrapPlan } from './bootstrap.ts'
+import { type Cluster, createCoreOsCluster, drawStaticCluster, type FuzzPlan } from './cluster.ts'
+import { endOf, onEvent } from './faults.ts'
 import { formatFuzzName } from './names.ts'
-import { FuzzRandom } from './prng-streams.ts'
-import { convergenceTimeUs, type FaultSchedule, generateFaultSchedule } from './schedule.ts'
-import { generateTopology04, generateTopology34, type Topology } from './topology.ts'
-import { finalWrite, generateWorkload, toRequestAction } from './workload.ts'
+import { generateFaultSchedule } from './schedule.ts'
+import { drawFlagsFor, drawMix, drawWorkload, hasExpiry } from './workload.ts'
 
-/** Time allowed for a write to be acknowledged and replicated to all members after recovery. */
-const CONVERGENCE_US = seconds(11)
+/**
+ * Time for the cluster to pass the audit. It allows for a restart by systemd, the backoff of TCP
+ * and of discovery, and several split votes.
+ */
+const RECOVERY_US = seconds(45)
+
 /**
  * Every seed divisible by this is a canary: its network never heals, so it must fail. A canary that
  * passes shows that failures are not being detected.
  */
 const CANARY_INTERVAL = 1000
 
+/** 10 August 2014, the default start date of scenarios. */
+const START_US = 1_407_628_800_000_000
+const TITLE = 'Fuzz run'
+
 /**
- * Generates the scenario of one fuzz run. After all faults are healed, the cluster must elect a
- * leader within a computed time, every member must accept a write, and every member must have all
- * of those writes.
+ * Generates the scenario of one fuzz run.
  *
- * @param seed Determines the topology, etcd flags, faults and workload, and seeds the simulation.
- * @throws {SimError} PRNG_MISSING_SEED.
+ * @param seed Determines the cluster, its flags, the faults and the workload, and seeds the run.
  */
 export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenario {
-  // The seed prefix and the stream names determine the run, so they must never change.
-  const random = new FuzzRandom(`storm ${seed}`)
-  const { etcdVersion, allowQuorumLoss } = options
+  const { etcdVersion } = options
+  const random = new Random(`fuzz ${seed}`)
   const isCanary = /^\d+$/.test(seed) && Number(seed) % CANARY_INTERVAL === 0
-  const count = isCanary ? 3 : random.pick('machines', [1, 3, 3, 3, 3, 3, 5])
-  const names = Array.from({ length: count }, (_, index) => `m${index + 1}`)
-  const topology =
-    etcdVersion === '3.4'
-      ? generateTopology34(random, names, seed)
-      : generateTopology04(names, seed)
-  const port = etcdVersion === '3.4' ? 2379 : 4001
-  const endpointOf = (name: string) => `http://10.10.10.${names.indexOf(name) + 1}:${port}`
-  const { startAction, hasFastElections } = topology
-  // Faults during the bootstrap of etcd 0.4 can trigger upstream bugs that prevent the cluster from
-  // ever forming, so such runs have no expectations.
-  const isEarly = etcdVersion === '0.4' && !isCanary && random.happens('early', 30)
-  const from = isEarly ? seconds(1) : topology.bootstrappedAt
-  const durationUs = hasFastElections
-    ? random.duration('storm', seconds(2), seconds(10))
-    : random.duration('storm', seconds(5), seconds(25))
-  const until = from + durationUs
-  const kinds = drawRequiredKinds(random, topology, isEarly)
-  const config = {
-    etcdVersion,
-    machines: names,
-    from,
-    until,
-    allowQuorumLoss,
-    hasFastElections,
-    kinds,
-  }
-  const schedule = generateFaultSchedule(
-    random,
-    startAction === undefined ? config : { ...config, startAction },
-  )
-  const healedAt = schedule.recoveredAt + convergenceTimeUs({ etcdVersion })
-  const endpoints = names.map(endpointOf)
-  const { joiner } = topology
-  const membershipSteps =
-    joiner === undefined
-      ? []
-      : generateMembershipChanges(random, { joiner, from: from - seconds(1), until, endpoints })
-  const workloadWindow = {
-    from: topology.bootstrappedAt - seconds(2),
-    until: until + seconds(hasFastElections ? 1 : 3),
-  }
-  const workloadSteps = generateWorkload(random, { ...workloadWindow, endpoints, etcdVersion })
-  const survivors = names.filter((name) => !schedule.lost.includes(name))
-  const finalWrites = survivors.map((name): ScheduledStep => {
-    return {
-      at: healedAt,
-      action: toRequestAction(`last-${name}`, endpointOf(name), finalWrite(name)),
-    }
-  })
-  const endsAt = healedAt + CONVERGENCE_US
-  const hosts = joiner === undefined ? names : [...names, joiner.name]
-  const partition = { kind: 'partition', groups: hosts.map((name) => [name]) } as const
-  const canarySteps = isCanary ? [{ at: healedAt - seconds(5), action: partition }] : []
+  const { steps, healedAt, ...world } = isCanary
+    ? generateCanary(random, options)
+    : generatePlan(random, options)
+  const endsAt = healedAt + RECOVERY_US
   return {
-    ...topology.base,
+    ...world,
     name: formatFuzzName(options).replaceAll(':', '-'),
     file: formatFuzzName(options),
-    steps: [
-      ...topology.steps,
-      ...schedule.steps,
-      ...membershipSteps,
-      ...workloadSteps,
-      ...canarySteps,
-      ...finalWrites,
-    ]
+    title: TITLE,
+    source: null,
+    etcdVersion,
+    seed,
+    fixedSeed: false,
+    expectedFailure: isCanary ? 'this seed is a canary' : null,
+    startUs: START_US,
+    token: world.discovery?.tokens[0] ?? null,
+    steps: [...steps]
       .sort((a, b) => a.at - b.at)
       .map(({ at, action }) => ({ at, actions: [action] })),
-    expect: isEarly
-      ? []
-      : createExpectations(survivors, { healedAt, endsAt, etcdVersion, lost: schedule.lost }),
+    bugs: [],
+    expect: createExpectations(endsAt),
+    narration: { title: TITLE, source: '', description: '', takeaway: '', steps: [] },
     endsAt,
-    expectedFailure: isCanary ? 'this seed is a canary' : null,
+    endsWithWorkload: true,
     fuzz: options,
   }
-}
-
-/** Returns fault kinds to add to the random mix, for combinations that would otherwise be rare. */
-function drawRequiredKinds(
-  random: FuzzRandom,
-  { joiner, base }: Topology,
-  isEarly: boolean,
-): readonly string[] {
-  // Network faults do not affect a single-member cluster.
-  if (base.machines.length === 1) return ['power-loss', 'slow-disk']
-  if (isEarly) return ['isolated']
-  // A membership change combined with a lost member exposes errors in counting the quorum.
-  if (joiner !== undefined && random.happens('guest and loss', 60)) return ['disk-loss']
-  return random.happens('many elections', 25) ? ['crash-after-vote'] : []
 }
 
 /** Regenerates a fuzz scenario for another seed. Other scenarios are returned unchanged. */
@@ -137,58 +77,164 @@ export function withSeed(scenario: Scenario, seed: string | undefined): Scenario
   return generateFuzzScenario(scenario.fuzz, seed)
 }
 
-interface RecoveryTimes extends Pick<FaultSchedule, 'lost'> {
-  readonly healedAt: Micros
-  readonly endsAt: Micros
-  readonly etcdVersion: EtcdVersion
+function generatePlan(random: Random, options: FuzzOptions): FuzzPlan {
+  const { etcdVersion } = options
+  const { hasV2Discovery } = capabilitiesOf(etcdVersion)
+  const generate = random.weighted([
+    [
+      hasV2Discovery || !hasV3Api(etcdVersion) ? 12 : 0,
+      () => generateBootstrapPlan(random, etcdVersion),
+    ],
+    [hasV3Api(etcdVersion) ? 3 : 0, () => generateDiskLoss(random, options)],
+    [hasV3Api(etcdVersion) ? 85 : 25, () => generateTraffic(random, options)],
+  ])
+  return generate()
 }
 
-/** Builds the expectations that must hold once all faults are healed. */
-function createExpectations(
-  names: readonly string[],
-  { healedAt, endsAt, etcdVersion, lost }: RecoveryTimes,
-): readonly Expectation[] {
-  const end = endsAt - ms(1)
-  const writesSucceed = names.map((name): Expectation => {
-    const id = `last-${name}`
-    const assertion: Assertion = {
-      kind: 'response',
-      id,
-      status: 201,
-      body: null,
-      failure: null,
-    }
-    return expectAt(end, [assertion], `response: ${id}, status: 201`)
+const drawCluster = (
+  random: Random,
+  { etcdVersion }: FuzzOptions,
+  size: number,
+  spares = 0,
+  flags: readonly string[] = [],
+): Cluster =>
+  hasV3Api(etcdVersion)
+    ? drawStaticCluster(random, { etcdVersion, size, spares, flags })
+    : createCoreOsCluster(size)
+
+function toPlan(
+  { machines, network, discovery, limits, steps }: Cluster,
+  more: readonly ScheduledStep[],
+  healedAt: Micros,
+): FuzzPlan {
+  return {
+    machines,
+    network,
+    discovery,
+    ...(limits === undefined ? {} : { limits }),
+    steps: [...steps, ...more],
+    healedAt,
+  }
+}
+
+/** Clients and faults on a cluster that has formed. */
+function generateTraffic(random: Random, options: FuzzOptions): FuzzPlan {
+  const mix = drawMix(random, capabilitiesOf(options.etcdVersion))
+  const size = random.weighted(
+    mix.membership
+      ? [
+          [2, 1],
+          [1, 2],
+          [7, 3],
+          [1, 4],
+        ]
+      : [
+          [2, 1],
+          [14, 3],
+          [1, 4],
+          [3, 5],
+        ],
+  )
+  const cluster = drawCluster(
+    random,
+    options,
+    size,
+    mix.membership ? random.between(1, 3) : 0,
+    drawFlagsFor(random, mix, options.etcdVersion),
+  )
+  const { electionUs, formedAt, members, spares, isBare } = cluster
+  const from = formedAt + electionUs
+  const minLengthUs = hasExpiry(mix) ? seconds(2) : 0
+  const until = from + Math.max(minLengthUs, random.between(8, 30) * electionUs)
+  const { allowQuorumLoss } = options
+  const faults = generateFaultSchedule(random, {
+    cluster,
+    from,
+    until,
+    allowQuorumLoss,
+    isReconfigured: spares.length > 0,
   })
-  const writesReplicated = names.map((on): Expectation => {
-    const assertions = names.map((name): Assertion => {
-      return { kind: 'store', on, key: `/last/${name}`, value: 'after' }
-    })
-    return expectAt(end, assertions, `store: the last writes, on: ${on}`)
+  const healedAt = Math.max(until, endOf(faults)) + ms(1)
+  // Overlapping faults can leave a member stopped.
+  const respawns = (isBare ? members : []).map(
+    (machine): ScheduledStep => ({ at: healedAt, action: { kind: 'respawn', machine } }),
+  )
+  // The others must recover without the help of a member that never returns.
+  const isLossy = size >= 3 && !mix.membership && random.chance(15)
+  const loss = isLossy
+    ? [
+        {
+          at: healedAt,
+          action: { kind: 'crash', machine: random.pick(members), disk: 'kept' },
+        } as const,
+      ]
+    : []
+  const workload = { at: formedAt, action: drawWorkload(random, cluster, mix, healedAt - formedAt) }
+  return toPlan(cluster, [workload, ...faults, ...respawns, ...loss], healedAt)
+}
+
+/**
+ * A member loses its disk and starts again, which its peers must prevent. There are no other
+ * faults: if it could not ask them, it would rejoin without its votes and its log, and Raft
+ * promises nothing in that case.
+ */
+function generateDiskLoss(random: Random, options: FuzzOptions): FuzzPlan {
+  const cluster = drawCluster(random, options, 3)
+  const machine = random.pick(cluster.members)
+  const withinUs = 10 * cluster.electionUs
+  // After this many entries, its peers know that it has started.
+  const loss = onEvent({ when: [{ kind: 'raft.applied', machine }], nth: 25, withinUs }, [
+    { at: 0, action: { kind: 'crash', machine, disk: 'wiped', durationUs: ms(100) } },
+    { at: ms(101), action: { kind: 'respawn', machine } },
+  ])
+  const healedAt = endOf(loss) + seconds(1)
+  const workload = drawWorkload(random, cluster, { kv: 1 }, healedAt - cluster.formedAt)
+  const retire = { at: healedAt, action: { kind: 'crash', machine, disk: 'kept' } } as const
+  return toPlan(cluster, [{ at: cluster.formedAt, action: workload }, ...loss, retire], healedAt)
+}
+
+function generateCanary(random: Random, options: FuzzOptions): FuzzPlan {
+  const cluster = drawCluster(random, options, 3)
+  const { formedAt: at, members } = cluster
+  const workload = drawWorkload(
+    random,
+    cluster,
+    hasV3Api(options.etcdVersion) ? { kv: 1 } : { v2: 1 },
+    seconds(1),
+  )
+  const partition = { kind: 'partition', groups: members.map((name) => [name]) } as const
+  return toPlan(
+    cluster,
+    [
+      { at, action: workload },
+      { at, action: partition },
+    ],
+    at,
+  )
+}
+
+/** Returns whether an assertion of a fuzz run is about recovering from the faults. */
+export const isRecoveryAssertion = (assertion: Assertion): boolean =>
+  assertion.kind === 'event' && assertion.pattern.kind === 'workload.finished'
+
+function createExpectations(at: Micros): readonly Expectation[] {
+  const expect = (assertion: Assertion, text: string): Expectation => ({
+    timing: { kind: 'at', at },
+    assertions: [assertion],
+    text: `at: ${formatDuration(at)}, ${text}`,
+    location: null,
   })
-  const hasLeader = expectAt(healedAt, [{ kind: 'leader', machine: 'any' }], 'leader: any')
-  const isLinearizable = expectAt(
-    end,
-    [{ kind: 'linearizable', expected: true }],
-    'linearizable: true',
+  const recovers = expect(
+    { kind: 'event', pattern: { kind: 'workload.finished' }, count: null },
+    'event: { kind: workload.finished }',
   )
   const panic = { kind: 'process.exited', program: 'etcd', code: 2 }
-  // A member that lost its disk may legitimately panic: if no peer rejects it at start-up, it
-  // receives a commit index beyond its log.
-  const others = { machine: { matches: `^(?!(${lost.join('|')})$)` } }
-  const pattern = lost.length === 0 ? panic : { ...panic, ...others }
-  const noPanics = expectAt(end, [{ kind: 'event', pattern, count: 0 }], 'panics: none')
   return [
-    hasLeader,
-    ...writesSucceed,
-    ...writesReplicated,
-    ...(etcdVersion === '3.4' ? [isLinearizable, noPanics] : []),
+    expect({ kind: 'linearizable', expected: true }, 'linearizable: true'),
+    expect(
+      { kind: 'event', pattern: panic, count: 0 },
+      'event: { kind: process.exited, program: etcd, code: 2 }, count: 0',
+    ),
+    recovers,
   ]
 }
-
-const expectAt = (at: Micros, assertions: readonly Assertion[], text: string): Expectation => ({
-  timing: { kind: 'at', at },
-  assertions,
-  text: `at: ${formatDuration(at)}, ${text}`,
-  location: null,
-})

@@ -1,168 +1,152 @@
-import { type Micros, ms, NEVER, seconds } from '../../base/time.ts'
-import type { EtcdVersion } from '../../base/version.ts'
-import type { Action } from '../../world/runtime/action.ts'
+import type { Random } from '../../base/random.ts'
+import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
-import type { FaultContext, GeneratedFault } from './fault-generator.ts'
-import { FAULT_GENERATORS } from './generators.ts'
-import type { FuzzRandom } from './prng-streams.ts'
+import type { EventPattern } from '../../world/runtime/pattern.ts'
+import { EVENT_MACHINE } from '../../world/runtime/triggers.ts'
+import {
+  delayBy,
+  endOf,
+  FAULT_KINDS,
+  type FaultContext,
+  type FaultKind,
+  onEvent,
+  SYSTEMD_RESTART_US,
+} from './faults.ts'
+import { interruptReconfiguration, SEQUENCES } from './sequences.ts'
 
 export interface FaultScheduleOptions {
-  readonly etcdVersion: EtcdVersion
-  /** Names of the machines that faults may target. */
-  readonly machines: readonly string[]
-  /** Start and end of the fault phase. All faults are healed by `until`. */
+  readonly cluster: FaultContext['cluster']
+  /** Faults start between these times, and may end later. */
   readonly from: Micros
   readonly until: Micros
-  /** Whether faults may make a majority of the machines unavailable at once. */
+  /** Whether single faults may make a majority of the members unavailable at once. */
   readonly allowQuorumLoss: boolean
-  /** Whether the election timeout is 100 ms instead of 1 s. */
-  readonly hasFastElections: boolean
-  /** Returns the action that restarts etcd on a machine. Undefined if systemd restarts it. */
-  readonly startAction?: (machine: string) => Action
-  /** Fault kinds that are always included in the mix. */
-  readonly kinds?: readonly string[]
+  /** Whether clients change the membership. */
+  readonly isReconfigured: boolean
 }
 
-/** Fault durations range from less than an election timeout to several elections. */
-const DURATIONS = { min: ms(300), max: seconds(10) }
-const FAST_DURATIONS = { min: ms(30), max: seconds(3) }
-
-/** The faults of a fuzz run and their lasting effects. */
-export interface FaultSchedule {
-  readonly steps: readonly ScheduledStep[]
-  /** Machines that fail permanently. */
-  readonly lost: readonly string[]
-  /** The time by which all other machines are running and connected again. */
-  readonly recoveredAt: Micros
-}
-
-/** A period during which a fault makes machines unavailable. */
-interface Outage {
-  readonly until: Micros
-  /** The time by which the machines have reconnected and caught up. */
-  readonly recoveredAt: Micros
-  readonly affected: number
-  /** The machine whose etcd was killed, if any. */
-  readonly killed: string | undefined
-}
+/** Events that open a window in which a fault is especially likely to matter. */
+const WINDOWS: readonly (readonly [pattern: EventPattern, maxNth: number])[] = [
+  [{ kind: 'raft.appended' }, 10],
+  [{ kind: 'raft.applied' }, 10],
+  [{ kind: 'raft.became-candidate' }, 2],
+  [{ kind: 'raft.voted' }, 2],
+  [{ kind: 'raft.became-leader' }, 1],
+  [{ kind: 'raft.truncated' }, 1],
+  [{ kind: 'raft.snapshot-taken' }, 3],
+  [{ kind: 'raft.appended', command: { matches: 'compaction|lease-revoke' } }, 3],
+]
 
 /**
- * Generates a fault schedule: first a random subset of fault kinds, then each fault's target, start
- * and duration. A target can be a role, such as the leader at that time.
+ * Generates the faults of a run: single faults of a random subset of kinds, sequences, or both.
  *
  * Source: Groce et al., "Swarm Testing": runs that omit some features find more bugs than runs that
  * use all of them.
  */
 export function generateFaultSchedule(
-  random: FuzzRandom,
+  random: Random,
   options: FaultScheduleOptions,
-): FaultSchedule {
-  const { machines, from, until, allowQuorumLoss } = options
-  const kinds = random.shuffle('kinds', [...FAULT_GENERATORS.keys()])
-  const mix = [...(options.kinds ?? []), ...kinds.slice(0, random.between('mix', 2, 8))]
-  // In a single-member cluster, faults may hit the only member.
-  const minority = Math.max(1, Math.floor((machines.length - 1) / 2))
-  const maxUnavailable = allowQuorumLoss ? machines.length : minority
-  const pause = options.hasFastElections
-    ? random.duration('calm', ms(10), seconds(1))
-    : random.duration('calm', ms(60), seconds(3))
-  const steps: ScheduledStep[] = []
-  const lost: string[] = []
-  const outages: Outage[] = []
-  let at = from
-  for (let number = 1; at < until; number += 1) {
-    const active = outages.filter((outage) => outage.until > at)
-    const budget = maxUnavailable - active.reduce((sum, { affected }) => sum + affected, 0)
-    const { min, max } = options.hasFastElections ? FAST_DURATIONS : DURATIONS
-    const durationUs = Math.min(random.duration('lasts', min, max), until - at)
-    const { target, select } = drawTarget(random, options, number)
-    const times = { durationUs, remainingUs: until - at }
-    const fault = FAULT_GENERATORS.get(random.pick('kind', mix))?.(random, {
-      ...target,
-      ...times,
-      budget,
-    })
-    const isOff = active.some(({ killed }) => killed !== undefined && killed === fault?.killed)
-    // A cluster cannot recover if a majority loses its data.
-    const isFatal = fault?.isLost === true && lost.length >= minority
-    if (fault !== undefined && !isOff && !isFatal) {
-      const usesAlias = select !== undefined && JSON.stringify(fault.action).includes(select.name)
-      steps.push(...(usesAlias ? [{ at, action: select }] : []), { at, action: fault.action })
-      for (const { afterUs, action } of fault.followUps ?? [])
-        steps.push({ at: at + afterUs, action })
-      const { startAction } = options
-      const recovery = planRecovery(random, fault, {
-        at,
-        durationUs: fault.durationUs ?? durationUs,
-        startAction,
-      })
-      steps.push(...recovery.steps)
-      const { at: until, recoveredAt } = recovery
-      outages.push({ until, recoveredAt, affected: fault.affected, killed: fault.killed })
-      if (fault.isLost === true && fault.killed !== undefined) lost.push(fault.killed)
-    }
-    at += random.between('next', 1, 2 * Math.floor(pause / 1000)) * 1000
-  }
-  const ends = outages.map((outage) => outage.recoveredAt).filter((end) => end !== NEVER)
-  return { steps, lost, recoveredAt: Math.max(until, ...ends) }
-}
-
-const KILL_US = ms(1)
-/** Time for a restarted process to catch up. */
-const CATCH_UP_US = seconds(2)
-
-/** Returns when a fault's machines are back and caught up, and the steps that restart them. */
-function planRecovery(
-  random: FuzzRandom,
-  { killed, recoveryUs }: GeneratedFault,
-  when: { at: Micros; durationUs: Micros; startAction: FaultScheduleOptions['startAction'] },
-): { readonly at: Micros; readonly recoveredAt: Micros; readonly steps: readonly ScheduledStep[] } {
-  const healedAt = when.at + when.durationUs
-  if (killed === undefined || when.startAction === undefined) {
-    const isBack = killed === undefined
-    return {
-      at: isBack ? healedAt : healedAt + recoveryUs,
-      recoveredAt: healedAt + recoveryUs,
-      steps: [],
-    }
-  }
-  const at = healedAt + KILL_US + random.duration('start again', ms(1), seconds(1))
-  // A process that received SIGTERM may still be shutting down.
-  const end = { kind: 'kill', machine: killed, program: 'etcd', signal: 'SIGKILL' } as const
-  const steps = [
-    { at: at - KILL_US, action: end },
-    { at, action: when.startAction(killed) },
+): readonly ScheduledStep[] {
+  if (!options.cluster.isBare) return generateSingleFaults(random, options)
+  const style = random.weighted([
+    [4, 'single'],
+    [4, 'sequences'],
+    [2, 'both'],
+  ])
+  return [
+    ...(style === 'sequences' ? [] : generateSingleFaults(random, options)),
+    ...(style === 'single' ? [] : generateSequences(random, options)),
+    ...(options.isReconfigured ? generateInterruptions(random, options) : []),
   ]
-  if (recoveryUs === NEVER) return { at: NEVER, recoveredAt: NEVER, steps }
-  return { at, recoveredAt: at + CATCH_UP_US, steps }
 }
 
-/** Picks a machine, or an alias for the leader or a follower at the time of the fault. */
-function drawTarget(
-  random: FuzzRandom,
-  { machines, etcdVersion, startAction, hasFastElections }: FaultScheduleOptions,
-  number: number,
-): {
-  readonly target: Omit<FaultContext, 'budget' | 'durationUs' | 'remainingUs'>
-  readonly select?: Extract<Action, { readonly kind: 'select' }>
-} {
-  const machine = random.pick('target', machines)
-  const electionUs = hasFastElections ? ms(100) : seconds(1)
-  const all = { machines, etcdVersion, electionUs, startAction }
-  if (!random.happens('by role', 50)) return { target: { machine, killTarget: machine, ...all } }
-  const role = random.happens('leads', 80) ? 'leader' : 'follower'
-  const name = `${role}-${number}`
-  const killTarget = startAction === undefined ? name : machine
-  const target = { machine: name, killTarget, ...all }
-  return { target, select: { kind: 'select', role, name } }
+export function generateSingleFaults(
+  random: Random,
+  options: FaultScheduleOptions,
+): readonly ScheduledStep[] {
+  const { cluster, from, until, allowQuorumLoss } = options
+  const { members, electionUs, isBare } = cluster
+  // Only etcd 3.x, which runs on bare machines, notices a full disk.
+  const kinds: readonly FaultKind[] = Object.values(FAULT_KINDS).filter(
+    (kind) => isBare || kind !== FAULT_KINDS['full-disk'],
+  )
+  const mix = [
+    random.pick([FAULT_KINDS.isolate, FAULT_KINDS['power-loss']]),
+    ...random.shuffle(kinds).slice(0, random.between(1, 5)),
+  ]
+  // In a single-member cluster, faults may hit the only member.
+  const maxUnavailable = allowQuorumLoss
+    ? members.length
+    : Math.max(1, Math.floor((members.length - 1) / 2))
+  const calmUs = random.duration(electionUs / 2, 5 * electionUs)
+  const steps: ScheduledStep[] = []
+  let outageEnds: readonly Micros[] = []
+  for (let at = from; at < until; at += random.duration(calmUs / 4, 2 * calmUs)) {
+    const { effect, generate } = random.pick(mix)
+    outageEnds = outageEnds.filter((end) => end > at)
+    if (effect !== 'degrades' && outageEnds.length >= maxUnavailable) continue
+    const maxUs = Math.min(isBare ? 12 * electionUs : seconds(5), until - at)
+    const durationUs = random.duration(effect === 'stops' ? electionUs / 8 : electionUs / 2, maxUs)
+    const fault = delayBy(
+      at,
+      aim(random, options, `target-${steps.length}`, (machine) =>
+        generate({ random, cluster, machine, durationUs }),
+      ),
+    )
+    steps.push(...fault)
+    const restartUs = effect === 'stops' && !isBare ? SYSTEMD_RESTART_US : 0
+    if (effect !== 'degrades') outageEnds = [...outageEnds, endOf(fault) + restartUs]
+  }
+  return steps
 }
 
-/**
- * Returns the microseconds that a cluster may take to converge once all machines are up. Allows for
- * detecting dead connections and for several split votes.
- */
-export function convergenceTimeUs({
-  etcdVersion,
-}: Pick<FaultScheduleOptions, 'etcdVersion'>): Micros {
-  return etcdVersion === '3.4' ? seconds(5) + 6 * seconds(2) : seconds(15) + 6 * ms(400)
+/** Aims a fault at a machine, at the holder of a role, or at the machine of a coming event. */
+function aim(
+  random: Random,
+  { cluster }: FaultScheduleOptions,
+  alias: string,
+  generate: (machine: string) => readonly ScheduledStep[],
+): readonly ScheduledStep[] {
+  const target = random.weighted([
+    [3, 'machine'],
+    [3, 'leader'],
+    [1, 'follower'],
+    [3, 'event'],
+  ] as const)
+  if (target === 'machine') return generate(random.pick(cluster.members))
+  if (target !== 'event')
+    return [{ at: 0, action: { kind: 'select', role: target, name: alias } }, ...generate(alias)]
+  const [pattern, maxNth] = random.pick(WINDOWS)
+  // The discovery service has an etcd of its own, which emits the same events.
+  const when = [cluster.isBare ? pattern : { ...pattern, machine: { matches: '^m' } }]
+  const trigger = { when, nth: random.between(1, maxNth), withinUs: 2 * cluster.electionUs }
+  return onEvent(
+    trigger,
+    delayBy(random.pick([0, random.between(0, ms(8))]), generate(EVENT_MACHINE)),
+  )
+}
+
+/** Repeats one or two kinds of sequence. A sequence may start before the last one has ended. */
+function generateSequences(
+  random: Random,
+  { cluster, from, until }: FaultScheduleOptions,
+): readonly ScheduledStep[] {
+  const mix = [random.pick(SEQUENCES), random.pick(SEQUENCES)]
+  const steps: ScheduledStep[] = []
+  for (let at = from; at < until; ) {
+    const sequence = random.pick(mix)({ random, cluster }, `sequence-${steps.length}`)
+    steps.push(...delayBy(at, sequence))
+    at += Math.floor((endOf(sequence) * random.between(70, 130)) / 100)
+  }
+  return steps
+}
+
+function generateInterruptions(
+  random: Random,
+  { cluster, from, until }: FaultScheduleOptions,
+): readonly ScheduledStep[] {
+  const starts = [from - cluster.electionUs, random.between(from, until)].filter(() =>
+    random.chance(70),
+  )
+  return starts.flatMap((at) => delayBy(at, interruptReconfiguration({ random, cluster }, '')))
 }

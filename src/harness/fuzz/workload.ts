@@ -1,152 +1,125 @@
+import { flagsOf } from '../../etcd/server/options/flag-table.ts'
+import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import type { EtcdVersion } from '../../base/version.ts'
-import type { Headers } from '../../sim/network/http.ts'
+import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
+import type { WorkloadConfig, WorkloadFeature, WorkloadJoiner } from '../../etcd/workload/config.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type { ScheduledStep } from '../../world/runtime/config.ts'
-import type { FuzzRandom } from './prng-streams.ts'
-import { V3_WORKLOADS, type Workload, type WorkloadRequest } from './v3-workload.ts'
+import { type Cluster, clientUrlOf, memberFlags, peerUrlOf } from './cluster.ts'
 
-export interface WorkloadOptions {
-  readonly from: Micros
-  readonly until: Micros
-  /** Client URLs, without a trailing slash. */
-  readonly endpoints: readonly string[]
-  readonly etcdVersion: EtcdVersion
+export type Mix = WorkloadConfig['mix']
+
+/** For each group of operations: the percentage of runs that use it, and its greatest weight. */
+type Odds = readonly (readonly [feature: WorkloadFeature, percent: number, maxWeight: number])[]
+
+const V3_ODDS: Odds = [
+  ['kv', 100, 16],
+  ['txn', 60, 16],
+  ['history', 55, 8],
+  ['watch', 60, 8],
+  ['lease', 50, 16],
+  ['lock', 25, 8],
+  ['election', 20, 8],
+  ['maintenance', 25, 2],
+  ['alarm', 12, 2],
+  ['transfer', 25, 2],
+  ['auth', 15, 8],
+  ['membership', 30, 3],
+]
+
+const V2_ODDS: Odds = [
+  ['v2', 100, 16],
+  ['v2-ttl', 60, 8],
+  ['v2-watch', 60, 4],
+]
+
+/** Draws the groups of operations of a run. Each run leaves some out, as in swarm testing. */
+export function drawMix(
+  random: Random,
+  { hasV2Api, hasV3Api }: { readonly hasV2Api: boolean; readonly hasV3Api: boolean },
+): Mix {
+  const odds = random.weighted([
+    [hasV3Api ? 17 : 0, V3_ODDS],
+    [hasV2Api ? 2 : 0, V2_ODDS],
+    [hasV2Api && hasV3Api ? 1 : 0, [...V3_ODDS, ...V2_ODDS]],
+  ])
+  const drawn = odds.filter(([, percent]) => random.chance(percent))
+  return Object.fromEntries(
+    drawn.map(([feature, , max]) => [feature, random.between(Math.ceil(max / 4), max)]),
+  )
 }
 
-const keyAt = (path: string): string => `/v2/keys${path}`
-const put = (path: string, body: string): WorkloadRequest => ({
-  method: 'PUT',
-  path: keyAt(path),
-  body,
-})
-const get = (path: string): WorkloadRequest => ({ method: 'GET', path: keyAt(path) })
+/** Returns the etcd 3.x flags without which a mix would miss its point. */
+export function drawFlagsFor(random: Random, mix: Mix, version: EtcdVersion): readonly string[] {
+  // Releases drop the prefix of a flag once it is stable.
+  const flag = (name: string, value: string) => `--${flagsOf(version).has(name) ? '' : 'experimental-'}${name}=${value}`
+  return [
+    ...(mix.v2 ? ['--enable-v2=true'] : []),
+    ...(mix.watch ? [flag('watch-progress-notify-interval', '200ms')] : []),
+    // The strict check wants all members to have been connected for five seconds.
+    ...(mix.membership && random.chance(90) ? ['--strict-reconfig-check=false'] : []),
+    ...(mix.history && random.chance(20)
+      ? [flag('corrupt-check-time', '1s')]
+      : []),
+  ]
+}
 
-/** The v2 API workloads, by name. */
-const V2_WORKLOADS: ReadonlyMap<string, Workload> = new Map<string, Workload>([
-  ['register', register],
-  ['compare-and-swap', compareAndSwap],
-  ['counter', count],
-  ['lock', lock],
-  ['queue', queue],
-  ['watch', watch],
-])
+/** Whether a mix has keys or leases that need a few seconds to expire. */
+export const hasExpiry = (mix: Mix): boolean =>
+  Boolean(mix.lease || mix.lock || mix.election || mix['v2-ttl'])
 
-function register(
-  random: FuzzRandom,
-  { name, turn }: { name: string; turn: number },
-): WorkloadRequest {
-  const path = `/register/${random.pick('register', ['a', 'b'])}`
-  switch (random.between('register asks', 1, 6)) {
-    case 1:
-    case 2:
-    case 3:
-      return put(path, `value=${name}-${turn}`)
-    case 4:
-      return get(path)
-    default:
-      return get(`${path}?quorum=true`)
+/** Draws the clients of a run, which send a few hundred requests in all. */
+export function drawWorkload(random: Random, cluster: Cluster, mix: Mix, lengthUs: Micros): Action {
+  const clients = random.between(3, 7)
+  const requests = random.scaled(100, 700)
+  return {
+    ...createAudit(cluster.members, cluster.etcdVersion, lengthUs),
+    clients,
+    mix,
+    keys: random.between(2, 5),
+    pauseUs: ms(Math.ceil((lengthUs * clients) / requests / 1000)),
+    timeoutUs: random.duration(
+      cluster.electionUs / 2,
+      Math.min(seconds(8), 12 * cluster.electionUs),
+    ),
+    minMembers: mix.membership
+      ? random.between(1, Math.min(2, cluster.members.length))
+      : cluster.members.length,
+    joiners: cluster.spares.map((machine, index) =>
+      drawJoiner(random, cluster, machine, index === cluster.spares.length - 1),
+    ),
   }
 }
 
-/** Requests are generated before the run, so the previous value is a guess that is often right. */
-function compareAndSwap(
-  random: FuzzRandom,
-  { name, turn }: { name: string; turn: number },
-): WorkloadRequest {
-  const [before, after] = [random.between('swap from', 0, 2), random.between('swap to', 0, 2)]
-  if (turn === 0) return put('/swap', 'value=0')
-  if (random.happens('swap by index', 10)) {
-    return put(`/indexed?prevIndex=${turn * 4}`, `value=${name}`)
-  }
-  if (random.happens('swap reads', 30)) return get('/swap?quorum=true')
-  return put(`/swap?prevValue=${before}`, `value=${after}`)
-}
-
-function count(random: FuzzRandom, { turn }: { turn: number }): WorkloadRequest {
-  if (turn === 0) return put('/counter', 'value=0')
-  if (random.happens('counter reads', 20)) return get('/counter?quorum=true')
-  const now = Math.max(0, turn - 1 - random.between('counter behind', 0, 1))
-  return put(`/counter?prevValue=${now}`, `value=${now + 1}`)
-}
-
-/** Acquires, refreshes and releases a lock key with a TTL. */
-function lock(random: FuzzRandom, { name }: { name: string }): WorkloadRequest {
-  switch (random.between('lock asks', 1, 4)) {
-    case 1:
-      return { method: 'DELETE', path: keyAt(`/lock?prevValue=${name}`) }
-    case 2:
-      return put(`/lock?prevValue=${name}`, `value=${name}&ttl=4`)
-    default:
-      return put('/lock?prevExist=false', `value=${name}&ttl=${random.between('lock ttl', 2, 6)}`)
+/** A learner that never starts must not count towards the quorum. It also blocks further learners. */
+function drawJoiner(
+  random: Random,
+  { etcdVersion, flags }: Cluster,
+  machine: string,
+  isLast: boolean,
+): WorkloadJoiner {
+  const isLearner = random.chance(60)
+  const staysAway = isLearner && random.chance(isLast ? 40 : 20)
+  return {
+    machine,
+    peerUrl: peerUrlOf(machine),
+    isLearner,
+    args: staysAway ? null : [...memberFlags(machine, etcdVersion), ...flags],
   }
 }
 
-function queue(
-  random: FuzzRandom,
-  { name, turn }: { name: string; turn: number },
-): WorkloadRequest {
-  switch (random.between('queue asks', 1, 8)) {
-    case 1:
-      return { method: 'DELETE', path: keyAt('/queue?recursive=true') }
-    case 2:
-    case 3:
-      return get('/queue?quorum=true&recursive=true&sorted=true')
-    default:
-      return { method: 'POST', path: keyAt('/queue'), body: `value=${name}-${turn}` }
-  }
-}
-
-/** Starts watches and writes the watched keys. Invariants check the delivered events. */
-function watch(
-  random: FuzzRandom,
-  { name, turn }: { name: string; turn: number },
-): WorkloadRequest {
-  if (random.happens('watch writes', 50)) return put(`/watched/${name}`, `value=${turn}`)
-  const stream = random.happens('watch streams', 50) ? '&stream=true' : ''
-  const from = random.happens('watch looks back', 40) ? `&waitIndex=${4 + turn * 3}` : ''
-  return get(`/watched?wait=true&recursive=true${stream}${from}`)
-}
-
-const FORM: Headers = [['Content-Type', 'application/x-www-form-urlencoded']]
-const CLIENTS = 5
-/** Longer than etcd's own request timeout. */
-const REQUEST_TIMEOUT_US = seconds(10)
-
-/** Generates the requests of five clients, from a random selection of workloads. */
-export function generateWorkload(
-  random: FuzzRandom,
-  { from, until, endpoints, etcdVersion }: WorkloadOptions,
-): readonly ScheduledStep[] {
-  const available =
-    etcdVersion === '3.4' ? new Map([...V2_WORKLOADS, ...V3_WORKLOADS]) : V2_WORKLOADS
-  const names = random.shuffle('workloads', [...available.keys()])
-  const chosen = names.slice(0, random.between('workload count', 1, 4))
-  const pause = random.duration('pause of clients', ms(80), ms(1600))
-  const steps: ScheduledStep[] = []
-  let at = from
-  for (let index = 0; at < until; index += 1) {
-    const name = `c${(index % CLIENTS) + 1}`
-    const workload = available.get(random.pick('workload', chosen)) ?? register
-    const request = workload(random, { name, turn: Math.floor(index / 2) })
-    const endpoint = random.pick('endpoint', endpoints)
-    steps.push({ at, action: toRequestAction(`${name}-${index}`, endpoint, request) })
-    at += random.between('pause', 1, 2 * Math.floor(pause / 1000)) * 1000
-  }
-  return steps
-}
-
-/** The final v2 write through a member, used to check that the cluster has converged. */
-export const finalWrite = (name: string): WorkloadRequest => put(`/last/${name}`, 'value=after')
-
-/** Converts a workload request to an action that sends it from the operator's host. */
-export function toRequestAction(
-  id: string,
-  endpoint: string,
-  { method, path, body = '' }: WorkloadRequest,
-): Action {
-  const url = `${endpoint}${path}`
-  const headers = body === '' ? [] : FORM
-  const limits = { redirects: 3, timeoutUs: REQUEST_TIMEOUT_US }
-  return { kind: 'request', id, from: 'operator', method, url, headers, body, ...limits }
+/** Creates a workload without clients, which only audits the cluster after `lengthUs`. */
+export function createAudit(members: readonly string[], version: EtcdVersion, lengthUs: Micros) {
+  return {
+    kind: 'workload',
+    id: 'client',
+    endpoints: members.map((name) => clientUrlOf(name, version)),
+    clients: 0,
+    mix: capabilitiesOf(version).hasV3Api ? { kv: 1 } : { v2: 1 },
+    keys: 1,
+    pauseUs: 0,
+    timeoutUs: seconds(1),
+    lengthUs,
+    minMembers: members.length,
+    joiners: [],
+  } as const
 }

@@ -29,6 +29,7 @@ export function compile(scenario: Scenario, options: CompileOptions = {}): World
     network,
     discovery,
     machines,
+    ...(scenario.limits === undefined ? {} : { limits: scenario.limits }),
     steps: scenario.steps.flatMap(({ at, actions }) => actions.map((action) => ({ at, action }))),
     bugs: [...new Set([...scenario.bugs, ...bugNames(options)])],
   }

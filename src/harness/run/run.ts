@@ -124,7 +124,7 @@ export type Verdict =
 export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   const simulation = Simulation.start(scenario, options)
   if (options.listener !== undefined) simulation.on('*', options.listener)
-  const end = simulation.runUntil(simulation.scenario.endsAt, options)
+  const end = simulation.runToEnd(options)
   return evaluateRun(simulation, end)
 }
 

@@ -41,6 +41,7 @@ import { StepMonitor } from './step-monitor.ts'
 import { TimeControl } from './time-control.ts'
 
 const MAX_EVENTS = 1_000_000_000
+const END_CHECK_INTERVAL_US = 100_000
 
 interface Parts {
   readonly scenario: Scenario
@@ -375,6 +376,29 @@ export class Simulation implements RunView {
     const { maxEvents = MAX_EVENTS, by = this.scenario.endsAt } = limits
     const target = typeof until === 'number' ? until : () => until(this)
     return this.timeControl.runUntil(target, { maxEvents, by })
+  }
+
+  /**
+   * Runs to the end of the scenario. With `endsWithWorkload`, that may be before `endsAt`.
+   * @throws {SimError} The codes of `runUntil`.
+   */
+  runToEnd({ maxEvents = MAX_EVENTS }: SimulationLimits = {}): StopReason {
+    const { endsAt, endsWithWorkload, steps } = this.scenario
+    const workloads = steps
+      .flatMap(({ actions }) => actions)
+      .filter(({ kind }) => kind === 'workload')
+    if (endsWithWorkload !== true || workloads.length === 0)
+      return this.runUntil(endsAt, { maxEvents })
+    for (let events = 0; ; ) {
+      const stop = this.runUntil(Math.min(endsAt, this.now + END_CHECK_INTERVAL_US), {
+        maxEvents: maxEvents - events,
+      })
+      events += stop.events
+      const isFinished = this.world.finishedWorkloads >= workloads.length
+      if (isFinished) this.parts.monitor.evaluate(endsAt, this, true)
+      if (isFinished || stop.kind !== 'time-reached' || stop.at >= endsAt)
+        return { ...stop, events }
+    }
   }
 
   /**

@@ -290,6 +290,11 @@ const ISSUES = {
     message: (d) => `"${d.name}" appears in more than one group of the partition.`,
     hint: () => 'Put each host in at most one group.',
   }),
+  SCENARIO_BAD_MIX: defineIssue<{ etcdVersion: string; available: readonly string[] }>({
+    message: (d) =>
+      `The mix is empty, or has operations that etcd ${d.etcdVersion} does not serve.`,
+    hint: (d) => `Use at least one of ${formatList(d.available)}, and no others.`,
+  }),
   SCENARIO_UNUSED_DURATION: defineIssue<{ faults: readonly string[] }>({
     message: () => '"duration" only applies to faults, and this step is instantaneous.',
     hint: (d) => `Remove "duration", or use it with one of ${formatList(d.faults)}.`,

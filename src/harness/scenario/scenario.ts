@@ -9,6 +9,7 @@
 import type { Narration } from '../../analysis/render/narration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import type { InternalLimits } from '../../etcd/shared/limits.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { DiscoveryConfig, MachineConfig, NetworkConfig } from '../../world/runtime/config.ts'
 import type { EventPattern } from '../../world/runtime/pattern.ts'
@@ -57,6 +58,13 @@ export interface Scenario {
   readonly narration: Narration
   /** Virtual time at which the run ends, in microseconds. */
   readonly endsAt: SimTime
+  /**
+   * If true, the run ends before `endsAt` once all its workloads have finished, and the pending
+   * expectations are decided then.
+   */
+  readonly endsWithWorkload?: boolean
+  /** Smaller values for internal constants of etcd. Default: the real values. */
+  readonly limits?: InternalLimits
   /** Set if the steps were generated from the seed, so that another seed produces other steps. */
   readonly fuzz?: FuzzOptions
 }

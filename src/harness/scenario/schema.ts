@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ETCD_VERSIONS } from '../../base/version.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
+import { limitsSchema } from './limits.ts'
 import { getRegistryNames } from './registry-names.ts'
 import {
   CONNECTION_FAILURES,
@@ -379,6 +380,7 @@ export const scenarioSchema = z.strictObject({
     .optional()
     .describe('Wall-clock start time in RFC 3339 format. Default: 2014-08-10T00:00:00Z.'),
   network: network.optional(),
+  limits: limitsSchema.optional(),
   discovery: discovery.optional(),
   cluster: cluster.optional(),
   machines: z.array(machine).min(1).optional().describe('Machines other than those of `cluster`.'),
@@ -395,6 +397,12 @@ export const scenarioSchema = z.strictObject({
     .optional()
     .describe('A one-sentence summary, shown at the end of the walkthrough.'),
   duration: durationSchema,
+  'end-with-workload': z
+    .boolean()
+    .optional()
+    .describe(
+      'Ends the run, and decides its expectations, as soon as all workload steps have finished.',
+    ),
 })
 
 /**

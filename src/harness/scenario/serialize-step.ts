@@ -33,7 +33,7 @@ type UntimedStep = Omit<StepInput, 'at'>
 
 /** Returns the `as` and `duration` keys of an action. */
 function serializeNameAndDuration(action: Action): Omit<UntimedStep, 'do'> {
-  if (isRequestAction(action)) return { as: action.id }
+  if (isRequestAction(action) || action.kind === 'workload') return { as: action.id }
   if (!isFault(action)) return {}
   const { id, durationUs } = action
   return {

@@ -14,6 +14,7 @@ import { machineIdOf } from '../../world/runtime/machine-id.ts'
 import { applyAddressChanges, findAddressChanges } from './address-changes.ts'
 import { CompanionFiles, inlineOrStoreSteps } from './companion-files.ts'
 import { serializeEtcdService } from './etcd-service.ts'
+import { serializeLimits } from './limits.ts'
 import type { Scenario } from './scenario.ts'
 import type { MachineInput, ScenarioInput } from './schema.ts'
 import { serializeExpectation } from './serialize-assertions.ts'
@@ -89,6 +90,7 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     ...(scenario.expectedFailure === null ? {} : { 'expected-failure': scenario.expectedFailure }),
     start: formatRfc3339(startUs, 6),
     ...unlessEmptyObject('network', toNetworkInput(network)),
+    ...unlessEmptyObject('limits', serializeLimits(scenario.limits ?? {})),
     ...(discovery === null ? {} : { discovery: toDiscoveryInput(discovery, etcdVersion) }),
     machines: machines.map((machine) => toMachineInput(machine, companionFiles)),
     ...inlineOrStoreSteps(
@@ -118,6 +120,7 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     ),
     ...(narration.takeaway === '' ? {} : { takeaway: narration.takeaway }),
     duration: formatDuration(endsAt),
+    ...(scenario.endsWithWorkload === true ? { 'end-with-workload': true } : {}),
   }
 }
 

@@ -18,6 +18,4 @@ export const TWO_CHANGES_AT_ONCE: InjectedBug = {
   description:
     'A leader accepts a second membership change before the first is applied. The old and new ' +
     'configurations can then form disjoint majorities.',
-  fuzzExemption:
-    'fuzz runs change one voter at a time, so the old and new majorities always overlap',
 }

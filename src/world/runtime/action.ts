@@ -1,6 +1,7 @@
 import type { Micros, SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { MemberChange } from '../../etcd/client/member-change.ts'
+import type { WorkloadConfig } from '../../etcd/workload/config.ts'
 import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { DiskCrashMode } from '../../machine/init/event.ts'
 import type { Signal } from '../../sim/host/program.ts'
@@ -160,6 +161,8 @@ export interface Trigger {
 /** An action that takes effect once and has nothing to heal. */
 export type InstantAction =
   | Trigger
+  /** Starts clients that send random requests from the operator's host. */
+  | ({ readonly kind: 'workload' } & WorkloadConfig)
   /** Powers a machine on, which reads its user-data again. Has no effect if it is already on. */
   | ({ readonly kind: 'boot'; readonly machine: string } & BootOptions)
   /** Shuts a machine down cleanly, then boots it. */

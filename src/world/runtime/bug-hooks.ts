@@ -4,6 +4,7 @@ import { type GoRaftRules, REAL_GORAFT_RULES } from '../../etcd/goraft/bug-hooks
 import { CORRECT_RAFT_HOOKS, type RaftHooks } from '../../etcd/raft/bug-hooks.ts'
 import { type MemberRules, REAL_MEMBER_RULES } from '../../etcd/server/bug-hooks.ts'
 import { type ExpiryRules, REAL_EXPIRY_RULES } from '../../etcd/shared/expiry-rules.ts'
+import type { InternalLimits } from '../../etcd/shared/limits.ts'
 
 /** The safety-critical decisions of the protocols, as hooks that an injected bug can replace. */
 export interface WorldHooks {
@@ -12,6 +13,7 @@ export interface WorldHooks {
   readonly discovery: DiscoveryRules
   readonly expiry: ExpiryRules
   readonly member: MemberRules
+  readonly limits: InternalLimits
 }
 
 /** The hooks that match the behaviour of the real software. */
@@ -21,6 +23,7 @@ export const CORRECT_HOOKS: WorldHooks = {
   discovery: REAL_DISCOVERY_RULES,
   expiry: REAL_EXPIRY_RULES,
   member: REAL_MEMBER_RULES,
+  limits: {},
 }
 
 /**
@@ -50,13 +53,11 @@ export interface InjectedBug {
   readonly inject: (hooks: WorldHooks) => WorldHooks
   /** One or two sentences that describe the bug and its effect. */
   readonly description: string
-  /** The reason why fuzzing cannot find this bug. Absent if it can. */
-  readonly fuzzExemption?: string
 }
 
 /** Returns the correct hooks with the given bugs injected, in order. */
-export function injectBugs(bugs: readonly InjectedBug[]): WorldHooks {
-  return bugs.reduce((hooks, bug) => bug.inject(hooks), CORRECT_HOOKS)
+export function injectBugs(bugs: readonly InjectedBug[], limits: InternalLimits = {}): WorldHooks {
+  return bugs.reduce((hooks, bug) => bug.inject(hooks), { ...CORRECT_HOOKS, limits })
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Micros } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import type { InternalLimits } from '../../etcd/shared/limits.ts'
 import type { FetchStatus } from '../../machine/cloudinit/user-data-source.ts'
 import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
@@ -26,6 +27,8 @@ export interface WorldConfig {
   readonly steps: readonly ScheduledStep[]
   /** Names of the injected bugs that are enabled from the start. */
   readonly bugs: readonly string[]
+  /** Default: the constants of real etcd. */
+  readonly limits?: InternalLimits
 }
 
 /** Latencies, processing times and firewall rules. */

@@ -2,6 +2,7 @@ import type { ClientEvent } from '../../etcd/client/event.ts'
 import type { DiscoveryEvent } from '../../etcd/discovery/event.ts'
 import type { EtcdctlEvent, SnapshotEvent } from '../../etcd/etcdctl/event.ts'
 import type { EtcdEvent } from '../../etcd/shared/event.ts'
+import type { WorkloadFinished } from '../../etcd/workload/config.ts'
 import type { ProvisioningEvent } from '../../machine/cloudinit/event.ts'
 import type { MachineEvent } from '../../machine/init/event.ts'
 import type { UnitEvent } from '../../machine/systemd/event.ts'
@@ -34,5 +35,6 @@ export type WorldEvent =
   | ClientEvent
   | EtcdctlEvent
   | SnapshotEvent
+  | WorkloadFinished
   | ActionApplied
   | FaultHealed

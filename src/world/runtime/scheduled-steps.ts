@@ -4,7 +4,8 @@ import type { Action } from './action.ts'
 
 interface PendingStep {
   readonly at: SimTime
-  readonly action: Action
+  /** Null for a step that only wakes the workloads. */
+  readonly action: Action | null
 }
 
 /** Steps that have not run yet, by ID. IDs are assigned in scheduling order. */
@@ -18,7 +19,7 @@ export class ScheduledSteps {
   }
 
   /** Adds a step and returns its ID. */
-  add(at: SimTime, action: Action): number {
+  add(at: SimTime, action: Action | null): number {
     const id = this.nextId
     this.nextId += 1
     this.pending.set(id, { at, action })
@@ -26,7 +27,7 @@ export class ScheduledSteps {
   }
 
   /** Removes a step and returns its action. */
-  take(id: number): Action | undefined {
+  take(id: number): Action | null | undefined {
     const step = this.pending.get(id)
     this.pending.delete(id)
     return step?.action

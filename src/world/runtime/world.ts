@@ -46,6 +46,7 @@ import {
   type RunningMember,
   type WorldLoad,
 } from './view.ts'
+import { Workloads } from './workloads.ts'
 
 /** Bugs and custom programs that are available to a world. */
 export interface WorldExtensions {
@@ -91,6 +92,7 @@ export class World {
   private readonly fastForwarder = new FastForwarder()
   private readonly aliases: RoleAliases
   private readonly triggers: Triggers
+  private readonly workloads: Workloads
 
   private constructor(core: Core, extensions: WorldExtensions, from?: World) {
     this.core = core
@@ -100,7 +102,13 @@ export class World {
     this.aliases = new RoleAliases(from?.aliases)
     this.bugs = new Set(from?.bugs ?? core.worldConfig.bugs)
     this.triggers = new Triggers(from?.triggers)
+    this.workloads = new Workloads(
+      core,
+      (at, action) => this.enqueue(at, action, REACTION),
+      from?.workloads,
+    )
     core.observe = (record) => {
+      this.workloads.observe(record.event)
       for (const { at, action } of this.triggers.observe(core, record))
         this.enqueue(at, action, REACTION)
     }
@@ -118,7 +126,10 @@ export class World {
   ): World {
     validateSize(worldConfig)
     const enabledBugs = worldConfig.bugs.map((name) => getBug(name, extensions.bugs))
-    const table = createProgramTable(injectBugs(enabledBugs), extensions.programs ?? [])
+    const table = createProgramTable(
+      injectBugs(enabledBugs, worldConfig.limits),
+      extensions.programs ?? [],
+    )
     const core = new Core(worldConfig, sink, { programs: table, makeHost })
     const world = new World(core, extensions)
     connectMachine(core, core.machine(OPERATOR))
@@ -244,6 +255,7 @@ export class World {
       applyAction(this.core, action)
       if (action.kind === 'bug') this.injectBug(action.name)
       if (action.kind === 'trigger') this.triggers.arm(action, this.now)
+      if (action.kind === 'workload') this.workloads.start(action)
     }
   }
 
@@ -277,12 +289,17 @@ export class World {
     this.validate(bindEventMachine(this.core, action.action, this.core.machine(FIRST_MACHINE).name))
   }
 
+  /** The number of workloads that have passed their final audit. */
+  get finishedWorkloads(): number {
+    return this.workloads.finished
+  }
+
   /** The triggers that have not fired. */
   get armedTriggers(): readonly ArmedTrigger[] {
     return this.triggers.armed
   }
 
-  private enqueue(at: SimTime, action: Action, rank: number): number {
+  private enqueue(at: SimTime, action: Action | null, rank: number): number {
     const stepId = this.steps.add(at, action)
     this.core.queue.push(at, rank, stepId, null, 0)
     return stepId
@@ -350,14 +367,18 @@ export class World {
   private readonly doStep = (stepId: number): void => {
     const action = this.steps.take(stepId)
     // The action was validated when it was scheduled.
-    if (action !== undefined) this.execute(action)
+    if (action === null) this.workloads.wake()
+    else if (action !== undefined) this.execute(action)
   }
 
   private injectBug(name: string): void {
     this.bugs.add(name)
     const enabledBugs = [...this.bugs].map((bug) => getBug(bug, this.extensions.bugs))
     this.core.replacePrograms(
-      createProgramTable(injectBugs(enabledBugs), this.extensions.programs ?? []),
+      createProgramTable(
+        injectBugs(enabledBugs, this.worldConfig.limits),
+        this.extensions.programs ?? [],
+      ),
     )
   }
 }

@@ -154,6 +154,8 @@ const TABLE: FieldTable = {
     store: 'number',
   },
   'raft.snapshot-taken': { name: 'text', index: 'number' },
+  'raft.snapshot-sent': { name: 'text', to: 'text', index: 'number' },
+  'raft.snapshot-restored': { name: 'text', index: 'number' },
   'store.expired': { name: 'text', key: 'text', index: 'number' },
   'store.changed': { name: 'text', action: 'text', key: 'text', index: 'number' },
   'client.requested': { id: 'text', method: 'text', url: 'text', body: 'text' },
@@ -166,6 +168,7 @@ const TABLE: FieldTable = {
   'etcdctl.exited': { id: 'text', code: 'number', output: 'text' },
   'snapshot.saved': { file: 'text', revision: 'number' },
   'snapshot.restored': { file: 'text', dataDir: 'text', clusterId: 'text', revision: 'number' },
+  'workload.finished': { id: 'text', requests: 'number' },
   'action.applied': { action: 'object' },
   'fault.healed': { action: 'object' },
 }

@@ -471,7 +471,7 @@ describe('fuzz', () => {
     const { code, err } = await etcdsim('fuzz', '--etcd-version', '2.3')
 
     expect(code).toBe(2)
-    expect(err).toContain('Allowed choices are 3.4, 0.4.')
+    expect(err).toContain('Allowed choices are 0.4, 3.4, 3.5, 3.6, 3.7.')
   })
 })
 

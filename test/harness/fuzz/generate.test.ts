@@ -1,88 +1,105 @@
 import { expect, test } from 'vitest'
+import { ms } from '../../../src/base/time.ts'
+import { ETCD_VERSIONS, type EtcdVersion } from '../../../src/base/version.ts'
 import { findKnownUpstreamBug } from '../../../src/harness/explore/known-upstream-bugs.ts'
+import { withFixedSteps } from '../../../src/harness/explore/shrink-steps.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { formatFuzzName, parseFuzzName } from '../../../src/harness/fuzz/names.ts'
-import { runScenario } from '../../../src/harness/run/run.ts'
-import { Simulation } from '../../../src/harness/run/simulation.ts'
-import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import {
+  parseScenario,
+  runScenario,
+  type Scenario,
+  Simulation,
+  serializeScenario,
+} from '../../../src/index.ts'
 
-const OPTIONS = { etcdVersion: '3.4', allowQuorumLoss: false } as const
+const fuzz = (seed: number, etcdVersion: EtcdVersion = '3.4'): Scenario =>
+  generateFuzzScenario({ etcdVersion, allowQuorumLoss: false }, `${seed}`)
 
-test.each(['3.4', '0.4'] as const)(
-  'sample fuzz runs of etcd %s pass and recover',
-  (etcdVersion) => {
-    const scenario = generateFuzzScenario({ etcdVersion, allowQuorumLoss: false }, '1')
+const workloadOf = ({ steps }: Scenario) =>
+  steps.flatMap(({ actions }) => actions).find((action) => action.kind === 'workload')
 
-    // With seed 1066, a snapshot replaces entries that were never committed.
-    const verdicts = ['2', '3', '4', '1066'].map((seed) => runScenario(scenario, { seed }).verdict)
+/** The first run with clients, a spare machine and a trigger. */
+function findBusyRun(): Scenario {
+  for (let seed = 1; ; seed += 1) {
+    const scenario = fuzz(seed)
+    const hasTrigger = scenario.steps.some(({ actions }) => actions[0]?.kind === 'trigger')
+    if (hasTrigger && workloadOf(scenario)?.mix.membership !== undefined) return scenario
+  }
+}
 
-    expect(verdicts).toEqual(verdicts.map(() => ({ kind: 'passed' })))
+const BUSY = findBusyRun()
+
+function finish(run: Simulation): Simulation {
+  run.runToEnd()
+  return run
+}
+
+const original = finish(Simulation.start(BUSY))
+
+test.each(ETCD_VERSIONS)(
+  'a fuzz run of etcd %s ends as soon as the cluster has recovered',
+  (version) => {
+    const run = runScenario(fuzz(2, version))
+    const [finished] = run.trace.of(new Set(['workload.finished']))
+    expect(run.verdict).toEqual({ kind: 'passed' })
+    expect(run.end.at - (finished?.t ?? 0)).toBeLessThanOrEqual(ms(100))
+    expect(run.end.at).toBeLessThan(run.scenario.endsAt)
   },
 )
 
-test('generates the same scenario from the same seed, and a different one from another', () => {
-  const [first, same, other] = [
-    generateFuzzScenario(OPTIONS, '1'),
-    generateFuzzScenario(OPTIONS, '1'),
-    generateFuzzScenario(OPTIONS, '2'),
-  ]
+test('a canary fails, and no known flaw excuses it', () => {
+  const run = runScenario(fuzz(1000))
+  expect([run.verdict.kind, findKnownUpstreamBug(run)]).toEqual(['failed', null])
+})
 
-  expect(same).toEqual(first)
-  expect(other.steps).not.toEqual(first.steps)
-  expect(Simulation.start(first, { seed: '2' }).scenario).toEqual(other)
+test('generates the same scenario from the same seed, and a different one from another', () => {
+  expect(fuzz(1)).toEqual(fuzz(1))
+  expect(fuzz(2).steps).not.toEqual(fuzz(1).steps)
+  expect(Simulation.start(fuzz(1), { seed: '2' }).scenario).toEqual(fuzz(2))
 })
 
 test('a fuzz run saved as a scenario file replays with the same fingerprint', () => {
-  const original = Simulation.start(generateFuzzScenario(OPTIONS, '3'))
-  original.runUntil(original.scenario.endsAt)
-  const { yaml, files } = serializeScenario(original.toScenario())
-
-  const read = parseScenario(yaml, { file: 'fuzz.yaml', read: (file) => files.get(file) })
-  const again = Simulation.start(read)
-  again.runUntil(read.endsAt)
-
-  expect(again.fingerprint).toBe(original.fingerprint)
+  const { yaml, files } = serializeScenario(BUSY)
+  const saved = parseScenario(yaml, { file: 'fuzz.yaml', read: (file) => files.get(file) })
+  expect(finish(Simulation.start(saved)).fingerprint).toBe(original.fingerprint)
 })
 
-test('fuzz runs of etcd 3.4 use the v2 and v3 APIs, and sometimes add a member', () => {
-  const scenarios = Array.from({ length: 40 }, (_, seed) =>
-    generateFuzzScenario(OPTIONS, `${seed + 1}`),
-  )
-  const paths = scenarios.flatMap(({ steps }) =>
-    steps.flatMap(({ actions: [action] }) =>
-      action?.kind === 'request'
-        ? [new URL(action.url).pathname.split('/').slice(1, 3).join('/')]
-        : [],
-    ),
-  )
-
-  expect([...new Set(paths)].sort()).toEqual([
-    'v2/keys',
-    'v3/cluster',
-    'v3/kv',
-    'v3/lease',
-    'v3/watch',
+test('a fork in the middle of a workload continues like the original', () => {
+  const run = Simulation.start(BUSY)
+  run.runUntil(Math.floor(original.now / 2))
+  const copies = [run.fork(), run]
+  for (const copy of copies) copy.runUntil(original.now)
+  expect(copies.map(({ fingerprint }) => fingerprint)).toEqual([
+    original.fingerprint,
+    original.fingerprint,
   ])
+})
+
+test('fixed steps in place of workloads and triggers give the same responses', () => {
+  const responses = ({ trace }: Simulation) =>
+    [...trace.of(new Set(['client.responded']))].map(({ t, event }) => [t, event])
+  const fixed = withFixedSteps(BUSY, original)
+  expect(workloadOf(fixed)).toBeUndefined()
+  expect(responses(original).length).toBeGreaterThan(20)
+  expect(responses(finish(Simulation.start(fixed)))).toEqual(responses(original))
+})
+
+test('a member loses its disk only in runs without other faults', () => {
+  const wipes = Array.from({ length: 500 }, (_, seed) =>
+    JSON.stringify(fuzz(seed + 1).steps),
+  ).filter((steps) => steps.includes('"wiped"'))
+  expect(wipes).not.toEqual([])
   expect(
-    scenarios.filter(({ machines }) => machines.some(({ name }) => name === 'guest')),
-  ).not.toEqual([])
+    wipes.filter((steps) =>
+      /partition|pause|kill|delay|packet-loss/.test(steps.replaceAll('pauseUs', '')),
+    ),
+  ).toEqual([])
 })
 
 test('parses and formats fuzz scenario names, and rejects other names', () => {
   const names = ['fuzz:3.4', 'fuzz:0.4:allow-quorum-loss', 'fuzz:2.3', 'fuzz', 'new-cluster']
-
   expect(
     names.map((name) => parseFuzzName(name)).map((options) => options && formatFuzzName(options)),
   ).toEqual(['fuzz:3.4', 'fuzz:0.4:allow-quorum-loss', undefined, undefined, undefined])
-})
-
-test('recognizes a known upstream bug of etcd 0.4', () => {
-  const run = runScenario(
-    generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '33330'),
-    { seed: '33330' },
-  )
-
-  expect(run.verdict.kind).toBe('failed')
-  expect(findKnownUpstreamBug(run)).toContain('removed')
 })

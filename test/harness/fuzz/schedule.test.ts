@@ -1,102 +1,63 @@
-import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { seconds } from '../../../src/base/time.ts'
-import { FAULT_GENERATORS } from '../../../src/harness/fuzz/generators.ts'
-import { FuzzRandom } from '../../../src/harness/fuzz/prng-streams.ts'
-import { generateFaultSchedule } from '../../../src/harness/fuzz/schedule.ts'
+import { Random } from '../../../src/base/random.ts'
+import { ms, seconds } from '../../../src/base/time.ts'
+import { endOf } from '../../../src/harness/fuzz/faults.ts'
+import { generateFaultSchedule, generateSingleFaults } from '../../../src/harness/fuzz/schedule.ts'
+import { withoutTrigger } from '../../../src/world/runtime/triggers.ts'
 
-const options = {
-  etcdVersion: '3.4',
-  machines: ['m1', 'm2', 'm3', 'm4', 'm5'],
-  from: seconds(10),
-  until: seconds(30),
+const OPTIONS = {
+  cluster: {
+    members: ['m1', 'm2', 'm3', 'm4', 'm5'],
+    spares: [],
+    electionUs: ms(100),
+    isBare: true,
+  },
+  from: seconds(1),
+  until: seconds(5),
   allowQuorumLoss: false,
-  hasFastElections: false,
-} as const
+  isReconfigured: true,
+}
+const SEEDS = Array.from({ length: 200 }, (_, seed) => `${seed}`)
+const schedules = SEEDS.map((seed) => generateFaultSchedule(new Random(seed), OPTIONS))
 
-const scheduleFor = (seed: number) =>
-  generateFaultSchedule(new FuzzRandom(`${seed}`), options).steps
-
-test('every fault has a duration and ends within the fault phase', () => {
-  fc.assert(
-    fc.property(fc.nat(), (seed) => {
-      const late = scheduleFor(seed).filter(({ at, action }) => {
-        const isInstant = action.kind === 'select' || action.kind === 'kill'
-        const durationUs = 'durationUs' in action ? action.durationUs : undefined
-        return !isInstant && (durationUs === undefined || at + durationUs > options.until)
-      })
-
-      expect(late).toEqual([])
-    }),
-  )
+test('every fault and every trigger ends by itself', () => {
+  const actions = schedules.flat().map(({ action }) => action)
+  const endless = actions.filter((action) => {
+    const inner = withoutTrigger(action)
+    const isInstant = ['select', 'kill', 'respawn'].includes(inner.kind)
+    return (
+      (action.kind === 'trigger' && action.withinUs === undefined) ||
+      !(isInstant || 'durationUs' in inner)
+    )
+  })
+  expect(endless).toEqual([])
+  expect(Math.max(...schedules.map(endOf))).toBeLessThan(OPTIONS.until + seconds(3))
 })
 
-test('never takes down a majority unless allowQuorumLoss is set', () => {
+test('single faults never take down a majority unless allowQuorumLoss is set', () => {
   const maxDown = (allowQuorumLoss: boolean): number =>
     Math.max(
-      ...Array.from({ length: 200 }, (_, seed) => {
-        const { steps } = generateFaultSchedule(new FuzzRandom(`${seed}`), {
-          ...options,
-          allowQuorumLoss,
-        })
-        const outages = steps.flatMap(({ at, action }) =>
-          action.kind === 'crash' || action.kind === 'stop' || action.kind === 'pause'
-            ? [{ at, until: at + (action.durationUs ?? 0) }]
-            : [],
+      ...SEEDS.flatMap((seed) => {
+        const steps = generateSingleFaults(new Random(seed), { ...OPTIONS, allowQuorumLoss })
+        const outages = steps.filter(({ action }) =>
+          ['crash', 'stop', 'pause'].includes(action.kind),
         )
-        return Math.max(
-          0,
-          ...outages.map(
-            ({ at }) => outages.filter((outage) => outage.at <= at && outage.until > at).length,
-          ),
+        return outages.map(
+          ({ at }) => outages.filter((other) => other.at <= at && endOf([other]) > at).length,
         )
       }),
     )
-
-  expect(maxDown(false)).toBeLessThanOrEqual(2)
+  expect(maxDown(false)).toBe(2)
   expect(maxDown(true)).toBeGreaterThan(2)
 })
 
-test('200 schedules cover the fault kinds with varied mixes', () => {
-  const kindsOf = (seed: number) => new Set(scheduleFor(seed).map(({ action }) => action.kind))
-  const all = Array.from({ length: 200 }, (_, seed) => kindsOf(seed))
-
-  expect(new Set(all.flatMap((kinds) => [...kinds])).size).toBeGreaterThanOrEqual(13)
-  expect(new Set(all.map((kinds) => [...kinds].sort().join())).size).toBeGreaterThan(100)
-  expect(FAULT_GENERATORS.size).toBe(21)
+test('200 schedules cover the fault kinds with varied mixes, timed and triggered', () => {
+  const mixes = schedules.map((steps) =>
+    [...new Set(steps.map(({ action }) => withoutTrigger(action).kind))].sort(),
+  )
+  expect(new Set(mixes.flat()).size).toBeGreaterThanOrEqual(16)
+  expect(new Set(mixes.map(String)).size).toBeGreaterThan(80)
+  expect(
+    schedules.filter((steps) => steps.some(({ action }) => action.kind === 'trigger')).length,
+  ).toBeGreaterThan(100)
 })
-
-test('crash-after-vote occurs in three-member clusters and restarts every member', () => {
-  const startAction = (machine: string) =>
-    ({ kind: 'start', machine, program: 'etcd', env: {}, args: [] }) as const
-  const three = {
-    ...options,
-    machines: ['m1', 'm2', 'm3'],
-    startAction,
-    kinds: ['crash-after-vote'],
-  }
-  const plans = Array.from(
-    { length: 40 },
-    (_, seed) => generateFaultSchedule(new FuzzRandom(`${seed}`), three).steps,
-  )
-  const hasCrashAfterVote = (steps: (typeof plans)[number]) =>
-    steps.some(({ action }) => action.kind === 'crash' && action.durationUs === 1000)
-
-  const matching = plans.filter(hasCrashAfterVote)
-  const last = matching.map((steps) =>
-    three.machines.map((machine) =>
-      steps.findLast(
-        ({ action }) =>
-          'machine' in action && action.machine === machine && isLifecycleAction(action),
-      ),
-    ),
-  )
-
-  expect(matching.length).toBeGreaterThan(5)
-  expect(last.flat().filter((step) => step !== undefined && step.action.kind !== 'start')).toEqual(
-    [],
-  )
-})
-
-const isLifecycleAction = ({ kind }: { readonly kind: string }): boolean =>
-  ['start', 'kill', 'crash', 'stop'].includes(kind)

@@ -69,7 +69,7 @@ export function emitStateLoaded(server: RaftMember, isStart: boolean, system: Sy
     profile: profileOf(system),
     electionTicks,
     tickUs,
-    limits: {},
+    limits: server.rules.limits,
   }
   const state = { index: server.applied.index, digest: digestState(server) }
   emitApiEvent(server, { kind: 'api.state-loaded', ...settings, ...state }, system)

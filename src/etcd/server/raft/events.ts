@@ -63,6 +63,9 @@ function emitRaftEvent(server: RaftMember, event: RaftEvent, system: System): vo
       emitEvent(system, { kind: 'raft.voted', name, clusterId, term: event.term, candidate })
       return
     }
+    case 'snapshot-accepted':
+      emitEvent(system, { kind: 'raft.snapshot-restored', name, index: event.snapshot.index })
+      return
     case 'log-conflict':
       emitEvent(system, { kind: 'raft.truncated', name, clusterId, from: event.index })
       return

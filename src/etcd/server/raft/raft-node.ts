@@ -27,9 +27,10 @@ import {
 import { type PanicReason, RaftPanic } from '../../raft/panic.ts'
 import { advance, hasReady, ready } from '../../raft/raw-node.ts'
 import type { Ready } from '../../raft/ready.ts'
-import { emitTransientEvent } from '../../shared/emit.ts'
+import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { applySnapshot, recordSnapshotMemberIds } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
+import { toMemberId } from '../apply/membership.ts'
 import { logRaftLine } from '../logger.ts'
 import { profileOf } from '../profile.ts'
 import { sendToPeers } from '../transport/send.ts'
@@ -47,7 +48,7 @@ import { formatRaftPanic } from './log-line.ts'
 import { completeAppliedReads, handleReadStates } from './read-index.ts'
 import { recordWalSync } from './slow-disk.ts'
 import type { Proposal, RaftMember } from './state.ts'
-import { persistReady, snapshotIfDue, withSnapshotData } from './storage.ts'
+import { captureSnapshot, persistReady, snapshotIfDue } from './storage.ts'
 
 /** Timer for the next tick on which Raft will act. */
 export const TICK_TIMER = 'raft-tick'
@@ -354,17 +355,38 @@ function finishReady(server: RaftMember, messages: readonly Message[], system: S
 }
 
 function sendRaftMessages(server: RaftMember, messages: readonly Message[], system: System): void {
-  let outgoing = messages
-  for (const { kind, to, snapshot } of messages) {
+  let hasSnapshot = false
+  for (const { kind, to } of messages) {
     if (kind === 'app') recordAppendSent(server, system)
-    else if (snapshot?.data === '') {
-      outgoing = outgoing.map((message) => withSnapshotData(server, message))
-      emitStateSaved(server, true, system)
-    } else if (kind === 'heartbeat') recordHeartbeatSent(server, to, system)
+    else if (kind === 'heartbeat') recordHeartbeatSent(server, to, system)
+    else if (kind === 'snap') hasSnapshot = true
   }
+  const outgoing = hasSnapshot
+    ? messages.map((message) => withCurrentSnapshot(server, message, system))
+    : messages
   const reports = sendToPeers(server.transport, outgoing, system)
   for (const report of reports) {
     if (report.kind === 'unreachable') reportUnreachable(server.raft, report.peer)
     if (report.kind === 'snapshot-sent') reportSnapshot(server.raft, report.peer, report.result)
   }
+}
+
+/**
+ * Replaces the stored snapshot in a MsgSnap with one of the current state. A member that was added
+ * after the stored one would reject it, because it is not in its configuration.
+ *
+ * Source: etcd v3.4.23, etcdserver/snapshot_merge.go, createMergedSnapshotMessage.
+ */
+function withCurrentSnapshot(server: RaftMember, message: Message, system: System): Message {
+  if (message.kind !== 'snap') return message
+  const snapshot = captureSnapshot(server)
+  emitStateSaved(server, true, system)
+  const to = toMemberId(server.membership, message.to)
+  emitEvent(system, {
+    kind: 'raft.snapshot-sent',
+    name: server.config.name,
+    to,
+    index: snapshot.index,
+  })
+  return { ...message, snapshot }
 }

@@ -4,7 +4,7 @@ import type { System } from '../../../sim/host/system.ts'
 import { createLessor } from '../../lease/lessor.ts'
 import { EMPTY_ENTRY, type Entry, NO_ENTRIES } from '../../raft/log/entry.ts'
 import { MemoryStorage } from '../../raft/log/memory-storage.ts'
-import type { Message, Snapshot } from '../../raft/message.ts'
+import type { Snapshot } from '../../raft/message.ts'
 import type { Ready } from '../../raft/ready.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { decodeSnapshotState, encodeSnapshotState } from '../apply/apply.ts'
@@ -306,6 +306,8 @@ export function snapshotCountOf({ snapshotCount }: Config): number {
 export function snapshotIfDue(server: RaftMember, system: System): void {
   const { applied, config, driver, raft } = server
   const { snapshotIndex, storage } = driver
+  // While a snapshot from the leader is pending, Raft's configuration is ahead of the applied state.
+  if (raft.log.pendingSnapshot !== undefined) return
   const count = applied.index - snapshotIndex
   if (count <= snapshotCountOf(config) && !server.needsSnapshot) {
     compactLogIfDue(server, system)
@@ -332,7 +334,7 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
     fields: { 'snapshot-index': applied.index },
     capnslog: [['I', 'etcdserver', `saved snapshot at index ${applied.index}`]],
   })
-  const compactTo = applied.index - config.catchUpEntries
+  const compactTo = applied.index - catchUpEntriesOf(server)
   if (compactTo > storage.firstIndex) {
     storage.compact(compactTo)
     logLine(system, 'I', 'etcdserver', `compacted raft log at ${compactTo}`)
@@ -340,6 +342,9 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
   persistSnapshot(server, snapshot, system)
   emitEvent(system, { kind: 'raft.snapshot-taken', name: config.name, index: applied.index })
 }
+
+const catchUpEntriesOf = ({ rules, config }: RaftMember): number =>
+  rules.limits.catchUpEntries ?? config.catchUpEntries
 
 function encodeState({ store, backend, rules }: RaftMember): string {
   const includesLeases = rules.member.savesLeases
@@ -350,28 +355,24 @@ function encodeState({ store, backend, rules }: RaftMember): string {
 }
 
 /**
- * Compacts the in-memory log between snapshots. The snapshot that replaces the entries has no data
- * until it is sent: see `withSnapshotData`.
+ * Compacts the in-memory log between snapshots. The snapshot that replaces the entries needs no data,
+ * because a follower is always sent the current state.
  *
  * Source: etcd v3.6.14, etcdserver/server.go, snapshotIfNeededAndCompactRaftLog.
  */
-function compactLogIfDue({ applied, config, driver, raft }: RaftMember, system: System): void {
+function compactLogIfDue(server: RaftMember, system: System): void {
+  const { applied, driver, raft } = server
   const { storage } = driver
-  const compactTo = applied.index - config.catchUpEntries
+  const compactTo = applied.index - catchUpEntriesOf(server)
   if (compactTo - storage.firstIndex < profileOf(system).logCompactionEntries) return
   const snapshot = storage.createSnapshot(applied.index, raft.members.configuration, '')
   if (typeof snapshot !== 'string') storage.compact(compactTo)
 }
 
-/**
- * Replaces a snapshot that has no data with one of the current state.
- *
- * Source: etcd v3.6.14, etcdserver/snapshot_merge.go, createMergedSnapshotMessage.
- */
-export function withSnapshotData(server: RaftMember, message: Message): Message {
-  if (message.snapshot?.data !== '') return message
+/** Returns a snapshot of the state that has been applied so far. */
+export function captureSnapshot(server: RaftMember): Snapshot {
   const confState = server.raft.members.configuration
-  return { ...message, snapshot: { ...server.applied, confState, data: encodeState(server) } }
+  return { ...server.applied, confState, data: encodeState(server) }
 }
 
 /**

@@ -38,21 +38,18 @@ export async function bugsCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { out, name: program, selfCommand, cores = 1 } = terminal
-  const selected = names.length === 0 ? BUGS : findBugs(names)
+  const targets = names.length === 0 ? BUGS : findBugs(names)
   if (options.score !== true) {
-    for (const { name, replaces, description } of selected) {
+    for (const { name, replaces, description } of targets) {
       out(`${name}  (${replaces})\n  ${description}\n  ${program} walk bugs/${name} --explain\n`)
     }
     return 0
   }
   if (options.worker === true) {
-    for (const result of scoreInProcess(selected, options, terminal))
+    for (const result of scoreInProcess(targets, options, terminal))
       out(`${JSON.stringify(result)}\n`)
     return 0
   }
-  const exempt = selected.filter(({ fuzzExemption }) => fuzzExemption !== undefined)
-  for (const { name, fuzzExemption } of exempt) out(`skipped ${name}: ${fuzzExemption}\n`)
-  const targets = selected.filter((bug) => !exempt.includes(bug))
   const jobs = selfCommand === undefined ? 1 : Math.min(options.jobs ?? cores, targets.length)
   const results: BugResult[] = []
   const report = (result: BugResult): void => {

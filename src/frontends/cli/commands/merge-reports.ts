@@ -4,7 +4,7 @@ import { throwIssue } from '../../../base/errors.ts'
 import { COVERAGE_POINTS } from '../../../harness/explore/coverage.ts'
 import { pathKind } from '../path-kind.ts'
 import { withProgramName } from '../program-name.ts'
-import { hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
+import { formatKnownBugs, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
 import type { Shard } from '../run/plan.ts'
 import {
   countRuns,
@@ -44,6 +44,7 @@ export function mergeReportsCommand(
   const expectedFailures = all.filter(({ verdict }) => verdict === 'expected-failure').length
   const lines = [
     ...formatSummaries(all),
+    ...formatKnownBugs(all),
     ...formatFailures(failed, terminal.name),
     ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
     ...formatCoverage(all),

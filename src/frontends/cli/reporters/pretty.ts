@@ -6,6 +6,7 @@ import { formatEarlyStop, formatVersions } from './reporter.ts'
 import {
   CheckTally,
   formatChecked,
+  formatKnownBugs,
   formatReasons,
   formatRunStats,
   hasExpectedOutcome,
@@ -26,6 +27,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
   const baseline = new BaselineTally()
   const checks = new CheckTally()
   let failed: string[] = []
+  let known: { knownBug: string; seed: string }[] = []
   let group: RunGroup | undefined
   let done = 0
   let progress: Progress | undefined
@@ -36,6 +38,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
     begin(next) {
       group = next
       failed = []
+      known = []
       done = 0
       progress = next.seeds === null ? undefined : startProgress(output, next)
     },
@@ -44,6 +47,8 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       checks.add(report)
       count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
       if (!hasExpectedOutcome(report)) failed.push(report.seed)
+      if (report.knownBug !== undefined)
+        known.push({ knownBug: report.knownBug, seed: report.seed })
       const isShown =
         progress === undefined ||
         (!hasExpectedOutcome(report) && failed.length <= MAX_DETAILED_FAILURES)
@@ -57,6 +62,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       progress?.clear()
       if (seeds === null) return
       const total = `${done} seeds`
+      for (const line of formatKnownBugs(known)) out(`${line}\n`)
       if (failed.length > 0) {
         out(`failed with ${failed.length} of ${total}: ${formatSeedList(failed, MAX_SEEDS)}\n`)
       }

@@ -10,6 +10,7 @@ import type { Run } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
 import { explainFirstFailure } from '../../../harness/run/view/violation-timeline.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
+import { formatSeedList } from '../seed-range.ts'
 
 /** The result of one run. Plain JSON data, so that a worker process can send it. */
 export interface RunReport {
@@ -22,6 +23,8 @@ export interface RunReport {
    * should. `crashed`: the worker process exited before reporting the run.
    */
   readonly verdict: 'passed' | 'failed' | 'expected-failure' | 'crashed'
+  /** The name of the known upstream bug that explains an expected failure, if one does. */
+  readonly knownBug?: string
   /** Null if the worker crashed. */
   readonly stats: RunStats | null
   /**
@@ -83,11 +86,12 @@ export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
   const { determinism, comparison, seconds, needsTraceHash } = inputs
   const details = determinism === null ? [] : formatNondeterminism(determinism)
   const failures = verdict.kind === 'passed' ? [] : verdict.reasons
-  const { isExpected, remarks } = compareWithExpectedFailure(run)
+  const { isExpected, remarks, knownBug } = compareWithExpectedFailure(run)
   const runReasons = [...failures, ...remarks]
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const failureVerdict = isExpected && details.length === 0 ? 'expected-failure' : 'failed'
-  const diagnoses = reasons.length === 0 ? [] : run.verifyFixes().map(formatDiagnosis)
+  const diagnoses =
+    reasons.length === 0 || knownBug !== undefined ? [] : run.verifyFixes().map(formatDiagnosis)
   const timeline = reasons.length === 0 ? [] : explainFirstFailure(run)
   const timelineLines = timeline.length === 0 ? [] : ['Events leading to the failure:', ...timeline]
   return {
@@ -95,6 +99,7 @@ export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
     file: scenario.file ?? scenario.name,
     seed,
     verdict: reasons.length === 0 ? 'passed' : failureVerdict,
+    ...(knownBug === undefined ? {} : { knownBug }),
     stats: {
       endedAt: end.at,
       events: end.events,
@@ -120,13 +125,18 @@ const NONDETERMINISM_MESSAGE =
 function compareWithExpectedFailure(run: Run): {
   readonly isExpected: boolean
   readonly remarks: readonly string[]
+  readonly knownBug?: string
 } {
   const { failures, scenario } = run
   const reason = scenario.expectedFailure
   if (reason === null) {
     const bug = failures.length === 0 ? null : findKnownUpstreamBug(run)
     if (bug === null) return { isExpected: false, remarks: [] }
-    return { isExpected: true, remarks: [`This is a known upstream bug: ${bug}.`] }
+    return {
+      isExpected: true,
+      remarks: [`This is the known upstream bug ${bug.name}: ${bug.description}.`],
+      knownBug: bug.name,
+    }
   }
   if (failures.length === 0) {
     const remark = `The scenario passed, but is marked as an expected failure (${reason}). Remove the "expected-failure" key.`
@@ -214,3 +224,16 @@ export function formatRunStats({ seed, stats }: RunReport): string {
 /** Returns true if the run passed, or failed as expected. */
 export const hasExpectedOutcome = ({ verdict }: RunReport): boolean =>
   verdict === 'passed' || verdict === 'expected-failure'
+
+const MAX_KNOWN_BUG_SEEDS = 10
+
+/** Returns one line for each known upstream bug that some of the runs met, with their seeds. */
+export function formatKnownBugs(
+  reports: readonly Pick<RunReport, 'knownBug' | 'seed'>[],
+): readonly string[] {
+  const names = [...new Set(reports.flatMap(({ knownBug }) => knownBug ?? []))].sort()
+  return names.map((name) => {
+    const seeds = reports.filter(({ knownBug }) => knownBug === name).map(({ seed }) => seed)
+    return `known upstream bug ${name} with ${formatCount(seeds.length, 'seed')}: ${formatSeedList(seeds, MAX_KNOWN_BUG_SEEDS)}`
+  })
+}

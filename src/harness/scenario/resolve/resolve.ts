@@ -15,6 +15,7 @@ import type { Action } from '../../../world/runtime/action.ts'
 import { DEFAULT_NETWORK, type NetworkConfig } from '../../../world/runtime/config.ts'
 import { readIncludedFile } from '../included-file.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
+import { resolveLimits } from '../limits.ts'
 import { findStartablePrograms } from '../programs.ts'
 import type { Scenario, ScenarioStep, SourceLocation } from '../scenario.ts'
 import { type ClauseShape, type ScenarioShape, type StepShape, stepSchema } from '../schema.ts'
@@ -123,6 +124,8 @@ export function resolveScenario(
     }),
     narration: resolveNarration(context, shape, title),
     endsAt,
+    ...(shape['end-with-workload'] === true ? { endsWithWorkload: true } : {}),
+    ...(shape.limits === undefined ? {} : { limits: resolveLimits(shape.limits) }),
   }
   return { scenario, errors, warnings }
 }

@@ -16,6 +16,7 @@ import { MACHINE_STEPS } from './machines.ts'
 import { MEMBER_STEPS } from './members.ts'
 import { NETWORK_STEPS } from './network.ts'
 import { RAW_REQUEST_STEPS } from './raw-request.ts'
+import { WORKLOAD_STEPS } from './workload.ts'
 
 /** The part of a step definition that serializes one kind of action. */
 interface Serializer<K extends Action['kind']> {
@@ -46,6 +47,7 @@ export const STEP_TYPES = {
   ...ETCDCTL_STEPS,
   ...RAW_REQUEST_STEPS,
   ...MEMBER_STEPS,
+  ...WORKLOAD_STEPS,
 }
 
 /** The type annotation makes it a compile error to add an action kind without a step type. */

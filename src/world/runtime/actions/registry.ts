@@ -154,6 +154,7 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   send: { hosts: noHosts, apply: sendRequestChunk },
   disconnect: { hosts: noHosts, apply: (core, { id }) => disconnectClient(core, id) },
   // `World` handles these actions itself.
+  workload: { hosts: ({ joiners }) => joiners.map(({ machine }) => machine), apply() {} },
   trigger: { hosts: noHosts, apply() {} },
   select: { hosts: noHosts, apply() {} },
   bug: { hosts: noHosts, apply() {} },

@@ -82,6 +82,9 @@ const TIMEOUT: Range = { min: 0, max: NEVER, example: 'seconds(5)' }
 const RANGES: ReadonlyMap<string, Range> = new Map([
   ['durationUs', { ...DURATION, example: 'seconds(5), or omit the field' }],
   ['byUs', DURATION],
+  ['pauseUs', DURATION],
+  ['lengthUs', DURATION],
+  ['keys', { min: 1, max: 26, example: '4' }],
   ['afterUs', DURATION],
   ['withinUs', DURATION],
   ['timeoutUs', TIMEOUT],

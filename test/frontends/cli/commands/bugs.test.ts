@@ -21,10 +21,3 @@ test('lists the bugs without --score', async () => {
   expect(code).toBe(0)
   expect(out.match(/^\S+/gm)).toEqual(['watch-gap', 'learner-counts'])
 })
-
-test('--score skips a bug that fuzzing cannot find and prints the reason', async () => {
-  const { code, out } = await etcdsim('bugs', 'two-changes-at-once', '--score')
-
-  expect(code).toBe(0)
-  expect(out).toMatch(/^skipped two-changes-at-once: fuzz runs change one voter at a time/)
-})

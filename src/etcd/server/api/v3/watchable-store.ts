@@ -157,14 +157,20 @@ function splitIntoFragments(message: WatchMessage, maxBytes: number): readonly W
 export function onSyncWatchersTimer(server: ApiMember, system: System): void {
   const { calls, backend } = server
   const { keys } = backend
-  for (const number of [...calls.unsynced].slice(0, MAX_WATCHERS_PER_SYNC)) {
+  for (const number of [...calls.unsynced].slice(
+    0,
+    server.rules.limits.watchersPerSync ?? MAX_WATCHERS_PER_SYNC,
+  )) {
     const watcher = calls.watchers.get(number)
     if (watcher === undefined) continue
     if (watcher.next < keys.compacted) {
       cancelCompacted(server, number, watcher, system)
       continue
     }
-    const options = { from: watcher.next, maxRevisions: MAX_REVISIONS }
+    const options = {
+      from: watcher.next,
+      maxRevisions: server.rules.limits.watchBatchRevisions ?? MAX_REVISIONS,
+    }
     const { changes, next } = readChangeBatch(keys, watcher, options)
     calls.watchers.set(number, { ...watcher, next })
     const matching = changes.filter((change) => matchesWatchFilter(watcher, change))

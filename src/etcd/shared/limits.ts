@@ -1,0 +1,18 @@
+/**
+ * Overrides for constants of etcd 3.x that no flag changes. The real values are so large that a
+ * short run never reaches them. Each value is a positive integer.
+ */
+export interface InternalLimits {
+  /** Entries that stay in the log after a snapshot. Default: 5000, or the value of the flag. */
+  readonly catchUpEntries?: number
+  /** Size of the entries in one MsgApp, and of those applied in one batch. Default: 1 MiB. */
+  readonly messageBytes?: number
+  /** Unacknowledged MsgApps per follower. Default: 512. */
+  readonly inflightMessages?: number
+  /** Revisions in one response to a watcher that is catching up. Default: 1000. */
+  readonly watchBatchRevisions?: number
+  /** Watchers that catch up in one round. Default: 512. */
+  readonly watchersPerSync?: number
+  /** Expired leases that the leader revokes in one scan. Default: 500. */
+  readonly revokesPerScan?: number
+}

@@ -1,0 +1,197 @@
+// The calls of an administrator: maintenance, alarms, leadership transfer, membership and auth.
+
+import { seconds } from '../../base/time.ts'
+import type { Message } from '../api/schema.ts'
+import {
+  type Call,
+  type CallContext,
+  type CallGenerator,
+  type CallOptions,
+  oneOf,
+  rpc,
+} from './call.ts'
+import { drawRevision, drawSpan, KV_CALLS, put, SHARED_KEYS } from './kv.ts'
+
+const listMembers = (): Call => rpc('etcdserverpb.Cluster/MemberList', {})
+
+export const MAINTENANCE_CALLS = oneOf(
+  [1, () => rpc('etcdserverpb.Maintenance/Status', {})],
+  [1, () => rpc('etcdserverpb.Maintenance/Defragment', {})],
+  [1, listMembers],
+  [2, (context) => rpc('etcdserverpb.Maintenance/HashKV', { revision: drawRevision(context) })],
+)
+
+const ALARM_ACTION = { GET: 0, ACTIVATE: 1, DEACTIVATE: 2 } as const
+const NOSPACE = 1
+
+/** etcd does not check the member ID of an alarm, and any alarm affects the whole cluster. */
+const alarm = (action: number, options?: CallOptions): Call =>
+  rpc('etcdserverpb.Maintenance/Alarm', { action, memberId: '1', alarm: NOSPACE }, options)
+
+export const disarm = (): Call => alarm(ALARM_ACTION.DEACTIVATE)
+
+export const ALARM_CALLS = oneOf(
+  [2, (context) => alarm(ALARM_ACTION.ACTIVATE, { next: [put(context)] })],
+  [2, () => alarm(ALARM_ACTION.GET)],
+  [3, disarm],
+)
+
+/** Status names the leader, which `transferLeadership` then calls. */
+export const TRANSFER_CALLS: CallGenerator = ({ known }) =>
+  known.members.length === 0 ? listMembers() : rpc('etcdserverpb.Maintenance/Status', {})
+
+export function transferLeadership(
+  { known, random }: CallContext,
+  leader: string,
+): readonly Call[] {
+  const endpoint = known.members.find(({ id }) => id === leader)?.clientUrls[0]
+  if (endpoint === undefined) return []
+  const targetId = random.pick(known.members).id
+  return [
+    rpc('etcdserverpb.Maintenance/MoveLeader', { targetId }, { endpoint, isBackground: true }),
+  ]
+}
+
+/** Each joiner is added once at most: a second ID for it would not match its data directory. */
+function addMember({ config, known }: CallContext): Call {
+  const joiner = config.joiners[known.added]
+  if (joiner === undefined) return listMembers()
+  known.added += 1
+  const { peerUrl, isLearner } = joiner
+  return rpc('etcdserverpb.Cluster/MemberAdd', { peerUrls: [peerUrl], isLearner })
+}
+
+function promoteMember({ known }: CallContext): Call {
+  const learner = known.members.find(({ isLearner }) => isLearner)
+  return learner === undefined
+    ? listMembers()
+    : rpc('etcdserverpb.Cluster/MemberPromote', { id: learner.id })
+}
+
+/** Spares `minMembers` initial members, whatever becomes of the removals that are in flight. */
+function removeMember({ config, known, random }: CallContext): Call {
+  const isInitial = ({ peerUrls }: Message<'Member'>) =>
+    !config.joiners.some(({ peerUrl }) => peerUrls.includes(peerUrl))
+  const spared = known.members.filter(
+    (member) => isInitial(member) && !known.removed.includes(member.id),
+  )
+  const removable = known.members.filter(
+    (member) => spared.length > config.minMembers || !spared.includes(member),
+  )
+  if (removable.length === 0) return listMembers()
+  const { id } = random.pick(removable)
+  known.removed = [...known.removed, id]
+  return rpc('etcdserverpb.Cluster/MemberRemove', { id })
+}
+
+/** Sets the URLs that the member already has, which keeps it reachable. */
+function updateMember({ known, random }: CallContext): Call {
+  const { id, peerUrls } = random.pick(known.members)
+  return rpc('etcdserverpb.Cluster/MemberUpdate', { id, peerUrls })
+}
+
+const changeMembers = oneOf(
+  [4, addMember],
+  [4, promoteMember],
+  [5, removeMember],
+  [1, updateMember],
+)
+
+/** Often sends two changes at once, of which Raft may accept only one at a time. */
+export const MEMBERSHIP_CALLS: CallGenerator = (context) => {
+  const { known, random } = context
+  if (known.members.length === 0 || random.chance(20)) return listMembers()
+  if (random.chance(50)) return changeMembers(context)
+  const change = random.pick([changeMembers, removeMember])
+  return {
+    ...change(context),
+    isBackground: true,
+    next: [{ ...change(context), isImmediate: true }],
+  }
+}
+
+const ROOT = 'root'
+const USER = 'user'
+const ROLE = 'writer'
+const PASSWORD = 'secret'
+const READ_WRITE = 2
+
+/** Clients with an even number are root. The others depend on what `ROLE` permits. */
+const userOf = (client: number): string => (client % 2 === 0 ? ROOT : USER)
+
+export const authenticate = (client: number): Call =>
+  rpc(
+    'etcdserverpb.Auth/Authenticate',
+    { name: userOf(client), password: PASSWORD },
+    { timeoutUs: seconds(1) },
+  )
+
+const addUser = (name: string) => rpc('etcdserverpb.Auth/UserAdd', { name, password: PASSWORD })
+const addRole = (name: string) => rpc('etcdserverpb.Auth/RoleAdd', { name })
+const grantRole = (user: string, role: string) =>
+  rpc('etcdserverpb.Auth/UserGrantRole', { user, role })
+const enableAuth = rpc('etcdserverpb.Auth/AuthEnable', {})
+const grantSharedKeys = rpc('etcdserverpb.Auth/RoleGrantPermission', {
+  name: ROLE,
+  perm: { ...SHARED_KEYS, permType: READ_WRITE },
+})
+
+/** The calls that enable auth, in order. */
+export const AUTH_SETUP: readonly Call[] = [
+  addUser(ROOT),
+  addRole(ROOT),
+  grantRole(ROOT, ROOT),
+  addUser(USER),
+  addRole(ROLE),
+  grantRole(USER, ROLE),
+  grantSharedKeys,
+  enableAuth,
+]
+
+/** Takes something away, and usually gives it back after a few other requests. */
+const temporarily =
+  (take: Call, ...restore: readonly Call[]): CallGenerator =>
+  (context) => ({ ...take, next: [KV_CALLS(context), KV_CALLS(context), ...restore] })
+
+const changeAuth = oneOf(
+  [
+    4,
+    (context) =>
+      rpc('etcdserverpb.Auth/RoleGrantPermission', {
+        name: ROLE,
+        perm: { ...drawSpan(context), permType: context.random.between(0, READ_WRITE) },
+      }),
+  ],
+  [
+    4,
+    (context) =>
+      rpc('etcdserverpb.Auth/RoleRevokePermission', { role: ROLE, ...drawSpan(context) }),
+  ],
+  [
+    2,
+    temporarily(
+      rpc('etcdserverpb.Auth/UserRevokeRole', { name: USER, role: ROLE }),
+      grantRole(USER, ROLE),
+    ),
+  ],
+  [
+    1,
+    temporarily(
+      rpc('etcdserverpb.Auth/RoleDelete', { role: ROLE }),
+      addRole(ROLE),
+      grantSharedKeys,
+    ),
+  ],
+  [1, temporarily(rpc('etcdserverpb.Auth/UserDelete', { name: USER }), addUser(USER))],
+  [1, temporarily(rpc('etcdserverpb.Auth/AuthDisable', {}), enableAuth)],
+  [1, () => rpc('etcdserverpb.Auth/UserChangePassword', { name: USER, password: PASSWORD })],
+  [1, () => rpc('etcdserverpb.Auth/RoleGet', { role: ROLE })],
+  [1, () => rpc('etcdserverpb.Auth/UserGet', { name: USER })],
+  [4, ({ random }) => random.pick(AUTH_SETUP.slice(3))],
+)
+
+export const AUTH_CALLS: CallGenerator = (context) => {
+  const { known, client, random } = context
+  const isAllowed = userOf(client) === ROOT || random.chance(15)
+  return AUTH_SETUP[known.authSteps] ?? (isAllowed ? changeAuth : KV_CALLS)(context)
+}

@@ -1,0 +1,248 @@
+// Reads, writes, transactions, compaction and watches on the shared keys.
+
+import { ms, seconds } from '../../base/time.ts'
+import type { MessageInit } from '../api/schema.ts'
+import { COMPARE_RESULT, COMPARE_TARGET } from '../mvcc/request.ts'
+import { type Call, type CallContext, type CallGenerator, drawKey, oneOf, rpc } from './call.ts'
+
+interface Span {
+  readonly key: string
+  readonly rangeEnd: string
+}
+
+/** Includes the keys of locks and elections. */
+export const ALL_KEYS: Span = { key: '\0', rangeEnd: '\0' }
+export const SHARED_KEYS: Span = { key: 'k/', rangeEnd: 'k0' }
+
+/** Returns a single key, or a range within the shared keys. */
+export function drawSpan(context: CallContext): Span {
+  const [first = '', second = ''] = [drawKey(context), drawKey(context)].sort()
+  return context.random.weighted([
+    [5, { key: drawKey(context), rangeEnd: '' }],
+    [3, SHARED_KEYS],
+    [2, { key: first, rangeEnd: first === second ? SHARED_KEYS.rangeEnd : second }],
+  ])
+}
+
+const drawReadSpan = (context: CallContext): Span =>
+  context.random.chance(15) ? ALL_KEYS : drawSpan(context)
+
+/** Returns a past revision, favouring the boundaries of the history that is still available. */
+export function drawRevision({ known, random }: CallContext): number {
+  const { revision, compacted } = known
+  const drawn = random.weighted([
+    [3, revision - random.between(0, 3)],
+    [3, random.between(Math.min(compacted, revision), revision)],
+    [2, compacted],
+    [1, compacted + random.pick([-1, 1])],
+    [1, revision + random.between(1, 3)],
+  ])
+  return Math.max(1, drawn)
+}
+
+function drawRange(context: CallContext): MessageInit<'RangeRequest'> {
+  const { random, known } = context
+  const span = drawReadSpan(context)
+  if (random.chance(50)) return span
+  const sometimes = (percent: number, value: number) => (random.chance(percent) ? value : 0)
+  const other = known.keys[drawKey(context)]
+  return {
+    ...span,
+    limit: sometimes(50, random.between(1, 3)),
+    sortOrder: sometimes(50, random.between(1, 2)),
+    sortTarget: sometimes(50, random.between(1, 4)),
+    keysOnly: random.chance(15),
+    countOnly: random.chance(10),
+    minModRevision: sometimes(12, other?.modRevision ?? 0),
+    maxModRevision: sometimes(12, other?.modRevision ?? 0),
+    minCreateRevision: sometimes(12, other?.createRevision ?? 0),
+    maxCreateRevision: sometimes(12, other?.createRevision ?? 0),
+  }
+}
+
+function drawPut(context: CallContext, key = drawKey(context)): MessageInit<'PutRequest'> {
+  const { random, known, serial } = context
+  const lease = known.leases.length > 0 && random.chance(40) ? random.pick(known.leases) : '0'
+  const value = `v${serial}`
+  const put = { key, prevKv: random.chance(30) }
+  return random.weighted<MessageInit<'PutRequest'>>([
+    [18, { ...put, value, lease }],
+    [1, { ...put, value, ignoreLease: true }],
+    [1, { ...put, lease, ignoreValue: true }],
+  ])
+}
+
+const drawDelete = (context: CallContext): MessageInit<'DeleteRangeRequest'> => ({
+  ...drawSpan(context),
+  prevKv: context.random.chance(40),
+})
+
+/** Compares a key with what was last read from it, so that both outcomes are common. */
+function drawCompare(context: CallContext): MessageInit<'Compare'> {
+  const { random, known } = context
+  const key = drawKey(context)
+  const last = random.chance(85) ? known.keys[key] : undefined
+  const operand = random.pick<MessageInit<'Compare'>>([
+    { target: COMPARE_TARGET.VERSION, version: last?.version ?? 0 },
+    { target: COMPARE_TARGET.CREATE, createRevision: last?.createRevision ?? 0 },
+    { target: COMPARE_TARGET.MOD, modRevision: last?.modRevision ?? 0 },
+    { target: COMPARE_TARGET.VALUE, value: last?.value ?? '' },
+    { target: COMPARE_TARGET.LEASE, lease: last?.lease ?? '0' },
+  ])
+  const span = random.chance(25) ? SHARED_KEYS : { key }
+  return { ...span, ...operand, result: random.pick(Object.values(COMPARE_RESULT)) }
+}
+
+/** @param unwritten The keys that the enclosing branch has not put yet. etcd rejects a second put. */
+function drawTxn(
+  context: CallContext,
+  unwritten: readonly string[],
+  depth: number,
+): MessageInit<'TxnRequest'> {
+  const { random } = context
+  const drawBranch = (length: number): readonly MessageInit<'RequestOp'>[] => {
+    const keys = [...random.shuffle(unwritten)]
+    return Array.from({ length }, (): MessageInit<'RequestOp'> => {
+      const kind = random.weighted([
+        [5, 'put'],
+        [3, 'range'],
+        [2, 'delete'],
+        [depth, 'txn'],
+      ])
+      if (kind === 'txn') return { requestTxn: drawTxn(context, keys.splice(0, 2), depth - 1) }
+      const key = kind === 'range' ? undefined : keys.pop()
+      if (key === undefined) {
+        const revision = random.chance(10) ? drawRevision(context) : 0
+        return { requestRange: { ...drawRange(context), revision } }
+      }
+      // Now and then a write overlaps another one, which must be rejected.
+      if (kind === 'put')
+        return { requestPut: drawPut(context, random.chance(3) ? undefined : key) }
+      return {
+        requestDeleteRange: {
+          ...drawDelete(context),
+          ...(random.chance(80) ? { key, rangeEnd: '' } : {}),
+        },
+      }
+    })
+  }
+  return {
+    compare: Array.from({ length: random.pick([0, 1, 1, 1, 2]) }, () => drawCompare(context)),
+    success: drawBranch(random.between(1, 4)),
+    failure: drawBranch(random.between(0, 2)),
+  }
+}
+
+/** Sometimes reads the keys from any member as soon as a write is acknowledged. */
+const readBack = ({ random }: CallContext) =>
+  random.chance(25)
+    ? { next: [rpc('etcdserverpb.KV/Range', SHARED_KEYS, { isImmediate: true })] }
+    : {}
+
+export const put: CallGenerator = (context) =>
+  rpc('etcdserverpb.KV/Put', drawPut(context), readBack(context))
+
+const range: CallGenerator = (context) =>
+  rpc('etcdserverpb.KV/Range', { ...drawRange(context), serializable: context.random.chance(15) })
+
+const deleteRange: CallGenerator = (context) =>
+  rpc('etcdserverpb.KV/DeleteRange', drawDelete(context), readBack(context))
+
+export const KV_CALLS = oneOf([5, put], [5, range], [1, deleteRange])
+
+const randomTxn: CallGenerator = (context) => {
+  const keys = new Set(Array.from({ length: 6 }, () => drawKey(context)))
+  return rpc('etcdserverpb.KV/Txn', drawTxn(context, [...keys], 2), readBack(context))
+}
+
+/** The optimistic update that Kubernetes uses. */
+const compareAndSwap: CallGenerator = (context) => {
+  const key = drawKey(context)
+  const modRevision = context.known.keys[key]?.modRevision ?? 0
+  return rpc('etcdserverpb.KV/Txn', {
+    compare: [{ key, target: COMPARE_TARGET.MOD, modRevision }],
+    success: [{ requestPut: drawPut(context, key) }, { requestRange: { key } }],
+    failure: [{ requestRange: { key } }],
+  })
+}
+
+/** A txn without writes bypasses the log. It is linearizable unless all its reads opt out. */
+const readOnlyTxn: CallGenerator = (context) => {
+  const read = () => ({
+    requestRange: { ...drawRange(context), serializable: context.random.chance(40) },
+  })
+  return rpc('etcdserverpb.KV/Txn', {
+    compare: [drawCompare(context)],
+    success: [read(), read()],
+    failure: [read()],
+  })
+}
+
+export const TXN_CALLS = oneOf([5, randomTxn], [2, compareAndSwap], [2, readOnlyTxn])
+
+const readPast: CallGenerator = (context) =>
+  rpc('etcdserverpb.KV/Range', {
+    ...drawRange(context),
+    revision: drawRevision(context),
+    serializable: context.random.chance(25),
+  })
+
+/** Often goes on to use the compacted revision itself, which must remain available. */
+const compact: CallGenerator = (context) => {
+  const { random } = context
+  const revision = drawRevision(context)
+  const next = random.pick<readonly Call[]>([
+    [],
+    [rpc('etcdserverpb.KV/Range', { ...ALL_KEYS, revision })],
+    [openWatch(context, { ...SHARED_KEYS, startRevision: revision, prevKv: random.chance(50) })],
+  ])
+  return rpc('etcdserverpb.KV/Compact', { revision, physical: random.chance(30) }, { next })
+}
+
+export const HISTORY_CALLS = oneOf([3, readPast], [1, compact])
+
+/** The options of a stream. It stays open for long enough to see a fault come and go. */
+export const inBackground = ({ random }: CallContext) => ({
+  isBackground: true,
+  timeoutUs: random.duration(ms(300), seconds(5)),
+})
+
+const openWatch = (context: CallContext, createRequest: MessageInit<'WatchCreateRequest'>) =>
+  rpc('etcdserverpb.Watch/Watch', { createRequest }, inBackground(context))
+
+function drawWatch(context: CallContext): MessageInit<'WatchCreateRequest'> {
+  const { random } = context
+  return {
+    ...drawReadSpan(context),
+    startRevision: random.chance(70) ? drawRevision(context) : 0,
+    prevKv: random.chance(40),
+    progressNotify: random.chance(30),
+    filters: random.chance(20) ? [random.between(0, 1)] : [],
+  }
+}
+
+const resumeWatch: CallGenerator = (context) => {
+  const { known } = context
+  const request = known.endedWatch ?? drawWatch(context)
+  known.endedWatch = undefined
+  return openWatch(context, request)
+}
+
+/** Several watchers share a stream, which may cancel one of them or request progress. */
+const multiplexWatches: CallGenerator = (context) => {
+  const { random } = context
+  const create = (): MessageInit<'WatchRequest'> => ({ createRequest: drawWatch(context) })
+  const third = random.pick([
+    create(),
+    { progressRequest: {} },
+    { cancelRequest: { watchId: `${random.between(0, 1)}` } },
+  ])
+  const messages = [create(), create(), third]
+  return { api: 'v3', method: 'etcdserverpb.Watch/Watch', messages, ...inBackground(context) }
+}
+
+export const WATCH_CALLS = oneOf(
+  [2, (context) => openWatch(context, drawWatch(context))],
+  [2, resumeWatch],
+  [1, multiplexWatches],
+)

@@ -1,0 +1,116 @@
+// The parts of a workload that look at the machines, as an operator would: starting the members
+// that clients have added, and the final audit.
+
+import { parseUrl } from '../../base/go/url.ts'
+import { seconds } from '../../base/time.ts'
+import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
+import { type Call, type CallOptions, rpc } from './call.ts'
+import type { WorkloadConfig } from './config.ts'
+import { ALL_KEYS } from './kv.ts'
+import { keysCall, readTree } from './v2.ts'
+
+/** A machine, as the operator of a workload sees it. */
+export interface Host {
+  readonly name: string
+  readonly ip: string
+  readonly isOn: boolean
+  readonly hasV3Api: boolean
+  /** Undefined while etcd is not running. */
+  readonly member: MemberView | undefined
+}
+
+/** The command that starts etcd on a machine. */
+export interface MemberStart {
+  readonly machine: string
+  readonly args: readonly string[]
+}
+
+/** Returns the member that has applied the most entries, and so has the newest member list. */
+function findNewest(hosts: readonly Host[]): MemberView | undefined {
+  const members = hosts.flatMap(({ member }) => member ?? [])
+  return members.sort((a, b) => b.appliedIndex - a.appliedIndex)[0]
+}
+
+/** Returns the commands for the joiners that are in the member list but not running. */
+export function startJoiners(
+  { joiners }: WorkloadConfig,
+  hosts: readonly Host[],
+): readonly MemberStart[] {
+  const listed = findNewest(hosts)?.members ?? []
+  const nameOf = ({ name, peerUrl }: ListedMember) =>
+    joiners.find((joiner) => joiner.peerUrl === peerUrl)?.machine ?? name
+  const cluster = listed.map((member) => `${nameOf(member)}=${member.peerUrl}`).join(',')
+  return joiners.flatMap(({ machine, peerUrl, args }) => {
+    const isIdle = hosts.some(
+      ({ name, isOn, member }) => name === machine && isOn && member === undefined,
+    )
+    if (args === null || !isIdle || !listed.some((member) => member.peerUrl === peerUrl)) return []
+    return [
+      {
+        machine,
+        args: [...args, `--initial-cluster=${cluster}`, '--initial-cluster-state=existing'],
+      },
+    ]
+  })
+}
+
+/** A running member that follows the leader, or is the leader. */
+export interface SettledMember {
+  readonly clientUrl: string
+  readonly hasV3Api: boolean
+  readonly view: MemberView
+}
+
+/**
+ * Returns the members if all of them agree on a leader, and otherwise undefined. Members whose
+ * machine is off and joiners that are never started do not count.
+ */
+export function listSettledMembers(
+  config: WorkloadConfig,
+  hosts: readonly Host[],
+): readonly SettledMember[] | undefined {
+  const leader = findNewest(hosts.filter(({ member }) => member?.role === 'leader'))
+  if (leader === undefined || leader.members.length < config.minMembers) return undefined
+  const settled: SettledMember[] = []
+  for (const { peerUrl, clientUrl } of leader.members) {
+    const host = hosts.find(({ ip }) => ip === hostOf(peerUrl))
+    const isAbsent = config.joiners.some(
+      (joiner) => joiner.peerUrl === peerUrl && joiner.args === null,
+    )
+    if (host?.isOn === false || isAbsent) continue
+    const view = host?.member
+    if (host === undefined || view?.leader !== leader.name || view.term !== leader.term)
+      return undefined
+    // A learner cannot serve the audit, but must catch up like every other member.
+    if (clientUrl === '' || view.appliedIndex < leader.commitIndex - MAX_LAG) return undefined
+    settled.push({ clientUrl, hasV3Api: host.hasV3Api, view })
+  }
+  return settled
+}
+
+/** Followers learn of a commit after the leader, so they can be an entry behind at any moment. */
+const MAX_LAG = 1
+
+function hostOf(url: string): string {
+  const parsed = parseUrl(url)
+  return parsed.kind === 'url' ? parsed.url.host : ''
+}
+
+/** Returns the calls that a voting member must serve at the end: a write, then reads of all state. */
+export function auditCalls(
+  config: WorkloadConfig,
+  { clientUrl, hasV3Api }: SettledMember,
+  serial: number,
+): readonly Call[] {
+  const options: CallOptions = { endpoint: clientUrl, timeoutUs: seconds(1), isImmediate: true }
+  const usesV2 = Object.keys(config.mix).some((feature) => feature.startsWith('v2'))
+  const v2 = [keysCall('PUT', '/k/audit', `value=v${serial}`, options), readTree(options)]
+  if (!hasV3Api) return v2
+  return [
+    ...(usesV2 ? v2 : []),
+    rpc('etcdserverpb.KV/Put', { key: 'k/audit', value: `v${serial}` }, options),
+    rpc('etcdserverpb.KV/Range', ALL_KEYS, options),
+    rpc('etcdserverpb.Lease/LeaseLeases', {}, options),
+    rpc('etcdserverpb.Cluster/MemberList', {}, options),
+  ]
+}

@@ -1,0 +1,117 @@
+// Calls of the v2 keys API. Every value is unique, so that a response identifies its writer.
+
+import { isJsonObject, parseJsonObject } from '../../base/json.ts'
+import {
+  type CallContext,
+  type CallGenerator,
+  type CallOptions,
+  drawKey,
+  type KeysCall,
+  oneOf,
+} from './call.ts'
+import { inBackground } from './kv.ts'
+
+export const keysCall = (
+  method: KeysCall['method'],
+  path: string,
+  body = '',
+  options: CallOptions = {},
+): KeysCall => ({
+  api: 'v2',
+  method,
+  path,
+  body,
+  ...options,
+})
+
+const newValue = ({ serial }: CallContext): string => `value=v${serial}`
+
+/** Returns a key with a condition that holds if the key is still as it was last seen. */
+function drawCondition(context: CallContext): string {
+  const key = `/${drawKey(context)}`
+  const { value = 'none', index = 1 } = context.known.v2Keys[key] ?? {}
+  const conditions = [
+    `prevValue=${value}`,
+    `prevIndex=${index}`,
+    `prevValue=${value}&prevIndex=${index}`,
+  ]
+  return `${key}?${context.random.pick(conditions)}`
+}
+
+export const readTree = (options?: CallOptions) =>
+  keysCall('GET', '/k?quorum=true&recursive=true&sorted=true', '', options)
+
+const set: CallGenerator = (context) => {
+  const next = context.random.chance(25) ? [readTree({ isImmediate: true })] : []
+  return keysCall('PUT', `/${drawKey(context)}`, newValue(context), { next })
+}
+
+export const V2_CALLS = oneOf(
+  [10, set],
+  [4, (context) => keysCall('PUT', drawCondition(context), newValue(context))],
+  [
+    2,
+    (context) =>
+      keysCall(
+        'PUT',
+        `/${drawKey(context)}?prevExist=${context.random.chance(50)}`,
+        newValue(context),
+      ),
+  ],
+  [8, (context) => keysCall('GET', `/${drawKey(context)}?quorum=${context.random.chance(75)}`)],
+  [2, () => readTree()],
+  [
+    2,
+    (context) =>
+      keysCall(
+        'DELETE',
+        context.random.chance(50) ? drawCondition(context) : `/${drawKey(context)}`,
+      ),
+  ],
+  [2, (context) => keysCall('POST', '/k/queue', newValue(context))],
+  [
+    1,
+    ({ random }) =>
+      keysCall(
+        'DELETE',
+        random.pick(['/k/queue?recursive=true', '/k/queue?dir=true', '/k?recursive=true']),
+      ),
+  ],
+)
+
+const withTtl = (context: CallContext): string =>
+  `${newValue(context)}&ttl=${context.random.between(1, 2)}`
+
+export const V2_TTL_CALLS = oneOf(
+  [2, (context) => keysCall('PUT', `/${drawKey(context)}`, withTtl(context))],
+  [1, (context) => keysCall('PUT', drawCondition(context), withTtl(context))],
+  // Nothing else overwrites this key, so it lives until it expires.
+  [2, (context) => keysCall('PUT', '/k/session?prevExist=false', withTtl(context))],
+)
+
+export const V2_WATCH_CALLS: CallGenerator = (context) => {
+  const { random, known } = context
+  const target = random.chance(50)
+    ? `/${drawKey(context)}?wait=true`
+    : '/k?wait=true&recursive=true'
+  const index = random.pick([
+    0,
+    known.v2WatchIndex,
+    Math.max(1, known.v2Index - random.between(0, 8)),
+  ])
+  const query = `${index === 0 ? '' : `&waitIndex=${index}`}${random.chance(30) ? '&stream=true' : ''}`
+  return keysCall('GET', `${target}${query}`, '', inBackground(context))
+}
+
+/** Remembers the node in a response. */
+export function learnFromKeysResponse({ known }: CallContext, call: KeysCall, body: string): void {
+  const node = parseJsonObject(body)?.node
+  if (!isJsonObject(node)) return
+  const { key, value, modifiedIndex: index } = node
+  if (typeof index !== 'number') return
+  known.v2Index = Math.max(known.v2Index, index)
+  if (call.path.includes('wait=true')) known.v2WatchIndex = index + 1
+  if (typeof key === 'string' && typeof value === 'string' && !key.includes('queue')) {
+    known.v2Keys = { ...known.v2Keys, [key]: { value, index } }
+  }
+}

@@ -1,0 +1,301 @@
+// Clients that react to responses, in the manner of the traffic of etcd's robustness tests.
+//
+// A workload is plain data (`Workload`) and does no I/O. The world tells it when one of its
+// requests is sent or ends, and it returns the next requests, which the world schedules as ordinary
+// actions. A run can therefore be forked, and a trace turned into a scenario of fixed requests.
+//
+// Each client draws calls from the groups in `WorkloadConfig.mix` (kv.ts, leases.ts, admin.ts,
+// v2.ts). All clients use one small set of keys and share what they have learned (reactions.ts), so
+// that features meet. When the clients stop, a final audit (operator.ts) waits for the members to
+// agree on a leader, and writes and reads through each of them.
+
+import { Random } from '../../base/random.ts'
+import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
+import { parseV3Response } from '../client/v3-call.ts'
+import {
+  ALARM_CALLS,
+  AUTH_CALLS,
+  disarm,
+  MAINTENANCE_CALLS,
+  MEMBERSHIP_CALLS,
+  TRANSFER_CALLS,
+} from './admin.ts'
+import {
+  type Call,
+  type CallContext,
+  type CallGenerator,
+  type Knowledge,
+  NO_KNOWLEDGE,
+} from './call.ts'
+import { WORKLOAD_FEATURES, type WorkloadConfig, type WorkloadFeature } from './config.ts'
+import { HISTORY_CALLS, KV_CALLS, TXN_CALLS, WATCH_CALLS } from './kv.ts'
+import { ELECTION_CALLS, LEASE_CALLS, LOCK_CALLS } from './leases.ts'
+import {
+  auditCalls,
+  type Host,
+  listSettledMembers,
+  type MemberStart,
+  startJoiners,
+} from './operator.ts'
+import { isError, reactToError, reactToResponse } from './reactions.ts'
+import { learnFromKeysResponse, V2_CALLS, V2_TTL_CALLS, V2_WATCH_CALLS } from './v2.ts'
+
+const GENERATORS: Readonly<Record<WorkloadFeature, CallGenerator>> = {
+  kv: KV_CALLS,
+  txn: TXN_CALLS,
+  history: HISTORY_CALLS,
+  watch: WATCH_CALLS,
+  lease: LEASE_CALLS,
+  lock: LOCK_CALLS,
+  election: ELECTION_CALLS,
+  maintenance: MAINTENANCE_CALLS,
+  alarm: ALARM_CALLS,
+  transfer: TRANSFER_CALLS,
+  auth: AUTH_CALLS,
+  membership: MEMBERSHIP_CALLS,
+  v2: V2_CALLS,
+  'v2-ttl': V2_TTL_CALLS,
+  'v2-watch': V2_WATCH_CALLS,
+}
+
+interface Client {
+  /** Calls to make before drawing a new one. */
+  readonly plan: readonly Call[]
+  /** The auth token, or an empty string. */
+  readonly token: string
+}
+
+interface PendingCall {
+  readonly client: number
+  readonly call: Call
+  /** The latest part of a streamed response. */
+  readonly lastChunk: string
+}
+
+/** The state of a running workload. */
+export interface Workload {
+  readonly config: WorkloadConfig
+  readonly endsAt: SimTime
+  readonly known: Knowledge
+  /** By client number. The auditor comes last, and has an even number so that it is root. */
+  readonly clients: Client[]
+  /** By request ID. */
+  readonly pending: Map<string, PendingCall>
+  requests: number
+  serial: number
+  /** Client URLs of the members whose audit has passed. */
+  audited: readonly string[]
+  isFinished: boolean
+}
+
+/** A request for the world to send. */
+export interface PlannedRequest {
+  readonly at: SimTime
+  readonly id: string
+  readonly call: Call
+  readonly endpoint: string
+  readonly token: string
+  readonly timeoutUs: Micros
+}
+
+/** A workload's access to the world. */
+export interface WorkloadEnv {
+  readonly now: SimTime
+  readonly seed: string
+  hosts(): readonly Host[]
+  send(request: PlannedRequest): void
+  start(member: MemberStart): void
+}
+
+/** Open streams multiply the cost of each write. */
+const MAX_BACKGROUND_CALLS = 6
+/** How often the operator looks at the machines. */
+export const OPERATOR_INTERVAL_US = ms(200)
+
+const auditorOf = ({ clients }: WorkloadConfig): number => clients + (clients % 2)
+
+export function startWorkload(config: WorkloadConfig, env: WorkloadEnv): Workload {
+  const workload: Workload = {
+    config,
+    endsAt: env.now + config.lengthUs,
+    known: { ...NO_KNOWLEDGE },
+    clients: Array.from({ length: auditorOf(config) + 1 }, () => ({ plan: [], token: '' })),
+    pending: new Map(),
+    requests: 0,
+    serial: 0,
+    audited: [],
+    isFinished: false,
+  }
+  for (let client = 0; client < config.clients; client += 1) {
+    continueClient(workload, createContext(workload, client, env), env)
+  }
+  return workload
+}
+
+export const cloneWorkload = (workload: Workload): Workload => ({
+  ...workload,
+  known: { ...workload.known },
+  clients: [...workload.clients],
+  pending: new Map(workload.pending),
+})
+
+/** Each decision has a PRNG of its own, so that the workload's state needs none. */
+function createContext(workload: Workload, client: number, env: WorkloadEnv): CallContext {
+  workload.serial += 1
+  const { config, known, serial } = workload
+  return { config, known, client, serial, random: new Random(`${serial} ${config.id} ${env.seed}`) }
+}
+
+function updateClient({ clients }: Workload, client: number, change: Partial<Client>): void {
+  clients[client] = { plan: [], token: '', ...clients[client], ...change }
+}
+
+const planOf = ({ clients }: Workload, client: number): readonly Call[] =>
+  clients[client]?.plan ?? []
+
+/** Sends a client's next call, unless its time is up. */
+function continueClient(workload: Workload, context: CallContext, env: WorkloadEnv): void {
+  const { config, random, client } = context
+  const [call = drawCall(workload, context), ...plan] = planOf(workload, client)
+  const at = env.now + 1 + (call.isImmediate ? 0 : random.between(0, 2 * config.pauseUs))
+  if (at > workload.endsAt) return
+  updateClient(workload, client, { plan })
+  send(workload, context, call, at, env)
+}
+
+function drawCall({ pending }: Workload, context: CallContext): Call {
+  const { config, random } = context
+  const isBusy = pending.size >= config.clients + MAX_BACKGROUND_CALLS
+  const weightOf = (feature: WorkloadFeature) => config.mix[feature] ?? 0
+  const features = WORKLOAD_FEATURES.filter((feature) => weightOf(feature) > 0)
+  const others = features.filter((feature) => !feature.endsWith('watch'))
+  const available = isBusy && others.length > 0 ? others : features
+  const call =
+    GENERATORS[random.weighted(available.map((feature) => [weightOf(feature), feature]))](context)
+  return isBusy && call.isBackground
+    ? { ...call, isBackground: false, timeoutUs: config.timeoutUs }
+    : call
+}
+
+function send(
+  workload: Workload,
+  context: CallContext,
+  call: Call,
+  at: SimTime,
+  env: WorkloadEnv,
+): void {
+  const { config, known, random, client } = context
+  const listed = known.members.flatMap(({ clientUrls }) => clientUrls)
+  const endpoint =
+    call.endpoint ?? random.pick(listed.length > 0 && random.chance(80) ? listed : config.endpoints)
+  // A stream may see the cluster recover, but must not hold up the audit for long.
+  const timeoutUs = Math.min(
+    call.timeoutUs ?? config.timeoutUs,
+    Math.max(0, workload.endsAt - at) + seconds(1),
+  )
+  workload.requests += 1
+  const id = `${config.id}-${workload.requests}`
+  workload.pending.set(id, { client, call, lastChunk: '' })
+  env.send({ at, id, call, endpoint, timeoutUs, token: workload.clients[client]?.token ?? '' })
+}
+
+/** Lets a client go on if the request that it has just sent runs in the background. */
+export function handleRequestSent(workload: Workload, id: string, env: WorkloadEnv): void {
+  const pending = workload.pending.get(id)
+  if (pending?.call.isBackground !== true) return
+  const { client, call } = pending
+  updateClient(workload, client, { plan: [...(call.next ?? []), ...planOf(workload, client)] })
+  continueClient(workload, createContext(workload, client, env), env)
+}
+
+export function handleResponseChunk({ pending }: Workload, id: string, lastChunk: string): void {
+  const call = pending.get(id)
+  if (call !== undefined) pending.set(id, { ...call, lastChunk })
+}
+
+/**
+ * Handles the end of a request.
+ *
+ * @param status The HTTP status, or null if the request timed out or its connection failed.
+ */
+export function handleRequestEnded(
+  workload: Workload,
+  {
+    id,
+    status,
+    body,
+  }: { readonly id: string; readonly status: number | null; readonly body: string },
+  env: WorkloadEnv,
+): void {
+  const pending = workload.pending.get(id)
+  if (pending === undefined) return
+  workload.pending.delete(id)
+  const { client, call, lastChunk } = pending
+  const context = createContext(workload, client, env)
+  const response = status === null ? lastChunk : body
+  const { isOk, next } = react(workload, context, call, { status, body: response })
+  if (client === auditorOf(workload.config)) {
+    // After a failure, the audit of this member starts again.
+    updateClient(workload, client, { plan: isOk ? planOf(workload, client) : next })
+    if (isOk && call.endpoint !== undefined && planOf(workload, client).length === 0) {
+      workload.audited = [...workload.audited, call.endpoint]
+    }
+    if (isOk || next.length > 0) continueAudit(workload, env)
+  } else if (!call.isBackground) {
+    const followUps = isOk ? (call.next ?? []) : []
+    updateClient(workload, client, { plan: [...next, ...followUps, ...planOf(workload, client)] })
+    continueClient(workload, createContext(workload, client, env), env)
+  }
+}
+
+function react(
+  workload: Workload,
+  context: CallContext,
+  call: Call,
+  { status, body }: { readonly status: number | null; readonly body: string },
+): { readonly isOk: boolean; readonly next: readonly Call[] } {
+  if (call.api === 'v2') {
+    learnFromKeysResponse(context, call, body)
+    return { isOk: status !== null && status < 300, next: [] }
+  }
+  const { client, config } = context
+  // Only a member responds with gRPC. A proxy or a process that is starting does not.
+  const { messages, failure } = parseV3Response(call.method, (status ?? 200) === 200 ? body : '')
+  const last = messages.at(-1)
+  if (failure !== undefined) {
+    if (isError(failure, 'auth-not-enabled', 'invalid-token'))
+      updateClient(workload, client, { token: '' })
+    const mustDisarm = client === auditorOf(config) && isError(failure, 'no-space')
+    return { isOk: false, next: mustDisarm ? [disarm()] : reactToError(context, call, failure) }
+  }
+  if (last === undefined) return { isOk: false, next: [] }
+  if ('token' in last) updateClient(workload, client, { token: String(last.token) })
+  return { isOk: true, next: reactToResponse(context, call, last) }
+}
+
+/** Runs every `OPERATOR_INTERVAL_US`: starts added members and, at the end, drives the audit. */
+export function runOperator(workload: Workload, env: WorkloadEnv): void {
+  const { config, known } = workload
+  if (known.added > 0) for (const member of startJoiners(config, env.hosts())) env.start(member)
+  if (env.now >= workload.endsAt) continueAudit(workload, env)
+}
+
+function continueAudit(workload: Workload, env: WorkloadEnv): void {
+  const { config, pending, audited } = workload
+  const client = auditorOf(config)
+  if ([...pending.values()].some((call) => call.client === client)) return
+  const context = createContext(workload, client, env)
+  let calls = planOf(workload, client)
+  if (calls.length === 0) {
+    const members = listSettledMembers(config, env.hosts())
+    const member = members?.find(
+      ({ clientUrl, view }) => !view.isLearner && !audited.includes(clientUrl),
+    )
+    if (member !== undefined) calls = auditCalls(config, member, context.serial)
+    else workload.isFinished = members !== undefined && pending.size === 0
+  }
+  const [call, ...plan] = calls
+  if (call === undefined) return
+  updateClient(workload, client, { plan })
+  send(workload, context, call, env.now + 1, env)
+}

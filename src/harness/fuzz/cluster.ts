@@ -1,0 +1,176 @@
+// The cluster of a fuzz run: its machines, timing, flags and internal limits.
+
+import type { Random } from '../../base/random.ts'
+import { type Micros, ms, seconds } from '../../base/time.ts'
+import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
+import type { InternalLimits } from '../../etcd/shared/limits.ts'
+import {
+  DEFAULT_NETWORK,
+  type MachineConfig,
+  type NetworkConfig,
+  type ScheduledStep,
+} from '../../world/runtime/config.ts'
+import { machineIdOf } from '../../world/runtime/machine-id.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { COREOS_USER_DATA, DISCOVERY_SERVICE } from './user-data.ts'
+
+/** What a generator decides about a fuzz scenario. */
+export interface FuzzPlan extends Pick<Scenario, 'machines' | 'network' | 'discovery' | 'limits'> {
+  readonly steps: readonly ScheduledStep[]
+  /** The time at which all faults have ended and the final audit starts. */
+  readonly healedAt: Micros
+}
+
+/** A cluster, before faults and clients are added. */
+export interface Cluster extends Omit<FuzzPlan, 'healedAt'> {
+  readonly etcdVersion: EtcdVersion
+  /** Names of the initial members. */
+  readonly members: readonly string[]
+  /** Names of the bare machines that may join later. */
+  readonly spares: readonly string[]
+  /** The flags that all members share. */
+  readonly flags: readonly string[]
+  /** A follower campaigns after one to two times this duration. */
+  readonly electionUs: Micros
+  /** The time by which the members have usually elected a leader. */
+  readonly formedAt: Micros
+  /** If true, `respawn` restarts etcd at once. Otherwise systemd does, after 10 s. */
+  readonly isBare: boolean
+}
+
+export const nameMachines = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, index) => `m${index + 1}`)
+
+/** Machine `mN` has the address 10.10.10.N. */
+export const ipOf = (name: string): string => `10.10.10.${name.slice(1)}`
+
+export const peerUrlOf = (name: string): string => `http://${ipOf(name)}:2380`
+
+export const clientUrlOf = (name: string, version: EtcdVersion): string =>
+  `http://${ipOf(name)}:${capabilitiesOf(version).clientPort}`
+
+/** Creates a bare machine, which is on from the start. */
+export const createMachine = (name: string): MachineConfig => ({
+  name,
+  machineId: machineIdOf(name),
+  privateIpv4: ipOf(name),
+  publicIpv4: null,
+  bootAt: null,
+  bare: true,
+  userData: null,
+  userDataFile: null,
+})
+
+/** Returns the name and address flags of a member of etcd 3.x. */
+export function memberFlags(name: string, version: EtcdVersion): readonly string[] {
+  const [peerUrl, clientUrl] = [peerUrlOf(name), clientUrlOf(name, version)]
+  return [
+    `--name=${name}`,
+    `--listen-peer-urls=${peerUrl}`,
+    `--initial-advertise-peer-urls=${peerUrl}`,
+    `--listen-client-urls=${clientUrl}`,
+    `--advertise-client-urls=${clientUrl}`,
+  ]
+}
+
+/**
+ * Creates a cluster of CoreOS machines that boot one after another. etcd 0.4 does not persist its
+ * vote, so it is only safe if restarts are slow, as they are under systemd.
+ */
+export function createCoreOsCluster(size: number): Cluster {
+  const members = nameMachines(size)
+  return {
+    etcdVersion: '0.4',
+    members,
+    spares: [],
+    flags: [],
+    machines: members.map((name, index) => {
+      return {
+        ...createMachine(name),
+        bootAt: seconds(2 * index),
+        bare: false,
+        userData: COREOS_USER_DATA,
+      }
+    }),
+    network: DEFAULT_NETWORK,
+    discovery: DISCOVERY_SERVICE,
+    steps: [],
+    electionUs: ms(200),
+    formedAt: seconds(2 * size + 4),
+    isBare: false,
+  }
+}
+
+export interface StaticClusterOptions {
+  readonly etcdVersion: EtcdVersion
+  readonly size: number
+  readonly spares: number
+  /** Flags that the workload needs. */
+  readonly flags: readonly string[]
+}
+
+/** Creates a statically configured cluster of etcd 3.x on bare machines. */
+export function drawStaticCluster(random: Random, options: StaticClusterOptions): Cluster {
+  const { etcdVersion, size } = options
+  const names = nameMachines(size + options.spares)
+  const members = names.slice(0, size)
+  // Short timeouts fit more elections between two heartbeats of an idle cluster's cost.
+  const [heartbeatMs, electionMs] = random.weighted([
+    [7, [20, 100]],
+    [2, [30, 300]],
+    [1, [100, 1000]],
+  ] as const)
+  const flags = [
+    ...(electionMs === 1000
+      ? []
+      : [`--heartbeat-interval=${heartbeatMs}`, `--election-timeout=${electionMs}`]),
+    `--pre-vote=${random.chance(50)}`,
+    ...(random.chance(70) ? [`--snapshot-count=${random.scaled(2, 40)}`] : []),
+    ...options.flags,
+  ]
+  const initialCluster = `--initial-cluster=${members.map((name) => `${name}=${peerUrlOf(name)}`).join(',')}`
+  const steps = members.map((machine): ScheduledStep => {
+    const args = [...memberFlags(machine, etcdVersion), initialCluster, ...flags]
+    return {
+      at: ms(random.between(0, 30)),
+      action: { kind: 'start', machine, program: 'etcd', env: {}, args },
+    }
+  })
+  const electionUs = ms(electionMs)
+  return {
+    etcdVersion,
+    members,
+    spares: names.slice(size),
+    flags,
+    machines: names.map(createMachine),
+    network: drawNetwork(random, electionUs),
+    limits: drawLimits(random),
+    discovery: null,
+    steps,
+    electionUs,
+    formedAt: ms(200) + 3 * electionUs,
+    isBare: true,
+  }
+}
+
+/** Slow links and disks widen the windows in which a message or a write is in flight. */
+function drawNetwork(random: Random, electionUs: Micros): NetworkConfig {
+  const slow = () => ({ from: ms(1), to: random.duration(ms(2), electionUs / 8) })
+  return {
+    ...DEFAULT_NETWORK,
+    ...(random.chance(30) ? { latency: slow() } : {}),
+    ...(random.chance(30) ? { fsyncLatency: slow() } : {}),
+  }
+}
+
+/** Source: FoundationDB's simulation, which randomizes its "knobs" for each run. */
+function drawLimits(random: Random): InternalLimits {
+  return {
+    ...(random.chance(75) ? { catchUpEntries: random.scaled(1, 16) } : {}),
+    ...(random.chance(50) ? { messageBytes: random.pick([1, 1, 200, 800]) } : {}),
+    ...(random.chance(50) ? { inflightMessages: random.scaled(1, 8) } : {}),
+    ...(random.chance(50) ? { watchBatchRevisions: random.scaled(2, 32) } : {}),
+    ...(random.chance(25) ? { watchersPerSync: random.between(2, 4) } : {}),
+    ...(random.chance(25) ? { revokesPerScan: random.between(2, 4) } : {}),
+  }
+}

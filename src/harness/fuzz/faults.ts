@@ -1,0 +1,224 @@
+// Single faults. Each one ends by itself, and restarts etcd if it has stopped it.
+
+import type { Random } from '../../base/random.ts'
+import { type Micros, ms, seconds } from '../../base/time.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import type { ScheduledStep } from '../../world/runtime/config.ts'
+import type { Cluster } from './cluster.ts'
+
+/** The inputs of a fault generator. */
+export interface FaultContext {
+  readonly random: Random
+  readonly cluster: Pick<Cluster, 'members' | 'spares' | 'electionUs' | 'isBare'>
+  /** The target: a machine name, or an alias that is bound at run time. */
+  readonly machine: string
+  readonly durationUs: Micros
+}
+
+export interface FaultKind {
+  /** Whether it makes its target unavailable, and if so, whether etcd has to start again. */
+  readonly effect: 'degrades' | 'disconnects' | 'stops'
+  /** Returns the steps, with times relative to the start of the fault. */
+  readonly generate: (context: FaultContext) => readonly ScheduledStep[]
+}
+
+/** Time until systemd has restarted a unit or booted a machine, and the member has caught up. */
+export const SYSTEMD_RESTART_US = seconds(13)
+
+const allMachines = ({ cluster }: FaultContext) => [...cluster.members, ...cluster.spares]
+
+/** Cuts the target off from the other members. Clients can still reach it. */
+export const isolate = (context: FaultContext): Action => ({
+  kind: 'partition',
+  groups: [[context.machine], allMachines(context).filter((name) => name !== context.machine)],
+  durationUs: context.durationUs,
+})
+
+/** Applies an action that stops etcd, and starts etcd again after the duration. */
+function restarting(
+  { cluster, machine, durationUs }: FaultContext,
+  action: Action,
+): readonly ScheduledStep[] {
+  const respawn = { at: durationUs + ms(1), action: { kind: 'respawn', machine } } as const
+  return cluster.isBare ? [{ at: 0, action }, respawn] : [{ at: 0, action }]
+}
+
+export function losePower(context: FaultContext): readonly ScheduledStep[] {
+  const { random, machine, durationUs } = context
+  const disk = random.pick(['kept', 'unsynced-lost', 'unsynced-lost', 'torn'] as const)
+  return restarting(context, { kind: 'crash', machine, disk, durationUs })
+}
+
+const signal = (machine: string, name: 'SIGKILL' | 'SIGTERM'): Action => ({
+  kind: 'kill',
+  machine,
+  program: 'etcd',
+  signal: name,
+})
+
+/** Applies an action that may or may not end etcd, and makes sure of it after the duration. */
+const killingAfter = (context: FaultContext, action: Action): readonly ScheduledStep[] => [
+  ...restarting(context, action),
+  ...(context.cluster.isBare
+    ? [{ at: context.durationUs, action: signal(context.machine, 'SIGKILL') }]
+    : []),
+]
+
+const single = (
+  effect: FaultKind['effect'],
+  create: (context: FaultContext) => Action,
+): FaultKind => ({
+  effect,
+  generate: (context) => [{ at: 0, action: create(context) }],
+})
+
+/** Picks a link to or from the target. The other end may be `*`. */
+function drawLink({ random, cluster, machine, durationUs }: FaultContext) {
+  const other = random.pick(['*', ...cluster.members.filter((name) => name !== machine)])
+  return {
+    ...(random.chance(50) ? { from: machine, to: other } : { from: other, to: machine }),
+    durationUs,
+  }
+}
+
+const drawRate = ({ random }: FaultContext): number => random.between(1, 40) * 10_000
+
+/** From a fraction of a heartbeat to longer than an election. */
+const drawDelay = ({ random, cluster }: FaultContext): Micros =>
+  random.duration(cluster.electionUs / 20, 3 * cluster.electionUs)
+
+/** Splits the members into two sides. In a bridge, one member can reach both. */
+function split(context: FaultContext, isBridge: boolean): Action {
+  const { random, cluster, durationUs } = context
+  const names = random
+    .shuffle([...cluster.members, ...cluster.spares.slice(0, random.between(0, 2))])
+    .slice(isBridge ? 1 : 0)
+  const half = Math.floor(names.length / 2)
+  return half === 0
+    ? isolate(context)
+    : { kind: 'partition', groups: [names.slice(0, half), names.slice(half)], durationUs }
+}
+
+/** All kinds of single fault, by name. */
+export const FAULT_KINDS = {
+  isolate: single('disconnects', isolate),
+  partition: single('disconnects', (context) => split(context, false)),
+  bridge: single('disconnects', (context) => split(context, true)),
+  'one-way': single('disconnects', (context) => ({
+    kind: 'partition-oneway',
+    ...drawLink(context),
+  })),
+  host: single('disconnects', ({ random, machine: host, durationUs }) => {
+    return {
+      kind: 'host',
+      host,
+      state: random.pick(['silent', 'refusing', 'hanging'] as const),
+      durationUs,
+    }
+  }),
+  pause: single('disconnects', ({ machine, durationUs }) => ({
+    kind: 'pause',
+    machine,
+    durationUs,
+  })),
+  'power-loss': { effect: 'stops', generate: losePower },
+  shutdown: {
+    effect: 'stops',
+    generate: (context) =>
+      restarting(context, {
+        kind: 'stop',
+        machine: context.machine,
+        durationUs: context.durationUs,
+      }),
+  },
+  kill: {
+    effect: 'stops',
+    generate: (context) => restarting(context, signal(context.machine, 'SIGKILL')),
+  },
+  terminate: {
+    effect: 'stops',
+    generate: (context) => killingAfter(context, signal(context.machine, 'SIGTERM')),
+  },
+  'full-disk': {
+    effect: 'stops',
+    generate: (context) =>
+      killingAfter(context, {
+        kind: 'full-disk',
+        machine: context.machine,
+        durationUs: context.durationUs,
+      }),
+  },
+  'slow-disk': single('degrades', (context) => {
+    return {
+      kind: 'slow-disk',
+      machine: context.machine,
+      byUs: drawDelay(context),
+      durationUs: context.durationUs,
+    }
+  }),
+  'packet-loss': single('degrades', (context) => ({
+    kind: 'packet-loss',
+    ...drawLink(context),
+    perMillion: drawRate(context),
+  })),
+  duplicate: single('degrades', (context) => ({
+    kind: 'duplicate',
+    ...drawLink(context),
+    perMillion: drawRate(context),
+  })),
+  reorder: single('degrades', (context) => {
+    return {
+      kind: 'reorder',
+      ...drawLink(context),
+      perMillion: drawRate(context),
+      byUs: drawDelay(context),
+    }
+  }),
+  delay: single('degrades', (context) => ({
+    kind: 'delay',
+    ...drawLink(context),
+    byUs: drawDelay(context),
+  })),
+  block: single('degrades', (context) => ({ kind: 'block', ...drawLink(context) })),
+  'clock-step': single('degrades', ({ random, machine, durationUs }) => {
+    return {
+      kind: 'clock-skew',
+      machine,
+      byUs: ms(random.between(-8000, 8000)),
+      driftPpm: 0,
+      durationUs,
+    }
+  }),
+  'clock-drift': single('degrades', ({ random, machine, durationUs }) => {
+    return {
+      kind: 'clock-skew',
+      machine,
+      byUs: 0,
+      driftPpm: random.between(-50_000, 50_000),
+      durationUs,
+    }
+  }),
+} as const satisfies Record<string, FaultKind>
+
+export const delayBy = (byUs: Micros, steps: readonly ScheduledStep[]): readonly ScheduledStep[] =>
+  steps.map(({ at, action }) => ({ at: at + byUs, action }))
+
+/** Makes the times of steps relative to an event, instead of to the start of the fault. */
+export const onEvent = (
+  trigger: Required<Pick<Extract<Action, { kind: 'trigger' }>, 'when' | 'nth' | 'withinUs'>>,
+  steps: readonly ScheduledStep[],
+): readonly ScheduledStep[] =>
+  steps.map(({ at, action }) => ({
+    at: 0,
+    action: { kind: 'trigger', ...trigger, afterUs: at, action },
+  }))
+
+/** Returns the latest time at which one of the steps can still have an effect. */
+export const endOf = (steps: readonly ScheduledStep[]): Micros =>
+  Math.max(0, ...steps.map(({ at, action }) => at + lengthOf(action)))
+
+function lengthOf(action: Action): Micros {
+  if (action.kind === 'trigger')
+    return (action.withinUs ?? 0) + action.afterUs + lengthOf(action.action)
+  return 'durationUs' in action ? (action.durationUs ?? 0) : 0
+}

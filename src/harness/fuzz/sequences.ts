@@ -1,0 +1,175 @@
+// Sequences of faults that put a cluster into a situation which independent faults rarely reach.
+// They follow events instead of the clock, because the windows last about one round trip. Several
+// of them stop all members for a moment, which must cost availability and nothing else.
+
+import { ms } from '../../base/time.ts'
+import type { ScheduledStep } from '../../world/runtime/config.ts'
+import type { EventPattern } from '../../world/runtime/pattern.ts'
+import { EVENT_MACHINE } from '../../world/runtime/triggers.ts'
+import { delayBy, FAULT_KINDS, type FaultContext, isolate, losePower, onEvent } from './faults.ts'
+
+/** `alias` is a name that no other sequence uses. Times are relative to the sequence's start. */
+export type Sequence = (
+  context: Pick<FaultContext, 'random' | 'cluster'>,
+  alias: string,
+) => readonly ScheduledStep[]
+
+const ELECTED = { kind: 'raft.became-leader' }
+const APPENDED = { kind: 'raft.appended' }
+const APPLIED = { kind: 'raft.applied' }
+
+const select = (role: 'leader' | 'follower' | 'followers', name: string): ScheduledStep => ({
+  at: 0,
+  action: { kind: 'select', role, name },
+})
+
+const cutOff = (context: FaultContext): readonly ScheduledStep[] => [
+  { at: 0, action: isolate(context) },
+]
+
+/** Crashes the target, and loses the packets that it has in flight. */
+const vanish = (context: FaultContext): readonly ScheduledStep[] => [
+  ...cutOff({ ...context, durationUs: Math.min(context.durationUs, ms(20)) }),
+  ...FAULT_KINDS.kill.generate(context),
+]
+
+/**
+ * Deposes several leaders in a row, each just after its election, its first replicated entry or its
+ * first commit. This leaves uncommitted entries of different terms in the logs.
+ *
+ * Source: Raft paper, figures 7 and 8.
+ */
+const deposeLeaders: Sequence = (context, alias) => {
+  const { random, cluster } = context
+  const { electionUs } = cluster
+  const depose = (machine: string) =>
+    random.pick([cutOff, vanish])({
+      ...context,
+      machine,
+      durationUs: random.between(electionUs, 3 * electionUs),
+    })
+  const rounds = Array.from({ length: random.between(2, 4) }, (_, round) => {
+    const when = random.pick([[ELECTED], [ELECTED], [ELECTED, APPLIED], [ELECTED, APPLIED]])
+    const delayUs = random.chance(70) ? 0 : random.duration(ms(1), electionUs / 2)
+    const trigger = { when, nth: round + 1, withinUs: (5 + 3 * round) * electionUs }
+    return onEvent(trigger, delayBy(delayUs, depose(EVENT_MACHINE)))
+  })
+  // The first leader is cut off while it has an entry that no follower has.
+  const first = onEvent({ when: [APPENDED], nth: 1, withinUs: electionUs }, [
+    select('leader', alias),
+    ...depose(alias),
+  ])
+  return [...first, ...rounds.flat()]
+}
+
+/**
+ * Restarts the voters as soon as they have elected a leader, and gives the old leader, which missed
+ * the election, a head start. It asks for their votes in the same term.
+ *
+ * Source: Raft paper, figure 2: term and vote are persistent state.
+ */
+const restartVoters: Sequence = (context, alias) => {
+  const { electionUs } = context.cluster
+  const voters = `${alias}-followers`
+  const restart = losePower({ ...context, machine: voters, durationUs: Math.floor(electionUs / 2) })
+  const respawn = { at: 0, action: { kind: 'respawn', machine: alias } } as const
+  return [
+    select('leader', alias),
+    select('followers', voters),
+    ...FAULT_KINDS.kill.generate({ ...context, machine: alias, durationUs: 6 * electionUs }),
+    ...onEvent({ when: [ELECTED], nth: 1, withinUs: 5 * electionUs }, [respawn, ...restart]),
+  ]
+}
+
+/** Cuts the power of all members right after a commit, and brings them back in any order. */
+const blackOut: Sequence = (context) => {
+  const { random, cluster } = context
+  const { members, electionUs } = cluster
+  const slowDisks = members
+    .filter(() => random.chance(40))
+    .flatMap((machine) => {
+      return FAULT_KINDS['slow-disk'].generate({ ...context, machine, durationUs: 2 * electionUs })
+    })
+  const crashes = members.flatMap((machine) =>
+    losePower({ ...context, machine, durationUs: random.pick([ms(1), 4 * electionUs]) }),
+  )
+  const when = [random.pick<EventPattern>([APPLIED, { kind: 'client.responded' }])]
+  return [
+    ...slowDisks,
+    ...onEvent({ when, nth: random.between(1, 8), withinUs: 2 * electionUs }, crashes),
+  ]
+}
+
+/**
+ * Freezes the leader until it has been replaced, and keeps that from it for a while, so that it
+ * serves clients in the belief that it still leads.
+ */
+const freezeLeader: Sequence = (context, machine) => {
+  const { random, cluster } = context
+  const durationUs = random.between(2 * cluster.electionUs, 4 * cluster.electionUs)
+  const delayUs = random.pick([0, random.between(0, cluster.electionUs / 2)])
+  return [
+    select('leader', machine),
+    ...cutOff({ ...context, machine, durationUs: delayUs + durationUs + 2 * cluster.electionUs }),
+    { at: delayUs, action: { kind: 'pause', machine, durationUs } },
+  ]
+}
+
+/** Leaves a follower behind until it needs a snapshot, and may disturb the transfer. */
+const leaveFollowerBehind: Sequence = (context, machine) => {
+  const { random, cluster } = context
+  const { electionUs } = cluster
+  const durationUs = random.between(3 * electionUs, 8 * electionUs)
+  const absence = random.pick([cutOff, cutOff, losePower])({ ...context, machine, durationUs })
+  const target = {
+    ...context,
+    machine: random.pick([machine, EVENT_MACHINE]),
+    durationUs: random.duration(ms(5), 2 * electionUs),
+  }
+  const when = [{ kind: random.pick(['raft.snapshot-sent', 'raft.snapshot-restored']) }]
+  const disturbance = onEvent(
+    { when, nth: 1, withinUs: durationUs + 5 * electionUs },
+    random.pick([cutOff, vanish, losePower])(target),
+  )
+  return [select('follower', machine), ...absence, ...(random.chance(50) ? disturbance : [])]
+}
+
+/**
+ * Cuts a member off while a membership change is in flight or has just taken effect there, so that
+ * the members disagree about the configuration.
+ *
+ * Source: Raft thesis, section 4.1.
+ */
+export const interruptReconfiguration: Sequence = (context) => {
+  const { random, cluster } = context
+  const { electionUs } = cluster
+  const appended = { ...APPENDED, command: { contains: 'member' } }
+  const when = random.pick<readonly EventPattern[]>([
+    [appended],
+    [appended, APPLIED],
+    [{ kind: 'member.removed' }],
+    [{ kind: 'membership.applied' }],
+  ])
+  const target = {
+    ...context,
+    machine: EVENT_MACHINE,
+    durationUs: random.between(2 * electionUs, 6 * electionUs),
+  }
+  const { machine: from, durationUs } = target
+  const mute = [{ at: 0, action: { kind: 'partition-oneway', from, to: '*', durationUs } }] as const
+  return onEvent(
+    { when, nth: random.pick([1, 1, 2, 3]), withinUs: 10 * electionUs },
+    random.pick([mute, cutOff(target), vanish(target)]),
+  )
+}
+
+/** The sequences for clusters whose members restart at once. */
+export const SEQUENCES: readonly Sequence[] = [
+  deposeLeaders,
+  deposeLeaders,
+  restartVoters,
+  blackOut,
+  freezeLeader,
+  leaveFollowerBehind,
+  leaveFollowerBehind,
+]

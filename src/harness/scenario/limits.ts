@@ -1,0 +1,38 @@
+import * as z from 'zod'
+import type { InternalLimits } from '../../etcd/shared/limits.ts'
+
+const limit = (description: string) => z.int().min(1).optional().describe(description)
+
+export const limitsSchema = z
+  .strictObject({
+    'catch-up-entries': limit('Entries that stay in the log after a snapshot. Default: 5000.'),
+    'message-bytes': limit('Size of the entries in one Raft message. Default: 1048576.'),
+    'inflight-messages': limit('Unacknowledged appends per follower. Default: 512.'),
+    'watch-batch-revisions': limit(
+      'Revisions in one response to a watcher that is catching up. Default: 1000.',
+    ),
+    'watchers-per-sync': limit('Watchers that catch up in one round. Default: 512.'),
+    'revokes-per-scan': limit('Expired leases that the leader revokes in one scan. Default: 500.'),
+  })
+  .describe('Smaller values for internal constants of etcd 3.x, so that a short run reaches them.')
+
+type LimitsShape = z.output<typeof limitsSchema>
+
+const KEYS: readonly (readonly [keyof LimitsShape, keyof InternalLimits])[] = [
+  ['catch-up-entries', 'catchUpEntries'],
+  ['message-bytes', 'messageBytes'],
+  ['inflight-messages', 'inflightMessages'],
+  ['watch-batch-revisions', 'watchBatchRevisions'],
+  ['watchers-per-sync', 'watchersPerSync'],
+  ['revokes-per-scan', 'revokesPerScan'],
+]
+
+export const resolveLimits = (shape: LimitsShape): InternalLimits =>
+  Object.fromEntries(
+    KEYS.flatMap(([key, field]) => (shape[key] === undefined ? [] : [[field, shape[key]]])),
+  )
+
+export const serializeLimits = (limits: InternalLimits): LimitsShape =>
+  Object.fromEntries(
+    KEYS.flatMap(([key, field]) => (limits[field] === undefined ? [] : [[key, limits[field]]])),
+  )

@@ -1,0 +1,139 @@
+import * as z from 'zod'
+import { formatDuration } from '../../../base/text/duration.ts'
+import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
+import { WORKLOAD_FEATURES } from '../../../etcd/workload/config.ts'
+import { addressOf, type MachineConfig } from '../../../world/runtime/config.ts'
+import { createIssue } from '../issues.ts'
+import { resolveDuration, validateMachineName } from '../resolve/context.ts'
+import { durationSchema, machineNameSchema, stringSchema } from '../schema-primitives.ts'
+import {
+  type ActionOfKind,
+  defineInstantStep,
+  type SerializeContext,
+  type StepContext,
+} from './define-step.ts'
+
+const joiner = z.strictObject({
+  machine: machineNameSchema,
+  learner: z.boolean().optional().describe('Adds it as a learner. Default: false.'),
+  args: z
+    .array(stringSchema)
+    .optional()
+    .describe('Arguments of its etcd, without the initial cluster. Default: it is never started.'),
+})
+
+const workload = z
+  .strictObject({
+    for: durationSchema.describe('Time until the clients stop and the final audit starts.'),
+    to: z
+      .array(machineNameSchema)
+      .min(1)
+      .optional()
+      .describe('The members to call. Default: all machines but the joiners.'),
+    clients: z.int().min(0).max(100).optional().describe('Default: 3.'),
+    mix: z
+      .partialRecord(z.enum(WORKLOAD_FEATURES), z.int().min(1))
+      .optional()
+      .describe(
+        'Relative frequency of each group of operations. Default: kv, or v2 with etcd 0.4.',
+      ),
+    keys: z
+      .int()
+      .min(1)
+      .max(26)
+      .optional()
+      .describe('Number of keys that the clients share. Default: 4.'),
+    pause: durationSchema
+      .optional()
+      .describe('Mean pause between two requests of a client. Default: 100ms.'),
+    timeout: durationSchema.optional().describe('Timeout of a request. Default: 1s.'),
+    'min-members': z
+      .int()
+      .min(1)
+      .optional()
+      .describe('Members that the cluster must have at the end. Default: 1.'),
+    joiners: z.array(joiner).optional().describe('Bare machines that membership operations add.'),
+  })
+  .describe(
+    'Starts clients that send random requests, and finally write and read through every member. Ends with the event workload.finished.',
+  )
+
+export const WORKLOAD_STEPS = {
+  workload: defineInstantStep({
+    schema: workload,
+    resolve: resolveWorkload,
+    serialize: serializeWorkload,
+  }),
+}
+
+const urlOf = (machine: MachineConfig | undefined, port: number): string =>
+  `http://${machine === undefined ? '0.0.0.0' : addressOf(machine)}:${port}`
+
+function resolveWorkload(
+  { context, path, name }: StepContext,
+  input: z.output<typeof workload>,
+): ActionOfKind<'workload'> {
+  const { machines, etcdVersion } = context
+  const { clientPort, peerPort, hasV2Api } = capabilitiesOf(etcdVersion)
+  const { joiners = [], clients = 3, keys = 4, pause = '100ms', timeout = '1s' } = input
+  const to =
+    input.to ??
+    [...machines.keys()].filter((machine) => !joiners.some((added) => added.machine === machine))
+  const plain = { ...context, roles: null }
+  for (const [index, machine] of to.entries())
+    validateMachineName(plain, [...path, 'to', index], machine)
+  for (const [index, { machine }] of joiners.entries())
+    validateMachineName(plain, [...path, 'joiners', index, 'machine'], machine)
+  const mix = input.mix ?? (hasV3Api(etcdVersion) ? { kv: 1 } : { v2: 1 })
+  const available = WORKLOAD_FEATURES.filter((feature) =>
+    feature.startsWith('v2') ? hasV2Api : hasV3Api(etcdVersion),
+  )
+  const used = Object.keys(mix)
+  if (
+    (clients > 0 && used.length === 0) ||
+    used.some((key) => !available.some((feature) => feature === key))
+  ) {
+    context.errors.push(
+      createIssue('SCENARIO_BAD_MIX', [...path, 'mix'], { etcdVersion, available }),
+    )
+  }
+  return {
+    kind: 'workload',
+    id: name,
+    endpoints: to.map((machine) => urlOf(machines.get(machine), clientPort)),
+    clients,
+    mix,
+    keys,
+    pauseUs: resolveDuration(context, [...path, 'pause'], pause),
+    timeoutUs: resolveDuration(context, [...path, 'timeout'], timeout),
+    lengthUs: resolveDuration(context, [...path, 'for'], input.for),
+    minMembers: input['min-members'] ?? 1,
+    joiners: joiners.map(({ machine, learner = false, args = null }) => {
+      return { machine, peerUrl: urlOf(machines.get(machine), peerPort), isLearner: learner, args }
+    }),
+  }
+}
+
+function serializeWorkload(
+  action: ActionOfKind<'workload'>,
+  { machines, etcdVersion }: SerializeContext,
+): z.input<typeof workload> {
+  const { endpoints, clients, mix, keys, pauseUs, timeoutUs, lengthUs, minMembers } = action
+  const { clientPort } = capabilitiesOf(etcdVersion)
+  const joiners = action.joiners.map(({ machine, isLearner, args }) => {
+    return { machine, learner: isLearner, ...(args === null ? {} : { args: [...args] }) }
+  })
+  return {
+    for: formatDuration(lengthUs),
+    to: endpoints.map(
+      (url) => machines.find((machine) => urlOf(machine, clientPort) === url)?.name ?? url,
+    ),
+    clients,
+    mix,
+    keys,
+    pause: formatDuration(pauseUs),
+    timeout: formatDuration(timeoutUs),
+    'min-members': minMembers,
+    ...(joiners.length === 0 ? {} : { joiners }),
+  }
+}
