@@ -126,3 +126,5 @@ export type { MachineView, OpenPort, RunningMember } from './world/runtime/view.
 export type { EventKind, RunListener, TraceRecordOf } from './world/trace/emitter.ts'
 export type { IdlePeriod, Packet, PacketLevel, PacketLog } from './world/trace/packets.ts'
 export type { Trace } from './world/trace/trace-store.ts'
+export { createStepFaults, type Enumeration, type EnumerationFinding, type EnumerationOptions, type EnumerationSubject, enumerateFaults, formatEnumeration, type InjectedFault, type RunStep, type StepFault, type StepFaultKind, type StepFaultOptions, type Trial, type TrialProblem } from './harness/explore/enumerate.ts'
+export { enumerateScenario, type ScenarioEnumerationOptions } from './harness/explore/enumerate-scenario.ts'

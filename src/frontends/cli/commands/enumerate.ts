@@ -1,0 +1,138 @@
+import { formatDuration } from '../../../base/text/duration.ts'
+import { formatCount } from '../../../base/text/format-count.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
+import {
+  type Enumeration,
+  type EnumerationFinding,
+  formatEnumeration,
+  type InjectedFault,
+  type StepFaultKind,
+} from '../../../harness/explore/enumerate.ts'
+import {
+  DEFAULT_FAULT_DURATION_US,
+  DEFAULT_FAULT_KINDS,
+  enumerateScenario,
+  RECOVERY_US,
+  SECOND_CLUSTER,
+} from '../../../harness/explore/enumerate-scenario.ts'
+import { CompanionFiles } from '../../../harness/scenario/companion-files.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { serializeStep } from '../../../harness/scenario/serialize-step.ts'
+import { openScenario } from '../open-scenario.ts'
+import type { Shard } from '../run/plan.ts'
+import { ProgressLogger } from '../run/progress-logger.ts'
+import type { ExitCode, Terminal } from '../terminal.ts'
+
+export interface EnumerateOptions {
+  readonly faults: '1' | '2'
+  readonly kind?: readonly StepFaultKind[]
+  /** Virtual times, in microseconds. */
+  readonly duration?: number
+  readonly from?: number
+  readonly to?: number
+  readonly shard?: Shard
+  /** Time limit, in microseconds of real time. */
+  readonly maxTime?: number
+  readonly seed?: string
+  readonly bug?: readonly string[]
+}
+
+/** Maximum number of fault combinations that are listed for one problem. */
+const MAX_LISTED = 12
+
+/**
+ * Implements `etcdsim enumerate`: injects a fault at every step of a scenario. Returns 1 if a run
+ * fails or the search is incomplete. Stuck runs are reported, but real etcd has them too.
+ */
+export async function enumerateCommand(arg: string, options: EnumerateOptions, terminal: Terminal): Promise<ExitCode> {
+  const { faults, kind: kinds = DEFAULT_FAULT_KINDS, duration: durationUs = DEFAULT_FAULT_DURATION_US, bug: bugs = [], maxTime, ...bounds } = options
+  const scenario = await openScenario(arg, terminal)
+  const deadline = Date.now() + (maxTime ?? Number.POSITIVE_INFINITY) / 1000
+  const result = await enumerateScenario(scenario, {
+    ...bounds,
+    kinds,
+    durationUs,
+    bugs,
+    maxFaults: faults === '2' ? 2 : 1,
+    shouldStop: () => Date.now() > deadline,
+    onProgress: createProgressReporter(terminal, deadline),
+  })
+  terminal.status('')
+  const { shard, seed = scenario.seed } = options
+  const part = shard === undefined ? '' : `, shard ${shard.index}/${shard.total}`
+  const lines = [
+    `${scenario.name}, seed ${seed}${part}: ${formatEnumeration(result)}.`,
+    `Faults: ${formatNameList(kinds)}, for ${formatDuration(durationUs)}, on each machine that is on.`,
+    ...formatVerdict(result),
+    ...groupBy(result.findings, ({ outcome }) => outcome.name).flatMap((group) => formatProblem(scenario, group)),
+    '',
+    'This is a bound, not a proof: it covers these faults in the one order of events that the seed gives.',
+  ]
+  terminal.out(`${lines.join('\n')}\n`)
+  return result.isComplete && result.findings.every(({ outcome }) => outcome.kind === 'stuck') ? 0 : 1
+}
+
+function createProgressReporter(terminal: Terminal, deadline: number): (progress: Enumeration) => void {
+  let logger: ProgressLogger | undefined
+  let logged = 0
+  return ({ runs, singleFaults: total, singleFaultsTried }) => {
+    terminal.status(`${formatCount(runs, 'run')}; first fault ${singleFaultsTried + 1} of ${total}`)
+    if (terminal.isErrTerminal) return
+    logger ??= new ProgressLogger({ total, write: terminal.err, now: Date.now, remainingMs: () => deadline - Date.now() })
+    for (; logged < singleFaultsTried; logged += 1) logger.recordRun()
+  }
+}
+
+function formatVerdict({ findings, runs, isComplete }: Enumeration): readonly string[] {
+  if (findings[0]?.faults.length === 0) return ['The scenario fails without any fault, so none was injected.']
+  const count = (matches: (outcome: EnumerationFinding['outcome']) => boolean) => findings.filter(({ outcome }) => matches(outcome)).length
+  const second = count(({ name }) => name === SECOND_CLUSTER)
+  const failed = count(({ kind }) => kind === 'failed') - second
+  const stuck = count(({ kind }) => kind === 'stuck')
+  const subject = (number: number) => (number === 0 ? 'No run' : formatCount(number, 'run'))
+  return [
+    `${subject(second)} produced a second cluster. ${subject(failed)} failed another check.`,
+    `${runs - findings.length} recovered within ${formatDuration(RECOVERY_US)}, and ${stuck} stayed stuck.`,
+    ...(isComplete ? [] : ['INCOMPLETE: the time limit was reached.']),
+  ]
+}
+
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly T[])[] {
+  const groups = new Map<string, T[]>()
+  for (const item of items) {
+    const group = groups.get(keyOf(item)) ?? []
+    group.push(item)
+    groups.set(keyOf(item), group)
+  }
+  return [...groups.values()]
+}
+
+const formatFaults = (faults: readonly InjectedFault[]): string => faults.map(({ kind, machine }) => `${kind} ${machine}`).join(', then ')
+
+/** Lists the faults that cause one problem, and the steps that reproduce its first run. */
+function formatProblem({ etcdVersion, machines }: Scenario, findings: readonly EnumerationFinding[]): readonly string[] {
+  const [first] = findings
+  if (first === undefined) return []
+  const { kind, name, message } = first.outcome
+  const head = ['', `${kind === 'failed' ? 'FAILED' : 'stuck '}  ${name} (${formatCount(findings.length, 'run')})`, `  ${message}`]
+  if (first.faults.length === 0) return head
+  const groups = groupBy(findings, ({ faults }) => formatFaults(faults))
+  const context = { etcdVersion, machines, companionFiles: new CompanionFiles() }
+  const steps = first.faults.flatMap((fault) => fault.steps).flatMap(({ at, action }) => serializeStep(context, { at, actions: [action] }))
+  return [
+    ...head,
+    ...groups.slice(0, MAX_LISTED).map(formatWindow),
+    ...(groups.length > MAX_LISTED ? [`  and ${groups.length - MAX_LISTED} more combinations`] : []),
+    '  To reproduce the first, add these steps to the scenario:',
+    ...steps.map((step) => `    - ${JSON.stringify(step)}`),
+  ]
+}
+
+/** Formats runs with the same faults, such as `crash m1: 2 runs, from http.requested on m1 at 1.2s`. */
+function formatWindow(findings: readonly EnumerationFinding[]): string {
+  const faults = findings[0]?.faults ?? []
+  const [first, last] = [faults[0], findings.at(-1)?.faults[0]].map((fault) => {
+    return fault === undefined ? '' : `${fault.step.description} on ${fault.step.machine} at ${formatDuration(fault.step.at)}`
+  })
+  return `  ${formatFaults(faults)}: ${formatCount(findings.length, 'run')}, ${first === last ? `after ${first}` : `from ${first} to ${last}`}`
+}
