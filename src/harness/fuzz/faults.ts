@@ -73,12 +73,10 @@ const single = (
 })
 
 /** Picks a link to or from the target. The other end may be `*`. */
-function drawLink({ random, cluster, machine, durationUs }: FaultContext) {
+function drawLink<T extends object>({ random, cluster, machine, durationUs }: FaultContext, fields: T) {
   const other = random.pick(['*', ...cluster.members.filter((name) => name !== machine)])
-  return {
-    ...(random.chance(50) ? { from: machine, to: other } : { from: other, to: machine }),
-    durationUs,
-  }
+  const ends = random.chance(50) ? { from: machine, to: other } : { from: other, to: machine }
+  return { ...ends, ...fields, durationUs }
 }
 
 const drawRate = ({ random }: FaultContext): number => random.between(1, 40) * 10_000
@@ -106,7 +104,7 @@ export const FAULT_KINDS = {
   bridge: single('disconnects', (context) => split(context, true)),
   'one-way': single('disconnects', (context) => ({
     kind: 'partition-oneway',
-    ...drawLink(context),
+    ...drawLink(context, {}),
   })),
   host: single('disconnects', ({ random, machine: host, durationUs }) => {
     return {
@@ -158,28 +156,24 @@ export const FAULT_KINDS = {
   }),
   'packet-loss': single('degrades', (context) => ({
     kind: 'packet-loss',
-    ...drawLink(context),
-    perMillion: drawRate(context),
-  })),
+    ...drawLink(context, { perMillion: drawRate(context),
+   }),})),
   duplicate: single('degrades', (context) => ({
     kind: 'duplicate',
-    ...drawLink(context),
-    perMillion: drawRate(context),
-  })),
+    ...drawLink(context, { perMillion: drawRate(context),
+   }),})),
   reorder: single('degrades', (context) => {
     return {
       kind: 'reorder',
-      ...drawLink(context),
-      perMillion: drawRate(context),
+      ...drawLink(context, { perMillion: drawRate(context),
       byUs: drawDelay(context),
-    }
+     }),}
   }),
   delay: single('degrades', (context) => ({
     kind: 'delay',
-    ...drawLink(context),
-    byUs: drawDelay(context),
-  })),
-  block: single('degrades', (context) => ({ kind: 'block', ...drawLink(context) })),
+    ...drawLink(context, { byUs: drawDelay(context),
+   }),})),
+  block: single('degrades', (context) => ({ kind: 'block', ...drawLink(context, {}) })),
   'clock-step': single('degrades', ({ random, machine, durationUs }) => {
     return {
       kind: 'clock-skew',
@@ -205,12 +199,12 @@ export const delayBy = (byUs: Micros, steps: readonly ScheduledStep[]): readonly
 
 /** Makes the times of steps relative to an event, instead of to the start of the fault. */
 export const onEvent = (
-  trigger: Required<Pick<Extract<Action, { kind: 'trigger' }>, 'when' | 'nth' | 'withinUs'>>,
+  { when, nth, withinUs }: Required<Pick<Extract<Action, { kind: 'trigger' }>, 'when' | 'nth' | 'withinUs'>>,
   steps: readonly ScheduledStep[],
 ): readonly ScheduledStep[] =>
   steps.map(({ at, action }) => ({
     at: 0,
-    action: { kind: 'trigger', ...trigger, afterUs: at, action },
+    action: { kind: 'trigger', when, nth, afterUs: at, withinUs, action },
   }))
 
 /** Returns the latest time at which one of the steps can still have an effect. */

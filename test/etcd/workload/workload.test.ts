@@ -20,7 +20,7 @@ const eventsOf = (run: ReturnType<typeof runScenario>, kind: string) =>
 test('clients make the calls that need the result of an earlier one', () => {
   const mix = { kv: 2, lease: 1, lock: 2, election: 2, auth: 1, transfer: 1 }
   const run = runScenario(
-    threeMembers([{ at: '3s', do: { workload: { for: '1s', clients: 6, pause: '10ms', mix } } }]),
+    threeMembers([{ at: '5s', do: { workload: { for: '1s', clients: 6, pause: '10ms', mix } } }]),
   )
   const methods = eventsOf(run, 'client.requested').map((event) =>
     'url' in event ? event.url.split('/').at(-1) : '',
@@ -34,8 +34,8 @@ test('clients make the calls that need the result of an earlier one', () => {
 test('the audit does not pass while one member is cut off', () => {
   const run = runScenario(
     threeMembers([
-      { at: '3s', do: { isolate: 'follower' } },
-      { at: '3s', do: { workload: { for: '0s', clients: 0 } } },
+      { at: '5s', do: { isolate: 'follower' } },
+      { at: '5s', do: { workload: { for: '0s', clients: 0 } } },
     ]),
   )
   expect([run.verdict.kind, run.end.at]).toEqual(['failed', 12_000_000])
@@ -43,8 +43,8 @@ test('the audit does not pass while one member is cut off', () => {
 
 test('with small limits, a follower that was cut off briefly needs a snapshot', () => {
   const steps: Steps = [
-    { at: '3s', do: { workload: { for: '1s', pause: '20ms' } } },
-    { at: '3s', do: { isolate: 'follower' }, duration: '1s' },
+    { at: '5s', do: { workload: { for: '1s', pause: '20ms' } } },
+    { at: '5s', do: { isolate: 'follower' }, duration: '1s' },
   ]
   const cluster = { size: 3, version: '3.4', flags: [...flags, '--snapshot-count=5'] }
   const countSnapshots = (more: Partial<ScenarioInput>) =>
@@ -57,7 +57,7 @@ test('with small limits, a follower that was cut off briefly needs a snapshot', 
 })
 
 test('rejects operations that the version does not serve', () => {
-  const steps: Steps = [{ at: '3s', do: { workload: { for: '1s', mix: { v2: 1 } } } }]
+  const steps: Steps = [{ at: '5s', do: { workload: { for: '1s', mix: { v2: 1 } } } }]
   expect(() => threeMembers(steps, { cluster: { size: 3, version: '3.6' } })).toThrow(
     /does not serve/,
   )

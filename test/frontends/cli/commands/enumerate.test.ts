@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest'
+import { longTest } from '../../../support/long-suite.ts'
+import { etcdsim } from '../run-cli.ts'
+
+test('lists the faults that leave the bootstrap stuck, by cause', async () => {
+  const { code, out } = await etcdsim('enumerate', 'new-cluster', '--kind', 'crash', '--to', '3s')
+  expect(out).toContain('No run produced a second cluster. No run failed another check.')
+  expect(out).toMatch(/stuck +token-state-without-cluster \(\d+ runs?\)\n.*\n {2}crash m1: /)
+  expect(out).toContain('not a proof')
+  expect(code).toBe(0)
+})
+
+test('exits with 1 and prints the fault if one creates a second cluster', async () => {
+  const args = ['--kind', 'crash', '--from', '4s', '--to', '7s', '--shard', '1/8', '--bug', 'assume-dead-means-new']
+  const { code, out } = await etcdsim('enumerate', 'new-cluster', ...args)
+  expect(out).toMatch(/FAILED +second-cluster/)
+  expect(out).toContain('"do":{"crash":')
+  expect(code).toBe(1)
+})
+
+test('a period without steps is an error, not a pass', async () => {
+  const { code, err } = await etcdsim('enumerate', 'new-cluster', '--to', '1ms')
+  expect([code, err]).toEqual([2, expect.stringContaining('No member takes a step')])
+})
+
+longTest('no single fault gives the three-machine timeline a second cluster', async () => {
+  const { code, out } = await etcdsim('enumerate', 'new-cluster', '--shard', '1/5')
+  expect(out).toContain('No run produced a second cluster. No run failed another check.')
+  expect(code).toBe(0)
+})
