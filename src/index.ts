@@ -45,6 +45,26 @@ export type { EtcdVersion } from './base/version.ts'
 export type { TokenEntry, TokenView } from './etcd/discovery/token-view.ts'
 export type { InternalLimits } from './etcd/shared/limits.ts'
 export type { WorkloadConfig, WorkloadFeature, WorkloadJoiner } from './etcd/workload/config.ts'
+export {
+  createStepFaults,
+  type Enumeration,
+  type EnumerationFinding,
+  type EnumerationOptions,
+  type EnumerationSubject,
+  enumerateFaults,
+  formatEnumeration,
+  type InjectedFault,
+  type RunStep,
+  type StepFault,
+  type StepFaultKind,
+  type StepFaultOptions,
+  type Trial,
+  type TrialProblem,
+} from './harness/explore/enumerate.ts'
+export {
+  enumerateScenario,
+  type ScenarioEnumerationOptions,
+} from './harness/explore/enumerate-scenario.ts'
 export { checkDeterminism, type DeterminismResult } from './harness/run/determinism-check.ts'
 export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
 export type { RunFailure } from './harness/run/failure.ts'
@@ -126,5 +146,3 @@ export type { MachineView, OpenPort, RunningMember } from './world/runtime/view.
 export type { EventKind, RunListener, TraceRecordOf } from './world/trace/emitter.ts'
 export type { IdlePeriod, Packet, PacketLevel, PacketLog } from './world/trace/packets.ts'
 export type { Trace } from './world/trace/trace-store.ts'
-export { createStepFaults, type Enumeration, type EnumerationFinding, type EnumerationOptions, type EnumerationSubject, enumerateFaults, formatEnumeration, type InjectedFault, type RunStep, type StepFault, type StepFaultKind, type StepFaultOptions, type Trial, type TrialProblem } from './harness/explore/enumerate.ts'
-export { enumerateScenario, type ScenarioEnumerationOptions } from './harness/explore/enumerate-scenario.ts'

@@ -1,9 +1,9 @@
 // Declares every command with its arguments, options and help text. Each action imports its
 // implementation on demand, so that `--help` and usage errors do not load the simulator.
 
-import { STEP_FAULT_KINDS } from '../../harness/explore/enumerate.ts'
 import { type Command, Option } from 'commander'
 import { DEFAULT_ETCD_VERSION, ETCD_VERSIONS } from '../../base/version.ts'
+import { STEP_FAULT_KINDS } from '../../harness/explore/enumerate.ts'
 import { EXPORT_FORMATS } from '../../harness/run/view/formats.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import {
@@ -98,11 +98,19 @@ function defineEnumerate({ program, terminal, setExitCode }: CommandContext): vo
     .allowExcessArguments(false)
     .argument('<FILE>')
     .addOption(new Option('--faults <N>', 'faults per run').choices(['1', '2']).default('1'))
-    .addOption(new Option('--kind <KIND...>', 'kinds of fault (default: all but inbound)').choices(STEP_FAULT_KINDS))
+    .addOption(
+      new Option('--kind <KIND...>', 'kinds of fault (default: all but inbound)').choices(
+        STEP_FAULT_KINDS,
+      ),
+    )
     .option('--duration <TIME>', 'how long each fault lasts (default: 10s)', parseTime)
     .option('--from <TIME>', 'use only the steps from this virtual time on', parseTime)
     .option('--to <TIME>', 'use only the steps up to this virtual time', parseTime)
-    .option('--shard <I/N>', 'split the first faults into N shards and run only shard I', parseShard)
+    .option(
+      '--shard <I/N>',
+      'split the first faults into N shards and run only shard I',
+      parseShard,
+    )
     .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
     .addOption(seedOption())
     .addOption(bugOption())

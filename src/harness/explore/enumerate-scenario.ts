@@ -1,6 +1,6 @@
-import { hasV3Api } from '../../base/version.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
+import { hasV3Api } from '../../base/version.ts'
 import { extraDiscoveryHosts } from '../../world/runtime/hosts.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
@@ -34,7 +34,12 @@ export interface ScenarioEnumerationOptions extends EnumerationOptions, CompileO
   readonly to?: SimTime
 }
 
-export const DEFAULT_FAULT_KINDS: readonly StepFaultKind[] = ['isolate', 'outbound', 'pause', 'crash']
+export const DEFAULT_FAULT_KINDS: readonly StepFaultKind[] = [
+  'isolate',
+  'outbound',
+  'pause',
+  'crash',
+]
 export const DEFAULT_FAULT_DURATION_US = seconds(10)
 
 /** How long a cluster may take to recover, after the scenario and the last fault have ended. */
@@ -78,8 +83,14 @@ const BOOTSTRAP_KINDS: ReadonlySet<string> = new Set(['cluster.created', 'cluste
  * const summary = formatEnumeration(result)
  * ```
  */
-export async function enumerateScenario(scenario: Scenario, options: ScenarioEnumerationOptions = {}): Promise<Enumeration> {
-  const result = await enumerateFaults(new ScenarioSubject(withSeed(scenario, options.seed), options), options)
+export async function enumerateScenario(
+  scenario: Scenario,
+  options: ScenarioEnumerationOptions = {},
+): Promise<Enumeration> {
+  const result = await enumerateFaults(
+    new ScenarioSubject(withSeed(scenario, options.seed), options),
+    options,
+  )
   if (result.steps > 0 || result.findings.length > 0) return result
   return throwIssue({
     code: 'ENUMERATION_NO_STEPS',
@@ -102,7 +113,9 @@ class ScenarioSubject implements EnumerationSubject {
   /** The latest runs with one fault and with two. */
   private readonly prefixes: Prefix[] = []
   /** What the run without faults achieves. Undefined until it has run. */
-  private goal: { readonly clusters: number; readonly members: number; readonly endsAt: SimTime } | undefined
+  private goal:
+    | { readonly clusters: number; readonly members: number; readonly endsAt: SimTime }
+    | undefined
   /** The machines that are on at each step. */
   private readonly targets = new WeakMap<RunStep, readonly string[]>()
 
@@ -115,9 +128,15 @@ class ScenarioSubject implements EnumerationSubject {
   faultsAt(step: RunStep): readonly StepFault[] {
     const { kinds = DEFAULT_FAULT_KINDS, durationUs = DEFAULT_FAULT_DURATION_US } = this.options
     const { machines, discovery } = this.scenario
-    const service = discovery === null ? [] : [{ name: 'discovery' }, ...extraDiscoveryHosts(this.scenario)]
+    const service =
+      discovery === null ? [] : [{ name: 'discovery' }, ...extraDiscoveryHosts(this.scenario)]
     const hosts = [...machines, ...service].map(({ name }) => name)
-    return createStepFaults(step, { machines: this.targets.get(step) ?? [], hosts, kinds, durationUs })
+    return createStepFaults(step, {
+      machines: this.targets.get(step) ?? [],
+      hosts,
+      kinds,
+      durationUs,
+    })
   }
 
   run(faults: readonly InjectedFault[]): Trial {
@@ -127,11 +146,18 @@ class ScenarioSubject implements EnumerationSubject {
       this.goal = { clusters: countClusters(run), members: countFollowing(run), endsAt: run.now }
     }
     const { clusters, members, endsAt } = this.goal
-    const healedAt = Math.max(endsAt, ...faults.map(({ step, durationUs }) => step.at + durationUs + POLL_US))
+    const healedAt = Math.max(
+      endsAt,
+      ...faults.map(({ step, durationUs }) => step.at + durationUs + POLL_US),
+    )
     run.runUntil(healedAt)
-    while (countFollowing(run) < members && run.now < healedAt + RECOVERY_US) run.runUntil(run.now + POLL_US)
+    while (countFollowing(run) < members && run.now < healedAt + RECOVERY_US)
+      run.runUntil(run.now + POLL_US)
     const needsSteps = faults.length < (this.options.maxFaults ?? 1)
-    return { outcome: judge(run, clusters, members), steps: needsSteps ? this.listSteps(run, healedAt) : [] }
+    return {
+      outcome: judge(run, clusters, members),
+      steps: needsSteps ? this.listSteps(run, healedAt) : [],
+    }
   }
 
   private forkWith(faults: readonly InjectedFault[]): Simulation {
@@ -157,8 +183,15 @@ class ScenarioSubject implements EnumerationSubject {
     for (const { t: at, machine, event } of run.trace) {
       if (machine === null || !machines.some(({ name }) => name === machine)) continue
       if (event.kind === 'machine.powered-on') powered.add(machine)
-      if (event.kind === 'machine.powered-off' || event.kind === 'machine.crashed') powered.delete(machine)
-      if (!STEP_KINDS.has(event.kind) || at < from || at > Math.min(to, until) || at === steps.at(-1)?.at) continue
+      if (event.kind === 'machine.powered-off' || event.kind === 'machine.crashed')
+        powered.delete(machine)
+      if (
+        !STEP_KINDS.has(event.kind) ||
+        at < from ||
+        at > Math.min(to, until) ||
+        at === steps.at(-1)?.at
+      )
+        continue
       const step = { at, machine, description: event.kind }
       steps.push(step)
       this.targets.set(step, [...powered])
@@ -170,7 +203,8 @@ class ScenarioSubject implements EnumerationSubject {
 function countClusters(run: Simulation): number {
   const ids = new Set<string>()
   for (const { machine, event } of run.eventsOfKind(BOOTSTRAP_KINDS)) {
-    if ('clusterId' in event && run.scenario.machines.some(({ name }) => name === machine)) ids.add(event.clusterId)
+    if ('clusterId' in event && run.scenario.machines.some(({ name }) => name === machine))
+      ids.add(event.clusterId)
   }
   return ids.size
 }
@@ -180,23 +214,37 @@ function countFollowing(run: Simulation): number {
   const views = run.members().map(({ view }) => view)
   const sizes = views
     .filter(({ role }) => role === 'leader')
-    .map(({ name }) => views.filter(({ role, leader }) => leader === name && (role === 'leader' || role === 'follower')).length)
+    .map(
+      ({ name }) =>
+        views.filter(
+          ({ role, leader }) => leader === name && (role === 'leader' || role === 'follower'),
+        ).length,
+    )
   return Math.max(0, ...sizes)
 }
 
 function judge(run: Simulation, clusters: number, members: number): Trial['outcome'] {
   const created = countClusters(run)
   if (created > Math.max(1, clusters)) {
-    return { kind: 'failed', name: SECOND_CLUSTER, message: `The machines created ${created} clusters.` }
+    return {
+      kind: 'failed',
+      name: SECOND_CLUSTER,
+      message: `The machines created ${created} clusters.`,
+    }
   }
   const [violation] = run.violations()
-  if (violation !== undefined) return { kind: 'failed', name: violation.invariant, message: violation.message }
+  if (violation !== undefined)
+    return { kind: 'failed', name: violation.invariant, message: violation.message }
   const history = hasV3Api(run.scenario.etcdVersion) ? checkRunLinearizability(run) : undefined
-  if (history?.kind === 'violated') return { kind: 'failed', name: 'linearizable', message: history.message }
+  if (history?.kind === 'violated')
+    return { kind: 'failed', name: 'linearizable', message: history.message }
   const following = countFollowing(run)
   if (following >= members) return { kind: 'passed' }
   const bug = explainStuckCluster(run.scenario, run.trace)
-  const message = bug === null ? `Only ${following} of ${members} members have the same leader.` : `Known upstream bug: ${bug.description}.`
+  const message =
+    bug === null
+      ? `Only ${following} of ${members} members have the same leader.`
+      : `Known upstream bug: ${bug.description}.`
   return { kind: 'stuck', name: bug?.name ?? 'no-known-cause', message }
 }
 

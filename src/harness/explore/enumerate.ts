@@ -21,7 +21,13 @@ export interface RunStep {
 }
 
 /** The kinds of fault that can be injected at a step. */
-export const STEP_FAULT_KINDS: readonly StepFaultKind[] = ['isolate', 'outbound', 'inbound', 'pause', 'crash']
+export const STEP_FAULT_KINDS: readonly StepFaultKind[] = [
+  'isolate',
+  'outbound',
+  'inbound',
+  'pause',
+  'crash',
+]
 
 /**
  * `isolate` cuts a machine off from the other hosts, `outbound` drops what it sends, `inbound` drops
@@ -107,18 +113,36 @@ export interface Enumeration {
 }
 
 /** Injects every fault at every step of a subject. Exceptions from the subject are passed on. */
-export async function enumerateFaults(subject: EnumerationSubject, options: EnumerationOptions = {}): Promise<Enumeration> {
+export async function enumerateFaults(
+  subject: EnumerationSubject,
+  options: EnumerationOptions = {},
+): Promise<Enumeration> {
   const { maxFaults = 1, shard = { index: 1, total: 1 }, onProgress, shouldStop } = options
   const faultsAfter = (steps: readonly RunStep[], after: SimTime): readonly InjectedFault[] =>
-    steps.filter(({ at }) => at > after).flatMap((step) => subject.faultsAt(step).map((fault) => ({ ...fault, step })))
+    steps
+      .filter(({ at }) => at > after)
+      .flatMap((step) => subject.faultsAt(step).map((fault) => ({ ...fault, step })))
   const baseline = await subject.run([])
-  const firsts = faultsAfter(baseline.steps, -1).filter((_, index) => index % shard.total === shard.index - 1)
+  const firsts = faultsAfter(baseline.steps, -1).filter(
+    (_, index) => index % shard.total === shard.index - 1,
+  )
   const findings: EnumerationFinding[] = []
-  const result = { runs: 0, steps: baseline.steps.length, singleFaults: firsts.length, singleFaultsTried: 0, isComplete: false, findings }
-  if (baseline.outcome.kind !== 'passed') return { ...result, findings: [{ faults: [], outcome: baseline.outcome }] }
+  const result = {
+    runs: 0,
+    steps: baseline.steps.length,
+    singleFaults: firsts.length,
+    singleFaultsTried: 0,
+    isComplete: false,
+    findings,
+  }
+  if (baseline.outcome.kind !== 'passed')
+    return { ...result, findings: [{ faults: [], outcome: baseline.outcome }] }
 
   /** Returns false if the search was stopped. */
-  const tryFault = async (earlier: readonly InjectedFault[], fault: InjectedFault): Promise<boolean> => {
+  const tryFault = async (
+    earlier: readonly InjectedFault[],
+    fault: InjectedFault,
+  ): Promise<boolean> => {
     if (shouldStop?.() === true) return false
     const faults = [...earlier, fault]
     const { outcome, steps } = await subject.run(faults)
@@ -126,7 +150,8 @@ export async function enumerateFaults(subject: EnumerationSubject, options: Enum
     if (outcome.kind !== 'passed') findings.push({ faults, outcome })
     onProgress?.(result)
     if (faults.length === maxFaults || outcome.kind === 'failed') return true
-    for (const next of faultsAfter(steps, fault.step.at)) if (!(await tryFault(faults, next))) return false
+    for (const next of faultsAfter(steps, fault.step.at))
+      if (!(await tryFault(faults, next))) return false
     return true
   }
   for (const fault of firsts) {
@@ -154,7 +179,11 @@ export function createStepFaults(step: RunStep, options: StepFaultOptions): read
   const at = step.at + 1
   return machines.flatMap((machine) => {
     const actions: Readonly<Record<StepFaultKind, Action>> = {
-      isolate: { kind: 'partition', groups: [[machine], hosts.filter((host) => host !== machine)], durationUs },
+      isolate: {
+        kind: 'partition',
+        groups: [[machine], hosts.filter((host) => host !== machine)],
+        durationUs,
+      },
       outbound: { kind: 'partition-oneway', from: machine, to: '*', durationUs },
       inbound: { kind: 'partition-oneway', from: '*', to: machine, durationUs },
       pause: { kind: 'pause', machine, durationUs },
@@ -163,14 +192,28 @@ export function createStepFaults(step: RunStep, options: StepFaultOptions): read
     // Nothing else would start etcd on a bare machine.
     const respawn = { at: at + durationUs + ms(1), action: { kind: 'respawn', machine } } as const
     return kinds.map((kind) => {
-      return { kind, machine, durationUs, steps: [{ at, action: actions[kind] }, ...(kind === 'crash' ? [respawn] : [])] }
+      return {
+        kind,
+        machine,
+        durationUs,
+        steps: [{ at, action: actions[kind] }, ...(kind === 'crash' ? [respawn] : [])],
+      }
     })
   })
 }
 
 /** Formats what was tried, such as `80 runs: 80 faults at 20 steps`. */
-export function formatEnumeration({ runs, steps, singleFaults, singleFaultsTried, isComplete }: Enumeration): string {
-  const tried = isComplete ? formatCount(singleFaults, 'fault') : `${singleFaultsTried} of ${singleFaults} faults`
-  const pairs = runs > singleFaultsTried ? ', each followed by a second fault at every later step' : ''
+export function formatEnumeration({
+  runs,
+  steps,
+  singleFaults,
+  singleFaultsTried,
+  isComplete,
+}: Enumeration): string {
+  const tried = isComplete
+    ? formatCount(singleFaults, 'fault')
+    : `${singleFaultsTried} of ${singleFaults} faults`
+  const pairs =
+    runs > singleFaultsTried ? ', each followed by a second fault at every later step' : ''
   return `${formatCount(runs, 'run')}: ${tried} at ${formatCount(steps, 'step')}${pairs}`
 }

@@ -73,7 +73,10 @@ const single = (
 })
 
 /** Picks a link to or from the target. The other end may be `*`. */
-function drawLink<T extends object>({ random, cluster, machine, durationUs }: FaultContext, fields: T) {
+function drawLink<T extends object>(
+  { random, cluster, machine, durationUs }: FaultContext,
+  fields: T,
+) {
   const other = random.pick(['*', ...cluster.members.filter((name) => name !== machine)])
   const ends = random.chance(50) ? { from: machine, to: other } : { from: other, to: machine }
   return { ...ends, ...fields, durationUs }
@@ -156,23 +159,22 @@ export const FAULT_KINDS = {
   }),
   'packet-loss': single('degrades', (context) => ({
     kind: 'packet-loss',
-    ...drawLink(context, { perMillion: drawRate(context),
-   }),})),
+    ...drawLink(context, { perMillion: drawRate(context) }),
+  })),
   duplicate: single('degrades', (context) => ({
     kind: 'duplicate',
-    ...drawLink(context, { perMillion: drawRate(context),
-   }),})),
+    ...drawLink(context, { perMillion: drawRate(context) }),
+  })),
   reorder: single('degrades', (context) => {
     return {
       kind: 'reorder',
-      ...drawLink(context, { perMillion: drawRate(context),
-      byUs: drawDelay(context),
-     }),}
+      ...drawLink(context, { perMillion: drawRate(context), byUs: drawDelay(context) }),
+    }
   }),
   delay: single('degrades', (context) => ({
     kind: 'delay',
-    ...drawLink(context, { byUs: drawDelay(context),
-   }),})),
+    ...drawLink(context, { byUs: drawDelay(context) }),
+  })),
   block: single('degrades', (context) => ({ kind: 'block', ...drawLink(context, {}) })),
   'clock-step': single('degrades', ({ random, machine, durationUs }) => {
     return {
@@ -199,7 +201,11 @@ export const delayBy = (byUs: Micros, steps: readonly ScheduledStep[]): readonly
 
 /** Makes the times of steps relative to an event, instead of to the start of the fault. */
 export const onEvent = (
-  { when, nth, withinUs }: Required<Pick<Extract<Action, { kind: 'trigger' }>, 'when' | 'nth' | 'withinUs'>>,
+  {
+    when,
+    nth,
+    withinUs,
+  }: Required<Pick<Extract<Action, { kind: 'trigger' }>, 'when' | 'nth' | 'withinUs'>>,
   steps: readonly ScheduledStep[],
 ): readonly ScheduledStep[] =>
   steps.map(({ at, action }) => ({

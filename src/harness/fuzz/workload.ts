@@ -1,7 +1,7 @@
-import { flagsOf } from '../../etcd/server/options/flag-table.ts'
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
+import { flagsOf } from '../../etcd/server/options/flag-table.ts'
 import type { WorkloadConfig, WorkloadFeature, WorkloadJoiner } from '../../etcd/workload/config.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { type Cluster, clientUrlOf, memberFlags, peerUrlOf } from './cluster.ts'
@@ -51,15 +51,14 @@ export function drawMix(
 /** Returns the etcd 3.x flags without which a mix would miss its point. */
 export function drawFlagsFor(random: Random, mix: Mix, version: EtcdVersion): readonly string[] {
   // Releases drop the prefix of a flag once it is stable.
-  const flag = (name: string, value: string) => `--${flagsOf(version).has(name) ? '' : 'experimental-'}${name}=${value}`
+  const flag = (name: string, value: string) =>
+    `--${flagsOf(version).has(name) ? '' : 'experimental-'}${name}=${value}`
   return [
     ...(mix.v2 ? ['--enable-v2=true'] : []),
     ...(mix.watch ? [flag('watch-progress-notify-interval', '200ms')] : []),
     // The strict check wants all members to have been connected for five seconds.
     ...(mix.membership && random.chance(90) ? ['--strict-reconfig-check=false'] : []),
-    ...(mix.history && random.chance(20)
-      ? [flag('corrupt-check-time', '1s')]
-      : []),
+    ...(mix.history && random.chance(20) ? [flag('corrupt-check-time', '1s')] : []),
   ]
 }
 

@@ -115,7 +115,10 @@ function toAction({ id, call, endpoint, token, timeoutUs }: PlannedRequest): Act
     const url = `${endpoint}/v2/keys${path}`
     return { kind: 'request', id, from, ...curlRequest({ url, method, body, timeoutUs }) }
   }
-  const { host, port } = assertDefined(parseRequestTarget(endpoint), 'an endpoint is a URL').endpoint
+  const { host, port } = assertDefined(
+    parseRequestTarget(endpoint),
+    'an endpoint is a URL',
+  ).endpoint
   const { method, messages } = call
   const metadata = token === '' ? [] : [['token', token] as const]
   return { ...v3Call({ id, from, to: { host, port }, method, messages, metadata }), timeoutUs }

@@ -44,8 +44,19 @@ const MAX_LISTED = 12
  * Implements `etcdsim enumerate`: injects a fault at every step of a scenario. Returns 1 if a run
  * fails or the search is incomplete. Stuck runs are reported, but real etcd has them too.
  */
-export async function enumerateCommand(arg: string, options: EnumerateOptions, terminal: Terminal): Promise<ExitCode> {
-  const { faults, kind: kinds = DEFAULT_FAULT_KINDS, duration: durationUs = DEFAULT_FAULT_DURATION_US, bug: bugs = [], maxTime, ...bounds } = options
+export async function enumerateCommand(
+  arg: string,
+  options: EnumerateOptions,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const {
+    faults,
+    kind: kinds = DEFAULT_FAULT_KINDS,
+    duration: durationUs = DEFAULT_FAULT_DURATION_US,
+    bug: bugs = [],
+    maxTime,
+    ...bounds
+  } = options
   const scenario = await openScenario(arg, terminal)
   const deadline = Date.now() + (maxTime ?? Number.POSITIVE_INFINITY) / 1000
   const result = await enumerateScenario(scenario, {
@@ -64,28 +75,42 @@ export async function enumerateCommand(arg: string, options: EnumerateOptions, t
     `${scenario.name}, seed ${seed}${part}: ${formatEnumeration(result)}.`,
     `Faults: ${formatNameList(kinds)}, for ${formatDuration(durationUs)}, on each machine that is on.`,
     ...formatVerdict(result),
-    ...groupBy(result.findings, ({ outcome }) => outcome.name).flatMap((group) => formatProblem(scenario, group)),
+    ...groupBy(result.findings, ({ outcome }) => outcome.name).flatMap((group) =>
+      formatProblem(scenario, group),
+    ),
     '',
     'This is a bound, not a proof: it covers these faults in the one order of events that the seed gives.',
   ]
   terminal.out(`${lines.join('\n')}\n`)
-  return result.isComplete && result.findings.every(({ outcome }) => outcome.kind === 'stuck') ? 0 : 1
+  return result.isComplete && result.findings.every(({ outcome }) => outcome.kind === 'stuck')
+    ? 0
+    : 1
 }
 
-function createProgressReporter(terminal: Terminal, deadline: number): (progress: Enumeration) => void {
+function createProgressReporter(
+  terminal: Terminal,
+  deadline: number,
+): (progress: Enumeration) => void {
   let logger: ProgressLogger | undefined
   let logged = 0
   return ({ runs, singleFaults: total, singleFaultsTried }) => {
     terminal.status(`${formatCount(runs, 'run')}; first fault ${singleFaultsTried + 1} of ${total}`)
     if (terminal.isErrTerminal) return
-    logger ??= new ProgressLogger({ total, write: terminal.err, now: Date.now, remainingMs: () => deadline - Date.now() })
+    logger ??= new ProgressLogger({
+      total,
+      write: terminal.err,
+      now: Date.now,
+      remainingMs: () => deadline - Date.now(),
+    })
     for (; logged < singleFaultsTried; logged += 1) logger.recordRun()
   }
 }
 
 function formatVerdict({ findings, runs, isComplete }: Enumeration): readonly string[] {
-  if (findings[0]?.faults.length === 0) return ['The scenario fails without any fault, so none was injected.']
-  const count = (matches: (outcome: EnumerationFinding['outcome']) => boolean) => findings.filter(({ outcome }) => matches(outcome)).length
+  if (findings[0]?.faults.length === 0)
+    return ['The scenario fails without any fault, so none was injected.']
+  const count = (matches: (outcome: EnumerationFinding['outcome']) => boolean) =>
+    findings.filter(({ outcome }) => matches(outcome)).length
   const second = count(({ name }) => name === SECOND_CLUSTER)
   const failed = count(({ kind }) => kind === 'failed') - second
   const stuck = count(({ kind }) => kind === 'stuck')
@@ -107,22 +132,34 @@ function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): readonly (
   return [...groups.values()]
 }
 
-const formatFaults = (faults: readonly InjectedFault[]): string => faults.map(({ kind, machine }) => `${kind} ${machine}`).join(', then ')
+const formatFaults = (faults: readonly InjectedFault[]): string =>
+  faults.map(({ kind, machine }) => `${kind} ${machine}`).join(', then ')
 
 /** Lists the faults that cause one problem, and the steps that reproduce its first run. */
-function formatProblem({ etcdVersion, machines }: Scenario, findings: readonly EnumerationFinding[]): readonly string[] {
+function formatProblem(
+  { etcdVersion, machines }: Scenario,
+  findings: readonly EnumerationFinding[],
+): readonly string[] {
   const [first] = findings
   if (first === undefined) return []
   const { kind, name, message } = first.outcome
-  const head = ['', `${kind === 'failed' ? 'FAILED' : 'stuck '}  ${name} (${formatCount(findings.length, 'run')})`, `  ${message}`]
+  const head = [
+    '',
+    `${kind === 'failed' ? 'FAILED' : 'stuck '}  ${name} (${formatCount(findings.length, 'run')})`,
+    `  ${message}`,
+  ]
   if (first.faults.length === 0) return head
   const groups = groupBy(findings, ({ faults }) => formatFaults(faults))
   const context = { etcdVersion, machines, companionFiles: new CompanionFiles() }
-  const steps = first.faults.flatMap((fault) => fault.steps).flatMap(({ at, action }) => serializeStep(context, { at, actions: [action] }))
+  const steps = first.faults
+    .flatMap((fault) => fault.steps)
+    .flatMap(({ at, action }) => serializeStep(context, { at, actions: [action] }))
   return [
     ...head,
     ...groups.slice(0, MAX_LISTED).map(formatWindow),
-    ...(groups.length > MAX_LISTED ? [`  and ${groups.length - MAX_LISTED} more combinations`] : []),
+    ...(groups.length > MAX_LISTED
+      ? [`  and ${groups.length - MAX_LISTED} more combinations`]
+      : []),
     '  To reproduce the first, add these steps to the scenario:',
     ...steps.map((step) => `    - ${JSON.stringify(step)}`),
   ]
@@ -132,7 +169,9 @@ function formatProblem({ etcdVersion, machines }: Scenario, findings: readonly E
 function formatWindow(findings: readonly EnumerationFinding[]): string {
   const faults = findings[0]?.faults ?? []
   const [first, last] = [faults[0], findings.at(-1)?.faults[0]].map((fault) => {
-    return fault === undefined ? '' : `${fault.step.description} on ${fault.step.machine} at ${formatDuration(fault.step.at)}`
+    return fault === undefined
+      ? ''
+      : `${fault.step.description} on ${fault.step.machine} at ${formatDuration(fault.step.at)}`
   })
   return `  ${formatFaults(faults)}: ${formatCount(findings.length, 'run')}, ${first === last ? `after ${first}` : `from ${first} to ${last}`}`
 }

@@ -11,7 +11,18 @@ test('lists the faults that leave the bootstrap stuck, by cause', async () => {
 })
 
 test('exits with 1 and prints the fault if one creates a second cluster', async () => {
-  const args = ['--kind', 'crash', '--from', '4s', '--to', '7s', '--shard', '1/8', '--bug', 'assume-dead-means-new']
+  const args = [
+    '--kind',
+    'crash',
+    '--from',
+    '4s',
+    '--to',
+    '7s',
+    '--shard',
+    '1/8',
+    '--bug',
+    'assume-dead-means-new',
+  ]
   const { code, out } = await etcdsim('enumerate', 'new-cluster', ...args)
   expect(out).toMatch(/FAILED +second-cluster/)
   expect(out).toContain('"do":{"crash":')

@@ -122,7 +122,9 @@ export function onLeaseExpiryTimer(server: ApiMember, system: System): void {
     const proposedUs = calls.revoking.get(id)
     return expiryUs <= now && (proposedUs === undefined || proposedUs + REVOKE_RETRY_US <= now)
   })
-  const expired = due.slice(0, server.rules.limits.revokesPerScan ?? MAX_REVOKES_PER_SCAN).map(({ id }) => id)
+  const expired = due
+    .slice(0, server.rules.limits.revokesPerScan ?? MAX_REVOKES_PER_SCAN)
+    .map(({ id }) => id)
   emitApiEvent(server, { kind: 'lease.expired', leases: expired }, system)
   for (const id of expired) {
     calls.revoking.set(id, now)
