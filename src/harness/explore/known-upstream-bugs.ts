@@ -67,7 +67,25 @@ const RULES: readonly Rule[] = [
       recordsOf(trace, 'discovery.state-found').length > 0 &&
       !recordsOf(trace, 'cluster.created').some(({ event }) => event.token !== null),
   },
+  {
+    // Source: etcd v0.4.9, server/join_command.go. Not compared with a run of real etcd 0.4.9.
+    name: 'added-but-never-joined',
+    description:
+      'an etcd 0.4 cluster counts a machine whose join it has committed, although that machine missed the response, and so lacks the quorum to accept it again',
+    isForV3: false,
+    matches: hasMemberThatNeverJoined,
+  },
 ]
+
+function hasMemberThatNeverJoined(trace: Trace): boolean {
+  const started = [
+    ...recordsOf(trace, 'cluster.created'),
+    ...recordsOf(trace, 'cluster.join-accepted'),
+  ]
+  return recordsOf(trace, 'member.added').some(
+    ({ event: { member } }) => !started.some(({ event }) => event.name === member),
+  )
+}
 
 function isRemovalUnknownToSurvivors(trace: Trace): boolean {
   const removals = recordsOf(trace, 'member.removed')

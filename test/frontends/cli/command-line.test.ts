@@ -77,6 +77,7 @@ describe('without a command', () => {
         run [FILE|DIR...]            run scenarios and check their expectations
         fuzz                         run a random fault schedule and workload
                                      generated from each seed
+        enumerate <FILE>             inject a fault at every step of a scenario
         new <FILE>                   create a scenario file and its user-data
         walk [FILE]                  narrate a scenario step by step, with a lane for
                                      each machine
