@@ -30,6 +30,8 @@ export interface EtcdCapabilities {
   readonly hasV3Discovery: boolean
   /** Whether each log line is a JSON object. */
   readonly hasJsonLogs: boolean
+  /** Whether `snapshot restore` belongs to etcdutl instead of etcdctl. */
+  readonly hasEtcdutl: boolean
 }
 
 const V0_4: EtcdCapabilities = {
@@ -42,6 +44,7 @@ const V0_4: EtcdCapabilities = {
   hasV2Discovery: false,
   hasV3Discovery: false,
   hasJsonLogs: false,
+  hasEtcdutl: false,
 }
 const V3_4: EtcdCapabilities = {
   ...V0_4,
@@ -52,7 +55,7 @@ const V3_4: EtcdCapabilities = {
   hasProxy: true,
   hasV2Discovery: true,
 }
-const V3_5: EtcdCapabilities = { ...V3_4, release: '3.5.30', hasJsonLogs: true }
+const V3_5: EtcdCapabilities = { ...V3_4, release: '3.5.30', hasJsonLogs: true, hasEtcdutl: true }
 const V3_6: EtcdCapabilities = {
   ...V3_5,
   release: '3.6.14',

@@ -98,8 +98,7 @@ test('reports exactly the two injected problems and verifies both fixes', () => 
       const diagnoses = runScenario(world).verifyFixes()
 
       expect(diagnoses.map(({ name }) => name).sort()).toEqual([...names].sort())
-      for (const { verification } of diagnoses)
-        expect(verification).toMatch(/^verified: writes work again/)
+      for (const { outcome } of diagnoses) expect(outcome).toBe('works')
     }),
     { numRuns: 5 },
   )

@@ -18,10 +18,11 @@ export function runAndCollect(scenario: Scenario) {
       assertions: run.expectations.map(({ holds, at }) => ({ holds, at })),
       violations: run.violations.map(({ invariant, at, data }) => ({ invariant, at, data })),
       timelineTimes: explainFirstFailure(run).map((line) => line.trim().split('  ')[0]),
-      diagnoses: diagnoses.map(({ name, machines, verification }) => ({
+      diagnoses: diagnoses.map(({ name, machines, outcome, steps }) => ({
         name,
         machines,
-        verification,
+        outcome,
+        steps,
       })),
     },
     prose: [

@@ -38,6 +38,8 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   reboot: fc.oneof(machines, machineOverrides),
   wipe: machines,
   'backup-disk': machines,
+  'move-dir': fc.record({ machine, from: fc.constant('a'), to: fc.constant('b') }),
+  'copy-dir': fc.record({ machine, from: fc.constant('a'), to: fc.constant('b') }),
   'restore-disk': fc.oneof(machines, fc.record({ machine, of: machine })),
   pause: machines,
   resume: machines,

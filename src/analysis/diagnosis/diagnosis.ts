@@ -23,9 +23,10 @@ import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { findIncidents, type Incident } from './engine.ts'
 import type { DiagnosisContext } from './facts/facts.ts'
 import { formatCommand } from './facts/rejected-requests.ts'
+import { RECOVERY_ADVICE, recovers } from './fixes/fix.ts'
 import { isOneOf } from './one-of.ts'
 import type { Symptom } from './symptom.ts'
-import { formatTime } from './text.ts'
+import { elide, formatProblems, formatTime } from './text.ts'
 
 /** One problem in a run: its root cause, its effects and how to fix it. */
 export interface Diagnosis {
@@ -72,7 +73,7 @@ export function toDiagnosis(incident: Omit<Incident, 'first' | 'alternatives'>):
       resolvedAt === null || isHarmless
         ? causeText
         : `${causeText} This was resolved by ${formatTime(resolvedAt)}.`,
-    fix: fixText,
+    fix: recovers(cause.fixes[0]) ? `${fixText} ${RECOVERY_ADVICE}`.trim() : fixText,
     effects: formatEffects(effects, cause.at),
     resolvedAt,
     evidence: [...new Set(seqs)].sort((a, b) => a - b),
@@ -85,7 +86,7 @@ export function toDiagnosis(incident: Omit<Incident, 'first' | 'alternatives'>):
  * @param since - The time of the cause.
  */
 export function formatEffects(effects: readonly Symptom[], since: SimTime): readonly string[] {
-  const groups = new Map<Symptom | Symptom['kind'], Symptom[]>()
+  const groups = new Map<Symptom | string, Symptom[]>()
   for (const symptom of effects.map((symptom) => dateFromCause(symptom, since))) {
     const isShared = isOneOf(
       symptom.kind,
@@ -97,7 +98,12 @@ export function formatEffects(effects: readonly Symptom[], since: SimTime): read
       'no-quorum',
       'data-lost',
     )
-    const key = isShared ? symptom.kind : symptom
+    const key =
+      symptom.kind === 'unhealthy'
+        ? `unhealthy ${symptom.problem.kind}`
+        : isShared
+          ? symptom.kind
+          : symptom
     groups.set(key, [...(groups.get(key) ?? []), symptom])
   }
   const lines = [...groups.values()].flatMap((all) => {
@@ -131,12 +137,13 @@ function formatSymptom(
   const names = formatNameList(machines)
   const has = machines.length > 1 ? 'have' : 'has'
   switch (symptom.kind) {
-    case 'exited':
-      return formatTime(last) === since
-        ? `etcd on ${names} exited at ${since}`
-        : `etcd on ${names} exited between ${since} and ${formatTime(last)}`
+    case 'exited': {
+      const when =
+        formatTime(last) === since ? `at ${since}` : `between ${since} and ${formatTime(last)}`
+      return `etcd on ${names} exited ${when}${quoteError(symptom.start.errorMessage)}`
+    }
     case 'not-started':
-      return `etcd is not running on ${names}`
+      return `etcd is not running on ${names}${quoteError(symptom.errorMessage)}`
     case 'no-quorum':
       return `no write or membership change has been committed since ${since}`
     case 'frequent-elections':
@@ -159,11 +166,17 @@ function formatSymptom(
     case 'command-failed':
       return `"${formatCommand(symptom.command)}" ${symptom.command.output === '' ? 'printed nothing' : 'failed'} at ${since}`
     case 'data-lost':
-      return `${names} ${has} lost committed writes`
+      return `${names} ${machines.length > 1 ? 'run' : 'runs'} without the data from before ${since}`
     case 'member-unavailable':
       return `"${symptom.id}" failed at ${since}`
     case 'expired-early':
       return `${symptom.key.key} had a TTL of ${symptom.key.ttlSeconds} s but expired after ${formatTime(symptom.key.livedUs)}`
+    case 'unhealthy':
+      return formatProblems(machines.map((machine) => ({ ...symptom.problem, machine })))
+    case 'lifetime':
+      return symptom.anomaly.kind === 'extended'
+        ? `${symptom.anomaly.subject} still existed at ${since}`
+        : `${symptom.anomaly.subject} was gone at ${since}`
     case 'violated':
       return `the invariant ${symptom.invariant} is violated`
   }
@@ -173,3 +186,5 @@ function formatRequestFailure(status: number | null): string {
   if (status === null) return 'could not connect'
   return status >= 500 ? 'was rejected' : `returned HTTP ${status}`
 }
+
+const quoteError = (message: string): string => (message === '' ? '' : ` ("${elide(message)}")`)

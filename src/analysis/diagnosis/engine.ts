@@ -9,6 +9,7 @@ import { isOneOf } from './one-of.ts'
 import { type Cause, chooseCauses, type Explanation, groupFindings } from './ranking.ts'
 import { RULES } from './registry.ts'
 import { runRule } from './rule.ts'
+import { startupError } from './rules/config/startup-error/startup-error.ts'
 import { unexplained } from './rules/unexplained.ts'
 import { detectSymptoms, type Symptom } from './symptom.ts'
 
@@ -28,12 +29,22 @@ export interface Incident extends Explanation {
 export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   const symptoms = detectSymptoms(facts)
   const rules = symptoms.length === 0 ? RULES.filter(({ hasNotes }) => hasNotes) : RULES
-  const causes = groupFindings(rules.map((rule) => runRule(rule, facts, symptoms))).map((cause) =>
-    withQuorumEffects(facts, symptoms, cause),
+  const findings = rules.map((rule) => runRule(rule, facts, symptoms))
+  // If etcd has said why it rejects its configuration, circumstances do not explain the exit.
+  const rejected = (findings[rules.indexOf(startupError)] ?? [])
+    .flatMap(({ isProven, explains }) => (isProven === true ? explains : []))
+    .filter(({ kind }) => isOneOf(kind, 'exited', 'not-started'))
+  const causes = groupFindings(findings).map((cause) =>
+    cause.isProven === true
+      ? withQuorumEffects(facts, symptoms, cause)
+      : { ...cause, explains: cause.explains.filter((symptom) => !rejected.includes(symptom)) },
   )
   const chosen = chooseCauses(causes, symptoms)
   const reported = new Set(chosen.flatMap(({ effects }) => effects))
-  const rest = symptoms.filter((symptom) => !reported.has(symptom))
+  // An unexplained violation is mentioned only so that no other cause is mistaken for its own.
+  const rest = symptoms.filter(
+    (symptom) => !reported.has(symptom) && (symptom.kind !== 'violated' || chosen.length > 0),
+  )
   const unknownCauses = chooseCauses(groupFindings([runRule(unexplained, facts, rest)]), rest)
   const unhealthy = new Set([...chosen, ...unknownCauses].flatMap(({ cause }) => cause.machines))
   const notes = causes.filter(
@@ -47,15 +58,17 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
 }
 
 /**
- * Sort key: problems that affect the cluster (0) come before those that only fail a client request
- * (1).
+ * Sort key: a violated invariant (-1) comes first, then problems that affect the cluster (0), then
+ * those that only fail a client request (1).
  */
 const rankOf = ({ effects }: Pick<Explanation, 'effects'>): number =>
-  Number(
-    effects.every(({ kind }) =>
-      isOneOf(kind, 'request-failed', 'command-failed', 'member-unavailable'),
-    ),
-  )
+  effects.length > 0 && effects.every(({ kind }) => kind === 'violated')
+    ? -1
+    : Number(
+        effects.every(({ kind }) =>
+          isOneOf(kind, 'request-failed', 'command-failed', 'member-unavailable'),
+        ),
+      )
 
 /**
  * A cause that keeps members from starting also explains the missing quorum, if those members would
@@ -106,7 +119,7 @@ export function findIncidents(
   events: readonly TraceRecord[],
   context: DiagnosisContext,
 ): readonly Incident[] {
-  const builder = createFactsBuilder(context.etcdVersion)
+  const builder = createFactsBuilder(context)
   const incidents = new Map<string, Incident>()
   const explained = new Set<number>()
   let last = -seconds(1)
@@ -174,7 +187,8 @@ function isReportable({ cause, effects }: Explanation, { failures }: RunFacts): 
   if (
     isOneOf(cause.name, 'not-running', 'member-add-rejected', 'member-remove-rejected') ||
     effects.every(({ kind }) => kind === 'member-unavailable') ||
-    (cause.name === 'unexplained' && effects.every(({ kind }) => kind === 'waiting'))
+    (cause.name === 'unexplained' &&
+      !effects.some(({ kind }) => isOneOf(kind, 'exited', 'not-started')))
   )
     return false
   const isQuiet = ({ kind }: Symptom): boolean =>

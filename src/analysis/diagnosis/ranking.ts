@@ -1,5 +1,5 @@
 import { formatNameList } from '../../base/text/name-list.ts'
-import type { Fix } from './fixes/fix.ts'
+import type { Fix, PlannedStep } from './fixes/fix.ts'
 import type { Finding } from './rule.ts'
 import type { Symptom } from './symptom.ts'
 
@@ -59,9 +59,15 @@ function mergeFindings(first: Finding, all: readonly Finding[]): Cause {
 function combineFixes(all: readonly Finding[]): readonly Fix[] {
   const firsts = all.flatMap(({ fixes }) => fixes.slice(0, 1))
   const changes = firsts.flatMap((fix) => (fix.kind === 'rebuild' ? fix.changes : []))
-  const steps = firsts.flatMap((fix) => (fix.kind === 'now' ? fix.steps : []))
+  const planned = firsts.flatMap((fix) => (fix.kind === 'now' ? fix.steps : []))
+  const unique = [...new Map(planned.map((step) => [JSON.stringify(step), step])).values()]
+  // All members stop before any starts, and one recovery serves them all at the end.
+  const phaseOf = ({ kind }: PlannedStep): number =>
+    Number(kind === 'recover') - Number(kind === 'stop')
+  const steps = unique.toSorted((a, b) => phaseOf(a) - phaseOf(b))
+  const replacesRequest = firsts.some((fix) => fix.kind === 'now' && fix.replacesRequest === true)
   return [
-    ...(steps.length === 0 ? [] : [{ kind: 'now' as const, steps }]),
+    ...(steps.length === 0 ? [] : [{ kind: 'now' as const, steps, replacesRequest }]),
     ...(changes.length === 0 ? [] : [{ kind: 'rebuild' as const, changes }]),
   ]
 }

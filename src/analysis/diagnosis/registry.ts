@@ -17,9 +17,11 @@ import { bootstrapMismatch } from './rules/bootstrap/bootstrap-mismatch.ts'
 import { bootstrappedSeparately } from './rules/bootstrap/bootstrapped-separately.ts'
 import { duplicateName } from './rules/bootstrap/duplicate-name.ts'
 import { duplicateNameInInitialCluster } from './rules/bootstrap/duplicate-name-in-initial-cluster.ts'
+import { initialClusterIgnored } from './rules/bootstrap/initial-cluster-ignored.ts'
 import { noBootstrapMember } from './rules/bootstrap/no-bootstrap-member.ts'
 import { rebootstrapped } from './rules/bootstrap/rebootstrapped.ts'
 import { etcdctlError } from './rules/client/etcdctl-error/etcdctl-error.ts'
+import { lifetime } from './rules/client/lifetime.ts'
 import { listenAddressMismatch, listensOnLoopback } from './rules/client/listen-address.ts'
 import { unreachableEndpoint } from './rules/client/unreachable-endpoint.ts'
 import { v2ApiDisabled } from './rules/client/v2-api-disabled.ts'
@@ -56,6 +58,7 @@ import { memberNameChanged } from './rules/membership/member-name-changed.ts'
 import { memberNotAdded } from './rules/membership/member-not-added.ts'
 import { memberRemoveRejected } from './rules/membership/member-remove-rejected.ts'
 import { memberUnavailable } from './rules/membership/member-unavailable.ts'
+import { outOfSync } from './rules/membership/out-of-sync.ts'
 import { quorumLost } from './rules/membership/quorum-lost.ts'
 import { removedMember } from './rules/membership/removed-member.ts'
 import { dnsFailure } from './rules/network/dns-failure.ts'
@@ -95,6 +98,7 @@ export const RULES: readonly DiagnosisRule[] = [
   badDataDir,
   lostDisk,
   wrongDataDir,
+  initialClusterIgnored,
   bootstrappedSeparately,
   duplicateNameInInitialCluster,
   initialClusterMismatch,
@@ -143,6 +147,8 @@ export const RULES: readonly DiagnosisRule[] = [
   userDataError,
   failedUnit,
   startupError,
+  lifetime,
+  outOfSync,
 ]
 
 /** The names that a scenario can expect as a diagnosis, sorted. */

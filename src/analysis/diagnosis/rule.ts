@@ -22,18 +22,14 @@ export interface Finding extends Fact {
   readonly otherMachines?: readonly string[]
   /** The cause, for the user. No logic may read it. */
   readonly causeText: string
-  /** The fix, for the user. No logic may read it. */
+  /** The fix, for the user, without what `RECOVER` does. May then be empty. No logic may read it. */
   readonly fixText: string
   /**
    * The JSON values that `fixText` depends on. A rule's findings are merged if they have the same
    * name and the same values, apart from machine names and IP addresses.
    */
   readonly fixParams?: readonly unknown[]
-  /**
-   * Whether `fixText` already advises backing up or restoring the keys, so that it needs no
-   * data-loss warning.
-   */
-  readonly mentionsBackup?: boolean
+
   /** Identifies a cluster-wide problem, which stays the same problem when it shows on another machine. */
   readonly problemKey?: string
   /** The symptoms that this cause would explain. */

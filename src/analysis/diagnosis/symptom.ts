@@ -6,11 +6,14 @@ import type {
   EtcdStart,
   Fact,
   FailedCommand,
+  HealthProblem,
   MemberEntry,
   RunFacts,
   StartAction,
   StartupFailure,
 } from './facts/facts.ts'
+import type { LifetimeAnomaly } from './facts/lifetimes.ts'
+import { findLifetimeAnomalies } from './facts/lifetimes.ts'
 import {
   findMachineByUrl,
   lastEtcdOn,
@@ -30,7 +33,7 @@ import {
   isOrphanedProxy,
   isPeerReachable,
 } from './facts/reachability.ts'
-import { findRebootstraps } from './facts/rebootstrap.ts'
+import { findAbandonedDataDir, findRebootstraps } from './facts/rebootstrap.ts'
 import {
   findCommandErrors,
   findRejectedChangeTarget,
@@ -75,18 +78,54 @@ export type Symptom = Fact & { readonly machine: string } & (
     | { readonly kind: 'request-failed'; readonly request: ClientRequest }
     /** An etcdctl command failed with a specific error, not a timeout. */
     | { readonly kind: 'command-failed'; readonly command: FailedCommand }
-    /** A member lost its disk and bootstrapped its old cluster again. */
+    /** A member bootstrapped again, after losing its disk or with another data directory. */
     | { readonly kind: 'data-lost'; readonly start: EtcdStart }
     /** A request to an unavailable member failed while the rest of the cluster has quorum. */
     | { readonly kind: 'member-unavailable'; readonly id: string; readonly missing: MissingMember }
     | { readonly kind: 'expired-early'; readonly key: EarlyExpiry }
     | { readonly kind: 'violated'; readonly invariant: string }
+    /** A lease or TTL key ended although its holder wanted it, or outlived its TTL. */
+    | { readonly kind: 'lifetime'; readonly anomaly: LifetimeAnomaly }
+    /** A health check found a problem, and the trace shows no other symptom of the members. */
+    | { readonly kind: 'unhealthy'; readonly problem: HealthProblem }
   )
 
 type SymptomOf<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K }>
 
 /** Returns the current symptoms, ordered by when they began. */
 export function detectSymptoms(facts: RunFacts): readonly Symptom[] {
+  const symptoms = detectInTrace(facts)
+  const seen = symptoms.filter(isMemberSymptom)
+  // An exit of a second etcd, say, does not account for a problem on another machine.
+  const isCovered = facts.problems.some(({ machine }) => symptomsOn(seen, machine).length > 0)
+  const unhealthy = facts.problems
+    .filter(({ kind }) => kind !== 'stopped' && !isCovered)
+    .map((problem): Symptom => {
+      const { at = facts.now, seq = 0 } = lastEtcdOn(facts, problem.machine) ?? {}
+      return { kind: 'unhealthy', at, seq, machine: problem.machine, problem }
+    })
+  return [...symptoms, ...unhealthy]
+}
+
+/** Whether a symptom is about the present state of a member, as opposed to a past event. */
+export const isMemberSymptom = ({ kind }: Symptom): boolean =>
+  isOneOf(
+    kind,
+    'exited',
+    'not-started',
+    'no-quorum',
+    'waiting',
+    'separate-cluster',
+    'peer-unreachable',
+    'peer-blocked',
+    'data-lost',
+    'unhealthy',
+  )
+
+export const isRequestSymptom = ({ kind }: Symptom): boolean =>
+  isOneOf(kind, 'request-failed', 'command-failed')
+
+function detectInTrace(facts: RunFacts): readonly Symptom[] {
   const { starts, now, violated, earlyExpiries } = facts
   const machines = new Set(starts.map(({ machine }) => machine))
   return [
@@ -114,10 +153,21 @@ export function detectSymptoms(facts: RunFacts): readonly Symptom[] {
       kind: 'command-failed' as const,
     })),
     ...findRebootstraps(facts).flatMap(({ start, survivor, isAlone }) =>
-      (survivor === undefined && !isAlone) || start.exit !== null
+      (survivor === undefined && !isAlone && facts.writtenKeys.size === 0) || start.exit !== null
         ? []
         : [{ ...start, kind: 'data-lost' as const, start }],
     ),
+    ...starts.flatMap((start) =>
+      start.exit === null &&
+      start.servingSince !== null &&
+      findAbandonedDataDir(facts, start) !== undefined
+        ? [{ ...start, kind: 'data-lost' as const, start }]
+        : [],
+    ),
+    ...findLifetimeAnomalies(facts).map((anomaly): Symptom => {
+      const { at, seq, machine } = anomaly
+      return { kind: 'lifetime', at, seq, machine, anomaly }
+    }),
     ...earlyExpiries.map((key) => ({ ...key, kind: 'expired-early' as const, machine: '', key })),
     ...violated.map((violation) => ({ ...violation, kind: 'violated' as const, machine: '' })),
   ]
@@ -128,18 +178,35 @@ export function detectSymptoms(facts: RunFacts): readonly Symptom[] {
 const waitingSymptom = (start: EtcdStart) => ({ kind: 'waiting' as const, start })
 
 /** Detects an unexpected etcd exit on a machine where no etcd is serving now. */
-function detectExit({ starts, down }: RunFacts, machine: string): readonly SymptomOf<'exited'>[] {
+function detectExit(facts: RunFacts, machine: string): readonly SymptomOf<'exited'>[] {
+  const { starts, down } = facts
   if (down.has(machine)) return []
   const own = starts.filter((start) => start.machine === machine)
   const served = own.findLastIndex(
     ({ servingSince, exit }) => servingSince !== null && exit === null,
   )
-  const start = own.slice(served + 1).find(({ exit }) => exit !== null && !exit.isExpected)
+  // Earlier exits may have had another cause, if the flags have changed since.
+  const flags = JSON.stringify(own.at(-1)?.startAction)
+  const start = own
+    .slice(served + 1)
+    .find(
+      ({ exit, startAction }) =>
+        exit?.isExpected === false && JSON.stringify(startAction) === flags,
+    )
+  if (hasFailedSince(facts, machine)) return []
   // No symptom if the most recent etcd was stopped deliberately.
   if (start?.exit == null || own.at(-1)?.exit?.isExpected === true) return []
   const exitTimes = own.slice(served + 1).flatMap(({ exit }) => (exit === null ? [] : [exit.at]))
   return [{ kind: 'exited', machine, start, exitTimes, at: start.exit.at, seq: start.exit.seq }]
 }
+
+/** Whether etcd has rejected its flags since it last ran on a machine. */
+const hasFailedSince = (facts: RunFacts, machine: string): boolean =>
+  runningEtcdOn(facts, machine) === undefined &&
+  facts.startupFailures.some(
+    (failure) =>
+      failure.machine === machine && failure.seq > (lastEtcdOn(facts, machine)?.seq ?? 0),
+  )
 
 /** Longer than any normal election or start-up. */
 const GRACE_PERIOD_US = seconds(5)
@@ -165,13 +232,20 @@ function detectNotStarted(facts: RunFacts): readonly SymptomOf<'not-started'>[] 
     errorMessage: string,
     by?: StartupFailure,
   ): void => {
-    const hasStarted = starts.some((start) => start.machine === machine)
+    const hasStarted =
+      by === undefined
+        ? starts.some((start) => start.machine === machine)
+        : !hasFailedSince(facts, machine)
     if (first.has(machine) || hasStarted || down.has(machine)) return
     const startAction = by?.startAction ?? null
     first.set(machine, { kind: 'not-started', machine, at, seq, startAction, errorMessage })
   }
-  for (const candidate of startupFailures)
-    record(candidate.machine, candidate, candidate.errorMessage, candidate)
+  for (const candidate of startupFailures) {
+    // Only the latest error matters: an earlier one has been corrected.
+    const { machine, errorMessage } = candidate
+    const last = startupFailures.findLast((other) => other.machine === machine)
+    if (errorMessage === last?.errorMessage) record(machine, candidate, errorMessage, last)
+  }
   for (const [machine, candidate] of stubUnits) record(machine, candidate, '')
   for (const [machine, errors] of unitErrors) {
     const isWanted = wantsEtcd(facts, machine)
@@ -380,6 +454,8 @@ function detectFailedRequests(facts: RunFacts): readonly SymptomOf<'request-fail
     (request): readonly SymptomOf<'request-failed'>[] => {
       const { at, seq, via, url, failure, status } = request
       if (status !== null && status >= 500) {
+        // The scenario demonstrates this refusal.
+        if (facts.assertedRequests.has(request.id)) return []
         const machine = findRejectedChangeTarget(facts, request)
         return machine === undefined ? [] : [{ kind: 'request-failed', at, seq, machine, request }]
       }
@@ -439,6 +515,8 @@ export const bootSymptoms = (
     ({ kind }) =>
       !isOneOf(
         kind,
+        'unhealthy',
+        'lifetime',
         'peer-blocked',
         'request-failed',
         'peer-unreachable',

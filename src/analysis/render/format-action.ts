@@ -89,6 +89,14 @@ const OTHER_ACTIONS: {
   },
   boot: { shows: 'lane', format: formatBoot },
   reboot: { shows: 'lane', format: formatBoot },
+  'move-dir': {
+    shows: 'note',
+    format: ({ machine, from, to }) => `${from} on ${machine} is moved to ${to}`,
+  },
+  'copy-dir': {
+    shows: 'note',
+    format: ({ machine, from, to }) => `${from} on ${machine} is copied to ${to}`,
+  },
   'backup-disk': { shows: 'note', format: ({ machine }) => `the disk of ${machine} is backed up` },
   'restore-disk': {
     shows: 'note',

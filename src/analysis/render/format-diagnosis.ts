@@ -6,6 +6,8 @@ export interface DiagnosisText {
   /** Sentence fragments; empty if no machine is affected. */
   readonly effects: readonly string[]
   readonly fix: string
+  /** Lines of shell that carry out the fix. */
+  readonly commands: readonly string[]
   /** The result of verifying the fix, or null if it was not verified. */
   readonly verification: string | null
 }
@@ -29,6 +31,7 @@ export function formatDiagnosis(diagnosis: DiagnosisText): readonly string[] {
     `Cause: ${cause}`,
     ...(effects === '' ? [] : [`Effect: ${effects}`]),
     `Fix: ${fix}${verification === null ? '' : ` (${verification})`}`,
+    ...diagnosis.commands.map((line) => `  ${line}`),
   ]
 }
 
@@ -48,8 +51,36 @@ export function renderDiagnosis(
     ...wrapText(layout, { first: ' cause', indent, text: cause, style: 'fault' }),
     ...(effects === '' ? [] : wrapText(layout, { first: ' effect', indent, text: effects })),
     ...wrapText(layout, { first: ' fix', indent, text: fix }),
+    ...diagnosis.commands.flatMap((line) => wrapCommand(line, layout.width, indent + 2)),
     ...(verification === null
       ? []
       : wrapText(layout, { indent, text: verification, style: 'heading' })),
   ]
+}
+
+/**
+ * Wraps a line of shell so that it can still be pasted. A comment continues as a comment, and a
+ * command with a backslash. A word is split only if it cannot fit, and a quoted one never is.
+ */
+function wrapCommand(line: string, width: number, indent: number): readonly string[] {
+  const isComment = line.startsWith('#')
+  const [first = '', ...words] =
+    line.match(isComment ? /^#(?: {3})?\S*|\S+/g : /(?:'[^']*'|\\.|\S)+/g) ?? []
+  const margin = ' '.repeat(indent)
+  const rows = [`${margin}${first}`]
+  for (const word of words) {
+    const last = rows.pop() ?? ''
+    if (last.length + word.length + 3 <= width) rows.push(`${last} ${word}`)
+    else if (isComment) rows.push(last, `${margin}#   ${word}`)
+    else rows.push(`${last} \\`, `${margin}  ${word}`)
+  }
+  return rows.flatMap((row) => splitRow(row, width, isComment ? `${margin}#   ` : null))
+}
+
+function splitRow(row: string, width: number, commentPrefix: string | null): readonly string[] {
+  const isSplittable = commentPrefix === null ? !row.includes("'") : commentPrefix.length < width
+  if (row.length <= width || !isSplittable) return [row]
+  const head = commentPrefix === null ? `${row.slice(0, width - 2)}\\` : row.slice(0, width)
+  const rest = commentPrefix === null ? row.slice(width - 2) : commentPrefix + row.slice(width)
+  return [head, ...splitRow(rest, width, commentPrefix)]
 }

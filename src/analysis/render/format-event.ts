@@ -232,7 +232,8 @@ function formatClusterEvent(event: ClusterEvent): string {
     case 'server.listening':
       return `serves clients at ${event.clientUrl} and peers at ${event.peerUrl}`
     case 'cluster.created':
-      return `bootstraps cluster ${event.clusterId}`
+      return 'bootstraps a new cluster'
+
     case 'cluster.bootstrapped':
       return `bootstraps cluster ${event.clusterId} with ${formatCount(event.members.length, 'member')}`
     case 'cluster.version-changed':

@@ -61,6 +61,24 @@ function inspectServer(server: Server): MemberView {
       digest: digestState(server),
     }),
     getV3: (key) => keyAt(backend.keys, key, backend.keys.revision)?.value,
+    storedState: () => ({
+      id: server.id,
+      members: members.map(({ id, name, peerUrls, clientUrls, isLearner }) => {
+        return {
+          id,
+          name,
+          peerUrl: peerUrls[0] ?? '',
+          isLearner,
+          hasStarted: clientUrls.length > 0,
+        }
+      }),
+      revision: backend.keys.revision,
+      compactedRevision: backend.keys.compacted,
+      keys: [...backend.keys.latest.values()].flatMap(({ change }) => {
+        const { key, value, modRevision: revision, lease, isDelete } = change
+        return isDelete ? [] : [{ key, value, revision, isLeased: lease !== '0' }]
+      }),
+    }),
     changes: () =>
       backend.keys.changes
         .slice(indexAfterRevision(backend.keys.changes, backend.keys.compacted))

@@ -30,6 +30,18 @@ export function createDiagnosisContext(
     userData: new Map(
       machines.flatMap(({ name, userData }) => (userData === null ? [] : [[name, userData]])),
     ),
+    services: new Map(
+      machines.flatMap(({ name, etcd }) => (etcd === undefined ? [] : [[name, etcd]])),
+    ),
+    members: [],
+    problems: [],
+    assertedRequests: new Set(
+      expect.flatMap(({ assertions }) =>
+        assertions.flatMap((assertion) =>
+          assertion.kind === 'response' || assertion.kind === 'command' ? [assertion.id] : [],
+        ),
+      ),
+    ),
     findUserDataError(machine) {
       const { userData = null } = machines.find(({ name }) => name === machine) ?? {}
       const issues = userData === null ? [] : lintUserData('user-data', userData)

@@ -34,6 +34,7 @@ import {
   listExpectedViolations,
   type RunFailure,
 } from './failure.ts'
+import { assessHealth, type Health } from './fixes/health.ts'
 import { diagnoseAndVerify, type VerifiedDiagnosis } from './fixes/verified-diagnoses.ts'
 import { Simulation } from './simulation.ts'
 import type { SimulationLimits, SimulationOptions } from './simulation-options.ts'
@@ -68,6 +69,11 @@ export interface Run {
    * if nothing is wrong. Takes from milliseconds up to a second.
    */
   readonly verifyFixes: () => readonly VerifiedDiagnosis[]
+  /**
+   * Checks on a fork whether the members form one working cluster at the end of the run. Null for
+   * a saved run, or if the start of the trace was discarded.
+   */
+  readonly health: () => Health | null
   /**
    * The narration steps matched to trace events. Null if there are steps but the start of the trace
    * was discarded.
@@ -157,6 +163,7 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
       if (diagnoses === undefined) diagnoses = snapshot.diagnoses()
       return diagnoses
     },
+    health: () => (snapshot.isTraceComplete ? assessHealth(snapshot) : null),
     verifyFixes() {
       verified ??= snapshot.isTraceComplete ? diagnoseAndVerify(snapshot) : []
       return verified

@@ -11,6 +11,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { createDiagnosisContext } from './diagnosis-context.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import type { RunFailure } from './failure.ts'
+import { withoutVerification } from './fixes/verified-diagnoses.ts'
 import { formatReproCommand, type Run, toVerdict } from './run.ts'
 import { countChecks } from './totals.ts'
 
@@ -79,7 +80,8 @@ export function parseSavedRun(text: string, file: string): Run {
     expectations: footer.verdicts.flatMap(toExpectationResults),
     diagnoses,
     // There is no simulation on which to verify fixes.
-    verifyFixes: () => diagnoses.map((diagnosis) => ({ ...diagnosis, verification: null })),
+    verifyFixes: () => diagnoses.map(withoutVerification),
+    health: () => null,
     narration: bindNarration(scenario.narration, trace),
     registry: null,
     verdict: toVerdict(failures),

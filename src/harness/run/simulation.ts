@@ -16,7 +16,12 @@ import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discov
 import type { UnresolvedRole } from '../../world/runtime/role-aliases.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { ArmedTrigger } from '../../world/runtime/triggers.ts'
-import type { MachineView, OpenPort, RunningMember } from '../../world/runtime/view.ts'
+import type {
+  MachineView,
+  OpenPort,
+  RunningMember,
+  StoredFileName,
+} from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
 import { type EventKind, RunEvents, type RunListener } from '../../world/trace/emitter.ts'
 import { FanOut } from '../../world/trace/fan-out.ts'
@@ -217,6 +222,15 @@ export class Simulation implements RunView {
   off<K extends EventKind>(kind: K, listener: RunListener<K>): this {
     this.listeners.off(kind, listener)
     return this
+  }
+
+  /**
+   * Returns the files on the machines' disks.
+   *
+   * @internal
+   */
+  files(): readonly StoredFileName[] {
+    return this.world.files()
   }
 
   /** Returns the current power state, processes and exits of each machine, in scenario order. */

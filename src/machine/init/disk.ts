@@ -135,6 +135,16 @@ export class StoredDisk {
     }
   }
 
+  /** Copies or moves the files in a directory, after making all writes durable. */
+  copyDirectory(from: string, to: string, isMove: boolean): void {
+    this.undos = []
+    for (const [name, file] of [...this.files]) {
+      if (!name.startsWith(`${from}/`)) continue
+      this.files.set(`${to}${name.slice(from.length)}`, copyOf(file))
+      if (isMove) this.files.delete(name)
+    }
+  }
+
   /** Applies the effect of a crash to the disk. */
   crash(mode: DiskCrashMode): void {
     if (mode === 'wiped') this.files.clear()

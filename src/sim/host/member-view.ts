@@ -83,6 +83,38 @@ export interface MemberView {
    * API.
    */
   readonly changes?: () => readonly KeyRevision[]
+  /**
+   * Returns what the member's data directory holds. Absent if the member has no v3 API.
+   *
+   * @internal
+   */
+  readonly storedState?: () => StoredState
+}
+
+/** An entry of the member list of etcd 3. */
+export interface StoredMember {
+  readonly id: string
+  /** Empty until a member that was added at run time has started. */
+  readonly name: string
+  readonly peerUrl: string
+  readonly isLearner: boolean
+  /** Whether the member has ever published its client URLs. */
+  readonly hasStarted: boolean
+}
+
+/** The identity, member list and v3 keys of a member. */
+export interface StoredState {
+  readonly id: string
+  readonly members: readonly StoredMember[]
+  readonly revision: number
+  readonly compactedRevision: number
+  /** The existing keys, each with the revision of its last change. */
+  readonly keys: readonly {
+    readonly key: string
+    readonly value: string
+    readonly revision: number
+    readonly isLeased: boolean
+  }[]
 }
 
 /** The view of a process that is not a cluster member. */

@@ -102,5 +102,5 @@ function hasRoute(network: Network, from: number, to: number, name: string): boo
 }
 
 function isIpv4Address(name: string): boolean {
-  return /^\d{1,3}(\.\d{1,3}){3}$/.test(name)
+  return /^\d{1,3}(\.\d{1,3}){3}$/.test(name) && name.split('.').every((part) => Number(part) < 256)
 }

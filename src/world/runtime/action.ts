@@ -178,6 +178,19 @@ export type InstantAction =
   | { readonly kind: 'wipe'; readonly machine: string }
   /** Corrupts the last record of each log file. A running process notices at its next start. */
   | { readonly kind: 'corrupt-disk'; readonly machine: string }
+  /** Renames or copies a directory. Has no effect if it does not exist. */
+  | {
+      readonly kind: 'move-dir'
+      readonly machine: string
+      readonly from: string
+      readonly to: string
+    }
+  | {
+      readonly kind: 'copy-dir'
+      readonly machine: string
+      readonly from: string
+      readonly to: string
+    }
   /**
    * Binds `name` to the current leader, the first follower or all followers. Later actions can use
    * that alias as a machine name or as the host of a URL.

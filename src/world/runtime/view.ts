@@ -61,6 +61,22 @@ export interface RunningMember {
   readonly view: MemberView
 }
 
+/** A file that a program has written. Each program has its own name space. */
+export interface StoredFileName {
+  readonly machine: string
+  readonly program: string
+  readonly path: string
+}
+
+export const listFiles = ({ machines }: Core): readonly StoredFileName[] =>
+  machines
+    .filter(({ config }) => config !== null)
+    .flatMap(({ name: machine, disks }) =>
+      [...disks].flatMap(([program, disk]) =>
+        disk.names().map((path) => ({ machine, program, path })),
+      ),
+    )
+
 export function listOpenPorts({ machines, network }: Core): readonly OpenPort[] {
   return machines.flatMap(({ name, number, listeners }) => {
     const { addresses, mode } = describeHost(network, number)

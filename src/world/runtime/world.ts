@@ -36,6 +36,7 @@ import { ScheduledSteps } from './scheduled-steps.ts'
 import type { WorldSink } from './trace-record.ts'
 import { type ArmedTrigger, bindEventMachine, Triggers } from './triggers.ts'
 import {
+  listFiles,
   listMachines,
   listOpenPorts,
   listRunningMembers,
@@ -44,6 +45,7 @@ import {
   membersOn,
   type OpenPort,
   type RunningMember,
+  type StoredFileName,
   type WorldLoad,
 } from './view.ts'
 import { Workloads } from './workloads.ts'
@@ -328,6 +330,11 @@ export class World {
   /** Returns the current counts of queued events, timers, connections and processes. */
   load(): WorldLoad {
     return measureLoad(this.core)
+  }
+
+  /** Returns the files on the disks of the configured machines. */
+  files(): readonly StoredFileName[] {
+    return listFiles(this.core)
   }
 
   /** Returns the configured machines, in declaration order. */

@@ -184,6 +184,7 @@ export const OPTIONS: WalkOptions = {
     },
     fingerprint: '0123456789abcdef',
     failures: [],
+    health: null,
     diagnoses: [],
     next: ['etcdsim walk stale-token', 'etcdsim walk new-cluster --explain --seed 42'],
   },

@@ -1,10 +1,12 @@
 import type { SimTime } from '../../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
+import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
 import type {
   AlteredDisk,
   ClientRequest,
+  DiagnosisContext,
   EtcdExit,
   EtcdStart,
   Fact,
@@ -37,6 +39,7 @@ interface ErrorLine {
 }
 
 interface EtcdProcess {
+  readonly program: string
   readonly launchSeq: number
   readonly startAction: StartAction | null
   readonly errorLine: ErrorLine
@@ -50,6 +53,7 @@ type List<T> = T extends readonly (infer E)[] ? E[] : never
 /** The mutable form of `RunFacts`, plus bookkeeping needed only while reading the trace. */
 export interface FactsBuilder {
   readonly etcdVersion: EtcdVersion
+  readonly services: Map<string, EtcdService>
   readonly starts: EtcdStart[]
   readonly startupFailures: List<RunFacts['startupFailures']>
   readonly memberLists: Map<string, Map<string, MemberEntry>>
@@ -61,6 +65,8 @@ export interface FactsBuilder {
   readonly injectedBugs: string[]
   readonly skews: Map<string, Fact & { readonly byUs: number }>
   lastActionAt: number
+  hasLifetimes: boolean
+  readonly expiringKeys: Set<string>
   failedRequests: readonly ClientRequest[]
   failedCommands: readonly FailedCommand[]
   /** Running etcdctl commands, by ID. */
@@ -95,6 +101,7 @@ export interface FactsBuilder {
   readonly stopping: Set<EtcdStart>
   /** `start` actions whose `process.started` event has not been seen yet, by machine. */
   readonly startAction: Map<string, readonly StartAction[]>
+  readonly lastLaunch: Map<string, StartAction>
   readonly processes: Map<number, EtcdProcess>
   readonly lastProcess: Map<string, number>
   /**
@@ -106,9 +113,13 @@ export interface FactsBuilder {
   readonly ttls: Map<string, { readonly at: number; readonly ttlSeconds: number }>
 }
 
-export function createFactsBuilder(etcdVersion: EtcdVersion): FactsBuilder {
+export function createFactsBuilder({
+  etcdVersion,
+  services,
+}: Pick<DiagnosisContext, 'etcdVersion' | 'services'>): FactsBuilder {
   return {
     etcdVersion,
+    services: new Map(services),
     starts: [],
     startupFailures: [],
     memberLists: new Map(),
@@ -120,6 +131,8 @@ export function createFactsBuilder(etcdVersion: EtcdVersion): FactsBuilder {
     injectedBugs: [],
     skews: new Map(),
     lastActionAt: 0,
+    hasLifetimes: false,
+    expiringKeys: new Set(),
     failedRequests: [],
     failedCommands: [],
     runningCommands: new Map(),
@@ -143,6 +156,7 @@ export function createFactsBuilder(etcdVersion: EtcdVersion): FactsBuilder {
     running: new Map(),
     stopping: new Set(),
     startAction: new Map(),
+    lastLaunch: new Map(),
     processes: new Map(),
     lastProcess: new Map(),
     units: new Map(),

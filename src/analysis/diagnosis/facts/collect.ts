@@ -15,6 +15,7 @@ import {
   recordMemberRemoved,
 } from './builder.ts'
 import type { DiagnosisContext, EtcdStart, RunFacts } from './facts.ts'
+import { isHostName } from './members.ts'
 import { clientHandlers } from './observe-clients.ts'
 import { etcdctlHandlers, recordCommand } from './observe-etcdctl.ts'
 import { disambiguateClusterId } from './separate-cluster.ts'
@@ -46,10 +47,15 @@ export const toRunFacts = (
 ): RunFacts => ({
   ...builder,
   ...context,
-  addresses:
-    builder.moved.size === 0
-      ? context.addresses
-      : new Map([...context.addresses, ...builder.moved]),
+  services: builder.services,
+
+  // A machine keeps its host names when its addresses change.
+  addresses: new Map(
+    [...context.addresses].map(([machine, own]) => {
+      const moved = builder.moved.get(machine)
+      return [machine, moved === undefined ? own : [...moved, ...own.filter(isHostName)]]
+    }),
+  ),
   events,
 })
 
@@ -76,11 +82,21 @@ const STOP_ACTIONS: ReadonlySet<string> = new Set(['stop', 'reboot', 'crash'])
 
 function handleAction(builder: FactsBuilder, action: Action, fact: MachineFact): void {
   if (!isClientTraffic(action)) builder.lastActionAt = fact.at
-  if (action.kind === 'firewall' && action.action === 'accept') builder.blocked.clear()
+  if (action.kind === 'firewall' && action.action === 'accept') {
+    const { from, to, port } = action
+    const isOpened = (fault: Action): boolean =>
+      fault.kind === 'firewall' &&
+      isOneOf(from, '*', fault.from) &&
+      isOneOf(to, '*', fault.to) &&
+      isOneOf(port, null, fault.port)
+    retainFaults(builder, (fault) => !isOpened(fault))
+  }
+  if ((action.kind === 'boot' || action.kind === 'reboot') && action.change?.etcd !== undefined)
+    builder.services.set(action.machine, action.change.etcd)
   if (action.kind === 'bug') builder.injectedBugs.push(action.name)
   recordCommand(builder, action, fact)
   recordDiskAction(builder, action, fact)
-  if (action.kind === 'start') {
+  if (action.kind === 'start' && isEtcd(action.program)) {
     builder.startAction.set(action.machine, [
       ...(builder.startAction.get(action.machine) ?? []),
       action,
@@ -128,7 +144,8 @@ function recordDiskAction(builder: FactsBuilder, action: Action, { at, seq }: Ma
     builder.alteredDisks.set(action.machine, { at, seq, of: action.of })
   if (action.kind === 'corrupt-disk')
     builder.alteredDisks.set(action.machine, { at, seq, of: null })
-  if (action.kind === 'wipe') builder.alteredDisks.delete(action.machine)
+  if (action.kind === 'wipe' || action.kind === 'move-dir')
+    builder.alteredDisks.delete(action.machine)
   if (action.kind === 'crash' && action.disk === 'wiped')
     builder.alteredDisks.delete(action.machine)
 }
@@ -152,6 +169,7 @@ function handleConfigured(
     ...origin,
     config,
     launchSeq: process?.launchSeq ?? origin.seq,
+    program: process?.program ?? 'etcd',
     startAction: process?.startAction ?? null,
     id: !hasV3Api(builder.etcdVersion) ? config.name : config.storedMemberId,
     clusterId: '',
@@ -252,11 +270,19 @@ function handleProcessStarted(
     builder.stubUnits.set(machine, { at, seq, unit, program })
     return
   }
-  const [startAction = null, ...others] = builder.startAction.get(machine) ?? []
+  const service = builder.services.get(machine)
+  const installed =
+    service === undefined
+      ? null
+      : { kind: 'start' as const, machine, program, env: service.env, args: service.args }
+  // `respawn` repeats the last command line.
+  const repeated = builder.units.has(process) ? null : (builder.lastLaunch.get(machine) ?? null)
+  const [startAction = installed ?? repeated, ...others] = builder.startAction.get(machine) ?? []
+  if (startAction !== null) builder.lastLaunch.set(machine, startAction)
   builder.startAction.set(machine, others)
   const errorLine = { errorMessage: '', severity: 0 }
   const launchSeq = builder.units.get(process)?.seq ?? seq
-  builder.processes.set(process, { launchSeq, startAction, errorLine, start: null })
+  builder.processes.set(process, { program, launchSeq, startAction, errorLine, start: null })
   builder.lastProcess.set(machine, process)
 }
 
@@ -336,7 +362,16 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
       return position !== index
     })
   },
-  'link.dropping': (builder, { from, to, reason }, { at, seq }) => {
+  'link.dropping': (builder, { from, to, reason }, origin) => {
+    // The event comes with the first packet, which may be long after the partition began.
+    const cuts = ({ action }: RunFacts['faults'][number]): boolean =>
+      action.kind === 'partition'
+        ? [from, to].every((host) => action.groups.flat().includes(host)) &&
+          !action.groups.some((group) => group.includes(from) && group.includes(to))
+        : action.kind === 'partition-oneway' &&
+          isOneOf(action.from, '*', from) &&
+          isOneOf(action.to, '*', to)
+    const { at, seq } = builder.faults.find(cuts) ?? origin
     if (reason === 'partition') builder.partitionedLinks.set(`${from}>${to}`, { at, seq })
   },
   'dial.blocked': (builder, { address, reason }, { at, seq, machine }) => {

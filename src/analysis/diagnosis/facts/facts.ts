@@ -11,6 +11,7 @@ import type { Micros, SimTime } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { EtcdConfigured } from '../../../etcd/shared/event.ts'
 import type { ConfigWarning } from '../../../machine/cloudinit/event.ts'
+import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { Action, Fault } from '../../../world/runtime/action.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
@@ -28,6 +29,14 @@ export interface DiagnosisContext {
   readonly addresses: ReadonlyMap<string, readonly string[]>
   /** Each machine's initial user-data. Machines without user-data are omitted. */
   readonly userData: ReadonlyMap<string, string>
+  /** The configuration of each machine that runs etcd as a service. `RunFacts` has the latest. */
+  readonly services: ReadonlyMap<string, EtcdService>
+  /** Machines that are known to be meant as one cluster. May be empty. */
+  readonly members: readonly string[]
+  /** What a health check has found, if one was made. */
+  readonly problems: readonly HealthProblem[]
+  /** The IDs of the requests whose response the scenario has an expectation about. */
+  readonly assertedRequests: ReadonlySet<string>
   /** Returns the first validation error in a machine's user-data, or undefined if there is none. */
   readonly findUserDataError: (machine: string) => Issue | undefined
   /** The tokens that exist on the discovery service when the run starts. */
@@ -51,6 +60,37 @@ export interface DiagnosisContext {
   readonly violated: readonly (Fact & { readonly invariant: string })[]
 }
 
+/** Why a machine is not a working member of its cluster. */
+export interface HealthProblem {
+  /**
+   * - `stopped`: a step of the scenario stopped or paused it.
+   * - `not-running`: etcd exited, or did not start.
+   * - `not-started`: it is in the member list, but nothing has tried to start it.
+   * - `disk-lost`: it is in the member list, but has lost its disk.
+   * - `no-leader`, `lagging`: it follows no leader, or does not keep up with the leader.
+   * - `separate-cluster`: it is in another cluster than the rest.
+   * - `diverged`: it has applied the same entries as the leader, but its data differs.
+   * - `learner`: it has not been promoted.
+   * - `peer-unreachable`, `client-unreachable`: it cannot be reached at the URL that it advertises.
+   * - `stranded-keys`: its disk has keys that the cluster lacks.
+   */
+  readonly kind:
+    | 'stopped'
+    | 'not-running'
+    | 'not-started'
+    | 'disk-lost'
+    | 'no-leader'
+    | 'lagging'
+    | 'separate-cluster'
+    | 'diverged'
+    | 'learner'
+    | 'peer-unreachable'
+    | 'client-unreachable'
+    | 'stranded-keys'
+  /** The machine, or the host in the peer URL of a member that has no machine. */
+  readonly machine: string
+}
+
 /** A scenario action that starts a program directly, without systemd. */
 export type StartAction = Extract<Action, { readonly kind: 'start' }>
 
@@ -60,7 +100,8 @@ export interface EtcdStart extends Fact {
   readonly config: EtcdConfigured
   /** Sequence number of the event that started the process or its unit. */
   readonly launchSeq: number
-  /** The action that started the process, or null if systemd did. */
+  readonly program: string
+  /** The command line, or null if a unit from user-data started the process. */
   readonly startAction: StartAction | null
   /** The member ID: hexadecimal in 3.4, the member name in 0.4. Empty until known. */
   id: string
@@ -177,7 +218,11 @@ export interface RunFacts extends DiagnosisContext {
   readonly learners: ReadonlySet<string>
   /** Values that clients have written, keyed by API version and key: `v2 /a`. */
   readonly writtenKeys: ReadonlyMap<string, string>
-  /** By machine. An entry is removed when the disk is wiped. */
+  /** Whether any client has granted a lease or set a TTL. */
+  readonly hasLifetimes: boolean
+  /** The v2 keys that were last written with a TTL. */
+  readonly expiringKeys: ReadonlySet<string>
+  /** By machine. An entry is removed when the disk is wiped or the directory is moved aside. */
   readonly alteredDisks: ReadonlyMap<string, AlteredDisk>
   /** Client requests that timed out, failed to connect or got a 5xx response. */
   readonly failures: readonly (Fact & { readonly id: string; readonly url: string })[]

@@ -30,11 +30,25 @@ export function mainClusterId({ starts }: RunFacts): string {
 export const hasFormed = ({ starts }: RunFacts, clusterId: string): boolean =>
   starts.some((start) => start.clusterId === clusterId && start.servingSince !== null)
 
+export const hasServed = ({ starts }: RunFacts, machine: string): boolean =>
+  starts.some((start) => start.machine === machine && start.servingSince !== null)
+
+/** Whether a cluster's member list has one of the peer URLs that this etcd advertises. */
+export const isListed = (facts: RunFacts, clusterId: string, { config }: EtcdStart): boolean =>
+  membersOf(facts, clusterId).some(({ url }) => config.peerUrls.includes(url))
+
 /** Returns the `host:port` of a URL. Also accepts a bare `host:port`. */
 export const hostPortOf = (url: string): string =>
   url.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '')
 
 export const hostOf = (url: string): string => hostPortOf(url).replace(/:\d+$/, '')
+
+export const schemeOf = (url: string): string => (url.startsWith('https:') ? 'https' : 'http')
+
+/** Whether a host has to be looked up, as is any that is not a valid IP address. */
+export const isHostName = (host: string): boolean =>
+  !host.includes(':') &&
+  !(/^\d+(?:\.\d+){3}$/.test(host) && host.split('.').every((part) => Number(part) < 256))
 
 /** Returns the port of a URL or `host:port`, or an empty string if it has none. */
 export const portOf = (url: string): string => /:(\d+)$/.exec(hostPortOf(url))?.[1] ?? ''

@@ -30,7 +30,9 @@ export const clientHandlers: {
     const isRejected = body.startsWith('404 page not found') || (isChange && status >= 500)
     const key = keyIn(request.url)
     const isV3OnlyKey =
-      request.method === 'GET' && status === 404 && builder.writtenKeys.has(`v3 ${key}`)
+      request.method === 'GET' &&
+      status === 404 &&
+      [key, key.slice(1)].some((name) => builder.writtenKeys.has(`v3 ${name}`))
     if (isRejected || isV3OnlyKey) recordFailedRequest(builder, request)
     else if (status < 500) clearFailedRequests(builder, request)
   },
@@ -72,11 +74,13 @@ function recordWrite(builder: FactsBuilder, request: ClientRequest, respondedAt:
   const { method, url, requestBody, at, seq, via } = request
   const key = keyIn(url)
   if (method === 'GET' || key === '') return
-  builder.writtenKeys.set(`v2 ${key}`, /(?:^|&)value=([^&]*)/.exec(requestBody)?.[1] ?? '')
+  builder.writtenKeys.set(`v2 ${key}`, new URLSearchParams(requestBody).get('value') ?? '')
   builder.lastWriteAt = respondedAt
   const durationUs = respondedAt - at
   builder.slowWrite = durationUs < SLOW_WRITE_US ? null : { at, seq, via, durationUs }
   const ttl = /(?:^|[&?])ttl=(\d+)/.exec(`${requestBody}&${url}`)?.[1]
+  builder.hasLifetimes ||= ttl !== undefined
+  builder.expiringKeys[ttl === undefined ? 'delete' : 'add'](key)
   if (ttl === undefined) builder.ttls.delete(key)
   else builder.ttls.set(key, { at, ttlSeconds: Number(ttl) })
 }

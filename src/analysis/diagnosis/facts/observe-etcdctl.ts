@@ -11,7 +11,7 @@ export function recordCommand(
   action: Action,
   { at, seq }: MachineFact,
 ): void {
-  if (action.kind !== 'etcdctl' || action.id.startsWith('fix:')) return
+  if (action.kind !== 'etcdctl') return
   const { id, from, args } = action
   const flagValue = args.find((arg) => arg.startsWith('--endpoints='))?.slice('--endpoints='.length)
   const endpoints = flagValue?.split(',') ?? action.endpoints
@@ -35,17 +35,18 @@ export const etcdctlHandlers: { readonly 'etcdctl.exited': Handler<'etcdctl.exit
     if (command === undefined) return
     builder.runningCommands.delete(id)
     const type = commandType(command)
+    builder.hasLifetimes ||= type === 'lease grant'
     const [url = ''] = command.endpoints
     const kept = builder.failedCommands.filter(
       (other) =>
         commandType(other) !== type && !(type === 'alarm disarm' && /space/.test(other.output)),
     )
     if (code === 0) {
-      builder.failedCommands = kept
+      if (!id.startsWith('fix:')) builder.failedCommands = kept
       const [verb, key = '', value = ''] = command.args.filter((arg) => !arg.startsWith('-'))
       const path = `/${key.replace(/^\//, '')}`
-      if (verb === 'put') {
-        builder.writtenKeys.set(`v3 ${path}`, value)
+      if (verb === 'put' && !id.startsWith('fix:')) {
+        builder.writtenKeys.set(`v3 ${key}`, value)
         builder.lastWriteAt = at
       }
       if (verb === 'get' && output === '' && builder.writtenKeys.has(`v2 ${path}`)) {
@@ -59,6 +60,8 @@ export const etcdctlHandlers: { readonly 'etcdctl.exited': Handler<'etcdctl.exit
       if (command.args.includes('--learner')) builder.learners.add(peerUrlIn(command))
       return
     }
+    // Fix verification judges its own commands.
+    if (id.startsWith('fix:')) return
     if (ETCDCTL_TIMEOUT.test(output)) builder.failures.push({ at, seq, id, url })
     if (/not enough started members|unhealthy cluster/.test(output)) {
       recordFailedRequest(

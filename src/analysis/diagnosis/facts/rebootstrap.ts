@@ -22,7 +22,7 @@ export function findRebootstraps(facts: RunFacts): readonly Rebootstrap[] {
   return starts.flatMap((start): readonly Rebootstrap[] => {
     const { machine, at, clusterId, bootstrapped } = start
     const disk = lostDisks.findLast((wiped) => wiped.machine === machine && wiped.at < at)
-    if (!bootstrapped || disk === undefined) return []
+    if (!bootstrapped || disk === undefined || start.config.bootstrapMode !== 'new') return []
     if (!starts.some((other) => other.clusterId === clusterId && other.at < disk.at)) return []
     const hasData = (other: EtcdStart): boolean =>
       other.clusterId === clusterId &&
@@ -37,4 +37,23 @@ export function findRebootstraps(facts: RunFacts): readonly Rebootstrap[] {
           .reduce<EtcdStart | undefined>((a, b) => (a && a.at <= b.at ? a : b), undefined)
     return [{ start, disk, survivor, isAlone }]
   })
+}
+
+/**
+ * Returns the data directory that a member used to serve from, if it has since started with an
+ * empty one although its disk is intact.
+ */
+export function findAbandonedDataDir(facts: RunFacts, start: EtcdStart): string | undefined {
+  const { machine, config } = start
+  const own = facts.starts.filter((other) => other.machine === machine)
+  const first = own.find((other) => other.config.dataDir === config.dataDir) ?? start
+  const was = own.findLast(
+    (other) => other.servingSince !== null && other.exit !== null && other.exit.seq < first.seq,
+  )
+  if (was === undefined || first.config.storedMemberId !== '' || was.id === '') return undefined
+  const isLost = facts.lostDisks.some((disk) => disk.machine === machine && disk.at >= was.at)
+  // A member that was removed is right to join with a new directory.
+  const isRemoved = facts.memberLists.get(was.clusterId)?.get(was.id)?.removed != null
+  const hasJoined = first.config.bootstrapMode === 'existing' && start.servingSince !== null
+  return isLost || isRemoved || hasJoined ? undefined : was.config.dataDir
 }

@@ -1,6 +1,7 @@
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
 import { type FactsBuilder, findRunningMember } from './builder.ts'
 import type { EtcdStart, RunFacts } from './facts.ts'
+import { findIntendedClusters } from './intended.ts'
 
 /**
  * Whether one token is probably a typo of the other: they differ in at most four adjacent
@@ -25,7 +26,7 @@ const WITHOUT_TOKEN = /_(?:NO_DISCOVERY|NO_SETTINGS|OTHER_ETCD|BOTH_ETCDS|UNKNOW
  * Finds members that bootstrapped a separate cluster although they were probably meant to join the
  * others.
  */
-export function findSeparateClusters({ starts, warnings }: RunFacts): readonly EtcdStart[] {
+function findSeparateBootstraps({ starts, warnings }: RunFacts): readonly EtcdStart[] {
   const initialMembers = starts.filter(({ bootstrapped, exit }) => bootstrapped && exit === null)
   const running = starts.filter(({ clusterId, exit }) => clusterId !== '' && exit === null)
   const isEachAlone = new Set(running.map(({ clusterId }) => clusterId)).size === running.length
@@ -87,4 +88,22 @@ export function disambiguateClusterId(
       ? undefined
       : builder.clusterIdOverrides.get(`${machine} ${clusterId}`)
   return own === undefined ? event : { ...event, clusterId: own }
+}
+
+/** Finds serving members that are not in the oldest serving cluster of those meant to be with them. */
+export function findSeparateClusters(facts: RunFacts): readonly EtcdStart[] {
+  const serving = facts.starts.filter(
+    ({ exit, servingSince, clusterId }) =>
+      exit === null && servingSince !== null && clusterId !== '',
+  )
+  const bootstraps = findSeparateBootstraps(facts)
+  if (bootstraps.length > 0 || new Set(serving.map(({ clusterId }) => clusterId)).size < 2)
+    return bootstraps
+  return findIntendedClusters(facts).flatMap((group) => {
+    const own = serving.filter(({ machine }) => group.includes(machine))
+    const oldest = facts.starts.find(({ clusterId }) =>
+      own.some((start) => start.clusterId === clusterId),
+    )
+    return own.filter(({ clusterId }) => clusterId !== oldest?.clusterId)
+  })
 }

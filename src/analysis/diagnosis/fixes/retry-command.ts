@@ -1,8 +1,8 @@
-import { seconds } from '../../../base/time.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import type { FailedCommand, RunFacts } from '../facts/facts.ts'
+import type { ClientRequest, FailedCommand, RunFacts } from '../facts/facts.ts'
+import { hostPortOf } from '../facts/members.ts'
 import type { Finding } from '../rule.ts'
-import { type EtcdFlags, type FixStep, startEtcdAgain, stopEtcd } from './fix.ts'
+import type { Fix, PlannedStep } from './fix.ts'
+import type { PlainStep } from './step.ts'
 
 /** The part of a finding that depends on the etcdctl error. */
 export type CommandFinding = Pick<
@@ -10,32 +10,39 @@ export type CommandFinding = Pick<
   'name' | 'causeText' | 'fixText' | 'fixParams' | 'problemKey' | 'fixes'
 >
 
-/**
- * Builds an etcdctl action for the same machine and endpoints with different arguments. With the
- * default ID, fix verification treats it as the retry of the failed command.
- */
-export const retryCommand = (
-  { id, via, endpoints }: FailedCommand,
+/** Runs etcdctl with other arguments, on the machine and endpoints of a failed command. */
+export const commandLike = (
+  { via, endpoints }: Pick<FailedCommand, 'via' | 'endpoints'>,
   args: readonly string[],
-  as = `again-${id}`,
-): Extract<Action, { readonly kind: 'etcdctl' }> => ({
+): Extract<PlainStep, { readonly kind: 'etcdctl' }> => ({
   kind: 'etcdctl',
-  id: `fix:${as}`,
-  from: via,
-  args,
-  input: '',
-  endpoints,
-  limitUs: null,
+  machine: via,
+  args: [
+    ...args.filter((arg) => !arg.startsWith('--endpoints=')),
+    `--endpoints=${endpoints.join(',')}`,
+  ],
 })
 
-/**
- * Restarts all members with changed flags. Waits 8 s, because a leader transfers leadership before
- * it exits.
- */
-export function restartAllSteps({ starts }: RunFacts, flags: EtcdFlags): readonly FixStep[] {
-  const members = starts.filter(({ exit }) => exit === null)
-  return [
-    ...members.map((start) => ({ afterUs: 0, action: stopEtcd(start) })),
-    ...members.map((start) => ({ afterUs: seconds(8), action: startEtcdAgain(start, flags) })),
-  ]
+/** A fix whose steps take the place of the failed request. */
+export const insteadOfRequest = (...steps: readonly PlannedStep[]): Fix => ({
+  kind: 'now',
+  steps,
+  replacesRequest: true,
+})
+
+const METHODS = ['GET', 'PUT', 'POST', 'DELETE'] as const
+
+/** Builds a fix that sends a failed request to another client URL. */
+export function retryAtEndpoint(
+  facts: RunFacts,
+  { id, via, method, url, requestBody: body }: ClientRequest,
+  clientUrl: string,
+): readonly Fix[] {
+  const command = facts.failedCommands.find((other) => other.id === id)
+  if (command !== undefined)
+    return [insteadOfRequest(commandLike({ via, endpoints: [clientUrl] }, command.args))]
+  const known = METHODS.find((name) => name === method)
+  if (known === undefined) return []
+  const target = url.replace(hostPortOf(url), hostPortOf(clientUrl))
+  return [insteadOfRequest({ kind: 'curl', machine: via, method: known, url: target, body })]
 }

@@ -1,7 +1,9 @@
-import { type Micros, ms, seconds } from '../../../base/time.ts'
+import { type Micros, ms } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { EtcdStart, RunFacts } from '../facts/facts.ts'
-import { type EtcdFlags, type Fix, startEtcdAgain, stopEtcd } from './fix.ts'
+import type { EtcdFlags } from '../facts/flags.ts'
+import type { Fix } from './fix.ts'
+import { fixOf, restart } from './fix.ts'
 
 /**
  * Returns a heartbeat interval of at least `minUs`, capped at 5 s, and an election timeout of ten
@@ -21,16 +23,9 @@ export function timeoutFlags(
   return [formatted.join(' and '), flags]
 }
 
-/**
- * Restarts the members with changed flags. Waits 8 s, because a leader transfers leadership before
- * it exits.
- */
-export const restartWithTimeouts = (members: readonly EtcdStart[], flags: EtcdFlags): Fix => ({
-  kind: 'now',
-  // Elections take longer with the new timeouts, and some end in a split vote.
-  timeoutUs: seconds(150),
-  steps: [
-    ...members.map((start) => ({ afterUs: 0, action: stopEtcd(start) })),
-    ...members.map((start) => ({ afterUs: seconds(8), action: startEtcdAgain(start, flags) })),
-  ],
-})
+/** Stops the members, and starts them all with other timeouts. */
+export const restartWithTimeouts = (members: readonly EtcdStart[], flags: EtcdFlags): Fix =>
+  fixOf(
+    members.map(({ machine }) => ({ kind: 'stop' as const, machine })),
+    members.flatMap(({ machine }) => restart(machine, flags)),
+  )

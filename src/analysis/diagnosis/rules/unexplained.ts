@@ -1,28 +1,61 @@
+import type { RunFacts } from '../facts/facts.ts'
 import type { DiagnosisRule, Finding } from '../rule.ts'
 import type { Symptom } from '../symptom.ts'
-
-/** Elides the middle of a long error: Go errors start with the operation and end with the cause. */
-const elide = (text: string): string =>
-  text.length <= 200 ? text : `${text.slice(0, 70)} … ${text.slice(-100)}`
+import { isMemberSymptom } from '../symptom.ts'
+import { elide } from '../text.ts'
 
 const UNKNOWN_CAUSE_FIX =
   'etcdsim cannot identify the cause. Read the preceding log lines with "etcdsim journal".'
 
-function describeWaiting(symptom: Extract<Symptom, { readonly kind: 'waiting' }>): Finding {
+/** States a symptom that has no error message to quote. */
+function describeSymptom(facts: RunFacts, symptom: Symptom): readonly Finding[] {
   const { machine, at, seq } = symptom
-  const causeText = `etcd on ${machine} is running but has not joined a cluster yet.`
-  const common = { name: 'unexplained', machine, at, seq, causeText, fixText: UNKNOWN_CAUSE_FIX }
-  return { ...common, explains: [symptom], fixes: [] }
+  const common = {
+    name: 'unexplained',
+    machine,
+    at,
+    seq,
+    explains: [symptom],
+    fixText: UNKNOWN_CAUSE_FIX,
+    fixes: [],
+  }
+  if (symptom.kind === 'waiting')
+    return [
+      { ...common, causeText: `etcd on ${machine} is running but has not joined a cluster yet.` },
+    ]
+  if (symptom.kind === 'violated') {
+    const bugs = [...new Set([...facts.bugs, ...facts.injectedBugs])]
+    const hint =
+      bugs.length === 0 ? '' : ` The likely cause is an injected bug: ${bugs.join(', ')}.`
+    const causeText = `No fault or misconfiguration explains the violation of ${symptom.invariant}.${hint}`
+    return [
+      {
+        ...common,
+        fixParams: ['violated'],
+        causeText,
+        fixText: 'Read the events that lead to the violation.',
+      },
+    ]
+  }
+  if (!isMemberSymptom(symptom)) return []
+  return [
+    {
+      ...common,
+      fixParams: [symptom.kind],
+      causeText: `The member on ${machine} does not work as part of its cluster, for an unknown reason.`,
+    },
+  ]
 }
 
 /** The fallback for symptoms that no rule explains. Quotes etcd's error instead of guessing. */
 export const unexplained: DiagnosisRule = {
   names: ['unexplained'],
-  detect: ({ starts, startupFailures }, symptoms) =>
+  detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       const { machine, at, seq } = symptom
-      if (symptom.kind === 'waiting') return [describeWaiting(symptom)]
-      if (symptom.kind !== 'exited' && symptom.kind !== 'not-started') return []
+      if (symptom.kind !== 'exited' && symptom.kind !== 'not-started')
+        return describeSymptom(facts, symptom)
+      const { starts, startupFailures } = facts
       const errorMessage = elide(
         symptom.kind === 'exited' ? symptom.start.errorMessage : symptom.errorMessage,
       )

@@ -59,7 +59,7 @@ export const renderNoDiagnosisFooter = (
   ...wrapText(layout, {
     first: summary.failures.length === 0 ? ' result' : ' cause',
     indent: INDENT,
-    text: `${summary.failures.length === 0 ? 'No problems found.' : 'Unknown.'} Omit --explain to see the full diagram.`,
+    text: `${summary.failures.length === 0 ? '' : 'Unknown. '}${summary.health ?? 'Health was not checked.'} Omit --explain to see the full diagram.`,
   }),
   ...renderFooter(layout, summary, []),
 ]

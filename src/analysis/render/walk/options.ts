@@ -48,6 +48,8 @@ export interface WalkSummary {
   readonly failures: readonly string[]
   /** In chronological order. */
   readonly diagnoses: readonly DiagnosisText[]
+  /** The result of the health check, in sentences. Null if none was made. */
+  readonly health: string | null
   /** Suggested commands, one per line. */
   readonly next: readonly string[]
 }

@@ -1,4 +1,4 @@
-import type { EtcdFlags } from '../../../analysis/diagnosis/fixes/fix.ts'
+import type { EtcdFlags } from '../../../analysis/diagnosis/facts/flags.ts'
 
 /**
  * Returns user-data with changed etcd settings. Null removes a setting.

@@ -1,10 +1,7 @@
-import {
-  type ConfigChange,
-  type FixStep,
-  FRESH_TOKEN,
-  withFlags,
-} from '../../../analysis/diagnosis/fixes/fix.ts'
-import { ms, seconds } from '../../../base/time.ts'
+import { withFlags } from '../../../analysis/diagnosis/facts/flags.ts'
+import { type ConfigChange, FRESH_TOKEN } from '../../../analysis/diagnosis/fixes/fix.ts'
+import type { UserDataEdit } from '../../../analysis/diagnosis/fixes/step.ts'
+import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { autofixCloudConfig } from '../../../machine/lint/autofix.ts'
 import type { Action } from '../../../world/runtime/action.ts'
@@ -32,11 +29,10 @@ export function applyConfigChange(scenario: Scenario, change: ConfigChange): Sce
       }
     }
     case 'flags': {
-      const applies = (at: number): boolean => at >= change.from - ms(100)
       const steps = scenario.steps.map((step) => ({
         ...step,
         actions: step.actions.map((action) =>
-          action.kind === 'start' && action.machine === change.machine && applies(step.at)
+          action.kind === 'start' && action.machine === change.machine
             ? withFlags(action, change.flags)
             : action,
         ),
@@ -46,11 +42,14 @@ export function applyConfigChange(scenario: Scenario, change: ConfigChange): Sce
           (candidate) => candidate.kind === 'start' && candidate.machine === change.machine,
         ),
       )
-      const machines = scenario.machines.map((machine) =>
-        hasStartAction || machine.name !== change.machine || machine.userData === null
+      const machines = scenario.machines.map((machine) => {
+        const { name, etcd, userData } = machine
+        if (hasStartAction || name !== change.machine) return machine
+        if (etcd !== undefined) return { ...machine, etcd: withFlags(etcd, change.flags) }
+        return userData === null
           ? machine
-          : { ...machine, userData: withEtcdSettings(machine.userData, change.flags) },
-      )
+          : { ...machine, userData: withEtcdSettings(userData, change.flags) }
+      })
       return withToken({ ...scenario, machines, steps }, Object.values(change.flags).join(' '))
     }
     case 'autofix': {
@@ -92,41 +91,25 @@ function replaceIndented(
   })
 }
 
-/**
- * Returns the steps that wipe the machines whose configuration changed and boot them one second
- * apart.
- */
-export function reprovisionSteps(before: Scenario, after: Scenario): readonly FixStep[] {
-  const startOf = ({ steps }: Scenario, machine: string) =>
-    steps
-      .flatMap(({ actions }) => actions)
-      .findLast((action) => action.kind === 'start' && action.machine === machine)
-  const token = after.discovery?.tokens.find((other) => !before.discovery?.tokens.includes(other))
-  const affected = after.machines.filter(
-    ({ name, userData }, index) =>
-      userData !== before.machines[index]?.userData ||
-      JSON.stringify(startOf(after, name)) !== JSON.stringify(startOf(before, name)),
-  )
-  return [
-    ...(token === undefined ? [] : [{ afterUs: 0, action: createTokenRequest(after, token) }]),
-    ...affected.map(({ name: machine }) => {
-      return { afterUs: 0, action: { kind: 'crash', machine, disk: 'wiped' } as const }
-    }),
-    ...affected.flatMap(({ name: machine, userData }, index): readonly FixStep[] => {
-      const afterUs = seconds(1 + index)
-      const start = startOf(after, machine)
-      const change = userData === null ? {} : { change: { userData } }
-      const boot = { kind: 'boot', machine, ...change } as const
-      return [
-        { afterUs, action: boot },
-        ...(start === undefined ? [] : [{ afterUs, action: start }]),
-      ]
-    }),
-  ]
+/** Returns the changes to the user-data of each machine. */
+export function diffUserData(before: Scenario, after: Scenario): readonly UserDataEdit[] {
+  const linesOf = (text: string) => text.split('\n').filter((line) => line.trim() !== '')
+  const only = (own: string, other: string): readonly string[] =>
+    linesOf(own)
+      .filter((line) => !linesOf(other).includes(line))
+      .map((line) => line.trim())
+  return after.machines.flatMap(({ name: machine, userData }, index) => {
+    const old = before.machines[index]?.userData ?? ''
+    if (userData === null || userData === old) return []
+    return [{ machine, userData, removed: only(old, userData), added: only(userData, old) }]
+  })
 }
 
 /** Builds the request that creates a token, as the discovery service's `/new` endpoint does. */
-function createTokenRequest({ discovery }: Scenario, token: string): Action {
+export function createTokenRequest(
+  { discovery }: Scenario,
+  token: string,
+): Extract<Action, { readonly kind: 'request' }> {
   const { port, directory } = getTokenLocation(discoveryServiceOf(discovery))
   const size = discovery?.size
   const key = size === undefined ? token : `${token}/_config/size`

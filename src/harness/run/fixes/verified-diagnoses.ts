@@ -1,195 +1,423 @@
-// Verifies the fixes that `analysis/diagnosis` proposes, by applying them to forks of the run.
+// Verifies the fixes that `analysis/diagnosis` proposes, by carrying them out on forks of the run.
 //
-// This file decides the order in which causes are fixed and builds the `VerifiedDiagnosis` results.
-// `verify.ts` applies one `Fix`, then runs the health checks in `probe.ts` and the check for lost
-// keys in `data-loss.ts`. `patch-scenario.ts` and `options.ts` apply configuration changes to a
-// scenario and its user-data.
+// Causes are fixed one after another, and the fork is diagnosed again after each, so a problem that
+// another one hid is found too. The whole sequence is verified only if it ends with a healthy
+// cluster (health.ts) in which every key that survived on some disk (survey.ts) can be read.
+//
+// verify.ts applies one `Fix` through an `Operator` (operator.ts), which records the steps that are
+// then printed. recover.ts is the general recovery. patch-scenario.ts and options.ts edit user-data.
 
-import {
-  type Diagnosis,
-  formatEffects,
-  toDiagnosis,
-} from '../../../analysis/diagnosis/diagnosis.ts'
+import type { Diagnosis } from '../../../analysis/diagnosis/diagnosis.ts'
+import { toDiagnosis } from '../../../analysis/diagnosis/diagnosis.ts'
+import type { Incident } from '../../../analysis/diagnosis/engine.ts'
 import { causeKey, explainSymptoms, findIncidents } from '../../../analysis/diagnosis/engine.ts'
-import { createFactsBuilder } from '../../../analysis/diagnosis/facts/builder.ts'
-import { observeRecord, toRunFacts } from '../../../analysis/diagnosis/facts/collect.ts'
+import { formatFixSteps } from '../../../analysis/diagnosis/fixes/commands.ts'
+import type { Fix } from '../../../analysis/diagnosis/fixes/fix.ts'
+import { fixOf, RECOVER, recovers } from '../../../analysis/diagnosis/fixes/fix.ts'
+import type { FixStep } from '../../../analysis/diagnosis/fixes/step.ts'
 import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
 import type { Cause, Explanation } from '../../../analysis/diagnosis/ranking.ts'
-import type { Symptom } from '../../../analysis/diagnosis/symptom.ts'
-import { uncapitalize } from '../../../analysis/diagnosis/text.ts'
-import { seconds } from '../../../base/time.ts'
+import { isMemberSymptom, isRequestSymptom } from '../../../analysis/diagnosis/symptom.ts'
+import { formatKeys, formatProblems } from '../../../analysis/diagnosis/text.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
+import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { createDiagnosisContext } from '../diagnosis-context.ts'
 import type { Simulation } from '../simulation.ts'
-import { formatVerification, type Verification, verifyFixes } from './verify.ts'
+import type { HealthOptions } from './facts.ts'
+import type { Health } from './health.ts'
+import { awaitHealth, examine, formatClusters } from './health.ts'
+import { Operator } from './operator.ts'
+import type { StoredKey, Survey } from './survey.ts'
+import { findUnreadableKeys, holds, surveyDisks } from './survey.ts'
+import { applyFix, findStillFailing, isRecovered, worksFromTheStart } from './verify.ts'
 
-/** A diagnosis with the result of applying its fix to a fork of the run. */
+/**
+ * The result of simulating the fixes of a run.
+ *
+ * - `works`: the cluster is healthy and no surviving key is lost.
+ * - `loses-keys`: the cluster is healthy, but lacks a key. No fix without loss was found.
+ * - `works-from-the-start`: the scenario ends healthy when it is run again with the change.
+ * - `waiting`: etcd starts, and waits in discovery for machines that the scenario does not have.
+ * - `fails`: the fix is not enough.
+ * - `unverified`: the fix cannot be simulated, or the problem is already resolved.
+ */
+export type FixOutcome =
+  | 'works'
+  | 'loses-keys'
+  | 'works-from-the-start'
+  | 'waiting'
+  | 'fails'
+  | 'unverified'
+
+/**
+ * A diagnosis with the result of simulating its fix. If a run has several, their steps are to be
+ * carried out in order, and were verified together.
+ */
 export interface VerifiedDiagnosis extends Diagnosis {
-  /**
-   * The result, such as "verified: writes work again after 5.0 s". Null if the fix was not
-   * simulated.
-   */
+  readonly outcome: FixOutcome
+  /** The outcome as a phrase that names the simulated version. Null if `unverified`. */
   readonly verification: string | null
+  /** The steps that were simulated. Steps that endanger data are given only if they worked. */
+  readonly steps: readonly FixStep[]
+  /** `steps` as lines of shell. */
+  readonly commands: readonly string[]
 }
 
-/** Fixes are verified for at most this many causes. Further causes are reported unverified. */
-const MAX_FIXES = 5
-/** The leader rejects `member add` until all members have been connected for 5 s. */
-const SETTLE_US = seconds(6)
+export const withoutVerification = (diagnosis: Diagnosis): VerifiedDiagnosis => ({
+  ...diagnosis,
+  outcome: 'unverified',
+  verification: null,
+  steps: [],
+  commands: [],
+})
 
 /**
  * Diagnoses a run and verifies the fixes on forks. The simulation itself does not advance.
  *
- * The earliest fixable cause is fixed first, and the fork is diagnosed again. Symptoms that
- * disappear are effects of that cause; those that remain belong to another problem.
+ * A cluster that is not healthy always gets a diagnosis, if only `unexplained`, unless the scenario
+ * itself has stopped the missing members.
  */
-export function diagnoseAndVerify(simulation: Simulation): readonly VerifiedDiagnosis[] {
-  const incidents = findIncidents(
-    [...simulation.trace.unrepeated()],
-    createDiagnosisContext(simulation),
-  )
-  const active = incidents.filter(({ resolvedAt }) => resolvedAt === null)
-  const resolved = incidents.filter(({ resolvedAt }) => resolvedAt !== null)
-  const unresolved = active.filter(({ effects }) => effects.length > 0)
-  const notes = active.filter(({ effects }) => effects.length === 0)
-  return [
-    ...verifySequentially(simulation, unresolved),
-    ...[...resolved, ...notes].map((incident) => ({
-      ...toDiagnosis(incident),
-      verification: null,
-    })),
-  ]
-}
-
-function verifySequentially(
+export function diagnoseAndVerify(
   simulation: Simulation,
-  unresolved: readonly Explanation[],
+  options: HealthOptions = {},
 ): readonly VerifiedDiagnosis[] {
-  const diagnoses: VerifiedDiagnosis[] = []
-  let current = simulation
-  let causes = unresolved
-  for (let round = 0; round < MAX_FIXES && causes.length > 0; round += 1) {
-    const attempted = verifyUntilFixed(current, causes)
-    const { explanation, verification } = attempted.at(-1) ?? {}
-    if (explanation === undefined || verification === undefined || !('fixed' in verification)) {
-      return [
-        ...diagnoses,
-        ...attempted.map((each) => toVerifiedDiagnosis(each.explanation, each.verification)),
-      ]
-    }
-    if (causes.length === 1) return [...diagnoses, toVerifiedDiagnosis(explanation, verification)]
-    const { fixed } = verification
-    fixed.runUntil(fixed.now + SETTLE_US)
-    const left = explainNow(fixed).filter(
-      ({ cause }) => causeKey(cause) !== causeKey(explanation.cause),
-    )
-    const present = symptomKeys(left)
-    const others = causes.filter((other) => other !== explanation).flatMap((other) => other.effects)
-    const gone = others.filter((symptom) => !present.has(symptomKey(symptom)))
-    diagnoses.push(
-      toVerifiedDiagnosis(
-        { ...explanation, effects: [...explanation.effects, ...gone] },
-        verification,
-      ),
-    )
-    // A fix may cause new symptoms on the fork. Report only those that the original run had.
-    const before = symptomKeys(causes)
-    causes = left.filter(({ effects }) =>
-      effects.some((affected) => before.has(symptomKey(affected))),
-    )
-    current = fixed
-  }
+  const context = { ...createDiagnosisContext(simulation), members: options.members ?? [] }
+  const incidents = findIncidents([...simulation.trace.unrepeated()], context)
+  const isOpen = ({ resolvedAt, effects }: Incident) => resolvedAt === null && effects.length > 0
+  const open = incidents.filter(isOpen)
+  const others = incidents.filter((incident) => !isOpen(incident))
+  const operator = new Operator(simulation.fork(), options)
+  const hidden = open.some(affectsMembers) ? [] : findHiddenProblems(operator)
+  const causes = [...open, ...hidden.filter(({ cause }) => !hasCause(open, cause))]
   return [
-    ...diagnoses,
-    ...causes.map((explanation) => toVerifiedDiagnosis(explanation, { kind: 'unverified' })),
+    ...(causes.length === 0 ? [] : repair(simulation, operator, causes)),
+    ...others
+      .filter(({ cause }) => !hasCause(hidden, cause))
+      .map((incident) => withoutVerification(toDiagnosis(incident))),
   ]
 }
 
-/** Identifies a symptom across forks. */
-const symptomKey = ({ kind, machine }: Symptom): string => `${kind} ${machine}`
+const hasCause = (explanations: readonly Explanation[], cause: Cause): boolean =>
+  explanations.some((other) => causeKey(other.cause) === causeKey(cause))
 
-const symptomKeys = (causes: readonly Explanation[]): ReadonlySet<string> =>
-  new Set(causes.flatMap(({ effects }) => effects.map(symptomKey)))
+const affectsMembers = ({ effects }: Explanation): boolean => effects.some(isMemberSymptom)
 
-interface VerifiedCause {
-  readonly explanation: Explanation
-  readonly verification: Verification
+/** Explains the problems that only a health check shows. */
+function findHiddenProblems(operator: Operator): readonly Explanation[] {
+  const fork = operator.fork()
+  const { problems } = examine(fork.simulation, fork.options)
+  if (problems.every(({ kind }) => kind === 'stopped')) return []
+  return explainSymptoms({ ...fork.facts, problems }).filter(affectsMembers)
 }
+
+/** The state of a fork after some fixes. */
+interface Attempt {
+  readonly operator: Operator
+  readonly applied: readonly AppliedFix[]
+  readonly condition: Pick<Health, 'clusters' | 'problems'>
+  /** The causes that are still to be fixed. */
+  readonly left: readonly Explanation[]
+  readonly lostKeys: readonly StoredKey[]
+  /** Why the last fix did not work as far as it goes, or null. */
+  readonly failure: string | null
+}
+
+interface AppliedFix extends Explanation {
+  readonly fix: Fix
+  readonly steps: readonly FixStep[]
+  readonly notes: readonly string[]
+}
+
+/** A fix to try for a cause. */
+interface Candidate {
+  readonly explanation: Explanation
+  readonly fix: Fix
+  readonly keepsDisks?: boolean
+}
+
+/** At most this many causes are fixed in a row. */
+const MAX_FIXES = 6
+
+const isWorking = ({ failure, condition }: Attempt): boolean =>
+  failure === null && isRecovered(condition)
+const isSafe = (attempt: Attempt): boolean => isWorking(attempt) && attempt.lostKeys.length === 0
+
+function repair(
+  simulation: Simulation,
+  operator: Operator,
+  causes: readonly Explanation[],
+): readonly VerifiedDiagnosis[] {
+  const survey = surveyDisks(simulation, operator.facts)
+  const condition = { clusters: [], problems: [] }
+  const initial = { operator, applied: [], condition, left: causes, lostKeys: [], failure: null }
+  let best: Attempt = initial
+  for (let round = 0; round < MAX_FIXES && best.left.length > 0; round += 1) {
+    const next = advance(best, survey, causes)
+    if (next === undefined) break
+    best = next
+    if (best.failure !== null) break
+  }
+  // An earlier fix may have done harm, so start over with the general recovery alone.
+  if (best.applied.length > 1 && !isSafe(best)) {
+    const [explanation] = causes.filter(affectsMembers)
+    const fix = recoveryAfter(best.applied.map((applied) => applied.fix))
+    const canRecover = explanation !== undefined && hasV3Api(simulation.scenario.etcdVersion)
+    const direct = canRecover ? attempt(initial, { explanation, fix }, survey, causes) : best
+    if (isSafe(direct)) best = direct
+  }
+  return report(simulation, best, survey, causes)
+}
+
+/** Keeps the flag changes of some fixes, and leaves the rest to the general recovery. */
+const recoveryAfter = (fixes: readonly Fix[]): Fix =>
+  fixOf(
+    fixes
+      .flatMap((fix) => (fix.kind === 'now' ? fix.steps : []))
+      .filter(({ kind }) => kind === 'configure'),
+    RECOVER,
+  )
 
 /**
- * Verifies causes in order and stops at the first whose fix works on a fork. That cause is last in
- * the result.
+ * Applies one more fix. In order of preference, that is one that makes the cluster healthy without
+ * loss, one that removes its own cause, one that loses keys, or the first one that failed.
  */
-function verifyUntilFixed(
-  simulation: Simulation,
-  causes: readonly Explanation[],
-): readonly VerifiedCause[] {
-  const attempted: VerifiedCause[] = []
-  for (const explanation of causes) {
-    const verification = verifyFixes(simulation, explanation)
-    const needsAlternative = verification.kind === 'fails' || verification.kind === 'loses-keys'
-    const best = needsAlternative
-      ? tryAlternatives(simulation, { explanation, verification })
-      : { explanation, verification }
-    attempted.push(best)
-    if ('fixed' in best.verification) break
+function advance(
+  from: Attempt,
+  survey: Survey,
+  original: readonly Explanation[],
+): Attempt | undefined {
+  // The general recovery works best once the specific mistakes have been corrected.
+  const ordered = from.left.toSorted(
+    (a, b) => Number(recovers(a.cause.fixes[0])) - Number(recovers(b.cause.fixes[0])),
+  )
+  const attempts: Attempt[] = []
+  const firstWhere = (isGood: (next: Attempt) => boolean, candidates: readonly Candidate[]) => {
+    for (const candidate of candidates) {
+      const next = attempt(from, candidate, survey, original)
+      attempts.push(next)
+      if (isGood(next)) return next
+    }
+    return undefined
   }
-  return attempted
+  const isLast = from.left.filter(affectsMembers).length <= 1
+  const isGood = (next: Attempt) => isSafe(next) || (!isLast && isProgress(next))
+  const fallbacks = ordered
+    .filter(affectsMembers)
+    .slice(0, 1)
+    .flatMap((explanation): readonly Candidate[] => {
+      const { fixes } = explanation.cause
+      const isUseless = fixes.some(recovers) || !hasV3Api(from.operator.scenario.etcdVersion)
+      // A mistake in user-data or discovery is to be corrected, not worked around.
+      const isRebuild = fixes[0]?.kind === 'rebuild' && survey.keys.length === 0
+      const fix = recoveryAfter(fixes.slice(0, 1))
+      // The rule's advice stands only as far as its flags are kept.
+      const fixText = fix.kind === 'now' && fix.steps.length > 1 ? explanation.cause.fixText : ''
+      const cause = { ...explanation.cause, fixText }
+      return isUseless || isRebuild ? [] : [{ explanation: { ...explanation, cause }, fix }]
+    })
+  return (
+    firstWhere(
+      isGood,
+      ordered.flatMap((explanation) => candidatesFor(explanation, survey)),
+    ) ??
+    firstWhere(isSafe, fallbacks) ??
+    attempts.find(isProgress) ??
+    firstWhere(
+      isSafe,
+      ordered.flatMap((explanation) => alternativesFor(explanation, survey)),
+    ) ??
+    attempts.find(isWorking) ??
+    attempts
+      .slice(0, 1)
+      .filter(({ applied }) => applied.at(-1)?.cause.fixes.length !== 0)
+      .map((failed) => ({ ...failed, failure: failed.failure ?? describeProblems(failed) }))[0]
+  )
 }
 
-/** The number of alternative causes to verify if the fix for the most likely cause fails. */
+const describeProblems = ({ condition: { problems } }: Attempt): string =>
+  problems.length === 0 ? 'no member is running' : formatProblems(problems)
+
+const candidatesFor = (explanation: Explanation, { keys }: Survey): readonly Candidate[] =>
+  explanation.cause.fixes.flatMap((fix) => [
+    ...(fix.kind === 'rebuild' && keys.length > 0 ? [{ explanation, fix, keepsDisks: true }] : []),
+    { explanation, fix },
+  ])
+
+/** The number of other causes to try if the fixes for the most likely one fail. */
 const MAX_ALTERNATIVES = 2
 
-/**
- * Switches to the first alternative cause whose fix works.
- *
- * If the original fix works but loses keys, the original cause stays, and the alternative's fix is
- * recommended first.
- */
-function tryAlternatives(simulation: Simulation, attempted: VerifiedCause): VerifiedCause {
-  const { cause: own, effects, alternatives } = attempted.explanation
-  for (const alternative of alternatives.slice(0, MAX_ALTERNATIVES)) {
-    const verification = verifyFixes(simulation, { cause: alternative, effects })
-    if (!isOneOf(verification.kind, 'works', 'works-from-the-start')) continue
-    const later = uncapitalize(own.fixText)
-    const fixText = `${alternative.fixText} For a permanent fix, back up the keys first, then ${later}`
-    const cause =
-      attempted.verification.kind === 'loses-keys'
-        ? { ...own, fixText, mentionsBackup: true }
-        : alternative
-    return { explanation: { cause, effects, alternatives: [] }, verification }
+const alternativesFor = ({ effects, alternatives }: Explanation, survey: Survey) =>
+  alternatives
+    .slice(0, MAX_ALTERNATIVES)
+    .flatMap((cause) => candidatesFor({ cause, effects, alternatives: [] }, survey))
+
+/** Identifies a cause together with what is to be done about it. */
+const signatureOf = (cause: Cause): string => `${causeKey(cause)} ${JSON.stringify(cause.fixes)}`
+
+/** Whether the last fix removed its cause, leaving only causes that are understood. */
+function isProgress(next: Attempt): boolean {
+  const last = next.applied.at(-1)
+  if (last === undefined || next.failure !== null || isWorking(next)) return false
+  const isBack = ({ cause }: Explanation) =>
+    next.applied.some((applied) => signatureOf(applied.cause) === signatureOf(cause))
+  return !next.left.some(isBack) && !isWaiting(next)
+}
+
+function isWaiting({ operator }: Attempt): boolean {
+  const members = operator.simulation.members()
+  return members.length > 0 && members.every(({ view }) => view.role === 'discovering')
+}
+
+function attempt(
+  from: Attempt,
+  { explanation, fix, keepsDisks = false }: Candidate,
+  { keys }: Survey,
+  original: readonly Explanation[],
+): Attempt {
+  const operator = applyFix(from.operator, fix, { keepsDisks })
+  const steps = operator.steps.slice(from.operator.steps.length)
+  const notes = operator.notes.slice(from.operator.notes.length)
+  const applied = [...from.applied, { ...explanation, fix, steps, notes }]
+  if (operator.failure !== null) return { ...from, operator, applied, failure: operator.failure }
+
+  const condition = awaitHealth(operator.simulation, operator.options)
+  const isReplaced = fix.kind === 'now' && fix.replacesRequest === true
+  const isUp = isRecovered(condition)
+  const failing = isReplaced || !isUp ? undefined : findStillFailing(operator, explanation.effects)
+  // Past events, such as a failed request, stay in the trace. Each is dealt with once.
+  const isOutstanding = (other: Explanation): boolean =>
+    affectsMembers(other)
+      ? !isUp || (hasCause(original, other.cause) && !hasCause(applied, other.cause))
+      : hasCause(original, other.cause) && !hasCause(applied, other.cause)
+  const isDone = isUp && from.left.length === 1
+  const left = isDone
+    ? []
+    : explainSymptoms({ ...operator.facts, problems: condition.problems }).filter(
+        (other) => other.effects.length > 0 && isOutstanding(other),
+      )
+  const lostKeys = findUnreadableKeys(operator.simulation, keys)
+  const failure = failing === undefined ? null : `"${failing}" still fails`
+  return { operator, applied, condition, left, lostKeys, failure }
+}
+
+function report(
+  simulation: Simulation,
+  result: Attempt,
+  survey: Survey,
+  original: readonly Explanation[],
+): readonly VerifiedDiagnosis[] {
+  const { applied, left } = result
+  const outcome = outcomeOf(simulation, result)
+  const { release } = capabilitiesOf(simulation.scenario.etcdVersion)
+  const rest = original.filter(({ cause }) => !hasCause(applied, cause))
+  const isGone = ({ cause, effects }: Explanation): boolean =>
+    outcome !== 'fails' &&
+    applied.length > 0 &&
+    !hasCause(left, cause) &&
+    effects.some((symptom) => symptom.kind !== 'violated')
+  // A cause that disappears with another one's fix was its effect, unless it is known to be a
+  // mistake and the general recovery has dealt with it.
+  const isSeparate = (other: Explanation) =>
+    other.cause.isProven === true && applied.some(({ fix }) => recovers(fix))
+  const isReplaced = ({ effects }: Explanation) => applied.some((own) => own.effects === effects)
+  const merged = rest.filter((other) => isGone(other) && !isSeparate(other) && !isReplaced(other))
+  const separate = rest.filter((other) => isGone(other) && isSeparate(other) && !isReplaced(other))
+  const unfixed = [
+    ...rest.filter((other) => !isGone(other) && !isReplaced(other)),
+    ...left.filter(
+      ({ cause }) =>
+        !hasCause([...rest, ...applied], cause) &&
+        cause.name !== 'unexplained' &&
+        outcome !== 'waiting' &&
+        outcome !== 'works-from-the-start',
+    ),
+  ]
+  const summary = formatOutcome(outcome, result, survey)
+  const verification = (isLast: boolean, isFixed = true): string => {
+    if (outcome === 'fails') return `failed in simulation (etcd ${release}): ${summary}`
+    const how = isFixed ? 'together with the next fix' : 'resolved by the steps above'
+    return `verified in simulation (etcd ${release}): ${isLast ? summary : how}`
   }
-  return attempted
+  const fixed = applied.map((own, index): VerifiedDiagnosis => {
+    const effects = [
+      ...own.effects,
+      ...(index === 0 ? merged.flatMap((other) => other.effects) : []),
+    ]
+    const diagnosis = toDiagnosis({ cause: own.cause, effects, resolvedAt: null })
+    const isLast = index === applied.length - 1
+    const { fix, steps } = formatFix(own, outcome, result, survey)
+    const commands = formatFixSteps(steps)
+    return { ...diagnosis, fix, outcome, verification: verification(isLast), steps, commands }
+  })
+  const describe = (other: Explanation) =>
+    withoutVerification(toDiagnosis({ ...other, resolvedAt: null }))
+  const isViolation = ({ effects }: Explanation) => effects.every(({ kind }) => kind === 'violated')
+  return [
+    ...unfixed.filter(isViolation).map(describe),
+    ...fixed,
+    ...separate.map((other) => ({
+      ...describe(other),
+      fix: other.cause.fixText || 'See above.',
+      outcome,
+      verification: verification(false, false),
+    })),
+    ...unfixed.filter((other) => !isViolation(other)).map(describe),
+  ]
 }
 
-function explainNow(simulation: Simulation): readonly Explanation[] {
-  const events = [...simulation.trace.unrepeated()]
-  const context = createDiagnosisContext(simulation)
-  const builder = createFactsBuilder(context.etcdVersion)
-  for (const event of events) observeRecord(builder, event)
-  return explainSymptoms(toRunFacts(builder, context, events))
+function outcomeOf(simulation: Simulation, result: Attempt): FixOutcome {
+  if (isWorking(result)) return result.lostKeys.length === 0 ? 'works' : 'loses-keys'
+  if (result.operator.failure === null && isWaiting(result)) return 'waiting'
+  const changes = result.applied.flatMap(({ fix }) => (fix.kind === 'rebuild' ? fix.changes : []))
+  const isRebuild = changes.length > 0 && result.applied.every(({ fix }) => fix.kind === 'rebuild')
+  return isRebuild && worksFromTheStart(simulation, changes, result.operator.options)
+    ? 'works-from-the-start'
+    : 'fails'
 }
 
-function toVerifiedDiagnosis(
-  { cause, effects }: Explanation,
-  verification: Verification,
-): VerifiedDiagnosis {
-  const reported = toDiagnosis({ cause, effects, resolvedAt: null })
+function formatOutcome(outcome: FixOutcome, result: Attempt, { keys }: Survey): string {
+  const { condition, lostKeys, applied } = result
+  if (outcome === 'works-from-the-start') return 'the scenario succeeds when rerun with this fix'
+  if (outcome === 'waiting') return 'etcd starts and waits for more machines to register'
+  if (outcome === 'fails') return result.failure ?? describeProblems(result)
+  if (outcome === 'works' && applied.every(({ effects }) => effects.every(isRequestSymptom)))
+    return 'the request succeeds'
+  const isUp = (machine: string) => !condition.problems.some((down) => down.machine === machine)
+  const clusters = condition.clusters.map((group) => group.filter(isUp))
+  const healthy = formatClusters(clusters.filter((group) => group.length > 0))
+  if (lostKeys.length > 0) return `${healthy}, but without ${formatKeys(lostKeys)}`
+  return keys.length === 0 ? healthy : `${healthy}, and every surviving key can be read`
+}
+
+/** Whether a step could discard data or split the cluster if the diagnosis is incomplete. */
+const isDrastic = (step: FixStep): boolean =>
+  isOneOf(step.kind, 'move-dir', 'copy-dir', 'restore', 'member') ||
+  (step.kind === 'reprovision' && !step.keepsDisks)
+
+function formatFix(
+  { cause, fix, steps, notes }: AppliedFix,
+  outcome: FixOutcome,
+  { lostKeys }: Attempt,
+  { dirs, keys }: Survey,
+): Pick<VerifiedDiagnosis, 'fix' | 'steps'> {
+  const text = [cause.fixText, ...notes].filter((part) => part !== '').join(' ')
+  if (outcome === 'loses-keys' && steps.some(isDrastic)) {
+    const holders = dirs.filter((dir) => lostKeys.some((key) => holds(dir, key)))
+    const where = formatNameList([...new Set(holders.map(({ machine }) => machine))])
+    const warning = `This fix leaves out ${formatKeys(lostKeys)}, which only the data directory of ${where} has, so keep that directory.`
+    return { fix: `${warning} ${text}`, steps }
+  }
+  if (outcome !== 'fails' && outcome !== 'works-from-the-start') return { fix: text, steps }
+  const isRisky = recovers(fix) || steps.some(isDrastic)
+  if (outcome === 'works-from-the-start') {
+    const warning = 'Only a new cluster can be set up like this: keep the data directories.'
+    return { fix: keys.length === 0 ? text : `${warning} ${text}`, steps: [] }
+  }
+  if (!isRisky) return { fix: `Not sufficient on its own: ${text}`, steps }
+  if (keys.length === 0 && !recovers(fix))
+    return { fix: `Not sufficient on its own: ${text}`, steps: [] }
   return {
-    ...reported,
-    fix: withFixWarning(cause, verification),
-    effects: formatEffects(effects, cause.at),
-    verification: formatVerification(verification, effects),
+    fix: 'No safe fix was found. Keep every data directory, and copy it before you try anything.',
+    steps: [],
   }
-}
-
-/** Prefixes the fix with a warning if it failed verification or loses keys. */
-function withFixWarning(
-  { fixText, mentionsBackup = false }: Cause,
-  { kind }: Verification,
-): string {
-  if (kind === 'fails') return `Not sufficient on its own: ${fixText}`
-
-  return kind === 'loses-keys' && !mentionsBackup
-    ? `Back up the keys first, because this fix discards them. ${fixText}`
-    : fixText
 }

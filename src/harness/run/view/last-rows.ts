@@ -65,6 +65,7 @@ function renderSections(
       registry: null,
       fingerprint,
       failures: [],
+      health: null,
       diagnoses: [],
       next: [],
     },

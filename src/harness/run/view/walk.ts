@@ -17,6 +17,8 @@ import {
   type WalkSections,
 } from '../../../analysis/render/walk/walk.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
+import { formatHealth } from '../fixes/health.ts'
+import { withoutVerification } from '../fixes/verified-diagnoses.ts'
 import type { Run } from '../run.ts'
 import { explainFirstFailure } from './violation-timeline.ts'
 import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
@@ -48,6 +50,12 @@ export function renderWalkthroughSections(
 
 function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
   const { scenario } = run
+  const isExplained = options.explain === true
+  const diagnoses = isExplained ? run.verifyFixes() : (run.diagnoses ?? []).map(withoutVerification)
+  const health =
+    isExplained && diagnoses.length === 0 && scenario.narration.steps.length === 0
+      ? run.health()
+      : null
   return {
     width: options.width ?? DEFAULT_WIDTH,
     ascii: options.ascii ?? false,
@@ -69,7 +77,8 @@ function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
       registry: summarizeRegistry(run),
       fingerprint: run.fingerprint,
       failures: run.verdict.kind === 'failed' ? run.verdict.reasons : [],
-      diagnoses: options.explain === true ? run.verifyFixes() : unverifiedDiagnoses(run),
+      diagnoses,
+      health: health === null ? null : formatHealth(health),
       next: options.next ?? [run.reproCommand],
     },
   }
@@ -80,10 +89,6 @@ const serviceMachines = ({ discovery }: Run['scenario']): readonly WalkMachine[]
   (discovery?.members ?? 1) < 3
     ? []
     : ['2', '3'].map((number) => ({ name: `discovery-${number}`, ip: '' }))
-
-/** `diagnoses` is null only if the trace was not retained. */
-const unverifiedDiagnoses = ({ diagnoses }: Run) =>
-  (diagnoses ?? []).map((diagnosis) => ({ ...diagnosis, verification: null }))
 
 /** Sorts entries in machine order, with those of unknown machines last. */
 function summarizeRegistry({ registry, scenario }: Run): WalkRegistry | null {

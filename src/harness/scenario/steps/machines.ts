@@ -49,6 +49,21 @@ const machineStep = <K extends SimpleMachineStep>(kind: K) => ({
   serialize: ({ machine }: { readonly kind: K; readonly machine: string }) => machine,
 })
 
+const directoryStep = <K extends 'move-dir' | 'copy-dir'>(kind: K, verb: string) => ({
+  schema: z
+    .strictObject({ machine: machineNameSchema, from: stringSchema, to: stringSchema })
+    .describe(`${verb} a data directory.`),
+  resolve(step: StepContext, input: Omit<ActionOfKind<'move-dir'>, 'kind'>) {
+    validateMachineName(step.context, [...step.path, 'machine'], input.machine)
+    return { kind, ...input } as Action
+  },
+  serialize: ({
+    machine,
+    from,
+    to,
+  }: Omit<ActionOfKind<'move-dir'>, 'kind'> & { readonly kind: K }) => ({ machine, from, to }),
+})
+
 /** A step type that boots machines, optionally with new addresses or user-data. */
 const bootStep = <K extends 'boot' | 'reboot'>(kind: K) => ({
   schema: z.union([
@@ -212,6 +227,8 @@ export const MACHINE_STEPS = {
   }),
   'full-disk': defineFaultStep(machineStep('full-disk')),
   'corrupt-disk': defineInstantStep(machineStep('corrupt-disk')),
+  'move-dir': defineInstantStep(directoryStep('move-dir', 'Renames')),
+  'copy-dir': defineInstantStep(directoryStep('copy-dir', 'Copies')),
   kill: defineInstantStep({
     schema: z.union([
       machineNamesSchema,

@@ -161,3 +161,9 @@ export function killProgram(core: Core, { machine, program, signal }: Of<'kill'>
     signalProcess(core, process, signal)
   }
 }
+
+/** Copies a directory, and removes the original for `move-dir`. */
+export function copyDirectory(core: Core, action: Of<'move-dir' | 'copy-dir'>): void {
+  for (const disk of core.machineByName(action.machine).disks.values())
+    disk.copyDirectory(action.from, action.to, action.kind === 'move-dir')
+}

@@ -126,6 +126,8 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
       for (const disk of core.machineByName(machine).disks.values()) disk.corrupt()
     },
   },
+  'move-dir': { hosts: onMachine, apply: machines.copyDirectory },
+  'copy-dir': { hosts: onMachine, apply: machines.copyDirectory },
   'backup-disk': {
     hosts: onMachine,
     apply: (core, { machine }) => backUpDisk(core.machineByName(machine)),

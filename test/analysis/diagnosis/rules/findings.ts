@@ -7,7 +7,7 @@ import type { TraceRecord } from '../../../../src/world/runtime/trace-record.ts'
 
 /** Collects the facts of a hand-written trace. */
 export function factsOf(events: readonly TraceRecord[]): RunFacts {
-  const builder = createFactsBuilder('3.4')
+  const builder = createFactsBuilder({ etcdVersion: '3.4', services: new Map() })
   for (const event of events) observeRecord(builder, event)
   return toRunFacts(
     builder,
@@ -15,6 +15,10 @@ export function factsOf(events: readonly TraceRecord[]): RunFacts {
       etcdVersion: '3.4',
       addresses: new Map(),
       userData: new Map(),
+      services: new Map(),
+      members: [],
+      problems: [],
+      assertedRequests: new Set(),
       findUserDataError: () => undefined,
       tokens: [],
       discoveryHosts: [],

@@ -156,6 +156,7 @@ test('shows a violation, a diagnosis and an unmatched step', () => {
     cause: 'The token of m2 is stale.',
     effects: ['etcd on m2 exited at 12 s'],
     fix: 'Generate a new token.',
+    commands: [],
     verification: 'verified: writes work again after 4.0 s',
   }
   const summary = { ...OPTIONS.summary, violations: [violation], diagnoses: [diagnosis] }

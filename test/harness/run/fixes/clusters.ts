@@ -69,10 +69,8 @@ export const bootstrapSteps = (...numbers: readonly number[]): readonly TimedSte
  */
 export function summarize(world: Scenario): readonly string[] {
   const diagnoses = runScenario(world).verifyFixes()
-  return diagnoses.map(({ name, machines, verification }) => {
-    return `${name} ${machines.join('+')}: ${verification?.replace(/ after .*/, '') ?? 'not verified'}`
-  })
+  return diagnoses.map(({ name, machines, outcome }) => `${name} ${machines.join('+')}: ${outcome}`)
 }
 
-/** The verification result when every affected machine accepts a write after the fix. */
-export const WORKS = 'verified: writes work again'
+/** The outcome of a fix that ends with a healthy cluster and loses no key. */
+export const WORKS = 'works'

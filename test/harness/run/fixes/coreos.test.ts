@@ -73,12 +73,10 @@ function worldOf(document: string, edit: Edit, { count, machine, ...more }: Worl
 const summarize = (world: ReturnType<typeof worldOf>): readonly string[] =>
   runScenario(world)
     .verifyFixes()
-    .map(({ name, machines, verification }) => {
-      return `${name} ${machines.join('+')}: ${verification?.replace(/ after .*/, '') ?? 'not verified'}`
-    })
+    .map(({ name, machines, outcome }) => `${name} ${machines.join('+')}: ${outcome}`)
 
-const WORKS = 'verified: writes work again'
-const FROM_THE_START = 'verified: the scenario succeeds when rerun with this fix'
+const WORKS = 'works'
+const FROM_THE_START = 'works-from-the-start'
 
 const put =
   (find: string, text: string): Edit =>
@@ -339,10 +337,9 @@ test('reports no diagnosis for working cloud-configs, and --explain says so', ()
   const run = runScenario(worldOf(CONFIG_2015, unchanged))
 
   expect(run.verdict.kind).toBe('passed')
-  expect(renderWalkthrough(run, { explain: true }).slice(1, 4)).toEqual([
+  expect(renderWalkthrough(run, { explain: true }).slice(1, 3)).toEqual([
     '',
-    ' result       No problems found. Omit --explain to see the full diagram.',
-    ' checks       ✓ all 21 checks hold',
+    ' result       Healthy: m1 to m3 form one cluster and are in sync. Omit --explain',
   ])
 })
 

@@ -28,11 +28,11 @@ test('joins a member with a wrong --initial-cluster to the working cluster witho
   expect(diagnosis?.cause).toMatch(
     /on m1 and m2 has m2=http:\/\/10.10.10.2:2380, but the value on m3 has m2=http:\/\/10.10.10.22:2380\.$/,
   )
-  expect(diagnosis?.fix).toMatch(
-    /^Stop m3, clear its data directory \(m3.etcd\), and start it with --initial-cluster-state=existing/,
-  )
-  expect(diagnosis?.verification).toMatch(WORKS)
-  expect(diagnosis?.verification).not.toMatch(/gone/)
+  expect(diagnosis?.steps.filter(({ kind }) => kind === 'move-dir')).toEqual([
+    { kind: 'move-dir', machine: 'm3', from: 'm3.etcd', to: 'm3.etcd.old' },
+  ])
+  expect(diagnosis?.outcome).toBe(WORKS)
+  expect(diagnosis?.verification).toMatch(/every surviving key can be read/)
 })
 
 test('restores quorum by restarting the crashed member when another was added but never started', () => {
@@ -41,7 +41,7 @@ test('restores quorum by restarting the crashed member when another was added bu
   const [diagnosis] = runScenario(world).verifyFixes()
 
   expect(diagnosis?.fix).toMatch(/^Bring m2 back/)
-  expect(diagnosis?.verification).toMatch(WORKS)
+  expect(diagnosis?.outcome).toBe(WORKS)
 })
 
 const LOST: readonly TimedStep[] = [
@@ -51,11 +51,11 @@ const LOST: readonly TimedStep[] = [
   [13, start(3, [1, 2, 3], EXISTING)],
 ]
 
-test('advises clearing the data directory after a failed start on a wiped disk', () => {
+test('advises moving the data directory aside after a failed start on a wiped disk', () => {
   const [diagnosis] = runScenario(bareWorld(3, LOST)).verifyFixes()
 
   expect(diagnosis?.name).toBe('lost-disk')
-  expect(diagnosis?.fix).toMatch(/clear its data directory \(m3.etcd\)/)
+  expect(diagnosis?.commands).toContain('mv m3.etcd m3.etcd.old')
 })
 
 test('reports one cause for a partly applied fix, with only the effects that follow it', () => {
@@ -67,5 +67,7 @@ test('reports one cause for a partly applied fix, with only the effects that fol
   ])
 
   expect(summarize(world)).toEqual([`removed-member m3: ${WORKS}`])
-  expect(runScenario(world).verifyFixes()[0]?.effects).toEqual(['etcd on m3 exited at 24.1 s'])
+  expect(runScenario(world).verifyFixes()[0]?.effects).toEqual([
+    expect.stringMatching(/^etcd on m3 exited at 24.1 s \("tocommit/),
+  ])
 })

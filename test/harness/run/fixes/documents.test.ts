@@ -145,5 +145,5 @@ test.each([
 test('reports a unit that starts a program that is not simulated', () => {
   const document = butane([]).replace(/\/usr\/lib.*/, '/usr/bin/python3 /opt/etcd.py')
 
-  expect(summarize('3.4', [document])).toEqual(['not-simulated m1: not verified'])
+  expect(summarize('3.4', [document])).toEqual(['not-simulated m1: unverified'])
 })

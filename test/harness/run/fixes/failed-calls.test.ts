@@ -30,8 +30,8 @@ test('does not describe a slow disk as resolved while the fault is still active'
   ).verifyFixes()
 
   expect(others).toEqual([])
-  expect(diagnosis?.resolvedAt).not.toBeNull()
-  expect(diagnosis?.cause).toMatch(/^Since 10 s the fsync latency on m1 .*\(100ms\)\.$/)
+  expect(diagnosis).toMatchObject({ name: 'slow-disk', machine: 'm1', resolvedAt: null })
+  expect(diagnosis?.cause).not.toMatch(/resolved/)
 })
 
 test('reports a slow disk as resolved after the fault ends', () => {
@@ -68,7 +68,7 @@ test('advises a larger quota when live keys fill the database', () => {
 
   expect(diagnosis?.cause).toMatch(/mostly with live keys/)
   expect(diagnosis?.fix).toMatch(/^Start every member with a larger quota/)
-  expect(diagnosis?.verification).toMatch(/the command succeeds/)
+  expect(diagnosis?.verification).toMatch(/the request succeeds/)
 })
 
 test('reports a compaction at a future revision', () => {

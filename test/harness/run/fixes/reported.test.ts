@@ -206,7 +206,7 @@ const BOOTSTRAP_PROBLEMS: readonly ReportedProblem[] = [
   ],
   [
     'two members bootstrap without the third, which lists all three',
-    'bootstrapped-separately m3',
+    'bootstrap-mismatch m3+m1+m2',
     3,
     [1, 2, 3].map((number) => [number, start(number, number < 3 ? [1, 2] : [1, 2, 3])]),
   ],
@@ -302,8 +302,6 @@ const CLIENT_PROBLEMS: readonly ReportedProblem[] = [
   ],
 ]
 
-const COMMAND = 'verified: the command succeeds'
-
 describe('publicly reported problems', () => {
   test.each([...MEMBERSHIP_PROBLEMS, ...BOOTSTRAP_PROBLEMS])('%s', (_, cause, machines, steps) => {
     expect(summarize(bareWorld(machines, steps))).toEqual([`${cause}: ${WORKS}`])
@@ -312,9 +310,7 @@ describe('publicly reported problems', () => {
   test.each(CLIENT_PROBLEMS)('%s', (_, cause, machines, steps) => {
     const world = bareWorld(machines, [[0, start(1, [1])], ...steps])
 
-    expect(summarize(world).map((line) => line.replace(COMMAND, WORKS))).toEqual([
-      `${cause}: ${WORKS}`,
-    ])
+    expect(summarize(world)).toEqual([`${cause}: ${WORKS}`])
   })
 
   test('diagnoses and fixes invalid flag values', () => {
@@ -345,14 +341,27 @@ describe('publicly reported problems', () => {
     ])
   })
 
-  test('marks a fix that fails verification as insufficient', () => {
+  test('finds a mistake that another one hides, and verifies both fixes together', () => {
     const steps: readonly TimedStep[] = [
       [0, start(1, [1], { ETCD_ELECTION_TIMEOUT: '60000' }, ['--unheard-of=1'])],
     ]
-    const [diagnosis] = runScenario(bareWorld(1, steps)).verifyFixes()
+
+    expect(summarize(bareWorld(1, steps))).toEqual([
+      `unknown-flag m1: ${WORKS}`,
+      `invalid-flag-value m1: ${WORKS}`,
+    ])
+  })
+
+  test('marks a fix that fails verification as insufficient', () => {
+    const steps: readonly TimedStep[] = [
+      [0, { 'full-disk': 'm1' }],
+      [0, start(1, [1], {}, ['--unheard-of=1'])],
+    ]
+    const [diagnosis, next] = runScenario(bareWorld(1, steps)).verifyFixes()
 
     expect(diagnosis?.fix).toMatch(/^Not sufficient on its own: /)
-    expect(diagnosis?.verification).toMatch(/^verification failed/)
+    expect(diagnosis?.verification).toMatch(/^failed in simulation \(etcd 3.4.23\)/)
+    expect(next?.name).toBe('full-disk')
   })
 
   test('verifies the fix for a full database', () => {
@@ -365,6 +374,6 @@ describe('publicly reported problems', () => {
       ...writes,
     ])
 
-    expect(summarize(world)).toEqual([`database-full m1: ${COMMAND}`])
+    expect(summarize(world)).toEqual([`database-full m1: ${WORKS}`])
   })
 })

@@ -188,7 +188,7 @@ describe('etcd 3.4 clusters', () => {
       [8, { 'clock-skew': { machine: 'm1', by: '1h' } }],
     ])
 
-    expect(summarize(world)).toEqual(['clock-skew m1: not verified'])
+    expect(summarize(world)).toEqual(['clock-skew m1: unverified'])
   })
 
   test('reports nothing for a deliberate removal, shutdown or addition', () => {

@@ -1,33 +1,17 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
-import {
-  hostOf,
-  hostPortOf,
-  isLoopback,
-  mainClusterId,
-  parseInitialClusterUrls,
-} from '../../facts/members.ts'
-import { bootstrapTogetherFix } from '../../fixes/fix.ts'
-import { joinExistingClusterFix } from '../../fixes/sequential-join.ts'
+import { seconds } from '../../../../base/time.ts'
+import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
+import { flagValue } from '../../facts/flags.ts'
+import { intendedWith, launchOf } from '../../facts/intended.ts'
+import { isLoopback } from '../../facts/members.ts'
+import type { PlannedStep } from '../../fixes/fix.ts'
+import { configure, fixOf, RECOVER } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import type { Symptom } from '../../symptom.ts'
 
 /**
- * Whether the second member's `--initial-cluster` has the first member's machine, with any port or
- * scheme.
- */
-const isNamedBy = (start: EtcdStart, other: EtcdStart): boolean =>
-  parseInitialClusterUrls(other.config.cluster).some((url) =>
-    start.config.peerUrls.some(
-      (own) =>
-        hostPortOf(url) === hostPortOf(own) ||
-        (start.machine !== other.machine && hostOf(url) === hostOf(own)),
-    ),
-  )
-
-/**
- * Initial members list each other but disagree on `--initial-cluster` or `--initial-cluster-token`.
+ * Members that belong together disagree on `--initial-cluster` or `--initial-cluster-token`.
  */
 export const bootstrapMismatch: DiagnosisRule = {
   names: ['bootstrap-mismatch'],
@@ -42,9 +26,16 @@ export const bootstrapMismatch: DiagnosisRule = {
     const reported = new Set<EtcdStart>()
     return initialMembers.flatMap((first): readonly Finding[] => {
       if (reported.has(first)) return []
-      const all = initialMembers.filter(
-        (start) => start === first || (isNamedBy(start, first) && isNamedBy(first, start)),
-      )
+      const group = intendedWith(facts, first.machine)
+      const all = initialMembers.filter(({ machine }) => group.includes(machine))
+      // A member that "member add" added was meant to join, not to bootstrap.
+      const isJoiner = ({ config }: EtcdStart) =>
+        [...facts.memberLists.values()].some((list) =>
+          [...list.values()].some(
+            (listed) => config.peerUrls.includes(listed.url) && wasAdded(list, listed),
+          ),
+        )
+      if (all.some(isJoiner)) return []
       const clusterIds = [...new Set(all.map(({ clusterId }) => clusterId))]
       const groups = clusterIds
         .map((clusterId) => all.filter((start) => start.clusterId === clusterId))
@@ -56,6 +47,10 @@ export const bootstrapMismatch: DiagnosisRule = {
     })
   },
 }
+
+/** Whether an entry of a member list came from `member add` instead of the bootstrap. */
+const wasAdded = (list: ReadonlyMap<string, MemberEntry>, { at }: MemberEntry): boolean =>
+  [...list.values()].some((other) => at - other.at >= seconds(1))
 
 interface InitialMembers {
   readonly all: readonly EtcdStart[]
@@ -84,7 +79,8 @@ function describeMismatch(
       majority.config.cluster === minority.config.cluster
         ? `${names} were started with the same --initial-cluster but different values of --initial-cluster-token. Their cluster IDs differ, so they drop each other's messages.`
         : `${names} were started with different values of --initial-cluster, so they bootstrapped ${clusterIds.size} clusters instead of one. The value ${formatDifference(initialMembers)}.`,
-    ...mergeClustersFix(facts, all),
+    fixText: 'Initial members need the same --initial-cluster and --initial-cluster-token.',
+    fixes: [fixOf(alignTokens(facts, initialMembers), RECOVER)],
     fixParams: all.map(({ clusterId }) => clusterId),
     explains: symptoms.filter(
       (symptom) =>
@@ -97,20 +93,12 @@ function describeMismatch(
   }
 }
 
-/** If some members already form a working cluster, it may hold data, so the others join it. */
-function mergeClustersFix(
-  facts: RunFacts,
-  all: readonly EtcdStart[],
-): Pick<Finding, 'fixText' | 'fixes'> {
-  const main = mainClusterId(facts)
-  const formed = all.filter(({ clusterId }) => clusterId === main)
-  const apart = all.filter(({ clusterId }) => clusterId !== main)
-  if (formed.length > 0 && apart.length > 0) return joinExistingClusterFix(facts, main, apart)
-  const { list, fix } = bootstrapTogetherFix(facts, all)
-  return {
-    fixText: `Stop these members, clear their data directories, and start them all with the same --initial-cluster-token and with --initial-cluster=${list}.`,
-    fixes: [fix],
-  }
+/** Gives every member the cluster token of the majority. */
+function alignTokens(facts: RunFacts, { all, majority }: InitialMembers): readonly PlannedStep[] {
+  const flag = 'initial-cluster-token'
+  const launch = launchOf(facts, majority.machine)
+  const token = (launch && flagValue(launch, flag)) ?? null
+  return all.map(({ machine }) => configure(machine, { [flag]: token }))
 }
 
 /**

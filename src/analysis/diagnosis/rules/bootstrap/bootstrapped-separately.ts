@@ -1,7 +1,7 @@
 import type { EtcdStart } from '../../facts/facts.ts'
-import { mainClusterId, membersOf, parseInitialClusterUrls } from '../../facts/members.ts'
+import { isListed, mainClusterId, membersOf, parseInitialClusterUrls } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
-import { isListed, sequentialJoinSteps } from '../../fixes/sequential-join.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A member that should have joined an existing cluster bootstrapped or resumed a different one. */
@@ -25,11 +25,11 @@ export const bootstrappedSeparately: DiagnosisRule = {
       if (unstarted.includes(start.machine)) return false
       // Either its `--initial-cluster` has members of the main cluster, or it is in that cluster's
       // member list.
-      return namesOthers(start) || (start.exit === null && isListed(facts, main, start))
+      return start.exit === null && (namesOthers(start) || isListed(facts, main, start))
     })
-    const joining = sequentialJoinSteps(facts, main, apart)
-    return apart.map((start, index): Finding => {
-      const { machine, config, clusterId, at, seq } = start
+
+    return apart.map((start): Finding => {
+      const { machine, clusterId, at, seq } = start
       return {
         name: 'bootstrapped-separately',
         machine,
@@ -38,14 +38,14 @@ export const bootstrappedSeparately: DiagnosisRule = {
         causeText: namesOthers(start)
           ? `${machine} bootstrapped a new cluster instead of joining the existing one: it was started with --initial-cluster-state=new, which is the default.`
           : `${machine} did not join the existing cluster: its data directory belongs to a different cluster, which it continues to run.`,
-        fixParams: [config.dataDir],
-        fixText: `Stop ${machine}, clear its data directory (${config.dataDir}), and start it with --initial-cluster-state=existing. The flag alone is not enough: etcd ignores it if the data directory has a WAL.`,
+        fixText:
+          'Changing the flags alone is not enough: etcd ignores them if the data directory has a WAL.',
         explains: symptoms.filter(
           (symptom) =>
             symptom.machine === machine ||
             ('clusterId' in symptom && symptom.clusterId === clusterId),
         ),
-        fixes: [{ kind: 'now', steps: joining[index] ?? [] }],
+        fixes: [fixOf(RECOVER)],
       }
     })
   },

@@ -1,6 +1,8 @@
+import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { findMachineByUrl } from '../../facts/members.ts'
-import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
+import { formatInitialCluster, parseInitialCluster } from '../../facts/flags.ts'
+import { findMachineByUrl, hasServed } from '../../facts/members.ts'
+import { fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -13,30 +15,33 @@ export const duplicateNameInInitialCluster: DiagnosisRule = {
   detect: (facts, symptoms) =>
     exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       const { config, at, seq } = start
-      const pairs = config.cluster.split(',').map((pair) => pair.split('='))
-      const own = pairs.find(([, url = '']) => config.peerUrls.includes(url))
-      const [name = ''] = own ?? []
-      const other = pairs.find(([candidate, url = '']) => {
-        const owner = findMachineByUrl(facts, url)
-        return candidate === name && owner !== undefined && owner !== machine
+      const entries = parseInitialCluster(config.cluster)
+      const name = entries.find(({ url }) => findMachineByUrl(facts, url) === machine)?.name
+      const sharing = entries.filter((entry) => entry.name === name)
+      const owners = new Set(sharing.flatMap(({ url }) => findMachineByUrl(facts, url) ?? []))
+      if (!hasV3Api(facts.etcdVersion) || owners.size < 2) return []
+      // A machine that already serves under the name keeps it.
+      const renamed = entries.map((entry) => {
+        const owner = findMachineByUrl(facts, entry.url)
+        if (entry.name !== name || owner === undefined || hasServed(facts, owner)) return entry
+        const isTaken = owner !== name && entries.some((other) => other.name === owner)
+        return { ...entry, name: isTaken ? `${owner}-new` : owner }
       })
-      if (!hasV3Api(facts.etcdVersion) || own === undefined || other === undefined) return []
-      const free = pairs.some(([candidate]) => candidate === machine) ? `${machine}-new` : machine
-      const list = pairs.map((pair) => (pair === own ? [free, pair[1]] : pair).join('=')).join(',')
+      const free =
+        renamed.find(({ url }) => findMachineByUrl(facts, url) === machine)?.name ?? machine
+      const list = formatInitialCluster(renamed)
       return [
         {
           name: 'duplicate-name-in-initial-cluster',
           machine,
           at,
           seq,
-          causeText: `On ${machine}, --initial-cluster uses the name "${name}" for both ${other[1]} and ${own[1]}, so etcd treats them as one member with two peer URLs.`,
-          fixParams: [free, list],
-          fixText: `Give ${machine} a unique name: --name=${free} and --initial-cluster=${list}.`,
+          causeText: `On ${machine}, --initial-cluster uses the name "${name}" for ${formatNameList(sharing.map(({ url }) => url))}, so etcd treats them as one member with ${sharing.length} peer URLs.`,
+          fixParams: [list],
+          fixText: `Give each member its own --name, as in --initial-cluster=${list}.`,
           explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [
-            fixFromSequence([[startEtcdAgain(start, { name: free, 'initial-cluster': list })]]),
-          ],
+          fixes: [fixOf(restart(machine, { name: free, 'initial-cluster': list }))],
         },
       ]
     }),

@@ -5,7 +5,11 @@ import { involvedMachines } from '../../facts/members.ts'
 import { rebuildWith, userDataChange, withToken } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, exitSymptoms, type Symptom, symptomsOn } from '../../symptom.ts'
-import { findFailedStarts, restartFixes } from '../config/startup-error/flag-fixes.ts'
+import {
+  configuredValue,
+  findFailedStarts,
+  restartFixes,
+} from '../config/startup-error/flag-fixes.ts'
 import {
   findNameClash,
   LISTED_URL_NOT_ADVERTISED,
@@ -70,7 +74,8 @@ const inInitialCluster: DiagnosisRule['detect'] = (facts, symptoms) =>
     ({ symptom, failure, errorMessage }): readonly Finding[] => {
       const [, listed] = LISTED_URL_NOT_ADVERTISED.exec(errorMessage) ?? []
       const clash = listed === undefined ? undefined : findNameClash(failure, listed)
-      if (clash === undefined) return []
+      // A list with one name for several machines has its own rule.
+      if (clash === undefined || clash.ownName === configuredValue(failure, 'name')) return []
       const { machine, at, seq } = symptom
       const { owner, ownName } = clash
       return [

@@ -1,5 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
+import { fixOf, RECOVER, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -28,13 +28,14 @@ export const noBootstrapMember: DiagnosisRule = {
         at: first.start.at,
         seq: first.start.seq,
         causeText: `${formatNameList(machines)} ${machines.length === 1 ? 'was' : 'were all'} started with --initial-cluster-state=existing, but ${isLost ? 'every initial member has lost its disk, so there is no cluster left to join' : 'no cluster has been bootstrapped yet'}.`,
-        mentionsBackup: isLost,
         fixText: isLost
-          ? 'Bootstrap a new cluster: start all members with --initial-cluster-state=new, and restore the keys from a backup.'
+          ? ''
           : 'Start the initial members with --initial-cluster-state=new. Use "existing" only for members that join later.',
         explains: symptomsOn(symptoms, ...machines),
         isProven: true,
-        fixes: [fixFromSequence([joiners.map(({ start }) => startEtcdAgain(start, flags))])],
+        fixes: [
+          isLost ? fixOf(RECOVER) : fixOf(machines.flatMap((machine) => restart(machine, flags))),
+        ],
       },
     ]
   },

@@ -2,8 +2,7 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { membersOf } from '../../facts/members.ts'
 import { findRebootstraps, type Rebootstrap } from '../../facts/rebootstrap.ts'
-import { rejoinWithEmptyDisk } from '../../fixes/fix.ts'
-import { forceNewClusterFix } from '../../fixes/sequential-join.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import type { Symptom } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -29,7 +28,7 @@ export const rebootstrapped: DiagnosisRule = {
 function toFinding(
   facts: RunFacts,
   symptoms: readonly Symptom[],
-  { start, disk, survivor }: Rebootstrap,
+  { start, disk }: Rebootstrap,
   all: readonly Rebootstrap[],
 ): Finding {
   const { machine, at, seq, clusterId, id } = start
@@ -51,30 +50,14 @@ function toFinding(
       fixes: [],
     }
   }
-  const causeText = `${lost} and ${isOne ? 'was' : 'were'} restarted with the original --initial-cluster-state=new. ${isOne ? 'It' : 'They'} bootstrapped the same cluster a second time, without the log entries that had been committed.`
-  const hasDiverged =
-    symptoms.some(({ kind }) => kind === 'violated') || machines.length * 2 > members.length
-  if (hasDiverged && survivor !== undefined) {
-    const running = facts.starts.filter(
-      (other) => other.clusterId === clusterId && other.exit === null && other !== survivor,
-    )
-    const { fixText, fixes } = forceNewClusterFix(facts, survivor, running)
-    return {
-      ...common,
-      causeText,
-      fixParams: [survivor.machine, running.length],
-      fixText: `The members' logs have diverged, and ${survivor.machine} has the original one. ${fixText}`,
-      explains,
-      fixes,
-    }
-  }
-  const isListed = members.some((member) => member.id === id)
   return {
     ...common,
-    causeText,
-    fixParams: [isListed, start.config.dataDir],
-    fixText: `A member that lost its disk must join as a new member: ${isListed ? `"member remove" ${machine}, "member add" it again,` : `"member add" ${machine},`} clear its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing.`,
+    causeText: `${lost} and ${isOne ? 'was' : 'were'} restarted with the original --initial-cluster-state=new. ${isOne ? 'It' : 'They'} bootstrapped the same cluster a second time, without the log entries that had been committed.`,
+    fixText:
+      machines.length < members.length
+        ? 'A member that lost its disk must join as a new member.'
+        : 'Every disk was lost, so only a backup can bring the keys back.',
     explains,
-    fixes: [rejoinWithEmptyDisk(facts, clusterId, start, isListed ? 'old-id' : 'absent')],
+    fixes: [fixOf(RECOVER)],
   }
 }

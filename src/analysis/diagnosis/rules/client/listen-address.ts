@@ -1,13 +1,8 @@
 import type { ClientRequest } from '../../facts/facts.ts'
-import { hostPortOf, isLoopback, portOf, runningEtcdOn } from '../../facts/members.ts'
+import type { EtcdFlags } from '../../facts/flags.ts'
+import { hostPortOf, isLoopback, portOf, runningEtcdOn, schemeOf } from '../../facts/members.ts'
 import { isLoopbackListener } from '../../facts/reachability.ts'
-import {
-  clientFlags,
-  type EtcdFlags,
-  fixFromSequence,
-  startEtcdAgain,
-  stopEtcd,
-} from '../../fixes/fix.ts'
+import { clientFlags, fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /**
@@ -39,10 +34,10 @@ const detectRefusedConnections =
       const listenAddresses =
         start?.config.clientListen.filter((address) => portOf(address) === port) ?? []
       if (start === undefined || listenAddresses.length === 0) return []
-      const flags = clientFlags(facts, machine, port)
+      const flags = clientFlags(facts, machine, port, schemeOf(start.config.clientUrls[0] ?? ''))
       const described = describe({ machine, request, listenAddresses, flags })
       if (described === undefined) return []
-      const fix = fixFromSequence([[stopEtcd(start)], [startEtcdAgain(start, flags)]])
+      const fix = fixOf(restart(machine, flags))
       const common = { machine, at: start.at, seq: start.seq, explains: [symptom] }
       return [{ ...described, ...common, isProven: true, fixes: [fix] }]
     })

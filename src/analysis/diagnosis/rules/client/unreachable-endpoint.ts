@@ -1,11 +1,11 @@
 import { findMachineByUrl, hostPortOf, portOf, runningEtcdOn } from '../../facts/members.ts'
 import { findBlockedAddress } from '../../facts/reachability.ts'
-import { OPEN_FIREWALLS } from '../../fixes/fix.ts'
+import { fixOf } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A client's endpoint is firewalled, has no route, or is on a machine that never started etcd. */
 export const unreachableEndpoint: DiagnosisRule = {
-  names: ['firewall', 'wrong-port', 'not-running'],
+  names: ['firewall', 'no-route', 'not-running'],
   detect: (facts, symptoms) =>
     symptoms.flatMap((symptom): readonly Finding[] => {
       if (symptom.kind !== 'request-failed' || symptom.request.status !== null) return []
@@ -28,7 +28,7 @@ export const unreachableEndpoint: DiagnosisRule = {
             causeText: `A firewall blocks ${request.via} from reaching ${address}, the client address of ${owner}.`,
             fixParams: [portOf(address), owner],
             fixText: `Open port ${portOf(address)} on ${owner} to its clients.`,
-            fixes: [OPEN_FIREWALLS],
+            fixes: [fixOf({ kind: 'open-port', port: Number(portOf(address)) })],
           },
         ]
       }
@@ -36,7 +36,7 @@ export const unreachableEndpoint: DiagnosisRule = {
         return [
           {
             ...common,
-            name: 'wrong-port',
+            name: 'no-route',
             causeText: `${address} is a private address in another region, so ${request.via} has no route to it.`,
             fixText: `Connect to the public address of ${machine}, and make etcd listen on and advertise that address.`,
             fixes: [],

@@ -1,5 +1,6 @@
+import { capabilitiesOf } from '../../../../base/version.ts'
 import { runningEtcdOn } from '../../facts/members.ts'
-import { fixFromSequence, startEtcdAgain, stopEtcd } from '../../fixes/fix.ts'
+import { fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
@@ -14,6 +15,13 @@ export const v2ApiDisabled: DiagnosisRule = {
       (machine): readonly Finding[] => {
         const start = runningEtcdOn(facts, machine)
         if (start === undefined || !start.config.traits.includes('v2-off')) return []
+        const { hasV2Api, release } = capabilitiesOf(facts.etcdVersion)
+        const removed = {
+          causeText: `The client uses the v2 API, which etcd ${release} does not have, so every request returns "404 page not found".`,
+          fixText:
+            'Switch the client to the v3 API, which etcdctl uses. The v2 API was removed in etcd 3.6.',
+          fixes: [],
+        }
         return [
           {
             name: 'v2-api-disabled',
@@ -27,12 +35,8 @@ export const v2ApiDisabled: DiagnosisRule = {
               'Start every member with --enable-v2 (or ETCD_ENABLE_V2=true), or switch the client to the v3 API, which etcdctl uses.',
             explains: symptomsOn(hit, machine),
             isProven: true,
-            fixes: [
-              fixFromSequence([
-                [stopEtcd(start)],
-                [startEtcdAgain(start, { 'enable-v2': 'true' })],
-              ]),
-            ],
+            fixes: [fixOf(restart(machine, { 'enable-v2': 'true' }))],
+            ...(hasV2Api ? {} : removed),
           },
         ]
       },

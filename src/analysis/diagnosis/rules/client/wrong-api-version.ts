@@ -1,8 +1,6 @@
-import { seconds } from '../../../../base/time.ts'
 import { formatCommand } from '../../facts/rejected-requests.ts'
-import { fixFromSequence } from '../../fixes/fix.ts'
-import { retryCommand } from '../../fixes/retry-command.ts'
-import { FORM_HEADERS } from '../../fixes/retry-endpoint.ts'
+import { fixOf } from '../../fixes/fix.ts'
+import { commandLike } from '../../fixes/retry-command.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A key was written with the v2 API and read with the v3 API, or the reverse. */
@@ -23,16 +21,16 @@ export const wrongApiVersion: DiagnosisRule = {
       if (symptom.kind === 'request-failed' && symptom.request.status === 404) {
         const { url, via, id } = symptom.request
         const key = /\/v2\/keys(\/[^?]*)/.exec(url)?.[1] ?? ''
-        const value = facts.writtenKeys.get(`v3 ${key}`)
+        const value =
+          facts.writtenKeys.get(`v3 ${key}`) ?? facts.writtenKeys.get(`v3 ${key.slice(1)}`)
         if (value === undefined) return []
-        const request = {
-          kind: 'request',
-          from: via,
+        const copy = {
+          kind: 'curl',
+          machine: via,
           method: 'PUT',
           url,
-          headers: FORM_HEADERS,
+          body: `value=${encodeURIComponent(value)}`,
         } as const
-        const copy = { ...request, id: `fix:copy-${id}`, body: `value=${value}`, redirects: 1 }
         return [
           {
             ...common,
@@ -40,7 +38,7 @@ export const wrongApiVersion: DiagnosisRule = {
             fixParams: ['v2', key],
             problemKey: id,
             fixText: `Write the key with the v2 API ("ETCDCTL_API=2 etcdctl set ${key} …"), or switch the client to the v3 API.`,
-            fixes: [fixFromSequence([[{ ...copy, timeoutUs: seconds(5) }]])],
+            fixes: [fixOf(copy)],
           },
         ]
       }
@@ -55,7 +53,7 @@ export const wrongApiVersion: DiagnosisRule = {
           fixParams: ['v3', key],
           problemKey: formatCommand(command),
           fixText: `Read it with "ETCDCTL_API=2 etcdctl get ${key}", or also write it with the v3 API ("etcdctl put ${key} …").`,
-          fixes: [fixFromSequence([[retryCommand(command, ['put', key, value], 'copy')]])],
+          fixes: [fixOf(commandLike(command, ['put', key, value]))],
         },
       ]
     }),

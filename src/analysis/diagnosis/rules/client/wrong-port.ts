@@ -1,5 +1,5 @@
 import { portOf, runningEtcdOn } from '../../facts/members.ts'
-import { retryAtEndpoint } from '../../fixes/retry-endpoint.ts'
+import { retryAtEndpoint } from '../../fixes/retry-command.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A client connects to a machine that runs etcd, but not on its client port. */

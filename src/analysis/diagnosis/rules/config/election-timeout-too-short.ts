@@ -1,6 +1,6 @@
 import { formatElapsed } from '../../../../base/text/format-time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
+import { restartWithTimeouts } from '../../fixes/timeouts.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /**
@@ -34,9 +34,7 @@ export const electionTimeoutTooShort: DiagnosisRule = {
             (other) => other.kind === 'frequent-elections' || other.kind === 'slow',
           ),
           isProven: true,
-          fixes: [
-            fixFromSequence([members.map((other) => startEtcdAgain(other, { [flag]: value }))]),
-          ],
+          fixes: [restartWithTimeouts(members, { [flag]: value })],
         },
       ]
     }),

@@ -1,7 +1,14 @@
 import { minutes } from '../../../../base/time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import { etcdMachines, isLoopback, lastEtcdOn } from '../../facts/members.ts'
-import { type Fix, fixFromSequence, stopEtcd, userDataChange, withToken } from '../../fixes/fix.ts'
+import {
+  type Fix,
+  fixOf,
+  rebuildWith,
+  restart,
+  userDataChange,
+  withToken,
+} from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -45,7 +52,6 @@ export const startedTooEarly: DiagnosisRule = {
           seq,
           causeText: `An enabled unit started etcd on ${machine} at ${formatTime(at)}, before coreos-cloudinit had written its configuration. etcd is running with the defaults, so it advertises or listens on 127.0.0.1.`,
           fixParams: [isUnrecoverable],
-          mentionsBackup: isUnrecoverable,
           fixText: isUnrecoverable
             ? `${advice}. Back up the keys and bootstrap again with a new discovery token, because the other members now dial themselves instead of ${machine} and exit.`
             : `Restart etcd ("systemctl restart ${unit}") to load the configuration. ${advice}, or the problem will recur at the next boot.`,
@@ -53,7 +59,11 @@ export const startedTooEarly: DiagnosisRule = {
           isProven: true,
           fixes: isUnrecoverable
             ? [rebuildFix]
-            : [fixFromSequence([[stopEtcd(start)]]), rebuildFix],
+            : [
+                rebuildWith(userDataChange(machine, 'enable: true\n', '\n')),
+                fixOf(restart(machine)),
+                rebuildFix,
+              ],
         },
       ]
     }),

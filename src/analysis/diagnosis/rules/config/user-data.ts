@@ -2,7 +2,7 @@ import { hasV3Api } from '../../../../base/version.ts'
 import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn } from '../../facts/members.ts'
-import { type Fix, FRESH_TOKEN } from '../../fixes/fix.ts'
+import { type Fix, FRESH_TOKEN, rebuildWith } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
@@ -64,10 +64,15 @@ export const userDataError: DiagnosisRule = {
         subjectsOf(warning).some((name) => errorMessage.includes(name))
       const rankOf = ({ code }: UserDataWarning): number =>
         SERIOUS_WARNINGS.findIndex((suffix) => code.endsWith(`_${suffix}`))
+      const hasOwnError =
+        first.kind === 'exited' ||
+        facts.startupFailures.some((failure) => failure.machine === machine)
       const own = facts.warnings.filter((other) => other.machine === machine)
       const [warning] = own
         .filter((other) => rankOf(other) >= 0)
         .filter((other) => canExplain(other, first))
+        // An etcd that names its own error is not failing because of an unrelated line.
+        .filter((other) => !hasOwnError || isNamed(other) || !isAboutOtherUnit(facts, other))
         .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))
       if (warning === undefined) return []
       const { at, seq, line } = warning
@@ -115,6 +120,15 @@ function findIgnoredSettings(facts: RunFacts, machine: string): readonly Finding
     fixParams: ['unread', warning.code, line],
   }
   return [{ ...common, explains: [], isNote: true, fixes: [] }]
+}
+
+/** Whether a warning's line belongs to a unit other than etcd's. */
+function isAboutOtherUnit({ userData }: RunFacts, { machine, line }: UserDataWarning): boolean {
+  const above = (userData.get(machine) ?? '').split('\n').slice(0, line)
+  const unit = above
+    .map((text) => /- name: *["']?(\S+\.service)/.exec(text)?.[1])
+    .findLast((name) => name !== undefined)
+  return unit !== undefined && !unit.startsWith('etcd')
 }
 
 function errorTextOf(facts: RunFacts, symptom: Symptom): string {
@@ -184,7 +198,9 @@ export function fixesForWarning(
     case 'NO_DISCOVERY':
       return replaceOnAll('etcd:\n', `etcd:\n  discovery: ${discoveryUrl}\n`)
     case 'FLAG_AND_VARIABLE':
-      return replace(` ${data.flag}=`, ' --log-package-levels=')
+      return [
+        rebuildWith({ kind: 'flags', machine, flags: { [data.flag.replace(/^-+/, '')]: null } }),
+      ]
     case 'UNKNOWN_VARIABLE':
     case 'ADDRESS_WITH_SCHEME':
     case 'ADDRESS_WITHOUT_HOST':
@@ -213,9 +229,7 @@ export function fixesForWarning(
       return data.value === '' ? [] : replace(`${data.variable}=${data.value}`, 'ETCDCTL_API=2')
     case 'QUOTE_IN_OPTION':
       if (data.option !== 'name') return []
-      return [
-        { kind: 'rebuild', changes: [{ kind: 'flags', machine, from: 0, flags: { name: null } }] },
-      ]
+      return [{ kind: 'rebuild', changes: [{ kind: 'flags', machine, flags: { name: null } }] }]
     case 'UNIT_SUFFIX':
       return replace(`name: ${data.value}\n`, `name: ${data.value}.service\n`)
     case 'INVALID_VALUE':

@@ -5,7 +5,7 @@ import {
 } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { etcdMachines } from '../../facts/members.ts'
-import { rebuildWith, withToken } from '../../fixes/fix.ts'
+import { fixOf, RECOVER, rebuildWith, withToken } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -36,11 +36,11 @@ function diagnose(
     machine,
     causeText: `${machine} already registered at the discovery URL during an earlier start, and has no WAL to restart from. Discovery rejects it as a duplicate on every start.`,
     fixText: isMember
-      ? `Remove ${machine} from the member list, add it again through the members API, and start it with --initial-cluster-state=existing and without the discovery URL.`
+      ? 'A member that lost its data must join as a new member, without the discovery URL.'
       : 'Generate a new discovery URL and boot every machine in the cluster with it.',
     ...fromEvidence(facts, evidence),
     fixParams: [isMember],
     explains: bootSymptoms(symptoms, machine),
-    fixes: [rebuildWith(...withToken(facts, etcdMachines(facts)))],
+    fixes: [isMember ? fixOf(RECOVER) : rebuildWith(...withToken(facts, etcdMachines(facts)))],
   }
 }

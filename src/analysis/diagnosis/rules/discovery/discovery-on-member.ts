@@ -17,7 +17,7 @@ export const discoveryOnMember: DiagnosisRule = {
       const url = `https://discovery.etcd.io/${FRESH_TOKEN}`
       const changes: readonly ConfigChange[] = [
         userDataChange('*', discovery, url),
-        { kind: 'flags', machine, from: 0, flags: { discovery: url } },
+        { kind: 'flags', machine, flags: { discovery: url } },
       ]
       return [
         {

@@ -70,7 +70,7 @@ function diagnoseV2(
     machine,
     causeText: `The discovery token had already reached its cluster size when ${machine} registered, so ${machine} is not a member and holds no data. It is never promoted automatically, even if a member fails.`,
     fixText:
-      'To make it a member, add it through the members API, clear its data directory, and start it with --initial-cluster-state=existing and without the discovery URL.',
+      'To make it a member, add it through the members API, move its data directory aside, and start it with --initial-cluster-state=existing and without the discovery URL.',
     ...fromEvidence(facts, evidence),
     isNote: true,
     explains: bootSymptoms(symptoms, machine),

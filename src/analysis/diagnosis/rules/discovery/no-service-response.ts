@@ -2,7 +2,8 @@ import { hasV3Api } from '../../../../base/version.ts'
 import type { TraceEvent } from '../../../../world/runtime/trace-record.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, hostOf, isLoopback } from '../../facts/members.ts'
-import { type Fix, fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
+import type { Fix } from '../../fixes/fix.ts'
+import { fixOf, reachDiscovery, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -43,12 +44,7 @@ export const noServiceResponse: DiagnosisRule = {
           fixParams: [host],
           fixText: `Make ${host} reachable from the machine, then restart etcd to skip the backoff.`,
           isProven: true,
-          fixes: [
-            fixFromSequence([
-              [{ kind: 'discovery', state: 'up' }, { kind: 'heal' }],
-              [startEtcdAgain(start)],
-            ]),
-          ],
+          fixes: [fixOf(reachDiscovery(facts), restart(machine))],
         },
       ]
     }),
@@ -88,7 +84,7 @@ function describeMissingService(
         kind: 'rebuild',
         changes: [
           { kind: 'user-data', machine, find: discovery, put: url },
-          { kind: 'flags', machine, from: 0, flags: { discovery: url } },
+          { kind: 'flags', machine, flags: { discovery: url } },
         ],
       },
     ],

@@ -3,7 +3,7 @@ import type { ConnectionFailure } from '../../../../sim/network/http.ts'
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../../world/trace/is-etcd.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { fixFromSequence } from '../../fixes/fix.ts'
+import { fixOf, reachDiscovery, restart } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -64,7 +64,7 @@ function diagnose(
       'Give the machine network access to the discovery service, or run your own discovery service that it can reach and put that URL in the user-data.',
     ...fromEvidence(facts, [...tries.map(({ seq }) => seq), failedSeq]),
     explains: bootSymptoms(symptoms, machine),
-    fixes: [fixFromSequence([[{ kind: 'discovery', state: 'up' }, { kind: 'heal' }]])],
+    fixes: [fixOf(reachDiscovery(facts), facts.userData.has(machine) ? [] : restart(machine))],
   }
 }
 

@@ -1,7 +1,7 @@
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { involvedMachines, lastEtcdOn, mainClusterId } from '../../facts/members.ts'
-import { type Fix, rebuildWith, rejoinWithEmptyDisk, userDataChange } from '../../fixes/fix.ts'
+import { involvedMachines, mainClusterId } from '../../facts/members.ts'
+import { type Fix, fixOf, RECOVER, rebuildWith, userDataChange } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -69,8 +69,8 @@ function diagnose(
       ? `${summary}. The discovery registry changed between the two bootstraps. The members of the other cluster drop messages from ${machine}.`
       : `${summary}. Their discovery URLs are spelled differently, and member IDs are derived from the exact URL.`,
     fixText: isShared
-      ? `Stop ${machine} and clear its data directory. Add it through the members API, and start it with --initial-cluster-state=existing and without the discovery URL.`
-      : 'Use an identical discovery URL on all machines, without a trailing slash, and boot them with a new token.',
+      ? ''
+      : 'Use an identical discovery URL on all machines, without a trailing slash.',
     ...fromEvidence(facts, evidence),
     fixParams: [isShared],
     explains: bootSymptoms(symptoms, ...involvedMachines(facts, machine, evidence)),
@@ -84,6 +84,5 @@ function joinMainCluster(facts: RunFacts, machine: string): readonly Fix[] {
   const main = facts.starts.find((start) => start.clusterId === clusterId)?.config.discovery
   if (own !== undefined && main !== undefined && own !== main)
     return [rebuildWith(userDataChange(machine, own, main))]
-  const start = lastEtcdOn(facts, machine)
-  return start === undefined ? [] : [rejoinWithEmptyDisk(facts, clusterId, start, 'absent')]
+  return [fixOf(RECOVER)]
 }

@@ -1,7 +1,6 @@
-import { seconds } from '../../../../base/time.ts'
 import type { EtcdStart } from '../../facts/facts.ts'
 import { isLikelyTypo, tokenOf } from '../../facts/separate-cluster.ts'
-import { fixFromSequence, withToken } from '../../fixes/fix.ts'
+import { fixOf, withToken } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
@@ -65,7 +64,7 @@ export const unknownToken: DiagnosisRule = {
             ...common,
             name: 'misspelt-token',
             causeText: `The discovery token of ${machine} appears to be mistyped: it is ${token}, but the other machines use ${right}.`,
-            fixText: `Copy the complete discovery URL to ${machine}, clear its data directory, and restart it.`,
+            fixText: `Copy the complete discovery URL to ${machine}, and restart it with its data directory moved aside.`,
             fixes: [{ kind: 'rebuild', changes: withToken(facts, [machine], right) }],
           },
         ]
@@ -79,16 +78,19 @@ function describeMissingSize(
   machine: string,
 ): Pick<Finding, 'name' | 'causeText' | 'fixText' | 'fixParams' | 'problemKey' | 'fixes'> {
   const url = `${discovery.replace(/\/+$/, '')}/_config/size`
-  const request = { kind: 'request', id: 'fix:size', from: machine, method: 'PUT', url } as const
-  const headers = [['Content-Type', 'application/x-www-form-urlencoded']] as const
-  const options = { headers, body: `value=${size}`, redirects: 1, timeoutUs: seconds(5) }
+
   return {
     name: 'unknown-token',
     causeText: `Your discovery service has no _config/size key for the token ${tokenOf(discovery)}, so etcd cannot determine the cluster size.`,
     fixParams: [url],
     problemKey: tokenOf(discovery),
     fixText: `Set the size first: "curl -X PUT ${url} -d value=${size}".`,
-    fixes: [fixFromSequence([[{ ...request, ...options }]])],
+    fixes: [
+      fixOf(
+        { kind: 'curl', machine, method: 'PUT', url, body: `value=${size}` },
+        { kind: 'bring-back', machine },
+      ),
+    ],
   }
 }
 

@@ -1,5 +1,6 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { findMachineByUrl, runningEtcdOn } from '../../facts/members.ts'
+import { findMachineByUrl } from '../../facts/members.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** Source: etcd v3.4.23, api/rafthttp/transport.go, UpdatePeer. */
@@ -20,14 +21,9 @@ export const badPeerUrl: DiagnosisRule = {
     const [, url = ''] = PANIC_MESSAGE.exec(first.start.errorMessage) ?? []
     const machines = ended.map(({ machine }) => machine)
     const owner = findMachineByUrl(facts, `http://${url.replace(/^\w*:?\/*/, '')}`)
-    const survivor = facts.starts.find(
-      ({ machine }) => !machines.includes(machine) && runningEtcdOn(facts, machine) !== undefined,
-    )?.machine
+
     const whose = owner === undefined ? 'A member' : `The member on ${owner}`
-    const backup =
-      survivor === undefined
-        ? 'Take the latest backup'
-        : `${survivor} is still running, so take a snapshot there ("etcdctl snapshot save FILE")`
+
     const finding: Finding = {
       name: 'bad-peer-url',
       machine: first.machine,
@@ -35,14 +31,15 @@ export const badPeerUrl: DiagnosisRule = {
       at: first.at,
       seq: first.seq,
       causeText: `${whose} was given the peer URL "${url}", which is invalid without http://. The change is now in the Raft log, so ${formatNameList(machines)} ${machines.length === 1 ? 'panics' : 'panic'} when applying it at every start.`,
-      fixText: `Neither a restart nor another update fixes this. ${backup} and restore it into a new cluster with empty data directories ("etcdctl snapshot restore FILE" on each machine). In future, use "etcdctl member update", which validates the URL.`,
+      fixText:
+        'Neither a restart nor another update fixes this. In future, use "etcdctl member update", which validates the URL.',
       explains: symptoms.filter(
         (other) =>
           ended.some((symptom) => symptom === other) ||
           (other.kind === 'no-quorum' && other.at >= first.at),
       ),
       isProven: true,
-      fixes: [],
+      fixes: [fixOf(RECOVER)],
     }
     return [finding]
   },

@@ -1,5 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { sequentialJoinSteps } from '../../fixes/sequential-join.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -33,15 +33,21 @@ export const forceNewCluster: DiagnosisRule = {
             seq,
             causeText: `${machine} was started with --force-new-cluster at ${formatTime(at)}. It is now a single-member cluster, and entries that the other members committed without it are lost.`,
             fixText:
-              'This is the intended effect of the flag. Do not restart the other members with their old data.',
-            explains: broken,
+              'Keep the data directories of the other members, which hold the only copies of those entries.',
+            explains: [
+              ...broken,
+              ...symptoms.filter(
+                (symptom) =>
+                  symptom.kind === 'unhealthy' && symptom.problem.kind === 'stranded-keys',
+              ),
+            ],
             fixes: [],
           },
         ]
       }
       const names = formatNameList(gone.map((symptom) => symptom.machine))
       const ended = gone.map((symptom) => symptom.start)
-      const steps = sequentialJoinSteps(facts, clusterId, ended).flat()
+
       const isReturn = ended.every((other) => other.at > at)
       return [
         {
@@ -53,10 +59,10 @@ export const forceNewCluster: DiagnosisRule = {
             ? `${machine} was started with --force-new-cluster at ${formatTime(at)}, which removed ${names} from the member list. ${gone.length === 1 ? 'That member has' : 'Those members have'} since restarted with old data and cannot rejoin.`
             : `${machine} was started with --force-new-cluster at ${formatTime(at)} while etcd was still running on ${names}. That removed them from the member list, so they shut down.`,
           fixParams: [isReturn, gone.map((symptom) => symptom.machine)],
-          fixText: `${isReturn ? 'Add' : 'Use that flag only once, after all other members have been stopped permanently. Now add'} ${names} again, one member at a time, with empty data directories.`,
+          fixText: `Use that flag only once, on the member with the newest data, after all others have been stopped. Do not delete the data of ${names}, which may hold the only copies of some writes.`,
           explains: [...gone, ...symptoms.filter(({ kind }) => kind === 'violated')],
           isProven: true,
-          fixes: [{ kind: 'now', steps }],
+          fixes: [fixOf(RECOVER)],
         },
       ]
     }),

@@ -1,5 +1,5 @@
 import { mainClusterId, membersOf, parseInitialClusterUrls } from '../../facts/members.ts'
-import { fixFromSequence, formatInitialCluster, startEtcdAgain } from '../../fixes/fix.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -25,7 +25,7 @@ export const initialClusterMismatch: DiagnosisRule = {
           : [`${extra.join(', ')} ${isOrAre(extra)} not in the member list`]),
         ...(left.length === 0 ? [] : [`${left.join(', ')} ${isOrAre(left)} missing`]),
       ]
-      const list = formatInitialCluster(facts, clusterId, start)
+
       return [
         {
           name: 'initial-cluster-mismatch',
@@ -33,10 +33,10 @@ export const initialClusterMismatch: DiagnosisRule = {
           at,
           seq,
           causeText: `${machine} was started with ${named.length} ${named.length === 1 ? 'member' : 'members'} in --initial-cluster, and the cluster has ${urls.length}: ${differences.join('; ')}.`,
-          fixParams: [list],
-          fixText: `Start ${machine} with the value that "member add" printed: --initial-cluster=${list}. Add any further members after it has joined.`,
+          fixText:
+            'A joining member needs exactly the --initial-cluster that "member add" printed.',
           explains: symptomsOn(symptoms, machine),
-          fixes: [fixFromSequence([[startEtcdAgain(start, { 'initial-cluster': list })]])],
+          fixes: [fixOf(RECOVER)],
         },
       ]
     }),

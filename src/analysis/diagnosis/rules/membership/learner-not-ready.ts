@@ -1,6 +1,6 @@
 import { findMachineByUrl, mainClusterId, membersOf, runningEtcdOn } from '../../facts/members.ts'
-import { fixFromSequence } from '../../fixes/fix.ts'
-import { formatStartAdvice, startAddedMemberFix } from '../../fixes/start-added-member.ts'
+import { RECOVER } from '../../fixes/fix.ts'
+import { insteadOfRequest } from '../../fixes/retry-command.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -20,7 +20,7 @@ export const learnerNotReady: DiagnosisRule = {
       if (listed === undefined || machine === undefined || survivor === undefined) return []
       const hasStarted = runningEtcdOn(facts, machine) !== undefined
       const { at, seq } = symptom
-      const start = startAddedMemberFix(facts, clusterId, survivor, { url: listed.url, machine })
+
       return [
         {
           name: 'learner-not-ready',
@@ -30,11 +30,15 @@ export const learnerNotReady: DiagnosisRule = {
           causeText: hasStarted
             ? `${machine} could not be promoted at ${formatTime(at)}, because the learner had not caught up with the leader's log.`
             : `${machine} could not be promoted at ${formatTime(at)}, because the learner has not been started.`,
-          fixParams: hasStarted ? [] : [listed.url],
-          fixText: `${hasStarted ? '' : `${formatStartAdvice(machine, listed.url)} `}Wait a few seconds for it to catch up, then promote it.`,
+
+          fixText: `${hasStarted ? '' : `Start etcd on ${machine} with --initial-cluster-state=existing. `}Wait a few seconds for it to catch up, then promote it.`,
           explains: symptomsOn(symptoms, symptom.machine, machine),
           isProven: true,
-          fixes: hasStarted ? [fixFromSequence([])] : start.fixes,
+          fixes: [
+            insteadOfRequest(
+              hasStarted ? { kind: 'promote-member', peerUrl: listed.url } : RECOVER,
+            ),
+          ],
         },
       ]
     }),

@@ -1,17 +1,10 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { seconds } from '../../../../base/time.ts'
-import type { MemberChange } from '../../../../etcd/client/member-change.ts'
-import type { ClientRequest, EtcdStart, RunFacts } from '../../facts/facts.ts'
-import { findMachineByUrl, mainClusterId, membersOf } from '../../facts/members.ts'
+import type { ClientRequest, RunFacts } from '../../facts/facts.ts'
+import { findMachineByUrl, lastEtcdOn, mainClusterId, membersOf } from '../../facts/members.ts'
 import { computeQuorum, type MissingMember } from '../../facts/quorum.ts'
 import { parseAddedPeerUrl } from '../../facts/rejected-requests.ts'
-import {
-  fixFromSequence,
-  formatInitialCluster,
-  memberCommand,
-  startEtcdAgain,
-} from '../../fixes/fix.ts'
-import { startAddedMemberFix } from '../../fixes/start-added-member.ts'
+import type { PlannedStep } from '../../fixes/fix.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -38,8 +31,8 @@ export const memberAddRejected: DiagnosisRule = {
       )
       const described =
         dead === undefined
-          ? oneAtATime(facts, joiner, missing[0], present[0])
-          : removeFirst(facts, joiner, dead, missing)
+          ? oneAtATime(facts, joiner, missing[0])
+          : removeFirst(joiner, dead, missing)
       const { at, seq } = request
       const explains = symptomsOn(symptoms, machine)
       return [{ ...described, name: 'member-add-rejected', at, seq, explains, isProven: true }]
@@ -56,44 +49,27 @@ interface JoiningMember {
 
 type Advice = Pick<Finding, 'machine' | 'causeText' | 'fixText' | 'fixParams' | 'fixes'>
 
-const toMemberAdd = ({ machine, url }: JoiningMember): MemberChange => ({
-  kind: 'add',
-  member: machine,
-  peerUrls: [url],
+const addMember = ({ machine, url }: JoiningMember): PlannedStep => ({
+  kind: 'add-member',
+  name: machine,
+  peerUrl: url,
 })
 
-const lastStart = ({ starts }: RunFacts, machine: string): EtcdStart | undefined =>
-  starts.findLast((start) => start.machine === machine)
-
 function removeFirst(
-  facts: RunFacts,
   joiner: JoiningMember,
-  { machine: dead = '', listed }: MissingMember,
+  member: MissingMember,
   missing: readonly MissingMember[],
 ): Advice {
-  const { request, machine, clusterId } = joiner
-  const hosts = facts.addresses.get(dead) ?? []
-  const start = lastStart(facts, machine)
-  const text = start === undefined ? '' : formatInitialCluster(facts, clusterId, start)
-  const list = text.split(',').filter((pair) => !pair.endsWith(`=${listed.url}`))
-  const memberCommands = [
-    [memberCommand(facts, clusterId, { kind: 'remove', member: dead, hosts })],
-    [memberCommand(facts, clusterId, toMemberAdd(joiner))],
-  ]
-  const isOne = missing.length === 1
+  const { request, machine } = joiner
+  const { machine: dead = '', listed, reason } = member
+  const isLost = reason === 'disk-lost'
+  const first: PlannedStep = isLost ? { kind: 'remove-member', peerUrl: listed.url } : RECOVER
   return {
     machine: dead,
-    causeText: `The cluster rejected adding ${machine} at ${formatTime(request.at)}, because ${formatNameList(missing.map((member) => member.machine ?? ''))} ${isOne ? 'is' : 'are'} still in the member list but not responding.`,
-    fixParams: ['remove', machine],
-    fixText: `First "member remove" ${dead}, then "member add" ${machine}, then start it.`,
-    fixes: [
-      start === undefined
-        ? fixFromSequence(memberCommands)
-        : fixFromSequence([
-            ...memberCommands,
-            [startEtcdAgain(start, { 'initial-cluster': list.join(',') })],
-          ]),
-    ],
+    causeText: `The cluster rejected adding ${machine} at ${formatTime(request.at)}, because ${formatNameList(missing.map((other) => other.machine ?? ''))} ${missing.length === 1 ? 'is' : 'are'} still in the member list but not responding.`,
+    fixParams: [isLost, machine],
+    fixText: `First ${isLost ? `"member remove" ${dead}` : `bring ${dead} back`}, then "member add" ${machine}, then start it.`,
+    fixes: [fixOf(first, addMember(joiner), RECOVER)],
   }
 }
 
@@ -105,39 +81,21 @@ function oneAtATime(
   facts: RunFacts,
   joiner: JoiningMember,
   absent: MissingMember | undefined,
-  survivor: EtcdStart | undefined,
 ): Advice {
   const { request, machine, clusterId } = joiner
-  const late = membersOf(facts, clusterId)
-    .filter(({ at }) => at <= request.at)
-    .at(-1)
+  const late = membersOf(facts, clusterId).findLast(({ at }) => at <= request.at)
   const before =
     absent?.machine ?? findMachineByUrl(facts, late?.url ?? '') ?? 'the previous member'
-  const start = lastStart(facts, machine)
-  const joining = [
-    [memberCommand(facts, clusterId, toMemberAdd(joiner))],
-    ...(start === undefined
-      ? []
-      : [
-          [
-            startEtcdAgain(start, {
-              'initial-cluster': formatInitialCluster(facts, clusterId, start),
-            }),
-          ],
-        ]),
-  ]
-  const [first] =
-    absent === undefined || survivor === undefined
-      ? []
-      : startAddedMemberFix(facts, clusterId, survivor, { url: absent.listed.url, machine: before })
-          .fixes
-  const joins = fixFromSequence(joining).steps
-  const later = joins.map((move) => ({ ...move, afterUs: move.afterUs + seconds(8) }))
+  const isTried = lastEtcdOn(facts, machine) !== undefined
   return {
     machine,
     causeText: `The cluster rejected adding ${machine} at ${formatTime(request.at)}, because ${before} had been added before it and had not finished joining.`,
     fixParams: ['wait', absent === undefined ? null : before],
-    fixText: `Add one member at a time: ${absent === undefined ? '' : `start etcd on ${before}, wait a few seconds, `}"member add" ${machine}, then start it with the --initial-cluster value that the command prints.`,
-    fixes: [{ kind: 'now', steps: first?.kind === 'now' ? [...first.steps, ...later] : joins }],
+    fixText: 'Add one member at a time, and start it before adding the next.',
+    fixes: [
+      isTried
+        ? fixOf(RECOVER)
+        : fixOf(absent === undefined ? [] : [RECOVER], addMember(joiner), RECOVER),
+    ],
   }
 }

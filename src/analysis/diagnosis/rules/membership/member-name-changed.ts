@@ -1,6 +1,6 @@
 import { hasV3Api } from '../../../../base/version.ts'
 import { hostOf, isLoopback, mainClusterId, membersOf, runningEtcdOn } from '../../facts/members.ts'
-import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
+import { fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -32,7 +32,7 @@ export const memberNameChanged: DiagnosisRule = {
           fixText: `Start it with its old name, or first remove the old member ("curl -L -X DELETE http://LEADER:7001/v2/admin/machines/${holder.id}").`,
           explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [fixFromSequence([[startEtcdAgain(start, { name: holder.id })]])],
+          fixes: [fixOf(restart(machine, { name: holder.id }))],
         },
       ]
     }),

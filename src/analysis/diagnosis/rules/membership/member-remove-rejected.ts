@@ -1,8 +1,8 @@
-import type { MemberChange } from '../../../../etcd/client/member-change.ts'
-import { mainClusterId } from '../../facts/members.ts'
+import { findMachineByUrl, mainClusterId } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
 import { parseRemovedMember } from '../../facts/rejected-requests.ts'
-import { fixFromSequence, memberCommand } from '../../fixes/fix.ts'
+import type { PlannedStep } from '../../fixes/fix.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { formatTime } from '../../text.ts'
 
@@ -44,8 +44,11 @@ export const memberRemoveRejected: DiagnosisRule = {
           },
         ]
       }
-      const hosts = facts.addresses.get(dead.machine) ?? []
-      const remove: MemberChange = { kind: 'remove', member: dead.machine, hosts }
+      const unwanted = members.find(({ url }) => findMachineByUrl(facts, url) === machine)
+      const isLost = dead.reason === 'disk-lost'
+      const first: PlannedStep = isLost
+        ? { kind: 'remove-member', peerUrl: dead.listed.url }
+        : RECOVER
       return [
         {
           ...common,
@@ -53,8 +56,8 @@ export const memberRemoveRejected: DiagnosisRule = {
           otherMachines: [machine],
           causeText: `The cluster rejected removing ${machine} at ${formatTime(request.at)}: ${dead.machine} is not responding, so the cluster would lose quorum without ${machine}.`,
           fixParams: [machine],
-          fixText: `First "member remove" the failed member, ${dead.machine}, then remove ${machine}.`,
-          fixes: [fixFromSequence([[memberCommand(facts, clusterId, remove)]])],
+          fixText: `First ${isLost ? `"member remove" the failed member, ${dead.machine}` : `bring ${dead.machine} back`}, then remove ${machine}.`,
+          fixes: [fixOf(first, { kind: 'remove-member', peerUrl: unwanted?.url ?? '' })],
         },
       ]
     }),

@@ -1,9 +1,9 @@
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn } from '../../facts/members.ts'
-import { fixFromSequence, rejoinWithEmptyDisk } from '../../fixes/fix.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import type { Symptom } from '../../symptom.ts'
-import { formatMissing, recoveryActions } from './missing-members.ts'
+import { bringBack, formatMissing } from './missing-members.ts'
 
 /** A client sends a request to an unavailable member while the rest of the cluster has quorum. */
 export const memberUnavailable: DiagnosisRule = {
@@ -16,7 +16,7 @@ export const memberUnavailable: DiagnosisRule = {
       const start = lastEtcdOn(facts, machine)
       if (reason === 'removed' && start !== undefined)
         return [describeRemovedMember(facts, symptom, start)]
-      const steps = [{ kind: 'heal' } as const, ...recoveryActions(facts, missing)]
+
       return [
         {
           name: reason === 'partitioned' ? 'partitioned' : 'member-unavailable',
@@ -26,7 +26,7 @@ export const memberUnavailable: DiagnosisRule = {
           causeText: `${formatMissing(facts, { missing: [missing] })}. The other members still have quorum.`,
           fixText: `Send requests to another member, and bring ${machine} back. With its data directory intact, it rejoins automatically.`,
           explains: [symptom],
-          fixes: [fixFromSequence([steps])],
+          fixes: [fixOf(bringBack([missing]))],
         },
       ]
     }),
@@ -46,9 +46,11 @@ function describeRemovedMember(
     at,
     seq,
     causeText: `${formatMissing(facts, { missing: [missing] })}. The other members still have quorum.`,
-    fixParams: [start.config.dataDir],
-    fixText: `Send requests to another member. To bring ${machine} back, "member add" it, clear its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing.`,
+    fixParams: ['removed'],
+    fixText: `Send requests to another member, or add ${machine} again.`,
     explains: [symptom],
-    fixes: [rejoinWithEmptyDisk(facts, start.clusterId, start, 'absent')],
+    fixes: [
+      fixOf({ kind: 'add-member', name: start.config.name, peerUrl: missing.listed.url }, RECOVER),
+    ],
   }
 }

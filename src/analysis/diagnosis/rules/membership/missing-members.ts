@@ -1,9 +1,8 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import type { Action } from '../../../../world/runtime/action.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { hostOf, runningEtcdOn } from '../../facts/members.ts'
+import { hostOf, lastEtcdOn, runningEtcdOn } from '../../facts/members.ts'
 import type { MissingMember, Quorum } from '../../facts/quorum.ts'
-import { startEtcdAgain } from '../../fixes/fix.ts'
+import type { PlannedStep } from '../../fixes/fix.ts'
 import { formatTime } from '../../text.ts'
 
 /** Formats which members are missing and why. Members that are missing for the same reason share a clause. */
@@ -30,6 +29,7 @@ export function formatMissing(facts: RunFacts, { missing }: Pick<Quorum, 'missin
  */
 type Absence =
   | { readonly reason: 'never-bootstrapped' }
+  | { readonly reason: 'unanswered'; readonly url: string }
   | { readonly reason: 'never-started'; readonly since: string; readonly url: string }
   | { readonly reason: 'exited'; readonly since: string; readonly errorMessage: string }
   | {
@@ -47,11 +47,19 @@ type Absence =
 
 function classifyAbsence(facts: RunFacts, { machine, listed, reason, at }: MissingMember): Absence {
   const since = formatTime(at)
-  if (reason === 'never-bootstrapped') return { reason }
-  if (reason === 'never-started') {
-    const isRunning = runningEtcdOn(facts, machine ?? '') !== undefined
-    return isRunning ? { reason: 'other-cluster', since } : { reason, since, url: listed.url }
+  if (reason === 'never-bootstrapped' || reason === 'never-started') {
+    const tried = lastEtcdOn(facts, machine ?? '')
+    const errorMessage =
+      tried?.errorMessage ??
+      facts.startupFailures.findLast((failure) => failure.machine === machine)?.errorMessage
+    if (tried?.exit === null && tried.clusterId !== '') return { reason: 'other-cluster', since }
+    if (errorMessage && tried?.exit?.isExpected !== true)
+      return { reason: 'exited', since: formatTime(tried?.exit?.at ?? at), errorMessage }
+    if (tried !== undefined || machine === undefined)
+      return { reason: 'unanswered', url: listed.url }
   }
+  if (reason === 'never-bootstrapped') return { reason }
+  if (reason === 'never-started') return { reason, since, url: listed.url }
   if (reason !== 'stopped' && reason !== 'off') return { reason, since }
   const start = facts.starts.findLast(
     (other) => other.machine === machine && other.id === listed.id,
@@ -64,10 +72,11 @@ function classifyAbsence(facts: RunFacts, { machine, listed, reason, at }: Missi
 function formatAbsence(absence: Absence, isPlural: boolean): string {
   const [has, was] = isPlural ? ['have', 'were'] : ['has', 'was']
   if (absence.reason === 'never-bootstrapped') return `${has} never been started`
+  if (absence.reason === 'unanswered') return `${has} never responded at ${absence.url}`
   const { since } = absence
   switch (absence.reason) {
     case 'other-cluster':
-      return `${was} added at ${since}, but the data directory there belongs to another cluster`
+      return `${isPlural ? 'run' : 'runs'} another cluster`
     case 'never-started':
       return `${was} added at ${since}, but nothing has responded at ${absence.url} yet`
     case 'disk-lost':
@@ -95,13 +104,10 @@ function formatAbsence(absence: Absence, isPlural: boolean): string {
 export const isUpWithoutEtcd = (facts: RunFacts, machine = ''): boolean =>
   !facts.down.has(machine) && runningEtcdOn(facts, machine) === undefined
 
-export function recoveryActions(
-  { starts }: RunFacts,
-  { machine = '', reason }: MissingMember,
-): readonly Action[] {
-  const last = starts.findLast((start) => start.machine === machine)
-  if (reason === 'paused') return [{ kind: 'resume', machine }]
-  if (reason === 'partitioned') return []
-  const boot = { kind: 'boot', machine } as const
-  return last?.startAction == null ? [boot] : [boot, startEtcdAgain(last)]
-}
+/** Returns the steps that bring back members whose data is intact. */
+export const bringBack = (missing: readonly MissingMember[]): readonly PlannedStep[] => [
+  ...(missing.some(({ reason }) => reason === 'partitioned')
+    ? [{ kind: 'heal-network' as const }]
+    : []),
+  ...missing.map(({ machine = '' }) => ({ kind: 'bring-back' as const, machine })),
+]

@@ -1,6 +1,5 @@
-import { lastEtcdOn, mainClusterId } from '../../facts/members.ts'
-import { rejoinWithEmptyDisk } from '../../fixes/fix.ts'
-import { isListed } from '../../fixes/sequential-join.ts'
+import { lastEtcdOn } from '../../facts/members.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -19,8 +18,7 @@ export const removedMember: DiagnosisRule = {
       )
       if (removed == null || isForced || start.config.storedMemberId !== start.id) return []
       const { at, seq } = removed
-      const clusterId = mainClusterId(facts)
-      const isBack = isListed(facts, clusterId, start)
+
       return [
         {
           name: 'removed-member',
@@ -28,11 +26,10 @@ export const removedMember: DiagnosisRule = {
           at,
           seq,
           causeText: `${machine} still has the data directory of the member that was removed at ${formatTime(at)}, and a removed member ID can never rejoin.`,
-          fixParams: [start.config.dataDir, isBack],
-          fixText: `Clear the data directory of ${machine} (${start.config.dataDir})${isBack ? '' : ', "member add" it,'} and start it again.`,
+          fixText: '',
           explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [rejoinWithEmptyDisk(facts, clusterId, start, isBack ? 're-added' : 'absent')],
+          fixes: [fixOf(RECOVER)],
         },
       ]
     }),

@@ -1,10 +1,8 @@
 import { hasV3Api } from '../../../../base/version.ts'
-import { addressOf, findMachineByUrl, hostOf, isLoopback, portOf } from '../../facts/members.ts'
-import type { ConfigChange } from '../../fixes/fix.ts'
+import { addressOf, findMachineByUrl, hostOf, isHostName, isLoopback } from '../../facts/members.ts'
+import { configure, fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
-
-const isName = (host: string): boolean => /[a-z]/i.test(host)
 
 /** Members advertise host names that do not resolve. */
 export const dnsFailure: DiagnosisRule = {
@@ -16,28 +14,36 @@ export const dnsFailure: DiagnosisRule = {
         exit === null &&
         peerUrls.some(
           (url) =>
-            isName(hostOf(url)) && !isLoopback(url) && findMachineByUrl(facts, url) === undefined,
+            isHostName(hostOf(url)) &&
+            !isLoopback(url) &&
+            findMachineByUrl(facts, url) === undefined,
         ),
     )
     const [first] = lost
     if (!hasV3Api(etcdVersion) || first === undefined) return []
-    const urls = new Map(
-      lost.map(({ machine, config }) => {
-        const [url = ''] = config.peerUrls
-        return [url, `http://${addressOf(facts, machine)}:${portOf(url)}`]
-      }),
-    )
     const machines = [...new Set(lost.map(({ machine }) => machine))]
-    const changes = lost.map(({ machine, config }): ConfigChange => {
-      const list = config.cluster.split(',').map((pair) => {
-        const [name = '', url = ''] = pair.split('=')
-        return `${name}=${urls.get(url) ?? url}`
+    const [url = ''] = first.config.peerUrls
+    // Prefer a name that the machine does have, such as that of its Compose service.
+    const hostFor = (machine: string) =>
+      facts.addresses.get(machine)?.find(isHostName) ?? addressOf(facts, machine)
+    const steps = lost.map(({ machine, config }) => {
+      const correct = (urls: readonly string[]) =>
+        urls
+          .map((own) =>
+            isHostName(hostOf(own)) &&
+            !isLoopback(own) &&
+            findMachineByUrl(facts, own) === undefined
+              ? own.replace(`//${hostOf(own)}`, `//${hostFor(machine)}`)
+              : own,
+          )
+          .join(',')
+      return configure(machine, {
+        'initial-advertise-peer-urls': correct(config.peerUrls),
+        ...(correct(config.clientUrls) === config.clientUrls.join(',')
+          ? {}
+          : { 'advertise-client-urls': correct(config.clientUrls) }),
       })
-      const own = urls.get(config.peerUrls[0] ?? '') ?? ''
-      const flags = { 'initial-cluster': list.join(','), 'initial-advertise-peer-urls': own }
-      return { kind: 'flags', machine, from: 0, flags }
     })
-    const [url = '', address = ''] = [...urls][0] ?? []
     const finding: Finding = {
       name: 'dns-failure',
       machine: first.machine,
@@ -45,7 +51,7 @@ export const dnsFailure: DiagnosisRule = {
       at: first.at,
       seq: first.seq,
       causeText: `${first.machine} advertises the peer URL ${url}, but ${hostOf(url)} does not resolve ("no such host").`,
-      fixText: `Make the host names resolvable on every machine (DNS or /etc/hosts), or use IP addresses such as ${address}.`,
+      fixText: `Make the host names resolvable on every machine (DNS or /etc/hosts), or use names or addresses that the machines have, such as ${hostFor(first.machine)}.`,
       explains: [
         ...new Set([
           ...symptomsOn(symptoms, ...machines),
@@ -53,7 +59,7 @@ export const dnsFailure: DiagnosisRule = {
         ]),
       ],
       isProven: true,
-      fixes: [{ kind: 'rebuild', changes }],
+      fixes: [fixOf(steps, RECOVER)],
     }
     return [finding]
   },

@@ -1,7 +1,8 @@
 import { type BlockedPeer, findBlockedPeers } from '../../facts/blocked-peers.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { involvedMachines } from '../../facts/members.ts'
-import { OPEN_FIREWALLS } from '../../fixes/fix.ts'
+import { involvedMachines, lastEtcdOn } from '../../facts/members.ts'
+import { fixOf } from '../../fixes/fix.ts'
+import { isOneOf } from '../../one-of.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom, symptomsOn } from '../../symptom.ts'
 
@@ -15,7 +16,10 @@ export const firewall: DiagnosisRule = {
   names: ['firewall'],
   detect: (facts, symptoms) =>
     oncePerMachine(
-      findBlockedPeers(facts.events).filter(({ reason }) => reason === 'firewall'),
+      findBlockedPeers(facts.events).filter(
+        ({ reason, machine, address }) =>
+          reason === 'firewall' && facts.blocked.get(machine)?.has(address) === true,
+      ),
     ).map((peer) => diagnose(facts, symptoms, peer)),
 }
 
@@ -25,17 +29,34 @@ function diagnose(
   { machine, owner, address, evidence }: BlockedPeer,
 ): Finding {
   const involved = involvedMachines(facts, machine, evidence)
-  const blocked = symptomsOn(symptoms, ...involved).filter(({ kind }) => kind === 'peer-blocked')
+  const blocked = symptomsOn(symptoms, owner, ...involved).filter(
+    (symptom) =>
+      isOneOf(symptom.kind, 'peer-blocked', 'no-quorum') ||
+      (symptom.kind === 'unhealthy' && isOneOf(symptom.problem.kind, 'no-leader', 'lagging')),
+  )
+  const exited = involved.filter(
+    (own) => !facts.userData.has(own) && lastEtcdOn(facts, own)?.exit?.isExpected === false,
+  )
+  const isJoining = [machine, owner].some(
+    (own) => lastEtcdOn(facts, own)?.config.bootstrapMode === 'existing',
+  )
   const failed = bootSymptoms(symptoms, ...involved)
   const port = address.slice(address.lastIndexOf(':') + 1)
   return {
     name: 'firewall',
     machine,
     causeText: `A firewall blocks ${machine} from reaching ${address}, the peer address of ${owner}.`,
-    fixText: `Open port ${port} in both directions between all machines in the cluster. To check, run "curl http://${address}/version" on ${machine}.`,
+    fixText: `Open port ${port} in both directions between all machines in the cluster. To check, run "curl http://${address}/version" on ${machine}.${isJoining ? ' Add members with --learner, so that one that cannot join does not cost the quorum.' : ''}`,
     fixParams: [port],
     ...fromEvidence(facts, evidence),
+    // The fault, not the first mention of the address, is when the problem began.
+    at: facts.faults.find(({ action }) => action.kind === 'firewall')?.at ?? 0,
     explains: symptoms.filter((symptom) => blocked.includes(symptom) || failed.includes(symptom)),
-    fixes: [OPEN_FIREWALLS],
+    fixes: [
+      fixOf(
+        { kind: 'open-port', port: Number(port) },
+        [...new Set(exited)].map((own) => ({ kind: 'bring-back' as const, machine: own })),
+      ),
+    ],
   }
 }

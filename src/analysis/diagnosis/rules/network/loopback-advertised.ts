@@ -28,7 +28,7 @@ export const loopbackAdvertised: DiagnosisRule = {
       const flags = isOld
         ? { addr: `${host}:4001`, 'peer-addr': `${host}:7001` }
         : { 'initial-advertise-peer-urls': own, 'listen-peer-urls': own }
-      return { kind: 'flags', machine, from: 0, flags }
+      return { kind: 'flags', machine, flags }
     })
     const changes = [...withToken(facts, machines), ...settings]
     const finding: Finding = {

@@ -35,7 +35,7 @@ export const loopbackJoiner: DiagnosisRule = {
           fixes: [
             {
               kind: 'rebuild',
-              changes: [...withToken(facts, all), { kind: 'flags', machine, from: 0, flags }],
+              changes: [...withToken(facts, all), { kind: 'flags', machine, flags }],
             },
           ],
         },

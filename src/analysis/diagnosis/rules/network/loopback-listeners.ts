@@ -1,8 +1,8 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { membersOf, portOf } from '../../facts/members.ts'
+import { membersOf, portOf, schemeOf } from '../../facts/members.ts'
 import { isLoopbackListener } from '../../facts/reachability.ts'
-import { fixFromSequence, startEtcdAgain, stopEtcd } from '../../fixes/fix.ts'
+import { fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
@@ -25,7 +25,9 @@ export const loopbackListeners: DiagnosisRule = {
       if (listeners.length < 2) return []
       const machines = listeners.map(({ machine }) => machine)
       const address = first.config.peerListen.join(', ')
-      const flags = { 'listen-peer-urls': `http://0.0.0.0:${portOf(address)}` }
+      const flags = {
+        'listen-peer-urls': `${schemeOf(first.config.peerUrls[0] ?? '')}://0.0.0.0:${portOf(address)}`,
+      }
       return [
         {
           name: 'unreachable-peer-address',
@@ -38,13 +40,7 @@ export const loopbackListeners: DiagnosisRule = {
           fixText: `Start every member with --listen-peer-urls=${flags['listen-peer-urls']}.`,
           explains: [...new Set([symptom, ...symptomsOn(symptoms, ...machines)])],
           isProven: true,
-          fixes: [
-            fixFromSequence([
-              listeners.map(stopEtcd),
-              [],
-              listeners.map((start) => startEtcdAgain(start, flags)),
-            ]),
-          ],
+          fixes: [fixOf(machines.flatMap((machine) => restart(machine, flags)))],
         },
       ]
     }),

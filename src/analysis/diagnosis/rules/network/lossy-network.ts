@@ -1,3 +1,4 @@
+import { fixOf } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { timingSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -35,7 +36,7 @@ export const lossyNetwork: DiagnosisRule = {
           fixText:
             'Repair the network: check the cables, the network cards and the load on intermediate hosts.',
           explains: affected,
-          fixes: [{ kind: 'now', steps: [{ afterUs: 0, action: { kind: 'heal' } }] }],
+          fixes: [fixOf({ kind: 'heal-network' })],
         },
       ]
     })

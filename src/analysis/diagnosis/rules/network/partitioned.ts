@@ -1,5 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
+import { fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -26,10 +26,7 @@ export const partitioned: DiagnosisRule = {
           fixText: `Repair the network between them, then restart etcd on ${machine}. A systemd unit restarts it automatically.`,
           explains: symptomsOn(symptoms, machine),
           fixes: [
-            fixFromSequence([
-              [{ kind: 'heal' }],
-              start.startAction === null ? [] : [startEtcdAgain(start)],
-            ]),
+            fixOf({ kind: 'heal-network' }, start.startAction === null ? [] : restart(machine)),
           ],
         },
       ]

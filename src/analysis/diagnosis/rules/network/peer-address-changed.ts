@@ -1,16 +1,15 @@
-import { seconds } from '../../../../base/time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import type { MemberChange } from '../../../../etcd/client/member-change.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
-import { addressOf, hostOf, isLoopback, portOf, runningEtcdOn } from '../../facts/members.ts'
-import { isLoopbackListener, isPeerReachable } from '../../facts/reachability.ts'
 import {
-  type Fix,
-  fixFromSequence,
-  memberCommand,
-  startEtcdAgain,
-  stopEtcd,
-} from '../../fixes/fix.ts'
+  addressOf,
+  hostOf,
+  isLoopback,
+  portOf,
+  runningEtcdOn,
+  schemeOf,
+} from '../../facts/members.ts'
+import { isLoopbackListener, isPeerReachable } from '../../facts/reachability.ts'
+import { fixOf, restart, restartAll } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms } from '../../symptom.ts'
@@ -38,15 +37,17 @@ export const peerAddressChanged: DiagnosisRule = {
         return [{ ...common, explains, ...describeLoopbackPeer(facts, start, listed, ended) }]
       }
       const own = facts.addresses.get(machine) ?? []
-      const hosts = [...own, hostOf(listed.url)]
+
       const isMoved = own[0] !== undefined && !own.includes(hostOf(listed.url))
       // The member list already has the advertised URL, so there is nothing to update.
       if (!isMoved && peerUrls.includes(listed.url)) return []
-      const urls = isMoved ? [`http://${own[0]}:${portOf(peerListen[0] ?? '')}`] : peerUrls
+      const urls = isMoved
+        ? [`${schemeOf(listed.url)}://${own[0]}:${portOf(peerListen[0] ?? '')}`]
+        : peerUrls
       const description = isMoved
         ? `had the address ${own[0]}`
         : `listened on ${peerListen.join(', ')}`
-      const change: MemberChange = { kind: 'update', member: machine, hosts, peerUrls: urls }
+
       return [
         {
           ...common,
@@ -54,7 +55,7 @@ export const peerAddressChanged: DiagnosisRule = {
           causeText: `The member list has ${listed.url} for ${machine}, but it has ${description} since ${formatTime(at)}. The other members cannot connect to it, so it depends on the connections that it opens to them.`,
           fixParams: [urls],
           fixText: `Use "member update" to set the peer URL of ${machine} to ${urls.join(', ')}. --initial-advertise-peer-urls applies only to the first start.`,
-          fixes: [fixFromSequence([[memberCommand(facts, start.clusterId, change)]])],
+          fixes: [fixOf({ kind: 'update-member', peerUrl: listed.url, to: urls.join(',') })],
         },
       ]
     }),
@@ -69,7 +70,7 @@ function describeLoopbackPeer(
   { url }: MemberEntry,
   ended: readonly EtcdStart[],
 ): LoopbackFinding {
-  const { machine, clusterId, startAction } = start
+  const { machine, startAction } = start
   const name = 'unreachable-peer-address'
   const causeText = isLoopback(url)
     ? `${machine} advertised ${url} as its peer address, so each member that dials it reaches itself instead of ${machine}.`
@@ -84,48 +85,34 @@ function describeLoopbackPeer(
           fixParams: ['cloud-config'],
           fixText:
             'Set "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" in its cloud-config, and reboot it.',
-          fixes: [fixFromSequence([[startEtcdAgain(start, flags)]]), restartAllFix(facts, start)],
+          fixes: [
+            fixOf(restart(machine, flags)),
+            fixOf(restart(machine, flags), restartAll(facts, {})),
+          ],
         }
       : {
           name,
           causeText,
           fixText: `Start it with -addr=${flags.addr} and -peer-addr=${flags['peer-addr']}.`,
           fixes: [
-            fixFromSequence([
-              [stopEtcd(start)],
-              [startEtcdAgain(start, flags), ...ended.map((other) => startEtcdAgain(other))],
-            ]),
+            fixOf(
+              restart(machine, flags),
+              ended.flatMap((other) => restart(other.machine)),
+            ),
           ],
         }
   }
-  const peerUrls = [`http://${own}:${portOf(url)}`]
-  const change: MemberChange = {
-    kind: 'update',
-    member: machine,
-    hosts: [own, hostOf(url)],
-    peerUrls,
-  }
-  const flags = { 'listen-peer-urls': `http://0.0.0.0:${portOf(url)}` }
-  const update = isLoopback(url) ? [[memberCommand(facts, clusterId, change)]] : []
+  const peerUrls = [`${schemeOf(url)}://${own}:${portOf(url)}`]
+
+  const flags = { 'listen-peer-urls': `${schemeOf(url)}://0.0.0.0:${portOf(url)}` }
+  const update = isLoopback(url)
+    ? [{ kind: 'update-member' as const, peerUrl: url, to: peerUrls.join() }]
+    : []
   return {
     name,
     causeText,
     fixParams: [flags, isLoopback(url)],
     fixText: `Start ${machine} with --listen-peer-urls=${flags['listen-peer-urls']}${isLoopback(url) ? `, and set its peer URL to ${peerUrls[0]} with "member update"` : ''}.`,
-    fixes: [fixFromSequence([...update, [stopEtcd(start)], [startEtcdAgain(start, flags)]])],
-  }
-}
-
-/**
- * Stops this etcd so that systemd restarts it, then does the same for the other members, which may
- * have dialled themselves.
- */
-function restartAllFix({ starts }: RunFacts, start: EtcdStart): Fix {
-  const others = starts.filter(({ exit, machine }) => exit === null && machine !== start.machine)
-  return {
-    kind: 'now',
-    steps: [start, ...others].map((other, position) => {
-      return { afterUs: position * seconds(15), action: stopEtcd(other) }
-    }),
+    fixes: [fixOf(update, restart(machine, flags))],
   }
 }

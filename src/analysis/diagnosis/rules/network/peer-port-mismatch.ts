@@ -1,6 +1,13 @@
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
-import { findMachineByUrl, hostOf, isLoopback, membersOf, portOf } from '../../facts/members.ts'
-import { fixFromSequence, startEtcdAgain, stopEtcd } from '../../fixes/fix.ts'
+import {
+  findMachineByUrl,
+  hostOf,
+  isLoopback,
+  membersOf,
+  portOf,
+  schemeOf,
+} from '../../facts/members.ts'
+import { fixOf, restart } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
@@ -26,7 +33,7 @@ export const peerPortMismatch: DiagnosisRule = {
     return all.map(({ start, url }): Finding => {
       const { machine, clusterId, config, at, seq } = start
       const [address = ''] = config.peerListen
-      const listen = `http://${hostOf(address)}:${portOf(url)}`
+      const listen = `${schemeOf(url)}://${hostOf(address)}:${portOf(url)}`
       // One unreachable member can still dial its peers, but two cannot connect to each other.
       const isShared = all.filter((candidate) => candidate.start.clusterId === clusterId).length > 1
       return {
@@ -43,12 +50,7 @@ export const peerPortMismatch: DiagnosisRule = {
             (symptom.kind === 'no-quorum' && symptom.clusterId === clusterId && isShared),
         ),
         isProven: true,
-        fixes: [
-          fixFromSequence([
-            [stopEtcd(start)],
-            [startEtcdAgain(start, { 'listen-peer-urls': listen })],
-          ]),
-        ],
+        fixes: [fixOf(restart(machine, { 'listen-peer-urls': listen }))],
       }
     })
   },

@@ -84,9 +84,7 @@ const ownAddresses = (
     const all = Object.fromEntries([...flags, ...args])
     return [
       userDataChange(machine, host, own),
-      ...(Object.keys(all).length === 0
-        ? []
-        : [{ kind: 'flags', machine, from: 0, flags: all } as const]),
+      ...(Object.keys(all).length === 0 ? [] : [{ kind: 'flags', machine, flags: all } as const]),
     ]
   })
 

@@ -1,14 +1,9 @@
 import { hasV3Api } from '../../../../base/version.ts'
 import { type BlockedPeer, findBlockedPeers } from '../../facts/blocked-peers.ts'
 import type { RunFacts } from '../../facts/facts.ts'
+import type { EtcdFlags } from '../../facts/flags.ts'
 import { etcdMachines, involvedMachines, portOf } from '../../facts/members.ts'
-import {
-  type ConfigChange,
-  type EtcdFlags,
-  type Fix,
-  userDataChange,
-  withToken,
-} from '../../fixes/fix.ts'
+import { type ConfigChange, type Fix, userDataChange, withToken } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -58,7 +53,7 @@ const reachableAt = (own: string): EtcdFlags => ({
 function publicAddresses(facts: RunFacts, token: readonly ConfigChange[]): readonly Fix[] {
   if (hasV3Api(facts.etcdVersion)) {
     const flags = [...facts.addresses].flatMap(([machine, [, own]]): readonly ConfigChange[] =>
-      own === undefined ? [] : [{ kind: 'flags', machine, from: 0, flags: reachableAt(own) }],
+      own === undefined ? [] : [{ kind: 'flags', machine, flags: reachableAt(own) }],
     )
     return [{ kind: 'rebuild', changes: [...token, ...flags] }]
   }

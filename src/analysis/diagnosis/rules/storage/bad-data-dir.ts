@@ -2,8 +2,7 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn, mainClusterId, membersOf } from '../../facts/members.ts'
-import { rejoinWithEmptyDisk } from '../../fixes/fix.ts'
-import { forceNewClusterFix, isListed } from '../../fixes/sequential-join.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -48,22 +47,21 @@ function detectStaleMajority(facts: RunFacts, symptoms: readonly Symptom[]): Fin
     ],
     isProven: true,
   }
-  if (survivor === undefined) {
-    const fixText =
-      'Write the missing keys again. Use "etcdctl snapshot save" to take a consistent point-in-time backup.'
-    return { ...common, fixText, fixes: [] }
-  }
-  const others = running.filter((start) => start !== survivor)
-  const { fixText, fixes } = forceNewClusterFix(facts, survivor, others)
-  return { ...common, fixText: `${survivor.machine} still has all the data. ${fixText}`, fixes }
+  return survivor === undefined
+    ? {
+        ...common,
+        fixText:
+          'Write the missing keys again. Use "etcdctl snapshot save" to take a consistent point-in-time backup.',
+        fixes: [],
+      }
+    : { ...common, fixText: '', fixes: [fixOf(RECOVER)] }
 }
 
 const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
   [...facts.alteredDisks].flatMap(([machine, { of, at, seq }]): readonly Finding[] => {
     const start = lastEtcdOn(facts, machine)
     if (start === undefined || start.at < at || !hasV3Api(facts.etcdVersion)) return []
-    const clusterId = mainClusterId(facts)
-    const isOnList = isListed(facts, clusterId, start)
+
     const common = {
       machine,
       at,
@@ -73,17 +71,17 @@ const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
         ...symptoms.filter(({ kind }) => kind === 'violated'),
       ],
       isProven: true,
-      fixes: [rejoinWithEmptyDisk(facts, clusterId, start, isOnList ? 'old-id' : 'absent')],
+      fixes: [fixOf(RECOVER)],
     }
-    const rejoinAdvice = `${isOnList ? `"member remove" ${machine}, "member add" it again,` : `"member add" ${machine},`} and start it with an empty data directory and --initial-cluster-state=existing.`
+
     if (of === null) {
       return [
         {
           ...common,
           name: 'corrupt-wal',
           causeText: `The WAL on ${machine} was corrupted at ${formatTime(at)}, so etcd cannot start.`,
-          fixParams: [isOnList],
-          fixText: `The other members have all of its data. Replace the member: ${rejoinAdvice}`,
+
+          fixText: '',
         },
       ]
     }
@@ -93,8 +91,8 @@ const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
           ...common,
           name: 'stale-data-dir',
           causeText: `The disk of ${machine} was restored from an old backup at ${formatTime(at)}. It has lost log entries that it had acknowledged since then, and that the other members rely on.`,
-          fixParams: [isOnList],
-          fixText: `Never restore one member's data directory into a running cluster. Replace the member: ${rejoinAdvice}`,
+
+          fixText: "Never restore one member's data directory into a running cluster.",
         },
       ]
     }
@@ -103,8 +101,8 @@ const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
         ...common,
         name: 'copied-data-dir',
         causeText: `${machine} was started with a copy of the disk of ${of}. The data directory holds the member ID, so two machines now claim to be ${of}.`,
-        fixParams: [isOnList],
-        fixText: `A new member needs no data, because the leader replicates it. To recover, ${rejoinAdvice}`,
+
+        fixText: 'A new member needs no data, because the leader replicates it.',
       },
     ]
   })

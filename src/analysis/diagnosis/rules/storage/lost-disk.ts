@@ -1,7 +1,7 @@
 import { hasV3Api } from '../../../../base/version.ts'
-import { mainClusterId } from '../../facts/members.ts'
-import { rejoinWithEmptyDisk } from '../../fixes/fix.ts'
-import { isListed } from '../../fixes/sequential-join.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import { isListed, mainClusterId } from '../../facts/members.ts'
+import { fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -17,19 +17,24 @@ export const lostDisk: DiagnosisRule = {
       const clusterId = mainClusterId(facts)
       const isKnown = isListed(facts, clusterId, start)
       if (disk === undefined || !isKnown || !hasV3Api(facts.etcdVersion)) return []
-      const { at, seq } = disk
       return [
-        {
-          name: 'lost-disk',
-          machine,
-          at,
-          seq,
-          causeText: `${machine} lost its disk at ${formatTime(at)}. It is still in the member list, but no longer has the log that the other members expect it to have.`,
-          fixParams: [start.config.dataDir],
-          fixText: `Replace the member: "member remove" ${machine}, "member add" it again, clear its data directory (${start.config.dataDir}), and start it with --initial-cluster-state=existing. Setting only that flag makes etcd panic.`,
-          explains: symptomsOn(symptoms, machine),
-          fixes: [rejoinWithEmptyDisk(facts, clusterId, start, 'old-id')],
-        },
+        { machine, explains: symptomsOn(symptoms, machine), ...describeLostDisk(facts, machine) },
       ]
     }),
+}
+
+export function describeLostDisk(
+  { lostDisks }: RunFacts,
+  machine: string,
+): Omit<Finding, 'machine' | 'explains'> {
+  const { at = 0, seq = 0 } = lostDisks.findLast((disk) => disk.machine === machine) ?? {}
+  return {
+    name: 'lost-disk',
+    at,
+    seq,
+    causeText: `${machine} lost its disk at ${formatTime(at)}. It is still in the member list, but no longer has the log that the other members expect it to have.`,
+    fixText:
+      'It must join as a new member. Setting only --initial-cluster-state=existing makes etcd panic.',
+    fixes: [fixOf(RECOVER)],
+  }
 }

@@ -15,7 +15,7 @@ export const sharedDataDir: DiagnosisRule = {
           (candidate.exit === null || candidate.exit.at > at),
       )
       if (other === undefined) return []
-      const flags = { 'data-dir': `${config.dataDir}-2` }
+
       return [
         {
           name: 'shared-data-dir',
@@ -27,7 +27,7 @@ export const sharedDataDir: DiagnosisRule = {
           explains: symptoms.filter(
             (symptom) => symptom.kind === 'violated' || symptom.machine === machine,
           ),
-          fixes: [{ kind: 'rebuild', changes: [{ kind: 'flags', machine, from: at, flags }] }],
+          fixes: [],
         },
       ]
     }),

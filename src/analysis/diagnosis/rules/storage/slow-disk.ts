@@ -2,7 +2,7 @@ import { formatElapsed } from '../../../../base/text/format-time.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { runningEtcdsIn } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
-import { fixFromSequence, stopEtcd } from '../../fixes/fix.ts'
+import { fixOf } from '../../fixes/fix.ts'
 import { restartWithTimeouts, timeoutFlags } from '../../fixes/timeouts.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { timingSymptoms } from '../../symptom.ts'
@@ -39,7 +39,7 @@ export const slowDisk: DiagnosisRule = {
         own !== undefined && isDispensable
           ? {
               fixText: `Give ${machine} a fast, dedicated disk. Until then, stop etcd there: the other members have quorum without it.`,
-              fixes: [fixFromSequence([[stopEtcd(own)]])],
+              fixes: [fixOf({ kind: 'stop', machine })],
             }
           : {
               fixParams: [flags],

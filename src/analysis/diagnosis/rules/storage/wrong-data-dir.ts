@@ -1,24 +1,18 @@
-import { fixFromSequence, startEtcdAgain } from '../../fixes/fix.ts'
+import { findAbandonedDataDir } from '../../facts/rebootstrap.ts'
+import { configure, fixOf } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { exitSymptoms, symptomsOn } from '../../symptom.ts'
+import { symptomsOn } from '../../symptom.ts'
 
 /** A member was restarted with a different data directory from the one that holds its WAL. */
 export const wrongDataDir: DiagnosisRule = {
   names: ['wrong-data-dir'],
   detect: (facts, symptoms) =>
-    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
-      const { config, at, seq } = start
-      const was = facts.starts.findLast(
-        (other) =>
-          other.machine === machine &&
-          other.servingSince !== null &&
-          other.exit !== null &&
-          other.at < at,
-      )
-      const isLost = facts.lostDisks.some((disk) => disk.machine === machine && disk.at < at)
-      const hasDataDirChanged = was !== undefined && was.config.dataDir !== config.dataDir
-      if (!hasDataDirChanged || isLost || config.storedMemberId !== '' || was.id === '') return []
-      const { dataDir } = was.config
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      if (symptom.kind !== 'exited' && symptom.kind !== 'data-lost' && symptom.kind !== 'waiting')
+        return []
+      const { machine, config, at, seq } = symptom.start
+      const dataDir = findAbandonedDataDir(facts, symptom.start)
+      if (dataDir === undefined) return []
       return [
         {
           name: 'wrong-data-dir',
@@ -30,7 +24,13 @@ export const wrongDataDir: DiagnosisRule = {
           fixText: `Start it with --data-dir=${dataDir}. Without that flag, the directory is derived from the member name.`,
           explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [fixFromSequence([[startEtcdAgain(start, { 'data-dir': dataDir })]])],
+          fixes: [
+            fixOf(
+              configure(machine, { 'data-dir': dataDir }),
+              { kind: 'stop', machine },
+              { kind: 'restart', machine },
+            ),
+          ],
         },
       ]
     }),

@@ -5,8 +5,10 @@
 
 import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
 import { formatCommand } from '../../../facts/rejected-requests.ts'
-import { type Fix, fixFromSequence } from '../../../fixes/fix.ts'
-import { type CommandFinding, restartAllSteps, retryCommand } from '../../../fixes/retry-command.ts'
+import type { Fix } from '../../../fixes/fix.ts'
+import { fixOf, restartAll } from '../../../fixes/fix.ts'
+import type { CommandFinding } from '../../../fixes/retry-command.ts'
+import { commandLike, insteadOfRequest } from '../../../fixes/retry-command.ts'
 import type { DiagnosisRule, Finding } from '../../../rule.ts'
 import type { Symptom } from '../../../symptom.ts'
 import { describeDatabaseFull } from './quota.ts'
@@ -26,13 +28,13 @@ const PATTERNS: readonly ErrorPattern[] = [
   {
     pattern: /request is too large|message larger than max/,
     describe(facts, command) {
-      const steps = restartAllSteps(facts, { 'max-request-bytes': '10485760' })
+      const steps = restartAll(facts, { 'max-request-bytes': '10485760' })
       return {
         name: 'request-too-large',
         causeText: `"${formatCommand(command)}" exceeds the request size limit (--max-request-bytes), which is 1.5 MiB by default.`,
         fixText:
           'Split the value, or store it elsewhere and keep a reference in etcd. If neither is possible, start every member with --max-request-bytes=10485760.',
-        fixes: [{ kind: 'now', steps }],
+        fixes: [fixOf(steps)],
       }
     },
   },
@@ -58,29 +60,22 @@ const PATTERNS: readonly ErrorPattern[] = [
   {
     pattern: /requested lease not found/,
     describe(_, command) {
-      const { args } = command
-      const lease = 'fix:lease'
       return {
         name: 'lease-expired',
         causeText: `"${formatCommand(command)}" uses an expired lease. The lease was not renewed within its TTL, and its keys were deleted with it.`,
         fixText:
           'Grant a new lease ("etcdctl lease grant SECONDS") and keep it alive ("etcdctl lease keep-alive"). Choose a TTL that outlasts a leader election and any pause of your program.',
-        fixes: leaseFixes(command, args, lease),
+        fixes: leaseFixes(command),
       }
     },
   },
 ]
 
-function leaseFixes(
-  command: FailedCommand,
-  args: readonly string[],
-  lease: string,
-): readonly Fix[] {
-  if (args[0] !== 'put') return []
-  const name = lease.replace(':', '-')
-  const again = args.map((arg) => (arg.startsWith('--lease=') ? `--lease=$${name}` : arg))
-  const grant = retryCommand(command, ['lease', 'grant', '60'])
-  return [fixFromSequence([[{ ...grant, id: name }], [retryCommand(command, again)]])]
+function leaseFixes(command: FailedCommand): readonly Fix[] {
+  if (command.args[0] !== 'put') return []
+  const again = command.args.map((arg) => (arg.startsWith('--lease=') ? '--lease=$lease' : arg))
+  const grant = { ...commandLike(command, ['lease', 'grant', '60']), leaseVariable: 'lease' }
+  return [insteadOfRequest(grant, commandLike(command, again))]
 }
 
 /**
@@ -95,6 +90,7 @@ export const etcdctlError: DiagnosisRule = {
     'lease-expired',
     'database-full',
     'compacted-revision',
+    'future-revision',
   ],
   detect: (facts, symptoms) =>
     symptoms

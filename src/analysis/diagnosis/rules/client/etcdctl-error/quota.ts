@@ -1,7 +1,7 @@
-import { seconds } from '../../../../../base/time.ts'
 import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
-import { type FixStep, fixFromSequence } from '../../../fixes/fix.ts'
-import { type CommandFinding, restartAllSteps, retryCommand } from '../../../fixes/retry-command.ts'
+import { fixOf, restartAll } from '../../../fixes/fix.ts'
+import type { CommandFinding } from '../../../fixes/retry-command.ts'
+import { commandLike } from '../../../fixes/retry-command.ts'
 import { estimateRevision } from './revision.ts'
 
 const ALARM_NOTE = 'The NOSPACE alarm rejects all writes until it is disarmed.'
@@ -16,12 +16,11 @@ export function describeDatabaseFull(facts: RunFacts, command: FailedCommand): C
     ['defrag', '--cluster'],
     ['alarm', 'disarm'],
   ]
-  const cleanup = fixFromSequence(
-    commands.map((args) => [retryCommand(command, args, args[0])]),
-  ).steps
-  const larger = restartAllSteps(facts, { 'quota-backend-bytes': '8589934592' })
-  const later = cleanup.map((move): FixStep => ({ ...move, afterUs: move.afterUs + seconds(12) }))
-  const raiseQuota = { kind: 'now', steps: [...larger, ...later] } as const
+  const cleanup = commands.map((args) => commandLike(command, args))
+  const raiseQuota = fixOf(
+    restartAll(facts, { 'quota-backend-bytes': '8589934592' }),
+    cleanup.slice(-1),
+  )
   const { all, live } = writtenBytes(facts)
   // Compaction must free at least half of the space, or the next writes fill it again.
   if (live * 2 > all) {
@@ -41,7 +40,7 @@ export function describeDatabaseFull(facts: RunFacts, command: FailedCommand): C
     problemKey: 'old-versions',
     fixText:
       'Compact old revisions ("etcdctl compaction REVISION"), defragment ("etcdctl defrag --cluster"), then run "etcdctl alarm disarm". Set --auto-compaction-retention=1 to prevent a recurrence. If the live keys alone are too large, raise the quota first.',
-    fixes: [{ kind: 'now', steps: cleanup }, raiseQuota],
+    fixes: [fixOf(cleanup), raiseQuota],
   }
 }
 

@@ -1,7 +1,7 @@
 import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
 import { formatCommand } from '../../../facts/rejected-requests.ts'
-import { fixFromSequence } from '../../../fixes/fix.ts'
-import { type CommandFinding, retryCommand } from '../../../fixes/retry-command.ts'
+import type { CommandFinding } from '../../../fixes/retry-command.ts'
+import { commandLike, insteadOfRequest } from '../../../fixes/retry-command.ts'
 
 /** Returns a lower bound on the current revision: each acknowledged put creates one. */
 export const estimateRevision = ({ events }: RunFacts): number =>
@@ -12,8 +12,8 @@ export const estimateRevision = ({ events }: RunFacts): number =>
 /** Describes a command that requests a compacted or future revision. */
 export function describeBadRevision(facts: RunFacts, command: FailedCommand): CommandFinding {
   const { args, output } = command
-  const name = 'compacted-revision'
   const isFuture = output.includes('future')
+  const name = isFuture ? 'future-revision' : 'compacted-revision'
   const [verb, target] = args.filter((arg) => !arg.startsWith('-'))
   if (verb === 'compaction') {
     const last = estimateRevision(facts)
@@ -26,7 +26,7 @@ export function describeBadRevision(facts: RunFacts, command: FailedCommand): Co
       fixText: isFuture
         ? 'Use an existing revision. "etcdctl endpoint status -w json" shows the current one.'
         : 'No action is needed. To discard more history, compact at a later revision.',
-      fixes: isFuture ? [fixFromSequence([[retryCommand(command, [verb, `${last}`])]])] : [],
+      fixes: isFuture ? [insteadOfRequest(commandLike(command, [verb, `${last}`]))] : [],
     }
   }
   const revision = /--rev=(\d+)/.exec(args.join(' '))?.[1] ?? 'N'
@@ -38,6 +38,6 @@ export function describeBadRevision(facts: RunFacts, command: FailedCommand): Co
       : `"${formatCommand(command)}" requests revision ${revision}, which has been compacted.`,
     fixText:
       'Read the current values without --rev, then watch from the revision in that response.',
-    fixes: [fixFromSequence([[retryCommand(command, now)]])],
+    fixes: [insteadOfRequest(commandLike(command, now))],
   }
 }

@@ -1,13 +1,10 @@
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import type { RunFacts, StartAction } from '../../../facts/facts.ts'
-import { hostOf, hostPortOf, mainClusterId, portOf } from '../../../facts/members.ts'
-import {
-  type EtcdFlags,
-  type Fix,
-  fixFromSequence,
-  startEtcdAgain,
-  withFlags,
-} from '../../../fixes/fix.ts'
+import type { EtcdFlags } from '../../../facts/flags.ts'
+import { flagValue, variableOf } from '../../../facts/flags.ts'
+import { hasServed, hostOf, hostPortOf, mainClusterId, portOf } from '../../../facts/members.ts'
+import type { Fix } from '../../../fixes/fix.ts'
+import { configure, fixOf, RECOVER, rebuildWith, restart } from '../../../fixes/fix.ts'
 import type { Symptom } from '../../../symptom.ts'
 
 /**
@@ -59,15 +56,11 @@ export function configuredValue(
     const known = config === null ? '' : loadedValue(config, flag)
     return known === '' ? findInUserData(facts, machine, flag) : known
   }
-  const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
-  const index =
-    startAction?.args.findIndex((arg) => arg.replace(/^--?/, '').split('=')[0] === flag) ?? -1
-  const arg = startAction?.args[index] ?? ''
-  return arg.includes('=') ? arg.slice(arg.indexOf('=') + 1) : (startAction?.env[variable] ?? '')
+  return flagValue(startAction, flag) ?? ''
 }
 
 function findInUserData({ userData, addresses }: RunFacts, machine: string, flag: string): string {
-  const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
+  const variable = variableOf(flag)
   const prefixes = [`^\\s+${flag.replaceAll('-', '[-_]')}: *`, `\\s--?${flag}=`, `${variable}=`]
   const [own = '', other = own] = addresses.get(machine) ?? []
   const value = new RegExp(`(?:${prefixes.join('|')})"?([^"\\s]+)`, 'm').exec(
@@ -163,38 +156,36 @@ export type StartupSymptom = Extract<Symptom, { readonly kind: 'exited' | 'not-s
  * clients, reprovisions the machine instead.
  */
 export function restartFixes(
-  { starts }: RunFacts,
-  symptom: StartupSymptom,
+  facts: RunFacts,
+  { machine }: StartupSymptom,
   flags: EtcdFlags,
 ): readonly Fix[] {
-  const { machine } = symptom
-  const { startAction } = symptom.kind === 'exited' ? symptom.start : symptom
-  if (startAction !== null) return [fixFromSequence([[withFlags(startAction, flags)]])]
-  const hasServed = starts.some((start) => start.machine === machine && start.servingSince !== null)
-  return hasServed && symptom.kind === 'exited'
-    ? [fixFromSequence([[startEtcdAgain(symptom.start, flags)]])]
-    : [{ kind: 'rebuild', changes: [{ kind: 'flags', machine, from: 0, flags }] }]
+  return facts.userData.has(machine) && !hasServed(facts, machine)
+    ? [rebuildWith({ kind: 'flags', machine, flags })]
+    : [fixOf(restart(machine, flags))]
 }
 
 /**
- * Builds a fix that replaces a string in every machine's `--initial-cluster` and reprovisions those
- * machines.
+ * Builds the fixes for a wrong URL in a member's own `--initial-cluster`. If that alone is not
+ * enough, because other members have the same mistake or the member is to join, they recover.
  */
-export const replaceInInitialCluster = (
-  { starts }: RunFacts,
+export function replaceInInitialCluster(
+  failure: FailedStart,
   find: string,
   put: string,
-): readonly Fix[] => [
-  {
-    kind: 'rebuild',
-    changes: starts
-      .filter(({ config }) => config.cluster.includes(find))
-      .map(({ machine, config }) => {
-        const flags = { 'initial-cluster': config.cluster.replaceAll(find, put) }
-        return { kind: 'flags', machine, from: 0, flags }
-      }),
-  },
-]
+): readonly Fix[] {
+  const { facts, machine } = failure
+  const flags = {
+    'initial-cluster': configuredValue(failure, 'initial-cluster').replaceAll(find, put),
+  }
+  const isShared = facts.starts.some(
+    (start) => start.machine !== machine && start.config.cluster.includes(find),
+  )
+  const recovery = fixOf(configure(machine, flags), RECOVER)
+  return isShared || mainClusterId(facts) !== ''
+    ? [recovery]
+    : [fixOf(restart(machine, flags)), recovery]
+}
 
 /**
  * Returns the etcd processes that exited or never started, each with its configuration and error

@@ -1,5 +1,6 @@
-import { fixFromSequence } from '../../../fixes/fix.ts'
-import { configuredValue, type ErrorPattern } from './flag-fixes.ts'
+import { flagValue, formatInitialCluster } from '../../../facts/flags.ts'
+import { intendedWith, launchOf } from '../../../facts/intended.ts'
+import type { ErrorPattern } from './flag-fixes.ts'
 
 /**
  * etcd 3.4 errors about flag values that parse but fail validation.
@@ -56,22 +57,28 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
   },
   {
     pattern: /'(.*?)' is not a valid flag/,
-    describe({ machine, startAction }, [, word = '']) {
-      const args = startAction?.args.filter((arg) => arg !== word) ?? []
+    describe({ machine }, [, word = '']) {
       return {
         name: 'unexpected-argument',
         causeText: `The etcd command line on ${machine} has the positional argument "${word}", but etcd accepts only flags.`,
         fixText:
           'Remove it, or attach it to the flag that it belongs to. Quote values that contain spaces.',
-        fixes: startAction === null ? [] : [fixFromSequence([[{ ...startAction, args }]])],
+        flags: { [word]: null },
       }
     },
   },
   {
     pattern: /error querying DNS SRV records for (\S+)/,
     describe(failure, [, service]) {
-      const name = configuredValue(failure, 'name') || 'default'
-      const list = `${name}=${configuredValue(failure, 'initial-advertise-peer-urls')}`
+      const { facts, machine } = failure
+      const entries = intendedWith(facts, machine).flatMap((member) => {
+        const launch = launchOf(facts, member)
+        const url = launch && flagValue(launch, 'initial-advertise-peer-urls')
+        return launch === undefined || url === undefined
+          ? []
+          : [{ name: flagValue(launch, 'name') ?? 'default', url }]
+      })
+      const list = formatInitialCluster(entries)
       return {
         name: 'no-srv-record',
         causeText: `${failure.machine} uses DNS discovery (--discovery-srv), but there is no SRV record for ${service}.`,

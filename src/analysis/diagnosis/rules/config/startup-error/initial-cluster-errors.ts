@@ -74,14 +74,14 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
     describe(failure, [, listed = '', advertised = '']) {
       const { facts, machine } = failure
       // The duplicate-name rule reports this case.
-      if (findNameClash(failure, listed) !== undefined) return undefined
+      if (listed.includes(',') || findNameClash(failure, listed) !== undefined) return undefined
       if (listed === advertised.replace('http:', 'https:')) {
         return {
           name: 'peer-url-mismatch',
           causeText: `--initial-cluster lists ${machine} with https://, but it advertises ${advertised}. Without certificates, it serves plain HTTP.`,
           fixParams: ['scheme', advertised],
-          fixText: `Use ${advertised} for ${machine} in --initial-cluster on every machine, and clear the data directories of members that have already run with the https:// URL.`,
-          fixes: replaceInInitialCluster(facts, listed, advertised),
+          fixText: `Use ${advertised} for ${machine} in --initial-cluster .`,
+          fixes: replaceInInitialCluster(failure, listed, advertised),
         }
       }
       const causeText = `--initial-cluster lists ${machine} as ${listed}, but its --initial-advertise-peer-urls is ${advertised}.`
@@ -91,8 +91,8 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           name: 'peer-url-mismatch',
           causeText: `${causeText} The advertised URL is the correct one.`,
           fixParams: ['list', advertised],
-          fixText: `Use ${advertised} in --initial-cluster on every machine, and bootstrap again with empty data directories.`,
-          fixes: replaceInInitialCluster(facts, listed, advertised),
+          fixText: `Use ${advertised} for ${machine} in --initial-cluster.`,
+          fixes: replaceInInitialCluster(failure, listed, advertised),
         }
       }
       return {

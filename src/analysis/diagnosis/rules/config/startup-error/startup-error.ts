@@ -344,7 +344,7 @@ export const startupError: DiagnosisRule = {
               seq,
               isProven,
               fixParams: [index, ...fixParams],
-              explains: symptomsOn(symptoms, machine),
+              explains: symptomsOn(symptoms, machine).filter(({ kind }) => kind !== 'no-quorum'),
               fixes: fixes ?? (flags === undefined ? [] : restartFixes(facts, symptom, flags)),
             },
           ]

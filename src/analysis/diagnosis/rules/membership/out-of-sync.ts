@@ -1,0 +1,109 @@
+import { hasV3Api } from '../../../../base/version.ts'
+import type { EtcdStart, Fact, HealthProblem, RunFacts } from '../../facts/facts.ts'
+import { lastEtcdOn, portOf, schemeOf } from '../../facts/members.ts'
+import { fixOf, RECOVER, restart } from '../../fixes/fix.ts'
+import { isOneOf } from '../../one-of.ts'
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { formatFault, formatTime } from '../../text.ts'
+import { describeLostDisk } from '../storage/lost-disk.ts'
+
+/** Explains what only a health check shows: a member that is in the cluster, but of no use to it. */
+export const outOfSync: DiagnosisRule = {
+  names: [
+    'learner-not-promoted',
+    'member-not-started',
+    'lost-disk',
+    'listens-on-loopback',
+    'partitioned',
+    'slow-network',
+    'slow-disk',
+  ],
+  detect: (facts, symptoms) =>
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      if (symptom.kind !== 'unhealthy') return []
+      const { machine, at, seq } = symptom
+      const described = describe(facts, symptom.problem)
+      return described === undefined
+        ? []
+        : [{ machine, at, seq, explains: [symptom], ...described }]
+    }),
+}
+
+type Description = Pick<Finding, 'name' | 'causeText' | 'fixText' | 'fixes'> & Partial<Fact>
+
+function describe(facts: RunFacts, { kind, machine }: HealthProblem): Description | undefined {
+  const start = lastEtcdOn(facts, machine)
+  switch (kind) {
+    case 'not-started':
+      return {
+        name: 'member-not-started',
+        causeText: `${machine} is in the member list, but etcd has never been started there. It counts towards quorum unless it is a learner.`,
+        fixText: '',
+        fixes: hasV3Api(facts.etcdVersion) ? [fixOf(RECOVER)] : [],
+      }
+    case 'disk-lost':
+      return describeLostDisk(facts, machine)
+    case 'client-unreachable': {
+      const [url = ''] = start?.config.clientUrls ?? []
+      const flags = { 'listen-client-urls': `${schemeOf(url)}://0.0.0.0:${portOf(url)}` }
+      return {
+        name: 'listens-on-loopback',
+        causeText: `${machine} advertises the client URL ${url}, but listens for clients only on ${start?.config.clientListen.join(', ')}.`,
+        fixText: `Start it with --listen-client-urls=${flags['listen-client-urls']}.`,
+        fixes: hasV3Api(facts.etcdVersion) ? [fixOf(restart(machine, flags))] : [],
+      }
+    }
+    case 'learner':
+      return start && describeLearner(facts, start)
+    case 'no-leader':
+    case 'lagging':
+      return describeLinkFault(facts, machine) ?? describeSlowDisk(facts, machine)
+    default:
+      return undefined
+  }
+}
+
+function describeLearner(facts: RunFacts, { machine, clusterId, id }: EtcdStart): Description {
+  const peerUrl = facts.memberLists.get(clusterId)?.get(id)?.url ?? ''
+  return {
+    name: 'learner-not-promoted',
+    causeText: `${machine} was added as a learner and never promoted. A learner does not vote, rejects most requests, and by default keeps any other learner from being added.`,
+    fixText: `Promote ${machine} with "member promote".`,
+    fixes: [fixOf({ kind: 'promote-member', peerUrl })],
+  }
+}
+
+function describeLinkFault({ faults }: RunFacts, machine: string): Description | undefined {
+  const fault = faults.find(({ action }) => {
+    if (action.kind === 'partition') return action.groups.flat().includes(machine)
+    if (action.kind !== 'partition-oneway' && action.kind !== 'block' && action.kind !== 'delay')
+      return false
+    return [action.from, action.to].some((end) => isOneOf(end, '*', machine))
+  })
+  if (fault === undefined) return undefined
+  const { at, seq, action } = fault
+  return {
+    name: action.kind === 'delay' ? 'slow-network' : 'partitioned',
+    at,
+    seq,
+    causeText: `${machine} does not keep up with the cluster, because of ${formatFault(action)} at ${formatTime(at)}.`,
+    fixText: 'Repair the network. The member then catches up by itself.',
+    fixes: [fixOf({ kind: 'heal-network' })],
+  }
+}
+
+function describeSlowDisk({ faults }: RunFacts, machine: string): Description | undefined {
+  const fault = faults.find(
+    ({ action }) => action.kind === 'slow-disk' && action.machine === machine,
+  )
+  if (fault?.action.kind !== 'slow-disk') return undefined
+  const { at, seq, action } = fault
+  return {
+    name: 'slow-disk',
+    at,
+    seq,
+    causeText: `${machine} does not keep up with the cluster, because each fsync has taken ${formatTime(action.byUs)} longer since ${formatTime(at)}.`,
+    fixText: `Give ${machine} a fast, dedicated disk. Until then, stop etcd there if the others have quorum without it.`,
+    fixes: [fixOf({ kind: 'stop', machine })],
+  }
+}

@@ -1,0 +1,337 @@
+// Checks whether the intended members work as one cluster.
+//
+// The absence of known symptoms proves nothing, so this looks at the members themselves: they must
+// agree on a cluster ID and a leader, apply a new write, and then hold the same data.
+
+import type { EtcdStart, HealthProblem, RunFacts } from '../../../analysis/diagnosis/facts/facts.ts'
+import { flagValue } from '../../../analysis/diagnosis/facts/flags.ts'
+import {
+  findIntendedClusters,
+  isRetired,
+  isStoppedOnPurpose,
+  launchOf,
+} from '../../../analysis/diagnosis/facts/intended.ts'
+import {
+  addressOf,
+  findMachineByUrl,
+  hostOf,
+  isLoopback,
+  lastEtcdOn,
+  portOf,
+  runningEtcdOn,
+  schemeOf,
+} from '../../../analysis/diagnosis/facts/members.ts'
+import { isLoopbackListener } from '../../../analysis/diagnosis/facts/reachability.ts'
+import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
+import { detectSymptoms } from '../../../analysis/diagnosis/symptom.ts'
+import { formatProblems } from '../../../analysis/diagnosis/text.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
+import type { SimTime } from '../../../base/time.ts'
+import { seconds } from '../../../base/time.ts'
+import { hasV3Api } from '../../../base/version.ts'
+import { putRequest } from '../../../etcd/client/v2-requests.ts'
+import type { MemberView } from '../../../sim/host/member-view.ts'
+import type { RunningMember } from '../../../world/runtime/view.ts'
+import type { Simulation } from '../simulation.ts'
+import { collectFacts, type HealthOptions } from './facts.ts'
+import { findUnreadableKeys, holds, PROBE_KEY, pollUntil, surveyDisks } from './survey.ts'
+
+/** The result of checking a cluster. */
+export interface Health {
+  /** True if there is exactly one cluster and `problems` is empty. */
+  readonly isHealthy: boolean
+  /** The machines of each intended cluster. Removed members and proxies are left out. */
+  readonly clusters: readonly (readonly string[])[]
+  /** What is wrong, at most one problem for each machine. */
+  readonly problems: readonly HealthProblem[]
+}
+
+/**
+ * Checks the cluster of a simulation, on a fork. A cluster that is still starting or electing a
+ * leader gets time to finish. Needs the complete trace.
+ */
+export function assessHealth(simulation: Simulation, options: HealthOptions = {}): Health {
+  const { clusters, problems } = examine(simulation.fork(), options)
+  const isHealthy = clusters.length === 1 && problems.length === 0
+  return { isHealthy, clusters, problems }
+}
+
+type Condition = Pick<Health, 'clusters' | 'problems'>
+
+/** Like `awaitHealth`, and also looks for keys that are on some disk but not in the cluster. */
+export function examine(fork: Simulation, options: HealthOptions): Condition {
+  const { clusters, problems } = awaitHealth(fork, options)
+  const isServing = clusters.length > 0 && fork.members().length > 0
+  if (!isServing || problems.some(({ kind }) => kind !== 'stopped')) return { clusters, problems }
+  const facts = collectFacts(fork, options)
+  // Whoever restores a snapshot means to go back to it.
+  if (facts.events.some(({ event }) => event.kind === 'snapshot.restored'))
+    return { clusters, problems }
+  const { dirs, keys } = surveyDisks(fork, facts)
+  const [stranded] = findUnreadableKeys(fork, keys)
+  const machine = dirs.find((dir) => stranded !== undefined && holds(dir, stranded))?.machine
+  if (machine === undefined) return { clusters, problems }
+  const others = problems.filter((problem) => problem.machine !== machine)
+  return { clusters, problems: [...others, { kind: 'stranded-keys', machine }] }
+}
+
+/** Formats the result of a health check as a sentence. */
+export function formatHealth({ clusters, problems }: Health): string {
+  if (problems.length > 0) return `Not healthy: ${formatProblems(problems)}.`
+  if (clusters.length === 0) return `No member was started.`
+  return `${clusters.length === 1 ? 'Healthy' : 'Not one cluster'}: ${formatClusters(clusters)}.`
+}
+
+export function formatClusters(clusters: Health['clusters']): string {
+  const [first = []] = clusters
+  if (clusters.length > 1)
+    return `${clusters.length} separate clusters work (${clusters.map(formatNameList).join('; ')})`
+  return first.length === 1
+    ? `${first[0]} works as a single-member cluster`
+    : `${formatNameList(first)} form one cluster and are in sync`
+}
+
+/** The time for a start and a few elections. systemd waits 10 s before it restarts etcd. */
+export function settleTime({ starts, userData, services }: RunFacts): number {
+  const electionUs = Math.max(0, ...starts.map(({ config }) => config.electionUs))
+  return Math.max(
+    seconds(10 + (services.size > 0 ? 5 : 0) + (userData.size > 0 ? 50 : 0)),
+    10 * electionUs,
+  )
+}
+
+/** Whether systemd starts and restarts etcd on a machine. */
+export const hasUnit = ({ userData, services }: RunFacts, machine: string): boolean =>
+  userData.has(machine) || services.has(machine)
+
+/** Longer than systemd waits before it restarts etcd. */
+const IDLE_US = seconds(12)
+
+/** Whether a unit is still trying to start etcd, and has not failed repeatedly since `begin`. */
+function mayStillStart(facts: RunFacts, machine: string, begin: SimTime): boolean {
+  if (!hasUnit(facts, machine)) return false
+  const exits = facts.starts.filter(
+    (start) => start.machine === machine && (start.exit?.at ?? 0) > begin,
+  )
+  const isRejected = facts.startupFailures.some(
+    (failure) => failure.machine === machine && failure.at > begin,
+  )
+  const last = facts.events.findLast((record) => record.machine === machine)
+  return !isRejected && exits.length < 3 && facts.now - (last?.t ?? 0) < IDLE_US
+}
+
+/** How often the facts are collected again while waiting. */
+const ROUND_US = seconds(2)
+
+/**
+ * Runs a simulation until its clusters are healthy, apart from members that were stopped on purpose,
+ * or until waiting is pointless. Returns the problems that remain.
+ */
+export function awaitHealth(simulation: Simulation, options: HealthOptions): Condition {
+  let facts = collectFacts(simulation, options)
+  const begin = simulation.now
+  const deadline = begin + settleTime(facts)
+  const isPending = ({ kind, machine }: HealthProblem): boolean =>
+    isOneOf(kind, 'no-leader', 'lagging') ||
+    (isOneOf(kind, 'not-running', 'not-started') && mayStillStart(facts, machine, begin))
+  for (;;) {
+    const groups = findIntendedClusters(facts)
+    const isSettled = () => !inspect(simulation, facts, groups).problems.some(isPending)
+    const since = simulation.now
+
+    const hasSettled = pollUntil(simulation, isSettled, ROUND_US)
+    const isOverloaded = !hasSettled && simulation.now < since + ROUND_US
+    if (simulation.now > facts.now) facts = collectFacts(simulation, options)
+    const { clusters, problems } = inspect(simulation, facts, findIntendedClusters(facts))
+    const isLast = isOverloaded || simulation.now >= deadline
+    const all = [...problems, ...findSymptomProblems(facts)]
+    if (all.some(isPending) && !isLast) {
+      if (hasSettled) pollUntil(simulation, () => false, seconds(1))
+      continue
+    }
+    const isServing = all.every(({ kind }) => kind === 'stopped')
+    const behind = isServing ? clusters.flatMap((group) => probe(simulation, facts, group)) : []
+    if (behind.length === 0 || isLast || simulation.now >= deadline) {
+      const first = (problem: HealthProblem, index: number, list: readonly HealthProblem[]) =>
+        list.findIndex(({ machine }) => machine === problem.machine) === index
+      return { clusters, problems: [...all, ...behind].filter(first) }
+    }
+    facts = collectFacts(simulation, options)
+  }
+}
+
+/** Problems that the members' state does not show, but the trace does. */
+const findSymptomProblems = (facts: RunFacts): readonly HealthProblem[] =>
+  detectSymptoms(facts).flatMap((symptom): readonly HealthProblem[] => {
+    const { kind, machine } = symptom
+    if (kind === 'peer-blocked') return [{ kind: 'peer-unreachable', machine: symptom.to }]
+    if (kind === 'not-started') return [{ kind: 'not-running', machine }]
+    return kind === 'peer-unreachable' || kind === 'separate-cluster' ? [{ kind, machine }] : []
+  })
+
+function inspect(simulation: Simulation, facts: RunFacts, groups: Health['clusters']): Condition {
+  const running = simulation.members()
+  const isProxy = (machine: string): boolean =>
+    running.some((own) => own.machine === machine && isOneOf(own.view.role, 'proxy', 'standby'))
+  const clusters = groups
+    .map((group) => group.filter((machine) => !isRetired(facts, machine) && !isProxy(machine)))
+    .filter((group) => group.length > 0)
+  const problems = clusters.flatMap((group) => {
+    const members = running.filter(
+      ({ machine }) => group.includes(machine) && !facts.down.has(machine),
+    )
+    const leader = findLeader(members)
+    const strangers = (leader?.members ?? [])
+      .filter(({ name }) => !members.some(({ view }) => view.name === name))
+      .filter(({ peerUrl }) => findMachineByUrl(facts, peerUrl) === undefined)
+      .filter(({ name }) => !facts.starts.some(({ config }) => config.name === name))
+      .map(({ peerUrl }): HealthProblem => ({ kind: 'not-started', machine: hostOf(peerUrl) }))
+    const own = group.flatMap((machine) => {
+      const views = members.filter((member) => member.machine === machine)
+      const kinds =
+        views.length === 0
+          ? [classifyAbsence(facts, machine, leader)]
+          : views.map(({ view }) => classifyMember(facts, machine, view, leader))
+      return kinds.flatMap((kind) => (kind === undefined ? [] : [{ kind, machine }]))
+    })
+    return [...own, ...strangers]
+  })
+  return { clusters, problems }
+}
+
+/** Returns the leader that the most members follow. */
+function findLeader(members: readonly RunningMember[]): MemberView | undefined {
+  const followers = (leader: MemberView): number =>
+    members.filter(({ view }) => view.clusterId === leader.clusterId && view.leader === leader.name)
+      .length
+  return members
+    .map(({ view }) => view)
+    .filter(({ role }) => role === 'leader')
+    .toSorted((a, b) => followers(b) - followers(a) || b.term - a.term)[0]
+}
+
+function classifyAbsence(
+  facts: RunFacts,
+  machine: string,
+  leader: MemberView | undefined,
+): HealthProblem['kind'] {
+  const start = lastEtcdOn(facts, machine)
+  const wasTried =
+    start !== undefined || facts.startupFailures.some((failure) => failure.machine === machine)
+  if (!wasTried) return 'not-started'
+  if (!isStoppedOnPurpose(facts, machine)) return 'not-running'
+  const isListed = leader?.members.some(({ name }) => name === start?.config.name) === true
+  const isLost = facts.lostDisks.some(
+    (disk) => disk.machine === machine && disk.at >= (start?.at ?? 0),
+  )
+  if (isLost && isListed && hasV3Api(facts.etcdVersion)) return 'disk-lost'
+  // A unit that is still to start after a boot is not stopped.
+  return hasUnit(facts, machine) && !facts.down.has(machine) ? 'not-running' : 'stopped'
+}
+
+function classifyMember(
+  facts: RunFacts,
+  machine: string,
+  view: MemberView,
+  leader: MemberView | undefined,
+): HealthProblem['kind'] | undefined {
+  if (leader === undefined || view.leader === '') return 'no-leader'
+  const isListed = leader.members.some(({ name }) => name === view.name)
+  const isOtherLeader = view.role === 'leader' && view !== leader
+  if (view.clusterId !== null && view.clusterId !== leader.clusterId) return 'separate-cluster'
+  if (isOtherLeader && view.members.length === 1) return 'separate-cluster'
+  if (isOtherLeader || view.leader !== leader.name || !isListed) return 'lagging'
+  if (view.isLearner) return 'learner'
+  const hasPublished = view.members.some(
+    ({ name, clientUrl }) => name === view.name && clientUrl !== '',
+  )
+  if (!hasPublished) return 'lagging'
+  const start = runningEtcdOn(facts, machine)
+  return start === undefined || servesAdvertisedUrl(start) ? undefined : 'client-unreachable'
+}
+
+/** Whether etcd listens where it tells remote clients to connect. */
+const servesAdvertisedUrl = ({ config }: EtcdStart): boolean =>
+  config.clientUrls.some(
+    (url) =>
+      isLoopback(url) ||
+      config.clientListen.some(
+        (address) => portOf(address) === portOf(url) && !isLoopbackListener(address),
+      ),
+  )
+
+/** Returns the client URL at which a machine reaches its own etcd. */
+function localEndpoint(facts: RunFacts, { machine, config }: EtcdStart): string {
+  const [address = ''] = config.clientListen
+  const launch = launchOf(facts, machine)
+  const url = (launch && flagValue(launch, 'listen-client-urls')) ?? ''
+  return `${schemeOf(url)}://${address.replace('0.0.0.0', addressOf(facts, machine))}`
+}
+
+/** Returns etcdctl's flags for reaching the etcd on a machine, with that etcd's own certificate. */
+export function connectionTo(facts: RunFacts, start: EtcdStart): readonly string[] {
+  const endpoint = localEndpoint(facts, start)
+  const launch = launchOf(facts, start.machine)
+  if (launch === undefined || schemeOf(endpoint) === 'http') return [`--endpoints=${endpoint}`]
+  const files = { cacert: 'trusted-ca-file', cert: 'cert-file', key: 'key-file' }
+  const tls = Object.entries(files).flatMap(([option, flag]) => {
+    const file = flagValue(launch, flag)
+    return file === undefined ? [] : [`--${option}=${file}`]
+  })
+  return [`--endpoints=${endpoint}`, ...(tls.length === 0 ? ['--insecure-skip-tls-verify'] : tls)]
+}
+
+/**
+ * Writes through the leader, and returns the members that do not apply the write or whose data then
+ * differs. If the leader refuses the write, for example for lack of a password, the members must
+ * instead keep following it for longer than any election timeout.
+ */
+function probe(
+  simulation: Simulation,
+  facts: RunFacts,
+  group: readonly string[],
+): readonly HealthProblem[] {
+  const members = () =>
+    simulation
+      .members()
+      .filter(({ machine }) => group.includes(machine) && !facts.down.has(machine))
+  const before = members()
+  const leader = before.find(({ view }) => view.role === 'leader')
+  const start = leader && runningEtcdOn(facts, leader.machine)
+  if (leader === undefined || start === undefined) return []
+  const call = { id: 'fix:probe', from: start.machine }
+  if (hasV3Api(facts.etcdVersion)) {
+    const args = ['put', PROBE_KEY, '1', ...connectionTo(facts, start)]
+    simulation.apply({ kind: 'etcdctl', ...call, args, input: '', endpoints: [], limitUs: null })
+  } else {
+    const fields = { endpoint: localEndpoint(facts, start), key: PROBE_KEY, value: '1' }
+    simulation.apply({
+      kind: 'request',
+      ...call,
+      ...putRequest({ ...fields, timeoutUs: seconds(5) }),
+    })
+  }
+  const { lastIndex, term } = leader.view
+  const isInSync = () => {
+    const indexes = members().map(({ view }) => view.appliedIndex)
+    return indexes.every((index) => index > lastIndex && index === indexes[0])
+  }
+  const isApplied = pollUntil(
+    simulation,
+    isInSync,
+    3 * Math.max(seconds(1), start.config.electionUs),
+  )
+  const after = members()
+  const own = after.find(({ machine }) => machine === start.machine)?.view
+  const wanted = Math.min(own?.lastIndex ?? 0, lastIndex + 1)
+  const digest = isApplied ? own?.keys().digest : undefined
+  return before.flatMap(({ machine, view: { name } }): readonly HealthProblem[] => {
+    const view = after.find(
+      (member) => member.machine === machine && member.view.name === name,
+    )?.view
+    if (view === undefined) return [{ kind: 'not-running', machine }]
+    if (isApplied) return view.keys().digest === digest ? [] : [{ kind: 'diverged', machine }]
+    const isFollowing = view.term === term && view.leader !== '' && view.appliedIndex >= wanted
+    return isFollowing ? [] : [{ kind: 'lagging', machine }]
+  })
+}

@@ -1,0 +1,259 @@
+// Finds out which data survives, and where.
+//
+// A data directory that no process is using is read by starting etcd on it, on an isolated fork, as
+// an operator would with a copy. So the survey knows nothing about file formats or versions.
+
+import type { RunFacts } from '../../../analysis/diagnosis/facts/facts.ts'
+import { launchOf } from '../../../analysis/diagnosis/facts/intended.ts'
+import { runningEtcdOn } from '../../../analysis/diagnosis/facts/members.ts'
+import { ms, seconds } from '../../../base/time.ts'
+import { hasV3Api } from '../../../base/version.ts'
+import type { KeyRevision, MemberView, StoredState } from '../../../sim/host/member-view.ts'
+import type { StoredFileName } from '../../../world/runtime/view.ts'
+import { isEtcd } from '../../../world/trace/is-etcd.ts'
+import type { Simulation } from '../simulation.ts'
+
+/** A key with the value that a client last wrote. */
+export interface StoredKey {
+  readonly api: 'v2' | 'v3'
+  readonly key: string
+  readonly value: string
+}
+
+/** The contents of a data directory. */
+export interface DataDir {
+  readonly machine: string
+  readonly path: string
+  /**
+   * A `damaged` directory has a database that can be restored, but etcd cannot start from it. A
+   * `snapshot` is a file from `snapshot save`, and any machine can read it.
+   */
+  readonly condition: 'in-use' | 'idle' | 'damaged' | 'snapshot'
+  readonly clusterId: string
+  readonly appliedIndex: number
+  /** Null for etcd 0.4. */
+  readonly state: StoredState | null
+  readonly history: readonly KeyRevision[]
+  /** Excludes keys that expire. */
+  readonly keys: readonly StoredKey[]
+}
+
+export interface Survey {
+  readonly dirs: readonly DataDir[]
+  /** The latest value of each key that some directory holds and that was not deleted later. */
+  readonly keys: readonly StoredKey[]
+}
+
+export const holds = ({ keys }: Pick<DataDir, 'keys'>, { api, key, value }: StoredKey): boolean =>
+  keys.some((other) => other.key === key && other.value === value && other.api === api)
+
+export const WAL = '/member/wal'
+export const DATABASE = '/member/snap/db'
+
+/** Reads every data directory on every machine. Does not change the simulation. */
+export function surveyDisks(simulation: Simulation, facts: RunFacts): Survey {
+  const inUse = simulation.members().flatMap(({ machine, view }) => {
+    const path = runningEtcdOn(facts, machine)?.config.dataDir
+    // Without a leader, a restarted member has not applied the end of its log.
+    const isCurrent =
+      view.clusterId !== null && (view.leader !== '' || !hasV3Api(facts.etcdVersion))
+    return path === undefined || !isCurrent
+      ? []
+      : [toDataDir(facts, view, { machine, path, condition: 'in-use' })]
+  })
+  const idle = simulation
+    .files()
+    .filter(({ path }) => hasV3Api(facts.etcdVersion) && path.endsWith(WAL))
+    .map((file) => ({ ...file, path: file.path.slice(0, -WAL.length) }))
+    .filter(
+      (dir) => !inUse.some(({ machine, path }) => machine === dir.machine && path === dir.path),
+    )
+  const onDisks = [...inUse, ...(idle.length === 0 ? [] : readIdleDirs(simulation, facts, idle))]
+  const dirs = onDisks.some(({ keys }) => keys.length > 0)
+    ? onDisks
+    : [...onDisks, ...readLastSnapshot(simulation, facts)]
+  return { dirs, keys: findSurvivingKeys(facts, dirs) }
+}
+
+const READER = 'survey'
+
+/** Returns a fork in which no etcd runs and no machine can reach another. */
+function isolate(simulation: Simulation): Simulation {
+  const fork = simulation.fork()
+  const names = fork.machines().map(({ name }) => name)
+  if (names.length > 1) fork.apply({ kind: 'partition', groups: names.map((name) => [name]) })
+  for (const { name: machine, programs } of fork.machines()) {
+    fork.apply({ kind: 'resume', machine })
+    for (const program of programs.filter(isEtcd))
+      fork.apply({ kind: 'kill', machine, program, signal: 'SIGKILL' })
+  }
+  return fork
+}
+
+/** Starts etcd on a directory, and returns what it has once it has replayed its log. */
+function replay(fork: Simulation, facts: RunFacts, { machine, program, path }: StoredFileName) {
+  const own = () => fork.machines().find(({ name }) => name === machine)
+  fork.apply({ kind: 'boot', machine })
+  pollUntil(fork, () => own()?.power === 'on', seconds(60))
+  const kill = { kind: 'kill', machine, program, signal: 'SIGKILL' } as const
+  // A unit starts its own etcd during the boot.
+  if (facts.down.has(machine) && !facts.userData.has(machine) && facts.services.has(machine))
+    pollUntil(fork, () => own()?.programs.includes(program) === true, seconds(5))
+  fork.apply(kill)
+  const args = [`--name=${READER}`, `--data-dir=${path}`]
+  fork.apply({ ...launchOf(facts, machine), kind: 'start', machine, program, env: {}, args })
+  const read = () =>
+    fork.members().find(({ view }) => view.name === READER && view.storedState !== undefined)?.view
+  const isReplayed = () => (read()?.appliedIndex ?? -1) >= (read()?.commitIndex ?? 0)
+  fork.runUntil(fork.now + POLL_US)
+  pollUntil(fork, () => isReplayed() || own()?.programs.includes(program) !== true, seconds(3))
+  const view = read()
+  const dir = view && toDataDir(facts, view, { machine, path, condition: 'idle' })
+  fork.apply(kill)
+  return dir
+}
+
+/** Reads a database or snapshot file by restoring it. */
+function restore(fork: Simulation, facts: RunFacts, machine: string, file: string) {
+  const path = `${READER}-${fork.trace.length}`
+  const args = ['snapshot', 'restore', file, '--skip-hash-check', `--data-dir=${path}`]
+  const call = { id: 'fix:survey', from: machine, input: '', endpoints: [], limitUs: null }
+  const isRestored = () => fork.files().some((other) => other.path === `${path}${WAL}`)
+  fork.apply({ kind: 'etcdctl', tool: 'etcdutl', ...call, args })
+  if (!pollUntil(fork, isRestored, ms(300))) return undefined
+  return replay(fork, facts, { machine, program: 'etcd', path })
+}
+
+function readIdleDirs(
+  simulation: Simulation,
+  facts: RunFacts,
+  places: readonly StoredFileName[],
+): readonly DataDir[] {
+  const fork = isolate(simulation)
+  return places.flatMap((place): readonly DataDir[] => {
+    const { machine, path } = place
+    const log = replay(fork, facts, place)
+    // The database can be ahead of the commit index in the log, and outlives a damaged log.
+    const database = restore(fork, facts, machine, `${path}${DATABASE}`)
+    if (database?.state == null) return log === undefined ? [] : [log]
+    if (log?.state == null) {
+      const last = facts.starts.findLast(
+        (start) => start.machine === machine && start.clusterId !== '',
+      )
+      return [{ ...database, path, condition: 'damaged', clusterId: last?.clusterId ?? '' }]
+    }
+    if (database.state.revision <= log.state.revision) return [log]
+    const keys = [...database.keys, ...log.keys.filter(({ api }) => api === 'v2')]
+    const state = { ...database.state, id: log.state.id, members: log.state.members }
+    return [{ ...log, state, keys, history: database.history }]
+  })
+}
+
+function readLastSnapshot(simulation: Simulation, facts: RunFacts): readonly DataDir[] {
+  const saved = facts.events.findLast(({ event }) => event.kind === 'snapshot.saved')?.event
+  const last = facts.starts.findLast(({ clusterId }) => clusterId !== '')
+  if (saved?.kind !== 'snapshot.saved' || last === undefined) return []
+  const fork = isolate(simulation)
+  fork.apply({ kind: 'boot', machine: last.machine })
+  pollUntil(fork, () => fork.machines().every(({ power }) => power !== 'booting'), seconds(60))
+  const dir = restore(fork, facts, last.machine, saved.file)
+  return dir === undefined
+    ? []
+    : [{ ...dir, path: saved.file, condition: 'snapshot', clusterId: last.clusterId }]
+}
+
+const POLL_US = ms(100)
+/** A healthy cluster handles a few hundred events per second. */
+const MAX_EVENTS_PER_POLL = 5_000
+
+/** Runs a simulation until a condition holds. Returns false after a timeout or an event storm. */
+export function pollUntil(
+  simulation: Simulation,
+  isDone: () => boolean,
+  timeoutUs: number,
+): boolean {
+  const deadline = simulation.now + timeoutUs
+  while (!isDone()) {
+    if (simulation.now >= deadline) return false
+    const end = simulation.runUntil(simulation.now + POLL_US, { maxEvents: MAX_EVENTS_PER_POLL })
+    if (end.kind === 'max-events') return false
+  }
+  return true
+}
+
+function toDataDir(
+  { writtenKeys, expiringKeys }: RunFacts,
+  view: MemberView,
+  place: Pick<DataDir, 'machine' | 'path' | 'condition'>,
+): DataDir {
+  const state = view.storedState?.() ?? null
+  const v3 = (state?.keys ?? [])
+    .filter(({ isLeased, key }) => !isLeased && key !== PROBE_KEY)
+    .map(({ key, value }): StoredKey => ({ api: 'v3', key, value }))
+  // The v2 store has no history, so only the last acknowledged value of a key counts.
+  const v2 = [...writtenKeys].flatMap(([name, value]): readonly StoredKey[] => {
+    const key = name.slice('v2 '.length)
+    const isHeld = name.startsWith('v2 ') && !expiringKeys.has(key) && view.getV2(key) === value
+    return isHeld ? [{ api: 'v2', key, value }] : []
+  })
+  const { appliedIndex, clusterId } = view
+  const history = view.changes?.() ?? []
+  return {
+    ...place,
+    clusterId: clusterId ?? '',
+    appliedIndex,
+    state,
+    history,
+    keys: [...v3, ...v2],
+  }
+}
+
+/** The key that health checks write. */
+export const PROBE_KEY = '/etcdsim-probe'
+
+/** Whether `other` has applied a directory's value of a key, and overwritten or deleted it since. */
+function hasSuperseded(other: DataDir, dir: DataDir, stored: StoredKey): boolean {
+  if (stored.api === 'v2' || holds(other, stored)) return false
+  const { key, value } = stored
+  const revision = dir.state?.keys.find((own) => own.key === key)?.revision ?? 0
+  return (
+    (other.clusterId === dir.clusterId && (other.state?.compactedRevision ?? 0) >= revision) ||
+    other.history.some((old) => old.revision === revision && old.key === key && old.value === value)
+  )
+}
+
+/** If diverged histories disagree about a key, the value that was acknowledged last wins. */
+function findSurvivingKeys(
+  { writtenKeys }: RunFacts,
+  dirs: readonly DataDir[],
+): readonly StoredKey[] {
+  const surviving = new Map<string, StoredKey>()
+  for (const dir of dirs.toSorted((a, b) => b.appliedIndex - a.appliedIndex)) {
+    for (const stored of dir.keys) {
+      const name = `${stored.api} ${stored.key}`
+      const known = surviving.get(name)
+      const isBetter =
+        known === undefined ||
+        (known.value !== stored.value && writtenKeys.get(name) === stored.value)
+      if (isBetter && !dirs.some((other) => hasSuperseded(other, dir, stored)))
+        surviving.set(name, stored)
+    }
+  }
+  return [...surviving.values()]
+}
+
+/** Returns the keys that no member with a leader has. */
+export function findUnreadableKeys(
+  simulation: Simulation,
+  keys: readonly StoredKey[],
+): readonly StoredKey[] {
+  const views = simulation.members().filter(({ view }) => view.leader !== '')
+  const stores = views.map(({ view }) => ({
+    v2: view.getV2,
+    v3: new Map(view.storedState?.().keys.map(({ key, value }) => [key, value])),
+  }))
+  return keys.filter(
+    ({ api, key, value }) =>
+      !stores.some(({ v2, v3 }) => (api === 'v2' ? v2(key) : v3.get(key)) === value),
+  )
+}
