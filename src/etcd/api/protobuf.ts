@@ -1,17 +1,22 @@
 // Converts between binary protobuf, which real gRPC clients use, and the JSON form in which v3
 // messages travel inside the simulation. Only the gRPC front ends import this module, so other
+
 // commands do not pay for loading @bufbuild/protobuf.
 //
 // Binary data is a string with one character per byte.
 
 import { fromBinary, fromJson, type JsonObject, toBinary, toJson } from '@bufbuild/protobuf'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
+import { assert } from '../../base/assert.ts'
 import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
 import type { RpcStatus } from './errors.ts'
 import { fieldsOf } from './field-descriptors.ts'
 import { METHODS, type MethodName } from './methods.ts'
 import { descriptorOf } from './protobuf-descriptors.ts'
+import { parseJsonMessage } from './read-json.ts'
+import type { Message, MessageInit } from './schema.ts'
 import { MAX_MESSAGE_DEPTH, type MessageName } from './schema.ts'
+import { encodeTypedMessage, typedMessage } from './typed-message.ts'
 
 /** A message in the JSON gateway's form: 64-bit integers are strings, and bytes are base64. */
 export type JsonMessage = Readonly<Record<string, unknown>>
@@ -89,4 +94,16 @@ function checkFraming(name: MessageName, reader: BinaryReader, end: number, dept
 function checkPacked(reader: BinaryReader, end: number): void {
   while (reader.pos < end) reader.uint64()
   if (reader.pos > end) throw new Error('value extends past its list')
+}
+
+/** Encodes a message in the binary format, as a byte string. */
+export function messageToWire<N extends MessageName>(name: N, fields: MessageInit<N>): string {
+  return toWire(name, JSON.parse(decodeUtf8(encodeTypedMessage(typedMessage(name, fields)))))
+}
+
+/** Decodes a well-formed binary message. */
+export function messageFromWire<N extends MessageName>(name: N, bytes: string): Message<N> {
+  const parsed = parseJsonMessage(name, encodeUtf8(JSON.stringify(fromWire(name, bytes))))
+  assert(parsed.kind === 'message', 'the message must be well-formed')
+  return parsed.message
 }

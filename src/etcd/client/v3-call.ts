@@ -1,7 +1,7 @@
 import type { Endpoint, Headers } from '../../sim/network/http.ts'
 import type { RpcStatus } from '../api/errors.ts'
 import { METHODS, type MethodName, type RequestOf, type ResponseOf } from '../api/methods.ts'
-import { parseJsonMessage } from '../api/read-json.ts'
+import { parseJsonMessage, parseJsonMessages } from '../api/read-json.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
 import { encodeTypedMessage, typedMessage } from '../api/typed-message.ts'
 
@@ -91,6 +91,15 @@ export interface V3Response<M extends MethodName> {
 }
 
 const RESULT_PREFIX = '{"result":'
+
+/** Parses the messages of a request body. */
+export function parseV3Request<M extends MethodName>(
+  method: M,
+  body: string,
+): readonly Message<RequestOf<M>>[] {
+  const name: RequestOf<M> = METHODS[method][0]
+  return parseJsonMessages(name, body).messages
+}
 
 /** Parses a complete or partial response body. */
 export function parseV3Response<M extends MethodName>(method: M, body: string): V3Response<M> {

@@ -7,6 +7,8 @@ import type { Simulation } from '../../harness/run/simulation.ts'
 import { scenario } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { PACKAGE_FOLDER } from '../../package.ts'
+import type { MachineConfig } from '../../world/runtime/config.ts'
+import { machineIdOf } from '../../world/runtime/machine-id.ts'
 
 /**
  * For each server: the discovery token, the bundled user-data file and the
@@ -28,6 +30,17 @@ const BOOTSTRAPS = {
 } as const
 
 const MAX_CLUSTER_SIZE = 9
+const MAX_APP_HOSTS = 254
+const RESERVED_NAMES = [
+  'operator',
+  'discovery',
+  'localhost',
+  'leader',
+  'follower',
+  'followers',
+  'caller',
+  'callee',
+]
 
 /**
  * Memoizes `createClusterScenario`, since a property test requests the same cluster in every run.
@@ -73,6 +86,34 @@ function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
   })
 }
 
+/**
+ * Adds a bare machine for each application host, at 10.10.20.1 and up.
+ * @throws {SimError} TESTING_BAD_HOST.
+ */
+export function withAppHosts(cluster: Scenario, hosts: readonly string[]): Scenario {
+  const taken = new Set([...RESERVED_NAMES, ...cluster.machines.map(({ name }) => name)])
+  const machines = hosts.map((name, index): MachineConfig => {
+    if (taken.has(name) || !/^[a-z][a-z0-9-]*$/.test(name) || index >= MAX_APP_HOSTS) {
+      throwIssue({
+        code: 'TESTING_BAD_HOST',
+        message: `Cannot add a host named "${name}".`,
+        hint: `Use at most ${MAX_APP_HOSTS} names of lower-case letters, digits and hyphens, other than ${[...taken].join(', ')}.`,
+      })
+    }
+    taken.add(name)
+    const addresses = { privateIpv4: `10.10.20.${index + 1}`, publicIpv4: null }
+    const unprovisioned = { bare: true, bootAt: null, userData: null, userDataFile: null }
+    return { name, machineId: machineIdOf(name), ...addresses, ...unprovisioned }
+  })
+  return { ...cluster, machines: [...cluster.machines, ...machines] }
+}
+
+/** @throws {SimError} TESTING_UNKNOWN_MACHINE unless an application can run on the host. */
+export function requireHost(cluster: Scenario, name: string): void {
+  if (name !== 'operator' && (name !== 'discovery' || cluster.discovery === null))
+    clientUrl(cluster, name)
+}
+
 /** Returns the client URL of the etcd on a machine. */
 export function clientUrl({ machines, etcdVersion }: Scenario, name: string): string {
   const machine = machines.find((candidate) => candidate.name === name)
@@ -83,7 +124,7 @@ export function clientUrl({ machines, etcdVersion }: Scenario, name: string): st
   return throwIssue({
     code: 'TESTING_UNKNOWN_MACHINE',
     message: `Unknown machine "${name}".`,
-    hint: `Use one of ${names}.`,
+    hint: `Use one of ${names}, or add it to the hosts option.`,
   })
 }
 

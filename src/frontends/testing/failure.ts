@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { isNativeError } from 'node:util/types'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { evaluateRun } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
@@ -8,42 +9,71 @@ import { serializeTrace } from '../../harness/run/view/trace.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { serializeScenario } from '../../harness/scenario/serialize.ts'
 import { packageVersion } from '../../package.ts'
+import { formatFaults } from './faults/fault.ts'
+import type { Replay, TestIdentity } from './replay.ts'
+import type { Timeline } from './timeline.ts'
 
 /** Directory for the scenario files of failed tests, relative to the working directory. */
 const OUTPUT_DIR = '.etcdsim'
 const MAX_ROWS = 12
 const WIDTH = 100
 const MAX_TITLE_LENGTH = 200
+const MAX_NAME_LENGTH = 40
 
 /** The simulation of a failed test. */
 export interface FailedRun {
   readonly run: Simulation
-  /** Base name of the file to write. Default: derived from the fingerprint. */
+  /** Base name of the files to write. Default: derived from the test and the fingerprint. */
   readonly name: string | undefined
   /** Names of the invariants that the test allows to be violated. */
   readonly allowViolations: readonly string[]
+  readonly timeline: Timeline
+  readonly test: TestIdentity
+  readonly replay: Replay
+  /** Whether the test is being replayed, in which case the whole timeline is shown. */
+  readonly isReplay: boolean
+}
+
+/** The failure of a run, before a report has been attached to it. */
+export interface Failure {
+  /** Equal for failures that have the same origin, even if their messages differ. */
+  readonly signature: string
+  /** Returns the error, with a note and the report appended to its message. */
+  annotate(note?: string): Error
+}
+
+export function createFailure(failed: FailedRun, thrown: unknown): Failure {
+  // Not `instanceof`: under Jest, errors come from two realms.
+  const error =
+    isNativeError(thrown) || thrown instanceof Error ? thrown : new Error(String(thrown))
+  const frames = error.stack?.match(/^ {4}at .*/gm) ?? []
+  const origin = frames.find((frame) => !/node_modules|node:/.test(frame)) ?? frames[0]
+  const signature =
+    error instanceof InvariantViolationError ? error.invariant : `${error.name} ${origin}`
+  return { signature, annotate: (note) => annotateFailure(failed, error, note) }
 }
 
 /** Thrown for an invariant violation. The simulation may have run past it by then. */
 export class InvariantViolationError extends Error {
   /** Sequence number of the event at which the violation was detected. */
   readonly seq: number
+  readonly invariant: string
 
   constructor({ invariant, message, seq }: Violation) {
     super(`${invariant}: ${message}`)
     this.seq = seq
+    this.invariant = invariant
   }
 }
 
 const annotated = new WeakSet<Error>()
 
 /**
- * Appends the last events of the run, and a command that shows the whole run, to an error's
+ * Appends the last events of the run, and a command that reruns the test, to an error's
  * message. The events are rendered and the file is written only when the message is first read,
  * because shrinking produces hundreds of errors that are never shown.
  */
-export function annotateFailure(failed: FailedRun, thrown: unknown): Error {
-  const error = thrown instanceof Error ? thrown : new Error(String(thrown))
+function annotateFailure(failed: FailedRun, error: Error, note: string | undefined): Error {
   if (annotated.has(error)) return error
   annotated.add(error)
   const { message, stack = '' } = error
@@ -51,7 +81,11 @@ export function annotateFailure(failed: FailedRun, thrown: unknown): Error {
   let fullMessage: string | undefined
   const read = (): string => {
     const upTo = error instanceof InvariantViolationError ? { upTo: error.seq } : {}
-    fullMessage ??= `${message}\n${formatFailureReport(failed, { message, ...upTo })}`
+    fullMessage ??= [
+      message,
+      ...(note === undefined ? [] : [note]),
+      formatFailureReport(failed, { message, ...upTo }),
+    ].join('\n')
     return fullMessage
   }
   const defineLazy = (key: string, get: () => string) => {
@@ -69,16 +103,41 @@ function formatFailureReport(
   failed: FailedRun,
   { message, ...upTo }: { readonly message: string; readonly upTo?: number },
 ): string {
-  const rows = renderLastRows(failed.run, { count: MAX_ROWS, width: WIDTH, ...upTo })
+  const { run, timeline, replay, isReplay, test } = failed
   const isTestAssertion = upTo.upTo === undefined
-  return [
+  const hasApps = timeline.rows.some(({ kind }) => kind === 'process')
+  const rows =
+    isTestAssertion && hasApps
+      ? timeline.format(isReplay)
+      : renderLastRows(run, { count: MAX_ROWS, width: WIDTH, ...upTo })
+  const lines = [
+    `World: { seed: '${replay.seed}', faults: ${formatFaults(replay.faults)} }`,
     ...rows,
-    ...(isTestAssertion
-      ? ["The saved scenario replays the run but does not include the test's assertions."]
-      : []),
-    saveRun(failed, message, isTestAssertion ? REPLAY_DESCRIPTION : ''),
-  ].join('\n')
+  ]
+  const baseName = toBaseName(
+    failed.name ?? `${test.name.slice(0, MAX_NAME_LENGTH)}-${run.fingerprint.slice(0, 8)}`,
+  )
+  try {
+    const file = saveRun(failed, {
+      title: (message.split('\n', 1)[0] ?? '').trim().slice(0, MAX_TITLE_LENGTH) || 'A failure',
+      baseName,
+      description: isTestAssertion ? REPLAY_DESCRIPTION : '',
+    })
+    const label = isTestAssertion ? "The cluster's side, without the test's code" : 'Full run'
+    lines.push(`${label}: npx etcdsim walk ${file}`)
+    const replayFile = write(`${baseName}.json`, `${JSON.stringify(replay, null, 2)}\n`)
+    lines.push(`Rerun the test in this world: ETCDSIM_REPLAY=${replayFile} ${test.command}`)
+  } catch (thrown) {
+    lines.push(`Could not save the run: ${thrown instanceof Error ? thrown.message : thrown}`)
+  }
+  return lines.join('\n')
 }
+
+const toBaseName = (name: string): string =>
+  name
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}]+/gu, '-')
+    .replace(/^-/, '')
 
 /**
  * Description of a saved scenario that passes when replayed, because only an assertion in the test
@@ -87,18 +146,10 @@ function formatFailureReport(
 const REPLAY_DESCRIPTION =
   "Saved by a test that failed with the message in the title. It replays the run but does not include the test's assertions."
 
-function saveRun(failed: FailedRun, message: string, description: string): string {
-  const { run, name = `failure-${run.fingerprint.slice(0, 8)}` } = failed
-  const title = (message.split('\n', 1)[0] ?? '').trim().slice(0, MAX_TITLE_LENGTH) || 'A failure'
-  const baseName = name.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, '-')
-  try {
-    const file = usesCustomCode(run)
-      ? writeTrace(run, { title, baseName, description })
-      : writeScenario(failed, { title, baseName, description })
-    return `Full run: npx etcdsim walk ${file}`
-  } catch (thrown) {
-    return `Could not save the run: ${thrown instanceof Error ? thrown.message : thrown}`
-  }
+function saveRun(failed: FailedRun, options: SaveOptions): string {
+  return usesCustomCode(failed.run)
+    ? writeTrace(failed.run, options)
+    : writeScenario(failed, options)
 }
 
 /**

@@ -3,8 +3,10 @@ import { minutes } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
-import type { HeaderList } from './app-context.ts'
-import type { FaultInjector } from './fault-injector.ts'
+import type { Scheduler } from './runtime/scheduler.ts'
+
+/** HTTP headers as name-value pairs, in wire order. */
+export type HeaderList = readonly (readonly [name: string, value: string])[]
 
 /** The actions of a scenario step, by key. */
 type StepActions = Exclude<NonNullable<ScenarioInput['steps']>[number]['do'], string>
@@ -48,8 +50,7 @@ export interface EtcdctlResult {
 const REQUEST_TIMEOUT_US = minutes(5)
 
 interface RequestContext {
-  readonly run: Simulation
-  readonly faults: FaultInjector
+  readonly scheduler: Scheduler
   /** IDs of earlier requests. */
   readonly usedIds: Set<string>
 }
@@ -59,7 +60,8 @@ export function runRequestStep(
   world: RequestContext,
   step: RequestStep | EtcdctlStep,
 ): HttpResult | EtcdctlResult {
-  const { run, faults, usedIds } = world
+  const { scheduler, usedIds } = world
+  const run = scheduler.simulation
   const options = { file: 'request', usedNames: usedIds, prefix: 'ask' }
   const actions = parseSteps(JSON.stringify(step), run.scenario, options)
   const request = actions.find((actions) => 'id' in actions)
@@ -70,7 +72,7 @@ export function runRequestStep(
   const unresolvedBefore = run.unresolvedRoles.length
   for (const action of actions) run.schedule(run.now, action)
   const isUnresolved = () => run.unresolvedRoles.length > unresolvedBefore
-  faults.advance(run.now + REQUEST_TIMEOUT_US, () => collector.isDone() || isUnresolved())
+  scheduler.runWithoutApps(run.now + REQUEST_TIMEOUT_US, () => collector.isDone() || isUnresolved())
   return collector.finish(isUnresolved() ? 'unresolved-role' : 'client-died')
 }
 

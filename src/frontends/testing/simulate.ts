@@ -2,29 +2,46 @@ import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
-import type { SimTime } from '../../base/time.ts'
-import type { EtcdVersion } from '../../base/version.ts'
+import type { Micros } from '../../base/time.ts'
+import { DEFAULT_ETCD_VERSION, type EtcdVersion } from '../../base/version.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { SimulationOptions } from '../../harness/run/simulation-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import { createClusterScenario } from './cluster.ts'
-import { annotateFailure, InvariantViolationError } from './failure.ts'
-import { type Fault, FaultInjector, violatedInvariants } from './fault-injector.ts'
-import { Scheduler } from './scheduler.ts'
-import { installShims } from './shims.ts'
-import { World, waitForCluster } from './world.ts'
+import { createClusterScenario, withAppHosts } from './cluster.ts'
+import { type Duration, toMicros } from './duration.ts'
+import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
+import { type Fault, violatedInvariants } from './faults/fault.ts'
+import { FaultInjector } from './faults/injector.ts'
+import { AppNetwork } from './network/network.ts'
+import { SimulatedPorts } from './network/simulated-ports.ts'
+import { enableAsyncHook } from './node/async-hook.ts'
+import { confineGlobals, installShims } from './node/shims.ts'
+import { findReplay, identifyTest, type Replay, type TestIdentity } from './replay.ts'
+import { Apps } from './runtime/apps.ts'
+import { Hosts } from './runtime/hosts.ts'
+import { enterTest, type Runtime } from './runtime/process.ts'
+import { Scheduler } from './runtime/scheduler.ts'
+import { Timeline } from './timeline.ts'
+import { World, type WorldParts, waitForCluster } from './world.ts'
 
 /** Options of `simulate`. */
 export interface WorldOptions {
-  /** The etcd version of a cluster that is given by its size. Default: `3.4`. */
+  /** The etcd version of a cluster that is given by its size. Default: as for a scenario. */
   readonly etcdVersion?: EtcdVersion
   /** PRNG seed. The same seed and options give the same run. Default: the scenario's seed. */
   readonly seed?: number | string
-  /** Power-on time of each machine, in machine order, in microseconds. */
-  readonly bootTimes?: readonly SimTime[]
+  /** Power-on time of each machine, in machine order. */
+  readonly bootTimes?: readonly Duration[]
+  /** Names of additional hosts, without etcd, to run applications on. Default: none. */
+  readonly hosts?: readonly string[]
+  /**
+   * Whether the output of applications is printed as well as recorded. Default: true, but false in
+   * `check`.
+   */
+  readonly echo?: boolean
   /** Faults to inject. Default: none. */
   readonly faults?: readonly Fault[]
   /**
@@ -41,14 +58,33 @@ export interface WorldOptions {
   /** Names of invariants whose violation does not fail the test. */
   readonly allowViolations?: readonly string[]
   /**
-   * Base name of the file that a failure writes to `.etcdsim/`. Default: derived from the run's
-   * fingerprint.
+   * Base name of the files that a failure writes to `.etcdsim/`. Default: derived from the test's
+   * title and the run's fingerprint.
    */
   readonly name?: string
 }
 
-// Install on import, so that modules loaded later that save a reference to `setTimeout` get the
-// shim.
+/** How `simulate` and `check` run a world, apart from what the user has asked for. */
+export interface RunSettings {
+  readonly test: TestIdentity
+  /** Added to the default time limit of `runApp`. */
+  readonly extraTimeUs: Micros
+  readonly isReplay?: boolean
+}
+
+/** The result of one run, whether or not it passed. */
+export interface Outcome<T> {
+  readonly value: T | undefined
+  readonly failure: Failure | undefined
+  readonly fingerprint: string
+  readonly timeline: Timeline
+  /** The machines of the cluster. */
+  readonly machines: readonly string[]
+  /** The number of calls that applications made, and the time of the last one. */
+  readonly calls: { readonly count: number; readonly spanUs: Micros }
+}
+
+// Install on import, so that modules loaded later that save a reference to a function get its shim.
 installShims()
 
 /**
@@ -58,19 +94,18 @@ installShims()
  * @param cluster The size of a cluster (m1, m2, ...) that bootstraps through a discovery service,
  *   or a scenario.
  * @throws The error that `body` throws, or an error for a violated invariant. Its message ends with
- *   the last events and a command that shows the whole run.
+ *   a timeline and a command that reruns the test in the same world.
  * @example
  * ```ts
- * import { seconds } from 'etcdsim'
  * import { simulate } from 'etcdsim/testing'
  *
  * const crash = { kind: 'crash', machine: 'leader', disk: 'kept' } as const
- * const faults = [{ at: seconds(1), duration: seconds(10), action: crash }]
+ * const faults = [{ at: '1s', duration: '10s', action: crash }] as const
  *
  * await simulate(3, { seed: 7, faults }, (world) => {
- *   world.advance(seconds(5))
- *   const { status } = world.request({ put: { key: '/a', value: '1', from: 'leader' } })
- *   if (status !== 201) throw new Error(`Expected two of three members to accept a write, got ${status}.`)
+ *   world.advance('5s')
+ *   const { code, output } = world.request({ etcdctl: { run: 'put a 1', from: 'leader' } })
+ *   if (code !== 0) throw new Error(`Two of three members should accept a write: ${output}`)
  * })
  * ```
  */
@@ -79,43 +114,122 @@ export async function simulate<T>(
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
 ): Promise<T> {
-  const { allowViolations = [], name } = options
+  const test = identifyTest(options.name)
+  const replay = findReplay(test)
+  if (replay !== undefined) return replayWorld(cluster, options, body, { test, replay })
+  return unwrap(await runWorld(cluster, options, body, { test, extraTimeUs: 0 }))
+}
+
+/** Runs a test in the world of a replay file. */
+export async function replayWorld<T>(
+  cluster: number | Scenario,
+  options: WorldOptions,
+  body: (world: World) => T | Promise<T>,
+  {
+    test,
+    replay: { seed, faults, extraTimeUs },
+  }: { readonly test: TestIdentity; readonly replay: Replay },
+): Promise<T> {
+  const settings = { test, extraTimeUs, isReplay: true }
+  return unwrap(await runWorld(cluster, { ...options, seed, faults }, body, settings))
+}
+
+function unwrap<T>({ value, failure }: Outcome<T>): T {
+  if (failure !== undefined) throw failure.annotate()
+  return value as T
+}
+
+/**
+ * Runs a test in one world.
+ * @throws {SimError} If the options are invalid.
+ */
+export async function runWorld<T>(
+  cluster: number | Scenario,
+  options: WorldOptions,
+  body: (world: World) => T | Promise<T>,
+  { test, extraTimeUs, isReplay = false }: RunSettings,
+): Promise<Outcome<T>> {
+  const { allowViolations = [], name, faults = [], hosts = [] } = options
   validateAllowedViolations(options)
+  validateFaultList(faults)
   const run = startSimulation(cluster, options)
-  try {
-    const faults = new FaultInjector(run)
-    const scheduler = new Scheduler(run, faults)
-    const parts = { run, faults, scheduler, checkInvariants: () => checkInvariants(run, options) }
-    if (options.from !== 'power-on')
-      waitForCluster(parts, typeof cluster === 'number' ? cluster : 0)
-    faults.schedule(options.faults ?? [])
-    const result = await body(new World(parts))
-    // The application may have caught the error of a failed `world.check`.
-    if (scheduler.failure !== undefined) throw scheduler.failure.value
-    checkInvariants(run, options)
-    return result
-  } catch (thrown) {
-    throw annotateFailure({ run, name, allowViolations }, thrown)
+  const runtime = createRuntime(run, options)
+  const { scheduler, timeline, network } = runtime
+  const ports = new SimulatedPorts(runtime)
+  const apps = new Apps(runtime)
+  const machines = run.scenario.machines
+    .map((machine) => machine.name)
+    .filter((host) => !hosts.includes(host))
+  const parts: WorldParts = {
+    runtime,
+    apps,
+    faults: new FaultInjector(runtime, apps),
+    machines,
+    extraTimeUs,
   }
+  const world = new World(parts)
+  scheduler.observers.add(() => checkInvariants(run, options))
+  installShims()
+  const disableAsyncHook = enableAsyncHook()
+  let value: T | undefined
+  try {
+    if (options.from !== 'power-on')
+      waitForCluster(scheduler, typeof cluster === 'number' ? cluster : 0)
+    timeline.start()
+    for (const fault of faults) parts.faults.schedule(fault)
+    value = await enterTest(runtime, () => body(world))
+    await world.finishClients()
+    checkInvariants(scheduler.simulation, options)
+  } catch (thrown) {
+    scheduler.fail(thrown)
+  }
+  const { fingerprint } = world
+  timeline.stop()
+  scheduler.stop()
+  apps.stopAll()
+  ports.closeAll()
+  disableAsyncHook()
+  const replay = { test: test.name, seed: run.seed, faults, extraTimeUs }
+  const failed = { run, name, allowViolations, timeline, test, replay, isReplay }
+  const failure = scheduler.failure && createFailure(failed, scheduler.failure.value)
+  const calls = { count: network.calls.count, spanUs: network.calls.lastAt - timeline.origin }
+  return { value, failure, fingerprint, timeline, machines, calls }
+}
+
+function createRuntime(run: Simulation, { echo = true }: WorldOptions): Runtime {
+  const scheduler = new Scheduler(run)
+  const hosts = new Hosts(scheduler)
+  const timeline = new Timeline(scheduler)
+  const network = new AppNetwork(scheduler, hosts, timeline)
+  const runtime = { scheduler, hosts, timeline, network, echoes: echo }
+  confineGlobals(runtime)
+  return runtime
+}
+
+function validateFaultList(faults: readonly Fault[]): void {
+  if (Array.isArray(faults)) return
+  throwIssue({
+    code: 'TESTING_BAD_FAULT',
+    message: 'The faults option of simulate is not a list.',
+    hint: 'Pass a list of faults, or use check() from etcdsim/fast-check to generate them.',
+  })
 }
 
 function startSimulation(cluster: number | Scenario, options: WorldOptions): Simulation {
-  const { etcdVersion = '3.4', seed, bootTimes = [], bugs, programs, invariants } = options
+  const { etcdVersion = DEFAULT_ETCD_VERSION, seed, bootTimes = [], hosts = [] } = options
+  const { bugs, programs, invariants } = options
   const scenario =
     typeof cluster === 'number' ? createClusterScenario(cluster, etcdVersion) : cluster
   const machines = scenario.machines.map((machine, index) => {
     const bootAt = bootTimes[index]
-    return bootAt === undefined ? machine : { ...machine, bootAt }
+    return bootAt === undefined ? machine : { ...machine, bootAt: toMicros(bootAt, 'boot time') }
   })
-  return Simulation.start(
-    { ...scenario, machines },
-    {
-      ...(seed === undefined ? {} : { seed: String(seed) }),
-      ...(bugs === undefined ? {} : { bugs }),
-      ...(programs === undefined ? {} : { programs }),
-      ...(invariants === undefined ? {} : { invariants }),
-    },
-  )
+  return Simulation.start(withAppHosts({ ...scenario, machines }, hosts), {
+    ...(seed === undefined ? {} : { seed: String(seed) }),
+    ...(bugs === undefined ? {} : { bugs }),
+    ...(programs === undefined ? {} : { programs }),
+    ...(invariants === undefined ? {} : { invariants }),
+  })
 }
 
 function checkInvariants(

@@ -1,4 +1,4 @@
-import { type SimTime, seconds } from '../../base/time.ts'
+import type { SimTime } from '../../base/time.ts'
 import type { RpcStatus } from '../../etcd/api/errors.ts'
 import {
   METHODS,
@@ -6,20 +6,20 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '../../etcd/api/methods.ts'
+import { messageFromWire, messageToWire } from '../../etcd/api/protobuf.ts'
 import type { Message, MessageInit } from '../../etcd/api/schema.ts'
-import { encodeV3Request, parseV3Response } from '../../etcd/client/v3-call.ts'
 import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
-import type { AppInstance } from './app-context.ts'
-import { formatConnectionError } from './grpc/connection.ts'
-import { callRpc } from './grpc/rpc.ts'
+import { type Duration, toMicros } from './duration.ts'
+import { GrpcClient } from './grpc-client.ts'
+import { currentProcess, throwOutsideApp } from './runtime/process.ts'
 
 /** Options of `world.v3()`. */
 export interface V3Options {
   /**
-   * Timeout of each call, in microseconds. Default: 5 s, as in etcdctl. `lock`, `campaign` and
+   * Timeout of each call. Default: 5 s, as in etcdctl. `lock`, `campaign` and
    * streams have no timeout.
    */
-  readonly timeout?: SimTime
+  readonly timeout?: Duration
   /** Auth token from the `Authenticate` RPC, for clusters with authentication enabled. */
   readonly token?: string
 }
@@ -122,15 +122,12 @@ const BLOCKING_METHODS: ReadonlySet<MethodName> = new Set([
  * ```
  */
 export class V3Client {
-  private readonly instance: AppInstance
-  /** Host and port, such as `10.10.10.1:2379`. */
-  private readonly host: string
+  private readonly url: string
   private readonly options: V3Options
 
   /** @internal */
-  constructor(instance: AppInstance, host: string, options: V3Options) {
-    this.instance = instance
-    this.host = host
+  constructor(url: string, options: V3Options) {
+    this.url = url
     this.options = options
   }
 
@@ -216,8 +213,8 @@ export class V3Client {
     message: MessageInit<RequestOf<M>>,
   ): Promise<Message<ResponseOf<M>>> {
     let response: Message<ResponseOf<M>> | undefined
-    const { timeout = seconds(5) } = this.options
-    const timeoutUs = BLOCKING_METHODS.has(method) ? NO_TIMEOUT : timeout
+    const { timeout = '5s' } = this.options
+    const timeoutUs = BLOCKING_METHODS.has(method) ? NO_TIMEOUT : toMicros(timeout, 'timeout')
     for await (const item of this.invoke(method, message, timeoutUs)) response = item
     if (response === undefined) throw new RpcError({ code: 13, text: 'No message received' })
     return response
@@ -233,34 +230,35 @@ export class V3Client {
     message: MessageInit<RequestOf<M>>,
     timeoutUs: SimTime,
   ): AsyncGenerator<Message<ResponseOf<M>>, void, undefined> {
-    const { instance, host, options } = this
+    const { url, options } = this
+    const process = currentProcess() ?? throwOutsideApp()
     const responses = new AsyncQueue<Message<ResponseOf<M>>>()
-    const fail = (failure: RpcStatus): void => responses.end(new RpcError(failure))
+    const end = (status: RpcStatus) =>
+      responses.end(status.code === 0 ? undefined : new RpcError(status))
+    const [requestType, responseType]: readonly [RequestOf<M>, ResponseOf<M>] = [
+      METHODS[method][0],
+      METHODS[method][1],
+    ]
     const rpc = {
-      host,
       path: `/${method}`,
-      metadata: options.token === undefined ? [] : [['token', options.token] as const],
-      body: encodeV3Request(method, mapStrings(message, encodeUtf8)),
+      metadata: options.token === undefined ? {} : { token: options.token },
+      message: messageToWire(requestType, mapStrings(message, encodeUtf8)),
       isOpen: METHODS[method][2] === 'stream' && timeoutUs === NO_TIMEOUT,
     }
-    const sent = callRpc(instance, rpc, {
-      begin: () => undefined,
-      line(line) {
-        const { messages, failure } = parseV3Response(method, line)
-        for (const item of messages) responses.add(mapStrings(item, decodeUtf8))
-        if (failure !== undefined) fail(failure)
-      },
-      end: () => responses.end(),
-      fail: (failure) => fail({ code: 14, text: formatConnectionError(failure, host) }),
-    })
-    const stopTimer = Number.isFinite(timeoutUs)
-      ? instance.setTimer(timeoutUs, () => fail({ code: 4, text: 'context deadline exceeded' }))
-      : () => undefined
+    const cancel = process
+      .local(url, () => new GrpcClient(url))
+      .call(rpc, {
+        message: (bytes) =>
+          responses.add(mapStrings(messageFromWire(responseType, bytes), decodeUtf8)),
+        end,
+      })
+    const expire = () => end({ code: 4, text: 'context deadline exceeded' })
+    const timer = Number.isFinite(timeoutUs) ? setTimeout(expire, timeoutUs / 1000) : undefined
     try {
       yield* responses.read()
     } finally {
-      stopTimer()
-      sent.disconnect()
+      clearTimeout(timer)
+      cancel()
     }
   }
 }

@@ -1,12 +1,11 @@
-import { formatDuration } from '../../base/text/duration.ts'
-import type { SimTime } from '../../base/time.ts'
+import type { Duration } from './duration.ts'
 
 /** One v2 API request of a workload. */
 export interface WorkloadRequest {
   /** Number of the client, starting at 1. Client n sends its requests to machine n. */
   readonly client: number
-  /** Delay after the client's previous response, in microseconds. */
-  readonly after: SimTime
+  /** Delay after the client's previous response. */
+  readonly after: Duration
   readonly method: 'GET' | 'PUT' | 'DELETE'
   /** The key with an optional query string: `/a?quorum=true`. */
   readonly key: string
@@ -28,4 +27,4 @@ export const formatWorkloadRequest = ({
   key,
   body,
 }: WorkloadRequest): string =>
-  `client ${client} after ${formatDuration(after)}: ${method} ${key}${body === '' ? '' : ` ${body}`}`
+  `client ${client} after ${after}: ${method} ${key}${body === '' ? '' : ` ${body}`}`

@@ -1,3 +1,4 @@
+import { isPromise } from 'node:util/types'
 import {
   checkV2Linearizability,
   type LinearizabilityResult,
@@ -5,18 +6,22 @@ import {
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
-import { minutes, type SimTime, seconds } from '../../base/time.ts'
+import { type Micros, minutes, ms, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import {
-  type AppInstance,
-  currentAppInstance,
-  runInAppInstance,
-  throwOutsideApp,
-} from './app-context.ts'
-import { clientUrl, formatClusterStatus, isClusterUp } from './cluster.ts'
-import type { FaultInjector } from './fault-injector.ts'
-import { createEtcd3Options, type SimulatedEtcd3 } from './grpc/etcd3.ts'
+  type App,
+  type AppContext,
+  createService,
+  type RunAppOptions,
+  type Service,
+  type ServiceOptions,
+  toAppSpec,
+} from './app.ts'
+import { clientUrl, formatClusterStatus, isClusterUp, requireHost } from './cluster.ts'
+import { type Duration, toDuration, toMicros } from './duration.ts'
+import type { Fault, FaultAction } from './faults/fault.ts'
+import type { FaultInjector } from './faults/injector.ts'
 import {
   type EtcdctlResult,
   type EtcdctlStep,
@@ -24,61 +29,26 @@ import {
   type RequestStep,
   runRequestStep,
 } from './request.ts'
-import type { Scheduler } from './scheduler.ts'
-import { sleep } from './timers.ts'
+import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
+import { currentProcess, outsideApps, type Runtime, throwOutsideApp } from './runtime/process.ts'
+import type { Scheduler } from './runtime/scheduler.ts'
 import { V3Client, type V3Options } from './v3.ts'
 import type { Workload } from './workload.ts'
 
-/**
- * The network, clock and PRNG of a simulated machine, for code that takes its dependencies as
- * arguments.
- */
-export interface AppContext {
-  /** The standard `fetch`, sending from this machine. */
-  readonly fetch: typeof fetch
-  /** Resolves after a duration in microseconds, such as `seconds(2)`. */
-  sleep(duration: SimTime): Promise<void>
-  /** Returns milliseconds since the Unix epoch on the machine's clock, like `Date.now()`. */
-  now(): number
-  /** Returns a pseudorandom number in [0, 1), like `Math.random()`. */
-  random(): number
-  /**
-   * Aborted when the application returns, its machine loses power, or the duration of `runApp`
-   * elapses.
-   */
-  readonly signal: AbortSignal
-}
-
-/** Application code to run on a machine. A returned promise is awaited. */
-export type App = (machine: string, client: AppContext) => unknown
-
-/** Options of `World.runApp`. */
-export interface RunAppOptions {
-  /** The hosts to run on. `operator` is a host without etcd. Default: all machines. */
-  readonly on?: readonly string[]
-  /**
-   * Time in microseconds after which code that is still running is stopped, without an error.
-   * Default: 1 minute.
-   */
-  readonly duration?: SimTime
-  /**
-   * Whether the application starts again when its machine reboots. Promises from before a crash
-   * never settle. Default: true.
-   */
-  readonly restarts?: boolean
-}
-
 /** The components that `simulate` assembles into a `World`. */
 export interface WorldParts {
-  readonly run: Simulation
+  readonly runtime: Runtime
+  readonly apps: Apps
   readonly faults: FaultInjector
-  readonly scheduler: Scheduler
-  /** Throws if an invariant is violated that the test does not allow. */
-  readonly checkInvariants: () => void
+  readonly machines: readonly string[]
+  /** Added to the default time limit of `runApp`. */
+  readonly extraTimeUs: Micros
 }
 
-/** Default time for a cluster to start or recover, and default duration of `runApp`. */
+/** Default time for a cluster to start or recover, and for an application to finish. */
 const DEFAULT_TIMEOUT_US = minutes(1)
+/** Interval between the attempts of `eventually`. */
+const RETRY_INTERVAL_US = ms(250)
 /** A leader that lasts this long will not be deposed by members that have just rejoined. */
 const STABLE_PERIOD_US = seconds(5)
 /** Interval between checks of whether the cluster is up. */
@@ -94,7 +64,7 @@ const POLL_INTERVAL_US = seconds(0.05)
  *
  * await simulate(3, { seed: 7 }, async (world) => {
  *   await world.runApp(async (machine) => {
- *     const etcd = new Etcd3(world.etcd3())
+ *     const etcd = new Etcd3({ hosts: world.endpoints })
  *     await etcd.put(`machines/${machine}`).value('up')
  *   })
  *   const { output } = world.request({ etcdctl: 'get machines/ --prefix --keys-only' })
@@ -103,22 +73,34 @@ const POLL_INTERVAL_US = seconds(0.05)
  * ```
  */
 export class World {
-  /** The underlying simulation, for inspecting state and applying actions. */
-  readonly simulation: Simulation
-  /** Names of the machines: m1, m2, ... */
+  /** Names of the cluster's machines: m1, m2, ... */
   readonly machines: readonly string[]
-  private readonly faults: FaultInjector
+  /** The client URLs of all members, such as `http://10.10.10.1:2379`. */
+  readonly endpoints: string[]
+  private readonly parts: WorldParts
   private readonly scheduler: Scheduler
-  private readonly checkInvariants: () => void
   private readonly requestIds = new Set<string>()
+  /** The calls of `runApp` and `eventually` that are in progress. */
+  private readonly clients = new Set<Promise<void>>()
 
   /** @internal */
-  constructor({ run, faults, scheduler, checkInvariants }: WorldParts) {
-    this.checkInvariants = checkInvariants
-    this.simulation = run
-    this.faults = faults
-    this.scheduler = scheduler
-    this.machines = run.scenario.machines.map(({ name }) => name)
+  constructor(parts: WorldParts) {
+    this.parts = parts
+    this.scheduler = parts.runtime.scheduler
+    this.machines = parts.machines
+    this.endpoints = parts.machines.map((machine) => this.url(machine))
+  }
+
+  /** The underlying simulation, for inspecting state and applying actions. */
+  get simulation(): Simulation {
+    return this.scheduler.simulation
+  }
+
+  /**
+   * A hash of the run so far: the simulation's history, and the packets and output of applications.
+   */
+  get fingerprint(): string {
+    return `${this.simulation.fingerprint}-${this.parts.runtime.timeline.fingerprint}`
   }
 
   /**
@@ -126,109 +108,212 @@ export class World {
    * @throws {SimError} TESTING_UNKNOWN_MACHINE.
    */
   url(machine: string): string {
-    return clientUrl(this.simulation.scenario, machine)
+    return clientUrl(this.scheduler.lagging.scenario, machine)
   }
 
   /**
-   * Returns options that connect the npm client `etcd3` to this cluster without sockets. The client
-   * runs unchanged inside `runApp`, with its deadlines, retries and lease keep-alives in virtual
-   * time. Other clients built on `@grpc/grpc-js` need only `grpcOptions`.
-   * @param options Additional client options. All are kept except `hosts`.
-   * @throws {SimError} TESTING_NO_V3_API for etcd 0.4.
+   * Returns options for the npm client `etcd3`, with `hosts` set to `endpoints`.
+   * @deprecated The client needs no special options: write `new Etcd3({ hosts: world.endpoints })`.
    */
-  etcd3<O extends object>(options?: O): O & SimulatedEtcd3 {
+  etcd3<O extends object>(options?: O): O & { hosts: string[] } {
     this.requireV3Api()
-    const hosts = this.machines.map((machine) => this.url(machine))
-    return createEtcd3Options(hosts, options ?? ({} as O))
+    return { ...(options as O), hosts: [...this.endpoints] }
   }
 
   /**
-   * Returns a built-in v3 API client for the member on one machine. Call it inside `runApp`.
+   * Returns a built-in v3 API client for the member on one machine. Call it in an application.
    * @throws {SimError} TESTING_UNKNOWN_MACHINE; TESTING_NO_V3_API for etcd 0.4; TESTING_OUTSIDE_APP
-   *   outside `runApp`.
+   *   outside an application.
    */
   v3(machine: string, options: V3Options = {}): V3Client {
     this.requireV3Api()
-    return new V3Client(
-      currentAppInstance() ?? throwOutsideApp(),
-      new URL(this.url(machine)).host,
-      options,
-    )
+    if (currentProcess() === undefined) throwOutsideApp()
+    return new V3Client(this.url(machine), options)
   }
 
   /**
    * Sends a request or runs an etcdctl command, written as a scenario step, and advances virtual
    * time until it completes (at most five minutes).
-   * @throws {SimError} If the step is invalid; TESTING_APP_RUNNING while `runApp` is in progress.
+   * @throws {SimError} If the step is invalid; TESTING_APP_RUNNING while an application is running.
    */
   request(step: EtcdctlStep): EtcdctlResult
   request(step: RequestStep): HttpResult
   request(step: RequestStep | EtcdctlStep): HttpResult | EtcdctlResult {
     this.requireNoRunningApp('request')
-    return runRequestStep(
-      { run: this.simulation, faults: this.faults, usedIds: this.requestIds },
-      step,
-    )
+    return runRequestStep({ scheduler: this.scheduler, usedIds: this.requestIds }, step)
   }
 
   /**
-   * Advances virtual time by a duration in microseconds.
-   * @throws {Error} Soon after an invariant is violated, so that later events do not obscure the
-   *   cause.
+   * Advances virtual time while no application is running.
+   * @throws {Error} As soon as an invariant is found violated.
+   * @throws {SimError} TESTING_APP_RUNNING, TESTING_BAD_DURATION.
    */
-  advance(duration: SimTime): void {
+  advance(duration: Duration): void {
     this.requireNoRunningApp('advance')
-    const by = this.simulation.now + duration
+    const { scheduler } = this
+    const by = scheduler.now + toMicros(duration, 'duration')
     // Double the step each time, so that long idle periods can be fast-forwarded.
-    for (let step = seconds(1); this.simulation.now < by; step *= 2) {
-      this.faults.advance(Math.min(by, this.simulation.now + step))
-      this.checkInvariants()
+    for (let step = seconds(1); scheduler.now < by; step *= 2) {
+      scheduler.runWithoutApps(Math.min(by, scheduler.now + step))
     }
   }
 
   /**
-   * Heals all faults, cancels the pending ones and powers on every machine. Then advances virtual
-   * time until the cluster is up and has stayed up for five seconds.
-   * @param within Time allowed for recovery, in microseconds. Default: 1 minute.
+   * Lets virtual time pass for the cluster and all applications.
+   * @throws An error that fails the test, such as one that an application does not catch.
+   */
+  run(duration: Duration): Promise<void> {
+    const by = this.scheduler.now + toMicros(duration, 'duration')
+    return this.track(outsideApps(() => this.scheduler.runUntil(by)))
+  }
+
+  /**
+   * Injects a fault now or, with `at` or `on`, later. Times are relative to now.
+   * @throws {SimError} If the fault is invalid.
+   */
+  inject(action: FaultAction, timing: Partial<Omit<Fault, 'action'>> = {}): void {
+    outsideApps(() => this.parts.faults.schedule({ at: 0, ...timing, action }))
+  }
+
+  /** Heals all faults, cancels the pending ones and powers on every machine. No time passes. */
+  heal(): void {
+    outsideApps(() => this.parts.faults.healAll())
+  }
+
+  /**
+   * Heals all faults, then advances virtual time until the cluster is up and has stayed up for five
+   * seconds. While applications are running, use `heal` and `eventually` instead.
+   * @param within Time allowed for recovery. Default: 1 minute.
    * @throws {Error} If the cluster does not recover in time. The message gives the state of each
    *   machine.
    */
-  healAndWait(within: SimTime = DEFAULT_TIMEOUT_US): void {
+  healAndWait(within: Duration = '1m'): void {
     this.requireNoRunningApp('healAndWait')
-    const { simulation } = this
-    this.faults.healAll()
+    const { simulation, scheduler } = this
+    const withinUs = toMicros(within, 'within')
+    this.heal()
     // The healing actions take effect 1 µs later.
-    this.faults.advance(simulation.now + 1)
-    const by = simulation.now + within
+    scheduler.runWithoutApps(simulation.now + 1)
+    const by = simulation.now + withinUs
     for (let stableSince = simulation.now; simulation.now < stableSince + STABLE_PERIOD_US; ) {
-      if (!isClusterUp(simulation, 0)) stableSince = simulation.now + POLL_INTERVAL_US
+      const isUp = isClusterUp(simulation, 0) && !this.parts.faults.isReplacingMember
+      if (!isUp) stableSince = simulation.now + POLL_INTERVAL_US
       if (stableSince > by) {
         throw new Error(
-          `The cluster did not recover within ${formatDuration(within)}: ${formatClusterStatus(simulation)}.`,
+          `The cluster did not recover within ${formatDuration(withinUs)}: ${formatClusterStatus(simulation)}.`,
         )
       }
-      this.faults.advance(simulation.now + POLL_INTERVAL_US)
+      scheduler.runWithoutApps(simulation.now + POLL_INTERVAL_US)
     }
   }
 
   /**
-   * Runs `app` concurrently on each machine, in virtual time. Inside it, `fetch`, `node:http`,
-   * timers, `Date` and random numbers are simulated. Resolves when every instance has returned or
-   * the duration has elapsed.
-   * @throws An error that the application does not catch, or an error if it waits for something
-   *   outside the simulation.
+   * Runs an application that must finish, concurrently on each host, and lets virtual time pass. A
+   * function has finished when it has returned, and an entry module when its process has exited.
+   * Resolves when all processes have exited. As in Node, a process lives on while it has timers or
+   * sockets; it is stopped when the duration has elapsed.
+   * @throws {Error} If it has not finished by then, with a list of its pending calls. An error that
+   *   it does not catch is passed on.
    */
   runApp(app: App, options: RunAppOptions = {}): Promise<void> {
-    const { on = this.machines, duration = DEFAULT_TIMEOUT_US, restarts = true } = options
-    for (const machine of on) if (machine !== 'operator') this.url(machine)
-    const until = this.simulation.now + duration
-    const code = (instance: AppInstance) => app(instance.machine, createAppContext(instance))
-    const instances = on.map((machine) => this.scheduler.start({ machine, code, until, restarts }))
-    const all = Promise.all(instances).then(() => undefined)
-    // If the caller does not await the promise, `simulate` reports the failure at the end of the
-    // test.
-    all.catch(() => undefined)
-    return all
+    const { on = this.machines, duration } = options
+    const limitUs =
+      duration === undefined
+        ? DEFAULT_TIMEOUT_US + this.parts.extraTimeUs
+        : toMicros(duration, 'duration')
+    if (on.length === 0) {
+      throwIssue({
+        code: 'TESTING_NO_HOSTS',
+        message: 'runApp has no host to run on.',
+        hint: "Name at least one, such as on: ['operator'].",
+      })
+    }
+    const finishes = typeof app === 'function' ? 'on-return' : 'on-exit'
+    const specs = on.map((host) => this.createSpec(host, app, options, finishes))
+    // Created now, so that its stack shows the call in the test.
+    const error = new Error()
+    return this.runClients(specs, limitUs, (unfinished) => {
+      const hosts = unfinished.map(({ spec }) => spec.host).join(', ')
+      return withMessage(error, [
+        `The application on ${hosts} did not finish within ${formatDuration(limitUs)}. Pending:`,
+        ...listPendingCalls(unfinished),
+        'Give runApp a longer duration if it needs one, or use world.start() for code that never finishes.',
+      ])
+    })
+  }
+
+  /**
+   * Starts an application that keeps running, such as a server. It runs whenever the test awaits
+   * `run`, `runApp` or `eventually`, and restarts after a fault has killed it.
+   * @throws {SimError} TESTING_UNKNOWN_MACHINE, TESTING_ENTRY_NOT_FOUND.
+   */
+  start<Exports = Record<string, unknown>>(
+    host: string,
+    app: App,
+    options: ServiceOptions = {},
+  ): Service<Exports> {
+    const { apps } = this.parts
+    return createService(apps, apps.start(this.createSpec(host, app, options, 'never')))
+  }
+
+  /**
+   * Lets virtual time pass until `assertion` stops throwing. It runs as an application on
+   * `operator`, so it may use the network.
+   * @param options `within` is the time allowed. Default: 1 minute.
+   * @throws The last error of `assertion`, if it has not passed in time.
+   */
+  eventually(
+    assertion: () => unknown,
+    { within = '1m' }: { readonly within?: Duration } = {},
+  ): Promise<void> {
+    const withinUs = toMicros(within, 'within')
+    const error = new Error()
+    let last: { readonly value: unknown } | undefined
+    const retry: App = async (_, { sleep }) => {
+      for (;;) {
+        try {
+          if ((await assertion()) !== false) return
+          last = { value: withMessage(error, ['The condition of eventually() is false.']) }
+        } catch (value) {
+          last = { value }
+        }
+        await sleep(toDuration(RETRY_INTERVAL_US))
+      }
+    }
+    const spec = { ...this.createSpec('operator', retry, {}, 'on-return'), lingers: false }
+    return this.runClients([spec], withinUs, (unfinished) => {
+      const text = `did not hold within ${formatDuration(withinUs)}`
+      this.parts.runtime.timeline.add('failed', 'operator', `eventually() ${text}`)
+      return last === undefined
+        ? withMessage(error, [`The assertion ${text}. Pending:`, ...listPendingCalls(unfinished)])
+        : last.value
+    })
+  }
+
+  /**
+   * Checks a synchronous assertion from now on, after everything that an application does. The test
+   * fails as soon as it throws or returns false.
+   */
+  always(assertion: () => unknown): void {
+    const error = new Error('The condition of always() is false.')
+    const observe = (): void => {
+      const result = assertion()
+      if (result === false) throw error
+      if (isPromise(result))
+        throw withMessage(error, ['The assertion of always() must be synchronous.'])
+    }
+    observe()
+    this.scheduler.observers.add(observe)
+  }
+
+  /**
+   * Waits for the calls of `runApp` and the like that the test has not awaited.
+   * @internal
+   */
+  async finishClients(): Promise<void> {
+    while (this.clients.size > 0) await Promise.all(this.clients)
+    // The application may have caught the error of a failed `check`.
+    if (this.scheduler.failure !== undefined) throw this.scheduler.failure.value
   }
 
   /**
@@ -239,7 +324,7 @@ export class World {
     try {
       assertion()
     } catch (value) {
-      this.scheduler.failure ??= { value }
+      this.scheduler.fail(value)
       throw value
     }
   }
@@ -264,7 +349,9 @@ export class World {
       }
     }
     const app: App = (_, client) => Promise.all([...clients].map((id) => runClient(id, client)))
-    return this.runApp(app, { ...options, on: ['operator'] })
+    // Each request takes at most 3 s of delay and 10 s of waiting.
+    const duration = toDuration(DEFAULT_TIMEOUT_US + workload.length * seconds(13))
+    return this.runApp(app, { duration, ...options, on: ['operator'] })
   }
 
   /**
@@ -295,8 +382,46 @@ export class World {
     return checkV2Linearizability({ ...history, operations })
   }
 
+  private createSpec(
+    host: string,
+    app: App,
+    options: RunAppOptions & ServiceOptions,
+    finishes: AppSpec['finishes'],
+  ): AppSpec {
+    requireHost(this.scheduler.lagging.scenario, host)
+    return outsideApps(() => toAppSpec(host, app, options, finishes))
+  }
+
+  /** Runs applications until all have exited. Fails the test if one has not finished in time. */
+  private runClients(
+    specs: readonly AppSpec[],
+    limitUs: Micros,
+    describeFailure: (unfinished: readonly RunningApp[]) => unknown,
+  ): Promise<void> {
+    const { scheduler, parts } = this
+    const run = async (): Promise<void> => {
+      const clients = specs.map((spec) => parts.apps.start(spec))
+      await scheduler.runUntil(scheduler.now + limitUs, () =>
+        clients.every(({ isStopped }) => isStopped),
+      )
+      const unfinished = clients.filter(({ isFinished }) => !isFinished)
+      if (unfinished.length > 0) scheduler.fail(describeFailure(unfinished))
+      for (const client of clients) parts.apps.stop(client, 'its time limit')
+      if (scheduler.failure !== undefined) throw scheduler.failure.value
+    }
+    return this.track(outsideApps(run))
+  }
+
+  private track(client: Promise<void>): Promise<void> {
+    const forget = () => this.clients.delete(client)
+    this.clients.add(client)
+    // If the test does not await it, `finishClients` reports the failure.
+    client.then(forget, forget)
+    return client
+  }
+
   private requireV3Api(): void {
-    if (hasV3Api(this.simulation.scenario.etcdVersion)) return
+    if (hasV3Api(this.scheduler.lagging.scenario.etcdVersion)) return
     throwIssue({
       code: 'TESTING_NO_V3_API',
       message: 'etcd 0.4 has no v3 API.',
@@ -305,39 +430,32 @@ export class World {
   }
 
   private requireNoRunningApp(method: string): void {
-    if (currentAppInstance() === undefined && !this.scheduler.isBusy) return
+    if (currentProcess() === undefined && !this.parts.apps.isAnyRunning) return
     throwIssue({
       code: 'TESTING_APP_RUNNING',
       message: `world.${method}() advances virtual time and cannot be called while an application is running.`,
-      hint: 'Await world.runApp() first, or use fetch and timers inside the application.',
+      hint: 'Await world.run() to let time pass, and send requests from world.runApp().',
     })
   }
 }
 
-function createAppContext(instance: AppInstance): AppContext {
-  return {
-    fetch: (input, init) => runInAppInstance(instance, () => fetch(input, init)),
-    sleep: (duration) => sleep(instance, duration / 1000),
-    now: () => Math.floor(instance.wallClock() / 1000),
-    random: () => instance.random(),
-    signal: instance.signal,
-  }
-}
+const listPendingCalls = (apps: readonly RunningApp[]): readonly string[] =>
+  apps.flatMap((app) => app.describePendingCalls().map((call) => `  ${app.spec.host}: ${call}`))
+
+const withMessage = (error: Error, lines: readonly string[]): Error =>
+  Object.assign(error, { message: lines.join('\n') })
 
 /**
  * Advances virtual time until the cluster is up with at least `minMembers` members.
  * @throws {Error} If it is not up one minute after the last boot, or an invariant is violated.
  */
-export function waitForCluster(
-  { run, faults, checkInvariants }: WorldParts,
-  minMembers: number,
-): void {
+export function waitForCluster(scheduler: Scheduler, minMembers: number): void {
+  const run = scheduler.simulation
   const { machines } = run.scenario
   if (machines.every(({ bare }) => bare)) return
   const by = Math.max(...machines.map(({ bootAt }) => bootAt ?? 0)) + DEFAULT_TIMEOUT_US
   const required = Math.max(1, minMembers)
-  for (; !isClusterUp(run, required); faults.advance(run.now + POLL_INTERVAL_US)) {
-    checkInvariants()
+  for (; !isClusterUp(run, required); scheduler.runWithoutApps(run.now + POLL_INTERVAL_US)) {
     if (run.now >= by) {
       const hint =
         run.members().length === 0 ? " If the test needs no cluster, set `from: 'power-on'`." : ''

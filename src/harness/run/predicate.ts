@@ -3,10 +3,13 @@
  * of an event.
  */
 export class Predicate {
+  /** True if it can only become true in a listener. */
+  readonly isEventDriven: boolean
   private readonly predicate: () => boolean
   private thrown: { readonly value: unknown } | undefined
 
-  constructor(predicate: () => boolean) {
+  constructor(predicate: () => boolean, isEventDriven: boolean) {
+    this.isEventDriven = isEventDriven
     this.predicate = predicate
   }
 

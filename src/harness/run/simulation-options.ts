@@ -17,6 +17,11 @@ export interface SimulationLimits {
    * scenario.
    */
   readonly by?: SimTime
+  /**
+   * Promises that the predicate can only become true in a listener. Idle periods without events for
+   * a listener are then fast-forwarded. Default: false.
+   */
+  readonly isEventDriven?: boolean
 }
 
 /** Options for `Simulation.start`. */

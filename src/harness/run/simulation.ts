@@ -10,6 +10,7 @@ import type { TokenView } from '../../etcd/discovery/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
+import type { Network } from '../../sim/network/state.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discovery-storage.ts'
@@ -151,6 +152,15 @@ export class Simulation implements RunView {
   /** Time of the next event, or infinity if none is pending. */
   get nextEventAt(): SimTime {
     return this.world.nextEventAt
+  }
+
+  /**
+   * The live state of the network. Callers must not change it.
+   *
+   * @internal
+   */
+  get network(): Network {
+    return this.world.network
   }
 
   /** Returns the ports that currently have a listener. */
@@ -387,9 +397,9 @@ export class Simulation implements RunView {
     until: SimTime | ((simulation: Simulation) => boolean),
     limits: SimulationLimits = {},
   ): StopReason {
-    const { maxEvents = MAX_EVENTS, by = this.scenario.endsAt } = limits
+    const { maxEvents = MAX_EVENTS, by = this.scenario.endsAt, isEventDriven = false } = limits
     const target = typeof until === 'number' ? until : () => until(this)
-    return this.timeControl.runUntil(target, { maxEvents, by })
+    return this.timeControl.runUntil(target, { maxEvents, by, isEventDriven })
   }
 
   /**

@@ -28,6 +28,8 @@ export interface RunUntilLimits {
   readonly maxEvents: number
   /** Deadline when running until a predicate holds. */
   readonly by: SimTime
+  /** See `SimulationLimits`. */
+  readonly isEventDriven?: boolean
 }
 
 /**
@@ -96,10 +98,11 @@ export class TimeControl {
     return stepIndex
   }
 
-  private run(until: SimTime | (() => boolean), { maxEvents, by }: RunUntilLimits): StopReason {
+  private run(until: SimTime | (() => boolean), limits: RunUntilLimits): StopReason {
+    const { maxEvents, by, isEventDriven = false } = limits
     const { world, monitor, listeners, view } = this.parts
     const last = typeof until === 'number' ? until : Math.max(world.now, by)
-    const predicate = typeof until === 'number' ? undefined : new Predicate(until)
+    const predicate = typeof until === 'number' ? undefined : new Predicate(until, isEventDriven)
     const { eventCount: before, executedEventCount: executed } = world
     const maxExecuted = executed + maxEvents
     this.isRunning = true
@@ -137,7 +140,8 @@ export class TimeControl {
       monitor.isDue ||
       listeners.hasThrown ||
       (predicate !== undefined && (predicate.holds() || predicate.failed))
-    if (predicate !== undefined) return world.runUntil(stops, { maxEvents, isComplete, by })
+    if (predicate?.isEventDriven === false)
+      return world.runUntil(stops, { maxEvents, isComplete, by })
     // Idle periods are fast-forwarded unless they contain events that an expectation or a listener
     // needs.
     const mayEnd = (kind: string) => monitor.countsKind(kind) || listeners.hasListener(kind)

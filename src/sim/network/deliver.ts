@@ -197,12 +197,12 @@ function matchResponseFault(
   exchange: Exchange,
 ): ResponseFault | null {
   if (network.responseFaults.length === 0) return null
-  const path = normalizePath(exchange.request.path)
+  const { path } = exchange.request
   let hit: ResponseFault | null = null
   // Every matching fault counts this exchange, even if another one triggers on it.
   for (const fault of network.responseFaults) {
     if (fault.from !== connection.clientHost || fault.remaining === 0) continue
-    if (fault.method !== exchange.request.method || !matchesPath(path, fault.path)) continue
+    if (fault.method !== exchange.request.method || !matchesRequestPath(path, fault.path)) continue
     fault.remaining -= 1
     if (fault.remaining === 0) hit ??= { ...fault }
   }
@@ -214,7 +214,9 @@ function normalizePath(path: string): string {
   return (query < 0 ? path : path.slice(0, query)).replace(/^\/+/, '/')
 }
 
-function matchesPath(path: string, pattern: string): boolean {
+/** Matches a request's path, which may have a query, against the pattern of a response fault. */
+export function matchesRequestPath(requested: string, pattern: string): boolean {
+  const path = normalizePath(requested)
   return pattern.startsWith('*') ? path.endsWith(pattern.slice(1)) : path === pattern
 }
 

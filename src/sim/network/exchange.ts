@@ -28,7 +28,7 @@ const EMPTY_POOL: number[] = []
 /**
  * Time until "no route to host": Linux sends three ARP requests one second apart. Measured: 3.07 s.
  */
-const NO_ROUTE_TIMEOUT_US = 3_070_000
+export const NO_ROUTE_TIMEOUT_US = 3_070_000
 
 /**
  * Starts a request on an idle connection, or dials a new one. Failures are always reported

@@ -267,12 +267,7 @@ function addLink(network: Network, prng: Prng, from: number, to: number): Link {
   const fromName = network.hosts[from]?.name ?? ''
   const toName = network.hosts[to]?.name ?? ''
   const label = `${fromName}->${toName}`
-  const { ranges } = network
-  const override = ranges.links.find((link) => link.from === fromName && link.to === toName)
-  const defaultRange = isWithinRegion(network, from, to)
-    ? ranges.latency
-    : ranges.interRegionLatency
-  const range = from === to ? ranges.loopback : (override?.latency ?? defaultRange)
+  const range = latencyRange(network, from, to)
   const link = createLink({
     from,
     to,
@@ -284,6 +279,17 @@ function addLink(network: Network, prng: Prng, from: number, to: number): Link {
   })
   assertDefined(network.links[from], 'the sending host must exist')[to] = link
   return link
+}
+
+/** Returns the configured latency from one host to another, without any injected delay. */
+export function latencyRange(network: Network, from: number, to: number): NetworkRanges['latency'] {
+  const { ranges, hosts } = network
+  if (from === to) return ranges.loopback
+  const override = ranges.links.find(
+    (link) => link.from === hosts[from]?.name && link.to === hosts[to]?.name,
+  )
+  if (override !== undefined) return override.latency
+  return isWithinRegion(network, from, to) ? ranges.latency : ranges.interRegionLatency
 }
 
 /** Also true if either host is outside all regions. */

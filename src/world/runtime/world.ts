@@ -16,7 +16,7 @@ import { eventRank, STEP_EVENT, STOP_EVENT } from '../../sim/kernel/event-priori
 import { runLoop, type StepResult, type StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import { checkReachability, type Reachability } from '../../sim/network/reachability.ts'
-import { MAX_HOSTS } from '../../sim/network/state.ts'
+import { MAX_HOSTS, type Network } from '../../sim/network/state.ts'
 import type { Action } from './action.ts'
 import { applyAction } from './actions/registry.ts'
 import { throwUnknownHost, validateAction } from './actions/validate.ts'
@@ -182,6 +182,11 @@ export class World {
    */
   get nextEventAt(): SimTime {
     return this.core.queue.nextAt()
+  }
+
+  /** The live state of the network. Callers must not change it. */
+  get network(): Network {
+    return this.core.network
   }
 
   /** Returns the listening ports, in host order. */

@@ -8,11 +8,13 @@ import { loadScenario } from '../../../src/node.ts'
 
 const SAVED_SCENARIO = '.etcdsim/two-clients.yaml'
 
-afterAll(() => rmSync(SAVED_SCENARIO, { force: true }))
+afterAll(() => {
+  for (const file of [SAVED_SCENARIO, '.etcdsim/two-clients.json']) rmSync(file, { force: true })
+})
 
 const outage = (machine: string, kind: 'stop' | 'crash', at: number, duration: number): Fault => ({
-  at: seconds(at),
-  duration: seconds(duration),
+  at: `${at}s`,
+  duration: `${duration}s`,
   action: kind === 'stop' ? { kind, machine } : { kind, machine, disk: 'kept' },
 })
 
@@ -32,7 +34,7 @@ test('etcd3 runs watches, transactions, leases, locks and elections in virtual t
   await simulate(3, { seed: 7 }, (world) =>
     world.runApp(
       async (machine) => {
-        const etcd = new Etcd3(world.etcd3())
+        const etcd = new Etcd3({ hosts: world.endpoints })
         const watcher = await etcd.watch().prefix('colour/').create()
         watcher.on('put', ({ key, value }) => seen.push(`${key} is ${value}`))
         watcher.on('delete', ({ key }) => seen.push(`${key} is gone`))
@@ -81,13 +83,15 @@ test('etcd3 runs watches, transactions, leases, locks and elections in virtual t
 async function watchCounter(world: World, options: Partial<IOptions>): Promise<readonly number[]> {
   const received: number[] = []
   const code = async () => {
-    const etcd = new Etcd3(world.etcd3(options))
+    const etcd = new Etcd3({ hosts: world.endpoints, ...options })
     const watcher = await etcd.watch().key('count').create()
     watcher.on('put', ({ value }) => received.push(Number(value.toString())))
     for (let count = 1; count <= 25; count += 1) {
       await etcd.put('count').value(count)
       await sleep(1000)
     }
+    await sleep(10_000)
+    process.exit(0)
   }
   await world.runApp(code, { on: ['operator'], duration: seconds(300) })
   return received
@@ -113,7 +117,7 @@ test('a client notices that its member lost power only if keepalive is enabled',
   const faults = ['m1', 'm2', 'm3'].map((machine, index) =>
     outage(machine, 'crash', 2 + 8 * index, 4),
   )
-  const keepalive = { 'grpc.keepalive_time_ms': 1000, 'grpc.keepalive_timeout_ms': 1000 }
+  const keepalive = { 'grpc.keepalive_time_ms': 5000, 'grpc.keepalive_timeout_ms': 1000 }
   const count = (options: Partial<IOptions>) =>
     simulate(3, { seed: 7, faults }, (world) => watchCounter(world, options))
 
@@ -128,11 +132,12 @@ test('a keepalive ping detects that a restarted member has lost the watch', asyn
     world.runApp(
       async () => {
         const grpcOptions = { 'grpc.keepalive_time_ms': 5000 }
-        const etcd = new Etcd3(world.etcd3({ grpcOptions }))
+        const etcd = new Etcd3({ hosts: world.endpoints, grpcOptions })
         const watcher = await etcd.watch().key('colour').create()
         watcher.on('put', ({ value }) => received.push(value.toString()))
         for (const colour of ['red', 'green', 'blue']) await etcd.put('colour').value(colour)
         await sleep(10_000)
+        process.exit(0)
       },
       { on: ['operator'] },
     ),
@@ -156,13 +161,13 @@ test('reports auth failures, unavailable members and deadlines as distinct etcd3
     await world.runApp(
       async () => {
         const as = (username: string, password: string) =>
-          new Etcd3(world.etcd3({ auth: { username, password } }))
+          new Etcd3({ hosts: world.endpoints, auth: { username, password } })
         const root = as('root', 'secret')
         seen.push(await errorOf(() => root.put('a').value(1)))
         seen.push(await errorOf(() => as('ann', 'pw').put('a').value(1)))
         seen.push(await errorOf(() => as('ann', 'wrong').get('a')))
         world.simulation.apply({ kind: 'kill', machine: 'm2', program: 'etcd', signal: 'SIGKILL' })
-        const m2Client = new Etcd3({ ...world.etcd3(), hosts: world.url('m2') })
+        const m2Client = new Etcd3({ hosts: world.url('m2') })
         seen.push(await errorOf(() => m2Client.get('a')))
         world.simulation.apply({
           kind: 'partition',
@@ -185,47 +190,42 @@ test('reports auth failures, unavailable members and deadlines as distinct etcd3
   `)
 })
 
-test('a channel reconnects with exponential backoff and reports its connectivity state', async () => {
-  const states: string[] = []
+test('one reset ends all streams of a client, because they share a connection', async () => {
+  const seen: string[] = []
 
-  await simulate(3, { seed: 7 }, (world) =>
+  await simulate(3, { seed: 1, faults: [outage('m1', 'crash', 1, 2)] }, (world) =>
     world.runApp(
       async () => {
-        const { channelFactoryOverride } = world.etcd3().grpcOptions
-        const channel = channelFactoryOverride('dns:10.10.10.2:2379', null, {})
-        world.simulation.apply({
-          kind: 'host',
-          host: 'm2',
-          state: 'refusing',
-          durationUs: seconds(5),
-        })
-        const startedAt = performance.now()
-        for (let state = channel.getConnectivityState(true); state !== 2; ) {
-          const deadline = Date.now() + 60_000
-          await new Promise((changed) => channel.watchConnectivityState(state, deadline, changed))
-          state = channel.getConnectivityState(true)
-          const elapsed = (performance.now() - startedAt) / 1000
-          states.push(
-            `${elapsed.toFixed(1)}s: ${['idle', 'connecting', 'ready', 'failing'][state]}`,
-          )
-        }
+        const etcd = new Etcd3({ hosts: 'http://m1:2379' })
+        const watcher = await etcd.watch().key('a').create()
+        watcher.on('disconnected', () => seen.push('disconnected'))
+        watcher.on('put', ({ value }) => seen.push(`put ${value}`))
+        await sleep(20_000)
+        seen.push('writes')
+        await etcd.put('a').value('1')
+        await sleep(5000)
+        etcd.close()
       },
-      { on: ['m1'] },
+      { on: ['operator'] },
     ),
   )
 
-  expect(states).toMatchInlineSnapshot(`
-    [
-      "0.0s: connecting",
-      "0.0s: failing",
-      "1.0s: connecting",
-      "1.0s: failing",
-      "2.9s: connecting",
-      "2.9s: failing",
-      "5.5s: connecting",
-      "5.5s: ready",
-    ]
-  `)
+  expect([...new Set(seen)]).toEqual(['writes', 'disconnected', 'put 1'])
+})
+
+test('a client without options reaches the member on its own machine, in every world', async () => {
+  for (const seed of [1, 2]) {
+    const keys = await simulate(3, { seed }, async (world) => {
+      await world.runApp((machine) => new Etcd3().put(machine).value(seed).exec())
+      const senders = world.simulation.actions.flatMap(({ action }) =>
+        action.kind === 'raw-request' ? [action.from] : [],
+      )
+      expect(senders.sort()).toEqual(['m1', 'm2', 'm3'])
+      return world.request({ etcdctl: 'get m --prefix --print-value-only' }).output
+    })
+
+    expect(keys).toBe(`${seed}\n`.repeat(3))
+  }
 })
 
 test('a failed test saves a scenario that replays its gRPC calls without the application', async () => {
@@ -233,21 +233,21 @@ test('a failed test saves a scenario that replays its gRPC calls without the app
     let fingerprint = ''
     const faults = [outage('leader', 'crash', 1, 4)]
     const failing = simulate(3, { seed: 4, faults, name: 'two clients' }, async (world) => {
-      await world.runApp(
-        async (machine) => {
-          const lease = new Etcd3(world.etcd3()).lease(4)
+      for (const machine of world.machines) {
+        world.start(machine, async () => {
+          const lease = new Etcd3({ hosts: world.endpoints }).lease(4)
           await lease.put(machine).value('here')
           const events = await world.v3(machine).watch('m', { prefix: true })
           for await (const { key, type } of events) if (key !== machine && type === 'delete') break
-        },
-        { duration: seconds(12) },
-      )
+        })
+      }
+      await world.run('12s')
       world.simulation.runUntil(world.simulation.now + 1)
       fingerprint = world.simulation.fingerprint
       throw new Error('Deliberate failure.')
     })
     return failing.catch((error: Error) => {
-      expect(error.message).toContain('Full run')
+      expect(error.message).toContain('npx etcdsim walk')
       return fingerprint
     })
   }

@@ -14,7 +14,7 @@ import type { World } from '../../../src/frontends/testing/testing.ts'
  */
 export async function runMixedApp(world: World): Promise<readonly string[]> {
   const seen: string[] = []
-  await world.runApp(async (machine) => {
+  const app = async (machine: string) => {
     const log = (text: unknown) => seen.push(`${Date.now()} ${machine} ${text}`)
     const keys = `${world.url(machine)}/v2/keys`
     const put = (key: string, body: RequestInit['body']) =>
@@ -43,7 +43,7 @@ export async function runMixedApp(world: World): Promise<readonly string[]> {
     await sleep(Math.random() * 3)
     controller.abort()
     log(typeof (await aborted))
-    const etcd = new Etcd3(world.etcd3())
+    const etcd = new Etcd3({ hosts: world.endpoints })
     const watcher = await etcd.watch().prefix('m').create()
     watcher.on('put', ({ value }) => log(`watched ${value}`))
     const lease = etcd.lease(2)
@@ -60,7 +60,12 @@ export async function runMixedApp(world: World): Promise<readonly string[]> {
     log(createHash('sha1').update(new Uint8Array(digest)).digest('hex').length)
     await put('news', `value=${machine}`)
     log(await wait)
-  })
+  }
+  for (const machine of world.machines) {
+    // The faults may make any call fail.
+    world.start(machine, () => app(machine).catch((error: Error) => seen.push(error.name)))
+  }
+  await world.run('8s')
   return seen
 }
 

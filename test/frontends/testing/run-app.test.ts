@@ -1,7 +1,8 @@
-import { execFile } from 'node:child_process'
-import dns from 'node:dns'
+import { execFile, execSync } from 'node:child_process'
+import { createSocket } from 'node:dgram'
 import net from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
+import tls from 'node:tls'
 import { Worker } from 'node:worker_threads'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -12,13 +13,13 @@ import { runMixedApp } from './mixed-app.ts'
 
 test('concurrent application code is deterministic for the same seed and faults', async () => {
   const run = (seed: number, faults: readonly Fault[]) =>
-    simulate(3, { seed, faults }, async (world) => {
+    simulate(3, { seed, faults, etcdVersion: '3.4' }, async (world) => {
       const seen = await runMixedApp(world)
-      return [...seen, world.simulation.fingerprint]
+      return [...seen, world.fingerprint]
     })
   const property = fc.asyncProperty(
     fc.nat(),
-    faults(3, { within: 100_000 }),
+    faults(3, { within: '100ms' }),
     async (seed, faults) => {
       expect(await run(seed, faults)).toEqual(await run(seed, faults))
     },
@@ -71,23 +72,20 @@ test('suspends the application while its machine is paused', async () => {
 
 describe('fails the test when the application', () => {
   const CASES: readonly (readonly [string, App, RegExp])[] = [
-    [
-      'waits on a promise that cannot settle',
-      never,
-      /waiting for something outside the simulation: it has no pending timer/,
-    ],
-    ['opens a socket', () => once(net.connect(9, '127.0.0.1')), /opened a connection/],
-    ['performs a DNS lookup', () => dns.promises.lookup('etcd.io'), /performed a DNS lookup/],
-    ['spawns a process', () => once(execFile('true')), /spawned a process/],
-    [
-      'starts a worker thread',
-      () => once(new Worker('', { eval: true })),
-      /started a worker thread/,
-    ],
-    ['fetches an https URL', () => fetch('https://10.10.10.1:2379/'), /fetch failed/],
+    ['waits on a promise that cannot settle', never, /m1: no call or timer is pending/],
+    ['opens a Unix socket', () => once(net.connect('/run/etcd.sock')), /use a Unix socket/],
+    ['sends a datagram', () => createSocket('udp4').send('a', 9), /use UDP/],
+    ['spawns a process', () => once(execFile('true')), /spawn a process/],
+    ['spawns a process and catches the error', () => attempt(() => execSync('true')), /spawn a/],
+    ['starts a worker thread', () => once(new Worker('', { eval: true })), /start a worker thread/],
+    ['fetches an https URL', () => fetch('https://m1:2379/'), /over TLS, which is not simulated/],
+    ['opens a TLS connection', () => once(tls.connect(2379, 'm1')), /use TLS/],
+    ['exits with an error code', () => process.exit(3), /on m1 exited with code 3/],
+    ['sets an error code', () => Object.assign(process, { exitCode: 4 }), /exited with code 4/],
+    ['throws in an immediate', () => setImmediate(fail) && never(), /Application error/],
     ['throws in a timer callback', () => setTimeout(fail, 5) && never(), /Application error/],
     ['has an unhandled rejection', () => rejectUnhandled(), /Application error/],
-    ['busy-waits on the clock', spin, /busy-waiting on the clock/],
+    ['busy-waits on the clock', spin, /busy-wait on the clock/],
   ]
 
   test.each(CASES)('%s', async (_, app, message) => {
@@ -96,6 +94,8 @@ describe('fails the test when the application', () => {
     await expect(result).rejects.toThrow(message)
   })
 })
+
+const attempt = (code: () => unknown) => Promise.resolve().then(code).catch(String)
 
 const never = () => new Promise(() => undefined)
 
@@ -127,7 +127,7 @@ test('leaves the real clock alone and isolates concurrent simulations', async ()
       await world.runApp(
         async () => {
           await sleep(60_000 * seed)
-          times.push(new Date().getUTCFullYear(), performance.now() - world.simulation.now / 1000)
+          times.push(new Date().getUTCFullYear(), performance.now() - 60_000 * seed)
         },
         { duration: seconds(1000) },
       )

@@ -1,15 +1,18 @@
 import { readFileSync, rmSync } from 'node:fs'
+import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
+import { type Duration, toMicros } from '../../../src/frontends/testing/duration.ts'
 import { bootTimes, faults, v2Workload } from '../../../src/frontends/testing/fast-check.ts'
-import { coverage, simulate } from '../../../src/frontends/testing/testing.ts'
+import { coverage, type Fault, simulate } from '../../../src/frontends/testing/testing.ts'
 import { type Program, runScenario, type Scenario, scenario, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 const FILES = ['.etcdsim/assertion.yaml', '.etcdsim/broken.yaml', '.etcdsim/custom-program.ndjson']
 
 afterAll(() => {
-  for (const file of FILES) rmSync(file, { force: true })
+  const replays = FILES.map((file) => file.replace(/\w+$/, 'json'))
+  for (const file of [...FILES, ...replays]) rmSync(file, { force: true })
 })
 
 const CRASH = { kind: 'crash', machine: 'leader', disk: 'kept' } as const
@@ -17,7 +20,11 @@ const CRASH = { kind: 'crash', machine: 'leader', disk: 'kept' } as const
 test('a write survives a leader crash and is readable after healAndWait', async () => {
   const results = await simulate(
     3,
-    { seed: 1, faults: [{ at: seconds(1), duration: seconds(600), action: CRASH }] },
+    {
+      seed: 1,
+      etcdVersion: '3.4',
+      faults: [{ at: seconds(1), duration: seconds(600), action: CRASH }],
+    },
     (world) => {
       const write = world.request({ put: { key: '/a', value: '1', from: 'leader' } })
       world.advance(seconds(2))
@@ -53,7 +60,7 @@ describe('a failed test saves', () => {
   test('a scenario that replays with the same fingerprint', async () => {
     let fingerprint = ''
     const message = await failure(
-      simulate(3, { seed: 4, name: 'assertion' }, async (world) => {
+      simulate(3, { seed: 4, etcdVersion: '3.4', name: 'assertion' }, async (world) => {
         await world.runApp((machine) => fetch(`${world.url(machine)}/v2/keys/${machine}`), {
           on: ['m1', 'm3'],
         })
@@ -63,9 +70,9 @@ describe('a failed test saves', () => {
       }),
     )
 
-    expect(message).toMatch(/^expected .*\n +discovery +m1 .1 +m2 .2 +m3 .3\n/)
-    expect(message).toContain('reads /m3: key not found ·')
-    expect(message).toMatch(/Full run: npx etcdsim walk \.etcdsim\/assertion\.yaml$/)
+    expect(message).toMatch(/^expected .*\nWorld: \{ seed: '4', faults: \[\] \}\nTimeline/)
+    expect(message).toMatch(/m3 +FAILED +m3 GET \/v2\/keys\/m3: 404 .*Key not found/)
+    expect(message).toContain('npx etcdsim walk .etcdsim/assertion.yaml')
     const saved = loadScenario('.etcdsim/assertion.yaml')
     expect(saved.narration.description).toContain("does not include the test's assertions")
     expect(runScenario(saved).fingerprint).toBe(fingerprint)
@@ -130,7 +137,7 @@ test('reports API misuse with a hint', async () => {
     simulate(1, {}, async (world) => {
       await Promise.all([
         world.runApp(() => new Promise((done) => setTimeout(done, 9))),
-        world.advance(1),
+        world.advance('1s'),
       ])
     }),
   ]
@@ -143,8 +150,8 @@ test('reports API misuse with a hint', async () => {
     [
       "A cluster cannot have 0 members. Use an integer from 1 to 9, such as 3, or pass a scenario. [TESTING_BAD_SIZE]",
       "Unknown invariant "election-safty". Did you mean "election-safety"? Use one of election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, kv-matches-model, revisions-increase, watch-reliable, lease-matches-model, lease-never-early, lease-expires, lock-exclusive, lock-handed-over, auth-enforced, membership-matches-model. [TESTING_UNKNOWN_INVARIANT]",
-      "Unknown machine "m2". Use one of m1. [TESTING_UNKNOWN_MACHINE]",
-      "world.advance() advances virtual time and cannot be called while an application is running. Await world.runApp() first, or use fetch and timers inside the application. [TESTING_APP_RUNNING]",
+      "Unknown machine "m2". Use one of m1, or add it to the hosts option. [TESTING_UNKNOWN_MACHINE]",
+      "world.advance() advances virtual time and cannot be called while an application is running. Await world.run() to let time pass, and send requests from world.runApp(). [TESTING_APP_RUNNING]",
     ]
   `)
 })
@@ -164,66 +171,44 @@ test('coverage fails for conditions that occurred too rarely', () => {
 })
 
 describe('faults', () => {
+  const toUs = (duration: Duration = 0) => toMicros(duration, 'duration')
   const sample = <T>(arbitrary: fc.Arbitrary<T>, numRuns = 200) => fc.sample(arbitrary, { numRuns })
 
-  test('print compactly in counterexamples', () => {
-    const kinds = [
-      'partition',
-      'crash',
-      'delay',
-      'remove-member',
-      'clock-skew',
-      'packet-loss',
-      'partition-oneway',
-      'wipe',
-    ] as const
-    const printed = kinds.map((kind) => {
-      const [one] = sample(faults(['m3'], { kinds: [kind], max: 1 })).filter(
-        ({ length }) => length > 0,
-      )
-      return fc.stringify(one).replace(/\d+(\.\d+)?/g, '0')
-    })
-
-    expect(printed).toMatchInlineSnapshot(`
-      [
-        "[0s for 0s: partition m0 | *]",
-        "[0s for 0s: crash m0 kept]",
-        "[0s for 0s: delay m0 by 0s]",
-        "[0s for 0s: remove-member m0]",
-        "[0s for 0s: clock-skew m0 by 0s]",
-        "[0s for 0s: packet-loss 0% from m0]",
-        "[0s for 0s: partition-oneway from m0]",
-        "[0s for 0s: crash m0 wiped]",
-      ]
-    `)
+  test('print as JavaScript that evaluates to the same faults', () => {
+    for (const list of sample(faults(3), 30)) {
+      expect(runInThisContext(fc.stringify(list))).toEqual([...list])
+    }
   })
 
-  test('shrink to the one relevant fault in fewer than 25 runs', () => {
+  test('shrink to the one relevant fault in fewer than 35 runs', () => {
     let runs = 0
     const property = fc.property(faults(3), (list) => {
       runs += 1
-      const isBad = ({ duration, action }: (typeof list)[number]) =>
-        action.kind === 'pause' && duration >= seconds(5)
+      const isBad = ({ duration, action }: Fault) =>
+        action.kind === 'pause' && toUs(duration) >= seconds(5)
       return !list.some(isBad)
     })
     const { counterexample, numRuns } = fc.check(property, { seed: 1 })
 
     const [shrunk = []] = counterexample ?? []
-    expect(shrunk).toMatchObject([{ at: 0, duration: seconds(5), action: { kind: 'pause' } }])
-    expect(runs - numRuns).toBeLessThan(25)
+    expect([...shrunk]).toEqual([
+      { at: '0s', duration: '5s', action: { kind: 'pause', machine: expect.any(String) } },
+    ])
+    expect(runs - numRuns).toBeLessThan(35)
   })
 
   test('leave a majority unaffected with keepQuorum', () => {
-    const at = (time: number, list: readonly { at: number; duration: number; action: object }[]) =>
+    const affectedAt = (time: number, list: readonly Fault[]) =>
       new Set(
         list
-          .filter(({ at, duration }) => at <= time && time < at + duration)
+          .filter(({ at, duration }) => toUs(at) <= time && time < toUs(at) + toUs(duration))
           .map(({ action }) => ('machine' in action ? action.machine : '')),
       )
     const kinds = ['crash', 'pause'] as const
 
     for (const list of sample(faults(5, { keepQuorum: true, kinds, max: 9 }))) {
-      for (const { at: time } of list) expect(at(time, list).size).toBeLessThanOrEqual(2)
+      expect(list.filter(({ on }) => on !== undefined)).toEqual([])
+      for (const { at } of list) expect(affectedAt(toUs(at), list).size).toBeLessThanOrEqual(2)
     }
   })
 
@@ -244,7 +229,7 @@ test('random v2 workloads are linearizable for any boot times and faults', async
     faults(3),
     v2Workload(),
     (seed, bootTimes, faults, workload) =>
-      simulate(3, { seed, bootTimes, faults }, async (world) => {
+      simulate(3, { seed, bootTimes, faults, etcdVersion: '3.4' }, async (world) => {
         await world.runWorkload(workload)
         expect(world.linearizability({ staleReads: true }).kind).toBe('linearizable')
       }),

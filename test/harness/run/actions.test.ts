@@ -4,7 +4,7 @@ import { type Action, runScenario, Simulation, seconds } from '../../../src/inde
 import { threeMachines } from './small-scenario.ts'
 
 const CRASH = { kind: 'crash', machine: 'm3', disk: 'kept' } as const
-const startRun = (until = seconds(10)): Simulation => {
+const startRun = (until: number = seconds(10)): Simulation => {
   const run = Simulation.start(threeMachines())
   run.runUntil(until)
   return run

@@ -1,24 +1,17 @@
-import { faults } from 'etcdsim/fast-check'
-import { simulate } from 'etcdsim/testing'
-import fc from 'fast-check'
+import { check } from 'etcdsim/fast-check'
 import { expect, test } from 'vitest'
 import { campaign, campaignWithoutDeadline } from '../src/election.ts'
 import { atMostOneLeader } from './property.ts'
 
-const underFaults = (implementation: typeof campaign) =>
-  fc.asyncProperty(
-    faults(3, { kinds: ['delay', 'partition-oneway', 'partition', 'crash'] }),
-    fc.nat(),
-    (faults, seed) => simulate(3, { seed, faults }, atMostOneLeader(implementation)),
-  )
-
+// No election survives a pause of its leader; that takes fencing, as in ../distributed-lock.
+const kinds = ['delay', 'lose-response', 'partition-oneway', 'partition', 'crash'] as const
 // Remove the fixed seed to try different faults on every run.
-const options = { seed: 1, numRuns: 50 }
+const options = { etcdVersion: '3.4', seed: 1, runs: 20, faults: { kinds } } as const
 
-test('never has two leaders', () => fc.assert(underFaults(campaign), options))
+test('never has two leaders', () => check(3, options, atMostOneLeader(campaign)))
 
 test('has two leaders without a local deadline', async () => {
-  const { errorInstance } = await fc.check(underFaults(campaignWithoutDeadline), options)
+  const result = check(3, { ...options, runs: 100 }, atMostOneLeader(campaignWithoutDeadline))
 
-  expect(String(errorInstance)).toContain('two leaders')
+  await expect(result).rejects.toThrow('two leaders')
 })

@@ -19,10 +19,12 @@ export type FrameResult =
 export class GrpcFrameDecoder {
   private chunks: Buffer[] = []
   private size = 0
+  private readonly maxBytes: number
   private readonly encoding: string | undefined
 
   /** @param encoding The call's `grpc-encoding` header. */
-  constructor(encoding: string | undefined) {
+  constructor(encoding: string | undefined, maxBytes = MAX_REQUEST_BYTES) {
+    this.maxBytes = maxBytes
     this.encoding = encoding
   }
 
@@ -41,8 +43,8 @@ export class GrpcFrameDecoder {
     if (this.size < PREFIX_BYTES) return { kind: 'incomplete' }
     const head = this.peek(PREFIX_BYTES)
     const length = head.readUInt32BE(1)
-    if (length > MAX_REQUEST_BYTES) {
-      const text = `grpc: received message larger than max (${length} vs. ${MAX_REQUEST_BYTES})`
+    if (length > this.maxBytes) {
+      const text = `grpc: received message larger than max (${length} vs. ${this.maxBytes})`
       return { kind: 'error', code: 8, text }
     }
     const end = PREFIX_BYTES + length

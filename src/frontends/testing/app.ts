@@ -1,0 +1,144 @@
+import { realpathSync, statSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { throwIssue } from '../../base/errors.ts'
+import { type Duration, toMicros } from './duration.ts'
+import { isolateLoadedLibraries } from './node/libraries.ts'
+import { loadEntry } from './node/modules.ts'
+import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
+import { type AppProcess, outsideApps } from './runtime/process.ts'
+
+/**
+ * The network, clock and PRNG of a simulated machine, for code that takes its dependencies as
+ * arguments.
+ */
+export interface AppContext {
+  /** The standard `fetch`, sending from this machine. */
+  readonly fetch: typeof fetch
+  /** Resolves after a duration. */
+  sleep(duration: Duration): Promise<void>
+  /** Returns milliseconds since the Unix epoch on the machine's clock, like `Date.now()`. */
+  now(): number
+  /** Returns a pseudorandom number in [0, 1), like `Math.random()`. */
+  random(): number
+  /** Aborted when the process ends, for whatever reason. */
+  readonly signal: AbortSignal
+}
+
+/**
+ * Application code: a function, or the path or file URL of an entry module (CommonJS, ESM or
+ * TypeScript). A relative path starts at the working directory.
+ *
+ * Every process evaluates an entry module, and all that it imports, afresh. A function shares its
+ * variables and imports with the test.
+ */
+export type App = ((host: string, context: AppContext) => unknown) | string | URL
+
+/** Options of every application. */
+export interface AppOptions {
+  /** Added to the test's own environment variables, of which each process gets a copy. */
+  readonly env?: Readonly<Record<string, string>>
+  /** The arguments after the entry module in `process.argv`. Default: none. */
+  readonly args?: readonly string[]
+  /**
+   * Whether the application starts again after a fault has killed it. Promises from before never
+   * settle. Default: true.
+   */
+  readonly restarts?: boolean
+}
+
+/** Options of `World.runApp`. */
+export interface RunAppOptions extends AppOptions {
+  /** The hosts to run on. `operator` is a host without etcd. Default: the cluster's machines. */
+  readonly on?: readonly string[]
+  /** The time within which the application must finish. Default: 1 minute. */
+  readonly duration?: Duration
+}
+
+/** Options of `World.start`. */
+export interface ServiceOptions extends AppOptions {
+  /**
+   * If true, the application restarts one second after it exits or throws, as under a supervisor.
+   * Otherwise an uncaught error or a non-zero exit code fails the test. Default: false.
+   */
+  readonly restartsOnExit?: boolean
+}
+
+/** An application that `World.start` has started. */
+export interface Service<Exports = Record<string, unknown>> {
+  /** The name of its host, which other hosts can resolve. */
+  readonly host: string
+  /** The lines that its processes have written to standard output and standard error. */
+  readonly output: readonly string[]
+  /** True while it has a process, even a paused one. */
+  readonly isRunning: boolean
+  /**
+   * The exports of the entry module, or the result of the function, in the current process.
+   * Undefined until then, and after the process has ended.
+   */
+  readonly exports: Exports | undefined
+  /** Sends a signal to its process, if it has one. Default: SIGTERM. */
+  kill(signal?: NodeJS.Signals): void
+  /** Kills it for good. */
+  stop(): void
+}
+
+/** @throws {SimError} TESTING_ENTRY_NOT_FOUND. */
+export function toAppSpec(
+  host: string,
+  app: App,
+  options: ServiceOptions,
+  finishes: AppSpec['finishes'],
+): AppSpec {
+  const { env = {}, args = [], restarts = true, restartsOnExit = false } = options
+  const common = { host, env, finishes, restarts, restartsOnExit, lingers: true }
+  if (typeof app !== 'function') {
+    const file = findEntry(app)
+    return { ...common, argv: [file, ...args], main: (process) => loadEntry(process, file) }
+  }
+  const main = async (process: AppProcess) => {
+    outsideApps(isolateLoadedLibraries)
+    return { exports: await app(host, createAppContext(process)) }
+  }
+  return { ...common, argv: [host, ...args], main }
+}
+
+function findEntry(entry: string | URL): string {
+  const path = String(entry).startsWith('file:')
+    ? fileURLToPath(String(entry))
+    : resolve(String(entry))
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return realpathSync(path)
+  return throwIssue({
+    code: 'TESTING_ENTRY_NOT_FOUND',
+    message: `The entry module ${path} does not exist.`,
+    hint: "Give its path from the working directory, or write new URL('../src/main.js', import.meta.url).",
+  })
+}
+
+function createAppContext(process: AppProcess): AppContext {
+  return {
+    fetch: (input, init) => process.enter(() => fetch(input, init)),
+    sleep: (duration) =>
+      new Promise((done) =>
+        process.enter(() => setTimeout(done, toMicros(duration, 'duration') / 1000)),
+      ),
+    now: () => Math.floor(process.wallClock() / 1000),
+    random: () => process.random(),
+    signal: process.signal,
+  }
+}
+
+export function createService<Exports>(apps: Apps, app: RunningApp): Service<Exports> {
+  return {
+    host: app.spec.host,
+    output: app.output,
+    get isRunning() {
+      return app.process !== undefined
+    },
+    get exports() {
+      return app.returned?.exports as Exports | undefined
+    },
+    kill: (signal = 'SIGTERM') => app.process?.kill(signal),
+    stop: () => apps.stop(app, 'SIGKILL'),
+  }
+}

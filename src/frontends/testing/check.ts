@@ -1,0 +1,208 @@
+import { randomInt } from 'node:crypto'
+import fc from 'fast-check'
+import { throwIssue } from '../../base/errors.ts'
+import { type Micros, ms, seconds } from '../../base/time.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { toDuration, toMicros } from './duration.ts'
+import type { Fault } from './faults/fault.ts'
+import { type FaultOptions, faults, listFaultsAtEveryStep } from './faults/generate.ts'
+import { findReplay, identifyTest } from './replay.ts'
+import { type Outcome, replayWorld, runWorld, type WorldOptions } from './simulate.ts'
+import type { World } from './world.ts'
+
+/** Options of `check`. */
+export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
+  /** The number of runs with generated faults. Default: fast-check's `numRuns`, which is 100. */
+  readonly runs?: number
+  /** Determines the faults and the seed of every run. Default: fast-check's, which is random. */
+  readonly seed?: number
+  /**
+   * Options for `faults`, or an arbitrary of your own. By default, faults start during the time in
+   * which the applications make calls, and at most 30 s in.
+   */
+  readonly faults?: FaultOptions | fc.Arbitrary<readonly Fault[]>
+  /**
+   * If true, nothing is generated and `runs` is ignored. Instead, there is one run for each call of
+   * the run without faults and each kind of fault that can strike at a call. Default: false.
+   */
+  readonly everyStep?: boolean
+}
+
+/** What a `check` that passed has done. */
+export interface CheckResult {
+  /** The number of runs with faults. 1 for a replay. */
+  readonly runs: number
+  /** The value of `CheckOptions.seed` that repeats the same runs. */
+  readonly seed: number
+}
+
+type Run = (faults: readonly Fault[], seed: number) => Promise<Outcome<unknown>>
+
+interface Counterexample {
+  readonly outcome: Outcome<unknown>
+  readonly runs: number
+  /** Set if the run is not deterministic. */
+  readonly note: string | undefined
+}
+
+const MAX_FAULT_WINDOW_US = seconds(30)
+const MIN_FAULT_WINDOW_US = ms(100)
+
+/**
+ * Checks that `body` passes in many worlds, with generated faults. The first run has no faults. A
+ * run that fails is repeated, to make sure that it is deterministic, and then shrunk to the fewest
+ * and mildest faults that fail in the same way. Prints the number of runs to standard error.
+ *
+ * Faults slow applications down, so the default time limit of `runApp` is extended by twice the
+ * time at which the run's last fault ends.
+ *
+ * @param cluster The size of the cluster, or a scenario, as for `simulate`.
+ * @throws The error of the smallest failing run, with a timeline and a command that reruns the test
+ *   in that world.
+ * @example
+ * ```ts
+ * import { check } from 'etcdsim/fast-check'
+ *
+ * await check(3, { runs: 3 }, async (world) => {
+ *   await world.runApp((machine) => world.v3(machine).put(machine, 'up').catch(() => undefined))
+ *   if (world.linearizability().kind === 'violated') throw new Error('Not linearizable.')
+ * })
+ * ```
+ */
+export async function check(
+  cluster: number | Scenario,
+  options: CheckOptions,
+  body: (world: World) => unknown,
+): Promise<CheckResult> {
+  const defaults = fc.readConfigureGlobal()
+  const {
+    runs = defaults.numRuns ?? 100,
+    seed = defaults.seed ?? randomInt(2 ** 31),
+    faults: _,
+    everyStep,
+    ...shared
+  } = options
+  validateRuns(runs)
+  const test = identifyTest(options.name)
+  const replay = findReplay(test)
+  if (replay !== undefined) {
+    await replayWorld(cluster, shared, body, { test, replay })
+    return { runs: 1, seed }
+  }
+  const run: Run = (list, worldSeed) =>
+    runWorld(cluster, { echo: false, ...shared, faults: list, seed: worldSeed }, body, {
+      test,
+      extraTimeUs: 2 * endOf(list),
+    })
+  const baseline = await run([], seed)
+  const difference = findDifference(baseline, await run([], seed))
+  if (baseline.failure !== undefined)
+    throw baseline.failure.annotate(difference ?? 'Failed without any fault.')
+  if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
+  const result = everyStep
+    ? await tryEveryStep(run, baseline, { ...options, seed })
+    : await tryGeneratedFaults(run, createArbitrary(baseline, options), { runs, seed })
+  if (typeof result !== 'number') {
+    const note = result.note ?? `Failed in run ${result.runs} of check with seed ${seed}.`
+    throw result.outcome.failure?.annotate(note)
+  }
+  console.error(`etcdsim: "${test.name}" passed ${result} runs with faults (seed ${seed}).`)
+  return { runs: result, seed }
+}
+
+function createArbitrary(
+  baseline: Outcome<unknown>,
+  { faults: given = {}, hosts = [] }: CheckOptions,
+) {
+  if ('generate' in given) return given
+  const { calls, machines } = baseline
+  const windowUs =
+    calls.count === 0 ? MAX_FAULT_WINDOW_US : Math.min(calls.spanUs, MAX_FAULT_WINDOW_US)
+  return faults(machines, {
+    appHosts: hosts,
+    within: toDuration(Math.max(windowUs, MIN_FAULT_WINDOW_US)),
+    ...given,
+  })
+}
+
+/** Returns the number of runs if all of them pass. */
+async function tryGeneratedFaults(
+  run: Run,
+  arbitrary: fc.Arbitrary<readonly Fault[]>,
+  { runs, seed }: CheckResult,
+): Promise<number | Counterexample> {
+  let smallest: Outcome<unknown> | undefined
+  let difference: string | undefined
+  // Shrinking the seed would only try unrelated runs.
+  const worldSeeds = fc.noShrink(fc.noBias(fc.nat()))
+  const property = fc.asyncProperty(arbitrary, worldSeeds, async (list, worldSeed) => {
+    if (difference !== undefined) return true
+    const outcome = await run(list, worldSeed)
+    if (outcome.failure === undefined) return true
+    if (smallest === undefined) difference = findDifference(outcome, await run(list, worldSeed))
+    // A simpler run that fails for another reason does not explain this failure.
+    else if (outcome.failure.signature !== smallest.failure?.signature) return true
+    smallest = outcome
+    return false
+  })
+  const { numRuns, interrupted } = await fc.check(property, { numRuns: runs, seed })
+  if (smallest !== undefined) return { outcome: smallest, runs: numRuns, note: difference }
+  if (interrupted)
+    throw new Error(`fast-check's time limit ended the check after ${numRuns} of ${runs} runs.`)
+  return numRuns
+}
+
+async function tryEveryStep(
+  run: Run,
+  { calls }: Outcome<unknown>,
+  { faults: given = {}, seed }: CheckOptions & { readonly seed: number },
+): Promise<number | Counterexample> {
+  const all = 'generate' in given ? [] : listFaultsAtEveryStep(calls.count, given)
+  if (all.length === 0) {
+    throwIssue({
+      code: 'TESTING_NO_STEPS',
+      message: `everyStep has nothing to try: the test makes ${calls.count} calls.`,
+      hint: 'Run an application that makes calls, and allow a kind of fault that strikes at a call, such as lose-response.',
+    })
+  }
+  for (const [index, fault] of all.entries()) {
+    const outcome = await run([fault], seed)
+    if (outcome.failure === undefined) continue
+    return { outcome, runs: index + 1, note: findDifference(outcome, await run([fault], seed)) }
+  }
+  return all.length
+}
+
+/** Describes how two runs of the same world differ, if they do. */
+function findDifference(first: Outcome<unknown>, second: Outcome<unknown>): string | undefined {
+  const isSameResult = first.failure?.signature === second.failure?.signature
+  if (isSameResult && first.fingerprint === second.fingerprint) return undefined
+  const [a, b] = [first, second].map(({ timeline }) =>
+    timeline.rows.map((row) => timeline.formatRow(row)),
+  )
+  const index = a?.findIndex((row, position) => row !== b?.[position]) ?? -1
+  return [
+    'The test is not deterministic: a second run with the same seed and faults differed, so a failure cannot be shrunk or replayed.',
+    ...(index < 0
+      ? []
+      : [`  first run: ${a?.[index]}`, `  second run:${b?.[index] ?? ' (ended)'}`]),
+    'Look for state that outlives a run: a variable outside the test, a file, or a library that the test file imports. An entry module gets fresh libraries.',
+  ].join('\n')
+}
+
+const endOf = (list: readonly Fault[]): Micros =>
+  Math.max(
+    0,
+    ...list.map(
+      ({ at, duration = 0 }) => toMicros(at, 'fault time') + toMicros(duration, 'fault duration'),
+    ),
+  )
+
+function validateRuns(runs: number): void {
+  if (Number.isInteger(runs) && runs > 0) return
+  throwIssue({
+    code: 'TESTING_BAD_RUNS',
+    message: `Invalid number of runs: ${runs}.`,
+    hint: 'Use a positive integer, such as 100.',
+  })
+}

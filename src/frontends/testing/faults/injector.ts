@@ -1,0 +1,245 @@
+import { formatAction, formatHealedFault } from '../../../analysis/render/format-action.ts'
+import { throwIssue } from '../../../base/errors.ts'
+import { formatDuration } from '../../../base/text/duration.ts'
+import { type Micros, seconds } from '../../../base/time.ts'
+import { isFault, isRequestAction } from '../../../harness/scenario/steps/registry.ts'
+import type { Action } from '../../../world/runtime/action.ts'
+import { requireHost } from '../cluster.ts'
+import { toMicros } from '../duration.ts'
+import type { Call, CallListener } from '../network/calls.ts'
+import type { Apps } from '../runtime/apps.ts'
+import { outsideApps, type Runtime } from '../runtime/process.ts'
+import type { AppFaultAction, Fault, FaultAction, FaultTrigger } from './fault.ts'
+import { Maintenance } from './maintenance.ts'
+
+/** Kinds that need no ID to be healed: a plain `heal`, a boot or a resume ends them. */
+const HEALED_WITHOUT_ID: ReadonlySet<Action['kind']> = new Set([
+  'partition-oneway',
+  'block',
+  'delay',
+  'packet-loss',
+  'duplicate',
+  'reorder',
+  'partition',
+  'crash',
+  'pause',
+])
+
+const ROLES: ReadonlySet<unknown> = new Set(['leader', 'follower', 'caller', 'callee'])
+const MIN_IDLE_US = seconds(1)
+
+interface AppFaultContext {
+  readonly runtime: Runtime
+  readonly apps: Apps
+  readonly maintenance: Maintenance
+  readonly host: string
+}
+
+/** Each starts a fault, and returns the function that heals it if it needs one. */
+const APP_FAULTS: Readonly<
+  Record<AppFaultAction['kind'], (context: AppFaultContext) => (() => void) | undefined>
+> = {
+  'reset-connections'({ runtime, host }) {
+    for (const server of runtime.network.connectionsOf(host)) server.fail('ECONNRESET', true)
+    return undefined
+  },
+  'lose-response'({ runtime: { network }, host }) {
+    const fault = ({ caller, callee }: Call) =>
+      caller === host || callee === host ? 'lost' : undefined
+    network.calls.responseFaults.add(fault)
+    return () => network.calls.responseFaults.delete(fault)
+  },
+  'half-open'({ runtime, host }) {
+    for (const server of runtime.network.connectionsOf(host)) server.fail('ETIMEDOUT')
+    return undefined
+  },
+  'idle-drop'({ runtime: { network, scheduler }, host }) {
+    const idle = network
+      .connectionsOf(host)
+      .filter(({ lastActiveAt }) => scheduler.now - lastActiveAt >= MIN_IDLE_US)
+      .flatMap((server) => [server, server.peer ?? server])
+    for (const socket of idle) socket.forgottenUntil = Number.POSITIVE_INFINITY
+    return () => {
+      for (const socket of idle) socket.forgottenUntil = scheduler.now
+    }
+  },
+  'pause-app': ({ apps, host }) => apps.pause(host),
+  'kill-app': ({ apps, host }) => apps.holdDown(host),
+  compact: ({ maintenance }) => void maintenance.compact(),
+  'replace-member': ({ maintenance, host }) => maintenance.replaceMember(host),
+}
+
+const isAppFault = (action: FaultAction): action is AppFaultAction =>
+  Object.hasOwn(APP_FAULTS, action.kind)
+
+/** Injects the faults of a test as they become due, and records all faults in the timeline. */
+export class FaultInjector {
+  private readonly runtime: Runtime
+  private readonly apps: Apps
+  private readonly maintenance: Maintenance
+  /** IDs of injected faults that have to be healed by ID. */
+  private readonly faultIds = new Set<string>()
+  private readonly healers = new Set<() => void>()
+  /** Incremented to cancel the faults that have not started. */
+  private epoch = 0
+
+  constructor(runtime: Runtime, apps: Apps) {
+    this.runtime = runtime
+    this.apps = apps
+    this.maintenance = new Maintenance(runtime.scheduler)
+    const { scheduler, timeline } = runtime
+    scheduler.on('action.applied', ({ event: { action } }) => {
+      const isTraffic =
+        isRequestAction(action) || action.kind === 'send' || action.kind === 'disconnect'
+      if (!isTraffic && action.kind !== 'boot') timeline.add('fault', '', formatAction(action))
+    })
+    scheduler.on('fault.healed', ({ event }) =>
+      timeline.add('fault', '', formatHealedFault(event.action)),
+    )
+    scheduler.on('raft.became-leader', ({ machine }) => {
+      if (machine !== 'discovery') timeline.add('cluster', machine ?? '', "becomes etcd's leader")
+    })
+  }
+
+  /**
+   * Schedules a fault, with its start time relative to now.
+   * @throws {SimError} TESTING_BAD_FAULT, TESTING_BAD_DURATION, TESTING_UNKNOWN_MACHINE.
+   */
+  schedule(fault: Fault): void {
+    validateShape(fault)
+    const { scheduler } = this.runtime
+    const { at, on, duration, action } = fault
+    const durationUs =
+      duration === undefined ? Number.POSITIVE_INFINITY : toMicros(duration, 'fault duration')
+    if (isAppFault(action) && 'host' in action && !ROLES.has(action.host)) {
+      requireHost(scheduler.lagging.scenario, action.host)
+    }
+    const { epoch } = this
+    const inject = (call?: Call): void => {
+      if (epoch === this.epoch) this.inject(action, durationUs, call)
+    }
+    const delay = toMicros(at, 'fault time')
+    if (on !== undefined) scheduler.after(delay, () => this.arm(on, inject))
+    else if (delay === 0) inject()
+    else scheduler.after(delay, inject)
+  }
+
+  /** Heals all active faults, cancels the pending ones, and resumes or powers on every machine. */
+  healAll(): void {
+    this.epoch += 1
+    for (const heal of this.healers) heal()
+    this.runtime.scheduler.apply({ kind: 'heal' })
+    for (const id of this.faultIds) this.runtime.scheduler.apply({ kind: 'heal', id })
+    for (const { name, power, paused } of this.runtime.scheduler.simulation.machines()) {
+      if (paused) this.runtime.scheduler.apply({ kind: 'resume', machine: name })
+      if (power === 'off' && name !== this.maintenance.replacing)
+        this.runtime.scheduler.apply({ kind: 'boot', machine: name })
+    }
+  }
+
+  /** True while a member is being replaced, which goes on after `healAll`. */
+  get isReplacingMember(): boolean {
+    return this.maintenance.replacing !== undefined
+  }
+
+  private arm({ step, nth = 1, of = '' }: FaultTrigger, inject: (call: Call) => void): void {
+    const { network, scheduler } = this.runtime
+    const armedAt = scheduler.now
+    let left = nth
+    const listener: CallListener = (reached, call) => {
+      const matches = of === 'stream' ? call.isStream : call.path.includes(of)
+      if (reached !== step || call.at < armedAt || !matches) return
+      left -= 1
+      if (left > 0) return
+      network.calls.listeners.delete(listener)
+      // A server in an application can respond before the next task.
+      if (step === 'request') outsideApps(() => inject(call))
+      else scheduler.after(0, () => inject(call))
+    }
+    network.calls.listeners.add(listener)
+  }
+
+  private inject(unresolved: FaultAction, durationUs: Micros, call: Call | undefined): void {
+    const action = this.resolveRoles(unresolved, call)
+    if (action === undefined) return
+    if (isAppFault(action)) {
+      this.injectAppFault(action, durationUs)
+      return
+    }
+    const hosts = this.runtime.scheduler.lagging.machines().map(({ name }) => name)
+    if ('machine' in action && 'machine' in unresolved && ROLES.has(unresolved.machine)) {
+      if (!hosts.includes(action.machine ?? '')) return
+    }
+    if (action.kind === 'member') this.maintenance.changeMembership(action.change, action.timeoutUs)
+    else if (!isFault(action)) this.runtime.scheduler.apply(action)
+    else {
+      const id = HEALED_WITHOUT_ID.has(action.kind) ? action.id : (action.id ?? action.kind)
+      if (id !== undefined) this.faultIds.add(id)
+      this.runtime.scheduler.apply({
+        ...action,
+        ...(action.kind === 'partition' ? { groups: this.expandWildcard(action.groups) } : {}),
+        ...(id === undefined ? {} : { id }),
+        ...(Number.isFinite(durationUs) ? { durationUs } : {}),
+      })
+    }
+  }
+
+  private injectAppFault(action: AppFaultAction, durationUs: Micros): void {
+    const { runtime, apps, maintenance } = this
+    const host = 'host' in action ? action.host : ''
+    // The test's own clients run there.
+    if (host === 'operator' && (action.kind === 'kill-app' || action.kind === 'pause-app')) return
+    const name = `${action.kind} ${host}`.trimEnd()
+    const isInstant = ['reset-connections', 'half-open', 'compact'].includes(action.kind)
+    const period =
+      isInstant || !Number.isFinite(durationUs) ? '' : ` for ${formatDuration(durationUs)}`
+    runtime.timeline.add('fault', '', `${name}${period}`)
+    const undo = APP_FAULTS[action.kind]({ runtime, apps, maintenance, host })
+    if (undo === undefined) return
+    const heal = (): void => {
+      if (!this.healers.delete(heal)) return
+      runtime.timeline.add('fault', '', `healed: ${name}`)
+      undo()
+    }
+    this.healers.add(heal)
+    if (Number.isFinite(durationUs)) runtime.scheduler.after(durationUs, heal)
+  }
+
+  /** Replaces the roles in an action with hosts. Returns undefined if no host has one of them. */
+  private resolveRoles(action: FaultAction, call: Call | undefined): FaultAction | undefined {
+    let isUnresolved = false
+    const text = JSON.stringify(action, (_, value: unknown) => {
+      if (!ROLES.has(value)) return value
+      const host =
+        value === 'caller' || value === 'callee'
+          ? call?.[value]
+          : this.runtime.scheduler.simulation.members().find(({ view }) => view.role === value)
+              ?.machine
+      isUnresolved ||= host === undefined
+      return host
+    })
+    // Only strings were replaced, so the type is unchanged.
+    return isUnresolved ? undefined : (JSON.parse(text) as FaultAction)
+  }
+
+  private expandWildcard(groups: readonly (readonly string[])[]): readonly (readonly string[])[] {
+    const { machines, discovery } = this.runtime.scheduler.lagging.scenario
+    const all = [...machines.map(({ name }) => name), 'operator']
+    if (discovery !== null) all.push('discovery')
+    const named = new Set(groups.flat())
+    const others = all.filter((name) => !named.has(name))
+    return groups.map((group) => group.flatMap((name) => (name === '*' ? others : [name])))
+  }
+}
+
+function validateShape(fault: Fault): void {
+  const { step = 'request', nth = 1 } = fault?.on ?? {}
+  const isTriggerValid =
+    (step === 'request' || step === 'response') && Number.isInteger(nth) && nth > 0
+  if (typeof fault?.action?.kind === 'string' && isTriggerValid) return
+  throwIssue({
+    code: 'TESTING_BAD_FAULT',
+    message: `Invalid fault ${JSON.stringify(fault)}.`,
+    hint: "Write a fault as { at: '1s', on: { step: 'response', nth: 2 }, duration: '5s', action: { kind: 'pause', machine: 'm1' } }, where on and duration are optional.",
+  })
+}

@@ -1,0 +1,178 @@
+import { type Micros, seconds } from '../../../base/time.ts'
+import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
+import type { MemberChange } from '../../../etcd/client/member-change.ts'
+import { v3Call } from '../../../etcd/client/v3-call.ts'
+import { findLeaderMachine, type RunningMember } from '../../../world/runtime/view.ts'
+import { clientUrl } from '../cluster.ts'
+import type { Scheduler } from '../runtime/scheduler.ts'
+
+const RETRY_INTERVAL_US = seconds(2)
+const REQUEST_TIMEOUT_US = seconds(1.5)
+const MIN_MEMBERS_TO_REPLACE = 3
+
+/** The operator's routine work on a cluster: compaction and membership changes. */
+export class Maintenance {
+  /** The machine whose member is being replaced. */
+  replacing: string | undefined
+  private readonly scheduler: Scheduler
+  private requestCount = 0
+
+  constructor(scheduler: Scheduler) {
+    this.scheduler = scheduler
+  }
+
+  /** Does nothing without a leader or a v3 API. */
+  compact(): void {
+    const leader = this.findLeader()
+    const revision = leader?.view.keys().v3?.revision
+    if (leader === undefined || revision === undefined) return
+    const { hostname, port } = new URL(this.endpointOf(leader.machine))
+    const call = {
+      id: this.nextId(),
+      from: leader.machine,
+      to: { host: hostname, port: Number(port) },
+    }
+    this.scheduler.apply(
+      v3Call({ ...call, method: 'etcdserverpb.KV/Compact', messages: [{ revision }] }),
+    )
+  }
+
+  /** Sends a membership change to the leader, from its own machine. Does nothing without one. */
+  changeMembership(change: MemberChange, timeoutUs: Micros): void {
+    const leader = this.findLeader()
+    if (leader === undefined) return
+    const { etcdVersion } = this.scheduler.lagging.scenario
+    const request = { id: this.nextId(), from: leader.machine, timeoutUs }
+    if (hasV3Api(etcdVersion)) {
+      const hosts = change.kind === 'add' ? {} : { hosts: [this.addressOf(change.member)] }
+      const endpoint = this.endpointOf(leader.machine)
+      this.scheduler.apply({
+        kind: 'member',
+        ...request,
+        endpoint,
+        change: { ...change, ...hosts },
+      })
+      return
+    }
+    // etcd 0.4 has no members API. Its admin API, on the peer port, can only remove a member.
+    const { members, name } = leader.view
+    const member = this.findListed(leader, change.member)
+    const peerUrl = members.find((listed) => listed.name === name)?.peerUrl
+    if (change.kind !== 'remove' || member === undefined || peerUrl === undefined) return
+    const url = `${peerUrl}/v2/admin/machines/${member.name}`
+    this.scheduler.apply({
+      kind: 'request',
+      ...request,
+      method: 'DELETE',
+      url,
+      headers: [],
+      body: '',
+      redirects: 1,
+    })
+  }
+
+  /**
+   * Replaces a member in the documented order, which never reduces the copies of committed data
+   * below a quorum: remove it, erase its disk, add it, start it. Each step is retried until it has
+   * taken effect. Returns a function that lets the last two proceed.
+   */
+  replaceMember(machine: string): (() => void) | undefined {
+    const leader = this.findLeader()
+    const peerUrl = leader && this.findListed(leader, machine)?.peerUrl
+    const isPossible =
+      hasV3Api(this.scheduler.lagging.scenario.etcdVersion) &&
+      (leader?.view.members.length ?? 0) >= MIN_MEMBERS_TO_REPLACE
+    if (!isPossible || peerUrl === undefined || this.replacing !== undefined) return undefined
+    this.replacing = machine
+    let [isRemoved, mayReturn] = [false, false]
+    const retry = (): void => this.scheduler.after(RETRY_INTERVAL_US, step)
+    const step = (): void => {
+      const current = this.findLeader()
+      if (current === undefined) {
+        retry()
+        return
+      }
+      const isListed = this.findListed(current, machine) !== undefined
+      if (!isRemoved && isListed) {
+        this.changeMembership({ kind: 'remove', member: machine, hosts: [] }, REQUEST_TIMEOUT_US)
+      } else if (!isRemoved) {
+        isRemoved = true
+        this.scheduler.apply({ kind: 'crash', machine, disk: 'wiped' })
+      } else if (isListed) {
+        this.startNewMember(machine, peerUrl, current)
+        this.replacing = undefined
+        return
+      } else if (mayReturn) {
+        this.changeMembership(
+          { kind: 'add', member: machine, peerUrls: [peerUrl] },
+          REQUEST_TIMEOUT_US,
+        )
+      }
+      retry()
+    }
+    step()
+    return () => {
+      mayReturn = true
+    }
+  }
+
+  private startNewMember(machine: string, peerUrl: string, { view }: RunningMember): void {
+    const { scenario } = this.scheduler.lagging
+    const url = clientUrl(scenario, machine)
+    const cluster = view.members.map(
+      (member) => `${member.peerUrl === peerUrl ? machine : member.name}=${member.peerUrl}`,
+    )
+    const {
+      env = {},
+      files = {},
+      args = [
+        `--listen-peer-urls=${peerUrl}`,
+        `--initial-advertise-peer-urls=${peerUrl}`,
+        `--listen-client-urls=http://0.0.0.0:${new URL(url).port}`,
+        `--advertise-client-urls=${url}`,
+        ...(capabilitiesOf(scenario.etcdVersion).hasV2Api ? ['--enable-v2=true'] : []),
+      ],
+    } = scenario.machines.find(({ name }) => name === machine)?.etcd ?? {}
+    const join = [
+      `--name=${machine}`,
+      `--initial-cluster=${cluster}`,
+      '--initial-cluster-state=existing',
+    ]
+    // Another fault may have ended, and booted the machine with its old configuration.
+    this.scheduler.apply({ kind: 'crash', machine, disk: 'wiped' })
+    this.scheduler.apply({
+      kind: 'boot',
+      machine,
+      change: { userData: '', etcd: { env, files, args: [...args, ...join] } },
+    })
+  }
+
+  private findLeader(): RunningMember | undefined {
+    const members = this.scheduler.simulation.members()
+    const machine = findLeaderMachine(members)
+    return members.find((member) => member.machine === machine)
+  }
+
+  private findListed({ view }: RunningMember, machine: string) {
+    return view.members.find(({ peerUrl }) => peerUrl.includes(`//${this.addressOf(machine)}:`))
+  }
+
+  private addressOf(machine: string): string {
+    return new URL(clientUrl(this.scheduler.lagging.scenario, machine)).hostname
+  }
+
+  /** The client URL that a machine's member advertises, or else the default one. */
+  private endpointOf(machine: string): string {
+    const { simulation } = this.scheduler
+    const member = simulation.members().find((running) => running.machine === machine)
+    return (
+      (member && this.findListed(member, machine)?.clientUrl) ||
+      clientUrl(simulation.scenario, machine)
+    )
+  }
+
+  private nextId(): string {
+    this.requestCount += 1
+    return `maintenance-${this.requestCount}`
+  }
+}

@@ -1,0 +1,83 @@
+import http2, { type ClientHttp2Session, type IncomingHttpHeaders } from 'node:http2'
+import type { RpcStatus } from '../../etcd/api/errors.ts'
+import { encodeGrpcFrame, GrpcFrameDecoder } from '../wire/grpc/framing.ts'
+
+/** Receives the response of a call. Messages are protobuf, one character per byte. */
+export interface RpcHandler {
+  message(bytes: string): void
+  /** Code 0 means success. May be called again, with a consequence of the first status. */
+  end(status: RpcStatus): void
+}
+
+const UNAVAILABLE = 14
+
+/** A minimal gRPC client: one connection to one server, opened again when it has closed. */
+export class GrpcClient {
+  private readonly url: string
+  private session: ClientHttp2Session | undefined
+  private openCalls = 0
+
+  constructor(url: string) {
+    this.url = url
+  }
+
+  /**
+   * Starts a call with one request message. Returns a function that cancels it.
+   * @param isOpen Whether to leave the request stream open.
+   */
+  call(
+    {
+      path,
+      message,
+      metadata,
+      isOpen,
+    }: { path: string; message: string; metadata: object; isOpen: boolean },
+    handler: RpcHandler,
+  ): () => void {
+    const session = this.connect()
+    const stream = session.request({
+      ':method': 'POST',
+      ':path': path,
+      'content-type': 'application/grpc',
+      ...metadata,
+    })
+    const decoder = new GrpcFrameDecoder(undefined, Number.POSITIVE_INFINITY)
+    let status: RpcStatus | undefined
+    const readStatus = ({
+      'grpc-status': code,
+      'grpc-message': text = '',
+    }: IncomingHttpHeaders) => {
+      if (code !== undefined)
+        status = { code: Number(code), text: decodeURIComponent(String(text)) }
+    }
+    stream.on('response', readStatus).on('trailers', readStatus)
+    stream.on('data', (chunk: Buffer) => {
+      decoder.add(chunk)
+      for (let next = decoder.next(); next.kind === 'message'; next = decoder.next()) {
+        handler.message(next.bytes.toString('latin1'))
+      }
+    })
+    stream.on('error', ({ cause, message: text }: Error) =>
+      handler.end({ code: UNAVAILABLE, text: cause instanceof Error ? cause.message : text }),
+    )
+    stream.on('end', () => status && handler.end(status))
+    stream.on('close', () => {
+      handler.end(status ?? { code: UNAVAILABLE, text: 'connection closed' })
+      this.openCalls -= 1
+      if (this.openCalls === 0) this.session?.unref()
+    })
+    this.openCalls += 1
+    session.ref()
+    stream.write(encodeGrpcFrame(message))
+    if (!isOpen) stream.end()
+    return () => stream.close(http2.constants.NGHTTP2_CANCEL)
+  }
+
+  private connect(): ClientHttp2Session {
+    if (this.session === undefined || this.session.closed || this.session.destroyed) {
+      // Each stream of the session reports the error too.
+      this.session = http2.connect(this.url).on('error', () => undefined)
+    }
+    return this.session
+  }
+}

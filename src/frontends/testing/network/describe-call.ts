@@ -1,0 +1,60 @@
+import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
+import { parseV3Request, parseV3Response } from '../../../etcd/client/v3-call.ts'
+import type { Call } from './calls.ts'
+
+type Body = Parameters<typeof parseV3Response>[1]
+
+const MAX_BODY_LENGTH = 200
+const MAX_REQUEST_LENGTH = 60
+const OMITTED_FIELDS: ReadonlySet<string> = new Set(['header', 'password', 'token'])
+
+function rpcOf({ path }: Call): MethodName | undefined {
+  const name = path.slice(1)
+  return Object.hasOwn(METHODS, name) ? (name as MethodName) : undefined
+}
+
+/** Describes a request for the timeline: `m1 KV/Put {key: "a", value: "1"}`. */
+export function describeCall(call: Call, body: Body): string {
+  const rpc = rpcOf(call)
+  if (rpc === undefined)
+    return `${call.callee} ${call.method} ${call.path} ${shorten(body)}`.trimEnd()
+  const messages = parseV3Request(rpc, body).map((message) =>
+    clip(formatFields(message), MAX_REQUEST_LENGTH),
+  )
+  return [call.callee, rpc.replace(/^\w+\./, ''), ...messages].join(' ')
+}
+
+/** Describes a response, or one chunk of it, and says whether it is bad news for the caller. */
+export function describeResponse(call: Call, status: number, body: Body) {
+  const rpc = rpcOf(call)
+  if (rpc === undefined) return { text: `${status} ${shorten(body)}`, isFailure: status >= 400 }
+  const { messages, failure } = parseV3Response(rpc, body)
+  if (failure !== undefined)
+    return { text: `${failure.text} (code ${failure.code})`, isFailure: true }
+  const isRenewal = rpc === 'etcdserverpb.Lease/LeaseKeepAlive'
+  const expired = messages.find((message) => isRenewal && 'ttl' in message && message.ttl === 0)
+  if (expired !== undefined && 'id' in expired) {
+    return { text: `lease ${expired.id} has expired`, isFailure: true }
+  }
+  const isFailure = messages.some(
+    (message) => 'compactRevision' in message && message.compactRevision !== 0,
+  )
+  return { text: messages.map(formatFields).join(' '), isFailure }
+}
+
+const clip = (text: string, length: number): string =>
+  text.length > length ? `${text.slice(0, length)}…` : text
+
+const shorten = (body: Body): string =>
+  String(body).slice(0, MAX_BODY_LENGTH).trim().replace(/\s+/g, ' ')
+
+/** Formats a message without the fields that have their default value. */
+function formatFields(value: unknown): string {
+  if (typeof value === 'string') return JSON.stringify(value.slice(0, MAX_BODY_LENGTH))
+  if (typeof value !== 'object' || value === null) return String(value)
+  if (Array.isArray(value)) return `[${value.slice(0, 5).map(formatFields).join(', ')}]`
+  const fields = Object.entries(value).filter(
+    ([name, field]) => field && field !== '0' && field.length !== 0 && !OMITTED_FIELDS.has(name),
+  )
+  return `{${fields.map(([name, field]) => `${name}: ${formatFields(field)}`).join(', ')}}`
+}

@@ -1,0 +1,225 @@
+// TCP for applications.
+//
+// The simulation's own network carries whole HTTP messages between programs. Applications exchange
+// bytes, so their connections (tcp.ts) run on the scheduler instead. They use the same hosts, names,
+// latencies, firewalls and link faults, which they read from the simulation. A connection to a
+// simulated program ends at simulated-ports.ts, on the server's host. calls.ts follows requests and
+// responses, for the faults that are triggered by them.
+
+import seedrandom from 'seedrandom'
+import type { SimTime } from '../../../base/time.ts'
+import {
+  destinationAddress,
+  isWildcardAddress,
+  resolveHost,
+  sourceAddress,
+} from '../../../sim/network/dns.ts'
+import { NO_ROUTE_TIMEOUT_US } from '../../../sim/network/exchange.ts'
+import { retransmitDelay } from '../../../sim/network/link.ts'
+import { findLink, latencyRange, type Network } from '../../../sim/network/state.ts'
+import type { Hosts } from '../runtime/hosts.ts'
+import type { Scheduler } from '../runtime/scheduler.ts'
+import type { Timeline } from '../timeline.ts'
+import { Calls } from './calls.ts'
+import { type Path, type TcpAddress, TcpSocket } from './tcp.ts'
+
+export type Acceptor = (socket: TcpSocket) => void
+
+/** The start of Linux's range of ephemeral ports, and its size. */
+const EPHEMERAL_PORTS = { first: 32_768, count: 28_232 }
+/** Linux gives up on a connection attempt after this long. */
+const CONNECT_TIMEOUT_US = 127_000_000
+
+export class AppNetwork {
+  readonly calls: Calls
+  /** Accepts the connections to ports on which a simulated program listens. */
+  acceptForProgram: Acceptor = (socket) => socket.reset()
+  private readonly scheduler: Scheduler
+  private readonly timeline: Timeline
+  private readonly sockets = new Set<TcpSocket>()
+  private readonly listeners = new Map<TcpAddress, Acceptor>()
+  private readonly paths = new Map<string, Path>()
+  private portCount = 0
+
+  constructor(scheduler: Scheduler, hosts: Hosts, timeline: Timeline) {
+    this.scheduler = scheduler
+    this.timeline = timeline
+    this.calls = new Calls(scheduler)
+    hosts.onPowerOff((host) => {
+      for (const socket of this.sockets) if (socket.local.host === host) socket.vanish()
+    })
+  }
+
+  private get state(): Network {
+    return this.scheduler.lagging.network
+  }
+
+  isPowered(host: string): boolean {
+    return this.state.hosts[this.numberOf(host)]?.powered === true
+  }
+
+  addressesOf(host: string): readonly string[] {
+    return this.state.hosts[this.numberOf(host)]?.addresses ?? []
+  }
+
+  /** Resolves `localhost`, a host's name or one of its DNS names. Undefined for other names. */
+  lookup(name: string): string | undefined {
+    const bare = name.toLowerCase().replace(/\.$/, '')
+    if (bare === 'localhost') return '127.0.0.1'
+    const { hosts, names } = this.state
+    return hosts[names.get(bare) ?? this.numberOf(name.replace(/\.$/, ''))]?.addresses[0]
+  }
+
+  /** True for the name or address of a host, other than `localhost`. */
+  isSimulatedHost(name: string): boolean {
+    return this.state.names.has(name) || this.numberOf(name) >= 0
+  }
+
+  /** The server ends of the open connections from or to a host. */
+  connectionsOf(host: string): readonly TcpSocket[] {
+    return [...this.sockets].filter(
+      ({ isServer, isClosed, local, remote }) =>
+        isServer && !isClosed && (local.host === host || remote.host === host),
+    )
+  }
+
+  /** Opens a port, or an ephemeral one for port 0. Returns the bound address or an error code. */
+  listen(wanted: TcpAddress, accept: Acceptor): TcpAddress | 'EADDRINUSE' | 'EADDRNOTAVAIL' {
+    const { host, address } = wanted
+    const port = wanted.port || this.allocatePort()
+    const isLoopback = address.startsWith('127.') || address === '::1'
+    const isWildcard = isWildcardAddress(address)
+    if (!isWildcard && !isLoopback && !this.addressesOf(host).includes(address)) {
+      return 'EADDRNOTAVAIL'
+    }
+    const bound = { host, address, port }
+    const isTaken = (open: Omit<TcpAddress, 'address'>) => open.host === host && open.port === port
+    const conflicts = (open: TcpAddress) => isTaken(open) && (isWildcard || covers(open, address))
+    if ([...this.listeners.keys()].some(conflicts)) return 'EADDRINUSE'
+    if (this.scheduler.simulation.openPorts().some(isTaken)) return 'EADDRINUSE'
+    this.listeners.set(bound, accept)
+    return bound
+  }
+
+  /** Closes a port that `listen` returned. Its connections stay open. */
+  unlisten(bound: TcpAddress): void {
+    this.listeners.delete(bound)
+  }
+
+  /** Starts to connect to an IP address. The outcome goes to the socket's listener. */
+  connect(host: string, address: string, port: number): TcpSocket {
+    const { state } = this
+    const from = this.numberOf(host)
+    const resolved = resolveHost(state, from, address)
+    const to = resolved.kind === 'host' ? resolved.number : -1
+    const local = {
+      host,
+      address: sourceAddress(state, from, to, address),
+      port: this.allocatePort(),
+    }
+    const name = state.hosts[to]?.name ?? address
+    const remote = { host: name, address: destinationAddress(state, to, address), port }
+    const socket = this.createSocket({ local, remote, isServer: false })
+    const isAbsent = state.hosts[to]?.mode === 'absent'
+    this.scheduler.schedule({
+      at: this.scheduler.now + (isAbsent ? NO_ROUTE_TIMEOUT_US : CONNECT_TIMEOUT_US),
+      isCancelled: () => socket.isClosed || socket.peer !== undefined,
+      run: () => socket.fail(isAbsent ? 'EHOSTUNREACH' : 'ETIMEDOUT'),
+    })
+    if (to >= 0) this.sendSyn(socket, this.scheduler.now, 0)
+    return socket
+  }
+
+  private sendSyn(client: TcpSocket, startedAt: SimTime, attempt: number): void {
+    const { linearSynRetries } = this.state.ranges
+    const delay = attempt === 0 ? 0 : retransmitDelay(true, attempt - 1, linearSynRetries)
+    if (delay === undefined) return
+    const path = this.pathBetween(client.local.host, client.remote.host)
+    this.scheduler.schedule({
+      at: Math.max(this.scheduler.now, startedAt + delay + path.drawTransit()),
+      isCancelled: () => client.isClosed,
+      run: () => {
+        const isAnswered = path.delivers() && this.answerSyn(client)
+        if (!isAnswered) this.sendSyn(client, startedAt, attempt + 1)
+      },
+    })
+  }
+
+  /** Accepts or refuses a connection. Returns false if the client gets no answer. */
+  private answerSyn(client: TcpSocket): boolean {
+    const { local, remote } = client
+    const target = { host: remote.address, port: remote.port }
+    const outcome = this.scheduler.simulation.reachability(local.host, target)
+    if (outcome.kind === 'silent' || outcome.kind === 'unknown') return false
+    const isFiltered =
+      outcome.kind === 'refused' &&
+      (outcome.reason === 'firewall' || outcome.reason === 'host-refuses')
+    const accept = outcome.kind === 'open' ? this.acceptForProgram : this.findListener(remote)
+    if (accept === undefined || isFiltered) {
+      const transitUs = this.pathBetween(remote.host, local.host).drawTransit()
+      this.scheduler.after(transitUs, () => client.fail('ECONNREFUSED'))
+      return true
+    }
+    const server = this.createSocket({ local: remote, remote: local, isServer: true })
+    server.accept(client)
+    // A hanging host accepts connections, but nothing reads from them.
+    if (this.state.hosts[this.numberOf(remote.host)]?.mode !== 'hanging') accept(server)
+    return true
+  }
+
+  private findListener({ host, address, port }: TcpAddress): Acceptor | undefined {
+    for (const [open, accept] of this.listeners) {
+      if (open.host === host && open.port === port && covers(open, address)) return accept
+    }
+    return undefined
+  }
+
+  private createSocket(ends: Pick<TcpSocket, 'local' | 'remote' | 'isServer'>): TcpSocket {
+    const path = this.pathBetween(ends.local.host, ends.remote.host)
+    const socket = new TcpSocket(this.scheduler, ends, path, () => this.sockets.delete(socket))
+    this.sockets.add(socket)
+    return socket
+  }
+
+  private pathBetween(from: string, to: string): Path {
+    const key = `${from}->${to}`
+    const path = this.paths.get(key) ?? this.createPath(from, to, key)
+    this.paths.set(key, path)
+    return path
+  }
+
+  /** A path has its own PRNG, so that the simulation replays the same way without applications. */
+  private createPath(fromName: string, toName: string, key: string): Path {
+    const { state } = this
+    const [from, to] = [this.numberOf(fromName), this.numberOf(toName)]
+    const random = seedrandom(`${this.scheduler.lagging.seed} ${key}`)
+    const range = latencyRange(state, from, to)
+    const isSilent = (host: number) => /^(silent|absent)$/.test(state.hosts[host]?.mode ?? '')
+    return {
+      drawTransit: () => {
+        this.timeline.mark(key)
+        const latencyUs = range.from + Math.floor(random() * (range.to - range.from + 1))
+        return latencyUs + (findLink(state, from, to)?.slowUs ?? 0)
+      },
+      delivers() {
+        if (state.hosts[to]?.powered !== true) return false
+        if (from === to) return true
+        const { cut = false, losePerMillion = 0 } = findLink(state, from, to) ?? {}
+        if (cut || isSilent(from) || isSilent(to)) return false
+        return losePerMillion === 0 || random() * 1_000_000 >= losePerMillion
+      },
+    }
+  }
+
+  private numberOf(host: string): number {
+    return this.state.hosts.findIndex(({ name }) => name === host)
+  }
+
+  private allocatePort(): number {
+    this.portCount += 1
+    return EPHEMERAL_PORTS.first + (this.portCount % EPHEMERAL_PORTS.count)
+  }
+}
+
+const covers = (bound: TcpAddress, address: string): boolean =>
+  isWildcardAddress(bound.address) || bound.address === address

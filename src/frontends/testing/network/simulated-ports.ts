@@ -1,0 +1,217 @@
+import { Socket } from 'node:net'
+import type { SimTime } from '../../../base/time.ts'
+import { hasV3Api } from '../../../base/version.ts'
+import { rawRequestProgram } from '../../../etcd/client/raw-request.ts'
+import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
+import { createWireServer } from '../../wire/server.ts'
+import type { Exchange, UpstreamRequest } from '../../wire/upstream.ts'
+import { attachSocket } from '../node/socket.ts'
+import { AppProcess, type Runtime } from '../runtime/process.ts'
+import type { Call } from './calls.ts'
+import { describeCall, describeResponse } from './describe-call.ts'
+import type { TcpSocket } from './tcp.ts'
+
+/** One accepted connection, and the process that translates its bytes. */
+interface Connection {
+  readonly socket: TcpSocket
+  readonly process: AppProcess
+}
+
+/** A request that has been submitted to the simulation. */
+interface OpenRequest {
+  readonly id: string
+  readonly connection: Connection
+  readonly upstream: UpstreamRequest
+  readonly call: Call
+  /** Chunks that wait for the request to start in the simulation. Undefined once it has. */
+  unsent: Parameters<Exchange['send']>[0][] | undefined
+  /** Events that wait for the connection's process. */
+  readonly events: TraceEvent[]
+  status: number
+  /** True while the first of `events` is held back by a fault. */
+  isDelayed: boolean
+}
+
+/**
+ * Connects applications to the ports of simulated programs, such as etcd.
+ *
+ * A connection's bytes cross the network first, and are translated on the server's host. Each
+ * request then becomes an action from that host to itself, so the run can be replayed without the
+ * application.
+ */
+export class SimulatedPorts {
+  private readonly runtime: Runtime
+  private readonly connections = new Set<Connection>()
+  private readonly requests = new Map<string, OpenRequest>()
+  private requestCount = 0
+
+  constructor(runtime: Runtime) {
+    this.runtime = runtime
+    const { scheduler, network, hosts } = runtime
+    network.acceptForProgram = (socket) => this.accept(socket)
+    scheduler.on('client.requested', ({ event }) => this.handleStart(event.id))
+    for (const kind of [
+      'client.head',
+      'client.chunk',
+      'client.responded',
+      'client.failed',
+    ] as const) {
+      scheduler.on(kind, ({ event }) => this.handleEvent(event.id, event))
+    }
+    scheduler.on('process.exited', ({ machine, event }) => {
+      if (event.program !== rawRequestProgram.name)
+        scheduler.after(0, () => this.handleExit(machine))
+    })
+    hosts.onPowerOff((host) => this.handleExit(host))
+  }
+
+  closeAll(): void {
+    for (const connection of this.connections) this.close(connection)
+  }
+
+  private accept(socket: TcpSocket): void {
+    const { runtime } = this
+    const { host } = socket.local
+    const process = new AppProcess(runtime, {
+      host,
+      pid: 0,
+      onExit(exit) {
+        if (exit.kind === 'threw') runtime.scheduler.fail(exit.value)
+      },
+    })
+    const connection = { socket, process }
+    this.connections.add(connection)
+    const stream = process.enter(() =>
+      attachSocket(process, new Socket({ allowHalfOpen: true }), socket),
+    )
+    process.schedule(0, () => {
+      const server = createWireServer({
+        upstream: { submit: (request) => this.submit(connection, request) },
+        servesGrpc: hasV3Api(runtime.scheduler.lagging.scenario.etcdVersion),
+        onError: (error) => runtime.scheduler.fail(error),
+      })
+      stream.on('error', () => undefined)
+      stream.on('close', () => process.schedule(0, () => this.close(connection)))
+      server.emit('connection', stream)
+    })
+  }
+
+  private close(connection: Connection): void {
+    this.connections.delete(connection)
+    connection.socket.reset()
+    connection.process.end({ kind: 'killed', reason: 'the end of its connection' })
+    for (const request of this.requests.values()) {
+      if (request.connection === connection) this.cancel(request)
+    }
+  }
+
+  /** Resets the connections to the ports of a host that are no longer open. */
+  private handleExit(host: string | null): void {
+    const affected = [...this.connections].filter(({ socket }) => socket.local.host === host)
+    if (affected.length === 0) return
+    const open = this.runtime.scheduler.simulation.openPorts().filter((port) => port.host === host)
+    for (const connection of affected) {
+      if (!open.some(({ port }) => port === connection.socket.local.port)) this.close(connection)
+    }
+  }
+
+  private submit(connection: Connection, upstream: UpstreamRequest): Exchange {
+    const { local, remote } = connection.socket
+    const { method, path } = upstream.request
+    const ends = { caller: remote.host, callee: local.host }
+    const call = this.runtime.network.calls.request({
+      ...ends,
+      method,
+      path,
+      isStream: upstream.isWatch,
+    })
+    this.requestCount += 1
+    const id = `${remote.host}-${this.requestCount}`
+    const request = {
+      id,
+      connection,
+      upstream,
+      call,
+      unsent: [],
+      events: [],
+      status: 0,
+      isDelayed: false,
+    }
+    this.requests.set(id, request)
+    const to = { host: local.address, port: local.port }
+    this.runtime.scheduler.apply({
+      kind: 'raw-request',
+      id,
+      from: local.host,
+      to,
+      ...upstream.request,
+    })
+    return { send: (body) => this.send(request, body), cancel: () => this.cancel(request) }
+  }
+
+  private send(request: OpenRequest, body: Parameters<Exchange['send']>[0]): void {
+    const { id, unsent } = request
+    if (!this.requests.has(id)) return
+    if (unsent === undefined) this.runtime.scheduler.apply({ kind: 'send', id, body })
+    else unsent.push(body)
+  }
+
+  private cancel({ id, call, status, upstream }: OpenRequest): void {
+    if (!this.requests.delete(id)) return
+    this.runtime.scheduler.apply({ kind: 'disconnect', id })
+    if (status !== 0 || this.runtime.scheduler.failure !== undefined) return
+    const text = `${describeCall(call, upstream.request.body)}: abandoned without a response`
+    this.runtime.timeline.add('failed', call.caller, text)
+  }
+
+  private handleStart(id: string): void {
+    const request = this.requests.get(id)
+    if (request === undefined) return
+    const { unsent = [] } = request
+    request.unsent = undefined
+    for (const body of unsent) this.send(request, body)
+  }
+
+  private handleEvent(id: string, event: TraceEvent): void {
+    const request = this.requests.get(id)
+    if (request === undefined || request.events.push(event) > 1) return
+    request.connection.process.schedule(0, () => this.forwardEvents(request))
+  }
+
+  private forwardEvents(request: OpenRequest): void {
+    const { id, events, upstream, connection } = request
+    for (let [event] = events; event !== undefined && this.requests.has(id); [event] = events) {
+      const delayUs = request.isDelayed ? 0 : this.record(request, event)
+      request.isDelayed = false
+      if (delayUs === 'lost') {
+        this.close(connection)
+        return
+      }
+      if (delayUs > 0) {
+        request.isDelayed = true
+        connection.process.schedule(delayUs, () => this.forwardEvents(request))
+        return
+      }
+      events.shift()
+      try {
+        if (upstream.onEvent(event) === 'all') this.requests.delete(id)
+      } catch {
+        upstream.reset()
+      }
+    }
+  }
+
+  /** Adds a part of a response to the timeline. Returns `lost` or its delay. */
+  private record(request: OpenRequest, event: TraceEvent): 'lost' | SimTime {
+    const { network, timeline } = this.runtime
+    const { call, upstream } = request
+    if (event.kind === 'client.head') request.status = event.status
+    if (event.kind !== 'client.chunk') return 0
+    const fate = network.calls.respond(call)
+    const { text, isFailure } = describeResponse(call, request.status, event.body)
+    const row = `${describeCall(call, upstream.request.body)}: ${text}`
+    if (fate === 'lost') timeline.add('failed', call.caller, `${row} (the response is lost)`)
+    else timeline.add(isFailure ? 'failed' : 'call', call.caller, row)
+    return fate
+  }
+}

@@ -1,0 +1,203 @@
+import type { Micros, SimTime } from '../../../base/time.ts'
+import { seconds } from '../../../base/time.ts'
+import { retransmitDelay } from '../../../sim/network/link.ts'
+import type { Scheduler } from '../runtime/scheduler.ts'
+
+/** One direction between two hosts. */
+export interface Path {
+  /** Draws the transit time of a packet. */
+  drawTransit(): Micros
+  /** Decides whether a packet that is due now arrives. */
+  delivers(): boolean
+}
+
+export interface TcpAddress {
+  readonly host: string
+  readonly address: string
+  readonly port: number
+}
+
+export type TcpError = 'ECONNREFUSED' | 'ECONNRESET' | 'EHOSTUNREACH' | 'ETIMEDOUT'
+
+/** What the kernel tells the owner of a socket. Called from tasks that must run no user code. */
+export interface TcpListener {
+  connected(): void
+  data(bytes: Buffer): void
+  end(): void
+  error(code: TcpError): void
+}
+
+interface Segment {
+  readonly kind: 'accept' | 'data' | 'fin' | 'reset'
+  readonly chunks: Buffer[]
+  readonly sentAt: SimTime
+  readonly arrivesAt: SimTime
+}
+
+/** libuv's settings for TCP keepalive: ten probes, one second apart. */
+const PROBES = { count: 10, intervalUs: seconds(1) }
+
+/**
+ * One end of a TCP connection. Segments arrive in order; one that is dropped is retransmitted with
+ * Linux's backoff and holds up those behind it.
+ *
+ * Departure: buffers are unbounded, so a writer never blocks, and acknowledgements are never lost.
+ */
+export class TcpSocket {
+  readonly local: TcpAddress
+  readonly remote: TcpAddress
+  readonly isServer: boolean
+  listener: TcpListener | undefined
+  /** Undefined until the server has accepted the connection. */
+  peer: TcpSocket | undefined
+  isClosed = false
+  lastActiveAt: SimTime
+  /**
+   * Set if a middlebox has forgotten the connection. It drops the packets from this end until then,
+   * and answers later ones with a reset.
+   */
+  forgottenUntil: SimTime | undefined
+  private readonly scheduler: Scheduler
+  private readonly path: Path
+  private readonly onGone: () => void
+  private outbox: Segment[] = []
+  private hasEnded = false
+  private keepAlive: object | undefined
+
+  constructor(
+    scheduler: Scheduler,
+    ends: Pick<TcpSocket, 'local' | 'remote' | 'isServer'>,
+    path: Path,
+    onGone: () => void,
+  ) {
+    this.scheduler = scheduler
+    this.local = ends.local
+    this.remote = ends.remote
+    this.isServer = ends.isServer
+    this.path = path
+    this.onGone = onGone
+    this.lastActiveAt = scheduler.now
+  }
+
+  /** Completes the handshake, as the server. */
+  accept(client: TcpSocket): void {
+    this.peer = client
+    client.peer = this
+    this.send('accept')
+  }
+
+  write(bytes: Buffer): void {
+    if (this.isClosed || this.hasEnded) return
+    const last = this.outbox.at(-1)
+    if (last?.kind === 'data' && last.sentAt === this.scheduler.now) last.chunks.push(bytes)
+    else this.send('data', [bytes])
+  }
+
+  /** Sends a FIN. The socket can still receive. */
+  end(): void {
+    if (this.isClosed || this.hasEnded) return
+    this.hasEnded = true
+    this.send('fin')
+  }
+
+  /** Sends a FIN after the pending data, and answers any further data with a reset. */
+  close(): void {
+    this.end()
+    this.markClosed()
+  }
+
+  /** Closes the socket and sends a reset. */
+  reset(): void {
+    if (!this.isClosed) this.send('reset')
+    this.markClosed()
+  }
+
+  /** Closes the socket without telling the peer, as a power loss does. */
+  vanish(): void {
+    this.outbox = []
+    this.markClosed()
+  }
+
+  /** Reports an error to the owner and closes the socket. The peer learns of it only if `resets`. */
+  fail(code: TcpError, resets = false): void {
+    const { listener } = this
+    if (resets) this.reset()
+    else this.vanish()
+    listener?.error(code)
+  }
+
+  /** Probes the peer whenever the connection has been idle for `idleUs`. 0 turns probing off. */
+  setKeepAlive(idleUs: Micros): void {
+    const setting = {}
+    this.keepAlive = setting
+    const isCancelled = () => this.isClosed || this.keepAlive !== setting
+    const probeAt = (at: SimTime, unanswered: number): void =>
+      this.scheduler.schedule({ at, isCancelled, run: () => probe(unanswered) })
+    const probe = (unanswered: number): void => {
+      const { now } = this.scheduler
+      if (now < this.lastActiveAt + idleUs) probeAt(this.lastActiveAt + idleUs, 0)
+      // A socket with unacknowledged data relies on retransmission instead.
+      else if (this.peer === undefined || this.outbox.length > 0) probeAt(now + idleUs, 0)
+      else if (unanswered >= PROBES.count) this.fail('ETIMEDOUT')
+      else if (!this.isDelivered() || !this.peer.path.delivers())
+        probeAt(now + PROBES.intervalUs, unanswered + 1)
+      else if (this.peer.isClosed || this.forgottenUntil !== undefined) this.fail('ECONNRESET')
+      else probeAt(now + idleUs, 0)
+    }
+    if (idleUs > 0) probeAt(this.scheduler.now + idleUs, 0)
+  }
+
+  private markClosed(): void {
+    this.isClosed = true
+    this.listener = undefined
+    if (this.outbox.length === 0) this.onGone()
+  }
+
+  private send(kind: Segment['kind'], chunks: Buffer[] = []): void {
+    if (this.peer === undefined) return
+    const { now } = this.scheduler
+    const segment = { kind, chunks, sentAt: now, arrivesAt: now + this.path.drawTransit() }
+    this.lastActiveAt = now
+    if (this.outbox.push(segment) === 1) this.transmit(segment, segment.arrivesAt, 0)
+  }
+
+  private transmit(segment: Segment, at: SimTime, attempt: number): void {
+    this.scheduler.schedule({
+      at: Math.max(at, this.scheduler.now),
+      isCancelled: () => this.outbox[0] !== segment,
+      run: () => (this.isDelivered() ? this.deliver(segment) : this.retransmit(segment, attempt)),
+    })
+  }
+
+  private isDelivered(): boolean {
+    return this.scheduler.now >= (this.forgottenUntil ?? 0) && this.path.delivers()
+  }
+
+  private deliver(segment: Segment): void {
+    if (this.forgottenUntil !== undefined) {
+      this.fail('ECONNRESET')
+      return
+    }
+    this.outbox.shift()
+    const [next] = this.outbox
+    if (next !== undefined) this.transmit(next, next.arrivesAt, 0)
+    else if (this.isClosed) this.onGone()
+    this.peer?.receive(segment)
+  }
+
+  private retransmit(segment: Segment, attempt: number): void {
+    const delay = segment.kind === 'reset' ? undefined : retransmitDelay(false, attempt)
+    if (delay === undefined) this.fail('ETIMEDOUT')
+    else this.transmit(segment, segment.sentAt + delay + this.path.drawTransit(), attempt + 1)
+  }
+
+  private receive({ kind, chunks }: Segment): void {
+    this.lastActiveAt = this.scheduler.now
+    if (kind === 'reset') this.fail('ECONNRESET')
+    else if (this.isClosed) {
+      if (kind !== 'fin') this.send('reset')
+    } else if (kind === 'accept') this.listener?.connected()
+    else if (kind === 'fin') this.listener?.end()
+    else this.listener?.data(Buffer.concat(chunks))
+  }
+}

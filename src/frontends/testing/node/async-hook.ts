@@ -1,0 +1,160 @@
+import { AsyncResource, createHook } from 'node:async_hooks'
+import * as timers from 'node:timers'
+import { ms } from '../../../base/time.ts'
+import type { RealWork } from '../runtime/event-loop.ts'
+import { type AppProcess, currentProcess, type Handle } from '../runtime/process.ts'
+import type { Callback } from './shim.ts'
+
+// Bound now, because fake timers replace these exports.
+const { clearImmediate, clearTimeout } = timers
+
+/** The fields of Node's `Timeout` that adopting one relies on. */
+interface NodeTimeout extends NodeJS.Timeout {
+  _idleTimeout: number
+  /** Null once the timer has been cleared. */
+  _onTimeout: Callback
+  readonly _timerArgs: unknown[] | undefined
+  readonly _repeat: number | null
+}
+
+/** The fields of other async resources that reveal whether their work is still pending. */
+interface Resource {
+  readonly ondone?: unknown
+  readonly buffer?: unknown
+}
+
+const LONGEST_DELAY_MS = 2 ** 31 - 1
+/** Resources that run on the thread pool: files, hashing and key generation. */
+const THREAD_POOL_TYPES = /^FSREQ|CLOSEREQ$|(?<!CLIENT)REQUEST$/
+/** The immediates that a process may still set after it has ended, for Node to clean up with. */
+const IMMEDIATES_AFTER_EXIT = 1000
+
+/** Called when the async resource with this ID has run its callback. */
+const completions = new Map<number, () => void>()
+
+const hook = createHook({
+  init(id, type, _, resource: Resource) {
+    if (type === 'PROMISE' || type === 'TickObject' || type === 'Microtask') return
+    const process = currentProcess()
+    if (process === undefined || type === CONTEXT_TYPE) return
+    if (type === 'Timeout') {
+      adoptTimer(process, resource as NodeTimeout)
+      return
+    }
+    process.runtime.scheduler.eventLoop.activity += 1
+    const description = `${type} on ${process.host}`
+    if (type === 'Immediate') trackImmediate(process, id, resource as NodeJS.Immediate)
+    // One zlib handle is reused for many chunks.
+    else if (type === 'ZLIB')
+      trackWork(process, { description, isDone: () => resource.buffer == null })
+    else if (THREAD_POOL_TYPES.test(type)) {
+      // A synchronous crypto call creates a request too, but gives it no callback.
+      const isDone = () => type.endsWith('REQUEST') && resource.ondone === undefined
+      untilCallback(process, id, trackWork(process, { description, isDone }))
+    }
+  },
+  after(id) {
+    completions.get(id)?.()
+  },
+})
+
+const CONTEXT_TYPE = 'ETCDSIM'
+
+/** Captures the async context, so that a later callback sees the application's own async state. */
+export const captureContext = (): AsyncResource => new AsyncResource(CONTEXT_TYPE)
+
+let users = 0
+
+/** Starts to observe what applications do. Returns a function that undoes it. Calls can overlap. */
+export function enableAsyncHook(): () => void {
+  users += 1
+  hook.enable()
+  return () => {
+    users -= 1
+    if (users === 0) hook.disable()
+  }
+}
+
+/** Stops virtual time while work is pending. Returns a function that ends the tracking. */
+export function trackWork(process: AppProcess, work: RealWork): () => void {
+  const { eventLoop } = process.runtime.scheduler
+  const release = (): void => {
+    eventLoop.work.delete(work)
+    eventLoop.activity += 1
+    process.handles.delete(handle)
+  }
+  const handle: Handle = { hasRef: () => false, release }
+  if (!process.isAlive) return release
+  eventLoop.work.add(work)
+  process.handles.add(handle)
+  return release
+}
+
+function untilCallback(process: AppProcess, id: number, onDone: () => void, onExit = onDone): void {
+  if (!process.isAlive) return
+  const finish = (action: () => void) => (): void => {
+    completions.delete(id)
+    process.handles.delete(handle)
+    action()
+  }
+  const handle: Handle = { hasRef: () => false, release: finish(onExit) }
+  completions.set(id, finish(onDone))
+  process.handles.add(handle)
+}
+
+/** An immediate stays real and takes no virtual time, but does not outlive its process. */
+function trackImmediate(process: AppProcess, id: number, immediate: NodeJS.Immediate): void {
+  const clear = () => clearImmediate(immediate)
+  untilCallback(process, id, () => undefined, clear)
+  if (process.isAlive) return
+  const budget = process.local(trackImmediate, () => ({ left: IMMEDIATES_AFTER_EXIT }))
+  budget.left -= 1
+  if (budget.left < 0) queueMicrotask(clear)
+}
+
+/**
+ * Makes a timer that is being constructed fire in virtual time, by postponing it indefinitely in
+ * real time. Unlike replacing `setTimeout`, this also covers the timers of Node's own modules and of
+ * code that saved a reference to the function.
+ */
+function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
+  // Node's cache of the Date header is shared by the whole real process.
+  if (timer._onTimeout.name === 'resetCache') return
+  const delayUs = ms(Math.trunc(timer._idleTimeout))
+  timer._idleTimeout = LONGEST_DELAY_MS
+  if (!process.isAlive) {
+    queueMicrotask(() => clearTimeout(timer))
+    return
+  }
+  const context = captureContext()
+  const isCleared = (): boolean => {
+    if (timer._onTimeout === null) process.handles.delete(handle)
+    return timer._onTimeout === null
+  }
+  const handle: Handle = {
+    hasRef: () => !isCleared() && timer.hasRef(),
+    release: () => clearTimeout(timer),
+  }
+  let generation = 0
+  const arm = (): NodeTimeout => {
+    if (isCleared() || !process.isAlive) return timer
+    generation += 1
+    const armed = generation
+    process.handles.add(handle)
+    process.schedule(delayUs, fire, () => armed !== generation || isCleared())
+    return timer
+  }
+  const fire = (): void => {
+    const callback = timer._onTimeout
+    if (timer._repeat !== null) arm()
+    else {
+      process.handles.delete(handle)
+      clearTimeout(timer)
+      // `refresh` can reactivate a timer that has fired.
+      timer._onTimeout = callback
+    }
+    context.runInAsyncScope(callback, timer, ...(timer._timerArgs ?? []))
+  }
+  timer.refresh = arm
+  arm()
+}

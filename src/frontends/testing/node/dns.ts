@@ -1,0 +1,84 @@
+import dns from 'node:dns'
+import { isIP } from 'node:net'
+import type { AppProcess } from '../runtime/process.ts'
+import { captureContext } from './async-hook.ts'
+import { type Callback, createSystemError, shim } from './shim.ts'
+
+/** Answers a query with the arguments for its callback, or throws. */
+type Query = (process: AppProcess, name: string, options: unknown) => readonly unknown[]
+
+const has = (options: unknown, key: string): boolean =>
+  typeof options === 'object' && options !== null && Reflect.get(options, key) === true
+
+const TTL_SECONDS = 30
+
+const lookup: Query = ({ runtime }, name, options) => {
+  const address = isIP(name) === 0 ? runtime.network.lookup(name) : name
+  if (address === undefined)
+    throw createSystemError('ENOTFOUND', 'getaddrinfo', name, { hostname: name })
+  const family = isIP(address)
+  return has(options, 'all') ? [[{ address, family }]] : [address, family]
+}
+
+/** Hosts have an A record and no others. */
+function resolve(type: string): Query {
+  return ({ runtime }, name, options) => {
+    const address = runtime.network.lookup(name)
+    const wanted = type || (typeof options === 'string' ? options : '4')
+    if (address !== undefined && (wanted === '4' || wanted === 'A')) {
+      return [[has(options, 'ttl') ? { address, ttl: TTL_SECONDS } : address]]
+    }
+    const code = address === undefined ? 'ENOTFOUND' : 'ENODATA'
+    throw createSystemError(code, `query${wanted}`, name, { hostname: name })
+  }
+}
+
+const notFound: Query = (_, name) => {
+  throw createSystemError('ENOTFOUND', 'getHostByAddr', name, { hostname: name })
+}
+
+/** Answers the DNS queries of applications with the names of the simulated hosts. */
+export function shimDns(): void {
+  const resolvers = Object.keys(dns).filter((name) => name.startsWith('resolve'))
+  const queries: readonly (readonly [string, Query])[] = [
+    ['lookup', lookup],
+    ['lookupService', notFound],
+    ['reverse', notFound],
+    ...resolvers.map((name) => [name, resolve(name.slice('resolve'.length))] as const),
+  ]
+  for (const [method, query] of queries) {
+    for (const holder of [dns, dns.Resolver.prototype]) {
+      shim(holder, method, ({ process }, name: string, ...rest: unknown[]) =>
+        answer(process, () => query(process, name, rest[0]), rest.at(-1) as Callback),
+      )
+    }
+    for (const holder of [dns.promises, dns.promises.Resolver.prototype]) {
+      shim(
+        holder,
+        method,
+        ({ process }, name: string, options?: unknown) =>
+          new Promise((fulfil, reject) =>
+            answer(
+              process,
+              () => query(process, name, options),
+              (error, address, family) => {
+                if (error !== null) reject(error)
+                else fulfil(family === undefined ? address : { address, family })
+              },
+            ),
+          ),
+      )
+    }
+  }
+}
+
+function answer(process: AppProcess, query: () => readonly unknown[], callback: Callback): void {
+  const context = captureContext()
+  let results: readonly unknown[]
+  try {
+    results = [null, ...query()]
+  } catch (error) {
+    results = [error]
+  }
+  process.schedule(0, () => context.runInAsyncScope(callback, undefined, ...results))
+}

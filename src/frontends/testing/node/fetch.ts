@@ -1,0 +1,189 @@
+// Node's `fetch` keeps its connections and timers in module state, which processes cannot share.
+// Its transport is therefore replaced by one on `node:http`, with the same defaults and errors.
+
+import http, { type ClientRequest, type IncomingMessage } from 'node:http'
+import { Readable } from 'node:stream'
+import { type AppProcess, currentProcess } from '../runtime/process.ts'
+import { GLOBALS, mainGlobal, replace } from './shim.ts'
+
+/** The part of undici's `Dispatcher` that `fetch` and `undici.request` use. */
+interface Dispatcher {
+  dispatch(options: DispatchOptions, handler: Handler): boolean
+}
+
+interface DispatchOptions {
+  readonly origin: string | URL
+  readonly path: string
+  readonly method: string
+  readonly query?: Record<string, string>
+  readonly headers?: unknown
+  readonly body?: unknown
+  readonly upgrade?: string | null
+  readonly headersTimeout?: number | null
+  readonly bodyTimeout?: number | null
+}
+
+interface Handler {
+  onConnect(abort: (reason?: Error) => void): void
+  onUpgrade?(status: number, headers: Buffer[], socket: unknown): void
+  onHeaders(status: number, headers: Buffer[], resume: () => void, statusText: string): boolean
+  onData(chunk: Buffer): boolean
+  onComplete(trailers: string[]): void
+  onError(error: Error): void
+}
+
+const GLOBAL_DISPATCHER = Symbol.for('undici.globalDispatcher.1')
+
+/** undici's defaults, in milliseconds. */
+const TIMEOUTS = { connect: 10_000, headers: 300_000, body: 300_000, idle: 4000, probe: 60_000 }
+
+const undiciError = (name: string, code: string, message: string): Error =>
+  Object.assign(new Error(message), { name, code })
+
+/** Wraps the global dispatcher, so that the requests of applications use their own connections. */
+export function shimFetch(): void {
+  // Node loads fetch, and creates the global dispatcher, on first access.
+  void mainGlobal.Response
+  for (const global of GLOBALS) {
+    replace(global, GLOBAL_DISPATCHER, (real) => {
+      const dispatch = (options: DispatchOptions, handler: Handler): boolean => {
+        const process = currentProcess()
+        const target = process === undefined ? (real as Dispatcher) : dispatcherOf(process).current
+        return target.dispatch(options, handler)
+      }
+      return new Proxy(real, {
+        get: (target, key) => (key === 'dispatch' ? dispatch : Reflect.get(target, key, target)),
+      })
+    })
+  }
+}
+
+/**
+ * Returns a function that undoes any `setGlobalDispatcher` since this call, and gives that
+ * dispatcher to one process instead.
+ */
+export function watchGlobalDispatcher(): (process: AppProcess) => void {
+  const shared: Dispatcher = Reflect.get(mainGlobal, GLOBAL_DISPATCHER)
+  return (process) => {
+    const current: Dispatcher = Reflect.get(mainGlobal, GLOBAL_DISPATCHER)
+    if (current === shared) return
+    dispatcherOf(process).current = current
+    Reflect.set(mainGlobal, GLOBAL_DISPATCHER, shared)
+  }
+}
+
+function dispatcherOf(process: AppProcess): { current: Dispatcher } {
+  return process.local(GLOBAL_DISPATCHER, () => {
+    const agent = new http.Agent({
+      keepAlive: true,
+      keepAliveMsecs: TIMEOUTS.probe,
+      timeout: TIMEOUTS.idle,
+    })
+    return { current: { dispatch: (options, handler) => send(process, agent, options, handler) } }
+  })
+}
+
+function send(
+  process: AppProcess,
+  agent: http.Agent,
+  options: DispatchOptions,
+  handler: Handler,
+): boolean {
+  const { origin, method, query, body, upgrade } = options
+  const url = new URL(origin)
+  if (url.protocol !== 'http:')
+    process.refuse(`fetch ${url.origin} over TLS`, 'Use an http:// URL in tests.')
+  const path = query ? `${options.path}?${new URLSearchParams(query)}` : options.path
+  const request = http.request(url, { agent, method, path })
+  for (const [name, value] of toHeaderList(options.headers)) {
+    if (name.toLowerCase() === 'host') request.setHeader(name, value)
+    else request.appendHeader(name, value)
+  }
+  if (upgrade) request.setHeader('connection', 'upgrade').setHeader('upgrade', upgrade)
+  const fail = forwardResponse(request, options, handler)
+  handler.onConnect((reason) =>
+    fail(reason ?? new DOMException('This operation was aborted', 'AbortError')),
+  )
+  if (request.destroyed) return true
+  if (body === undefined || body === null || typeof body === 'string' || ArrayBuffer.isView(body)) {
+    request.end(body ?? undefined)
+  } else
+    Readable.from(body as AsyncIterable<unknown>)
+      .on('error', fail)
+      .pipe(request)
+  return true
+}
+
+/** Passes the response or the error to the handler. Returns a function that fails the request. */
+function forwardResponse(request: ClientRequest, options: DispatchOptions, handler: Handler) {
+  let timer: NodeJS.Timeout | undefined
+  let isDone = false
+  const finish = (): void => {
+    isDone = true
+    clearTimeout(timer)
+  }
+  const fail = (error: Error): void => {
+    if (isDone) return
+    finish()
+    request.destroy()
+    // `node:http` reports an orderly close as a reset without a system call.
+    const isClosed = 'code' in error && error.code === 'ECONNRESET' && !('syscall' in error)
+    handler.onError(
+      isClosed ? undiciError('SocketError', 'UND_ERR_SOCKET', 'other side closed') : error,
+    )
+  }
+  const limit = (phase: 'Connect' | 'Headers' | 'Body', ms: number): void => {
+    clearTimeout(timer)
+    if (ms === 0 || isDone) return
+    const code = `UND_ERR_${phase.toUpperCase()}_TIMEOUT`
+    timer = setTimeout(
+      () => fail(undiciError(`${phase}TimeoutError`, code, `${phase} Timeout Error`)),
+      ms,
+    ).unref()
+  }
+  const rawHeaders = (response: IncomingMessage) =>
+    response.rawHeaders.map((text) => Buffer.from(text, 'latin1'))
+  request.on('error', fail)
+  request.on('socket', (socket) => {
+    const awaitHeaders = () => limit('Headers', options.headersTimeout ?? TIMEOUTS.headers)
+    if (!socket.connecting) return awaitHeaders()
+    limit('Connect', TIMEOUTS.connect)
+    socket.once('connect', awaitHeaders)
+  })
+  request.on('upgrade', (response, socket, head) => {
+    finish()
+    if (head.length > 0) socket.unshift(head)
+    handler.onUpgrade?.(response.statusCode ?? 0, rawHeaders(response), socket.setTimeout(0))
+  })
+  request.on('response', (response) => {
+    const { statusCode = 0, statusMessage = '' } = response
+    limit('Body', options.bodyTimeout ?? TIMEOUTS.body)
+    handler.onHeaders(statusCode, rawHeaders(response), () => undefined, statusMessage)
+    response.on('error', fail)
+    response.on('data', (chunk: Buffer) => {
+      timer?.refresh()
+      if (!isDone) handler.onData(chunk)
+    })
+    response.on('end', () => {
+      if (isDone) return
+      finish()
+      handler.onComplete([])
+    })
+  })
+  return fail
+}
+
+/** Normalizes headers given as a flat name-value list, as pairs or as an object. */
+function toHeaderList(headers: unknown): readonly (readonly [string, string])[] {
+  if (typeof headers !== 'object' || headers === null) return []
+  if (Array.isArray(headers) && !Array.isArray(headers[0])) {
+    return headers.flatMap((name, index) =>
+      index % 2 === 0 ? [[String(name), String(headers[index + 1])] as const] : [],
+    )
+  }
+  const pairs =
+    Symbol.iterator in headers ? [...(headers as Iterable<unknown>)] : Object.entries(headers)
+  return (pairs as [string, unknown][]).flatMap(([name, value]) =>
+    [value ?? []].flat().map((item) => [name, String(item)] as const),
+  )
+}

@@ -1,0 +1,72 @@
+// What is known about particular npm packages. None of it is needed for an entry module to work.
+
+import { createRequire } from 'node:module'
+import { dirname } from 'node:path'
+import { currentProcess, outsideApps } from '../runtime/process.ts'
+import { compileModule } from './compile.ts'
+
+/** Parsing `.proto` files is most of the startup time of a gRPC client, and the result is constant. */
+const PROTO_LOADER = /[\\/]node_modules[\\/]@grpc[\\/]proto-loader[\\/]build[\\/]src[\\/]index\.js$/
+
+const protoLoaders = new Map<string, object>()
+
+/** Returns the exports of a library that processes can share, or undefined for any other file. */
+export function loadSharedLibrary(file: string): object | undefined {
+  if (!PROTO_LOADER.test(file)) return undefined
+  const loader = protoLoaders.get(file) ?? memoizeLoadSync(createRequire(file)(file))
+  protoLoaders.set(file, loader)
+  return loader
+}
+
+function memoizeLoadSync(loader: { loadSync(...args: unknown[]): unknown }): object {
+  const definitions = new Map<string, unknown>()
+  const loadSync = (...args: unknown[]): unknown => {
+    // Options such as `longs: String` are functions.
+    const key = JSON.stringify(args, (_, value) =>
+      typeof value === 'function' ? value.name : value,
+    )
+    if (!definitions.has(key))
+      definitions.set(
+        key,
+        outsideApps(() => loader.loadSync(...args)),
+      )
+    return definitions.get(key)
+  }
+  return Object.defineProperty({ ...loader, loadSync }, '__esModule', { value: true })
+}
+
+/**
+ * Files that keep connections, timers or random bytes in module state: the connection pool and the
+ * channel registry of grpc-js, the timers of undici, and the generators of uuid.
+ */
+const STATEFUL_FILES =
+  /\/node_modules\/(?:@grpc\/grpc-js\/build\/src\/(?:subchannel-pool|channelz)|undici\/lib\/(?:util\/)?timers|uuid\/dist\/(?:cjs\/)?(?:rng|native))\.js$/
+
+const inspected = new Set<string>()
+
+/**
+ * Inline functions use the libraries that the test file has imported, so all their processes share
+ * one instance of each. This gives every process its own instance of the files where that matters.
+ */
+export function isolateLoadedLibraries(): void {
+  const { cache } = createRequire(import.meta.url)
+  for (const file of Object.keys(cache)) {
+    if (inspected.has(file)) continue
+    inspected.add(file)
+    if (STATEFUL_FILES.test(file.replaceAll('\\', '/'))) isolate(file, cache[file]?.exports)
+  }
+}
+
+function isolate(file: string, shared: Record<string, unknown>): void {
+  const require = createRequire(file)
+  const instantiate = (): Record<string, unknown> => {
+    const module = { exports: {} }
+    const { evaluate } = outsideApps(() => compileModule(file))
+    evaluate(module.exports, require, module, file, dirname(file))
+    return module.exports
+  }
+  for (const [name, value] of Object.entries(shared)) {
+    const get = () => currentProcess()?.local(file, instantiate)[name] ?? value
+    Reflect.defineProperty(shared, name, { get })
+  }
+}

@@ -1,0 +1,203 @@
+import dns from 'node:dns'
+import http from 'node:http'
+import net, { isIP, type LookupFunction, Server, Socket } from 'node:net'
+import tls from 'node:tls'
+import type { TcpSocket } from '../network/tcp.ts'
+import {
+  type AppProcess,
+  currentProcess,
+  currentTest,
+  type Handle,
+  throwOutsideApp,
+} from '../runtime/process.ts'
+import { captureContext } from './async-hook.ts'
+import { trackServerSessions } from './http2.ts'
+import { type Callback, createSystemError, type Intercepted, replace, shim } from './shim.ts'
+import { SocketBackend, toAddressInfo } from './socket.ts'
+
+/** The options of `connect` and `listen` that are simulated or refused. */
+interface Options {
+  readonly host?: string
+  readonly port?: number | string
+  readonly path?: string
+  readonly lookup?: LookupFunction
+  readonly keepAlive?: boolean
+  readonly keepAliveInitialDelay?: number
+  readonly signal?: AbortSignal
+}
+
+/** The internals of `net.Server` that are used here. */
+interface NodeServer extends Server {
+  _handle: object | null
+  _connections: number
+  readonly allowHalfOpen: boolean
+  readonly pauseOnConnect: boolean
+}
+
+/** Puts TCP clients and servers of applications on the simulated network. */
+export function shimNet(): void {
+  replace(Socket.prototype, 'connect', (real) => interceptConnect(real as Callback))
+  shim(Server.prototype as NodeServer, 'listen', listen)
+  shim(Socket.prototype, '_writeGeneric', ({ process, self, real }, ...args) =>
+    self.remoteAddress === undefined ? real(...args) : refuseRealConnection(process),
+  )
+  // Every TLS socket calls this when it is constructed, before it has a connection.
+  shim(tls.TLSSocket.prototype, '_wrapHandle', ({ process }) => refuseTls(process))
+  // Processes that share an agent, such as the global one, must not share its connections.
+  shim(http.Agent.prototype, 'getName', ({ process, real }, options: unknown) => {
+    return `${real(options)}:${process.local(http.Agent, nextAgentPartition)}`
+  })
+  shim(http.ServerResponse.prototype, '_storeHeader', storeHeaderWithVirtualDate)
+}
+
+let agentPartitions = 0
+
+function nextAgentPartition(): number {
+  agentPartitions += 1
+  return agentPartitions
+}
+
+function refuseRealConnection(process: AppProcess): never {
+  return process.refuse(
+    'use a real connection that was opened outside it',
+    'Create the client inside the application.',
+  )
+}
+
+const refuseTls = (process: AppProcess): never =>
+  process.refuse('use TLS', 'Use http:// addresses and plaintext credentials in tests.')
+
+const refuseUnixSocket = (process: AppProcess): never =>
+  process.refuse('use a Unix socket or an inherited one', 'Use a TCP port.')
+
+/** Splits the arguments of `connect` or `listen`, which `net.connect` passes already split. */
+function parseArguments(args: readonly unknown[]): readonly [Options, Callback | null] {
+  const normalize: Callback = Reflect.get(net, '_normalizeArgs')
+  return (Array.isArray(args[0]) ? args[0] : normalize(args)) as [Options, Callback | null]
+}
+
+/**
+ * Simulates the connections of applications. The body of a test has real sockets, which must not
+ * dial a simulated host.
+ */
+function interceptConnect(real: Callback): Callback {
+  return function (this: Socket, ...args: unknown[]): unknown {
+    const process = currentProcess()
+    if (process !== undefined) return connect(process, this, args)
+    const test = currentTest()
+    const { host = 'localhost' } = test === undefined ? {} : parseArguments(args)[0]
+    if (test === undefined || !test.network.isSimulatedHost(host)) return real.apply(this, args)
+    try {
+      return throwOutsideApp()
+    } catch (error) {
+      test.scheduler.fail(error)
+      throw error
+    }
+  }
+}
+
+function connect(process: AppProcess, socket: Socket, args: readonly unknown[]): Socket {
+  const [options, callback] = parseArguments(args)
+  if (options.path) refuseUnixSocket(process)
+  const { host: name = 'localhost', lookup = dns.lookup as LookupFunction } = options
+  const port = Number(options.port)
+  if (!Number.isInteger(port) || port < 0 || port > 65_535) {
+    const error = new RangeError(`Port should be >= 0 and < 65536. Received ${options.port}.`)
+    throw Object.assign(error, { code: 'ERR_SOCKET_BAD_PORT' })
+  }
+  if (socket.destroyed) {
+    // A socket can be connected again after it has closed.
+    Reflect.apply(Reflect.get(socket, '_undestroy'), socket, [])
+    socket.write = Socket.prototype.write
+  }
+  if (callback !== null) socket.once('connect', callback)
+  Object.assign(socket, { connecting: true })
+  const backend = new SocketBackend(process, socket)
+  if (options.keepAlive === true) socket.setKeepAlive(true, options.keepAliveInitialDelay)
+  const dial = (address: string): void => {
+    if (socket.destroyed || !process.isAlive) return
+    backend.attach(process.runtime.network.connect(process.host, address, port))
+  }
+  if (isIP(name) !== 0) dial(name)
+  else {
+    lookup(name || 'localhost', {}, (error, found, family) => {
+      const address = typeof found === 'string' ? found : (found?.[0]?.address ?? '')
+      socket.emit('lookup', error, address, family, name)
+      if (error) backend.notify(() => socket.destroy(error))
+      else dial(address)
+    })
+  }
+  return socket
+}
+
+function listen({ process, self: server }: Intercepted<NodeServer>, ...args: unknown[]): Server {
+  const [options, callback] = parseArguments(args)
+  if (server instanceof tls.Server) refuseTls(process)
+  if (options.path || 'fd' in options || 'handle' in options || '_handle' in options)
+    refuseUnixSocket(process)
+  if (server.listening) {
+    const error = new Error('Listen method has been called more than once without closing.')
+    throw Object.assign(error, { code: 'ERR_SERVER_ALREADY_LISTEN' })
+  }
+  if (callback !== null) server.once('listening', callback)
+  if (!process.isAlive) return server
+  const { network } = process.runtime
+  const name = options.host || '::'
+  const address = isIP(name) === 0 ? (network.lookup(name) ?? name) : name
+  const port = typeof options.port === 'function' ? 0 : Number(options.port ?? 0)
+  const context = captureContext()
+  const bound = network.listen({ host: process.host, address, port }, (tcp) =>
+    context.runInAsyncScope(() => accept(process, server, tcp)),
+  )
+  if (typeof bound === 'string') {
+    const error = createSystemError(bound, 'listen', `${address}:${port}`, { address, port })
+    globalThis.process.nextTick(() => server.emit('error', error))
+    return server
+  }
+  let isReferenced = true
+  const release = (): void => {
+    network.unlisten(bound)
+    process.handles.delete(handle)
+  }
+  const handle: Handle = { hasRef: () => isReferenced, release }
+  process.handles.add(handle)
+  server._handle = {
+    close: release,
+    ref: () => {
+      isReferenced = true
+    },
+    unref: () => {
+      isReferenced = false
+    },
+    getsockname: (out: object) => void Object.assign(out, toAddressInfo(bound)),
+  }
+  trackServerSessions(process, server)
+  options.signal?.addEventListener('abort', () => server.close(), { once: true })
+  globalThis.process.nextTick(() => server.listening && server.emit('listening'))
+  return server
+}
+
+function accept(process: AppProcess, server: NodeServer, tcp: TcpSocket): void {
+  const socket = new Socket({ allowHalfOpen: server.allowHalfOpen })
+  const backend = new SocketBackend(process, socket)
+  backend.reportsCalls = true
+  backend.attach(tcp)
+  if (server.pauseOnConnect) socket.pause()
+  server._connections += 1
+  Object.assign(socket, { server, _server: server })
+  backend.notify(() => server.emit('connection', socket))
+}
+
+/** Node takes the Date header from the real clock. */
+function storeHeaderWithVirtualDate(
+  { self, real }: Intercepted<http.ServerResponse>,
+  ...args: unknown[]
+): void {
+  const { sendDate } = self
+  self.sendDate = false
+  real(...args)
+  self.sendDate = sendDate
+  const head: string = Reflect.get(self, '_header')
+  if (!sendDate || /\r\ndate:/i.test(head)) return
+  Reflect.set(self, '_header', `${head.slice(0, -2)}Date: ${new Date().toUTCString()}\r\n\r\n`)
+}

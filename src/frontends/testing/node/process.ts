@@ -1,0 +1,184 @@
+import childProcess from 'node:child_process'
+import dgram from 'node:dgram'
+import fs from 'node:fs'
+import os from 'node:os'
+import { format } from 'node:util'
+import workerThreads from 'node:worker_threads'
+import { type AppProcess, currentProcess, outsideApps } from '../runtime/process.ts'
+import {
+  type Callback,
+  GLOBALS,
+  type Intercepted,
+  mainGlobal,
+  replace,
+  shim,
+  shimProperty,
+} from './shim.ts'
+
+const LISTENER_METHODS = [
+  'on',
+  'once',
+  'off',
+  'addListener',
+  'prependListener',
+  'prependOnceListener',
+  'removeListener',
+  'removeAllListeners',
+  'listeners',
+  'listenerCount',
+] as const
+
+const GIB = 2 ** 30
+const MEMORY = {
+  rss: GIB / 16,
+  heapTotal: GIB / 32,
+  heapUsed: GIB / 64,
+  external: 0,
+  arrayBuffers: 0,
+}
+const CPU = {
+  model: 'Simulated CPU',
+  speed: 2000,
+  times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 },
+}
+const CPU_COUNT = 2
+
+/** Gives each application its own `process`, console and host, and refuses what would escape. */
+export function shimProcess(): void {
+  for (const global of GLOBALS) {
+    shimProcessObject(global.process)
+    for (const name of ['log', 'info', 'warn', 'error', 'debug']) {
+      shim(global.console, name, (call, ...args) => print(call, `${format(...args)}\n`, args))
+    }
+  }
+  replace(mainGlobal.process, 'emit', (real) => catchErrorsOfApps(real as Callback))
+  shimOutput()
+  shimOs()
+  refuseEscapes()
+}
+
+function shimProcessObject(real: NodeJS.Process): void {
+  shimProperty(real, 'env', ({ host, options }) => {
+    // A proxy of the real host does not exist in the simulation.
+    const inherited = outsideApps(() => Object.entries(real.env)).filter(
+      ([name]) => !/_proxy$/i.test(name),
+    )
+    return { ...Object.fromEntries(inherited), HOSTNAME: host, ...options.env }
+  })
+  shimProperty(real, 'argv', ({ options }) => [real.execPath, ...(options.argv ?? [])])
+  shimProperty(real, 'pid', ({ options }) => options.pid)
+  for (const name of LISTENER_METHODS) {
+    shim(real, name, ({ process: { events } }, ...args) => {
+      const result: unknown = Reflect.apply(events[name], events, args)
+      return result === events ? real : result
+    })
+  }
+  const exit = (process: AppProcess, code: number): never => {
+    process.exit(code)
+    // Unwinds the stack, since `exit` must not return. Errors of a process that has ended are ignored.
+    throw new Error('The simulated process has exited.')
+  }
+  shim(real, 'exit', ({ process }, code?: number) =>
+    exit(process, Number(code ?? (real.exitCode || process.exitCode))),
+  )
+  shim(real, 'abort', ({ process }) => exit(process, 134))
+  shim(real, 'kill', ({ process }, pid: number, signal: string | 0 = 'SIGTERM') => {
+    if (pid !== process.options.pid)
+      process.refuse('signal another process', 'Use the kill method of a service.')
+    if (signal !== 0) process.kill(signal)
+    return true
+  })
+  shim(real, 'chdir', ({ process }) =>
+    process.refuse('change the working directory', 'Use absolute paths.'),
+  )
+  shim(real, 'memoryUsage', () => ({ ...MEMORY }))
+  shim(real, 'cpuUsage', () => ({ user: 0, system: 0 }))
+}
+
+/** An uncaught error ends the process that it came from, and never reaches the test runner. */
+function catchErrorsOfApps(real: Callback): Callback {
+  return function (this: unknown, kind, ...args) {
+    const process = currentProcess()
+    if (process === undefined || (kind !== 'uncaughtException' && kind !== 'unhandledRejection')) {
+      return real.call(this, kind, ...args)
+    }
+    process.handleUncaught(kind, args[0])
+    return true
+  }
+}
+
+function print(
+  { process, real }: Intercepted<unknown>,
+  text: string,
+  args: readonly unknown[],
+): void {
+  process.write(text)
+  if (process.runtime.echoes && process.isAlive) outsideApps(() => real(...args))
+}
+
+function shimOutput(): void {
+  const toText = (data: unknown) =>
+    ArrayBuffer.isView(data) ? new TextDecoder().decode(data as Uint8Array) : String(data)
+  for (const stream of [mainGlobal.process.stdout, mainGlobal.process.stderr]) {
+    shim(stream, 'write', (call, data: unknown, ...rest: unknown[]) => {
+      print(call, toText(data), [data])
+      const done = rest.at(-1)
+      if (typeof done === 'function') queueMicrotask(() => done())
+      return true
+    })
+  }
+  // Loggers such as pino write to the file descriptors.
+  for (const name of ['write', 'writeSync']) {
+    shim(fs, name, (call, fd: number, data: string | Buffer, ...rest: unknown[]) => {
+      if (fd !== 1 && fd !== 2) return call.real(fd, data, ...rest)
+      mainGlobal.process[fd === 1 ? 'stdout' : 'stderr'].write(data)
+      const [done, length] = [rest.at(-1), Buffer.byteLength(data)]
+      return typeof done === 'function' ? queueMicrotask(() => done(null, length, data)) : length
+    })
+  }
+}
+
+function shimOs(): void {
+  shim(os, 'hostname', ({ process }) => process.host)
+  shim(os, 'uptime', ({ process }) => process.monotonic() / 1e6)
+  shim(os, 'cpus', () => Array.from({ length: CPU_COUNT }, () => structuredClone(CPU)))
+  shim(os, 'availableParallelism', () => CPU_COUNT)
+  shim(os, 'totalmem', () => 4 * GIB)
+  shim(os, 'freemem', () => 2 * GIB)
+  shim(os, 'loadavg', () => [0, 0, 0])
+  shim(os, 'networkInterfaces', ({ process: { runtime, host } }) => {
+    const describe = (address: string, internal: boolean) => ({
+      address,
+      netmask: '255.0.0.0',
+      family: 'IPv4',
+      mac: '00:00:00:00:00:00',
+      internal,
+      cidr: `${address}/8`,
+    })
+    const eth0 = runtime.network.addressesOf(host).map((address) => describe(address, false))
+    return { lo: [describe('127.0.0.1', true)], eth0 }
+  })
+}
+
+function refuseEscapes(): void {
+  const hint = 'Run the other program with world.start(), or replace it in the test.'
+  const spawn = ({ process }: Intercepted<unknown>) => process.refuse('spawn a process', hint)
+  shim(childProcess.ChildProcess.prototype, 'spawn', spawn)
+  for (const name of ['spawnSync', 'execSync', 'execFileSync']) shim(childProcess, name, spawn)
+  for (const name of ['bind', 'connect', 'send']) {
+    shim(dgram.Socket.prototype, name, ({ process }) =>
+      process.refuse('use UDP', 'Turn it off in tests.'),
+    )
+  }
+  replace(
+    workerThreads,
+    'Worker',
+    (real) =>
+      new Proxy(real as typeof workerThreads.Worker, {
+        construct(target, args, newTarget) {
+          currentProcess()?.refuse('start a worker thread', hint)
+          return Reflect.construct(target, args, newTarget)
+        },
+      }),
+  )
+}

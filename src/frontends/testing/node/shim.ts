@@ -1,0 +1,85 @@
+import { getSystemErrorMap } from 'node:util'
+import { runInThisContext } from 'node:vm'
+import { type AppProcess, currentProcess } from '../runtime/process.ts'
+
+export type Callback = (...args: unknown[]) => unknown
+
+/** Node's own global object. Jest gives a test file another one, with a copy of `process`. */
+export const mainGlobal: typeof globalThis = runInThisContext('globalThis')
+
+/** The global objects that application code can see. */
+export const GLOBALS = [...new Set([mainGlobal, globalThis])]
+
+/** The call that a shim has intercepted. */
+export interface Intercepted<This> {
+  readonly process: AppProcess
+  readonly self: This
+  /** Calls the original function with the same `this`. */
+  readonly real: Callback
+}
+
+const installed = new WeakSet<object>()
+
+/** Replaces a function for application code only. Other callers get the original. */
+export function shim<This, A extends unknown[]>(
+  holder: This & object,
+  name: string,
+  simulated: (call: Intercepted<This>, ...args: A) => unknown,
+): void {
+  replace(holder, name, (original) => {
+    const wrapper = function (this: This, ...args: A): unknown {
+      const process = currentProcess()
+      if (process === undefined) return Reflect.apply(original as Callback, this, args)
+      const real: Callback = (...given) => Reflect.apply(original as Callback, this, given)
+      return simulated({ process, self: this, real }, ...args)
+    }
+    // Keeps properties such as `hrtime.bigint` and the custom form of `promisify`.
+    const { prototype: _, ...properties } = Object.getOwnPropertyDescriptors(original)
+    return Object.defineProperties(wrapper, properties)
+  })
+}
+
+/** Gives each process its own value of a property, which `create` makes on first use. */
+export function shimProperty(
+  holder: object,
+  name: string,
+  create: (process: AppProcess) => unknown,
+): void {
+  const existing = Object.getOwnPropertyDescriptor(holder, name)?.get
+  if (existing !== undefined && installed.has(existing)) return
+  let real: unknown = Reflect.get(holder, name)
+  const cellOf = (process: AppProcess) => process.local(name, () => ({ value: create(process) }))
+  const get = (): unknown => {
+    const process = currentProcess()
+    return process === undefined ? real : cellOf(process).value
+  }
+  const set = (value: unknown): void => {
+    const process = currentProcess()
+    if (process === undefined) real = value
+    else cellOf(process).value = value
+  }
+  installed.add(get)
+  Object.defineProperty(holder, name, { get, set, enumerable: true, configurable: true })
+}
+
+/** Replaces a function or object, unless it is absent or has been replaced already. */
+export function replace(holder: object, name: PropertyKey, make: (real: object) => object): void {
+  const real: unknown = Reflect.get(holder, name)
+  if ((typeof real !== 'function' && typeof real !== 'object') || real === null) return
+  if (installed.has(real)) return
+  const value = make(real)
+  installed.add(value)
+  Reflect.set(holder, name, value)
+}
+
+/** Creates an error like those of Node's system calls: `connect ECONNREFUSED 10.0.0.1:80`. */
+export function createSystemError(
+  code: string,
+  syscall: string,
+  detail: string,
+  fields: object = {},
+): Error {
+  const errno = [...getSystemErrorMap()].find(([, [name]]) => name === code)?.[0]
+  const error = new Error(`${syscall} ${code} ${detail}`.trimEnd())
+  return Object.assign(error, { errno, code, syscall, ...fields })
+}

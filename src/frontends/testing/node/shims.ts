@@ -1,0 +1,153 @@
+// Node's built-in modules, as an application sees them.
+//
+// Each shim (shim.ts) looks up the simulated process in the async context, and calls the original
+// function if there is none. Sockets are intercepted at `node:net`, so everything above them is the
+// real code of Node and of the application's libraries. Timers are not replaced but adopted
+// (async-hook.ts). modules.ts loads an entry module afresh for every process.
+//
+// This isolates tests. It is not a security boundary: code that wants to can reach the originals.
+
+import nodeCrypto from 'node:crypto'
+import { syncBuiltinESMExports } from 'node:module'
+import { AppProcess, currentProcess, type Runtime } from '../runtime/process.ts'
+import { trackWork } from './async-hook.ts'
+import { shimDns } from './dns.ts'
+import { shimFetch, watchGlobalDispatcher } from './fetch.ts'
+import { shimHttp2 } from './http2.ts'
+import { shimCreateRequire } from './modules.ts'
+import { shimNet } from './net.ts'
+import { shimProcess } from './process.ts'
+import { GLOBALS, mainGlobal, replace, shim, shimProperty } from './shim.ts'
+
+/** Installs the shims. Functions that were replaced since the last call are wrapped again. */
+export function installShims(): void {
+  for (const global of GLOBALS) {
+    shimClocks(global)
+    replace(global, 'Date', createSimulatedDate)
+    shimRandomness(global)
+    shimGarbageCollection(global)
+    for (const name of ['compile', 'instantiate'])
+      shimRealWork(Reflect.get(global, 'WebAssembly'), name)
+  }
+  shimNet()
+  shimHttp2()
+  shimDns()
+  shimFetch()
+  shimProcess()
+  shimCreateRequire()
+  syncBuiltinESMExports()
+}
+
+/**
+ * Two globals cannot be intercepted: `process.exitCode` and the dispatcher of `fetch`. After each
+ * task, this moves a change of either to the process that has run.
+ */
+export function confineGlobals({ scheduler }: Runtime): void {
+  scheduler.aroundTask = (process) => {
+    const { exitCode } = mainGlobal.process
+    const restoreDispatcher = watchGlobalDispatcher()
+    return () => {
+      if (!(process instanceof AppProcess)) return
+      restoreDispatcher(process)
+      if (mainGlobal.process.exitCode === exitCode) return
+      process.exitCode = Number(mainGlobal.process.exitCode ?? 0)
+      mainGlobal.process.exitCode = exitCode
+    }
+  }
+}
+
+function shimClocks({ Date: date, performance, process: real }: typeof globalThis): void {
+  const uptimeUs = (process: AppProcess) => process.monotonic() - process.startedAt
+  shim(date, 'now', ({ process }) => Math.floor(process.wallClock() / 1000))
+  shim(performance, 'now', ({ process }) => uptimeUs(process) / 1000)
+  shimProperty(
+    performance,
+    'timeOrigin',
+    (process) => (process.wallClock() - uptimeUs(process)) / 1000,
+  )
+  shim(real, 'uptime', ({ process }) => uptimeUs(process) / 1e6)
+  const nanoseconds = (process: AppProcess): bigint => BigInt(process.monotonic()) * 1000n
+  shim(real, 'hrtime', ({ process }, [seconds, nanos]: readonly [number, number] = [0, 0]) => {
+    const since = nanoseconds(process) - BigInt(seconds) * 1_000_000_000n - BigInt(nanos)
+    return [Number(since / 1_000_000_000n), Number(since % 1_000_000_000n)]
+  })
+  shim(real.hrtime, 'bigint', ({ process }) => nanoseconds(process))
+}
+
+function createSimulatedDate(replaced: object): object {
+  const real = replaced as DateConstructor
+  return new Proxy(real, {
+    construct(target, args, newTarget) {
+      const isNow = args.length === 0 && currentProcess() !== undefined
+      return Reflect.construct(target, isNow ? [real.now()] : args, newTarget)
+    },
+    apply: () => new real(real.now()).toString(),
+  })
+}
+
+/** The garbage collector runs at unpredictable times, so applications must not observe it. */
+function shimGarbageCollection(global: typeof globalThis): void {
+  // `fetch` would close the connection of a response that is never read.
+  shim(global.FinalizationRegistry.prototype, 'register', () => undefined)
+  // Node holds such a signal weakly, and forgets its timer if it is collected.
+  shim(global.AbortSignal, 'timeout', (_, ms: number) => {
+    const controller = new AbortController()
+    const reason = () =>
+      new DOMException('The operation was aborted due to timeout', 'TimeoutError')
+    setTimeout(() => controller.abort(reason()), ms).unref()
+    return controller.signal
+  })
+}
+
+/** Stops virtual time until the promise of a function that runs on another thread settles. */
+function shimRealWork(holder: object, name: string): void {
+  shim(holder, name, ({ process, real }, ...args) => {
+    const done = trackWork(process, { description: `WebAssembly.${name}`, isDone: () => false })
+    return (real(...args) as Promise<unknown>).finally(done)
+  })
+}
+
+function shimRandomness(global: typeof globalThis): void {
+  shim(global.Math, 'random', ({ process }) => process.random())
+  for (const holder of [global.crypto, nodeCrypto]) {
+    shim(holder, 'randomUUID', ({ process }) => randomUuid(process))
+    shim(holder, 'getRandomValues', ({ process }, into: ArrayBufferView) =>
+      fillRandom(process, into),
+    )
+  }
+  const callBack = (done: unknown, value: unknown) =>
+    typeof done === 'function' ? queueMicrotask(() => done(null, value)) : value
+  for (const name of ['randomFill', 'randomFillSync']) {
+    shim(nodeCrypto, name, ({ process }, into: ArrayBufferView, ...rest: unknown[]) => {
+      const [from, size] = rest.filter((arg) => typeof arg === 'number')
+      return callBack(rest.at(-1), fillRandom(process, into, from, size))
+    })
+  }
+  shim(nodeCrypto, 'randomInt', ({ process }, low: number, ...rest: unknown[]) => {
+    const [from, to] = typeof rest[0] === 'number' ? [low, rest[0]] : [0, low]
+    return callBack(rest.at(-1), from + Math.floor(process.random() * (to - from)))
+  })
+  shim(nodeCrypto, 'randomBytes', ({ process }, size: number, done?: unknown) =>
+    callBack(done, fillRandom(process, Buffer.alloc(size))),
+  )
+}
+
+function fillRandom<V extends ArrayBufferView>(
+  process: AppProcess,
+  into: V,
+  from = 0,
+  size?: number,
+): V {
+  const bytes = new Uint8Array(into.buffer, into.byteOffset, into.byteLength)
+  const end = size === undefined ? bytes.length : from + size
+  for (let index = from; index < end; index += 1) bytes[index] = process.random() * 256
+  return into
+}
+
+/** Returns a version 4 UUID from the process's PRNG. */
+function randomUuid(process: AppProcess): string {
+  const digit = (limit: number) => Math.floor(process.random() * limit).toString(16)
+  return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (placeholder) =>
+    placeholder === 'x' ? digit(16) : '89ab'.charAt(Math.floor(process.random() * 4)),
+  )
+}

@@ -1,0 +1,90 @@
+import { executionAsyncResource } from 'node:async_hooks'
+import { readFileSync } from 'node:fs'
+import { relative } from 'node:path'
+import { throwIssue } from '../../base/errors.ts'
+import type { Fault } from './faults/fault.ts'
+
+/** Identifies the running test, as far as its runner reveals it. */
+export interface TestIdentity {
+  /** The `name` option, or else the test's title or file. */
+  readonly name: string
+  /** The shell command that runs the test. */
+  readonly command: string
+}
+
+/** The content of a replay file: the world in which a test failed. */
+export interface Replay {
+  readonly test: string
+  readonly seed: string
+  readonly faults: readonly Fault[]
+  /** See `RunSettings.extraTimeUs`. */
+  readonly extraTimeUs: number
+}
+
+interface MatcherState {
+  readonly currentTestName?: string
+  readonly testPath?: string
+}
+
+const quote = (text: string): string =>
+  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
+const toPattern = (title: string): string => quote(title.replace(/[\\^$.*+?()[\]{}|]/g, '.'))
+const toArgument = (file = ''): string => quote(relative(process.cwd(), file))
+
+/** Finds out which test is calling. Under `node:test`, the title is known until its first `await`. */
+export function identifyTest(name: string | undefined): TestIdentity {
+  const vitest: MatcherState | undefined =
+    '__vitest_worker__' in globalThis
+      ? Reflect.get(globalThis, Symbol.for('expect-global'))?.getState()
+      : undefined
+  const jest: MatcherState | undefined =
+    'JEST_WORKER_ID' in process.env
+      ? Reflect.get(globalThis, Symbol.for('$$jest-matchers-object'))?.state
+      : undefined
+  const { currentTestName: title, testPath } = vitest ?? jest ?? {}
+  if (title !== undefined) {
+    const runner = vitest
+      ? 'npx vitest run'
+      : 'node --experimental-vm-modules node_modules/jest/bin/jest.js'
+    // vitest joins the titles of suites with " > " here, but with a space when it filters.
+    const command = `${runner} ${toArgument(testPath)} -t ${toPattern(title.replaceAll(' > ', ' '))}`
+    return { name: name ?? title, command }
+  }
+  const resource = executionAsyncResource()
+  const file = toArgument(process.argv[1])
+  if (resource.constructor?.name !== 'Test' || !('name' in resource))
+    return { name: name ?? file, command: `node ${file}` }
+  const nodeTitle = String(resource.name)
+  return {
+    name: name ?? nodeTitle,
+    command: `node --test --test-name-pattern=${toPattern(nodeTitle)} ${file}`,
+  }
+}
+
+/**
+ * Returns the replay that `ETCDSIM_REPLAY` names, if it is for this test.
+ * @throws {SimError} TESTING_BAD_REPLAY.
+ */
+export function findReplay({ name }: TestIdentity): Replay | undefined {
+  const path = process.env.ETCDSIM_REPLAY
+  if (!path) return undefined
+  const replay = readReplay(path)
+  if (replay.test === name) return replay
+  console.error(`etcdsim: "${name}" runs as usual, since ${path} is a replay of "${replay.test}".`)
+  return undefined
+}
+
+function readReplay(path: string): Replay {
+  let problem = 'it is not a replay file'
+  try {
+    const replay: Replay = JSON.parse(readFileSync(path, 'utf8'))
+    if (typeof replay.seed === 'string' && Array.isArray(replay.faults)) return replay
+  } catch (thrown) {
+    problem = thrown instanceof Error ? thrown.message : problem
+  }
+  return throwIssue({
+    code: 'TESTING_BAD_REPLAY',
+    message: `Cannot replay ${path}: ${problem}.`,
+    hint: 'Set ETCDSIM_REPLAY to the file that a failed test printed, or unset it.',
+  })
+}

@@ -1,0 +1,195 @@
+import { seconds } from '../../../base/time.ts'
+import { AppProcess, type Exit, type Runtime } from './process.ts'
+
+/** An application on one host. Each start of it is a new process. */
+export interface AppSpec {
+  readonly host: string
+  /** Runs in a new process. */
+  readonly main: (process: AppProcess) => Promise<{ readonly exports: unknown }>
+  readonly env: Readonly<Record<string, string>>
+  readonly argv: readonly string[]
+  /**
+   * When the application has done its job and is not started again: once `main` has returned, once
+   * its process has exited, or never.
+   */
+  readonly finishes: 'on-return' | 'on-exit' | 'never'
+  /** Whether its process stays alive for its timers and sockets once it has finished. */
+  readonly lingers: boolean
+  /** Whether it starts again after a fault has killed it. */
+  readonly restarts: boolean
+  /** Whether an exit of its own, even with an error, restarts it instead of failing the test. */
+  readonly restartsOnExit: boolean
+}
+
+/** The delay before an application that exited is started again. */
+const RESTART_DELAY_US = seconds(1)
+const FIRST_PID = 1000
+
+export class RunningApp {
+  readonly spec: AppSpec
+  /** The lines that all of its processes have written. */
+  readonly output: string[] = []
+  /** Undefined while it is not running. */
+  process: AppProcess | undefined
+  /** What `main` returned in the current process. Undefined until then. */
+  returned: { readonly exports: unknown } | undefined
+  isFinished = false
+  /** True once it will not start again. */
+  isStopped = false
+  /** The number of faults that keep it from starting. */
+  holds = 0
+
+  constructor(spec: AppSpec) {
+    this.spec = spec
+  }
+
+  /** Describes what it is waiting for, one line for each call. */
+  describePendingCalls(): readonly string[] {
+    const { process } = this
+    if (process === undefined) return ['it is not running: its host is off, or a fault killed it']
+    const calls = [...process.handles].flatMap((handle) => handle.describeCall?.() ?? [])
+    if (process.isPaused) calls.push('it is paused')
+    if (calls.length > 0) return calls
+    return process.hasRef
+      ? ['no call is pending, but it has a timer or an open socket']
+      : ['no call or timer is pending: it waits for something outside the simulation']
+  }
+}
+
+/** Starts the applications of a world, and stops and restarts them as their hosts do. */
+export class Apps {
+  private readonly runtime: Runtime
+  private readonly apps = new Set<RunningApp>()
+  private nextPid = FIRST_PID
+
+  constructor(runtime: Runtime) {
+    this.runtime = runtime
+    runtime.hosts.onPowerOff((host) => {
+      for (const app of this.on(host)) app.process?.end({ kind: 'killed', reason: 'power loss' })
+    })
+    runtime.hosts.onBoot((host) => {
+      for (const app of this.on(host)) this.startProcess(app)
+    })
+    runtime.scheduler.observers.add(() => this.reapIdleProcesses())
+  }
+
+  get isAnyRunning(): boolean {
+    return this.apps.size > 0
+  }
+
+  start(spec: AppSpec): RunningApp {
+    const app = new RunningApp(spec)
+    this.apps.add(app)
+    this.runtime.scheduler.after(0, () => this.startProcess(app))
+    return app
+  }
+
+  /** Kills an application for good. */
+  stop(app: RunningApp, reason: string): void {
+    app.isStopped = true
+    this.apps.delete(app)
+    app.process?.end({ kind: 'killed', reason })
+  }
+
+  stopAll(): void {
+    for (const app of this.apps) this.stop(app, 'the end of the test')
+  }
+
+  /** Kills the processes on a host. Returns a function that lets them start again. */
+  holdDown(host: string): () => void {
+    const apps = this.on(host)
+    for (const app of apps) {
+      app.holds += 1
+      app.process?.end({ kind: 'killed', reason: 'SIGKILL' })
+    }
+    return () => {
+      for (const app of apps) {
+        app.holds -= 1
+        this.startProcess(app)
+      }
+    }
+  }
+
+  /** Pauses the processes on a host. Returns a function that resumes them. */
+  pause(host: string): () => void {
+    const processes = this.on(host).flatMap(({ process }) => process ?? [])
+    for (const process of processes) process.pauses += 1
+    return () => {
+      for (const process of processes) process.pauses -= 1
+      this.runtime.scheduler.releaseHeldTasks()
+    }
+  }
+
+  private on(host: string): readonly RunningApp[] {
+    return [...this.apps].filter(({ spec }) => spec.host === host)
+  }
+
+  private startProcess(app: RunningApp): void {
+    const { runtime } = this
+    const { host, main, env, argv, finishes, lingers } = app.spec
+    const canStart = app.holds === 0 && runtime.network.isPowered(host)
+    if (app.isStopped || app.process !== undefined || !canStart) return
+    this.nextPid += 1
+    const process = new AppProcess(runtime, {
+      host,
+      pid: this.nextPid,
+      env,
+      argv,
+      onExit: (exit) => this.handleExit(app, exit),
+      onOutput: (line) => app.output.push(line),
+    })
+    app.process = process
+    runtime.timeline.add('process', host, 'starts')
+    const run = async (): Promise<void> => {
+      try {
+        const returned = await main(process)
+        if (!process.isAlive) return
+        app.returned = returned
+        app.isFinished ||= finishes === 'on-return'
+        if (app.isFinished && !lingers) this.stop(app, 'the end of its work')
+      } catch (value) {
+        process.handleUncaught('uncaughtException', value)
+      }
+    }
+    process.schedule(0, () => void run())
+  }
+
+  /** As in Node, a process exits when it has nothing left to wait for. */
+  private reapIdleProcesses(): void {
+    if (this.runtime.scheduler.eventLoop.busyUs > 0) return
+    for (const { process, returned } of this.apps) {
+      if (process === undefined || returned === undefined || process.hasRef) continue
+      process.schedule(
+        0,
+        () => process.exit(process.exitCode),
+        () => process.hasRef,
+      )
+    }
+  }
+
+  private handleExit(app: RunningApp, exit: Exit): void {
+    const { scheduler, timeline } = this.runtime
+    const { host, finishes, restarts, restartsOnExit } = app.spec
+    app.process = undefined
+    app.returned = undefined
+    if (scheduler.failure === undefined && !app.isStopped)
+      timeline.add('process', host, formatExit(exit))
+    const isOwn = exit.kind !== 'killed'
+    if (isOwn && !restartsOnExit) {
+      if (exit.kind === 'threw') scheduler.fail(exit.value)
+      else if (exit.code !== 0)
+        scheduler.fail(new Error(`The application on ${host} ${formatExit(exit)}.`))
+    }
+    const isSuccess = exit.kind === 'exited' && exit.code === 0
+    app.isFinished ||= isOwn ? isSuccess && finishes !== 'never' : !restarts
+    if (app.isFinished || (isOwn && !restartsOnExit)) this.stop(app, '')
+    else scheduler.after(RESTART_DELAY_US, () => this.startProcess(app))
+  }
+}
+
+function formatExit(exit: Exit): string {
+  if (exit.kind === 'killed') return `is killed by ${exit.reason}`
+  if (exit.kind === 'exited') return `exited with code ${exit.code}`
+  // The first line only, since a failure report is appended to the message later.
+  return `throws ${String(exit.value).split('\n', 1)[0]}`
+}

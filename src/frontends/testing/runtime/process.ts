@@ -1,0 +1,241 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { EventEmitter } from 'node:events'
+import seedrandom from 'seedrandom'
+import { throwIssue } from '../../../base/errors.ts'
+import type { SimTime } from '../../../base/time.ts'
+import type { AppNetwork } from '../network/network.ts'
+import type { Timeline } from '../timeline.ts'
+import type { Hosts } from './hosts.ts'
+import type { Scheduler, TaskOwner } from './scheduler.ts'
+
+/** What the processes of one world share. */
+export interface Runtime {
+  readonly scheduler: Scheduler
+  readonly hosts: Hosts
+  readonly network: AppNetwork
+  readonly timeline: Timeline
+  /** Whether the output of applications also goes to the real console. */
+  readonly echoes: boolean
+}
+
+/** A timer, socket or other resource of a process. */
+export interface Handle {
+  /** True if it keeps the process alive, as in Node. */
+  hasRef(): boolean
+  /** Frees it when the process exits, without running any of the process's code. */
+  release(): void
+  /** Describes the call that it waits for, if any. */
+  describeCall?(): string | undefined
+}
+
+/** Why a process ended. `killed` is always the test's doing: a fault, a signal or a time limit. */
+export type Exit =
+  | { readonly kind: 'exited'; readonly code: number }
+  | { readonly kind: 'threw'; readonly value: unknown }
+  | { readonly kind: 'killed'; readonly reason: string }
+
+export interface ProcessOptions {
+  readonly host: string
+  readonly pid: number
+  readonly env?: Readonly<Record<string, string>>
+  readonly argv?: readonly string[]
+  readonly onExit: (exit: Exit) => void
+  readonly onOutput?: (line: string) => void
+}
+
+/** Clock reads within one turn of the event loop that indicate a busy-wait. */
+const MAX_CLOCK_READS = 1_000_000
+
+/** The state that Node and the operating system keep for one process, which the shims consult. */
+export class AppProcess implements TaskOwner {
+  readonly runtime: Runtime
+  readonly options: ProcessOptions
+  readonly host: string
+  readonly handles = new Set<Handle>()
+  /** The listeners of `process.on`. */
+  readonly events = new EventEmitter()
+  /** The monotonic clock when the process started. */
+  readonly startedAt: SimTime
+  isAlive = true
+  /** The number of faults that currently pause this process alone. */
+  pauses = 0
+  /** The value of `process.exitCode`. */
+  exitCode = 0
+  private readonly abortController = new AbortController()
+  private readonly locals = new Map<unknown, unknown>()
+  private prng: (() => number) | undefined
+  private partialLine = ''
+
+  constructor(runtime: Runtime, options: ProcessOptions) {
+    this.runtime = runtime
+    this.options = options
+    this.host = options.host
+    this.startedAt = this.monotonic()
+  }
+
+  /** Aborted when the process ends. */
+  get signal(): AbortSignal {
+    return this.abortController.signal
+  }
+
+  get isPaused(): boolean {
+    return this.pauses > 0 || this.runtime.hosts.isPaused(this.host)
+  }
+
+  /** True if Node would keep the process running. */
+  get hasRef(): boolean {
+    for (const handle of this.handles) if (handle.hasRef()) return true
+    return false
+  }
+
+  /** Returns this process's own value for a key, which `create` makes on first use. */
+  local<T>(key: unknown, create: () => T): T {
+    if (!this.locals.has(key)) this.locals.set(key, create())
+    return this.locals.get(key) as T
+  }
+
+  /** Runs code, and everything asynchronous that it starts, as this process. */
+  enter<T>(code: () => T): T {
+    return storage.run(this, code)
+  }
+
+  /** Runs code as this process, in a task after a delay on its machine's clock. */
+  schedule(delay: SimTime, code: () => void, isCancelled: () => boolean = () => false): void {
+    const { scheduler, hosts } = this.runtime
+    const run = (): void => {
+      try {
+        this.enter(code)
+      } catch (value) {
+        this.handleUncaught('uncaughtException', value)
+      }
+    }
+    const at = scheduler.now + hosts.clockOf(this.host).toVirtualDuration(delay)
+    scheduler.schedule({ at, run, owner: this, isCancelled })
+  }
+
+  /** Returns a pseudorandom number in [0, 1). */
+  random(): number {
+    this.prng ??= seedrandom(`${this.runtime.scheduler.lagging.seed} ${this.options.pid}`)
+    return this.prng()
+  }
+
+  /** Microseconds on the machine's monotonic clock. */
+  monotonic(): SimTime {
+    return this.runtime.hosts.clockOf(this.host).monotonic(this.readTime())
+  }
+
+  /** Microseconds since the Unix epoch on the machine's wall clock. */
+  wallClock(): SimTime {
+    const { hosts, scheduler } = this.runtime
+    const now = this.readTime()
+    return scheduler.lagging.scenario.startUs + now + hosts.clockOf(this.host).offsetAt(now)
+  }
+
+  /** Records text written to standard output or standard error. */
+  write(text: string): void {
+    if (!this.isAlive) return
+    const lines = `${this.partialLine}${text}`.split('\n')
+    this.partialLine = lines.pop() ?? ''
+    for (const line of lines) {
+      this.runtime.timeline.add('log', this.host, line)
+      this.options.onOutput?.(line)
+    }
+  }
+
+  /** Passes an error to the process's own listeners or, if it has none, ends the process. */
+  handleUncaught(kind: 'uncaughtException' | 'unhandledRejection', value: unknown): void {
+    if (!this.isAlive) return
+    const emit = (name: string) => this.enter(() => this.events.emit(name, value))
+    try {
+      if (emit(kind) || (kind === 'unhandledRejection' && emit('uncaughtException'))) return
+      this.end({ kind: 'threw', value })
+    } catch (thrown) {
+      this.end({ kind: 'threw', value: thrown })
+    }
+  }
+
+  /** Delivers a signal. One without a listener kills the process. */
+  kill(signal: string): void {
+    const isHandled = signal !== 'SIGKILL' && this.events.listenerCount(signal) > 0
+    if (isHandled) this.schedule(0, () => this.events.emit(signal, signal))
+    else this.end({ kind: 'killed', reason: signal })
+  }
+
+  /** Ends the process as `process.exit` does. */
+  exit(code: number): void {
+    const listeners = this.isAlive ? this.events.listeners('exit') : []
+    this.events.removeAllListeners('exit')
+    for (const listener of listeners) this.enter(() => listener(code))
+    this.end({ kind: 'exited', code })
+  }
+
+  /** Ends the process. Its timers never fire and its pending promises never settle. */
+  end(exit: Exit): void {
+    if (!this.isAlive) return
+    if (this.partialLine !== '') this.write('\n')
+    this.isAlive = false
+    this.enter(() => {
+      for (const handle of this.handles) handle.release()
+      this.handles.clear()
+      this.abortController.abort()
+    })
+    this.locals.clear()
+    outsideApps(() => this.options.onExit(exit))
+  }
+
+  /**
+   * Fails the test because the code tried something that is not simulated, even if it catches the
+   * error.
+   * @throws {SimError} TESTING_NOT_SIMULATED.
+   */
+  refuse(attempt: string, hint: string): never {
+    try {
+      const message = `The application on ${this.host} tried to ${attempt}, which is not simulated.`
+      return throwIssue({ code: 'TESTING_NOT_SIMULATED', message, hint })
+    } catch (error) {
+      if (this.isAlive) this.runtime.scheduler.fail(error)
+      throw error
+    }
+  }
+
+  private readTime(): SimTime {
+    const { scheduler } = this.runtime
+    scheduler.eventLoop.clockReads += 1
+    if (scheduler.eventLoop.clockReads <= MAX_CLOCK_READS) return scheduler.now
+    scheduler.eventLoop.clockReads = 0
+    return this.refuse(
+      'busy-wait on the clock',
+      'Use a timer: virtual time does not advance while code runs.',
+    )
+  }
+}
+
+/** Holds the process of application code, and the runtime for the body of a test. */
+const storage = new AsyncLocalStorage<AppProcess | Runtime | undefined>()
+
+/** Returns the process that the calling code belongs to, or undefined outside applications. */
+export function currentProcess(): AppProcess | undefined {
+  const store = storage.getStore()
+  return store instanceof AppProcess ? store : undefined
+}
+
+/** Returns the runtime of the test whose body is calling, or undefined for any other code. */
+export function currentTest(): Runtime | undefined {
+  const store = storage.getStore()
+  return store instanceof AppProcess ? undefined : store
+}
+
+/** Runs the body of a test. */
+export const enterTest = <T>(runtime: Runtime, body: () => T): T => storage.run(runtime, body)
+
+/** Runs code with the real timers, clocks and sockets. */
+export const outsideApps = <T>(code: () => T): T => storage.run(undefined, code)
+
+/** @throws {SimError} TESTING_OUTSIDE_APP. */
+export function throwOutsideApp(): never {
+  return throwIssue({
+    code: 'TESTING_OUTSIDE_APP',
+    message: 'A client of the simulated cluster was used outside an application.',
+    hint: 'Use the client inside the function passed to world.runApp(), or call world.request() instead.',
+  })
+}

@@ -1,0 +1,88 @@
+import { foldNumber, hashText } from '../../base/hash.ts'
+import type { SimTime } from '../../base/time.ts'
+
+/** Something that happened to an application or around it. */
+export interface TimelineRow {
+  readonly at: SimTime
+  /** Empty if the row concerns no single host. */
+  readonly host: string
+  readonly kind: 'fault' | 'cluster' | 'process' | 'log' | 'call' | 'failed'
+  readonly text: string
+}
+
+/** A report shows every fault, and this many of the last rows of the other kinds. */
+const SHOWN: Readonly<Record<TimelineRow['kind'], number>> = {
+  fault: Number.POSITIVE_INFINITY,
+  cluster: 3,
+  process: 6,
+  log: 15,
+  call: 6,
+  failed: 10,
+}
+const MAX_TEXT_LENGTH = 160
+
+/** Records what the applications of one world saw and did, for failure reports. */
+export class Timeline {
+  readonly rows: TimelineRow[] = []
+  /** The time from which rows and faults are measured. */
+  origin: SimTime = 0
+  private hash = 0
+  private isRecording = false
+  private readonly clock: { readonly now: SimTime }
+
+  constructor(clock: { readonly now: SimTime }) {
+    this.clock = clock
+  }
+
+  /** A hash of all rows and of the times of all packets. */
+  get fingerprint(): string {
+    return (this.hash >>> 0).toString(16).padStart(8, '0')
+  }
+
+  /** Starts to record, and to measure time from now. */
+  start(): void {
+    this.origin = this.clock.now
+    this.isRecording = true
+  }
+
+  stop(): void {
+    this.isRecording = false
+  }
+
+  add(kind: TimelineRow['kind'], host: string, text: string): void {
+    if (!this.isRecording) return
+    this.rows.push({ at: this.clock.now, host, kind, text })
+    // Only a log's text is the application's own.
+    this.mark(kind === 'log' ? `${host} ${text}` : host)
+  }
+
+  /** Adds the current time on a host to the fingerprint. */
+  mark(host: string): void {
+    this.hash = foldNumber(hashText(host, this.hash), this.clock.now)
+  }
+
+  /** Formats the rows that best explain a failure or, with `isComplete`, all of them. */
+  format(isComplete: boolean): readonly string[] {
+    const left = { ...SHOWN }
+    const shown = this.rows
+      .toReversed()
+      .filter(({ kind }) => {
+        left[kind] -= 1
+        return isComplete || left[kind] >= 0
+      })
+      .reverse()
+    const width = shown.reduce((widest, { host }) => Math.max(widest, host.length), 0)
+    const omitted = this.rows.length - shown.length
+    return [
+      `Timeline${omitted === 0 ? '' : ` (${omitted} earlier rows omitted)`}:`,
+      ...shown.map((row) => this.formatRow(row, width)),
+    ]
+  }
+
+  formatRow({ at, host, kind, text }: TimelineRow, hostWidth = 0): string {
+    const time = `${((at - this.origin) / 1e6).toFixed(3)}s`.padStart(9)
+    const short = text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text
+    const label = kind === 'fault' || kind === 'failed' ? kind.toUpperCase() : kind
+    return `${time}  ${host.padEnd(hostWidth)}  ${label.padEnd(7)}  ${short}`
+  }
+}

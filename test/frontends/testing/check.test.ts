@@ -1,0 +1,247 @@
+import { rmSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { check } from '../../../src/frontends/testing/fast-check.ts'
+import { type Fault, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+
+const printed: string[] = []
+
+beforeEach(() => {
+  printed.length = 0
+  vi.spyOn(console, 'error').mockImplementation((line) => void printed.push(line))
+})
+
+afterEach(() => {
+  vi.restoreAllMocks()
+  vi.unstubAllEnvs()
+})
+
+afterAll(() => {
+  for (const extension of ['json', 'yaml']) rmSync(`.etcdsim/retry.${extension}`, { force: true })
+})
+
+const OPTIONS = { seed: 1, hosts: ['app'], name: 'retry' }
+
+const messageOf = (result: Promise<unknown>): Promise<string> =>
+  result.then(
+    () => 'it passed',
+    (error: Error) => error.message,
+  )
+
+/** Writes a key until a write succeeds, and expects one version. Only a conditional write is safe. */
+const writesOnce = (isConditional: boolean) => async (world: World) => {
+  const write = async () => {
+    const compare = isConditional ? [{ key: 'a', version: 0 }] : []
+    const txn = { compare, success: [{ put: { key: 'a', value: '1' } }] }
+    while (
+      !(await world
+        .v3('m1')
+        .txn(txn)
+        .catch(() => undefined))
+    ) {
+      console.log('retrying')
+      await sleep(1000)
+    }
+  }
+  await world.runApp(write, { on: ['app'] })
+  world.heal()
+  let version: number | undefined
+  await world.eventually(async () => {
+    version = (await world.v3('m1').get('a')).kvs[0]?.version
+  })
+  expect(version, 'written twice').toBe(1)
+}
+
+describe('check', () => {
+  test('reports the number of runs of a property that holds', async () => {
+    expect(await check(1, { ...OPTIONS, runs: 5 }, writesOnce(true))).toEqual({ runs: 5, seed: 1 })
+    expect(printed).toEqual(['etcdsim: "retry" passed 5 runs with faults (seed 1).'])
+  })
+
+  test('shrinks a failure to one fault, shows one timeline and can rerun the test', async () => {
+    const faults = { kinds: ['lose-response', 'compact'] } as const
+
+    const message = await messageOf(check(1, { ...OPTIONS, faults }, writesOnce(false)))
+
+    expect(message).toMatch(/^written twice/)
+    expect(message).toMatch(
+      /faults: \[\{ at: '0s', duration: '\w+', action: \{ kind: 'lose-response', host: '\w+' \} \}\]/,
+    )
+    expect(message).toMatch(
+      /FAULT +lose-response[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
+    )
+    expect(message).toContain(
+      "ETCDSIM_REPLAY=.etcdsim/retry.json npx vitest run test/frontends/testing/check.test.ts -t 'check shrinks a failure",
+    )
+    vi.stubEnv('ETCDSIM_REPLAY', '.etcdsim/retry.json')
+    const body = vi.fn(writesOnce(false))
+    expect(await messageOf(check(1, { ...OPTIONS, seed: 2 }, body))).toMatch(/^written twice/)
+    expect(body).toHaveBeenCalledOnce()
+  })
+
+  test('with everyStep, tries each kind of fault at each call', async () => {
+    const options = { ...OPTIONS, everyStep: true }
+
+    expect((await check(1, options, writesOnce(true))).runs).toBe(14)
+    expect(await messageOf(check(1, options, writesOnce(false)))).toContain(
+      "on: { step: 'request', nth: 1 }, duration: '20s', action: { kind: 'lose-response', host: 'caller' }",
+    )
+  })
+
+  test('reports a test that is not deterministic, and does not shrink it', async () => {
+    let runs = 0
+    const body = async (world: World) => {
+      runs += 1
+      await world.runApp(() => console.log(`run ${runs}`))
+      expect(runs).toBeLessThan(3)
+    }
+
+    const message = await messageOf(check(1, OPTIONS, body))
+
+    expect(message).toMatch(/not deterministic.*\n.*run 3\n.*run 4\n/)
+    expect(runs).toBe(4)
+  })
+})
+
+describe('a fault', () => {
+  const withFault = <T>(
+    fault: Fault,
+    body: (world: World) => T | Promise<T>,
+    etcdVersion?: '0.4',
+  ) =>
+    simulate(
+      3,
+      { seed: 1, echo: false, faults: [fault], ...(etcdVersion && { etcdVersion }) },
+      body,
+    )
+  const memberCounts = (world: World) =>
+    world.simulation.members().map(({ view }) => view.members.length)
+
+  test('pause-app freezes the application but not the member on its machine', async () => {
+    const fault: Fault = {
+      at: 0,
+      on: { step: 'response', of: 'Put' },
+      duration: '7s',
+      action: { kind: 'pause-app', host: 'caller' },
+    }
+
+    await withFault(fault, async (world) => {
+      const writer = world.start('m1', () =>
+        world
+          .v3('m1')
+          .put('a', '1')
+          .then(() => sleep(60_000)),
+      )
+      const slow = world.start('m1', () =>
+        sleep(1000).then(() => console.log(Math.floor(process.uptime()))),
+      )
+      await world.eventually(async () => (await world.v3('m1').get('a')).count === 1, {
+        within: '1s',
+      })
+      await world.run('8s')
+
+      expect([writer.isRunning, slow.output]).toEqual([true, ['7']])
+    })
+  })
+
+  test('tamper-response applies to the calls of an application', async () => {
+    const action = {
+      kind: 'tamper-response',
+      from: 'operator',
+      method: 'POST',
+      path: '*/Put',
+      nth: 2,
+      effect: { kind: 'lost' },
+    } as const
+    const results: unknown[] = []
+
+    await withFault({ at: 0, action }, (world) =>
+      world.runApp(
+        async () => {
+          const etcd = world.v3('m1')
+          for (const value of '123')
+            results.push(
+              await etcd.put('a', value).then(
+                () => 'ok',
+                ({ code }) => code,
+              ),
+            )
+          results.push((await etcd.get('a')).kvs[0]?.version)
+        },
+        { on: ['operator'] },
+      ),
+    )
+
+    expect(results).toEqual(['ok', 14, 'ok', 3])
+  })
+
+  test('compact discards old revisions', async () => {
+    const { output } = await withFault({ at: '5s', action: { kind: 'compact' } }, (world) => {
+      for (const value of '12') world.request({ etcdctl: `put a ${value}` })
+      world.advance('6s')
+      return world.request({ etcdctl: 'get a --rev=2' })
+    })
+
+    expect(output).toContain('required revision has been compacted')
+  })
+
+  test('replace-member ends with a new member that has the data', async () => {
+    await withFault(
+      { at: '1s', duration: '1m', action: { kind: 'replace-member', host: 'leader' } },
+      (world) => {
+        world.request({ etcdctl: 'put a 1' })
+        const before = world.request({ etcdctl: 'member list' }).output
+        world.advance('15s')
+        expect(memberCounts(world)).toEqual([2, 2])
+        world.healAndWait()
+
+        expect(world.simulation.members().map(({ view }) => view.keys().v3?.count)).toEqual([
+          1, 1, 1,
+        ])
+        expect(world.request({ etcdctl: 'member list' }).output).not.toBe(before)
+      },
+    )
+  })
+
+  test.each([undefined, '0.4'] as const)(
+    'remove-member removes a member of etcd %s',
+    async (version) => {
+      const change = { kind: 'remove', member: 'follower', hosts: [] } as const
+      const action = {
+        kind: 'member',
+        id: '',
+        from: 'operator',
+        endpoint: '',
+        timeoutUs: 5e6,
+        change,
+      } as const
+      const leaderCount = (world: World) => {
+        world.advance('8s')
+        return world.simulation.members().find(({ view }) => view.role === 'leader')?.view.members
+          .length
+      }
+
+      expect(await withFault({ at: '6s', action }, leaderCount, version)).toBe(2)
+    },
+  )
+})
+
+test('always fails as soon as its assertion does, and eventually rethrows the last error', async () => {
+  let count = 0
+  const counting = (assert: (world: World) => unknown) =>
+    messageOf(
+      simulate(1, { name: 'retry' }, async (world) => {
+        count = 0
+        world.start('m1', () => setInterval(() => count++, 1000))
+        await assert(world)
+        await world.run('10s')
+      }),
+    )
+
+  expect(await counting((world) => world.always(() => expect(count).not.toBe(2)))).toMatch(
+    /^expected 2 not to be 2/,
+  )
+  expect(
+    await counting((world) => world.eventually(() => expect(count).toBe(9), { within: '3.5s' })),
+  ).toMatch(/^expected 3 to be 9/)
+})

@@ -1,0 +1,372 @@
+// Node's built-in modules behave inside an application as they do outside.
+
+import dns from 'node:dns/promises'
+import { once } from 'node:events'
+import http from 'node:http'
+import net, { type AddressInfo } from 'node:net'
+import os from 'node:os'
+import { text } from 'node:stream/consumers'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import { Etcd3 } from 'etcd3'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import {
+  type Duration,
+  simulate,
+  type World,
+  type WorldOptions,
+} from '../../../src/frontends/testing/testing.ts'
+import { seconds } from '../../../src/index.ts'
+
+const inWorld = <T>(body: (world: World) => T | Promise<T>, options: WorldOptions = {}) =>
+  simulate(1, { seed: 1, hosts: ['a', 'b'], echo: false, ...options }, body)
+
+/** Returns what `code` returns as an application on host a. */
+async function runOnA<T>(world: World, code: () => T | Promise<T>, duration: Duration = '1m') {
+  const results: T[] = []
+  await world.runApp(async () => results.push(await code()), { on: ['a'], duration })
+  return results[0]
+}
+
+const get = (url: string, options: http.RequestOptions = {}) =>
+  new Promise<{ body: string; isReused: boolean }>((resolve, reject) => {
+    const request = http.get(url, options, async (response) =>
+      resolve({ body: await text(response), isReused: request.reusedSocket }),
+    )
+    request.on('error', reject).on('timeout', () => reject(new Error('timed out')))
+  })
+
+const codeOf = (attempt: Promise<unknown>) =>
+  attempt.then(
+    () => 'ok',
+    (error) => (error.cause ?? error).code ?? error.message,
+  )
+
+const startHello = (world: World, host = 'b') =>
+  world.start(host, () => http.createServer((_, response) => response.end('hi')).listen(8081))
+
+describe('nothing escapes:', () => {
+  async function listenForReal() {
+    const sockets: net.Socket[] = []
+    const server = net.createServer((socket) => sockets.push(socket)).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    onTestFinished(() => {
+      for (const socket of sockets) socket.destroy()
+      server.close()
+    })
+    return { port: (server.address() as AddressInfo).port, sockets }
+  }
+
+  test('a real server on localhost is neither reached nor in the way', async () => {
+    const { port, sockets } = await listenForReal()
+
+    const results = await inWorld((world) =>
+      runOnA(world, async () => {
+        const url = `http://127.0.0.1:${port}`
+        const attempts = [fetch(url), get(url), new Etcd3({ hosts: url }).get('a').exec()]
+        const codes = await Promise.all(attempts.map(codeOf))
+        http
+          .createServer((_, response) => response.end('simulated'))
+          .listen(port)
+          .unref()
+        return [...codes, (await get(url)).body]
+      }),
+    )
+
+    expect(results).toEqual(['ECONNREFUSED', 'ECONNREFUSED', expect.anything(), 'simulated'])
+    expect(sockets).toEqual([])
+  })
+
+  test('an application cannot write to a real connection of the test', async () => {
+    const { port, sockets } = await listenForReal()
+    const socket = net.connect(port, '127.0.0.1')
+    await once(socket, 'connect')
+
+    const result = inWorld((world) => runOnA(world, () => socket.write('leak')))
+
+    await expect(result).rejects.toThrow(/use a real connection/)
+    socket.destroy()
+    await expect.poll(() => sockets.length).toBe(1)
+    expect(await Promise.all(sockets.map(text))).toEqual([''])
+  })
+
+  test('the body of a test cannot dial a simulated host', async () => {
+    // The lookup keeps even a broken guard off the real network.
+    const result = inWorld(() => net.connect({ host: 'm1', port: 2379, lookup: () => undefined }))
+
+    await expect(result).rejects.toThrow(/TESTING_OUTSIDE_APP/)
+  })
+})
+
+describe('no vacuous pass:', () => {
+  test('an unfinished client fails the test, which lists its pending calls', async () => {
+    const faults = [{ at: 0, duration: '100s', action: { kind: 'pause', machine: 'm1' } }] as const
+    const client = (world: World) => () =>
+      Promise.all([
+        new Etcd3({ hosts: world.endpoints }).get('a'),
+        fetch(`${world.url('m1')}/version`),
+      ])
+
+    const result = inWorld((world) => runOnA(world, client(world)), { faults })
+
+    await expect(result).rejects.toThrow(
+      /on a did not finish within 1m\. Pending:\n {2}a: GET \/version to m1 .*\n {2}a: .*handshake with m1/,
+    )
+  })
+
+  test('a client that the test does not await still runs', async () => {
+    const result = inWorld(
+      (world) => void world.runApp(() => sleep(10).then(() => expect.fail('ran'))),
+    )
+
+    await expect(result).rejects.toThrow(/^ran/)
+  })
+
+  test('a process lives while it has a referenced timer', async () => {
+    const ticks = { referenced: 0, unreferenced: 0 }
+
+    await inWorld(async (world) => {
+      await runOnA(world, () => setInterval(() => ticks.referenced++, 1000), seconds(10))
+      await runOnA(world, () => setInterval(() => ticks.unreferenced++, 1000).unref())
+    })
+
+    expect(ticks).toEqual({ referenced: 10, unreferenced: 0 })
+  })
+
+  test.each([60_000, 30, '30', -1])('the duration %j is rejected', async (duration) => {
+    const result = inWorld((world) => world.run(duration as Duration))
+
+    await expect(result).rejects.toThrow(/TESTING_BAD_DURATION/)
+  })
+
+  test('process.exit ends the simulated process', async () => {
+    const seen: string[] = []
+
+    await inWorld((world) =>
+      runOnA(world, () => {
+        process.on('exit', (code) => seen.push(`exit ${code}`))
+        setTimeout(() => seen.push('timer'), 1)
+        process.exit(0)
+      }),
+    )
+
+    expect(seen).toEqual(['exit 0'])
+  })
+})
+
+describe('sockets', () => {
+  test('a server belongs to its host, and faults apply to its traffic', async () => {
+    const results = await inWorld(async (world) => {
+      startHello(world, 'a')
+      startHello(world, 'b')
+      return runOnA(world, async () => {
+        const first = await fetch('http://b:8081')
+        const seen = [await first.text(), first.headers.get('date')?.slice(12, 16)]
+        world.inject({ kind: 'partition', groups: [['a'], ['b']] })
+        await sleep(5000)
+        const attempts = ['b:8081', 'localhost:8081', 'a:8082', 'c:8081'].map((to) =>
+          fetch(`http://${to}`),
+        )
+        const taken = once(net.createServer().listen(8081), 'listening')
+        return [...seen, ...(await Promise.all([...attempts, taken].map(codeOf)))]
+      })
+    })
+
+    expect(results).toEqual([
+      'hi',
+      '2014',
+      'UND_ERR_CONNECT_TIMEOUT',
+      'ok',
+      'ECONNREFUSED',
+      'ENOTFOUND',
+      'EADDRINUSE',
+    ])
+  })
+
+  test('an agent reuses its connection, and a request can time out', async () => {
+    const results = await inWorld((world) => {
+      world.start('b', () => net.createServer().listen(1))
+      return runOnA(world, async () => {
+        const url = `${world.url('m1')}/version`
+        const reused = [(await get(url)).isReused, (await get(url)).isReused]
+        const startedAt = Date.now()
+        const error = await codeOf(get('http://b:1', { timeout: 500 }))
+        return [...reused, error, Math.round((Date.now() - startedAt) / 100)]
+      })
+    })
+
+    expect(results).toEqual([false, true, 'timed out', 5])
+  })
+
+  test('bytes arrive in order despite packet loss, and a half-close leaves the other direction open', async () => {
+    const numbers = Array.from({ length: 50 }, (_, index) => `${index} `)
+
+    const echoed = await inWorld((world) => {
+      world.inject({ kind: 'packet-loss', from: 'a', to: 'b', perMillion: 200_000 })
+      world.start('b', () =>
+        net.createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)).listen(7),
+      )
+      return runOnA(world, async () => {
+        const socket = net.connect(7, 'b')
+        for (const number of numbers) await sleep(10, socket.write(number))
+        return text(socket.end())
+      })
+    })
+
+    expect(echoed).toBe(numbers.join(''))
+  })
+
+  test.each([
+    [{ kind: 'reset-connections', host: 'b' }, 0, 'ECONNRESET after 2s'],
+    [{ kind: 'kill-app', host: 'b' }, 0, 'end after 2s'],
+    [{ kind: 'half-open', host: 'b' }, 0, 'ECONNRESET after 30s'],
+    [{ kind: 'crash', machine: 'b', disk: 'kept' }, 0, 'ECONNRESET after 30s'],
+    [{ kind: 'idle-drop', host: 'b' }, 0, 'ECONNRESET after 30s'],
+    [{ kind: 'idle-drop', host: 'b' }, 5000, 'ETIMEDOUT after 15s'],
+    [{ kind: 'half-open', host: 'b' }, 5000, 'ECONNRESET after 5s'],
+  ] as const)(
+    'a quiet client after %j, with a keepalive of %i ms, sees %s',
+    async (action, keepAliveMs, expected) => {
+      const seen = await inWorld((world) => {
+        world.inject(action, { at: '2s', duration: '20s' })
+        world.start('b', () =>
+          net.createServer((socket) => socket.on('error', () => undefined)).listen(7),
+        )
+        return runOnA(world, async () => {
+          const socket = net
+            .connect(7, 'b')
+            .setKeepAlive(keepAliveMs > 0, keepAliveMs)
+            .resume()
+          setTimeout(() => socket.write('hello'), 30_000).unref()
+          const code = await codeOf(once(socket, 'end'))
+          return `${code === 'ok' ? 'end' : code} after ${Math.round(process.uptime())}s`
+        })
+      })
+
+      expect(seen).toBe(expected)
+    },
+  )
+
+  test('names resolve to the simulated hosts only', async () => {
+    const results = await inWorld((world) =>
+      runOnA(world, async () => [
+        await dns.lookup('m1'),
+        await dns.resolve4('b'),
+        await codeOf(dns.resolveTxt('example.invalid')),
+      ]),
+    )
+
+    expect(results).toEqual([{ address: '10.10.10.1', family: 4 }, ['10.10.20.2'], 'ENOTFOUND'])
+  })
+})
+
+describe('time', () => {
+  test('timers can be cleared by ID and refreshed, and immediates take almost no time', async () => {
+    const results = await inWorld((world) =>
+      runOnA(world, async () => {
+        const fired: number[] = []
+        clearTimeout(+setTimeout(() => fired.push(-1), 10))
+        const timer = setTimeout(() => fired.push(performance.now()), 100)
+        await sleep(50)
+        timer.refresh()
+        await sleep(150)
+        timer.refresh()
+        await sleep(1800)
+        const uptime = process.uptime()
+        for (let turn = 0; turn < 1000; turn += 1) await nextTurn()
+        return [fired, uptime, process.uptime() - uptime < 0.02]
+      }),
+    )
+
+    expect(results).toEqual([[150, 300], 2, true])
+  })
+
+  test('a loop that polls with setImmediate reaches its deadline', async () => {
+    const poll = async () => {
+      while (performance.now() < 50) await nextTurn()
+      return true
+    }
+
+    expect(await inWorld((world) => runOnA(world, poll))).toBe(true)
+  })
+
+  test('an idle application with timers skips a day, but misses no event', async () => {
+    const { expiredAfter, packets } = await inWorld(async (world) => {
+      const expiredAfter = await runOnA(
+        world,
+        async () => {
+          setInterval(() => undefined, 60_000).unref()
+          const etcd = world.v3('m1')
+          await etcd.put('a', '1', { lease: (await etcd.grant(86_400)).id })
+          for await (const _ of await etcd.watch('a')) break
+          return Math.floor(process.uptime())
+        },
+        '2d',
+      )
+      return { expiredAfter, packets: world.simulation.packets.length }
+    })
+
+    expect(expiredAfter).toBe(86_400)
+    expect(packets).toBeLessThan(100_000)
+  })
+})
+
+describe('every process has its own', () => {
+  const entry = (name: string) => new URL(`../../fixtures/apps/${name}`, import.meta.url)
+
+  test('environment and host', async () => {
+    const seen: unknown[] = []
+
+    await inWorld((world) =>
+      world.runApp(
+        async (host) => {
+          process.env.ME = host
+          await sleep(1)
+          seen.push([process.env.ME, os.hostname(), os.cpus().length])
+        },
+        { on: ['a', 'b'] },
+      ),
+    )
+
+    expect(seen).toEqual([
+      ['a', 'a', 2],
+      ['b', 'b', 2],
+    ])
+    expect(process.env.ME).toBeUndefined()
+  })
+
+  test.each([
+    ['main.mjs', 'a writer --fast ready 1,2,3'],
+    ['main.cjs', '1'],
+  ])('instance of %s and its imports, also after a crash', async (name, line) => {
+    const output = await inWorld(async (world) => {
+      world.start('b', entry(name))
+      const service = world.start('a', entry(name), {
+        env: { ROLE: 'writer' },
+        args: ['--fast'],
+        restartsOnExit: true,
+      })
+      world.inject({ kind: 'crash', machine: 'a', disk: 'kept' }, { at: '500ms', duration: '5s' })
+      await world.run('6s')
+      return service.output
+    })
+
+    expect(output).toEqual([line, line])
+  })
+
+  test('gRPC client, in a TypeScript service that shuts down on SIGTERM', async () => {
+    const run = () =>
+      inWorld(async (world) => {
+        const store = world.start('b', entry('store.ts'), { env: { ETCD: world.endpoints.join() } })
+        await world.eventually(async () =>
+          expect((await get('http://b:8080/x')).body).toBe('revision 2'),
+        )
+        expect(store.exports?.served).toBe(1)
+        store.kill()
+        await world.eventually(() => !store.isRunning)
+        expect(store.output).toEqual(['closed'])
+        return world.fingerprint
+      })
+
+    expect(await run()).toBe(await run())
+  })
+})
