@@ -117,7 +117,8 @@ export type { ProcessId, Signal, StartOptions, TimerName } from './sim/host/proc
 export type { Program, ProgramInput } from './sim/host/program.ts'
 export type { ListenResult, System, TimestampFormatter } from './sim/host/system.ts'
 export type { StopReason } from './sim/kernel/run-loop.ts'
-export type { NetworkInput } from './sim/network/environment.ts'
+export type { SrvRecord } from './sim/network/dns.ts'
+export type { NetworkInput, RejectedHandshake } from './sim/network/environment.ts'
 export type { FirewallAction, FirewallRule } from './sim/network/firewall.ts'
 export type {
   Body,
@@ -134,6 +135,7 @@ export type {
 } from './sim/network/http.ts'
 export type { Reachability } from './sim/network/reachability.ts'
 export type { HostMode } from './sim/network/state.ts'
+export type { ClientTls, HandshakeFailure, ListenerTls } from './sim/network/tls.ts'
 export { BUGS } from './world/bugs/registry.ts'
 export type { Action, Trigger } from './world/runtime/action.ts'
 export type { InjectedBug, WorldHooks } from './world/runtime/bug-hooks.ts'

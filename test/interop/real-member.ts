@@ -8,6 +8,8 @@ export interface MemberOptions {
   /** A loopback address. The member uses etcd's default ports. */
   readonly ip: string
   readonly flags: readonly string[]
+  /** The path of the server binary. Default: the installed etcd 3.4. */
+  readonly binary?: string
 }
 
 /** A real etcd process with a temporary data directory, which is removed when it exits. */
@@ -16,7 +18,7 @@ export class RealMember {
   readonly client: string
   private readonly folder = mkdtempSync(join(tmpdir(), 'etcdsim-interop-'))
 
-  constructor({ name, ip, flags }: MemberOptions) {
+  constructor({ name, ip, flags, binary = 'etcd' }: MemberOptions) {
     this.client = `http://${ip}:2379`
     const peer = `http://${ip}:2380`
     const urlFlags = [
@@ -30,13 +32,13 @@ export class RealMember {
       `--data-dir=${join(this.folder, 'data')}`,
       '--enable-v2=true',
     ]
-    this.process = new Child(['etcd', ...baseFlags, ...urlFlags, ...flags])
+    this.process = new Child([binary, ...baseFlags, ...urlFlags, ...flags])
     this.process.ended.then(() => rmSync(this.folder, { recursive: true, force: true }))
   }
 
   /** Resolves once the process serves client requests. */
   async ready(): Promise<void> {
-    await this.process.waitForOutput('serving insecure client requests on', 'err')
+    await this.process.waitForOutput('this is strongly discouraged!', 'err')
   }
 
   async stop(): Promise<void> {

@@ -111,6 +111,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   disconnect: text,
   select: fc.record({ role: fc.constantFrom('leader', 'follower'), as: text }),
   discovery: fc.constantFrom('up', 'silent', 'storage-down', 'new-token'),
+  'create-token': fc.record({ token: fc.constant('t2'), size: port }),
   'drop-response': fc.record(requestMatcher),
   'delay-response': fc.record({ ...requestMatcher, by: duration }),
   workload: fc.record({ for: duration, clients: fc.nat({ max: 5 }), pause: duration }),

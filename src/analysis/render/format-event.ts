@@ -41,6 +41,10 @@ export function formatDiscoveryFailure(reason: DiscoveryFailureReason): string {
       return 'duplicate member name'
     case 'bad-size':
       return 'invalid cluster size'
+    case 'no-size':
+      return 'unknown token'
+    case 'bad-registration':
+      return 'invalid registration'
     case 'version-mismatch':
       return 'version mismatch'
     case 'address-taken':
@@ -209,6 +213,8 @@ function formatProtocolEvent(event: ProtocolEvent): string {
       return `reads back ${formatCount(event.peers.length, 'peer')}${event.peers.map((peer) => ` ${peer}`).join('')}`
     case 'discovery.failed':
       return `fails discovery: ${formatDiscoveryFailure(event.reason)}`
+    case 'discovery.srv-resolved':
+      return `finds ${event.peers.length} peers in the SRV records of ${event.domain}`
     case 'discovery.heartbeat-sent':
       return 'refreshes the TTL of its peer address'
     default:

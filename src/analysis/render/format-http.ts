@@ -102,7 +102,7 @@ function createValueLabel(body: string, prefix: string): Label {
   return [`${prefix} ${shown}`, abbreviateHost(shown) || prefix]
 }
 
-function createPeersLabel(hosts: readonly string[]): Label {
+export function createPeersLabel(hosts: readonly string[]): Label {
   if (hosts.length === 0) return ['no peers', 'empty']
   const short = hosts.map(abbreviateHost).join(', ')
   return [

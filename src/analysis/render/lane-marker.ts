@@ -42,6 +42,11 @@ export function toLaneMarker(event: TraceEvent): LaneMarker | undefined {
       return event.failure === 'scheme-mismatch'
         ? fault(`${event.to} rejects ${event.scheme}`, `no ${event.scheme}`)
         : fault(`${event.to} wants a certificate`, 'no certificate')
+    case 'discovery.srv-resolved':
+      if (event.own !== null) return plain('·', `SRV: ${event.peers.length} peers`)
+      return event.peers.length === 0
+        ? fault('no SRV records')
+        : fault('not in SRV records', 'not in SRV')
     case 'cluster.created':
       return plain('●', 'bootstraps cluster')
     case 'cluster.bootstrapped':

@@ -23,6 +23,16 @@ export type DiscoveryEvent =
       readonly reason: DiscoveryFailureReason
     }
   | { readonly kind: 'discovery.heartbeat-sent'; readonly token: string }
+  /**
+   * The SRV records of `domain` were looked up. `peers` has the usable ones as peer URLs, and `own`
+   * is the one that this member advertises, or null if there is none.
+   */
+  | {
+      readonly kind: 'discovery.srv-resolved'
+      readonly domain: string
+      readonly peers: readonly string[]
+      readonly own: string | null
+    }
 
 /** Why a machine could not join a cluster. Each reason names the file that decides it. */
 export type DiscoveryFailureReason =
@@ -39,7 +49,7 @@ export type DiscoveryFailureReason =
   /** The discovery service returned an error. See `v04-decision.ts`, `v2-client.ts`. */
   | 'service-error'
   /**
-   * Stale token in v2 discovery: other machines, which may be gone, hold the first `size`
+   * Stale token in v2 and v3 discovery: other machines, which may be gone, hold the first `size`
    * registrations. See `v2-decision.ts`. In 0.4 it means that the cluster has reached its active
    * size, and the machine becomes a standby. See `etcd/v04/boot/join-decision.ts`.
    */
@@ -56,3 +66,7 @@ export type DiscoveryFailureReason =
   | 'duplicate-name'
   /** `_config/size` is not an unsigned integer. See `v2-progress.ts`. */
   | 'bad-size'
+  /** The token has no `_config/size` in v3 discovery. See `v3-client.ts`. */
+  | 'no-size'
+  /** A registration has an invalid peer URL in v3 discovery. See `v3-client.ts`. */
+  | 'bad-registration'

@@ -9,7 +9,9 @@ export type ZapLevel = 'debug' | 'info' | 'warn' | 'error' | 'panic' | 'fatal'
 export type CapnslogLine = readonly [level: LogLevel, source: string, text: string]
 
 /** The fields of a structured record, in output order. Undefined values are left out. */
-type LogFields = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>
+export type LogFields = Readonly<
+  Record<string, string | number | boolean | readonly string[] | undefined>
+>
 
 /** Something that the server logs. Plain data. */
 export interface LogEvent {

@@ -3,6 +3,7 @@ import type { Micros } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { System } from '../../sim/host/system.ts'
 import { decodeUtf8, type Endpoint, encodeUtf8 } from '../../sim/network/http.ts'
+import { parseGrpcEndpoint, readTlsFlags } from '../client/grpc-endpoint.ts'
 import type { Invocation } from './args.ts'
 import { parseEtcdctlArgs } from './command-line.ts'
 import {
@@ -17,7 +18,7 @@ import {
 import type { EtcdctlEvent } from './event.ts'
 import { runSubprocess } from './execute.ts'
 import { deriveLeaseId } from './id-variables.ts'
-import { type PendingRpc, parseEndpoint } from './rpc.ts'
+import type { PendingRpc } from './rpc.ts'
 
 export interface EtcdctlOptions {
   readonly etcdVersion: EtcdVersion
@@ -25,6 +26,8 @@ export interface EtcdctlOptions {
   readonly id: string
   /** The command before `$name` variables were expanded. Used only in trace events. */
   readonly unexpanded: { readonly args: readonly string[]; readonly input: string }
+  /** Default: etcdctl. */
+  readonly tool?: 'etcdutl' | undefined
   /** The arguments after `etcdctl`. */
   readonly args: readonly string[]
   /** Standard input; empty for none. */
@@ -86,8 +89,8 @@ const closeSession = (session: Session | null): Task =>
 
 const AUTH_NOT_ENABLED = 'etcdserver: authentication is not enabled'
 
-function initialTask({ id, args, input, endpoints, etcdVersion }: EtcdctlOptions): Task {
-  const line = parseEtcdctlArgs(args.map(encodeUtf8))
+function initialTask({ id, tool, args, input, endpoints, etcdVersion }: EtcdctlOptions): Task {
+  const line = parseEtcdctlArgs(args.map(encodeUtf8), tool)
   if ('kind' in line) {
     return exitWithError(
       line.kind === 'unknown-command' ? `unknown command "${line.name}" for "etcdctl"` : line.name,
@@ -170,7 +173,12 @@ export function exitIfEnded(state: EtcdctlState, task: Task, system: System): vo
   if (task.kind === 'end') exitEtcdctl(state, task, system)
 }
 
-/** Returns the endpoint for the next RPC: `chosen`, or else the current one of the command's. */
+/**
+ * Returns the endpoint for the next RPC: `chosen`, or else the current one of the command's.
+ *
+ * A command with neither `--endpoints` nor TLS flags gets its endpoints from the scenario, and
+ * connects in whichever way the member requires.
+ */
 export function currentEndpoint(
   { options, endpointIndex }: EtcdctlState,
   chosen?: string,
@@ -178,5 +186,11 @@ export function currentEndpoint(
   const line = parseEtcdctlArgs(options.args)
   const flags = 'kind' in line ? new Map<string, string>() : line.flags
   const endpoints = flags.get('endpoints')?.split(',') ?? options.endpoints
-  return parseEndpoint(chosen ?? endpoints[endpointIndex % endpoints.length] ?? '', flags)
+  const tls = readTlsFlags((flag) => flags.get(flag) ?? '')
+  const endpoint = parseGrpcEndpoint(
+    chosen ?? endpoints[endpointIndex % endpoints.length] ?? '',
+    tls,
+  )
+  const isFromScenario = tls === 'none' && !flags.has('endpoints')
+  return isFromScenario ? { host: endpoint.host, port: endpoint.port } : endpoint
 }

@@ -68,26 +68,6 @@ export function startRpc(
   }
 }
 
-/**
- * Parses `host:port` or a URL. Without a scheme, the TLS flags decide whether TLS is used.
- *
- * A command with neither `--endpoints` nor TLS flags gets its endpoints from the scenario, and
- * connects in whichever way the member requires.
- *
- * Source: etcd v3.5.16, etcdctl/ctlv3/command/global.go, newClientCfg.
- */
-export function parseEndpoint(text: string, flags: ReadonlyMap<string, string>): Endpoint {
-  const [, scheme, host = '', port = '2379'] =
-    /^(?:(https?):\/\/)?([^:/]+)(?::(\d+))?/.exec(text) ?? []
-  const address = { host, port: Number(port) }
-  const hasTlsFlags =
-    ['cacert', 'cert', 'key'].some((flag) => flags.has(flag)) ||
-    flags.get('insecure-transport') === 'false'
-  if (!hasTlsFlags && !flags.has('endpoints')) return address
-  if (scheme === undefined ? !hasTlsFlags : scheme === 'http') return { ...address, tls: 'off' }
-  return { ...address, tls: flags.has('cert') && flags.has('key') ? 'certificate' : 'anonymous' }
-}
-
 /** Parses the response received so far. */
 export const parseRpcResponse = ({
   method,

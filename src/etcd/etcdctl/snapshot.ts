@@ -8,9 +8,11 @@ import type { ToolSystem } from '../../sim/host/system.ts'
 import { decodeUtf8 } from '../../sim/network/http.ts'
 import type { DatabaseSnapshot } from '../server/apply/v3/snapshot-db.ts'
 import { restoreDataDir } from '../server/boot/restore.ts'
+import { profileOf } from '../server/profile.ts'
 import { readDatabaseContent } from '../server/raft/storage.ts'
 import { type Command, type Invocation, isFlagSet } from './args.ts'
 import {
+  chainTask,
   EXIT,
   exitOk,
   exitWithBadArgs,
@@ -52,7 +54,9 @@ function save({ args: [file, ...more], endpoints }: Invocation): Task {
     const snapshot: DatabaseSnapshot = JSON.parse(decodeUtf8(blob))
     system.backupStorage().commit(file, snapshot)
     system.emit<SnapshotEvent>({ kind: 'snapshot.saved', file, revision: revisionOf(snapshot) })
-    return exitOk(`Snapshot saved at ${file}\n`)
+    const isVersioned = profileOf(system).minStorageVersion !== null
+    const version = isVersioned ? `Server version ${snapshot.clusterVersion}\n` : ''
+    return exitOk(`Snapshot saved at ${file}\n${version}`)
   }
   return unaryRpc(
     'etcdserverpb.Maintenance/Snapshot',
@@ -116,7 +120,7 @@ function restore(invocation: Invocation, system: ToolSystem): Task {
     revisionBump,
     etcdVersion: system.etcdVersion,
   }
-  const result = restoreDataDir(source.snapshot, options, disk)
+  const result = restoreDataDir(source.snapshot, options, disk, system)
   if (result.kind === 'error') return exitWithError(result.message)
   const { clusterId, revision } = result
   system.emit<SnapshotEvent>({ kind: 'snapshot.restored', file, dataDir, clusterId, revision })
@@ -148,7 +152,35 @@ export const ETCDUTL_COMMANDS = {
   'snapshot status': offline({}, status),
 } as const satisfies Readonly<Record<string, Command>>
 
+/** Returns an etcdutl command as the etcdctl of each version has it. */
+function inEtcdctl(name: keyof typeof ETCDUTL_COMMANDS): Command {
+  const { flags, run } = ETCDUTL_COMMANDS[name]
+  const runVersion = (invocation: Invocation): Task => {
+    const given = Object.keys(flags).filter((flag) => invocation.flags.has(flag))
+    switch (profileOf(invocation).offlineCommands) {
+      case 'supported': {
+        const later = given.find((flag) => flag === 'bump-revision' || flag === 'mark-compacted')
+        return later === undefined ? run(invocation) : exitWithError(`unknown flag: --${later}`)
+      }
+      case 'deprecated':
+        return chainTask(run(invocation), (ended) => ({
+          ...ended,
+          out: `Deprecated: Use \`etcdutl ${name}\` instead.\n\n${ended.out ?? ''}`,
+        }))
+      case 'removed':
+        // Departure: without flags, etcdctl prints its usage and exits with code 0.
+        return exitWithError(
+          given[0] === undefined
+            ? `unknown command "${name}" for "etcdctl"`
+            : `unknown flag: --${given[0]}`,
+        )
+    }
+  }
+  return { flags, run: runVersion }
+}
+
 export const SNAPSHOT_COMMANDS = {
   'snapshot save': { flags: {}, run: save },
-  ...ETCDUTL_COMMANDS,
+  'snapshot restore': inEtcdctl('snapshot restore'),
+  'snapshot status': inEtcdctl('snapshot status'),
 } as const satisfies Readonly<Record<string, Command>>

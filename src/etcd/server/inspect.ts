@@ -15,7 +15,8 @@ export function inspectEtcd34({ phase }: Etcd34): MemberView {
   switch (phase.kind) {
     case 'booting': {
       const { config, step } = phase.boot
-      const role = step.kind === 'discovering' ? 'discovering' : 'initialized'
+      const isDiscovering = step.kind === 'discovering' || step.kind === 'discovering-v3'
+      const role = isDiscovering ? 'discovering' : 'initialized'
       return { ...NO_MEMBER, name: config.name, role }
     }
     case 'member':

@@ -23,6 +23,8 @@ interface Startup {
    * the cluster version from the backend, before the log is replayed.
    */
   readonly hasBootstrapPhase: boolean
+  /** Whether SRV discovery uses the `_etcd-server` records, besides `_etcd-server-ssl`. */
+  readonly usesPlainSrvRecords: boolean
   /** The oldest storage version that it can open, or null if storage has no version. */
   readonly minStorageVersion: string | null
 }
@@ -44,6 +46,8 @@ interface Replication {
 }
 
 interface ClientApi {
+  /** The state of `snapshot restore` and `snapshot status` in etcdctl; etcdutl has taken them over. */
+  readonly offlineCommands: 'supported' | 'deprecated' | 'removed'
   /** The release of grpc-gateway, which decides how JSON is parsed and errors are formatted. */
   readonly gateway: '1.9' | '1.16' | '2'
   /** The gRPC methods and gateway paths that only later versions have. */
@@ -87,6 +91,7 @@ const V3_4: ServerProfile = {
   goVersion: 'go1.19.8',
   doubleQuotesArguments: false,
   hasBootstrapPhase: false,
+  usesPlainSrvRecords: false,
   minStorageVersion: null,
   raft: RAFT_3_4,
   logCompactionEntries: Number.POSITIVE_INFINITY,
@@ -95,6 +100,7 @@ const V3_4: ServerProfile = {
   canDowngrade: false,
   memberAddNeeds: 'all',
   checksPromotedMember: false,
+  offlineCommands: 'supported',
   gateway: '1.9',
   missingCalls: [
     'etcdserverpb.Auth/AuthStatus',
@@ -125,10 +131,12 @@ const V3_5: ServerProfile = {
   ...capabilitiesOf('3.5'),
   version: '3.5',
   goVersion: 'go1.26.3',
+  usesPlainSrvRecords: true,
   raft: RAFT_3_5,
   appliesClusterRequests: true,
   memberAddNeeds: 'quorum',
   checksPromotedMember: true,
+  offlineCommands: 'deprecated',
   gateway: '1.16',
   missingCalls: [],
   hasHealthProbes: true,
@@ -155,6 +163,7 @@ const V3_6: ServerProfile = {
   logCompactionEntries: 100,
   proposesClusterRequests: true,
   canDowngrade: true,
+  offlineCommands: 'removed',
   gateway: '2',
   keepsChecksUnderAlarm: true,
   learnerCode: 9,

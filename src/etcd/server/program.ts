@@ -16,6 +16,7 @@ import { V3_VERSIONS } from '../../base/version.ts'
 import type { Program, ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
 import { V2_DISCOVERY_TIMERS } from '../discovery/v2-client.ts'
+import { V3_DISCOVERY_TIMERS } from '../discovery/v3-client.ts'
 import { cancelV2Watches } from '../shared/v2-watch.ts'
 import { MERGE_LOG_TIMER, onMergeLogTimer } from './api/merge-logger.ts'
 import { handlePromotionRelayInput, isPromotionRelayInput } from './api/promotion.ts'
@@ -126,6 +127,7 @@ export function createEtcd34(rules: Etcd34Rules): Program<Etcd34> {
       ...V2_DISCOVERY_TIMERS,
       ...PROXY_TIMERS,
       ...V3_TIMER_HANDLERS.keys(),
+      ...V3_DISCOVERY_TIMERS,
     ],
     handlesSignals: true,
     start: (system, options) => ({ phase: startEtcd(rules, system, options) }),

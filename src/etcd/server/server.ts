@@ -1,5 +1,6 @@
 import type { System } from '../../sim/host/system.ts'
 import { cloneV2Discovery } from '../discovery/v2-client.ts'
+import { cloneV3Discovery } from '../discovery/v3-client.ts'
 import { cloneRaft, createRaft } from '../raft/create.ts'
 import type { MemoryStorage } from '../raft/log/memory-storage.ts'
 import { recoverStore } from '../v2store/snapshot.ts'
@@ -123,6 +124,8 @@ function cloneBootStep(step: BootStep): BootStep {
       return { ...step, fetch: { ...step.fetch } }
     case 'discovering':
       return { ...step, client: cloneV2Discovery(step.client) }
+    case 'discovering-v3':
+      return { ...step, client: cloneV3Discovery(step.client) }
     case 'locked-out':
     case 'starting':
       return step

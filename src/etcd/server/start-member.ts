@@ -115,10 +115,13 @@ function startNewMember(
 ): Server {
   const { config } = boot
   createWal(config, { id, clusterId }, system)
+  // Departure: after a duplicate name in v3 discovery, etcd also runs Raft under this other ID.
+  // Either way, the member cannot take part in an election.
+  const named = kind === 'bootstrap' ? members.find(({ name }) => name === config.name) : undefined
   logEvent(system, {
     level: 'info',
     msg: 'starting local member',
-    fields: { 'local-member-id': id, 'cluster-id': clusterId },
+    fields: { 'local-member-id': named?.id ?? id, 'cluster-id': clusterId },
     capnslog: [['I', 'etcdserver', `starting member ${id} in cluster ${clusterId}`]],
   })
   const empty = { id, clusterId, storage: new MemoryStorage(), snapshot: null }
@@ -179,10 +182,10 @@ function restartMember(boot: Boot, system: System): Server {
 }
 
 /**
- * Returns the last path segment of the discovery URL or registry key, or null without discovery.
+ * Returns the v3 discovery token, the last path segment of the discovery URL, or else null.
  */
-const configuredDiscoveryToken = ({ discovery }: Config): string | null =>
-  discovery === '' ? null : discoveryToken(discovery)
+const configuredDiscoveryToken = ({ discovery, v3Discovery }: Config): string | null =>
+  v3Discovery?.token ?? (discovery === '' ? null : discoveryToken(discovery))
 
 /**
  * Skips most of the first election timeout. A single-member cluster does so immediately; otherwise

@@ -195,16 +195,22 @@ export interface EtcdConfigured {
    * `--initial-cluster` as comma-separated `name=url` pairs. In etcd 0.4, the peer list as given.
    */
   readonly cluster: string
-  /** Discovery URL, or empty if discovery is not used. */
+  /** Discovery URL, `ENDPOINT/TOKEN` in v3 discovery, or empty if no token is used. */
   readonly discovery: string
   readonly heartbeatUs: number
   readonly electionUs: number
   /**
    * Settings that affect clients and peers: `v2-off` (v2 API disabled), `force-new-cluster`
    * (`--force-new-cluster`), `tls` (it has certificates, which are assumed valid) and `http-proxy`
-   * (`HTTP_PROXY` or `HTTPS_PROXY` is set).
+   * (`HTTP_PROXY` or `HTTPS_PROXY` is set). `v3-discovery` tells the protocol of `discovery`.
    */
-  readonly traits: readonly ('v2-off' | 'force-new-cluster' | 'tls' | 'http-proxy')[]
+  readonly traits: readonly (
+    | 'v2-off'
+    | 'force-new-cluster'
+    | 'tls'
+    | 'http-proxy'
+    | 'v3-discovery'
+  )[]
 }
 
 /** Events that only the invariant checkers see. They are never recorded in the trace. */

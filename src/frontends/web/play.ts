@@ -2,6 +2,7 @@ import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import type { Playback } from '../../analysis/render/playback/playback.ts'
 import { type Issue, SimError } from '../../base/errors.ts'
 import { hours, seconds } from '../../base/time.ts'
+import { v3MembersPrefix } from '../../etcd/discovery/v3-registry.ts'
 import { withoutChecks } from '../../harness/run/recording.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { createRunPlayback } from '../../harness/run/view/playback.ts'
@@ -11,6 +12,7 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { parseShellCommand, SHELL_COMMAND_LABEL } from '../../harness/scenario/shell-command.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Action } from '../../world/runtime/action.ts'
+import { isV3Registry } from '../../world/runtime/config.ts'
 import { collectCommands, parseCommandFault, withJournalRows } from './commands.ts'
 import { SCENARIO_FILE } from './documents.ts'
 import { type Fault, faultToAction, WEEK_US } from './fault.ts'
@@ -56,6 +58,8 @@ export interface PlaygroundRun {
    * written.
    */
   readonly directory: { readonly key: string; readonly index: number } | null
+  /** The key prefix of the registrations if the scenario uses v3 discovery, otherwise null. */
+  readonly v3Prefix: string | null
   /** Wall-clock time at the start of the run, in microseconds since the Unix epoch. */
   readonly startUs: number
   readonly machines: readonly { readonly name: string; readonly ip: string }[]
@@ -211,6 +215,7 @@ function toPlaygroundRun(
         ? null
         : `${discovery?.names[0] ?? discovery?.ip ?? 'token'}/${token.slice(0, 8)}…`,
     directory: findRegistryDirectory(simulation),
+    v3Prefix: token !== null && isV3Registry(discovery) ? v3MembersPrefix(token) : null,
     startUs: scenario.startUs,
     machines: machines.map(({ name, privateIpv4, publicIpv4 }) => ({
       name,

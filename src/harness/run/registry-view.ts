@@ -1,5 +1,6 @@
 import { days, type SimTime, seconds } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/token-view.ts'
+import { V3_REGISTRY_ROOT, v3MembersPrefix, v3SizeKey } from '../../etcd/discovery/v3-registry.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 
 /** Identifies a discovery token and the time at which it is read. */
@@ -44,4 +45,16 @@ export function readDiscoveryToken(storage: MemberView, query: TokenQuery): Toke
 function remainingTtl(registeredAt: SimTime | undefined, now: SimTime): number | null {
   if (registeredAt === undefined) return null
   return Math.max(0, Math.ceil((registeredAt + TTL_US - now) / seconds(1)))
+}
+
+/** Reads a token of v3 discovery from the service's store. */
+export function readV3DiscoveryToken(storage: MemberView, token: string): TokenView {
+  const values = new Map(storage.changes?.().map(({ key, value }) => [key, value]))
+  const entries = [...values.keys()].sort().flatMap((key) => {
+    const [, name, url = ''] = /^([^=]*)=([^,]*)/.exec(values.get(key) ?? '') ?? []
+    const isRegistration = key.startsWith(`${v3MembersPrefix(token)}/`) && name !== undefined
+    return isRegistration ? [{ key, name, url, ttlSeconds: null }] : []
+  })
+  const size = values.get(v3SizeKey(token)) ?? null
+  return { token, directory: `${V3_REGISTRY_ROOT}/${token}`, size, hasState: false, entries }
 }

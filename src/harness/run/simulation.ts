@@ -13,6 +13,7 @@ import type { Reachability } from '../../sim/network/reachability.ts'
 import type { Network } from '../../sim/network/state.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
+import { isV3Registry } from '../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discovery-storage.ts'
 import type { UnresolvedRole } from '../../world/runtime/role-aliases.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
@@ -36,7 +37,7 @@ import { ExpectationMonitor, type ExpectationResult } from './expectation-monito
 import type { FailureFacts } from './failure.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
 import { Recording } from './recording.ts'
-import { readDiscoveryToken } from './registry-view.ts'
+import { readDiscoveryToken, readV3DiscoveryToken } from './registry-view.ts'
 import type { RunView } from './run-view.ts'
 import {
   type SimulationLimits,
@@ -263,6 +264,7 @@ export class Simulation implements RunView {
   registry(token: string | null = this.scenario.token): TokenView | undefined {
     const storage = this.world.discoveryStorage()
     if (token === null || storage === undefined) return undefined
+    if (isV3Registry(this.scenario.discovery)) return readV3DiscoveryToken(storage, token)
     const { directory: root } = getTokenLocation(discoveryServiceOf(this.scenario.discovery))
     const registrationTimes = this.parts.names.registrationTimes(token)
     return readDiscoveryToken(storage, { token, root, now: this.now, registrationTimes })

@@ -223,6 +223,24 @@ const ISSUES = {
     message: (d) => `Invalid URL "${d.text}": ${d.reason}.`,
     hint: () => 'Include a scheme, host and path, such as http://10.10.10.1:4001/version.',
   }),
+  SCENARIO_NO_DISCOVERY_PROTOCOL: defineIssue<Record<string, never>>({
+    message: () => '"discovery" needs either "token" or "url".',
+    hint: () =>
+      'Write `token: my-cluster` for v3 discovery, or `url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119`.',
+  }),
+  SCENARIO_MIXED_DISCOVERY: defineIssue<{ key: string }>({
+    message: (d) => `"${d.key}" belongs to another discovery protocol.`,
+    hint: () =>
+      'Use "token" and "endpoint" for v3 discovery, or else "url", "service" and "public-url".',
+  }),
+  SCENARIO_WRONG_DISCOVERY: defineIssue<{ step: string; other: string }>({
+    message: (d) => `"${d.step}" does not work with this scenario's discovery service.`,
+    hint: (d) => `Write \`${d.other}\`.`,
+  }),
+  SCENARIO_BAD_SRV_RECORD: defineIssue<{ text: string }>({
+    message: (d) => `Invalid SRV record "${d.text}".`,
+    hint: () => 'Write `_etcd-server._tcp.example.com: [m1.example.com:2380]`.',
+  }),
   SCENARIO_BAD_TOKEN: defineIssue<{ text: string }>({
     message: (d) => `Invalid discovery token in "${d.text}".`,
     hint: () =>

@@ -71,7 +71,7 @@ export const LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'Discovery and Raft in etcd 3.4',
+    title: 'Discovery and Raft in etcd 3',
     scenarios: [
       'new-cluster-v2-discovery',
       'half-bootstrap',
@@ -81,6 +81,8 @@ export const LESSONS: readonly Lesson[] = [
       'wrong-url-spelling',
       'reboot-without-discovery',
       'leader-partition-3',
+      'new-cluster-v3-discovery',
+      'stale-token-v3-discovery',
     ],
   },
   {
@@ -93,6 +95,7 @@ export const LESSONS: readonly Lesson[] = [
       'wrong-cluster-id',
       'removed-member-returns',
       'quorum-lost-force-new-cluster',
+      'quorum-lost-restore',
       'one-bad-url',
     ],
   },

@@ -52,10 +52,26 @@ const network = z.strictObject({
     .array(z.strictObject(firewallRuleFields))
     .optional()
     .describe('Initial firewall rules. The last matching rule wins.'),
+  srv: z
+    .record(z.string(), z.array(stringSchema))
+    .optional()
+    .describe(
+      'DNS SRV records for --discovery-srv: a list of `host:port` for each name, such as _etcd-server._tcp.example.com. A host resolves if it is among the `names` of a machine.',
+    ),
 })
 
 const discovery = z.strictObject({
-  url: stringSchema.describe('The discovery URL, including its token.'),
+  url: stringSchema
+    .optional()
+    .describe('For 0.4 and v2 discovery: the discovery URL, including its token.'),
+  token: stringSchema
+    .optional()
+    .describe('For v3 discovery, instead of `url`: the value of --discovery-token.'),
+  endpoint: stringSchema
+    .optional()
+    .describe(
+      'For v3 discovery: the client URL of the service, as in --discovery-endpoints. Default: http://10.10.10.200:2379.',
+    ),
   service: z
     .enum(['public-2014', 'public-2019', 'registry'])
     .optional()
@@ -69,7 +85,7 @@ const discovery = z.strictObject({
     .int()
     .min(1)
     .optional()
-    .describe('Expected cluster size of the tokens. etcd 3.4 only. Default: 3.'),
+    .describe('Expected cluster size of the tokens. Not for etcd 0.4. Default: 3.'),
   members: z
     .int()
     .min(1)

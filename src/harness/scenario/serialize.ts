@@ -7,6 +7,7 @@ import {
   type DatasourceConfig,
   DEFAULT_NETWORK,
   type DiscoveryConfig,
+  isV3Registry,
   type MachineConfig,
   type NetworkConfig,
 } from '../../world/runtime/config.ts'
@@ -151,8 +152,12 @@ function toNetworkInput(network: NetworkConfig): NonNullable<ScenarioInput['netw
   const links = network.links.map(({ from, to, latency }) => {
     return { from, to, latency: formatDurationRange(latency) }
   })
+  const srv: Record<string, string[]> = {}
+  for (const { name, host, port } of network.srv ?? [])
+    srv[name] = [...(srv[name] ?? []), `${host}:${port}`]
   return {
     ...Object.fromEntries(ranges),
+    ...unlessEmptyObject('srv', srv),
     ...unlessEmptyList('links', links),
     ...unlessEmptyList('firewall', network.firewall.map(serializeFirewallRule)),
   }
@@ -164,11 +169,14 @@ function toDiscoveryInput(
 ): NonNullable<ScenarioInput['discovery']> {
   const { ip, names, tokens, service, size, members, extraIps, publicUrl } = discovery
   const [token = '', ...extraTokens] = tokens
+  const isV3 = isV3Registry(discovery)
   return {
-    url: `${discoveryBaseUrl(discovery)}/${token}`,
+    ...(isV3
+      ? { token, endpoint: discoveryBaseUrl(discovery) }
+      : { url: `${discoveryBaseUrl(discovery)}/${token}` }),
     ...unlessEmptyList('names', [...names]),
     ...unlessEmptyList('tokens', extraTokens),
-    ...(service === undefined ? {} : { service: service.kind }),
+    ...(service === undefined || isV3 ? {} : { service: service.kind }),
     // etcd 0.4 scenarios do not accept `size`; the resolver supplies it where the service needs
     // one.
     ...(size === undefined || !hasV3Api(etcdVersion) ? {} : { size }),
@@ -180,12 +188,14 @@ function toDiscoveryInput(
 }
 
 /**
- * Returns the discovery URL without its token. It uses the IP address, because hostnames are
+ * Returns the discovery URL without its token, or the v3 endpoint. It uses the IP address, because hostnames are
  * serialized under `names`.
  */
 function discoveryBaseUrl({ ip, service, publicUrl }: DiscoveryConfig): string {
-  if (service?.kind === 'registry')
-    return `${service.isHttps ? 'https' : 'http'}://${ip}:${service.port}/v2/keys${service.directory}`
+  if (service?.kind === 'registry') {
+    const endpoint = `${service.isHttps ? 'https' : 'http'}://${ip}:${service.port}`
+    return service.api === 'v3' ? endpoint : `${endpoint}/v2/keys${service.directory}`
+  }
   return publicUrl?.startsWith(`http://${ip}:`) === true ? publicUrl : `http://${ip}`
 }
 

@@ -21,8 +21,7 @@ const ASSUMPTIONS = [
   {
     setting: /(cert.file|auto.tls)\b/i,
     code: 'SCENARIO_CERTIFICATES_ASSUMED',
-    message:
-      'TLS certificates are not read: they are assumed to exist, and to be valid and trusted.',
+    message: 'TLS certificates are not read: they are assumed to be valid and trusted.',
     hint: 'Only http/https mismatches and missing client certificates make a connection fail.',
   },
   {

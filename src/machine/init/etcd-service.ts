@@ -8,6 +8,8 @@ export interface EtcdService {
   readonly files: Readonly<Record<string, string>>
 }
 
+export const ETCD_SERVICE_UNIT = '/etc/systemd/system/etcd.service'
+
 /**
  * Returns the files of a machine on which `service` is installed and enabled, by path. The restart
  * policy is that of the unit which CoreOS and Flatcar ship.
@@ -24,7 +26,7 @@ export function installEtcdService({ args, env, files }: EtcdService): Map<strin
   ]
   return new Map([
     ...Object.entries(files),
-    ['/etc/systemd/system/etcd.service', `${unit.join('\n')}\n`],
+    [ETCD_SERVICE_UNIT, `${unit.join('\n')}\n`],
     ['/etc/systemd/system/multi-user.target.wants/etcd.service', ''],
   ])
 }

@@ -5,6 +5,7 @@ import type { InitSystem } from '../../sim/host/system.ts'
 import type { Command } from '../systemd/commands.ts'
 import { parseTimeSpan } from '../systemd/words.ts'
 import { type CommandContext, isDetached, unwrapEtcdContainer } from './container.ts'
+import { ETCD_SERVICE_UNIT } from './etcd-service.ts'
 import type { StubOptions } from './stub-program.ts'
 
 interface LaunchContext {
@@ -25,12 +26,13 @@ export function startProgram(
   const { program, args } = command
   // A oneshot command only starts the container; the unit's main command attaches to it.
   const staysInBackground = type === 'oneshot' && isDetached(command)
+  const visible = { files: new Map(files), hasAllFiles: !files.has(ETCD_SERVICE_UNIT) }
   if (container !== undefined && !staysInBackground) {
     const { command: etcd, imageTag } = container
-    const options = { args: etcd.args, env: buildEnvironment(etcd, system), files: new Map(files) }
+    const options = { args: etcd.args, env: buildEnvironment(etcd, system), ...visible }
     return system.spawn(etcd.program, etcd.program, options, parseEtcdVersion(imageTag))
   }
-  const options = { args, env: buildEnvironment(command, system), files: new Map(files) }
+  const options = { args, env: buildEnvironment(command, system), ...visible }
   if (program === 'etcd-wrapper') {
     const imageTag = command.environment.get('ETCD_IMAGE_TAG') ?? ''
     return system.spawn('etcd', program, options, parseEtcdVersion(imageTag))

@@ -10,6 +10,8 @@ export interface StartOptions {
   readonly args: readonly string[]
   /** Text files that the process can read, by absolute path. Default: none. */
   readonly files?: ReadonlyMap<string, string>
+  /** True if user-data provisioned the machine, so that `files` is complete. Default: false. */
+  readonly hasAllFiles?: boolean
 }
 
 /** The name of a timer. Must be one of the string literals in `Program.timers`. */

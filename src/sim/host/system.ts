@@ -68,6 +68,10 @@ export interface System {
    * @param tls What the listener accepts. Default: any client.
    */
   listen(port: number, address?: string, tls?: ListenerTls): ListenResult
+  /** Returns the IP address of a host name or address, or undefined if it does not resolve. */
+  lookUpAddress(host: string): string | undefined
+  /** Returns the targets of the SRV records with this name, in the order of their declaration. */
+  lookUpSrv(name: string): readonly Endpoint[]
   /** Returns true if `ip` can be bound: it is a local or wildcard address. */
   hasAddress(ip: string): boolean
   /** Sends the status and headers of a streamed response. Follow with `write` and `end`. */

@@ -29,6 +29,21 @@ export function resolveHost(network: Network, from: number, name: string): Resol
   return isIpv4Address(name) ? SILENT : UNKNOWN
 }
 
+/** A DNS SRV record: the service `name`, such as `_etcd-server._tcp.example.com`, is at `host:port`. */
+export interface SrvRecord {
+  readonly name: string
+  readonly host: string
+  readonly port: number
+}
+
+/** Returns the IP address of a name, or undefined if it has none. An address resolves to itself. */
+export function lookUpAddress(network: Network, name: string): string | undefined {
+  if (isIpv4Address(name) || name.includes(':')) return name
+  if (name === 'localhost') return '127.0.0.1'
+  const host = network.names.get(name)
+  return host === undefined ? undefined : destinationAddress(network, host, name)
+}
+
 export const isWildcardAddress = (address: string): boolean =>
   address === '' || address === '0.0.0.0' || address === '::'
 

@@ -3,6 +3,7 @@ import type { EtcdVersion } from '../../base/version.ts'
 import type { InternalLimits } from '../../etcd/shared/limits.ts'
 import type { FetchStatus } from '../../machine/cloudinit/user-data-source.ts'
 import type { EtcdService } from '../../machine/init/etcd-service.ts'
+import type { SrvRecord } from '../../sim/network/dns.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
 import type { Action } from './action.ts'
 
@@ -53,6 +54,8 @@ export interface NetworkConfig {
   }[]
   /** Initial firewall rules. The last rule that matches a dial wins. */
   readonly firewall: readonly FirewallRule[]
+  /** DNS SRV records. Default: none. */
+  readonly srv?: readonly SrvRecord[]
   /**
    * Number of SYN retransmissions at 1 s intervals before exponential backoff starts. Linux 6.5 and
    * later use 4. Default: 0, as in the kernels of Container Linux.
@@ -89,7 +92,7 @@ export type DiscoveryService =
   /** The 2019 version of discovery.etcd.io, backed by etcd 3.4. */
   | { readonly kind: 'public-2019' }
   /**
-   * A plain etcd 3.4 cluster. `directory` is the parent key of the tokens, e.g. `/_etcd/registry`.
+   * A plain etcd cluster. `directory` is the parent key of the tokens, e.g. `/_etcd/registry`.
    */
   | {
       readonly kind: 'registry'
@@ -97,7 +100,13 @@ export type DiscoveryService =
       readonly directory: string
       /** If set, the port also accepts TLS. */
       readonly isHttps?: true
+      /** If set, the tokens are v3 keys, for v3 discovery. Default: v2 keys. */
+      readonly api?: 'v3'
     }
+
+/** Returns true if the service is for v3 discovery. */
+export const isV3Registry = (discovery: DiscoveryConfig | null): boolean =>
+  discovery?.service?.kind === 'registry' && discovery.service.api === 'v3'
 
 /** Configuration of one machine. */
 export interface MachineConfig {

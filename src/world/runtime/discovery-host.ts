@@ -1,5 +1,13 @@
+import { assert } from '../../base/assert.ts'
 import { PUBLIC_URL_VARIABLE } from '../../etcd/discovery/service-response.ts'
+import { v3SizeKey } from '../../etcd/discovery/v3-registry.ts'
+import { NO_ID } from '../../etcd/mvcc/event.ts'
+import { beginWriteTxn, endWriteTxn, putKey } from '../../etcd/mvcc/write.ts'
+import { createBackend, saveBackend } from '../../etcd/server/apply/v3/backend.ts'
+import { restoreDataDir } from '../../etcd/server/boot/restore.ts'
+import { encodeUtf8 } from '../../sim/network/http.ts'
 import type { Action } from './action.ts'
+import { isV3Registry } from './config.ts'
 import type { Core } from './core.ts'
 import {
   type DiscoveryBackend,
@@ -9,6 +17,7 @@ import {
 } from './discovery-storage.ts'
 import { DISCOVERY } from './hosts.ts'
 import { connectMachine } from './power.ts'
+import { ProcessDisk } from './process-disk.ts'
 import { signalProcess, spawnProcess } from './process-lifecycle.ts'
 
 /** The service predates the run, so its backing etcd opens as early as possible. */
@@ -24,10 +33,39 @@ export function startDiscovery(core: Core): void {
   core.prng.stub('opening-time discovery', [STORAGE_OPENS_US])
   for (const storage of storages) startStorage(core, storage)
   startFrontEnd(core)
-  const tokens = core.worldConfig.discovery?.tokens ?? []
-  tokens.forEach((token, index) => {
-    createToken(core, token, index)
-  })
+  const { discovery } = core.worldConfig
+  if (isV3Registry(discovery)) for (const storage of storages) storeV3Tokens(core, storage)
+  else
+    for (const [index, token] of (discovery?.tokens ?? []).entries())
+      createToken(core, token, index)
+}
+
+/**
+ * Puts the size of each token into a backend's data directory before it starts. A request would
+ * race with the first member, for which a missing size is fatal.
+ */
+function storeV3Tokens(core: Core, { number, env }: DiscoveryBackend): void {
+  const { tokens = [], size } = core.worldConfig.discovery ?? {}
+  const backend = createBackend(0)
+  for (const token of tokens) {
+    const txn = beginWriteTxn(backend.keys)
+    putKey(txn, { key: encodeUtf8(v3SizeKey(token)), value: String(size), lease: NO_ID })
+    endWriteTxn(txn)
+  }
+  const get = (variable: string): string => env.get(`ETCD_${variable}`) ?? ''
+  const options = {
+    name: get('NAME'),
+    dataDir: get('DATA_DIR'),
+    initialCluster: get('INITIAL_CLUSTER'),
+    initialClusterToken: 'etcd-cluster',
+    advertisePeerUrls: get('INITIAL_ADVERTISE_PEER_URLS'),
+    revisionBump: 0,
+    etcdVersion: core.machine(number).etcdVersion,
+  }
+  const disk = new ProcessDisk(core, core.machine(number), { id: 0, program: 'etcd' })
+  const snapshot = { v3: saveBackend(backend), clusterVersion: null }
+  const { kind } = restoreDataDir(snapshot, options, disk, { lookUpAddress: (ip) => ip })
+  assert(kind === 'restored', 'the settings of a discovery backend are valid')
 }
 
 /**

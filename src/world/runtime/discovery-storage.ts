@@ -115,6 +115,7 @@ function createBackend34(
     ['ETCD_INITIAL_ADVERTISE_PEER_URLS', peer(ip)],
     ['ETCD_INITIAL_CLUSTER', all.map((host) => `${host.name}=${peer(host.ip)}`).join(',')],
   ])
+  if (service.kind === 'registry' && service.api === 'v3') env.delete('ETCD_ENABLE_V2')
   if (service.kind === 'registry' && service.isHttps) {
     env.set('ETCD_LISTEN_CLIENT_URLS', `http://0.0.0.0:${port},https://0.0.0.0:${port}`)
     env.set('ETCD_AUTO_TLS', 'true')

@@ -2,7 +2,7 @@ import type { EtcdVersion } from '../../base/version.ts'
 import type { Prng } from '../../sim/kernel/prng.ts'
 import { assignAddresses, type HostAddresses } from '../../sim/network/dns.ts'
 import { createNetwork, type Network } from '../../sim/network/state.ts'
-import type { DiscoveryConfig, MachineConfig, WorldConfig } from './config.ts'
+import { isV3Registry, type MachineConfig, type WorldConfig } from './config.ts'
 import { createMachine, type Machine } from './machines.ts'
 
 /** Host number of the operator, the default source of client requests. */
@@ -16,8 +16,8 @@ const OPERATOR_ADDRESS = '192.0.2.1'
 
 /** Creates all hosts, ordered by host number. */
 export function buildMachines(worldConfig: WorldConfig): Machine[] {
-  const { etcdVersion, discovery, machines } = worldConfig
-  const service = { config: null, etcdVersion: backendVersionOf(discovery) }
+  const { etcdVersion, machines } = worldConfig
+  const service = { config: null, etcdVersion: backendVersionOf(worldConfig) }
   return [
     { name: 'operator', config: null, etcdVersion },
     { name: 'discovery', ...service },
@@ -30,8 +30,12 @@ export function buildMachines(worldConfig: WorldConfig): Machine[] {
   ].map((host, number) => createMachine({ number, ...host }))
 }
 
-/** The public service of 2014 is backed by etcd 0.4, the others by etcd 3.4. */
-function backendVersionOf(discovery: DiscoveryConfig | null): EtcdVersion {
+/**
+ * A v3 registry runs the world's version. The public service of 2014 is backed by etcd 0.4, and the
+ * other services by etcd 3.4.
+ */
+function backendVersionOf({ discovery, etcdVersion }: WorldConfig): EtcdVersion {
+  if (isV3Registry(discovery)) return etcdVersion
   const { kind } = discovery?.service ?? { kind: 'public-2014' }
   return kind === 'public-2014' ? '0.4' : '3.4'
 }

@@ -12,7 +12,12 @@ import type {
 } from '../../sim/host/system.ts'
 import { type MachineClock, monotonicAt, toTrueDelay, wallClockAt } from '../../sim/kernel/clock.ts'
 import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
-import { destinationAddress, isWildcardAddress, resolveHost } from '../../sim/network/dns.ts'
+import {
+  destinationAddress,
+  isWildcardAddress,
+  lookUpAddress,
+  resolveHost,
+} from '../../sim/network/dns.ts'
 import { abortExchange, openExchange } from '../../sim/network/exchange.ts'
 import type {
   Body,
@@ -131,6 +136,15 @@ export class ProcessHost implements InitSystem, ToolSystem {
     if (isTaken) return 'address-in-use'
     this.host.listeners = [...listeners, { port, address, process: this.process, tls }]
     return 'listening'
+  }
+
+  lookUpAddress(host: string): string | undefined {
+    return lookUpAddress(this.core.network, host)
+  }
+
+  lookUpSrv(name: string): readonly Endpoint[] {
+    const { srv = [] } = this.core.worldConfig.network
+    return srv.filter((record) => record.name === name).map(({ host, port }) => ({ host, port }))
   }
 
   hasAddress(ip: string): boolean {

@@ -92,6 +92,7 @@ const TABLE: FieldTable = {
   'discovery.state-found': { token: 'text' },
   'discovery.peers-listed': { token: 'text', peers: 'texts' },
   'discovery.failed': { token: 'text', reason: 'text' },
+  'discovery.srv-resolved': { domain: 'text', peers: 'texts', own: 'text?' },
   'discovery.heartbeat-sent': { token: 'text' },
   'etcd.configured': {
     name: 'text',

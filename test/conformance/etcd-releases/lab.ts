@@ -32,6 +32,13 @@ export const REGISTRY_PROGRAM = 'registry'
 export const addressOf = (machine: string): string =>
   `127.0.1.${machine === 'd' ? 9 : machine.slice(1)}`
 
+/** The contents of the name server during a recording of SRV discovery. */
+export interface RecordedDns {
+  /** Host names by machine. */
+  readonly names: Readonly<Record<string, readonly string[]>>
+  readonly srv: readonly { readonly name: string; readonly target: string; readonly port: number }[]
+}
+
 /** Bare machines that are driven one step at a time. The clock advances only while the test waits. */
 export class Lab {
   private readonly run: Simulation
@@ -45,15 +52,25 @@ export class Lab {
     etcdVersion: EtcdVersion,
     machines: readonly string[],
     files: ReadonlyMap<string, string> = new Map(),
+    dns: RecordedDns = { names: {}, srv: [] },
   ) {
     const real = createEtcd34(CORRECT_HOOKS)
     const etcd: typeof real = {
       ...real,
       start: (system, options) => real.start(system, { ...options, files }),
     }
+    const srv: Record<string, string[]> = {}
+    for (const { name, target, port } of dns.srv)
+      srv[name] = [...(srv[name] ?? []), `${target}:${port}`]
     const definition = scenario({
       'etcd-version': etcdVersion,
-      machines: machines.map((name) => ({ name, 'private-ipv4': addressOf(name), bare: true })),
+      machines: machines.map((name) => ({
+        name,
+        'private-ipv4': addressOf(name),
+        names: [...(dns.names[name] ?? [])],
+        bare: true,
+      })),
+      network: { srv },
       duration: '1h',
     })
     const programs = [etcd, { ...real, name: REGISTRY_PROGRAM }].map((program) =>

@@ -4,7 +4,7 @@ import type { Signal } from '../../../src/sim/host/process.ts'
 import type { Method } from '../../../src/sim/network/http.ts'
 import type { Json } from '../v3-keys/sequence.ts'
 import { compareLog, hasFields, isObject, type RecordedLine } from './compare.ts'
-import { type Answer, addressOf, Lab, type LabProcess } from './lab.ts'
+import { type Answer, addressOf, Lab, type LabProcess, type RecordedDns } from './lab.ts'
 
 type Outcome = Readonly<Record<string, Json>>
 
@@ -60,6 +60,7 @@ type Step<K extends keyof Steps = keyof Steps> = {
 }[K]
 
 interface Lifecycle {
+  readonly dns?: RecordedDns
   readonly steps: readonly Step[]
   readonly processes: readonly {
     readonly machine: string
@@ -230,12 +231,17 @@ const play = <K extends keyof Steps>(run: Run, step: Step<K>) => PLAYERS[step.do
 
 /** Replays a lifecycle and yields each difference from the recording. */
 export function* playLifecycle(
-  { steps, processes }: Lifecycle,
+  { steps, processes, dns }: Lifecycle,
   etcdVersion: EtcdVersion,
 ): Iterable<string> {
   const named = steps.flatMap((step) => ('machine' in step ? [step.machine] : []))
   const machines = [...new Set(['m1', 'm2', 'm3', 'm4', 'm5', 'm6', ...named])]
-  const run: Run = { lab: new Lab(etcdVersion, machines), processes: new Map(), added: [], term: 0 }
+  const run: Run = {
+    lab: new Lab(etcdVersion, machines, new Map(), dns),
+    processes: new Map(),
+    added: [],
+    term: 0,
+  }
   for (const step of steps) {
     const outcome = play(run, fillIds(step, run.added))
     const accepted = fillIds(step.expectOneOf ?? [step.expect ?? {}], run.added)

@@ -142,6 +142,8 @@ export class Lab {
       abort: (id) => this.#abort(id),
       send: unsupported,
       closeSend: unsupported,
+      lookUpAddress: unsupported,
+      lookUpSrv: unsupported,
       hasAddress: () => true,
       listen: (port) => {
         process.ports.add(port)

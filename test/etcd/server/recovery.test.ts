@@ -99,7 +99,11 @@ describe('snapshot restore', () => {
       etcdctl('10s', restoreCommand('m1'), 'inUse'),
       etcdctl('11s', 'snapshot restore other.db', 'missing'),
       etcdctl('12s', 'snapshot restore backup.db --name=m9', 'unlisted'),
-      etcdctl('13s', 'snapshot restore backup.db --bump-revision=5', 'unmarked'),
+      {
+        at: '13s',
+        do: { etcdutl: { run: 'snapshot restore backup.db --bump-revision=5', from: 'm1' } },
+        as: 'unmarked',
+      },
       etcdctl('14s', 'snapshot save x.db --endpoints=a:1,b:2', 'several'),
       etcdctl('15s', 'snapshot status backup.db', 'status', 'm2'),
       etcdctl('16s', 'snapshot restore backup.db', 'defaults'),
@@ -114,6 +118,19 @@ describe('snapshot restore', () => {
       defaults: '0 ',
     })
   })
+})
+
+it.each([
+  ['3.4', '1 Error: open none.db: no such file or directory'],
+  [
+    '3.5',
+    '1 Deprecated: Use `etcdutl snapshot restore` instead.\n\nError: open none.db: no such file or directory',
+  ],
+  ['3.6', '1 Error: unknown flag: --data-dir'],
+])('etcdctl snapshot restore follows the version %s', (version, result) => {
+  const steps = [etcdctl('0s', 'snapshot restore none.db --data-dir=data', 'restore')]
+  const finished = runOnBareMachines(['m1'], { 'etcd-version': version, steps, duration: '1s' })
+  expect(resultsOf(finished)).toEqual({ restore: result })
 })
 
 describe('--force-new-cluster', () => {

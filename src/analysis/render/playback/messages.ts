@@ -13,6 +13,7 @@ import {
 } from '../format-http.ts'
 import { describeRpc } from '../format-rpc.ts'
 import type { Label } from '../label.ts'
+import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
 
 export interface PlaybackMachine {
   readonly name: string
@@ -48,13 +49,18 @@ export class MessageTracker {
   /** Leaders, keyed by cluster ID and term. */
   private readonly leaders = new Map<string, string>()
 
+  private readonly v3Discovery = new V3DiscoveryMessages()
+
   constructor(machines: readonly PlaybackMachine[]) {
     this.names = new Map(machines.map(({ name, ip }) => [ip, name]))
   }
 
   /** Returns the message that an event represents, if any. */
   next(recorded: TraceRecord, isFollower: boolean): PlaybackMessage | undefined {
-    const message = this.toMessage(recorded, isFollower)
+    const v3 = this.v3Discovery.next(recorded)
+    const message = v3
+      ? createMessage(v3.from, v3.to, v3.label)
+      : this.toMessage(recorded, isFollower)
     return message && { seq: recorded.seq, ...message }
   }
 

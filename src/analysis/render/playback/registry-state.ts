@@ -7,7 +7,7 @@ export interface RegistryRow {
   readonly value: string
   /** The time at which the TTL expires, or null if there is no TTL. */
   readonly until: SimTime | null
-  /** The store index of the last write, in the cluster that hosts the registry. */
+  /** The store index of the last write, in the cluster that hosts the registry; 0 in v3 discovery. */
   readonly index: number
 }
 
@@ -24,8 +24,16 @@ export class RegistryTracker {
   /** The body of the latest PUT for each key, by path starting at the token. */
   private readonly written = new Map<string, string>()
 
+  /** Whether a member uses v3 discovery, whose writes are known only from its own events. */
+  private isV3 = false
+
   /** Returns the registry after an event, or the same object if it is unchanged. */
   next(registry: Registry, { t, event }: TraceRecord): Registry {
+    if (event.kind === 'etcd.configured') this.isV3 ||= event.traits.includes('v3-discovery')
+    if (event.kind === 'discovery.registered' && this.isV3) {
+      const { name, url } = event
+      return { ...registry, [url]: { value: `${name}=${url}`, until: null, index: 0 } }
+    }
     if (event.kind === 'http.requested' && event.method === 'PUT') {
       const [, path] = UNDER_TOKEN.exec(event.path.split('?')[0] ?? '') ?? []
       if (path !== undefined) this.written.set(path, event.body)

@@ -28,6 +28,7 @@ import { formatNarratedEvent, toLaneMarker } from '../lane-marker.ts'
 import type { BoundStep } from '../narration.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
 import { findSlowCalls } from '../slow-calls.ts'
+import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
 import { type ArrowRow, DISCOVERY, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
 
 /** State carried between events while building rows. */
@@ -54,6 +55,7 @@ interface RowState {
    * True if the discovery service is a multi-member cluster, whose machines get their own lanes.
    */
   readonly isServiceShown: boolean
+  readonly v3Discovery: V3DiscoveryMessages
   /** The last marker on each lane, used to suppress repeats. */
   readonly lastMarkers: Map<string, string>
 }
@@ -81,6 +83,7 @@ export function buildWalkRows(
     owners: new Map(),
     removed: new Set(),
     isServiceShown: events.some(({ machine }) => machine === `${DISCOVERY}-2`),
+    v3Discovery: new V3DiscoveryMessages(),
     lastMarkers: new Map(),
   }
   const stepsBySeq = groupBySeq(steps)
@@ -122,7 +125,12 @@ function overflowRow(rows: readonly WalkRow[], omitted: number): WalkRow {
 }
 
 function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
-  const { t, event } = recorded
+  const { t, machine, event } = recorded
+  const message = state.v3Discovery.next(recorded)
+  if (message !== undefined && machine !== null) {
+    const { from, to, label, isRegistration } = message
+    return { ...arrow({ t, actor: machine, from, to }, label), isRegistration }
+  }
   switch (event.kind) {
     case 'http.requested':
     case 'http.responded':

@@ -43,7 +43,10 @@ export const decodeEntry = memoize(decodeEntryUncached, { maxEntries: 256 })
 function decodeEntryUncached({ term, data, change }: Entry): DecodedEntry {
   if (change !== undefined) {
     const { id, change: memberChange } = decodeConfChangeContext(change)
-    const digest = hashText(change.context, term)
+    // Members may disagree about the names of the initial members, as they do after SRV discovery.
+    const { id: memberId, peerUrls } = memberChange.member
+    const content = id === '' ? `${memberChange.kind} ${memberId} ${peerUrls}` : change.context
+    const digest = hashText(content, term)
     const command = { api: 'members', change, memberChange } as const
     return { command, id, isSync: false, name: `${memberChange.kind} member`, digest }
   }

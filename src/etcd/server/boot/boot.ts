@@ -4,7 +4,7 @@
 // `startEtcd` runs the synchronous part: it binds the listeners (`listeners.ts`), opens the data
 // directory (`data-dir.ts`) and decides whether to bootstrap, join, restart or proxy
 // (`bootstrap-mode.ts`). Each wait after that is a `BootStep` (`state.ts`) that `handleBootInput`
-// advances: the database lock, v2 discovery, a peer's member list, or the fsyncs that create the
+// advances: the database lock, discovery, a peer's member list, or the fsyncs that create the
 // WAL (`create-wal.ts`). The result is a `RaftPlan` for `../start-member.ts`.
 //
 // Functions here return undefined after they have made the process exit. `shutdown.ts` handles
@@ -21,8 +21,10 @@ import {
   startV2Discovery,
 } from '../../discovery/v2-client.ts'
 import type { V2DiscoveryOutcome } from '../../discovery/v2-outcome.ts'
+import { advanceV3Discovery, startV3Discovery } from '../../discovery/v3-client.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import type { Etcd34Rules } from '../bug-hooks.ts'
+import { computeMemberId } from '../ids.ts'
 import { type CapnslogLine, type LogEvent, logEvent, logLine } from '../logger.ts'
 import { type Config, parseEtcdConfig } from '../options/config.ts'
 import { createConfiguredEvent } from '../options/config-event.ts'
@@ -50,8 +52,8 @@ import {
   validateJoinExisting,
 } from './bootstrap-mode.ts'
 import {
+  resolveInitialCluster,
   validateCompactionRetention,
-  validateInitialCluster,
   validatePeerTls,
 } from './config-errors.ts'
 import { advanceStartingStep, createStartingStep, RAFT_START_TIMER } from './create-wal.ts'
@@ -157,7 +159,8 @@ function readAndBoot(
   }
   if (mode.kind !== 'proxy') {
     const { hasMember } = dataDir
-    return bootMember({ config, rules, hasMember, branch: mode.kind, files }, system)
+    const { hasAllFiles = false } = options
+    return bootMember({ config, rules, hasMember, branch: mode.kind, files, hasAllFiles }, system)
   }
   const error = dataDir.hasProxy ? undefined : validateProxyConfig(config, system)
   if (error !== undefined) return exitWithError(error, system)
@@ -180,9 +183,9 @@ function validateProxyConfig(config: Config, system: System): string | undefined
     return undefined
   }
   logProxyBanner(system)
-  return isInvalid
-    ? formatUrlFailure(parsed.failure, 'quoted')
-    : validateInitialCluster(config, system)
+  if (isInvalid) return formatUrlFailure(parsed.failure, 'quoted')
+  const resolved = resolveInitialCluster(config, system)
+  return typeof resolved === 'string' ? resolved : undefined
 }
 
 interface MemberBoot {
@@ -191,19 +194,21 @@ interface MemberBoot {
   readonly hasMember: boolean
   readonly branch: MemberBootstrapMode
   readonly files: NonNullable<StartOptions['files']>
+  readonly hasAllFiles: boolean
 }
 
 function bootMember(member: MemberBoot, system: System): NonMemberPhase | undefined {
-  const { config, rules, hasMember, branch, files } = member
+  const { config: given, rules, hasMember, branch, files } = member
   // Upstream validates the configuration again in StartEtcd, so its warnings are logged twice.
-  printOutputLines(config.logLines, system)
-  const error =
-    bindListeners(config, system) ??
-    (branch === 'restart' ? undefined : validateInitialCluster(config, system)) ??
-    validateCompactionRetention(config)
+  printOutputLines(given.logLines, system)
+  const config =
+    bindListeners(given, system) ??
+    (branch === 'restart' ? given : resolveInitialCluster(given, system))
+  if (typeof config === 'string') return failStart(given, 'listeners', config, system)
+  const error = validateCompactionRetention(config)
   if (error !== undefined) return failStart(config, 'listeners', error, system)
   logSettings(config, branch === 'restart', system)
-  const tlsError = validatePeerTls(config)
+  const tlsError = validatePeerTls(config, member.hasAllFiles ? files : undefined)
   if (tlsError !== undefined) return failStart(config, 'server', tlsError, system)
   printOutputLines(config.notices, system)
   ensureDataDir(config, files, system)
@@ -280,7 +285,7 @@ function logSettings(config: Config, isRestart: boolean, system: System): void {
 
 /** Warns that a member with a WAL does not use discovery. */
 export function warnIfDiscoveryIgnored(config: Config, system: System): void {
-  if (config.discovery === '') return
+  if (!usesToken(config)) return
   const walDir = `${config.dataDir}/member/wal`
   const message = 'discovery token ignored since a cluster has already been initialized.'
   logEvent(system, {
@@ -309,24 +314,32 @@ function firstStep(
   }
   const urls = initialUrlsMap(config)
   const error =
-    branch === 'join' ? validateJoinExisting(config, urls) : validateBootstrap(config, urls)
+    branch === 'join' ? validateJoinExisting(config, urls) : validateBootstrap(config, urls, system)
   if (error !== undefined) return failStart(config, 'server', error, system)
   return branch === 'join' ? joinStep(config, urls, system) : bootstrapStep(config, urls, system)
 }
 
 /** Returns the initial cluster. With discovery, it contains only the local member. */
 function initialUrlsMap(config: Config): UrlsMap {
-  if (config.discovery !== '') return new Map([[config.name, config.advertisePeerUrls]])
+  if (usesToken(config)) return new Map([[config.name, config.advertisePeerUrls]])
   const parsed = parseUrlsMap(config.initialCluster)
   return parsed.kind === 'map' ? parsed.urls : new Map()
 }
 
 const clusterToken = (config: Config): string =>
-  config.discovery === '' ? config.initialClusterToken : config.discovery
+  config.v3Discovery?.token ?? (config.discovery || config.initialClusterToken)
+
+const usesToken = ({ discovery, v3Discovery }: Config): boolean =>
+  discovery !== '' || v3Discovery !== null
 
 function bootstrapStep(config: Config, urls: UrlsMap, system: System): BootStep | undefined {
   const members = createInitialMembers(urls, clusterToken(config))
   const plan = createBootstrapPlan(config.name, members)
+  if (config.v3Discovery !== null) {
+    logEvent(system, { level: 'info', msg: 'Bootstrapping cluster using v3 discovery.' })
+    const member = { memberId: plan.id, registration: formatUrlsMap(urls) }
+    return { kind: 'discovering-v3', client: startV3Discovery(config.v3Discovery, member, system) }
+  }
   if (config.discovery !== '') {
     if (profileOf(system).hasV3Discovery)
       logEvent(system, { level: 'warn', msg: 'V2 discovery is deprecated!' })
@@ -409,6 +422,17 @@ export function handleBootInput(
       })
       return outcome && handleDiscoveryOutcome(boot, outcome, system)
     }
+    case 'discovering-v3': {
+      const outcome = advanceV3Discovery(step.client, input, {
+        system,
+        log: (event) => logEvent(system, event),
+        isValidCluster: (text) => parseUrlsMap(text).kind === 'map',
+        rules: boot.rules.discovery,
+      })
+      if (outcome?.kind === 'failed') exitWithDiscoveryError(boot.config, outcome.error, system)
+      else if (outcome !== undefined) bootstrapDiscovered(boot, outcome.text, system)
+      return undefined
+    }
     case 'starting':
       if (input.kind === 'timer' && input.timer === RAFT_START_TIMER) {
         return { kind: 'member', plan: step.plan }
@@ -459,6 +483,7 @@ function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: S
     config.name,
     createInitialMembers(initialUrlsMap(config), clusterToken(config)),
     fetched,
+    system,
   )
   if (match.kind === 'mismatch') return failStart(config, 'server', match.reason, system)
   const { clusterId, members, clusterVersion } = fetched
@@ -474,20 +499,8 @@ function handleDiscoveryOutcome(
 ): BootResult | undefined {
   const { config } = boot
   switch (outcome.kind) {
-    case 'cluster': {
-      const parsed = parseUrlsMap(outcome.text)
-      const urls: UrlsMap = parsed.kind === 'map' ? parsed.urls : new Map()
-      if (hasDuplicateUrl(urls)) {
-        return failStart(
-          config,
-          'server',
-          `discovery cluster ${formatUrlsMap(urls)} has duplicate url`,
-          system,
-        )
-      }
-      const plan = createBootstrapPlan(config.name, createInitialMembers(urls, config.discovery))
-      return prepareRaftStart(boot, { kind: 'bootstrap', ...plan }, system)
-    }
+    case 'cluster':
+      return bootstrapDiscovered(boot, outcome.text, system)
     case 'full':
       emitDiscoveryFailed(config, 'cluster-full', system)
       // The proxy fallback applies only if there is no member directory.
@@ -515,6 +528,24 @@ function handleDiscoveryOutcome(
       handleDiscoveryFailure(config, outcome, system)
       return undefined
   }
+}
+
+/**
+ * Bootstraps the cluster that discovery found. The member keeps the ID that it registered under,
+ * even if a duplicate name has merged its entry with another.
+ */
+function bootstrapDiscovered(boot: Boot, cluster: string, system: System): undefined {
+  const { config } = boot
+  const parsed = parseUrlsMap(cluster)
+  const urls: UrlsMap = parsed.kind === 'map' ? parsed.urls : new Map()
+  if (hasDuplicateUrl(urls)) {
+    const error = `discovery cluster ${formatUrlsMap(urls)} has duplicate url`
+    return failStart(config, 'server', error, system)
+  }
+  const token = clusterToken(config)
+  const plan = createBootstrapPlan(config.name, createInitialMembers(urls, token))
+  const id = computeMemberId(config.advertisePeerUrls, token)
+  return prepareRaftStart(boot, { kind: 'bootstrap', ...plan, id }, system)
 }
 
 function prepareRaftStart(boot: Boot, plan: RaftPlan, system: System): undefined {

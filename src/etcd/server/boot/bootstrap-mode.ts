@@ -1,12 +1,16 @@
+import type { System } from '../../../sim/host/system.ts'
 import { compareBytes } from '../../v2store/path.ts'
 import { computeClusterId, computeMemberId, type HexId } from '../ids.ts'
 import { formatMember, type Member, sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
+import { joinHostPort, parseUrlAddress } from '../options/urls.ts'
 import type { DataDirectory } from '../raft/storage.ts'
 import type { BootstrapPlan } from './state.ts'
 
 /** Peer URLs by member name, as in `--initial-cluster`. */
 export type UrlsMap = ReadonlyMap<string, readonly string[]>
+
+type Resolver = Pick<System, 'lookUpAddress'>
 
 type LocalMember = Pick<Config, 'name' | 'advertisePeerUrls' | 'discovery'>
 
@@ -80,8 +84,12 @@ export function hasDuplicateUrl(urls: UrlsMap): boolean {
  *
  * Source: etcd v3.4.23, etcdserver/config.go, VerifyBootstrap.
  */
-export function validateBootstrap(config: LocalMember, urls: UrlsMap): string | undefined {
-  const error = validateLocalName(config, urls) ?? validateAdvertisedUrls(config, urls)
+export function validateBootstrap(
+  config: LocalMember,
+  urls: UrlsMap,
+  dns: Resolver,
+): string | undefined {
+  const error = validateLocalName(config, urls) ?? validateAdvertisedUrls(config, urls, dns)
   if (error !== undefined) return error
   if (hasDuplicateUrl(urls)) return `initial cluster ${formatUrlsMap(urls)} has duplicate url`
   if (urls.size === 0 && config.discovery === '') {
@@ -111,11 +119,15 @@ function validateLocalName({ name }: LocalMember, urls: UrlsMap): string | undef
 }
 
 /** Source: etcd v3.4.23, etcdserver/config.go, advertiseMatchesCluster; pkg/netutil, URLStringsEqual. */
-function validateAdvertisedUrls(config: LocalMember, urls: UrlsMap): string | undefined {
+function validateAdvertisedUrls(
+  config: LocalMember,
+  urls: UrlsMap,
+  dns: Resolver,
+): string | undefined {
   const { name } = config
   const listed = [...(urls.get(name) ?? [])].sort(compareBytes)
   const advertised = [...config.advertisePeerUrls].sort(compareBytes)
-  const difference = urlDifference(advertised, listed)
+  const difference = urlDifference(advertised, listed, dns)
   if (difference === undefined) return undefined
   const unadvertised = [...new Set(listed.filter((url) => !advertised.includes(url)))]
   if (unadvertised.length > 0) {
@@ -136,11 +148,32 @@ function validateAdvertisedUrls(config: LocalMember, urls: UrlsMap): string | un
 const formatGoList = (urls: readonly string[]): string =>
   `[${urls.map((url) => JSON.stringify(url)).join(' ')}]`
 
-function urlDifference(a: readonly string[], b: readonly string[]): string | undefined {
-  if (a.length !== b.length) return `len(${formatGoList(a)}) != len(${formatGoList(b)})`
-  const at = a.findIndex((url, position) => url !== b[position])
+/** Compares two sets of URLs with their host names resolved. */
+function urlDifference(
+  a: readonly string[],
+  b: readonly string[],
+  dns: Resolver,
+): string | undefined {
+  const [first, second] = [[...a].sort(compareBytes), [...b].sort(compareBytes)]
+  if (a.length !== b.length) return `len(${formatGoList(first)}) != len(${formatGoList(second)})`
+  const resolve = (urls: readonly string[]) =>
+    urls.map((url) => resolveUrl(url, dns)).sort(compareBytes)
+  const [left, right] = [resolve(a), resolve(b)]
+  const at = left.findIndex((url, position) => url !== right[position])
   if (at < 0) return undefined
-  return `resolved urls: ${JSON.stringify(a[at])} != ${JSON.stringify(b[at])}`
+  return `resolved urls: ${JSON.stringify(left[at])} != ${JSON.stringify(right[at])}`
+}
+
+/**
+ * Replaces a host name other than `localhost` with its address.
+ *
+ * Departure: a name that does not resolve is kept; etcd retries it for 30 s and then fails.
+ * Source: etcd v3.4.23, pkg/netutil, resolveURL.
+ */
+function resolveUrl(url: string, dns: Resolver): string {
+  const { host = '', port = 0 } = parseUrlAddress(url) ?? {}
+  const ip = host === 'localhost' ? undefined : dns.lookUpAddress(host)
+  return ip === undefined ? url : url.replace(joinHostPort(host, port), joinHostPort(ip, port))
 }
 
 /** The result of matching `--initial-cluster` against the member list of the running cluster. */
@@ -162,6 +195,7 @@ export function matchExistingCluster(
   name: string,
   listed: readonly Member[],
   existing: { readonly clusterId: HexId; readonly members: readonly Member[] },
+  dns: Resolver,
 ): ClusterMatch {
   const prefix = `error validating peerURLs ${formatCluster(existing)}: `
   if (existing.members.length !== listed.length) {
@@ -170,10 +204,10 @@ export function matchExistingCluster(
   let local: HexId | undefined
   for (const { id, peerUrls } of sortedMembers(existing.members)) {
     const match = listed.find(
-      (member) => unorderedUrlDifference(peerUrls, member.peerUrls) === undefined,
+      (member) => urlDifference(peerUrls, member.peerUrls, dns) === undefined,
     )
     if (match === undefined) {
-      const difference = unorderedUrlDifference(peerUrls, listed.at(-1)?.peerUrls ?? [])
+      const difference = urlDifference(peerUrls, listed.at(-1)?.peerUrls ?? [], dns)
       const missing = `no match found for existing member (${id}, [${peerUrls.join(' ')}])`
       const reason = `${prefix}PeerURLs: ${missing}, last resolver error (${difference})`
       return { kind: 'mismatch', reason }
@@ -181,10 +215,6 @@ export function matchExistingCluster(
     if (match.name === name) local = id
   }
   return { kind: 'match', id: local ?? '' }
-}
-
-function unorderedUrlDifference(a: readonly string[], b: readonly string[]): string | undefined {
-  return urlDifference([...a].sort(compareBytes), [...b].sort(compareBytes))
 }
 
 /**

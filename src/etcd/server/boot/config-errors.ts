@@ -1,27 +1,20 @@
 import { validateGoDuration } from '../../../base/go/duration.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { logLine } from '../logger.ts'
 import type { Config } from '../options/config.ts'
 import { parseUrlsMap } from '../options/urls-map.ts'
+import { resolveSrvCluster } from './srv-discovery.ts'
 
 /**
- * Returns an error message if the initial cluster cannot be determined.
+ * Returns the configuration with its initial cluster, which may come from DNS, or an error message
+ * if that cannot be determined.
  *
- * Departure: the simulated DNS has no SRV records, so SRV discovery always fails.
- * Source: etcd v3.4.23, embed/config.go, PeerURLsMapAndToken and GetDNSClusterNames.
+ * Source: etcd v3.4.23, embed/config.go, PeerURLsMapAndToken.
  */
-export function validateInitialCluster(config: Config, system: System): string | undefined {
-  if (config.discovery !== '') return undefined
-  if (config.discoverySrv !== '') {
-    const suffix = config.discoverySrvName === '' ? '' : `-${config.discoverySrvName}`
-    const service = `_etcd-server-ssl${suffix}`
-    const lookup = `lookup ${service}._tcp.${config.discoverySrv}: no such host`
-    const reason = `error querying DNS SRV records for ${service} ${lookup}`
-    logLine(system, 'E', 'embed', `couldn't resolve during SRV discovery (${reason})`)
-    return `error setting up initial cluster: ${reason}`
-  }
+export function resolveInitialCluster(config: Config, system: System): Config | string {
+  if (config.discovery !== '') return config
+  if (config.discoverySrv !== '') return resolveSrvCluster(config, system)
   const parsed = parseUrlsMap(config.initialCluster)
-  return parsed.kind === 'error' ? `error setting up initial cluster: ${parsed.message}` : undefined
+  return parsed.kind === 'error' ? `error setting up initial cluster: ${parsed.message}` : config
 }
 
 /**
@@ -38,12 +31,35 @@ export function validateCompactionRetention({
 }
 
 /**
- * Returns an error message if the peer certificate has no key, or the key no certificate.
+ * Returns an error message if the peer certificate or its key is not configured or does not exist.
+ *
+ * @param allFiles - The machine's files, if all of them are known. Otherwise any file is assumed to
+ *   exist.
  *
  * Source: etcd v3.4.23, pkg/transport/listener.go, baseConfig and ClientConfig.
  */
-export function validatePeerTls({ tls }: Config): string | undefined {
+export function validatePeerTls(
+  { tls, dataDir }: Config,
+  allFiles: ReadonlyMap<string, string> | undefined,
+): string | undefined {
   const { certFile, keyFile } = tls.peer
-  if ((certFile === '') === (keyFile === '')) return undefined
-  return `KeyFile and CertFile must both be present[key: ${keyFile}, cert: ${certFile}]`
+  if ((certFile === '') !== (keyFile === '')) {
+    return `KeyFile and CertFile must both be present[key: ${keyFile}, cert: ${certFile}]`
+  }
+  const isGenerated = certFile.startsWith(`${dataDir}/fixtures/`)
+  if (certFile === '' || isGenerated || allFiles === undefined) return undefined
+  const missing = [certFile, keyFile].find((path) => !mayBeProvided(path, allFiles))
+  return missing && `open ${missing}: no such file or directory`
+}
+
+/**
+ * Guesses whether a file exists. It may be mounted from another directory, or be written by a
+ * command, which then mentions its directory outside etcd's TLS settings.
+ */
+function mayBeProvided(path: string, files: ReadonlyMap<string, string>): boolean {
+  const slash = path.lastIndexOf('/')
+  if (slash <= 0 || [...files.keys()].some((other) => other.endsWith(path.slice(slash))))
+    return true
+  const withoutSettings = (text: string) => text.replace(/(cert|key|ca).file["':= ]+\S+/gi, '')
+  return [...files.values()].some((text) => withoutSettings(text).includes(path.slice(0, slash)))
 }

@@ -1,5 +1,6 @@
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { Disk } from '../../../sim/host/disk.ts'
+import type { System } from '../../../sim/host/system.ts'
 import { compactTo } from '../../mvcc/compaction.ts'
 import { NO_MEMBERS } from '../../raft/tracker.ts'
 import { createStore } from '../../v2store/store.ts'
@@ -38,9 +39,10 @@ export type RestoreResult =
  * Source: etcd v3.5.16, etcdutl/snapshot/v3_snapshot.go, Restore.
  */
 export function restoreDataDir(
-  saved: DatabaseSnapshot,
+  saved: Pick<DatabaseSnapshot, 'v3' | 'clusterVersion'>,
   options: RestoreOptions,
   disk: Disk,
+  dns: Pick<System, 'lookUpAddress'>,
 ): RestoreResult {
   const { name, revisionBump } = options
   const advertised = parseEtcdUrls(options.advertisePeerUrls.split(','))
@@ -48,7 +50,7 @@ export function restoreDataDir(
   const cluster = parseUrlsMap(options.initialCluster)
   if (cluster.kind === 'error') return cluster
   const local = { name, advertisePeerUrls: advertised.urls, discovery: '' }
-  const message = validateBootstrap(local, cluster.urls)
+  const message = validateBootstrap(local, cluster.urls, dns)
   if (message !== undefined) return { kind: 'error', message }
 
   const members = createInitialMembers(cluster.urls, options.initialClusterToken)

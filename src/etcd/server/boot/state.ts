@@ -1,5 +1,6 @@
 import type { Micros } from '../../../base/time.ts'
 import type { V2DiscoveryClient } from '../../discovery/v2-request.ts'
+import type { V3DiscoveryClient } from '../../discovery/v3-client.ts'
 import type { IncomingRequest } from '../api/state.ts'
 import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
@@ -42,6 +43,7 @@ export type BootStep =
       readonly fetch: MembersFetch
     }
   | { readonly kind: 'discovering'; readonly id: HexId; readonly client: V2DiscoveryClient }
+  | { readonly kind: 'discovering-v3'; readonly client: V3DiscoveryClient }
   /** Fetches the member list of the cluster that this member was added to. */
   | {
       readonly kind: 'fetching-cluster'

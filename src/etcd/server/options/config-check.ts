@@ -5,6 +5,7 @@ import { flagsOf } from './flag-table.ts'
 import { getSetting, getUrlsSetting, type Settings } from './flags.ts'
 import type { OutputLine } from './output-line.ts'
 import { parseUrlAddress } from './urls.ts'
+import { validateV3Discovery } from './v3-discovery.ts'
 
 /** Source: etcd v3.4.23, embed/config.go, maxElectionMs. */
 const MAX_ELECTION_MS = 50_000n
@@ -41,7 +42,8 @@ export function validateSettings(
       getUrlsSetting(settings, 'initial-advertise-peer-urls'),
     ) ??
     validateAdvertiseUrls('advertise-client-urls', clientUrls) ??
-    validateBootstrapFlags(settings, initialCluster) ??
+    validateBootstrapFlags(settings, initialCluster, profile) ??
+    (profile.hasV3Discovery ? validateV3Discovery(settings) : undefined) ??
     validateTimeouts(settings) ??
     (isAdvertiseMissing ? ERR_UNSET_ADVERTISE_CLIENT_URLS : undefined) ??
     validateCompactionMode(getSetting(settings, 'auto-compaction-mode')) ??
@@ -74,13 +76,17 @@ function validateAdvertiseUrls(flag: string, urls: readonly string[]): string | 
   return `--${flag} ${list} must be "host:port" (unexpected empty host (${empty}))`
 }
 
-function validateBootstrapFlags(settings: Settings, initialCluster: string): string | undefined {
+function validateBootstrapFlags(
+  settings: Settings,
+  initialCluster: string,
+  { hasV3Discovery }: ServerProfile,
+): string | undefined {
   const state = getSetting(settings, 'initial-cluster-state')
   if (state !== 'new' && state !== 'existing') return `unexpected clusterState ${goQuote(state)}`
-  const others = [getSetting(settings, 'discovery'), getSetting(settings, 'discovery-srv')]
-  const given = [initialCluster, ...others].filter((text) => text !== '')
-  if (given.length < 2) return undefined
-  const choice = 'Choose one of "initial-cluster", "discovery" or "discovery-srv"'
+  const others = ['discovery', ...(hasV3Discovery ? ['discovery-endpoints'] : [])]
+  const values = [...others, 'discovery-srv'].map((flag) => getSetting(settings, flag))
+  if ([initialCluster, ...values].filter((text) => text !== '').length < 2) return undefined
+  const choice = `Choose one of "initial-cluster", ${others.map(goQuote).join(', ')} or "discovery-srv"`
   return `multiple discovery or bootstrap flags are set. ${choice}`
 }
 

@@ -102,6 +102,7 @@ export const SERVER_CONFIG_FIELDS: ReadonlyMap<string, GoType> = new Map([
   ...fieldsOf('uint64', ['snapshot-count']),
   // The simulated settings that later versions added.
   ...fieldsOf('string', ['feature-gates', 'log-format', 'v2-deprecation']),
+  ...fieldsOf('string', ['discovery-token', 'discovery-endpoints']),
   ...fieldsOf('int', ['max-learners']),
   ...fieldsOf('uint64', ['experimental-snapshot-catchup-entries', 'snapshot-catchup-entries']),
   ...fieldsOf('time.Duration', [

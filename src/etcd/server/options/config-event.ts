@@ -14,6 +14,7 @@ export function createConfiguredEvent(
   config: Config,
   { branch, storedMemberId }: StartupInfo,
 ): EtcdConfigured {
+  const { v3Discovery: v3 } = config
   const { httpProxy, httpsProxy } = config.peerDialer
   return {
     kind: 'etcd.configured',
@@ -26,7 +27,7 @@ export function createConfiguredEvent(
     peerListen: config.peerListen.map(formatListenAddress),
     clientListen: config.clientListen.map(formatListenAddress),
     cluster: config.initialCluster,
-    discovery: config.discovery,
+    discovery: v3 === null ? config.discovery : `${v3.endpoints[0]}/${v3.token}`,
     heartbeatUs: config.tickUs,
     electionUs: config.tickUs * config.electionTicks,
     traits: [
@@ -34,6 +35,7 @@ export function createConfiguredEvent(
       ...(config.isNewClusterForced ? ['force-new-cluster' as const] : []),
       ...(Object.values(config.tls).every(isWithoutTls) ? [] : ['tls' as const]),
       ...(httpProxy === '' && httpsProxy === '' ? [] : ['http-proxy' as const]),
+      ...(v3 === null ? [] : ['v3-discovery' as const]),
     ],
   }
 }

@@ -10,6 +10,7 @@ import { goQuote } from '../../../base/go/quote.ts'
 import { memoize } from '../../../base/memoize.ts'
 import { type Micros, ms } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import type { V3DiscoverySettings } from '../../discovery/v3-connection.ts'
 import { createLogLine } from '../logger.ts'
 import { profileOf, type ServerProfile } from '../profile.ts'
 import {
@@ -36,6 +37,7 @@ import { createPeerDialer, type PeerDialer } from './peer-dialer.ts'
 import { getTlsSettings, isWithoutTls, type TlsSettings, type TlsSide } from './tls.ts'
 import { parseUrlAddress } from './urls.ts'
 import { parseV3Config, type V3Config } from './v3-config.ts'
+import { parseV3Discovery } from './v3-discovery.ts'
 
 /** An address that the server listens on. */
 export interface ListenAddress {
@@ -68,6 +70,8 @@ export interface Config {
   readonly initialClusterToken: string
   /** Discovery URL, or empty if discovery is not used. */
   readonly discovery: string
+  /** Null if v3 discovery is not used. */
+  readonly v3Discovery: V3DiscoverySettings | null
   /** HTTP proxy for discovery requests, or empty. */
   readonly discoveryProxy: string
   readonly discoveryFallback: 'proxy' | 'exit'
@@ -252,6 +256,7 @@ function validateAndBuild(
   const get = (flag: string): string => getSetting(settings, flag)
   const discovers =
     [get('discovery'), get('discovery-srv')].some((text) => text !== '') ||
+    (profile.hasV3Discovery && get('discovery-endpoints') !== '') ||
     (origin === 'command-line' && get('discovery-srv-name') !== '')
   const isClusterDefault =
     origin === 'file'
@@ -276,7 +281,7 @@ function validateAndBuild(
     }
   }
   const config = {
-    ...buildConfig(settings, initialCluster, logging.lines),
+    ...buildConfig(settings, initialCluster, logging.lines, profile),
     etcdVersion: profile.version,
   }
   const lines = [...warned, ...startLines(config, get('data-dir') === '', profile)]
@@ -312,6 +317,7 @@ function buildConfig(
   settings: Settings,
   initialCluster: string,
   logLines: readonly OutputLine[],
+  profile: ServerProfile,
 ): Omit<Config, 'etcdVersion'> {
   const get = (flag: string): string => getSetting(settings, flag)
   const isOn = (flag: string): boolean => get(flag) === 'true'
@@ -340,6 +346,7 @@ function buildConfig(
     initialClusterState: get('initial-cluster-state') === 'existing' ? 'existing' : 'new',
     initialClusterToken: get('initial-cluster-token'),
     discovery: get('discovery'),
+    v3Discovery: profile.hasV3Discovery ? parseV3Discovery(settings) : null,
     discoveryProxy: get('discovery-proxy'),
     discoveryFallback: get('discovery-fallback') === 'exit' ? 'exit' : 'proxy',
     proxy: proxy === 'on' || proxy === 'readonly' ? proxy : 'off',

@@ -3,7 +3,7 @@ import { getSetting, type Settings } from './flags.ts'
 /**
  * The TLS settings of the client or peer listeners.
  *
- * Departure: traffic is never encrypted, and the files are not read: each is assumed to exist and
+ * Departure: traffic is never encrypted, and the files are not read: each is assumed
  * to hold a valid certificate. The settings are not logged.
  */
 export interface TlsSettings {

@@ -5,10 +5,11 @@ import { addressOf } from './registry-card.tsx'
 
 type Row = Frame['registry'][string]
 
-/** Shows the discovery registry as `curl` would get it from the discovery URL. */
+/** Shows the discovery registry as `curl` or `etcdctl` would get it from the service. */
 export function RegistryPanel() {
   const { registry } = currentFrame.value
-  const { service, directory } = currentRun.value
+  const { service, directory, v3Prefix } = currentRun.value
+  if (v3Prefix !== null) return <V3Registry prefix={v3Prefix} rows={Object.values(registry)} />
   const { _state: state, ...rows } = registry
   if (directory === null) return <p class="quiet">The discovery registry is empty.</p>
   const { key, index } = directory
@@ -38,6 +39,20 @@ export function RegistryPanel() {
         {last === undefined
           ? 'No peer addresses are registered.'
           : `${nodes.length} peer ${nodes.length === 1 ? 'address' : 'addresses'} registered, most recently ${addressOf(last.value)}. An entry can be stale: it remains until its TTL expires, even if the peer is gone.`}
+      </p>
+    </>
+  )
+}
+
+function V3Registry({ prefix, rows }: { readonly prefix: string; readonly rows: readonly Row[] }) {
+  return (
+    <>
+      <p class="command">$ etcdctl get --prefix --sort-by=CREATE --print-value-only {prefix}</p>
+      <pre data-testid="registry">{rows.map(({ value }) => value).join('\n')}</pre>
+      <p class="quiet">
+        {rows.length === 0
+          ? 'No peer addresses are registered.'
+          : 'An entry has no TTL: it remains even if the peer is gone.'}
       </p>
     </>
   )

@@ -1,4 +1,6 @@
 import { hasV3Api } from '../../../base/version.ts'
+import { V3_REGISTRY_ROOT } from '../../../etcd/discovery/v3-registry.ts'
+import type { SrvRecord } from '../../../sim/network/dns.ts'
 import type { DiscoveryConfig, DiscoveryService } from '../../../world/runtime/config.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioShape } from '../schema.ts'
@@ -21,7 +23,11 @@ export function resolveDiscovery(
 ): { readonly service: DiscoveryConfig | null; readonly token: string | null } {
   if (shape === undefined) return { service: null, token: null }
   const path: DocumentPath = ['discovery']
-  const url = parseDiscoveryUrl(context, [...path, 'url'], shape)
+  validateProtocol(context, shape)
+  const isV3 = shape.token !== undefined
+  const url = isV3
+    ? parseV3Endpoint(context, shape)
+    : parseDiscoveryUrl(context, [...path, 'url'], shape)
   const ip = shape.ip ?? (isIpv4(url.host) ? url.host : DEFAULT_DISCOVERY_IP)
   if (!isIpv4(ip))
     context.errors.push(createIssue('SCENARIO_BAD_ADDRESS', [...path, 'ip'], { text: ip }))
@@ -30,12 +36,47 @@ export function resolveDiscovery(
     names: [...(isIpv4(url.host) ? [] : [url.host]), ...(shape.names ?? [])],
     tokens: [url.token, ...resolveExtraTokens(context, shape)],
     ...(shape.service === undefined ? {} : { service: toDiscoveryService(shape.service, url) }),
+    ...(isV3 ? { service: { ...toRegistry(url), api: 'v3' } } : {}),
     ...resolveSize(context, path, shape),
     ...resolveMemberCount(context, path, shape),
     ...resolveExtraIps(context, path, shape),
     ...(shape['public-url'] === undefined ? {} : { publicUrl: shape['public-url'] }),
   }
   return { service, token: url.token }
+}
+
+/** Reports keys of different discovery protocols, and v3 discovery without the v3 API. */
+function validateProtocol({ errors, etcdVersion }: DiscoveryContext, shape: DiscoveryShape): void {
+  const isV3 = shape.token !== undefined
+  if (!isV3 && shape.url === undefined) {
+    errors.push(createIssue('SCENARIO_NO_DISCOVERY_PROTOCOL', ['discovery'], {}, 'key'))
+  }
+  const foreign = isV3 ? (['url', 'service', 'public-url'] as const) : (['endpoint'] as const)
+  for (const key of foreign.filter((name) => shape[name] !== undefined)) {
+    errors.push(createIssue('SCENARIO_MIXED_DISCOVERY', ['discovery', key], { key }, 'key'))
+  }
+  if (isV3 && !hasV3Api(etcdVersion)) {
+    const key = 'token'
+    errors.push(createIssue('SCENARIO_REQUIRES_ETCD_34', ['discovery', key], { key }, 'key'))
+  }
+}
+
+const V3_PORT = 2379
+
+function parseV3Endpoint(
+  context: DiscoveryContext,
+  { token = '', endpoint: text = DEFAULT_DISCOVERY_IP, ip }: DiscoveryShape,
+): DiscoveryUrlParts {
+  const match = /^(?:(https?):\/\/)?([A-Za-z0-9.-]+)(?::(\d{1,5}))?$/.exec(text)
+  const [, scheme, host = ip ?? DEFAULT_DISCOVERY_IP, digits = V3_PORT] = match ?? []
+  const port = Number(digits)
+  if (match === null || port < 1 || port > 65_535 || port === V3_PORT + 1) {
+    const reason = `expected http://HOST:PORT, with a port other than the peer port ${V3_PORT + 1}`
+    context.errors.push(
+      createIssue('SCENARIO_BAD_URL', ['discovery', 'endpoint'], { text, reason }),
+    )
+  }
+  return { host, port, isHttps: scheme === 'https', directory: V3_REGISTRY_ROOT, token }
 }
 
 /** Tokens always have a size with etcd 3.4 and with the 2019 service. */
@@ -95,17 +136,21 @@ interface DiscoveryUrlParts {
   readonly token: string
 }
 
-function toDiscoveryService(
+const toRegistry = ({ port, directory, isHttps }: DiscoveryUrlParts) =>
+  ({ kind: 'registry', port, directory, ...(isHttps ? { isHttps } : {}) }) as const
+
+const toDiscoveryService = (
   kind: NonNullable<DiscoveryShape['service']>,
-  { port, directory, isHttps }: DiscoveryUrlParts,
-): DiscoveryService {
-  return kind === 'registry' ? { kind, port, directory, ...(isHttps ? { isHttps } : {}) } : { kind }
-}
+  url: DiscoveryUrlParts,
+): DiscoveryService => (kind === 'registry' ? toRegistry(url) : { kind })
+
+/** Stands in for a missing `url`, which is reported separately. */
+const PLACEHOLDER_URL = `https://discovery.etcd.io/v2/keys/${'0'.repeat(32)}`
 
 function parseDiscoveryUrl(
   context: DiscoveryContext,
   path: DocumentPath,
-  { url: text, service }: DiscoveryShape,
+  { url: text = PLACEHOLDER_URL, service }: DiscoveryShape,
 ): DiscoveryUrlParts {
   const match = /^(https?):\/\/([A-Za-z0-9.-]+)(?::(\d{1,5}))?(\/[^?#]*)?$/.exec(text)
   const [, scheme, host = 'discovery.etcd.io', port, urlPath = ''] = match ?? []
@@ -135,11 +180,33 @@ const TOKEN_PATTERN = /^[0-9a-f]{32}$/
 
 function resolveExtraTokens(
   context: DiscoveryContext,
-  { tokens = [], service }: DiscoveryShape,
+  { tokens = [], service, token }: DiscoveryShape,
 ): readonly string[] {
   for (const [index, text] of tokens.entries()) {
-    if (service === 'registry' || TOKEN_PATTERN.test(text)) continue
+    if (service === 'registry' || token !== undefined || TOKEN_PATTERN.test(text)) continue
     context.errors.push(createIssue('SCENARIO_BAD_TOKEN', ['discovery', 'tokens', index], { text }))
   }
   return tokens
+}
+
+/** Resolves `network.srv`. Names may end with a dot, as in a zone file. */
+export function resolveSrvRecords(
+  { errors }: DiscoveryContext,
+  records: Readonly<Record<string, readonly string[]>>,
+): readonly SrvRecord[] {
+  return Object.entries(records).flatMap(([key, targets]) => {
+    const path: DocumentPath = ['network', 'srv', key]
+    const name = key.replace(/\.$/, '')
+    if (!/^_[\w-]+\._tcp\.[\w.-]+$/.test(name)) {
+      errors.push(createIssue('SCENARIO_BAD_SRV_RECORD', path, { text: key }, 'key'))
+    }
+    return targets.map((text, index) => {
+      const [, host = '', digits] = /^([\w.-]+?)\.?:(\d+)$/.exec(text) ?? []
+      const port = Number(digits)
+      if (!(port >= 1 && port <= 65_535)) {
+        errors.push(createIssue('SCENARIO_BAD_SRV_RECORD', [...path, index], { text }))
+      }
+      return { name, host, port }
+    })
+  })
 }

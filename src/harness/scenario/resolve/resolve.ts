@@ -36,7 +36,7 @@ import {
   resolveDurationRange,
   validateHostName,
 } from './context.ts'
-import { resolveDiscovery } from './discovery.ts'
+import { resolveDiscovery, resolveSrvRecords } from './discovery.ts'
 import { resolveExpectations } from './expectations.ts'
 import { findMachinePath, resolveMachines } from './machines.ts'
 import { resolveSteps } from './steps.ts'
@@ -206,7 +206,7 @@ function resolveNetwork(context: ResolveContext, shape: ScenarioShape['network']
     return { from: link.from, to: link.to, latency }
   })
   const range = (
-    key: Exclude<keyof typeof shape, 'links' | 'firewall'>,
+    key: Exclude<keyof typeof shape, 'links' | 'firewall' | 'srv'>,
     fallback: NetworkConfig['latency'],
   ) => resolveDurationRange(context, [...path, key], shape[key], fallback)
   return {
@@ -218,6 +218,7 @@ function resolveNetwork(context: ResolveContext, shape: ScenarioShape['network']
     bootTime: range('boot-time', base.bootTime),
     fsyncLatency: range('fsync-latency', base.fsyncLatency),
     links,
+    ...(shape.srv === undefined ? {} : { srv: resolveSrvRecords(context, shape.srv) }),
     firewall: (shape.firewall ?? []).map((rule, index) =>
       resolveFirewallRule(context, [...path, 'firewall', index], rule),
     ),

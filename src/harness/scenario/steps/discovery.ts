@@ -1,5 +1,8 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { v3SizeKey } from '../../../etcd/discovery/v3-registry.ts'
+import { isV3Registry } from '../../../world/runtime/config.ts'
+import { discoveryServiceOf, getTokenLocation } from '../../../world/runtime/discovery-storage.ts'
 import { createIssue } from '../issues.ts'
 import { resolveDuration, validateHostName } from '../resolve/context.ts'
 import {
@@ -10,7 +13,13 @@ import {
   stringSchema,
 } from '../schema-primitives.ts'
 import { resolveCurl } from './clients.ts'
-import { type ActionOfKind, defineFaultStep, type StepContext } from './define-step.ts'
+import {
+  type ActionOfKind,
+  defineFaultStep,
+  defineShorthandStep,
+  type StepContext,
+} from './define-step.ts'
+import { resolveEtcdctl } from './etcdctl.ts'
 
 const responseFields = {
   from: machineNameSchema,
@@ -62,9 +71,31 @@ export const DISCOVERY_STEPS = {
     resolve(step, state) {
       requireDiscovery(step, 'discovery')
       if (state !== 'new-token') return { kind: 'discovery', state }
+      if (isV3Registry(step.context.discovery)) {
+        const data = { step: 'new-token', other: 'create-token: { token: NAME, size: 3 }' }
+        step.context.errors.push(createIssue('SCENARIO_WRONG_DISCOVERY', step.path, data))
+      }
       return resolveCurl(step, { url: `http://${step.context.discovery?.ip ?? '0.0.0.0'}/new` })
     },
     serialize: ({ state }: ActionOfKind<'discovery'>) => state,
+  }),
+  'create-token': defineShorthandStep({
+    schema: z
+      .strictObject({ token: stringSchema, size: z.int().min(1) })
+      .describe('Creates a token for v3 discovery: puts its size into the service with etcdctl.'),
+    resolve(step, { token, size }) {
+      const { discovery, machines, errors } = step.context
+      requireDiscovery(step, 'create-token')
+      if (discovery === null) return []
+      if (!isV3Registry(discovery)) {
+        const data = { step: 'create-token', other: 'discovery: new-token' }
+        errors.push(createIssue('SCENARIO_WRONG_DISCOVERY', step.path, data, 'key'))
+      }
+      const { port } = getTokenLocation(discoveryServiceOf(discovery))
+      const run = ['put', v3SizeKey(token), String(size), `--endpoints=${discovery.ip}:${port}`]
+      const [to] = machines.keys()
+      return resolveEtcdctl(step, { run, from: 'operator', to })
+    },
   }),
   'drop-response': defineFaultStep({
     schema: z.strictObject(responseFields),

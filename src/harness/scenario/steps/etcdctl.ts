@@ -77,7 +77,7 @@ export const ETCDCTL_STEPS = {
   }),
 }
 
-function resolveEtcdctl(
+export function resolveEtcdctl(
   step: StepContext,
   value: z.output<typeof etcdctl>,
   tool?: 'etcdutl',

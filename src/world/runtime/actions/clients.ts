@@ -34,7 +34,7 @@ export function changeMembership(core: Core, action: Of<'member'>): void {
 }
 
 export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
-  const { id, from, limitUs } = action
+  const { id, tool, from, limitUs } = action
   const hostsOf = (name: string): readonly string[] | undefined => {
     const number = core.hostNumbers.get(name)
     const config = number === undefined ? null : core.machine(number).config
@@ -49,6 +49,7 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
   const { etcdVersion } = core.machineByName(from)
   runClient(core, from, etcdctl.name, {
     id,
+    tool,
     etcdVersion,
     unexpanded,
     args,

@@ -6,6 +6,8 @@ import {
 } from '../../../../src/etcd/server/boot/bootstrap-mode.ts'
 import type { Member } from '../../../../src/etcd/server/member.ts'
 
+const NO_NAMES = { lookUpAddress: () => undefined }
+
 const url = (host: number, port = 2380) => [`http://10.0.0.${host}:${port}`]
 const listOf = (urls: UrlsMap) => createInitialMembers(urls, 'etcd-cluster')
 
@@ -29,14 +31,19 @@ describe('joining an existing cluster', () => {
       ['y', url(1)],
     ])
 
-    expect(matchExistingCluster('mine', listOf(urls), existing)).toEqual({
+    expect(matchExistingCluster('mine', listOf(urls), existing, NO_NAMES)).toEqual({
       kind: 'match',
       id: 'b2',
     })
   })
 
   test('fails if the member count differs', () => {
-    const result = matchExistingCluster('mine', listOf(new Map([['mine', url(1)]])), existing)
+    const result = matchExistingCluster(
+      'mine',
+      listOf(new Map([['mine', url(1)]])),
+      existing,
+      NO_NAMES,
+    )
 
     expect(result).toMatchObject({ reason: expect.stringMatching(/: member count is unequal$/) })
   })
@@ -48,7 +55,7 @@ describe('joining an existing cluster', () => {
       ['y', url(4)],
     ])
 
-    const result = matchExistingCluster('mine', listOf(urls), existing)
+    const result = matchExistingCluster('mine', listOf(urls), existing, NO_NAMES)
 
     expect(listOf(urls).at(-1)?.peerUrls).toEqual(url(2))
     expect(result).toMatchObject({

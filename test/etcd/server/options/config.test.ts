@@ -64,6 +64,7 @@ test('defaults to a single-member cluster named "default" on localhost', () => {
     initialClusterState: 'new',
     initialClusterToken: 'etcd-cluster',
     discovery: '',
+    v3Discovery: null,
     discoveryProxy: '',
     discoveryFallback: 'proxy',
     proxy: 'off',

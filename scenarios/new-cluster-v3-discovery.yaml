@@ -1,0 +1,47 @@
+title: Three machines bootstrap a cluster with v3 discovery
+description: Since etcd 3.6, the discovery service is any etcd with the v3 API. There is no discovery URL, only a token and an endpoint.
+source: etcd documentation, "Discovery service protocol"
+etcd-version: "3.6"
+seed: "1"
+start: 2025-08-10T14:00:00Z
+discovery: { token: my-cluster, endpoint: "http://discovery.example.com:2379", size: 3 }
+machines:
+  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/v3-discovery.butane.yaml }
+  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 4s, user-data: user-data/v3-discovery.butane.yaml }
+  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 8s, user-data: user-data/v3-discovery.butane.yaml }
+steps:
+  - { at: 3s, do: { etcdctl: { run: put message early, from: m1, timeout: 1s } }, as: too-early }
+  - { at: 15s, do: { etcdctl: { run: put message hello, from: m1 } }, as: write }
+  - { at: 16s, do: { etcdctl: { run: get message --print-value-only, from: m3 } }, as: read }
+expect:
+  - { at: 7s, registry: [m1, m2] }
+  - { at: 7s, response: too-early, exit-code: 1 }
+  - { by: 15s, members: [m1, m2, m3], on: m1 }
+  - { at: 17s, response: read, output: hello }
+  - { always: discovery-size-respected }
+  - { always: one-cluster-per-token }
+narration:
+  - step: 1
+    text: The operator has chosen a token and stored the initial cluster size, 3, under it. Three machines boot with that token.
+    when: { kind: machine.powered-on, machine: m1 }
+  - step: 2
+    text: m1 starts first. It reads the size, registers its peer address, and watches for more registrations.
+    when: { kind: process.started, machine: m1, program: etcd }
+    clauses:
+      - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
+  - step: 3
+    text: Until discovery has finished, m1 accepts connections but does not respond to clients.
+    when: { kind: action.applied, action.id: too-early }
+  - step: 4
+    text: m2 registers too. Two of three is a majority (a quorum), but discovery needs all three registrations.
+    when: { kind: machine.powered-on, machine: m2 }
+  - step: 5
+    text: m3 registers last. From the first three registrations, all of them build the same member list.
+    when: { kind: machine.powered-on, machine: m3 }
+    clauses:
+      - { text: build the same member list, when: { kind: discovery.peers-listed, machine: m1 } }
+  - step: 6
+    text: m1, like the others, starts Raft. They elect a leader, serve clients and never contact the discovery service again.
+    when: { kind: cluster.bootstrapped, machine: m1 }
+takeaway: The token stores the cluster size. The machines wait until that many have registered, then elect a leader.
+duration: 20s
