@@ -1,7 +1,7 @@
 title: An unset metadata variable leaves etcd without an address
 description: etcd needs its machine's IP address. Each cloud provider supplies it in a different variable.
 source: Flatcar cluster discovery, "Overview"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }

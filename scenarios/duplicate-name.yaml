@@ -1,7 +1,7 @@
 title: Duplicate member names make the bootstrap fail
 description: All machines get the same config, including the one setting that must be unique.
 source: Flatcar cluster discovery, "New clusters"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
@@ -10,10 +10,10 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/same-name.butane.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/same-name.butane.yaml }
 expect:
-  - { at: 12s, journal: "member with duplicated name has registered", on: m1 }
-  - { at: 12s, journal: "member with duplicated name has registered", on: m2 }
-  - { at: 12s, journal: "member with duplicated name has registered", on: m3 }
-  - { at: 30s, journal: "has previously registered with discovery service token", on: m1 }
+  - { at: 12s, journal: "member with duplicated name has already been registered", on: m1 }
+  - { at: 12s, journal: "member with duplicated name has already been registered", on: m2 }
+  - { at: 12s, journal: "member with duplicated name has already been registered", on: m3 }
+  - { at: 30s, journal: "member has been registered with discovery service", on: m1 }
   - { never: { event: { kind: raft.became-candidate } } }
   - { at: 40s, diagnosis: duplicate-name, on: m1 }
 narration:

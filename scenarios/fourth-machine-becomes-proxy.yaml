@@ -1,7 +1,7 @@
 title: A fourth machine becomes a proxy, then fails after a reboot
 description: A cluster has reached its initial size, and one more machine boots with the same config.
 source: Flatcar cluster discovery, "New clusters"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
@@ -19,7 +19,7 @@ expect:
   - { at: 25s, journal: "falling back to proxy", on: m4 }
   - { at: 31s, response: through-proxy, status: 201 }
   - { at: 31s, store: { /message: hello }, on: m2 }
-  - { at: 50s, journal: "invalid datadir. Both member and proxy directories exist.", on: m4 }
+  - { at: 50s, journal: "invalid datadir; both member and proxy directories exist", on: m4 }
   - { always: discovery-size-respected }
   - { at: 60s, diagnosis: full-cluster, on: m4 }
 narration:

@@ -1,7 +1,7 @@
 title: A fourth machine exits with --discovery-fallback=exit
 description: One machine too many boots, and its config disables the fallback to proxy mode.
 source: Flatcar cluster discovery, "New clusters"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }

@@ -1,7 +1,7 @@
 title: Bootstrap stalls when only two of three machines boot
 description: A discovery URL is created for three members, but only two machines boot. Two of three would be a majority (a quorum). Is that enough?
 source: Flatcar cluster discovery, "New clusters"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
@@ -13,8 +13,8 @@ steps:
   - { at: 50s, do: { curl: { url: "http://10.10.10.1:2379/health", from: m1, timeout: 5s } }, as: health }
 expect:
   - { at: 20s, registry: [m1, m2] }
-  - { at: 20s, journal: "found 2 peer(s), waiting for 1 more", on: m1 }
-  - { at: 45s, journal: "has previously registered with discovery service token", on: m2 }
+  - { at: 20s, journal: '"found-peers":2,"needed-peers":1', on: m1 }
+  - { at: 45s, journal: "member has been registered with discovery service", on: m2 }
   - { at: 58s, response: health, failure: total-timeout }
   - { never: { event: { kind: raft.became-candidate } } }
   - { at: 60s, diagnosis: incomplete-cluster, on: m1 }

@@ -1,7 +1,7 @@
 title: A late machine becomes a proxy, even if a member is down
-description: In etcd 0.4, a fourth machine joins as a member. What happens in etcd 3.4?
+description: In etcd 0.4, a fourth machine joins as a member. What happens in etcd 3.5?
 source: Flatcar cluster discovery, "New clusters" and "Existing clusters"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }

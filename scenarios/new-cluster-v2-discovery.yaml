@@ -1,7 +1,7 @@
 title: Three Flatcar machines bootstrap a cluster with v2 discovery
-description: etcd 3.4 uses a different discovery protocol from etcd 0.4. The first machine no longer becomes the leader automatically.
+description: etcd 3.5 uses a different discovery protocol from etcd 0.4. The first machine no longer becomes the leader automatically.
 source: Flatcar cluster discovery, "New clusters"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
@@ -32,7 +32,7 @@ narration:
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.4 waits until all three members have registered.
+    text: According to the Flatcar documentation, m1 now becomes the leader. In fact, etcd 3.5 waits until all three members have registered.
     when: { kind: action.applied, action.id: too-early }
   - step: 4
     text: m2 boots and registers its peer address too.

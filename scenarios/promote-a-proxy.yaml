@@ -1,7 +1,7 @@
 title: Promoting a proxy to a member
 description: A proxy stores no data and does not vote. How does it become a member?
 source: Flatcar cluster discovery, "Existing clusters"; etcd runtime reconfiguration, "Add a new member"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: &token https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }

@@ -1,7 +1,7 @@
 title: A cluster reboots after its discovery service is gone
 description: Some time after the bootstrap, the discovery service is shut down. Can the cluster still reboot?
-source: Flatcar cluster discovery, "Communicating with discovery.etcd.io"; etcd 3.4 as measured
-etcd-version: "3.4"
+source: Flatcar cluster discovery, "Communicating with discovery.etcd.io"; etcd 3.5 as measured
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
@@ -18,10 +18,10 @@ steps:
   - { at: 34s, do: { get: { key: /message, from: m2, quorum: true } }, as: after }
 expect:
   - { at: 11s, response: before, status: 201 }
-  - { at: 31s, journal: "discovery token ignored since a cluster has already been initialized", on: m1 }
+  - { at: 31s, journal: "discovery token is ignored since cluster already initialized", on: m1 }
   - { by: 31s, from: 25s, members: [m1, m2, m3], on: m1 }
   - { always: { event: { kind: http.requested, to: discovery }, count: 0 }, from: 16s }
-  - { at: 41s, journal: "cluster status check: error connecting to https://discovery.etcd.io, retrying in 4s", on: m4 }
+  - { at: 41s, journal: '"reason":"cluster status check","backoff":"4s"', on: m4 }
   - { at: 35s, response: after, status: 200, body: { contains: hello } }
 narration:
   - step: 1
@@ -38,7 +38,7 @@ narration:
     text: They boot with the same config. Each finds the member list in its data directory and ignores the discovery URL.
     when: { kind: machine.powered-on, machine: m1, boot: 2 }
     clauses:
-      - { text: ignores the discovery URL, when: { kind: journal.line, text: { contains: discovery token ignored } } }
+      - { text: ignores the discovery URL, when: { kind: journal.line, text: { contains: discovery token is ignored } } }
   - step: 5
     text: Two of them are a majority (a quorum), enough to elect a leader.
     when: { kind: raft.became-candidate }

@@ -1,7 +1,7 @@
 title: Discovery cannot replace a member of a running cluster
 description: The discovery URL bootstrapped the cluster. Why not use it to reconfigure the cluster too?
 source: Flatcar cluster discovery, "Existing clusters"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }

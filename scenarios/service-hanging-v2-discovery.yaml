@@ -1,7 +1,7 @@
 title: The discovery service accepts connections but never responds
 description: etcd handles a discovery service that hangs differently from one that refuses connections.
 source: Flatcar cluster discovery, "Communicating with discovery.etcd.io"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }

@@ -1,7 +1,7 @@
 title: Exponential backoff while the discovery service is down
 description: Three new machines boot while the discovery service is down. When it recovers, nothing happens at first.
 source: Flatcar cluster discovery, "Communicating with discovery.etcd.io"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
@@ -13,7 +13,7 @@ steps:
   - { at: 500ms, do: { discovery: refusing } }
   - { at: 40s, do: { discovery: up } }
 expect:
-  - { at: 35s, journal: "cluster status check: error connecting to https://discovery.etcd.io, retrying in 32s", on: m1 }
+  - { at: 35s, journal: '"reason":"cluster status check","backoff":"32s"', on: m1 }
   - { at: 35s, registry: [] }
   - { by: 80s, members: [m1, m2, m3], on: m1 }
   - { never: { event: { kind: process.exited, machine: m1 } } }

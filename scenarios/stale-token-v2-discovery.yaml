@@ -1,7 +1,7 @@
-title: "Stale token in etcd 3.4: three different failures"
+title: "Stale token in etcd 3.5: three different failures"
 description: A cluster is gone, and new machines boot with its discovery URL (a stale token). Each fails in a different way.
 source: Flatcar cluster discovery, "Stale tokens"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
@@ -20,7 +20,7 @@ steps:
   - { at: 180s, do: { curl: { url: "http://10.10.10.4:2379/v2/keys/a", from: m4, timeout: 5s } }, as: through-proxy }
 expect:
   - { by: 15s, members: [m1, m2, m3], on: m1 }
-  - { at: 170s, journal: "has previously registered with discovery service token", on: m1 }
+  - { at: 170s, journal: "member has been registered with discovery service", on: m1 }
   - { at: 170s, journal: "falling back to proxy", on: m4 }
   - { at: 170s, exit-code: 1, on: m5 }
   - { at: 186s, response: through-proxy, status: 503 }

@@ -1,7 +1,7 @@
-title: Private peer addresses do not work across regions in etcd 3.4
-description: A private address works only within its region. Like etcd 0.4, etcd 3.4 does not check that a peer address is reachable.
+title: Private peer addresses do not work across regions in etcd 3.5
+description: A private address works only within its region. Like etcd 0.4, etcd 3.5 does not check that a peer address is reachable.
 source: Flatcar cluster discovery, "Setting advertised client addresses correctly"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }

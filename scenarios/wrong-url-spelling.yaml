@@ -1,7 +1,7 @@
 title: A trailing slash in the discovery URL changes the cluster ID
 description: Two machines form a cluster. The third has the same discovery token but never joins them.
 source: Flatcar cluster discovery, "New clusters"
-etcd-version: "3.4"
+etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }

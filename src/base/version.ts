@@ -2,6 +2,8 @@
 // tests a capability, never a version number. The switches that only the server reads are in
 // `etcd/server/profile.ts`.
 
+import { throwIssue } from './errors.ts'
+
 /** The simulated minor versions of etcd, oldest first. */
 export const ETCD_VERSIONS = ['0.4', '3.4', '3.5', '3.6', '3.7'] as const
 
@@ -9,7 +11,7 @@ export const ETCD_VERSIONS = ['0.4', '3.4', '3.5', '3.6', '3.7'] as const
 export type EtcdVersion = '0.4' | '3.4' | '3.5' | '3.6' | '3.7'
 
 /** The version that is simulated unless another one is chosen. */
-export const DEFAULT_ETCD_VERSION: EtcdVersion = '3.4'
+export const DEFAULT_ETCD_VERSION: EtcdVersion = '3.6'
 
 /** What one release of etcd can do. */
 export interface EtcdCapabilities {
@@ -88,4 +90,20 @@ export const V3_VERSIONS: readonly EtcdVersion[] = ETCD_VERSIONS.filter(hasV3Api
 export function parseEtcdVersion(text: string): EtcdVersion | undefined {
   const minor = /^v?(\d+\.\d+)(?:\.\d+(?:-[\w.-]+)?)?$/.exec(text)?.[1]
   return ETCD_VERSIONS.find((version) => version === minor)
+}
+
+/**
+ * Like `parseEtcdVersion`, for an option of the command line or the library.
+ *
+ * @throws {SimError} UNSUPPORTED_ETCD_VERSION.
+ */
+export function requireEtcdVersion(text: string): EtcdVersion {
+  return (
+    parseEtcdVersion(text) ??
+    throwIssue({
+      code: 'UNSUPPORTED_ETCD_VERSION',
+      message: `Unsupported etcd version "${text}".`,
+      hint: `Use one of ${ETCD_VERSIONS.join(', ')}.`,
+    })
+  )
 }

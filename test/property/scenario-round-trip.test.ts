@@ -44,6 +44,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   pause: machines,
   resume: machines,
   respawn: machines,
+  upgrade: fc.record({ machine, to: fc.constantFrom('3.5', '3.6') }),
   'slow-disk': fc.record({ machine, by: duration }),
   'full-disk': machines,
   'corrupt-disk': machines,

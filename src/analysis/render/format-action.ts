@@ -107,6 +107,10 @@ const OTHER_ACTIONS: {
   'corrupt-disk': { shows: 'note', format: ({ machine }) => `the disk of ${machine} is corrupted` },
   resume: { shows: 'lane', format: formatCommand },
   start: { shows: 'lane', format: ({ program, machine }) => `start ${program} on ${machine}` },
+  upgrade: {
+    shows: 'note',
+    format: ({ machine, etcdVersion }) => `etcd ${etcdVersion} is installed on ${machine}`,
+  },
   respawn: { shows: 'lane', format: formatCommand },
   workload: {
     shows: 'note',

@@ -136,6 +136,8 @@ function formatEvent(event: TraceEvent): string {
       return `restores ${event.file} to ${event.dataDir} at revision ${event.revision}`
     case 'etcd.configured':
       return `etcd ${event.name} loads its configuration (${event.bootstrapMode})`
+    case 'etcd.failed':
+      return `etcd fails: ${event.error}`
     case 'etcd.version-refused':
       return `etcd ${event.etcdVersion} ${VERSION_REFUSALS[event.reason]}`
     case 'workload.finished':

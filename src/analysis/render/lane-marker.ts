@@ -1,4 +1,5 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
+import { summarizeJsonLogLine } from '../../base/text/log-line.ts'
 import type { TraceEvent } from '../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../world/trace/is-etcd.ts'
 import type { Style } from './ansi.ts'
@@ -129,7 +130,7 @@ export function formatNarratedEvent(event: TraceEvent): string | undefined {
   switch (event.kind) {
     case 'journal.line':
       // Strip the log prefix: the row already shows the time.
-      return `log: ${event.text.replace(/^.*? \| /, '')}`
+      return `log: ${summarizeJsonLogLine(event.text) ?? event.text.replace(/^.*? \| /, '')}`
     case 'cluster.join-failed':
       return `cannot join via ${event.via}`
     case 'raft.appended':

@@ -5,6 +5,7 @@ import { formatStampMicros } from '../../base/date.ts'
 import type { Micros } from '../../base/time.ts'
 import type { System, TimestampFormatter } from '../../sim/host/system.ts'
 import type { CapnslogLine, LogEvent, LogLevel, ZapLevel } from '../discovery/log-event.ts'
+import { emitEvent } from '../shared/emit.ts'
 import { profileOf } from './profile.ts'
 
 export type { CapnslogLine, LogEvent, LogLevel }
@@ -13,6 +14,16 @@ export type { CapnslogLine, LogEvent, LogLevel }
 export function logEvent(system: System, event: LogEvent): void {
   if (profileOf(system).hasJsonLogs) renderJson(system, event)
   else for (const line of event.capnslog ?? []) renderCapnslog(system, line)
+  const error = event.level === 'info' ? undefined : fatalErrorOf(event)
+  if (error !== undefined) emitEvent(system, { kind: 'etcd.failed', error })
+}
+
+/** Returns the error that ends the process, if this is one, in the same wording for every version. */
+function fatalErrorOf({ level, msg, capnslog = [] }: LogEvent): string | undefined {
+  const line = capnslog.find(
+    ([each, source]) => each === 'C' || (each === 'E' && source === 'etcdmain'),
+  )
+  return line?.[2].split('\n')[0] ?? (level === 'fatal' ? msg : undefined)
 }
 
 const ZAP_LEVELS: Readonly<Record<LogLevel, ZapLevel>> = {

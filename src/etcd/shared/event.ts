@@ -13,6 +13,8 @@
 export type EtcdEvent =
   | EtcdConfigured
   | EtcdVersionRefused
+  /** The 3.x server reports the error that ends it. `error` does not depend on the log format. */
+  | { readonly kind: 'etcd.failed'; readonly error: string }
   /** An upgrade or downgrade changed the cluster version, such as from `3.5.0` to `3.6.0`. */
   | {
       readonly kind: 'cluster.version-changed'

@@ -71,17 +71,16 @@ function defineRun({ program, terminal, setExitCode }: CommandContext): void {
     })
 }
 
+const etcdVersionOption = (description = 'etcd version to simulate'): Option =>
+  new Option('--etcd-version <VERSION>', description).choices(ETCD_VERSIONS)
+
 function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
   const command = program
     .command('fuzz')
     .description('run a random fault schedule and workload generated from each seed')
-    .showHelpAfterError(formatUsageHint(terminal, 'fuzz', '--etcd-version 3.4 --seeds 1..100'))
+    .showHelpAfterError(formatUsageHint(terminal, 'fuzz', '--etcd-version 3.5 --seeds 1..100'))
     .allowExcessArguments(false)
-    .addOption(
-      new Option('--etcd-version <VERSION>', 'etcd version to simulate')
-        .choices(ETCD_VERSIONS)
-        .default(DEFAULT_ETCD_VERSION),
-    )
+    .addOption(etcdVersionOption().default(DEFAULT_ETCD_VERSION))
     .option('--allow-quorum-loss', 'let faults affect a majority of the members')
     .addOption(seedOption('run a single seed (default: 1)'))
   addJobOptions(command).action(async (options) => {
@@ -161,6 +160,11 @@ function defineNew({ program, terminal, setExitCode }: CommandContext): void {
     .allowExcessArguments(false)
     .argument('<FILE>')
     .option('--from <SCENARIO>', 'copy this built-in scenario or file')
+    .addOption(
+      etcdVersionOption(`etcd version to simulate (default: ${DEFAULT_ETCD_VERSION})`).conflicts(
+        'from',
+      ),
+    )
     .addOption(
       new Option('--minimal', 'one write and one expectation, without narration').conflicts('from'),
     )
@@ -326,7 +330,10 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
     .description('serve a simulated cluster to real clients on loopback addresses')
     .showHelpAfterError(formatUsageHint(terminal, 'serve', 'new-cluster-v2-discovery'))
     .allowExcessArguments(false)
-    .argument('[FILE]', 'scenario to serve (default: a healthy three-member etcd 3.4 cluster)')
+    .argument('[FILE]', 'scenario to serve (default: a healthy three-member cluster)')
+    .addOption(
+      etcdVersionOption(`etcd version without a scenario (default: ${DEFAULT_ETCD_VERSION})`),
+    )
     .addOption(
       new Option('--speed <SPEED>', 'speed of virtual time: real, a factor such as 10, or manual')
         .argParser(parseSpeed)

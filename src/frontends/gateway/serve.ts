@@ -1,6 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 
 import type { Micros, SimTime } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
@@ -10,6 +11,8 @@ import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
 export interface ServeOptions {
   /** The scenario to serve. Default: a healthy cluster of three members, m1 to m3. */
   readonly scenario?: Scenario | undefined
+  /** The version of the default cluster. A scenario names its own. Default: 3.6. */
+  readonly etcdVersion?: EtcdVersion | undefined
   /**
    * Virtual seconds per real second, or `manual`: time then advances only to serve a request and
    * through {@link ServedCluster.advance}. Default: 1.

@@ -21,7 +21,7 @@ const BOOTSTRAP_US = seconds(15)
 /** Implements `serve`. */
 export async function startServer(options: ServeOptions): Promise<ServedCluster> {
   const { ipPrefix, controlHost = LOOPBACK, controlPort = 0, advertiseHost } = options
-  const original = options.scenario ?? createDefaultScenario()
+  const original = options.scenario ?? createDefaultScenario(options.etcdVersion)
   const scenario = ipPrefix === undefined ? original : relocateToLoopback(original, ipPrefix)
   validatePort('control port', controlPort)
   let firstError: Error | undefined

@@ -2,7 +2,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { seconds } from '../../base/time.ts'
-import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.ts'
+import {
+  capabilitiesOf,
+  type EtcdVersion,
+  hasV3Api,
+  requireEtcdVersion,
+} from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { scenario } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -48,7 +53,7 @@ const RESERVED_NAMES = [
 const cache = new Map<string, Scenario>()
 
 /**
- * Returns a scenario in which machines m1, m2, ... bootstrap a cluster through a discovery service.
+ * Returns a scenario in which machines m1, m2, ... bootstrap a cluster.
  * @throws {SimError} TESTING_BAD_SIZE.
  */
 export function createClusterScenario(size: number, etcdVersion: EtcdVersion): Scenario {
@@ -64,6 +69,16 @@ function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
       code: 'TESTING_BAD_SIZE',
       message: `A cluster cannot have ${size} members.`,
       hint: `Use an integer from 1 to ${MAX_CLUSTER_SIZE}, such as 3, or pass a scenario.`,
+    })
+  }
+  // The bundled user-data enables the v2 API, so later versions bootstrap statically.
+  if (!capabilitiesOf(requireEtcdVersion(etcdVersion)).hasV2Api) {
+    return scenario({
+      title: `A cluster of ${size}`,
+      'etcd-version': etcdVersion,
+      seed: '0',
+      cluster: size,
+      duration: '1h',
     })
   }
   const { token, file, boots } = hasV3Api(etcdVersion) ? BOOTSTRAPS['3.x'] : BOOTSTRAPS['0.4']

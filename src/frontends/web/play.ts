@@ -3,6 +3,7 @@ import type { Playback } from '../../analysis/render/playback/playback.ts'
 import { type Issue, SimError } from '../../base/errors.ts'
 import { hours, seconds } from '../../base/time.ts'
 import { v3MembersPrefix } from '../../etcd/discovery/v3-registry.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import { withoutChecks } from '../../harness/run/recording.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { createRunPlayback } from '../../harness/run/view/playback.ts'
@@ -48,7 +49,7 @@ export interface PlaygroundRun {
   /** The narration's description and takeaway. Each is empty if absent. */
   readonly description: string
   readonly takeaway: string
-  readonly etcdVersion: string
+  readonly etcdVersion: EtcdVersion
   readonly seed: string
   readonly fingerprint: string
   /** Abbreviated discovery URL without `https://`, or null if the scenario has none. */

@@ -7,7 +7,7 @@ export interface Lesson {
 
 /**
  * The curriculum of built-in scenarios. Lessons 1 to 5 use etcd 0.4 (except for one scenario), and
- * lessons 6 to 8 use etcd 3.4.
+ * the others use etcd 3.x.
  */
 export const LESSONS: readonly Lesson[] = [
   {
@@ -97,6 +97,15 @@ export const LESSONS: readonly Lesson[] = [
       'quorum-lost-force-new-cluster',
       'quorum-lost-restore',
       'one-bad-url',
+    ],
+  },
+  {
+    title: 'Versions and upgrades',
+    scenarios: [
+      'rolling-upgrade',
+      'skipped-version',
+      'flatcar-on-each-version',
+      'discovery-variable-ignored',
     ],
   },
   {

@@ -1,9 +1,11 @@
 import type { Issue } from '../../base/errors.ts'
 import { SimError } from '../../base/errors.ts'
-import { flagsOf } from '../../etcd/server/options/flag-table.ts'
+import { hasV3Api, parseEtcdVersion } from '../../base/version.ts'
+import { describeFlagVersions, flagsOf } from '../../etcd/server/options/flag-table.ts'
 import type { Datasource } from '../../machine/cloudinit/datasource.ts'
 import { isButane } from '../../machine/cloudinit/user-data.ts'
 import { lintButane } from '../../machine/lint/butane.ts'
+import type { KnownFlags } from '../../machine/lint/etcd-command.ts'
 import { lintUserData } from '../../machine/lint/lint.ts'
 import { parseScenarioWithWarnings } from './parse.ts'
 
@@ -39,8 +41,7 @@ export function lintDocument(
 ): readonly Issue[] {
   const { read, datasource } = options
   const kind = detectDocumentKind(raw)
-  if (kind === 'butane')
-    return lintButane(file, raw, { datasource, flags: [...flagsOf('3.5').keys()] })
+  if (kind === 'butane') return lintButane(file, raw, { datasource, flags: findKnownFlags(raw) })
   if (kind === 'user-data') {
     return lintUserData(file, raw, datasource === undefined ? {} : { datasource })
   }
@@ -50,5 +51,17 @@ export function lintDocument(
   } catch (error) {
     if (!(error instanceof SimError)) throw error
     return error.issues
+  }
+}
+
+/** The version that Flatcar's etcd-member.service runs unless ETCD_IMAGE_TAG says otherwise. */
+const FLATCAR_ETCD_VERSION = '3.5'
+
+function findKnownFlags(butane: string): KnownFlags {
+  const tagged = parseEtcdVersion(/ETCD_IMAGE_TAG="?([\w.-]+)/.exec(butane)?.[1] ?? '')
+  const version = tagged !== undefined && hasV3Api(tagged) ? tagged : FLATCAR_ETCD_VERSION
+  return {
+    names: [...flagsOf(version).keys()],
+    describeVersions: (name) => describeFlagVersions(name, version),
   }
 }

@@ -1,7 +1,9 @@
 import type { Issue } from '../../base/errors.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
-import { hasV3Api } from '../../base/version.ts'
+import { capabilitiesOf, hasV3Api } from '../../base/version.ts'
+import { describeFlagVersions } from '../../etcd/server/options/flag-table.ts'
 import type { Action } from '../../world/runtime/action.ts'
+import type { MachineConfig } from '../../world/runtime/config.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import type { Scenario } from './scenario.ts'
 
@@ -9,12 +11,55 @@ type StartAction = Extract<Action, { readonly kind: 'start' }>
 
 /**
  * Warns about user-data that refers to a discovery service the scenario does not have, and about
- * steps that use the v2 API on an etcd 3.4 where it is disabled.
+ * steps that use the v2 API where it is disabled or missing, and about flags of another version.
  */
 export const findScenarioWarnings = (file: string, scenario: Scenario): readonly Issue[] => [
   ...findUnknownDiscoveryHosts(file, scenario),
   ...findDisabledV2Requests(file, scenario),
+  ...findSettingsOfOtherVersions(file, scenario),
 ]
+
+/** Checks the flags and variables of `start` steps and etcd services, not those in user-data. */
+function findSettingsOfOtherVersions(file: string, scenario: Scenario): readonly Issue[] {
+  const installed = new Map(
+    scenario.machines.map(({ name, etcdVersion = scenario.etcdVersion }) => [name, etcdVersion]),
+  )
+  const launches = scenario.machines
+    .flatMap(({ name, etcd }) =>
+      etcd === undefined ? [] : [{ ...etcd, version: installed.get(name) }],
+    )
+    .map(({ args, env, version }) => ({ args, env, version }))
+  for (const action of scenario.steps.flatMap(({ actions }) => actions)) {
+    if (action.kind === 'upgrade') installed.set(action.machine, action.etcdVersion)
+    if (action.kind !== 'start' || action.program !== 'etcd') continue
+    launches.push({
+      args: action.args,
+      env: action.env,
+      version: action.etcdVersion ?? installed.get(action.machine),
+    })
+  }
+  const messages = launches.flatMap(({ args, env, version = scenario.etcdVersion }) => {
+    const settings = [...args.map((arg) => arg.replace(/=.*/s, '')), ...Object.keys(env)]
+    return settings.flatMap((setting) => {
+      const [, prefix, name = ''] = /^(--?|ETCD_)(.*)/.exec(setting) ?? []
+      const versions =
+        hasV3Api(version) && describeFlagVersions(name.toLowerCase().replaceAll('_', '-'), version)
+      return versions
+        ? [
+            `${setting} is ${versions}, which ${prefix === 'ETCD_' ? 'ignores it' : 'refuses to start with it'}.`,
+          ]
+        : []
+    })
+  })
+  const hint = 'Remove the setting, or change etcd-version.'
+  return [...new Set(messages)].map((message) => ({
+    severity: 'warning',
+    code: 'SCENARIO_OTHER_VERSION',
+    file,
+    message,
+    hint,
+  }))
+}
 
 /** Settings that are simulated only under an assumption, which the output must state. */
 const ASSUMPTIONS = [
@@ -83,11 +128,17 @@ function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issu
   if (!hasV3Api(etcdVersion)) return []
   const all = steps.flatMap(({ actions }) => actions)
   const starts = all.filter((action): action is StartAction => action.kind === 'start')
-  const withoutV2 = machines.filter(({ name }) => {
+  const hasV2Api = ({ etcdVersion: own = etcdVersion }: MachineConfig) =>
+    capabilitiesOf(own).hasV2Api
+  const withoutV2 = machines.filter((config) => {
+    const { name, etcd } = config
     const etcdStarts = starts.filter(
       ({ machine, program }) => machine === name && program === 'etcd',
     )
-    return etcdStarts.length > 0 && !etcdStarts.some(enablesV2)
+    const launches = etcd === undefined ? etcdStarts : [etcd, ...etcdStarts]
+    if (!hasV2Api(config) && etcdStarts.every((start) => start.etcdVersion === undefined))
+      return launches.length > 0
+    return launches.length > 0 && !launches.some(enablesV2)
   })
   const targets = withoutV2.filter(({ name, privateIpv4, publicIpv4 }) =>
     all.some((action) => {
@@ -98,12 +149,14 @@ function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issu
       return isLocal || isOwnAddress
     }),
   )
-  return targets.map(({ name }) => ({
+  return targets.map((machine) => ({
     severity: 'warning',
     code: 'SCENARIO_V2_OFF',
     file,
-    message: `Steps use the v2 API of ${name}, which etcd 3.4 disables by default, so every request returns 404.`,
-    hint: 'Add ETCD_ENABLE_V2: "true" to the env of its start step.',
+    message: `Steps use the v2 API of ${machine.name}, which etcd ${machine.etcdVersion ?? etcdVersion} ${hasV2Api(machine) ? 'disables by default' : 'does not have'}, so every request returns 404.`,
+    hint: hasV2Api(machine)
+      ? 'Add ETCD_ENABLE_V2: "true" to the env of its start step.'
+      : 'Use etcdctl steps, or etcd-version "3.5" with --enable-v2.',
   }))
 }
 
@@ -113,5 +166,5 @@ function getV2Url(action: Action): string {
   return action.kind === 'request' && /:\d+\/v2\//.test(action.url) ? action.url : ''
 }
 
-const enablesV2 = ({ env, args }: StartAction): boolean =>
+const enablesV2 = ({ env, args }: Pick<StartAction, 'env' | 'args'>): boolean =>
   env.ETCD_ENABLE_V2 === 'true' || args.some((arg) => /^--?enable-v2(=true)?$/.test(arg))

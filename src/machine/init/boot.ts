@@ -208,6 +208,9 @@ function handleInput(state: InitState, input: ProgramInput, systemd: Supervisor)
   else if (input.kind === 'exited') {
     const { process, code, signal } = input
     handleExit(systemd, process, { code, signal })
+  } else if (input.kind === 'restart-requested' && !state.isShuttingDown) {
+    const unit = units.find(({ process }) => process === input.process)
+    if (unit !== undefined) requestJob(systemd, 'restart', unit.definition.name)
   } else if (input.kind === 'signal' && !state.isShuttingDown) {
     state.isShuttingDown = true
     for (const { definition } of units) requestJob(systemd, 'stop', definition.name)

@@ -11,7 +11,12 @@ import { ignitionFiles } from '../ignition/files.ts'
 import { METADATA_FILES, METADATA_UNIT, metadataNames } from '../systemd/afterburn.ts'
 import { loadUnit, type UnitDefinition } from '../systemd/unit.ts'
 import { parseUnitFile } from '../systemd/unit-file.ts'
-import { findLoopbackPeerUrls, findUnknownFlags } from './etcd-command.ts'
+import {
+  findIgnoredVariables,
+  findLoopbackPeerUrls,
+  findUnknownFlags,
+  type KnownFlags,
+} from './etcd-command.ts'
 import { lintWarning } from './messages.ts'
 import type { UnitContent, UnitIssue } from './unit-issue.ts'
 
@@ -22,7 +27,7 @@ export interface ButaneLintOptions {
    */
   readonly datasource?: Datasource | undefined
   /** The valid etcd flags, without dashes. If omitted, unknown flags are not reported. */
-  readonly flags?: readonly string[]
+  readonly flags?: KnownFlags
 }
 
 /** Dummy values: the checks do not depend on the machine. */
@@ -54,7 +59,12 @@ export function lintButaneUnits(
     return [
       ...lintNeverStarted(unit, path),
       ...contents.flatMap(({ text, at }) => lintUnitContent(text, at)),
-      ...(flags === undefined ? [] : contents.flatMap((text) => findUnknownFlags(text, flags))),
+      ...(flags === undefined
+        ? []
+        : contents.flatMap((text) => [
+            ...findUnknownFlags(text, flags),
+            ...findIgnoredVariables(text, flags),
+          ])),
       ...findLoopbackPeerUrls(contents),
       ...(provided === undefined
         ? []

@@ -16,15 +16,43 @@ function commandLines(text: string): readonly { readonly line: string; readonly 
   })
 }
 
+/** The flags of the etcd version that a file is for. */
+export interface KnownFlags {
+  /** Without dashes. */
+  readonly names: readonly string[]
+  /** Says which other versions have a flag that this one lacks, if any do. */
+  describeVersions(name: string): string | undefined
+}
+
+/** Reports variables of another etcd version, which etcd ignores with a mere warning. */
+export const findIgnoredVariables = (
+  { text, at: path }: UnitContent,
+  flags: KnownFlags,
+): readonly UnitIssue[] =>
+  text.split('\n').flatMap((line, at) =>
+    [...line.matchAll(/(?<=^\s*Environment=.*)\bETCD_(\w+)(?==)/g)].flatMap(
+      ([variable, name = '']): UnitIssue[] => {
+        const versions = flags.describeVersions(name.toLowerCase().replaceAll('_', '-'))
+        return versions === undefined
+          ? []
+          : [{ path, line: at + 1, text: lintWarning('IGNORED_VARIABLE', { variable, versions }) }]
+      },
+    ),
+  )
+
 /** Reports unknown flags, which make etcd exit at start-up. */
 export const findUnknownFlags = (
   { text, at: path }: UnitContent,
-  known: readonly string[],
+  { names, describeVersions }: KnownFlags,
 ): readonly UnitIssue[] =>
   commandLines(text).flatMap(({ line, at }) =>
     [...line.matchAll(/(?:^|\s)--?([a-z][\w.-]*)/g)].flatMap(([, flag = '']): UnitIssue[] => {
-      if (known.includes(flag)) return []
-      const data = { flag: `--${flag}`, suggestion: findClosestName(flag, known) ?? null }
+      if (names.includes(flag)) return []
+      const data = {
+        flag: `--${flag}`,
+        suggestion: findClosestName(flag, names) ?? null,
+        versions: describeVersions(flag) ?? null,
+      }
       return [{ path, line: at + 1, text: lintWarning('UNKNOWN_FLAG', data) }]
     }),
   )

@@ -332,12 +332,18 @@ const RULES = {
           message: `systemd reads the "%" in "${data.option}" as the start of a specifier, such as %m for the machine ID.`,
           hint: 'Write "%%" for a literal percent sign.',
         },
-  UNKNOWN_FLAG: (data: { flag: string; suggestion: string | null }) => ({
+  UNKNOWN_FLAG: (data: { flag: string; suggestion: string | null; versions: string | null }) => ({
     message: `Unknown flag ${data.flag}. etcd fails to start.`,
     hint:
-      data.suggestion === null
-        ? 'Correct or remove the flag.'
-        : `Did you mean --${data.suggestion}?`,
+      data.versions !== null
+        ? `It is ${data.versions}. Remove it, or set ETCD_IMAGE_TAG.`
+        : data.suggestion === null
+          ? 'Correct or remove the flag.'
+          : `Did you mean --${data.suggestion}?`,
+  }),
+  IGNORED_VARIABLE: (data: { variable: string; versions: string }) => ({
+    message: `etcd ignores ${data.variable}${data.variable.startsWith('ETCD_DISCOVERY') ? ', so each machine starts a cluster of its own' : ''}.`,
+    hint: `It is ${data.versions}. Remove it, or set ETCD_IMAGE_TAG.`,
   }),
   FLAG_AND_VARIABLE: (data: { flag: string; variable: string }) => ({
     message: `The flag ${data.flag} and the environment variable ${data.variable} are both set. etcd fails to start.`,

@@ -107,6 +107,8 @@ export type ProgramInput =
   | { readonly kind: 'signal'; readonly signal: 'SIGTERM' | 'SIGINT' }
   /** A child process called `notifyReady`. */
   | { readonly kind: 'ready'; readonly process: ProcessId }
+  /** The operator restarts the unit of a child process, as with `systemctl restart`. */
+  | { readonly kind: 'restart-requested'; readonly process: ProcessId }
   /** A child process exited. Only init has children. */
   | {
       readonly kind: 'exited'

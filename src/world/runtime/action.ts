@@ -223,6 +223,11 @@ export type InstantAction =
    * if the machine is off, or if there was no such action.
    */
   | { readonly kind: 'respawn'; readonly machine: string }
+  /**
+   * Installs another version of etcd on a machine, newer or older, whatever image tag its units
+   * name. A running etcd is stopped with SIGTERM and started again with the same settings.
+   */
+  | { readonly kind: 'upgrade'; readonly machine: string; readonly etcdVersion: EtcdVersion }
   /** Sends a signal to every process of a program, whether or not a unit started it. */
   | {
       readonly kind: 'kill'

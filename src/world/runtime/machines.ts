@@ -28,7 +28,9 @@ export interface Machine {
   /** The latest disk backup, keyed like `disks`. Its content is never modified. */
   backup: ReadonlyMap<string, StoredDisk> | null
   /** The version that the program "etcd" runs on this host. */
-  readonly etcdVersion: EtcdVersion
+  etcdVersion: EtcdVersion
+  /** True after an `upgrade` action, which overrides the image tags in the machine's units. */
+  isUpgraded: boolean
   power: 'off' | 'booting' | 'on'
   paused: boolean
   /** Number of times the machine has been powered on. */
@@ -88,6 +90,7 @@ export function createMachine({
     name,
     config,
     etcdVersion,
+    isUpgraded: false,
     change: null,
     lastStart: null,
     backup: null,

@@ -243,7 +243,7 @@ export class ProcessHost implements InitSystem, ToolSystem {
       source,
       options,
       parent: this.process,
-      etcdVersion,
+      etcdVersion: this.host.isUpgraded ? undefined : etcdVersion,
     })
   }
 

@@ -36,6 +36,7 @@ export function spawnProcess(core: Core, machine: Machine, spawn: SpawnOptions):
     source: spawn.source,
     pid: spawn.program === 'init' ? INIT_PID : machine.nextPid,
     options: spawn.options,
+    restartsOnExit: false,
     status: 'starting',
     state: undefined,
     code: null,
@@ -120,7 +121,9 @@ export function reapProcess(core: Core, id: ProcessId): Process | undefined {
   const process = core.processes.get(id)
   if (process === undefined) return undefined
   core.removeProcess(process)
-  const { code, signal } = process
+  const { code, signal, program, source, options, parent } = process
+  if (process.restartsOnExit)
+    spawnProcess(core, core.machine(process.machine), { program, source, options, parent })
   core.deliverInput(process.parent, { kind: 'exited', process: id, code, signal })
   return process
 }

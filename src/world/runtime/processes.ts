@@ -16,6 +16,8 @@ export interface Process {
   readonly pid: number
   /** The options passed to the program's `start`. */
   readonly options: unknown
+  /** Whether it has no parent to restart it, and is to be started again when it exits. */
+  restartsOnExit: boolean
   status: 'starting' | 'running' | 'ended'
   /** Undefined before the program starts and after it exits. */
   state: unknown

@@ -110,6 +110,7 @@ const TABLE: FieldTable = {
     traits: 'texts',
   },
   'server.listening': { name: 'text', clientUrl: 'text', peerUrl: 'text' },
+  'etcd.failed': { error: 'text' },
   'etcd.version-refused': { reason: 'text', etcdVersion: 'text', clusterVersion: 'text' },
   'cluster.version-changed': { name: 'text', from: 'text', to: 'text' },
   'cluster.created': { name: 'text', clusterId: 'text', token: 'text?' },

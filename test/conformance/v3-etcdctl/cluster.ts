@@ -40,7 +40,7 @@ export class Cluster {
   /** Starts `etcdsim serve` with additional etcd flags. */
   static async serve(flags: readonly string[]): Promise<Cluster> {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-scenario-'))
-    const scenario = createDefaultScenario(flags)
+    const scenario = createDefaultScenario('3.4', flags)
     const file = join(folder, 'scenario.yaml')
     writeFileSync(file, serializeScenario(scenario).yaml)
     try {

@@ -32,10 +32,11 @@ export type Handler<K extends TraceEvent['kind']> = (
   origin: MachineFact,
 ) => void
 
-/** The most severe line that an etcd process has logged so far. */
+/** The first fatal error of an etcd process, or else the last line that it has logged. */
 interface ErrorLine {
   errorMessage: string
-  severity: number
+  /** Whether the message is a fatal error, which later lines do not replace. */
+  isFatal: boolean
 }
 
 interface EtcdProcess {

@@ -1,3 +1,4 @@
+import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { Action } from '../../../world/runtime/action.ts'
@@ -212,11 +213,8 @@ function handleProcessExited(
   }
 }
 
-/** Patterns for log lines that explain an exit, most severe first. */
-const SEVERITY_PATTERNS: readonly RegExp[] = [
-  /^panic: | C \| |CRITICAL +\| |^flag provided but not/,
-  / E \| etcdmain: /,
-]
+/** Fatal errors without an `etcd.failed` event: those of the Go runtime, its flag parser and etcd 0.4. */
+const FATAL_LINE = /^panic: |CRITICAL +\| |^flag provided but not/
 const LOG_PREFIX =
   /^(?:\[etcd\] \w+ +\d+ [\d:.]+ +[A-Z]+ +\| |\d{4}-\d\d-\d\d [\d:.]+ [A-Z] \| (?:[\w/.-]+: )?)/
 /** How long overload warnings are ignored after a machine resumes from a pause. */
@@ -243,11 +241,9 @@ function handleJournalLine(
   }
   const errorLine = builder.processes.get(builder.lastProcess.get(machine) ?? 0)?.errorLine
   if (errorLine === undefined || !source.startsWith('etcd')) return
-  const index = SEVERITY_PATTERNS.findIndex((pattern) => pattern.test(text))
-  const severity = index < 0 ? 0 : SEVERITY_PATTERNS.length - index
-  if (severity > errorLine.severity || (severity === 0 && errorLine.severity === 0)) {
-    errorLine.severity = severity
-    errorLine.errorMessage = text.replace(LOG_PREFIX, '')
+  if (!errorLine.isFatal) {
+    errorLine.isFatal = FATAL_LINE.test(text)
+    errorLine.errorMessage = summarizeJsonLogLine(text) ?? text.replace(LOG_PREFIX, '')
   }
   // A paused process finds all its timers overdue when it resumes, which is not an overload.
   const isPastGrace =
@@ -255,6 +251,15 @@ function handleJournalLine(
   if (isPastGrace && !builder.overloaded.has(machine) && OVERLOADED.test(text)) {
     builder.overloaded.set(machine, { at, seq })
   }
+}
+
+function handleEtcdFailed(
+  builder: FactsBuilder,
+  { error }: EventOf<'etcd.failed'>,
+  { machine }: MachineFact,
+): void {
+  const errorLine = builder.processes.get(builder.lastProcess.get(machine) ?? 0)?.errorLine
+  if (errorLine?.isFatal === false) Object.assign(errorLine, { errorMessage: error, isFatal: true })
 }
 
 function handleProcessStarted(
@@ -280,7 +285,7 @@ function handleProcessStarted(
   const [startAction = installed ?? repeated, ...others] = builder.startAction.get(machine) ?? []
   if (startAction !== null) builder.lastLaunch.set(machine, startAction)
   builder.startAction.set(machine, others)
-  const errorLine = { errorMessage: '', severity: 0 }
+  const errorLine = { errorMessage: '', isFatal: false }
   const launchSeq = builder.units.get(process)?.seq ?? seq
   builder.processes.set(process, { program, launchSeq, startAction, errorLine, start: null })
   builder.lastProcess.set(machine, process)
@@ -416,6 +421,7 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     if (unit.startsWith('etcd')) builder.units.set(process, { unit, seq })
   },
   'journal.line': handleJournalLine,
+  'etcd.failed': handleEtcdFailed,
   'etcd.configured': handleConfigured,
   'server.listening': (builder, { name }, { at, machine }) => {
     const own = findRunningMember(builder, machine, name)

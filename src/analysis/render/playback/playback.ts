@@ -8,6 +8,7 @@
 // narration, or
 // from `key-events.ts` once the user has changed the run.
 
+import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
@@ -159,4 +160,5 @@ function collectJournal(
 }
 
 const withoutPrefix = (text: string): string =>
+  summarizeJsonLogLine(text) ??
   text.replace(/^\[etcd\] .*?\| |^\d{4}[-/]\d\d[-/]\d\d [\d:.]+ ([A-Z] \| )?/, '')

@@ -156,11 +156,8 @@ function applyEvent(current: Participant, event: TraceRecord['event']): Particip
       return current.status === 'starting' && event.to.startsWith('discovery')
         ? runs('discovering peers')
         : current
-    case 'journal.line':
-      // In etcd 3.4, the fallback to proxy mode is visible only in the journal.
-      return current.state === 'running' && event.text.includes('this proxy supports')
-        ? runs('proxy')
-        : current
+    case 'proxy.started':
+      return runs('proxy')
     case 'standby.started':
       return runs('standby')
     case 'raft.became-follower':

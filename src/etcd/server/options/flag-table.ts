@@ -1,4 +1,5 @@
-import type { EtcdVersion } from '../../../base/version.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
+import { capabilitiesOf, type EtcdVersion, V3_VERSIONS } from '../../../base/version.ts'
 
 /** The value type of a flag. */
 export type FlagType =
@@ -368,3 +369,13 @@ export const flagsOf = (version: EtcdVersion): FlagTable => TABLES.get(version) 
 export const ALL_FLAGS: FlagTable = new Map(
   [...TABLES.values()].reverse().flatMap((table) => [...table]),
 )
+
+/**
+ * Says which versions have a flag that `version` lacks: "valid in etcd 3.5 and 3.6; this run
+ * simulates 3.4.23". Returns undefined if `version` has the flag, or if none does.
+ */
+export function describeFlagVersions(name: string, version: EtcdVersion): string | undefined {
+  const versions = V3_VERSIONS.filter((other) => flagsOf(other).has(name))
+  if (versions.length === 0 || versions.includes(version)) return undefined
+  return `valid in etcd ${formatNameList(versions)}; this run simulates ${capabilitiesOf(version).release}`
+}

@@ -49,6 +49,8 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   }
   if (command.api === 'v3' && index > replayEndIndex) commitDatabase(server, system)
   if (command.api === 'v3') logSlowApply(server, command.logged, applied, system)
+  // A member that crashed partway through the entry has not applied it.
+  if (server.leaving?.kind === 'broken') return
   const emit = isSync ? emitTransientEvent : emitEvent
   const store = digestState(server)
   emit(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })

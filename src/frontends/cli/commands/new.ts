@@ -1,34 +1,52 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
+import {
+  capabilitiesOf,
+  DEFAULT_ETCD_VERSION,
+  type EtcdVersion,
+  hasV3Api,
+} from '../../../base/version.ts'
 import { PACKAGE_FOLDER } from '../../../package.ts'
 import { pathKind } from '../path-kind.ts'
 import { loadResolvedFile, resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
 
-/** The scenario to copy when `--from` is not given. */
-const DEFAULT_SCENARIO = 'new-cluster-v2-discovery'
+/** Returns the scenario to copy when `--from` is not given: a bootstrap through discovery. */
+function defaultScenarioFor(etcdVersion: EtcdVersion): string {
+  const { hasV2Discovery, hasV3Discovery } = capabilitiesOf(etcdVersion)
+  if (hasV3Discovery) return 'new-cluster-v3-discovery'
+  return hasV2Discovery ? 'new-cluster-v2-discovery' : 'new-cluster'
+}
+
+const V3_WRITE = { step: 'etcdctl: put /colour green', outcome: 'output: OK' }
+const V2_WRITE = {
+  step: 'put: { key: /colour, value: green, from: operator, to: m1 }',
+  outcome: 'status: 201',
+}
 
 /** Returns a short scenario around a declaration of its machines. */
-const formatTemplate = (machines: string): string => `title: My first scenario
-etcd-version: "3.4"
+function formatTemplate(machines: string, etcdVersion: EtcdVersion): string {
+  const { step, outcome } = hasV3Api(etcdVersion) ? V3_WRITE : V2_WRITE
+  return `title: My first scenario
+etcd-version: "${etcdVersion}"
 seed: "1" # Each seed gives a different run. Try: run --seeds 1..50
 ${machines}
 steps:
   # Inject a fault: crash, isolate, pause, kill, delay, full-disk, ...
   # - { at: 15s, do: { crash: leader }, duration: 10s }
-  - { at: 20s, do: { etcdctl: put /colour green }, as: write }
+  - { at: 20s, do: { ${step} }, as: write }
 expect:
   # Other expectations: leader, members, journal, store, never, always, ...
-  - { by: 25s, response: write, output: OK }
+  - { by: 25s, response: write, ${outcome} }
 duration: 30s
 # Add \`narration\` to get a walkthrough. \`etcdsim schema\` lists all keys.
 `
+}
 
-const MINIMAL_TEMPLATE = formatTemplate(
-  'cluster: 3 # Members m1, m2 and m3. With flags: { size: 3, flags: [--snapshot-count=100] }',
-)
+const MINIMAL_MACHINES =
+  'cluster: 3 # Members m1, m2 and m3. With flags: { size: 3, flags: [--snapshot-count=100] }'
 
 const formatMachine = (number: number): string => `
   - name: m${number}
@@ -43,11 +61,13 @@ const formatMachine = (number: number): string => `
         - --listen-client-urls=http://10.10.10.${number}:2379`
 
 /** The same cluster with each member's flags written out, so that they can be edited. */
-const STATIC_TEMPLATE = formatTemplate(`machines:${[1, 2, 3].map(formatMachine).join('')}`)
+const STATIC_MACHINES = `machines:${[1, 2, 3].map(formatMachine).join('')}`
 
 export interface NewCommandOptions {
   /** The built-in scenario or file to copy. */
   readonly from?: string
+  /** The version to simulate, unless `from` is given. */
+  readonly etcdVersion?: EtcdVersion
   /** Write a minimal scenario instead of a copy. */
   readonly minimal?: boolean
   /** Write a minimal scenario with the flags of each member written out. */
@@ -62,12 +82,24 @@ export interface NewCommandOptions {
  */
 export async function newCommand(
   file: string,
-  { from = DEFAULT_SCENARIO, minimal = false, static: isStatic = false }: NewCommandOptions,
+  {
+    from,
+    etcdVersion = DEFAULT_ETCD_VERSION,
+    minimal = false,
+    static: isStatic = false,
+  }: NewCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const template = isStatic ? STATIC_TEMPLATE : MINIMAL_TEMPLATE
-  const { yaml, included } =
-    isStatic || minimal ? { yaml: template, included: [] } : await readSource(from)
+  if (isStatic && !hasV3Api(etcdVersion)) throwNoStaticBootstrap(etcdVersion)
+  const template = formatTemplate(isStatic ? STATIC_MACHINES : MINIMAL_MACHINES, etcdVersion)
+  const { yaml: copied, included } =
+    isStatic || minimal
+      ? { yaml: template, included: [] }
+      : await readSource(from ?? defaultScenarioFor(etcdVersion))
+  const yaml =
+    from === undefined
+      ? copied.replace(/^etcd-version: .*/m, `etcd-version: "${etcdVersion}"`)
+      : copied
   const files = [
     { path: file, text: `${schemaLine(file)}${yaml}` },
     ...included.map(({ name, text }) => ({ path: join(dirname(file), name), text })),
@@ -93,6 +125,14 @@ async function readSource(from: string) {
     return { name, text: readFileSync(path) }
   })
   return { yaml: readFileSync(source.path, 'utf8').replace(SCHEMA_LINE, ''), included }
+}
+
+function throwNoStaticBootstrap(etcdVersion: EtcdVersion): never {
+  return throwIssue({
+    code: 'CLI_INVALID_SOURCE',
+    message: `etcd ${etcdVersion} has no static bootstrap.`,
+    hint: 'Use --minimal instead of --static.',
+  })
 }
 
 function throwOutsideFile(from: string, name: string): never {

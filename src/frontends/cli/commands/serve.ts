@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
+import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { readDocument } from '../../../load-scenario.ts'
@@ -20,7 +21,14 @@ import { checkWritable, writeOutputFile } from '../write-file.ts'
 export interface ServeCommandOptions
   extends Pick<
     ServeOptions,
-    'speed' | 'at' | 'port' | 'listenHost' | 'advertiseHost' | 'ipPrefix' | 'controlHost'
+    | 'etcdVersion'
+    | 'speed'
+    | 'at'
+    | 'port'
+    | 'listenHost'
+    | 'advertiseHost'
+    | 'ipPrefix'
+    | 'controlHost'
   > {
   readonly control?: number
   readonly certFile?: string
@@ -58,8 +66,18 @@ export async function serveCommand(
 ): Promise<ExitCode> {
   const { port, record, bug: bugs = [] } = options
   findBugs(bugs)
+  if (file !== undefined && options.etcdVersion !== undefined) {
+    throwIssue({
+      code: 'CLI_VERSION_WITH_SCENARIO',
+      message: `--etcd-version cannot be combined with a scenario, which names its own version.`,
+      hint: `Set etcd-version in "${file}", or leave the scenario out.`,
+    })
+  }
   setFlagsFromString(`--heap-growing-percent=${MAX_GARBAGE_PERCENT}`)
-  const opened = file === undefined ? createDefaultScenario() : await openScenario(file, terminal)
+  const opened =
+    file === undefined
+      ? createDefaultScenario(options.etcdVersion)
+      : await openScenario(file, terminal)
   const seed = options.seed ?? opened.seed
   const scenario = { ...opened, seed, bugs: [...new Set([...opened.bugs, ...bugs])] }
   if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })

@@ -1,16 +1,17 @@
 import { useSignal } from '@preact/signals'
+import { hasV3Api } from '../../../base/version.ts'
 import { SHELL_COMMAND_LABEL } from '../../../harness/scenario/shell-command.ts'
 import { runCommand } from '../player.ts'
 import { currentFrame, currentRun, focusedMachine, isBusy, issues } from '../state.ts'
 
-/** Suggested commands by etcd version. */
-const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
-  '0.4': [
+/** Suggested commands for each API. */
+const EXAMPLES = {
+  v2: [
     'curl 127.0.0.1:4001/v2/leader',
     'curl -L http://127.0.0.1:4001/v2/keys/color -XPUT -d value=blue',
     'curl -L http://127.0.0.1:4001/v2/keys/color',
   ],
-  '3.4': ['etcdctl put color blue', 'etcdctl get color', 'etcdctl member list'],
+  v3: ['etcdctl put color blue', 'etcdctl get color', 'etcdctl member list'],
 }
 
 /** A command line on the focused machine. Each command becomes a step of the scenario. */
@@ -19,7 +20,7 @@ export function CommandPrompt() {
   const name = focusedMachine.value
   const { state } = currentFrame.value.actors[name] ?? { state: 'off' }
   if (state === 'off') return null
-  const examples = EXAMPLES[currentRun.value.etcdVersion] ?? []
+  const examples = hasV3Api(currentRun.value.etcdVersion) ? EXAMPLES.v3 : EXAMPLES.v2
   const issue = issues.value.find(({ file }) => file === SHELL_COMMAND_LABEL)
   const run = async (event: Event): Promise<void> => {
     event.preventDefault()

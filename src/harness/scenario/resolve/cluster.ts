@@ -1,4 +1,4 @@
-import { capabilitiesOf, type EtcdVersion } from '../../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import type { ClusterShape, MachineShape } from '../schema.ts'
 
 interface ClusterMember {
@@ -17,7 +17,7 @@ export function expandCluster(
     name: `m${index + 1}`,
     ip: `10.10.10.${index + 1}`,
   }))
-  const joinsFirstMember = version === '0.4'
+  const joinsFirstMember = !hasV3Api(version)
   const listFlags = joinsFirstMember ? listJoinFlags : listStaticFlags
   return members.map((member, index) => ({
     name: member.name,

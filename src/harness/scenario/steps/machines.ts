@@ -189,6 +189,28 @@ export const MACHINE_STEPS = {
   pause: defineFaultStep(machineStep('pause')),
   resume: defineInstantStep(machineStep('resume')),
   respawn: defineInstantStep(machineStep('respawn')),
+  upgrade: defineInstantStep({
+    schema: z
+      .strictObject({ machine: machineNamesSchema, to: etcdVersionSchema })
+      .describe('Installs a newer or older etcd. A running etcd restarts with the same settings.'),
+    resolve(step, { machine: names, to }) {
+      const { context, path } = step
+      const { etcdVersion = context.etcdVersion } = resolveOwnEtcdVersion(
+        context,
+        [...path, 'to'],
+        to,
+      )
+      return forEachMachine({ ...step, path: [...path, 'machine'] }, names, (machine) => ({
+        kind: 'upgrade',
+        machine,
+        etcdVersion,
+      }))
+    },
+    serialize: ({ machine, etcdVersion }: ActionOfKind<'upgrade'>) => ({
+      machine,
+      to: etcdVersion,
+    }),
+  }),
   crash: defineFaultStep({
     schema: z.union([
       machineNamesSchema,

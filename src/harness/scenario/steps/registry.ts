@@ -119,6 +119,7 @@ export function isDisruptive(action: Action): boolean {
     case 'firewall':
       return action.action !== 'accept'
     case 'kill':
+    case 'upgrade':
     case 'reboot':
     case 'wipe':
     case 'corrupt-disk':

@@ -167,3 +167,23 @@ export function copyDirectory(core: Core, action: Of<'move-dir' | 'copy-dir'>): 
   for (const disk of core.machineByName(action.machine).disks.values())
     disk.copyDirectory(action.from, action.to, action.kind === 'move-dir')
 }
+
+/** Installs a version of etcd, and restarts the machine's etcd processes on it. */
+export function upgradeEtcd(core: Core, { machine: name, etcdVersion }: Of<'upgrade'>): void {
+  const machine = core.machineByName(name)
+  machine.etcdVersion = etcdVersion
+  machine.isUpgraded = true
+  if (machine.lastStart !== null) machine.lastStart = { ...machine.lastStart, etcdVersion }
+  for (const process of [...core.processes.values()]) {
+    if (
+      process.machine !== machine.number ||
+      process.program !== 'etcd' ||
+      process.status === 'ended'
+    )
+      continue
+    if (process.parent === 0) {
+      process.restartsOnExit = true
+      signalProcess(core, process, 'SIGTERM')
+    } else core.deliverInput(process.parent, { kind: 'restart-requested', process: process.id })
+  }
+}

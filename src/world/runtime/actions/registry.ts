@@ -148,6 +148,7 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   'clock-skew': { hosts: onMachine, start: machines.startSkew, heal: machines.endSkew },
   start: { hosts: onMachine, apply: machines.startProgram },
   respawn: { hosts: onMachine, apply: machines.respawnProgram },
+  upgrade: { hosts: onMachine, apply: machines.upgradeEtcd },
   kill: { hosts: onMachine, apply: machines.killProgram },
   request: { hosts: onVia, apply: sendHttpRequest },
   member: { hosts: onVia, apply: changeMembership },

@@ -2,6 +2,7 @@ import { type Issue, SimError, throwIssue } from '../../../base/errors.ts'
 import { parseUrl } from '../../../base/go/url.ts'
 import { findClosestName } from '../../../base/text/suggest.ts'
 import { days, NEVER } from '../../../base/time.ts'
+import { type EtcdVersion, hasV3Api, V3_VERSIONS } from '../../../base/version.ts'
 import type { Action } from '../action.ts'
 import type { Core } from '../core.ts'
 import { referencedHosts } from './registry.ts'
@@ -9,7 +10,8 @@ import { referencedHosts } from './registry.ts'
 /**
  * Validates an action's hosts, program, URL and numeric fields.
  *
- * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_PROGRAM, WORLD_BAD_URL, WORLD_BAD_NUMBER,
+ * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_PROGRAM, WORLD_BAD_ETCD_VERSION,
+ *   WORLD_BAD_URL, WORLD_BAD_NUMBER,
  *   WORLD_BAD_TRIGGER.
  */
 export function validateAction(core: Core, action: Action): void {
@@ -24,6 +26,7 @@ export function validateAction(core: Core, action: Action): void {
       hint: 'List the events to wait for in "when", in order.',
     })
   }
+  if (action.kind === 'start' || action.kind === 'upgrade') validateEtcdVersion(core, action)
   const url = urlIn(action)
   if (url !== undefined && parseUrl(url).kind !== 'url') {
     throwIssue({
@@ -43,6 +46,19 @@ function validateProgram(core: Core, { machine, program }: Start): void {
     code: 'WORLD_UNKNOWN_PROGRAM',
     message: `Unknown program "${program}".`,
     hint: 'Start "etcd".',
+  })
+}
+
+function validateEtcdVersion(
+  { worldConfig }: Core,
+  { etcdVersion }: { readonly etcdVersion?: EtcdVersion },
+): void {
+  const usable = hasV3Api(worldConfig.etcdVersion) ? V3_VERSIONS : [worldConfig.etcdVersion]
+  if (etcdVersion === undefined || usable.includes(etcdVersion)) return
+  throwIssue({
+    code: 'WORLD_BAD_ETCD_VERSION',
+    message: `etcd ${etcdVersion} cannot run in a simulation of etcd ${worldConfig.etcdVersion}.`,
+    hint: `Use one of ${usable.join(', ')}.`,
   })
 }
 
