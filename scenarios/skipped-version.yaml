@@ -9,7 +9,8 @@ steps:
   - { at: 8s, do: { etcdctl: put orders 42 }, as: before }
   - { at: 10s, do: { upgrade: { machine: m3, to: "3.6" } } }
   - { at: 16s, do: { etcdctl: put orders 43 --command-timeout=2s }, as: during }
-  - { at: 19s, do: { upgrade: { machine: [m1, m2], to: "3.6" } } }
+  - { at: 19s, do: { upgrade: { machine: m1, to: "3.6" } } }
+  - { at: 20s, do: { upgrade: { machine: m2, to: "3.6" } } }
   - { at: 35s, do: { etcdctl: get orders --print-value-only }, as: after }
 expect:
   - { by: 16s, event: { kind: etcd.version-refused, reason: unknown-request } }

@@ -1,10 +1,11 @@
+import { capabilitiesOf, type EtcdVersion } from '../../../src/base/version.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
 import type { Action } from '../../../src/world/runtime/action.ts'
 
 const ETCD = 'etcd'
 
-/** A static etcd 3.4 cluster with the same flags as the real one that it is compared with. */
+/** A static cluster with the same flags as the real one that it is compared with. */
 export interface BareCluster {
   readonly names: readonly string[]
   readonly scenario: Scenario
@@ -17,12 +18,12 @@ export const clientUrl = (machine: string): string => `http://${ipOf(machine)}:2
 const ipOf = (machine: string): string => `10.10.10.${machine.slice(1)}`
 const peerUrl = (machine: string): string => `http://${ipOf(machine)}:2380`
 
-export function bareCluster(count: number): BareCluster {
+export function bareCluster(count: number, etcdVersion: EtcdVersion = '3.4'): BareCluster {
   const names = Array.from({ length: count }, (_, index) => `m${index + 1}`)
   const initialCluster = names.map((name) => `${name}=${peerUrl(name)}`).join(',')
   const argsOf = (name: string): string[] => [
     `--name=${name}`,
-    '--enable-v2=true',
+    ...(capabilitiesOf(etcdVersion).hasV2Api ? ['--enable-v2=true'] : []),
     `--listen-peer-urls=${peerUrl(name)}`,
     `--initial-advertise-peer-urls=${peerUrl(name)}`,
     `--listen-client-urls=${clientUrl(name)}`,
@@ -33,7 +34,7 @@ export function bareCluster(count: number): BareCluster {
     names,
     scenario: scenario({
       title: `A static cluster of ${count} members`,
-      'etcd-version': '3.4',
+      'etcd-version': etcdVersion,
       seed: 'bench',
       machines: names.map((name) => ({ name, 'private-ipv4': ipOf(name), bare: true })),
       steps: names.map((name) => ({

@@ -1,5 +1,6 @@
 import { assert } from '../../../src/base/assert.ts'
 import { days, type SimTime, seconds } from '../../../src/base/time.ts'
+import type { EtcdVersion } from '../../../src/base/version.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
@@ -49,9 +50,9 @@ export function ready(): Cost {
 }
 
 /** Measures concurrent writes, sent to the members in round-robin order. */
-export function write(api: Api): Cost {
+export function write(api: Api, etcdVersion?: EtcdVersion): Cost {
   const [warmUps, writes] = [5000, 1000]
-  const run = Simulation.start(CLUSTER.scenario)
+  const run = Simulation.start(bareCluster(3, etcdVersion).scenario)
   run.runUntil(SETTLED)
   let [written, responses] = [0, 0]
   run.on('client.responded', () => {

@@ -35,6 +35,12 @@ const ROWS: readonly Row[] = [
     isReal: true,
   },
   {
+    label: 'write-3.6',
+    text: 'v3 write on etcd 3.6',
+    measure: () => write('v3', '3.6'),
+    isReal: false,
+  },
+  {
     label: 'leader',
     text: 'failover after the leader is paused',
     measure: leaderLost,

@@ -1,4 +1,4 @@
-// The etcd 3.4 server, simulated as a `Program` that runs on a machine. Upstream: etcdmain, embed
+// The server of etcd 3.4 to 3.7, simulated as a `Program` that runs on a machine. Upstream: etcdmain, embed
 // and etcdserver.
 //
 // A process (`Etcd34` in `state.ts`) parses its configuration (`options/`) and boots (`boot/`). It
@@ -9,7 +9,7 @@
 // There are no goroutines: all state is plain data, and this file dispatches each input (request,
 // timer, fsync completion, signal) to its handler. `server.ts` creates and clones that state,
 // `inspect.ts` exposes it to the checkers, and `bug-hooks.ts` lists the decisions that an injected
-// bug can override.
+// bug can override. `profile.ts` has the differences between versions.
 
 import { NEVER } from '../../base/time.ts'
 import { V3_VERSIONS } from '../../base/version.ts'
@@ -110,7 +110,7 @@ const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V
 type V3TimerHandler = (server: Server, system: System, key: number) => void
 
 /**
- * Creates the program that simulates etcd 3.4.23, as a member or a proxy. It is configured by the
+ * Creates the program that simulates etcd 3.x, as a member or a proxy. It is configured by the
  * flags and `ETCD_*` variables in `StartOptions`.
  *
  * Source: etcd v3.4.23, etcdmain/etcd.go.

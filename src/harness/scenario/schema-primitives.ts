@@ -92,5 +92,10 @@ export const machineNamesSchema = z.union([z.string(), z.array(z.string())])
 
 /** An etcd version. The resolver validates it, so that its error can list the supported ones. */
 export const etcdVersionSchema = z
-  .union([stringSchema, z.number()])
+  .union([
+    stringWithHints({
+      pattern: `^v?(${ETCD_VERSIONS.join('|').replaceAll('.', '\\.')})(\\.\\d.*)?$`,
+    }),
+    z.number(),
+  ])
   .meta({ examples: [...ETCD_VERSIONS] })

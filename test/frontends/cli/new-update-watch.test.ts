@@ -12,7 +12,7 @@ describe('new', () => {
 
     expect({ code, out }).toEqual({
       code: 0,
-      out: `${file}\n${join(dirname(file), 'user-data/new-cluster.butane.yaml')}\n`,
+      out: `${file}\n${join(dirname(file), 'user-data/v3-discovery.butane.yaml')}\n`,
     })
     expect((await etcdsim('run', file)).out).toContain('1 passed, 0 failed')
   })
@@ -31,7 +31,7 @@ describe('new', () => {
     await etcdsim('new', mine)
     const { code, out } = await etcdsim('new', copy, '--from', mine)
 
-    const userData = join(dirname(copy), 'user-data/new-cluster.butane.yaml')
+    const userData = join(dirname(copy), 'user-data/v3-discovery.butane.yaml')
     expect({ code, out }).toEqual({ code: 0, out: `${copy}\n${userData}\n` })
     expect(readFileSync(copy, 'utf8').match(/yaml-language-server/g)?.length ?? 0).toBeLessThan(2)
     expect((await etcdsim('run', copy)).out).toContain('1 passed, 0 failed')

@@ -76,7 +76,7 @@ test('refuses connections while etcd is down and accepts them after it restarts'
   const again = await fetch(`${M1}/health`)
 
   expect(refused).toMatchObject({ code: 'ECONNREFUSED' })
-  expect(await again.json()).toEqual({ health: 'true' })
+  expect(await again.json()).toEqual({ health: 'true', reason: '' })
 })
 
 test('removes the watcher of a client that disconnects', async () => {

@@ -97,6 +97,6 @@ test('the JSON Schema lists the required top-level keys and forbids unknown ones
   expect(scenarioJsonSchema()).toMatchObject({
     type: 'object',
     additionalProperties: false,
-    required: ['title', 'etcd-version', 'seed', 'machines', 'duration'],
+    required: ['duration'],
   })
 })

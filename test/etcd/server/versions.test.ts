@@ -1,0 +1,283 @@
+import { describe, expect, test } from 'vitest'
+import { seconds } from '../../../src/base/time.ts'
+import type { EtcdVersion } from '../../../src/base/version.ts'
+import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { scenario } from '../../../src/harness/scenario/build.ts'
+import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
+
+/** A cluster whose members have been connected for long enough to change the membership. */
+function startCluster(version: EtcdVersion, size = 3, flags: readonly string[] = []) {
+  const run = Simulation.start(
+    scenario({ cluster: { size, version, flags: [...flags] }, duration: '1h' }),
+  )
+  const outputs = new Map<string, string>()
+  const refusals: string[] = []
+  run.on('etcdctl.exited', ({ event }) => outputs.set(event.id, event.output))
+  run.on('etcd.version-refused', ({ machine, event }) =>
+    refusals.push(`${machine} ${event.reason}`),
+  )
+  const wait = (count: number) => run.runUntil(run.now + seconds(count))
+  wait(10)
+  let calls = 0
+
+  /** Starts a command against one member. Returns a function that waits for its output. */
+  function begin(command: string, member = 1): () => string | undefined {
+    calls += 1
+    const id = `call-${calls}`
+    const endpoints = [`http://10.10.10.${member}:2379`]
+    run.apply({
+      kind: 'etcdctl',
+      id,
+      from: 'operator',
+      args: command.split(' '),
+      input: '',
+      endpoints,
+      limitUs: null,
+    })
+    return () => {
+      if (!outputs.has(id)) run.runUntil(() => outputs.has(id), { by: run.now + seconds(10) })
+      return outputs.get(id)?.trim()
+    }
+  }
+
+  /** Posts to the JSON gateway of m1, and returns what arrives within two seconds. */
+  function post(path: string, ...messages: readonly object[]): () => string {
+    calls += 1
+    const id = `call-${calls}`
+    let received = ''
+    run.on('client.chunk', ({ event }) => {
+      if (event.id === id) received += event.body
+    })
+    const body = messages.map((message) => JSON.stringify(message)).join('')
+    run.apply({
+      kind: 'raw-request',
+      id,
+      from: 'operator',
+      to: { host: '10.10.10.1', port: 2379 },
+      method: 'POST',
+      path,
+      headers: [],
+      body,
+    })
+    wait(2)
+    return () => received
+  }
+
+  function upgrade(machine: string, etcdVersion: EtcdVersion): void {
+    run.apply({ kind: 'upgrade', machine, etcdVersion })
+    wait(8)
+  }
+
+  return {
+    run,
+    refusals,
+    wait,
+    post,
+    upgrade,
+    etcdctl: (command: string, member = 1) => begin(command, member)(),
+  }
+}
+
+describe('upgrades', () => {
+  test('a request keeps its result when a newer version replays the log', () => {
+    const { run, etcdctl, post, upgrade } = startCluster('3.5', 1)
+    post('/v3/maintenance/alarm', { action: 'ACTIVATE', memberID: 1, alarm: 'NOSPACE' })
+    // 3.5 lets a nested put pass the alarm, and 3.6 does not.
+    post('/v3/kv/txn', {
+      success: [{ request_txn: { success: [{ request_put: { key: 'YQ==', value: 'MQ==' } }] } }],
+    })
+
+    upgrade('m1', '3.6')
+
+    expect(etcdctl('endpoint status')).toContain('3.6.14')
+    expect(etcdctl('get a --print-value-only')).toBe('1')
+    expect(run.violations()).toEqual([])
+  })
+
+  test('a member can go back until the last one is upgraded', () => {
+    const { refusals, etcdctl, upgrade } = startCluster('3.5')
+    upgrade('m1', '3.6')
+
+    upgrade('m1', '3.5')
+
+    expect(etcdctl('endpoint status')).toContain('3.5.30')
+    expect(refusals).toEqual([])
+  })
+
+  test.each([
+    ['3.5', '3.7', 'data-too-old'],
+    ['3.7', '3.6', 'cluster-newer'],
+    ['3.5', '3.4', 'cluster-newer'],
+  ] as const)('the data of %s are refused by %s', (from, to, reason) => {
+    const { refusals, upgrade } = startCluster(from, 1)
+
+    upgrade('m1', to)
+
+    expect(refusals).toEqual([`m1 ${reason}`])
+  })
+
+  test('a cancelled downgrade raises the cluster version again', () => {
+    const { refusals, etcdctl, wait, upgrade } = startCluster('3.6')
+    expect(etcdctl('downgrade enable 3.5')).toBe('Downgrade enable success, cluster version 3.6')
+    wait(6)
+    expect(etcdctl('downgrade cancel')).toBe('Downgrade cancel success, cluster version 3.5')
+    wait(6)
+
+    upgrade('m3', '3.5')
+
+    expect(refusals).toEqual(['m3 cluster-newer'])
+  })
+
+  test('etcd 0.4 cannot be installed in a 3.x cluster', () => {
+    expect(() => startCluster('3.6', 1).upgrade('m1', '0.4')).toThrow('WORLD_BAD_ETCD_VERSION')
+  })
+})
+
+test.each([
+  ['3.5', false],
+  ['3.6', true],
+] as const)(
+  'on %s, a follower far behind needs a snapshot before --snapshot-count: %s',
+  (version, isSent) => {
+    const { run, etcdctl, wait } = startCluster(version, 3, [
+      '--experimental-snapshot-catchup-entries=5',
+    ])
+    let hasSnapshot = false
+    run.on('journal.line', ({ event }) => {
+      hasSnapshot ||= event.text.includes('"applied snapshot"')
+    })
+    run.apply({ kind: 'crash', machine: 'm3', disk: 'kept' })
+    wait(4)
+    for (let count = 1; count <= 110; count += 1) etcdctl(`put a ${count}`)
+
+    run.apply({ kind: 'boot', machine: 'm3' })
+    wait(8)
+
+    expect(etcdctl('get a --print-value-only', 3)).toBe('110')
+    expect(hasSnapshot).toBe(isSent)
+    expect(run.violations()).toEqual([])
+  },
+)
+
+test.each([
+  ['3.4', 'etcdserver: unhealthy cluster'],
+  ['3.5', 'added'],
+] as const)(
+  'on %s, adding a learner with one of four members down says "%s"',
+  (version, output) => {
+    const { run, etcdctl, wait } = startCluster(version, 4)
+    run.apply({ kind: 'crash', machine: 'm4', disk: 'kept' })
+    wait(10)
+
+    expect(etcdctl('member add m5 --learner --peer-urls=http://10.10.10.5:2380')).toContain(output)
+  },
+)
+
+test.each([
+  ['3.4', 'started, m1'],
+  ['3.5', 'deadline exceeded'],
+] as const)('on %s, "member list" without a quorum says "%s"', (version, output) => {
+  const { run, etcdctl, wait } = startCluster(version, 2)
+  run.apply({ kind: 'crash', machine: 'm2', disk: 'kept' })
+  wait(5)
+
+  expect(etcdctl('member list')).toContain(output)
+})
+
+test.each([
+  ['3.4', 1, true],
+  ['3.6', 1, false],
+  ['3.6', 9, false],
+  ['3.6', 0, true],
+] as const)(
+  'on %s, a progress request right after a watch from revision %i is answered: %s',
+  (version, start, isAnswered) => {
+    const { etcdctl, post } = startCluster(version, 1)
+    etcdctl('put a 1')
+
+    const received = post(
+      '/v3/watch',
+      { create_request: { key: 'YQ==', start_revision: start } },
+      { progress_request: {} },
+    )
+
+    expect(received()).toContain('"created":true')
+    expect(received().includes('"watch_id":"-1"')).toBe(isAnswered)
+  },
+)
+
+test.each([
+  ['3.4', '"key":'],
+  ['3.5', 'mutex: session is expired'],
+] as const)('on %s, a lock waiter whose key was deleted gets %s', (version, answer) => {
+  const { etcdctl, post, wait } = startCluster(version, 1)
+  const name = btoa('lock')
+  post('/v3/lock/lock', { name })
+  const waiter = post('/v3/lock/lock', { name })
+
+  etcdctl('del lock/ --prefix')
+  wait(1)
+
+  expect(waiter()).toContain(answer)
+})
+
+describe('settings of another version', () => {
+  const butane = (...lines: readonly string[]) => `variant: flatcar
+version: 1.0.0
+systemd:
+  units:
+    - name: etcd-member.service
+      enabled: true
+      dropins:
+        - name: 20-etcd.conf
+          contents: |
+            [Service]
+${lines.map((line) => `            ${line}\n`).join('')}`
+
+  const lint = (text: string) =>
+    lintDocument('a.yaml', text).map(({ message, hint }) => `${message} ${hint}`)
+
+  test('a scenario is warned about the flags and variables of its members', () => {
+    expect(
+      lint(
+        'cluster: { size: 1, version: "3.4", flags: [--tls-min-version=TLS1.3] }\nduration: 1s\nsteps: []',
+      ),
+    ).toEqual([
+      expect.stringContaining(
+        '--tls-min-version is valid in etcd 3.5 to 3.7; this run simulates 3.4.23',
+      ),
+    ])
+  })
+
+  test('a Butane config is checked against the version in ETCD_IMAGE_TAG', () => {
+    const lines = [
+      'Environment=ETCD_DISCOVERY=https://discovery.etcd.io/a',
+      'ExecStart=',
+      'ExecStart=/usr/lib/flatcar/etcd-wrapper --enable-v2',
+    ]
+
+    expect(lint(butane(...lines))).toEqual([])
+    expect(lint(butane('Environment=ETCD_IMAGE_TAG=v3.7.1', ...lines))).toEqual([
+      expect.stringContaining(
+        'etcd ignores ETCD_DISCOVERY, so each machine starts a cluster of its own.',
+      ),
+      expect.stringContaining('It is valid in etcd 3.4 and 3.5;'),
+    ])
+  })
+
+  test('ETCD_IMAGE_TAG selects the version of a process', () => {
+    const machine = {
+      name: 'm1',
+      'private-ipv4': '10.0.0.1',
+      'boot-at': '0s',
+      'user-data': butane('Environment=ETCD_IMAGE_TAG=v3.5.16'),
+    }
+    const run = Simulation.start(scenario({ machines: [machine], duration: '10s' }))
+    const lines: string[] = []
+    run.on('journal.line', ({ event }) => lines.push(event.text))
+
+    run.runUntil(seconds(10))
+
+    expect(lines).toContainEqual(expect.stringContaining('"etcd-version":"3.5.30"'))
+  })
+})
