@@ -114,18 +114,19 @@ export function drawStaticCluster(random: Random, options: StaticClusterOptions)
   const { etcdVersion, size } = options
   const names = nameMachines(size + options.spares)
   const members = names.slice(0, size)
-  // Short timeouts fit more elections between two heartbeats of an idle cluster's cost.
+  // With short timeouts, elections are not rare among leases, watches and requests in flight.
   const [heartbeatMs, electionMs] = random.weighted([
     [7, [20, 100]],
     [2, [30, 300]],
     [1, [100, 1000]],
   ] as const)
+  const takesSnapshots = random.chance(70)
   const flags = [
     ...(electionMs === 1000
       ? []
       : [`--heartbeat-interval=${heartbeatMs}`, `--election-timeout=${electionMs}`]),
     `--pre-vote=${random.chance(50)}`,
-    ...(random.chance(70) ? [`--snapshot-count=${random.scaled(2, 40)}`] : []),
+    ...(takesSnapshots ? [`--snapshot-count=${random.scaled(2, 24)}`] : []),
     ...options.flags,
   ]
   const initialCluster = `--initial-cluster=${members.map((name) => `${name}=${peerUrlOf(name)}`).join(',')}`
@@ -144,7 +145,7 @@ export function drawStaticCluster(random: Random, options: StaticClusterOptions)
     flags,
     machines: names.map(createMachine),
     network: drawNetwork(random, electionUs),
-    limits: drawLimits(random),
+    limits: drawLimits(random, takesSnapshots),
     discovery: null,
     steps,
     electionUs,
@@ -164,10 +165,10 @@ function drawNetwork(random: Random, electionUs: Micros): NetworkConfig {
 }
 
 /** Source: FoundationDB's simulation, which randomizes its "knobs" for each run. */
-function drawLimits(random: Random): InternalLimits {
+function drawLimits(random: Random, takesSnapshots: boolean): InternalLimits {
   return {
-    ...(random.chance(75) ? { catchUpEntries: random.scaled(1, 16) } : {}),
-    ...(random.chance(50) ? { messageBytes: random.pick([1, 1, 200, 800]) } : {}),
+    ...(takesSnapshots && random.chance(90) ? { catchUpEntries: random.scaled(1, 8) } : {}),
+    ...(random.chance(60) ? { messageBytes: random.pick([1, 1, 1, 400]) } : {}),
     ...(random.chance(50) ? { inflightMessages: random.scaled(1, 8) } : {}),
     ...(random.chance(50) ? { watchBatchRevisions: random.scaled(2, 32) } : {}),
     ...(random.chance(25) ? { watchersPerSync: random.between(2, 4) } : {}),

@@ -25,14 +25,17 @@ export interface FaultKind {
 /** Time until systemd has restarted a unit or booted a machine, and the member has caught up. */
 export const SYSTEMD_RESTART_US = seconds(13)
 
-const allMachines = ({ cluster }: FaultContext) => [...cluster.members, ...cluster.spares]
-
-/** Cuts the target off from the other members. Clients can still reach it. */
-export const isolate = (context: FaultContext): Action => ({
-  kind: 'partition',
-  groups: [[context.machine], allMachines(context).filter((name) => name !== context.machine)],
-  durationUs: context.durationUs,
-})
+/**
+ * Cuts the target off from the other members. Clients can still reach it, and sometimes so can the
+ * machines that joined later, which may be learners.
+ */
+export function isolate({ random, cluster, machine, durationUs }: FaultContext, id?: string): Action {
+  const others = [...cluster.members, ...(random.chance(60) ? cluster.spares : [])]
+  const groups = [[machine], others.filter((name) => name !== machine)]
+  // A partition needs two sides.
+  if (others.length === 1) groups[1] = ['operator']
+  return { kind: 'partition', groups, ...(id === undefined ? {} : { id }), durationUs }
+}
 
 /** Applies an action that stops etcd, and starts etcd again after the duration. */
 function restarting(
@@ -102,7 +105,7 @@ function split(context: FaultContext, isBridge: boolean): Action {
 
 /** All kinds of single fault, by name. */
 export const FAULT_KINDS = {
-  isolate: single('disconnects', isolate),
+  isolate: single('disconnects', (context) => isolate(context)),
   partition: single('disconnects', (context) => split(context, false)),
   bridge: single('disconnects', (context) => split(context, true)),
   'one-way': single('disconnects', (context) => ({

@@ -145,7 +145,7 @@ function generateTraffic(random: Random, options: FuzzOptions): FuzzPlan {
   const { electionUs, formedAt, members, spares, isBare } = cluster
   const from = formedAt + electionUs
   const minLengthUs = hasExpiry(mix) ? seconds(2) : 0
-  const until = from + Math.max(minLengthUs, random.between(8, 30) * electionUs)
+  const until = from + Math.max(minLengthUs, random.between(10, 40) * electionUs)
   const { allowQuorumLoss } = options
   const faults = generateFaultSchedule(random, {
     cluster,

@@ -1,3 +1,4 @@
+import { curlRequest } from '../../etcd/client/v2-requests.ts'
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
@@ -38,7 +39,8 @@ const WINDOWS: readonly (readonly [pattern: EventPattern, maxNth: number])[] = [
 ]
 
 /**
- * Generates the faults of a run: single faults of a random subset of kinds, sequences, or both.
+ * Generates the faults of a run: single faults of a random subset of kinds, sequences, or both,
+ * and reads that are timed to meet them.
  *
  * Source: Groce et al., "Swarm Testing": runs that omit some features find more bugs than runs that
  * use all of them.
@@ -56,6 +58,7 @@ export function generateFaultSchedule(
   return [
     ...(style === 'sequences' ? [] : generateSingleFaults(random, options)),
     ...(style === 'single' ? [] : generateSequences(random, options)),
+    ...(random.chance(70) ? generateTimelyReads(random, options) : []),
     ...(options.isReconfigured ? generateInterruptions(random, options) : []),
   ]
 }
@@ -136,7 +139,7 @@ function generateSequences(
   for (let at = from; at < until; ) {
     const sequence = random.pick(mix)({ random, cluster }, `sequence-${steps.length}`)
     steps.push(...delayBy(at, sequence))
-    at += Math.floor((endOf(sequence) * random.between(70, 130)) / 100)
+    at += Math.floor((endOf(sequence) * random.between(60, 110)) / 100)
   }
   return steps
 }
@@ -149,4 +152,21 @@ function generateInterruptions(
     random.chance(70),
   )
   return starts.flatMap((at) => delayBy(at, interruptReconfiguration({ random, cluster }, '')))
+}
+
+/** Events right after which a member may not know how far behind it is. */
+const STALE_MOMENTS = ['raft.became-leader', 'machine.resumed', 'raft.snapshot-restored', 'raft.leader-changed']
+
+/** Sends a linearizable read of all keys to a member at each of these moments. */
+function generateTimelyReads(random: Random, { from, until, cluster }: FaultScheduleOptions): readonly ScheduledStep[] {
+  const url = `http://${EVENT_MACHINE}:2379/v3/kv/range`
+  const request = curlRequest({ method: 'POST', url, body: '{"key":"AA==","range_end":"AA=="}', timeoutUs: seconds(1) })
+  const withinUs = until - from + 4 * cluster.electionUs
+  return STALE_MOMENTS.flatMap((kind) =>
+    Array.from({ length: kind === 'raft.became-leader' ? 8 : 3 }, (_, index) => {
+      const action = { kind: 'request', id: `read-${kind}-${index + 1}`, from: 'operator', ...request } as const
+      const read = { at: random.pick([0, 0, ms(random.between(1, 10))]), action }
+      return delayBy(from, onEvent({ when: [{ kind }], nth: index + 1, withinUs }, [read]))
+    }).flat(),
+  )
 }

@@ -34,32 +34,37 @@ const vanish = (context: FaultContext): readonly ScheduledStep[] => [
 ]
 
 /**
- * Deposes several leaders in a row, each just after its election, its first replicated entry or its
- * first commit. This leaves uncommitted entries of different terms in the logs.
+ * Deposes several leaders in a row, each just after its election or its first commit, and brings
+ * its predecessor back at that moment. This leaves uncommitted entries of different terms in the
+ * logs, and followers that lag behind a new leader.
  *
  * Source: Raft paper, figures 7 and 8.
  */
 const deposeLeaders: Sequence = (context, alias) => {
   const { random, cluster } = context
-  const { electionUs } = cluster
-  const depose = (machine: string) =>
-    random.pick([cutOff, vanish])({
-      ...context,
-      machine,
-      durationUs: random.between(electionUs, 3 * electionUs),
-    })
-  const rounds = Array.from({ length: random.between(2, 4) }, (_, round) => {
-    const when = random.pick([[ELECTED], [ELECTED], [ELECTED, APPLIED], [ELECTED, APPLIED]])
-    const delayUs = random.chance(70) ? 0 : random.duration(ms(1), electionUs / 2)
-    const trigger = { when, nth: round + 1, withinUs: (5 + 3 * round) * electionUs }
-    return onEvent(trigger, delayBy(delayUs, depose(EVENT_MACHINE)))
+  const { electionUs, members } = cluster
+  const keepsRunning = random.chance(35)
+  const returns = keepsRunning
+    ? [{ at: 0, action: { kind: 'heal', id: alias } } as const]
+    : members.map((machine) => ({ at: 0, action: { kind: 'respawn', machine } }) as const)
+  const remove = (machine: string): readonly ScheduledStep[] => {
+    const target = { ...context, machine, durationUs: 4 * electionUs }
+    return keepsRunning ? [{ at: 0, action: isolate(target, alias) }] : vanish(target)
+  }
+  const laggard = `${alias}-follower`
+  const lagUs = random.pick([0, random.between(electionUs / 2, 2 * electionUs)])
+  const lag = lagUs === 0 ? [] : [select('follower', laggard), ...remove(laggard)]
+  // The first leader has an entry that no follower has, or a commit that no follower knows of.
+  const start = { when: [lagUs > 0 ? APPLIED : APPENDED], nth: 1, withinUs: 2 * electionUs }
+  const first = onEvent(start, [select('leader', alias), ...returns, ...remove(alias)])
+  const rounds = Array.from({ length: random.between(1, 4) }, (_, round) => {
+    const elections = Array.from({ length: round + 1 }, () => ELECTED)
+    const when = random.chance(round % 2 === 0 ? 20 : 80) ? [...elections, APPLIED] : elections
+    const delayUs = random.chance(lagUs > 0 ? 40 : 85) ? 0 : random.duration(ms(2), electionUs)
+    const trigger = { when, nth: 1, withinUs: (5 + 3 * round) * electionUs }
+    return onEvent(trigger, delayBy(delayUs, [...returns, ...remove(EVENT_MACHINE)]))
   })
-  // The first leader is cut off while it has an entry that no follower has.
-  const first = onEvent({ when: [APPENDED], nth: 1, withinUs: electionUs }, [
-    select('leader', alias),
-    ...depose(alias),
-  ])
-  return [...first, ...rounds.flat()]
+  return [...lag, ...delayBy(lagUs, [...first, ...rounds.flat()])]
 }
 
 /**

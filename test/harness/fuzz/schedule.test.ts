@@ -24,7 +24,7 @@ test('every fault and every trigger ends by itself', () => {
   const actions = schedules.flat().map(({ action }) => action)
   const endless = actions.filter((action) => {
     const inner = withoutTrigger(action)
-    const isInstant = ['select', 'kill', 'respawn'].includes(inner.kind)
+    const isInstant = ['select', 'kill', 'respawn', 'heal', 'request'].includes(inner.kind)
     return (
       (action.kind === 'trigger' && action.withinUs === undefined) ||
       !(isInstant || 'durationUs' in inner)
