@@ -27,6 +27,7 @@ import {
 import { logMatching } from './log-matching.ts'
 import { membershipAgrees } from './membership-agrees.ts'
 import { oneBootstrapPerToken } from './one-bootstrap-per-token.ts'
+import { oneChangeAtATime } from './one-change-at-a-time.ts'
 import { oneClusterPerToken } from './one-cluster-per-token.ts'
 import { stateMachineSafety } from './state-machine-safety.ts'
 import { ttlNeverEarly } from './ttl-never-early.ts'
@@ -41,6 +42,7 @@ const SINGLE_INVARIANTS: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
   oneClusterPerToken,
   discoverySizeRespected,
   membershipAgrees,
+  oneChangeAtATime,
   stateMachineSafety,
   indexesIncrease,
   ttlNeverEarly,

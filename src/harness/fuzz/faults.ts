@@ -29,7 +29,10 @@ export const SYSTEMD_RESTART_US = seconds(13)
  * Cuts the target off from the other members. Clients can still reach it, and sometimes so can the
  * machines that joined later, which may be learners.
  */
-export function isolate({ random, cluster, machine, durationUs }: FaultContext, id?: string): Action {
+export function isolate(
+  { random, cluster, machine, durationUs }: FaultContext,
+  id?: string,
+): Action {
   const others = [...cluster.members, ...(random.chance(60) ? cluster.spares : [])]
   const groups = [[machine], others.filter((name) => name !== machine)]
   // A partition needs two sides.

@@ -1,6 +1,6 @@
-import { curlRequest } from '../../etcd/client/v2-requests.ts'
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
+import { curlRequest } from '../../etcd/client/v2-requests.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import type { EventPattern } from '../../world/runtime/pattern.ts'
 import { EVENT_MACHINE } from '../../world/runtime/triggers.ts'
@@ -134,7 +134,8 @@ function generateSequences(
   random: Random,
   { cluster, from, until }: FaultScheduleOptions,
 ): readonly ScheduledStep[] {
-  const mix = [random.pick(SEQUENCES), random.pick(SEQUENCES)]
+  // One kind alone lets a leader that is stuck stay in office, where the audit finds it.
+  const mix = Array.from({ length: random.between(1, 2) }, () => random.pick(SEQUENCES))
   const steps: ScheduledStep[] = []
   for (let at = from; at < until; ) {
     const sequence = random.pick(mix)({ random, cluster }, `sequence-${steps.length}`)
@@ -155,16 +156,34 @@ function generateInterruptions(
 }
 
 /** Events right after which a member may not know how far behind it is. */
-const STALE_MOMENTS = ['raft.became-leader', 'machine.resumed', 'raft.snapshot-restored', 'raft.leader-changed']
+const STALE_MOMENTS = [
+  'raft.became-leader',
+  'machine.resumed',
+  'raft.snapshot-restored',
+  'raft.leader-changed',
+]
 
 /** Sends a linearizable read of all keys to a member at each of these moments. */
-function generateTimelyReads(random: Random, { from, until, cluster }: FaultScheduleOptions): readonly ScheduledStep[] {
+function generateTimelyReads(
+  random: Random,
+  { from, until, cluster }: FaultScheduleOptions,
+): readonly ScheduledStep[] {
   const url = `http://${EVENT_MACHINE}:2379/v3/kv/range`
-  const request = curlRequest({ method: 'POST', url, body: '{"key":"AA==","range_end":"AA=="}', timeoutUs: seconds(1) })
+  const request = curlRequest({
+    method: 'POST',
+    url,
+    body: '{"key":"AA==","range_end":"AA=="}',
+    timeoutUs: seconds(1),
+  })
   const withinUs = until - from + 4 * cluster.electionUs
   return STALE_MOMENTS.flatMap((kind) =>
     Array.from({ length: kind === 'raft.became-leader' ? 8 : 3 }, (_, index) => {
-      const action = { kind: 'request', id: `read-${kind}-${index + 1}`, from: 'operator', ...request } as const
+      const action = {
+        kind: 'request',
+        id: `read-${kind}-${index + 1}`,
+        from: 'operator',
+        ...request,
+      } as const
       const read = { at: random.pick([0, 0, ms(random.between(1, 10))]), action }
       return delayBy(from, onEvent({ when: [{ kind }], nth: index + 1, withinUs }, [read]))
     }).flat(),

@@ -52,15 +52,15 @@ const deposeLeaders: Sequence = (context, alias) => {
     return keepsRunning ? [{ at: 0, action: isolate(target, alias) }] : vanish(target)
   }
   const laggard = `${alias}-follower`
-  const lagUs = random.pick([0, random.between(electionUs / 2, 2 * electionUs)])
+  const lagUs = random.chance(35) ? random.between(electionUs / 2, 2 * electionUs) : 0
   const lag = lagUs === 0 ? [] : [select('follower', laggard), ...remove(laggard)]
   // The first leader has an entry that no follower has, or a commit that no follower knows of.
   const start = { when: [lagUs > 0 ? APPLIED : APPENDED], nth: 1, withinUs: 2 * electionUs }
   const first = onEvent(start, [select('leader', alias), ...returns, ...remove(alias)])
-  const rounds = Array.from({ length: random.between(1, 4) }, (_, round) => {
+  const rounds = Array.from({ length: random.between(2, 4) }, (_, round) => {
     const elections = Array.from({ length: round + 1 }, () => ELECTED)
-    const when = random.chance(round % 2 === 0 ? 20 : 80) ? [...elections, APPLIED] : elections
-    const delayUs = random.chance(lagUs > 0 ? 40 : 85) ? 0 : random.duration(ms(2), electionUs)
+    const when = random.chance(round % 2 === 0 ? 10 : 85) ? [...elections, APPLIED] : elections
+    const delayUs = random.chance(lagUs > 0 ? 40 : 92) ? 0 : random.duration(ms(2), electionUs)
     const trigger = { when, nth: 1, withinUs: (5 + 3 * round) * electionUs }
     return onEvent(trigger, delayBy(delayUs, [...returns, ...remove(EVENT_MACHINE)]))
   })
@@ -128,15 +128,15 @@ const leaveFollowerBehind: Sequence = (context, machine) => {
   const absence = random.pick([cutOff, cutOff, losePower])({ ...context, machine, durationUs })
   const target = {
     ...context,
-    machine: random.pick([machine, EVENT_MACHINE]),
+    machine: random.chance(70) ? machine : EVENT_MACHINE,
     durationUs: random.duration(ms(5), 2 * electionUs),
   }
-  const when = [{ kind: random.pick(['raft.snapshot-sent', 'raft.snapshot-restored']) }]
+  const when = [{ kind: random.chance(65) ? 'raft.snapshot-sent' : 'raft.snapshot-restored' }]
   const disturbance = onEvent(
     { when, nth: 1, withinUs: durationUs + 5 * electionUs },
-    random.pick([cutOff, vanish, losePower])(target),
+    random.pick([cutOff, vanish, FAULT_KINDS.kill.generate, losePower])(target),
   )
-  return [select('follower', machine), ...absence, ...(random.chance(50) ? disturbance : [])]
+  return [select('follower', machine), ...absence, ...(random.chance(70) ? disturbance : [])]
 }
 
 /**
@@ -170,6 +170,7 @@ export const interruptReconfiguration: Sequence = (context) => {
 
 /** The sequences for clusters whose members restart at once. */
 export const SEQUENCES: readonly Sequence[] = [
+  deposeLeaders,
   deposeLeaders,
   deposeLeaders,
   restartVoters,

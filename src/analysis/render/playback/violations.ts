@@ -59,6 +59,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   'one-cluster-per-token': 'split-brain: two clusters, one token',
   'discovery-size-respected': 'wrong cluster size',
   'membership-agrees': 'member lists disagree',
+  'one-change-at-a-time': 'two membership changes overlap',
   'state-machine-safety': 'members applied different entries',
   'indexes-increase': 'an index decreases',
   'ttl-never-early': 'a key expires before its TTL',

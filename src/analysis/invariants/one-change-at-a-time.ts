@@ -1,0 +1,81 @@
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { memberKey } from './running-members.ts'
+
+interface MemberLog {
+  /** The term in which the member is the leader, or 0. */
+  readonly ledTerm: number
+  /** The membership change that it has appended but not applied yet. */
+  readonly pending?: { readonly index: number; readonly seq: number }
+}
+
+interface State {
+  checked: number
+  readonly logs: Map<string, MemberLog>
+}
+
+/** The commands of the entries that change the membership of etcd 3.x. */
+const CHANGES: ReadonlySet<string> = new Set([
+  'add member',
+  'remove member',
+  'promote member',
+  'update member',
+])
+
+/**
+ * The majorities of two configurations overlap only if they differ by one member. A leader that
+ * accepts a second change before it has applied the first gives up that guarantee, even if the run
+ * then happens to lose nothing.
+ *
+ * Source: Raft thesis, section 4.1; etcd v3.4.23, raft/raft.go, stepLeader, pendingConfIndex.
+ */
+export const oneChangeAtATime: Invariant<State> = {
+  name: 'one-change-at-a-time',
+  description: 'A leader appends a membership change only after it has applied the previous one.',
+  kinds: [
+    'raft.became-leader',
+    'raft.became-follower',
+    'raft.appended',
+    'raft.applied',
+    'raft.snapshot-restored',
+    'cluster.bootstrapped',
+  ],
+  unit: 'membership changes',
+  countChecked: ({ checked }) => checked,
+  create: () => ({ checked: 0, logs: new Map() }),
+  clone: ({ checked, logs }) => ({ checked, logs: new Map(logs) }),
+  onEvent,
+}
+
+function onEvent(state: State, { event, machine, seq, t }: TraceRecord): Violation | undefined {
+  if (machine === null || !('name' in event)) return undefined
+  const member = memberKey(machine, event.name)
+  const { ledTerm = 0, pending } = state.logs.get(member) ?? {}
+  if (event.kind === 'cluster.bootstrapped') state.logs.delete(member)
+  else if (event.kind === 'raft.became-leader')
+    state.logs.set(member, { ...state.logs.get(member), ledTerm: event.term })
+  else if (event.kind === 'raft.became-follower')
+    state.logs.set(member, { ...state.logs.get(member), ledTerm: 0 })
+  else if (event.kind === 'raft.snapshot-restored') state.logs.set(member, { ledTerm })
+  else if (event.kind === 'raft.applied' && pending !== undefined && event.index >= pending.index)
+    state.logs.set(member, { ledTerm })
+  if (event.kind !== 'raft.appended') return undefined
+  // An entry at or below the pending change means that the log was cut short.
+  const earlier = pending !== undefined && pending.index < event.index ? pending : undefined
+  if (!CHANGES.has(event.command)) {
+    if (earlier !== pending) state.logs.set(member, { ledTerm })
+    return undefined
+  }
+  state.logs.set(member, { ledTerm, pending: { index: event.index, seq } })
+  if (event.term !== ledTerm) return undefined
+  state.checked += 1
+  if (earlier === undefined) return undefined
+  return {
+    invariant: 'one-change-at-a-time',
+    message: `${machine} appended a membership change at index ${event.index} before it had applied the one at index ${earlier.index}.`,
+    data: { machines: [machine], index: event.index },
+    at: t,
+    seq,
+    causes: normalizeCauses(earlier.seq, seq),
+  }
+}
