@@ -108,7 +108,7 @@ export interface WorkloadEnv {
 }
 
 /** Open streams multiply the cost of each write. */
-const MAX_BACKGROUND_CALLS = 6
+const MAX_BACKGROUND_CALLS = 8
 /** How often the operator looks at the machines. */
 export const OPERATOR_INTERVAL_US = ms(200)
 
@@ -170,11 +170,13 @@ function drawCall({ pending }: Workload, context: CallContext): Call {
   const features = WORKLOAD_FEATURES.filter((feature) => weightOf(feature) > 0)
   const others = features.filter((feature) => !feature.endsWith('watch'))
   const available = isBusy && others.length > 0 ? others : features
-  const call =
-    GENERATORS[random.weighted(available.map((feature) => [weightOf(feature), feature]))](context)
-  return isBusy && call.isBackground
-    ? { ...call, isBackground: false, timeoutUs: config.timeoutUs }
-    : call
+  const feature = random.weighted(available.map((name) => [weightOf(name), name]))
+  const call = GENERATORS[feature](context)
+  if (isBusy)
+    return call.isBackground ? { ...call, isBackground: false, timeoutUs: config.timeoutUs } : call
+  // Otherwise every client would soon be waiting for an unreachable member, just when it matters.
+  const isImpatient = feature === 'kv' && call.next === undefined && random.chance(50)
+  return isImpatient ? { ...call, isBackground: true } : call
 }
 
 function send(

@@ -69,7 +69,7 @@ export const hasExpiry = (mix: Mix): boolean =>
 /** Draws the clients of a run, which send a few hundred requests in all. */
 export function drawWorkload(random: Random, cluster: Cluster, mix: Mix, lengthUs: Micros): Action {
   const clients = random.between(3, 7)
-  const requests = random.scaled(100, 700)
+  const requests = random.scaled(80, 560)
   return {
     ...createAudit(cluster.members, cluster.etcdVersion, lengthUs),
     clients,

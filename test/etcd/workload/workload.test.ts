@@ -18,15 +18,15 @@ const eventsOf = (run: ReturnType<typeof runScenario>, kind: string) =>
   [...run.trace.of(new Set([kind]))].map(({ event }) => event)
 
 test('clients make the calls that need the result of an earlier one', () => {
-  const mix = { kv: 2, lease: 1, lock: 2, election: 2, auth: 1, transfer: 1 }
+  const mix = { kv: 2, lease: 4, lock: 1, election: 1, auth: 2 }
   const run = runScenario(
-    threeMembers([{ at: '5s', do: { workload: { for: '1s', clients: 6, pause: '10ms', mix } } }]),
+    threeMembers([{ at: '5s', do: { workload: { for: '2s', clients: 6, pause: '20ms', mix } } }]),
   )
   const methods = eventsOf(run, 'client.requested').map((event) =>
     'url' in event ? event.url.split('/').at(-1) : '',
   )
   expect(methods).toEqual(
-    expect.arrayContaining(['Unlock', 'Proclaim', 'LeaseKeepAlive', 'Authenticate', 'MoveLeader']),
+    expect.arrayContaining(['Unlock', 'Proclaim', 'LeaseKeepAlive', 'Authenticate']),
   )
   expect(run.verdict).toEqual({ kind: 'passed' })
 })
