@@ -10,6 +10,14 @@ import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { formatAction } from '../format-action.ts'
 import { decodeBase64Text, parseKeyCall, type RegisterCall } from './register-call.ts'
 
+const NOT_FAULTS: ReadonlySet<string> = new Set([
+  'request',
+  'raw-request',
+  'workload',
+  'select',
+  'trigger',
+])
+
 /**
  * Renders register operations and faults as a Jepsen history in EDN, one entry per line. It
  * includes writes, compare-and-swaps and quorum reads from both the v2 and v3 APIs. Keys that
@@ -19,7 +27,10 @@ import { decodeBase64Text, parseKeyCall, type RegisterCall } from './register-ca
  * Source: jepsen.history.
  */
 export function* renderJepsen(events: Iterable<TraceRecord>): Generator<string> {
-  const excludedKeys = findNonRegisterKeys(events)
+  const excludedKeys = [...findNonRegisterKeys(events)]
+  // Deleting a v2 directory also deletes the keys in it.
+  const isExcluded = (key: string) =>
+    excludedKeys.some((other) => key === other || key.startsWith(`${other}/`))
   const open = new Map<string, { readonly call: RegisterCall; readonly process: number }>()
   const free: number[] = []
   let processes = 0
@@ -32,12 +43,12 @@ export function* renderJepsen(events: Iterable<TraceRecord>): Generator<string> 
   for (const { t, event } of events) {
     if (event.kind === 'action.applied') {
       const { kind } = event.action
-      if (kind === 'request' || kind === 'select') continue
+      if (NOT_FAULTS.has(kind)) continue
       const value = JSON.stringify(formatAction(event.action))
       yield entry(t, ':nemesis', `:type :info, :f :${kind}, :value ${value}`)
     } else if (event.kind === 'client.requested') {
       const call = parseKeyCall(event)?.register
-      if (call === undefined || excludedKeys.has(call.key)) continue
+      if (call === undefined || isExcluded(call.key)) continue
       const process = free.shift() ?? processes++
       open.set(event.id, { call, process })
       yield entry(t, `${process}`, formatOperation('invoke', call, call.value))

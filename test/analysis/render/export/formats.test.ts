@@ -5,6 +5,7 @@ import { generateFuzzScenario } from '../../../../src/harness/fuzz/generate.ts'
 import { runScenario } from '../../../../src/harness/run/run.ts'
 import { exportRun } from '../../../../src/harness/run/view/export.ts'
 import { loadScenario } from '../../../../src/load-scenario.ts'
+import { threeMachines } from '../../../harness/run/small-scenario.ts'
 
 const run = runScenario(generateFuzzScenario({ etcdVersion: '3.4', allowQuorumLoss: false }, '3'))
 
@@ -56,7 +57,15 @@ test('Perfetto: every action and invariant violation is exported as an instant',
 })
 
 test('Jepsen: the exported history parses and is linearizable', () => {
-  const history = [...exportRun(run, 'jepsen')].join('\n')
+  const steps = ['m1', 'm2', 'm3'].flatMap((from, index) => [
+    { at: `${10 + index}s`, do: { put: { key: '/register', value: from, from } } },
+    {
+      at: `${10 + index}s`,
+      do: { get: { key: '/register', quorum: true, from } },
+      'allow-failure': true,
+    },
+  ])
+  const history = [...exportRun(runScenario(threeMachines({ steps })), 'jepsen')].join('\n')
 
   const operations = readJepsenHistory(history, 'fuzz.edn')
 
