@@ -72,8 +72,8 @@ export function listSettledMembers(
   const leader = findNewest(hosts.filter(({ member }) => member?.role === 'leader'))
   if (leader === undefined || leader.members.length < config.minMembers) return undefined
   const settled: SettledMember[] = []
-  for (const { peerUrl, clientUrl } of leader.members) {
-    const host = hosts.find(({ ip }) => ip === hostOf(peerUrl))
+  for (const { name, peerUrl, clientUrl } of leader.members) {
+    const host = hosts.find(({ ip, member }) => ip === hostOf(peerUrl) || member?.name === name)
     const isAbsent = config.joiners.some(
       (joiner) => joiner.peerUrl === peerUrl && joiner.args === null,
     )

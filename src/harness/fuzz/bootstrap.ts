@@ -1,11 +1,14 @@
-// Short runs that only bootstrap a cluster through discovery: machines boot at about the same time,
-// there may be more of them than the cluster needs, and the faults aim at the discovery protocol.
+// Short runs that only bootstrap a cluster through discovery or DNS: machines boot at about the same
+// time, there may be more of them than the cluster needs, and the faults aim at the discovery protocol.
 
 import type { Random } from '../../base/random.ts'
 import { ms, seconds } from '../../base/time.ts'
-import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
+import { V3_REGISTRY_ROOT } from '../../etcd/discovery/v3-registry.ts'
+import { profileOf } from '../../etcd/server/profile.ts'
 import {
   DEFAULT_NETWORK,
+  isV3Registry,
   type MachineConfig,
   type ScheduledStep,
 } from '../../world/runtime/config.ts'
@@ -15,36 +18,101 @@ import { delayBy, endOf, onEvent } from './faults.ts'
 import { COREOS_USER_DATA, DISCOVERY_SERVICE, DISCOVERY_URL } from './user-data.ts'
 import { createAudit } from './workload.ts'
 
+/** How the machines of a run find each other. */
+interface Protocol extends Pick<FuzzPlan, 'discovery' | 'network'> {
+  /** Whether it admits only the first `size` machines. Otherwise all of them become members. */
+  readonly hasSize: boolean
+  readonly configure: (name: string) => Partial<MachineConfig>
+}
+
+const DOMAIN = 'example.com'
+
+/** Returns the protocols that a version supports. */
+function listProtocols(
+  version: EtcdVersion,
+  names: readonly string[],
+  size: number,
+): readonly Protocol[] {
+  const { hasV3Api, hasV2Discovery, hasV3Discovery } = capabilitiesOf(version)
+  const network = DEFAULT_NETWORK
+  if (!hasV3Api) {
+    return [
+      {
+        hasSize: false,
+        network,
+        discovery: DISCOVERY_SERVICE,
+        configure: () => ({ userData: COREOS_USER_DATA }),
+      },
+    ]
+  }
+  const withFlags = (name: string, ...flags: readonly string[]) => ({
+    etcd: { args: [...memberFlags(name, version), ...flags], env: {}, files: {} },
+  })
+  const { ip, tokens } = DISCOVERY_SERVICE
+  const service = { kind: 'registry', port: 2379, directory: V3_REGISTRY_ROOT, api: 'v3' } as const
+  const v2: Protocol = {
+    hasSize: true,
+    network,
+    discovery: { ...DISCOVERY_SERVICE, size },
+    configure: (name) => withFlags(name, `--discovery=${DISCOVERY_URL}`),
+  }
+  const v3: Protocol = {
+    hasSize: true,
+    network,
+    discovery: { ip, names: [], tokens, size, service },
+    configure: (name) =>
+      withFlags(
+        name,
+        `--discovery-token=${tokens[0]}`,
+        `--discovery-endpoints=http://${ip}:${service.port}`,
+      ),
+  }
+  const records = names.map((name) => ({
+    name: `_etcd-server._tcp.${DOMAIN}`,
+    host: `${name}.${DOMAIN}`,
+    port: 2380,
+  }))
+  const srv: Protocol = {
+    hasSize: false,
+    network: { ...network, srv: records },
+    discovery: null,
+    configure: (name) => ({
+      names: [`${name}.${DOMAIN}`],
+      ...withFlags(name, `--discovery-srv=${DOMAIN}`),
+    }),
+  }
+  return [
+    ...(hasV2Discovery ? [v2, v2] : []),
+    ...(hasV3Discovery ? [v3, v3] : []),
+    ...(profileOf({ etcdVersion: version }).usesPlainSrvRecords ? [srv] : []),
+  ]
+}
+
 export function generateBootstrapPlan(random: Random, etcdVersion: EtcdVersion): FuzzPlan {
   const size = random.pick([1, 3, 3, 3, 3, 5])
   const names = nameMachines(size + random.pick([0, 0, 1, 2]))
+  const { hasSize, discovery, network, configure } = random.pick(
+    listProtocols(etcdVersion, names, size),
+  )
   const spreadUs = random.pick([0, ms(500), seconds(4)])
   const machines = names.map((name): MachineConfig => {
-    const machine = {
+    return {
       ...createMachine(name),
       bare: false,
       bootAt: ms(random.between(0, spreadUs / 1000)),
+      ...configure(name),
     }
-    if (!hasV3Api(etcdVersion)) return { ...machine, userData: COREOS_USER_DATA }
-    const args = [...memberFlags(name, etcdVersion), `--discovery=${DISCOVERY_URL}`]
-    return { ...machine, etcd: { args, env: {}, files: {} } }
   })
+  const withinUs = spreadUs + seconds(4)
   const faults = Array.from({ length: random.between(0, 3) }, () =>
-    drawFault(random, names, spreadUs + seconds(2)),
+    drawFault(random, names, discovery, withinUs),
   ).flat()
-  const healedAt = Math.max(endOf(faults), spreadUs + seconds(2))
-  // A token of etcd 0.4 has no size, so every machine becomes a member.
-  const minMembers = hasV3Api(etcdVersion) ? size : names.length
-  return {
-    machines,
-    network: DEFAULT_NETWORK,
-    discovery: hasV3Api(etcdVersion) ? { ...DISCOVERY_SERVICE, size } : DISCOVERY_SERVICE,
-    steps: [
-      ...faults,
-      { at: 0, action: { ...createAudit(names, etcdVersion, healedAt), minMembers } },
-    ],
-    healedAt,
+  const healedAt = Math.max(endOf(faults), withinUs)
+  const audit = {
+    ...createAudit(names, etcdVersion, healedAt),
+    minMembers: hasSize ? size : names.length,
   }
+  return { machines, network, discovery, steps: [...faults, { at: 0, action: audit }], healedAt }
 }
 
 /** The steps of a bootstrap after which a machine can fail. */
@@ -60,6 +128,7 @@ const MILESTONES = [
 function drawFault(
   random: Random,
   names: readonly string[],
+  discovery: FuzzPlan['discovery'],
   withinUs: number,
 ): readonly ScheduledStep[] {
   const durationUs = random.duration(ms(300), seconds(8))
@@ -69,7 +138,7 @@ function drawFault(
   const effect = random.pick([{ kind: 'lost' }, { kind: 'delayed', byUs }] as const)
   const tamper = {
     from,
-    method: random.pick(['GET', 'PUT'] as const),
+    method: isV3Registry(discovery) ? ('POST' as const) : random.pick(['GET', 'PUT'] as const),
     path: '*',
     nth: random.between(1, 3),
     effect,
@@ -77,11 +146,12 @@ function drawFault(
   // `storage-down` is excluded: a restarting etcd 0.4 briefly reports that it has no tokens, and a
   // client that sees this gives up permanently, as the real one does.
   const state = random.pick(['refusing', 'silent', 'hanging', 'unknown-host'] as const)
+  const share = discovery === null ? 0 : 1
   const kind = random.weighted([
-    [2, 'service'],
-    [1, 'delay'],
-    [1, 'loss'],
-    [2, 'response'],
+    [2 * share, 'service'],
+    [share, 'delay'],
+    [share, 'loss'],
+    [2 * share, 'response'],
     [2, 'crash'],
     [3, 'isolate'],
   ] as const)

@@ -79,12 +79,8 @@ export function withSeed(scenario: Scenario, seed: string | undefined): Scenario
 
 function generatePlan(random: Random, options: FuzzOptions): FuzzPlan {
   const { etcdVersion } = options
-  const { hasV2Discovery } = capabilitiesOf(etcdVersion)
   const generate = random.weighted([
-    [
-      hasV2Discovery || !hasV3Api(etcdVersion) ? 12 : 0,
-      () => generateBootstrapPlan(random, etcdVersion),
-    ],
+    [12, () => generateBootstrapPlan(random, etcdVersion)],
     [hasV3Api(etcdVersion) ? 3 : 0, () => generateDiskLoss(random, options)],
     [hasV3Api(etcdVersion) ? 85 : 25, () => generateTraffic(random, options)],
   ])

@@ -60,12 +60,12 @@ describe('schema errors', () => {
 
     expect(formatParseErrors(text)).toMatchInlineSnapshot(`
       "a.yaml:1:1: Missing key "duration". Add it, for example \`duration: 70s\`. [SCENARIO_MISSING_KEY]
-      a.yaml:1:1: Unknown key "titel". Did you mean "title"? Use one of title, description, source, etcd-version, seed, fixed-seed, expected-failure, start, network, discovery, cluster, machines, steps, steps-file, bugs, expect, narration, takeaway, duration. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:1:1: Unknown key "titel". Did you mean "title"? Use one of title, description, source, etcd-version, seed, fixed-seed, expected-failure, start, network, limits, discovery, cluster, machines, steps, steps-file, bugs, expect, narration, takeaway, duration, end-with-workload. [SCENARIO_UNKNOWN_KEY]
       a.yaml:3:7: Expected a string or a number, but found a list. Write \`seed: "1"\`. [SCENARIO_WRONG_TYPE]
       a.yaml:5:13: Expected a string, but found the number 1. Write \`name: m1\`. [SCENARIO_WRONG_TYPE]
       a.yaml:5:42: Unknown key "boot". Use one of name, private-ipv4, public-ipv4, names, etcd-version, region, provider, machine-id, boot-at, user-data, datasources, bare, etcd. [SCENARIO_UNKNOWN_KEY]
       a.yaml:7:19: Invalid value "heel". Did you mean "heal"? Use one of heal. [SCENARIO_WRONG_CHOICE]
-      a.yaml:8:21: Unknown key "sotp". Did you mean "stop"? Use one of boot, stop, reboot, wipe, backup-disk, restore-disk, pause, resume, respawn, crash, slow-disk, full-disk, corrupt-disk, kill, start, clock-skew, select, bug, partition, isolate, partition-oneway, block, firewall, heal, delay, packet-loss, duplicate, reorder, host, discovery, create-token, drop-response, delay-response, put, get, delete, watch, curl, etcdutl, etcdctl, raw-request, send, disconnect, member. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:8:21: Unknown key "sotp". Did you mean "stop"? Use one of boot, stop, reboot, wipe, backup-disk, restore-disk, pause, resume, respawn, crash, slow-disk, full-disk, corrupt-disk, move-dir, copy-dir, kill, start, clock-skew, select, bug, partition, isolate, partition-oneway, block, firewall, heal, delay, packet-loss, duplicate, reorder, host, discovery, create-token, drop-response, delay-response, put, get, delete, watch, curl, etcdutl, etcdctl, raw-request, send, disconnect, member, workload. [SCENARIO_UNKNOWN_KEY]
       a.yaml:9:5: Missing key "at". Add it, for example \`at: 30s\`. [SCENARIO_MISSING_KEY]
       a.yaml:9:19: Missing key "machine". Add it, for example \`machine: m1\`. [SCENARIO_MISSING_KEY]
       a.yaml:9:21: Unknown key "machin". Did you mean "machine"? Use one of machine, program, signal. [SCENARIO_UNKNOWN_KEY]
