@@ -8,7 +8,7 @@
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import { capabilitiesOf, hasV3Api } from '../../base/version.ts'
+import { capabilitiesOf, type EtcdVersion, hasV3Api, V3_VERSIONS } from '../../base/version.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import type { Assertion, Expectation, FuzzOptions, Scenario } from '../scenario/scenario.ts'
 import { generateBootstrapPlan } from './bootstrap.ts'
@@ -79,9 +79,14 @@ export function withSeed(scenario: Scenario, seed: string | undefined): Scenario
 
 function generatePlan(random: Random, options: FuzzOptions): FuzzPlan {
   const { etcdVersion } = options
+  const previous = V3_VERSIONS[V3_VERSIONS.indexOf(etcdVersion) - 1]
   const generate = random.weighted([
     [12, () => generateBootstrapPlan(random, etcdVersion)],
     [hasV3Api(etcdVersion) ? 3 : 0, () => generateDiskLoss(random, options)],
+    [
+      previous === undefined ? 0 : 8,
+      () => generateUpgrade(random, options, previous ?? etcdVersion),
+    ],
     [hasV3Api(etcdVersion) ? 85 : 25, () => generateTraffic(random, options)],
   ])
   return generate()
@@ -114,8 +119,11 @@ function toPlan(
 }
 
 /** Clients and faults on a cluster that has formed. */
-function generateTraffic(random: Random, options: FuzzOptions): FuzzPlan {
-  const mix = drawMix(random, capabilitiesOf(options.etcdVersion))
+function generateTraffic(
+  random: Random,
+  options: FuzzOptions,
+  mix = drawMix(random, capabilitiesOf(options.etcdVersion)),
+): FuzzPlan {
   const size = random.weighted(
     mix.membership
       ? [
@@ -167,6 +175,29 @@ function generateTraffic(random: Random, options: FuzzOptions): FuzzPlan {
     : []
   const workload = { at: formedAt, action: drawWorkload(random, cluster, mix, healedAt - formedAt) }
   return toPlan(cluster, [workload, ...faults, ...respawns, ...loss], healedAt)
+}
+
+/**
+ * Clients and faults on a cluster of the previous version, whose members are upgraded one by one.
+ * Some runs end with the upgrade unfinished.
+ */
+function generateUpgrade(random: Random, options: FuzzOptions, previous: EtcdVersion): FuzzPlan {
+  // Real members of different versions can diverge over auth and alarms, 3.6 refuses v2 data, and
+  // an old member cannot join once the cluster version has risen.
+  const { auth, alarm, membership, ...mix } = drawMix(random, { hasV2Api: false, hasV3Api: true })
+  const plan = generateTraffic(random, { ...options, etcdVersion: previous }, mix)
+  const names = random.shuffle(plan.machines.map(({ name }) => name))
+  const upgraded = random.chance(70) ? names : names.slice(0, random.between(1, names.length))
+  const formedAt = plan.steps.find(({ action }) => action.kind === 'workload')?.at ?? 0
+  const intervalUs = Math.floor((plan.healedAt - formedAt) / (upgraded.length + 1))
+  const upgrades = upgraded.map((machine, index): ScheduledStep => {
+    return {
+      at: formedAt + (index + 1) * intervalUs,
+      action: { kind: 'upgrade', machine, etcdVersion: options.etcdVersion },
+    }
+  })
+  const machines = plan.machines.map((machine) => ({ ...machine, etcdVersion: previous }))
+  return { ...plan, machines, steps: [...plan.steps, ...upgrades] }
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   Simulation,
   serializeScenario,
 } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const fuzz = (seed: number, etcdVersion: EtcdVersion = '3.4'): Scenario =>
   generateFuzzScenario({ etcdVersion, allowQuorumLoss: false }, `${seed}`)
@@ -47,6 +48,18 @@ test.each(ETCD_VERSIONS)(
     expect(run.end.at).toBeLessThan(run.scenario.endsAt)
   },
 )
+
+longTest('some runs raise the cluster version while clients and faults are active', () => {
+  const upgrades = Array.from({ length: 200 }, (_, seed) => fuzz(seed + 1, '3.6')).filter(
+    ({ steps }) => steps.some(({ actions }) => actions[0]?.kind === 'upgrade'),
+  )
+  const raisesVersion = (scenario: Scenario) => {
+    const { trace, verdict } = runScenario(scenario)
+    expect(verdict).toEqual({ kind: 'passed' })
+    return [...trace.of(new Set(['cluster.version-changed']))].length > 0
+  }
+  expect(upgrades.some(raisesVersion)).toBe(true)
+})
 
 test('a canary fails, and no known flaw excuses it', () => {
   const run = runScenario(fuzz(1000))
