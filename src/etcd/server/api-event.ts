@@ -1,5 +1,5 @@
-// Transient events with which a member lets the invariants check its v3 API: the messages that it
-// exchanges with clients, and the order in which it applies requests. They say what happened, never
+// Transient events with which a member lets the invariants check it: the messages that it
+// exchanges with clients and peers, and the order in which it applies requests. They say what happened, never
 // what should happen. Checkers read them later, so they must not refer to mutable state.
 
 import type { Micros } from '../../base/time.ts'
@@ -8,7 +8,9 @@ import type { ExchangeId } from '../../sim/network/http.ts'
 import type { RpcErrorName, RpcStatus } from '../api/errors.ts'
 import type { MethodName } from '../api/methods.ts'
 import type { TypedMessage } from '../api/typed-message.ts'
+import type { Message } from '../raft/message.ts'
 import type { Raft } from '../raft/raft.ts'
+import type { Ready } from '../raft/ready.ts'
 import type { EntryCommand } from './apply/entry.ts'
 import type { MemberChangeError } from './apply/membership.ts'
 import type { HexId } from './ids.ts'
@@ -18,7 +20,10 @@ type ApiEventDetails =
   /** The member started, or replaced its state with a snapshot from the leader. */
   | {
       readonly kind: 'api.state-loaded'
-      readonly isStart: boolean
+      /** `start` is without a log of its own, or with `--force-new-cluster`. */
+      readonly reason: 'start' | 'restart' | 'snapshot'
+      readonly dataDir: string
+      readonly raft: Pick<Raft, 'id' | 'term' | 'vote'> & { readonly lastIndex: number }
       readonly clusterId: HexId
       /** The applied index; 0 for an empty state. */
       readonly index: number
@@ -65,6 +70,14 @@ type ApiEventDetails =
     }
   /** A stream ended, or the client of a call disconnected. */
   | { readonly kind: 'api.closed'; readonly exchange: ExchangeId }
+  /** Raft has returned work other than plain messages. `applied` is the index before that work. */
+  | { readonly kind: 'raft.ready'; readonly ready: Ready; readonly applied: number }
+  /** Not emitted for plain heartbeats. `last` is the last entry of the member's log. */
+  | {
+      readonly kind: 'raft.messages-sent'
+      readonly messages: readonly Message[]
+      readonly last: { readonly index: number; readonly term: number }
+    }
   | { readonly kind: 'lease.renewed'; readonly lease: string }
   /** The member proposes to revoke these leases. */
   | { readonly kind: 'lease.expired'; readonly leases: readonly string[] }

@@ -53,7 +53,8 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   const server =
     plan.kind === 'restart' ? restartMember(boot, system) : startNewMember(boot, plan, system)
   const { membership, transport, id: ownId } = server
-  emitStateLoaded(server, true, system)
+  const isResumed = plan.kind === 'restart' && !config.isNewClusterForced
+  emitStateLoaded(server, isResumed ? 'restart' : 'start', system)
   if (plan.kind !== 'join') {
     const { clusterId } = membership
     const details = { name: config.name, clusterId, token: configuredDiscoveryToken(config) }

@@ -10,6 +10,8 @@ import type { KeyValue } from '../../models/v3-kv.ts'
 import type { Violation, ViolationData } from '../invariant.ts'
 
 export type V3InvariantName =
+  | 'raft-quorum'
+  | 'raft-promises-kept'
   | 'kv-matches-model'
   | 'revisions-increase'
   | 'watch-reliable'
@@ -97,12 +99,45 @@ export interface History {
   readonly alarmTypes: Set<number>
 }
 
-/** Follows one member's process. A restart replaces it, so nothing here outlives a crash. */
+/** What a member has sent to the leader or the candidates of one term. */
+export interface Support {
+  /** The Raft ID of the candidate that it voted for, or 0. */
+  readonly votedFor: number
+  /** The highest index that it has acknowledged. */
+  readonly acknowledged: number
+  /** The latest reads that it has confirmed. */
+  readonly confirmed: readonly string[]
+  /** The last entry of its log, if it stood for election. */
+  readonly candidacy?: { readonly index: number; readonly term: number }
+}
+
+/** A member's part in Raft, as of its last `Ready`. */
+export interface RaftTrack {
+  /** The decimal member ID. */
+  readonly id: string
+  /** What its peers rely on: its term, its vote in that term and the length of its log. */
+  promised: { readonly term: number; readonly vote: number; readonly index: number }
+  /** The IDs of the voters, for each configuration since the last `Ready`. */
+  voterSets: readonly (readonly string[])[]
+  /** The term that it leads, or 0, and the index of that term's first entry. */
+  leaderTerm: number
+  termStart: number
+  commit: number
+  lastIndex: number
+  /** Every entry from this index on was observed. */
+  unbrokenFrom: number
+  /** The index of the last membership change in its log; 0 if none was observed. */
+  confIndex: number
+  hasNewEntries: boolean
+}
+
+/** Follows one member's process. Only `raft.promised` is meant to outlive a crash. */
 export interface Shadow {
   readonly machine: string
   readonly settings: ApiEventOf<'api.state-loaded'>
   /** Undefined if the member loaded a state that no member saved, such as a restored backup. */
   history: History | undefined
+  readonly raft: RaftTrack
   readonly calls: Map<number, Call>
   /** By exchange, then by watch ID. */
   readonly streams: Map<number, Map<string, Watcher>>
@@ -124,6 +159,10 @@ export interface V3State {
   readonly shadows: Map<string, Shadow>
   /** By machine and member ID: the latest snapshots that the member saved or loaded. Immutable. */
   readonly snapshots: Map<string, readonly { readonly id: string; readonly history: History }[]>
+  /** By cluster ID and term, then by decimal member ID. */
+  readonly support: Map<string, Map<string, Support>>
+  /** The decimal member IDs of candidates, by Raft ID. */
+  readonly candidates: Map<number, string>
   /** True once a member has run without a model. */
   hasUnknownMembers: boolean
   /** By cluster ID. */
@@ -167,11 +206,14 @@ export const cloneV3State = (state: V3State): V3State => ({
   shadows: mapValues(state.shadows, (shadow) => ({
     ...shadow,
     history: shadow.history && cloneHistory(shadow.history),
+    raft: { ...shadow.raft },
     calls: mapValues(shadow.calls, shallowCopy),
     streams: mapValues(shadow.streams, (watchers) => mapValues(watchers, shallowCopy)),
     timers: new Map(shadow.timers),
   })),
   snapshots: new Map(state.snapshots),
+  support: mapValues(state.support, (given) => new Map(given)),
+  candidates: new Map(state.candidates),
   floors: new Map(state.floors),
   reborn: new Set(state.reborn),
   founders: new Set(state.founders),

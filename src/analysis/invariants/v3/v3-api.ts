@@ -10,7 +10,8 @@
 // - The Raft invariants show that all members apply the same entries.
 //
 // Together these imply linearizability, in linear time and however many outcomes clients never
-// learn. watch.ts, lease.ts, lock.ts, auth.ts and membership.ts check the other services.
+// learn. watch.ts, lease.ts, lock.ts, auth.ts and membership.ts check the other services,
+// and raft.ts the rules of Raft that need the model's member list.
 
 import { ms, seconds } from '../../../base/time.ts'
 import { METHODS } from '../../../etcd/api/methods.ts'
@@ -54,6 +55,14 @@ import {
 import { checkHandOver, checkLockOutcome, keyOfCall, sweepWaiters } from './lock.ts'
 import { applyMemberChange, checkMembersOutcome } from './membership.ts'
 import {
+  checkMessages,
+  checkReady,
+  checkRestart,
+  createRaftTrack,
+  NO_PROMISES,
+  trackVoters,
+} from './raft.ts'
+import {
   type ApiEventOf,
   type Call,
   type CallEntry,
@@ -74,6 +83,14 @@ import { checkWatchResponse, prepareWatchersForSnapshot, sweepWatchers } from '.
 
 /** The description and the counted unit of each invariant. */
 const INVARIANTS: Readonly<Record<V3InvariantName, readonly [string, string]>> = {
+  'raft-quorum': [
+    'A leader is elected, commits and reads only with a majority of the voters.',
+    'decisions',
+  ],
+  'raft-promises-kept': [
+    'A member votes once per term, for an up-to-date log, and remembers what it acknowledged.',
+    'votes and restarts',
+  ],
   'kv-matches-model': ['Every v3 KV response is that of a single sequential store.', 'responses'],
   'revisions-increase': [
     'A linearizable call never returns an older revision than a client knew before it.',
@@ -104,6 +121,14 @@ const INVARIANTS: Readonly<Record<V3InvariantName, readonly [string, string]>> =
 /** The invariants whose violation means that the KV history is not linearizable. */
 const LINEARIZABILITY: readonly V3InvariantName[] = ['kv-matches-model', 'revisions-increase']
 
+/** Actions after which a member cannot be expected to find what it wrote to its disk. */
+const DISK_EDITS: ReadonlySet<string> = new Set([
+  'restore-disk',
+  'corrupt-disk',
+  'move-dir',
+  'copy-dir',
+])
+
 /** Deadlines are checked at most this often. */
 const SWEEP_INTERVAL_US = ms(50)
 /** Number of snapshots retained per member and purpose. A power failure can bring back an older one. */
@@ -125,12 +150,17 @@ export const v3Api: InvariantGroup<V3State> = {
     'api.closed',
     'lease.renewed',
     'lease.expired',
+    'raft.ready',
+    'raft.messages-sent',
+    'action.applied',
     'cluster.bootstrapped',
     'machine.resumed',
   ],
   create: () => ({
     shadows: new Map(),
     snapshots: new Map(),
+    support: new Map(),
+    candidates: new Map(),
     hasUnknownMembers: false,
     floors: new Map(),
     globalFloor: undefined,
@@ -153,7 +183,10 @@ export const v3Api: InvariantGroup<V3State> = {
 
 function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   const { event, machine, t: now } = record
-  if (machine === null) return undefined
+  if (event.kind === 'action.applied' && DISK_EDITS.has(event.action.kind)) {
+    for (const { raft } of state.shadows.values()) raft.promised = NO_PROMISES
+  }
+  if (machine === null || event.kind === 'action.applied') return undefined
   if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, event)
   else if (event.kind === 'machine.resumed') {
     for (const shadow of state.shadows.values()) {
@@ -184,10 +217,8 @@ function onApiEvent(
   const { source } = event
   const { t: now, seq } = record
   const key = memberKey(machine, source.member)
-  if (event.kind === 'api.state-loaded' && event.isStart) {
-    state.shadows.set(key, createShadow(machine, event, loadHistory(state, key, event)))
-    return undefined
-  }
+  const isStart = event.kind === 'api.state-loaded' && event.reason !== 'snapshot'
+  if (isStart) state.shadows.set(key, createShadow(state, machine, event))
   const shadow = state.shadows.get(key)
   if (shadow === undefined) return undefined
   const call = 'exchange' in event ? shadow.calls.get(event.exchange) : undefined
@@ -208,8 +239,12 @@ function onApiEvent(
   const { profile } = event.kind === 'api.applied' ? event : shadow.settings
   const context: Context = { state, shadow, history, profile, source, now, report }
   if (event.kind === 'api.received') receive(context, call, event, seq)
-  else if (event.kind === 'api.state-loaded') restore(context, loadHistory(state, key, event))
-  else if (event.kind === 'api.state-saved') {
+  else if (event.kind === 'raft.ready') checkReady(context, event)
+  else if (event.kind === 'raft.messages-sent') checkMessages(context, event)
+  else if (event.kind === 'api.state-loaded') {
+    restore(context, loadHistory(state, key, event))
+    if (isStart && !state.reborn.has(event.clusterId)) checkRestart(context, event)
+  } else if (event.kind === 'api.state-saved') {
     saveHistory(state, event.isForPeer ? `${key} sent` : key, event, shadow.history)
   }
   if (shadow.history !== undefined && event.kind !== 'api.state-loaded') check(context, call, event)
@@ -255,14 +290,14 @@ const createHistory = (): History => ({
 
 const NO_HISTORY = createHistory()
 
-function createShadow(
-  machine: string,
-  settings: Shadow['settings'],
-  history: History | undefined,
-): Shadow {
+function createShadow({ shadows }: V3State, machine: string, settings: Shadow['settings']): Shadow {
+  const { member } = settings.source
+  const before = shadows.get(memberKey(machine, member))
+  const isResumed = settings.reason === 'restart' && before?.settings.dataDir === settings.dataDir
+  const raft = createRaftTrack(member, isResumed ? before.raft.promised : NO_PROMISES)
   const open = { calls: new Map(), streams: new Map(), timers: new Map(), isWaiterDue: false }
   const times = { timerTerm: 0, fullScanUs: 0, activeAt: 0, sweptAt: 0, resumedAt: 0 }
-  return { machine, settings, history, ...open, ...times }
+  return { machine, settings, history: undefined, raft, ...open, ...times }
 }
 
 type SnapshotId = Pick<ApiEventOf<'api.state-saved'>, 'index' | 'digest'>
@@ -305,7 +340,9 @@ function restore(context: Context, history: History | undefined): void {
   if (shadow.history === undefined) shadow.calls.clear()
   shadow.history = history
   shadow.activeAt = context.now
-  if (history !== undefined) trackLogins({ ...context, history })
+  if (history === undefined) return
+  trackLogins({ ...context, history })
+  trackVoters({ shadow, history })
 }
 
 function receive(
@@ -348,6 +385,7 @@ function apply(context: Context, call: Call | undefined, event: ApiEventOf<'api.
   let expected: CallEntry['expected']
   if (command.api === 'members') {
     expected = applyMemberChange(context, command.memberChange, refusal)
+    trackVoters(context)
   } else if (command.api === 'v3') {
     const { user } = command.logged.authInfo
     if (call?.user !== undefined && user !== '' && user !== call.user) {

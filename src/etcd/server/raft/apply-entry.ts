@@ -62,11 +62,18 @@ function refusalOf(applied: ApplyResult) {
 }
 
 /** Tells the invariants that the member has started, or has loaded a snapshot from the leader. */
-export function emitStateLoaded(server: RaftMember, isStart: boolean, system: System): void {
-  const { electionTicks, tickUs } = server.config
+export function emitStateLoaded(
+  server: RaftMember,
+  reason: 'start' | 'restart' | 'snapshot',
+  system: System,
+): void {
+  const { electionTicks, tickUs, dataDir } = server.config
+  const { id, term, vote } = server.raft
   const { clusterId } = server.membership
   const settings = {
-    isStart,
+    reason,
+    dataDir,
+    raft: { id, term, vote, lastIndex: server.driver.storage.lastIndex },
     clusterId,
     profile: profileOf(system),
     electionTicks,

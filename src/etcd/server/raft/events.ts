@@ -2,9 +2,11 @@ import { formatGoDuration } from '../../../base/go/duration.ts'
 import type { Micros } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Entry } from '../../raft/log/entry.ts'
+import type { Message } from '../../raft/message.ts'
 import type { Ready } from '../../raft/ready.ts'
 import type { RaftEvent } from '../../raft/trace-events.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
+import { emitApiEvent } from '../api-event.ts'
 import { decodeEntry } from '../apply/entry.ts'
 import { toMemberId } from '../apply/membership.ts'
 import type { HexId } from '../ids.ts'
@@ -71,6 +73,25 @@ function emitRaftEvent(server: RaftMember, event: RaftEvent, system: System): vo
       return
     default:
   }
+}
+
+export function emitReady(server: RaftMember, ready: Ready, system: System): void {
+  emitApiEvent(server, { kind: 'raft.ready', ready, applied: server.applied.index }, system)
+}
+
+/** Whether a message commits its sender to something: a vote, an entry or a read. */
+const isPromise = ({ kind, context }: Message): boolean =>
+  kind === 'heartbeat-resp' ? context !== '' : kind === 'app-resp' || kind.startsWith('vote')
+
+export function emitMessagesSent(
+  server: RaftMember,
+  messages: readonly Message[],
+  system: System,
+): void {
+  if (!messages.some(isPromise)) return
+  const { storage } = server.driver
+  const last = { index: storage.lastIndex, term: storage.term(storage.lastIndex) ?? 0 }
+  emitApiEvent(server, { kind: 'raft.messages-sent', messages, last }, system)
 }
 
 /** Emits `raft.appended` for each entry that was added to the log. */

@@ -38,6 +38,8 @@ import type { TransportReport } from '../transport/state.ts'
 import { applyEntry, emitStateLoaded, emitStateSaved } from './apply-entry.ts'
 import {
   emitAppendedEntries,
+  emitMessagesSent,
+  emitReady,
   flushRaftEvents,
   handleSoftState,
   recordAppendReceived,
@@ -238,6 +240,7 @@ function runReadyLoop(server: RaftMember, system: System): void {
     const rd = ready(server.raft)
     if (hasOnlyMessages(rd)) {
       // Fast path for the common case: sending messages cannot produce another `Ready`.
+      if (rd.messages.some(({ kind }) => kind === 'read-index-resp')) emitReady(server, rd, system)
       sendRaftMessages(server, rd.messages, system)
       advance(server.raft)
       // A library that steps its own vote only now may have won a pre-vote.
@@ -275,6 +278,7 @@ function hasOnlyMessages(rd: Ready): boolean {
  * Source: etcd v3.4.23, etcdserver/raft.go, start and shouldWaitWALSync.
  */
 function handleReady(server: RaftMember, rd: Ready, system: System): void {
+  emitReady(server, rd, system)
   handleSoftState(server, rd, system)
   if (rd.snapshot !== undefined && rd.snapshot.index > server.applied.index) {
     applySnapshot(server, rd.snapshot, system)
@@ -285,7 +289,7 @@ function handleReady(server: RaftMember, rd: Ready, system: System): void {
     const { index } = rd.snapshot
     server.driver.snapshotIndex = index
     emitTransientEvent(system, { kind: 'raft.restored', name: server.config.name, index })
-    emitStateLoaded(server, false, system)
+    emitStateLoaded(server, 'snapshot', system)
   }
   const { member } = server.rules
   const mustSyncFirst = !member.appliesBeforeSync && commitsUnstableEntries(rd)
@@ -364,6 +368,7 @@ function sendRaftMessages(server: RaftMember, messages: readonly Message[], syst
   const outgoing = hasSnapshot
     ? messages.map((message) => withCurrentSnapshot(server, message, system))
     : messages
+  emitMessagesSent(server, messages, system)
   const reports = sendToPeers(server.transport, outgoing, system)
   for (const report of reports) {
     if (report.kind === 'unreachable') reportUnreachable(server.raft, report.peer)

@@ -3,6 +3,7 @@ import type { MethodName, RequestOf } from '../../../../src/etcd/api/methods.ts'
 import type { MessageInit } from '../../../../src/etcd/api/schema.ts'
 import { parseV3Response, type V3Response, v3Call } from '../../../../src/etcd/client/v3-call.ts'
 import { Simulation } from '../../../../src/harness/run/simulation.ts'
+import type { SimulationOptions } from '../../../../src/harness/run/simulation-options.ts'
 import { scenario } from '../../../../src/harness/scenario/build.ts'
 
 const STARTUP_US = seconds(12)
@@ -12,6 +13,7 @@ export function startMembers(
   count: number,
   flags: readonly string[] = [],
   bugs: readonly string[] = [],
+  options: SimulationOptions = {},
 ): Simulation {
   const names = Array.from({ length: count }, (_, index) => `m${index + 1}`)
   const ipOf = (name: string): string => `10.0.0.${name.slice(1)}`
@@ -37,7 +39,7 @@ export function startMembers(
     bugs: [...bugs],
     duration: '1h',
   })
-  const run = Simulation.start(config)
+  const run = Simulation.start(config, options)
   run.runUntil(STARTUP_US)
   return run
 }

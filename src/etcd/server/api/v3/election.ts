@@ -2,6 +2,7 @@ import type { System } from '../../../../sim/host/system.ts'
 import type { Message } from '../../../api/schema.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import type { Change } from '../../../mvcc/event.ts'
+import { keyAt } from '../../../mvcc/range.ts'
 import type { Continuation, LeaderKeyUpdate, V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
 import type { RpcHandlers } from './handler.ts'
@@ -128,6 +129,25 @@ export function notifyLocksAndElections(
     for (const exchange of [...calls.observers.keys()]) {
       notifyObserver(server, exchange, change, system)
     }
+  }
+}
+
+/**
+ * After a snapshot has replaced the store, lets waiters and observers look again for the changes
+ * that it skipped. Upstream's watches catch up on them.
+ */
+export function recheckLocksAndElections(server: ApiMember, system: System): void {
+  const { calls, backend } = server
+  const { keys } = backend
+  for (const [exchange, { candidate }] of [...calls.queued]) {
+    calls.queued.delete(exchange)
+    awaitCandidateTurn(server, candidate, system)
+  }
+  for (const [exchange, { call, prefix, key }] of [...calls.observers]) {
+    const modRevision = keyAt(keys, key, keys.revision)?.modRevision ?? Number.POSITIVE_INFINITY
+    if (modRevision <= calls.notifiedRevision) continue
+    calls.observers.delete(exchange)
+    startLinearizableRead(server, call, { kind: 'observe', call, prefix }, system)
   }
 }
 

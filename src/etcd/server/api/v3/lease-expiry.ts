@@ -40,7 +40,10 @@ export function renewLeaseLocally(
   const lease = server.backend.leases.byId.get(id)
   if (lease === undefined) return 0
   if (lease.expiryUs <= system.monotonic()) return undefined
+  const { expiryUs: beforeUs } = lease
   renewLease(lease, system.monotonic())
+  // A renewal drops the extra time that a new leader granted, so it can bring the expiry forward.
+  if (lease.expiryUs < beforeUs) scheduleScan(server, system)
   // The renewal makes the checkpointed TTL obsolete, so clear it.
   if (lease.checkpoint.seconds > 0) proposeCheckpoints(server, [{ id, remainingTtl: 0 }], system)
   emitApiEvent(server, { kind: 'lease.renewed', lease: id }, system)
@@ -82,8 +85,8 @@ export function syncLessorWithLeadership(server: ApiMember, system: System): voi
       }
     } else demoteLessor(leases)
   }
-  // Only a new lease can move the next expiry earlier. Renewals move it later, which the next scan
-  // detects.
+  // A new lease can move the next expiry earlier. If a renewal moves it later, the next scan detects
+  // that.
   if (isCounting && leases.digest !== calls.scannedLeaseDigest) scheduleScan(server, system)
 }
 

@@ -30,7 +30,7 @@ import { checkAccess } from './access.ts'
 import { AUTH_HANDLERS } from './auth.ts'
 import { CLUSTER_HANDLERS } from './cluster.ts'
 import { setCallDeadline } from './deadline.ts'
-import { ELECTION_HANDLERS, notifyLocksAndElections } from './election.ts'
+import { ELECTION_HANDLERS, notifyLocksAndElections, recheckLocksAndElections } from './election.ts'
 import { renewNextLease } from './forward-to-leader.ts'
 import { gatewayOf } from './gateway.ts'
 import type { RpcHandler, RpcHandlers } from './handler.ts'
@@ -258,6 +258,7 @@ export function runPostApply(server: ApiMember, system: System): void {
   const { backend } = server
   if (backend.isReplaced) {
     backend.isReplaced = false
+    recheckLocksAndElections(server, system)
     restartWatchers(server, system)
   }
   if (backend.pendingChanges.length > 0) {

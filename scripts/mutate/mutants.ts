@@ -1,0 +1,97 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { Instrumenter } from '@stryker-mutator/instrumenter'
+import { Random } from '../../src/base/random.ts'
+import type { EtcdVersion } from '../../src/base/version.ts'
+
+export const SOURCE_DIR = fileURLToPath(new URL('../../src/etcd/', import.meta.url))
+
+const V3: readonly EtcdVersion[] = ['3.4', '3.6']
+
+/** The files to mutate, relative to `SOURCE_DIR`, and the etcd versions that run them. */
+const TARGETS: readonly (readonly [RegExp, readonly EtcdVersion[]])[] = [
+  [/^(raft|mvcc|lease)\//, V3],
+  [/^server\/api\/v3\/(watch|watchable-store|lease-expiry|leases|mutex|election)\.ts/, V3],
+  [/^server\/apply\/(conf-change|membership|v3\/kv|v3\/leases)\.ts/, V3],
+  [/^discovery\/v[23]-/, V3],
+  [/^(goraft\/|discovery\/v04-|v04\/apply\/apply-membership)/, ['0.4']],
+  [/^v2store\//, ['0.4', '3.4']],
+]
+
+/** These change mostly messages and type tags, whose mutants are harmless or trivial to find. */
+const EXCLUDED_MUTATORS = [
+  'StringLiteral',
+  'Regex',
+  'ObjectLiteral',
+  'ArrayDeclaration',
+  'OptionalChaining',
+]
+
+/** One mechanical change to a source file. */
+export interface Mutant {
+  /** `file:line:column:n`, where n tells apart the mutants that start at one position. */
+  readonly id: string
+  readonly file: string
+  /** The replaced range, as offsets into the file. */
+  readonly start: number
+  readonly end: number
+  readonly original: string
+  readonly replacement: string
+}
+
+export const versionsOf = (file: string): readonly EtcdVersion[] =>
+  TARGETS.find(([pattern]) => pattern.test(file))?.[1] ?? V3
+
+export const readSource = (file: string): string => readFileSync(SOURCE_DIR + file, 'utf8')
+
+const ignore = (): void => undefined
+const isEnabled = (): boolean => false
+const SILENT_LOGGER = {
+  ...{ trace: ignore, debug: ignore, info: ignore, warn: ignore, error: ignore, fatal: ignore },
+  ...{ isTraceEnabled: isEnabled, isDebugEnabled: isEnabled, isInfoEnabled: isEnabled },
+  ...{ isWarnEnabled: isEnabled, isErrorEnabled: isEnabled, isFatalEnabled: isEnabled },
+}
+
+/** Returns all mutants that Stryker finds in a file. */
+export async function listMutants(file: string, content = readSource(file)): Promise<Mutant[]> {
+  const { mutants } = await new Instrumenter(SILENT_LOGGER).instrument(
+    [{ name: file, content, mutate: true }],
+    { plugins: null, excludedMutations: EXCLUDED_MUTATORS, ignorers: [] },
+  )
+  const lineStarts = [0, ...[...content.matchAll(/\n/g)].map(({ index }) => index + 1)]
+  const counts = new Map<string, number>()
+  return mutants
+    .filter(({ status }) => status !== 'Ignored')
+    .map(({ location, replacement }) => {
+      const [start = 0, end = 0] = [location.start, location.end].map(
+        ({ line, column }) => (lineStarts[line] ?? 0) + column,
+      )
+      const position = `${file}:${location.start.line + 1}:${location.start.column + 1}`
+      counts.set(position, (counts.get(position) ?? 0) + 1)
+      const id = `${position}:${counts.get(position)}`
+      return { id, file, start, end, original: content.slice(start, end), replacement }
+    })
+}
+
+/** Draws mutants at random. A smaller sample with the same seed is the start of a larger one. */
+export async function sampleMutants(count: number, seed: string): Promise<readonly Mutant[]> {
+  const random = new Random(`mutants ${seed}`)
+  const files = readdirSync(SOURCE_DIR, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts') && TARGETS.some(([pattern]) => pattern.test(file)))
+    .sort()
+  const all: Mutant[] = []
+  for (const file of files) all.push(...(await listMutants(file)))
+  return random.shuffle(all).slice(0, count)
+}
+
+/**
+ * Returns a file's text with the mutant in it. Executing the changed code calls the global
+ * `reachMutant`, which returns its argument.
+ */
+export function applyMutant(content: string, { start, end, replacement }: Mutant): string {
+  let code = `reachMutant(${replacement})`
+  if (replacement === '{}') code = '{ reachMutant() }'
+  else if (/^(case |default:)/.test(replacement)) code = `${replacement} reachMutant();`
+  else if (/^(for \(|;$)/.test(replacement)) code = `{ reachMutant(); ${replacement} }`
+  return content.slice(0, start) + code + content.slice(end)
+}

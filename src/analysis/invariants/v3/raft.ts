@@ -1,0 +1,211 @@
+// The rules from which Raft's safety follows, checked on the messages that members send.
+//
+// Breaking one of them loses data only if several faults follow in the right order. These checks
+// report it the first time that it is broken. Voters are taken from the model, not from Raft.
+
+import type { Message } from '../../../etcd/raft/message.ts'
+import type { ApiEventOf, Context, RaftTrack, Support, V3State } from './state.ts'
+
+/** Number of recent terms, and of read confirmations per member, that are remembered. */
+const MAX_TERMS = 256
+const MAX_CONFIRMATIONS = 64
+
+const NO_SUPPORT: Support = { votedFor: 0, acknowledged: 0, confirmed: [] }
+export const NO_PROMISES: RaftTrack['promised'] = { term: 0, vote: 0, index: 0 }
+
+export const createRaftTrack = (member: string, promised: RaftTrack['promised']): RaftTrack => ({
+  id: BigInt(`0x${member}`).toString(),
+  promised,
+  voterSets: [],
+  leaderTerm: 0,
+  termStart: 0,
+  commit: 0,
+  lastIndex: 0,
+  unbrokenFrom: 0,
+  confIndex: 0,
+  hasNewEntries: false,
+})
+
+/** Call whenever the model's members may have changed. */
+export function trackVoters({
+  shadow: { raft },
+  history,
+}: Pick<Context, 'shadow' | 'history'>): void {
+  const voters = [...history.model.members].flatMap(([id, member]) =>
+    member === null || member.isLearner ? [] : id,
+  )
+  raft.voterSets = [...raft.voterSets, voters]
+}
+
+/** Returns what each member has sent to the leader or the candidates of a term. */
+function supportIn({ support }: V3State, clusterId: string, term: number): Map<string, Support> {
+  const key = `${clusterId} ${term}`
+  const known = support.get(key) ?? new Map<string, Support>()
+  support.set(key, known)
+  const [oldest = ''] = support.keys()
+  if (support.size > MAX_TERMS) support.delete(oldest)
+  return known
+}
+
+/** A restarted member must remember everything that it has told its peers. */
+export function checkRestart(context: Context, loaded: ApiEventOf<'api.state-loaded'>): void {
+  const { promised } = context.shadow.raft
+  if (promised === NO_PROMISES) return
+  context.state.checked['raft-promises-kept'] += 1
+  const { term, vote, lastIndex } = loaded.raft
+  let problem: string | undefined
+  if (term < promised.term)
+    problem = `term ${term}, after sending messages in term ${promised.term}`
+  else if (term === promised.term && promised.vote !== 0 && vote !== promised.vote) {
+    problem = `no record of its vote in term ${term}`
+  } else if (lastIndex < promised.index) {
+    problem = `a log up to index ${lastIndex}, after acknowledging index ${promised.index}`
+  }
+  if (problem !== undefined) context.report('raft-promises-kept', `etcd restarted with ${problem}`)
+}
+
+export function checkMessages(context: Context, event: ApiEventOf<'raft.messages-sent'>): void {
+  const { state, shadow } = context
+  const { raft, settings } = shadow
+  for (const message of event.messages) {
+    const { kind, term, index, to, isRejected } = message
+    if (isRejected || !(kind === 'vote' || kind === 'vote-resp' || isAcknowledgement(message)))
+      continue
+    const support = supportIn(state, settings.clusterId, term)
+    const given = support.get(raft.id) ?? NO_SUPPORT
+    if (kind === 'heartbeat-resp') {
+      const confirmed = [...given.confirmed.slice(1 - MAX_CONFIRMATIONS), message.context]
+      support.set(raft.id, { ...given, confirmed })
+      continue
+    }
+    if (term > raft.promised.term) raft.promised = { ...raft.promised, term, vote: 0 }
+    if (kind === 'app-resp') {
+      if (index > given.acknowledged) support.set(raft.id, { ...given, acknowledged: index })
+      if (index > raft.promised.index && term === raft.promised.term && index <= event.last.index) {
+        raft.promised = { ...raft.promised, index }
+      }
+    } else if (kind === 'vote') {
+      support.set(raft.id, { ...given, candidacy: { index, term: message.logTerm } })
+      state.candidates.set(settings.raft.id, raft.id)
+      checkVote(context, term, settings.raft.id)
+    } else {
+      support.set(raft.id, { ...given, votedFor: to })
+      checkVote(context, term, to)
+      const candidate = support.get(state.candidates.get(to) ?? '')?.candidacy
+      if (candidate !== undefined) checkUpToDate(context, event.last, candidate, term)
+    }
+  }
+}
+
+const isAcknowledgement = ({ kind, context }: Message): boolean =>
+  kind === 'app-resp' || (kind === 'heartbeat-resp' && context !== '')
+
+function checkVote(context: Context, term: number, vote: number): void {
+  const { raft } = context.shadow
+  context.state.checked['raft-promises-kept'] += 1
+  if (term !== raft.promised.term) return
+  if (raft.promised.vote !== 0 && raft.promised.vote !== vote) {
+    context.report('raft-promises-kept', `etcd voted twice in term ${term}`, { term })
+  }
+  raft.promised = { ...raft.promised, vote }
+}
+
+type EntryId = ApiEventOf<'raft.messages-sent'>['last']
+
+function checkUpToDate(context: Context, own: EntryId, candidate: EntryId, term: number): void {
+  // New entries may have arrived after the vote was decided.
+  const { raft, settings } = context.shadow
+  if (raft.hasNewEntries || context.state.reborn.has(settings.clusterId)) return
+  if ((candidate.term - own.term || candidate.index - own.index) >= 0) return
+  const problem = `etcd voted in term ${term} for a candidate whose log is behind its own`
+  context.report('raft-promises-kept', problem, { term })
+}
+
+export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): void {
+  const { shadow, source } = context
+  const { raft } = shadow
+  const { entries, snapshot, hardState } = event.ready
+  const first = snapshot === undefined ? entries[0]?.index : snapshot.index + 1
+  raft.hasNewEntries = first !== undefined
+  if (first !== undefined) {
+    if (first <= raft.promised.index) raft.promised = { ...raft.promised, index: first - 1 }
+    if (first <= raft.confIndex) raft.confIndex = 0
+    // A fast-forward skips entries together with their acknowledgements.
+    if (first > raft.lastIndex + 1) raft.unbrokenFrom = first
+    raft.lastIndex = entries.at(-1)?.index ?? first - 1
+  }
+  if (source.leaderTerm !== 0 && shadow.history !== undefined) checkLeader(context, event)
+  raft.leaderTerm = source.leaderTerm
+  raft.commit = hardState?.commit ?? raft.commit
+  raft.confIndex = entries.findLast(({ change }) => change !== undefined)?.index ?? raft.confIndex
+  if (raft.voterSets.length > 1) raft.voterSets = raft.voterSets.slice(-1)
+}
+
+function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
+  const { state, shadow, source } = context
+  const { raft, settings } = shadow
+  const term = source.leaderTerm
+  const { entries, hardState } = event.ready
+  const report = (problem: string) =>
+    context.report('raft-quorum', `the leader of term ${term} ${problem}`, { term })
+  if (raft.leaderTerm !== term) {
+    raft.termStart = entries.find((entry) => entry.term === term)?.index ?? 0
+    if (!hasQuorum(context, ({ votedFor }) => votedFor === settings.raft.id)) {
+      report('was elected without the votes of a majority')
+    }
+    state.checked['raft-quorum'] += 1
+    return
+  }
+  const commit = hardState?.commit ?? raft.commit
+  if (commit > raft.commit && commit >= raft.unbrokenFrom && commit <= raft.lastIndex) {
+    state.checked['raft-quorum'] += 1
+    if (commit < raft.termStart) report(`committed index ${commit}, which is of an earlier term`)
+    else if (!hasQuorum(context, ({ acknowledged }) => acknowledged >= commit)) {
+      report(`committed index ${commit}, which no majority has acknowledged`)
+    }
+  }
+  const changes = entries.flatMap(({ change, index }) => (change === undefined ? [] : index))
+  if (changes.length > 1 || (changes.length === 1 && raft.confIndex > event.applied)) {
+    report('accepted a membership change before it had applied the previous one')
+  }
+  checkReads(context, event, report)
+}
+
+function checkReads(
+  context: Context,
+  { ready: { readStates, messages } }: ApiEventOf<'raft.ready'>,
+  report: (problem: string) => void,
+): void {
+  const { raft } = context.shadow
+  const forwarded = messages.flatMap(({ kind, index, entries }) =>
+    kind === 'read-index-resp' ? { index, token: entries[0]?.data ?? '' } : [],
+  )
+  const reads = [...readStates, ...forwarded]
+  if (reads.length === 0 || raft.voterSets.some((voters) => voters.length <= 1)) return
+  context.state.checked['raft-quorum'] += 1
+  if (reads.some(({ index }) => index < raft.termStart)) {
+    report('served a read before it had committed an entry of its own')
+  }
+  // The confirmations of one read also release those before it.
+  const confirmers = reads.map(
+    ({ token }) =>
+      (given: Support) =>
+        given.confirmed.includes(token),
+  )
+  const support = [...supportOf(context).values()]
+  const usesTokens = confirmers.some((confirms) => support.some(confirms))
+  if (usesTokens && !confirmers.some((confirms) => hasQuorum(context, confirms))) {
+    report('served a read that no majority had confirmed')
+  }
+}
+
+const supportOf = ({ state, shadow, source }: Context) =>
+  supportIn(state, shadow.settings.clusterId, source.leaderTerm)
+
+/** Whether the leader and its supporters are a majority of any of its latest sets of voters. */
+function hasQuorum(context: Context, supports: (given: Support) => boolean): boolean {
+  const { id: self, voterSets } = context.shadow.raft
+  const support = supportOf(context)
+  const isSupporter = (id: string) => id === self || supports(support.get(id) ?? NO_SUPPORT)
+  return voterSets.some((voters) => 2 * voters.filter(isSupporter).length > voters.length)
+}

@@ -1,0 +1,281 @@
+import { expect, test } from 'vitest'
+import { Checker } from '../../../src/analysis/invariants/checker.ts'
+import {
+  type CheckerEvent,
+  type Invariant,
+  startGroup,
+} from '../../../src/analysis/invariants/invariant.ts'
+import { v3Api } from '../../../src/analysis/invariants/v3/v3-api.ts'
+import { ms, seconds } from '../../../src/base/time.ts'
+import type { MessageName } from '../../../src/etcd/api/schema.ts'
+import { callRpc, startCall, startMembers } from '../../etcd/server/api/v3-world.ts'
+
+/** Uses every service of a cluster, and returns the events that the invariants received. */
+function record(): readonly CheckerEvent[] {
+  const events: CheckerEvent[] = []
+  const recorder: Invariant<null> = {
+    name: 'recorder',
+    description: 'Records events.',
+    kinds: v3Api.kinds,
+    create: () => null,
+    clone: () => null,
+    onEvent: (_, event) => void events.push(event),
+  }
+  const run = startMembers(3, ['--snapshot-count=5'], [], { invariants: [recorder] })
+  const leader = run.members().find(({ view }) => view.role === 'leader')?.machine ?? ''
+  const follower = leader === 'm1' ? 'm2' : 'm1'
+  const put = (key: string, value: string, lease = '0') =>
+    callRpc(run, leader, 'etcdserverpb.KV/Put', { key, value, lease })
+  const read = () => callRpc(run, follower, 'etcdserverpb.KV/Range', { key: 'a' })
+  const grant = (id: string, ttl: number) =>
+    callRpc(run, leader, 'etcdserverpb.Lease/LeaseGrant', { id, ttl })
+  const wait = (us: number) => run.runUntil(run.now + us)
+
+  startCall(run, leader, 'etcdserverpb.Watch/Watch', { createRequest: { key: 'a', prevKv: true } })
+  wait(ms(10))
+  for (const value of ['1', '2', '3']) put('a', value)
+  read()
+  callRpc(run, leader, 'etcdserverpb.KV/Txn', { compare: [{ key: 'a', version: 7 }] })
+  for (const id of ['1', '2']) grant(id, 60)
+  callRpc(run, leader, 'v3lockpb.Lock/Lock', { name: 'l', lease: '1' })
+  startCall(run, follower, 'v3lockpb.Lock/Lock', { name: 'l', lease: '2' })
+  wait(ms(100))
+  callRpc(run, leader, 'v3lockpb.Lock/Unlock', { key: 'l/1' })
+  grant('3', 2)
+  put('b', 'leased', '3')
+  startCall(run, follower, 'etcdserverpb.Lease/LeaseKeepAlive', { id: '3' })
+  callRpc(run, leader, 'etcdserverpb.Lease/LeaseTimeToLive', { id: '3', keys: true })
+  for (let second = 0; second < 5; second += 1) {
+    wait(seconds(1))
+    read()
+    put('c', `${second}`)
+  }
+  run.apply({ kind: 'reboot', machine: follower })
+  wait(seconds(3))
+  run.apply({ kind: 'respawn', machine: follower })
+  wait(seconds(3))
+  read()
+  callRpc(run, leader, 'etcdserverpb.Cluster/MemberList', {})
+  callRpc(run, leader, 'etcdserverpb.Auth/UserAdd', { name: 'root', password: 'secret' })
+  callRpc(run, leader, 'etcdserverpb.Auth/UserGrantRole', { user: 'root', role: 'root' })
+  callRpc(run, leader, 'etcdserverpb.Auth/AuthEnable', {})
+  callRpc(run, leader, 'etcdserverpb.Auth/Authenticate', { name: 'root', password: 'secret' })
+  put('a', 'denied')
+  run.violations()
+  return events
+}
+
+const EVENTS = record()
+
+type Event = CheckerEvent['event']
+/** Returns the events that replace one: none to drop it, several to repeat it. */
+type Tamper = (event: Event) => readonly Event[]
+
+/** Checks the events on a checker that is forked now and then, to test `clone`. */
+function check(tamper: Tamper): Checker {
+  let checker = new Checker([startGroup(v3Api)])
+  for (const [position, recorded] of EVENTS.entries()) {
+    if (position % 50 === 0) checker = checker.fork()
+    for (const event of tamper(recorded.event)) checker.emitTransient({ ...recorded, event })
+  }
+  return checker
+}
+
+const onEvents =
+  <K extends Event['kind']>(
+    kind: K,
+    change: (event: Extract<Event, { kind: K }>) => Event[],
+  ): Tamper =>
+  (event) =>
+    event.kind === kind ? change(event as Extract<Event, { kind: K }>) : [event]
+
+/** Replaces text in the JSON form of events. */
+const replacing = (kind: Event['kind'], from: string | RegExp, to: string): Tamper =>
+  onEvents(kind, (event) => [JSON.parse(JSON.stringify(event).replace(from, to))])
+
+/** Sends the responses of a type that contain `text` that many times. */
+const repeating = (name: MessageName, text: string, times: number): Tamper =>
+  onEvents('api.sent', (event) => {
+    const isChosen = event.response.name === name && JSON.stringify(event).includes(text)
+    return Array(isChosen ? times : 1).fill(event)
+  })
+
+test('every invariant has something to check, and holds', () => {
+  const checker = check((event) => [event])
+
+  expect(checker.violations).toEqual([])
+  expect(checker.results.filter(({ checked }) => checked === 0)).toEqual([])
+})
+
+test.each<readonly [string, string, Tamper, RegExp]>([
+  [
+    'kv-matches-model',
+    'a comparison is always true',
+    replacing('api.sent', '"succeeded":false', '"succeeded":true'),
+    /a Txn returned succeeded true instead of unset/,
+  ],
+  [
+    'kv-matches-model',
+    'a read returns a wrong version',
+    replacing('api.sent', /("RangeResponse".*"version":)3/, '$12'),
+    /a Range of a returned kvs\[0\].version 2 instead of 3/,
+  ],
+  [
+    'kv-matches-model',
+    'the log holds another request than the client sent',
+    replacing('api.received', '"value":"2"', '"value":"two"'),
+    /a Put of a was committed with value "2" instead of "two"/,
+  ],
+  [
+    'kv-matches-model',
+    'a put is committed twice',
+    onEvents('api.applied', (event) => [
+      event,
+      { ...event, index: event.index + 0.5, exchange: 0 },
+    ]),
+    /committed more often than clients sent it/,
+  ],
+  [
+    'revisions-increase',
+    'a linearizable read is stale',
+    replacing('api.sent', /("RangeResponse".*"revision":)\d+/, '$13'),
+    /a Range returned revision 3, although m\d had returned revision 4/,
+  ],
+  [
+    'watch-reliable',
+    'an event is skipped',
+    repeating('WatchResponse', '"kv":{"key":"a","createRevision":2,"modRevision":3', 0),
+    /missed the put of a at revision 3/,
+  ],
+  [
+    'watch-reliable',
+    'the last event never comes',
+    repeating('WatchResponse', '"modRevision":4', 0),
+    /missed the put of a at revision 4/,
+  ],
+  [
+    'watch-reliable',
+    'an event is repeated',
+    repeating('WatchResponse', '"modRevision":4', 2),
+    /repeated or unexpected event for a at revision 4/,
+  ],
+  [
+    'watch-reliable',
+    'prev_kv is missing',
+    replacing('api.sent', /"prevKv"/, '"other"'),
+    /got prevKv.key unset instead of "a"/,
+  ],
+  [
+    'watch-reliable',
+    'progress is reported past an event',
+    replacing('api.sent', /"events":\[.*"modRevision":4.*\]/, '"events":[]'),
+    /notified of progress to revision 4, but missed/,
+  ],
+  [
+    'lease-matches-model',
+    'a lease does not list its key',
+    replacing('api.sent', '"keys":["b"]', '"keys":[]'),
+    /LeaseTimeToLive returned keys.length 0 instead of 1/,
+  ],
+  [
+    'lease-matches-model',
+    'a keep-alive does not reach the leader',
+    onEvents('lease.renewed', () => []),
+    /no leader renewed lease 3/,
+  ],
+  [
+    'lease-never-early',
+    'a lease expires early',
+    replacing('api.applied', '"ttl":2', '"ttl":4'),
+    /lease 3 expired \d+ us early/,
+  ],
+  [
+    'lease-expires',
+    'a lease never expires',
+    (event) => (/lease\.expired|lease-revoke/.test(JSON.stringify(event)) ? [] : [event]),
+    /the revocation of lease 3 is \d+ us overdue/,
+  ],
+  [
+    'lock-exclusive',
+    'a lock is granted before it is released',
+    replacing('api.applied', /("delete-range".*)"l\/1"/, '$1"other"'),
+    /succeeded for l\/2, although the older l\/1 exists/,
+  ],
+  [
+    'lock-handed-over',
+    'a waiter is not woken',
+    repeating('LockResponse', 'l/2', 0),
+    /a Lock is still waiting, although it is the turn of l\/2/,
+  ],
+  [
+    'auth-enforced',
+    'an anonymous put is executed',
+    replacing('api.applied', '"refusal":"user-name-empty"', '"other":0'),
+    /user "" was allowed a forbidden put/,
+  ],
+  [
+    'auth-enforced',
+    'a wrong password is accepted',
+    replacing('api.received', /(Authenticate.*)secret/, '$1guess'),
+    /a wrong password of user "root" was accepted/,
+  ],
+  [
+    'membership-matches-model',
+    'a voter is listed as a learner',
+    replacing('api.sent', '"isLearner":false', '"isLearner":true'),
+    /a MemberList listed .*\(learner\)/,
+  ],
+  [
+    'raft-quorum',
+    'a leader has no votes',
+    replacing('raft.messages-sent', '"vote-resp"', '"other"'),
+    /was elected without the votes of a majority/,
+  ],
+  [
+    'raft-quorum',
+    'a commit has no acknowledgements',
+    replacing('raft.messages-sent', /"app-resp"/g, '"other"'),
+    /committed index \d+, which no majority has acknowledged/,
+  ],
+  [
+    'raft-promises-kept',
+    'acknowledged entries are lost in a restart',
+    replacing('api.state-loaded', /"lastIndex":\d+/, '"lastIndex":3'),
+    /restarted with a log up to index 3, after acknowledging/,
+  ],
+])('%s fails if %s', (name, _, tamper, message) => {
+  const violations = check(tamper).violations.filter(({ invariant }) => invariant === name)
+
+  expect(violations.map((violation) => violation.message).join('\n')).toMatch(message)
+})
+
+test('the clients of two clusters have no linearizable history, though each cluster is correct', () => {
+  const run = startMembers(1)
+  const url = 'http://10.0.0.1:2379'
+  for (const value of ['1', '2']) callRpc(run, 'm1', 'etcdserverpb.KV/Put', { key: 'a', value })
+  expect(run.v3Linearizability()).toEqual({ kind: 'linearizable', operations: 2 })
+
+  run.apply({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
+  const args = ['--data-dir=/new', `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]
+  run.apply({ kind: 'start', machine: 'm1', program: 'etcd', env: {}, args })
+  run.runUntil(run.now + seconds(5))
+  callRpc(run, 'm1', 'etcdserverpb.KV/Range', { key: 'a' })
+
+  expect(run.violations()).toEqual([])
+  expect(run.v3Linearizability()).toMatchObject({ kind: 'violated' })
+})
+
+test('a lease that is renewed just after an election expires after its TTL, not later', () => {
+  const run = startMembers(1, ['--election-timeout=3000'])
+  callRpc(run, 'm1', 'etcdserverpb.Lease/LeaseGrant', { id: '1', ttl: 5 })
+  run.apply({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
+  run.apply({ kind: 'respawn', machine: 'm1' })
+  run.runUntil(run.now + ms(100))
+  run.runUntil(() => run.members()[0]?.view.role === 'leader')
+  startCall(run, 'm1', 'etcdserverpb.Lease/LeaseKeepAlive', { id: '1' })
+  run.runUntil(run.now + seconds(7))
+
+  const { messages } = callRpc(run, 'm1', 'etcdserverpb.Lease/LeaseLeases', {})
+  expect(messages).toMatchObject([{ leases: [] }])
+  expect(run.violations()).toEqual([])
+})
