@@ -187,7 +187,7 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
     for (const { raft } of state.shadows.values()) raft.promised = NO_PROMISES
   }
   if (machine === null || event.kind === 'action.applied') return undefined
-  if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, event)
+  if (event.kind === 'cluster.bootstrapped') trackBootstrap(state, machine, event)
   else if (event.kind === 'machine.resumed') {
     for (const shadow of state.shadows.values()) {
       if (shadow.machine === machine) shadow.resumedAt = now
@@ -199,12 +199,16 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
 }
 
 function trackBootstrap(
-  { founders, reborn, floors }: V3State,
+  { founders, reborn, floors, shadows }: V3State,
+  machine: string,
   { clusterId, id, members }: { clusterId: string; id: string; members: readonly string[] },
 ): void {
   const isRepeated =
     members.length === 1 ? floors.has(clusterId) : founders.has(`${clusterId} ${id}`)
   if (isRepeated) reborn.add(clusterId)
+  // A restored backup looks like a restart, but begins with no term and no vote.
+  const before = shadows.get(memberKey(machine, id))
+  if (before !== undefined) before.raft.promised = NO_PROMISES
   founders.add(`${clusterId} ${id}`)
 }
 
