@@ -139,7 +139,7 @@ test.each<readonly [string, string, Tamper, RegExp]>([
     'revisions-increase',
     'a linearizable read is stale',
     replacing('api.sent', /("RangeResponse".*"revision":)\d+/, '$13'),
-    /a Range returned revision 3, although m\d had returned revision 4/,
+    /a Range returned revision 3, although m\d had returned revision \d+ before/,
   ],
   [
     'watch-reliable',
