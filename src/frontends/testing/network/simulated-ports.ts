@@ -15,6 +15,7 @@ import type { TcpSocket } from './tcp.ts'
 interface Connection {
   readonly socket: TcpSocket
   readonly process: AppProcess
+  readonly stream: Socket
 }
 
 /** A request that has been submitted to the simulation. */
@@ -79,11 +80,11 @@ export class SimulatedPorts {
         if (exit.kind === 'threw') runtime.scheduler.fail(exit.value)
       },
     })
-    const connection = { socket, process }
-    this.connections.add(connection)
     const stream = process.enter(() =>
       attachSocket(process, new Socket({ allowHalfOpen: true }), socket),
     )
+    const connection = { socket, process, stream }
+    this.connections.add(connection)
     process.schedule(0, () => {
       const server = createWireServer({
         upstream: { submit: (request) => this.submit(connection, request) },
@@ -99,6 +100,8 @@ export class SimulatedPorts {
   private close(connection: Connection): void {
     this.connections.delete(connection)
     connection.socket.reset()
+    // Lets Node free the HTTP/2 session.
+    connection.process.enter(() => connection.stream.destroy())
     connection.process.end({ kind: 'killed', reason: 'the end of its connection' })
     for (const request of this.requests.values()) {
       if (request.connection === connection) this.cancel(request)
