@@ -51,6 +51,20 @@ simulate()
 faults(true)
 `
 
+/** Fails twice: the second run replays the first, through the command that its report prints. */
+const NODE_TEST = `
+import { test } from 'node:test'
+import { simulate } from 'etcdsim/testing'
+
+test('reads the version', () =>
+  simulate(1, { seed: process.env.ETCDSIM_REPLAY ? 2 : 1 }, (world) =>
+    world.runApp(async () => {
+      const { status } = await fetch(world.url('m1') + '/version')
+      void Promise.reject(new Error('status ' + status))
+    }),
+  ))
+`
+
 /** Runs a command and returns its standard output. Throws, with that output, if it fails. */
 function exec(cwd: string, command: string, ...args: string[]): string {
   return execFileSync(command, args, {
@@ -99,6 +113,13 @@ function checkTypes(project: string): void {
   exec(project, 'npx', '--no', 'tsc')
 }
 
+function checkNodeTest(project: string): void {
+  writeFileSync(join(project, 'app.test.js'), NODE_TEST)
+  const run = (command: string) => exec(project, 'sh', '-c', `! ${command}`)
+  const [command] = /ETCDSIM_REPLAY=.*/.exec(run('node --test app.test.js')) ?? ['true']
+  assert.match(run(command), /status 200\s+World: \{ seed: '1'/)
+}
+
 function checkExample(name: string): void {
   const copy = join(workspace, name)
   const filter = (path: string) => basename(path) !== 'node_modules'
@@ -121,6 +142,7 @@ step('install into an empty project', () => {
 step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
 step('stack traces are readable', () => checkStackTrace(emptyProject))
 step('a TypeScript consumer of all entry points compiles', () => checkTypes(emptyProject))
+step('a failed node:test prints a command that replays it', () => checkNodeTest(emptyProject))
 for (const name of readdirSync(EXAMPLES)) {
   if (existsSync(join(EXAMPLES, name, 'package.json'))) {
     step(`example ${name}`, () => checkExample(name))

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { assertDefined } from '../../../src/base/assert.ts'
 import { type RealMember, startRealCluster } from '../../../test/interop/real-member.ts'
 import { medianOf } from '../measure.ts'
+import { issueTwoTickets, ownCpuMs } from './application.ts'
 import type { Cost } from './cost.ts'
 import { type Api, CLIENTS, type Write, writeRequest } from './load.ts'
 
@@ -152,8 +153,18 @@ async function nextLeadership(member: RealMember): Promise<RealMember> {
   return member
 }
 
+/** A whole test of the ticket example: the members' start, and the CPU time of the clients too. */
+async function tickets(): Promise<Cost> {
+  const [start, before] = [performance.now(), ownCpuMs()]
+  return withMembers(async (members) => {
+    await Promise.all(members.map(({ client }) => issueTwoTickets(client)))
+    return { cpuMs: totalCpuMs(members) + ownCpuMs() - before, timeMs: performance.now() - start }
+  })
+}
+
 const MEASURES: ReadonlyMap<string, () => Promise<Cost>> = new Map([
   ['ready', ready],
+  ['tickets', tickets],
   ['write', () => withMembers((members) => write(members, 'v2'))],
   ['write-v3', () => withMembers((members) => write(members, 'v3'))],
   ['leader', () => withMembers(leaderLost)],

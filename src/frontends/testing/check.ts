@@ -2,10 +2,11 @@ import { randomInt } from 'node:crypto'
 import fc from 'fast-check'
 import { throwIssue } from '../../base/errors.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
+import { enumerateFaults, type RunStep, type Trial } from '../../harness/explore/enumerate.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { toDuration, toMicros } from './duration.ts'
 import type { Fault } from './faults/fault.ts'
-import { type FaultOptions, faults, listFaultsAtEveryStep } from './faults/generate.ts'
+import { type FaultOptions, faults, listFaultsAtCall } from './faults/generate.ts'
 import { findReplay, identifyTest } from './replay.ts'
 import { type Outcome, replayWorld, runWorld, type WorldOptions } from './simulate.ts'
 import type { World } from './world.ts'
@@ -23,9 +24,10 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
   readonly faults?: FaultOptions | fc.Arbitrary<readonly Fault[]>
   /**
    * If true, nothing is generated and `runs` is ignored. Instead, there is one run for each call of
-   * the run without faults and each kind of fault that can strike at a call. Default: false.
+   * the run without faults and each kind of fault that can strike at a call. With
+   * `pairs`, each of those runs is repeated with a second fault at each later call. Default: false.
    */
-  readonly everyStep?: boolean
+  readonly everyStep?: boolean | 'pairs'
 }
 
 /** What a `check` that passed has done. */
@@ -115,9 +117,9 @@ function createArbitrary(
   { faults: given = {}, hosts = [] }: CheckOptions,
 ) {
   if ('generate' in given) return given
-  const { calls, machines } = baseline
-  const windowUs =
-    calls.count === 0 ? MAX_FAULT_WINDOW_US : Math.min(calls.spanUs, MAX_FAULT_WINDOW_US)
+  const { calls, machines, timeline } = baseline
+  const lastCallAt = calls.at(-1)?.at ?? Number.POSITIVE_INFINITY
+  const windowUs = Math.min(lastCallAt - timeline.origin, MAX_FAULT_WINDOW_US)
   return faults(machines, {
     appHosts: hosts,
     within: toDuration(Math.max(windowUs, MIN_FAULT_WINDOW_US)),
@@ -154,23 +156,43 @@ async function tryGeneratedFaults(
 
 async function tryEveryStep(
   run: Run,
-  { calls }: Outcome<unknown>,
-  { faults: given = {}, seed }: CheckOptions & { readonly seed: number },
+  baseline: Outcome<unknown>,
+  { faults: given = {}, everyStep, seed }: CheckOptions & { readonly seed: number },
 ): Promise<number | Counterexample> {
-  const all = 'generate' in given ? [] : listFaultsAtEveryStep(calls.count, given)
-  if (all.length === 0) {
-    throwIssue({
-      code: 'TESTING_NO_STEPS',
-      message: `everyStep has nothing to try: the test makes ${calls.count} calls.`,
-      hint: 'Run an application that makes calls, and allow a kind of fault that strikes at a call, such as lose-response.',
-    })
-  }
-  for (const [index, fault] of all.entries()) {
-    const outcome = await run([fault], seed)
-    if (outcome.failure === undefined) continue
-    return { outcome, runs: index + 1, note: findDifference(outcome, await run([fault], seed)) }
-  }
-  return all.length
+  const callNumbers = new WeakMap<RunStep, number>()
+  let failed: Omit<Counterexample, 'runs'> | undefined
+  const toTrial = ({ calls, failure }: Outcome<unknown>): Trial => ({
+    outcome: failure
+      ? { kind: 'failed', name: failure.signature, message: '' }
+      : { kind: 'passed' },
+    steps: calls.map(({ at, caller, path }, index) => {
+      const step = { at, machine: caller, description: path }
+      callNumbers.set(step, index + 1)
+      return step
+    }),
+  })
+  const { runs } = await enumerateFaults<{ readonly fault: Fault }>(
+    {
+      async run(injected) {
+        const list = injected.map(({ fault }) => fault)
+        const outcome = list.length === 0 ? baseline : await run(list, seed)
+        if (outcome.failure)
+          failed = { outcome, note: findDifference(outcome, await run(list, seed)) }
+        return toTrial(outcome)
+      },
+      faultsAt: (step) =>
+        'generate' in given
+          ? []
+          : listFaultsAtCall(callNumbers.get(step) ?? 1, given).map((fault) => ({ fault })),
+    },
+    { maxFaults: everyStep === 'pairs' ? 2 : 1, shouldStop: () => failed !== undefined },
+  )
+  if (runs > 0) return failed === undefined ? runs : { ...failed, runs }
+  return throwIssue({
+    code: 'TESTING_NO_STEPS',
+    message: `everyStep has nothing to try: the test makes ${baseline.calls.length} calls.`,
+    hint: 'Run an application that makes calls, and allow a kind of fault that strikes at a call, such as lose-response.',
+  })
 }
 
 /** Describes how two runs of the same world differ, if they do. */

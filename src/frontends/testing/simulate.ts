@@ -15,6 +15,7 @@ import { type Duration, toMicros } from './duration.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
 import { type Fault, violatedInvariants } from './faults/fault.ts'
 import { FaultInjector } from './faults/injector.ts'
+import type { Call } from './network/calls.ts'
 import { AppNetwork } from './network/network.ts'
 import { SimulatedPorts } from './network/simulated-ports.ts'
 import { enableAsyncHook } from './node/async-hook.ts'
@@ -80,8 +81,8 @@ export interface Outcome<T> {
   readonly timeline: Timeline
   /** The machines of the cluster. */
   readonly machines: readonly string[]
-  /** The number of calls that applications made, and the time of the last one. */
-  readonly calls: { readonly count: number; readonly spanUs: Micros }
+  /** The calls that applications made. */
+  readonly calls: readonly Call[]
 }
 
 // Install on import, so that modules loaded later that save a reference to a function get its shim.
@@ -192,8 +193,7 @@ export async function runWorld<T>(
   const replay = { test: test.name, seed: run.seed, faults, extraTimeUs }
   const failed = { run, name, allowViolations, timeline, test, replay, isReplay }
   const failure = scheduler.failure && createFailure(failed, scheduler.failure.value)
-  const calls = { count: network.calls.count, spanUs: network.calls.lastAt - timeline.origin }
-  return { value, failure, fingerprint, timeline, machines, calls }
+  return { value, failure, fingerprint, timeline, machines, calls: network.calls.all }
 }
 
 function createRuntime(run: Simulation, { echo = true }: WorldOptions): Runtime {

@@ -46,9 +46,7 @@ export interface StepFault {
 }
 
 /** A fault together with the step that it follows. */
-export interface InjectedFault extends StepFault {
-  readonly step: RunStep
-}
+export type InjectedFault<F = StepFault> = F & { readonly step: RunStep }
 
 /** Why a run did not pass: it `failed` a check, or it was `stuck` after the faults had ended. */
 export interface TrialProblem {
@@ -66,18 +64,18 @@ export interface Trial {
 }
 
 /** Something that can be run repeatedly, with the same result for the same faults. */
-export interface EnumerationSubject {
+export interface EnumerationSubject<F = StepFault> {
   /**
    * Runs with the given faults, which are in time order. It is called without faults first, and
    * then depth first, in order of time.
    */
-  run(faults: readonly InjectedFault[]): Trial | Promise<Trial>
+  run(faults: readonly InjectedFault<F>[]): Trial | Promise<Trial>
   /** Returns the faults to try at a step. */
-  faultsAt(step: RunStep): readonly StepFault[]
+  faultsAt(step: RunStep): readonly F[]
 }
 
 /** Bounds of an enumeration. */
-export interface EnumerationOptions {
+export interface EnumerationOptions<F = StepFault> {
   /**
    * Faults per run. With 2, each run with one fault that did not fail is repeated with a second
    * fault at each of its own later steps. Default: 1.
@@ -86,20 +84,20 @@ export interface EnumerationOptions {
   /** Tries only every `total`th first fault, starting at `index` (from 1). Default: all. */
   readonly shard?: { readonly index: number; readonly total: number }
   /** Called after each run, with the counts so far. */
-  readonly onProgress?: (progress: Enumeration) => void
+  readonly onProgress?: (progress: Enumeration<F>) => void
   /** Called before each run. Returning true ends the search, and the result is incomplete. */
   readonly shouldStop?: () => boolean
 }
 
 /** A run that did not pass. */
-export interface EnumerationFinding {
+export interface EnumerationFinding<F = StepFault> {
   /** Empty if the subject does not pass even without faults. Nothing else is tried then. */
-  readonly faults: readonly InjectedFault[]
+  readonly faults: readonly InjectedFault<F>[]
   readonly outcome: TrialProblem
 }
 
 /** What an enumeration has tried and found. */
-export interface Enumeration {
+export interface Enumeration<F = StepFault> {
   /** The number of runs with faults. */
   readonly runs: number
   /** The number of steps in the run without faults. */
@@ -109,16 +107,16 @@ export interface Enumeration {
   readonly singleFaultsTried: number
   /** False if the search was stopped, or if the subject does not pass without faults. */
   readonly isComplete: boolean
-  readonly findings: readonly EnumerationFinding[]
+  readonly findings: readonly EnumerationFinding<F>[]
 }
 
 /** Injects every fault at every step of a subject. Exceptions from the subject are passed on. */
-export async function enumerateFaults(
-  subject: EnumerationSubject,
-  options: EnumerationOptions = {},
-): Promise<Enumeration> {
+export async function enumerateFaults<F = StepFault>(
+  subject: EnumerationSubject<F>,
+  options: EnumerationOptions<F> = {},
+): Promise<Enumeration<F>> {
   const { maxFaults = 1, shard = { index: 1, total: 1 }, onProgress, shouldStop } = options
-  const faultsAfter = (steps: readonly RunStep[], after: SimTime): readonly InjectedFault[] =>
+  const faultsAfter = (steps: readonly RunStep[], after: SimTime): readonly InjectedFault<F>[] =>
     steps
       .filter(({ at }) => at > after)
       .flatMap((step) => subject.faultsAt(step).map((fault) => ({ ...fault, step })))
@@ -126,7 +124,7 @@ export async function enumerateFaults(
   const firsts = faultsAfter(baseline.steps, -1).filter(
     (_, index) => index % shard.total === shard.index - 1,
   )
-  const findings: EnumerationFinding[] = []
+  const findings: EnumerationFinding<F>[] = []
   const result = {
     runs: 0,
     steps: baseline.steps.length,
@@ -140,8 +138,8 @@ export async function enumerateFaults(
 
   /** Returns false if the search was stopped. */
   const tryFault = async (
-    earlier: readonly InjectedFault[],
-    fault: InjectedFault,
+    earlier: readonly InjectedFault<F>[],
+    fault: InjectedFault<F>,
   ): Promise<boolean> => {
     if (shouldStop?.() === true) return false
     const faults = [...earlier, fault]

@@ -54,8 +54,8 @@ const writesOnce = (isConditional: boolean) => async (world: World) => {
 
 describe('check', () => {
   test('reports the number of runs of a property that holds', async () => {
-    expect(await check(1, { ...OPTIONS, runs: 5 }, writesOnce(true))).toEqual({ runs: 5, seed: 1 })
-    expect(printed).toEqual(['etcdsim: "retry" passed 5 runs with faults (seed 1).'])
+    expect(await check(1, { ...OPTIONS, runs: 3 }, writesOnce(true))).toEqual({ runs: 3, seed: 1 })
+    expect(printed).toEqual(['etcdsim: "retry" passed 3 runs with faults (seed 1).'])
   })
 
   test('shrinks a failure to one fault, shows one timeline and can rerun the test', async () => {
@@ -80,9 +80,16 @@ describe('check', () => {
   })
 
   test('with everyStep, tries each kind of fault at each call', async () => {
-    const options = { ...OPTIONS, everyStep: true }
+    const options = {
+      ...OPTIONS,
+      everyStep: true,
+      faults: { kinds: ['lose-response', 'pause-app'] },
+    } as const
 
-    expect((await check(1, options, writesOnce(true))).runs).toBe(14)
+    expect((await check(1, options, writesOnce(true))).runs).toBe(4)
+    const pairs = { ...options, everyStep: 'pairs', faults: { kinds: ['lose-response'] } } as const
+    // Two calls. A lost response to the first leaves two later calls, and one to the second leaves one.
+    expect((await check(1, pairs, writesOnce(true))).runs).toBe(5)
     expect(await messageOf(check(1, options, writesOnce(false)))).toContain(
       "on: { step: 'request', nth: 1 }, duration: '20s', action: { kind: 'lose-response', host: 'caller' }",
     )

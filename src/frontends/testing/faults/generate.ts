@@ -127,24 +127,22 @@ export function faults(
   })
 }
 
-/** Returns one single-fault schedule for each call of a run and each kind that strikes at a call. */
-export function listFaultsAtEveryStep(calls: number, options: FaultOptions): readonly Fault[] {
+/** Returns a fault of each kind that can strike at the nth call of a run. */
+export function listFaultsAtCall(nth: number, options: FaultOptions): readonly Fault[] {
   const { maxDuration: duration = '20s' } = options
-  const specs = selectKinds(options).map((kind) => FAULT_KIND_SPECS[kind])
-  return Array.from({ length: calls }, (_, index) => index + 1).flatMap((nth) =>
-    specs.flatMap((spec): readonly Fault[] => {
-      const { step, isInstant, createAction } = spec
-      if (step === undefined) return []
-      return [
-        {
-          at: '0s',
-          on: { step, nth },
-          ...(isInstant ? {} : { duration }),
-          action: createAction(roleOf(spec), 1),
-        },
-      ]
-    }),
-  )
+  return selectKinds(options).flatMap((kind): readonly Fault[] => {
+    const spec = FAULT_KIND_SPECS[kind]
+    const { step, isInstant, createAction } = spec
+    if (step === undefined) return []
+    return [
+      {
+        at: '0s',
+        on: { step, nth },
+        ...(isInstant ? {} : { duration }),
+        action: createAction(roleOf(spec), 1),
+      },
+    ]
+  })
 }
 
 function selectKinds({ kinds = DEFAULT_FAULT_KINDS }: FaultOptions): readonly FaultKind[] {

@@ -24,10 +24,10 @@ type Tampering = Extract<Action, { readonly kind: 'tamper-response' }>
 /** Decides the fate of a response: `lost`, a delay, or undefined if the fault does not apply. */
 type ResponseFault = (call: Call) => 'lost' | Micros | undefined
 
-/** Counts the calls of applications, and applies the faults that affect single responses. */
+/** Records the calls of applications, and applies the faults that affect single responses. */
 export class Calls {
-  count = 0
-  lastAt: SimTime = 0
+  /** In order of arrival. */
+  readonly all: Call[] = []
   readonly listeners = new Set<CallListener>()
   /** Each applies to one response. */
   readonly responseFaults = new Set<ResponseFault>()
@@ -43,8 +43,7 @@ export class Calls {
 
   request(fields: Omit<Call, 'at'>): Call {
     const call = { ...fields, at: this.scheduler.now }
-    this.count += 1
-    this.lastAt = call.at
+    this.all.push(call)
     for (const listener of this.listeners) listener('request', call)
     return call
   }

@@ -2,7 +2,7 @@ import fs from 'node:fs'
 import { dirname } from 'node:path'
 import { compileFunction } from 'node:vm'
 import enhancedResolve from 'enhanced-resolve'
-import { parse } from 'es-module-lexer/js'
+import { parse } from 'es-module-lexer'
 import { transform } from 'sucrase'
 import type { Callback } from './shim.ts'
 

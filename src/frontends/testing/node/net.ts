@@ -42,7 +42,15 @@ export function shimNet(): void {
     self.remoteAddress === undefined ? real(...args) : refuseRealConnection(process),
   )
   // Every TLS socket calls this when it is constructed, before it has a connection.
-  shim(tls.TLSSocket.prototype, '_wrapHandle', ({ process }) => refuseTls(process))
+  // The package http2-wrapper constructs one around a dummy stream when it is loaded.
+  shim(
+    tls.TLSSocket.prototype,
+    '_wrapHandle',
+    ({ process, real }, wrapped?: { stream?: object }, ...rest: unknown[]) =>
+      wrapped?.stream === undefined || wrapped.stream instanceof Socket
+        ? refuseTls(process)
+        : real(wrapped, ...rest),
+  )
   // Processes that share an agent, such as the global one, must not share its connections.
   shim(http.Agent.prototype, 'getName', ({ process, real }, options: unknown) => {
     return `${real(options)}:${process.local(http.Agent, nextAgentPartition)}`
