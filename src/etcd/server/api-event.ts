@@ -70,8 +70,8 @@ type ApiEventDetails =
     }
   /** A stream ended, or the client of a call disconnected. */
   | { readonly kind: 'api.closed'; readonly exchange: ExchangeId }
-  /** Raft has returned work other than plain messages. `applied` is the index before that work. */
-  | { readonly kind: 'raft.ready'; readonly ready: Ready; readonly applied: number }
+  /** Raft has returned work other than plain messages. */
+  | { readonly kind: 'raft.ready'; readonly ready: Ready }
   /** Not emitted for plain heartbeats. `last` is the last entry of the member's log. */
   | {
       readonly kind: 'raft.messages-sent'

@@ -22,7 +22,6 @@ export const createRaftTrack = (member: string, promised: RaftTrack['promised'])
   commit: 0,
   lastIndex: 0,
   unbrokenFrom: 0,
-  confIndex: 0,
   hasNewEntries: false,
 })
 
@@ -129,7 +128,6 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
   raft.hasNewEntries = first !== undefined
   if (first !== undefined) {
     if (first <= raft.promised.index) raft.promised = { ...raft.promised, index: first - 1 }
-    if (first <= raft.confIndex) raft.confIndex = 0
     // A fast-forward skips entries together with their acknowledgements.
     if (first > raft.lastIndex + 1) raft.unbrokenFrom = first
     raft.lastIndex = entries.at(-1)?.index ?? first - 1
@@ -137,7 +135,6 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
   if (source.leaderTerm !== 0 && shadow.history !== undefined) checkLeader(context, event)
   raft.leaderTerm = source.leaderTerm
   raft.commit = hardState?.commit ?? raft.commit
-  raft.confIndex = entries.findLast(({ change }) => change !== undefined)?.index ?? raft.confIndex
   if (raft.voterSets.length > 1) raft.voterSets = raft.voterSets.slice(-1)
 }
 
@@ -163,10 +160,6 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
     else if (!hasQuorum(context, ({ acknowledged }) => acknowledged >= commit)) {
       report(`committed index ${commit}, which no majority has acknowledged`)
     }
-  }
-  const changes = entries.flatMap(({ change, index }) => (change === undefined ? [] : index))
-  if (changes.length > 1 || (changes.length === 1 && raft.confIndex > event.applied)) {
-    report('accepted a membership change before it had applied the previous one')
   }
   checkReads(context, event, report)
 }

@@ -126,8 +126,6 @@ export interface RaftTrack {
   lastIndex: number
   /** Every entry from this index on was observed. */
   unbrokenFrom: number
-  /** The index of the last membership change in its log; 0 if none was observed. */
-  confIndex: number
   hasNewEntries: boolean
 }
 

@@ -76,7 +76,7 @@ function emitRaftEvent(server: RaftMember, event: RaftEvent, system: System): vo
 }
 
 export function emitReady(server: RaftMember, ready: Ready, system: System): void {
-  emitApiEvent(server, { kind: 'raft.ready', ready, applied: server.applied.index }, system)
+  emitApiEvent(server, { kind: 'raft.ready', ready }, system)
 }
 
 /** Whether a message commits its sender to something: a vote, an entry or a read. */
