@@ -15,7 +15,7 @@ import {
 } from './context.ts'
 import type { ResolvedStep } from './steps.ts'
 
-const ASSERTION_KEYS = [
+export const ASSERTION_KEYS = [
   'leader',
   'leaders',
   'followers',

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import { labelShrunkScenario, shrink } from '../../../src/harness/explore/shrink.ts'
+import { parseScenario, runScenario, type Scenario } from '../../../src/index.ts'
+import { roundTrip } from '../scenario/round-trip.ts'
+
+/** Returns the shrunk scenario as it is loaded from its file. */
+function shrinkText(text: string): Scenario {
+  const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
+  return roundTrip(labelShrunkScenario(shrink(scenario), 'c.yaml'))
+}
+
+const kindsOf = ({ steps }: Scenario) =>
+  steps.flatMap(({ actions }) => actions.map(({ kind }) => kind))
+
+test('keeps the steps that produce the actual value, and those that they refer to', () => {
+  const shrunk = shrinkText(`cluster: 3
+steps:
+  - { at: 5s, do: { etcdctl: lease grant 5 }, as: l }
+  - { at: 6s, do: { etcdctl: put /job w --lease=$l }, as: w }
+  - { at: 7s, do: { etcdctl: put /other 1 } }
+  - { at: 8s, do: { crash: leader } }
+  - { at: 12s, do: { etcdctl: { run: get /job, from: leader } }, as: r }
+expect: [{ at: 13s, response: r, output: "" }]
+duration: 20s
+`)
+
+  expect(kindsOf(shrunk)).toEqual(['etcdctl', 'etcdctl', 'crash', 'etcdctl'])
+  expect(runScenario(shrunk).failures).toMatchObject([
+    { received: 'exit-code: 0, output: "/job\\nw"' },
+  ])
+})
+
+test('does not replace the fault by a cluster that never had a quorum', () => {
+  const shrunk = shrinkText(`cluster: 3
+steps:
+  - { at: 5s, do: { crash: followers }, as: down }
+expect: [{ at: 9s, leader: any }]
+narration: [{ step: 1, text: A crash., when: { kind: machine.crashed } }]
+duration: 10s
+`)
+
+  expect(runScenario(shrunk).failures).toMatchObject([{ received: 'leader: "none"' }])
+  expect(runScenario({ ...shrunk, steps: [] }).verdict).toEqual({ kind: 'passed' })
+})
+
+test('shrinks a step that fails', () => {
+  const shrunk = shrinkText(`cluster: 1
+steps:
+  - { at: 5s, do: { etcdctl: put /a 1 } }
+  - { at: 6s, do: { etcdctl: put /a 1 --lease=1234 } }
+duration: 7s
+`)
+
+  expect(kindsOf(shrunk)).toEqual(['etcdctl'])
+  expect(runScenario(shrunk).failures).toMatchObject([
+    { received: expect.stringContaining('requested lease not found') },
+  ])
+})

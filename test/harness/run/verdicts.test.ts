@@ -1,0 +1,273 @@
+// Scenarios that look as if they checked something, and how each of them is caught.
+
+import { describe, expect, test } from 'vitest'
+import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
+import {
+  parseScenario,
+  type Run,
+  renderWalkthrough,
+  runScenario,
+  SimError,
+  Simulation,
+  serializeTrace,
+} from '../../../src/index.ts'
+import { roundTrip } from '../scenario/round-trip.ts'
+
+const DOWN = '{ at: 6s, do: { crash: [m1, m2, m3] }, as: down }'
+const PUT = '{ at: 8s, do: { etcdctl: put /a 100 }, as: w }'
+const CURL = '{ at: 8s, do: { curl: { url: "http://10.10.10.1:2379/nothing" } }, as: c }'
+
+/** The steps are on line 2 and the expectations on line 3. */
+const parse = (steps: readonly string[], expectations: readonly string[] = []) =>
+  parseScenario(
+    `cluster: 3\nsteps: [${steps.join(', ')}]\nexpect: [${expectations.join(', ')}]\nduration: 15s\n`,
+    { file: 'c.yaml', read: () => undefined },
+  )
+
+const run = (...args: Parameters<typeof parse>): Run => runScenario(parse(...args))
+
+const messagesOf = ({ failures }: Run): string[] => failures.map(({ message }) => message)
+
+describe('by', () => {
+  test('fails if it held before a fault in its window, and says what to write', () => {
+    expect(run([DOWN], ['{ by: 15s, leader: any }']).failures).toMatchObject([
+      {
+        message: expect.stringMatching(/it already held at .*, before the fault at 6s/),
+        hint: expect.stringContaining('`from: 6s`'),
+      },
+    ])
+  })
+
+  test('notices a fault that waited for an event', () => {
+    const crash = '{ at: 0s, when: { kind: raft.became-leader }, after: 1s, do: { crash: m1 } }'
+
+    expect(messagesOf(run([crash], ['{ by: 15s, leader: any }']))).toEqual([
+      expect.stringContaining('it already held'),
+    ])
+  })
+
+  test.each([
+    ['down', false],
+    ['6s', false],
+    ['5s', true],
+    ['0s', true],
+  ])('from %s starts after all steps of that time', (from, holds) => {
+    expect(run([DOWN], [`{ by: 15s, from: ${from}, leader: any }`]).expectations).toMatchObject([
+      { holds },
+    ])
+  })
+
+  test.each([
+    'event: { kind: machine.crashed }, count: 0',
+    'event: { kind: etcdctl.exited }, count: 1',
+    'response: watch, output: ""',
+  ])('does not accept { %s } on the way to another value', (assertion) => {
+    const steps = [
+      '{ at: 5s, do: { etcdctl: watch /a }, as: watch }',
+      PUT,
+      '{ at: 9s, do: { etcdctl: get /a } }',
+      '{ at: 10s, do: { crash: m3 } }',
+    ]
+
+    expect(run(steps, [`{ by: 15s, from: 1s, ${assertion} }`]).verdict.kind).toBe('failed')
+  })
+})
+
+describe('store', () => {
+  test('does not take a stopped member for one without the key', () => {
+    expect(messagesOf(run([DOWN], ['{ at: 9s, store: { /a: null }, on: m1 }']))).toEqual([
+      expect.stringContaining('no etcd member is running on m1'),
+    ])
+  })
+
+  test('sees a v3 value that exists only briefly, also without a slash or outside ASCII', () => {
+    const steps = ['{ at: 8s, do: { etcdctl: put é ü } }', '{ at: 9s, do: { etcdctl: del é } }']
+
+    expect(run(steps, ['{ never: { store: { é: ü }, on: followers } }']).failures).toMatchObject([
+      { received: 'store: { é: "ü" }' },
+    ])
+  })
+})
+
+test.each([
+  ['{ never: { store: { /a: x }, on: m1 }, from: down }', 'the member was not running'],
+  ['{ never: { journal: panic, on: operator } }', 'the journal of operator is empty'],
+  ['{ never: { response: early, exit-code: 1 }, from: 10s }', 'before the window'],
+])('%s fails because it had nothing to look at', (expectation, reason) => {
+  const steps = ['{ at: 5s, do: { etcdctl: get /a }, as: early }', DOWN]
+
+  expect(messagesOf(run(steps, [expectation]))).toEqual([expect.stringContaining(reason)])
+})
+
+describe('a step', () => {
+  const failing: readonly (readonly [step: string, message: string])[] = [
+    ['do: { etcdctl: put /a 1 --lease=1234 }', 'requested lease not found'],
+    ['do: { curl: { url: "http://10.10.10.1:2379/nothing" } }', 'returned 404'],
+    ['do: { curl: { url: "http://10.10.10.1:1/" } }', 'got no response: refused'],
+    ['do: { raw-request: { to: "10.10.10.1:2379", path: /nothing } }', 'returned 404'],
+    ['do: { member: { remove: m3, from: m1 } }', 'returned 404'],
+    ['do: { etcdctl: { run: get /a, from: operator, to: m3, timeout: 1m } }', 'still pending'],
+    ['do: { etcdctl: { run: lock l, from: operator, to: m3 } }', 'still pending'],
+    ['do: { boot: m1 }', 'm1 was already powered on'],
+    ['do: { crash: m3 }', 'm3 was already powered off'],
+    ['do: { stop: m3 }', 'm3 was already powered off'],
+    ['do: { pause: m3 }', 'm3 was powered off'],
+    ['do: { resume: m1 }', 'm1 was not paused'],
+    ['do: { kill: m3 }', 'etcd was not running on m3'],
+    ['do: { start: { machine: m3 } }', 'm3 had not finished booting'],
+    ['do: heal', 'no network fault had been injected'],
+    ['when: { kind: machine.paused }, do: { boot: m3 }', 'never ran'],
+  ]
+  const crash = '{ at: 5s, do: { crash: m3 } }'
+
+  test.each(failing)('with { %s } fails the run', (step, message) => {
+    expect(run([crash, `{ at: 10s, ${step} }`]).failures).toMatchObject([
+      { kind: 'step', message: expect.stringContaining(message) },
+    ])
+  })
+
+  test('does not fail the run if it is allowed to fail', () => {
+    const steps = failing
+      .filter(([step]) => step.startsWith('do'))
+      .map(([step]) => `{ at: 10s, ${step}, allow-failure: true }`)
+    const scenario = parse([crash, ...steps])
+
+    expect(runScenario(roundTrip(scenario)).verdict).toEqual({ kind: 'passed' })
+  })
+
+  test('may keep watching, hold a lock or be disconnected', () => {
+    const steps = [
+      '{ at: 5s, do: { etcdctl: watch /a } }',
+      '{ at: 5s, do: { etcdctl: lock l } }',
+      '{ at: 6s, do: { etcdctl: lock l }, as: waiting }',
+      '{ at: 7s, do: { disconnect: waiting } }',
+    ]
+
+    expect(run(steps).verdict).toEqual({ kind: 'passed' })
+  })
+
+  test.each([
+    ['{ at: 15s, response: w, exit-code: 1 }', []],
+    ['{ at: 15s, response: w, output: { contains: deadline } }', []],
+    ['{ never: { response: w, exit-code: 0 } }', []],
+    ['{ never: { response: w, exit-code: 2 } }', ['step']],
+    ['{ at: 15s, response: w }', ['expectation']],
+    ['{ at: 15s, leader: none }', ['step']],
+  ])('that fails under %s gives the failures %j', (expectation, kinds) => {
+    expect(run([DOWN, PUT], [expectation]).failures.map(({ kind }) => kind)).toEqual(kinds)
+  })
+
+  test.each([0, 1])('that is still pending is not covered by never exit-code %i', (code) => {
+    const steps = [DOWN, PUT.replace('8s', '14s')]
+
+    expect(messagesOf(run(steps, [`{ never: { response: w, exit-code: ${code} } }`]))).toEqual([
+      'A step was still pending when the run ended: "w", sent at 14s, had no response yet.',
+    ])
+  })
+
+  test('is allowed to fail in a recording, which has no expectations to cover it', () => {
+    const simulation = Simulation.start(parse([CURL], ['{ at: 9s, response: c, status: 404 }']))
+    simulation.runUntil(9_000_000)
+
+    expect(runScenario(roundTrip(simulation.toScenario())).verdict).toEqual({ kind: 'passed' })
+  })
+})
+
+test.each([
+  ['{ never: { response: w, status: 500 } }', 'SCENARIO_WRONG_SUBJECT'],
+  ['{ at: 9s, response: w, failure: refused }', 'SCENARIO_WRONG_SUBJECT'],
+  ['{ never: { response: c, exit-code: 1 } }', 'SCENARIO_WRONG_SUBJECT'],
+  ['{ at: 9s, response: c, failure: refused, status: 200 }', 'SCENARIO_CONFLICTING_KEYS'],
+  ['{ at: 9s, response: w, exit-code: 0, on: m1 }', 'SCENARIO_CONFLICTING_KEYS'],
+  ['{ never: { response: w, output: Error } }', 'SCENARIO_NEVER_EXACT'],
+  ['{ never: { response: w, exit-code: 1 }, until: 7s }', 'SCENARIO_STEP_AFTER_WINDOW'],
+  ['{ at: 9s, response: w, output: { contains: "" } }', 'SCENARIO_EMPTY_ASSERTION'],
+  ['{ at: 9s, response: w, output: { matches: "OK|" } }', 'SCENARIO_EMPTY_ASSERTION'],
+  ['{ at: 9s, response: w, output: { matches: "(" } }', 'SCENARIO_BAD_PATTERN'],
+  ['{ at: 9s, response: w, output: {} }', 'SCENARIO_BAD_MATCHER'],
+  ['{ at: 9s, journal: "" }', 'SCENARIO_EMPTY_ASSERTION'],
+  ['{ at: 9s, followers: [] }', 'SCENARIO_EMPTY_ASSERTION'],
+  ['{ at: 9s, store: {}, on: m1 }', 'SCENARIO_EMPTY_ASSERTION'],
+  ['{ at: 9s, store: { /a: null }, on: operator }', 'SCENARIO_UNKNOWN_MACHINE'],
+  ['{ by: 9s, leader: none }', 'SCENARIO_HOLDS_INITIALLY'],
+  ['{ by: 9s, from: 0s, store: { /a: null }, on: m1 }', 'SCENARIO_HOLDS_INITIALLY'],
+  ['{ by: 9s, from: dwon, leader: any }', 'SCENARIO_BAD_BOUND'],
+  ['{ by: 9s, from: late, leader: any }', 'SCENARIO_TRIGGERED_BOUND'],
+  ['{ by: 5s, from: down, leader: any }', 'SCENARIO_EMPTY_INTERVAL'],
+  ['{ at: 9s, from: 5s, leader: any }', 'SCENARIO_UNUSED_START'],
+  ['{ by: 9s, from: 5s, linearizable: true }', 'SCENARIO_UNUSED_START'],
+  ['{ never: election-safety }', 'SCENARIO_DOUBLE_NEGATIVE'],
+  ['{ never: { journal: panic, exit-code: 2 } }', 'SCENARIO_NEVER_SEVERAL'],
+  ['{ at: 9s, leader: leader }', 'SCENARIO_ROLE_NOT_ALLOWED'],
+  ['{ never: { exit-code: 1, on: leader } }', 'SCENARIO_ROLE_NOT_ALLOWED'],
+  ['{ never: { event: { kind: raft.voted, term: "2" } } }', 'SCENARIO_FIELD_NEVER_MATCHES'],
+  ['{ never: { event: { kind: action.applied, machine: m1 } } }', 'SCENARIO_FIELD_NEVER_MATCHES'],
+  ['{ never: { event: { kind: invariant.violated } } }', 'SCENARIO_UNKNOWN_EVENT'],
+])('%s is an input error', (expectation, code) => {
+  const late = '{ at: 1s, when: { kind: raft.voted }, do: { kill: m1 }, as: late }'
+  const issues = (): unknown => {
+    try {
+      return parse([DOWN, PUT, CURL, late], [expectation])
+    } catch (thrown) {
+      return thrown instanceof SimError ? thrown.issues : thrown
+    }
+  }
+
+  expect(issues()).toMatchObject([{ code, file: 'c.yaml', line: 3 }])
+})
+
+describe('the totals', () => {
+  test('count assertions, operations and the invariants that had something to check', () => {
+    const { totals, warnings } = run([PUT], ['{ at: 9s, leader: any, linearizable: true }'])
+
+    expect({ totals, warnings }).toMatchObject({
+      totals: { assertions: 2, operations: 1 },
+      warnings: [],
+    })
+    expect(totals.idleInvariants).toContain('lease-never-early')
+    expect(totals.idleInvariants).not.toContain('election-safety')
+  })
+
+  test.each([
+    [[], 'The scenario has no assertions.'],
+    [['{ at: 15s, linearizable: true }'], 'checked 0 operations'],
+    [['{ always: lease-never-early }'], 'had nothing to check'],
+  ])('warn about %j', (expectations, warning) => {
+    expect(run([DOWN], expectations).warnings).toEqual([expect.stringContaining(warning)])
+  })
+})
+
+describe('a failure', () => {
+  const steps = [PUT, '{ at: 9s, do: { etcdctl: get /a }, as: r }']
+  const scenario = parse(steps, ['{ at: 10s, response: r, output: "" }'])
+  const failed = runScenario(scenario, { bugs: ['watch-gap'] })
+
+  test('has the expected and received values, the source and the events that led to it', () => {
+    expect(failed.failures).toMatchObject([
+      {
+        kind: 'expectation',
+        name: 'at: 10s, response: r, output: ""',
+        expected: 'response: "r", output: ""',
+        received: 'exit-code: 0, output: "/a\\n100"',
+        at: 10_000_000,
+        location: { line: 3, column: 10, excerpt: expect.stringContaining('3 | expect: [{ at: 10s') },
+      },
+    ])
+    expect(failed.failures[0]?.events.map(({ text }) => text).slice(-3)).toEqual([
+      'etcdctl put /a 100 on operator',
+      'etcdctl get /a on operator',
+      'operator etcdctl exits with code 0: /a | 100',
+    ])
+  })
+
+  test('is restored from a saved trace, with the command that reproduces it', () => {
+    const text = [...serializeTrace(failed, { version: '1' })].join('\n')
+    const saved = parseSavedRun(text, 't.ndjson')
+
+    expect(saved.failures).toEqual(failed.failures)
+    expect(saved.reproCommand).toBe('etcdsim run c.yaml --seed 1 --bug watch-gap')
+    expect(renderWalkthrough(saved, { explain: true }).join('\n')).toMatch(
+      /timeline[\s\S]*etcdctl put \/a 100/,
+    )
+  })
+})

@@ -1,0 +1,175 @@
+// Audits the built-in scenarios and the examples in the guide by mutation. A scenario is a useful
+// regression test only if its expectations notice when its fault is missing or never ends. Failed
+// steps and narration do not count here, because they fail for incidental reasons.
+
+import { readdirSync, readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import { formatDuration } from '../src/base/text/duration.ts'
+import type { ScenarioStep } from '../src/harness/scenario/scenario.ts'
+import { isDisruptive } from '../src/harness/scenario/steps/registry.ts'
+import {
+  type Action,
+  builtinScenarios,
+  loadScenario,
+  parseScenario,
+  runScenario,
+  type Scenario,
+  Simulation,
+} from '../src/node.ts'
+import { withoutTrigger } from '../src/world/runtime/triggers.ts'
+
+/** The mutants that no expectation has to notice, by scenario, with the reason. */
+const EXEMPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {}
+
+/** Scenarios whose fault is in the machines' configuration, by the scenario that has it right. */
+const MISCONFIGURED: Readonly<Record<string, readonly string[]>> = {
+  'new-cluster': [
+    'cloud-config-errors',
+    'datasource-order',
+    'firewall',
+    'invalid-cloud-config',
+    'loopback-address',
+    'metadata-late',
+    'no-private-address',
+    'started-too-early',
+    'token-placeholder',
+    'wrong-peer-address-first',
+    'wrong-peer-address-second',
+    'wrong-peer-address-third',
+  ],
+  'new-cluster-v2-discovery': [
+    'custom-variables-missing',
+    'duplicate-name',
+    'two-regions-v2-discovery',
+    'wrong-url-spelling',
+  ],
+}
+
+type Mutant = readonly [name: string, scenario: Scenario]
+
+const loadBuiltin = (name: string): Scenario => loadScenario(`scenarios/${name}.yaml`, name)
+
+/** Returns the YAML blocks of the guide that have expectations. A fragment gets a cluster. */
+function loadExamples(): readonly Scenario[] {
+  return readdirSync('docs/guide').flatMap((page) => {
+    const text = readFileSync(`docs/guide/${page}`, 'utf8')
+    const blocks = [...text.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)].map(([, block = '']) => block)
+    return blocks
+      .filter((block) => /^expect:/m.test(block))
+      .map((block, index) => {
+        const cluster = /^(cluster|machines):/m.test(block) ? '' : 'cluster: 3\n'
+        const duration = /^duration:/m.test(block) ? '' : 'duration: 60s\n'
+        const file = `${page} example ${index + 1}`
+        return parseScenario(cluster + block + duration, { file, read: () => undefined })
+      })
+  })
+}
+
+/** Returns true if the action ends a fault, or restarts what an earlier step took down. */
+function isRecovery(action: Action, earlier: readonly Action[]): boolean {
+  switch (action.kind) {
+    case 'heal':
+    case 'resume':
+    case 'respawn':
+      return true
+    case 'host':
+    case 'discovery':
+    case 'firewall':
+      return !isDisruptive(action)
+    case 'boot':
+    case 'start':
+      return earlier.some(
+        (other) => isDisruptive(other) && 'machine' in other && other.machine === action.machine,
+      )
+    default:
+      return false
+  }
+}
+
+/** Returns a fault that never ends, or undefined if this one does not end by itself either. */
+function makePermanent(action: Action): Action | undefined {
+  if (action.kind === 'reboot') return { kind: 'stop', machine: action.machine }
+  if (!('durationUs' in action)) return undefined
+  const { durationUs: _, ...permanent } = action
+  return permanent
+}
+
+function mutateSteps(scenario: Scenario): readonly Mutant[] {
+  const { steps } = scenario
+  const actionsOf = ({ actions }: ScenarioStep) => actions.map(withoutTrigger)
+  return steps.flatMap((step, index) => {
+    const action = actionsOf(step).at(-1)
+    if (action === undefined) return []
+    const subject = step.actions.length === 1 && 'machine' in action ? ` ${action.machine}` : ''
+    const label = `${action.kind}${subject} at ${formatDuration(step.at)}`
+    const withActions = (actions: readonly Action[]): Scenario => ({
+      ...scenario,
+      steps: steps.with(index, { ...step, actions }),
+    })
+    const mutants: Mutant[] = []
+    if (isDisruptive(action) || isRecovery(action, steps.slice(0, index).flatMap(actionsOf))) {
+      // The selection stays, because later steps and expectations may use its alias.
+      const selections = step.actions.filter(({ kind }) => kind === 'select')
+      mutants.push([`no ${label}`, withActions(selections)])
+    }
+    if (step.actions.some((one) => makePermanent(one) !== undefined)) {
+      const permanent = step.actions.map((one) => makePermanent(one) ?? one)
+      mutants.push([`permanent ${label}`, withActions(permanent)])
+    }
+    return mutants
+  })
+}
+
+/** Gives each machine the configuration of a healthy scenario, keeping its name and boot time. */
+function withHealthyConfiguration(scenario: Scenario, healthy: Scenario): Scenario {
+  const [template] = healthy.machines
+  const machines = scenario.machines.map(({ name, machineId, bootAt }, index) => {
+    const privateIpv4 = `10.10.10.${index + 1}`
+    if (template === undefined) throw new Error(`${healthy.name} has no machines.`)
+    return { ...template, name, machineId, bootAt, privateIpv4 }
+  })
+  const { network, discovery, token } = healthy
+  return { ...scenario, machines, network, discovery, token }
+}
+
+function listMutants(scenario: Scenario): readonly Mutant[] {
+  const machines = scenario.machines.map((machine) => ({ ...machine, bootAt: null }))
+  const mutants: Mutant[] = [['nothing runs', { ...scenario, machines, steps: [] }]]
+  if (scenario.bugs.length > 0) mutants.push(['no injected bug', { ...scenario, bugs: [] }])
+  for (const [healthy, names] of Object.entries(MISCONFIGURED)) {
+    if (!names.includes(scenario.name)) continue
+    mutants.push(['healthy configuration', withHealthyConfiguration(scenario, loadBuiltin(healthy))])
+  }
+  return [...mutants, ...mutateSteps(scenario)]
+}
+
+/** Runs the mutant until an expectation fails, in strides that double to keep long runs cheap. */
+function survives(mutant: Scenario): boolean {
+  const run = Simulation.start(mutant)
+  for (let until = 1_000_000; run.now < mutant.endsAt; until *= 2) {
+    run.runUntil(Math.min(until, mutant.endsAt))
+    if (run.expectations().some(({ holds, at }) => !holds && at !== null)) return false
+  }
+  return true
+}
+
+const examples = loadExamples()
+
+test.each(examples)('$name passes', (example) => {
+  expect(runScenario(example).verdict).toEqual({ kind: 'passed' })
+})
+
+describe.each([...builtinScenarios().map(loadBuiltin), ...examples])('$name', (scenario) => {
+  test('fails an expectation in every mutant that is not exempt', () => {
+    const survivors = listMutants(scenario).filter(([, mutant]) => survives(mutant))
+
+    expect(survivors.map(([name]) => name)).toEqual(Object.keys(EXEMPTIONS[scenario.name] ?? {}))
+  })
+})
+
+test('the lists above name only scenarios that exist', () => {
+  const names = [...builtinScenarios(), ...examples.map(({ name }) => name)]
+  const listed = [...Object.keys(EXEMPTIONS), ...Object.values(MISCONFIGURED).flat()]
+
+  expect(listed.filter((name) => !names.includes(name))).toEqual([])
+})
