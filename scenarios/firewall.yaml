@@ -26,6 +26,7 @@ expect:
   - { at: 22s, response: peer-port, failure: dial-timeout }
   - { at: 23s, diagnosis: firewall, on: m2 }
   - { by: 40s, journal: connection refused, on: m3, source: etcd }
+  - { by: 40s, event: { kind: http.failed, machine: m3, to: m1, failure: refused } }
   - { at: 39s, registry: [m1, m2, m3], members: [m1], leader: m1 }
   - { at: 39s, diagnosis: firewall, on: m3 }
   - { at: 42s, response: opened, status: 200 }

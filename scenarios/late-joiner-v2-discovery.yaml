@@ -17,6 +17,9 @@ steps:
   - { at: 45s, do: { put: { key: /after, value: "2", from: m4 } }, as: after }
 expect:
   - { at: 19s, members: [m1, m2, m3], on: m1 }
+  - { at: 44s, leader: any }
+  - { never: { followers: [m3] }, from: 20s }
+  - { never: { leader: m3 }, from: 20s }
   - { at: 44s, members: [m1, m2, m3], on: m1 }
   - { at: 44s, journal: falling back to proxy, on: m4 }
   - { at: 46s, registry: [m1, m2, m3] }

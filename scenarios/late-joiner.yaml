@@ -18,6 +18,7 @@ steps:
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { at: 29s, registry: [m1, m2, m3] }
+  - { never: { followers: [m3] }, from: 20s }
   - { by: 44s, leader: m1, followers: [m2, m4] }
   - { by: 44s, members: [m1, m2, m3, m4], on: m4 }
   - { by: 44s, store: { /before: "1" }, on: m4 }

@@ -40,6 +40,7 @@ steps:
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 16s, response: take, exit-code: 0 }
+  - { never: { response: renew, output: { contains: keepalived } }, from: 20s }
   - { at: 33s, response: still, exit-code: 0, output: "/job\nworker\n" }
   - { never: { response: wait, output: { contains: DELETE } }, until: 35s }
   - { by: 41s, response: wait, output: "DELETE\n/job\n" }

@@ -39,6 +39,7 @@ expect:
   - { at: 16s, response: add, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.4:2380"]' } }
   - { by: 22s, members: [m1, m2, m3, m4], on: m4 }
   - { at: 23s, store: { /message: hello }, on: m4 }
+  - { never: { event: { kind: raft.applied, machine: m3 } }, from: 24s }
   - { at: 30s, response: as-member, status: 200, body: { contains: hello } }
   - { at: 30s, registry: [m1, m2, m3] }
   - { never: { diagnosis: full-cluster } }

@@ -82,6 +82,7 @@ expect:
   - { by: 54.5s, leader: m3, members: [m3] }
   - { at: 55.5s, response: rescued, status: 200, body: { contains: green } }
   - { at: 55.5s, response: alone, status: 200, body: { contains: '{"members":[{"id":"44a8986e023c60e5","name":"m3"' } }
+  - { by: 64s, from: 57s, event: { kind: server.listening, machine: m3 } }
   - { at: 64s, leader: m3, members: [m3] }
   - { at: 65.1s, response: add-m1, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.1:2380"]' } }
   - { by: 68s, on: m3, journal: stepped down to follower since quorum is not active }

@@ -27,6 +27,7 @@ expect:
   - { by: 27s, response: second, status: 200 }
   - { at: 29s, followers: [m2, m3] }
   - { by: 32s, response: third, status: 200 }
+  - { at: 39s, followers: [m1] }
   - { by: 45s, response: hasty, failure: refused }
   - { by: 52s, response: after, status: 200 }
 narration:

@@ -43,6 +43,7 @@ expect:
   - { never: { response: b-leads, output: { contains: boss/ } }, until: 20s }
   - { by: 26s, response: b-leads, output: { contains: boss/ } }
   - { by: 27s, response: a-leads, exit-code: 1 }
+  - { by: 35s, from: 30s, followers: [m2] }
   - { never: { response: a-waits, output: { contains: boss/ } } }
 narration:
   - step: 1

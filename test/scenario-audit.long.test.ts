@@ -3,7 +3,7 @@
 // steps and narration do not count here, because they fail for incidental reasons.
 
 import { readdirSync, readFileSync } from 'node:fs'
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { formatDuration } from '../src/base/text/duration.ts'
 import type { ScenarioStep } from '../src/harness/scenario/scenario.ts'
 import { isDisruptive } from '../src/harness/scenario/steps/registry.ts'
@@ -18,8 +18,31 @@ import {
 } from '../src/node.ts'
 import { withoutTrigger } from '../src/world/runtime/triggers.ts'
 
+const START_BOOTS = 'The start step that follows powers the machine on by itself.'
+const ORDERS_TIMEOUTS = 'Not the fault: the drift only makes the order of the timeouts reliable.'
+
 /** The mutants that no expectation has to notice, by scenario, with the reason. */
-const EXEMPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {}
+const EXEMPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'new-name-same-address': { 'no boot m3 at 16s': START_BOOTS },
+  'quorum-lost-force-new-cluster': {
+    'no boot m1 at 1m15s': START_BOOTS,
+    'no boot m2 at 1m27s': START_BOOTS,
+  },
+  'split-brain': {
+    'no stop m5 at 59s': 'It only makes sure that m4, not m5, bootstraps the second cluster.',
+    'no heal at 2m10s': 'The point is that healing the partition changes nothing.',
+  },
+  'ttl-expiry': {
+    'no stop m2 at 1m5s': 'Too slow to decide: m2 would restart every few seconds for a week.',
+  },
+  'vote-lost-on-restart': {
+    'no clock-skew m2 at 19s': ORDERS_TIMEOUTS,
+    'no clock-skew m3 at 19s': ORDERS_TIMEOUTS,
+    'no clock-skew m2 at 21s': ORDERS_TIMEOUTS,
+    'no clock-skew m3 at 21s': ORDERS_TIMEOUTS,
+  },
+  'wrong-cluster-id': { 'no boot m4 at 43s': START_BOOTS },
+}
 
 /** Scenarios whose fault is in the machines' configuration, by the scenario that has it right. */
 const MISCONFIGURED: Readonly<Record<string, readonly string[]>> = {
@@ -143,12 +166,16 @@ function listMutants(scenario: Scenario): readonly Mutant[] {
   return [...mutants, ...mutateSteps(scenario)]
 }
 
+/** Stops a mutant that never comes to rest. It then counts as a survivor. */
+const MAX_EVENTS = 300_000
+
 /** Runs the mutant until an expectation fails, in strides that double to keep long runs cheap. */
 function survives(mutant: Scenario): boolean {
   const run = Simulation.start(mutant)
   for (let until = 1_000_000; run.now < mutant.endsAt; until *= 2) {
-    run.runUntil(Math.min(until, mutant.endsAt))
+    const end = run.runUntil(Math.min(until, mutant.endsAt), { maxEvents: MAX_EVENTS })
     if (run.expectations().some(({ holds, at }) => !holds && at !== null)) return false
+    if (end.kind === 'max-events') break
   }
   return true
 }
@@ -159,13 +186,17 @@ test.each(examples)('$name passes', (example) => {
   expect(runScenario(example).verdict).toEqual({ kind: 'passed' })
 })
 
-describe.each([...builtinScenarios().map(loadBuiltin), ...examples])('$name', (scenario) => {
-  test('fails an expectation in every mutant that is not exempt', () => {
-    const survivors = listMutants(scenario).filter(([, mutant]) => survives(mutant))
+test.each([...builtinScenarios().map(loadBuiltin), ...examples])(
+  '$name fails an expectation in every mutant that is not exempt',
+  (scenario) => {
+    const mutants = listMutants(scenario)
+    const exempt = Object.keys(EXEMPTIONS[scenario.name] ?? {})
+    const survivors = mutants.filter(([name, mutant]) => !exempt.includes(name) && survives(mutant))
 
-    expect(survivors.map(([name]) => name)).toEqual(Object.keys(EXEMPTIONS[scenario.name] ?? {}))
-  })
-})
+    expect(survivors.map(([name]) => name)).toEqual([])
+    expect(exempt.filter((name) => !mutants.some(([known]) => known === name))).toEqual([])
+  },
+)
 
 test('the lists above name only scenarios that exist', () => {
   const names = [...builtinScenarios(), ...examples.map(({ name }) => name)]
