@@ -23,7 +23,7 @@ expect:
   - { at: 14s, leader: m1, followers: [m2, m3, m4] }
   - { at: 24s, response: out-4, status: 200 }
   - { at: 24s, response: out-3, status: 200 }
-  - { never: { event: { kind: standby.started } } }
+  - { never: { event: { kind: raft.applied, machine: m4 } }, from: 15s }
   - { at: 29s, registry: [m1, m2, m3, m4], members: [m1, m2], on: m1 }
   - { by: 37s, journal: i/o timeout, on: m5, source: etcd }
   - { by: 37s, leader: m1, followers: [m2, m5] }

@@ -161,7 +161,10 @@ function listMutants(scenario: Scenario): readonly Mutant[] {
   if (scenario.bugs.length > 0) mutants.push(['no injected bug', { ...scenario, bugs: [] }])
   for (const [healthy, names] of Object.entries(MISCONFIGURED)) {
     if (!names.includes(scenario.name)) continue
-    mutants.push(['healthy configuration', withHealthyConfiguration(scenario, loadBuiltin(healthy))])
+    mutants.push([
+      'healthy configuration',
+      withHealthyConfiguration(scenario, loadBuiltin(healthy)),
+    ])
   }
   return [...mutants, ...mutateSteps(scenario)]
 }

@@ -140,7 +140,10 @@ function toSentence(recorded: TraceRecord): string {
   if (event.kind === 'client.responded') {
     return `${event.id} receives ${event.status}: ${event.body.trim().slice(0, 160)}`
   }
-  const text = formatRecord(recorded).replace(': ', machine === null ? ': ' : ' ')
+  const text =
+    event.kind === 'etcdctl.exited'
+      ? `"${event.id}" exits with code ${event.code}: ${JSON.stringify(event.output.trimEnd())}`
+      : formatRecord(recorded).replace(': ', machine === null ? ': ' : ' ')
   // The text is not capitalized, because it usually starts with a name: "m1", "etcdctl".
   return text.length > MAX_SENTENCE_LENGTH ? `${text.slice(0, MAX_SENTENCE_LENGTH - 3)}...` : text
 }

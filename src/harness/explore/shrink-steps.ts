@@ -19,15 +19,22 @@ export function withFixedSteps(
 ): Scenario {
   if (!scenario.steps.some(({ actions }) => actions.some(({ kind }) => REACTIVE.has(kind))))
     return scenario
+  const bootsAtStart = new Set(
+    scenario.machines.flatMap(({ name, bootAt }) => (bootAt === 0 ? name : [])),
+  )
   const steps: ScenarioStep[] = []
   for (const { t, event } of trace) {
     if (event.kind !== 'action.applied' || REACTIVE.has(event.action.kind)) continue
+    if (t === 0 && event.action.kind === 'boot' && bootsAtStart.has(event.action.machine)) continue
     steps.push({ at: t, actions: [event.action] })
   }
   const { endsWithWorkload, ...fixed } = {
     ...scenario,
-    // The trace has the boots of `boot-at` as actions.
-    machines: scenario.machines.map((machine) => ({ ...machine, bootAt: null })),
+    // The boots of a later `boot-at` have become steps.
+    machines: scenario.machines.map((machine) => ({
+      ...machine,
+      bootAt: machine.bootAt === 0 ? 0 : null,
+    })),
     steps,
     expect: scenario.expect.filter(({ assertions }) => !assertions.some(isRecoveryAssertion)),
   }

@@ -8,12 +8,13 @@
 
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import { withoutChecks } from '../run/recording.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import { isRequestAction } from '../scenario/steps/registry.ts'
-import { type CheckFailure, formatCheckId, listFailures, runToEnd } from './failure.ts'
+import { type CheckFailure, listFailures, runToEnd } from './failure.ts'
 import { scenarioSize } from './scenario-size.ts'
 import { withFixedSteps } from './shrink-steps.ts'
 import { Shrinker, type ShrinkerOptions } from './shrinker.ts'
@@ -73,7 +74,22 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
   shrinker.try(withFixedSteps(initial, run))
   shrinker.run()
   const { best, failure, tries, isMinimal } = shrinker
-  return { scenario: best, failure, size: scenarioSize(best), tries, isMinimal }
+  return { scenario: withStepChecks(best), failure, size: scenarioSize(best), tries, isMinimal }
+}
+
+/** Leaves `allow-failure` only on the steps that fail, with or without the injected bugs. */
+function withStepChecks(scenario: Scenario): Scenario {
+  const checked = scenario.steps.map((step) => ({ ...step, check: { location: null } }))
+  const failing = [scenario.bugs, []].flatMap((bugs) => {
+    const run = runToEnd({ ...scenario, steps: checked, bugs }, [])
+    return run.stepFailures(run.expectations()).map(({ name }) => name)
+  })
+  const fails = (action: Action) =>
+    failing.includes(isRequestAction(action) ? action.id : action.kind)
+  const steps = checked.map(({ check, ...step }) =>
+    step.actions.map(withoutTrigger).some(fails) ? step : { ...step, check },
+  )
+  return { ...scenario, steps }
 }
 
 /** Restates failed request steps as expectations, so that the other steps are free to fail. */
@@ -100,9 +116,8 @@ function expectSuccess(
 
 /** Gives a shrunk scenario its name, title and source. */
 export function labelShrunkScenario({ scenario, failure }: ShrinkResult, from: string): Scenario {
-  const name = formatCheckId(failure.check)
-  const fails =
-    failure.check.kind === 'invariant' ? `violates ${name}` : `fails its ${name} assertion`
+  const { check } = failure
+  const fails = check.kind === 'invariant' ? `violates ${check.name}` : 'fails an expectation'
   return {
     ...scenario,
     name: 'shrunk',

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { labelShrunkScenario, shrink } from '../../../src/harness/explore/shrink.ts'
 import { parseScenario, runScenario, type Scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 /** Returns the shrunk scenario as it is loaded from its file. */
@@ -12,7 +13,7 @@ function shrinkText(text: string): Scenario {
 const kindsOf = ({ steps }: Scenario) =>
   steps.flatMap(({ actions }) => actions.map(({ kind }) => kind))
 
-test('keeps the steps that produce the actual value, and those that they refer to', () => {
+longTest('keeps the steps that produce the actual value, and those that they refer to', () => {
   const shrunk = shrinkText(`cluster: 3
 steps:
   - { at: 5s, do: { etcdctl: lease grant 5 }, as: l }
@@ -25,12 +26,13 @@ duration: 20s
 `)
 
   expect(kindsOf(shrunk)).toEqual(['etcdctl', 'etcdctl', 'crash', 'etcdctl'])
+  expect(shrunk.steps.filter(({ check }) => check === undefined)).toEqual([])
   expect(runScenario(shrunk).failures).toMatchObject([
     { received: 'exit-code: 0, output: "/job\\nw"' },
   ])
 })
 
-test('does not replace the fault by a cluster that never had a quorum', () => {
+longTest('does not replace the fault by a cluster that never had a quorum', () => {
   const shrunk = shrinkText(`cluster: 3
 steps:
   - { at: 5s, do: { crash: followers }, as: down }

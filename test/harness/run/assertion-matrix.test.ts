@@ -83,7 +83,10 @@ const V2_STEPS: Steps = [
 
 const V2_ROWS: readonly Row[] = [
   oneOff({ response: 'read', status: 200 }, { response: 'read', status: 404 }),
-  oneOff({ response: 'read', body: { contains: '100' } }, { response: 'read', body: { equals: '100' } }),
+  oneOff(
+    { response: 'read', body: { contains: '100' } },
+    { response: 'read', body: { equals: '100' } },
+  ),
   oneOff(
     { response: 'read', body: { matches: '"value":"\\d+"' } },
     { response: 'read', body: { matches: '^100' } },

@@ -250,13 +250,17 @@ describe('a failure', () => {
         expected: 'response: "r", output: ""',
         received: 'exit-code: 0, output: "/a\\n100"',
         at: 10_000_000,
-        location: { line: 3, column: 10, excerpt: expect.stringContaining('3 | expect: [{ at: 10s') },
+        location: {
+          line: 3,
+          column: 10,
+          excerpt: expect.stringContaining('3 | expect: [{ at: 10s'),
+        },
       },
     ])
     expect(failed.failures[0]?.events.map(({ text }) => text).slice(-3)).toEqual([
       'etcdctl put /a 100 on operator',
       'etcdctl get /a on operator',
-      'operator etcdctl exits with code 0: /a | 100',
+      '"r" exits with code 0: "/a\\n100"',
     ])
   })
 

@@ -38,8 +38,7 @@ export async function shrinkCommand(
     ...(seed === undefined ? {} : { seed }),
     bugs,
     shouldStop: () => Date.now() > deadline,
-    onProgress: (decisions, tries) =>
-      terminal.status(`${decisions} decisions after ${tries} attempts`),
+    onProgress: (size, tries) => terminal.status(`size ${size} after ${tries} attempts`),
   })
   terminal.status('')
   const { yaml, files } = serializeScenario(
@@ -51,11 +50,11 @@ export async function shrinkCommand(
     mkdirSync(dirname(path), { recursive: true })
     writeOutputFile({ path, example }, text)
   }
-  const { failure: violation, size: decisions, tries, isMinimal } = shrunk
+  const { failure: violation, size, tries, isMinimal } = shrunk
   terminal.out(`${violation.message}\n`)
   const parts = formatScenarioSize(shrunk.scenario)
   const status = isMinimal ? 'minimal' : 'time limit reached, may not be minimal'
-  terminal.out(`${output}: ${decisions} decisions (${parts}); ${status} (${tries} attempts).\n`)
+  terminal.out(`${output}: size ${size} (${parts}); ${status} (${tries} attempts).\n`)
   terminal.err(
     `Run it with \`${terminal.name} run ${output}\`, or step through it with \`walk ${output} --explain\`.\n`,
   )

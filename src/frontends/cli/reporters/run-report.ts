@@ -93,7 +93,10 @@ export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
   const diagnoses =
     reasons.length === 0 || knownBug !== undefined ? [] : run.verifyFixes().map(formatDiagnosis)
   const timeline = reasons.length === 0 ? [] : explainFirstFailure(run)
-  const timelineLines = timeline.length === 0 ? [] : ['Events leading to the failure:', ...timeline]
+  const timelineLines =
+    timeline.length === 0
+      ? []
+      : ['Events leading to the failure:', ...timeline.map((line) => `  ${line}`)]
   return {
     name: scenario.name,
     file: scenario.file ?? scenario.name,
