@@ -143,7 +143,7 @@ describe('run', () => {
       '       6 | expect: [{ by: 3s, leader: m1 }]',
       '         |          ^',
       `  Reproduce: etcdsim run ${path} --seed 7`,
-      expect.stringMatching(/^Checked 1 assertion, /),
+      expect.stringMatching(/^Checked 1 assertion /),
       '0 passed, 1 failed',
       '',
     ])
@@ -323,7 +323,7 @@ describe('a failing run', () => {
     expect(out.split('\n').slice(-5)).toEqual([
       'failed with 13 of 13 seeds: 1-13',
       'FAILED  many                   seeds 1..13  0 of 13 as expected',
-      expect.stringMatching(/^Checked 13 assertions, /),
+      expect.stringMatching(/^Checked 13 assertions /),
       '0 passed, 13 failed',
       '',
     ])

@@ -32,7 +32,7 @@ describe('reporters', () => {
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...
       # warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
-      # Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
+      # Checked 1 assertion and 0 invariants. Nothing to check for INVARIANTS.
       "
     `)
   })
@@ -102,7 +102,7 @@ describe('reporters', () => {
                |          ^
         Reproduce: etcdsim run bad.yaml --seed 1
       ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::Expected { by: 3s, leader: m1 }, but no etcd is running.%0A  Expected: leader: "m1"%0A  Received: leader: "none"%0AReproduce: etcdsim run bad.yaml --seed 1
-      Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
+      Checked 1 assertion and 0 invariants. Nothing to check for INVARIANTS.
       0 passed, 1 failed
       "
     `)
@@ -155,7 +155,7 @@ describe('reports', () => {
       ::error file=invalid.yaml,line=6,col=8,title=invalid.yaml::Expected a list, but found the number 3. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]
       ::warning::good: The scenario has no assertions. Add \`expect\` to say what should happen.
       warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
-      Checked 0 assertions, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
+      Checked 0 assertions and 0 invariants. Nothing to check for INVARIANTS.
       1 passed, 0 failed, 1 invalid file
       "
     `)
@@ -226,7 +226,7 @@ describe('reports', () => {
     expect(normalizeOutput(readFileSync(page, 'utf8'))).toMatchInlineSnapshot(`
       "0 passed, 8 failed (etcdsim X, Node Y)
 
-      Checked 12 assertions, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
+      Checked 12 assertions and 0 invariants. Nothing to check for INVARIANTS.
 
       | scenario | seeds | reason | reproduce |
       | --- | --- | --- | --- |
@@ -356,7 +356,7 @@ describe('traces', () => {
       changed  bad  seed 1   at 0s: m1 machine.powered-on with boot 1, but X had 2
       warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
       warning: odd: The scenario has no assertions. Add \`expect\` to say what should happen.
-      Checked 1 assertion, 0 invariants and the linearizability of 0 operations. Nothing to check for INVARIANTS.
+      Checked 1 assertion and 0 invariants. Nothing to check for INVARIANTS.
       2 runs compared with etcdsim X: 1 unchanged, 1 changed. 2 passed, 1 failed
       "
     `)

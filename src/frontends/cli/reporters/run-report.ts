@@ -199,7 +199,9 @@ export class CheckTally {
 /** Formats what was checked, as one or two sentences. */
 export function formatChecked(totals: RunTotals): string {
   const { assertions, operations, invariants, idleInvariants } = totals
-  const checked = `Checked ${formatCount(assertions, 'assertion')}, ${formatCount(invariants, 'invariant')} and the linearizability of ${formatCount(operations, 'operation')}.`
+  const history =
+    operations === 0 ? '' : `, and the linearizability of ${formatCount(operations, 'operation')}`
+  const checked = `Checked ${formatCount(assertions, 'assertion')} and ${formatCount(invariants, 'invariant')}${history}.`
   if (idleInvariants.length === 0) return checked
   return `${checked} Nothing to check for ${idleInvariants.join(', ')}.`
 }

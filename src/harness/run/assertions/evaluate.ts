@@ -122,7 +122,8 @@ export function observeAssertion(
     case 'violated':
     case 'holds': {
       const message = findViolation(assertion.invariant, evaluation)?.message.replace(/\.$/, '')
-      return { actual: message ?? `${assertion.invariant} was not violated` }
+      const outcome = message === undefined ? 'was not violated' : `was violated: ${message}`
+      return { actual: `${assertion.invariant} ${outcome}` }
     }
     case 'diagnosed': {
       const diagnoses = view.diagnoses()
@@ -135,7 +136,8 @@ export function observeAssertion(
     case 'linearizable': {
       const result = evaluation.linearizability()
       const linearizable = result.kind === 'unknown' ? 'unknown' : result.kind === 'linearizable'
-      return { actual: formatLinearizability(result), values: { linearizable } }
+      const prefix = result.kind === 'violated' ? 'the history is not linearizable: ' : ''
+      return { actual: prefix + formatLinearizability(result), values: { linearizable } }
     }
     default:
       return observeState(assertion, view, since)
