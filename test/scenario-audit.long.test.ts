@@ -28,6 +28,7 @@ const EXEMPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'no boot m1 at 1m15s': START_BOOTS,
     'no boot m2 at 1m27s': START_BOOTS,
   },
+  'quorum-lost-restore': { 'no boot at 25s': START_BOOTS },
   'split-brain': {
     'no stop m5 at 59s': 'It only makes sure that m4, not m5, bootstraps the second cluster.',
     'no heal at 2m10s': 'The point is that healing the partition changes nothing.',
