@@ -16,6 +16,8 @@ expect:
   - { by: 16s, event: { kind: etcd.version-refused, reason: unknown-request } }
   - { by: 19s, response: during, exit-code: 1 }
   - { by: 38s, response: after, output: { matches: "^4[23]$" } }
+  - { at: 38s, store: { orders: { matches: "^4[23]$" } }, on: m1 }
+  - { at: 38s, store: { orders: { matches: "^4[23]$" } }, on: m2 }
 narration:
   - step: 1
     text: m1, m2 and m3 run etcd 3.4.
