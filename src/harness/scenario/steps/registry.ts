@@ -121,7 +121,6 @@ export function isDisruptive(action: Action): boolean {
     case 'kill':
     case 'upgrade':
     case 'reboot':
-    case 'upgrade':
     case 'wipe':
     case 'corrupt-disk':
     case 'restore-disk':
