@@ -23,7 +23,7 @@ const GROUPS = {
   machine: ['systemd', 'cloudinit', 'ignition', 'lint', 'init'],
   world: ['runtime', 'bugs', 'trace'],
   analysis: ['models', 'invariants', 'linearizability', 'diagnosis', 'render'],
-  harness: ['scenario', 'fuzz', 'run', 'explore'],
+  harness: ['scenario', 'fuzz', 'run', 'explore', 'deployment'],
   frontends: ['wire', 'testing', 'gateway', 'web', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']

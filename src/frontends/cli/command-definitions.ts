@@ -45,6 +45,7 @@ export function defineCommands(context: CommandContext): void {
   defineTrace(context)
   defineSchema(context)
   defineValidate(context)
+  defineDiagnose(context)
   defineServe(context)
   definePlayground(context)
   defineShrink(context)
@@ -302,9 +303,12 @@ function defineSchema({ program, terminal }: CommandContext): void {
 function defineValidate({ program, terminal, setExitCode }: CommandContext): void {
   program
     .command('validate')
-    .description('check user-data and scenario files for errors')
+    .description('check user-data, deployment and scenario files for errors')
     .showHelpAfterError(formatUsageHint(terminal, 'validate', 'user-data.yaml'))
-    .argument('<FILE...>', 'cloud-config (optionally gzipped), Butane or scenario files')
+    .argument(
+      '<FILE...>',
+      'cloud-config (optionally gzipped), Butane, scenarios, or files for diagnose',
+    )
     .addOption(
       new Option('--provider <NAME>', 'cloud provider that supplies $private_ipv4').choices(
         PROVIDER_NAMES,
@@ -321,6 +325,33 @@ function defineValidate({ program, terminal, setExitCode }: CommandContext): voi
     .action(async (files: string[], options) => {
       const { validateCommand } = await import('./commands/validate.ts')
       setExitCode(await validateCommand(files, options, terminal))
+    })
+}
+
+function defineDiagnose({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('diagnose')
+    .description('boot the cluster that deployment files describe, and explain what is wrong')
+    .showHelpAfterError(formatUsageHint(terminal, 'diagnose', 'compose.yml'))
+    .argument(
+      '<FILE|DIR...>',
+      'the files of one cluster: Compose, Kubernetes, systemd units, ETCD_* variables, etcd configuration, cloud-config or Butane; or one scenario',
+    )
+    .addOption(
+      new Option(
+        '--etcd-version <VERSION>',
+        'simulate this version instead of the one in the files',
+      ).choices(ETCD_VERSIONS),
+    )
+    .option('--save <FILE>', 'also write the cluster as a scenario, without passwords')
+    .option('--json', 'print the result as JSON')
+    .addHelpText(
+      'after',
+      '\nExit codes: 0 one healthy cluster, 1 not so, 2 the files were not understood.',
+    )
+    .action(async (paths: string[], options) => {
+      const { diagnoseCommand } = await import('./commands/diagnose.ts')
+      setExitCode(await diagnoseCommand(paths, options, terminal))
     })
 }
 

@@ -53,7 +53,7 @@ const ISSUES = {
   SCENARIO_BAD_MACHINE_NAME: defineIssue<{ name: string }>({
     message: (d) => `Invalid machine name "${d.name}".`,
     hint: () =>
-      'Use letters, digits and dashes, such as m1. The names "discovery", "operator", "leader", "follower", "any" and "none" are reserved.',
+      'Use letters, digits, dashes and underscores, such as m1. The names "discovery", "operator", "leader", "follower", "any" and "none" are reserved.',
   }),
   SCENARIO_DUPLICATE_ADDRESS: defineIssue<{ address: string; other: string }>({
     message: (d) => `The address ${d.address} is already used by ${d.other}.`,

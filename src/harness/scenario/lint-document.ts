@@ -19,7 +19,8 @@ export interface LintDocumentOptions {
 }
 
 /** Top-level keys that only occur in scenario files. */
-const SCENARIO_KEYS = /^(title|etcd-version|seed|machines|steps|expect|narration|duration):/m
+const SCENARIO_KEYS =
+  /^(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m
 
 /** Detects the kind of a document from its keys. Falls back to user-data. */
 export function detectDocumentKind(raw: string): DocumentKind {

@@ -34,6 +34,9 @@ const TRANSLATORS: ReadonlyMap<string, ButaneTranslator> = new Map([
   translator('fcos', '1.0.0', { generation: 1, ignition: '3.0.0', base: 'v0_1' }),
   translator('fcos', '1.1.0', { generation: 2, ignition: '3.1.0', base: 'v0_2' }),
   translator('fcos', '1.2.0', { generation: 3, ignition: '3.2.0', base: 'v0_3' }),
+  translator('fcos', '1.3.0', { generation: 3, ignition: '3.2.0', base: 'v0_3' }),
+  translator('fcos', '1.4.0', { generation: 4, ignition: '3.3.0', base: 'v0_4' }),
+  translator('fcos', '1.5.0', { generation: 5, ignition: '3.4.0', base: 'v0_5' }),
 ])
 
 function translator(
@@ -70,8 +73,8 @@ export interface ButaneTranslation {
 /**
  * Translates a Butane config to an Ignition config and collects Butane's report.
  *
- * Departure: only `flatcar` and the first `fcos` versions are supported. Any other variant is
- * reported as unknown.
+ * Departure: only `flatcar` and `fcos` are supported, without the sections that only `fcos` has,
+ * such as `boot_device`. Any other variant is reported as unknown.
  * Source: Butane 0.19.0, config/config.go, TranslateBytes; config/util/util.go, TranslateBytes.
  */
 export function translateButane(text: string): ButaneTranslation {

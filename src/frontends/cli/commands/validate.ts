@@ -1,10 +1,13 @@
 import type { Issue } from '../../../base/errors.ts'
-import { formatIssue } from '../../../base/errors.ts'
+import { formatIssue, SimError } from '../../../base/errors.ts'
+import { diagnoseFiles } from '../../../harness/deployment/diagnose.ts'
+import { detectFormat, type FileFormat } from '../../../harness/deployment/formats.ts'
 import { detectDocumentKind, lintDocument } from '../../../harness/scenario/lint-document.ts'
 import { IncludedFiles, readDocument } from '../../../load-scenario.ts'
 import { DATASOURCES } from '../../../machine/cloudinit/datasource.ts'
 import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
+import { readRelative, readSource } from '../deployment-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 export interface ValidateOptions {
@@ -30,7 +33,7 @@ export async function validateCommand(
   const exitCodes = files.map((file) =>
     options.asUpstream === true
       ? printUpstreamReport(file, terminal)
-      : validateFile(file, options, terminal),
+      : validateFile(file, files, options, terminal),
   )
   return exitCodes.find((code) => code !== 0) ?? 0
 }
@@ -59,20 +62,65 @@ function upstreamReport(raw: string): { lines: readonly string[]; exitCode: 0 | 
   return { lines: stderr, exitCode }
 }
 
-function validateFile(file: string, options: ValidateOptions, terminal: Terminal): ExitCode {
+function validateFile(
+  file: string,
+  all: readonly string[],
+  options: ValidateOptions,
+  terminal: Terminal,
+): ExitCode {
   const raw = readDocument(file)
+  const format = detectFormat(raw)
+  const isDeployment = DEPLOYMENT_FORMATS.has(format)
   const datasource = options.provider === undefined ? undefined : DATASOURCES.get(options.provider)
-  const issues = lintDocument(file, raw, {
-    read: new IncludedFiles(file).read,
-    ...(datasource === undefined ? {} : { datasource }),
-  })
+  const issues = isDeployment
+    ? checkDeployment(file, all)
+    : lintDocument(file, raw, {
+        read: new IncludedFiles(file).read,
+        ...(datasource === undefined ? {} : { datasource }),
+      })
   for (const issue of issues) terminal.out(renderLintIssue(issue))
   const errors = issues.filter(({ severity }) => severity === 'error').length
   const warnings = issues.length - errors
   terminal.err(
-    `${file} (${detectDocumentKind(raw)}): ${formatCount(errors, 'error')}, ${formatCount(warnings, 'warning')}\n`,
+    `${file} (${isDeployment ? format : detectDocumentKind(raw)}): ${formatCount(errors, 'error')}, ${formatCount(warnings, 'warning')}\n`,
   )
   return errors > 0 || (options.strict === true && warnings > 0) ? 2 : 0
+}
+
+/** For each format without a linter, the formats of the files that it may refer to. */
+const DEPLOYMENT_FORMATS: ReadonlyMap<FileFormat, readonly FileFormat[]> = new Map([
+  ['compose', []],
+  ['kubernetes', []],
+  ['systemd unit', ['environment file', 'etcd configuration']],
+  ['environment file', []],
+  ['etcd configuration', []],
+])
+
+/** Boots the cluster of one file, as `diagnose` does, and returns the causes of its problems. */
+function checkDeployment(file: string, all: readonly string[]): readonly Issue[] {
+  const source = readSource(file)
+  const companions = DEPLOYMENT_FORMATS.get(detectFormat(source.text)) ?? []
+  const others = all.map(readSource).filter(({ text }) => companions.includes(detectFormat(text)))
+  const hint = `Run \`etcdsim diagnose ${file}\` for details.`
+  try {
+    const { isHealthy, health, findings } = diagnoseFiles([source, ...others], { readRelative })
+    const issue = {
+      severity: 'error',
+      code: 'DEPLOYMENT_UNHEALTHY',
+      file,
+      message: health,
+      hint,
+    } as const
+    if (findings.length === 0) return isHealthy ? [] : [issue]
+    return findings.map(({ at, cause }) => ({
+      ...issue,
+      ...(at && { file: at.source.file, line: at.line }),
+      message: cause,
+    }))
+  } catch (thrown) {
+    if (thrown instanceof SimError) return thrown.issues
+    throw thrown
+  }
 }
 
 function renderLintIssue(issue: Issue): string {

@@ -126,7 +126,7 @@ function validateName(
   machines: ReadonlyMap<string, unknown>,
 ): void {
   const at = [...path, 'name']
-  if (!/^[A-Za-z0-9][A-Za-z0-9-]{0,31}$/.test(name) || RESERVED_NAMES.has(name)) {
+  if (!isValidMachineName(name)) {
     context.errors.push(createIssue('SCENARIO_BAD_MACHINE_NAME', at, { name }))
   } else if (machines.has(name)) {
     context.errors.push(createIssue('SCENARIO_DUPLICATE_MACHINE', at, { name }))
@@ -189,11 +189,16 @@ function registerAddresses(
   for (const [index, name] of names.entries()) {
     const at = [...path, 'names', index]
     const other = owners.names.get(name)
-    if (!HOSTNAME_PATTERN.test(name) || isIpv4(name) || name === 'localhost') {
+    if (!isValidHostname(name)) {
       context.errors.push(createIssue('SCENARIO_BAD_HOST_NAME', at, { text: name }))
     } else if (other === undefined) owners.names.set(name, owner)
     else context.errors.push(createIssue('SCENARIO_DUPLICATE_HOST_NAME', at, { name, other }))
   }
 }
 
-const HOSTNAME_PATTERN = /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/
+/** Docker resolves names with underscores, although DNS does not allow them. */
+export const isValidHostname = (name: string): boolean =>
+  /^[A-Za-z0-9]([\w.-]{0,251}[A-Za-z0-9])?$/.test(name) && !isIpv4(name) && name !== 'localhost'
+
+export const isValidMachineName = (name: string): boolean =>
+  /^[A-Za-z0-9][\w-]{0,62}$/.test(name) && !RESERVED_NAMES.has(name)

@@ -1,0 +1,179 @@
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
+import { throwIssue } from '../../../base/errors.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
+import { createSourceText, formatCodeFrame, lineText } from '../../../base/text/source.ts'
+import { capabilitiesOf, type EtcdVersion } from '../../../base/version.ts'
+import {
+  type DeploymentReport,
+  diagnoseFiles,
+  diagnoseScenario,
+  type Finding,
+} from '../../../harness/deployment/diagnose.ts'
+import { formatPosition } from '../../../harness/deployment/fix-style.ts'
+import { detectFormat } from '../../../harness/deployment/formats.ts'
+import { redactText } from '../../../harness/deployment/redact.ts'
+import type { RestartResult } from '../../../harness/deployment/restarts.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { serializeScenario } from '../../../harness/scenario/serialize.ts'
+import { readDocument } from '../../../load-scenario.ts'
+import { builtinScenarios } from '../../../package.ts'
+import { readDeploymentFiles, readRelative } from '../deployment-files.ts'
+import { pathKind } from '../path-kind.ts'
+import { loadResolvedFile, resolveScenarioFile } from '../scenario-files.ts'
+import type { ExitCode, Terminal } from '../terminal.ts'
+import { writeOutputFile } from '../write-file.ts'
+
+export interface DiagnoseCommandOptions {
+  /** Overrides the version that the files name. */
+  readonly etcdVersion?: EtcdVersion
+  /** The scenario file to write. */
+  readonly save?: string
+  readonly json?: boolean
+}
+
+/**
+ * Implements `etcdsim diagnose`. Returns 0 for one healthy cluster and 1 for anything else.
+ * @throws {SimError} CLI_FILE_EXISTS, CLI_CANNOT_WRITE, and the codes of `diagnoseFiles` and
+ *   `loadScenario`.
+ */
+export async function diagnoseCommand(
+  paths: readonly string[],
+  options: DiagnoseCommandOptions,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const { save, json = false } = options
+  if (save !== undefined && existsSync(save)) throwFileExists(save)
+  const report = await createReport(paths, options)
+  const restarts = report.checkRestarts()
+  if (save !== undefined) saveScenario(report.scenario, save)
+  terminal.out(`${json ? toJson(report, restarts) : formatReport(report, restarts).join('\n')}\n`)
+  if (save !== undefined) {
+    terminal.err(
+      `Saved the scenario. Use it with \`${terminal.name} run ${save}\` or \`${terminal.name} playground ${save}\`.\n`,
+    )
+  }
+  return report.isHealthy ? 0 : 1
+}
+
+async function createReport(
+  paths: readonly string[],
+  { etcdVersion }: DiagnoseCommandOptions,
+): Promise<DeploymentReport> {
+  const [first = ''] = paths
+  if (paths.length === 1 && isScenario(first)) {
+    if (etcdVersion !== undefined) throwVersionOfScenario(first)
+    const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(first))
+    return diagnoseScenario(
+      scenario,
+      warnings.map(({ message }) => message),
+    )
+  }
+  const { sources, skipped } = readDeploymentFiles(paths)
+  const report = diagnoseFiles(sources, { readRelative, etcdVersion })
+  const notes = skipped.map(
+    (file) => `${file} is not part of the deployment; its format is not recognized.`,
+  )
+  return { ...report, assumptions: [...notes, ...report.assumptions] }
+}
+
+function isScenario(path: string): boolean {
+  const kind = pathKind(path)
+  if (kind === 'missing') return builtinScenarios().includes(path)
+  return kind === 'file' && detectFormat(readDocument(path)) === 'scenario'
+}
+
+function saveScenario(scenario: Scenario, path: string): void {
+  const { yaml, files } = serializeScenario(scenario)
+  const example = '--save cluster.yaml'
+  writeOutputFile({ path, example }, yaml)
+  // The name of a companion file is derived from its content.
+  for (const [name, bytes] of files)
+    writeOutputFile({ path: join(dirname(path), name), example }, Buffer.from(bytes, 'latin1'))
+}
+
+function formatReport(
+  { scenario, assumptions, health, findings }: DeploymentReport,
+  restarts: readonly RestartResult[],
+): readonly string[] {
+  const versions = scenario.machines.map(
+    ({ etcdVersion = scenario.etcdVersion }) => capabilitiesOf(etcdVersion).release,
+  )
+  return [
+    `Simulated ${formatNameList(scenario.machines.map(({ name }) => name))} on etcd ${formatNameList([...new Set(versions)])}.`,
+    ...(assumptions.length === 0
+      ? []
+      : ['', 'Assumptions:', ...assumptions.map((text) => `  - ${text}`)]),
+    '',
+    health,
+    ...findings.flatMap(formatFinding),
+    ...formatRestarts(restarts),
+  ]
+}
+
+function formatFinding(finding: Finding): readonly string[] {
+  const { name, at } = finding
+  if (at === null) return ['', `[${name}]`, ...formatDiagnosis(finding)]
+  const source = createSourceText(at.source.file, redactText(at.source.text))
+  const column = lineText(source, at.line).search(/\S|$/) + 1
+  return [
+    '',
+    `${formatPosition(at)}: [${name}]`,
+    formatCodeFrame(source, { line: at.line, column, width: 120 }),
+    ...formatDiagnosis(finding),
+  ]
+}
+
+function formatRestarts(restarts: readonly RestartResult[]): readonly string[] {
+  if (restarts.length === 0) return []
+  const warnings = restarts.flatMap(({ members, problem }) =>
+    problem === null
+      ? []
+      : `Warning: the cluster does not survive a restart of ${members.length > 1 ? 'all members' : members[0]}. ${problem}`,
+  )
+  if (warnings.length > 0) return warnings
+  return [
+    restarts.length === 1
+      ? 'It survives a restart.'
+      : 'It survives a restart of each member, and of all of them at once.',
+  ]
+}
+
+function toJson(
+  { isHealthy, health, assumptions, findings }: DeploymentReport,
+  restarts: readonly RestartResult[],
+): string {
+  const located = findings.map(({ name, at, cause, effects, fix, commands, verification }) => ({
+    name,
+    file: at?.source.file ?? null,
+    line: at?.line ?? null,
+    cause,
+    effects,
+    fix,
+    commands,
+    verification,
+  }))
+  return JSON.stringify(
+    { healthy: isHealthy, health, assumptions, findings: located, restarts },
+    null,
+    2,
+  )
+}
+
+function throwFileExists(file: string): never {
+  return throwIssue({
+    code: 'CLI_FILE_EXISTS',
+    message: `The file "${file}" already exists.`,
+    hint: 'Choose another name for --save, or remove the file first.',
+  })
+}
+
+function throwVersionOfScenario(file: string): never {
+  return throwIssue({
+    code: 'CLI_BAD_COMMAND',
+    file,
+    message: 'A scenario sets its own etcd version.',
+    hint: 'Change its "etcd-version" instead of passing --etcd-version.',
+  })
+}

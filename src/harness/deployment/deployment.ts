@@ -1,0 +1,109 @@
+// `etcdsim diagnose`: boots the cluster that deployment files describe, and explains what is wrong.
+//
+// 1. `formats.ts` recognizes each file, and `import.ts` passes it to an importer in `importers/`.
+//    An importer is a pure function from text to `Member`s. It interprets no shell and no template.
+// 2. `topology.ts` adds the members that the files only mention, and gives every member an address.
+// 3. `to-scenario.ts` turns them into a scenario, without passwords (`redact.ts`).
+// 4. `diagnose.ts` runs it and maps each cause and fix back to a file and line. For a healthy
+//    cluster, `restarts.ts` tries restarts.
+//
+// Whatever the files do not say is an assumption, and every assumption is reported.
+
+import { SimError } from '../../base/errors.ts'
+import { issueAt, type SourceText } from '../../base/text/source.ts'
+
+/** A line of an input file, counted from 1. */
+export interface Position {
+  readonly source: SourceText
+  readonly line: number
+}
+
+/** An argument or a value, after variable expansion, and where it is written. */
+export interface Word {
+  readonly text: string
+  readonly at: Position
+}
+
+/** One etcd server, as a file describes it. */
+export interface Member {
+  /** The file's own name for it: a service or a pod. Null if it has only etcd's `--name`. */
+  readonly name: string | null
+  readonly at: Position
+  readonly platform: Platform
+  /** Null if the member uses the network of its host. */
+  readonly container: Container | null
+  readonly args: readonly Word[]
+  readonly env: ReadonlyMap<string, Word>
+  /** The file that `--config-file` names. */
+  readonly configFile: { readonly path: string; readonly source: SourceText } | null
+  /** The tag of the container image, or null if the file names no version. */
+  readonly imageTag: string | null
+  /** The directories that outlive the container. Null if the member uses the disk of its host. */
+  readonly volumes: readonly Volume[] | null
+  /** True if the platform never starts it; see `Obstacle`. */
+  readonly isHeldBack?: boolean
+}
+
+/** A persistent directory of a container. */
+export interface Volume {
+  /** The path in the container. */
+  readonly inside: string
+  /** The path on the host, or null for a volume that the platform manages. */
+  readonly host: string | null
+}
+
+/** What starts and stops a member. */
+export type Platform =
+  | { readonly kind: 'compose' | 'static-pod' | 'user-data' | 'assumed' }
+  | { readonly kind: 'kubernetes'; readonly namespace: string }
+  | { readonly kind: 'systemd'; readonly unit: string }
+
+/** The network identity of a container. */
+export interface Container {
+  /** The names that resolve to it. */
+  readonly hostnames: readonly string[]
+  /** Null if the platform chooses one that the configuration cannot refer to. */
+  readonly address: string | null
+  /** The container's port for each port that is published on the host. */
+  readonly ports: ReadonlyMap<string, string>
+}
+
+/** A mistake in how the platform runs etcd, which etcd's own configuration does not show. */
+export interface Obstacle {
+  /** A stable name, like that of a diagnosis. */
+  readonly name: string
+  readonly at: Position
+  readonly cause: string
+  readonly fix: string
+}
+
+/** What an importer finds in its files. */
+export interface Deployment {
+  readonly members: readonly Member[]
+  /** Complete sentences. */
+  readonly assumptions: readonly string[]
+  readonly obstacles: readonly Obstacle[]
+}
+
+export interface ImportOptions {
+  /** Import the files as if the fix of every obstacle had been applied. */
+  readonly isCorrected: boolean
+  /** Returns a file that `from` refers to by a relative path, or undefined if there is none. */
+  readonly readRelative: (from: SourceText, path: string) => SourceText | undefined
+}
+
+export const mergeDeployments = (parts: readonly Partial<Deployment>[]): Deployment => ({
+  members: parts.flatMap(({ members = [] }) => members),
+  assumptions: [...new Set(parts.flatMap(({ assumptions = [] }) => assumptions))],
+  obstacles: parts.flatMap(({ obstacles = [] }) => obstacles),
+})
+
+/** Rejects input that cannot be turned into etcd's flags. `hint` says what is needed instead. */
+export function throwNotUnderstood(
+  { source, line }: Position,
+  message: string,
+  hint: string,
+): never {
+  const issue = { code: 'DEPLOYMENT_NOT_UNDERSTOOD', message, hint }
+  throw new SimError([issueAt(source, { line, column: 1 }, issue)])
+}

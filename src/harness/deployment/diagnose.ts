@@ -1,0 +1,188 @@
+import { SimError, throwIssue } from '../../base/errors.ts'
+import type { SourceText } from '../../base/text/source.ts'
+import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
+import { assessHealth, formatHealth } from '../run/fixes/health.ts'
+import { diagnoseAndVerify, type VerifiedDiagnosis } from '../run/fixes/verified-diagnoses.ts'
+import { Simulation } from '../run/simulation.ts'
+import { scenario as buildScenario } from '../scenario/build.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { ImportOptions, Obstacle, Position } from './deployment.ts'
+import { findChangedSetting, formatDeploymentFix } from './fix-style.ts'
+import { importDeployment } from './import.ts'
+import { checkRestarts, type RestartResult } from './restarts.ts'
+import { getSetting } from './settings.ts'
+import { type DeploymentScenario, toScenario } from './to-scenario.ts'
+import { restoreAddresses } from './topology.ts'
+
+/** One cause, and its fix. */
+export interface Finding
+  extends Pick<
+    VerifiedDiagnosis,
+    'name' | 'cause' | 'effects' | 'fix' | 'commands' | 'verification'
+  > {
+  /** The line to look at. Null in a scenario file. */
+  readonly at: Position | null
+}
+
+export interface DeploymentReport {
+  readonly scenario: Scenario
+  readonly assumptions: readonly string[]
+  /** True if all members form one cluster and are in sync. */
+  readonly isHealthy: boolean
+  /** The result of the health check, in complete sentences. */
+  readonly health: string
+  readonly findings: readonly Finding[]
+  /** Tries restarts of a healthy deployment. Returns nothing for any other, or for a scenario. */
+  readonly checkRestarts: () => readonly RestartResult[]
+}
+
+export interface DiagnoseOptions extends Pick<ImportOptions, 'readRelative'> {
+  /** Overrides the version that the files name. */
+  readonly etcdVersion?: EtcdVersion | undefined
+}
+
+/** Runs a scenario to its end and diagnoses the cluster. Its expectations are not judged. */
+export function diagnoseScenario(
+  scenario: Scenario,
+  assumptions: readonly string[],
+): DeploymentReport {
+  const simulation = runToEnd(scenario)
+  const health = assessHealth(simulation)
+  return {
+    scenario,
+    assumptions,
+    isHealthy: health.isHealthy,
+    health: formatHealth(health),
+    findings: diagnoseAndVerify(simulation).map((diagnosis) => ({ ...diagnosis, at: null })),
+    checkRestarts: () => [],
+  }
+}
+
+/**
+ * Boots the cluster that the files describe, and diagnoses it.
+ * @throws {SimError} the codes of `importDeployment`.
+ */
+export function diagnoseFiles(
+  sources: readonly SourceText[],
+  { readRelative, etcdVersion }: DiagnoseOptions,
+): DeploymentReport {
+  const boot = (isCorrected: boolean) => {
+    const deployment = importDeployment(sources, { readRelative, isCorrected })
+    const title = `The cluster of ${sources.map(({ file }) => file).join(', ')}`
+    return {
+      obstacles: deployment.obstacles,
+      ...bootCluster(toScenario(deployment, title, etcdVersion)),
+    }
+  }
+  const cluster = boot(false)
+  const { simulation, layout, health, obstacles } = cluster
+  const report = {
+    scenario: toValidScenario({
+      ...layout,
+      input: { ...layout.input, steps: [...(layout.input.steps ?? []), ...layout.checks] },
+    }),
+    assumptions: layout.assumptions,
+    isHealthy: health.isHealthy,
+    health: formatHealth(health),
+  }
+  if (health.isHealthy)
+    return {
+      ...report,
+      findings: [],
+      checkRestarts: () => checkRestarts(simulation, layout.members),
+    }
+  // An obstacle hides the mistakes in etcd's own configuration, so those are looked for without it.
+  const corrected = obstacles.length === 0 ? cluster : boot(true)
+  const findings = [
+    ...obstacles.map((obstacle) => toFinding(obstacle, corrected)),
+    ...(corrected.health.isHealthy ? [] : findCauses(corrected)),
+  ]
+  return { ...report, findings, checkRestarts: () => [] }
+}
+
+function runToEnd(scenario: Scenario): Simulation {
+  const simulation = Simulation.start(scenario)
+  simulation.runUntil(scenario.endsAt)
+  return simulation
+}
+
+type BootedCluster = ReturnType<typeof bootCluster>
+
+function bootCluster(layout: DeploymentScenario) {
+  const simulation = runToEnd(toValidScenario(layout))
+  const members = layout.members.map(({ name }) => name)
+  return { layout, simulation, members, health: assessHealth(simulation, { members }) }
+}
+
+/** The paths in the scenario's own errors mean nothing to someone who has not written it. */
+function toValidScenario({ input, members }: DeploymentScenario): Scenario {
+  try {
+    return buildScenario(input)
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    return throwIssue({
+      code: 'DEPLOYMENT_NOT_UNDERSTOOD',
+      file: members[0]?.at.source.file ?? '',
+      message: `This cluster cannot be simulated. ${thrown.issues[0]?.message.replace(/^\S+: /, '')}`,
+      hint: 'Describe it in a scenario file instead; `etcdsim new FILE --static` writes one.',
+    })
+  }
+}
+
+function toFinding(
+  { name, at, cause, fix }: Obstacle,
+  { health, simulation }: BootedCluster,
+): Finding {
+  const verification = health.isHealthy
+    ? `verified in simulation (etcd ${capabilitiesOf(simulation.scenario.etcdVersion).release}): with the corrected file, all members form one cluster`
+    : 'in simulation, this is not enough on its own'
+  return { name, at, cause, effects: [], fix, commands: [], verification }
+}
+
+function findCauses({ simulation, layout, members }: BootedCluster): readonly Finding[] {
+  const restore = (text: string): string => restoreAddresses(text, layout)
+  return diagnoseAndVerify(simulation, { members })
+    .filter(({ resolvedAt }) => resolvedAt === null)
+    .map((diagnosis) => ({
+      name: diagnosis.name,
+      at: locate(diagnosis, layout),
+      cause: restore(diagnosis.cause),
+      effects: diagnosis.effects.map(restore),
+      fix: restore(diagnosis.fix),
+      commands: formatDeploymentFix(diagnosis.steps, layout.members).map(restore),
+      verification: diagnosis.verification,
+    }))
+}
+
+/** For a flag that a fix adds, the flag that made it necessary. */
+const REQUIRED_BY: Readonly<Record<string, string>> = {
+  'election-timeout': 'heartbeat-interval',
+  'listen-peer-urls': 'initial-advertise-peer-urls',
+  'advertise-client-urls': 'listen-client-urls',
+  'key-file': 'cert-file',
+  'peer-key-file': 'peer-cert-file',
+  'initial-cluster-state': 'initial-cluster',
+}
+
+/**
+ * Returns the first line that the fix changes or, if it only adds settings, a line that they belong
+ * to. Otherwise returns where the member is described.
+ */
+function locate(
+  { steps, machines }: VerifiedDiagnosis,
+  { members }: DeploymentScenario,
+): Position | null {
+  const given = members.filter(({ platform }) => platform.kind !== 'assumed')
+  const changes = steps.flatMap((step) => {
+    if (step.kind !== 'start') return []
+    const member = given.find(({ name }) => name === step.machine)
+    return member === undefined ? [] : step.changes.map((change) => ({ member, change }))
+  })
+  const [setting] = [
+    ...changes.flatMap(({ member, change }) => findChangedSetting(member, change) ?? []),
+    ...changes.flatMap(
+      ({ member, change }) => getSetting(member, REQUIRED_BY[change.flag] ?? change.flag) ?? [],
+    ),
+  ]
+  return (setting ?? given.find(({ name }) => machines.includes(name)) ?? given[0])?.at ?? null
+}

@@ -1,0 +1,45 @@
+import { isButane, looksLikeIgnition } from '../../machine/cloudinit/user-data.ts'
+
+/** The kinds of file that `diagnose` and `validate` tell apart. */
+export type FileFormat =
+  | 'scenario'
+  | 'user-data'
+  | 'butane'
+  | 'compose'
+  | 'kubernetes'
+  | 'systemd unit'
+  | 'environment file'
+  | 'etcd configuration'
+  | 'shell script'
+  | 'unknown'
+
+const CONFIG_KEYS =
+  /^\s*\{?\s*["']?(data-dir|(listen|advertise|initial-advertise)-(peer|client)-urls|initial-cluster[\w-]*)["']?\s*:/m
+
+/** The first match wins. YAML formats come first, because they may embed any of the others. */
+const SIGNATURES: readonly (readonly [FileFormat, (text: string) => boolean])[] = [
+  ['user-data', (text) => /^\ufeff?#cloud-config/.test(text) || looksLikeIgnition(text)],
+  ['shell script', (text) => text.startsWith('#!')],
+  ['butane', isButane],
+  ['kubernetes', (text) => /^\s*\{?\s*"?apiVersion"?\s*:/m.test(text) && /\bkind"?\s*:/.test(text)],
+  ['compose', (text) => /^services\s*:/m.test(text)],
+  [
+    'scenario',
+    (text) =>
+      /^(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m.test(text),
+  ],
+  // A cloud-config that lacks its header.
+  [
+    'user-data',
+    (text) => /^(coreos|write[_-]files|ssh[_-]authorized[_-]keys|users|hostname)\s*:/m.test(text),
+  ],
+  // The first Compose format has its services at the top level.
+  ['compose', (text) => /^[\w.-]+:\s*\n(?:[ \t].*\n)*?[ \t]+image:/m.test(text)],
+  ['systemd unit', (text) => /^\s*\[Service\]/m.test(text)],
+  ['environment file', (text) => /^\s*(export\s+)?ETCD_\w+\s*=/m.test(text)],
+  ['etcd configuration', (text) => CONFIG_KEYS.test(text)],
+]
+
+/** Recognizes a file by its content. Names such as `etcd.conf` are used for several formats. */
+export const detectFormat = (text: string): FileFormat =>
+  SIGNATURES.find(([, matches]) => matches(text))?.[0] ?? 'unknown'

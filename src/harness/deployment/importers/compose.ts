@@ -1,0 +1,283 @@
+import type { SourceText } from '../../../base/text/source.ts'
+import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
+import {
+  type Container,
+  type Deployment,
+  type ImportOptions,
+  type Member,
+  mergeDeployments,
+  type Obstacle,
+  throwNotUnderstood,
+  type Word,
+} from '../deployment.ts'
+import { findConfigPath, isReadByEtcd, needsPeers } from '../settings.ts'
+import { applyImageDefaults, baseName, findEtcdArgs, findImageTag } from './command.ts'
+import { readVariables } from './environment.ts'
+import { type Field, parseDocuments } from './yaml.ts'
+
+/** Reads the fields of one Compose file, with its variables substituted. */
+interface ComposeFile extends ImportOptions {
+  readonly source: SourceText
+  /** The variables of `.env`. */
+  readonly variables: ReadonlyMap<string, Word>
+  /** Grows as defaults are used. */
+  readonly assumptions: string[]
+}
+
+/** Imports the services of a Compose file that run the etcd server. Source: compose-spec.io. */
+export function importCompose(source: SourceText, options: ImportOptions): Deployment {
+  const dotEnv = options.readRelative(source, '.env')
+  const file: ComposeFile = {
+    ...options,
+    source,
+    variables: dotEnv === undefined ? new Map() : readVariables(dotEnv),
+    assumptions: [],
+  }
+  const [root] = parseDocuments(source)
+  const services =
+    (root?.get('services').exists === true ? root.get('services') : root)?.entries ?? []
+  const members = services.flatMap(([name, service]) => importService(file, name, service) ?? [])
+  const deadlocks = options.isCorrected
+    ? []
+    : services.flatMap(([name, service]) => findDeadlocks(members, name, service))
+  return mergeDeployments([
+    {
+      members: members.map((member) => ({
+        ...member,
+        isHeldBack: deadlocks.some(({ waiter }) => waiter === member.name),
+      })),
+      assumptions: file.assumptions,
+      obstacles: deadlocks,
+    },
+  ])
+}
+
+function importService(file: ComposeFile, name: string, service: Field): Member | undefined {
+  if (service.get('extends').exists) {
+    throwNotUnderstood(
+      service.get('extends').at,
+      '"extends" is not supported.',
+      'Pass the output of `docker compose config`.',
+    )
+  }
+  // Another service's variables need not be set, so they are expanded only once this one is etcd.
+  const rawCommand = ['entrypoint', 'command'].flatMap((key) => splitCommand(service.get(key)))
+  const image = service.get('image').word
+  const lenientImage = image.text.replace(
+    VARIABLE,
+    (match, ...groups) => lookUp(file, match, groups) ?? 'latest',
+  )
+  if (findEtcdArgs(rawCommand, lenientImage) === undefined) return undefined
+  const replicas = [service.get('deploy', 'replicas'), service.get('scale')].find(
+    ({ text = '1' }) => text !== '1',
+  )
+  if (replicas !== undefined) {
+    throwNotUnderstood(
+      replicas.at,
+      'Replicas of a service share one configuration, but each member needs its own.',
+      'Define one service for each member.',
+    )
+  }
+  const command = ['entrypoint', 'command'].flatMap((key) =>
+    splitCommand(service.get(key), (word) => interpolate(file, word)),
+  )
+  const { env, assumptions } = applyImageDefaults(
+    { ...image, text: lenientImage },
+    command,
+    readEnvironment(file, service),
+  )
+  file.assumptions.push(...assumptions)
+  const args = findEtcdArgs(command, lenientImage) ?? []
+  const mounts = service.get('volumes').items.map((volume) => readMount(file, volume))
+  return {
+    name,
+    at: service.at,
+    platform: { kind: 'compose' },
+    container:
+      service.get('network_mode').text === 'host' || service.get('net').text === 'host'
+        ? null
+        : readContainer(file, name, service),
+    args,
+    env,
+    configFile: findMountedConfig(file, { args, env }, mounts),
+    imageTag: findImageTag(lenientImage),
+    volumes: mounts
+      .filter(({ host }) => host !== '')
+      .map(({ host, inside }) => ({ inside, host: toHostPath(file.source, host) })),
+  }
+}
+
+/** Compose substitutes variables first, and then splits a string as a shell would. */
+function splitCommand(field: Field, expand = ({ text }: Word): string => text): readonly Word[] {
+  if (field.isList) return field.items.map(({ word }) => ({ ...word, text: expand(word) }))
+  const words = shellSplit(expand(field.word))
+  if (words === undefined)
+    throwNotUnderstood(field.at, 'A quote in this command is not closed.', 'Close it.')
+  return words.map((text) => ({ text, at: field.find(text.replace(/=.*/s, '=')) }))
+}
+
+/** `$$`, `$NAME`, `${NAME}` and `${NAME:-default}`, whose default may contain one more variable. */
+const VARIABLE =
+  /\$(?:\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?:(:?)([-+?])((?:[^{}]|\{[^{}]*\})*))?\})/g
+
+/** Returns undefined if the variable is not set and has no default. */
+function lookUp(
+  file: ComposeFile,
+  match: string,
+  groups: readonly (string | undefined)[],
+): string | undefined {
+  const [bare, name = bare, colon, operator, fallback = ''] = groups
+  if (name === undefined) return match.slice(1)
+  const value = file.variables.get(name)?.text
+  const isSet = value !== undefined && (colon !== ':' || value !== '')
+  const expandFallback = () =>
+    fallback.replace(VARIABLE, (inner, ...rest) => lookUp(file, inner, rest) ?? '')
+  if (operator === '+') return isSet ? expandFallback() : ''
+  return operator === '-' && !isSet ? expandFallback() : value
+}
+
+function interpolate(file: ComposeFile, { text, at }: Word): string {
+  return text.replace(VARIABLE, (match, ...groups) => {
+    const name = groups[0] ?? groups[1]
+    const value = lookUp(file, match, groups)
+    if (value === undefined) {
+      throwNotUnderstood(
+        at,
+        `The variable ${name} has no value.`,
+        'Set it in a .env file next to this one, or pass the output of `docker compose config`.',
+      )
+    }
+    if (name !== undefined && !file.variables.has(name))
+      file.assumptions.push(`${name} is not set, so its default applies.`)
+    return value
+  })
+}
+
+/** Only the variables that etcd reads; the others may be secret or unset. */
+function readEnvironment(file: ComposeFile, service: Field): ReadonlyMap<string, Word> {
+  const fromFiles = service.get('env_file').items.flatMap((item) => {
+    const path = interpolate(file, item.text === undefined ? item.get('path').word : item.word)
+    const source = file.readRelative(file.source, path)
+    if (source === undefined && item.get('required').text !== 'false') {
+      throwNotUnderstood(
+        item.at,
+        `The environment file ${path} was not found.`,
+        'Put it at that path, relative to this file.',
+      )
+    }
+    return source === undefined ? [] : [...readVariables(source)]
+  })
+  const environment = service.get('environment')
+  const written = environment.isList
+    ? environment.items.map(({ word: { text, at } }) => {
+        const [name = '', ...value] = text.split('=')
+        return [name, { text: value.length === 0 ? `\${${name}-}` : value.join('='), at }] as const
+      })
+    : environment.entries.map(
+        ([name, value]) =>
+          [name, value.exists ? value.word : { text: `\${${name}-}`, at: value.at }] as const,
+      )
+  const expanded = written
+    .filter(([name]) => isReadByEtcd(name))
+    .map(([name, word]) => [name, { ...word, text: interpolate(file, word) }] as const)
+  return new Map([...fromFiles, ...expanded])
+}
+
+function readContainer(file: ComposeFile, name: string, service: Field): Container {
+  const networks = service.get('networks').entries.map(([, network]) => network)
+  const names = [
+    service.get('container_name'),
+    service.get('hostname'),
+    ...networks.flatMap((network) => network.get('aliases').items),
+  ]
+  const address = networks
+    .map((network) => network.get('ipv4_address'))
+    .find(({ exists }) => exists)
+  const ports = service.get('ports').items.flatMap((port) => {
+    const [inside, published] =
+      port.text === undefined
+        ? [port.get('target'), port.get('published')].map(({ word }) => interpolate(file, word))
+        : interpolate(file, port.word)
+            .replace(/\/\w+$/, '')
+            .split(':')
+            .reverse()
+    return published && inside ? [[published, inside] as const] : []
+  })
+  return {
+    hostnames: [
+      name,
+      ...names.filter(({ exists }) => exists).map(({ word }) => interpolate(file, word)),
+    ],
+    address: address === undefined ? null : interpolate(file, address.word),
+    ports: new Map(ports),
+  }
+}
+
+/** A relative path starts at the Compose file. A plain name is a volume that Docker manages. */
+function toHostPath({ file }: SourceText, path: string): string | null {
+  if (!path.startsWith('.')) return /^[/~]/.test(path) ? path : null
+  return file.slice(0, file.length - baseName(file).length) + path.replace(/^\.\/(?=.)/, '')
+}
+
+interface Mount {
+  /** A host path or the name of a volume. Empty for an anonymous volume or a tmpfs. */
+  readonly host: string
+  readonly inside: string
+}
+
+function readMount(file: ComposeFile, volume: Field): Mount {
+  // The host's side usually matters only in that it exists.
+  const expand = (text = '') =>
+    text.replace(VARIABLE, (match, ...groups) => lookUp(file, match, groups) ?? '.')
+  if (volume.text === undefined)
+    return { host: expand(volume.get('source').text), inside: expand(volume.get('target').text) }
+  const [host = '', inside] = expand(volume.text).split(':')
+  return inside === undefined ? { host: '', inside: host } : { host, inside }
+}
+
+function findMountedConfig(
+  file: ComposeFile,
+  launch: Pick<Member, 'args' | 'env'>,
+  mounts: readonly Mount[],
+): Member['configFile'] {
+  const setting = findConfigPath(launch)
+  if (setting === undefined) return null
+  const path = setting.text
+  const mount = mounts.find(
+    ({ inside }) => path === inside || path.startsWith(`${inside.replace(/\/$/, '')}/`),
+  )
+  const source =
+    mount &&
+    file.readRelative(
+      file.source,
+      `${mount.host}/${path.slice(mount.inside.length)}`.replace(/\/+$/, ''),
+    )
+  if (source !== undefined) return { path, source }
+  return throwNotUnderstood(
+    setting.at,
+    `The configuration file ${path} was not found.`,
+    'Mount it from a path relative to this file, or pass it instead of this file.',
+  )
+}
+
+/** A member that waits for another one to be healthy keeps that one from having a quorum. */
+function findDeadlocks(
+  members: readonly Member[],
+  waiter: string,
+  service: Field,
+): readonly (Obstacle & { readonly waiter: string })[] {
+  if (!members.some(({ name }) => name === waiter)) return []
+  return service.get('depends_on').entries.flatMap(([name, dependency]) => {
+    const member = members.find((candidate) => candidate.name === name)
+    const condition = dependency.get('condition')
+    if (member === undefined || condition.text !== 'service_healthy' || !needsPeers(member))
+      return []
+    return {
+      waiter,
+      name: 'ordered-start',
+      at: condition.at,
+      cause: `${waiter} starts only once ${name} is healthy, but ${name} does not serve clients without a quorum.`,
+      fix: `Remove ${name} from the depends_on of ${waiter}, so that the members start together.`,
+    }
+  })
+}

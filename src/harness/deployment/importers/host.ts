@@ -1,0 +1,252 @@
+// The files of an etcd that runs directly on a host: a systemd unit with its drop-ins, an
+// environment file, and etcd's own configuration file. Each can also describe a member on its own.
+
+import type { SourceText } from '../../../base/text/source.ts'
+import { unwrapEtcdContainer } from '../../../machine/init/container.ts'
+import { type Command, expandCommand } from '../../../machine/systemd/commands.ts'
+import { loadUnit, type UnitDefinition } from '../../../machine/systemd/unit.ts'
+import {
+  type Deployment,
+  type Member,
+  mergeDeployments,
+  type Position,
+  throwNotUnderstood,
+  type Word,
+} from '../deployment.ts'
+import { findConfigPath, getSetting, listInitialCluster, listUrls } from '../settings.ts'
+import { baseName, findEtcdArgs } from './command.ts'
+import { findLine, readVariables } from './environment.ts'
+
+export interface HostFiles {
+  readonly units: readonly SourceText[]
+  readonly environments: readonly SourceText[]
+  readonly configs: readonly SourceText[]
+}
+
+/** An environment or configuration file that no unit refers to is a member of its own. */
+export function importHostFiles(files: HostFiles): Deployment {
+  const used = new Set<SourceText>()
+  const findFiles: FindFiles = (kind, path, from) => {
+    const named = files[kind].filter(({ file }) => baseName(file) === baseName(path))
+    const beside = named.filter(({ file }) => directoryOf(file) === directoryOf(from.file))
+    // One unit and a file for each member, whatever their names, are that many members.
+    const found = [beside, named, files[kind]].find(({ length }) => length > 0) ?? []
+    for (const source of found) used.add(source)
+    return found
+  }
+  const units = groupDropIns(files.units).map((group) => importUnit(group, findFiles))
+  const environments = files.environments
+    .filter((source) => !used.has(source))
+    .flatMap((source) => withConfigFile(importEnvironment(source), findFiles))
+  const configs = files.configs.filter((source) => !used.has(source)).map(importConfig)
+  return mergeDeployments([...units, { members: [...environments, ...configs] }])
+}
+
+/** Returns the given files that may be the one at `path` on the host. */
+type FindFiles = (
+  kind: 'environments' | 'configs',
+  path: string,
+  from: SourceText,
+) => readonly SourceText[]
+
+const directoryOf = (file: string): string => file.slice(0, file.length - baseName(file).length)
+
+const createMember = (at: Position, fields: Partial<Member>): Member => ({
+  name: null,
+  at,
+  platform: { kind: 'systemd', unit: 'etcd.service' },
+  container: null,
+  args: [],
+  env: new Map(),
+  configFile: null,
+  imageTag: null,
+  volumes: null,
+  ...fields,
+})
+
+function importEnvironment(source: SourceText): Member {
+  const env = readVariables(source)
+  const shell = [...env].find(
+    ([name, { text }]) => name.startsWith('ETCD_') && /\$[({\w]|`/.test(text),
+  )?.[1]
+  if (shell !== undefined) {
+    throwNotUnderstood(
+      shell.at,
+      'This value contains a variable or a command. A shell would expand it, but systemd and Docker do not.',
+      'Write out the value that etcd should get.',
+    )
+  }
+  return createMember({ source, line: 1 }, { env })
+}
+
+function importConfig(source: SourceText): Member {
+  const at = { source, line: 1 }
+  const path = '/etc/etcd/etcd.conf.yml'
+  return createMember(at, {
+    args: [{ text: `--config-file=${path}`, at }],
+    configFile: { path, source },
+  })
+}
+
+function withConfigFile(member: Member, findFiles: FindFiles): readonly Member[] {
+  const setting = findConfigPath(member)
+  if (setting === undefined) return [member]
+  const sources = findFiles('configs', setting.text, member.at.source)
+  if (sources.length === 0) throwMissingFile(setting.at, setting.text)
+  return sources.map((source) => ({ ...member, configFile: { path: setting.text, source } }))
+}
+
+function throwMissingFile(at: Position, path: string): never {
+  return throwNotUnderstood(
+    at,
+    `etcd's settings are in ${path}, which is not among the given files.`,
+    'Pass that file too.',
+  )
+}
+
+/** A unit file, if it was given, followed by its drop-ins. */
+type UnitFiles = readonly [SourceText, ...SourceText[]]
+
+function groupDropIns(sources: readonly SourceText[]): readonly UnitFiles[] {
+  const groups = new Map<string, UnitFiles>()
+  for (const source of sources.toSorted((a, b) => (a.file < b.file ? -1 : 1))) {
+    const unit = source.file.replace(/\.d[/\\][^/\\]+$/, '')
+    const earlier = groups.get(unit)
+    groups.set(unit, earlier === undefined ? [source] : [...earlier, source])
+  }
+  return [...groups.values()]
+}
+
+/** Stands for `%H` until the member list shows what the host is called. */
+const UNKNOWN_HOSTNAME = 'unknown-hostname'
+
+function importUnit(sources: UnitFiles, findFiles: FindFiles): Deployment {
+  const build = (hostname: string) => buildUnitMembers(sources, findFiles, hostname)
+  const { members, assumptions } = build(UNKNOWN_HOSTNAME)
+  const named = members.map((member, index): Partial<Deployment> => {
+    if (getSetting(member, 'name')?.text !== UNKNOWN_HOSTNAME) return { members: [member] }
+    const urls = listUrls(member, 'initial-advertise-peer-urls')
+    const entries = listInitialCluster(member)
+    const hostname = (entries.find(({ url }) => urls.includes(url)) ?? entries[0])?.name ?? 'etcd'
+    return {
+      members: build(hostname).members.slice(index, index + 1),
+      assumptions: [`%H, the host's name, is ${hostname}.`],
+    }
+  })
+  return mergeDeployments([{ assumptions }, ...named])
+}
+
+function buildUnitMembers(sources: UnitFiles, findFiles: FindFiles, hostname: string) {
+  const [first] = sources
+  const name = /([\w@.-]+\.service)(?:\.d[/\\].*)?$/.exec(first.file)?.[1] ?? 'etcd.service'
+  const locate = (text: string): Position | undefined =>
+    sources
+      .map((source) => findLine(source, (line) => line.includes(text)))
+      .findLast((at) => at !== undefined)
+  const start = locate('ExecStart=') ?? { source: first, line: 1 }
+  const unit = loadGivenUnit(name, sources, hostname)
+  const [commandLine] = unit?.commands ?? []
+  if (unit === undefined || commandLine === undefined || unit.loadError !== null) {
+    const reason = [...(unit?.warnings ?? []), unit?.loadError ?? ''].join(' ')
+    throwNotUnderstood(
+      start,
+      `systemd cannot start this unit. ${reason}`.trim(),
+      'Give it one valid ExecStart= line.',
+    )
+  }
+  if (!/etcd/.test([commandLine.path, ...commandLine.words].join(' ')))
+    return { members: [], assumptions: [] }
+  const paths = [
+    ...unit.environmentFiles,
+    ...commandLine.words.flatMap(
+      (word, index, words) =>
+        /^--env-file=(.+)/.exec(word)?.[1] ?? (words[index - 1] === '--env-file' ? word : []),
+    ),
+  ]
+  const environments = [...new Set(paths.flatMap((path) => findFiles('environments', path, first)))]
+  const isNamed = (source: SourceText) =>
+    paths.filter((path) => baseName(path) === baseName(source.file)).length > 0
+  // Files that the unit names apply together. Any others are alternatives, one for each member.
+  const areAllNamed =
+    environments.every(isNamed) &&
+    new Set(environments.map(({ file }) => baseName(file))).size === environments.length
+  const variants = areAllNamed ? [environments] : environments.map((source) => [source])
+  const [missing] = environments.length === 0 ? paths : []
+  const members = variants.flatMap((variant) => {
+    const text = variant.map((source) => source.text).join('\n')
+    const files = new Map(paths.map((path) => [path.replace(/^-/, ''), text]))
+    const command = expandCommand(commandLine, unit, files)
+    const container = command && unwrapEtcdContainer(command, unit, files)
+    const variables = new Map(variant.flatMap((source) => [...readVariables(source)]))
+    const launch = toLaunch(
+      container?.command ?? command,
+      (word) => variables.get(word)?.at ?? locate(word) ?? start,
+    )
+    if (launch === undefined) return []
+    const isIncomplete =
+      launch.args.length === 0 || commandLine.words.some((word) => word.includes('$'))
+    if (missing !== undefined && (isIncomplete || !missing.startsWith('-'))) {
+      throwMissingFile(locate(missing) ?? start, missing.replace(/^-/, ''))
+    }
+    const imageTag = container?.imageTag ?? launch.env.get('ETCD_IMAGE_TAG')?.text ?? null
+    return withConfigFile(
+      createMember(start, {
+        ...launch,
+        platform: { kind: 'systemd', unit: name },
+        imageTag: imageTag === '' ? 'latest' : imageTag,
+      }),
+      findFiles,
+    )
+  })
+  const ignored = unit.warnings.map(
+    (warning) => `systemd ignores a line of ${first.file}: ${warning.replace(/^\S+ /, '')}`,
+  )
+  return {
+    members,
+    assumptions: [
+      ...(missing === undefined ? [] : [`${missing.slice(1)} does not exist.`]),
+      ...ignored,
+    ],
+  }
+}
+
+/** A drop-in without its unit applies to a unit that only runs etcd. */
+function loadGivenUnit(
+  name: string,
+  sources: UnitFiles,
+  hostname: string,
+): UnitDefinition | undefined {
+  const path = `/etc/systemd/system/${name}`
+  const isDropIn = ({ file, text }: SourceText) =>
+    /\.d[/\\][^/\\]+$/.test(file) || !/^\s*ExecStart\s*=/m.test(text)
+  const files = new Map([
+    [path, '[Service]\nExecStart=/usr/bin/etcd\n'],
+    ...sources.map(
+      (source, index) =>
+        [isDropIn(source) ? `${path}.d/${100 + index}.conf` : path, source.text] as const,
+    ),
+  ])
+  return loadUnit(name, files, {
+    machineId: '0'.repeat(32),
+    bootId: '0'.repeat(32),
+    hostname,
+    kernel: '',
+  })
+}
+
+/** Returns undefined if the command does not run the etcd server. */
+function toLaunch(
+  command: Command | undefined,
+  locate: (text: string) => Position,
+): Pick<Member, 'args' | 'env'> | undefined {
+  if (command === undefined) return undefined
+  const program = /^etcd(2|-wrapper)?$/.test(command.program) ? 'etcd' : command.path
+  const words = [program, ...command.args].map(
+    (text): Word => ({ text, at: locate(text.replace(/=.*/s, '=')) }),
+  )
+  const args = findEtcdArgs(words, 'etcd')
+  const env = new Map(
+    [...command.environment].map(([name, text]) => [name, { text, at: locate(name) }]),
+  )
+  return args && { args, env }
+}

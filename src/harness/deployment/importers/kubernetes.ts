@@ -1,0 +1,385 @@
+import { createSourceText, type SourceText } from '../../../base/text/source.ts'
+import {
+  type Deployment,
+  type ImportOptions,
+  type Member,
+  mergeDeployments,
+  type Obstacle,
+  throwNotUnderstood,
+  type Volume,
+  type Word,
+} from '../deployment.ts'
+import { REDACTED } from '../redact.ts'
+import { findConfigPath, isReadByEtcd, needsPeers } from '../settings.ts'
+import { applyImageDefaults, baseName, findEtcdArgs, findImageTag } from './command.ts'
+import { type Field, parseDocuments } from './yaml.ts'
+
+/** Larger values are surely mistakes, and would take long to simulate. */
+const MAX_REPLICAS = 15
+
+/** A Pod, StatefulSet or Deployment with an etcd container. */
+interface Workload {
+  /** All objects in the given files. */
+  readonly objects: readonly Field[]
+  readonly object: Field
+  /** The pod or pod template. */
+  readonly pod: Field
+  readonly container: Field
+  readonly namespace: string
+  readonly isCorrected: boolean
+  /** Distinguishes the addresses of several workloads. */
+  readonly number: number
+}
+
+/** Imports the pods that run the etcd server. Services and ConfigMaps may be in any of the files. */
+export function importKubernetes(
+  sources: readonly SourceText[],
+  { isCorrected }: ImportOptions,
+): Deployment {
+  const objects = sources
+    .flatMap(parseDocuments)
+    .flatMap((root) => (root.get('items').isList ? root.get('items').items : root))
+  const workloads = objects.flatMap((object) => {
+    const pod = object.get('kind').text === 'Pod' ? object : object.get('spec', 'template')
+    const container = pod
+      .get('spec', 'containers')
+      .items.find(
+        (candidate) =>
+          findEtcdArgs(readCommand(candidate), candidate.get('image').word.text) !== undefined,
+      )
+    const namespace = object.get('metadata', 'namespace').text ?? 'default'
+    return container === undefined
+      ? []
+      : { objects, object, pod, container, namespace, isCorrected }
+  })
+  return mergeDeployments(
+    workloads.map((workload, number) => importWorkload({ ...workload, number })),
+  )
+}
+
+const readCommand = (container: Field): readonly Word[] =>
+  ['command', 'args'].flatMap((key) => container.get(key).items.map(({ word }) => word))
+
+const isStatefulSet = ({ object }: Workload): boolean => object.get('kind').text === 'StatefulSet'
+
+function importWorkload(workload: Workload): Deployment {
+  const { object, isCorrected } = workload
+  const name = object.get('metadata', 'name').text ?? 'etcd'
+  const replicas = object.get('spec', 'replicas')
+  const count = Number(replicas.text ?? 1)
+  if (
+    !Number.isInteger(count) ||
+    count < 1 ||
+    count > (isStatefulSet(workload) ? MAX_REPLICAS : 1)
+  ) {
+    throwNotUnderstood(
+      replicas.at,
+      `Cannot simulate ${replicas.text} replicas of ${name}.`,
+      `Use a StatefulSet with 1 to ${MAX_REPLICAS} replicas.`,
+    )
+  }
+  const names = Array.from({ length: count }, (_, index) =>
+    isStatefulSet(workload) ? `${name}-${index}` : name,
+  )
+  const pods = mergeDeployments(names.map((pod, index) => importPod(workload, pod, index)))
+  const [first] = pods.members
+  const isStuck =
+    !isCorrected && first !== undefined && needsPeers(first) && hasServingProbe(workload)
+  const ordered = isStuck ? findOrderedStart(workload, names) : []
+  const hidden = isStuck ? findUnpublishedAddresses(workload) : []
+  const members = pods.members.map((member, index) => ({
+    ...member,
+    isHeldBack: ordered.length > 0 && index > 0,
+    container:
+      member.container &&
+      (hidden.length > 0 ? { ...member.container, hostnames: [] } : member.container),
+  }))
+  // Every pod of a workload has the same obstacles.
+  const obstacles = [...pods.obstacles.slice(0, 1), ...ordered, ...hidden]
+  return { ...pods, members, obstacles }
+}
+
+function importPod(workload: Workload, name: string, index: number): Deployment {
+  const { pod, container, namespace, number, isCorrected } = workload
+  const usesHostNetwork = pod.get('spec', 'hostNetwork').text === 'true'
+  const address = `10.244.${number}.${index + 10}`
+  const fields = new Map([
+    ['metadata.name', name],
+    ['metadata.namespace', namespace],
+    ["metadata.labels['apps.kubernetes.io/pod-index']", String(index)],
+    ["metadata.labels['statefulset.kubernetes.io/pod-name']", name],
+    ...(usesHostNetwork ? [] : [['status.podIP', address] as const]),
+  ])
+  const variables = readEnvironment(workload, fields)
+  const command = readCommand(container).map((word) => expand(word, variables, isCorrected))
+  const image = container.get('image').word
+  const known = [...variables]
+    .filter(([variable]) => isReadByEtcd(variable))
+    .map(([variable, word]) => [variable, requireValue(variable, word)] as const)
+  const { env, assumptions } = applyImageDefaults(image, command, new Map(known))
+  const args = findEtcdArgs(command, image.text) ?? []
+  const dns = findHostnames(workload, name, index)
+  const isStaticPod = usesHostNetwork && workload.object === pod
+  const member: Member = {
+    name: isStaticPod ? null : name,
+    at: container.at,
+    platform: isStaticPod ? { kind: 'static-pod' } : { kind: 'kubernetes', namespace },
+    container: usesHostNetwork ? null : { hostnames: dns.hostnames, address, ports: new Map() },
+    args,
+    env,
+    configFile: findConfigMapFile(workload, { args, env }),
+    imageTag: findImageTag(image.text),
+    volumes: listPersistentMounts(workload),
+  }
+  return {
+    members: [member],
+    assumptions: [...assumptions, ...dns.assumptions],
+    obstacles: findShellVariables([...args, ...env.values()], variables),
+  }
+}
+
+/** A variable of a container. Its text is null if the files do not contain its value. */
+type Variable = Omit<Word, 'text'> & { readonly text: string | null }
+type Variables = ReadonlyMap<string, Variable>
+
+function readEnvironment(workload: Workload, fields: ReadonlyMap<string, string>): Variables {
+  const { container, isCorrected } = workload
+  const variables = new Map<string, Variable>()
+  for (const from of container.get('envFrom').items) {
+    const reference = from.get('configMapRef', 'name')
+    if (!reference.exists) continue
+    const data =
+      findObject(workload, 'ConfigMap', reference.text)?.get('data') ??
+      throwMissingConfigMap(reference)
+    for (const [name, value] of data.entries)
+      variables.set(`${from.get('prefix').text ?? ''}${name}`, value.word)
+  }
+  for (const entry of container.get('env').items) {
+    const name = entry.get('name').word.text
+    const from = entry.get('valueFrom')
+    const reference = from.get('configMapKeyRef')
+    if (!from.exists)
+      variables.set(name, expandLeniently(entry.get('value').word, variables, isCorrected))
+    else if (reference.exists) {
+      const value = findObject(workload, 'ConfigMap', reference.get('name').text)?.get(
+        'data',
+        reference.get('key').word.text,
+      )
+      variables.set(name, value?.exists === true ? value.word : { text: null, at: entry.at })
+    } else {
+      // A secret's value does not matter, as long as all members have the same one.
+      const isOpaque = from.get('secretKeyRef').exists && /PASS|TOKEN|SECRET/i.test(name)
+      const text = isOpaque
+        ? REDACTED
+        : (fields.get(from.get('fieldRef', 'fieldPath').word.text) ?? null)
+      variables.set(name, { text, at: entry.at })
+    }
+  }
+  return variables
+}
+
+function requireValue(name: string, { text, at }: Variable): Word {
+  if (text !== null) return { text, at }
+  return throwNotUnderstood(
+    at,
+    `The value of ${name} is not in the given files.`,
+    'Pass the ConfigMap that defines it, or write the value into the manifest.',
+  )
+}
+
+function throwMissingConfigMap({ text, at }: Field): never {
+  return throwNotUnderstood(
+    at,
+    `The ConfigMap ${text} is not in the given files.`,
+    'Pass its manifest too.',
+  )
+}
+
+const KUBERNETES_VARIABLE = /\$\$|\$\((\w+)\)/g
+const SHELL_VARIABLE = /\$\{(\w+)\}|\$(\w+)/g
+
+/** Kubernetes expands `$(NAME)` if the variable is defined, and leaves everything else as it is. */
+function expand({ text, at }: Word, variables: Variables, isCorrected: boolean): Word {
+  const written = isCorrected
+    ? text.replace(SHELL_VARIABLE, (match, braced, name = braced) =>
+        variables.has(name) ? `$(${name})` : match,
+      )
+    : text
+  const expanded = written.replace(KUBERNETES_VARIABLE, (match, name?: string) => {
+    if (name === undefined) return '$'
+    const variable = variables.get(name)
+    return variable === undefined ? match : requireValue(name, variable).text
+  })
+  return { text: expanded, at }
+}
+
+/** A variable that depends on an unknown one is an error only if etcd needs it. */
+function expandLeniently(word: Word, variables: Variables, isCorrected: boolean): Variable {
+  const isUnknown = [...word.text.matchAll(KUBERNETES_VARIABLE)].some(
+    ([, name = '']) => variables.get(name)?.text === null,
+  )
+  return isUnknown ? { text: null, at: word.at } : expand(word, variables, isCorrected)
+}
+
+function findShellVariables(words: readonly Word[], variables: Variables): readonly Obstacle[] {
+  return words.flatMap(({ text, at }) =>
+    [...text.matchAll(SHELL_VARIABLE)].flatMap(([match, braced, name = braced ?? '']) =>
+      variables.has(name)
+        ? {
+            name: 'unexpanded-variable',
+            at,
+            cause: `No shell runs here, and Kubernetes expands only $(${name}), so etcd gets the text ${match}.`,
+            fix: `Write $(${name}) instead of ${match}, and likewise for any other variable.`,
+          }
+        : [],
+    ),
+  )
+}
+
+const findObject = (
+  { objects, namespace }: Workload,
+  kind: string,
+  name: string | undefined,
+): Field | undefined =>
+  objects.find(
+    (object) =>
+      object.get('kind').text === kind &&
+      object.get('metadata', 'name').text === name &&
+      (object.get('metadata', 'namespace').text ?? namespace) === namespace,
+  )
+
+/** Returns the Services whose selector matches the workload's pods. */
+function listServices({ objects, pod }: Workload): readonly Field[] {
+  return objects.filter((object) => {
+    const selector = object.get('spec', 'selector').entries
+    return (
+      object.get('kind').text === 'Service' &&
+      selector.length > 0 &&
+      selector.every(([label, { text }]) => pod.get('metadata', 'labels', label).text === text)
+    )
+  })
+}
+
+function findHostnames(workload: Workload, name: string, index: number) {
+  const { object, objects, namespace } = workload
+  const services = listServices(workload)
+  const serviceNames = services.map((service) => service.get('metadata', 'name').word.text)
+  const governing = object.get('spec', 'serviceName').text
+  const isAssumed =
+    governing !== undefined && !objects.some((other) => other.get('kind').text === 'Service')
+  const isHeadless = services.some(
+    (service) =>
+      service.get('metadata', 'name').text === governing &&
+      service.get('spec', 'clusterIP').text === 'None',
+  )
+  // Departure: a Service always leads to the first of its pods.
+  const names = [
+    ...(isAssumed || isHeadless ? [`${name}.${governing}`] : []),
+    ...(index === 0 ? serviceNames : []),
+  ]
+  const suffixes = ['', `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.cluster.local`]
+  return {
+    hostnames: names.flatMap((host) => suffixes.map((suffix) => host + suffix)),
+    assumptions: [
+      ...(isAssumed
+        ? [`The headless Service ${governing} exists, with publishNotReadyAddresses.`]
+        : []),
+      ...(names.length > 0 && !object.get('metadata', 'namespace').exists
+        ? ['The namespace is "default".']
+        : []),
+    ],
+  }
+}
+
+/** Whether readiness needs an answer from etcd, which it gives only once it has had a quorum. */
+const hasServingProbe = ({ container }: Workload): boolean =>
+  ['readinessProbe', 'startupProbe'].some((key) => {
+    const probe = container.get(key)
+    const runsClient = probe
+      .get('exec', 'command')
+      .items.some(({ word }) => /etcdctl|curl|wget|health/.test(word.text))
+    return runsClient || probe.get('httpGet').exists || probe.get('grpc').exists
+  })
+
+function findOrderedStart(
+  workload: Workload,
+  [first, second]: readonly string[],
+): readonly Obstacle[] {
+  const policy = workload.object.get('spec', 'podManagementPolicy')
+  if (second === undefined || policy.text === 'Parallel') return []
+  return [
+    {
+      name: 'ordered-start',
+      at: policy.at,
+      cause: `${first} is not ready without a quorum, and the StatefulSet creates ${second} only once ${first} is ready.`,
+      fix: 'Set podManagementPolicy: Parallel. The field cannot be changed in place, so recreate the StatefulSet.',
+    },
+  ]
+}
+
+function findUnpublishedAddresses(workload: Workload): readonly Obstacle[] {
+  const name = workload.object.get('spec', 'serviceName').text
+  const field = findObject(workload, 'Service', name)?.get('spec', 'publishNotReadyAddresses')
+  if (field === undefined || field.text === 'true') return []
+  return [
+    {
+      name: 'unready-pods-not-published',
+      at: field.at,
+      cause: `The Service ${name} has DNS records only for ready pods, and no pod is ready before it has found the others.`,
+      fix: `Set publishNotReadyAddresses: true in the Service ${name}.`,
+    },
+  ]
+}
+
+function listPersistentMounts({ object, pod, container }: Workload): readonly Volume[] {
+  const volumes = pod
+    .get('spec', 'volumes')
+    .items.filter(
+      (volume) =>
+        !['emptyDir', 'ephemeral'].some((kind) => volume.entries.some(([key]) => key === kind)),
+    )
+  const names = [
+    ...volumes.map((volume) => volume.get('name').text),
+    ...object
+      .get('spec', 'volumeClaimTemplates')
+      .items.map((claim) => claim.get('metadata', 'name').text),
+  ]
+  return container
+    .get('volumeMounts')
+    .items.filter((mount) => names.includes(mount.get('name').text))
+    .map((mount) => ({
+      inside: mount.get('mountPath').word.text,
+      host:
+        volumes
+          .find((volume) => volume.get('name').text === mount.get('name').text)
+          ?.get('hostPath', 'path').text ?? null,
+    }))
+}
+
+function findConfigMapFile(
+  workload: Workload,
+  launch: Pick<Member, 'args' | 'env'>,
+): Member['configFile'] {
+  const setting = findConfigPath(launch)
+  if (setting === undefined) return null
+  const maps = workload.pod
+    .get('spec', 'volumes')
+    .items.flatMap(
+      (volume) => findObject(workload, 'ConfigMap', volume.get('configMap', 'name').text) ?? [],
+    )
+  const data = maps
+    .map((map) => map.get('data', baseName(setting.text)))
+    .find(({ exists }) => exists)
+  if (data === undefined) {
+    throwNotUnderstood(
+      setting.at,
+      `The configuration file ${setting.text} is in no ConfigMap of the given files.`,
+      'Pass that ConfigMap too, or the file itself instead of this one.',
+    )
+  }
+  // The content of a block scalar begins on the line after its key.
+  return {
+    path: setting.text,
+    source: createSourceText(data.source.file, '\n'.repeat(data.line) + data.word.text),
+  }
+}

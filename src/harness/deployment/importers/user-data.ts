@@ -1,0 +1,76 @@
+import type { SourceText } from '../../../base/text/source.ts'
+import { isButane, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
+import type { Deployment, Member, Word } from '../deployment.ts'
+import { findLine } from './environment.ts'
+
+/** The settings that determine a machine's address and which other members exist. */
+const TOPOLOGY_FLAGS = [
+  'name',
+  'listen-peer-urls',
+  'listen-client-urls',
+  'initial-advertise-peer-urls',
+  'advertise-client-urls',
+  'initial-cluster',
+  'initial-cluster-state',
+  'initial-cluster-token',
+  'discovery',
+  'discovery-srv',
+  'discovery-token',
+  'discovery-endpoints',
+]
+
+/** The size of the cluster that one user-data file with a discovery URL is tried with. */
+const DISCOVERY_SIZE = 3
+
+/**
+ * Imports cloud-config, Butane or Ignition. The simulated machine is provisioned with the file
+ * itself, so `args` holds only the settings that are needed to lay out the cluster.
+ *
+ * @param isOnlyFile A file with variables for its addresses is then used on several machines.
+ */
+export function importUserData(source: SourceText, isOnlyFile: boolean): Deployment {
+  const args = TOPOLOGY_FLAGS.flatMap((flag) => findSetting(source, flag) ?? [])
+  const member: Member = {
+    name: null,
+    at: findLine(source, (line) =>
+      /^\s*(etcd2?:|-?\s*name:\s*["']?etcd[\w-]*\.service)/.test(line),
+    ) ?? { source, line: 1 },
+    platform: { kind: 'user-data' },
+    container: null,
+    args,
+    env: new Map(),
+    configFile: null,
+    imageTag: findVersion(source.text),
+    volumes: null,
+  }
+  const usesDiscovery = args.some(({ text }) => /^--discovery(-token)?=/.test(text))
+  const isShared = isOnlyFile && usesDiscovery && /\$\{?\w*(ipv4|IPV4)/.test(source.text)
+  return {
+    members: isShared
+      ? Array.from({ length: DISCOVERY_SIZE }, (_, index) => ({ ...member, name: `m${index + 1}` }))
+      : [member],
+    assumptions: isShared ? [`${DISCOVERY_SIZE} machines boot with ${source.file}.`] : [],
+    obstacles: [],
+  }
+}
+
+/** Finds `--flag=value`, `--flag value`, `ETCD_FLAG=value` or, under `coreos.etcd`, `flag: value`. */
+function findSetting(source: SourceText, flag: string): Word | undefined {
+  const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
+  // `name:` is also a key of every unit, where it ends in a unit type.
+  const key = `^ +${flag.replaceAll('-', '[-_]')}: +(?!\\S+\\.[a-z]+["']?\\s*$(?<=^ +name:.*))`
+  const pattern = new RegExp(
+    `(?:\\s--?${flag}[= ]|\\b${variable}=|${key})\\\\?["']?([^\\s"'\\\\]+)`,
+  )
+  const at = findLine(source, (line) => pattern.test(line))
+  const value = at && pattern.exec(source.text.split('\n')[at.line - 1] ?? '')?.[1]
+  return at && { text: `--${flag}=${value}`, at }
+}
+
+function findVersion(text: string): string | null {
+  const tag = /(?:\/etcd:|ETCD_IMAGE_TAG=["']?)(v?\d[\w.-]*)/.exec(text)?.[1]
+  if (tag !== undefined) return tag
+  // The etcd that Flatcar ships.
+  if (isButane(text) || looksLikeIgnition(text) || text.includes('etcd-member')) return '3.5'
+  return /^\s+etcd2\b|etcd2\.service/m.test(text) ? '2' : '0.4'
+}

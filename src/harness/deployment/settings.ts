@@ -1,0 +1,91 @@
+// Reads a member's settings, to lay out the cluster and to find their lines. It is lenient, because
+// judging the settings is left to the simulated etcd.
+
+import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
+import type { Member, Volume, Word } from './deployment.ts'
+import { findLine } from './importers/environment.ts'
+
+type Launch = Pick<Member, 'args' | 'env'>
+
+/** A setting, and how the file spells it: `--data-dir`, `ETCD_DATA_DIR` or `data-dir`. */
+export interface Setting extends Word {
+  readonly spelling: string
+}
+
+export const toVariable = (flag: string): string =>
+  `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
+
+export const isReadByEtcd = (variable: string): boolean =>
+  /^(ETCD_|(HTTPS?|NO)_PROXY$)/i.test(variable)
+
+/** Returns the flag of an argument, or undefined if it is a value. */
+export const flagOf = ({ text }: Word): string | undefined =>
+  /^--?([a-z][\w-]*)(?:=|$)/.exec(text)?.[1]
+
+export function findFlag({ args }: Launch, flag: string): Setting | undefined {
+  const index = args.findLastIndex((arg) => flagOf(arg) === flag)
+  const arg = args[index]
+  if (arg === undefined) return undefined
+  const isSwitch = ALL_FLAGS.get(flag)?.type.kind === 'switch'
+  const text = /=(.*)/s.exec(arg.text)?.[1] ?? (isSwitch ? 'true' : args[index + 1]?.text) ?? ''
+  return { text, at: arg.at, spelling: `--${flag}` }
+}
+
+export function findVariable({ env }: Launch, flag: string): Setting | undefined {
+  const spelling = toVariable(flag)
+  const word = env.get(spelling)
+  return word === undefined || word.text === '' ? undefined : { ...word, spelling }
+}
+
+export const findConfigPath = (launch: Launch): Setting | undefined =>
+  findFlag(launch, 'config-file') ?? findVariable(launch, 'config-file')
+
+/** With a configuration file, etcd ignores its flags and variables. */
+export function getSetting(member: Member, flag: string): Setting | undefined {
+  if (member.configFile === null) return findFlag(member, flag) ?? findVariable(member, flag)
+  const { source } = member.configFile
+  const pattern = new RegExp(`^\\s*["']?${flag}["']?\\s*:\\s*["']?([^\\s"'#]*)`)
+  const at = findLine(source, (line) => pattern.test(line))
+  const text = at && pattern.exec(source.text.split('\n')[at.line - 1] ?? '')?.[1]
+  return at && text ? { text, at, spelling: flag } : undefined
+}
+
+export const listUrls = (member: Member, flag: string): readonly string[] =>
+  getSetting(member, flag)
+    ?.text.split(',')
+    .map((url) => url.trim()) ?? []
+
+export interface ClusterEntry {
+  readonly name: string
+  readonly url: string
+}
+
+/** Returns the well-formed entries of `--initial-cluster`. */
+export const listInitialCluster = (member: Member): readonly ClusterEntry[] =>
+  listUrls(member, 'initial-cluster').flatMap((entry) => {
+    const [, name, url] = /^([^=]+)=(https?:\/\/[\w.-]+:\d+)\/?$/.exec(entry) ?? []
+    return name === undefined || url === undefined ? [] : { name, url }
+  })
+
+/** Whether a new member needs another one for its first quorum. */
+export const needsPeers = (member: Member): boolean =>
+  new Set(listInitialCluster(member).map(({ name }) => name)).size > 1
+
+/** Returns the volume that contains a path of the container. */
+export const findVolume = ({ volumes }: Member, path: string): Volume | undefined =>
+  volumes?.find(({ inside }) => `${path}/`.startsWith(`${inside.replace(/\/$/, '')}/`))
+
+export const hostOf = (url: string): string => /^\w+:\/\/([^/:]*)/.exec(url)?.[1] ?? ''
+
+export const portOf = (url: string): string => /:(\d+)\/?$/.exec(url)?.[1] ?? ''
+
+export const isLoopback = (host: string): boolean => host === 'localhost' || host.startsWith('127.')
+
+/** Returns etcdctl's flags for reaching a member from its own machine. */
+export function listConnectionFlags(member: Member): readonly string[] {
+  const [url = 'http://127.0.0.1:2379'] = listUrls(member, 'listen-client-urls')
+  const endpoint = `--endpoints=${url.replace('0.0.0.0', '127.0.0.1')}`
+  if (!url.startsWith('https:')) return [endpoint]
+  // The simulation assumes that certificates are valid, so any name will do.
+  return [endpoint, '--cacert=ca.crt', '--cert=client.crt', '--key=client.key']
+}

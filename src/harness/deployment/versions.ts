@@ -1,0 +1,54 @@
+import {
+  capabilitiesOf,
+  DEFAULT_ETCD_VERSION,
+  type EtcdVersion,
+  parseEtcdVersion,
+  V3_VERSIONS,
+} from '../../base/version.ts'
+import { ALL_FLAGS, flagsOf } from '../../etcd/server/options/flag-table.ts'
+import type { Member } from './deployment.ts'
+import { getSetting } from './settings.ts'
+
+export interface VersionChoice {
+  readonly version: EtcdVersion
+  /** Null if the file names exactly the release that is simulated. */
+  readonly assumption: string | null
+}
+
+/** Chooses the simulated version for a member. `members` are all members of its cluster. */
+export function chooseVersion({ imageTag }: Member, members: readonly Member[]): VersionChoice {
+  const [, major, minor = '0'] = /^v?(\d+)(?:\.(\d+))?/.exec(imageTag ?? '') ?? []
+  if (major === undefined) {
+    const version = guessVersion(members)
+    const reason =
+      imageTag === null
+        ? 'The files name no etcd version'
+        : `The image tag "${imageTag}" names no version`
+    return {
+      version,
+      assumption: `${reason}, so ${capabilitiesOf(version).release} is simulated. Choose another with --etcd-version.`,
+    }
+  }
+  const isNewer = Number(major) > 3 || (major === '3' && Number(minor) > 4)
+  const closest = (isNewer ? V3_VERSIONS.at(-1) : V3_VERSIONS[0]) ?? DEFAULT_ETCD_VERSION
+  const version = parseEtcdVersion(`${major}.${minor}`) ?? closest
+  const { release } = capabilitiesOf(version)
+  return {
+    version,
+    assumption:
+      imageTag?.replace(/^v/, '') === release
+        ? null
+        : `etcd ${imageTag} behaves like ${release}, which is simulated.`,
+  }
+}
+
+/** Returns the default version, unless only others have all the flags that the files use. */
+function guessVersion(members: readonly Member[]): EtcdVersion {
+  const used = [...ALL_FLAGS.keys()].filter((flag) =>
+    members.some((member) => getSetting(member, flag) !== undefined),
+  )
+  const fitting = V3_VERSIONS.filter((version) => used.every((flag) => flagsOf(version).has(flag)))
+  return fitting.includes(DEFAULT_ETCD_VERSION)
+    ? DEFAULT_ETCD_VERSION
+    : (fitting.at(-1) ?? DEFAULT_ETCD_VERSION)
+}
