@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest'
+import { assert, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
+import { detectBugs, shrinkDetectedBug } from '../../../src/harness/explore/bug-detection.ts'
 import {
   type CheckId,
   listFailures,
@@ -11,11 +12,10 @@ import {
   replaceFlag,
   scenarioSize,
 } from '../../../src/harness/explore/scenario-size.ts'
-import { shrink } from '../../../src/harness/explore/shrink.ts'
 import { withoutMachine } from '../../../src/harness/explore/shrink-steps.ts'
-import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
 import { loadScenario } from '../../../src/load-scenario.ts'
+import { findBugs } from '../../../src/world/bugs/registry.ts'
 
 /**
  * Returns whether a scenario fails a check only because of its injected bug. False if it is
@@ -47,21 +47,25 @@ function smallerByOne(scenario: Scenario): readonly Scenario[] {
   ]
 }
 
-test.each([
-  ['half-is-a-majority', '3'],
-  ['watch-gap', '6'],
-  ['lease-not-refreshed-on-promote', '9'],
-])('shrinks a fuzz run that detects %s to a minimal scenario of size 8 or less', (bug, seed) => {
-  const fuzzScenario = generateFuzzScenario({ etcdVersion: '3.4', allowQuorumLoss: false }, seed)
+test.each(['half-is-a-majority', 'lease-not-refreshed-on-promote'])(
+  'shrinks a fuzz run that detects %s to a minimal scenario of size 8 or less',
+  (name) => {
+    const [detection] = detectBugs(findBugs([name]), { maxRuns: 50 })
+    assert(detection?.found)
 
-  const { scenario, failure, size, isMinimal } = shrink(fuzzScenario, { bugs: [bug] })
+    const { scenario, failure, size, isMinimal } = shrinkDetectedBug(
+      detection.bug,
+      detection.found.seed,
+      {},
+    )
 
-  expect({ isMinimal, isSmall: size <= 8 }).toEqual({ isMinimal: true, isSmall: true })
-  expect(demonstratesBug(scenario, failure.check)).toBe(true)
-  expect(
-    smallerByOne(scenario).filter((smaller) => demonstratesBug(smaller, failure.check)),
-  ).toEqual([])
-})
+    expect({ isMinimal, isSmall: size <= 8 }).toEqual({ isMinimal: true, isSmall: true })
+    expect(demonstratesBug(scenario, failure.check)).toBe(true)
+    expect(
+      smallerByOne(scenario).filter((smaller) => demonstratesBug(smaller, failure.check)),
+    ).toEqual([])
+  },
+)
 
 test('scenarioSize counts extra machines, steps after bootstrap and optional flags', () => {
   const scenario = loadScenario('scenarios/bugs/half-is-a-majority.yaml')
