@@ -8,6 +8,7 @@ import { keyMemoryBenchmark } from './key-memory.ts'
 import { pageBenchmark } from './page.ts'
 import { raftBenchmark } from './raft.ts'
 import { scaleBenchmark } from './scale.ts'
+import { serveBenchmark } from './serve.ts'
 import { startupBenchmark } from './startup.ts'
 import { stepBackBenchmark } from './step-back.ts'
 import { CASE } from './subprocess.ts'
@@ -28,6 +29,7 @@ export interface Benchmark {
 const BENCHMARKS: readonly Benchmark[] = [
   usersBenchmark,
   detectionBenchmark,
+  serveBenchmark,
   kernelBenchmark,
   worldBenchmark,
   scaleBenchmark,
