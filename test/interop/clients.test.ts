@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { requireInput } from '../support/required-input.ts'
 import { run } from './child.ts'
+import { buildGoProgram, GO_INPUT } from './go.ts'
 import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
 const example = (path: string): string =>
@@ -14,11 +15,7 @@ const hasPython = requireInput({
   hint: 'On Debian, install python3-etcd3.',
 })
 
-const hasGo = requireInput({
-  name: 'go',
-  isPresent: existsSync('/usr/bin/go') && existsSync('/usr/share/gocode/src/go.etcd.io/etcd'),
-  hint: 'On Debian, install golang-go and golang-etcd-server-dev.',
-})
+const hasGo = requireInput(GO_INPUT)
 
 let world: ServedWorld | undefined
 afterAll(() => world?.stop())
@@ -48,16 +45,23 @@ test.runIf(hasPython)('the Python example writes and reads a key', async () => {
   expect([out, err]).toEqual(['green\n', ''])
 })
 
-// The first run compiles gRPC and the client.
-test.runIf(hasGo)('the Go example writes and reads a key', { timeout: 600_000 }, async () => {
-  const env = {
-    ETCD_ENDPOINT: '127.77.10.13:2379',
-    GO111MODULE: 'off',
-    GOPATH: '/usr/share/gocode',
-    GOFLAGS: '-p=1',
-  }
+describe.runIf(hasGo)('the Go client', { timeout: 600_000 }, () => {
+  const endpoint = '127.77.10.13:2379'
 
-  const { out, err } = await run(['/usr/bin/go', 'run', example('client-go/main.go')], { env })
+  test('writes and reads a key in the example', async () => {
+    const program = await buildGoProgram(example('client-go/main.go'))
 
-  expect([out, err]).toEqual(['green\n', ''])
+    const { out, err } = await run([program], { env: { ETCD_ENDPOINT: endpoint } })
+
+    expect([out, err]).toEqual(['green\n', ''])
+  })
+
+  test('cancels 3000 streams on one connection, and receives 80 MB of watch history', async () => {
+    const program = await buildGoProgram(fileURLToPath(new URL('go-load/main.go', import.meta.url)))
+
+    const cancelled = await run([program, endpoint, 'cancel', '3000'])
+    const watched = await run([program, endpoint, 'history', '80'])
+
+    expect([cancelled, watched]).toMatchObject([{ code: 0, err: '' }, { code: 0, err: '' }])
+  })
 })

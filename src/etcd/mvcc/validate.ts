@@ -26,82 +26,92 @@ export function validateRangeRequest({
  * Source: etcd v3.4.23, v3rpc/key.go.
  */
 export function validateTxnRequest(request: TxnRequest, maxOps: number): KvError | undefined {
-  const operations: Operation[] = []
-  for (const operation of flatten({ op: { requestTxn: request }, route: [], maxOps })) {
-    const error = operationError(operation)
-    if (error !== undefined) return error
-    operations.push(operation)
-  }
-  return hasDuplicateKey(operations) ? 'duplicate-key' : undefined
-}
-
-/** An operation at any depth, in either branch. */
-interface Operation {
-  readonly op: RequestOp
-  /** Two numbers per enclosing transaction: the branch (0 success, 1 failure), and the index in it. */
-  readonly route: readonly number[]
-  /** `--max-txn-ops`, less the sizes of the enclosing transactions. */
-  readonly maxOps: number
+  const error = findError({ requestTxn: request }, maxOps)
+  if (error !== undefined) return error
+  const isUnique = [request.success, request.failure].every((ops) => collectWrites(ops) !== undefined)
+  return isUnique ? undefined : 'duplicate-key'
 }
 
 const sizeOf = ({ compare, success, failure }: TxnRequest): number =>
   Math.max(compare.length, success.length, failure.length)
 
-/** Yields an operation and all that it contains. Lazy, so that `maxOps` also bounds the depth. */
-function* flatten(operation: Operation): Generator<Operation> {
-  yield operation
-  const txn = operation.op.requestTxn
-  if (txn === undefined) return
-  const maxOps = operation.maxOps - sizeOf(txn)
-  for (const [branch, ops] of [txn.success, txn.failure].entries()) {
-    for (const [index, op] of ops.entries()) {
-      yield* flatten({ op, route: [...operation.route, branch, index], maxOps })
-    }
-  }
-}
-
-function operationError({ op, maxOps }: Operation): KvError | undefined {
+/** @param maxOps `--max-txn-ops`, less the sizes of the enclosing transactions. It bounds the depth. */
+function findError(op: RequestOp, maxOps: number): KvError | undefined {
   if (op.requestPut !== undefined) return validatePutRequest(op.requestPut)
   const keyed = op.requestRange ?? op.requestDeleteRange
   if (keyed !== undefined) return validateRangeRequest(keyed)
-  if (op.requestTxn === undefined) return 'key-not-found'
-  if (sizeOf(op.requestTxn) > maxOps) return 'too-many-operations'
-  return op.requestTxn.compare.some(({ key }) => key === '') ? 'key-not-provided' : undefined
+  const txn = op.requestTxn
+  if (txn === undefined) return 'key-not-found'
+  if (sizeOf(txn) > maxOps) return 'too-many-operations'
+  if (txn.compare.some(({ key }) => key === '')) return 'key-not-provided'
+  for (const inner of [...txn.success, ...txn.failure]) {
+    const error = findError(inner, maxOps - sizeOf(txn))
+    if (error !== undefined) return error
+  }
+  return undefined
 }
 
-/** Returns true if one execution could put a key twice, or both put and delete it. */
-function hasDuplicateKey(operations: readonly Operation[]): boolean {
-  const deletes = operations.filter(({ op }) => op.requestDeleteRange !== undefined)
-  // If any two puts of a key can both execute, so can two consecutive ones.
-  const previousPuts = new Map<string, Operation>()
-  for (const put of operations) {
-    const key = put.op.requestPut?.key
-    if (key === undefined) continue
-    const previous = previousPuts.get(key)
-    if (previous !== undefined && canBothExecute(previous, put)) return true
-    previousPuts.set(key, put)
-    const conflicts = (del: Operation): boolean =>
-      deletesKey(del, key) && canBothExecute(put, del) && !isMissedByEtcd(put, del)
-    if (deletes.some(conflicts)) return true
+/** The keys from `from` up to, but excluding, `to`. */
+interface Interval {
+  readonly from: string
+  readonly to: string
+}
+
+/** What a list of operations may write, at any depth and in either branch. */
+interface Writes {
+  readonly puts: ReadonlySet<string>
+  /** Sorted and disjoint. */
+  readonly deletes: readonly Interval[]
+}
+
+/**
+ * Returns undefined if one execution of the operations could put a key twice, or both put and
+ * delete it. Like etcd, it misses a put in one nested transaction and a delete in a later one.
+ *
+ * Source: etcd v3.4.23, v3rpc/key.go, checkIntervals.
+ */
+function collectWrites(ops: readonly RequestOp[]): Writes | undefined {
+  const puts = new Set<string>()
+  let deletes = mergeIntervals(ops.flatMap(({ requestDeleteRange: del }) => (del ? [toInterval(del)] : [])))
+  const addPuts = (keys: readonly string[]): boolean =>
+    keys.every((key) => !puts.has(key) && !contains(deletes, key) && puts.add(key))
+  for (const { requestTxn } of ops) {
+    if (requestTxn === undefined) continue
+    const success = collectWrites(requestTxn.success)
+    const failure = collectWrites(requestTxn.failure)
+    if (success === undefined || failure === undefined) return undefined
+    // Only one branch executes, so both may put the same key.
+    if (!addPuts([...new Set([...success.puts, ...failure.puts])])) return undefined
+    deletes = mergeIntervals([...deletes, ...success.deletes, ...failure.deletes])
+  }
+  return addPuts(ops.flatMap(({ requestPut }) => requestPut?.key ?? [])) ? { puts, deletes } : undefined
+}
+
+/** As in etcd, the range end `\0` is compared literally here, so an open range contains no key. */
+const toInterval = ({ key, rangeEnd }: DeleteRangeRequest): Interval => ({
+  from: key,
+  to: rangeEnd === '' ? `${key}\0` : rangeEnd,
+})
+
+function mergeIntervals(intervals: Interval[]): readonly Interval[] {
+  const merged: Interval[] = []
+  for (const next of intervals.sort((a, b) => (a.from < b.from ? -1 : 1))) {
+    const last = merged.at(-1)
+    if (last === undefined || next.from > last.to) {
+      if (next.from < next.to) merged.push(next)
+    } else if (next.to > last.to) merged[merged.length - 1] = { from: last.from, to: next.to }
+  }
+  return merged
+}
+
+function contains(intervals: readonly Interval[], key: string): boolean {
+  let [low, high] = [0, intervals.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    const { from = '', to = '' } = intervals[middle] ?? {}
+    if (key < from) high = middle
+    else if (key >= to) low = middle + 1
+    else return true
   }
   return false
-}
-
-const findFork = (a: Operation, b: Operation): number =>
-  a.route.findIndex((choice, position) => choice !== b.route[position])
-
-/** Routes that fork at an even position lie in opposite branches of one transaction. */
-const canBothExecute = (a: Operation, b: Operation): boolean => findFork(a, b) % 2 === 1
-
-/** etcd misses the conflict of a put in one nested transaction with a delete in a later one. */
-function isMissedByEtcd(put: Operation, del: Operation): boolean {
-  const fork = findFork(put, del)
-  const areBothNested = Math.min(put.route.length, del.route.length) > fork + 1
-  return areBothNested && (put.route[fork] ?? 0) < (del.route[fork] ?? 0)
-}
-
-/** As in etcd, the range end `\0` is compared literally here, so an open range matches no key. */
-function deletesKey({ op: { requestDeleteRange: range } }: Operation, key: string): boolean {
-  if (range === undefined) return false
-  return range.rangeEnd === '' ? range.key === key : range.key <= key && key < range.rangeEnd
 }

@@ -39,9 +39,10 @@ export function createProtocolMux(http: HttpServer, onStream: StreamListener): S
         return
       }
       const connection = new GrpcConnection(socket)
-      http2.once('session', (session) =>
-        enforceKeepalivePolicy(session, () => connection.responseFrames),
-      )
+      http2.once('session', (session) => {
+        connection.attach(session)
+        enforceKeepalivePolicy(session, connection)
+      })
       http2.emit('connection', connection)
     })
   })

@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { RequestOp } from '../../../src/etcd/mvcc/request.ts'
 import { validateTxnRequest } from '../../../src/etcd/mvcc/validate.ts'
@@ -40,4 +41,34 @@ test.each([
   ],
 ] as const)('validates %s', (_, success, expected) => {
   expect(validateTxnRequest({ compare: [], success, failure: [] }, 3)).toBe(expected)
+})
+
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index)
+
+// Comparing every put with every delete takes minutes here.
+test('validates 74,000 nested puts and as many deletes', () => {
+  const tree = (leaf: (key: string) => RequestOp): RequestOp[] =>
+    range(42).map((a) =>
+      nested(...range(42).map((b) => nested(...range(42).map((c) => leaf(`${a}/${b}/${c}`))))),
+    )
+  const deletes = tree((key) => remove(`${key}/a`, `${key}/z`))
+  const validate = (...last: RequestOp[]) => {
+    const success = [...deletes, ...tree(put), ...last]
+    return validateTxnRequest({ compare: [], success, failure: [] }, 256)
+  }
+
+  expect([validate(), validate(put('7/7/7/m'))]).toEqual([undefined, 'duplicate-key'])
+})
+
+test('finds a put in any set of overlapping, adjacent or empty deleted ranges', () => {
+  const key = fc.string({ unit: fc.constantFrom('\0', 'a', 'b', 'c'), minLength: 1, maxLength: 2 })
+  const ranges = fc.array(fc.tuple(key, fc.oneof(key, fc.constant(''))))
+  fc.assert(
+    fc.property(ranges, key, (deleted, written) => {
+      const success = [...deleted.map(([from, to]) => nested(remove(from, to))), put(written)]
+      const isDeleted = deleted.some(([from, to]) => (to === '' ? from === written : from <= written && written < to))
+
+      expect(validateTxnRequest({ compare: [], success, failure: [] }, 128)).toBe(isDeleted ? 'duplicate-key' : undefined)
+    }),
+  )
 })

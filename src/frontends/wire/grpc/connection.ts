@@ -1,10 +1,11 @@
-import { constants } from 'node:http2'
+import { constants, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 
 const PREFACE_BYTES = 24
 const FRAME_HEADER_BYTES = 9
-const FRAME = { data: 0, headers: 1, goAway: 7 } as const
+const FRAME = { data: 0, headers: 1, reset: 3, goAway: 7 } as const
+const RESET_PAYLOAD_BYTES = 4
 /** The default SETTINGS_MAX_FRAME_SIZE. A header with a greater length is not a valid frame. */
 const MAX_FRAME_BYTES = 16_384
 
@@ -19,12 +20,16 @@ const WITH_DOTS = Buffer.from([0x9d, 0x29, 0xae, 0xe2, 0xeb])
 const LAST_BIT = 0x80
 
 /**
- * Wraps a socket to make Node's HTTP/2 server behave like etcd's in two respects.
+ * Wraps a socket to make Node's HTTP/2 server behave like etcd's in three respects.
  *
  * The first request may have a whole URL as its `:authority`. The Go client sends that for `etcdctl
  * endpoint status --cluster`, and Node would reset the stream. Also, a protocol error closes the
  * connection immediately and without a GOAWAY frame, whereas Node sends one and sometimes keeps the
  * connection open.
+ *
+ * Finally, a client may cancel any number of calls. nghttp2 takes more than 1000 RST_STREAM frames
+ * in a burst for an attack and drops the connection, and Node 20 cannot raise that limit. These
+ * frames are therefore taken out of the input, and their streams are closed from this side.
  *
  * Source: etcd v3.4.23, clientv3/client.go, dial; grpc-go v1.33.3,
  * internal/transport/http2_server.go, HandleStreams.
@@ -33,8 +38,16 @@ export class GrpcConnection extends Duplex {
   /** Number of DATA and HEADERS frames sent. */
   responseFrames = 0
   private readonly socket: Socket
-  /** Input buffered while waiting for the first HEADERS frame. Undefined afterwards. */
-  private initialInput: Buffer | undefined = Buffer.alloc(0)
+  /** The start of an incoming frame that cannot be judged until more of it arrives. */
+  private heldInput: Buffer = Buffer.alloc(0)
+  /** Incoming bytes to pass on before the next frame starts. */
+  private inputRemainder = PREFACE_BYTES
+  private readonly streams = new Map<number, ServerHttp2Stream>()
+  /** The ID of the last stream that the client opened, and of the last that Node announced. */
+  private lastOpenedId = 0
+  private lastAnnouncedId = 0
+  /** Streams that were cancelled before Node announced them. */
+  private readonly cancelledEarly = new Set<number>()
 
   /**
    * Node writes the three or more frames of a response separately. They are batched into one socket
@@ -50,6 +63,22 @@ export class GrpcConnection extends Duplex {
     socket.on('data', (chunk: Buffer) => this.handleInput(chunk))
     socket.on('end', () => this.push(null))
     socket.on('close', () => this.destroy())
+  }
+
+  /** Follows the streams of the session that runs on this connection. */
+  attach(session: ServerHttp2Session): void {
+    session.on('stream', (stream) => {
+      const id = stream.id ?? 0
+      this.lastAnnouncedId = id
+      this.streams.set(id, stream)
+      stream.on('close', () => this.streams.delete(id))
+      if (this.cancelledEarly.delete(id)) this.cancelStream(id)
+    })
+  }
+
+  /** The number of calls in progress. */
+  get activeCalls(): number {
+    return this.streams.size
   }
 
   override _read(): void {
@@ -107,32 +136,38 @@ export class GrpcConnection extends Duplex {
   }
 
   private handleInput(chunk: Buffer): void {
-    const hasCapacity =
-      this.initialInput === undefined
-        ? this.push(chunk)
-        : this.handleInitialInput(this.initialInput, chunk)
-    if (!hasCapacity) this.socket.pause()
+    const bytes = this.heldInput.length === 0 ? chunk : Buffer.concat([this.heldInput, chunk])
+    let from = 0
+    let at = this.inputRemainder
+    while (at + FRAME_HEADER_BYTES <= bytes.length) {
+      const length = bytes.readUIntBE(at, 3)
+      const kind = bytes[at + 3]
+      const id = bytes.readUInt32BE(at + 5) & 0x7fff_ffff
+      const next = at + FRAME_HEADER_BYTES + length
+      const isReset = kind === FRAME.reset && length === RESET_PAYLOAD_BYTES && id !== 0
+      const isFirstRequest = kind === FRAME.headers && this.lastOpenedId === 0 && length <= MAX_FRAME_BYTES
+      if ((isReset || isFirstRequest) && next > bytes.length) break
+      if (isFirstRequest) patchAuthority(bytes.subarray(at, next))
+      if (kind === FRAME.headers) this.lastOpenedId = Math.max(this.lastOpenedId, id)
+      else if (isReset) {
+        this.forward(bytes.subarray(from, at))
+        this.cancelStream(id)
+        from = next
+      }
+      at = next
+    }
+    this.heldInput = bytes.subarray(at)
+    this.inputRemainder = Math.max(0, at - bytes.length)
+    this.forward(bytes.subarray(from, at))
   }
 
-  /** Forwards only complete frames until the first HEADERS frame, which it patches. */
-  private handleInitialInput(buffered: Buffer, chunk: Buffer): boolean {
-    const bytes = buffered.length === 0 ? chunk : Buffer.concat([buffered, chunk])
-    let end = bytes.toString('latin1', 0, 3) === 'PRI' ? PREFACE_BYTES : 0
-    while (bytes.length >= end + FRAME_HEADER_BYTES) {
-      const length = bytes.readUIntBE(end, 3)
-      const next = end + FRAME_HEADER_BYTES + length
-      const isRequest = bytes[end + 3] === FRAME.headers && bytes.length >= next
-      if (isRequest || length > MAX_FRAME_BYTES) {
-        if (isRequest) patchAuthority(bytes.subarray(end, next))
-        this.initialInput = undefined
-        return this.push(bytes)
-      }
-      if (bytes.length < next) break
-      end = next
-    }
-    const completeBytes = Math.min(end, bytes.length)
-    this.initialInput = bytes.subarray(completeBytes)
-    return completeBytes === 0 || this.push(bytes.subarray(0, completeBytes))
+  private forward(bytes: Buffer): void {
+    if (bytes.length > 0 && !this.push(bytes)) this.socket.pause()
+  }
+
+  private cancelStream(id: number): void {
+    if (id <= this.lastAnnouncedId) this.streams.get(id)?.close(constants.NGHTTP2_CANCEL)
+    else if (id <= this.lastOpenedId) this.cancelledEarly.add(id)
   }
 }
 

@@ -1,4 +1,5 @@
 import { constants, type ServerHttp2Session } from 'node:http2'
+import type { GrpcConnection } from './connection.ts'
 
 /** Source: etcd v3.4.23, embed/config.go, DefaultGRPCKeepAliveMinTime. */
 const MIN_PING_INTERVAL_MS = 5000
@@ -12,27 +13,20 @@ const MAX_PING_VIOLATIONS = 2
 /**
  * Enforces gRPC's keepalive policy: sends GOAWAY to a client that pings too often. Sending a
  * response resets the count of violations.
- * @param responseFrames Returns the number of response frames sent on this connection.
  * Source: grpc-go v1.33.3, internal/transport/http2_server.go, handlePing.
  */
 export function enforceKeepalivePolicy(
   session: ServerHttp2Session,
-  responseFrames: () => number,
+  connection: GrpcConnection,
 ): void {
-  let [calls, violations, lastResponseFrames, lastAt] = [0, 0, 0, Number.NEGATIVE_INFINITY]
-  session.on('stream', (stream) => {
-    calls += 1
-    stream.once('close', () => {
-      calls -= 1
-    })
-  })
+  let [violations, lastResponseFrames, lastAt] = [0, 0, Number.NEGATIVE_INFINITY]
   session.on('ping', () => {
     const now = performance.now()
     const isTooSoon =
-      now - lastAt < (calls === 0 ? MIN_IDLE_PING_INTERVAL_MS : MIN_PING_INTERVAL_MS)
+      now - lastAt < (connection.activeCalls === 0 ? MIN_IDLE_PING_INTERVAL_MS : MIN_PING_INTERVAL_MS)
     lastAt = now
-    if (responseFrames() !== lastResponseFrames) {
-      lastResponseFrames = responseFrames()
+    if (connection.responseFrames !== lastResponseFrames) {
+      lastResponseFrames = connection.responseFrames
       violations = 0
     } else if (isTooSoon) violations += 1
     if (violations <= MAX_PING_VIOLATIONS || session.destroyed) return
