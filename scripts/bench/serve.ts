@@ -61,7 +61,12 @@ function peakMb({ pid }: Child): number {
 }
 
 /** Runs a workload and returns the cluster's CPU time per operation, in milliseconds. */
-async function load(program: string, cluster: Cluster, name: string, count: number): Promise<number> {
+async function load(
+  program: string,
+  cluster: Cluster,
+  name: string,
+  count: number,
+): Promise<number> {
   const before = sum(cluster, (child) => child.cpuSeconds)
   const { code, err } = await runProgram([program, cluster.leader, name, String(count)])
   if (code !== 0) throw new Error(`The workload ${name} failed:\n${err}`)

@@ -62,6 +62,9 @@ describe.runIf(hasGo)('the Go client', { timeout: 600_000 }, () => {
     const cancelled = await run([program, endpoint, 'cancel', '3000'])
     const watched = await run([program, endpoint, 'history', '80'])
 
-    expect([cancelled, watched]).toMatchObject([{ code: 0, err: '' }, { code: 0, err: '' }])
+    expect([cancelled, watched]).toMatchObject([
+      { code: 0, err: '' },
+      { code: 0, err: '' },
+    ])
   })
 })

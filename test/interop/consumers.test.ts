@@ -33,9 +33,16 @@ interface Example {
 }
 
 /** Checks that an example prints what its README says, and that no invariant is violated. */
-async function checkExample({ name, address, user }: Example, { expect, onTestFinished }: TestContext) {
+async function checkExample(
+  { name, address, user }: Example,
+  { expect, onTestFinished }: TestContext,
+) {
   const world = await serve()
-  const env = { ETCD_ENDPOINTS: world.endpoints.join(), ETCDSIM_CONTROL: world.control, ADDRESS: address }
+  const env = {
+    ETCD_ENDPOINTS: world.endpoints.join(),
+    ETCDSIM_CONTROL: world.control,
+    ADDRESS: address,
+  }
   const asUser =
     user !== undefined && process.getuid?.() === 0
       ? [`--reuid=${user}`, `--regid=${user}`, '--clear-groups']
@@ -56,11 +63,14 @@ async function checkExample({ name, address, user }: Example, { expect, onTestFi
 }
 
 describe('on `etcdsim serve`', { timeout: 600_000 }, () => {
-  test.runIf(hasKubernetes)('kube-apiserver keeps its objects through a partition and a leader loss', (context) =>
-    checkExample({ name: 'kubernetes', address: '127.77.20.1' }, context),
+  test.runIf(hasKubernetes)(
+    'kube-apiserver keeps its objects through a partition and a leader loss',
+    (context) => checkExample({ name: 'kubernetes', address: '127.77.20.1' }, context),
   )
 
-  test.runIf(hasPatroni)('Patroni fails over when the member of the primary is partitioned', (context) =>
-    checkExample({ name: 'patroni', address: '127.77.21.1', user: 'postgres' }, context),
+  test.runIf(hasPatroni)(
+    'Patroni fails over when the member of the primary is partitioned',
+    (context) =>
+      checkExample({ name: 'patroni', address: '127.77.21.1', user: 'postgres' }, context),
   )
 })

@@ -28,7 +28,9 @@ export function validateRangeRequest({
 export function validateTxnRequest(request: TxnRequest, maxOps: number): KvError | undefined {
   const error = findError({ requestTxn: request }, maxOps)
   if (error !== undefined) return error
-  const isUnique = [request.success, request.failure].every((ops) => collectWrites(ops) !== undefined)
+  const isUnique = [request.success, request.failure].every(
+    (ops) => collectWrites(ops) !== undefined,
+  )
   return isUnique ? undefined : 'duplicate-key'
 }
 
@@ -72,7 +74,9 @@ interface Writes {
  */
 function collectWrites(ops: readonly RequestOp[]): Writes | undefined {
   const puts = new Set<string>()
-  let deletes = mergeIntervals(ops.flatMap(({ requestDeleteRange: del }) => (del ? [toInterval(del)] : [])))
+  let deletes = mergeIntervals(
+    ops.flatMap(({ requestDeleteRange: del }) => (del ? [toInterval(del)] : [])),
+  )
   const addPuts = (keys: readonly string[]): boolean =>
     keys.every((key) => !puts.has(key) && !contains(deletes, key) && puts.add(key))
   for (const { requestTxn } of ops) {
@@ -82,9 +86,12 @@ function collectWrites(ops: readonly RequestOp[]): Writes | undefined {
     if (success === undefined || failure === undefined) return undefined
     // Only one branch executes, so both may put the same key.
     if (!addPuts([...new Set([...success.puts, ...failure.puts])])) return undefined
-    deletes = mergeIntervals([...deletes, ...success.deletes, ...failure.deletes])
+    if (success.deletes.length + failure.deletes.length > 0)
+      deletes = mergeIntervals(deletes.concat(success.deletes, failure.deletes))
   }
-  return addPuts(ops.flatMap(({ requestPut }) => requestPut?.key ?? [])) ? { puts, deletes } : undefined
+  return addPuts(ops.flatMap(({ requestPut }) => requestPut?.key ?? []))
+    ? { puts, deletes }
+    : undefined
 }
 
 /** As in etcd, the range end `\0` is compared literally here, so an open range contains no key. */

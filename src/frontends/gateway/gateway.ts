@@ -183,7 +183,7 @@ export class Gateway {
     this.ticker.anchor()
   }
 
-  private createHandler({ to, isTls }: Route): (socket: Socket) => void {
+  private createHandler({ to, tls }: Route): (socket: Socket) => void {
     const { session, router } = this
     const context: BridgeContext = {
       session,
@@ -200,7 +200,8 @@ export class Gateway {
         to.port !== PEER_PORT,
       onError: this.options.onError,
     })
-    return isTls ? this.tls.wrap(server) : (socket) => void server.emit('connection', socket)
+    if (tls !== 'off') return this.tls.wrap(server, tls === 'mutual')
+    return (socket) => void server.emit('connection', socket)
   }
 
   private catchUp(input: 'new' | 'more'): void {

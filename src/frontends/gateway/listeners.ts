@@ -20,7 +20,8 @@ export interface SimulatedPort {
 export interface Route {
   readonly from: RealPort
   readonly to: SimulatedPort
-  readonly isTls: boolean
+  /** With `mutual`, clients must present a certificate. */
+  readonly tls: 'off' | 'on' | 'mutual'
 }
 
 export interface ListenersOptions {
@@ -44,7 +45,7 @@ const RETRY_MS = 1000
 const keyOf = ({ address, port }: RealPort): string => `${address}:${port}`
 
 const isSameRoute = (a: Route, b: Route | undefined): boolean =>
-  a.to.address === b?.to.address && a.to.port === b.to.port && a.isTls === b.isTls
+  a.to.address === b?.to.address && a.to.port === b.to.port && a.tls === b.tls
 
 /**
  * The real listening sockets. A port is open for as long as it has a route, and its connections are
@@ -91,7 +92,7 @@ export class Listeners {
       listener.active = undefined
       for (const socket of listener.sockets) {
         // Under TLS a socket does not know whether it is shutting down, so a reset is not safe.
-        if (active.route.isTls) socket.destroy()
+        if (active.route.tls !== 'off') socket.destroy()
         else resetSocket(socket)
       }
       if (listener.isReserved || wanted.has(key)) continue

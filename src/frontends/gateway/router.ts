@@ -47,32 +47,38 @@ export class Router {
   routes(run: Simulation): readonly Route[] {
     const { addressing } = this
     const open = run.openPorts()
-    return open.flatMap(({ host, addresses, port, mode }) => {
+    return open.flatMap((listener) => {
+      const { host, addresses, port, mode } = listener
       if (mode === 'refusing' || mode === 'absent') return []
       const isClientPort = port === findClientPort(run, open, host)
-      const isTls = isClientPort && this.isTls(run, host)
+      const tls = this.tlsOf(run, host, listener, isClientPort)
       if (addressing.kind === 'loopback') {
         return addresses
           .filter((address) => address.startsWith('127.'))
-          .map((address) => ({ from: { address, port }, to: { host, address, port }, isTls }))
+          .map((address) => ({ from: { address, port }, to: { host, address, port }, tls }))
       }
       const from = addressing.ports.get(host)
       const [address] = addresses
       if (!isClientPort || from === undefined || address === undefined) return []
-      return [{ from, to: { host, address, port }, isTls }]
+      return [{ from, to: { host, address, port }, tls }]
     })
   }
 
   /** Returns the real URL of a host's client port, whether or not it is open. */
   clientUrl(run: Simulation, host: string): string {
     const { addressing } = this
-    const scheme = this.isTls(run, host) ? 'https' : 'http'
+    const open = run.openPorts()
+    const clientPort = findClientPort(run, open, host)
+    const listener = open.find(
+      (candidate) => candidate.host === host && candidate.port === clientPort,
+    )
+    const scheme = this.tlsOf(run, host, listener, true) === 'off' ? 'http' : 'https'
     if (addressing.kind === 'ports') {
       const port = addressing.ports.get(host)?.port ?? 0
       return `${scheme}://${joinHostPort(addressing.advertiseHost, port)}`
     }
     const ip = run.machines().find(({ name }) => name === host)?.ip ?? run.scenario.discovery?.ip
-    return `${scheme}://${ip}:${findClientPort(run, run.openPorts(), host)}`
+    return `${scheme}://${ip}:${clientPort}`
   }
 
   /** Returns true if a host's client port accepts connections. */
@@ -98,9 +104,19 @@ export class Router {
     })
   }
 
-  private isTls(run: Simulation, host: string): boolean {
-    if (host === DISCOVERY_HOST) return false
-    return this.isTlsForced || advertisedUrl(run, host)?.startsWith('https:') === true
+  /** A port that is closed, or that accepts both schemes, follows the member's advertised URL. */
+  private tlsOf(
+    run: Simulation,
+    host: string,
+    listener: OpenPort | undefined,
+    isClientPort: boolean,
+  ): Route['tls'] {
+    if (host === DISCOVERY_HOST) return 'off'
+    const tls = listener === undefined ? 'optional' : listener.tls
+    if (tls === 'on' || tls === 'mutual') return tls
+    const isAdvertised =
+      tls === 'optional' && advertisedUrl(run, host)?.startsWith('https:') === true
+    return isClientPort && (this.isTlsForced || isAdvertised) ? 'on' : 'off'
   }
 }
 

@@ -39,14 +39,21 @@ export class TlsTerminator {
     return this.getKeyPair().cert
   }
 
-  /** Returns a connection handler that completes the handshake and passes the result to `inner`. */
-  wrap(inner: Server): (socket: Socket) => void {
+  /**
+   * Returns a connection handler that completes the handshake and passes the result to `inner`.
+   * @param needsCertificate Whether clients need a certificate even if there is no trusted CA. Any
+   *   certificate is accepted then, as the simulation assumes that certificates are valid.
+   */
+  wrap(inner: Server, needsCertificate: boolean): (socket: Socket) => void {
     const { trustedCa: ca } = this
-    const clientAuth = ca === undefined ? {} : { ca, requestCert: true, rejectUnauthorized: true }
+    const isVerified = ca !== undefined
+    const requestCert = needsCertificate || isVerified
+    const clientAuth = { ca, requestCert, rejectUnauthorized: isVerified }
     const options = { ...this.getKeyPair(), ...clientAuth, ALPNProtocols: PROTOCOLS }
     const server = createServer(options, (socket) => {
       socket.on('error', () => socket.destroy())
-      inner.emit('connection', socket)
+      if (requestCert && socket.getPeerCertificate().raw === undefined) socket.destroy()
+      else inner.emit('connection', socket)
     })
     server.on('tlsClientError', (_, socket) => socket.destroy())
     return (socket) => void server.emit('connection', socket)

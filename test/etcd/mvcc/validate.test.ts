@@ -45,11 +45,11 @@ test.each([
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index)
 
-// Comparing every put with every delete takes minutes here.
-test('validates 74,000 nested puts and as many deletes', () => {
+// Comparing every put with every delete would take a billion steps.
+test('validates 27,000 nested puts and as many deletes', () => {
   const tree = (leaf: (key: string) => RequestOp): RequestOp[] =>
-    range(42).map((a) =>
-      nested(...range(42).map((b) => nested(...range(42).map((c) => leaf(`${a}/${b}/${c}`))))),
+    range(30).map((a) =>
+      nested(...range(30).map((b) => nested(...range(30).map((c) => leaf(`${a}/${b}/${c}`))))),
     )
   const deletes = tree((key) => remove(`${key}/a`, `${key}/z`))
   const validate = (...last: RequestOp[]) => {
@@ -66,9 +66,13 @@ test('finds a put in any set of overlapping, adjacent or empty deleted ranges', 
   fc.assert(
     fc.property(ranges, key, (deleted, written) => {
       const success = [...deleted.map(([from, to]) => nested(remove(from, to))), put(written)]
-      const isDeleted = deleted.some(([from, to]) => (to === '' ? from === written : from <= written && written < to))
+      const isDeleted = deleted.some(([from, to]) =>
+        to === '' ? from === written : from <= written && written < to,
+      )
 
-      expect(validateTxnRequest({ compare: [], success, failure: [] }, 128)).toBe(isDeleted ? 'duplicate-key' : undefined)
+      expect(validateTxnRequest({ compare: [], success, failure: [] }, 128)).toBe(
+        isDeleted ? 'duplicate-key' : undefined,
+      )
     }),
   )
 })

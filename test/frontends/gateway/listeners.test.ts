@@ -15,7 +15,9 @@ test('retries a port that is in use and reports the error once', async () => {
     createHandler: () => (socket) => socket.end(),
     onError: ({ message }) => void errors.push(message),
   })
-  const routes = [{ from: { address, port }, to: { host: 'm1', address, port }, isTls: false }]
+  const routes = [
+    { from: { address, port }, to: { host: 'm1', address, port }, tls: 'off' },
+  ] as const
 
   await listeners.sync(routes)
   const before = [...listeners.portsInUse]
@@ -44,7 +46,7 @@ test.each(['its route ends', 'the server closes'])(
       onError: (error) => expect.fail(error.message),
     })
     const from = await listeners.reserve({ address: '127.0.0.1', port: 0 })
-    await listeners.sync([{ from, to: { host: 'm1', ...from }, isTls: false }])
+    await listeners.sync([{ from, to: { host: 'm1', ...from }, tls: 'off' }])
 
     await once(connect(from.port, from.address).resume(), 'close')
 

@@ -170,24 +170,39 @@ describe('ports', () => {
 })
 
 describe('TLS', () => {
-  test('a member with an https URL gets TLS, and refuses plain HTTP', async () => {
-    const args = [
-      '--auto-tls',
+  const startSecureMember = (...flags: string[]) => {
+    const urls = [
       '--listen-client-urls=https://0.0.0.0:2379',
       '--advertise-client-urls=https://10.0.0.1:2379',
     ]
-    const { endpoints, certificate } = await start({
+    const args = [...urls, ...flags]
+    return start({
       scenario: scenario({
         'etcd-version': '3.4',
-        machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', bare: true }],
-        steps: [{ at: '0s', do: { start: { machine: 'm1', args } } }],
+        machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', etcd: { args } }],
         duration: '10s',
       }),
     })
+  }
+
+  test('a member with an https URL gets TLS, and refuses plain HTTP', async () => {
+    const { endpoints, certificate } = await startSecureMember('--auto-tls')
     const url = `${endpoints[0]}/health`
 
     expect(await get(url, { ca: certificate ?? '' })).toEqual([200, '{"health":"true"}'])
     await expect(get(url.replace('https:', 'http:'))).rejects.toThrow()
+  })
+
+  test('a member with --client-cert-auth serves only clients that have a certificate', async () => {
+    const { endpoints, certificate } = await startSecureMember(
+      '--cert-file=/server.crt', '--key-file=/server.key', '--client-cert-auth',
+      '--trusted-ca-file=/ca.crt',
+    )
+    const url = `${endpoints[0]}/version`
+    const ca = certificate ?? ''
+
+    expect((await get(url, { ca, ...createSelfSignedCertificate(['client']) }))[0]).toBe(200)
+    await expect(get(url, { ca })).rejects.toThrow()
   })
 
   test('with a trusted CA, only clients whose certificate it signed are served', async () => {

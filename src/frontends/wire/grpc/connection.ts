@@ -145,7 +145,8 @@ export class GrpcConnection extends Duplex {
       const id = bytes.readUInt32BE(at + 5) & 0x7fff_ffff
       const next = at + FRAME_HEADER_BYTES + length
       const isReset = kind === FRAME.reset && length === RESET_PAYLOAD_BYTES && id !== 0
-      const isFirstRequest = kind === FRAME.headers && this.lastOpenedId === 0 && length <= MAX_FRAME_BYTES
+      const isFirstRequest =
+        kind === FRAME.headers && this.lastOpenedId === 0 && length <= MAX_FRAME_BYTES
       if ((isReset || isFirstRequest) && next > bytes.length) break
       if (isFirstRequest) patchAuthority(bytes.subarray(at, next))
       if (kind === FRAME.headers) this.lastOpenedId = Math.max(this.lastOpenedId, id)

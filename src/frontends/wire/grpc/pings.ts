@@ -23,7 +23,8 @@ export function enforceKeepalivePolicy(
   session.on('ping', () => {
     const now = performance.now()
     const isTooSoon =
-      now - lastAt < (connection.activeCalls === 0 ? MIN_IDLE_PING_INTERVAL_MS : MIN_PING_INTERVAL_MS)
+      now - lastAt <
+      (connection.activeCalls === 0 ? MIN_IDLE_PING_INTERVAL_MS : MIN_PING_INTERVAL_MS)
     lastAt = now
     if (connection.responseFrames !== lastResponseFrames) {
       lastResponseFrames = connection.responseFrames
